@@ -5,7 +5,7 @@
 shim_pids() {
   local pid
   for pid in /proc/[0-9]*; do
-    if tr '\0' ' ' <"$pid/cmdline" 2>/dev/null |
+    if tr '\0' ' ' 2>/dev/null <"$pid/cmdline" |
       grep -Eq "^(/var/lib/rancher/k3s/data/|/usr/local/bin/)?[^ ]*containerd-shim[^ ]* .*-address /run/k3s/containerd"; then
       say "${pid#/proc/}"
     fi
@@ -31,13 +31,12 @@ kill_containers() {
 # Asks every container to end, as kubelet would, and kills what is left. For when k3s is off.
 # Usage: end_containers SECONDS
 end_containers() {
-  local patience=$1 waited=0 pid children left
+  local patience=$1 waited=0 pid left
   for pid in $(shim_pids); do pkill -TERM -P "$pid" 2>/dev/null || true; done
   while [[ $waited -lt $patience ]]; do
     left=0
     for pid in $(shim_pids); do
-      children=$(pgrep -P "$pid" | wc -l)
-      left=$((left + children))
+      if pgrep -P "$pid" >/dev/null; then left=$((left + 1)); fi
     done
     [[ $left -gt 0 ]] || break
     sleep 1
