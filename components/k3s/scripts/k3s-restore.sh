@@ -243,7 +243,7 @@ undo() {
 
 start_unit() {
   local unit=$1
-  rm -f "$data_dir/server/db/reset-flag"
+  # db/reset-flag stays: by it k3s knows to drop its cached certificate, which another CA may have signed.
   systemctl enable --quiet "$unit"
   systemctl start --no-block "$unit"
   unlock
