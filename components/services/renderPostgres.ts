@@ -76,6 +76,18 @@ export function accountSecret(app: string): string {
 const untilApplied = { "pulumi.com/waitFor": "jsonpath={.status.applied}=true" };
 
 /**
+ * With CloudNativePG's default locale `C`, `É` does not match `é`, and `Zebra` sorts before `apple`.
+ * The operator reads these fields only when it creates a database: an existing one stays as it is.
+ */
+const unicode = {
+  template: "template0",
+  encoding: "UTF8",
+  localeProvider: "icu",
+  icuLocale: "und",
+  localeCType: "C.UTF-8",
+};
+
+/**
  * Role and database of an app, both named like it. They stay in PostgreSQL when the objects are
  * deleted, and are taken over when they come back.
  */
@@ -99,7 +111,7 @@ export function renderAccount(app: string) {
       apiVersion,
       kind: "Database",
       metadata,
-      spec: { cluster, name: app, owner: app, databaseReclaimPolicy: "retain" },
+      spec: { cluster, name: app, owner: app, databaseReclaimPolicy: "retain", ...unicode },
     },
   };
 }

@@ -703,7 +703,16 @@
       annotations: { pulumi.com/waitFor: "jsonpath={.status.applied}=true" }
       name: backend
       namespace: postgres
-    spec: { cluster: { name: postgres }, databaseReclaimPolicy: retain, name: backend, owner: backend }
+    spec:
+      cluster: { name: postgres }
+      databaseReclaimPolicy: retain
+      encoding: UTF8
+      icuLocale: und
+      localeCType: C.UTF-8
+      localeProvider: icu
+      name: backend
+      owner: backend
+      template: template0
 - Database:
     apiVersion: postgresql.cnpg.io/v1
     kind: Database
@@ -711,7 +720,16 @@
       annotations: { pulumi.com/waitFor: "jsonpath={.status.applied}=true" }
       name: hydra
       namespace: postgres
-    spec: { cluster: { name: postgres }, databaseReclaimPolicy: retain, name: hydra, owner: hydra }
+    spec:
+      cluster: { name: postgres }
+      databaseReclaimPolicy: retain
+      encoding: UTF8
+      icuLocale: und
+      localeCType: C.UTF-8
+      localeProvider: icu
+      name: hydra
+      owner: hydra
+      template: template0
 - DatabaseRole:
     apiVersion: postgresql.cnpg.io/v1
     kind: DatabaseRole
