@@ -103,7 +103,8 @@ export class K3sBinary extends pulumi.ComponentResource {
         connection: connectionOf(host),
         source: new pulumi.asset.FileAsset(path),
         remotePath: `${uploadDirectory}/${file}`,
-        triggers: [host.generation],
+        // The provider copies nothing when only the connection changes, but a new key is a new disk.
+        triggers: [host.generation, host.hostKey ?? ""],
       },
       { parent: this, dependsOn: [host.prepared] },
     );

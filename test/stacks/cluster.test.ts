@@ -132,7 +132,8 @@ describe("a cluster of our own", () => {
       const uploads = registrations.filter(({ type }) => type.endsWith(":CopyToRemote"));
       assert.equal(uploads.length, 2 * ownCluster.hosts.length);
       for (const { name, inputs } of uploads) {
-        assert.deepEqual(inputs["triggers"], [1], name);
+        const { hostKey } = inputs["connection"] as { hostKey: string };
+        assert.deepEqual(inputs["triggers"], [1, hostKey], name);
         assert.ok(!("delete" in inputs), name);
       }
       assert.ok(needsOf(registrations, "pi-1-binary").has("pi-1-upload-k3s-arm64"));
