@@ -22,12 +22,14 @@ export interface Seen {
   readonly refused?: number | undefined;
 }
 
+const selfSigned = 18;
+
 /** What cert-manager has to fix. Other codes mean an authority that this machine does not trust. */
 const mistakes: Readonly<Record<number, string>> = {
   0: "is for another name",
   1: "is for another name",
   10: "has expired",
-  18: "is Traefik's own: there is none for this name",
+  [selfSigned]: "is Traefik's own: there is none for this name",
 };
 
 /** Requests a name at an address. Uses curl, which trusts the system's authorities; Node.js does not. */
@@ -80,7 +82,10 @@ function brokenLink(
     const found = `${ingressAddress} ${code === 28 ? "does not answer" : "takes no connections"}`;
     links.push(["route", fail(found, "see docs/components/ingress.md")]);
   }
-  if (refused !== undefined) {
+  if (refused === selfSigned && !platform.certManager.enabled) {
+    const fix = "set platform.certManager.enabled for one that browsers can trust";
+    links.push(["certificate", warn("is Traefik's own, since cert-manager is off", fix)]);
+  } else if (refused !== undefined) {
     const mistake = mistakes[refused];
     const why = "`kubectl get certificates,challenges --all-namespaces` shows what is missing";
     const trust = warn("this machine does not trust it", "see docs/components/cert-manager.md");

@@ -72,6 +72,17 @@ describe("bramble doctor, on the way from this machine to an app", () => {
       "certificate fail: radarr: has expired → `kubectl get certificates,challenges --all-namespaces` shows what is missing",
     ],
     [
+      "a certificate that cert-manager has not made",
+      { refused: 18 },
+      "certificate fail: radarr: is Traefik's own: there is none for this name → `kubectl get certificates,challenges --all-namespaces` shows what is missing",
+    ],
+    [
+      "the setting, where cert-manager is off",
+      { refused: 18 },
+      "certificate warn: radarr: is Traefik's own, since cert-manager is off → set platform.certManager.enabled for one that browsers can trust",
+      { platform: { certManager: { enabled: false } } },
+    ],
+    [
       "an authority that this machine does not trust",
       { refused: 20 },
       "certificate warn: radarr: this machine does not trust it → see docs/components/cert-manager.md",
