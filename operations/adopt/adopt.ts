@@ -103,6 +103,9 @@ interface Found {
   readonly releases: readonly string[];
 }
 
+/** A key as Pulumi had it, without the empty lines and line ends that saving it has added. */
+const savedKey = (file: string) => `${readFileSync(file, "utf8").replaceAll("\r", "").trim()}\n`;
+
 async function readCluster(options: AdoptOptions): Promise<Found> {
   const { stack, directory, askHosts = askOverSsh.bind(undefined, options) } = options;
   readHostConfig(stack, directory);
@@ -124,9 +127,7 @@ async function readCluster(options: AdoptOptions): Promise<Found> {
   const { recoveryKey } = options;
   const values = new Map([
     ...knownValues(registrations, places, facts, secrets),
-    ...(recoveryKey === undefined
-      ? []
-      : [["recovery-key", readFileSync(recoveryKey, "utf8")] as const]),
+    ...(recoveryKey === undefined ? [] : [["recovery-key", savedKey(recoveryKey)] as const]),
   ]);
   return { hosts, registrations, values, releases: hosts.flatMap(({ releases }) => releases) };
 }
