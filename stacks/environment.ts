@@ -42,7 +42,9 @@ export function environment({ config, secrets, appSecrets }: Settings): Environm
     (need) => need !== undefined,
   );
   const mediaStack = media(config, secrets, target, needs, base);
-  const used = services(config, target, needs, base);
+  // They have no address of their own, and PostgreSQL takes longest to start.
+  const storage = needs.filter((need) => need !== base.loadBalancer);
+  const used = services(config, target, storage, base);
   apps(config, appSecrets, target, needs, base, used.backings);
   const watch = ops(config, target, base, secrets);
   delivery(config, secrets, target, base.argoCd, mediaStack);
