@@ -10,7 +10,10 @@ const up = labCommand(
   "lab up",
 )
   .addOption(
-    new Option("--engine <engine>", "the Pulumi CLI, or the program without it")
+    new Option(
+      "--engine <engine>",
+      "which Pulumi CLI: `pulumi` prefers the one on PATH, `in-process` builds it from Go modules",
+    )
       .choices(["auto", "pulumi", "in-process"] as const)
       .default("auto" as const),
   )
@@ -25,7 +28,7 @@ const up = labCommand(
       "use the k3s release in this directory: k3s and sha256sum-<arch>.txt",
     ).env("BRAMBLE_K3S_DIRECTORY"),
   )
-  .option("--charts <url>", "a mirror of the Helm charts")
+  .option("--charts <source>", "a folder of real Helm charts, or the URL of a mirror")
   .action(
     action(async ({ name, engine, k3s, k3sDirectory, charts }) => {
       const { labUp } = await import("../lab/lab.ts");
@@ -49,7 +52,8 @@ const status = labCommand("status", "show the lab's nodes and apps", "lab status
 
 const run = labCommand(
   "run",
-  "run another bramble command against the lab's hosts",
+  "run pulumi or another bramble command against the lab's hosts",
+  "lab run pulumi preview",
   "lab run cluster drift",
   "lab run cluster drill failover bramble-1 --watch 15",
 )

@@ -1,11 +1,14 @@
-import { spawnSync } from "node:child_process";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
-import { hasHelm, pullCharts } from "./engine/helm";
+import { join, resolve } from "node:path";
+import { chartArchive, type ChartName, charts, isChartDirectory } from "../catalogue/charts";
+import { givenChart } from "./charts/charts";
+import { kubernetesVersion } from "./conda";
 import { labFolder } from "./folders";
+import { modules, moduleVersion } from "./goPrograms";
 import { onPath } from "./hosts";
+import { condaVersions } from "./images/layers";
 import { canReachRelease } from "./k3s";
-import type { LabOverrides } from "./settings";
+import { engineParts, type EngineSource } from "./pulumi/engine";
 
 /** Options of `bramble lab up`. */
 export interface LabOptions {
@@ -13,36 +16,65 @@ export interface LabOptions {
   readonly k3s: "auto" | "release" | "stand-in";
   /** An air-gap directory with a k3s release. Default: the pinned release is downloaded. */
   readonly k3sDirectory?: string | undefined;
-  /** A mirror of the Helm charts. Default: the upstream repositories. */
+  /** A mirror of the Helm charts, or a folder with some. Default: the upstream repositories. */
   readonly mirror?: string | undefined;
 }
 
 /** Which parts of a lab are real and which are replaced by stand-ins. */
 export interface Choices {
-  readonly engine: "pulumi" | "in-process";
+  readonly engine: EngineSource;
   readonly k3s: "release" | "stand-in";
   /** Whether the lab can reach the internet. */
   readonly uplink: boolean;
-  readonly workloads: LabOverrides["workloads"];
   /** Whether nodes pull images that the lab assembled, because they cannot reach the real ones. */
   readonly ownImages: boolean;
-  /** Archives of the available charts. */
-  readonly charts: Readonly<Record<string, string>>;
-  /** Why the other charts are skipped. */
-  readonly chartsSkipped: string;
+  /** A folder of real charts. */
+  readonly chartsFolder: string | undefined;
   /** Every part with a description, which begins with `real` unless the part is a stand-in. */
   readonly parts: readonly (readonly [part: string, description: string])[];
 }
 
-/** Whether the Pulumi CLI is on PATH. */
-export function hasPulumi(): boolean {
-  return spawnSync("pulumi", ["version"], { stdio: "ignore" }).status === 0;
+/** @throws Error with one line if `--charts` names a folder without charts. */
+function chartsFolderOf(mirror: string | undefined): string | undefined {
+  if (mirror === undefined || !isChartDirectory(mirror)) return undefined;
+  if (Object.values(charts).some((row) => givenChart(mirror, row))) return resolve(mirror);
+  throw new Error(
+    `--charts: ${mirror} has none of Bramble's charts: name a folder with archives such as ${chartArchive(charts.traefik)}, or folders such as traefik/`,
+  );
+}
+
+/** The platform of a lab that has only packages. */
+function packagedParts(folder: string | undefined): Choices["parts"] {
+  const chart = (name: ChartName, otherwise = "STAND-IN: a minimal chart of the lab") =>
+    folder && givenChart(folder, charts[name]) ? `its chart from ${folder}` : otherwise;
+  const { traefik, postgres, valkey } = condaVersions;
+  return [
+    [
+      "MetalLB",
+      `real: ${moduleVersion(modules.metallb)} from its Go module; ${chart("metallb", "its own chart")}`,
+    ],
+    [
+      "Traefik",
+      `real: ${traefik} from conda-forge, with its self-signed certificate; ${chart("traefik")}`,
+    ],
+    [
+      "PostgreSQL",
+      `real: ${postgres} from conda-forge, run by CloudNativePG ${moduleVersion(modules.cloudNativePg)}; ${chart("cloudNativePg")}`,
+    ],
+    ["Valkey", `real: ${valkey} from conda-forge; ${chart("valkey")}`],
+    ["media apps", "STAND-IN: small servers answer for them, and for the status page"],
+    [
+      "other charts",
+      "skipped: cert-manager, monitoring, logging, tracing and Argo CD need their images",
+    ],
+  ];
 }
 
 const asked = "as asked for";
 
-/** Detects which parts can be real on this machine, and downloads the charts that are reachable. */
+/** Detects which parts can be real on this machine. */
 export async function choose(options: LabOptions): Promise<Choices> {
+  const chartsFolder = chartsFolderOf(options.mirror);
   const offline = !(await canReachRelease())
     ? "no release of k3s can be reached from here"
     : onPath("slirp4netns")
@@ -54,61 +86,31 @@ export async function choose(options: LabOptions): Promise<Choices> {
   if (options.k3s === "release" && noRelease !== undefined) throw new Error(noRelease);
   const isRelease = noRelease === undefined;
 
-  const cli = options.engine !== "in-process" && hasPulumi();
-  const noCli = options.engine === "in-process" ? asked : "no pulumi on PATH";
-  if (options.engine === "pulumi" && !cli) throw new Error(noCli);
-  // The CLI downloads its providers. If `--engine pulumi` is set offline, assume that they are
-  // installed.
-  const isPulumi = cli && (uplink || options.engine === "pulumi");
-  const noEngine = cli ? "its providers cannot be downloaded from here" : noCli;
-
-  const helm = hasHelm();
-  const charts = isRelease && uplink && !isPulumi && helm ? await pullCharts(options.mirror) : {};
-  const noChart = helm ? "its chart cannot be reached from here" : "no helm on PATH";
+  // `in-process` has always meant an engine that needs no download.
+  const own = uplink && options.engine !== "in-process" ? "official" : "built";
+  const engine = options.engine === "pulumi" && onPath("pulumi") ? "path" : own;
   const ownImages = !isRelease || !uplink;
-  const chartsSkipped = ownImages ? "the lab has no images for them" : noChart;
-  const chartsLine = (): string => {
-    if (ownImages && isPulumi) return `skipped: ${chartsSkipped}`;
-    if (ownImages)
-      return `skipped: ${chartsSkipped}; apps that use databases get Debian's PostgreSQL and Redis`;
-    if (isPulumi) return "real: from their own repositories";
-    const count = Object.keys(charts).length;
-    if (count > 0) return `real: ${String(count)} of the catalogue's charts, by helm`;
-    return `skipped: ${chartsSkipped}; their custom resources go against permissive definitions`;
-  };
+  const upstream = [
+    ["images", "real: from their own registries"],
+    ["charts", `real: from ${options.mirror ?? "their own repositories"}`],
+  ] as const;
   return {
-    engine: isPulumi ? "pulumi" : "in-process",
+    engine,
     k3s: isRelease ? "release" : "stand-in",
     uplink,
-    workloads: ownImages ? "without charts" : "all",
     ownImages,
-    charts,
-    chartsSkipped,
+    chartsFolder,
     parts: [
       ["hosts", "real: Debian with systemd and sshd, reached by SSH only; no backups on schedule"],
       [
         "k3s",
         isRelease
           ? `real: ${options.k3sDirectory ?? "the pinned release"}`
-          : `STAND-IN: upstream Kubernetes and etcd behind k3s's paths (${noRelease})`,
+          : `STAND-IN: starts real Kubernetes ${kubernetesVersion} and etcd (${noRelease})`,
       ],
       ["nodes", "real: kubelet and containerd; pods run"],
-      [
-        "engine",
-        isPulumi
-          ? "real: the pulumi CLI, its state in the lab's folder"
-          : `STAND-IN: the program in this process with live handlers; it creates, converges and undoes on hosts, and diffs nothing in the cluster (${noEngine})`,
-      ],
-      ...(isRelease
-        ? []
-        : ([["addresses", "STAND-IN: nodes announce what Services ask MetalLB for"]] as const)),
-      [
-        "images",
-        ownImages
-          ? "STAND-IN: assembled here from Debian, npm and Go packages; small servers answer for the media apps"
-          : "real: from their own registries",
-      ],
-      ["charts", chartsLine()],
+      ...engineParts(engine),
+      ...(ownImages ? packagedParts(chartsFolder) : upstream),
     ],
   };
 }
@@ -128,5 +130,18 @@ export function keepChoices(lab: string, choices: Choices): void {
 export function keptChoices(lab: string): Choices {
   const file = choicesFile(lab);
   if (!existsSync(file)) throw new Error(`${lab} has no cluster yet: bramble lab up`);
-  return JSON.parse(readFileSync(file, "utf8")) as Choices;
+  refuseWithoutState(lab);
+  const kept = JSON.parse(readFileSync(file, "utf8")) as Omit<Choices, "engine"> & {
+    engine: EngineSource | "pulumi";
+  };
+  // Earlier releases called the CLI on PATH so.
+  return { ...kept, engine: kept.engine === "pulumi" ? "path" : kept.engine };
+}
+
+/** @throws Error with one line if an earlier release deployed the lab without the Pulumi CLI. */
+export function refuseWithoutState(lab: string): void {
+  if (!existsSync(join(labFolder(lab), "made.json"))) return;
+  throw new Error(
+    `${lab} was deployed without Pulumi and has no state: run bramble lab down first`,
+  );
 }

@@ -19,7 +19,7 @@ export function labFolder(lab: string): string {
   return join(process.env.BRAMBLE_LAB_HOME ?? join(cacheFolder(), "labs"), lab);
 }
 
-/** The folder of the lab's stack file, and of the Pulumi state if the CLI is used. */
+/** The folder of the lab's stack file and Pulumi state. */
 export function stackFolder(lab: string): string {
   return join(labFolder(lab), "stack");
 }

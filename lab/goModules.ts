@@ -66,7 +66,22 @@ export const goEnvironment = {
   GOWORK: "off",
   // Lets an older Go download the required version, even if the distribution disabled that.
   GOTOOLCHAIN: "auto",
+  // The compiler collects garbage only when it has to, which saves a tenth of its time.
+  GOGC: "off",
+  GOMEMLIMIT: "2GiB",
 } as const;
+
+/**
+ * Flags of every build, since Go's cache serves only builds with the same ones. Debug information
+ * and inlining each take a quarter of the compile time. Go's own library keeps inlining: the
+ * programs spend most of their time there.
+ */
+export const goFlags = [
+  "-trimpath",
+  "-buildvcs=false",
+  "-gcflags=all=-dwarf=false -l",
+  "-gcflags=std=-dwarf=false",
+];
 
 function run(argv: readonly string[], folder: string): Promise<string> {
   const [file = "", ...args] = argv;
@@ -111,7 +126,7 @@ export async function buildGoModule(module: GoModule, log: (line: string) => voi
       await run(["go", "mod", "edit", `-dropreplace=${module.nested}`], sources);
       tags.push("-mod=mod");
     }
-    const quick = ["-buildvcs=false", "-gcflags=all=-dwarf=false", "-ldflags=-s -w"];
+    const quick = [...goFlags, "-ldflags=-s -w"];
     const programs =
       module.isProgram === true ? ["."] : module.programs.map((program) => `./cmd/${program}`);
     await run(

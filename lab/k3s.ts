@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { createReadStream, createWriteStream, existsSync, mkdirSync, readFileSync } from "node:fs";
-import { renameSync, rmSync } from "node:fs";
+import { readdirSync, renameSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
@@ -41,9 +41,9 @@ export function k3sIn(directory: string): ChosenK3s {
  * Returns the k3s in BRAMBLE_K3S_DIRECTORY or, by default, the stand-in, which is built on first
  * use.
  */
-export async function chosenK3s(log: (line: string) => void): Promise<ChosenK3s> {
+export async function chosenK3s(): Promise<ChosenK3s> {
   const given = process.env["BRAMBLE_K3S_DIRECTORY"] ?? "";
-  return given === "" ? { ...(await buildStandin(log)), real: false } : k3sIn(given);
+  return given === "" ? { ...(await buildStandin()), real: false } : k3sIn(given);
 }
 
 function releaseFiles(): string[] {
@@ -139,7 +139,12 @@ export async function prepareForRealK3s(
 ): Promise<void> {
   const toml = join(directory, "containerd-drop-in.toml");
   const runtime = existsSync(toml) ? readFileSync(toml, "utf8") : "";
-  const texts = { k3s: images ? everywhere : everywhere + withoutImages, "k3s-agent": everywhere };
+  const hasImages =
+    images || readdirSync(directory).some((name) => name.startsWith("k3s-airgap-images-"));
+  const texts = {
+    k3s: hasImages ? everywhere : everywhere + withoutImages,
+    "k3s-agent": everywhere,
+  };
   const files = Object.entries(texts).flatMap(([unit, text]) => [
     [`${dropIns}/${unit}/etc/rancher/k3s/config.yaml.d/99-lab.yaml`, text],
     [

@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { usedServices } from "../config/derived";
 import { readStackConfig } from "../operations/lib/stackFile";
-import { choose, keepChoices, type LabOptions } from "./choices";
+import { refuseWithoutState, choose, keepChoices, type LabOptions } from "./choices";
 import { labFolder } from "./folders";
 import {
   connectUplink,
@@ -16,13 +16,16 @@ import {
   up,
 } from "./hosts";
 import { downloadRelease, k3sIn, prepareForRealK3s } from "./k3s";
-import { createProgress, renderTable } from "./progress";
+import { createProgress, type Progress, renderTable } from "./progress";
 import { imagesFor } from "./images/images";
-import { buildLayers, startRegistry } from "./images/registry";
+import { buildLayers, registryUrl, startRegistry } from "./images/registry";
 import type { LabRequest } from "./run";
 import { startPage } from "./services";
 import { labHostSpecs, labStack } from "./settings";
 import { buildStandin, standinRequirements } from "./standin";
+import { buildMirror } from "./charts/charts";
+import { buildTools, toolsFolder, toolsProgress } from "./goPrograms";
+import { installEngine } from "./pulumi/engine";
 
 /** @throws Error with the problem and the alternatives to a lab. */
 function refuse(problem: string | undefined): void {
@@ -58,17 +61,38 @@ const runNode = (script: string, ...args: readonly string[]): string[] => [
   ...args,
 ];
 
-/** Creates a lab, or the missing parts of it; returns the exit code. */
-export async function labUp({
-  name: lab,
-  ...options
-}: LabOptions & { readonly name: string }): Promise<number> {
+/** What the steps take on two cores. The build's own pace corrects its estimate. */
+const usualSeconds = { build: 450, deployment: 210, withDownloads: 900 };
+
+/** Keeps the estimate up to date while the lab's programs are compiled. */
+function followBuild(progress: Progress, deploymentSeconds: number): void {
+  const began = Date.now();
+  progress.expect(usualSeconds.build + deploymentSeconds);
+  toolsProgress.on("compiled", (count, total) => {
+    const left = 1 - Math.min(count / total, 1);
+    const whole = (Date.now() - began) / 1000 + left * usualSeconds.build;
+    progress.expect(left * whole + deploymentSeconds);
+  });
+}
+
+/**
+ * Creates a lab, or the missing parts of it; returns the exit code.
+ *
+ * @param program the module that Pulumi runs. Default: that of this checkout.
+ */
+export async function labUp(
+  { name: lab, ...options }: LabOptions & { readonly name: string },
+  program?: string,
+): Promise<number> {
   await installMissingPackages((line) => process.stdout.write(`${line}\n`));
   refuse(requirements());
   const started = Date.now();
   const choices = await choose(options);
   const isRelease = choices.k3s === "release";
-  if (!isRelease) refuse(standinRequirements());
+  const { ownImages, chartsFolder } = choices;
+  const compiles = ownImages || choices.engine === "built";
+  if (compiles) refuse(standinRequirements());
+  refuseWithoutState(lab);
   lock(lab);
   const parts = renderTable(`Lab ${lab}: stack local`, ["part", "what"], choices.parts);
   process.stdout.write(`${parts}\n`);
@@ -91,26 +115,46 @@ export async function labUp({
   };
   const { k3sDirectory } = options;
   const images = imagesFor(usedServices(readStackConfig(labStack)));
-  const [, k3s] = await Promise.all([
-    timed("root file system", rootFileSystem),
+  const deploymentSeconds = ownImages ? usualSeconds.deployment : usualSeconds.withDownloads;
+  progress.expect(deploymentSeconds);
+  if (compiles && !existsSync(toolsFolder())) followBuild(progress, deploymentSeconds);
+  const tools = compiles ? timed("Go programs", buildTools) : undefined;
+  const findK3s = () =>
     timed(`k3s ${choices.k3s}`, async (note) => {
-      if (!isRelease) return buildStandin(note);
+      if (!isRelease) return buildStandin();
       return k3sDirectory === undefined ? downloadRelease(note) : k3sIn(k3sDirectory);
-    }),
-    choices.ownImages ? timed("images", (note) => buildLayers(note, images)) : undefined,
-  ]);
+    });
+  const steps = [
+    // After the other programs, most of the stand-in's libraries are compiled.
+    Promise.resolve(tools).then(findK3s),
+    ownImages || chartsFolder
+      ? buildMirror(chartsFolder, ownImages)
+      : Promise.resolve(options.mirror),
+    timed("root file system", rootFileSystem),
+    choices.engine === "official"
+      ? timed("Pulumi", () => installEngine("official"))
+      : Promise.resolve(),
+    ownImages ? timed("images", (note) => buildLayers(note, images)) : Promise.resolve(),
+  ] as const;
+  // An error is the last thing that is printed.
+  await Promise.allSettled(steps);
+  const [k3s, charts] = await Promise.all(steps);
   const before = running(lab);
   const hosts = await timed("hosts up", () => up(lab, labHostSpecs()));
   if (choices.uplink) await timed("uplink", () => connectUplink(lab));
   if (choices.ownImages) await startRegistry(lab, images);
-  await startPage(lab, runNode("page.ts", join(labFolder(lab), "kubeconfig")));
+  await startPage(lab, runNode("page.ts", lab));
   const names = hosts.map(({ name }) => name);
   if (isRelease) await prepareForRealK3s(lab, names, k3s, choices.uplink);
   const booted = names.filter((name) => !before.includes(name));
   progress.close();
   keepChoices(lab, choices);
   const done = booted.length > 0 ? [`booted ${booted.join(", ")}`] : [];
-  const request: LabRequest = { lab, started, phases, choices, hosts, k3s, done };
+  const overrides = ownImages
+    ? { hosts, k3s, charts, workloads: "packaged" as const, registry: registryUrl }
+    : { hosts, k3s, charts, workloads: "all" as const };
+  const expectedSeconds = booted.length > 0 ? deploymentSeconds : 0;
+  const request: LabRequest = { lab, started, expectedSeconds, phases, overrides, done, program };
   return runInside(lab, runNode("run.ts", "up", JSON.stringify(request)));
 }
 

@@ -1,61 +1,52 @@
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { createServer, type IncomingMessage, request, type ServerResponse } from "node:http";
+import { request as secureRequest } from "node:https";
 import type { Server } from "node:net";
-import { createClient } from "./engine/client";
-import { isAvailable } from "./engine/kubernetes";
+import { kubeconfigFile, type LabApp, listApps } from "./cluster";
+import { throughIngress } from "./ingress";
 
 // The start page of a lab. It runs inside the lab's network and listens outside, on a socket that
-// its parent process sends: `page.ts <kubeconfig>`. `http://<app>.localhost:<port>/` leads to an app.
+// its parent process sends: `page.ts <lab>`. `http://<app>.localhost:<port>/` leads to an app.
 
-interface App {
-  readonly name: string;
-  readonly host: string;
-  readonly port: number;
-  readonly description: string;
-  readonly isRunning: boolean;
-}
+const [, , lab = ""] = process.argv;
 
-const [, , kubeconfig = ""] = process.argv;
+const escaped = (text: string) => text.replace(/[&<>]/g, (sign) => `&#${sign.charCodeAt(0)};`);
 
-/** Lists the apps that have an address of their own. */
-async function listApps(): Promise<App[]> {
-  if (!existsSync(kubeconfig)) return [];
-  const client = createClient(readFileSync(kubeconfig, "utf8"));
-  const [services, deployments] = await Promise.all([
-    client.list("v1", "Service"),
-    client.list("apps/v1", "Deployment"),
-  ]);
-  return deployments.flatMap((deployment) => {
-    const { name = "", namespace, annotations } = deployment.metadata ?? {};
-    const service = services.find(
-      ({ metadata }) => metadata?.name === name && metadata.namespace === namespace,
-    );
-    const host = service?.metadata?.annotations?.["metallb.io/loadBalancerIPs"];
-    const port = service?.spec?.ports?.find((row) => row.name === "http")?.port;
-    if (host === undefined || port === undefined) return [];
-    const description = annotations?.["description"] ?? "";
-    return [{ name, description, isRunning: isAvailable(deployment), host, port }];
-  });
-}
-
-function renderPage(apps: readonly App[], port: string): string {
+function renderPage(apps: readonly LabApp[], port: string): string {
   const rows = apps.map(
-    ({ name, description, isRunning }) =>
-      `<tr><td><a href="http://${name}.localhost:${port}/">${name}</a><td>${description}<td>${isRunning ? "running" : "starting"}`,
+    ({ name, description, isStandIn, isRunning }) =>
+      `<tr><td><a href="http://${name}.localhost:${port}/">${name}</a><td>${escaped(description)}<td>${isStandIn ? "stand-in" : "real"}<td>${isRunning ? "running" : "starting"}`,
   );
+  const note = apps.some(({ isStandIn }) => isStandIn)
+    ? "<p>A stand-in is a small server of the lab, not the app whose name it has."
+    : "";
   const body =
-    rows.length === 0 ? "<p>The cluster is starting." : `<table>${rows.join("\n")}</table>`;
+    rows.length === 0 ? "<p>The cluster is starting." : `<table>${rows.join("\n")}</table>${note}`;
   return `<!doctype html><html lang="en"><meta charset="utf-8"><title>Bramble lab</title>
 <meta name="viewport" content="width=device-width"><meta http-equiv="refresh" content="5">
-<style>:root{color-scheme:light dark}body{font:1rem/1.6 system-ui;max-width:50rem;margin:3rem auto;padding:0 1rem}td{padding:.3rem 1rem .3rem 0}</style>
+<style>:root{color-scheme:light dark}body{font:1rem/1.6 system-ui;max-width:50rem;margin:3rem auto;padding:0 1rem}td{padding:.3rem 1rem .3rem 0}td:not(:nth-child(2)){white-space:nowrap}</style>
 <h1>Bramble lab</h1>${body}</html>\n`;
 }
 
-function forward({ name, host, port }: App, asked: IncomingMessage, answer: ServerResponse): void {
-  const { method, url, headers } = asked;
+function forward(
+  { name, own, ingress }: LabApp,
+  asked: IncomingMessage,
+  answer: ServerResponse,
+): void {
+  const { method, url: path, headers } = asked;
   // Some apps only accept requests for their own name.
-  const options = { host, port, method, path: url, headers: { ...headers, host: name } };
-  const call = request(options, (response) => {
+  const call = own
+    ? request({
+        host: own.address,
+        port: own.port,
+        method,
+        path,
+        headers: { ...headers, host: name },
+      })
+    : ingress &&
+      secureRequest({ ...throughIngress(ingress.address, ingress.name, headers), method, path });
+  if (call === undefined) throw new Error(`${name} has no address`);
+  call.once("response", (response) => {
     answer.writeHead(response.statusCode ?? 502, response.headers);
     response.pipe(answer);
   });
@@ -67,7 +58,7 @@ function forward({ name, host, port }: App, asked: IncomingMessage, answer: Serv
 
 async function respond(asked: IncomingMessage, answer: ServerResponse): Promise<void> {
   const [, name, port = "80"] = /^(?:(.+)\.)?[^.:]+:?(\d+)?$/.exec(asked.headers.host ?? "") ?? [];
-  const apps = await listApps();
+  const apps = existsSync(kubeconfigFile(lab)) ? await listApps(lab) : [];
   const app = apps.find((one) => one.name === name);
   if (app !== undefined) {
     forward(app, asked, answer);

@@ -20,8 +20,8 @@ interface Work {
 export interface Progress {
   say(text: string): void;
   begin(name: string): Work;
-  /** Seconds since the start, rounded down. */
-  elapsed(): number;
+  /** Sets how many seconds all that is left is likely to take. */
+  expect(seconds: number): void;
   close(): void;
 }
 
@@ -41,6 +41,7 @@ export function oneLine(text: string, length: number): string {
 export function createProgress(started: number, out: NodeJS.WriteStream): Progress {
   const underWay = new Map<object, { name: string; since: number; latest: string }>();
   let lastPrinted = Date.now();
+  let expectedEnd = 0;
 
   const elapsed = (): number => Math.round((Date.now() - started) / 1000);
   const stamp = (): string => `${String(elapsed()).padStart(4)} s  `;
@@ -53,7 +54,9 @@ export function createProgress(started: number, out: NodeJS.WriteStream): Progre
     });
     const more =
       oldestFirst.length > items.length ? [`${oldestFirst.length - items.length} more`] : [];
-    return `${stamp()}… ${oneLine([...items, ...more].join(", "), width - 10)}`;
+    const minutes = Math.ceil((expectedEnd - Date.now()) / 60_000);
+    const left = minutes > 0 ? `about ${minutes} min left: ` : "";
+    return `${stamp()}… ${oneLine(left + [...items, ...more].join(", "), width - 10)}`;
   };
   const say = (text: string): void => {
     out.write(`${erase()}${stamp()}${text}\n`);
@@ -73,7 +76,9 @@ export function createProgress(started: number, out: NodeJS.WriteStream): Progre
 
   return {
     say,
-    elapsed,
+    expect(seconds) {
+      expectedEnd = Date.now() + seconds * 1000;
+    },
     begin(name) {
       const entry = { name, since: Date.now(), latest: "" };
       underWay.set(entry, entry);

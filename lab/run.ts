@@ -1,25 +1,14 @@
-import { readFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { mediaAppNames } from "../catalogue/media";
+import { readStackConfig } from "../operations/lib/stackFile";
 import { runMain } from "../operations/lib/terminal";
-import type { Choices } from "./choices";
-import { type ApiObject, type ClusterClient, createClient, hasCondition } from "./engine/client";
-import { convergeInProcess, labKubeconfig, planProgram, type RunResult } from "./engine/converge";
-import { isRelease, type ReleaseResult } from "./engine/engine";
-import { releaseInputs } from "./engine/helm";
-import { isAvailable } from "./engine/kubernetes";
-import { pulumiUp } from "./engine/pulumi";
-import { type LabHost, sshKeyPath } from "./hosts";
-import { registryUrl } from "./images/registry";
+import { kubeconfigFile, type LabApp, listApps, listNodes } from "./cluster";
+import { sshKeyPath } from "./hosts";
+import { askIngress } from "./ingress";
 import { createProgress, type Progress, renderTable } from "./progress";
+import { configureStack, type LabStack, pulumi } from "./pulumi/stack";
 import { pageAddress } from "./services";
-import {
-  labConfig,
-  labGenerations,
-  type LabK3s,
-  type LabOverrides,
-  writeLabStack,
-} from "./settings";
+import { labConfig, labGenerations, type LabOverrides, stackOf } from "./settings";
 
 // The part of `bramble lab up` and `bramble lab status` that runs inside the lab's network.
 
@@ -28,199 +17,172 @@ export interface LabRequest {
   readonly lab: string;
   /** Milliseconds since 1970. */
   readonly started: number;
+  /** How long the deployment is likely to take. */
+  readonly expectedSeconds: number;
   /** Finished phases with their duration in seconds. */
   readonly phases: readonly (readonly [name: string, seconds: number])[];
   /** Changes so far, such as booted hosts. */
   readonly done: readonly string[];
-  readonly choices: Choices;
-  readonly hosts: readonly LabHost[];
-  readonly k3s: LabK3s;
+  readonly overrides: LabOverrides;
+  /** See `configureStack`. */
+  readonly program: string | undefined;
 }
 
 const runningSeconds = 300;
 
-function configFor({ hosts, k3s, lab, choices }: LabRequest, workloads: LabOverrides["workloads"]) {
-  const generations = labGenerations(lab);
-  const registry = choices.ownImages ? registryUrl : undefined;
-  return labConfig({ hosts, k3s, generations, workloads, registry }, sshKeyPath(lab));
-}
+/** What is worth a line among some hundred resources. */
+const milestone =
+  /(Release \S+|Deployment \S+|ClusterPatch \S+|Command \S+-k3s) (created|updated|replaced|deleted)\b|\bfailed\*\*/;
 
-function runInProcess(request: LabRequest, progress: Progress): Promise<RunResult> {
-  const config = configFor(request, request.choices.workloads);
-  writeLabStack(request.lab, config);
-  return convergeInProcess(request.lab, request.choices, config, progress);
-}
-
-async function runWithPulumi(request: LabRequest, progress: Progress): Promise<RunResult> {
-  const { workloads, chartsSkipped } = request.choices;
-  // The table lists all releases of the platform, including skipped ones.
-  const planned = await planProgram(configFor(request, "all"));
-  const began = Date.now();
-  const { changed, kubeconfigFile } = await pulumiUp(
-    request.lab,
-    configFor(request, workloads),
-    progress,
+/** Runs `pulumi up`, and returns what it changed, such as `3 resources: update`. */
+async function deploy(stack: LabStack, progress: Progress): Promise<string[]> {
+  const step = progress.begin("pulumi up");
+  let partial = "";
+  await pulumi(
+    stack,
+    [
+      "up",
+      "--yes",
+      "--skip-preview",
+      "--suppress-outputs",
+      "--suppress-progress",
+      "--color",
+      "never",
+    ],
+    {
+      onOutput: (text) => {
+        const lines = `${partial}${text}`.split("\n");
+        partial = lines.pop() ?? "";
+        for (const line of lines) {
+          step.note(line.replace(/^\W*\S+:/, ""));
+          if (milestone.test(line)) progress.say(line.trim());
+        }
+      },
+    },
   );
-  const result = workloads === "all" ? "installed" : `skipped: ${chartsSkipped}`;
-  return {
-    kubeconfigFile,
-    changed,
-    releases: planned
-      .filter(isRelease)
-      .map(({ inputs }) => ({ ...releaseInputs.parse(inputs), result })),
-    phases: [["pulumi up", (Date.now() - began) / 1000]],
-  };
+  step.end();
+  const history = await pulumi(stack, ["stack", "history", "--json", "--page-size", "1"]);
+  const [latest] = JSON.parse(history) as { resourceChanges?: Record<string, number> }[];
+  return Object.entries(latest?.resourceChanges ?? {})
+    .filter(([kind, count]) => kind !== "same" && count > 0)
+    .map(([kind, count]) => `${count} resources: ${kind}`);
 }
 
-/** Waits until all apps answer their health checks and all nodes are Ready. */
-async function awaitRunning(client: ClusterClient, progress: Progress) {
+/**
+ * Asks for the guestbook as a browser does.
+ *
+ * @param login `user:password`; undefined if the stack has another kind of gate.
+ * @returns what was seen.
+ * @throws Error if the gate is open, or the app does not answer from its databases.
+ */
+async function tryGuestbook(apps: readonly LabApp[], login: string | undefined): Promise<string> {
+  const ingress = apps.find(({ name }) => name === "guestbook")?.ingress;
+  if (login === undefined) return "skipped: the guestbook's login; the stack has no basic auth";
+  if (ingress === undefined) throw new Error("the guestbook has no route through Traefik");
+  const { address, name } = ingress;
+  const [without, within] = await Promise.all([
+    askIngress(address, name),
+    askIngress(address, name, login),
+  ]);
+  const seen = `https://${name}/ at ${address}: ${without.status} without the login, ${within.status} with it`;
+  if (without.status !== 401 || !/counts visit \d/.test(within.body)) throw new Error(seen);
+  return `${seen}, from PostgreSQL and Valkey.`;
+}
+
+/** Waits until all nodes are Ready and all apps answer; throws what is wrong if they do not. */
+async function awaitRunning(lab: string, login: string | undefined, progress: Progress) {
   const step = progress.begin("waiting for the apps");
   const deadline = Date.now() + runningSeconds * 1000;
   for (;;) {
-    const [nodes, apps] = await Promise.all([nodeRows(client), appRows(client)]);
-    const done =
-      nodes.every(({ ready }) => ready) &&
-      apps.every(({ node, available }) => node !== "" && available);
-    if (done || Date.now() > deadline) {
+    try {
+      const [nodes, apps] = await Promise.all([listNodes(lab), listApps(lab)]);
+      const problems = [
+        ...nodes.filter(({ ready }) => !ready).map(({ name }) => `node ${name} is not Ready`),
+        ...apps.filter(({ isRunning }) => !isRunning).map(({ name }) => `${name} is not running`),
+      ];
+      if (problems.length > 0) throw new Error(problems.join("; "));
+      const seen = await tryGuestbook(apps, login);
       step.end();
-      return { nodes, apps };
+      return { nodes, apps, seen };
+    } catch (error) {
+      if (Date.now() > deadline) throw error;
+      step.note(error instanceof Error ? error.message : String(error));
+      await sleep(1000);
     }
-    await sleep(500);
   }
 }
 
-function releasesTable(releases: readonly ReleaseResult[]): string {
-  if (releases.length === 0) return "";
-  const rows = [...releases].sort((a, b) => (a.name < b.name ? -1 : 1));
-  return renderTable(
-    "Releases",
-    ["name", "namespace", "version", "result"],
-    rows.map(({ name, namespace, version, result }) => [name, namespace, version, result]),
+function tables(nodes: Awaited<ReturnType<typeof listNodes>>, apps: readonly LabApp[]): string {
+  const nodeRows = nodes.map(({ name, isServer, version, ready, voter }) => [
+    name,
+    isServer ? "server" : "agent",
+    version,
+    ready ? "Ready" : "NOT READY",
+    isServer ? (voter ? "voter" : "NO VOTER") : "-",
+  ]);
+  const appRows = apps.map(({ name, isStandIn, isRunning, own, ingress }) => [
+    name,
+    isStandIn ? "STAND-IN" : "real",
+    isRunning ? "running" : "NOT RUNNING",
+    own?.address ?? "-",
+    ingress?.name ?? "-",
+  ]);
+  return (
+    renderTable("Nodes", ["name", "role", "version", "ready", "etcd"], nodeRows) +
+    renderTable("Apps", ["name", "what", "state", "address", "host name"], appRows)
   );
 }
 
-function phasesTable(phases: LabRequest["phases"]): string {
-  const rows = phases.map(([name, seconds]) => [name, seconds.toFixed(1).padStart(7)]);
-  return renderTable("Seconds", ["phase", "seconds"], rows);
-}
-
 async function up(request: LabRequest): Promise<number> {
-  const { choices, started } = request;
+  const { lab, started } = request;
   const progress = createProgress(started, process.stdout);
+  progress.expect(request.expectedSeconds);
   try {
-    const work = choices.engine === "pulumi" ? runWithPulumi : runInProcess;
-    const { kubeconfigFile, releases, phases, changed } = await work(request, progress);
-    const client = createClient(readFileSync(kubeconfigFile, "utf8"));
-    const { nodes, apps } = await awaitRunning(client, progress);
+    const began = Date.now();
+    const stack = await stackOf(lab);
+    const overrides = { ...request.overrides, generations: labGenerations(lab) };
+    await configureStack(stack, labConfig(overrides, sshKeyPath(lab)), request.program);
+    const changes = [...request.done, ...(await deploy(stack, progress))];
+    const deployed = ["pulumi up", (Date.now() - began) / 1000] as const;
+    const outputs = await pulumi(stack, ["stack", "output", "--json", "--show-secrets"]);
+    const { kubeconfig, ingressPassword } = JSON.parse(outputs) as {
+      kubeconfig: string;
+      ingressPassword?: string;
+    };
+    writeFileSync(kubeconfigFile(lab), kubeconfig, { mode: 0o600 });
+    const { user } = readStackConfig(stack.name, stack.folder).platform.ingress.authentication;
+    const { nodes, apps, seen } = await awaitRunning(
+      lab,
+      ingressPassword && `${user}:${ingressPassword}`,
+      progress,
+    );
     progress.close();
-    const total = ["total", (Date.now() - started) / 1000] as const;
-    const problems = [
-      ...nodes.filter(({ ready }) => !ready).map(({ name }) => `node ${name} is not Ready`),
-      ...apps.filter(({ available }) => !available).map(({ name }) => `${name} is not running`),
-    ];
+    const phases = [...request.phases, deployed, ["total", (Date.now() - started) / 1000] as const];
+    const seconds = phases.map(([name, taken]) => [name, taken.toFixed(1).padStart(7)]);
     const voters = nodes.filter(({ voter }) => voter).length;
-    const changes = [...request.done, ...changed];
-    const summary = [
-      `${String(nodes.length)} nodes Ready, ${String(voters)} voting etcd members, ${String(apps.length)} media apps running.`,
+    const media = apps.filter(({ isMedia }) => isMedia).length;
+    const named = lab === "bramble-lab" ? "" : ` --name ${lab}`;
+    const lines = [
+      tables(nodes, apps) + renderTable("Seconds", ["phase", "seconds"], seconds),
+      `${nodes.length} nodes Ready, ${voters} voting etcd members, ${media} media apps running.`,
       changes.length === 0 ? "Nothing changed." : `Changed: ${changes.join("; ")}.`,
+      seen,
+      ...(ingressPassword
+        ? [`The password of ${user}: ./bramble lab run${named} secrets show ingressPassword`]
+        : []),
+      `The apps: ${pageAddress(lab)}\n`,
     ];
-    const sections = [
-      nodesTable(nodes),
-      releasesTable(releases),
-      appsTable(apps),
-      phasesTable([...request.phases, ...phases, total]),
-      `\n${problems.length > 0 ? problems.join("\n") : summary.join(" ")}\nThe apps: ${pageAddress(request.lab)}\n`,
-    ];
-    process.stdout.write(sections.join(""));
-    return problems.length > 0 ? 1 : 0;
+    process.stdout.write(lines.join("\n"));
+    return 0;
   } finally {
     progress.close();
   }
 }
 
 async function status(lab: string): Promise<number> {
-  const client = createClient(labKubeconfig(lab));
-  const [nodes, apps] = await Promise.all([nodeRows(client), appRows(client)]);
-  const page = `\nThe apps: ${pageAddress(lab)}\n`;
-  process.stdout.write(nodesTable(nodes) + appsTable(apps) + page);
+  const [nodes, apps] = await Promise.all([listNodes(lab), listApps(lab)]);
+  process.stdout.write(`${tables(nodes, apps)}\nThe apps: ${pageAddress(lab)}\n`);
   return 0;
-}
-
-const byName = (a: { readonly name: string }, b: { readonly name: string }): number =>
-  a.name < b.name ? -1 : 1;
-
-async function nodeRows(client: ClusterClient) {
-  const nodes = await client.list("v1", "Node");
-  return nodes
-    .map((node) => ({
-      name: node.metadata?.name ?? "",
-      isServer: "node-role.kubernetes.io/control-plane" in (node.metadata?.labels ?? {}),
-      version: node.status?.nodeInfo?.kubeletVersion ?? "",
-      ready: hasCondition(node, "Ready"),
-      voter: hasCondition(node, "EtcdIsVoter"),
-    }))
-    .sort(byName);
-}
-
-function nodesTable(rows: Awaited<ReturnType<typeof nodeRows>>): string {
-  return renderTable(
-    "Nodes",
-    ["name", "role", "version", "ready", "etcd"],
-    rows.map(({ name, isServer, version, ready, voter }) => [
-      name,
-      isServer ? "server" : "agent",
-      version,
-      ready ? "Ready" : "NOT READY",
-      isServer ? (voter ? "voter" : "NO VOTER") : "-",
-    ]),
-  );
-}
-
-const appNames: readonly string[] = mediaAppNames;
-
-/** The media apps, without their supporting tools. */
-async function appRows(client: ClusterClient) {
-  const byApp = async (kind: string): Promise<Map<string, ApiObject>> => {
-    const objects = await client.list("v1", kind, "media");
-    const present = objects.filter(({ metadata }) => metadata?.deletionTimestamp === undefined);
-    const appOf = ({ metadata }: ApiObject) => metadata?.labels?.["app.kubernetes.io/name"] ?? "";
-    return new Map(present.map((object) => [appOf(object), object]));
-  };
-  const [deployments, services, pods] = await Promise.all([
-    client.list("apps/v1", "Deployment", "media"),
-    byApp("Service"),
-    byApp("Pod"),
-  ]);
-  return deployments
-    .filter(({ metadata }) => appNames.includes(metadata?.name ?? ""))
-    .map((deployment) => {
-      const name = deployment.metadata?.name ?? "";
-      const service = services.get(name);
-      const pod = pods.get(name);
-      return {
-        name,
-        requested: service?.metadata?.annotations?.["metallb.io/loadBalancerIPs"] ?? "",
-        assigned: service?.status?.loadBalancer?.ingress?.[0]?.ip ?? "",
-        node: pod?.spec?.nodeName ?? "",
-        pod: pod?.status?.phase ?? "none",
-        available: isAvailable(deployment),
-      };
-    })
-    .sort(byName);
-}
-
-function appsTable(rows: Awaited<ReturnType<typeof appRows>>): string {
-  return renderTable(
-    "Media apps",
-    ["name", "requested", "assigned", "pod", "node"],
-    rows.map(({ name, requested, assigned, node, pod }) => [
-      name,
-      requested === "" ? "-" : requested,
-      assigned !== "" ? assigned : requested === "" ? "-" : "not yet",
-      pod,
-      node === "" ? "none" : node,
-    ]),
-  );
 }
 
 runMain(([command, argument = ""]) =>

@@ -1,15 +1,19 @@
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
-import { parse, stringify } from "yaml";
+import { existsSync, readFileSync } from "node:fs";
+import { mergeValues } from "../components/helm/mergeValues";
 import type { SecretName } from "../config/secrets";
-import { readValue } from "../config/parse";
 import {
+  readStackConfig,
   type InProcessConfig,
   projectName,
   readStackFile,
-  stackFilePath,
 } from "../operations/lib/stackFile";
 import { stackFolder } from "./folders";
 import { type LabHost, type LabHostSpec, sshKeyPath } from "./hosts";
+import { keptChoices } from "./choices";
+import { guestbook } from "./guestbook/app";
+import { chartImages, oryImages } from "./images/images";
+import { installEngine } from "./pulumi/engine";
+import { type LabStack, stackFileOf } from "./pulumi/stack";
 
 /** The stack that the lab runs. */
 export const labStack = "local";
@@ -29,10 +33,12 @@ export interface LabOverrides {
   /** The `generation` of hosts by name. */
   readonly generations?: ReadonlyMap<string, number | undefined>;
   /**
-   * Workloads to deploy. `without charts`: the lab has no images for them; its apps start at once
-   * instead of in waves.
+   * Workloads to deploy. `packaged`: those that the lab has its own images of; the media apps start
+   * at once instead of in waves.
    */
-  readonly workloads: "all" | "without charts" | "none";
+  readonly workloads: "all" | "packaged" | "none";
+  /** `charts.mirror`. Default: that of the stack file. */
+  readonly charts?: string | undefined;
   /** Mirror of all image registries. Default: nodes pull from the registries themselves. */
   readonly registry?: string | undefined;
 }
@@ -59,19 +65,51 @@ function kubeletArguments(): string[] {
   return existsSync("/sys/fs/cgroup/cgroup.controllers") ? [] : ["fail-cgroupv1=false"];
 }
 
-/**
- * Keys of `bramble:platform` that enable its parts. Without charts nothing sends traces, and the
- * volume for traces would prevent its host from being rebuilt.
- */
-const platformSwitches = [
-  "traefik",
-  "metallb",
-  "certManager",
-  "monitoring",
-  "logging",
-  "tracing",
-  "argocd",
-];
+const off = { enabled: false };
+
+/** The parts of the platform whose programs are in no package. */
+export const unpackaged = {
+  certManager: off,
+  monitoring: off,
+  logging: off,
+  tracing: off,
+  argocd: off,
+};
+
+const tagged = ({ tag }: { readonly tag: string }) => ({ values: { image: { tag } } });
+
+/** Values that fit the charts, real or minimal, to the lab's images. */
+export const packagedValues = {
+  platform: {
+    traefik: {
+      values: {
+        image: { tag: chartImages.traefik.tag },
+        // Options of a newer Traefik than conda-forge has.
+        accessLog: { fields: { queryParameters: { defaultMode: null } } },
+        providers: { kubernetesCRD: { defaultTLSResourcesNamespace: "" } },
+      },
+    },
+  },
+  services: {
+    valkey: tagged(chartImages.valkey),
+    hydra: tagged(oryImages.hydra.replaces),
+    oathkeeper: tagged(oryImages.oathkeeper.replaces),
+  },
+};
+
+/** What each choice of workloads changes in the stack file. */
+const changes: Readonly<Record<LabOverrides["workloads"], Fields>> = {
+  all: {},
+  packaged: mergeValues(packagedValues, {
+    platform: unpackaged,
+    media: { awaitReady: false },
+  }),
+  none: {
+    platform: { ...unpackaged, traefik: off, metallb: off },
+    media: off,
+    ops: { statusPage: off },
+  },
+};
 
 /** Returns the config of the stack file with the host keys, SSH key and k3s of the lab. */
 export function labConfig(overrides: LabOverrides, sshKeyFile: string): InProcessConfig {
@@ -79,15 +117,9 @@ export function labConfig(overrides: LabOverrides, sshKeyFile: string): InProces
     sshPrivateKey: readFileSync(sshKeyFile, "utf8"),
   };
   const { config, secretKeys } = readStackFile(labStack, secrets);
-  const { hosts, k3s, generations, workloads, registry } = overrides;
+  const { hosts, k3s, generations, workloads, registry, charts } = overrides;
   const arch = process.arch === "arm64" ? "arm64" : "amd64";
-  const part = (name: string) => parsed(config, name) as Fields;
-  const off = workloads === "none" ? { enabled: false } : undefined;
-  const platform = part("platform");
-  const platformOff = platformSwitches.map((name) => [
-    name,
-    { ...(platform[name] as Fields | undefined), enabled: false },
-  ]);
+  const hasIngress = workloads !== "none" && readStackConfig(labStack).platform.traefik.enabled;
   const values: Fields = {
     hosts: (parsed(config, "hosts") as LabHostSpec[]).map((row) => ({
       ...row,
@@ -95,54 +127,33 @@ export function labConfig(overrides: LabOverrides, sshKeyFile: string): InProces
       generation: generations?.get(row.name),
     })),
     k3s: {
-      ...part("k3s"),
       version: k3s.version,
       airGapDirectory: k3s.directory,
       kubeletArgs: kubeletArguments(),
       registries: registry && { mirrors: { "*": { endpoints: [registry] } } },
       checksums: k3s.sha256 === undefined ? undefined : { [arch]: k3s.sha256 },
     },
-    media: { ...part("media"), awaitReady: workloads === "all", ...off },
-    ops: {
-      ...part("ops"),
-      ...(off && { statusPage: off }),
-      ...(registry && { probes: { internet: [] } }),
-    },
-    platform: workloads === "all" ? platform : Object.fromEntries(platformOff),
+    ...(registry && { ops: { probes: { internet: [] } } }),
+    ...(hasIngress && { apps: { guestbook } }),
+    ...(charts && { charts: { mirror: charts } }),
   };
-  const changed = Object.entries(values).map(([name, value]): [string, string] => [
-    stackKey(name),
-    JSON.stringify(value),
-  ]);
+  const wanted = mergeValues(values, changes[workloads]);
+  const before = Object.fromEntries(
+    Object.keys(wanted).map((name) => [name, parsed(config, name)]),
+  );
+  const changed = Object.entries(mergeValues(before, wanted)).map(
+    ([name, value]): [string, string] => [stackKey(name), JSON.stringify(value)],
+  );
   return { config: { ...config, ...Object.fromEntries(changed) }, secretKeys };
 }
 
-interface StackFile {
-  readonly encryptionsalt?: string;
-  readonly config?: Readonly<Record<string, unknown>> | null;
-}
-
-/** Reads the lab's own stack file; empty before the first `up`. */
-export function labStackFile(lab: string): StackFile {
-  const file = stackFilePath(labStack, stackFolder(lab));
-  return existsSync(file) ? ((parse(readFileSync(file, "utf8")) as StackFile | null) ?? {}) : {};
-}
-
-/**
- * Writes the lab's own stack file, which `bramble` commands read and change. Plain-text secrets are
- * left out; secrets encrypted by the Pulumi CLI are kept.
- */
-export function writeLabStack(lab: string, { config, secretKeys }: InProcessConfig): void {
-  const folder = stackFolder(lab);
-  mkdirSync(folder, { recursive: true, mode: 0o700 });
-  const before = labStackFile(lab);
-  const isSecret = ([key]: readonly [string, unknown]): boolean => secretKeys.includes(key);
-  const encrypted = Object.entries(before.config ?? {}).filter(isSecret);
-  const clear = Object.entries(config)
-    .filter((entry) => !isSecret(entry))
-    .map(([key, text]): [string, unknown] => [key, readValue(text)]);
-  const content = { ...before, config: Object.fromEntries([...clear, ...encrypted]) };
-  writeFileSync(stackFilePath(labStack, folder), stringify(content), { mode: 0o600 });
+/** The stack of a running lab. */
+export async function stackOf(lab: string): Promise<LabStack> {
+  return {
+    folder: stackFolder(lab),
+    name: labStack,
+    engine: await installEngine(keptChoices(lab).engine),
+  };
 }
 
 /** Reads the config of the lab's own stack file and adds the SSH key. */
@@ -153,7 +164,8 @@ export function readLabStack(lab: string): InProcessConfig {
 
 /** Returns the `generation` of each host, which a drill may have incremented. */
 export function labGenerations(lab: string): Map<string, number | undefined> {
-  const rows = labStackFile(lab).config?.["bramble:hosts"] as
-    { name: string; generation?: number }[] | undefined;
+  const rows = stackFileOf({ folder: stackFolder(lab), name: labStack }).config?.[
+    "bramble:hosts"
+  ] as { name: string; generation?: number }[] | undefined;
   return new Map((rows ?? []).map(({ name, generation }) => [name, generation]));
 }

@@ -27,7 +27,7 @@ jobs:
   ci:
     name: Node ${{ matrix.node }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 40
+    timeout-minutes: 90
     strategy:
       fail-fast: false
       matrix:
@@ -35,10 +35,13 @@ jobs:
     steps:
       - uses: actions/checkout@v5
         with:
+          # A test updates from an earlier release.
+          fetch-depth: 0
           persist-credentials: false
+      - uses: mamba-org/setup-micromamba@v2
       - uses: actions/setup-node@v5
         with:
           node-version: ${{ matrix.node }}
       # As root: it installs system packages, and the lab's hosts are made of namespaces.
-      - name: Every tier
+      - name: Checks and tiers
         run: sudo env "PATH=$PATH" bash .ci/run

@@ -30,6 +30,9 @@ mount_disk() {
     -o "lowerdir=$lower,upperdir=$disk/upper,workdir=$disk/work" "$root"
   # containerd's and podman's overlays cannot lie on another overlay.
   mount --bind "$disk/var-lib" "$root/var/lib"
+  # The programs that the stand-in for k3s starts.
+  mkdir -p "$lower/../hosts" "$root/usr/lib/lab"
+  bind_read_only "$lower/../hosts" "$root/usr/lib/lab"
 }
 
 # The machine's own settings stay out of reach; what host scripts and kubelet set are plain files,

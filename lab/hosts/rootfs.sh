@@ -23,7 +23,7 @@ packages=(
   podman netavark aardvark-dns apache2-utils busybox-static age rclone docker-registry
   nut-client nut-server
   # A real k3s brings its own; the stand-in uses Debian's.
-  runc containernetworking-plugins ipset
+  containerd runc containernetworking-plugins ipset
   # For hosts that boot from a card. Scripts must not need the Python that comes with them.
   cloud-init
 )
@@ -83,7 +83,7 @@ for unit in \
   systemd-firstboot.service systemd-networkd-wait-online.service \
   apt-daily.timer apt-daily-upgrade.timer e2scrub_all.timer e2scrub_reap.service \
   fstrim.timer podman-auto-update.timer podman-auto-update.service dpkg-db-backup.timer \
-  docker-registry.service; do
+  docker-registry.service containerd.service; do
   ln -sf /dev/null "$root/etc/systemd/system/$unit"
 done
 ln -sf /lib/systemd/system/multi-user.target "$root/etc/systemd/system/default.target"

@@ -1,12 +1,15 @@
 import { type Image, images } from "../../catalogue/images";
 import { type MediaAppRow, mediaApps, seerr } from "../../catalogue/media";
 import type { ServiceName } from "../../catalogue/services";
-import { type LayerName, ory, scriptsFolder } from "./layers";
+import { modules, moduleVersion } from "../goPrograms";
+import { condaVersions, type LayerName, ory, scriptsFolder } from "./layers";
 
 /** An image that the lab assembles in place of a real one. */
 export interface LabImage {
   /** The image that it replaces. */
   readonly replaces: Image;
+  /** Whether a small server answers in place of the real program. */
+  readonly isStandIn?: true;
   readonly layers: readonly LayerName[];
   readonly entrypoint: readonly string[];
   /** More of its configuration, such as `User`. */
@@ -17,6 +20,7 @@ function mediaApp({ name, image, configPath, ports }: MediaAppRow): LabImage {
   const settings = [name, configPath, String(ports[0].number)];
   return {
     replaces: image,
+    isStandIn: true,
     layers: ["base", "node", "apps"],
     entrypoint: ["node", `${scriptsFolder}/lab/images/apps/main.ts`, ...settings],
   };
@@ -28,37 +32,57 @@ function answerer(replaces: Image, port: number): LabImage {
   const script = `process.on("SIGTERM", () => process.exit());
 const text = "In the lab, nothing but this line stands in for ${replaces.repository}.";
 require("http").createServer((_, answer) => answer.end(text)).listen(${portText})`;
-  return { replaces, layers: ["base", "node"], entrypoint: ["node", "--eval", script, "--"] };
+  return {
+    replaces,
+    isStandIn: true,
+    layers: ["base", "node"],
+    entrypoint: ["node", "--eval", script, "--"],
+  };
 }
 
-/** What the pod that stands in for a database cluster of CloudNativePG runs, in its image. */
-export const postgresCommand = ["node", `${scriptsFolder}/lab/images/apps/postgres.ts`];
+/** The images of charts, in the versions that packages have. */
+export const chartImages = {
+  traefik: { repository: "docker.io/traefik", tag: `v${condaVersions.traefik}` },
+  valkey: { repository: "docker.io/valkey/valkey", tag: condaVersions.valkey },
+  cloudNativePg: {
+    repository: "ghcr.io/cloudnative-pg/cloudnative-pg",
+    tag: moduleVersion(modules.cloudNativePg).slice(1),
+  },
+} satisfies Record<string, Image>;
 
-/** The image of the pod that stands in for Valkey. */
-export const valkey: Image = { repository: "docker.io/valkey/valkey", tag: "9.0.1" };
+const metallb = (name: "controller" | "speaker"): LabImage => ({
+  replaces: { repository: `quay.io/metallb/${name}`, tag: moduleVersion(modules.metallb) },
+  layers: [name],
+  entrypoint: [`/${name}`],
+});
 
-/**
- * All images that the lab has without a registry to pull from. The others belong to charts, which
- * the lab skips then.
- */
+/** Like Kubernetes' own pause container, it ends when it is told to. */
+const pause = ["sh", "-c", "trap 'exit 0' TERM INT; sleep infinity & wait"];
+
+const databases = ["base", "node", "debian", "databases"] as const;
+
+/** All images that the lab has without a registry to pull from. Those that need compiling come last. */
 export const labImages: readonly LabImage[] = [
   ...[...Object.values(mediaApps), seerr].map(mediaApp),
-  { replaces: images.pause, layers: ["base"], entrypoint: ["sleep", "infinity"] },
+  { replaces: images.pause, layers: ["base"], entrypoint: pause },
   { replaces: images.busybox, layers: ["base"], entrypoint: ["sh"] },
   { replaces: images.node, layers: ["base", "node"], entrypoint: ["node"] },
   { replaces: images.restic, layers: ["backup"], entrypoint: ["restic"] },
   { replaces: images.python, layers: ["backup"], entrypoint: ["python3"] },
-  {
-    replaces: images.postgres,
-    layers: ["databases", "node", "apps"],
-    entrypoint: [],
-  },
-  { replaces: valkey, layers: ["databases"], entrypoint: ["redis-server"] },
+  { replaces: images.postgres, layers: databases, entrypoint: [] },
+  { replaces: chartImages.valkey, layers: databases, entrypoint: ["valkey-server"] },
+  { replaces: chartImages.traefik, layers: ["base", "traefik"], entrypoint: ["traefik"] },
+  // For a chart from a directory, the Job that applies CRDs needs only a shell of this image.
+  { replaces: images.helm, layers: ["base"], entrypoint: ["sh"] },
+  { replaces: images.kubectl, layers: ["base", "kubectl"], entrypoint: ["kubectl"] },
   answerer(images.blackboxExporter, 9115),
   answerer(images.exportarr, 0),
   answerer(images.gatus, 8080),
   answerer(images.jaeger, 13133),
   answerer(images.qbittorrentExporter, 0),
+  metallb("controller"),
+  metallb("speaker"),
+  { replaces: chartImages.cloudNativePg, layers: ["manager"], entrypoint: ["/manager"] },
 ];
 
 /** An image of Ory's, with the newest version that can be built. */

@@ -1,9 +1,11 @@
-import { createHash } from "node:crypto";
 import { copyFileSync, cpSync, existsSync, mkdirSync, readdirSync, readFileSync } from "node:fs";
-import { renameSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
-import { join, relative } from "node:path";
+import { rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { projectDirectory } from "../../operations/lib/stackFile";
-import { cacheFolder } from "../folders";
+import { images } from "../../catalogue/images";
+import { cached, digestOf, folderFor } from "../cache";
+import { condaFolder, installKubernetes, kubernetesFolder } from "../conda";
+import { buildTools, toolsFolder } from "../goPrograms";
 import { buildGoModule, builtPrograms, type GoModule } from "../goModules";
 import { debianFolder } from "../hosts";
 import { fullOutputOf } from "../programs";
@@ -57,8 +59,15 @@ export const ory = {
 /** Where images have the project's scripts that stand in for the media apps. */
 export const scriptsFolder = "/bramble";
 
-/** Where Debian has the programs of its PostgreSQL. */
-export const postgresPrograms = "/usr/lib/postgresql/15/bin";
+/** Where images have packages of conda-forge. */
+export const condaPrefix = "/opt/conda";
+
+/** Versions of the programs from conda-forge. */
+export const condaVersions = {
+  traefik: "3.7.1",
+  valkey: "9.1.0",
+  postgres: images.postgres.tag.replace(/-.*/, ""),
+} as const;
 
 /** Where images have the apps of the reference platform. */
 export const platformFolder = "/srv";
@@ -69,13 +78,11 @@ const scriptSources = ["lab/images/apps", "components/workload/wiring"];
 
 /** Removes what no container needs, and adds what packages only create when they are installed. */
 const tidy = `cd "$1"
-find usr/share -mindepth 1 -maxdepth 1 ! -name postgresql ! -name zoneinfo -exec rm -rf {} +
-rm -rf usr/lib/*/gconv usr/lib/*/perl* dev etc var
-# PostgreSQL's compiler of queries, which is half of its size.
-rm -rf usr/lib/*/libLLVM* usr/lib/*/libz3* usr/lib/postgresql/*/lib/bitcode usr/lib/postgresql/*/lib/llvm*
+find usr/share -mindepth 1 -maxdepth 1 ! -name zoneinfo -exec rm -rf {} +
+rm -rf usr/lib/*/gconv dev etc var
 mkdir -p etc proc sys dev run tmp
 chmod 1777 tmp
-printf 'root:x:0:0::/:/bin/sh\\nnobody:x:65534:65534::/:/bin/false\\n' >etc/passwd
+printf 'root:x:0:0::/:/bin/sh\\npostgres:x:26:26::/:/bin/sh\\nnobody:x:65534:65534::/:/bin/false\\n' >etc/passwd
 printf 'root:x:0:\\nnogroup:x:65534:\\n' >etc/group
 chroot . /bin/busybox --install -s /bin`;
 
@@ -104,12 +111,37 @@ function fromGo(module: GoModule): Recipe {
   };
 }
 
-const contentOf = (folder: string) =>
-  readdirSync(join(projectDirectory, folder), { recursive: true, withFileTypes: true })
-    .filter((entry) => entry.isFile())
-    .map(({ parentPath, name }) => relative(projectDirectory, join(parentPath, name)))
-    .sort()
-    .map((file) => [file, readFileSync(join(projectDirectory, file), "utf8")]);
+function fromConda(...packages: readonly string[]): Recipe {
+  return {
+    inputs: () => packages,
+    fill: async (root) => {
+      const folder = join(root, condaPrefix);
+      await condaFolder(folder, "--relocate-prefix", condaPrefix, ...packages);
+      for (const unused of ["conda-meta", "include", "share/doc", "share/man", "share/terminfo"]) {
+        rmSync(join(folder, unused), { recursive: true, force: true });
+      }
+    },
+  };
+}
+
+/** A program from a folder in the cache, and links to it. */
+function fromCache(
+  folder: () => string,
+  build: () => Promise<string>,
+  file: string,
+  ...[path, ...links]: [string, ...string[]]
+): Recipe {
+  return {
+    inputs: () => [folder(), file, path, links],
+    fill: async (root) => {
+      mkdirSync(dirname(join(root, path)), { recursive: true });
+      copyFileSync(join(await build(), file), join(root, path));
+      for (const link of links) symlinkSync(path, join(root, link));
+    },
+  };
+}
+
+const contentOf = (folder: string) => digestOf(join(projectDirectory, folder));
 
 const recipes = {
   /** A shell, and the libraries of Node.js. */
@@ -140,7 +172,23 @@ const recipes = {
   },
   /** Tools of the apps' backups. */
   backup: fromDebian("restic", "python3", "openssh-client"),
-  databases: fromDebian("postgresql", "redis-server", "findutils", "tar"),
+  /** What PostgreSQL's image has of Debian. */
+  debian: fromDebian("findutils", "tar", "perl-base", "libc-bin"),
+  databases: fromConda(
+    `postgresql=${condaVersions.postgres}`,
+    `valkey-server=${condaVersions.valkey}`,
+  ),
+  traefik: fromConda("--no-deps", `traefik=${condaVersions.traefik}`),
+  kubectl: fromCache(kubernetesFolder, installKubernetes, "kubectl", "/usr/local/bin/kubectl"),
+  controller: fromCache(toolsFolder, buildTools, "bin/controller", "/controller"),
+  speaker: fromCache(toolsFolder, buildTools, "bin/speaker", "/speaker"),
+  manager: fromCache(
+    toolsFolder,
+    buildTools,
+    "bin/manager",
+    `/operator/manager_${process.arch === "arm64" ? "arm64" : "amd64"}`,
+    "/manager",
+  ),
   hydra: fromGo(ory.hydra),
   oathkeeper: fromGo(ory.oathkeeper),
   /** The apps of the reference platform with their packages, each with itself as its folder `app`. */
@@ -160,42 +208,27 @@ const recipes = {
 
 export type LayerName = keyof typeof recipes;
 
-const sha256 = (file: string): string =>
-  `sha256:${createHash("sha256").update(readFileSync(file)).digest("hex")}`;
+const sha256 = (file: string): string => `sha256:${digestOf(file)}`;
 
 /** Returns a layer. It is built on first use and cached until its recipe changes. */
 export async function buildLayer(name: LayerName, log: Log): Promise<Layer> {
   const { inputs, fill }: Recipe = recipes[name];
-  const recipe = createHash("sha256").update(JSON.stringify(inputs())).digest("hex");
-  const folder = join(cacheFolder(), `layer-${name}-${recipe.slice(0, 12)}`);
-  const description = join(folder, "layer.json");
-  if (!existsSync(description)) {
-    const partial = `${folder}.${String(process.pid)}`;
+  const folder = folderFor(`layer-${name}`, inputs());
+  await cached(folder, async (partial) => {
     const root = join(partial, "root");
     const archive = join(partial, "layer.tar");
-    try {
-      mkdirSync(root, { recursive: true });
-      await fill(root, log);
-      const options = ["--sort=name", "--mtime=@0", "--owner=0", "--group=0", "--numeric-owner"];
-      await fullOutputOf("tar", [
-        "-c",
-        ...options,
-        `--file=${archive}`,
-        `--directory=${root}`,
-        ".",
-      ]);
-      const diffId = sha256(archive);
-      // Every host writes the layer to its disk, packed and unpacked: pack it, but fast.
-      await fullOutputOf("zstd", ["--quiet", "-1", "--rm", archive]);
-      const packed = `${archive}.zst`;
-      const { size } = statSync(packed);
-      const layer = { file: join(folder, "layer.tar.zst"), size, digest: sha256(packed), diffId };
-      writeFileSync(join(partial, "layer.json"), JSON.stringify(layer));
-      rmSync(root, { recursive: true });
-      if (!existsSync(folder)) renameSync(partial, folder);
-    } finally {
-      rmSync(partial, { recursive: true, force: true });
-    }
-  }
-  return JSON.parse(readFileSync(description, "utf8")) as Layer;
+    mkdirSync(root, { recursive: true });
+    await fill(root, log);
+    const options = ["--sort=name", "--mtime=@0", "--owner=0", "--group=0", "--numeric-owner"];
+    await fullOutputOf("tar", ["-c", ...options, `--file=${archive}`, `--directory=${root}`, "."]);
+    const diffId = sha256(archive);
+    // Every host writes the layer to its disk, packed and unpacked: pack it, but fast.
+    await fullOutputOf("zstd", ["--quiet", "-1", "--rm", archive]);
+    const packed = `${archive}.zst`;
+    const { size } = statSync(packed);
+    const layer = { file: join(folder, "layer.tar.zst"), size, digest: sha256(packed), diffId };
+    writeFileSync(join(partial, "layer.json"), JSON.stringify(layer));
+    rmSync(root, { recursive: true });
+  });
+  return JSON.parse(readFileSync(join(folder, "layer.json"), "utf8")) as Layer;
 }

@@ -6,7 +6,7 @@ import { labFolder } from "../folders";
 import { rootFileSystem } from "../hosts";
 import { startService } from "../services";
 import { type LabImage, labImages } from "./images";
-import { buildLayer, type Layer, type LayerName, postgresPrograms } from "./layers";
+import { buildLayer, type Layer, type LayerName, condaPrefix } from "./layers";
 
 /** Where the hosts of a lab pull its images from. */
 export const registryUrl = "http://10.77.0.1:5000";
@@ -56,7 +56,7 @@ export async function storeImages(lab: string, images: readonly LabImage[]): Pro
       os: "linux",
       config: {
         Env: [
-          `PATH=${postgresPrograms}:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin`,
+          `PATH=${condaPrefix}/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin`,
         ],
         Entrypoint: image.entrypoint,
         ...image.config,

@@ -23,7 +23,7 @@ func issueCertificates(settings settings) error {
 	names := append([]string{
 		"kubernetes", "kubernetes.default", "kubernetes.default.svc",
 		"kubernetes.default.svc.cluster.local", "localhost", settings.nodeName,
-		"127.0.0.1", "::1", settings.address, first.String(),
+		"127.0.0.1", apiAddress, "::1", settings.address, first.String(),
 	}, settings.config.list("tls-san")...)
 	etcdNames := []string{"localhost", "127.0.0.1", "::1", settings.address, settings.nodeName}
 	requests := map[string]map[string]leaf{
@@ -52,7 +52,7 @@ func issueCertificates(settings settings) error {
 		}
 	}
 	for _, name := range []string{"admin", "controller", "scheduler"} {
-		content, err := kubeconfig(ownAPI, p.tls("server-ca.crt"), p.tls("client-"+name))
+		content, err := kubeconfig("https://"+apiAddress+":6443", p.tls("server-ca.crt"), p.tls("client-"+name))
 		if err != nil {
 			return err
 		}

@@ -5,16 +5,12 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"runtime/debug"
 	"time"
 
 	"go.uber.org/zap"
 	"google.golang.org/grpc/grpclog"
 	"k8s.io/klog/v2"
 )
-
-// memoryTarget makes the collector work harder from there on: three servers share one machine.
-const memoryTarget = 600 << 20
 
 // logf writes one line in the shape of k3s's own log.
 func logf(level, format string, arguments ...any) {
@@ -24,7 +20,6 @@ func logf(level, format string, arguments ...any) {
 
 // quieten leaves warnings and errors of Kubernetes in the log, which is enough to find a fault.
 func quieten() {
-	debug.SetMemoryLimit(memoryTarget)
 	flags := flag.NewFlagSet("klog", flag.ContinueOnError)
 	klog.InitFlags(flags)
 	for name, value := range map[string]string{

@@ -1,5 +1,5 @@
-// Command k3s is the lab's stand-in for k3s: upstream Kubernetes and etcd in one process, behind
-// k3s's command line, configuration file and paths. It is not k3s and says so.
+// Command k3s is the lab's stand-in for k3s: it starts upstream Kubernetes and etcd behind k3s's
+// command line, configuration file and paths. It is not k3s and says so.
 package main
 
 import (
@@ -7,8 +7,6 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-
-	"k8s.io/component-base/version"
 )
 
 // usage lists what exists; anything else k3s can do is refused, never imitated.
@@ -60,18 +58,13 @@ func run(args []string) error {
 		return checkConfig()
 	case "--version", "-v":
 		fmt.Printf("stand-in %s (upstream Kubernetes %s, not k3s)\n",
-			gitVersion(), strings.SplitN(gitVersion(), "+", 2)[0])
+			version, strings.SplitN(version, "+", 2)[0])
 		return nil
 	case "help", "--help", "-h":
 		fmt.Println(usage)
 		return nil
 	}
 	return fmt.Errorf("the stand-in has no command %q: only a real k3s release does", command)
-}
-
-// gitVersion is the Kubernetes version with the suffix of a k3s release, set when linking.
-func gitVersion() string {
-	return version.Get().GitVersion
 }
 
 func checkConfig() error {

@@ -2,15 +2,12 @@ package main
 
 import (
 	"bytes"
-	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"sync"
 	"time"
 
@@ -19,9 +16,6 @@ import (
 	"github.com/cloudnativelabs/kube-router/v2/pkg/options"
 	"github.com/vishvananda/netlink"
 	corev1 "k8s.io/api/core/v1"
-	discoveryv1 "k8s.io/api/discovery/v1"
-	"k8s.io/apimachinery/pkg/api/equality"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/client-go/informers"
 	"k8s.io/client-go/kubernetes"
@@ -31,12 +25,6 @@ import (
 const (
 	defaultPodRange     = "10.42.0.0/16"
 	defaultServiceRange = "10.43.0.0/16"
-	// uplink is the only interface of a lab host.
-	uplink = "eth0"
-	// serviceLabel marks the addresses of Services on it.
-	serviceLabel = uplink + ":service"
-	// requestedAddress is where Bramble asks MetalLB for an address.
-	requestedAddress = "metallb.io/loadBalancerIPs"
 )
 
 const cniForm = `{"cniVersion": "1.0.0", "name": "cbr0", "plugins": [
@@ -69,7 +57,7 @@ func clusterDNS(config Config) (string, error) {
 }
 
 // startNetwork gives pods addresses and routes, enforces network policies, and keeps what this node
-// does for Services and claims in step with the cluster.
+// does for claims in step with the cluster.
 func (a *agent) startNetwork(
 	ctx context.Context, client kubernetes.Interface, node *corev1.Node,
 ) error {
@@ -154,8 +142,7 @@ type clusterView struct {
 // prepare registers what the node follows; the returned function acts on it until the end.
 func (v clusterView) prepare() func(context.Context) {
 	core := v.factory.Core().V1()
-	nodes, services := core.Nodes().Lister(), core.Services().Lister()
-	endpointSlices := v.factory.Discovery().V1().EndpointSlices().Lister()
+	nodes := core.Nodes().Lister()
 	volumes := localVolumes{
 		client: v.client, node: v.agent.name, folder: filepath.Join(v.agent.paths.data, "storage"),
 		claims: core.PersistentVolumeClaims().Lister(), volumes: core.PersistentVolumes().Lister(),
@@ -168,25 +155,6 @@ func (v clusterView) prepare() func(context.Context) {
 				continue
 			}
 			v.routeTo(known)
-			all, err := services.List(labels.Everything())
-			if err != nil {
-				continue
-			}
-			mine := map[string]*corev1.Service{}
-			for _, service := range all {
-				address := service.Annotations[requestedAddress]
-				if service.Spec.Type != corev1.ServiceTypeLoadBalancer || address == "" {
-					continue
-				}
-				endpoints, err := endpointSlices.EndpointSlices(service.Namespace).List(
-					labels.SelectorFromSet(labels.Set{discoveryv1.LabelServiceName: service.Name}))
-				if err == nil && announcer(service, known, endpoints) == v.agent.name {
-					mine[address] = service
-				}
-			}
-			if err := v.announce(ctx, mine); err != nil {
-				logf("warning", "addresses of Services: %v", err)
-			}
 		}
 	}
 }
@@ -212,79 +180,4 @@ func addressOf(node *corev1.Node) net.IP {
 		}
 	}
 	return nil
-}
-
-// announcer is the first Ready node that may take a Service's traffic, as MetalLB chooses one.
-func announcer(
-	service *corev1.Service, nodes []*corev1.Node, endpoints []*discoveryv1.EndpointSlice,
-) string {
-	serving := map[string]bool{}
-	for _, slice := range endpoints {
-		for _, endpoint := range slice.Endpoints {
-			ready := endpoint.Conditions.Ready == nil || *endpoint.Conditions.Ready
-			if endpoint.NodeName != nil && ready {
-				serving[*endpoint.NodeName] = true
-			}
-		}
-	}
-	local := service.Spec.ExternalTrafficPolicy == corev1.ServiceExternalTrafficPolicyLocal
-	able := slices.DeleteFunc(slices.Clone(nodes), func(node *corev1.Node) bool {
-		return !isReady(node) || local && !serving[node.Name]
-	})
-	if len(able) == 0 {
-		return ""
-	}
-	return slices.MinFunc(able, func(a, b *corev1.Node) int { return cmp.Compare(a.Name, b.Name) }).Name
-}
-
-func isReady(node *corev1.Node) bool {
-	return slices.ContainsFunc(node.Status.Conditions, func(condition corev1.NodeCondition) bool {
-		return condition.Type == corev1.NodeReady && condition.Status == corev1.ConditionTrue
-	})
-}
-
-// announce gives the host the addresses of these Services, and takes away those of others.
-func (v clusterView) announce(ctx context.Context, mine map[string]*corev1.Service) error {
-	link, err := netlink.LinkByName(uplink)
-	if err != nil {
-		return err
-	}
-	present, err := netlink.AddrList(link, netlink.FAMILY_V4)
-	if err != nil {
-		return err
-	}
-	held := map[string]bool{}
-	for _, address := range present {
-		if address.Label != serviceLabel {
-			continue
-		}
-		held[address.IP.String()] = true
-		if mine[address.IP.String()] == nil {
-			err = errors.Join(err, netlink.AddrDel(link, &address))
-		}
-	}
-	for text, service := range mine {
-		if !held[text] {
-			address, problem := netlink.ParseAddr(text + "/32")
-			if problem == nil {
-				address.Label = serviceLabel
-				problem = netlink.AddrReplace(link, address)
-				// Tells the others to forget the host that had it before.
-				go func() {
-					_ = exec.Command("busybox", "arping", "-U", "-c", "2", "-I", uplink, text).Run()
-				}()
-			}
-			err = errors.Join(err, problem)
-		}
-		changed := service.DeepCopy()
-		// With the mode that the API adds by itself: without it every look would write again.
-		mode := corev1.LoadBalancerIPModeVIP
-		changed.Status.LoadBalancer.Ingress = []corev1.LoadBalancerIngress{{IP: text, IPMode: &mode}}
-		if !equality.Semantic.DeepEqual(changed.Status, service.Status) {
-			_, problem := v.client.CoreV1().Services(service.Namespace).UpdateStatus(
-				ctx, changed, metav1.UpdateOptions{})
-			err = errors.Join(err, problem)
-		}
-	}
-	return err
 }

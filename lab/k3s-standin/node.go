@@ -2,54 +2,37 @@ package main
 
 import (
 	"context"
-	"embed"
 	"errors"
 	"fmt"
+	"net"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"strings"
-	"syscall"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/kubernetes"
-	logsapi "k8s.io/component-base/logs/api/v1"
-	proxy "k8s.io/kubernetes/cmd/kube-proxy/app"
-	kubelet "k8s.io/kubernetes/cmd/kubelet/app"
 )
-
-// bundled holds containerd and its shim, which lab/standin.ts builds first.
-//
-//go:embed all:bundled
-var bundled embed.FS
 
 const containerdSocket = "/run/k3s/containerd/containerd.sock"
 
 // The lab's registry stands in for the registries of the internet, which cannot be reached.
-const labRegistry = `server = "http://10.77.0.1:5000"
-[host."http://10.77.0.1:5000"]
-capabilities = ["pull", "resolve"]
-`
-
-const containerdForm = `version = 3
-imports = [%q]
+const containerdForm = `version = 2
 root = %q
 state = "/run/k3s/containerd"
-disabled_plugins = ["io.containerd.nri.v1.nri"]
+disabled_plugins = ["io.containerd.internal.v1.opt"]
 [grpc]
 address = %q
-[plugins."io.containerd.cri.v1.images"]
-use_local_image_pull = true
-[plugins."io.containerd.cri.v1.images".registry]
-config_path = %q
-[plugins."io.containerd.cri.v1.images".pinned_images]
-sandbox = "docker.io/rancher/mirrored-pause:3.6"
-[plugins."io.containerd.cri.v1.runtime"]
+[plugins."io.containerd.grpc.v1.cri"]
+sandbox_image = "docker.io/rancher/mirrored-pause:3.6"
 restrict_oom_score_adj = true
-[plugins."io.containerd.cri.v1.runtime".cni]
-bin_dirs = ["/usr/lib/cni"]
+enable_unprivileged_ports = true
+enable_unprivileged_icmp = true
+[plugins."io.containerd.grpc.v1.cri".registry.mirrors."*"]
+endpoint = ["http://10.77.0.1:5000"]
+[plugins."io.containerd.grpc.v1.cri".cni]
+bin_dir = "/usr/lib/cni"
 conf_dir = %q
 `
 
@@ -64,6 +47,8 @@ failCgroupV1: false
 evictionHard: {imagefs.available: 1%%, nodefs.available: 1%%}
 imageGCHighThresholdPercent: 100
 serializeImagePulls: false
+# Webhooks wait for their certificates, which a pod sees only with the next sync.
+syncFrequency: 10s
 tlsCertFile: %[4]q
 tlsPrivateKeyFile: %[5]q
 `
@@ -71,8 +56,6 @@ tlsPrivateKeyFile: %[5]q
 // start starts containerd and kubelet and returns once the node exists. It is not Ready: its pods have
 // no network.
 func (a *agent) start(ctx context.Context) error {
-	// kubelet and kube-proxy both set up the log of the process they share.
-	logsapi.ReapplyHandling = logsapi.ReapplyHandlingIgnoreUnchanged
 	if err := a.startContainerd(ctx); err != nil {
 		return err
 	}
@@ -89,36 +72,17 @@ func (a *agent) start(ctx context.Context) error {
 
 // connect gives the pods of this node their network.
 func (a *agent) connect(ctx context.Context) error {
-	go func() { exitOn("kube-proxy", a.runProxy()) }()
+	if err := a.startProxy(ctx); err != nil {
+		return err
+	}
 	return a.startNetwork(ctx, a.client, a.node)
 }
 
 func (a *agent) startContainerd(ctx context.Context) error {
-	folder := filepath.Join(a.paths.data, "data", "current", "bin")
-	programs, err := bundled.ReadDir("bundled")
-	if err != nil {
-		return err
-	}
-	for _, program := range programs {
-		content, err := bundled.ReadFile("bundled/" + program.Name())
-		if err != nil {
-			return err
-		}
-		target := filepath.Join(folder, program.Name())
-		if info, err := os.Stat(target); err == nil && info.Size() == int64(len(content)) {
-			continue
-		}
-		if err := writeFile(target, content, 0o755); err != nil {
-			return err
-		}
-	}
-	hosts, config := a.paths.agent("etc", "containerd", "certs.d"),
-		a.paths.agent("etc", "containerd", "config.toml")
-	dropIns := a.paths.agent("etc", "containerd", "config-v3.toml.d", "*.toml")
-	err = errors.Join(
-		writeFile(filepath.Join(hosts, "_default", "hosts.toml"), []byte(labRegistry), 0o644),
-		writeFile(config, fmt.Appendf(nil, containerdForm, dropIns,
-			a.paths.agent("containerd"), containerdSocket, hosts, a.cniFolder()), 0o644),
+	config := a.paths.agent("etc", "containerd", "config.toml")
+	err := errors.Join(
+		writeFile(config, fmt.Appendf(nil, containerdForm,
+			a.paths.agent("containerd"), containerdSocket, a.cniFolder()), 0o644),
 		os.MkdirAll(a.paths.agent("containerd"), 0o711))
 	if err != nil {
 		return err
@@ -128,21 +92,18 @@ func (a *agent) startContainerd(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	command := exec.Command(filepath.Join(folder, "containerd"), "--config", config)
-	command.Env = append(os.Environ(), "NOTIFY_SOCKET=", "PATH="+folder+":"+os.Getenv("PATH"))
-	command.Stdout, command.Stderr = log, log
 	// Containers outlive a restart of k3s; containerd itself does not.
-	command.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGTERM}
-	if err := command.Start(); err != nil {
+	command := exec.Command("containerd", "--config", config)
+	command.Stdout, command.Stderr = log, log
+	if err := supervise(ctx, command); err != nil {
 		return err
 	}
-	go func() { exitOn("containerd", command.Wait()) }()
-	for !exists(containerdSocket) {
-		if !tick(ctx, 50*time.Millisecond) {
-			return ctx.Err()
+	for tick(ctx, 50*time.Millisecond) {
+		if connection, err := net.Dial("unix", containerdSocket); err == nil {
+			return connection.Close()
 		}
 	}
-	return nil
+	return ctx.Err()
 }
 
 func (a *agent) startKubelet(ctx context.Context) error {
@@ -164,17 +125,7 @@ func (a *agent) startKubelet(ctx context.Context) error {
 		"--register-with-taints=" + strings.Join(a.config.list("node-taint"), ","),
 		fmt.Sprintf("--protect-kernel-defaults=%t", a.config.flag("protect-kernel-defaults")),
 	}
-	for _, argument := range a.config.list("kubelet-arg") {
-		arguments = append(arguments, "--"+argument)
-	}
-	command := kubelet.NewKubeletCommand(ctx)
-	command.SetArgs(arguments)
-	go func() {
-		if err := command.ExecuteContext(ctx); ctx.Err() == nil {
-			exitOn("kubelet", err)
-		}
-	}()
-	return nil
+	return supervise(ctx, kubernetesProgram("kubelet", append(arguments, a.config.list("kubelet-arg")...)))
 }
 
 func (a *agent) awaitPodRange(
@@ -191,7 +142,7 @@ func (a *agent) awaitPodRange(
 	}
 }
 
-func (a *agent) runProxy() error {
+func (a *agent) startProxy(ctx context.Context) error {
 	arguments := []string{
 		"--kubeconfig=" + a.kubeconfig(), "--proxy-mode=nftables", "--hostname-override=" + a.name,
 		"--cluster-cidr=" + a.config.text("cluster-cidr", defaultPodRange),
@@ -200,10 +151,5 @@ func (a *agent) runProxy() error {
 		"--conntrack-max-per-core=0", "--conntrack-tcp-timeout-established=0s",
 		"--conntrack-tcp-timeout-close-wait=0s",
 	}
-	for _, argument := range a.config.list("kube-proxy-arg") {
-		arguments = append(arguments, "--"+argument)
-	}
-	command := proxy.NewProxyCommand()
-	command.SetArgs(arguments)
-	return command.Execute()
+	return supervise(ctx, kubernetesProgram("kube-proxy", append(arguments, a.config.list("kube-proxy-arg")...)))
 }

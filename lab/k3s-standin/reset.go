@@ -17,13 +17,13 @@ const resetDone = "Managed etcd cluster membership has been reset, restart witho
 
 func resetFlag(p paths) string { return p.server("db", "reset-flag") }
 
-// forgetReset lets a later cluster-reset run: it is asked for once per normal start.
+// forgetReset lets a later cluster-reset run. As in k3s (pkg/cluster/https.go), only the flag of a
+// reset drops the cached certificate.
 func forgetReset(p paths) error {
-	err := os.Remove(resetFlag(p))
-	if errors.Is(err, os.ErrNotExist) {
+	if !exists(resetFlag(p)) {
 		return nil
 	}
-	return err
+	return errors.Join(os.RemoveAll(cachedCertificateFile(p)), os.Remove(resetFlag(p)))
 }
 
 // resetCluster makes this server the only member, from a snapshot if one is named, and ends.

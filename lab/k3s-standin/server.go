@@ -2,10 +2,8 @@ package main
 
 import (
 	"context"
-	"crypto/tls"
 	"errors"
 	"fmt"
-	"net"
 	"os"
 	"os/signal"
 	"path/filepath"
@@ -73,7 +71,7 @@ func runServer(config Config) error {
 	if config.flag("cluster-reset") {
 		return resetCluster(settings)
 	}
-	logf("info", "Starting bramble lab stand-in %s (not k3s)", gitVersion())
+	logf("info", "Starting bramble lab stand-in %s (not k3s)", version)
 	p := settings.paths
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT)
 	defer stop()
@@ -94,84 +92,67 @@ func runServer(config Config) error {
 	if err := writeTokens(p, settings.token, agentToken); err != nil {
 		return err
 	}
-	listener, err := net.Listen("tcp", ":6443")
-	if err != nil {
-		return err
-	}
 	super, err := newSupervisor(settings, agentToken, cluster.store)
 	if err != nil {
 		return err
 	}
-	port := newHandover(listener)
-	super.serveEarly(port)
+	if err := super.listen(ctx); err != nil {
+		return err
+	}
 	if err := cluster.store.start(cluster.members, config.flag("etcd-expose-metrics")); err != nil {
 		return err
 	}
-	stopped, err := serveCluster(ctx, settings, super, port)
-	if err != nil {
-		cluster.store.leave()
-		return err
-	}
-	<-ctx.Done()
-	// The API server first takes itself out of the kubernetes service, for which it needs etcd.
-	select {
-	case <-stopped:
-	case <-time.After(2 * time.Second):
-	}
-	cluster.store.leave()
-	return nil
+	defer cluster.store.leave()
+	return serveCluster(ctx, settings, super)
 }
 
-// serveCluster starts Kubernetes once this server votes, then everything that needs its API.
-func serveCluster(
-	ctx context.Context, settings settings, super *supervisor, port *handover,
-) (<-chan error, error) {
+// serveCluster starts Kubernetes once this server votes, then everything that needs its API. It
+// returns when the server is told to stop.
+func serveCluster(ctx context.Context, settings settings, super *supervisor) error {
 	store := super.datastore
 	go store.manageLearners(ctx)
 	if err := store.awaitVoter(ctx); err != nil {
-		return nil, err
+		return err
 	}
 	shared, err := readBundle(settings.paths)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	if err := store.keepBundle(ctx, settings.token, shared); err != nil {
-		return nil, err
+		return err
 	}
 	socket, err := takeNotifySocket()
 	if err != nil {
-		return nil, err
+		return err
 	}
-	stopped, err := startAPIServer(ctx, settings, port, super.wrap)
-	if err != nil {
-		return nil, err
-	}
-	if err := writeAdminKubeconfig(settings); err != nil {
-		return nil, err
+	api := kubernetesProgram("kube-apiserver", apiserverArguments(settings))
+	if err := errors.Join(supervise(ctx, api), writeAdminKubeconfig(settings)); err != nil {
+		return err
 	}
 	client, err := clientFrom(settings.paths.server("cred", "admin.kubeconfig"))
 	if err != nil {
-		return nil, err
+		return err
 	}
-	if err := awaitAPI(ctx, client, stopped); err != nil {
-		return nil, err
+	if err := awaitAPI(ctx, client); err != nil {
+		return err
 	}
 	super.client.Store(client)
 	super.ready.Store(true)
 	logf("info", "Kube API server is now running")
-	// These exit with the process: stopping them by context would end it before etcd is closed.
-	if err := startControllerManager(context.Background(), settings); err != nil {
-		return nil, err
-	}
-	if err := startScheduler(context.Background(), settings); err != nil {
-		return nil, err
+	if err := errors.Join(startControllerManager(ctx, settings), startScheduler(ctx, settings)); err != nil {
+		return err
 	}
 	logf("info", "k3s is up and running")
 	notifyReady(socket)
 	go store.followDeletions(ctx, client)
 	go applyManifests(ctx, settings)
 	go runOwnNode(ctx, settings, client, store)
-	return stopped, nil
+	<-ctx.Done()
+	// The API server first takes itself out of the kubernetes service, for which it needs etcd.
+	if api.Process.Signal(syscall.SIGTERM) == nil {
+		time.Sleep(time.Second)
+	}
+	return nil
 }
 
 func runOwnNode(
@@ -204,16 +185,11 @@ func runOwnNode(
 }
 
 func newSupervisor(settings settings, agentToken string, store *datastore) (*supervisor, error) {
-	base := settings.paths.tls("serving-kube-apiserver")
-	certificate, err := tls.LoadX509KeyPair(base+".crt", base+".key")
-	if err != nil {
-		return nil, err
-	}
 	signer, err := loadAuthority(settings.paths.tls("client-ca"))
 	return &supervisor{
 		paths: settings.paths, token: settings.token, agentToken: agentToken,
 		config: clusterConfig{Critical: settings.critical()}, datastore: store,
-		clientSigner: signer, certificate: certificate,
+		clientSigner: signer,
 	}, err
 }
 
@@ -226,11 +202,9 @@ func clientFrom(kubeconfig string) (*kubernetes.Clientset, error) {
 	return kubernetes.NewForConfig(config)
 }
 
-func awaitAPI(ctx context.Context, client kubernetes.Interface, stopped <-chan error) error {
+func awaitAPI(ctx context.Context, client kubernetes.Interface) error {
 	for {
 		select {
-		case err := <-stopped:
-			return fmt.Errorf("kube-apiserver exited: %w", err)
 		case <-ctx.Done():
 			return ctx.Err()
 		case <-time.After(250 * time.Millisecond):
@@ -245,7 +219,8 @@ func awaitAPI(ctx context.Context, client kubernetes.Interface, stopped <-chan e
 }
 
 func writeAdminKubeconfig(settings settings) error {
-	content, err := os.ReadFile(settings.paths.server("cred", "admin.kubeconfig"))
+	p := settings.paths
+	content, err := kubeconfig(ownAPI, p.tls("server-ca.crt"), p.tls("client-admin"))
 	if err != nil {
 		return err
 	}

@@ -2,14 +2,12 @@ package main
 
 import (
 	"context"
-	"crypto/tls"
 	"encoding/json"
 	"errors"
 	"net/http"
 	"os"
 	"strings"
 	"sync/atomic"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -33,16 +31,14 @@ type clusterConfig struct {
 
 // supervisor answers k3s's own paths beside the API server, on the same port.
 type supervisor struct {
-	paths         paths
-	token         string
-	agentToken    string
-	config        clusterConfig
-	datastore     *datastore
-	client        atomic.Pointer[kubernetes.Clientset]
-	clientSigner  *authority
-	ready         atomic.Bool
-	certificate   tls.Certificate
-	earlyListener *http.Server
+	paths        paths
+	token        string
+	agentToken   string
+	config       clusterConfig
+	datastore    *datastore
+	client       atomic.Pointer[kubernetes.Clientset]
+	clientSigner *authority
+	ready        atomic.Bool
 }
 
 func (s *supervisor) wrap(next http.Handler) http.Handler {
@@ -69,24 +65,6 @@ func (s *supervisor) wrap(next http.Handler) http.Handler {
 		}
 		next.ServeHTTP(w, r)
 	})
-}
-
-// serveEarly answers until the API server takes the port.
-func (s *supervisor) serveEarly(port *handover) {
-	unready := http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		http.Error(w, "starting", http.StatusServiceUnavailable)
-	})
-	s.earlyListener = &http.Server{
-		Handler: s.wrap(unready), ReadHeaderTimeout: 10 * time.Second,
-		TLSConfig: &tls.Config{Certificates: []tls.Certificate{s.certificate}},
-	}
-	go func() {
-		err := s.earlyListener.ServeTLS(firstListener{port}, "", "")
-		if !errors.Is(err, http.ErrServerClosed) && err != nil {
-			// Connections opened before the handover would never reach the API server.
-			_ = s.earlyListener.Close()
-		}
-	}()
 }
 
 func (s *supervisor) authenticated(nodes bool, next http.HandlerFunc) http.HandlerFunc {

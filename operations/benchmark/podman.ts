@@ -151,8 +151,8 @@ Measured ${date}, ${rounds} rounds, on one host:
 ${
   host.k3s.includes("not k3s")
     ? `
-**This was not k3s**, but the lab's [stand-in](../../lab/k3s-standin/README.md): the same Kubernetes and etcd in one
-process, without k3s's savings and add-ons. Run the command on your own host for figures to decide by.
+**This was not k3s**, but the lab's [stand-in](../../lab/k3s-standin/README.md): upstream Kubernetes and etcd,
+without k3s's savings and add-ons. Run the command on your own host for figures to decide by.
 `
     : ""
 }

@@ -72,8 +72,8 @@ interface RegisterRequest {
   getParent(): string;
   getProvider(): string;
   getDeletedwith(): string;
-  getProtect(): boolean;
-  getRetainondelete(): boolean;
+  getProtect(): boolean | undefined;
+  getRetainondelete(): boolean | undefined;
   getDependenciesList(): string[];
   getAliasesList(): Alias[];
   getAdditionalsecretoutputsList(): string[];
@@ -164,7 +164,8 @@ function aliasesOf(request: RegisterRequest, ofParent: readonly string[]): strin
   return [...own, ...inherited];
 }
 
-function read(
+/** Reads a request of the SDK to the engine. */
+export function readRegistration(
   request: RegisterRequest,
   raw: Record<string, unknown>,
   aliases: readonly string[],
@@ -189,8 +190,8 @@ function read(
     secretInputs: secretPaths(raw).sort(),
     additionalSecretOutputs: request.getAdditionalsecretoutputsList(),
     ignoreChanges: request.getIgnorechangesList(),
-    protect: request.getProtect(),
-    retainOnDelete: request.getRetainondelete(),
+    protect: request.getProtect() ?? false,
+    retainOnDelete: request.getRetainondelete() ?? false,
   };
 }
 
@@ -264,7 +265,7 @@ export async function runInProcess<T>(
       if (failed) return;
       const inputs = request.getObject()?.toJavaScript() ?? {};
       const aliases = aliasesOf(request, aliasesByUrn.get(request.getParent()) ?? []);
-      const registration = read(request, inputs, aliases);
+      const registration = readRegistration(request, inputs, aliases);
       aliasesByUrn.set(registration.urn, aliases);
       if (registration.type !== stackType) registrations.push(registration);
       const work = (registration.custom ? options.make(registration) : Promise.resolve({}))
@@ -300,22 +301,32 @@ const debuggable = createRequire(__filename)("@pulumi/pulumi/runtime/debuggable"
 };
 
 /**
- * Runs without the SDK's debugging aids. The SDK captures a stack trace and adds two waits for
- * every promise, and captures a full stack trace for each resource. That takes two thirds of the
- * time of a large plan. Error messages are kept.
+ * Turns the SDK's debugging aids off. The SDK captures a stack trace and adds two waits for every
+ * promise, and captures a full stack trace for each resource. That takes two thirds of the time of
+ * a large plan.
+ *
+ * @returns a function that turns them on again.
  */
-export async function withoutStackTraces<T>(work: () => Promise<T>): Promise<T> {
-  const limit = Error.stackTraceLimit;
+export function dropDebuggingAids(): () => void {
   const callsites: unknown = Reflect.get(pulumi.Resource, "callsites");
   const { debuggablePromise } = debuggable;
-  Error.stackTraceLimit = 0;
   Object.assign(pulumi.Resource, { callsites: () => [] });
   debuggable.debuggablePromise = (promise: unknown) => promise;
+  return () => {
+    Object.assign(pulumi.Resource, { callsites });
+    debuggable.debuggablePromise = debuggablePromise;
+  };
+}
+
+/** Runs without the SDK's debugging aids, and without stack traces. Error messages are kept. */
+export async function withoutStackTraces<T>(work: () => Promise<T>): Promise<T> {
+  const limit = Error.stackTraceLimit;
+  const restore = dropDebuggingAids();
+  Error.stackTraceLimit = 0;
   try {
     return await work();
   } finally {
     Error.stackTraceLimit = limit;
-    Object.assign(pulumi.Resource, { callsites });
-    debuggable.debuggablePromise = debuggablePromise;
+    restore();
   }
 }

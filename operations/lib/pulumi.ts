@@ -1,10 +1,6 @@
 import { run } from "./run";
 
-/**
- * The program to run as the Pulumi CLI: `pulumi`, or the value of BRAMBLE_ENGINE. The lab sets its
- * own engine where the CLI is not installed; that engine supports only `up`, `destroy` and `stack
- * output kubeconfig`.
- */
+/** The program to run as the Pulumi CLI: `pulumi`, or the value of BRAMBLE_ENGINE. */
 export function engineProgram(): string {
   const named = process.env["BRAMBLE_ENGINE"] ?? "";
   return named === "" ? "pulumi" : named;

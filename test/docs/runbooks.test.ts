@@ -11,7 +11,12 @@ describe("the runbooks' commands", () => {
         block
           .split("\n")
           // An indented line belongs to the one before.
-          .filter((line) => !/^(npx bramble | |kubectl )/.test(line))
+          .filter(
+            (line) =>
+              !/^(npx bramble | |kubectl |pulumi |jq |export PULUMI_)|~\/\.config\/bramble\//.test(
+                line,
+              ),
+          )
           .map((line) => `${page}: ${line}: name a reason in test/support/runbooks.ts`),
       );
     assert.deepEqual(others, []);

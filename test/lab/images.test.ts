@@ -3,9 +3,9 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { imageReference } from "../../catalogue/images";
-import { planProgram } from "../../lab/engine/converge";
 import { labImages } from "../../lab/images/images";
 import { labConfig, labHostSpecs } from "../../lab/settings";
+import { runProgram } from "../support/program";
 
 /** Collects the images of all containers in a value. */
 function imagesIn(value: unknown): string[] {
@@ -22,9 +22,11 @@ describe("lab/images", () => {
     const hostKey = `ssh-ed25519 ${"A".repeat(68)}`;
     const hosts = labHostSpecs().map(({ name, address }) => ({ name, address, hostKey }));
     const k3s = { version: "v1.36.3+k3s0", directory: folder, sha256: "0".repeat(64) };
-    const resources = await planProgram(
-      labConfig({ hosts, k3s, workloads: "without charts" }, key),
-    );
+    const { config, secretKeys } = labConfig({ hosts, k3s, workloads: "packaged" }, key);
+    const sections = Object.entries(config)
+      .filter(([name]) => !secretKeys.includes(name))
+      .map(([name, text]) => [name.replace("bramble:", ""), JSON.parse(text) as unknown] as const);
+    const { registrations: resources } = await runProgram(Object.fromEntries(sections));
     rmSync(folder, { recursive: true });
     const wanted = resources.flatMap(({ inputs }) => imagesIn(inputs));
     const present = labImages.map(({ replaces }) => imageReference(replaces));

@@ -9,7 +9,7 @@ const key = `ssh-ed25519 ${"A".repeat(68)}`;
 const overrides: LabOverrides = {
   hosts: labHostSpecs().map(({ name, address }) => ({ name, address, hostKey: key })),
   k3s: { version: "v1.36.3+k3s0", directory: "/cache/standin", sha256: "0".repeat(64) },
-  workloads: "without charts",
+  workloads: "packaged",
 };
 
 describe("lab/settings", () => {
@@ -33,7 +33,8 @@ describe("lab/settings", () => {
     assert.equal(parsed.config?.k3s.airGapDirectory, "/cache/standin");
     assert.equal(parsed.config.media.awaitReady, false);
     const { traefik, metallb, certManager, monitoring, logging, argocd } = parsed.config.platform;
-    const switches = [traefik, metallb, certManager, monitoring, logging, argocd];
+    assert.ok(traefik.enabled && metallb.enabled);
+    const switches = [certManager, monitoring, logging, argocd];
     assert.ok(switches.every(({ enabled }) => !enabled));
   });
 

@@ -6,20 +6,26 @@ import { shellBlocks } from "./shellBlocks";
 /** Why the tier `pods` does not run a block of a runbook in its lab, by what the block contains. */
 export const reasons: readonly (readonly [pattern: RegExp, reason: string])[] = [
   [/<[\w-]+>/, "names what is only known on the day"],
-  [/\bpulumi /, "needs the Pulumi CLI and its state"],
-  [/secrets (list|show|rotate)/, "needs a state with secrets"],
-  [/cluster adopt --recovery-key/, "is for a lost state"],
-  [/records\/home/, "reads records of a real stack"],
+  [/config set --secret (?!sshPrivateKey)|=\/dev\/stdin/, "reads a secret that a person types"],
+  [
+    /pulumi stack init|cluster adopt --recovery-key/,
+    "is for a lost state, which the tier `engine` adopts",
+  ],
+  [/pulumi destroy/, "ends the cluster, which the tier `engine` does"],
+  [/^git /, "needs a Git repository"],
+  [/grafana|kube-prometheus-stack/, "needs monitoring, whose images the lab lacks"],
   [/^sudo /, "is for this machine, or typed on a host"],
   [/^(sops|ansible|kubeseal) /, "needs another tool and its files"],
-  [/port-forward/, "runs until Ctrl+C"],
-  [/bramble init|^cd ~\/home|^export PULUMI_/, "makes a folder, which the tier `package` does"],
+  [/bramble init/, "makes a folder, which the tier `package` does"],
   [/hosts certificate/, "needs `ssh.userCa`"],
   [/hosts card/, "needs an SD card; the tier `hosts` writes to an image of one"],
   [/cluster (on|off)/, "switches hosts off, which the tier `care` does"],
-  [/cluster drill/, "makes a host fail, which the tier `hosts` does"],
-  [/apps backup/, "takes minutes; the tier `pods` does it in databases.test.ts"],
-  [/(cluster|apps) restore/, "replaces data, which the tiers `care` and `pods` do elsewhere"],
+  [/cluster drill rebuild/, "wipes a host, which the tier `engine` does"],
+  [/delete clusters/, "deletes all databases"],
+  [
+    /cluster restore [\w-]|apps restore/,
+    "replaces data, which the tiers `care` and `pods` do elsewhere",
+  ],
 ];
 
 /** Every block of commands in the runbooks, and why the lab does not run it. */

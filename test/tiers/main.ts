@@ -12,7 +12,7 @@ const tierNames = Object.keys(tiers).join("|");
 
 const usage = `usage: npm run test:<${tierNames}> [-- --all] [--grep TEXT] [--keep]
   --all    also the slow tests
-  --grep   only tests whose name holds TEXT
+  --grep   only tests whose name holds TEXT; may be repeated
   --keep   leaves the lab as the tests left it`;
 
 interface Counts {
@@ -34,14 +34,14 @@ function testFiles(folder: string): string[] {
     .sort();
 }
 
-async function runMocha(files: readonly string[], pattern: string | undefined): Promise<Counts> {
+async function runMocha(files: readonly string[], texts: readonly string[] = []): Promise<Counts> {
   const mocha = new Mocha({
     reporter: "spec",
     // Ends what hangs, and nothing that is merely slow: scripts and runs have limits of their own.
     timeout: 1_800_000,
     // Every test tells how long it took.
     slow: 1,
-    ...(pattern === undefined ? {} : { fgrep: pattern }),
+    grep: new RegExp(texts.map((text) => text.replace(/\W/g, "\\$&")).join("|")),
   });
   for (const file of files) mocha.addFile(file);
   await mocha.loadFilesAsync();
@@ -50,6 +50,10 @@ async function runMocha(files: readonly string[], pattern: string | undefined): 
       const { passes = 0, failures = 0, pending = 0 } = runner.stats ?? {};
       process.stdout.write(showFaults());
       resolve({ passed: passes, failed: failures, skipped: pending });
+    });
+    // Mocha lists the reasons only at the end, which may be many minutes away.
+    runner.on("fail", (_test, error: Error) => {
+      console.log(error.message.slice(-3000).replace(/^/gm, "      "));
     });
     const showFaults = collectFaults(runner);
   });
@@ -75,7 +79,7 @@ runMain(async (argv) => {
     allowPositionals: true,
     options: {
       all: { type: "boolean" },
-      grep: { type: "string" },
+      grep: { type: "string", multiple: true },
       keep: { type: "boolean" },
     },
   });

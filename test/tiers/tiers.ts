@@ -1,10 +1,11 @@
-import { spawnSync } from "node:child_process";
 import { alertToolsTrouble, alertToolVersions, buildAlertTools } from "../../lab/alertTools";
 import { requirements, rootFileSystem } from "../../lab/hosts";
 import { buildLayers } from "../../lab/images/registry";
-import { chosenK3s } from "../../lab/k3s";
+import { type ChosenK3s, chosenK3s } from "../../lab/k3s";
+import { engineParts, installEngine } from "../../lab/pulumi/engine";
 import { buildStandin, standinRequirements } from "../../lab/standin";
 import { platformImages } from "./pods/platform";
+import { testedEngine } from "./support/engine";
 import { runsAll } from "./support/slow";
 
 /** A deeper tier of tests: what it needs, what it runs on, and what it leaves when it is stopped. */
@@ -17,67 +18,48 @@ export interface Tier {
   readonly labs: readonly string[];
 }
 
-async function labParts(log: (line: string) => void, find = standin): Promise<string> {
-  const slow = setTimeout(() => {
-    log("root file system of the lab hosts: making it, once");
-  }, 2000);
-  await rootFileSystem();
-  clearTimeout(slow);
-  const { real, version } = await find(log);
-  return `lab hosts over SSH, k3s: ${real ? "" : "stand-in "}${version}`;
+const standin = async (): Promise<ChosenK3s> => ({ ...(await buildStandin()), real: false });
+
+function onLabHosts(findK3s: typeof standin, ...labs: string[]): Tier {
+  return {
+    trouble: () => requirements() ?? standinRequirements(),
+    prepare: async (log) => {
+      const source = await testedEngine();
+      const building = setTimeout(log, 5000, "building the lab's parts, once");
+      await Promise.all([installEngine(source), rootFileSystem(), buildLayers(() => undefined)]);
+      const { real, version } = await findK3s();
+      clearTimeout(building);
+      const engine = engineParts(source).map((part) => part.join(" "));
+      return ["lab hosts over SSH", `k3s ${real ? "" : "STAND-IN "}${version}`, ...engine].join(
+        "; ",
+      );
+    },
+    labs,
+  };
 }
 
-const standin: typeof chosenK3s = async (log) => ({ ...(await buildStandin(log)), real: false });
-
-const labTrouble = (): string | undefined => requirements() ?? standinRequirements();
-
-/** As {@link labTrouble}, where a k3s that is given needs no stand-in. */
-const hostsTrouble = (): string | undefined =>
-  (process.env["BRAMBLE_K3S_DIRECTORY"] ?? "") === "" ? labTrouble() : requirements();
-
-function pulumiVersion(): string | undefined {
-  const { error, status, stdout } = spawnSync("pulumi", ["version"], { encoding: "utf8" });
-  return error === undefined && status === 0 ? stdout.trim() : undefined;
-}
+const pods = onLabHosts(chosenK3s, "bramble-pods");
 
 /** Every deeper tier by name; its tests are in the folder of that name. */
 export const tiers: Readonly<Record<string, Tier>> = {
-  hosts: {
-    trouble: hostsTrouble,
-    prepare: async (log) => `five ${await labParts(log, chosenK3s)}`,
-    labs: ["bramble-test"],
-  },
-  care: {
-    trouble: hostsTrouble,
-    prepare: (log) => labParts(log, chosenK3s),
-    labs: ["bramble-gate", "bramble-power", "bramble-vault", "bramble-clinic", "bramble-astray"],
-  },
-  cluster: {
-    trouble: labTrouble,
-    prepare: async (log) => {
-      await buildLayers(log);
-      return labParts(log);
-    },
-    labs: ["bramble-cluster"],
-  },
+  lab: onLabHosts(standin, "bramble-hosts-test", "bramble-standin-test"),
+  hosts: onLabHosts(chosenK3s, "bramble-test"),
+  care: onLabHosts(
+    chosenK3s,
+    "bramble-gate",
+    "bramble-power",
+    "bramble-vault",
+    "bramble-clinic",
+    "bramble-astray",
+  ),
+  cluster: onLabHosts(standin, "bramble-cluster"),
+  engine: onLabHosts(standin, "bramble-engine-tier"),
   pods: {
-    trouble: labTrouble,
+    ...pods,
     prepare: async (log) => {
-      await buildLayers(log);
       if (runsAll()) await buildLayers(log, platformImages);
-      return `four ${await labParts(log)}`;
+      return pods.prepare(log);
     },
-    labs: ["bramble-pods"],
-  },
-  engine: {
-    trouble: () =>
-      labTrouble() ??
-      (pulumiVersion() === undefined
-        ? "no pulumi CLI on PATH: https://www.pulumi.com/docs/install/"
-        : undefined),
-    prepare: async (log) =>
-      `pulumi ${pulumiVersion() ?? ""} with a temporary state, ${await labParts(log)}`,
-    labs: ["bramble-engine-tier"],
   },
   alerts: {
     trouble: alertToolsTrouble,

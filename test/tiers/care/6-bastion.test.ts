@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { stringify } from "yaml";
 import { labFolder } from "../../../lab/folders";
 import { stackFilePath } from "../../../operations/lib/stackFile";
-import { ProgramFailure } from "../support/run";
+import { reportedChanges, failure } from "../support/run";
 import {
   answersDirectly,
   gateDown,
@@ -21,18 +21,9 @@ import {
   runThroughGate,
   serve,
 } from "./gate";
-import { slow } from "../support/slow";
+import { slowSuite, slow } from "../support/slow";
 
 const password = "c4nary-of-the-registry";
-
-async function failure(work: Promise<unknown>): Promise<ProgramFailure> {
-  const error = await work.then(
-    () => assert.fail("the run succeeded"),
-    (reason: unknown) => reason,
-  );
-  assert.ok(error instanceof ProgramFailure, String(error));
-  return error;
-}
 
 /** A stack's file for operator commands, with or without pins. */
 async function stackFolder(pinned: boolean): Promise<string> {
@@ -73,7 +64,7 @@ async function mirrorFolder(images: string, listed = images): Promise<string> {
   return root;
 }
 
-describe("a host behind a bastion", () => {
+slowSuite("a host behind a bastion", () => {
   before(gateUp);
   after(gateDown);
 
@@ -127,8 +118,8 @@ describe("a host behind a bastion", () => {
       labels: { rack: "a", [worker]: "" },
       taints: [{ key: "new", value: "x", effect: "PreferNoSchedule" }],
     };
-    const { report } = await runThroughGate({ row });
-    assert.ok(report.counts.changed > 0);
+    const { changes } = await runThroughGate({ row });
+    assert.ok(changes.update);
     const labels = JSON.parse(await nodeJson("{.metadata.labels}")) as Record<string, string>;
     assert.equal(labels["rack"], "a");
     assert.equal(labels[worker], "");
@@ -138,8 +129,8 @@ describe("a host behind a bastion", () => {
     assert.match(taints, /"new"/);
     assert.ok(!taints.includes("slow"));
     assert.equal(await innerRunsSince(), since);
-    const again = await runThroughGate({ row });
-    assert.equal(again.report.counts.changed, 0, again.log.join("\n"));
+    const again = await runThroughGate({ row, again: true });
+    assert.deepEqual(reportedChanges(again), []);
     await onInner("! grep -q rack /etc/rancher/k3s/config.yaml");
     await onInner("grep -q rack=a /etc/rancher/k3s/config.yaml.d/20-registration.yaml");
   });
@@ -226,7 +217,7 @@ describe("a host behind a bastion", () => {
     it("refuses images that are not what the digests say, and replaces nothing", async () => {
       await mirrorFolder("corrupted", "images of the next release");
       const since = await innerRunsSince();
-      const { message } = await failure(runThroughGate(fromMirror));
+      const { message } = await failure(runThroughGate({ ...fromMirror, again: true }));
       assert.match(
         message,
         new RegExp(`checksum mismatch for ${imagesFile} .*nothing was install`),
@@ -239,7 +230,7 @@ describe("a host behind a bastion", () => {
     it("says which file a mirror lacks", async () => {
       const { version } = await release();
       rmSync(join(labFolder(gateLab), "mirror", version, `sha256sum-${architecture}.txt`));
-      const { message } = await failure(runThroughGate(fromMirror));
+      const { message } = await failure(runThroughGate({ ...fromMirror, again: true }));
       assert.match(message, /sha256sum-\w+\.txt is not under http:\/\/10\.77\.0\.1:8099\/v1\./);
     });
 

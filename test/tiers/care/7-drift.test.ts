@@ -4,7 +4,8 @@ import { join } from "node:path";
 import { compareCluster, readClusterParts } from "../../../operations/drift/cluster";
 import { projectDirectory } from "../../../operations/lib/stackFile";
 import { asRoot, drift, recordedChecks, labDown, labUp, names } from "./astray";
-import { differences, eventually } from "../hosts/observe";
+import { differences } from "../hosts/observe";
+import { slowSuite } from "../support/slow";
 
 interface Document {
   readonly clean: boolean;
@@ -12,14 +13,11 @@ interface Document {
   readonly failures: readonly string[];
 }
 
-/** A look to which a busy API server gave all answers: its code, and what it found as `WHERE WHAT`. */
+/** One drift check: its code, and what it found as `WHERE WHAT`. */
 async function look(): Promise<{ code: number; found: string[]; document: Document }> {
-  const ask = async () => {
-    const { code, stdout, stderr } = await drift("--json");
-    assert.ok(stdout.startsWith("{"), `${stdout}${stderr}`);
-    return { code, document: JSON.parse(stdout) as Document };
-  };
-  const { code, document } = await eventually(ask, (seen) => seen.document.failures.length === 0);
+  const { code, stdout, stderr } = await drift("--json");
+  assert.ok(stdout.startsWith("{"), `${stdout}${stderr}`);
+  const document = JSON.parse(stdout) as Document;
   assert.deepEqual(document.failures, []);
   return { code, document, found: document.findings.map(({ where, what }) => `${where} ${what}`) };
 }
@@ -134,7 +132,7 @@ const manifests = ["old", "own"].map(
     until ${k} get configmap ${name} >/dev/null 2>&1; do sleep 1; done`,
 );
 
-describe("what is no longer as the program has it", () => {
+slowSuite("what is no longer as the program has it", () => {
   before(labUp);
   after(labDown);
 
@@ -145,7 +143,7 @@ describe("what is no longer as the program has it", () => {
     assert.deepEqual([code, found, document.clean], [0, [], true]);
     const loginsAfter = await Promise.all(names.map(logins));
     const looks = recordedChecks().length;
-    assert.ok(looks > 0);
+    assert.equal(looks, 1);
     // The question before it was one more.
     assert.deepEqual(
       loginsAfter.map((count, index) => Number(count) - Number(loginsBefore[index]) - 1),

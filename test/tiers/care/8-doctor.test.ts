@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { boot, powerCut } from "../../../lab/hosts";
 import { agent, asRoot, clinicDown, clinicLab, clinicUp, doctor, findings, server } from "./clinic";
-import { eventually } from "../hosts/observe";
+import { eventually } from "../support/eventually";
+import { slowSuite } from "../support/slow";
 
 const auditLog = "/var/lib/rancher/k3s/server/logs/audit.log";
 
@@ -14,11 +15,11 @@ function privilegedPod(namespace: string): Promise<string> {
        k3s kubectl get serviceaccount default --namespace ${namespace} >/dev/null 2>&1 && break
        sleep 1
      done
-     k3s kubectl run probe --namespace ${namespace} --image=pause --privileged || true`,
+     k3s kubectl run probe --namespace ${namespace} --image=pause --privileged 2>&1 || true`,
   );
 }
 
-describe("a hardened cluster and its doctor", () => {
+slowSuite("a hardened cluster and its doctor", () => {
   before(clinicUp);
   after(clinicDown);
 
@@ -53,7 +54,7 @@ describe("a hardened cluster and its doctor", () => {
       const own = (await findings("fail")).filter((line) => !ofTheMachine.test(line));
       return { own, logins: (await count()) - before };
     };
-    const { own, logins } = await eventually(look, (seen) => seen.own.length === 0);
+    const { own, logins } = await look();
     assert.deepEqual(own, []);
     // One is this test's own second count.
     assert.equal(logins, 2);
@@ -89,12 +90,10 @@ DATE
     assert.match(named, /^clinic-1 space: \/\S* is \d+ % full, \d+ MB free$/m);
     assert.match(named, /^clinic-2 clock: at least (47 hours|2 days) ahead of this machine$/m);
     assert.match(named, /^clinic-2 service: k3s-agent is (inactive|failed)$/m);
-    const warned = (
-      await eventually(
-        () => findings("warn"),
-        (lines) => lines.join().includes("refused"),
-      )
-    ).join("\n");
+    await eventually(() =>
+      asRoot(server, "k3s kubectl get events --namespace plain | grep FailedCreate"),
+    );
+    const warned = (await findings("warn")).join("\n");
     assert.match(warned, /^cluster cordoned: clinic-2 is cordoned by hand$/m);
     assert.match(warned, /^cluster refused: plain\/ReplicaSet\/bad-/m);
     assert.match(warned, /^clinic-1 reboot: \/run\/reboot-required/m);

@@ -2,6 +2,8 @@ import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
 import { boot, running } from "../../../lab/hosts";
 import { agent, asRoot, converge, powerLab, powerLabDown, powerLabUp, servers } from "./powerLab";
+import { eventually } from "../support/eventually";
+import { slowSuite } from "../support/slow";
 
 const hosts = [...servers, agent];
 const [first, second] = servers;
@@ -22,17 +24,9 @@ const settled = hosts.map((name) => `${name}  True \n`).join("");
 const bootId = (name: string) =>
   asRoot(name, "cat /proc/sys/kernel/random/boot_id").catch(() => undefined);
 
-async function until(holds: () => Promise<boolean>, seconds: number): Promise<void> {
-  const end = Date.now() + seconds * 1000;
-  while (!(await holds())) {
-    assert.ok(Date.now() < end, `not so after ${seconds} s`);
-    await sleep(1000);
-  }
-}
-
 const isSettled = async () => (await asRoot(second, nodes).catch(() => "")) === settled;
 
-describe("hosts that look after themselves", () => {
+slowSuite("hosts that look after themselves", () => {
   before(async () => {
     await powerLabUp(hosts);
     await Promise.all(hosts.map((name) => asRoot(name, fakeUpgrades)));
@@ -49,23 +43,27 @@ describe("hosts that look after themselves", () => {
   });
   after(powerLabDown);
 
-  it("reboot one at a time when a server and an agent want to at once", async () => {
-    const wanting: readonly string[] = [second, agent];
+  it("reboot one at a time when all want to at once, so etcd keeps its majority", async () => {
     const before = await Promise.all(hosts.map(bootId));
-    // A host that was refused would ask again hours later.
-    const run =
-      "rm -f /run/bramble/reboot-refused; systemctl start --no-block bramble-updates.service";
-    await Promise.all(wanting.map((name) => asRoot(name, `touch /run/reboot-required; ${run}`)));
+    // In place of the timer, which is slower; a host that was refused would ask again hours later.
+    const timer = `printf '%s\\n' '[Service]' 'Restart=always' 'RestartSec=3' \\
+    'ExecStart=sh -c "rm -f /run/bramble/reboot-refused; systemctl start bramble-updates.service"' \\
+    '[Install]' 'WantedBy=multi-user.target' >/etc/systemd/system/often.service
+  systemctl enable --quiet --now often`;
+    await Promise.all(hosts.map((name) => asRoot(name, `touch /run/reboot-required; ${timer}`)));
     const awayTogether: string[][] = [];
-    await until(async () => {
-      const ids = await Promise.all(hosts.map(bootId));
-      const away = hosts.filter((_, index) => ids[index] === undefined);
-      if (away.length > 1) awayTogether.push(away);
-      // In place of the timer, which is slower.
-      await Promise.allSettled(hosts.map((name) => asRoot(name, run)));
-      const rebooted = hosts.filter((_, index) => ids[index] && ids[index] !== before[index]);
-      return rebooted.join() === wanting.join() && (await isSettled());
-    }, 1200);
+    await eventually(
+      async () => {
+        const ids = await Promise.all(hosts.map(bootId));
+        const away = hosts.filter((_, index) => ids[index] === undefined);
+        if (away.length > 1) awayTogether.push(away);
+        const rebooted = hosts.filter((_, index) => ids[index] && ids[index] !== before[index]);
+        return rebooted.join() === hosts.join() && (await isSettled());
+      },
+      Boolean,
+      900,
+    );
+    for (const name of hosts) await asRoot(name, "systemctl disable --quiet --now often");
     assert.deepEqual(awayTogether, []);
   });
 
@@ -86,14 +84,14 @@ describe("hosts that look after themselves", () => {
     await sleep(15_000);
     assert.deepEqual(running(powerLab), hosts);
     await asRoot(first, "printf 'battery.charge: 29\\nups.status: OB\\n' >/run/ups");
-    await until(() => {
-      const on = running(powerLab);
-      assert.ok(on.length === 0 || on.includes(first), "the one with the cable went first");
-      return Promise.resolve(on.length === 0);
-    }, 600);
+    const left = await eventually(
+      () => running(powerLab),
+      (on) => !on.includes(first),
+    );
+    assert.deepEqual(left, [], "the one with the cable went first");
 
     await Promise.all(hosts.map((name) => boot(powerLab, name)));
-    await until(isSettled, 1200);
+    await eventually(isSettled);
     assert.equal(await asRoot(second, value), "one");
   });
 

@@ -2,9 +2,10 @@ import { strict as assert } from "node:assert";
 import { readdirSync } from "node:fs";
 import { boot, powerCut, sshKeyPath } from "../../../lab/hosts";
 import type { ProgramResult } from "../support/run";
-import { slow } from "../support/slow";
-import type { Finished } from "../support/finish";
 import {
+  clusterUp,
+  when,
+  command,
   asRoot,
   blank,
   converge,
@@ -14,22 +15,17 @@ import {
   s3Destination,
   secretsOf,
   servers,
-  sshDestination,
   type Stack,
   storeFolder,
   tryRoot,
   vault,
   vaultDown,
   vaultLab,
-  vaultUp,
 } from "./vault";
+import { succeeded } from "../support/finish";
+import { inTurn } from "../support/order";
 
 const [first, second, third] = servers;
-
-function succeeded(finished: Finished): string {
-  assert.equal(finished.code, 0, `${finished.stdout}${finished.stderr}`);
-  return finished.stdout;
-}
 
 const note = (value: string) =>
   `k3s kubectl create configmap canary --from-literal=value=${value} --dry-run=client -o yaml |
@@ -60,10 +56,6 @@ async function newestCopy(of: string): Promise<string> {
   assert.ok(line, listed);
   assert.match(line, /off the hosts +0 h \d+ min +\d+ +sealed$/);
   return line.split(" ")[0] ?? "";
-}
-
-function namesOf({ registrations }: ProgramResult): string[] {
-  return registrations.map(({ name }) => name);
 }
 
 function lastRun(kind: string) {
@@ -98,11 +90,10 @@ describe("snapshots leave the hosts and bring a cluster back", () => {
   let up: ProgramResult;
   let key: string;
 
+  inTurn();
   before(async () => {
-    await vaultUp();
-    wanted = await sshDestination();
-    up = await converge(wanted);
-    key = recoveryKeyFile(up.registrations);
+    ({ wanted, up } = await clusterUp());
+    key = recoveryKeyFile(up);
   });
   after(vaultDown);
 
@@ -144,7 +135,7 @@ describe("snapshots leave the hosts and bring a cluster back", () => {
     const journal = await asRoot(first, "journalctl --no-pager --output cat");
     const copies = await asRoot(vault, "cat /home/copies/store/* | base64 -w 0");
     const stored = Buffer.from(copies, "base64").toString("latin1");
-    for (const secret of secretsOf(wanted)) {
+    for (const secret of secretsOf(wanted, up)) {
       assert.ok(secret.length > 8);
       for (const [where, text] of Object.entries({ processes, journal, stored })) {
         assert.ok(!text.includes(secret), `${where} holds a secret`);
@@ -215,13 +206,13 @@ describe("snapshots leave the hosts and bring a cluster back", () => {
     assert.match(await asRoot(second, "ls /var/lib/bramble/kept"), /^db-/m);
   });
 
-  slow("restores a snapshot from before the tokens were rotated", async () => {
+  it("restores a snapshot from before the tokens were rotated", async () => {
     await asRoot(first, note("before"));
     // The last server: not the one that makes the cluster know its new tokens.
     const save = "/usr/local/lib/bramble/k3s-snapshot.sh save";
     const name = (await asRoot(third, save)).trim();
     wanted = { ...wanted, rotation: { serverToken: 2, agentToken: 2 } };
-    up = await converge(wanted, namesOf(up));
+    up = await converge(wanted);
     await asRoot(first, note("after"));
     succeeded(await operator("restore", name, "--yes"));
     for (const server of servers) {
@@ -269,7 +260,7 @@ describe("snapshots leave the hosts and bring a cluster back", () => {
     await asRoot(first, note("before"));
   });
 
-  slow("goes on where it was cut off", async () => {
+  it("goes on where it was cut off", async () => {
     const local = succeeded(await operator("restore"))
       .split("\n")
       .find((row) => row.startsWith(`bramble-copy-${first}-`));
@@ -277,11 +268,7 @@ describe("snapshots leave the hosts and bring a cluster back", () => {
     await asRoot(first, note("later"));
     const restoring = operator("restore", name, "--yes");
     // The first server is back and the second is about to join when its power goes.
-    for (let waited = 0; waited < 600; waited += 1) {
-      const { code } = await tryRoot(second, "test -e /var/lib/bramble/restore/joined");
-      if (code === 0) break;
-      await new Promise((resolve) => setTimeout(resolve, 200));
-    }
+    await when(second, "test -e /var/lib/bramble/restore/joined");
     await powerCut(vaultLab, second);
     assert.equal((await restoring).code, 1);
     await boot(vaultLab, second);
@@ -291,7 +278,7 @@ describe("snapshots leave the hosts and bring a cluster back", () => {
     assert.deepEqual(await members(third), [...servers]);
   });
 
-  slow("restores onto one server when two are lost, and lets the two join blank", async () => {
+  it("restores onto one server when two are lost, and lets the two join blank", async () => {
     succeeded(await operator("backup", "--host", first));
     const name = await newestCopy(first);
     await powerCut(vaultLab, second);
@@ -305,35 +292,50 @@ describe("snapshots leave the hosts and bring a cluster back", () => {
     assert.deepEqual(lastRun("restore").nodes, [first]);
     await blank(second);
     await blank(third);
-    const generations = { [second]: 2, [third]: 2 };
-    up = await converge({ ...wanted, generations }, namesOf(up));
+    wanted = { ...wanted, generations: { [second]: 2, [third]: 2 } };
+    up = await converge(wanted);
     assert.deepEqual(await members(second), [...servers]);
     assert.equal(await noted(second), "before");
   });
 
-  slow("restores onto blank servers, from an S3 store that checks every signature", async () => {
-    const toStore = await s3Destination();
-    let stackThen = {
-      ...{ ...toStore, generations: { [second]: 2, [third]: 2 } },
-      rotation: { serverToken: 2, agentToken: 2 },
-    };
-    up = await converge(stackThen, namesOf(up));
+  it("restores onto blank servers, from an S3 store", async () => {
+    await asRoot(first, note("before"));
+    let stackThen = { ...wanted, ...(await s3Destination()) };
+    up = await converge(stackThen);
     for (let turn = 0; turn < 4; turn += 1) succeeded(await operator("backup", "--host", first));
     const stored = readdirSync(storeFolder()).filter((name) => name.includes(`.${first}.`));
     assert.equal(stored.length, 3);
     const name = await newestCopy(first);
-    for (const server of servers) await blank(server);
+    await Promise.all(servers.map(blank));
     // The copy opens with a token that the blank servers have never had.
-    stackThen = { ...stackThen, rotation: { serverToken: 3, agentToken: 3 } };
-    const stopped = await converge(stackThen, namesOf(up)).then(
+    stackThen = {
+      ...stackThen,
+      rotation: { serverToken: 3, agentToken: 3 },
+    };
+    const stopped = await converge(stackThen).then(
       () => "",
       (error: unknown) => String(error),
     );
     assert.match(stopped, /restore a snapshot/);
     succeeded(await operator("restore", name, "--yes", "--recovery-key", key));
     assert.equal(await noted(first), "before");
-    await converge(stackThen, namesOf(up));
+    await converge(stackThen);
     assert.deepEqual(await members(third), [...servers]);
     assert.equal(await noted(third), "before");
+  });
+
+  it("brings everything back on new disks in one command, with the API under the old CA", async () => {
+    await asRoot(first, note("everything"));
+    const authority = "cat /var/lib/rancher/k3s/server/tls/server-ca.crt";
+    const before = await asRoot(first, authority);
+    succeeded(await operator("backup"));
+    await Promise.all(servers.map(blank));
+    succeeded(await command("hosts", "trust", "--yes", "--replace", ...servers));
+    succeeded(await operator("restore", "--everything", "--yes", "--recovery-key", key));
+    for (const server of servers) {
+      assert.equal(await asRoot(server, authority), before);
+      assert.equal(await noted(server), "everything");
+    }
+    assert.deepEqual(await members(first), [...servers]);
   });
 });

@@ -1,14 +1,13 @@
 import { bramble } from "../support/bramble";
-import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { stringify } from "yaml";
 import { z } from "zod";
 import { labFolder } from "../../../lab/folders";
-import { down, type LabHost, sshCommand, sshKeyPath, up } from "../../../lab/hosts";
+import { down, type LabHost, sshKeyPath, up } from "../../../lab/hosts";
 import { chosenK3s, prepareForRealK3s } from "../../../lab/k3s";
 import { labConfig } from "../../../lab/settings";
 import { program, type ProgramResult } from "../support/run";
-import { finish, type Finished } from "../support/finish";
+import { type Finished } from "../support/finish";
+import { hostsOf } from "../support/hosts";
 
 /** A lab of its own: hosts that fall ill. */
 export const clinicLab = "bramble-clinic";
@@ -34,7 +33,7 @@ const folder = (): string => join(labFolder(clinicLab), "stack");
 export async function clinicUp(): Promise<ProgramResult> {
   await down(clinicLab);
   found = await up(clinicLab, specs);
-  const k3s = await chosenK3s(() => undefined);
+  const k3s = await chosenK3s();
   if (k3s.real) await prepareForRealK3s(clinicLab, [server, agent], k3s);
   const { config, secretKeys } = labConfig(
     { hosts: found, k3s, workloads: "none" },
@@ -52,14 +51,11 @@ export async function clinicUp(): Promise<ProgramResult> {
     platform: JSON.parse(config["bramble:platform"] ?? "{}") as object,
   };
   const keyed = Object.entries(sections).map(([key, value]) => [`bramble:${key}`, value] as const);
-  mkdirSync(folder(), { recursive: true, mode: 0o700 });
-  writeFileSync(
-    join(folder(), `Pulumi.${stack}.yaml`),
-    stringify({ config: Object.fromEntries(keyed) }),
-  );
   const texts = keyed.map(([key, value]) => [key, JSON.stringify(value)] as const);
   return program(clinicLab, {
-    ...{ secretKeys, folder: folder() },
+    stack,
+    secretKeys,
+    folder: folder(),
     config: { ...config, ...Object.fromEntries(texts) },
   });
 }
@@ -93,10 +89,4 @@ export async function findings(state: "ok" | "warn" | "fail"): Promise<string[]>
     );
 }
 
-/** Runs a script as root on a host and returns what it printed, on either stream. */
-export async function asRoot(name: string, script: string): Promise<string> {
-  const argv = sshCommand(clinicLab, name, "sudo -n bash -s");
-  const { code, stdout, stderr } = await finish(argv, `set -eu\n${script}\n`);
-  if (code !== 0) throw new Error(`${name}: code ${code}\n${script}\n${stdout}${stderr}`);
-  return `${stdout}${stderr}`;
-}
+export const { asRoot } = hostsOf(clinicLab);

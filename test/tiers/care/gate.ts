@@ -41,7 +41,7 @@ export async function answersDirectly(): Promise<boolean> {
 
 /** The k3s under test: a real one where BRAMBLE_K3S_DIRECTORY names it, else the stand-in. */
 export function release(): Promise<ChosenK3s> {
-  return chosenK3s(() => undefined);
+  return chosenK3s();
 }
 
 /** Brings both hosts up blank, and shuts the inner one to everybody but the gate. */
@@ -73,6 +73,7 @@ export interface GateRun {
   readonly row?: Readonly<Record<string, unknown>>;
   readonly bastion?: Readonly<Record<string, unknown>>;
   readonly k3s?: Readonly<Record<string, unknown>>;
+  readonly again?: boolean;
   /** The secret `registryCredentials`. */
   readonly logins?: unknown;
 }
@@ -117,7 +118,7 @@ export async function runThroughGate(run: GateRun = {}): Promise<ProgramResult> 
   const { config, secretKeys } = await gateValues(run);
   // A bastion of its own is one that does not let the run through.
   const dialAttempts = run.bastion === undefined ? {} : { dialAttempts: 2 };
-  return program(gateLab, { config, secretKeys, folder, ...dialAttempts });
+  return program(gateLab, { config, secretKeys, folder, again: run.again, ...dialAttempts });
 }
 
 /** Since when k3s runs, as which process. */

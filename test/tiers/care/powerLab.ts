@@ -1,14 +1,11 @@
-import { bramble } from "../support/bramble";
-import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { stringify } from "yaml";
 import { labFolder } from "../../../lab/folders";
-import { down, type LabHost, sshCommand, sshKeyPath, up } from "../../../lab/hosts";
+import { down, type LabHost, sshKeyPath, up } from "../../../lab/hosts";
 import { chosenK3s, prepareForRealK3s } from "../../../lab/k3s";
 import { labConfig } from "../../../lab/settings";
-import { type ProvisioningRun, recordsOf } from "../../../operations/lib/records";
-import { finish, type Finished } from "../support/finish";
 import { program, type ProgramResult } from "../support/run";
+import { startRegistry } from "../../../lab/images/registry";
+import { hostsOf } from "../support/hosts";
 
 /** A lab of its own: its hosts are switched off and on as a whole. */
 export const powerLab = "bramble-power";
@@ -36,7 +33,9 @@ export async function powerLabUp(names: readonly string[] = servers): Promise<vo
     powerLab,
     specs.filter(({ name }) => names.includes(name)),
   );
-  const k3s = await chosenK3s(() => undefined);
+  // With a pod that runs, hosts have containers to stop.
+  await startRegistry(powerLab);
+  const k3s = await chosenK3s();
   if (k3s.real) await prepareForRealK3s(powerLab, names, k3s);
 }
 
@@ -49,9 +48,8 @@ function directory(): string {
   return join(labFolder(powerLab), "stack");
 }
 
-/** Writes the stack's file for operator commands; returns what the program is handed. */
-export async function writeStack(more: Readonly<Record<string, object>> = {}) {
-  const release = await chosenK3s(() => undefined);
+async function stackConfig(more: Readonly<Record<string, object>> = {}) {
+  const release = await chosenK3s();
   const { config, secretKeys } = labConfig(
     {
       hosts: [...found],
@@ -74,9 +72,6 @@ export async function writeStack(more: Readonly<Record<string, object>> = {}) {
     ...more,
   };
   const keyed = Object.entries(sections).map(([key, value]) => [`bramble:${key}`, value] as const);
-  mkdirSync(directory(), { recursive: true, mode: 0o700 });
-  const file = join(directory(), `Pulumi.${stack}.yaml`);
-  writeFileSync(file, stringify({ config: Object.fromEntries(keyed) }));
   const texts = keyed.map(([key, value]) => [key, JSON.stringify(value)] as const);
   return { config: { ...config, ...Object.fromEntries(texts) }, secretKeys };
 }
@@ -85,23 +80,7 @@ export async function writeStack(more: Readonly<Record<string, object>> = {}) {
 export async function converge(
   more: Readonly<Record<string, object>> = {},
 ): Promise<ProgramResult> {
-  return program(powerLab, { ...(await writeStack(more)), folder: directory() });
+  return program(powerLab, { ...(await stackConfig(more)), folder: directory() });
 }
 
-/** Runs `bramble cluster off` or `on` inside the lab's network. */
-export function operator(command: "off" | "on", ...args: string[]): Promise<Finished> {
-  return bramble(powerLab, stack, directory(), ["cluster", command, ...args]);
-}
-
-/** Runs a script as root on a host and returns what it printed. */
-export async function asRoot(name: string, script: string): Promise<string> {
-  const argv = sshCommand(powerLab, name, "sudo -n bash -s");
-  const { code, stdout, stderr } = await finish(argv, `set -eu\n${script}\n`);
-  if (code !== 0) throw new Error(`${name}: code ${code}\n${script}\n${stdout}${stderr}`);
-  return stdout;
-}
-
-/** The records of `power`, oldest first. */
-export function records(): ProvisioningRun[] {
-  return recordsOf("run", stack, directory()).filter(({ kind }) => kind === "power");
-}
+export const { asRoot } = hostsOf(powerLab);

@@ -1,17 +1,17 @@
 import { bramble } from "../support/bramble";
 import { spawn, spawnSync } from "node:child_process";
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { stringify } from "yaml";
 import { labFolder } from "../../../lab/folders";
-import { down, inside, type LabHost, sshCommand, sshKeyPath, up, wipe } from "../../../lab/hosts";
+import { down, inside, type LabHost, sshKeyPath, up, wipe } from "../../../lab/hosts";
 import { chosenK3s, prepareForRealK3s } from "../../../lab/k3s";
 import { labConfig } from "../../../lab/settings";
 import { projectDirectory } from "../../../operations/lib/stackFile";
-import type { Registration } from "../../../operations/lib/program";
-import { program, type ProgramResult } from "../support/run";
-import { finish, type Finished } from "../support/finish";
+import { passwordsOf, program, type ProgramResult } from "../support/run";
+import { type Finished } from "../support/finish";
 import { type ProvisioningRun, recordsOf } from "../../../operations/lib/records";
+import { startRegistry } from "../../../lab/images/registry";
+import { hostsOf } from "../support/hosts";
 
 /** A lab of its own: three servers, and a machine that takes their copies. */
 export const vaultLab = "bramble-vault";
@@ -29,12 +29,18 @@ const specs = [...servers, vault].map((name, index) => ({
 
 const found = new Map<string, LabHost>();
 
-/** Brings machines up blank: the vault and as many servers as a test needs. */
-export async function vaultUp(names: readonly string[] = servers): Promise<void> {
-  await down(vaultLab);
-  found.clear();
-  const needed = specs.filter(({ name }) => name === vault || names.includes(name));
-  for (const host of await up(vaultLab, needed)) found.set(host.name, host);
+let shared: Promise<{ wanted: Stack; up: ProgramResult }> | undefined;
+
+/** The cluster that the tests of power and of restores share. The first call brings it up. */
+export function clusterUp() {
+  const start = async () => {
+    await down(vaultLab);
+    for (const host of await up(vaultLab, specs)) found.set(host.name, host);
+    await startRegistry(vaultLab);
+    const wanted = await sshDestination();
+    return { wanted, up: await converge(wanted) };
+  };
+  return (shared ??= start());
 }
 
 /** Gives a server a blank disk. */
@@ -42,17 +48,7 @@ export async function blank(name: string): Promise<void> {
   found.set(name, await wipe(vaultLab, name));
 }
 
-/** Runs a script as root on a machine, to its end whatever its code. */
-export function tryRoot(name: string, script: string): Promise<Finished> {
-  return finish(sshCommand(vaultLab, name, "sudo -n bash -s"), `set -eu\n${script}\n`);
-}
-
-/** As {@link tryRoot}; returns what it printed. */
-export async function asRoot(name: string, script: string): Promise<string> {
-  const { code, stdout, stderr } = await tryRoot(name, script);
-  if (code !== 0) throw new Error(`${name}: code ${String(code)}\n${script}\n${stdout}${stderr}`);
-  return stdout;
-}
+export const { tryRoot, asRoot, when } = hostsOf(vaultLab);
 
 /** Keys of a new SSH pair. */
 function newKey(file: string): { readonly secret: string; readonly open: string } {
@@ -72,7 +68,7 @@ export interface Stack {
 }
 
 /** A destination by SSH: an account on the vault that may do SFTP alone. */
-export async function sshDestination(): Promise<Stack> {
+async function sshDestination(): Promise<Stack> {
   const { secret, open } = newKey(join(labFolder(vaultLab), "copies-key"));
   await asRoot(
     vault,
@@ -96,7 +92,7 @@ let store: ReturnType<typeof spawn> | undefined;
 /** The folder in which the S3 store keeps what it was given. */
 export const storeFolder = (): string => join(labFolder(vaultLab), "store");
 
-/** A destination by S3: a small store inside the lab's network that checks every signature. */
+/** A destination by S3: a small store inside the lab's network. */
 export async function s3Destination(): Promise<Stack> {
   const secret = "s3cr3t-canary/of+the=store";
   const script = join(__dirname, "..", "support", "s3.ts");
@@ -124,14 +120,11 @@ export async function vaultDown(): Promise<void> {
 const directory = (): string => join(labFolder(vaultLab), "stack");
 
 /** Name of the stack; its file is in the lab's folder. */
-export const stack = "vault";
+export const stack = "home";
 
 /** Runs the whole program on the servers, and leaves the stack's file for operator commands. */
-export async function converge(
-  wanted: Stack,
-  existing: readonly string[] = [],
-): Promise<ProgramResult> {
-  const k3s = await chosenK3s(() => undefined);
+export async function converge(wanted: Stack): Promise<ProgramResult> {
+  const k3s = await chosenK3s();
   const there = servers.filter((name) => found.has(name));
   if (k3s.real) await prepareForRealK3s(vaultLab, there, k3s);
   const { config, secretKeys } = labConfig(
@@ -157,18 +150,13 @@ export async function converge(
     media: { enabled: false },
     ops: { statusPage: { enabled: false } },
   };
-  mkdirSync(directory(), { recursive: true, mode: 0o700 });
-  const platform = JSON.parse(config["bramble:platform"] ?? "{}") as object;
-  writeFileSync(
-    join(directory(), `Pulumi.${stack}.yaml`),
-    stringify({ config: { ...prefixed(sections), "bramble:platform": platform } }),
-  );
   const texts = Object.entries(prefixed(sections)).map(([key, value]) => [
     key,
     JSON.stringify(value),
   ]);
   return program(vaultLab, {
-    ...{ folder: directory(), existing },
+    folder: directory(),
+    stack,
     secretKeys: [...secretKeys, ...Object.keys(prefixed(wanted.secrets))],
     config: { ...config, ...prefixed(wanted.secrets), ...(Object.fromEntries(texts) as object) },
   });
@@ -181,34 +169,29 @@ function prefixed<T>(values: Readonly<Record<string, T>>): Record<string, T> {
 }
 
 /** The file with the private half of the recovery key, as an operator keeps it. */
-export function recoveryKeyFile(registrations: readonly Registration[]): string {
-  const kept = JSON.parse(readFileSync(join(directory(), "random.json"), "utf8")) as Record<
-    string,
-    { outputs: { privateKeyOpenssh?: string } }
-  >;
-  const urn = registrations.find(({ name }) => name === "recovery-key")?.urn ?? "";
+export function recoveryKeyFile({ registrations }: ProgramResult): string {
+  const key = registrations.find(({ name }) => name === "recovery-key")?.outputs;
   const file = join(directory(), "recovery-key");
   rmSync(file, { force: true });
-  writeFileSync(file, kept[urn]?.outputs.privateKeyOpenssh ?? "", { mode: 0o600 });
+  writeFileSync(file, String(key?.["privateKeyOpenssh"]), { mode: 0o600 });
   return file;
 }
 
 /** Every random secret of the stack, and what its destination was given. */
-export function secretsOf(wanted: Stack): string[] {
-  const text = readFileSync(join(directory(), "random.json"), "utf8");
-  const kept = Object.entries(JSON.parse(text) as Record<string, { outputs: { result?: string } }>)
-    .filter(([urn]) => urn.includes("RandomPassword"))
-    .map(([, { outputs }]) => outputs.result ?? "");
+export function secretsOf(wanted: Stack, run: ProgramResult): string[] {
   const given = Object.entries(wanted.secrets)
     .filter(([name]) => name !== "snapshotS3AccessKey")
     .map(([, value]) => value.split("\n")[2] ?? value);
-  return [...kept, ...given];
+  return [...passwordsOf(run), ...given];
 }
 
-/** Runs `bramble cluster backup` or `restore` inside the lab's network. */
-export function operator(command: "backup" | "restore", ...args: string[]): Promise<Finished> {
-  return bramble(vaultLab, stack, directory(), ["cluster", command, ...args]);
+/** Runs a `bramble` command inside the lab's network. */
+export function command(...words: string[]): Promise<Finished> {
+  return bramble(vaultLab, stack, directory(), words);
 }
+
+/** Runs a command of `bramble cluster`. */
+export const operator = (...words: string[]) => command("cluster", ...words);
 
 /** The runs that operator's commands have recorded. */
 export function runs(): ProvisioningRun[] {

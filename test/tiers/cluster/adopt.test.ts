@@ -3,13 +3,16 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { imageReference, images } from "../../../catalogue/images";
 import { labFolder } from "../../../lab/folders";
-import { readStackConfig, readStackFile } from "../../../operations/lib/stackFile";
+import { readStackConfig } from "../../../operations/lib/stackFile";
 import { editStackFile } from "../../../operations/lib/stackFileEdit";
-import { type FakeStack, withFakeStack } from "../../support/fakePulumi";
 import { bramble } from "../support/bramble";
-import { program } from "../support/run";
-import { eventually, kubectl, lab, list, readKubeconfig, type Stored, tryKubectl } from "./server";
+import { kubectl, lab, list, readKubeconfig, type Stored, tryKubectl } from "./server";
 import { clusterUp } from "./stack";
+import { configureStack, pulumi, pulumiEnvironment } from "../../../lab/pulumi/stack";
+import { stackIn } from "../support/engine";
+import { inside } from "../../../lab/hosts";
+import { succeeded, finish } from "../support/finish";
+import { eventually } from "../support/eventually";
 
 const namespace = "grown";
 const key = "0123456789abcdef0123456789abcdef";
@@ -107,12 +110,6 @@ const sections = (kubeconfigPath: string) => ({
   },
 });
 
-/** Does what `pulumi up` does with the stack file. */
-async function up({ directory, secrets }: FakeStack): Promise<void> {
-  const { config, secretKeys } = readStackFile("home", secrets(), directory);
-  await program(lab, { folder: join(labFolder(lab), "adopted"), config, secretKeys });
-}
-
 describe("media apps that run already", () => {
   const object = (kind: string, name: string): Stored =>
     list(kind, namespace).find(({ metadata }) => metadata.name === name) ??
@@ -138,39 +135,46 @@ describe("media apps that run already", () => {
   it("become Bramble's without a restart, and get its settings when the user says so", async () => {
     const kubeconfig = join(labFolder(lab), "kubeconfig");
     writeFileSync(kubeconfig, readKubeconfig(), { mode: 0o600 });
-    await withFakeStack(
-      async (fake) => {
-        const run = (...words: string[]) => bramble(lab, "home", fake.directory, words);
-        const [before, service] = [pod(), object("services", "radarr")];
-        const { code, stdout, stderr } = await run("apps", "adopt", "--yes");
-        assert.equal(code, 0, `${stdout}${stderr}`);
-        assert.match(stdout, /Deployment grown\/radarr +stays as it is/);
-        assert.match(stdout, /PersistentVolumeClaim grown\/media-storage +is the same/);
-        assert.match(stdout, /Service grown\/notes +is left alone/);
-        assert.ok(!stdout.includes(key));
-        assert.equal(fake.secrets()["radarrApiKey"], key);
-        const { adopted } = readStackConfig("home", fake.directory).media;
-        assert.deepEqual([...(adopted["radarr"] ?? [])].sort(), ["Deployment", "Service"]);
-
-        await up(fake);
-        assert.equal(pod()?.metadata.uid, before?.metadata.uid);
-        assert.deepEqual(pod()?.status?.["startTime"], before?.status?.["startTime"]);
-        assert.deepEqual(object("services", "radarr").spec, service.spec);
-        const { data = {} } = object("secrets", "media-stack-secrets");
-        const clear = (name: string) => Buffer.from(data[name] ?? "", "base64").toString();
-        assert.deepEqual([clear("radarr-api-key"), clear("of-others")], [key, "kept"]);
-        const doctor = await run("doctor", "--all");
-        assert.match(doctor.stdout, /^cluster: \d+ ok/m, doctor.stderr);
-        const drift = await run("cluster", "drift");
-        assert.match(drift.stdout, /^No differences in \d+ checks/m, drift.stdout + drift.stderr);
-
-        editStackFile("home", { "media.adopted.radarr": undefined }, fake.directory);
-        await up(fake);
-        assert.equal(pod()?.metadata.labels?.["app.kubernetes.io/name"], "radarr");
-        assert.equal(inPod("cat /config/precious"), "films\n");
-      },
-      {},
-      sections(kubeconfig),
+    const stack = await stackIn(join(labFolder(lab), "adopted"), "home");
+    const values = Object.entries(sections(kubeconfig)).map(
+      ([name, value]) => [`bramble:${name}`, JSON.stringify(value)] as const,
     );
+    await configureStack(stack, { config: Object.fromEntries(values), secretKeys: [] });
+    const run = (...words: string[]) => bramble(lab, "home", stack.folder, words);
+    const up = async () =>
+      succeeded(
+        await finish(
+          inside(lab, ["pulumi", "up", "--yes", "--skip-preview", "--cwd", stack.folder]),
+          "",
+          pulumiEnvironment(stack),
+        ),
+      );
+    const [before, service] = [pod(), object("services", "radarr")];
+    const { code, stdout, stderr } = await run("apps", "adopt", "--yes");
+    assert.equal(code, 0, `${stdout}${stderr}`);
+    assert.match(stdout, /Deployment grown\/radarr +stays as it is/);
+    assert.match(stdout, /PersistentVolumeClaim grown\/media-storage +is the same/);
+    assert.match(stdout, /Service grown\/notes +is left alone/);
+    assert.ok(!stdout.includes(key));
+    assert.equal((await pulumi(stack, ["config", "get", "radarrApiKey"])).trim(), key);
+    const { adopted } = readStackConfig("home", stack.folder).media;
+    assert.deepEqual([...(adopted["radarr"] ?? [])].sort(), ["Deployment", "Service"]);
+
+    await up();
+    assert.equal(pod()?.metadata.uid, before?.metadata.uid);
+    assert.deepEqual(pod()?.status?.["startTime"], before?.status?.["startTime"]);
+    assert.deepEqual(object("services", "radarr").spec, service.spec);
+    const { data = {} } = object("secrets", "media-stack-secrets");
+    const clear = (name: string) => Buffer.from(data[name] ?? "", "base64").toString();
+    assert.deepEqual([clear("radarr-api-key"), clear("of-others")], [key, "kept"]);
+    const doctor = await run("doctor", "--all");
+    assert.match(doctor.stdout, /^cluster: \d+ ok/m, doctor.stderr);
+    const drift = await run("cluster", "drift");
+    assert.match(drift.stdout, /^No differences in \d+ checks/m, drift.stdout + drift.stderr);
+
+    editStackFile("home", { "media.adopted.radarr": undefined }, stack.folder);
+    await up();
+    assert.equal(pod()?.metadata.labels?.["app.kubernetes.io/name"], "radarr");
+    assert.equal(inPod("cat /config/precious"), "films\n");
   });
 });

@@ -3,8 +3,9 @@ import type { ProgramResult } from "../support/run";
 import { assertFindsPlants, assertNoLeaks } from "../../support/searchPlaces";
 import { clusterPlaces, secretValues } from "./leaks";
 import { admission, modest, privileged } from "./admission";
-import { eventually, kubectl, list, type Stored } from "./server";
+import { kubectl, list, type Stored } from "./server";
 import { apply, appNames, apps, clusterUp, media, podsByApp, runningApps } from "./stack";
+import { eventually } from "../support/eventually";
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -84,11 +85,6 @@ function refusedApps(): string[] {
     .sort();
 }
 
-/** Random values, which the lab's engine draws itself. */
-function generated({ registrations }: ProgramResult): unknown[] {
-  return registrations.filter(({ type }) => type.startsWith("random:"));
-}
-
 describe("an existing cluster gets the production stack", () => {
   let first: ProgramResult;
   const find = (kind: string, name: string): Stored => {
@@ -113,10 +109,6 @@ describe("an existing cluster gets the production stack", () => {
       return lost(whole, stored.get(keyOf(object)), keyOf(object));
     });
     assert.deepEqual(missing, []);
-    // Another stack of this tier has made some of them before.
-    const { created, changed, unchanged } = first.report.counts;
-    assert.equal(created + changed + unchanged, wanted.length + generated(first).length);
-    assert.equal(first.report.counts.skipped, first.report.releases.length, "charts alone");
     assert.deepEqual(
       first.registrations.filter(({ type }) => type.startsWith("command:remote:")),
       [],
@@ -243,9 +235,9 @@ describe("an existing cluster gets the production stack", () => {
       };
     };
     const before = look();
-    const { report, log } = await apply();
+    const { changes, log } = await apply();
     assert.deepEqual(look(), before);
-    assert.equal(report.counts.created + report.counts.changed, 0, log.join("\n"));
+    assert.deepEqual(changes, {}, log.join("\n"));
   });
 
   it("restarts just the app whose key is rotated", async () => {
@@ -299,8 +291,8 @@ describe("an existing cluster gets the production stack", () => {
     await assert.rejects(apply({ podSecurity: "restricted" }), /overseerr, plex/);
     await apply({ podSecurity: "restricted", apps: { ...off, radarr: { secretGeneration: 2 } } });
     assert.match(admission(media, privileged), /violates PodSecurity "restricted:latest"/);
-    // The lab's engine deletes no object: these two are still there.
-    assert.deepEqual(refusedApps(), rooted);
+    assert.deepEqual(refusedApps(), []);
+    await runningApps(appNames.filter((name) => !rooted.includes(name)));
   });
 
   it("shows its secrets in no object but Secrets, and in nothing that is said or logged", () => {

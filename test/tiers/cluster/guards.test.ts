@@ -1,8 +1,9 @@
 import { strict as assert } from "node:assert";
 import type { ProgramResult } from "../support/run";
 import { admission, modest } from "./admission";
-import { eventually, list, tryKubectl } from "./server";
+import { list, tryKubectl } from "./server";
 import { apply } from "./stack";
+import { eventually } from "../support/eventually";
 
 type Fields = Readonly<Record<string, unknown>>;
 

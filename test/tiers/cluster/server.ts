@@ -1,11 +1,10 @@
 import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import { down, sshCommand, up } from "../../../lab/hosts";
 import { startRegistry } from "../../../lab/images/registry";
 import { buildStandin } from "../../../lab/standin";
-import { type Finished, isApiAway } from "../support/finish";
+import { succeeded, type Finished } from "../support/finish";
 
 /** The lab of this tier: one host, which is a whole cluster of one server. */
 export const lab = "bramble-cluster";
@@ -28,16 +27,11 @@ secrets-encryption: true
 kube-controller-manager-arg: [node-monitor-grace-period=10m]
 `;
 
-function asRoot(command: string, input: string | Buffer = ""): Finished {
+function sudo(command: string, input: string | Buffer = ""): Finished {
   const [file = "", ...args] = sshCommand(lab, host.name, `sudo -n ${command}`);
   const options = { input, encoding: "utf8", maxBuffer: 2 ** 28 } as const;
   const { status, stdout, stderr } = spawnSync(file, args, options);
   return { code: status ?? 255, stdout, stderr };
-}
-
-function succeeded(what: string, { code, stdout, stderr }: Finished): string {
-  if (code !== 0) throw new Error(`${what}: code ${code}\n${stdout}${stderr}`);
-  return stdout;
 }
 
 /**
@@ -47,40 +41,36 @@ function succeeded(what: string, { code, stdout, stderr }: Finished): string {
  * @returns its kubeconfig, for the lab's network
  */
 export async function startCluster(): Promise<string> {
-  const { directory } = await buildStandin(() => undefined);
+  const { directory } = await buildStandin();
   await down(lab);
   await up(lab, [host]);
   await startRegistry(lab);
   const put = (path: string, mode: string, content: string | Buffer) =>
-    succeeded(path, asRoot(`install -D -m ${mode} /dev/stdin ${path}`, content));
+    succeeded(sudo(`install -D -m ${mode} /dev/stdin ${path}`, content), path);
   put("/usr/local/bin/k3s", "755", readFileSync(join(directory, "k3s")));
   put("/etc/systemd/system/k3s.service", "644", unit);
   put("/etc/rancher/k3s/config.yaml", "600", config);
-  succeeded("start", asRoot("systemctl start k3s"));
+  succeeded(sudo("systemctl start k3s"), "start");
   // Where the test's volumes for NFS are: any user may write there.
-  succeeded("folders", asRoot("install -d -m 777 /srv/media-configs /srv/media-storage"));
+  succeeded(sudo("install -d -m 777 /srv/media-configs /srv/media-storage"), "folders");
   return readKubeconfig();
 }
 
 /** The cluster's kubeconfig, for the lab's network. */
 export function readKubeconfig(): string {
-  const kubeconfig = succeeded("kubeconfig", asRoot("cat /etc/rancher/k3s/k3s.yaml"));
+  const kubeconfig = succeeded(sudo("cat /etc/rancher/k3s/k3s.yaml"), "kubeconfig");
   return kubeconfig.replace("127.0.0.1", host.address);
 }
 
-/** Runs kubectl on the server, to its end whatever its code; again while the API is away for a moment. */
+/** Runs kubectl on the server, to its end whatever its code. */
 export function tryKubectl(command: string, input?: object): Finished {
   const text = input === undefined ? "" : JSON.stringify(input);
-  const deadline = Date.now() + 180_000;
-  for (;;) {
-    const done = asRoot(`k3s kubectl ${command}`, text);
-    if (!isApiAway(done) || Date.now() > deadline) return done;
-  }
+  return sudo(`k3s kubectl ${command}`, text);
 }
 
 /** Runs kubectl on the server. */
 export function kubectl(command: string, input?: object): string {
-  return succeeded(`kubectl ${command}`, tryKubectl(command, input));
+  return succeeded(tryKubectl(command, input), `kubectl ${command}`);
 }
 
 /** An object as the API stores it. */
@@ -104,21 +94,11 @@ export interface Stored {
 
 /** What a command run as root on the server prints. */
 export function onServer(command: string): string {
-  return succeeded(command, asRoot(command));
+  return succeeded(sudo(command), command);
 }
 
 /** Lists objects of some kinds, as kubectl names them: `pods,services`. */
 export function list(kinds: string, namespace?: string): Stored[] {
   const scope = namespace === undefined ? "--all-namespaces" : `--namespace ${namespace}`;
   return (JSON.parse(kubectl(`get ${kinds} ${scope} --output json`)) as { items: Stored[] }).items;
-}
-
-/** Tries every half second for five minutes until it holds; returns what it saw last. */
-export async function eventually<T>(look: () => T, holds: (value: T) => boolean): Promise<T> {
-  const deadline = Date.now() + 300_000;
-  for (;;) {
-    const value = look();
-    if (holds(value) || Date.now() > deadline) return value;
-    await sleep(500);
-  }
 }

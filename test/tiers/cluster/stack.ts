@@ -2,7 +2,9 @@ import { join } from "node:path";
 import { labFolder } from "../../../lab/folders";
 import { readStackFile } from "../../../operations/lib/stackFile";
 import { program, type ProgramResult } from "../support/run";
-import { eventually, kubectl, lab, list, startCluster, type Stored } from "./server";
+import { kubectl, lab, list, startCluster, type Stored } from "./server";
+import { placeholderCharts } from "../support/charts";
+import { eventually } from "../support/eventually";
 
 /** The media stack's namespace. */
 export const media = "media";
@@ -75,7 +77,7 @@ export async function apply(
 ): Promise<ProgramResult> {
   await clusterUp();
   const { config } = readStackFile("production");
-  const kept = ["network", "storage", "platform", "charts"].flatMap((name) => {
+  const kept = ["network", "storage", "platform"].flatMap((name) => {
     const value = config[`bramble:${name}`];
     return value === undefined ? [] : [[`bramble:${name}`, value]];
   });
@@ -87,6 +89,7 @@ export async function apply(
       ...(Object.fromEntries(kept) as object),
       "bramble:cluster": JSON.stringify({ name: "production", source: "existing" }),
       "bramble:media": JSON.stringify(merged(stackMedia, change)),
+      "bramble:charts": JSON.stringify({ mirror: await placeholderCharts() }),
       "bramble:kubeconfig": kubeconfig ?? "",
       ...more,
     },
@@ -105,7 +108,7 @@ export function podsByApp(): Map<string, Stored> {
   );
 }
 
-/** Names of the apps whose pod runs, in order, once they are `wanted` or five minutes are over. */
+/** Names of the apps whose pod runs, in order, once they are `wanted`. */
 export async function runningApps(wanted: readonly string[]): Promise<string[]> {
   return eventually(
     () =>

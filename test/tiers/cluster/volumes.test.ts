@@ -1,9 +1,8 @@
 import { strict as assert } from "node:assert";
-import { spawnSync } from "node:child_process";
-import { inside } from "../../../lab/hosts";
 import type { ProgramResult } from "../support/run";
-import { eventually, kubectl, lab, list } from "./server";
+import { list } from "./server";
 import { apply, clusterUp } from "./stack";
+import { eventually } from "../support/eventually";
 
 const namespace = "films";
 const off = Object.fromEntries(
@@ -31,31 +30,22 @@ const volumesOnce = (holds: (phases: readonly string[]) => boolean) =>
 const bound = () =>
   volumesOnce((phases) => phases.length === 5 && phases.every((phase) => phase === "Bound"));
 
-/** Removes the namespace as the engine does: what keeps its volumes is deleted just before it. */
-function remove({ registrations }: ProgramResult): void {
-  const keeper = registrations.find(({ name }) => name === `${namespace}-volumes`);
-  const { delete: command, stdin } = keeper?.inputs as { delete: string; stdin: string };
-  const [file = "", ...args] = inside(lab, ["bash", "-c", command]);
-  const { status, stderr } = spawnSync(file, args, { input: stdin, encoding: "utf8" });
-  assert.equal(status, 0, stderr);
-  kubectl(`delete namespace ${namespace}`);
-}
+const remove = () => apply({ enabled: false });
 
 describe("volumes whose class deletes them with their claim", () => {
-  let first: ProgramResult;
   let atFirst: Record<string, string>;
 
   before(async () => {
     await clusterUp();
     // The one node has no room for the apps of other tests as well.
-    kubectl("delete namespace media --ignore-not-found");
-    first = await deploy(false);
+    await remove();
+    await deploy(false);
     atFirst = await bound();
     assert.equal(Object.keys(atFirst).length, 5);
   });
 
   it("stay when their namespace goes", async () => {
-    remove(first);
+    await remove();
     const left = await volumesOnce((phases) => phases.every((phase) => phase === "Released"));
     const names = (found: Record<string, string>) =>
       Object.values(found).map((one) => one.split(" ")[0]);
@@ -63,15 +53,15 @@ describe("volumes whose class deletes them with their claim", () => {
   });
 
   it("are given back to the claims of their names, each to its own", async () => {
-    first = await deploy(false);
+    await deploy(false);
     assert.deepEqual(await bound(), atFirst);
   });
 
   it("stay the second time as well, and go once the configuration says that they may be lost", async () => {
-    remove(first);
-    first = await deploy(true);
+    await remove();
+    await deploy(true);
     assert.deepEqual(await bound(), atFirst);
-    remove(first);
+    await remove();
     assert.deepEqual(await volumesOnce((phases) => phases.length === 0), {});
   });
 });

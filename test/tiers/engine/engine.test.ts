@@ -2,19 +2,28 @@ import { strict as assert } from "node:assert";
 import { down, type LabHost, onHost, sshKeyPath, up } from "../../../lab/hosts";
 import { labConfig, labHostSpecs } from "../../../lab/settings";
 import { buildStandin } from "../../../lab/standin";
-import type { InProcessConfig } from "../../../operations/lib/stackFile";
 import { assertFindsPlants, assertNoLeaks } from "../../support/searchPlaces";
 import { failedRuns, givenSecrets, hostPlaces, secretsOf } from "./leaks";
-import { createWorkspace, lab, positionOf, stepsOf, type Workspace } from "./pulumi";
+import { stack, createWorkspace, lab, positionOf, stepsOf, type Workspace } from "./pulumi";
+import { startRegistry } from "../../../lab/images/registry";
+import { bramble } from "../support/bramble";
+import { join } from "node:path";
+import { writeFileSync } from "node:fs";
+import { readStackFile, type InProcessConfig } from "../../../operations/lib/stackFile";
+import { hostsOf } from "../support/hosts";
+import { succeeded } from "../support/finish";
+import { inTurn } from "../support/order";
+import { slow } from "../support/slow";
 
 const servers = ["bramble-1", "bramble-2", "bramble-3"];
 const agent = "bramble-4";
 
-/** The plugins cannot be had here: nothing that Bramble could fix. */
-const noPlugin = /^.*plugin.*(not found|could not|failed to (load|download|install)|missing).*$/im;
+const { asRoot, when } = hostsOf(lab);
+
+const update = ["up", "--yes", "--skip-preview"];
 
 async function stackConfig(hosts: readonly LabHost[]): Promise<InProcessConfig> {
-  const k3s = await buildStandin(() => undefined);
+  const k3s = await buildStandin();
   const { config, secretKeys } = labConfig({ hosts, k3s, workloads: "none" }, sshKeyPath(lab));
   const given = Object.entries(givenSecrets).map(([name, value]) => [`bramble:${name}`, value]);
   return {
@@ -58,36 +67,43 @@ async function remains(name: string): Promise<string> {
 
 describe("the engine runs the program on lab hosts", () => {
   let workspace: Workspace;
+  let refused = "";
   let values: Record<string, unknown>;
   const change = (key: string, value: unknown) => {
     workspace.configure({ [key]: value });
   };
 
+  const command = (...words: string[]) => bramble(lab, stack, workspace.folder, words);
+
+  inTurn();
   before(async function () {
     await down(lab);
     const hosts = await up(lab, labHostSpecs());
+    await startRegistry(lab);
     const settings = await stackConfig(hosts);
     values = Object.fromEntries(
       Object.entries(settings.config).filter(([key]) => !settings.secretKeys.includes(key)),
     );
     workspace = await createWorkspace(settings);
-    // Outside the lab, where an engine without its plugins may still fetch them.
-    const { code, said } = await workspace.tryRun(["preview"], { outside: true });
-    const [reason] = noPlugin.exec(said) ?? [];
-    if (code !== 0 && reason !== undefined) {
-      console.log(`  skipped: ${reason.trim()}`);
-      this.skip();
-    }
-    assert.equal(code, 0, said);
-    assert.match(said, /\+ \d+ to create/);
   });
 
-  after(() => {
+  after(async () => {
     workspace.remove();
+    await down(lab);
   });
 
-  it("brings four hosts to a cluster with three voters", async () => {
-    await workspace.run(["up", "--yes", "--skip-preview"]);
+  it("previews what it would create, and connects to no host", async () => {
+    assert.match(await workspace.run(["preview"]), /\+ \d+ to create/);
+    for (const name of [...servers, agent]) await asRoot(name, "test ! -e /usr/local/lib/bramble");
+  });
+
+  it("brings four hosts to a cluster with three voters, after a kill -9 while a server joins", async () => {
+    const killAt = when("bramble-2", "test -d /var/lib/rancher/k3s/server/db/etcd/member");
+    const { said } = await workspace.tryRun(update, { killAt });
+    assert.match(said, /bramble-2-k3s creating/);
+    assert.doesNotMatch(said, /bramble-2-k3s created/);
+    await workspace.run(["cancel", "--yes"]);
+    await workspace.run(update);
     assert.deepEqual(await nodes(), ["bramble-1*", "bramble-2*", "bramble-3*", "bramble-4"]);
   });
 
@@ -99,17 +115,36 @@ describe("the engine runs the program on lab hosts", () => {
   });
 
   it("finds no drift when it refreshes", async () => {
-    await workspace.run(["refresh", "--yes", "--skip-preview", "--expect-no-changes"]);
+    await workspace.run([
+      "refresh",
+      "--clear-pending-creates",
+      "--yes",
+      "--skip-preview",
+      "--expect-no-changes",
+    ]);
   });
 
-  it("shows a changed setting before, and restarts the servers one after another", async () => {
+  it("shows a changed setting before", async () => {
     const k3s = JSON.parse(String(values["bramble:k3s"])) as object;
     change("bramble:k3s", { ...k3s, snapshots: { retention: 20 } });
     const shown = await workspace.run(["preview", "--diff"]);
     assert.match(shown, /~ etcd-snapshot-retention *: 12 => 20\n/);
+  });
 
+  it("refuses to restart a server while another is down, since etcd would lose quorum", async () => {
+    const before = await restartOf("bramble-1");
+    await asRoot("bramble-3", "systemctl stop k3s");
+    const { code, said } = await workspace.tryRun(update);
+    refused = said;
+    await asRoot("bramble-3", "systemctl start k3s");
+    assert.notEqual(code, 0, said);
+    assert.match(said, /would lose quorum: of 3 servers only 2 are healthy/);
+    assert.deepEqual(await restartOf("bramble-1"), before);
+  });
+
+  it("restarts the servers one after another once all are back", async () => {
     const agentBefore = await restartOf(agent);
-    const steps = stepsOf(await workspace.run(["up", "--yes", "--skip-preview"]));
+    const steps = stepsOf(refused + (await workspace.run(update)));
     const touched = new Set(steps.map(({ name }) => name).filter((name) => name.includes("-")));
     assert.deepEqual(
       [...touched].sort(),
@@ -131,6 +166,37 @@ describe("the engine runs the program on lab hosts", () => {
     assert.match(config, /^etcd-snapshot-retention: 20$/m);
   });
 
+  it("rebuilds the first server on a blank disk in a drill, as part of the same cluster", async () => {
+    await asRoot(
+      "bramble-1",
+      "touch /root/old-disk; k3s kubectl create configmap kept --from-literal=word=before",
+    );
+    const said = succeeded(await command("cluster", "drill", "rebuild", "bramble-1", "--yes"));
+    assert.match(said, /^Everything is as before\.$/m);
+    const read =
+      "test ! -e /root/old-disk; k3s kubectl get configmap kept --output jsonpath={.data.word}";
+    assert.equal(await asRoot("bramble-1", read), "before");
+    values["bramble:hosts"] = readStackFile(stack, {}, workspace.folder).config["bramble:hosts"];
+  });
+
+  it("adopts the running cluster into an empty state, with its keys and without a restart", async () => {
+    const recoveryKey = async () => succeeded(await command("secrets", "show", "recoveryKey"));
+    const look = () =>
+      Promise.all([
+        recoveryKey(),
+        asRoot("bramble-1", "cat /etc/bramble/k3s/*-token"),
+        ...[...servers, agent].map(restartOf),
+      ]);
+    const before = await look();
+    const file = join(workspace.folder, "recovery-key.txt");
+    writeFileSync(file, before[0], { mode: 0o600 });
+    await workspace.run(["stack", "rm", "--yes", "--force", "--preserve-config"]);
+    await workspace.run(["stack", "init"]);
+    succeeded(await command("cluster", "adopt", "--recovery-key", file));
+    assert.deepEqual(await look(), before);
+    await workspace.run(["preview", "--expect-no-changes"]);
+  });
+
   it("takes a removed server out of the cluster, then k3s off its host, and leaves the others", async () => {
     const kept = ["bramble-1", "bramble-3", agent];
     const before = await Promise.all(kept.map(restartOf));
@@ -139,7 +205,7 @@ describe("the engine runs the program on lab hosts", () => {
       "bramble:hosts",
       rows.filter(({ name }) => name !== "bramble-2"),
     );
-    const steps = stepsOf(await workspace.run(["up", "--yes", "--skip-preview"]));
+    const steps = stepsOf(await workspace.run(update));
     assert.ok(
       positionOf(steps, "bramble-2-membership", "deleted") <
         positionOf(steps, "bramble-2-teardown", "deleting"),
@@ -176,39 +242,37 @@ describe("the engine runs the program on lab hosts", () => {
     assertFindsPlants(places, canaries);
   });
 
-  it("leaves no vote in etcd of a server whose first start was interrupted", async () => {
-    const scripts = "cd /usr/local/lib/bramble; . ./lib.sh; . ./etcd.sh";
-    const asRoot = (name: string, script: string) =>
-      onHost(lab, name, `sudo bash -c '${scripts}; ${script}'`);
-    const voters = 'etcd_members | grep -c " voter "';
+  slow("leaves no vote in etcd of a server whose first start was interrupted", async () => {
+    const voters =
+      'cd /usr/local/lib/bramble; . ./lib.sh; . ./etcd.sh; etcd_members | grep -c " voter "';
     const rows = JSON.parse(String(values["bramble:hosts"])) as { name: string }[];
     change("bramble:hosts", rows);
     const interrupted = asRoot(
       "bramble-2",
       "until test -d /var/lib/rancher/k3s/server/db/etcd/member; do sleep 0.1; done; pkill -f ^bash./usr/local/lib/bramble/k3s.sh",
     );
-    const { code } = await workspace.tryRun(["up", "--yes", "--skip-preview"]);
+    const { code } = await workspace.tryRun(update);
     await interrupted;
     assert.notEqual(code, 0);
-    await asRoot("bramble-1", `until [ $(${voters}) = 3 ]; do sleep 1; done`);
+    await when("bramble-1", `[ $(${voters}) = 3 ]`);
     change(
       "bramble:hosts",
       rows.filter(({ name }) => name !== "bramble-2"),
     );
-    await workspace.run(["up", "--yes", "--skip-preview"]);
+    await workspace.run(update);
     assert.equal(await asRoot("bramble-1", voters), "2\n");
     assert.deepEqual(await nodes(), ["bramble-1*", "bramble-3*", "bramble-4"]);
   });
 
-  it("puts a host back once a change that broke it is taken back", async () => {
+  slow("puts a host back once a change that broke it is taken back", async () => {
     const k3s = JSON.parse(String(values["bramble:k3s"])) as { kubeletArgs: string[] };
     change("bramble:k3s", { ...k3s, kubeletArgs: [...k3s.kubeletArgs, "no-such-flag=1"] });
-    const { code } = await workspace.tryRun(["up", "--yes", "--skip-preview"]);
+    const { code } = await workspace.tryRun(update);
     assert.notEqual(code, 0);
     const broken = "cat /etc/rancher/k3s/config.yaml; systemctl is-active k3s || true";
     assert.match(await onHost(lab, "bramble-1", `sudo sh -c '${broken}'`), /no-such-flag[^]*ing$/m);
     change("bramble:k3s", k3s);
-    await workspace.run(["up", "--yes", "--skip-preview"]);
+    await workspace.run(update);
     const found = await onHost(lab, "bramble-1", `sudo sh -c '${broken}'`);
     assert.doesNotMatch(found, /no-such-flag/);
     assert.match(found, /^active$/m);

@@ -1,18 +1,20 @@
 import { strict as assert } from "node:assert";
-import { readStackFile } from "../../../operations/lib/stackFile";
+import { projectDirectory, readStackFile } from "../../../operations/lib/stackFile";
 import { hostRow } from "../../support/program";
 import { createWorkspace, type Finished, type Workspace } from "./pulumi";
-
-/** Plugins are missing on this machine: nothing that Bramble could fix. */
-const noPlugin = /^.*plugin.*(not found|could not|failed to (load|download|install)|missing).*$/im;
+import { join } from "node:path";
+import { placeholderCharts } from "../support/charts";
 
 describe("the engine asks the policy pack", () => {
   let workspace: Workspace;
   let first: Finished;
   const preview = (): Promise<Finished> =>
-    workspace.tryRun(["preview", "--policy-pack", "policy", "--suppress-outputs"], {
-      outside: true,
-    });
+    workspace.tryRun(
+      ["preview", "--policy-pack", join(projectDirectory, "policy"), "--suppress-outputs"],
+      {
+        outside: true,
+      },
+    );
 
   before(async function () {
     const { config } = readStackFile("production");
@@ -20,17 +22,13 @@ describe("the engine asks the policy pack", () => {
       config: {
         ...config,
         "bramble:hosts": JSON.stringify([hostRow(1, "server")]),
+        "bramble:charts": JSON.stringify({ mirror: await placeholderCharts() }),
         "bramble:media": '{"enabled":false}',
         "bramble:sshPrivateKey": "canary",
       },
       secretKeys: ["bramble:sshPrivateKey"],
     });
     first = await preview();
-    const [reason] = noPlugin.exec(first.said) ?? [];
-    if (first.code !== 0 && reason !== undefined) {
-      console.log(`  skipped: ${reason.trim()}`);
-      this.skip();
-    }
   });
 
   after(() => {

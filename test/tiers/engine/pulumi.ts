@@ -1,21 +1,19 @@
 import { spawn } from "node:child_process";
-import { randomBytes } from "node:crypto";
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync } from "node:fs";
-import { rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync } from "node:fs";
+import { rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { parse, stringify } from "yaml";
+import { stringify } from "yaml";
 import { inside } from "../../../lab/hosts";
-import { type InProcessConfig, projectDirectory } from "../../../operations/lib/stackFile";
+import { type InProcessConfig } from "../../../operations/lib/stackFile";
 import { folderPlaces, type Place } from "../../support/searchPlaces";
+import { configureStack, pulumiEnvironment, stackFileOf } from "../../../lab/pulumi/stack";
+import { stackIn } from "../support/engine";
 
 /** The lab of this tier. */
 export const lab = "bramble-engine-tier";
 
-const stack = "engine";
-
-/** What no program run by the engine reads. */
-const leftOut = [".git", ".github", "node_modules", "test", "docs", "lab"];
+export const stack = "engine";
 
 /** What a command left. */
 export interface Finished {
@@ -24,8 +22,9 @@ export interface Finished {
   readonly said: string;
 }
 
-/** A copy of the project with a state and a passphrase of its own, all in one temporary folder. */
+/** A project with a state and a passphrase of its own, all in one temporary folder. */
 export interface Workspace {
+  readonly folder: string;
   /** Every file the engine wrote: the state with its copies and history, and the stack's file. */
   readonly written: () => Place[];
   /** Each command so far with all it said. */
@@ -40,6 +39,8 @@ export interface Workspace {
     options?: {
       input?: string;
       outside?: true;
+      /** Kills the CLI with SIGKILL when it resolves. */
+      killAt?: Promise<unknown>;
       variables?: Readonly<Record<string, string | undefined>>;
     },
   ) => Promise<Finished>;
@@ -48,29 +49,6 @@ export interface Workspace {
   /** Runs pulumi and returns what it said. */
   readonly run: (args: readonly string[]) => Promise<string>;
   readonly remove: () => void;
-}
-
-interface StackFile {
-  readonly encryptionsalt?: string;
-  readonly config?: Readonly<Record<string, unknown>>;
-}
-
-function parsed(text: string): unknown {
-  try {
-    return JSON.parse(text) as unknown;
-  } catch {
-    return text;
-  }
-}
-
-function copyProject(folder: string): string {
-  const project = join(folder, "project");
-  mkdirSync(project);
-  for (const name of readdirSync(projectDirectory).filter((entry) => !leftOut.includes(entry))) {
-    cpSync(join(projectDirectory, name), join(project, name), { recursive: true });
-  }
-  symlinkSync(join(projectDirectory, "node_modules"), join(project, "node_modules"));
-  return project;
 }
 
 /** Arguments of the processes that there are. */
@@ -90,18 +68,15 @@ function processList(): string[] {
 /** Makes a workspace whose stack has this configuration. */
 export async function createWorkspace(settings: InProcessConfig): Promise<Workspace> {
   const folder = mkdtempSync(join(tmpdir(), "bramble-engine-"));
-  const project = copyProject(folder);
+  const own = await stackIn(folder, stack);
+  await configureStack(own, settings);
   const state = join(folder, "state");
-  mkdirSync(state);
-  const passphrase = join(folder, "passphrase");
-  writeFileSync(passphrase, randomBytes(24).toString("base64"), { mode: 0o600 });
-  const stackFile = join(project, `Pulumi.${stack}.yaml`);
-  const readStack = () =>
-    existsSync(stackFile) ? (parse(readFileSync(stackFile, "utf8")) as StackFile) : {};
+  const stackFile = join(folder, `Pulumi.${stack}.yaml`);
 
   const said: Place[] = [];
   const seen = new Set<string>();
   const workspace: Workspace = {
+    folder,
     written: () => [
       ...folderPlaces(state),
       { name: "the stack's file", text: readFileSync(stackFile, "utf8"), holds: "secure:" },
@@ -109,24 +84,22 @@ export async function createWorkspace(settings: InProcessConfig): Promise<Worksp
     said: () => said,
     processes: () => [...seen].join("\n"),
     configure(values) {
-      const before = readStack();
+      const before = stackFileOf(own);
       const content = { ...before, config: { ...before.config, ...values } };
       writeFileSync(stackFile, stringify(content), { mode: 0o600 });
     },
-    tryRun(args, { input = "", outside, variables = {} } = {}) {
+    tryRun(args, { input = "", outside, killAt, variables = {} } = {}) {
       const argv = ["pulumi", ...args, "--stack", stack, "--non-interactive", "--color", "never"];
       const [file = "", ...rest] = outside === true ? argv : inside(lab, argv);
       const child = spawn(file, rest, {
-        cwd: project,
+        cwd: folder,
         env: {
           ...process.env,
-          PULUMI_BACKEND_URL: `file://${state}`,
-          PULUMI_CONFIG_PASSPHRASE: undefined,
-          PULUMI_CONFIG_PASSPHRASE_FILE: passphrase,
-          PULUMI_SKIP_UPDATE_CHECK: "1",
+          ...pulumiEnvironment(own),
           ...variables,
         },
       });
+      void killAt?.then(() => child.kill("SIGKILL"));
       let text = "";
       for (const stream of [child.stdout, child.stderr]) {
         stream.setEncoding("utf8").on("data", (more: string) => (text += more));
@@ -158,17 +131,6 @@ export async function createWorkspace(settings: InProcessConfig): Promise<Worksp
     },
   };
 
-  const { config, secretKeys } = settings;
-  const clear = Object.entries(config).filter(([key]) => !secretKeys.includes(key));
-  const options = { outside: true } as const;
-  const made = await workspace.tryRun(["stack", "init", "--no-select"], options);
-  if (made.code !== 0) throw new Error(made.said);
-  workspace.configure(Object.fromEntries(clear.map(([key, text]) => [key, parsed(text)])));
-  for (const key of secretKeys) {
-    const set = ["config", "set", "--secret", key];
-    const { code, said } = await workspace.tryRun(set, { ...options, input: config[key] ?? "" });
-    if (code !== 0) throw new Error(said);
-  }
   return workspace;
 }
 

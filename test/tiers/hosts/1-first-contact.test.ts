@@ -6,17 +6,18 @@ import { fault } from "../support/faults";
 import { setUp } from "../support/order";
 import type { ProgramFailure } from "../support/run";
 import {
+  forget,
   asRoot,
   blank,
   clusterNames,
   converge,
-  failure,
   type HostRow,
   row,
   spare,
   tryOn,
 } from "./lab";
 import { differences, fingerprint } from "./observe";
+import { failure } from "../support/run";
 
 const stack = "first-contact";
 const victim = "bramble-2";
@@ -26,6 +27,7 @@ function mistaken(
   mistake: Readonly<Record<string, unknown>>,
   ...more: readonly HostRow[]
 ): Promise<ProgramFailure> {
+  forget(stack);
   const hosts = clusterNames.map((name) => row(name, name === victim ? mistake : {}));
   return failure(converge({ stack, hosts: [...hosts, ...more], dialAttempts: 2 }));
 }
@@ -73,7 +75,7 @@ describe("first contact with blank hosts", () => {
     async () => {
       await untouched(async () => {
         const { message } = await mistaken({ hostKey: row(spare)["hostKey"] });
-        assert.match(message, /10\.77\.0\.12 .*host key/is);
+        assert.match(message, /^bramble-2-scripts: .*host key/ims);
       });
       assert.equal(await hasScripts(victim), false);
     },
@@ -82,14 +84,14 @@ describe("first contact with blank hosts", () => {
   it("names a host that cannot be reached", async () => {
     await untouched(async () => {
       const { message } = await mistaken({ address: "10.77.0.99" });
-      assert.match(message, /10\.77\.0\.99 could not be dialled/);
+      assert.match(message, /^bramble-2-scripts: .*failed attempts: .*10\.77\.0\.99/m);
     });
   });
 
   it("names a host that does not know the user", async () => {
     await untouched(async () => {
       const { message } = await mistaken({ user: "ubuntu" });
-      assert.match(message, /10\.77\.0\.12 .*ubuntu@10\.77\.0\.12: Permission denied/is);
+      assert.match(message, /^bramble-2-scripts: .*(Permission denied|unable to authenticate)/m);
     });
     assert.equal(await hasScripts(victim), false);
   });

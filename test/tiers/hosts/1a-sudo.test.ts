@@ -4,6 +4,7 @@ import { scriptBundle, scriptDirectory, type ScriptName } from "../../../compone
 import type { Finished } from "../support/finish";
 import { inTurn } from "../support/order";
 import { asRoot, blank, spare, tryOn } from "./lab";
+import { succeeded } from "../support/finish";
 
 const dropIn = "/etc/sudoers.d/zz-bramble";
 
@@ -16,11 +17,6 @@ function call(script: ScriptName, ...args: string[]): Promise<Finished> {
 function send(name: string, text: string, args: readonly string[], input = ""): Promise<Finished> {
   const bundle = scriptBundle({ [name]: text, ...(input === "" ? {} : { input }) });
   return tryOn(spare, renderTransient("pi", name, args), bundle);
-}
-
-function succeeded({ code, stdout, stderr }: Finished): string {
-  assert.equal(code, 0, `${stdout}${stderr}`);
-  return stdout;
 }
 
 const whoami = "#!/bin/sh\nid -un; cat; printf '<%s>' \"$@\"\n";

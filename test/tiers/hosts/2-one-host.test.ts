@@ -1,13 +1,13 @@
 import { strict as assert } from "node:assert";
-import { setTimeout as sleep } from "node:timers/promises";
 import { renderInstall } from "../../../components/remote/render";
 import { scriptBundle } from "../../../components/remote/scripts";
 import { boot, powerCut } from "../../../lab/hosts";
 import { fault } from "../support/faults";
 import { setUp } from "../support/order";
 import type { Hooks } from "../support/run";
-import { asRoot, blank, converge, failure, lab, made, row, spare, tryOn } from "./lab";
-import { bootId, drawnSecrets, readyNodes, runningSince } from "./observe";
+import { when, forget, asRoot, blank, converge, lab, row, spare, tryOn } from "./lab";
+import { bootId, readyNodes, runningSince } from "./observe";
+import { failure } from "../support/run";
 
 const stack = "one-host";
 
@@ -72,7 +72,7 @@ const prepare = `sudo -n /usr/local/lib/bramble/prepare.sh converge --name ${spa
 
 describe("bad days of one host", () => {
   setUp(async () => {
-    made.delete(stack);
+    forget(stack);
     await blank(spare);
     await tryOn(spare, renderInstall("pi", spare), scriptBundle());
     await tryOn(spare, `${prepare} curl`);
@@ -127,7 +127,7 @@ describe("bad days of one host", () => {
       await asRoot(spare, "rm -f /var/lib/fill");
 
       const said = [staging, writing, placing].map(({ message, log }) => [message, ...log]).flat();
-      const secrets = drawnSecrets(stack);
+      const secrets = placing.passwords;
       // Two tokens, and the password of the apps' backups.
       assert.equal(secrets.length, 3);
       for (const secret of secrets) assert.ok(!said.join("\n").includes(secret));
@@ -138,10 +138,7 @@ describe("bad days of one host", () => {
     const before = await bootId(spare);
     const cut = async () => {
       // The unit is written last: k3s is about to start.
-      for (let attempt = 0; attempt < 200; attempt += 1) {
-        if ((await installed()).includes("k3s.service")) break;
-        await sleep(100);
-      }
+      await when(spare, "test -e /etc/systemd/system/k3s.service");
       await powerCut(lab, spare);
       await boot(lab, spare);
     };

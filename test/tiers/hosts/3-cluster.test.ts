@@ -15,16 +15,8 @@ import {
 } from "./cluster";
 import { journalFields, secretFiles } from "../support/secretFiles";
 import { asRoot, clusterNames, converge, lab, tryOn } from "./lab";
-import {
-  bootId,
-  commandOf,
-  differences,
-  drawnSecrets,
-  fingerprint,
-  readKubeconfig,
-  runningSince,
-  webAnswer,
-} from "./observe";
+import { bootId, commandOf, differences, fingerprint, runningSince, webAnswer } from "./observe";
+import { reportedChanges, passwordsOf } from "../support/run";
 
 async function onAll<T>(look: (name: string) => Promise<T>): Promise<Record<string, T>> {
   const entries = await Promise.all(clusterNames.map(async (name) => [name, await look(name)]));
@@ -65,20 +57,20 @@ describe("four hosts become a cluster", () => {
     assert.equal(webAnswer(podmanHost), "hello\n");
   });
 
-  it("changes nothing in a second run: no file, no restart, no reboot", async () => {
+  it("changes nothing when every script runs again: no file, no restart, no reboot", async () => {
     const look = async (name: string) => [
       ...(await fingerprint(name)),
       await runningSince(name),
       await bootId(name),
     ];
     const before = await onAll(look);
-    const { report, log } = await converge({ stack, hosts: clusterRows() });
+    const second = await converge({ stack, hosts: clusterRows(), again: true });
     const after = await onAll(look);
     for (const name of clusterNames) {
       assert.deepEqual(differences(before[name] ?? [], after[name] ?? []), [], name);
     }
-    assert.equal(report.counts.changed, 0, log.join("\n"));
-    assert.equal(report.counts.created, 0, log.join("\n"));
+    assert.deepEqual(reportedChanges(second), []);
+    assert.deepEqual(Object.keys(second.changes), ["update"]);
   });
 
   it("finds nothing to change in check mode, and changes nothing", async () => {
@@ -146,9 +138,12 @@ describe("secrets of a cluster", () => {
 
   before(async function () {
     first = await clusterUp(this);
-    const clientKey = /client-key-data: (\S+)/.exec(readKubeconfig(stack))?.[1] ?? "";
+    const clientKey =
+      /client-key-data: (\S+)/.exec(
+        await asRoot("bramble-1", "cat /etc/rancher/k3s/k3s.yaml"),
+      )?.[1] ?? "";
     const sshKey = readFileSync(sshKeyPath(lab), "utf8").split("\n")[1] ?? "";
-    secrets = [...drawnSecrets(stack), clientKey, sshKey];
+    secrets = [...passwordsOf(first), clientKey, sshKey];
     assert.equal(secrets.length, 5);
     for (const secret of secrets) assert.ok(secret.length >= 48);
   });

@@ -1,5 +1,4 @@
 import { strict as assert } from "node:assert";
-import { setTimeout as sleep } from "node:timers/promises";
 import { boot, powerCut } from "../../../lab/hosts";
 import { fault } from "../support/faults";
 import { slow } from "../support/slow";
@@ -12,8 +11,9 @@ import {
   stack,
   whole,
 } from "./cluster";
-import { asRoot, clusterNames, converge, failure, lab, tryOn } from "./lab";
+import { when, asRoot, clusterNames, converge, lab, tryOn } from "./lab";
 import { readyNodes, runningSince, webAnswer } from "./observe";
+import { failure } from "../support/run";
 
 /** What is the same as long as the cluster is the same. */
 function clusterIdentity(through: string): Promise<string> {
@@ -83,11 +83,7 @@ describe("rebuilding hosts of a cluster", () => {
   slow(fault("power cut while a server joins", "the next run heals it"), async () => {
     await replaceDisk("bramble-3");
     const cut = async () => {
-      const joining = "sudo test -d /var/lib/rancher/k3s/server/db/etcd/member";
-      for (let attempt = 0; attempt < 300; attempt += 1) {
-        if ((await tryOn("bramble-3", joining)).code === 0) break;
-        await sleep(50);
-      }
+      await when("bramble-3", "test -d /var/lib/rancher/k3s/server/db/etcd/member");
       await powerCut(lab, "bramble-3");
       await boot(lab, "bramble-3");
     };
@@ -105,14 +101,18 @@ describe("rebuilding hosts of a cluster", () => {
     assert.deepEqual(await settledNodes(), whole);
   });
 
-  slow("restarts one node only when one node's configuration changes", async () => {
-    const others = clusterNames.filter((name) => name !== "bramble-2");
-    const since = await sinceOf(others);
-    const before = await runningSince("bramble-2");
+  slow("restarts no node when a host's labels change", async () => {
+    const since = await sinceOf(clusterNames);
     const changed = { "bramble-2": { labels: { "bramble.test/changed": "yes" } } };
     await converge({ stack, hosts: clusterRows(changed) });
-    assert.notEqual(await runningSince("bramble-2"), before);
-    assert.deepEqual(await sinceOf(others), since);
+    assert.equal(
+      await asRoot(
+        "bramble-1",
+        "k3s kubectl get nodes --selector bramble.test/changed=yes --output name",
+      ),
+      "node/bramble-2\n",
+    );
+    assert.deepEqual(await sinceOf(clusterNames), since);
     assert.equal((await readyNodes("bramble-1")).length, 4);
     assert.equal(webAnswer(podmanHost), "hello\n");
   });

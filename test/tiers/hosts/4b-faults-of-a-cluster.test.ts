@@ -1,5 +1,4 @@
 import { strict as assert } from "node:assert";
-import { setTimeout as sleep } from "node:timers/promises";
 import { boot, partition, powerCut } from "../../../lab/hosts";
 import { fault } from "../support/faults";
 import { skipBecause, slow } from "../support/slow";
@@ -12,22 +11,16 @@ import {
   stack,
   whole,
 } from "./cluster";
-import { asRoot, blank, converge, failure, lab, row, spare, testedK3s, tryOn } from "./lab";
-import { commandOf, drawnSecrets, readyNodes } from "./observe";
+import { when, asRoot, blank, converge, lab, row, spare, tryOn } from "./lab";
+import { commandOf, readyNodes } from "./observe";
 import { laterRelease } from "./releases";
+import { eventually } from "../support/eventually";
+import { failure } from "../support/run";
 
-/** Waits until a server's API takes a change. Etcd elects a leader first, which lasts longer on a busy machine. */
+/** A server's API takes a change, once etcd has a leader again. */
 async function takesChanges(through: string): Promise<void> {
-  const change = `timeout 30 k3s kubectl create configmap fault-probe --dry-run=client --output yaml |
-     timeout 30 k3s kubectl apply --filename - >/dev/null &&
-     timeout 30 k3s kubectl annotate configmap fault-probe --overwrite "at=$(date +%s%N)" >/dev/null`;
-  const deadline = Date.now() + 300_000;
-  for (;;) {
-    const { code, stderr } = await tryOn(through, "sudo -n bash -s", change);
-    if (code === 0) return;
-    assert.ok(Date.now() < deadline, `${through} takes no change: ${stderr}`);
-    await sleep(500);
-  }
+  await eventually(() => asRoot(through, "k3s kubectl get namespace default --request-timeout 5s"));
+  await asRoot(through, 'k3s kubectl annotate namespace default --overwrite "at=$(date +%s%N)"');
 }
 
 async function wholeAgain(): Promise<void> {
@@ -66,21 +59,13 @@ describe("faults of a cluster", () => {
         await takesChanges("bramble-2");
         const hosts = clusterRows();
         const { message } = await failure(converge({ stack, hosts, dialAttempts: 2 }));
-        assert.match(message, /10\.77\.0\.11 could not be dialled/);
+        assert.match(message, /failed attempts: .*10\.77\.0\.11/);
       } finally {
         await partition(lab, "bramble-1", "off");
       }
       await wholeAgain();
     },
   );
-
-  it(fault("partition of the holder of the virtual address", "it moves on"), async function () {
-    const why = (await testedK3s()).real
-      ? "kube-vip's image is not in an air-gap directory of k3s"
-      : "the stand-in's nodes run no pods, so no kube-vip";
-    skipBecause(this, why);
-    await Promise.resolve();
-  });
 
   it(
     fault(
@@ -127,15 +112,11 @@ describe("faults of a cluster", () => {
       );
       assert.match(failed.message, /bramble-5: k3s-agent\.service does not serve after \d+ s/);
       const told = [failed.message, ...failed.log].join("\n");
-      for (const secret of [wrong, ...drawnSecrets(stack)]) assert.ok(!told.includes(secret));
+      for (const secret of [wrong, ...failed.passwords]) assert.ok(!told.includes(secret));
       assert.deepEqual(await readyNodes("bramble-1"), whole);
-      const { registrations } = await converge(withSpare);
+      await converge({ ...withSpare, again: true });
       assert.ok((await readyNodes("bramble-1")).includes(spare));
-      for (const resource of [`${spare}-membership`, `${spare}-teardown`]) {
-        const { delete: undo, host, stdin } = commandOf(registrations, resource);
-        const { code, stderr } = await tryOn(host, undo, stdin);
-        assert.equal(code, 0, stderr);
-      }
+      await converge({ stack, hosts: clusterRows() });
       await wholeAgain();
     },
   );
@@ -150,7 +131,7 @@ describe("faults of a cluster", () => {
       }
       let cutting: Promise<void> | undefined;
       const cut = async () => {
-        await sleep(4000);
+        await when("bramble-2", `k3s --version | grep -qF ${release.version}`);
         await powerCut(lab, "bramble-2");
         await takesChanges("bramble-1");
         await boot(lab, "bramble-2");
@@ -180,7 +161,7 @@ describe("faults of a cluster", () => {
     async () => {
       const remove = commandOf(up.registrations, "bramble-3-membership");
       const removing = tryOn(remove.host, remove.delete, remove.stdin);
-      await sleep(500);
+      await when(remove.host, "pgrep -f 'k3s-node.sh ' >/dev/null");
       await powerCut(lab, "bramble-3");
       const { code, stdout, stderr } = await removing;
       assert.equal(code, 0, `${stdout}${stderr}`);

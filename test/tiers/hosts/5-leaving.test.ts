@@ -4,7 +4,8 @@ import { inTurn } from "../support/order";
 import { slow } from "../support/slow";
 import type { Finished } from "../support/finish";
 import { asRoot, clusterNames, testedK3s, tryOn } from "./lab";
-import { commandOf, eventually, readyNodes, webAnswer } from "./observe";
+import { commandOf, readyNodes, webAnswer } from "./observe";
+import { eventually } from "../support/eventually";
 
 /** What must stay on a host: a volume of local-path, and the rules of Podman's older network. */
 const plantOthers = `

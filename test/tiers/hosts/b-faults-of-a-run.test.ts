@@ -1,8 +1,7 @@
 import { strict as assert } from "node:assert";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { cpSync, mkdirSync } from "node:fs";
-import { join } from "node:path";
+import { cpSync } from "node:fs";
 import { sshCommand } from "../../../lab/hosts";
 import { slowDisk } from "./slowDisk";
 import { fault } from "../support/faults";
@@ -10,76 +9,72 @@ import { setUp } from "../support/order";
 import type { Hooks } from "../support/run";
 import { skipBecause, slow } from "../support/slow";
 import {
+  when,
+  forget,
   asRoot,
   blank,
   converge,
-  failure,
   lab,
-  made,
   row,
   spare,
   stackFolder,
   testedK3s,
   tryOn,
 } from "./lab";
-import { drawnSecrets, readyNodes, runningSince } from "./observe";
+import { readyNodes, runningSince } from "./observe";
 import { laterRelease, standinRelease } from "./releases";
+import { failure } from "../support/run";
 
 const stack = "faults";
 
-function run(hooks: Hooks = {}, k3s: Readonly<Record<string, unknown>> = {}) {
-  return converge({ stack, hosts: [row(spare)], k3s }, hooks);
+function run(hooks: Hooks = {}, k3s: Readonly<Record<string, unknown>> = {}, again = false) {
+  return converge({ stack, hosts: [row(spare)], k3s, again }, hooks);
 }
 
 /** The stack's cluster is up, also where a test before has failed. */
 async function clusterUp(): Promise<void> {
-  if (made.get(stack)?.has("nodes-ready") !== true) await run();
+  if ((await tryOn(spare, "systemctl is-active k3s")).code !== 0) await run();
 }
 
-/**
- * Every phase of a run on one host: the resource under way, and how long until it is in its midst.
- * Those marked quick are tried in each run of this tier.
- */
-const phases = [
-  { phase: "scripts are installed", resource: `${spare}-scripts`, milliseconds: 100, quick: false },
-  {
-    phase: "the host is looked at",
-    resource: `${spare}-preflight`,
-    milliseconds: 200,
-    quick: false,
-  },
-  { phase: "the system is prepared", resource: `${spare}-prepare`, milliseconds: 400, quick: true },
-  {
-    phase: "the release is copied",
-    resource: `${spare}-upload-k3s`,
-    milliseconds: 500,
-    quick: false,
-  },
-  { phase: "the binary is staged", resource: `${spare}-binary`, milliseconds: 700, quick: true },
-  {
-    phase: "the configuration is written",
-    resource: `${spare}-config`,
-    milliseconds: 100,
-    quick: false,
-  },
-  {
-    phase: "tokens are written",
-    resource: `${spare}-server-token`,
-    milliseconds: 100,
-    quick: false,
-  },
-  { phase: "a reboot is decided", resource: `${spare}-reboot`, milliseconds: 200, quick: false },
-  { phase: "k3s starts", resource: `${spare}-k3s`, milliseconds: 3000, quick: true },
-  { phase: "the kubeconfig is read", resource: "kubeconfig", milliseconds: 200, quick: false },
-  { phase: "nodes are awaited", resource: "nodes-ready", milliseconds: 200, quick: false },
-] as const;
+/** Every phase of a run on one host: its resource, text in its command, and a later event to wait for. */
+const phases: readonly (readonly [
+  phase: string,
+  resource: string,
+  text: string,
+  event?: string,
+])[] = [
+  ["scripts are installed", `${spare}-scripts`, "bundle.sh"],
+  ["the host is looked at", `${spare}-preflight`, "preflight.sh"],
+  [
+    "the system is prepared",
+    `${spare}-prepare`,
+    "prepare.sh",
+    "test -e /etc/modules-load.d/bramble.conf",
+  ],
+  ["the release is copied", `${spare}-upload-k3s`, "/var/tmp/k3s|sftp-server"],
+  ["the binary is staged", `${spare}-binary`, "k3s-install.sh"],
+  ["the configuration is written", `${spare}-config`, "k3s/config.yaml"],
+  ["tokens are written", `${spare}-server-token`, "k3s/server-token"],
+  ["a reboot is decided", `${spare}-reboot`, "reboot.sh"],
+  ["k3s starts", `${spare}-k3s`, "/k3s.sh", "test -d /var/lib/rancher/k3s/server/db/etcd/member"],
+  ["the kubeconfig is read", "kubeconfig", "k3s-kubeconfig.sh"],
+  ["nodes are awaited", "nodes-ready", "k3s-node.sh"],
+];
+
+/** Notes when a command with this text starts, and keeps its session open: it cannot end before the kill. */
+const watchFor = (text: string) => `rm -f /tmp/started; cat >/home/pi/.bashrc <<'END'
+if [[ $BASH_EXECUTION_STRING =~ ${text} ]]; then
+  touch /tmp/started
+  (while [ -e ~/.bashrc ]; do sleep 0.1; done) &
+fi
+END`;
 
 /** How often k3s was started. */
 const starts = "journalctl --unit k3s --output cat | grep -c '^Started ' || true";
 
 /** Ends every SSH session of the host once a script runs, ours included, but not what runs in them. */
 async function dropSessionsIn(script: string): Promise<void> {
-  const drop = `until pgrep -f ^bash./usr/local/lib/bramble/${script}; do sleep 0.1; done; sleep 1; pkill -KILL -f ^sshd:.pi`;
+  const drop = `until pgrep -f ^bash./usr/local/lib/bramble/${script}; do sleep 0.1; done; pkill -KILL -f ^sshd:.pi`;
   await tryOn(spare, `sudo -n systemd-run --quiet --collect --no-block sh -c '${drop}'`);
 }
 
@@ -87,22 +82,27 @@ async function dropSessionsIn(script: string): Promise<void> {
 const holdLock = `
   mkdir -p /run/bramble
   systemd-run --quiet --collect --unit=holder flock /run/bramble/lock sleep 600
-  sleep 0.3
+  while flock --nonblock /run/bramble/lock true; do sleep 0.05; done
 `;
 
 describe("faults of a run", () => {
   setUp(async () => {
-    made.delete(stack);
+    forget(stack);
     await blank(spare);
   });
 
-  for (const { phase, resource, milliseconds, quick } of phases) {
-    (quick ? it : slow)(fault("kill -9 of the run", `while ${phase}`), async () => {
-      const { begun, made, message } = await failure(
-        run({ [resource]: (kill) => void setTimeout(kill, milliseconds) }),
-      );
+  for (const [phase, resource, text, event = "true"] of phases) {
+    it(fault("kill -9 of the run", `while ${phase}`), async () => {
+      let killing: Promise<void> | undefined;
+      const arm = async (kill: () => void) => {
+        await asRoot(spare, watchFor(text));
+        killing = when(spare, `test -e /tmp/started && ${event}`).then(kill);
+      };
+      const { begun, made, message } = await failure(run({ [resource]: arm }, {}, true));
+      await killing;
+      await asRoot(spare, "rm /home/pi/.bashrc");
       assert.ok(begun.includes(resource), message);
-      assert.match(message, /the program ended too early/);
+      assert.equal(message, "the run was killed");
       assert.ok(!made.includes(resource));
     });
   }
@@ -152,19 +152,19 @@ describe("faults of a run", () => {
       await clusterUp();
       const since = await runningSince(spare);
       const preparing = await failure(
-        run({
-          [`${spare}-prepare`]: async () => {
-            await asRoot(spare, holdLock);
-            await dropSessionsIn("prepare.sh");
+        run(
+          {
+            [`${spare}-prepare`]: async () => {
+              await asRoot(spare, holdLock);
+              await dropSessionsIn("prepare.sh");
+            },
           },
-        }),
+          {},
+          true,
+        ),
       );
       await asRoot(spare, "systemctl stop holder");
-      // Files are sent in a session of their own, and either may be told of first.
-      assert.match(
-        preparing.message,
-        /bramble-5-(prepare|upload-k3s) on 10\.77\.0\.15 ended with code 255/,
-      );
+      assert.match(preparing.message, /^bramble-5-prepare: .*exited/m);
       await run();
       assert.equal(await runningSince(spare), since);
     },
@@ -178,7 +178,7 @@ describe("faults of a run", () => {
       const restarting = await failure(
         run({ [`${spare}-k3s`]: () => dropSessionsIn("k3s.sh") }, changed),
       );
-      assert.match(restarting.message, /bramble-5-k3s on 10\.77\.0\.15 ended with code 255/);
+      assert.match(restarting.message, /^bramble-5-k3s: .*exited/m);
       await run({}, changed);
       assert.deepEqual(await readyNodes(spare), [`${spare}*`]);
       assert.match(
@@ -186,18 +186,16 @@ describe("faults of a run", () => {
         /dropped\.bramble\.test/,
       );
       const told = [restarting.message, ...restarting.log].join("\n");
-      for (const secret of drawnSecrets(stack)) assert.ok(!told.includes(secret));
+      for (const secret of restarting.passwords) assert.ok(!told.includes(secret));
     },
   );
 
   it(fault("second operator", "two runs at once end as one: a single restart"), async () => {
     await clusterUp();
     const other = "faults-second";
-    mkdirSync(stackFolder(other), { recursive: true, mode: 0o700 });
-    cpSync(join(stackFolder(stack), "random.json"), join(stackFolder(other), "random.json"));
+    cpSync(stackFolder(stack), stackFolder(other), { recursive: true });
     const changed = { tlsSans: ["second.bramble.test"] };
     const second = { stack: other, hosts: [row(spare)], k3s: changed };
-    made.set(other, new Set(made.get(stack)));
     const before = Number(await asRoot(spare, starts));
     await Promise.all([run({}, changed), converge(second)]);
     assert.equal(Number(await asRoot(spare, starts)), before + 1);
@@ -211,7 +209,7 @@ describe("faults of a run", () => {
       const since = await runningSince(spare);
       const binary = `$(find /var/lib/bramble/k3s -name 'k3s-v*' ! -name '*.sha256')`;
       await asRoot(spare, `printf rot | dd of="${binary}" bs=1 seek=4096 conv=notrunc status=none`);
-      const { log } = await run();
+      const { log } = await run({}, {}, true);
       assert.match(log.join("\n"), /stage k3s v/);
       assert.equal(
         await asRoot(spare, `cmp "${binary}" /usr/local/bin/k3s && echo same`),
@@ -236,7 +234,7 @@ describe("faults of a run", () => {
        mount --bind /run/shims/timedatectl /usr/bin/timedatectl`,
       );
       try {
-        const { message } = await failure(run());
+        const { message } = await failure(run({}, {}, true));
         assert.match(message, /bramble-5: the clock is not synchronised: enable NTP/);
       } finally {
         await asRoot(spare, "umount /usr/bin/timedatectl /usr/bin/systemd-detect-virt");
@@ -251,10 +249,10 @@ describe("faults of a run", () => {
     const refused = async (version: string) =>
       (await failure(run({}, { ...(await standinRelease(version)) }))).message;
     assert.match(
-      await refused("v1.35.9+k3s0"),
-      /v1\.35\.9\+k3s0 is older: Kubernetes cannot go back/,
+      await refused("v1.33.9+k3s0"),
+      /v1\.33\.9\+k3s0 is older: Kubernetes cannot go back/,
     );
-    assert.match(await refused("v1.38.0+k3s0"), /v1\.38\.0\+k3s0 skips a minor release/);
+    assert.match(await refused("v1.36.0+k3s0"), /v1\.36\.0\+k3s0 skips a minor release/);
     assert.equal(await runningSince(spare), since);
   });
 

@@ -1,8 +1,9 @@
 import type { Context } from "mocha";
 import { skipBecause } from "../support/slow";
 import type { ProgramResult } from "../support/run";
-import { asRoot, blank, clusterNames, converge, type HostRow, made, row } from "./lab";
-import { bootId, eventually, readyNodes, webAnswer } from "./observe";
+import { forget, asRoot, blank, clusterNames, converge, type HostRow, row } from "./lab";
+import { bootId, readyNodes, webAnswer } from "./observe";
+import { eventually } from "../support/eventually";
 
 /** The stack of the shared cluster. */
 export const stack = "cluster";
@@ -31,7 +32,7 @@ export async function replaceDisk(name: string): Promise<void> {
   await blank(name);
 }
 
-/** The shared cluster's nodes, once it is whole or two minutes are over. */
+/** The shared cluster's nodes, once it is whole. */
 export function settledNodes(through = "bramble-1"): Promise<string[]> {
   return eventually(
     () => readyNodes(through),
@@ -72,7 +73,7 @@ async function startPodmanService(): Promise<string> {
 const sampler = `while :; do cat /proc/[0-9]*/cmdline 2>/dev/null; sleep 0.02; done >/run/sampled`;
 
 async function bringUpOnce(): Promise<BringUp> {
-  made.delete(stack);
+  forget(stack);
   generations.clear();
   await blank(...clusterNames);
   const containerBefore = await startPodmanService();

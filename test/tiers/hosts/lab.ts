@@ -1,13 +1,12 @@
-import { strict as assert } from "node:assert";
-import { mkdirSync } from "node:fs";
+import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { labFolder } from "../../../lab/folders";
-import { down, type LabHost, sshCommand, sshKeyPath, up, wipe } from "../../../lab/hosts";
+import { down, type LabHost, sshKeyPath, up, wipe } from "../../../lab/hosts";
 import { type ChosenK3s, chosenK3s, prepareForRealK3s } from "../../../lab/k3s";
 import { labConfig } from "../../../lab/settings";
 import type { InProcessConfig } from "../../../operations/lib/stackFile";
-import { finish, type Finished } from "../support/finish";
-import { type Hooks, program, ProgramFailure, type ProgramResult } from "../support/run";
+import { type Hooks, program, type ProgramResult } from "../support/run";
+import { hostsOf } from "../support/hosts";
 
 /** The lab that all tests of this tier share. */
 export const lab = "bramble-test";
@@ -67,7 +66,7 @@ export function row(name: string, more: Readonly<Record<string, unknown>> = {}):
 
 /** The k3s under test: that of BRAMBLE_K3S_DIRECTORY, else its stand-in. */
 export function testedK3s(): Promise<ChosenK3s> {
-  return chosenK3s(() => undefined);
+  return chosenK3s();
 }
 
 /** What one run of the program is told. */
@@ -78,11 +77,12 @@ export interface StackOptions {
   /** Values of `bramble:k3s` in place of the usual ones. */
   readonly k3s?: Readonly<Record<string, unknown>>;
   readonly dialAttempts?: number;
+  readonly again?: boolean;
   /** The stack's values instead of all the others. */
   readonly values?: Readonly<Record<string, unknown>>;
 }
 
-/** The folder in which a stack keeps its random values and its kubeconfig. */
+/** The folder in which a stack keeps its state. */
 export function stackFolder(stack: string): string {
   return join(labFolder(lab), stack);
 }
@@ -124,48 +124,21 @@ async function makeFit(hosts: readonly HostRow[]): Promise<void> {
   await Promise.allSettled(hosts.map(({ name }) => prepareForRealK3s(lab, [name], k3s)));
 }
 
-/** Names of what runs have made of each stack, as the engine's state would have them. */
-export const made = new Map<string, ReadonlySet<string>>();
+/** Drops a stack's state, as if it had never been deployed. */
+export function forget(stack: string): void {
+  rmSync(stackFolder(stack), { recursive: true, force: true });
+}
 
-/** Runs the whole program, less its workloads, for a stack on the lab's hosts. */
+/** Runs `pulumi up` for a stack on the lab's hosts, without workloads. */
 export async function converge(options: StackOptions, hooks: Hooks = {}): Promise<ProgramResult> {
   await labUp();
   await makeFit(options.hosts);
-  const { stack, dialAttempts } = options;
-  const folder = stackFolder(stack);
-  mkdirSync(folder, { recursive: true, mode: 0o700 });
-  const existing = [...(made.get(stack) ?? [])];
-  const request = { ...(await stackConfig(options)), folder, existing };
-  const add = (names: readonly string[]) => made.set(stack, new Set([...existing, ...names]));
-  try {
-    const more = dialAttempts === undefined ? {} : { dialAttempts };
-    const result = await program(lab, { ...request, ...more }, hooks);
-    add(result.registrations.map(({ name }) => name));
-    return result;
-  } catch (error) {
-    if (error instanceof ProgramFailure) add(error.made);
-    throw error;
-  }
-}
-
-/** The failure of a run that must not succeed. */
-export async function failure(work: Promise<ProgramResult>): Promise<ProgramFailure> {
-  const error = await work.then(
-    () => assert.fail("the run succeeded"),
-    (reason: unknown) => reason,
+  const { stack, dialAttempts, again } = options;
+  return program(
+    lab,
+    { ...(await stackConfig(options)), folder: stackFolder(stack), dialAttempts, again },
+    hooks,
   );
-  assert.ok(error instanceof ProgramFailure, String(error));
-  return error;
 }
 
-/** Runs a command on a host as a user, with a standard input, to its end whatever its code. */
-export function tryOn(name: string, command: string, input = "", user = "pi"): Promise<Finished> {
-  return finish(sshCommand(lab, name, command, user), input);
-}
-
-/** Runs a script as root on a host and returns what it printed. */
-export async function asRoot(name: string, script: string): Promise<string> {
-  const { code, stdout, stderr } = await tryOn(name, "sudo -n bash -s", `set -eu\n${script}\n`);
-  if (code !== 0) throw new Error(`${name}: code ${code}\n${stdout}${stderr}\n${script}`);
-  return stdout;
-}
+export const { tryOn, asRoot, when } = hostsOf(lab);

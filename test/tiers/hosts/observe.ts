@@ -1,10 +1,7 @@
 import { spawnSync } from "node:child_process";
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import { inside } from "../../../lab/hosts";
 import type { Registration } from "../../../operations/lib/program";
-import { addressOf, asRoot, lab, stackFolder, tryOn } from "./lab";
+import { addressOf, asRoot, lab, tryOn } from "./lab";
 
 /**
  * All that a run may change of a host, one line for each file: content, owner, mode and time. The
@@ -60,17 +57,6 @@ export async function readyNodes(through: string): Promise<string[]> {
     .sort();
 }
 
-/** Tries until it holds; for what the cluster does by itself after a command has ended. */
-export async function eventually<T>(look: () => Promise<T>, holds: (value: T) => boolean) {
-  const deadline = Date.now() + 600_000;
-  for (;;) {
-    const value = await look().catch(() => undefined);
-    if (value !== undefined && holds(value)) return value;
-    if (Date.now() > deadline) return look();
-    await sleep(1000);
-  }
-}
-
 /** What the published port of a host answers, as another host would see it. */
 export function webAnswer(name: string): string {
   const [file = "", ...args] = inside(lab, [
@@ -85,20 +71,6 @@ export function webAnswer(name: string): string {
     ],
   ]);
   return spawnSync(file, args, { encoding: "utf8" }).stdout;
-}
-
-/** Every random secret that a stack was given: tokens, not identities. */
-export function drawnSecrets(stack: string): string[] {
-  const file = readFileSync(join(stackFolder(stack), "random.json"), "utf8");
-  const kept = JSON.parse(file) as Record<string, { outputs: { result: string } }>;
-  return Object.entries(kept)
-    .filter(([urn]) => urn.includes("RandomPassword"))
-    .map(([, { outputs }]) => outputs.result);
-}
-
-/** The admin kubeconfig of a stack, as its program was given it. */
-export function readKubeconfig(stack: string): string {
-  return readFileSync(join(stackFolder(stack), "kubeconfig"), "utf8");
 }
 
 /** The command that a resource runs on its host, as the engine was asked to run it. */

@@ -14,7 +14,7 @@ export interface Release {
 
 /** The stand-in by the name of another release, as values of `bramble:k3s`. */
 export async function standinRelease(version: string): Promise<Release> {
-  const built = standinAs(await buildStandin(() => undefined), version);
+  const built = standinAs(await buildStandin(), version);
   const arch = process.arch === "arm64" ? "arm64" : "amd64";
   return { version, airGapDirectory: built.directory, checksums: { [arch]: built.sha256 } };
 }
@@ -22,13 +22,9 @@ export async function standinRelease(version: string): Promise<Release> {
 /** A release later than the one under test; a text that says why where there is none. */
 export async function laterRelease(): Promise<Release | string> {
   const { real, version } = await testedK3s();
-  if (!real) return standinRelease(version.replace(/\.\d+\+/, (patch) => nextPatch(patch)));
+  if (!real) return standinRelease(version.replace("+k3s0", "+k3s9"));
   const directory = process.env[laterDirectorySwitch] ?? "";
   if (directory === "") return `no ${laterDirectorySwitch} names a later release`;
   const later = k3sIn(directory);
   return { version: later.version, airGapDirectory: later.directory, checksums: {} };
-}
-
-function nextPatch(patch: string): string {
-  return `.${String(Number(patch.slice(1, -1)) + 1)}+`;
 }

@@ -9,11 +9,24 @@ import { inside, onPath } from "../../../lab/hosts";
 import { readLabStack } from "../../../lab/settings";
 import { editStackFile } from "../../../operations/lib/stackFileEdit";
 import { finish } from "../support/finish";
-import { program } from "../support/run";
 import { runsAll, skipBecause } from "../support/slow";
-import { ask, command, eventually, folder, kubectl, lab, labCommand, server, up } from "./lab";
-import { writeStack } from "./lab";
+import {
+  writeSection,
+  writeApps,
+  labIsUp,
+  stack,
+  ask,
+  command,
+  folder,
+  kubectl,
+  lab,
+  server,
+  up,
+} from "./lab";
 import { runStep } from "./workflow";
+import { bramble } from "../support/bramble";
+import { chosenK3s } from "../../../lab/k3s";
+import { eventually } from "../support/eventually";
 
 const registry = "10.77.0.1:5000";
 const address = "10.77.0.173";
@@ -81,10 +94,11 @@ describe("an app from its repository to the cluster", () => {
 
   before(async function () {
     if (!runsAll()) skipBecause(this, "slow, run with --all");
+    if (!(await chosenK3s()).real)
+      skipBecause(this, "signatures need k3s 1.35.3 or newer: set BRAMBLE_K3S_DIRECTORY");
     const missing = ["buildah", "skopeo", "jq", "cosign"].filter((name) => !onPath(name));
     if (missing.length > 0) skipBecause(this, `needs ${missing.join(", ")}`);
-    const { code, stdout, stderr } = await labCommand("up");
-    assert.equal(code, 0, stdout + stderr);
+    await labIsUp();
     mkdirSync(place("release"), { recursive: true });
     copyFileSync(join(__dirname, "docker.sh"), place("docker"));
     const pair = ["env", "-C", place(), "cosign", "generate-key-pair"];
@@ -97,7 +111,7 @@ describe("an app from its repository to the cluster", () => {
   });
 
   it("makes the nodes want signatures", async () => {
-    const { config, secretKeys } = readLabStack(lab);
+    const { config } = readLabStack(lab);
     const k3s = JSON.parse(config["bramble:k3s"] ?? "{}") as { airGapDirectory: string };
     const arch = process.arch === "arm64" ? "arm64" : "amd64";
     for (const name of readdirSync(k3s.airGapDirectory)) {
@@ -109,20 +123,17 @@ describe("an app from its repository to the cluster", () => {
     writeFileSync(place("release", "cosign_checksums.txt"), `${digest}  cosign-linux-${arch}\n`);
     const key = readFileSync(place("cosign.pub"), "utf8");
     const signedImages = [{ images: `${registry}/me/*`, key }];
-    const changed = { ...k3s, airGapDirectory: place("release"), signedImages };
-    // The run is of a stack `test`, and must find the cluster's tokens.
-    const random = readFileSync(join(labFolder(lab), "random.json"), "utf8");
-    writeFileSync(place("random.json"), random.replaceAll(":pulumi:local:", ":pulumi:test:"));
-    await program(lab, {
-      folder: place(),
-      config: { ...config, "bramble:k3s": JSON.stringify(changed) },
-      secretKeys,
-    });
+    writeSection("k3s", (before) => ({
+      ...before,
+      airGapDirectory: place("release"),
+      signedImages,
+    }));
+    await up();
   });
 
   it("tests, builds and signs an image, and the cluster runs it", async () => {
     signed.push(await sign(await build("one"), "1"));
-    writeStack({ apps: { notes: row(signed[0] ?? "") } });
+    writeApps({ notes: row(signed[0] ?? "") });
     await up();
     assert.equal(await answers("one"), "one");
   });
@@ -130,10 +141,10 @@ describe("an app from its repository to the cluster", () => {
   it("promotes the next version with the digest that was tried", async () => {
     signed.push(await sign(await build("two"), "2"));
     const [, image = ""] = signed;
-    copyFileSync(join(folder(), "Pulumi.apps.yaml"), join(folder(), "Pulumi.staging.yaml"));
+    copyFileSync(join(folder(), `Pulumi.${stack}.yaml`), join(folder(), "Pulumi.staging.yaml"));
     editStackFile("staging", { "apps.notes.image": image }, folder());
     const { stdout } = await finish(
-      inside(lab, ["./bramble", "apps", "promote", "apps", "--stack", "staging", "-C", folder()]),
+      inside(lab, ["./bramble", "apps", "promote", stack, "--stack", "staging", "-C", folder()]),
     );
     assert.equal(stdout, `notes: ${image}\n`);
     await up();
@@ -143,18 +154,18 @@ describe("an app from its repository to the cluster", () => {
   it("is refused without a signature, and the old version goes on", async () => {
     const { image, digest } = await build("three");
     await kubectl(`set image --namespace apps deployment/notes notes=${image}@${digest}`);
-    const context = ["apps", "debug", "notes", "--stack", "apps", "-C", folder()];
-    const said = await eventually(
-      async () => (await finish(inside(lab, ["./bramble", ...context]))).stdout,
+    await eventually(
+      () => kubectl("get events --namespace apps"),
       (text) => text.includes("not signed by"),
     );
+    const { stdout: said } = await bramble(lab, stack, folder(), ["apps", "debug", "notes"]);
     assert.match(said, /not signed by the key of k3s\.signedImages: no signatures found/);
     assert.match(said, /→ deploy a signed image/);
     assert.equal(await ask(url), "two");
   });
 
   it("goes back to the version before", async () => {
-    editStackFile("apps", { "apps.notes.image": signed[0] ?? "" }, folder());
+    editStackFile(stack, { "apps.notes.image": signed[0] ?? "" }, folder());
     await up();
     assert.equal(await answers("one"), "one");
     assert.match(await command("apps", "debug", "notes"), /nothing is wrong/);

@@ -4,7 +4,10 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { inside } from "../../../lab/hosts";
 import { projectDirectory } from "../../../operations/lib/stackFile";
-import { answer, ask, deploy, eventually, folder, kubectl, lab, labCommand, server } from "./lab";
+import { labIsUp, answer, ask, deploy, folder, kubectl, lab, server } from "./lab";
+import { labEnvironment } from "../../../lab/command";
+import { eventually } from "../support/eventually";
+import { slowSuite } from "../support/slow";
 
 const address = "10.77.0.173";
 
@@ -20,7 +23,7 @@ const app = server("", {
   address,
 });
 
-describe("bramble apps dev", () => {
+slowSuite("bramble apps dev", () => {
   const source = () => join(folder(), "source");
   const save = (text: string) => {
     writeFileSync(join(source(), "server.js"), answering(text));
@@ -30,9 +33,13 @@ describe("bramble apps dev", () => {
   let url = "";
 
   async function start(): Promise<void> {
-    const words = ["apps", "dev", "site", source(), "--stack", "apps", "--cwd", folder()];
+    const words = ["apps", "dev", "site", source()];
     const [file = "", ...args] = inside(lab, [join(projectDirectory, "bramble"), ...words]);
-    session = spawn(file, args, { stdio: ["ignore", "pipe", "inherit"], detached: true });
+    session = spawn(file, args, {
+      stdio: ["ignore", "pipe", "inherit"],
+      detached: true,
+      env: await labEnvironment(lab),
+    });
     let said = "";
     session.stdout?.setEncoding("utf8").on("data", (text: string) => (said += text));
     await eventually(
@@ -49,8 +56,7 @@ describe("bramble apps dev", () => {
   }
 
   before(async () => {
-    const { code, stdout, stderr } = await labCommand("up");
-    assert.equal(code, 0, stdout + stderr);
+    await labIsUp();
     mkdirSync(source(), { recursive: true });
     await deploy({ site: app });
     save("one");

@@ -1,17 +1,18 @@
 import { strict as assert } from "node:assert";
 import { spawn } from "node:child_process";
-import { mkdirSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
-import { stringify } from "yaml";
+import { existsSync } from "node:fs";
 import { imageReference, images } from "../../../catalogue/images";
-import { labFolder } from "../../../lab/folders";
-import { inside, sshCommand } from "../../../lab/hosts";
-import { readLabStack } from "../../../lab/settings";
-import { readStackFile, stackFilePath } from "../../../operations/lib/stackFile";
+import { stackFolder } from "../../../lab/folders";
+import { inside } from "../../../lab/hosts";
+import { readLabStack, labStack } from "../../../lab/settings";
 import { bramble } from "../support/bramble";
-import { type Finished, finish, isApiAway } from "../support/finish";
-import { program } from "../support/run";
+import { succeeded, type Finished, finish } from "../support/finish";
+import { kubeconfigFile } from "../../../lab/cluster";
+import { guestbook } from "../../../lab/guestbook/app";
+import { eventually } from "../support/eventually";
+import { hostsOf } from "../support/hosts";
+import { writeValues } from "../../../lab/pulumi/stack";
+import type { Fields } from "../../../operations/lib/programValues";
 
 /** The lab of this tier, brought up as users do. */
 export const lab = "bramble-pods";
@@ -21,28 +22,23 @@ export function labCommand(...words: readonly string[]): Promise<Finished> {
   return finish(["./bramble", "lab", ...words, "--name", lab]);
 }
 
-/** Runs kubectl on the first server, again while its API is away for a moment. */
-export async function kubectl(command: string): Promise<string> {
-  const run = () => finish(sshCommand(lab, "bramble-1", `sudo -n k3s kubectl ${command}`));
-  const { code, stdout, stderr } = await eventually(run, (done) => !isApiAway(done));
-  assert.equal(code, 0, `kubectl ${command}: ${stderr}`);
-  return stdout.trim();
+const k3sDirectory = process.env["BRAMBLE_K3S_DIRECTORY"];
+
+/** The tests' apps need the lab's own images, also where there is internet. */
+const k3s = k3sDirectory ? "auto" : "stand-in";
+
+export const labOptions = { name: lab, engine: "auto", k3s, k3sDirectory } as const;
+
+/** Brings the lab up, unless a test before has. */
+export async function labIsUp(): Promise<void> {
+  if (!existsSync(kubeconfigFile(lab))) succeeded(await labCommand("up", "--k3s", k3s));
 }
 
-/** Repeats a look until it shows what is wanted, for five minutes. */
-export async function eventually<T>(
-  look: () => Promise<T>,
-  wanted: (found: T) => boolean,
-): Promise<T> {
-  const deadline = Date.now() + 300_000;
-  for (;;) {
-    const isLate = Date.now() > deadline;
-    const found = await look().catch((error: unknown) => {
-      if (isLate) throw error;
-    });
-    if (found !== undefined && (isLate || wanted(found))) return found;
-    await sleep(500);
-  }
+export const { asRoot } = hostsOf(lab);
+
+/** Runs kubectl on the first server. */
+export async function kubectl(command: string): Promise<string> {
+  return (await asRoot("bramble-1", `k3s kubectl ${command}`)).trim();
 }
 
 /** Tells its version and its pod; `/break` makes it unhealthy, `/call?<url>` calls another app. */
@@ -73,56 +69,37 @@ export function server(version: string, more: Readonly<Record<string, unknown>> 
   };
 }
 
-/** The stack of the user's own apps on the lab's cluster. */
-const stack = "apps";
+/** The lab's stack, which tests change as users do. */
+export const stack = labStack;
 
 /** Folder of that stack's file. */
-export const folder = (): string => join(labFolder(lab), stack);
+export const folder = (): string => stackFolder(lab);
 
-/** Writes the stack file, with nothing else than the given sections. */
-export function writeStack(sections: Readonly<Record<string, unknown>>): void {
-  const { config } = readLabStack(lab);
-  const values = {
-    network: JSON.parse(config["bramble:network"] ?? "{}") as unknown,
-    platform: JSON.parse(config["bramble:platform"] ?? "{}") as unknown,
-    cluster: {
-      name: "local",
-      source: "existing",
-      kubeconfigPath: join(labFolder(lab), "kubeconfig"),
-    },
-    media: { enabled: false },
-    ops: { statusPage: { enabled: false } },
-    ...sections,
-  };
-  mkdirSync(folder(), { recursive: true });
-  const prefixed = Object.entries(values).map(([key, value]) => [`bramble:${key}`, value]);
-  writeFileSync(
-    stackFilePath(stack, folder()),
-    stringify({ config: Object.fromEntries(prefixed) as object }),
+/** Changes a section of the stack file. */
+export function writeSection(name: string, change: (before: Fields) => Fields): void {
+  const { config, secretKeys } = readLabStack(lab);
+  const key = `bramble:${name}`;
+  config[key] = JSON.stringify(change(JSON.parse(config[key] ?? "{}") as Fields));
+  writeValues({ folder: folder(), name: stack }, { config, secretKeys });
+}
+
+/** Puts these apps into the stack file, beside the guestbook and in place of all others. */
+export function writeApps(apps: Readonly<Record<string, unknown>>): void {
+  writeSection("apps", () => ({ guestbook, ...apps }));
+}
+
+/** Runs the Pulumi CLI for the lab's stack. */
+export async function pulumi(words: readonly string[], input = ""): Promise<string> {
+  return succeeded(
+    await finish(["./bramble", "lab", "run", "--name", lab, "pulumi", ...words], input),
   );
 }
 
-/**
- * Does what `pulumi up` does with the stack file.
- *
- * @param own secrets of the user's own apps
- */
-export async function up(
-  secrets: Parameters<typeof readStackFile>[1] = {},
-  own: Readonly<Record<string, string>> = {},
-): Promise<void> {
-  const { config, secretKeys } = readStackFile(stack, secrets, folder());
-  const more = Object.entries(own).map(([key, value]) => [`bramble:${key}`, value]);
-  await program(lab, {
-    folder: folder(),
-    config: { ...config, ...(Object.fromEntries(more) as typeof own) },
-    secretKeys: [...secretKeys, ...more.map(([key = ""]) => key)],
-  });
-}
+export const up = () => pulumi(["up", "--yes", "--skip-preview"]);
 
-/** Deploys the user's own apps to the lab's cluster, and nothing else. */
+/** Deploys these apps in place of those of other tests. */
 export async function deploy(apps: Readonly<Record<string, unknown>>): Promise<void> {
-  writeStack({ apps });
+  writeApps(apps);
   await up();
 }
 
@@ -140,7 +117,7 @@ export async function ask(url: string): Promise<string> {
   return stdout;
 }
 
-/** The first answer. On a busy machine it may take more than one request. */
+/** The first answer to a request that changes nothing: a new address takes a moment to be announced. */
 export function answer(url: string): Promise<string> {
   return eventually(
     () => ask(url),
@@ -197,3 +174,28 @@ export async function callWhile(
   }
   return JSON.parse(text) as Calls;
 }
+
+/** Asks Traefik for the guestbook, with more options of curl; the status follows the page. */
+export async function askGuestbook(
+  password: string | undefined,
+  ...options: string[]
+): Promise<string> {
+  const name = "guestbook.local.bramble.home.arpa";
+  const curl = [
+    "curl",
+    "-skS",
+    "--max-time",
+    "30",
+    "--config",
+    "-",
+    "--write-out",
+    "%{http_code}",
+    "--resolve",
+    `${name}:443:10.77.0.150`,
+  ];
+  const login = password === undefined ? "" : `user = "admin:${password}"`;
+  return succeeded(await finish(inside(lab, [...curl, ...options, `https://${name}/`]), login));
+}
+
+export const gatePassword = async () =>
+  (await command("secrets", "show", "ingressPassword")).trim();

@@ -8,7 +8,10 @@ import { onHost, sshKeyPath, up as bootHosts } from "../../../lab/hosts";
 import { registryUrl } from "../../../lab/images/registry";
 import { shellQuote } from "../../../components/remote/render";
 import { bramble } from "../support/bramble";
-import { ask, deploy, eventually, folder, lab, labCommand } from "./lab";
+import { labIsUp, stack, ask, deploy, folder, lab } from "./lab";
+import { labEnvironment } from "../../../lab/command";
+import { eventually } from "../support/eventually";
+import { slowSuite } from "../support/slow";
 
 const oldAddress = "10.77.0.20";
 const address = "10.77.0.174";
@@ -52,18 +55,18 @@ async function startOldApp(): Promise<void> {
   const url = "postgres://clerk@db:5432/notes";
   const commands = [
     `podman pull --quiet --tls-verify=false ${pulled}`,
-    `podman tag ${pulled} docker.io/library/postgres:15`,
+    `podman tag ${pulled} docker.io/library/postgres:18`,
     "podman network create notes",
     start(
       "db",
       "--user nobody --env PGDATA=/tmp/data --env PGHOST=/tmp --env POSTGRES_USER=clerk --env POSTGRES_DB=notes",
-      `docker.io/library/postgres:15 sh -euc ${shellQuote(database)}`,
+      `docker.io/library/postgres:18 sh -euc ${shellQuote(database)}`,
     ),
     "until podman exec notes_db_1 createdb -U clerk notes; do sleep 1; done",
     start(
       "web",
       `--volume notes:/data --publish 8080:8080 --env DATABASE_URL=${url}`,
-      `docker.io/library/postgres:15 node --eval ${shellQuote(script)}`,
+      `docker.io/library/postgres:18 node --eval ${shellQuote(script)}`,
     ),
     // Files of other users, and names that a shell would take apart.
     `podman exec notes_web_1 sh -euc ${shellQuote(
@@ -81,19 +84,18 @@ async function migrate(...words: readonly string[]): Promise<string> {
     mode: 0o755,
   });
   const all = ["apps", "migrate", "notes", "--from", `pi@${oldAddress}`, "--yes", ...words];
-  const path = `${own}:${process.env["PATH"] ?? ""}`;
-  const { code, stdout, stderr } = await bramble(lab, "apps", folder(), all, { PATH: path });
+  const path = `${own}:${(await labEnvironment(lab))["PATH"] ?? ""}`;
+  const { code, stdout, stderr } = await bramble(lab, stack, folder(), all, { PATH: path });
   assert.equal(code, 0, stdout + stderr);
   return stdout;
 }
 
-describe("bramble apps migrate, from a host with Podman", () => {
+slowSuite("bramble apps migrate, from a host with Podman", () => {
   const oldUrl = `http://${oldAddress}:8080`;
   const url = `http://${address}:8080`;
 
   before(async () => {
-    const { code, stdout, stderr } = await labCommand("up");
-    assert.equal(code, 0, stdout + stderr);
+    await labIsUp();
     await bootHosts(lab, [{ name: "old", address: oldAddress }]);
     await startOldApp();
     await deploy({
@@ -138,7 +140,7 @@ describe("bramble apps migrate, from a host with Podman", () => {
   it("keeps owners, modes and links", async () => {
     const list = "cd /data && stat -c '%n %u:%g %a' 'a b' a*/* && readlink link && cat link/*";
     const words = ["apps", "shell", "notes", "--", "sh", "-c", list];
-    const { stdout } = await bramble(lab, "apps", folder(), words);
+    const { stdout } = await bramble(lab, stack, folder(), words);
     assert.equal(stdout, "a b 33:34 2750\na b/it's 33:34 644\na b\ndiary\n");
   });
 

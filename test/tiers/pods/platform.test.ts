@@ -1,71 +1,14 @@
 import { strict as assert } from "node:assert";
-import { execFileSync } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import type { Page } from "playwright-core";
-import { imageReference, images } from "../../../catalogue/images";
 import { storeImages } from "../../../lab/images/registry";
 import { runsAll, skipBecause } from "../support/slow";
 import { openBrowser } from "./browser";
-import { kubectl, lab, labCommand, up, writeStack } from "./lab";
+import { writeSection, deploy, pulumi, labIsUp, kubectl, lab } from "./lab";
 import { platform, platformImages } from "./platform";
+import { mergeValues } from "../../../components/helm/mergeValues";
 
 const password: string = randomUUID();
-
-const address = "10.77.0.173";
-
-/** Does for the browser what Traefik does, which the lab does not have: HTTPS and host names. */
-const edge = {
-  image: imageReference(images.node),
-  user: 1000,
-  port: 8443,
-  address,
-  uses: ["gateway", "auth-handler", "hydra"],
-  secrets: ["edgeKey"],
-  environment: {
-    UPSTREAMS: JSON.stringify({
-      app: "http://gateway:8000",
-      login: "http://auth-handler:8000",
-      hydra: "http://hydra-public.hydra.svc:4444",
-    }),
-  },
-  command: [
-    "node",
-    "--eval",
-    `const upstreams = JSON.parse(process.env.UPSTREAMS);
-const pem = process.env.EDGE_KEY;
-const serve = (asked, answer) => {
-  const { host } = asked.headers;
-  const headers = { ...asked.headers, "x-forwarded-proto": "https", "x-forwarded-host": host };
-  const options = { method: asked.method, headers };
-  const upstream = upstreams[host.split(".")[0]] + asked.url;
-  const call = require("node:http").request(upstream, options, (response) => {
-    answer.writeHead(response.statusCode, response.headers);
-    response.pipe(answer);
-  });
-  call.on("error", (error) => answer.writeHead(502).end(error.message));
-  asked.pipe(call);
-};
-require("node:https").createServer({ key: pem, cert: pem }, serve).listen(8443);
-process.on("SIGTERM", () => process.exit());`,
-  ],
-};
-
-/** A key with a certificate for it. */
-function newCertificate(): string {
-  const key = [
-    "-newkey",
-    "ec",
-    "-pkeyopt",
-    "ec_paramgen_curve:prime256v1",
-    "-nodes",
-    "-keyout",
-    "-",
-  ];
-  return execFileSync("openssl", ["req", "-x509", "-subj", "/CN=lab", ...key], {
-    encoding: "utf8",
-    stdio: ["ignore", "pipe", "ignore"],
-  });
-}
 
 describe("the reference platform", () => {
   const home = `https://app.${platform.domain}/`;
@@ -74,20 +17,20 @@ describe("the reference platform", () => {
 
   before(async function () {
     if (!runsAll()) skipBecause(this, "Hydra and Oathkeeper build slowly, run with --all");
-    const { code, stdout, stderr } = await labCommand("up");
-    assert.equal(code, 0, stdout + stderr);
+    await labIsUp();
     await storeImages(lab, platformImages);
-    // Rows with host names need Traefik.
-    const apps = Object.entries(platform.apps).map(([name, row]) => [
-      name,
-      { ...row, host: undefined },
-    ]);
-    writeStack({ apps: { ...Object.fromEntries(apps), edge }, services: platform.services });
-    await up({}, { firstPassword: password, edgeKey: newCertificate() });
-    browser = await openBrowser(lab, `MAP *.${platform.domain} ${address}:8443`);
+    writeSection("services", (before) => mergeValues(before, { ...platform.services }));
+    await pulumi(["config", "set", "--secret", "firstPassword"], password);
+    await deploy(platform.apps);
+    browser = await openBrowser(lab, `MAP *.${platform.domain} 10.77.0.150`);
   });
 
-  after(() => browser?.close());
+  after(async () => {
+    if (browser === undefined) return;
+    await browser.close();
+    await pulumi(["config", "rm", "firstPassword"]);
+    await deploy({});
+  });
 
   beforeEach("a person without cookies", async () => {
     assert.ok(browser);

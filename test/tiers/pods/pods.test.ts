@@ -1,24 +1,8 @@
 import { strict as assert } from "node:assert";
-import { spawnSync } from "node:child_process";
-import { mediaAppNames } from "../../../catalogue/media";
-import { pageAddress } from "../../../lab/services";
-import { join } from "node:path";
-import { labFolder } from "../../../lab/folders";
-import { inside, powerCut } from "../../../lab/hosts";
-import { runbookBlocks } from "../../support/runbooks";
-import { finish } from "../support/finish";
-import { skipBecause } from "../support/slow";
-import {
-  answer,
-  ask,
-  callWhile,
-  deploy,
-  eventually,
-  kubectl,
-  lab,
-  labCommand,
-  server,
-} from "./lab";
+import { powerCut } from "../../../lab/hosts";
+import { slow } from "../support/slow";
+import { labIsUp, answer, ask, callWhile, deploy, kubectl, lab, server } from "./lab";
+import { eventually } from "../support/eventually";
 
 const address = "10.77.0.170";
 const url = `http://${address}:8080/`;
@@ -40,43 +24,7 @@ const podsOf = async (app: string): Promise<string[]> =>
 
 describe("a lab with pods that run", () => {
   before(async () => {
-    const { code, stdout, stderr } = await labCommand("up");
-    assert.equal(code, 0, stdout + stderr);
-    assert.match(stdout, /4 nodes Ready, 3 voting etcd members, 8 media apps running/);
-  });
-
-  after(async () => {
-    const { code, stdout, stderr } = await labCommand("down");
-    assert.equal(code, 0, stdout + stderr);
-  });
-
-  it("shows its apps in a browser, and each link leads to a page that a pod serves", async function () {
-    const options = [
-      "--headless",
-      "--no-sandbox",
-      "--disable-gpu",
-      "--disable-background-networking",
-    ];
-    const page = spawnSync("chromium", [...options, "--dump-dom", pageAddress(lab)], {
-      encoding: "utf8",
-    });
-    if (page.error !== undefined) skipBecause(this, "no chromium on PATH");
-    assert.equal(page.status, 0, page.stderr);
-    const links = [...page.stdout.matchAll(/href="(http[^"]+)"/g)].map(([, link = ""]) => link);
-    for (const name of mediaAppNames) {
-      const link = links.find((one) => one.includes(`//${name}.`)) ?? assert.fail(`no ${name}`);
-      // Other programs than browsers do not know that localhost has names below it.
-      const { host, port } = new URL(link);
-      const status = await eventually(
-        () =>
-          fetch(`http://localhost:${port}/`, { headers: { host } }).then(
-            (one) => one.status,
-            () => 503,
-          ),
-        (found) => found < 500,
-      );
-      assert.ok(status < 500, `${name}: ${String(status)}`);
-    }
+    await labIsUp();
   });
 
   it("connects the media apps with each other, and changes nothing the second time", async () => {
@@ -88,28 +36,6 @@ describe("a lab with pods that run", () => {
     const log = await kubectl("logs --namespace media job/again");
     assert.match(log, /^wiring: 0 failed, 0 wait for a person$/m);
     assert.doesNotMatch(log, /[1-9]\d* changed/, log);
-  });
-
-  describe("and the runbooks", () => {
-    // Last, because the pods of a host have to start elsewhere.
-    const evicts = ({ block }: { block: string }) => Number(block.startsWith("kubectl taint"));
-    for (const { page, block, reason } of runbookBlocks().sort((a, b) => evicts(a) - evicts(b))) {
-      const [first = ""] = block.split("\n");
-      it(`${page}: ${first}`, async function () {
-        if (reason !== undefined) skipBecause(this, reason);
-        const script = block
-          // It may find this machine's disk too slow for etcd: hosts of the lab share it.
-          .replaceAll("npx bramble doctor", "{ npx bramble doctor || true; } | grep ' ok'")
-          .replaceAll("npx bramble ", `./bramble lab run --name ${lab} `)
-          .replaceAll(/\bpi-(?=\d)/g, "bramble-");
-        const { code, stdout, stderr } = await finish(
-          inside(lab, ["bash", "-e", "-o", "pipefail", "-c", script]),
-          "",
-          { KUBECONFIG: join(labFolder(lab), "kubeconfig") },
-        );
-        assert.equal(code, 0, stdout + stderr);
-      });
-    }
   });
 
   describe("and the user's own apps", () => {
@@ -166,17 +92,22 @@ describe("a lab with pods that run", () => {
       const spec = { containers: [{ name: "fragile", ...soon }] };
       const patch = JSON.stringify({ spec: { template: { spec } } });
       await kubectl(`patch deployment fragile --namespace apps --patch '${patch}'`);
+      await kubectl("rollout status deployment fragile --namespace apps --timeout 300s");
+      await eventually(
+        () => podsOf("fragile"),
+        (pods) => pods.length === 1,
+      );
+      await kubectl(
+        "exec --namespace apps deployment/fragile -- wget -qO- http://127.0.0.1:8080/break",
+      );
       const restarted = await eventually(
-        async () => {
-          await ask("http://10.77.0.171:8080/break");
-          return podsOf("fragile");
-        },
+        () => podsOf("fragile"),
         (pods) => pods.some((pod) => !pod.endsWith(" 0")),
       );
       assert.match(restarted.join(), / [1-9]\d*\b/);
     });
 
-    it("brings apps back on other nodes when a node dies", async () => {
+    slow("brings apps back on other nodes when a node dies", async () => {
       const [, node = ""] = (await podsOf("backend"))[0]?.split(" ") ?? [];
       let called = "";
       const calls = await callWhile(

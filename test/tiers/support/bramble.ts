@@ -2,13 +2,15 @@ import { join } from "node:path";
 import { inside, sshKeyPath } from "../../../lab/hosts";
 import { projectDirectory } from "../../../operations/lib/stackFile";
 import { type Finished, finish } from "./finish";
+import { stackIn } from "./engine";
+import { pulumiEnvironment } from "../../../lab/pulumi/stack";
 
 /**
  * Runs a `bramble` command inside a lab's network, as an operator would.
  *
  * @param directory folder of the stack's file.
  */
-export function bramble(
+export async function bramble(
   lab: string,
   stack: string,
   directory: string,
@@ -16,6 +18,9 @@ export function bramble(
   environment: Readonly<Record<string, string>> = {},
 ): Promise<Finished> {
   return finish(inside(lab, [join(projectDirectory, "bramble"), ...words]), "", {
+    ...pulumiEnvironment(await stackIn(directory, stack)),
+    BRAMBLE_LAB: lab,
+    BRAMBLE_HOST_COMMAND: join(projectDirectory, "lab", "hostCommand.sh"),
     ...environment,
     BRAMBLE_STACK: stack,
     BRAMBLE_CWD: directory,

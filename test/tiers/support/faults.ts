@@ -10,7 +10,6 @@ export const faults = [
   "power cut during a removal",
   "partition of one server",
   "partition of the server one talks to",
-  "partition of the holder of the virtual address",
   "clock two days off",
   "full disk",
   "slow disk",

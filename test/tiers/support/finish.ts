@@ -1,3 +1,4 @@
+import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { projectDirectory } from "../../../operations/lib/stackFile";
 
@@ -8,17 +9,17 @@ export interface Finished {
   readonly stderr: string;
 }
 
-/** Whether kubectl failed only because the API server was starting or etcd had no leader. */
-export function isApiAway({ code, stderr }: Finished): boolean {
-  const words = /connection .*refused|handshake timeout|: EOF|etcdserver:|unable to handle/;
-  return code !== 0 && words.test(stderr);
+/** The standard output of a command that had to succeed. */
+export function succeeded({ code, stdout, stderr }: Finished, what = ""): string {
+  assert.equal(code, 0, `${what}\n${stdout}${stderr}`);
+  return stdout;
 }
 
 /** Runs a command in the project's folder, with a standard input, to its end whatever its code. */
 export function finish(
   argv: readonly string[],
   input = "",
-  environment: Readonly<Record<string, string>> = {},
+  environment: Readonly<Record<string, string | undefined>> = {},
 ): Promise<Finished> {
   const [file = "", ...args] = argv;
   const child = spawn(file, args, {

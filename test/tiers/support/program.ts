@@ -1,95 +1,76 @@
-import { z } from "zod";
-import { loadSettings } from "../../../config/load";
-import { createEngine } from "../../../lab/engine/engine";
-import type { Progress } from "../../../lab/progress";
-import { type Registration, runInProcess } from "../../../operations/lib/program";
-import { environment } from "../../../stacks/environment";
-import type { FromProgram, ProgramRequest, ToProgram } from "./messages";
+import { EventEmitter } from "node:events";
+import { readFileSync } from "node:fs";
+import { createRequire } from "node:module";
+import { connect } from "node:net";
+import { createInterface } from "node:readline";
+import type {
+  RegisterResourceRequest,
+  RegisterResourceResponse,
+} from "@pulumi/pulumi/proto/resource_pb";
+import { getMonitor } from "@pulumi/pulumi/runtime/settings";
+import { Struct } from "google-protobuf/google/protobuf/struct_pb";
+import { readRegistration } from "../../../operations/lib/program";
+import { type Fields, plainValue } from "../../../operations/lib/programValues";
+import { type FromProgram, roundsFile, type Watch } from "./messages";
 
-// The whole program with live handlers, run by program() of run.ts inside the lab's network.
+// Bramble's program as the Pulumi CLI runs it for program() of run.ts. It tells the test what
+// passes between SDK and engine, and lets the test act just before a resource is made.
 
-function tell(message: FromProgram): Promise<void> {
-  return new Promise((resolve) => {
-    process.send?.(message, undefined, undefined, () => {
-      resolve();
+interface Monitor {
+  registerResource(
+    request: RegisterResourceRequest,
+    callback: (error: unknown, response?: RegisterResourceResponse) => void,
+  ): void;
+}
+
+// Unset where a `bramble` command runs Pulumi.
+const {
+  socket: path,
+  hold = [],
+  dialAttempts,
+} = JSON.parse(process.env["BRAMBLE_TEST_RUN"] ?? "{}") as Partial<Watch>;
+const rounds = readFileSync(roundsFile).length;
+const socket = path === undefined ? undefined : connect(path).unref();
+const tell = (message: FromProgram) => socket?.write(`${JSON.stringify(message)}\n`);
+const released = new EventEmitter();
+if (socket) createInterface(socket).on("line", (name) => released.emit(name));
+
+const monitor = getMonitor() as Monitor;
+const register = monitor.registerResource.bind(monitor);
+monitor.registerResource = (request, callback) => {
+  const inputs = request.getObject()?.toJavaScript() ?? {};
+  const registration = readRegistration(request, inputs, []);
+  const { urn, name, type, custom } = registration;
+  if (type === "command:remote:Command") {
+    const { value } = inputs["connection"] as {
+      value: { dialErrorLimit: number; perDialTimeout: number };
+    };
+    value.dialErrorLimit = dialAttempts ?? value.dialErrorLimit;
+    // Any change of its connection runs a command again.
+    value.perDialTimeout += rounds;
+    request.setObject(Struct.fromJavaScript(inputs));
+  }
+  const go = () => {
+    register(request, (error, response) => {
+      if (response?.getId())
+        tell({
+          kind: "end",
+          urn,
+          outputs: plainValue(response.getObject()?.toJavaScript() ?? {}) as Fields,
+        });
+      callback(error, response);
     });
-  });
-}
-
-const commandInputs = z.looseObject({
-  connection: z.looseObject({ dialErrorLimit: z.number() }),
-  create: z.string().optional(),
-  update: z.string().optional(),
-});
-
-/** The registration as this run carries it out: what dials less often, or updates what exists. */
-function adapted(registration: Registration, request: ProgramRequest): Registration {
-  const parsed = commandInputs.safeParse(registration.inputs);
-  if (!parsed.success) return registration;
-  const { connection, create, update, ...rest } = parsed.data;
-  const exists = request.existing?.includes(registration.name) ?? false;
-  const command = exists ? (update ?? create) : create;
-  const dialErrorLimit = request.dialAttempts ?? connection.dialErrorLimit;
-  return {
-    ...registration,
-    inputs: {
-      ...rest,
-      connection: { ...connection, dialErrorLimit },
-      ...(command === undefined ? {} : { create: command }),
-    },
   };
-}
-
-/** Every line of the run goes to the test, which looks for secrets in it. */
-const progress: Progress = {
-  say: (line) => void tell({ kind: "log", line }),
-  begin: (name) => ({
-    note: (text) => void tell({ kind: "log", line: `${name}: ${text}` }),
-    end: (text) => void (text === undefined ? undefined : tell({ kind: "log", line: text })),
-  }),
-  elapsed: () => 0,
-  close: () => undefined,
-};
-
-const waiting = new Map<string, () => void>();
-
-async function run(request: ProgramRequest): Promise<FromProgram> {
-  const { folder, hold, config, secretKeys } = request;
-  const engine = createEngine({
-    folder,
-    progress,
-    total: 0,
-    charts: {},
-    chartsSkipped: "this tier installs no charts",
-  });
-  const { registrations } = await runInProcess(() => environment(loadSettings()), {
-    ...{ stack: "test", config, secretKeys, preview: false },
-    make: async (registration) => {
-      const { name } = registration;
-      const go = hold.includes(name)
-        ? new Promise<void>((resolve) => waiting.set(name, resolve))
-        : undefined;
-      await tell({ kind: "begin", name });
-      await go;
-      const made = await engine.make(adapted(registration, request));
-      await tell({ kind: "end", name });
-      return made;
-    },
-  });
-  return { kind: "done", registrations, report: engine.report };
-}
-
-process.on("message", (message: ToProgram) => {
-  if (message.kind === "go") {
-    waiting.get(message.name)?.();
+  if (custom) tell({ kind: "begin", registration });
+  if (!custom || !hold.includes(name)) {
+    go();
     return;
   }
-  void run(message.request)
-    .catch((error: unknown): FromProgram => {
-      return { kind: "failed", message: error instanceof Error ? error.message : String(error) };
-    })
-    .then(tell)
-    .finally(() => process.exit(0));
-});
+  const alive = setInterval(() => undefined, 1000);
+  released.once(name, () => {
+    clearInterval(alive);
+    go();
+  });
+};
 
-void tell({ kind: "ready" });
+export = createRequire(__filename)("../../../index.ts") as object;

@@ -28,3 +28,13 @@ export function slow(name: string, test: (this: Context) => Promise<void>): void
     await test.call(this);
   });
 }
+
+/** Like {@link slow}, for tests that need hosts or a cluster of their own. */
+export function slowSuite(name: string, tests: () => void): void {
+  describe(name, () => {
+    before(function () {
+      if (!runsAll()) skipBecause(this, "slow, run with --all");
+    });
+    tests();
+  });
+}

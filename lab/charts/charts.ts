@@ -1,0 +1,93 @@
+import { copyFileSync, existsSync, readFileSync, statSync } from "node:fs";
+import { join } from "node:path";
+import {
+  chartArchive,
+  type ChartName,
+  chartNames,
+  type ChartRow,
+  charts,
+} from "../../catalogue/charts";
+import { cached, digestOf, folderFor } from "../cache";
+import { buildTools, toolsFolder } from "../goPrograms";
+import { type ChartFiles, openDefinitions, packChart, writeChart } from "./archive";
+
+function templates(chart: string): ChartFiles {
+  const paths = ["templates/_helpers.tpl", `templates/${chart}.yaml`];
+  return Object.fromEntries(
+    paths.map((path) => [path, readFileSync(join(__dirname, path), "utf8")]),
+  );
+}
+
+/** Traefik's kinds, without their schemas. */
+export const traefikDefinitions = openDefinitions("traefik.io/v1alpha1", [
+  "IngressRoute",
+  "IngressRouteTCP",
+  "IngressRouteUDP",
+  "Middleware",
+  "MiddlewareTCP",
+  "ServersTransport",
+  "ServersTransportTCP",
+  "TLSOption",
+  "TLSStore",
+  "TraefikService",
+]);
+
+/** CloudNativePG's own manifest. Like its chart, it takes `resources` and keeps the CRDs. */
+function operatorTemplate(tools: string): ChartFiles {
+  const documents = readFileSync(join(tools, "cloudnative-pg.yaml"), "utf8")
+    .replaceAll("managed-by: kustomize", "managed-by: Helm")
+    .split(/^---\n/m)
+    .filter((text) => !/^kind: Namespace$/m.test(text))
+    .map((text) =>
+      /^kind: Deployment$/m.test(text)
+        ? text.replace(/^( {8}resources:)\n( {10}.*\n)+/m, "$1 {{ toJson .Values.resources }}\n")
+        : text.replace(
+            /^kind: CustomResourceDefinition\nmetadata:\n {2}annotations:\n/m,
+            "$&    helm.sh/resource-policy: keep\n",
+          ),
+    );
+  return { "templates/operator.yaml": documents.join("---\n") };
+}
+
+/** Minimal charts that start the real programs, where the real chart is in no package. */
+const minimal: Partial<Record<ChartName, (tools: string) => ChartFiles>> = {
+  traefik: () => ({ ...templates("traefik"), ...traefikDefinitions }),
+  cloudNativePg: operatorTemplate,
+  valkey: () => templates("valkey"),
+  hydra: () => templates("hydra"),
+  oathkeeper: () => templates("oathkeeper"),
+};
+
+/** The archive or the unpacked chart in a folder of real charts; undefined if it has neither. */
+export function givenChart(folder: string | undefined, row: ChartRow): string | undefined {
+  if (folder === undefined) return undefined;
+  const [archive, unpacked] = [join(folder, chartArchive(row)), join(folder, row.chart)];
+  if (existsSync(archive)) return archive;
+  return existsSync(join(unpacked, "Chart.yaml")) ? unpacked : undefined;
+}
+
+/**
+ * Returns a directory for `charts.mirror`.
+ *
+ * @param folder real charts, which take precedence.
+ * @param own whether to add the lab's charts for those that are missing.
+ */
+export function buildMirror(folder?: string, own = true): Promise<string> {
+  const given = chartNames.map((name) => givenChart(folder, charts[name]));
+  const inputs = [
+    charts,
+    digestOf(__dirname),
+    own && toolsFolder(),
+    given.map((path) => path && digestOf(path)),
+  ];
+  return cached(folderFor("charts", inputs), async (mirror) => {
+    for (const [index, name] of chartNames.entries()) {
+      const [row, path, files] = [charts[name], given[index], minimal[name]];
+      if (path !== undefined && statSync(path).isFile())
+        copyFileSync(path, join(mirror, chartArchive(row)));
+      else if (path !== undefined) await packChart(mirror, row, join(path, ".."));
+      else if (own && name === "metallb") await packChart(mirror, row, await buildTools());
+      else if (own && files) await writeChart(mirror, row, files(await buildTools()));
+    }
+  });
+}

@@ -1,0 +1,46 @@
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata:
+  name: valkey
+  {{- if .Values.dataStorage.keepPvc }}
+  annotations: { helm.sh/resource-policy: keep }
+  {{- end }}
+spec:
+  accessModes: [ReadWriteOnce]
+  resources: { requests: { storage: {{ .Values.dataStorage.requestedSize }} } }
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata: { name: valkey, labels: {{ include "labels" . }} }
+spec:
+  strategy: { type: {{ .Values.deploymentStrategy }} }
+  selector: { matchLabels: {{ include "labels" . }} }
+  template:
+    metadata:
+      labels: {{ include "labels" . }}
+      {{- with .Values.podAnnotations }}
+      annotations: {{ toJson . }}
+      {{- end }}
+    spec:
+      automountServiceAccountToken: false
+      containers:
+        - name: valkey
+          image: docker.io/valkey/valkey:{{ .Values.image.tag }}
+          command:
+            - sh
+            - -c
+            - |
+              exec valkey-server - <<END
+              dir /data
+              user default on >`cat /users/default` {{ .Values.auth.aclUsers.default.permissions }}
+              $SETTINGS
+              END
+          env: [{ name: SETTINGS, value: {{ toJson .Values.valkeyConfig }} }]
+          readinessProbe: { tcpSocket: { port: 6379 }, periodSeconds: 2 }
+          resources: {{ toJson .Values.resources }}
+          securityContext: {{ include "restricted" . }}
+          volumeMounts: [{ name: data, mountPath: /data }, { name: users, mountPath: /users }]
+      volumes:
+        - { name: data, persistentVolumeClaim: { claimName: valkey } }
+        - { name: users, secret: { secretName: {{ .Values.auth.usersExistingSecret }} } }
+{{- include "service" (list . "valkey" 6379) }}

@@ -1,0 +1,43 @@
+import { mkdirSync, renameSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { cached, folderFor } from "./cache";
+import { cacheFolder } from "./folders";
+import { fullOutputOf } from "./programs";
+
+/** Installs packages of conda-forge into a new folder, with options of micromamba. */
+export async function condaFolder(folder: string, ...args: readonly string[]): Promise<void> {
+  const home = join(cacheFolder(), "conda");
+  mkdirSync(home, { recursive: true });
+  const create = ["create", "--quiet", "--yes", "--root-prefix", home, "--prefix", folder];
+  const channel = ["--override-channels", "--channel", "conda-forge"];
+  await fullOutputOf("flock", [home, "micromamba", ...create, ...channel, ...args]);
+}
+
+/** The newest Kubernetes that conda-forge has. */
+export const kubernetesVersion = "1.34.3";
+
+const programs = [
+  "kube-apiserver",
+  "kube-controller-manager",
+  "kube-scheduler",
+  "kube-proxy",
+  "kubelet",
+  "kubectl",
+];
+
+/** Lab hosts have the cache's folder `hosts` at /usr/lib/lab, and share these programs in memory. */
+export const kubernetesFolder = (): string =>
+  folderFor("hosts/kubernetes", [kubernetesVersion, programs]);
+
+/** Installs the programs of Kubernetes, once, and returns their folder. */
+export function installKubernetes(): Promise<string> {
+  return cached(kubernetesFolder(), async (folder) => {
+    const all = join(folder, "all");
+    const packages = ["server", "node", "client"].map(
+      (part) => `kubernetes-${part}=${kubernetesVersion}`,
+    );
+    await condaFolder(all, "--no-deps", ...packages);
+    for (const name of programs) renameSync(join(all, "bin", name), join(folder, name));
+    rmSync(all, { recursive: true });
+  });
+}

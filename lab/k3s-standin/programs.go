@@ -1,0 +1,49 @@
+package main
+
+import (
+	"context"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"syscall"
+)
+
+// Set when linking: the name of this release, and the folder in which lab hosts find Kubernetes.
+var version, programs string
+
+// kubernetesProgram prepares a program of Kubernetes; later arguments win.
+func kubernetesProgram(name string, arguments []string) *exec.Cmd {
+	// Nodes report k3s's release as their version.
+	flags := []string{"--version=" + version}
+	for _, argument := range arguments {
+		flags = append(flags, "--"+strings.TrimPrefix(argument, "--"))
+	}
+	command := exec.Command(filepath.Join(programs, name), flags...)
+	command.Stdout, command.Stderr = os.Stdout, os.Stderr
+	return command
+}
+
+// supervise starts a program that lives and dies with this process, as the parts of k3s do.
+func supervise(ctx context.Context, command *exec.Cmd) error {
+	command.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+	if err := command.Start(); err != nil {
+		return err
+	}
+	go func() {
+		if err := command.Wait(); ctx.Err() == nil {
+			exitOn(filepath.Base(command.Path), err)
+		}
+	}()
+	return nil
+}
+
+func runKubectl(arguments []string) error {
+	if os.Getenv("KUBECONFIG") == "" && exists(defaultKubeconfig) {
+		if err := os.Setenv("KUBECONFIG", defaultKubeconfig); err != nil {
+			return err
+		}
+	}
+	return syscall.Exec(filepath.Join(programs, "kubectl"),
+		append([]string{"kubectl"}, arguments...), os.Environ())
+}

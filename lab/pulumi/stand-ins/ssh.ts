@@ -1,0 +1,68 @@
+import { existsSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { shellQuote } from "../../../components/remote/render";
+import { withPrivateFolder } from "../../../operations/lib/privateFolder";
+import { type Finished, run } from "../../../operations/lib/run";
+import { endOptions, knownHostLine, proxyOptions } from "../../../operations/lib/sshOptions";
+
+/** The `connection` of `command.remote`, with the SDK's defaults filled in. */
+export interface Connection {
+  readonly host: string;
+  readonly port: number;
+  readonly user: string;
+  readonly hostKey?: string;
+  readonly privateKey?: string;
+  readonly dialErrorLimit: number;
+  readonly proxy?: Connection;
+}
+
+/** Delay between connection attempts in milliseconds, as in the real provider. */
+const pause = { first: 100, factor: 1.5, longest: 5000 };
+
+const endOf = (connection: Connection) => ({ ...connection, address: connection.host });
+
+/**
+ * Runs one command on a host with the OpenSSH client. Only the connection is retried, never a
+ * command that has started.
+ *
+ * @param stdin text, or the path of a file.
+ * @throws Error with the last message of ssh if the host is unreachable.
+ */
+export function runOnHost(
+  connection: Connection,
+  command: string,
+  stdin: string | { readonly path: string },
+  onOutput?: (text: string) => void,
+): Promise<Finished> {
+  const { host, port, user, privateKey, dialErrorLimit } = connection;
+  const [target, proxy] = [endOf(connection), connection.proxy && endOf(connection.proxy)];
+  return withPrivateFolder(async (folder) => {
+    const [knownHosts, connected] = [join(folder, "known_hosts"), join(folder, "connected")];
+    const identity = privateKey === undefined ? undefined : join(folder, "key");
+    if (identity !== undefined) {
+      writeFileSync(identity, `${privateKey?.trimEnd() ?? ""}\n`, { mode: 0o600 });
+    }
+    writeFileSync(knownHosts, (proxy ? [target, proxy] : [target]).map(knownHostLine).join(""));
+    const args = [
+      ...["-F", "/dev/null", ...endOptions(target, knownHosts, identity)],
+      ...proxyOptions(proxy, knownHosts, identity),
+      // What the real provider agrees on with Debian 12; OpenSSH's own choice costs far more CPU.
+      ...["-o", "KexAlgorithms=curve25519-sha256"],
+      // LocalCommand runs after the login, which tells a failed connection from a failed command.
+      ...["-o", "PermitLocalCommand=yes", "-o", `LocalCommand=: >${shellQuote(connected)}`],
+      ...["-p", String(port), `${user}@${host}`, "--", command],
+    ];
+    for (let retries = 0, delay = pause.first; ; retries += 1) {
+      const result =
+        typeof stdin === "string"
+          ? await run("ssh", args, { input: stdin, onOutput })
+          : await run("sh", ["-c", 'exec ssh "$@" <"$0"', stdin.path, ...args]);
+      if (existsSync(connected)) return result;
+      if (retries === dialErrorLimit)
+        throw new Error(`after ${retries} failed attempts: ${result.stderr.trim()}`);
+      await sleep(delay);
+      delay = Math.min(delay * pause.factor, pause.longest);
+    }
+  });
+}

@@ -1,0 +1,127 @@
+import assert from "node:assert/strict";
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { command as types } from "../../../lab/pulumi/stand-ins/command";
+import { diffOf } from "../../../lab/pulumi/stand-ins/provider";
+import { type Fields, markSecret } from "../../../operations/lib/programValues";
+
+const secret = "canary-3f1c9a";
+
+/** In ssh's place: fails to dial as often as a file says, then runs the command here. */
+const client = `#!/usr/bin/env bash
+folder=$(dirname "$0")
+echo "$*" >>"$folder/arguments"
+if [[ -s $folder/refusals ]]; then
+  sed -i '$d' "$folder/refusals"
+  echo 'ssh: connect to host: Connection refused' >&2
+  exit 255
+fi
+for argument in "$@"; do
+  [[ $argument == LocalCommand=* ]] && bash -c "\${argument#LocalCommand=}"
+done
+exec bash -c "\${@: -1}"
+`;
+
+const connection = markSecret({
+  host: "127.0.0.1",
+  port: 22,
+  user: "pi",
+  hostKey: "ssh-ed25519 AAAA",
+  privateKey: secret,
+  dialErrorLimit: 2,
+});
+const command = (create: string, inputs: Fields = {}) => ({ connection, create, ...inputs });
+const remote = types["command:remote:Command"];
+
+describe("the stand-in for the provider command", () => {
+  const path = process.env.PATH;
+  let folder = "";
+  let notes: string[] = [];
+  const log = (line: string) => notes.push(line);
+  const run = (inputs: Fields) => remote.create(inputs, log);
+
+  beforeEach(() => {
+    folder = mkdtempSync(join(tmpdir(), "bramble-remote-"));
+    writeFileSync(join(folder, "ssh"), client, { mode: 0o755 });
+    process.env.PATH = `${folder}:${path ?? ""}`;
+    notes = [];
+  });
+  afterEach(() => {
+    process.env.PATH = path;
+    rmSync(folder, { recursive: true });
+  });
+
+  it("fails with the command and its output, as the real one does, but without its standard input", async () => {
+    const failing = command("cat >/dev/null; echo replace the disk >&2; exit 3", { stdin: secret });
+    await assert.rejects(run(failing), (error: Error) => {
+      assert.match(error.message, /status 3: running "cat >.*":\nreplace the disk/);
+      assert.ok(!error.message.includes(secret));
+      return true;
+    });
+  });
+
+  it("keeps key and standard input out of the client's arguments, and leaves no file", async () => {
+    await run(command("cat >/dev/null", { stdin: secret }));
+    assert.ok(!readFileSync(join(folder, "arguments"), "utf8").includes(secret));
+    const [key] =
+      /\/[^\s"]+\/key\b/.exec(readFileSync(join(folder, "arguments"), "utf8")) ?? assert.fail();
+    assert.ok(!existsSync(key));
+  });
+
+  it("tells nothing of a script whose output is secret", async () => {
+    const outcome = await run(command(`echo ${secret}`, { logging: "none" }));
+    assert.deepEqual(notes, []);
+    assert.equal(outcome.outputs["stdout"], secret);
+  });
+
+  it("dials again, and gives up after the limit", async () => {
+    writeFileSync(join(folder, "refusals"), "1\n2\n");
+    assert.equal((await run(command("echo unchanged"))).outputs["stdout"], "unchanged");
+    writeFileSync(join(folder, "refusals"), "1\n2\n3\n");
+    await assert.rejects(run(command("true")), /after 2 failed attempts: .*Connection refused/);
+  });
+
+  it("never runs a command twice, though it ends as a failed dial does", async () => {
+    const mark = join(folder, "ran");
+    await assert.rejects(
+      run(command(`test ! -e ${mark} && touch ${mark} && exit 255`)),
+      /status 255/,
+    );
+    assert.ok(existsSync(mark));
+  });
+
+  it("is replaced by its triggers, and by nothing else", () => {
+    const olds = command("true", { triggers: [1], stdin: "one" });
+    assert.deepEqual(diffOf(remote, olds, structuredClone(olds)), { changed: [], replaced: [] });
+    assert.deepEqual(diffOf(remote, olds, { create: "true", triggers: [2], stdin: "two" }), {
+      changed: ["connection", "triggers", "stdin"],
+      replaced: ["triggers"],
+    });
+  });
+
+  it("runs `update` on a change, or else `create`, and `delete` with the stored input", async () => {
+    await remote.update?.({}, command("echo create", { update: "echo update" }), log);
+    await remote.update?.({}, command("echo create"), log);
+    await remote.remove?.(command("echo create"), log);
+    await remote.remove?.(
+      command("echo create", { delete: "cat", stdin: markSecret("stored") }),
+      log,
+    );
+    assert.deepEqual(notes, ["update", "create", "stored"]);
+  });
+
+  it("copies a file again only when its content or its path changes", async () => {
+    const remotePath = join(folder, "a folder", "copy");
+    const inputs = (hash: string) => ({
+      connection,
+      remotePath,
+      source: { path: join(folder, "ssh"), hash },
+    });
+    const { update } = types["command:remote:CopyToRemote"];
+    await update({ ...inputs("one"), connection: {} }, inputs("one"));
+    assert.ok(!existsSync(remotePath));
+    await update(inputs("one"), inputs("two"));
+    assert.equal(readFileSync(remotePath, "utf8"), client);
+  });
+});

@@ -1,0 +1,50 @@
+import { cpSync } from "node:fs";
+import { join } from "node:path";
+import { kubeconfigFile } from "../../../lab/cluster";
+import { labEnvironment } from "../../../lab/command";
+import { labFolder } from "../../../lab/folders";
+import { inside, sshKeyPath } from "../../../lab/hosts";
+import { projectDirectory } from "../../../operations/lib/stackFile";
+import { runbookBlocks } from "../../support/runbooks";
+import { finish, succeeded } from "../support/finish";
+import { runsAll, skipBecause } from "../support/slow";
+import { folder, kubectl, lab, labIsUp, stack } from "./lab";
+
+/** Blocks that take a node away, or back up all apps. */
+const long = /kubectl taint|cluster drill|apps backup/;
+
+describe("the runbooks", () => {
+  const home = join(labFolder(lab), "home");
+  let environment: NodeJS.ProcessEnv;
+
+  before(async () => {
+    await labIsUp();
+    cpSync(sshKeyPath(lab), join(home, ".ssh/id_ed25519"));
+    cpSync(kubeconfigFile(lab), join(home, ".kube/config"));
+    cpSync(join(folder(), "passphrase"), join(home, `.config/bramble/${stack}.passphrase`));
+    const own = { HOME: home, KUBECONFIG: undefined, PULUMI_SKIP_CONFIRMATIONS: "true" };
+    environment = {
+      ...(await labEnvironment(lab)),
+      ...own,
+      BRAMBLE: join(projectDirectory, "bramble"),
+    };
+  });
+  after(() => kubectl("wait deployments --all -A --for condition=Available --timeout 300s"));
+
+  // Last, because the pods of a host have to start anew.
+  const evicts = ({ block }: { block: string }) => Number(block.startsWith("kubectl taint"));
+  for (const { page, block, reason } of runbookBlocks().sort((a, b) => evicts(a) - evicts(b))) {
+    const [first = ""] = block.split("\n");
+    it(`${page}: ${first}`, async function () {
+      if (reason !== undefined) skipBecause(this, reason);
+      if (long.test(block) && !runsAll()) skipBecause(this, "slow, run with --all");
+      const script = block
+        .replaceAll("npx bramble ", '"$BRAMBLE" ')
+        .replace("drill failover", "$& --yes --watch 15")
+        .replaceAll(/\bhome\b/g, stack)
+        .replaceAll(/\bpi-(?=\d)/g, "bramble-");
+      const shell = ["env", "--chdir", folder(), "bash", "-e", "-o", "pipefail", "-c", script];
+      succeeded(await finish(inside(lab, shell), "", environment), script);
+    });
+  }
+});
