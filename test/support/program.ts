@@ -104,8 +104,20 @@ export interface ProgramOptions {
   readonly outputs?: FakeOutputs;
 }
 
-/** Runs the whole program on a configuration. */
-export async function runProgram(
+type Run = Promise<InProcessResult<EnvironmentOutputs>>;
+
+const runs = new Map<FakeOutputs | undefined, Map<string, Run>>();
+
+/** Runs the whole program on a configuration, once: tests that ask for the same share the result. */
+export function runProgram(sections: Sections, options: ProgramOptions = {}): Run {
+  const known = runs.get(options.outputs) ?? new Map<string, Run>();
+  const key = JSON.stringify([sections, options.secrets, process.cwd()]);
+  const run = known.get(key) ?? runProgramAnew(sections, options);
+  runs.set(options.outputs, known.set(key, run));
+  return run;
+}
+
+async function runProgramAnew(
   sections: Sections,
   { secrets = {}, outputs }: ProgramOptions = {},
 ): Promise<InProcessResult<EnvironmentOutputs>> {

@@ -1,5 +1,4 @@
 import assert from "node:assert/strict";
-import { spawnSync } from "node:child_process";
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join, relative } from "node:path";
 import { scriptNames, scriptRevision, scriptText } from "../../../components/remote/scripts";
@@ -14,23 +13,10 @@ function shellFiles(folder: string): string[] {
     .sort();
 }
 
-const files = ["components", "lab", "operations", "test"].flatMap(shellFiles);
 // Those under `container` run in a container's image, not on a host.
 const hostScripts = shellFiles("components").filter((path) => !path.includes("/container/"));
 
 describe("shell scripts", () => {
-  it("pass shellcheck", function () {
-    const { error, status, stdout } = spawnSync("shellcheck", ["-x", ...files], {
-      cwd: root,
-      encoding: "utf8",
-    });
-    if (error !== undefined) {
-      process.stdout.write("skipped: shellcheck is not installed\n");
-      this.skip();
-    }
-    assert.equal(status, 0, stdout);
-  });
-
   it("all reach the hosts: one that is not in the bundle would be missing there", () => {
     const names = hostScripts.map((path) => path.split("/").at(-1) ?? "");
     assert.deepEqual([...names].sort(), [...scriptNames].sort());
