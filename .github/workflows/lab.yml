@@ -1,0 +1,54 @@
+name: Lab
+
+on:
+  push:
+    branches: [main]
+  schedule:
+    - cron: "17 3 * * 1"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: lab-${{ github.ref }}
+  cancel-in-progress: true
+
+defaults:
+  run:
+    # Named, it has pipefail.
+    shell: bash
+
+jobs:
+  lab:
+    name: Real k3s, providers, charts and images on ${{ matrix.runner }}
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        runner: [ubuntu-24.04, ubuntu-24.04-arm]
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 22
+      - name: Make room for the images of four hosts
+        run: sudo rm -rf /usr/local/lib/android /usr/share/dotnet /usr/local/.ghcup
+      - name: Load the kernel modules that lab hosts cannot load
+        run: sudo modprobe --all overlay br_netfilter vxlan
+      - name: Deploy, and ask the guestbook over HTTPS
+        run: sudo env "PATH=$PATH" ./bramble lab up --k3s release | tee lab.log
+      - name: Nothing was a stand-in or skipped
+        run: if grep -E 'STAND-IN|skipped:' lab.log; then exit 1; fi
+      - name: A second update changes nothing
+        run: sudo env "PATH=$PATH" ./bramble lab run pulumi up --yes --expect-no-changes
+      - name: The apps answer
+        run: sudo env "PATH=$PATH" ./bramble lab run apps check
+      - name: Destroy
+        run: sudo env "PATH=$PATH" ./bramble lab run pulumi destroy --yes
+      - name: What is wrong
+        if: failure()
+        run: sudo env "PATH=$PATH" ./bramble lab run doctor
