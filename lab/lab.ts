@@ -62,7 +62,7 @@ const runNode = (script: string, ...args: readonly string[]): string[] => [
 ];
 
 /** What the steps take on two cores. The build's own pace corrects its estimate. */
-const usualSeconds = { build: 450, deployment: 210, withDownloads: 900 };
+const usualSeconds = { build: 450, deployment: 180, withDownloads: 900 };
 
 /** Keeps the estimate up to date while the lab's programs are compiled. */
 function followBuild(progress: Progress, deploymentSeconds: number): void {

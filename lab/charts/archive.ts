@@ -1,4 +1,4 @@
-import { mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { stringify } from "yaml";
 import { chartArchive, type ChartRow } from "../../catalogue/charts";
@@ -10,7 +10,12 @@ export type ChartFiles = Readonly<Record<string, string>>;
 /** Packs the chart in `parent` as `helm package` does. The same files give the same archive. */
 export async function packChart(mirror: string, row: ChartRow, parent: string): Promise<void> {
   const files = [`--file=${join(mirror, chartArchive(row))}`, `--directory=${parent}`, row.chart];
-  await fullOutputOf("tar", ["-czh", "--sort=name", "--mtime=@0", ...files]);
+  const ignore = join(parent, row.chart, ".helmignore");
+  // tar knows neither a slash around a pattern nor Windows line ends.
+  const input = existsSync(ignore) ? readFileSync(ignore, "utf8").replace(/^\/|\/$|\r/gm, "") : "";
+  await fullOutputOf("tar", ["-czh", "--sort=name", "--mtime=@0", "--exclude-from=-", ...files], {
+    input,
+  });
 }
 
 /** Writes a chart of these files under the name and version of a real one. */
