@@ -125,6 +125,13 @@ describe("media apps that run already", () => {
   before(async () => {
     await clusterUp();
     for (const one of found) kubectl("apply --filename -", one);
+    // What the cluster's own load balancer would have written. Pulumi waits for it.
+    const patch = JSON.stringify({
+      status: { loadBalancer: { ingress: Object.values(address).map((ip) => ({ ip })) } },
+    });
+    kubectl(
+      `patch service radarr --namespace ${namespace} --subresource status --patch '${patch}'`,
+    );
     assert.ok(await eventually(pod, (one) => one !== undefined));
     inPod("sh -c 'echo films >/config/precious'");
   });
