@@ -21,7 +21,9 @@ async function fillBut(megabytes: number): Promise<void> {
   await asRoot(
     spare,
     `free=$(df --output=avail -m /var/lib | tail -n 1)
-     fallocate -l "$((free - ${megabytes}))M" /var/lib/fill
+     fallocate -l "$((free - ${megabytes} - 8))M" /var/lib/fill
+     # df rounds up, and other scripts write meanwhile: the last of it is written until nothing fits.
+     [ ${megabytes} -gt 0 ] || ! cat /dev/zero >>/var/lib/fill
      sync`,
   );
 }

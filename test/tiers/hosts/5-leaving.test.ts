@@ -104,6 +104,9 @@ describe("leaving a cluster", () => {
   });
 
   it("leaves nothing of k3s on the hosts but kept data, and Podman's service answering", async () => {
+    // Tests before may have cut the power of its host.
+    await asRoot(podmanHost, "podman start web");
+    await eventually(() => webAnswer(podmanHost));
     const before = await container();
     await asRoot(podmanHost, plantOthers);
     if (!(await testedK3s()).real) await asRoot(podmanHost, plantLeavings);
