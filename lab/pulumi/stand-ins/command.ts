@@ -48,7 +48,12 @@ async function execute(
   const [shell, ...args] = inputs.interpreter ?? ["/bin/sh", "-c"];
   const finished = await (connection
     ? runOnHost(connection, text, stdin, onOutput)
-    : run(shell, [...args, text], { cwd: inputs.dir, environment, input: stdin, onOutput }));
+    : run(shell, [...args, text], {
+        cwd: inputs.dir,
+        environment: { ...process.env, ...environment },
+        input: stdin,
+        onOutput,
+      }));
   show("stderr")(finished.stderr);
   return outputsOf(text, finished);
 }
