@@ -145,7 +145,7 @@ func (v clusterView) prepare() func(context.Context) {
 	nodes := core.Nodes().Lister()
 	volumes := localVolumes{
 		client: v.client, node: v.agent.name, folder: filepath.Join(v.agent.paths.data, "storage"),
-		claims: core.PersistentVolumeClaims().Lister(), volumes: core.PersistentVolumes().Lister(),
+		nodes: nodes, claims: core.PersistentVolumeClaims().Lister(), volumes: core.PersistentVolumes().Lister(),
 	}
 	return func(ctx context.Context) {
 		for tick(ctx, time.Second) {

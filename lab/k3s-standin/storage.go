@@ -17,16 +17,18 @@ import (
 const (
 	localProvisioner = "rancher.io/local-path"
 	provisionedBy    = "pv.kubernetes.io/provisioned-by"
+	volumeNode       = "local.path.provisioner/selected-node"
 	selectedNode     = "volume.kubernetes.io/selected-node"
 )
 
 // localVolumes answers claims of class local-path that the scheduler sent to this node with a
-// folder on its disk.
+// folder on its disk. Names and the type of the volume are those of k3s's provisioner.
 type localVolumes struct {
 	client  kubernetes.Interface
 	node    string
 	folder  string
 	claims  listers.PersistentVolumeClaimLister
+	nodes   listers.NodeLister
 	volumes listers.PersistentVolumeLister
 }
 
@@ -50,13 +52,18 @@ func (l localVolumes) reconcile(ctx context.Context) {
 		return
 	}
 	for _, volume := range volumes {
-		if volume.Status.Phase != corev1.VolumeReleased ||
+		if volume.Status.Phase != corev1.VolumeReleased || volume.Spec.Local == nil ||
 			volume.Annotations[provisionedBy] != localProvisioner ||
-			volume.Annotations[selectedNode] != l.node ||
 			volume.Spec.PersistentVolumeReclaimPolicy != corev1.PersistentVolumeReclaimDelete {
 			continue
 		}
-		err := errors.Join(os.RemoveAll(filepath.Join(l.folder, volume.Name)),
+		var removal error
+		if node := volume.Annotations[volumeNode]; node == l.node {
+			removal = os.RemoveAll(volume.Spec.Local.Path)
+		} else if _, err := l.nodes.Get(node); !apierrors.IsNotFound(err) {
+			continue
+		}
+		err := errors.Join(removal,
 			l.client.CoreV1().PersistentVolumes().Delete(ctx, volume.Name, metav1.DeleteOptions{}))
 		if err != nil && !apierrors.IsNotFound(err) {
 			logf("error", "deleting volume %s: %v", volume.Name, err)
@@ -66,12 +73,12 @@ func (l localVolumes) reconcile(ctx context.Context) {
 
 func (l localVolumes) provide(ctx context.Context, claim *corev1.PersistentVolumeClaim) error {
 	volume := localVolume(claim)
-	volume.Spec.HostPath.Path = filepath.Join(l.folder, volume.Name)
-	if err := os.MkdirAll(volume.Spec.HostPath.Path, 0o755); err != nil {
+	volume.Spec.Local.Path = filepath.Join(l.folder, volume.Name+"_"+claim.Namespace+"_"+claim.Name)
+	if err := os.MkdirAll(volume.Spec.Local.Path, 0o755); err != nil {
 		return err
 	}
 	// Any user of a pod may write there, as with k3s's provisioner.
-	if err := os.Chmod(volume.Spec.HostPath.Path, 0o777); err != nil {
+	if err := os.Chmod(volume.Spec.Local.Path, 0o777); err != nil {
 		return err
 	}
 	_, err := l.client.CoreV1().PersistentVolumes().Create(ctx, volume, metav1.CreateOptions{})
@@ -84,11 +91,10 @@ func localVolume(claim *corev1.PersistentVolumeClaim) *corev1.PersistentVolume {
 		Key: "kubernetes.io/hostname", Operator: corev1.NodeSelectorOpIn,
 		Values: []string{claim.Annotations[selectedNode]},
 	}
-	kind := corev1.HostPathDirectoryOrCreate
 	return &corev1.PersistentVolume{
 		ObjectMeta: metav1.ObjectMeta{
 			Name: name, Annotations: map[string]string{
-				provisionedBy: localProvisioner, selectedNode: claim.Annotations[selectedNode],
+				provisionedBy: localProvisioner, volumeNode: claim.Annotations[selectedNode],
 			},
 		},
 		Spec: corev1.PersistentVolumeSpec{
@@ -100,7 +106,7 @@ func localVolume(claim *corev1.PersistentVolumeClaim) *corev1.PersistentVolume {
 			},
 			PersistentVolumeReclaimPolicy: corev1.PersistentVolumeReclaimDelete,
 			PersistentVolumeSource: corev1.PersistentVolumeSource{
-				HostPath: &corev1.HostPathVolumeSource{Type: &kind},
+				Local: &corev1.LocalVolumeSource{},
 			},
 			StorageClassName: *claim.Spec.StorageClassName,
 			NodeAffinity: &corev1.VolumeNodeAffinity{Required: &corev1.NodeSelector{

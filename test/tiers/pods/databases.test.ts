@@ -120,12 +120,12 @@ describe("an app with a database, from a Compose file", () => {
     await command("apps", "backup", "notes");
     const volume = "get persistentvolume --output";
     const paths = await kubectl(
-      `${volume} 'jsonpath={range .items[?(@.spec.claimRef.name=="notes-data")]}{.spec.hostPath.path}{end}'`,
+      `${volume} 'jsonpath={range .items[?(@.spec.claimRef.name=="notes-data")]}{.spec.local.path}{end}'`,
     );
     assert.match(paths, /^\/\S+$/);
     // As on a host with a new disk.
     for (const host of ["bramble-1", "bramble-2", "bramble-3", "bramble-4"]) {
-      await asRoot(host, `rm -rf ${paths}`);
+      await asRoot(host, `[ ! -d ${paths} ] || find ${paths} -mindepth 1 -delete`);
     }
     await kubectl("exec --namespace postgres svc/postgres-rw -- psql notes -c 'DROP TABLE notes'");
     assert.match(await answer(url), /relation "notes" does not exist/);
