@@ -3,6 +3,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { z } from "zod";
 import type { Environment } from "./passphraseRules";
+import { format, newerFormat } from "./format";
 
 /** What a new machine needs to manage a stack, when hosts and laptop are lost. Secret. */
 const contents = z.object({
@@ -45,14 +46,16 @@ export function recoveryContents(
 /**
  * Encrypts the recovery file. Equal contents give equal text, so that Pulumi sees no change: the
  * nonce is derived from them.
+ *
+ * @param owner see `ownerOf`. It is in the first line, by which a host knows its own file.
  */
-export function sealRecovery(given: RecoveryContents, recoveryKey: string): string {
+export function sealRecovery(given: RecoveryContents, recoveryKey: string, owner = ""): string {
   const key = keyOf(recoveryKey);
   const text = JSON.stringify(given);
   const nonce = createHmac("sha256", key).update(text).digest().subarray(0, nonceBytes);
   const sealing = createCipheriv(cipher, key, nonce);
   const sealed = [sealing.update(text, "utf8"), sealing.final()];
-  return `${Buffer.concat([nonce, sealing.getAuthTag(), ...sealed]).toString("base64")}\n`;
+  return `bramble-recovery format=${format} owner=${owner}\n${Buffer.concat([nonce, sealing.getAuthTag(), ...sealed]).toString("base64")}\n`;
 }
 
 /**
@@ -61,7 +64,10 @@ export function sealRecovery(given: RecoveryContents, recoveryKey: string): stri
  * @throws Error with one line if the key is another one or the file is damaged.
  */
 export function openRecovery(text: string, recoveryKey: string): RecoveryContents {
-  const bytes = Buffer.from(text, "base64");
+  const [header = "", written] = /^\s*bramble-recovery format=(\d+).*/.exec(text) ?? [];
+  const newer = newerFormat(Number(written));
+  if (newer !== undefined) throw new Error(`the recovery file ${newer}`);
+  const bytes = Buffer.from(text.slice(header.length), "base64");
   try {
     const opening = createDecipheriv(cipher, keyOf(recoveryKey), bytes.subarray(0, nonceBytes));
     opening.setAuthTag(bytes.subarray(nonceBytes, nonceBytes + tagBytes));

@@ -196,6 +196,8 @@ components:
             - handover
             - rehearsal
             - migration
+            - bootstrap
+            - manual
         endedAt:
           type: string
           format: date-time
@@ -339,6 +341,8 @@ components:
             - import
             - rotate
             - rotated
+            - rekey
+            - audit
           description: "`rotate`: a rotation began; `rotated`: the new values are in use"
         names:
           type: array

@@ -3,6 +3,8 @@ import { appendFileSync, existsSync, mkdirSync, readFileSync } from "node:fs";
 import { userInfo } from "node:os";
 import { dirname, join } from "node:path";
 import { z } from "zod";
+import { format, newerFormat } from "../../config/format";
+import { formerRecords, linesIn } from "./formerRecords";
 
 /** The purpose of a run. */
 export const runKinds = [
@@ -18,6 +20,8 @@ export const runKinds = [
   "handover",
   "rehearsal",
   "migration",
+  "bootstrap",
+  "manual",
 ] as const;
 
 /** See {@link runKinds}. */
@@ -38,10 +42,10 @@ function record<Type extends string, Fields extends z.core.$ZodLooseShape>(
     time: time.describe("When it happened or started, in UTC"),
     operator: text.describe("Who did it"),
   };
-  return z.strictObject({ type: z.literal(type), ...common, ...fields }).meta({ id, description });
+  return z.object({ type: z.literal(type), ...common, ...fields }).meta({ id, description });
 }
 
-const phase = z.strictObject({
+const phase = z.object({
   name: text,
   startedAt: time,
   seconds: z.number().min(0),
@@ -80,7 +84,7 @@ const stored = [
   }),
   record("secrets", "SecretUse", "Secrets that a command read or changed; never a value", {
     action: z
-      .enum(["read", "set", "import", "rotate", "rotated"])
+      .enum(["read", "set", "import", "rotate", "rotated", "rekey", "audit"])
       .describe("`rotate`: a rotation began; `rotated`: the new values are in use"),
     names: z.array(z.string()),
     reason: z.string(),
@@ -144,32 +148,37 @@ const fileOf = (stack: string, directory: string): string =>
  * @returns the path of the log.
  */
 export function addRecord(stack: string, record: StoredRecord, directory: string): string {
-  const line = JSON.stringify(storedRecord.parse(record));
+  const line = JSON.stringify({ ...storedRecord.parse(record), format });
   const file = fileOf(stack, directory);
   mkdirSync(dirname(file), { recursive: true });
-  appendFileSync(file, `${line}\n`);
+  const isTorn = existsSync(file) && (readFileSync(file).at(-1) ?? 10) !== 10;
+  appendFileSync(file, `${isTorn ? "\n" : ""}${line}\n`);
   return file;
 }
 
 /**
  * Reads the log of a stack in the order it was written. Of a run it returns only the last state.
+ * A line that is no record, as a power cut leaves it, is named on standard error and left out.
  *
- * @throws Error with file and line if a line is invalid.
+ * @throws Error with file and line if a newer Bramble wrote a record.
  */
 export function readRecords(stack: string, directory: string): StoredRecord[] {
-  const file = fileOf(stack, directory);
-  if (!existsSync(file)) return [];
-  const records = new Map<string, StoredRecord>();
-  for (const [index, line] of readFileSync(file, "utf8").split("\n").entries()) {
-    if (line === "") continue;
-    const place = `${file}:${String(index + 1)}`;
+  const records = new Map<string | number, StoredRecord>();
+  const all = [
+    ...formerRecords(stack, directory),
+    ...linesIn(fileOf(stack, directory), (value) => value),
+  ];
+  for (const [index, { place, text, convert }] of all.entries()) {
+    const newer = newerFormat(Number(/"format":\s*(\d+)/.exec(text)?.[1]));
+    if (newer !== undefined) throw new Error(`${place} ${newer}`);
     let record: StoredRecord;
     try {
-      record = storedRecord.parse(JSON.parse(line));
+      record = storedRecord.parse(convert(JSON.parse(text)));
     } catch {
-      throw new Error(`${place} is not a record: remove the line`);
+      process.stderr.write(`${place} has something that is no record, which is left out\n`);
+      continue;
     }
-    records.set(record.type === "run" ? record.id : place, record);
+    records.set(record.type === "run" ? record.id : index, record);
   }
   return [...records.values()];
 }

@@ -1,10 +1,10 @@
 import { strict as assert } from "node:assert";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { appendFileSync, mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { addRecord, recordRun, recordsOf } from "../../../operations/lib/records";
+import { recordRun, recordsOf } from "../../../operations/lib/records";
 
 const project = join(__dirname, "..", "..", "..");
 
@@ -61,12 +61,5 @@ describe("operations/records", () => {
     // As when Ctrl-C ends a question.
     await assert.rejects(recordRun(start, () => Promise.reject(new Error("\nstopped"))));
     assert.equal(recordsOf("run", "asked", folder)[0]?.error, "stopped");
-  });
-
-  it("names the line that is not a record", () => {
-    const common = { time: "2026-03-01T18:04:05.000Z", operator: "admin" };
-    const file = addRecord("home", { type: "note", ...common, text: "new power supply" }, folder);
-    appendFileSync(file, "{}\n");
-    assert.throws(() => recordsOf("note", "home", folder), /home\.jsonl:2 is not a record/);
   });
 });
