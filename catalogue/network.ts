@@ -109,6 +109,11 @@ export const pods = {
     labels: { "app.kubernetes.io/part-of": "app-backups" },
   },
   valkey: of(charts.valkey, "valkey"),
+  valkeyBackups: {
+    name: "valkey-backups",
+    namespace: charts.valkey.namespace,
+    labels: { "app.kubernetes.io/part-of": "app-backups" },
+  },
   hydra: of(charts.hydra, "hydra"),
   hydraMigration: of(charts.hydra, "hydra-automigrate"),
   oathkeeper: of(charts.oathkeeper, "oathkeeper"),
@@ -245,6 +250,8 @@ export const flows: readonly Flow[] = [
   flow(pods.oathkeeper, "outside", [443], "keys of other login services"),
   flow(pods.databaseBackups, pods.postgres, [5432], "dumps"),
   flow(pods.databaseBackups, "anywhere", [], "the place of the backups"),
+  flow(pods.valkeyBackups, pods.valkey, [6379], "to have it write its data"),
+  flow(pods.valkeyBackups, "anywhere", [], "the place of the backups"),
   flow(pods.objectBackups, "anywhere", [], "the place of the backups"),
 
   // These check endpoints anywhere, at the same addresses that users see.

@@ -33,7 +33,7 @@ export const quotas: Readonly<Record<string, QuotaRow>> = {
   [charts.argoCd.namespace]: quota(30, "12Gi"),
   [charts.csiDriverNfs.namespace]: quota(40, "20Gi"),
   [charts.cloudNativePg.namespace]: quota(10, "2Gi"),
-  [charts.valkey.namespace]: quota(10, "4Gi"),
+  [charts.valkey.namespace]: quota(10, "8Gi"),
   [charts.hydra.namespace]: quota(10, "2Gi"),
   [charts.oathkeeper.namespace]: quota(10, "2Gi"),
   postgres: quota(20, "16Gi"),

@@ -51,12 +51,16 @@ const restore = stackCommand(
   "apps restore notes --copy 2026-01-31",
 )
   .argument("[app]", "only this app")
-  .option("--copy <day>", "the newest backup up to a day, or one by its id (default: the newest)")
+  .option(
+    "--copy <day>",
+    "the newest backup up to a day or a time in UTC, or one by its id (default: the newest)",
+  )
+  .option("--empty", "start the app afresh, without its data; the backups stay")
   .option("-y, --yes", "restore without asking")
   .action(
-    action(async (app, { copy, yes = false, ...options }) => {
-      const { restoreApp } = await import("../operations/apps/backup.ts");
-      return restoreApp({ ...(await targetOf(options)), app, copy, yes });
+    action(async (app, { copy, empty, yes = false, ...options }) => {
+      const { restoreApp } = await import("../operations/apps/restore.ts");
+      return restoreApp({ ...(await targetOf(options)), app, snapshot: copy, empty, yes });
     }),
   );
 

@@ -21,6 +21,23 @@ export const cron = z
   .string()
   .regex(/^(\S+\s+){4}\S+$/, "is no schedule of five fields, such as 23 * * * *");
 
+/** At least daily, or the alert for old backups would fire. */
+export const backupSchedule = checkedString((text) => {
+  const hour = String.raw`([01]?\d|2[0-3])`;
+  const hours = String.raw`(${hour}|(\*|${hour}-${hour})(/([1-9]|1\d|2[0-3]))?)`;
+  const isRising = [...text.matchAll(/(\d+)-(\d+)/g)].every(
+    ([, from, to]) => Number(from) <= Number(to),
+  );
+  return (
+    isRising &&
+    new RegExp(String.raw`^(hourly|daily|[0-5]?\d +${hours}(,${hours})*( +\*){3})$`).test(text)
+  );
+}, "a schedule for backups (hourly, daily, or cron with one minute for every day, such as 15 */6 * * *)")
+  .optional()
+  .describe(
+    "When its data is backed up: `hourly`, or cron such as `15 */6 * * *`. Default: `daily`, from `ops.appBackups.hour` on.",
+  );
+
 const wholeNumber = z.number().int().min(1);
 
 const replicas = z
@@ -213,11 +230,22 @@ const app = z.strictObject({
         backup: z
           .boolean()
           .default(true)
-          .describe("Copy it every night. `false`: for large files that you have elsewhere."),
+          .describe("Back it up. `false`: for large files that you have elsewhere."),
       }),
     )
     .default({})
     .describe("Volumes by the path at which it finds them. They stay when the app is removed."),
+  backupSchedule,
+  formerly: z
+    .union([appName, z.array(appName).min(1)], {
+      error: ({ input }) =>
+        `${shown(input)} is no former name of the app (such as notes, or [notes, diary] with the oldest first)`,
+    })
+    .meta({ expected: "a name, or a list of names" })
+    .optional()
+    .describe(
+      "Its name before it was renamed; after several renames a list, the oldest first. Its volumes, database and backups keep that name, so this line stays.",
+    ),
   files: z
     .record(
       z.string().refine((path) => /^(\/[A-Za-z0-9._-]+)+$/.test(path), {
@@ -250,6 +278,13 @@ export const apps = z.record(appName, app);
 
 /** A row of `bramble:apps` with its defaults. */
 export type OwnAppConfig = z.output<typeof app>;
+
+export const formerNames = ({ formerly = [] }: Pick<OwnAppConfig, "formerly">): string[] =>
+  [formerly].flat();
+
+/** The name that an app's volumes, database and backups go by. */
+export const dataName = (name: string, row: Pick<OwnAppConfig, "formerly">): string =>
+  formerNames(row)[0] ?? name;
 
 /** `paymentKey` as a variable: `PAYMENT_KEY`. */
 function variableOf(key: string): string {

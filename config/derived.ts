@@ -1,4 +1,4 @@
-import type { OwnAppConfig } from "./apps";
+import { dataName, type OwnAppConfig } from "./apps";
 import type { CertManagerConfig, Config, DestinationConfig, HostConfig } from "./schema";
 import { type ChartName, chartNames, type ChartRow, charts } from "../catalogue/charts";
 import { type ServiceName, serviceNames } from "../catalogue/services";
@@ -29,7 +29,10 @@ export function appsUsing({ apps }: Config, service: ServiceName): string[] {
 /** Names of the databases in PostgreSQL: one for each app that uses it, and that of Hydra. */
 export function databaseNames(config: Config): string[] {
   const hydra = appsUsing(config, "hydra").length > 0 ? ["hydra"] : [];
-  return [...appsUsing(config, "postgres"), ...hydra];
+  return [
+    ...appsUsing(config, "postgres").map((app) => dataName(app, config.apps[app] ?? {})),
+    ...hydra,
+  ];
 }
 
 /** The backing services that apps use. */
@@ -112,7 +115,7 @@ export function wantsAppBackups(config: Config): boolean {
     ops.appBackups.enabled &&
     (hasObjectBackups(config) ||
       media.enabled ||
-      usedServices(config).includes("postgres") ||
+      usedServices(config).some((name) => name === "postgres" || name === "valkey") ||
       Object.values(apps).some(hasCopiedVolume))
   );
 }
@@ -132,7 +135,8 @@ export function appBackupDestination(config: Config): DestinationConfig | undefi
 export function keepers({ cluster, hosts, k3s }: Config): HostConfig[] {
   if (cluster.source !== "k3s" || k3s.snapshots.offHost !== undefined) return [];
   const able = hosts.filter(({ state, hostKey }) => state === "present" && hostKey !== undefined);
-  return able.length < 2 ? [] : able.slice(0, 2);
+  // The survivor of two hosts has the backups of the dead one.
+  return able.length < 2 && !hosts.some(({ state }) => state === "gone") ? [] : able.slice(0, 2);
 }
 
 /** Whether snapshots leave their host. */

@@ -1,6 +1,6 @@
 import { charts } from "../catalogue/charts";
 import { services } from "../catalogue/services";
-import { usedServices, wantsAppBackups } from "./derived";
+import { keepers, usedServices } from "./derived";
 import type { Config } from "./schema";
 import type { InventoryRow } from "./secretRow";
 
@@ -63,12 +63,13 @@ export const generatedSecrets = {
     rotation: { by: "counter", path: "ssh.userCa.rotation" },
     rotationDays: 365,
   },
-  recoveryKey: {
+  keepersKey: {
     kind: "generated",
-    description: "Opens the encrypted copies of snapshots and volumes.",
-    consumers: ["bramble cluster restore"],
-    used: onOwnHosts,
-    rotation: { by: "never", why: "older backups could no longer be decrypted" },
+    description: "Lets hosts and backup jobs write to the two hosts that keep the backups.",
+    consumers: ["backup jobs", "k3s servers"],
+    used: (config) => keepers(config).length > 0,
+    rotation: { by: "date" },
+    rotationDays: 1825,
   },
   grafanaPassword: {
     kind: "generated",
@@ -130,16 +131,9 @@ export const generatedSecrets = {
     description: "Encrypts what Hydra keeps in its database.",
     consumers: ["Hydra"],
     used: (config) => usedServices(config).includes("hydra"),
-    rotation: { by: "never", why: "Hydra could not read its own keys any more" },
-    namespace: () => services.hydra.pods.namespace,
-  },
-  appBackupPassword: {
-    kind: "generated",
-    description: "Opens the copies of the apps' configurations.",
-    consumers: ["copies of the apps' configurations", "bramble apps restore"],
-    used: wantsAppBackups,
-    rotation: { by: "counter", path: "ops.appBackups.rotation" },
+    rotation: { by: "date" },
     rotationDays: 1825,
+    namespace: () => services.hydra.pods.namespace,
   },
 } as const satisfies Record<string, InventoryRow>;
 

@@ -3,6 +3,7 @@ const mebibytes: Readonly<Record<string, number>> = {
   Mi: 1,
   Gi: 2 ** 10,
   Ti: 2 ** 20,
+  Pi: 2 ** 30,
   k: 1e3 / 2 ** 20,
   M: 1e6 / 2 ** 20,
   G: 1e9 / 2 ** 20,

@@ -18,7 +18,7 @@ import {
 import { mediaAppNames } from "../catalogue/media";
 import { routes } from "../catalogue/routes";
 import { serviceNames } from "../catalogue/services";
-import { type OwnAppConfig, secretVariables } from "./apps";
+import { dataName, formerNames, type OwnAppConfig, secretVariables } from "./apps";
 import { formatPath, nearest, type Problem } from "./problems";
 import { receiverFields, receiverKind } from "./receivers";
 import type {
@@ -565,8 +565,19 @@ function appProblems(config: Config, name: string, app: OwnAppConfig): Problem[]
       path,
       `${name} is already an app of the media stack: choose another name, or turn that one off (media.apps.${name}.enabled)`,
     ),
+    ...formerNames(app).flatMap((former) =>
+      when(
+        Object.hasOwn(config.apps, former) ||
+          serviceNames.some((service) => service === former) ||
+          Object.values(config.apps).some(
+            (other) => other !== app && formerNames(other).includes(former),
+          ),
+        `${path}.formerly`,
+        `${former} is in use, and two apps cannot have the same data: remove it here or there`,
+      ),
+    ),
     ...when(
-      name === "app" && app.uses.includes("postgres"),
+      dataName(name, app) === "app" && app.uses.includes("postgres"),
       path,
       "PostgreSQL has a user of this name already: choose another name",
     ),

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { apps, cron, environment as variables, resources } from "./apps";
+import { backupSchedule, apps, cron, environment as variables, resources } from "./apps";
 import {
   absolutePath,
   address,
@@ -139,7 +139,7 @@ export const host = z.strictObject({
     .array(z.string().regex(/^[^/]+\/[^/]+$/, "is not <namespace>/<claim>"))
     .default([])
     .describe(
-      "local-path claims on this host, `<namespace>/<claim>`, that may be lost in its rebuild. Others must have a backup verified in the last 24 hours.",
+      "local-path claims on this host, `<namespace>/<claim>`, that may start empty when its disk is lost. All others must have a backup.",
     ),
   state: z
     .enum(["present", "gone"])
@@ -774,6 +774,21 @@ const mediaApp = z.strictObject({
     .default(1)
     .describe("Raise it by one to replace its generated key or password; only this app restarts."),
   image: imageName.optional().describe("Another image than Bramble's, with its tag or digest."),
+  backupSchedule,
+  adoptedSettings: z
+    .strictObject({
+      claim: z
+        .string()
+        .min(1)
+        .optional()
+        .describe("The claim with its settings. Unset: they are on none, and not backed up."),
+      folder: z.string().min(1).optional().describe("Their folder in it."),
+      labels: z.record(z.string(), z.string()).describe("Labels of its pods."),
+    })
+    .optional()
+    .describe(
+      "What is backed up while the app is in `media.adopted`. Written by `bramble apps adopt`.",
+    ),
   environment: variables,
   resources: resources.prefault({}).describe("In place of Bramble's own."),
 });
@@ -885,7 +900,7 @@ const appBackups = z.strictObject({
       monthly: kept(6, "month"),
     })
     .prefault({})
-    .describe("How many copies of each app are kept."),
+    .describe("How many backups of each app are kept, besides all of the last 7 days."),
   rotation: z
     .number()
     .int()
@@ -893,7 +908,7 @@ const appBackups = z.strictObject({
     .max(100)
     .default(1)
     .describe(
-      "Raise it by one to replace the repository's password; copies from before stay readable. Never lower it: the newest password would be lost.",
+      "Raise it by one to replace the repository's password; copies from before stay readable. Never revert that commit: the newest password would be lost.",
     ),
   alertAfterHours: atLeast(1)
     .default(36)

@@ -7,10 +7,11 @@ import {
   sshKeyMistakes,
 } from "./secretValues";
 import { receiverSecretKeys } from "./receivers";
-import { copiesGoTo, isSshRepository } from "./derived";
+import { wantsAppBackups, copiesGoTo, isSshRepository } from "./derived";
 import type { Config } from "./schema";
 import { mediaSecretRows } from "./mediaSecretRows";
 import type { SecretRow } from "./secretRow";
+import { keyringMistakes, recoveryKeyMistakes, tidyKey } from "./keyring";
 
 const never = (): boolean => false;
 
@@ -23,6 +24,9 @@ function registriesWithLogin({ k3s }: Config): string[] {
 
 /** Defaults for secrets that the user sets and rotates. */
 const given = { kind: "given", rotation: { by: "value" }, rotationDays: 365 } as const;
+
+/** Defaults for keys that `pulumi up` generates and writes into the stack file. */
+const kept = { kind: "generated", isKept: true, required: never } as const;
 
 const onOwnHosts = ({ cluster }: Config): boolean => cluster.source === "k3s";
 
@@ -202,6 +206,36 @@ export const secretRows = {
     description: "Bearer token for `gitopsNotificationUrl`, where it wants one.",
     source: "the token",
     required: never,
+  },
+  recoveryKey: {
+    ...kept,
+    description: "Opens the recovery file and the snapshots off the hosts.",
+    consumers: ["bramble cluster restore"],
+    used: onOwnHosts,
+    rotation: { by: "date" },
+    rotationDays: 1825,
+    source: "< ~/recovery-key.txt",
+    mistakes: recoveryKeyMistakes,
+  },
+  appBackupPassword: {
+    ...kept,
+    description: "Opens the backups of the apps.",
+    consumers: ["backup jobs"],
+    used: wantsAppBackups,
+    rotation: { by: "counter", path: "ops.appBackups.rotation" },
+    rotationDays: 1825,
+    source: "your copy of it",
+    mistakes: (text) => (tidyKey(text).includes("\n") ? ["has more than one line"] : []),
+  },
+  keyring: {
+    ...kept,
+    description:
+      "The keys of the backups with their earlier values, and the passwords that stored data depends on.",
+    consumers: ["pulumi up after pulumi destroy"],
+    used: () => true,
+    rotation: { by: "never", why: "each key in it is rotated by its own name" },
+    source: "`pulumi up`, which writes it",
+    mistakes: keyringMistakes,
   },
   ...mediaSecretRows,
 } as const satisfies Record<string, SecretRow>;

@@ -41,3 +41,16 @@ export function installKubernetes(): Promise<string> {
     rmSync(all, { recursive: true });
   });
 }
+
+/** Debian's is too old to tell a missing repository from one that is away. */
+const restic = "restic=0.18.1";
+
+export const resticFolder = (): string => folderFor("restic", restic);
+
+/** Installs restic, once, and returns the folder above `bin`. */
+export function installRestic(): Promise<string> {
+  return cached(resticFolder(), async (folder) => {
+    await condaFolder(join(folder, "all"), "--no-deps", restic);
+    renameSync(join(folder, "all", "bin"), join(folder, "bin"));
+  });
+}

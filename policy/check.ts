@@ -1,4 +1,4 @@
-import { exemptions } from "./exemptions";
+import { isAbout, exemptions } from "./exemptions";
 import { placeOf, type Resource } from "./resource";
 import { type Rule, ruleEntries, type RuleId } from "./rules";
 
@@ -19,7 +19,7 @@ export function checkRule(
   return resources.flatMap((resource) => {
     const { urn } = resource;
     const place = placeOf(resource);
-    if (exemptions.some((row) => row.rule === rule && row.resource === place)) return [];
+    if (exemptions.some((row) => row.rule === rule && isAbout(row, place))) return [];
     return check(resource, resources).map((problem) => ({ rule, urn, place, problem }));
   });
 }

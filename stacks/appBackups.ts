@@ -2,17 +2,33 @@ import type * as pulumi from "@pulumi/pulumi";
 import { pods } from "../catalogue/network";
 import { appsNamespace, claimOf, podsOf } from "../components/app/ownAppSpec";
 import { nodeLocalClasses } from "../components/k3s/storageClass";
-import { AppBackups, type AppBackupsArgs } from "../components/ops/AppBackups";
-import { createObjectReader } from "../components/ops/objectReader";
+import { AppBackups, type AppBackupsArgs } from "../components/backup/AppBackups";
+import { excluded } from "../components/backup/excluded";
+import type { Keyring } from "../components/backup/Keyring";
+import { createObjectReader } from "../components/backup/objectReader";
+import { repositoryAt } from "../components/backup/repository";
+import { databaseTag } from "../components/backup/restorer/objects.ts";
+import type {
+  AppBackupSettings,
+  CopiedDatabase,
+  CopiedVolume,
+  WantedClaim,
+} from "../components/backup/settings";
+import type { KubectlPlace } from "../components/namespace/keepVolumes";
+import { valkeyVolume } from "../components/services/valkeyValues";
+import { dataName } from "../config/apps";
 import {
-  type CopiedDatabase,
-  type CopiedVolume,
-  repositoryAt,
-} from "../components/ops/renderAppBackups";
-import { mediaAppSettings, mediaLabels } from "../components/workload/mediaSettings";
+  mediaClaims,
+  mediaClaim,
+  isAdopted,
+  mediaAppSettings,
+  mediaLabels,
+} from "../components/workload/mediaSettings";
 import { childOptions, type ClusterScope } from "../components/options";
 import { postgresImage } from "../components/services/renderPostgres";
 import {
+  usedServices,
+  keepers,
   appBackupDestination,
   databaseNames,
   hasAppBackups,
@@ -30,13 +46,24 @@ type CopySecrets = Pick<Secrets, "snapshotS3AccessKey" | "snapshotS3SecretKey" |
 function mediaVolumes({ media }: Config): CopiedVolume[] {
   if (!media.enabled) return [];
   const isLocal = nodeLocalClasses.includes(media.storage.configClass);
-  return mediaAppSettings(media).map(({ row: { name }, configVolume }) => ({
-    ...{ app: name, name, tag: name },
-    ...configVolume,
-    user: media.puid,
-    fsGroup: media.pgid,
-    users: isLocal ? undefined : mediaLabels(name),
-  }));
+  return mediaAppSettings(media).flatMap(({ row: { name }, configVolume }) => {
+    const { backupSchedule: schedule, adoptedSettings } = media.apps[name];
+    const usual = { ...configVolume, labels: isLocal ? undefined : mediaLabels(name) };
+    const { claim, folder, labels } = isAdopted(media, name) ? (adoptedSettings ?? usual) : usual;
+    if (claim === undefined) return [];
+    return {
+      app: name,
+      name,
+      tag: name,
+      claim,
+      folder,
+      schedule,
+      excluded: excluded[name],
+      user: media.puid,
+      fsGroup: media.pgid,
+      users: labels,
+    };
+  });
 }
 
 /** Volumes of the user's own apps, unless a row says that it needs no backup. */
@@ -47,11 +74,15 @@ function ownVolumes({ apps }: Config): CopiedVolume[] {
     return Object.entries(row.volumes)
       .filter(([, { backup }]) => backup)
       .map(([path, volume]): CopiedVolume => {
-        const claim = claimOf(app, path, volume).name;
+        const claim = claimOf(dataName(app, row), path, volume).name;
         // Its own user is only known by the image. An NFS server lets root read no private files.
         const isKnown = volume.shared && !Number.isNaN(user);
         return {
-          ...{ app, name: claim, tag: `apps.${claim}`, claim },
+          app,
+          name: claim,
+          tag: `apps.${claim}`,
+          claim,
+          schedule: row.backupSchedule,
           user: isKnown ? user : 0,
           fsGroup: isKnown ? user : 0,
           // A scheduled app has no pod most of the time.
@@ -63,7 +94,49 @@ function ownVolumes({ apps }: Config): CopiedVolume[] {
 
 function databases(config: Config): CopiedDatabase[] {
   const image = postgresImage(config.services.postgres);
-  return databaseNames(config).map((app) => ({ app, name: app, tag: `postgres-${app}`, image }));
+  return databaseNames(config).map((name) => {
+    const [app = name, row] =
+      Object.entries(config.apps).find((entry) => dataName(...entry) === name) ?? [];
+    return { app, name, tag: databaseTag(name), image, schedule: row?.backupSchedule };
+  });
+}
+
+/** The claims of apps and Valkey, backed up or not. */
+export function wantedClaims(config: Config): WantedClaim[] {
+  const { apps, media, services } = config;
+  const valkey = {
+    namespace: pods.valkey.namespace,
+    name: valkeyVolume.claim,
+    size: services.valkey.storage,
+    path: "services.valkey.storage",
+  };
+  return [
+    ...Object.entries(apps).flatMap(([app, row]) =>
+      Object.entries(row.volumes).map(([path, volume]) => ({
+        ...claimOf(dataName(app, row), path, volume),
+        namespace: appsNamespace,
+        path: `apps.${app}.volumes.${path}.size`,
+      })),
+    ),
+    ...(media.enabled ? mediaClaims(media) : []).map((claim) => ({
+      ...claim,
+      namespace: media.namespace,
+      path: `media.storage.${claim.name === mediaClaim ? "media" : "config"}Size`,
+    })),
+    ...(usedServices(config).includes("valkey") ? [valkey] : []),
+  ];
+}
+
+/** Stacks that share an existing cluster differ in the namespace of their media apps. */
+export function restorerNamespace({ cluster, media }: Config): string {
+  return cluster.source === "k3s" ? "restorer" : `restorer-${media.namespace}`;
+}
+
+/** The namespaces with backups of volumes or databases. */
+export function dataPlaces(config: Config): AppBackupSettings[] {
+  return appBackupPlaces(config)
+    .map(({ settings }) => settings)
+    .filter(({ namespace }) => namespace !== pods.objectBackups.namespace);
 }
 
 /**
@@ -82,7 +155,17 @@ export function appBackupPlaces(config: Config): AppBackupsArgs["places"] {
       place === undefined ? keptByHosts(config) : [destinationOf(place)],
       cluster.name,
     ),
-    ...{ generation, hour, keep },
+    isOnHost:
+      place === undefined ||
+      config.hosts.some(({ name, address }) =>
+        [name, address].includes(place.ssh?.host ?? place.nfs?.server ?? ""),
+      ),
+    disks: keepers(config)
+      .map((host) => host.generation)
+      .join(),
+    generation,
+    hour,
+    keep,
     timeZone: media.timeZone,
     userId: media.puid,
     groupId: media.pgid,
@@ -92,6 +175,11 @@ export function appBackupPlaces(config: Config): AppBackupsArgs["places"] {
     { prefix: "", namespace: media.namespace, copied: mediaVolumes(config) },
     { prefix: "databases-", namespace: pods.postgres.namespace, copied: databases(config) },
     { prefix: "apps-", namespace: appsNamespace, copied: ownVolumes(config) },
+    {
+      prefix: "valkey-",
+      namespace: pods.valkey.namespace,
+      copied: usedServices(config).includes("valkey") ? [valkeyVolume] : [],
+    },
     {
       prefix: "objects-",
       namespace: pods.objectBackups.namespace,
@@ -124,27 +212,24 @@ function credentialsFor(
 
 /**
  * Backs up the apps' volumes and databases, and the objects of an existing cluster, if the
- * configuration names a destination.
- *
- * @param guards network policies and quotas.
- * @param dependsOn resources that create the apps' namespace and claims.
- * @returns the repository's password; secret. It is created even without a media stack, so that old
- * backups can still be opened if the stack is turned off and on again.
+ * configuration names a destination. Whoever creates a namespace with data calls `protect`.
  */
 export function appBackups(
   config: Config,
   secrets: CopySecrets,
-  { provider, anchor, keepersKey }: ClusterScope & Pick<CopyKeys, "keepersKey">,
+  cluster: ClusterScope &
+    Pick<CopyKeys, "keepersKey"> & {
+      readonly kubectl: KubectlPlace;
+      readonly ready: readonly pulumi.Resource[];
+    },
   guards: GuardSettings,
-  dependsOn: readonly pulumi.Resource[],
-): pulumi.Output<string> {
+  keyring: Keyring,
+): AppBackups {
+  const { provider, anchor, keepersKey, kubectl, ready } = cluster;
   const places = appBackupPlaces(config);
   const toHosts = appBackupDestination(config) === undefined;
-  const reader =
-    hasObjectBackups(config) && places.length > 0
-      ? createObjectReader(guards, childOptions(undefined, { provider, anchor }))
-      : [];
-  const { password } = new AppBackups(
+  const options = childOptions(undefined, { provider, anchor, dependsOn: ready });
+  const backups = new AppBackups(
     "app-backups",
     {
       places,
@@ -153,8 +238,14 @@ export function appBackups(
         ...secrets,
         ...(toHosts && { snapshotSshKey: keepersKey }),
       }),
+      restorer: restorerNamespace(config),
+      keyring,
+      guards,
+      kubectl,
     },
-    childOptions(undefined, { provider, anchor, dependsOn: [...dependsOn, ...reader] }),
+    options,
   );
-  return password;
+  if (hasObjectBackups(config) && places.length > 0)
+    backups.protect(pods.objectBackups.namespace, createObjectReader(guards, options));
+  return backups;
 }

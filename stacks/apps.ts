@@ -5,6 +5,7 @@ import type { KubectlPlace } from "../components/namespace/keepVolumes";
 import type { ClusterScope } from "../components/options";
 import type { Config } from "../config/schema";
 import type { PlatformHandle } from "./platform";
+import type { Backups } from "../components/backup/AppBackups";
 
 /**
  * Deploys the user's own apps. Pulumi always deploys them, also if Argo CD deploys the media stack.
@@ -22,11 +23,12 @@ export function apps(
   },
   dependsOn: readonly Resource[],
   { monitoring, ingress, guards }: Pick<PlatformHandle, "monitoring" | "ingress" | "guards">,
-  services: BackingServices = {},
-): void {
-  if (Object.keys(config.apps).length === 0) return;
+  services: BackingServices,
+  backups: Backups,
+): readonly Resource[] {
+  if (Object.keys(config.apps).length === 0) return [];
   const { provider, anchor, kubectl, registryLogins } = cluster;
-  new OwnApps("apps", {
+  return new OwnApps("apps", {
     apps: config.apps,
     timeZone: config.media.timeZone,
     secrets,
@@ -37,5 +39,6 @@ export function apps(
     ingress,
     guards,
     scope: { provider, anchor, dependsOn },
-  });
+    backups,
+  }).workloads;
 }

@@ -15,11 +15,17 @@ import type { Config } from "../config/schema";
 import { access } from "./access";
 import { hosts } from "./hosts";
 import { snapshots } from "./snapshots";
+import type { Keyring } from "../components/backup/Keyring";
+import { checkedFirst } from "./data";
+import { wantedClaims } from "./appBackups";
+import { FoundVolumes } from "../components/backup/FoundVolumes";
 
 /** A cluster to deploy to. */
 interface ClusterHandle extends ClusterScope {
   /** Where kubectl runs for this cluster. */
   readonly kubectl: KubectlPlace;
+  /** The kubeconfig of the provider; secret. */
+  readonly access: pulumi.Output<string>;
   /** Resources that must be ready before anything is installed. */
   readonly ready: readonly pulumi.Resource[];
   /**
@@ -58,14 +64,14 @@ interface ClusterHandle extends ClusterScope {
  */
 function clusterProvider(
   config: Config,
-  kubeconfig: pulumi.Input<string>,
+  kubeconfig: pulumi.Output<string>,
   dependsOn: readonly pulumi.Resource[],
 ): Provider {
   const { name, context } = config.cluster;
   return new Provider(
     "cluster",
     {
-      kubeconfig,
+      kubeconfig: checkedFirst(config, kubeconfig),
       clusterIdentifier: name,
       enableConfigMapMutable: true,
       enableSecretMutable: true,
@@ -82,6 +88,7 @@ function existingCluster(config: Config, secrets: Secrets): ClusterHandle {
     secrets.kubeconfig ?? pulumi.secret(readFileSync(localPath(path ?? ""), "utf8"));
   return {
     provider: clusterProvider(config, kubeconfig, []),
+    access: kubeconfig,
     anchor: undefined,
     kubectl: { kubeconfig, context },
     ready: [],
@@ -107,7 +114,7 @@ function registriesOf({ k3s }: Config): Registries {
   return { mirrors: k3s.registries.mirrors, configs: Object.fromEntries(configs) };
 }
 
-function ownCluster(config: Config, secrets: Secrets): ClusterHandle {
+function ownCluster(config: Config, secrets: Secrets, keyring: Keyring): ClusterHandle {
   const identity = new K3sIdentity(config.cluster.name, config.k3s.rotation);
   const { prepared, exported } = hosts(config, secrets, identity.clusterId);
   const cluster = new K3sCluster(config.cluster.name, {
@@ -125,23 +132,31 @@ function ownCluster(config: Config, secrets: Secrets): ClusterHandle {
     renderRetainingClass(),
     childOptions(cluster, { ...scope, dependsOn: [cluster.ready] }),
   );
+  const found = new FoundVolumes("volumes", {
+    hosts: prepared,
+    cluster,
+    claims: wantedClaims(config),
+    mediaNamespace: config.media.namespace,
+    postgresSize: config.services.postgres.storage,
+  });
   return {
     ...scope,
+    access: cluster.kubeconfig,
     kubectl: { server: cluster.first },
-    ready: [cluster.ready, localStorage, ...exported],
+    ready: [cluster.ready, localStorage, found.bound, ...exported],
     registryLogins: undefined,
     serverAddresses: prepared.filter(({ role }) => role === "server").map(({ address }) => address),
     nfsServer: config.hosts.find(({ name }) => name === config.storage.nfs?.host)?.address,
     kubeconfig: cluster.kubeconfig,
     sshAuthority: access(config, prepared),
-    ...snapshots(config, secrets, prepared, identity),
+    ...snapshots(config, secrets, prepared, identity, keyring),
     nodes: prepared.map(({ component }) => component.profile),
   };
 }
 
 /** The cluster of a stack: k3s installed on the hosts, or an existing cluster. */
-export function cluster(config: Config, secrets: Secrets): ClusterHandle {
+export function cluster(config: Config, secrets: Secrets, keyring: Keyring): ClusterHandle {
   return config.cluster.source === "existing"
     ? existingCluster(config, secrets)
-    : ownCluster(config, secrets);
+    : ownCluster(config, secrets, keyring);
 }

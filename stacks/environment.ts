@@ -9,6 +9,8 @@ import { ops } from "./ops";
 import { people } from "./people";
 import { platform } from "./platform";
 import { services } from "./services";
+import { Keyring } from "../components/backup/Keyring";
+import { observeData } from "./data";
 
 /** Stack outputs, as shown by `pulumi stack output`. */
 export interface EnvironmentOutputs {
@@ -36,19 +38,23 @@ export interface EnvironmentOutputs {
 
 /** Deploys one environment in order: cluster, platform, workloads. */
 export function environment({ config, secrets, appSecrets }: Settings): EnvironmentOutputs {
-  const target = cluster(config, secrets);
+  const keyring = new Keyring(secrets);
+  const target = cluster(config, secrets, keyring);
   const base = platform(config, target, secrets);
   const needs = [...target.ready, base.loadBalancer, base.sharedStorage].filter(
     (need) => need !== undefined,
   );
-  const mediaStack = media(config, secrets, target, needs, base);
+  const backups = appBackups(config, secrets, target, base.guards, keyring);
+  const mediaStack = media(config, secrets, target, needs, base, backups);
   // They have no address of their own, and PostgreSQL takes longest to start.
   const storage = needs.filter((need) => need !== base.loadBalancer);
-  const used = services(config, target, storage, base);
-  apps(config, appSecrets, target, needs, base, used.backings);
+  const used = services(config, target, storage, base, backups, keyring);
+  const own = apps(config, appSecrets, target, needs, base, used.backings, backups);
   const watch = ops(config, target, base, secrets);
   delivery(config, secrets, target, base.argoCd, mediaStack);
   people(config, target, [...needs, ...(mediaStack?.ready ?? [])]);
+  keyring.store();
+  observeData(config, target.access, [...backups.ready, ...own, ...(mediaStack?.ready ?? [])]);
   return {
     nodes: target.nodes,
     kubeconfig: target.kubeconfig,
@@ -60,10 +66,6 @@ export function environment({ config, secrets, appSecrets }: Settings): Environm
     loginPasswords: base.loginPasswords,
     urls: { ...base.urls, ...watch.urls },
     mediaPassword: mediaStack?.login?.password,
-    appBackupPassword: appBackups(config, secrets, target, base.guards, [
-      ...needs,
-      ...(mediaStack?.ready ?? []),
-      ...used.ready,
-    ]),
+    appBackupPassword: backups.password,
   };
 }

@@ -5,6 +5,7 @@ import type { GivenMediaSecrets } from "../components/workload/MediaSecrets";
 import { MediaStack } from "../components/workload/MediaStack";
 import type { Config } from "../config/schema";
 import type { PlatformHandle } from "./platform";
+import type { Backups } from "../components/backup/AppBackups";
 
 /** What the media stack uses of the platform. */
 type MediaPlatform = Partial<Pick<PlatformHandle, "ingress" | "guards" | "monitoring">>;
@@ -22,6 +23,7 @@ export function media(
   cluster: ClusterScope & { readonly kubectl: KubectlPlace },
   dependsOn: readonly Resource[],
   base: MediaPlatform = {},
+  backups?: Backups,
 ): MediaStack | undefined {
   if (!config.media.enabled) return undefined;
   const { provider, anchor, kubectl } = cluster;
@@ -34,6 +36,7 @@ export function media(
     kubectl,
     ingress,
     guards,
+    backups,
     monitoring: exported(config) ? (monitoring === undefined ? [] : [monitoring]) : undefined,
     scope: { provider, anchor, dependsOn },
   });

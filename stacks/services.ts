@@ -15,13 +15,13 @@ import { localPath } from "../config/localFiles";
 import type { Config } from "../config/schema";
 import { serviceRoute } from "./ingress";
 import type { PlatformHandle } from "./platform";
+import type { Backups } from "../components/backup/AppBackups";
+import type { Keyring } from "../components/backup/Keyring";
 
 /** Backing services that are installed. */
 interface ServicesHandle {
   /** What an app gets for each of them. */
   readonly backings: BackingServices;
-  /** Ready when all of them answer. */
-  readonly ready: readonly Resource[];
 }
 
 /** Installs the backing services that the user's apps use. */
@@ -30,12 +30,18 @@ export function services(
   { provider, anchor }: ClusterScope,
   dependsOn: readonly Resource[],
   { guards, ingress }: Pick<PlatformHandle, "guards" | "ingress">,
+  backups: Backups,
+  keyring: Keyring,
 ): ServicesHandle {
   const { services: settings, network } = config;
-  const { postgresPasswords, valkeyPassword } = config.secrets.rotated;
+  const { postgresPasswords, valkeyPassword, hydraSystemSecret } = config.secrets.rotated;
   const used = usedServices(config);
   const charts = chartRows(config);
-  const shared = { mirror: config.charts.mirror && localPath(config.charts.mirror), guards };
+  const shared = {
+    mirror: config.charts.mirror && localPath(config.charts.mirror),
+    guards,
+    backups,
+  };
   const scope = { provider, anchor };
   const install = (
     name: Exclude<ServiceName, "postgres">,
@@ -48,7 +54,6 @@ export function services(
   };
 
   const backings: Partial<Record<ServiceName, BackingServices[string]>> = {};
-  const ready: Resource[] = [];
   const add = (name: ServiceName, service: Resource, more: (app: string) => Partial<Backing>) => {
     const { pods: to, ports, environment = {} }: ServiceRow = rows[name];
     const route = serviceRoute(config, name);
@@ -59,7 +64,6 @@ export function services(
     ];
     const usual: Backing = { peers, environment, secrets: {}, ready: [service] };
     backings[name] = (app) => ({ ...usual, ...more(app) });
-    ready.push(service);
     if (ingress === undefined || route === undefined) return;
     const needs = { ...scope, dependsOn: [service, ...ingress.ready] };
     createRoute(route, ingress.settings, childOptions(undefined, needs));
@@ -74,29 +78,49 @@ export function services(
         settings: settings.postgres,
         users: databaseNames(config),
         passwordsSince: postgresPasswords,
+        keyring,
       },
       childOptions(undefined, { ...scope, dependsOn }),
     );
     add("postgres", postgres, (app) => postgres.variables(app));
     if (used.includes("hydra")) {
       const issuer = `https://${settings.hydra.host}.${network.domain}/`;
-      const system = new RandomPassword("hydra-system", { length: 48, special: false }).result;
+      const random = { length: 48, special: false };
+      const first = new RandomPassword("hydra-system", random).result;
+      const rotated =
+        hydraSystemSecret === undefined
+          ? []
+          : [
+              new RandomPassword("hydra-system-rotated", {
+                ...random,
+                ...keepersOf(hydraSystemSecret),
+              }).result,
+            ];
+      // Hydra encrypts with the first of the list, and decrypts with all.
+      const system = keyring
+        .keep("hydraSystemSecret", hydraSystemSecret, ...rotated, first)
+        .apply(({ value, former }) => [value, ...former].join());
+      const dates = [postgresPasswords, hydraSystemSecret].filter(Boolean).join() || undefined;
       const { DATABASE_URL: url } = postgres.variables("hydra").secrets;
       // Hydra knows the scheme by its short name.
       const dsn = url.apply((text) => text.replace(/^postgresql:/, "postgres:"));
       const stringData = { dsn, secretsSystem: system, secretsCookie: system };
       const secrets = [{ name: hydraSecret, stringData }];
-      const hydra = install("hydra", hydraValues(issuer, postgresPasswords), secrets, [postgres]);
+      const hydra = install("hydra", hydraValues(issuer, dates), secrets, [postgres]);
       const environment = { ...rows.hydra.environment, HYDRA_ISSUER_URL: issuer };
       add("hydra", hydra, () => ({ environment }));
     }
   }
   if (used.includes("valkey")) {
     const random = { length: 32, special: false, ...keepersOf(valkeyPassword) };
-    const password = new RandomPassword("valkey-password", random).result;
-    const valkey = install("valkey", valkeyValues(settings.valkey.storage, valkeyPassword), [
-      { name: valkeyUsersSecret, stringData: { default: password } },
-    ]);
+    const generated = new RandomPassword("valkey-password", random).result;
+    const password = keyring.keep("valkeyPassword", valkeyPassword, generated).value;
+    const [volume] = backups.volumesIn(pods.valkey.namespace);
+    const valkey = install(
+      "valkey",
+      valkeyValues(settings.valkey.storage, valkeyPassword, volume),
+      [{ name: valkeyUsersSecret, stringData: { default: password } }],
+    );
     // Some clients take an empty name for a user's.
     const server = interpolate`redis://default:${password}@${valkeyHost}:6379`;
     const url = interpolate`${server}/0`;
@@ -109,5 +133,5 @@ export function services(
     const values = oathkeeperValues(settings.oathkeeper.rules, used.includes("hydra"));
     add("oathkeeper", install("oathkeeper", values), () => ({ callers: [pods.oathkeeper] }));
   }
-  return { backings, ready };
+  return { backings };
 }

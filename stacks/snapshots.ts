@@ -1,12 +1,13 @@
-import { PrivateKey } from "@pulumi/tls/privateKey";
 import * as pulumi from "@pulumi/pulumi";
-import type { Destination } from "../components/k3s/destination";
+import type { Destination } from "../components/backup/destination";
 import { Snapshots } from "../components/k3s/Snapshots";
 import type { Secrets } from "../config/load";
 import { keepers } from "../config/derived";
 import { recoveryContents, sealRecovery } from "../config/recoveryFile";
 import { type Config, type DestinationConfig, usualCopies } from "../config/schema";
 import type { PreparedHost } from "../components/host/Host";
+import { datedKey, type Keyring } from "../components/backup/Keyring";
+import { formsOf, ownerOf } from "../config/keyring";
 
 /** The configured destination. The schema ensures that there is exactly one. */
 export function destinationOf({ s3, nfs, ssh }: DestinationConfig): Destination {
@@ -46,23 +47,37 @@ export function snapshots(
   secrets: Secrets,
   hosts: readonly PreparedHost[],
   parent: pulumi.Resource,
+  keyring: Keyring,
 ): CopyKeys {
-  const key = new PrivateKey("recovery-key", { algorithm: "ED25519" }, { parent });
-  const recoveryKey = pulumi.secret(key.privateKeyOpenssh);
+  const { recoveryKey: since, keepersKey: keepersSince } = config.secrets.rotated;
+  const original = datedKey("recovery-key", undefined, parent);
+  const key = since === undefined ? original : datedKey("recovery-key", since, parent);
+  const recoveryKey = keyring.keep(
+    "recoveryKey",
+    since,
+    key.privateKeyOpenssh,
+    original.privateKeyOpenssh,
+  ).value;
+  const recipient = pulumi.unsecret(
+    pulumi
+      .all([recoveryKey, key.privateKeyOpenssh, key.publicKeyOpenssh])
+      .apply(([used, made, open]) => (used === made ? open : `${formsOf(used).open}\n`)),
+  );
+  const stack = pulumi.getStack();
+  const owner = recipient.apply((open) => ownerOf(stack, open));
   const { offHost } = config.k3s.snapshots;
   const kept = keptByHosts(config);
-  const [first, second] = kept;
+  const [first, second = first] = kept;
   const isCopied = offHost !== undefined || first !== undefined;
   const gone = config.hosts.filter(({ state }) => state === "gone").map(({ name }) => name);
   if (!isCopied && gone.length === 0) return { recoveryKey, keepersKey: undefined };
-  const account = first && new PrivateKey("copies-key", { algorithm: "ED25519" }, { parent });
+  const account = first && datedKey("copies-key", keepersSince, parent);
   const keepersKey = account && pulumi.secret(account.privateKeyOpenssh);
   const { retention, schedule } = offHost ?? usualCopies;
-  const contents = recoveryContents(pulumi.getStack());
   const addressOf = (name: string) => hosts.find((host) => host.name === name)?.address;
   new Snapshots(`${config.cluster.name}-snapshots`, {
     settings: { cluster: config.cluster.name, retention },
-    // No copy stays on its own host.
+    // No copy stays on its own host, unless that is the last one.
     destinationOf: (server) =>
       (addressOf(server) === first?.host ? second : first) ?? destinationOf(offHost ?? {}),
     keepers: hosts.filter(({ address }) => kept.some(({ host }) => host === address)),
@@ -74,8 +89,12 @@ export function snapshots(
             "s3-access-key": secrets.snapshotS3AccessKey,
             "s3-secret-key": secrets.snapshotS3SecretKey,
           },
-    recipient: key.publicKeyOpenssh,
-    recoveryFile: recoveryKey.apply((secret) => sealRecovery(contents, secret)),
+    recipient,
+    owner,
+    // With the stack file as it is once it has the keys.
+    recoveryFile: pulumi
+      .all([recoveryKey, owner, keyring.stored])
+      .apply(([secret, id]) => sealRecovery(recoveryContents(stack), secret, id)),
     schedule,
     gone,
     survivor: hosts[0],

@@ -96,9 +96,15 @@ export class App extends ComponentResource {
     const after = { ...mergeOptions(options, { dependsOn: needs }), customTimeouts };
     // Only for the first rollout: after that, the autoscaler sets the number.
     const ignoreChanges = objects.autoscaler ? ["spec.replicas"] : [];
+    // Two processes would damage the files that a renamed app shares with its former self.
+    const former = (spec.formerly ?? []).map((one) => ({ name: one }));
+    const renamed = {
+      ...after,
+      ...(former.length > 0 && { aliases: former, deleteBeforeReplace: true }),
+    };
     this.workload = objects.cronJob
-      ? new CronJob(name, objects.cronJob, after)
-      : new Deployment(name, objects.deployment, { ...after, ignoreChanges });
+      ? new CronJob(name, objects.cronJob, renamed)
+      : new Deployment(name, objects.deployment, { ...renamed, ignoreChanges });
     if (objects.service) new Service(name, objects.service, { ...options, customTimeouts });
     if (objects.autoscaler) new HorizontalPodAutoscaler(name, objects.autoscaler, after);
     if (objects.disruptionBudget) new PodDisruptionBudget(name, objects.disruptionBudget, options);

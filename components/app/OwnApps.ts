@@ -1,7 +1,7 @@
 import { Secret } from "@pulumi/kubernetes/core/v1/secret";
 import { ComponentResource, mergeOptions, type Output, type Resource } from "@pulumi/pulumi";
 import { RandomPassword } from "@pulumi/random/randomPassword";
-import { secretVariables } from "../../config/apps";
+import { dataName, secretVariables } from "../../config/apps";
 import { hasCopiedVolume } from "../../config/derived";
 import type { Config } from "../../config/schema";
 import { createGate, createGateUsers, type StackIngress } from "../ingress/Routes";
@@ -14,6 +14,8 @@ import { App } from "./App";
 import { appsNamespace, type BackingServices, ownAppSpec, ownRoute } from "./ownAppSpec";
 import { appMetadata } from "./renderApp";
 import { encoded, secretChecksum } from "./secretData";
+import type { Backups } from "../backup/AppBackups";
+import { withGates } from "../backup/gate";
 
 interface OwnAppsArgs {
   readonly apps: Config["apps"];
@@ -30,6 +32,7 @@ interface OwnAppsArgs {
   /** Unset: the apps are only reachable in the cluster and at their own addresses. */
   readonly ingress: StackIngress | undefined;
   readonly guards: GuardSettings;
+  readonly backups: Backups;
   readonly scope: ChildScope;
 }
 
@@ -38,6 +41,8 @@ const pullSecret = "registry-logins";
 
 /** The user's own apps and their namespace. */
 export class OwnApps extends ComponentResource {
+  readonly workloads: Resource[] = [];
+
   constructor(name: string, args: OwnAppsArgs) {
     super("bramble:workload:OwnApps", name);
     const { apps, secrets, services, monitoring, ingress, scope } = args;
@@ -52,9 +57,9 @@ export class OwnApps extends ComponentResource {
     const metadata = { name: "checksum-salt", namespace: appsNamespace };
     new Secret(`${name}-salt`, { metadata, data: { salt: encoded(salt) } }, options);
     for (const [app, row] of Object.entries(apps)) {
-      const backings = row.uses.flatMap((used) => services[used]?.(app) ?? []);
+      const backings = row.uses.flatMap((used) => services[used]?.(dataName(app, row)) ?? []);
       const spec = {
-        ...ownAppSpec(apps, app, row, backings),
+        ...withGates(ownAppSpec(apps, app, row, backings), args.backups.volumesIn(appsNamespace)),
         pullSecret: args.registryLogins && pullSecret,
         timeZone: args.timeZone,
       };
@@ -73,7 +78,7 @@ export class OwnApps extends ComponentResource {
           ? []
           : [new Secret(app, { metadata: appMetadata(spec), data }, options)];
       const route = ownRoute(spec, row);
-      new App(
+      const { workload } = new App(
         {
           spec,
           secretChecksum: secretChecksum(salt, values),
@@ -84,6 +89,7 @@ export class OwnApps extends ComponentResource {
           dependsOn: [...needs, ...backings.flatMap((backing) => backing.ready)],
         }),
       );
+      this.workloads.push(workload);
     }
     this.registerOutputs();
   }
@@ -123,6 +129,7 @@ export class OwnApps extends ComponentResource {
     return [
       namespace,
       volumes,
+      ...args.backups.protect(appsNamespace, [namespace, volumes]),
       ...(logins === undefined ? [] : [new Secret(pullSecret, logins, options)]),
       ...createPolicies([renderDefaultDeny(place)], options),
       ...createStackGuard(place, guards, options),

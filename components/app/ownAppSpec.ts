@@ -1,6 +1,13 @@
 import type { Output, Resource } from "@pulumi/pulumi";
 import { appProbers, pods, type Pods } from "../../catalogue/network";
-import { type OwnAppConfig, resourcesOf, secretVariables, variablesOf } from "../../config/apps";
+import {
+  dataName,
+  formerNames,
+  type OwnAppConfig,
+  resourcesOf,
+  secretVariables,
+  variablesOf,
+} from "../../config/apps";
 import type { Config } from "../../config/schema";
 import type { Route } from "../ingress/renderIngress";
 import { nfsStorageClass } from "../platform/csiDriverNfsValues";
@@ -129,7 +136,7 @@ export function ownAppSpec(
   const { image, command, args, health, replicas, address, files, user } = row;
   const { schedule, before, canary, metrics, alerts } = row;
   const volumes = Object.entries(row.volumes).map(([path, volume], index) => {
-    const claim = claimOf(name, path, volume);
+    const claim = claimOf(dataName(name, row), path, volume);
     const source = { persistentVolumeClaim: { claimName: claim.name } };
     return {
       claim,
@@ -174,6 +181,7 @@ export function ownAppSpec(
         ? { capabilities: { drop: ["ALL"], add: [...rootCapabilities, "SYS_CHROOT"] } }
         : undefined,
     traffic: trafficOf(apps, name, row, backings),
+    formerly: formerNames(row),
     schedule,
     before,
     canary,

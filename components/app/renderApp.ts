@@ -136,8 +136,14 @@ export interface AppSpec extends ContainerSpec {
   };
   /** Containers in place of its own one. */
   readonly containers?: readonly core.v1.Container[];
+  /** Init containers that wait for its data, before all others. */
+  readonly gates?: readonly core.v1.Container[];
+  /** Names that it had before. Their pods end before its own start. */
+  readonly formerly?: readonly string[];
   /** More fields of the pod. */
-  readonly pod?: Partial<core.v1.PodSpec>;
+  readonly pod?: Partial<Omit<core.v1.PodSpec, "initContainers">> & {
+    readonly initContainers?: core.v1.Container[] | undefined;
+  };
   /** Cron schedule. Default: it runs always. */
   readonly schedule?: string | undefined;
   /** Time zone of `schedule`. Default: that of the hosts, which is usually UTC. */
@@ -377,6 +383,7 @@ function template(app: AppSpec, secretChecksum: Input<string> | undefined, pod: 
       },
       ...app.pod,
       ...pod,
+      initContainers: listed([...(app.gates ?? []), ...(app.pod?.initContainers ?? [])]),
       volumes: listed([
         ...volumes.map(({ volume }) => volume),
         ...(Object.keys(files).length > 0 ? [{ name: "files", configMap: { name: owner } }] : []),
@@ -519,6 +526,7 @@ export function canaryOf(app: AppSpec): AppSpec | undefined {
       owner: name,
       image: canary.image,
       canary: undefined,
+      formerly: [],
       address: undefined,
       keptClaims: [],
       alerts: {},

@@ -37,7 +37,7 @@ export interface RepositoryLogin<Value> {
 /** Name of the AppProject. */
 export const projectName = "media";
 
-const applicationName = "media-stack";
+export const applicationName = "media-stack";
 
 /** URL of the cluster that Argo CD itself runs on. */
 const ownServer = "https://kubernetes.default.svc";

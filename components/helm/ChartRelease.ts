@@ -18,6 +18,7 @@ import {
   renderDefinitionsJob,
   renderDefinitionsRole,
 } from "./renderDefinitionsJob";
+import type { Backups } from "../backup/AppBackups";
 
 /** A Secret that a chart refers to by name. */
 export interface ReleaseSecret {
@@ -36,6 +37,8 @@ export interface ChartReleaseArgs {
   readonly mirror?: string | undefined;
   /** Network policies and quotas for its namespace. Default: none. */
   readonly guards?: GuardSettings | undefined;
+  /** Backs up what its namespace has. Default: nothing. */
+  readonly backups?: Backups;
   /** Helm's timeout in seconds. Default: 900, because image pulls are slow on a Pi. */
   readonly timeoutSeconds?: number;
 }
@@ -69,6 +72,7 @@ export class ChartRelease extends pulumi.ComponentResource {
     const secrets = (args.secrets ?? []).map((secret) =>
       this.createSecret(secret, namespace, opts),
     );
+    const backups = args.backups?.protect(args.row.namespace, [namespace, ...guard]) ?? [];
     const { crds } = args.row;
     const definitions =
       crds.from === "directory"
@@ -98,7 +102,13 @@ export class ChartRelease extends pulumi.ComponentResource {
         maxHistory: 5,
       },
       {
-        ...inheritOptions(this, opts, [namespace, ...guard, ...secrets, ...definitions]),
+        ...inheritOptions(this, opts, [
+          namespace,
+          ...guard,
+          ...secrets,
+          ...backups,
+          ...definitions,
+        ]),
         replaceOnChanges: (args.row.fixedValues ?? []).map((path) => `values.${path}`),
         deleteBeforeReplace: true,
       },

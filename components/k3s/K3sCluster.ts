@@ -234,7 +234,7 @@ class GoneNode extends pulumi.ComponentResource {
             ...["forget", "--node", name],
             ...(discardVolumes.length === 0 ? [] : ["--discard", discardVolumes.join(" ")]),
           ],
-          timeoutSeconds: 400,
+          timeoutSeconds: 3600,
         },
       },
       options,

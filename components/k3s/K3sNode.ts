@@ -236,7 +236,17 @@ export class K3sNode extends pulumi.ComponentResource {
       },
       { parent: this, dependsOn: [room] },
     );
-    return [volumes];
+    const lost = remoteScript(
+      `${host.name}-${generation}-lost`,
+      {
+        host: this.remover,
+        create: { script: "k3s-node.sh", args: ["lost"], timeoutSeconds: 1800 },
+        update: nothing,
+        stdin: volumes.stdout,
+      },
+      { parent: this, dependsOn: [volumes] },
+    );
+    return [lost];
   }
 
   /**
@@ -286,7 +296,8 @@ export class K3sNode extends pulumi.ComponentResource {
     const removal = {
       script: "k3s-node.sh",
       args: ["remove", "--node", host.name],
-      timeoutSeconds: 400,
+      // It copies the host's volumes.
+      timeoutSeconds: 86_400,
     } as const;
     return remoteScript(
       `${host.name}-membership`,

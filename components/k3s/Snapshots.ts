@@ -1,7 +1,11 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { PreparedHost } from "../host/Host";
 import { remoteFile, remoteScript } from "../remote/remoteScript";
-import { type Destination, type DestinationSettings, renderDestination } from "./destination";
+import {
+  type Destination,
+  type DestinationSettings,
+  renderDestination,
+} from "../backup/destination";
 import type { StagedFile } from "./registryFiles";
 
 /** Secret files of a destination, by name; see offhost.sh. */
@@ -20,6 +24,8 @@ interface SnapshotsArgs {
    * decrypt.
    */
   readonly recipient: pulumi.Output<string>;
+  /** Part of the names of its files at the destination; see `ownerOf`. */
+  readonly owner: pulumi.Output<string>;
   /** Encrypted file for the case that laptop and hosts are lost; see config/recoveryFile.ts. */
   readonly recoveryFile: pulumi.Output<string>;
   /** When servers copy their snapshots, in systemd's `OnCalendar` format. */
@@ -78,6 +84,7 @@ export class Snapshots extends pulumi.ComponentResource {
     const files: StagedFile[] = [
       { name: "destination", content: destination, secret: false },
       { name: "recipient", content: args.recipient, secret: false },
+      { name: "owner", content: args.owner, secret: false },
       ...Object.entries(args.secrets).flatMap(([name, secret]) =>
         secret === undefined ? [] : [{ name, content: secret.apply(asFile), secret: true }],
       ),

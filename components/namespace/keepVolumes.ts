@@ -29,15 +29,38 @@ export function keepVolumes(
   { namespace, kubectl, discard }: KeepVolumesArgs,
   opts: pulumi.CustomResourceOptions,
 ): pulumi.Resource {
-  const name = `${namespace}-volumes`;
   const leaving = discard ? "discard" : "keep";
+  return volumesCommand(
+    `${namespace}-volumes`,
+    { namespace, kubectl, create: "rebind", leaving },
+    opts,
+  );
+}
+
+interface VolumesCommandArgs extends Omit<KeepVolumesArgs, "discard"> {
+  readonly create: "rebind" | "release";
+  readonly leaving?: "keep" | "discard";
+  /** A change runs `create` again. */
+  readonly revision?: string;
+}
+
+/** Runs verbs of kept-volumes.sh where the cluster's kubectl is. */
+export function volumesCommand(
+  name: string,
+  { namespace, kubectl, create, leaving, revision }: VolumesCommandArgs,
+  opts: pulumi.CustomResourceOptions,
+): pulumi.Resource {
   if ("server" in kubectl) {
     const run = (verb: string) => ({
       script: "k3s-volumes.sh" as const,
       args: [verb, "--namespace", namespace],
     });
     const { server: host } = kubectl;
-    return remoteScript(name, { host, create: run("rebind"), delete: run(leaving) }, opts);
+    return remoteScript(
+      name,
+      { host, create: run(create), delete: leaving && run(leaving), revision },
+      opts,
+    );
   }
   const { kubeconfig, context } = kubectl;
   const run = (verb: string) =>
@@ -56,8 +79,8 @@ export function keepVolumes(
     name,
     {
       interpreter: ["bash", "-c"],
-      create: run("rebind"),
-      delete: run(leaving),
+      create: revision === undefined ? run(create) : `${run(create)} # ${revision}`,
+      delete: leaving && run(leaving),
       stdin: pulumi.secret(kubeconfig),
       logging: local.Logging.None,
       addPreviousOutputInEnv: false,

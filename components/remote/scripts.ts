@@ -46,6 +46,9 @@ const scriptPaths = {
   "k3s-restore.sh": "k3s/scripts/k3s-restore.sh",
   "copies.sh": "k3s/scripts/copies.sh",
   "k3s-volumes.sh": "k3s/scripts/k3s-volumes.sh",
+  "moves.sh": "backup/scripts/moves.sh",
+  "found-volumes.sh": "backup/scripts/found-volumes.sh",
+  "volume-archive.sh": "backup/scripts/volume-archive.sh",
 } as const;
 
 /** File name of a script on the host. */

@@ -17,6 +17,8 @@ import {
   renderAccount,
   renderCluster,
 } from "./renderPostgres";
+import type { Backups } from "../backup/AppBackups";
+import type { Keyring } from "../backup/Keyring";
 
 interface PostgresArgs extends Pick<ChartReleaseArgs, "row" | "mirror" | "guards"> {
   readonly settings: PostgresSettings;
@@ -24,6 +26,8 @@ interface PostgresArgs extends Pick<ChartReleaseArgs, "row" | "mirror" | "guards
   readonly users: readonly string[];
   /** Date of the last rotation of the passwords. */
   readonly passwordsSince: string | undefined;
+  readonly keyring: Keyring;
+  readonly backups: Backups;
 }
 
 /** Images are large for an SD card, and each instance copies the data of the one before. */
@@ -40,7 +44,7 @@ export class Postgres extends pulumi.ComponentResource {
 
   constructor(name: string, args: PostgresArgs, opts: pulumi.ResourceOptions) {
     super("bramble:services:Postgres", name, {}, componentOptions(opts));
-    const { settings, users, passwordsSince, row, mirror, guards } = args;
+    const { settings, users, backups, row, mirror, guards } = args;
     const operator = new ChartRelease(
       row.chart,
       { row, values: cloudNativePgValues(), mirror, guards },
@@ -52,14 +56,20 @@ export class Postgres extends pulumi.ComponentResource {
       guards === undefined
         ? []
         : createGuard(namespace, guards, inheritOptions(this, opts, [home]));
-    const cluster = new CustomResourcePatch(name, renderCluster(settings), {
+    const jobs = backups.protect(namespace, [home, ...guard]);
+    const isBackedUp = jobs.length > 0;
+    const cluster = new CustomResourcePatch(name, renderCluster(settings, isBackedUp), {
       ...inheritOptions(this, opts, [operator, home, ...guard]),
       retainOnDelete: true,
       customTimeouts,
     });
-    const options = inheritOptions(this, opts, [cluster]);
+    // A role that comes after the instance finds it without access to its Secret, and waits 30 s.
+    const options = inheritOptions(this, opts, [operator, home]);
     this.passwords = new Map(
-      users.map((app) => [app, this.createAccount(app, passwordsSince, options)]),
+      users.map((app) => [
+        app,
+        this.createAccount(app, args, isBackedUp, [cluster, ...jobs], options),
+      ]),
     );
     this.registerOutputs({});
   }
@@ -67,15 +77,19 @@ export class Postgres extends pulumi.ComponentResource {
   /** Creates the role and the database of an app, and returns the password. */
   private createAccount(
     app: string,
-    since: string | undefined,
+    { passwordsSince: since, keyring }: PostgresArgs,
+    isBackedUp: boolean,
+    server: readonly pulumi.Resource[],
     options: pulumi.ResourceOptions,
   ): pulumi.Output<string> {
-    const password = new RandomPassword(
+    const generated = new RandomPassword(
       `postgres-${app}`,
       { length: 32, special: false, ...keepersOf(since) },
       { parent: this },
     ).result;
-    const { role, database } = renderAccount(app);
+    // Some apps write it into their own files when they are set up.
+    const password = keyring.keep(`postgres-${app}`, since, generated).value;
+    const { role, database } = renderAccount(app, isBackedUp);
     const secret = new Secret(
       `postgres-${app}`,
       {
@@ -90,8 +104,16 @@ export class Postgres extends pulumi.ComponentResource {
       },
       options,
     );
-    const owner = new CustomResource(`postgres-${app}`, role, { ...options, dependsOn: [secret] });
-    new CustomResource(`postgres-${app}`, database, { ...options, dependsOn: [owner] });
+    const owner = new CustomResource(`postgres-${app}`, role, {
+      ...options,
+      dependsOn: [secret],
+      customTimeouts,
+    });
+    new CustomResource(`postgres-${app}`, database, {
+      ...options,
+      dependsOn: [owner, ...server],
+      customTimeouts,
+    });
     return password;
   }
 

@@ -18,7 +18,7 @@ const deployment = {
  * Values of Hydra's chart.
  *
  * @param issuer URL at which browsers reach it; it is in every token.
- * @param rotated date of the last rotation of its database password, which it reads when it starts.
+ * @param rotated dates of the last rotations of its secrets, which it reads when it starts.
  * @see https://github.com/ory/k8s/blob/master/helm/charts/hydra/values.yaml
  */
 export function hydraValues(issuer: string, rotated?: string) {

@@ -2,6 +2,7 @@ import { type Image, imageReference, images } from "../../catalogue/images";
 import { pods } from "../../catalogue/network";
 import { mergeValues } from "../helm/mergeValues";
 import { resources } from "../platform/resources";
+import { withheld } from "../backup/restorer/objects.ts";
 
 /** Settings of PostgreSQL. */
 export interface PostgresSettings {
@@ -40,7 +41,7 @@ export function cloudNativePgValues() {
 }
 
 /** @see https://cloudnative-pg.io/documentation/current/cloudnative-pg.v1/#clusterspec */
-export function renderCluster(settings: PostgresSettings) {
+export function renderCluster(settings: PostgresSettings, isBackedUp = false) {
   const { instances, storage } = settings;
   return {
     apiVersion,
@@ -53,6 +54,7 @@ export function renderCluster(settings: PostgresSettings) {
     spec: mergeValues(
       {
         instances,
+        ...(isBackedUp && { enableSuperuserAccess: true }),
         imageName: imageReference(postgresImage(settings)),
         // Volumes on a host's disk cannot grow. The operator would retry that, and start no pods.
         storage: { size: storage, resizeInUseVolumes: false },
@@ -66,6 +68,9 @@ export function renderCluster(settings: PostgresSettings) {
     ),
   };
 }
+
+/** The Secret that CloudNativePG makes for the superuser, whose password only backup jobs get. */
+export const superuserSecret = `${clusterName}-superuser`;
 
 /** Name of the Secret with the password of an app's role, beside the cluster. */
 export function accountSecret(app: string): string {
@@ -89,9 +94,9 @@ const unicode = {
 
 /**
  * Role and database of an app, both named like it. They stay in PostgreSQL when the objects are
- * deleted, and are taken over when they come back.
+ * deleted, and are taken over when they come back. With backups, the restorer creates the database.
  */
-export function renderAccount(app: string) {
+export function renderAccount(app: string, isBackedUp = false) {
   const metadata = { name: app, namespace, annotations: untilApplied };
   const cluster = { name: clusterName };
   return {
@@ -111,7 +116,14 @@ export function renderAccount(app: string) {
       apiVersion,
       kind: "Database",
       metadata,
-      spec: { cluster, name: app, owner: app, databaseReclaimPolicy: "retain", ...unicode },
+      spec: {
+        cluster,
+        name: app,
+        owner: app,
+        databaseReclaimPolicy: "retain",
+        ...unicode,
+        ...(isBackedUp && { localeCollate: withheld }),
+      },
     },
   };
 }

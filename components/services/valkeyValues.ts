@@ -1,11 +1,27 @@
 import { charts } from "../../catalogue/charts";
 import { resources } from "../platform/resources";
+import { renderGate } from "../backup/gate";
+import type { CopiedVolume } from "../backup/settings";
+import { pods } from "../../catalogue/network";
 
 /** DNS name of Valkey's Service. */
 export const valkeyHost = `valkey.${charts.valkey.namespace}.svc`;
 
 /** Name of the Secret with the password, under the name of the user: `default`. */
 export const valkeyUsersSecret = "valkey-users";
+
+/** The volume that the chart makes. Its init container writes its configuration and a log there. */
+export const valkeyVolume: CopiedVolume = {
+  app: "valkey",
+  name: "valkey",
+  tag: "valkey",
+  claim: "valkey",
+  user: 1000,
+  fsGroup: 1000,
+  users: pods.valkey.labels,
+  ignored: ["conf", "init.log"],
+  valkey: { host: valkeyHost, secret: valkeyUsersSecret },
+};
 
 /** A busy Pi takes more than the default second to start `valkey-cli`. */
 const timeoutSeconds = 5;
@@ -15,10 +31,13 @@ const timeoutSeconds = 5;
  *
  * @param requestedSize size of its volume.
  * @param rotated date of the last rotation of the password, which it reads when it starts.
+ * @param copied its volume, if that is backed up.
  * @see https://github.com/valkey-io/valkey-helm/blob/main/valkey/values.yaml
  */
-export function valkeyValues(requestedSize: string, rotated?: string) {
+export function valkeyValues(requestedSize: string, rotated?: string, copied?: CopiedVolume) {
+  const gate = copied && renderGate(copied, "valkey-data", copied.user);
   return {
+    ...(gate && { extraInitContainers: [gate.container], extraVolumes: [gate.volume] }),
     auth: {
       enabled: true,
       usersExistingSecret: valkeyUsersSecret,

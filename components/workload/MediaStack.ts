@@ -38,6 +38,8 @@ import { createStackGuard } from "../namespace/createGuard";
 import { placeOf, renderCommonConfig, renderMediaClaim, renderNamespace } from "./renderShared";
 import { createGate, createGateUsers, type StackIngress } from "../ingress/Routes";
 import { mediaExporters } from "../../catalogue/media";
+import type { Backups } from "../backup/AppBackups";
+import { withGates } from "../backup/gate";
 
 /**
  * Marks workloads that Pulumi deploys: each has this resource as `deletedWith`.
@@ -142,6 +144,8 @@ interface MediaStackArgs {
   readonly guards?: GuardSettings | undefined;
   /** Resources that install the PodMonitor CRD. Unset: no metrics are exported. */
   readonly monitoring?: readonly Resource[] | undefined;
+  /** Default: nothing is backed up. */
+  readonly backups?: Backups | undefined;
   readonly scope: ChildScope;
 }
 
@@ -161,7 +165,11 @@ export class MediaStack extends ComponentResource {
   constructor(name: string, args: MediaStackArgs) {
     const { media, secrets, since, delivery, kubectl, ingress, monitoring, scope } = args;
     super("bramble:workload:MediaStack", name, {}, { transformations: keepAdopted(media) });
-    const settings = mediaAppSettings(media);
+    const copied = args.backups?.volumesIn(media.namespace) ?? [];
+    const settings = mediaAppSettings(media).map((app) => ({
+      ...app,
+      spec: withGates(app.spec, copied),
+    }));
 
     const namespace = new Namespace(
       media.namespace,
@@ -195,7 +203,15 @@ export class MediaStack extends ComponentResource {
         })
       : undefined;
     const loginObject = this.login === undefined ? [] : [this.login.object];
-    const needs = [namespace, volumes, this.secrets.object, ...loginObject, ...gateUsers];
+    const backups = args.backups?.protect(media.namespace, [namespace, volumes]) ?? [];
+    const needs = [
+      namespace,
+      volumes,
+      ...backups,
+      this.secrets.object,
+      ...loginObject,
+      ...gateUsers,
+    ];
     this.secretChecksums = this.checksums(settings, monitoring !== undefined);
 
     this.ready = delivery === "pulumi" ? this.deployWorkloads(args, settings, needs) : needs;

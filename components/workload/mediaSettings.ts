@@ -73,6 +73,11 @@ export function mediaLabels(name: string) {
   return selectorLabels({ name, partOf: mediaStackName });
 }
 
+/** Whether an app still runs as `bramble apps adopt` found it, with folders and labels of its own. */
+export function isAdopted({ adopted }: MediaConfig, app: string): boolean {
+  return adopted[app]?.includes("Deployment") === true;
+}
+
 /** The enabled apps, in deployment order. */
 function enabledRows(media: MediaConfig): MediaAppRow[] {
   return mediaAppNames

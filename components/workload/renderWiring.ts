@@ -14,6 +14,7 @@ import {
   type SecretKey,
 } from "../app/renderApp";
 import {
+  isAdopted,
   loginSecret,
   type MediaApp,
   mediaAppSettings,
@@ -59,6 +60,11 @@ function targetOf({ spec: { name, namespace, address }, row: { ports } }: MediaA
   };
 }
 
+/** An adopted app stays as it is: told Bramble's folders, it would move downloads to where it has no volume. */
+function wired(media: MediaConfig, apps: readonly MediaApp[]): MediaApp[] {
+  return apps.filter(({ row }) => !isAdopted(media, row.name));
+}
+
 /**
  * The desired state for the wiring job, from the tables and the enabled apps. Links, libraries and
  * directories of disabled apps are left out.
@@ -67,7 +73,9 @@ export function wiringSpec(
   media: MediaConfig,
   enabled: readonly MediaApp[] = mediaAppSettings(media),
 ): WiringSpec {
-  const apps = Object.fromEntries(enabled.map((app) => [app.row.name, targetOf(app)] as const));
+  const apps = Object.fromEntries(
+    wired(media, enabled).map((app) => [app.row.name, targetOf(app)] as const),
+  );
   const isOn = (app: string): boolean => app in apps;
   return {
     apps,
@@ -148,7 +156,7 @@ export function renderWiring(
   apps: readonly MediaApp[],
   secretChecksum?: Input<string>,
 ) {
-  const app = wiringApp(media, apps);
+  const app = wiringApp(media, wired(media, apps));
   const cronJob = renderCronJob(app, media.wiring.schedule);
   return {
     serviceAccount: renderServiceAccount(app),

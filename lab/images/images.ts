@@ -67,7 +67,7 @@ export const labImages: readonly LabImage[] = [
   { replaces: images.pause, layers: ["base"], entrypoint: pause },
   { replaces: images.busybox, layers: ["base"], entrypoint: ["sh"] },
   { replaces: images.node, layers: ["base", "node"], entrypoint: ["node"] },
-  { replaces: images.restic, layers: ["backup"], entrypoint: ["restic"] },
+  { replaces: images.restic, layers: ["backup", "restic"], entrypoint: ["restic"] },
   { replaces: images.python, layers: ["backup"], entrypoint: ["python3"] },
   { replaces: images.postgres, layers: databases, entrypoint: [] },
   { replaces: chartImages.valkey, layers: databases, entrypoint: ["valkey-server"] },

@@ -4,7 +4,13 @@ import { dirname, join } from "node:path";
 import { projectDirectory } from "../../operations/lib/stackFile";
 import { images } from "../../catalogue/images";
 import { cached, digestOf, folderFor } from "../cache";
-import { condaFolder, installKubernetes, kubernetesFolder } from "../conda";
+import {
+  resticFolder,
+  installRestic,
+  condaFolder,
+  installKubernetes,
+  kubernetesFolder,
+} from "../conda";
 import { buildTools, toolsFolder } from "../goPrograms";
 import { buildGoModule, builtPrograms, type GoModule } from "../goModules";
 import { debianFolder } from "../hosts";
@@ -171,7 +177,8 @@ const recipes = {
     },
   },
   /** Tools of the apps' backups. */
-  backup: fromDebian("restic", "python3", "openssh-client"),
+  backup: fromDebian("jq", "python3", "openssh-client"),
+  restic: fromCache(resticFolder, installRestic, "bin/restic", "/usr/bin/restic"),
   /** What PostgreSQL's image has of Debian. */
   debian: fromDebian("findutils", "tar", "perl-base", "libc-bin"),
   databases: fromConda(

@@ -12,6 +12,8 @@ import {
 } from "../../operations/lib/stackFile";
 import { fullOutputOf } from "../programs";
 import type { Variables } from "./engine";
+import { inventory, inventoryNames } from "../../config/inventory";
+import { isDeepStrictEqual } from "node:util";
 
 /** A Pulumi project as users have one, with its state and passphrase in the same folder. */
 export interface LabStack {
@@ -62,19 +64,26 @@ export function stackFileOf({ folder, name }: Omit<LabStack, "engine">): StackFi
   return existsSync(file) ? ((parse(readFileSync(file, "utf8")) as StackFile | null) ?? {}) : {};
 }
 
-/** Replaces the plain values of a stack's file. Its salt and the listed secrets stay. */
+const keptKeys = inventoryNames
+  .filter((name) => inventory[name].isKept)
+  .map((name) => `${projectName}:${name}`);
+
+/** Replaces the plain values of a stack's file. Its salt, its keys and the listed secrets stay. */
 export function writeValues(
   stack: Omit<LabStack, "engine">,
   { config, secretKeys }: InProcessConfig,
 ): void {
   mkdirSync(stack.folder, { recursive: true, mode: 0o700 });
   const before = stackFileOf(stack);
-  const isSecret = ([key]: readonly [string, unknown]): boolean => secretKeys.includes(key);
+  const isSecret = ([key]: readonly [string, unknown]): boolean =>
+    [...secretKeys, ...keptKeys].includes(key);
   const encrypted = Object.entries(before.config ?? {}).filter(isSecret);
   const clear = Object.entries(config)
     .filter((entry) => !isSecret(entry))
     .map(([key, text]): [string, unknown] => [key, readValue(text)]);
   const content = { ...before, config: Object.fromEntries([...clear, ...encrypted]) };
+  // The CLI has laid the file out in its own way when it added the keys.
+  if (isDeepStrictEqual(content, before)) return;
   // When the CLI rewrites the file, it adds lines to text that was folded.
   writeFileSync(stackFilePath(stack.name, stack.folder), stringify(content, { lineWidth: 0 }), {
     mode: 0o600,

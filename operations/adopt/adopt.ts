@@ -14,6 +14,7 @@ import { agreedFacts, type ObservedHost, parseObserved } from "./observed";
 import { urnsBefore, existingReleases, importFile, unknownJobs } from "./releases";
 import { adoptedState } from "./state";
 import type { StackTarget } from "../lib/stackTarget";
+import { tidyKey } from "../../config/keyring";
 
 /** Options of `bramble cluster adopt`. */
 export interface AdoptOptions extends StackTarget {
@@ -103,9 +104,6 @@ interface Found {
   readonly releases: readonly string[];
 }
 
-/** A key as Pulumi had it, without the empty lines and line ends that saving it has added. */
-const savedKey = (file: string) => `${readFileSync(file, "utf8").replaceAll("\r", "").trim()}\n`;
-
 async function readCluster(options: AdoptOptions): Promise<Found> {
   const { stack, directory, askHosts = askOverSsh.bind(undefined, options) } = options;
   readHostConfig(stack, directory);
@@ -127,7 +125,9 @@ async function readCluster(options: AdoptOptions): Promise<Found> {
   const { recoveryKey } = options;
   const values = new Map([
     ...knownValues(registrations, places, facts, secrets),
-    ...(recoveryKey === undefined ? [] : [["recovery-key", savedKey(recoveryKey)] as const]),
+    ...(recoveryKey === undefined
+      ? []
+      : [["recovery-key", tidyKey(readFileSync(recoveryKey, "utf8"))] as const]),
   ]);
   return { hosts, registrations, values, releases: hosts.flatMap(({ releases }) => releases) };
 }

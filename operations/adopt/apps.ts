@@ -32,6 +32,7 @@ export interface AdoptAppsOptions extends StackTarget {
 /** The parts of a workload that are compared. */
 interface Workload extends LiveObject {
   readonly spec?: {
+    readonly selector?: { readonly matchLabels?: Readonly<Record<string, string>> };
     readonly template?: {
       readonly spec?: {
         readonly containers?: readonly {
@@ -52,15 +53,30 @@ interface Workload extends LiveObject {
 }
 
 /** Folder of each claim that a workload mounts, with its path in the container. */
-function mounts({ spec }: Workload): string[] {
+function claimsOf({ spec }: Workload) {
   const { containers = [], volumes = [] } = spec?.template?.spec ?? {};
   return containers
     .flatMap(({ volumeMounts = [] }) => volumeMounts)
     .flatMap(({ name, mountPath, subPath }) => {
       const claim = volumes.find((one) => one.name === name)?.persistentVolumeClaim?.claimName;
-      const folder = subPath === undefined ? "" : `/${subPath}`;
-      return claim === undefined ? [] : [`${mountPath} in ${claim}${folder}`];
+      return claim === undefined ? [] : [{ mountPath, claim, folder: subPath }];
     });
+}
+
+const mounts = (workload: Workload): string[] =>
+  claimsOf(workload).map(
+    ({ mountPath, claim, folder }) => `${mountPath} in ${claim}${folder ? `/${folder}` : ""}`,
+  );
+
+/** Where the adopted apps really have their settings, for their backups. */
+function settingsOf(kept: readonly Workload[], { apps }: MediaConfig) {
+  return kept.flatMap((live) => {
+    const { kind, metadata: { name = "" } = {}, spec } = live;
+    if (kind !== "Deployment" || !(name in apps)) return [];
+    const { claim, folder } =
+      claimsOf(live).find(({ mountPath }) => /\/config\/?$/.test(mountPath)) ?? {};
+    return [{ name, found: { claim, folder, labels: spec?.selector?.matchLabels ?? {} } }];
+  });
 }
 
 /** Names of the images of a workload, without registry, tag and digest. */
@@ -284,6 +300,11 @@ export async function adoptApps(options: AdoptAppsOptions): Promise<number> {
         ...found.left.map((name) => [name, "is left alone", ""]),
       ]),
     );
+    const settings = settingsOf(kept, config.media);
+    for (const { name, found: where } of settings) {
+      if (where.claim === undefined)
+        print(`${name} has no claim at /config, so it is not backed up\n`);
+    }
     const document = await secretsOf(kubectl, found.secrets, namespace);
     const takeSecrets = async (dryRun: boolean) =>
       document === undefined
@@ -299,7 +320,11 @@ export async function adoptApps(options: AdoptAppsOptions): Promise<number> {
     );
     await takeSecrets(false);
     const edits = { "media.adopted": inShortLines(withKept(adopted, kept)) };
-    editStackFile(stack, edits, directory);
+    const places = settings.map(
+      ({ name, found: where }) =>
+        [`media.apps.${name}.adoptedSettings`, inShortLines(where)] as const,
+    );
+    editStackFile(stack, { ...edits, ...Object.fromEntries(places) }, directory);
     const before = await podsIn(kubectl, namespace);
     const up = ["up", "--stack", stack, "--yes", "--skip-preview"];
     const run = { stack, kind: "adopt", nodes: [], directory } as const;

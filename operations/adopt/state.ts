@@ -1,8 +1,9 @@
-import { createHash, createPrivateKey, randomUUID } from "node:crypto";
+import { createHash, randomUUID } from "node:crypto";
 import { z } from "zod";
 import type { Registration } from "../lib/program";
 import { projectName } from "../lib/stackFile";
 import { isGenerated } from "./generated";
+import { formsOf } from "../../config/keyring";
 
 /** The parts of the `pulumi stack export` output that are read here. */
 const exported = z.looseObject({
@@ -15,25 +16,6 @@ function secret(value: string): object {
   return {
     "4dabf18193072939515e22adb298388d": "1b47061264138c4ac30d75fd1eb44270",
     plaintext: JSON.stringify(value),
-  };
-}
-
-/** DER bytes before the 32 bytes of an ED25519 key, in PKCS #8. */
-const pkcs8Start = Buffer.from("302e020100300506032b657004220420", "hex");
-
-/** Converts an ED25519 key from OpenSSH's format to the forms that Pulumi's state needs. */
-function formsOf(privateKey: string): { readonly open: string; readonly pem: string } {
-  const body = Buffer.from(privateKey.replaceAll(/-----.*?-----|\s/g, ""), "base64");
-  // Before the public key: the format's name, and that nothing is encrypted. After it: lengths, a
-  // random number, the type and the public key again.
-  const start = 43;
-  const end = start + body.readUInt32BE(start - 4);
-  const secretStart = end + 67;
-  const der = Buffer.concat([pkcs8Start, body.subarray(secretStart, secretStart + 32)]);
-  const key = createPrivateKey({ key: der, format: "der", type: "pkcs8" });
-  return {
-    open: `ssh-ed25519 ${body.subarray(start, end).toString("base64")}`,
-    pem: key.export({ type: "pkcs8", format: "pem" }).toString(),
   };
 }
 

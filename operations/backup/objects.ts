@@ -1,11 +1,11 @@
 import { pods } from "../../catalogue/network";
+import { backupPath } from "../../components/backup/renderPod";
 import {
   type AppBackupSettings,
   backupJobName,
   copySeconds,
-  fetchedObjects,
-  renderRestore,
-} from "../../components/ops/renderAppBackups";
+} from "../../components/backup/settings";
+import { renderAction } from "../apps/restore";
 import { appBackupPlaces } from "../../stacks/appBackups";
 import { awaitJob, freshName, runNow, withJob } from "../lib/jobs";
 import { type Kubectl, kubectlWith, listObjects, withKubeconfig } from "../lib/kubectl";
@@ -142,10 +142,20 @@ async function fetchObjects(
   const [objects] = copied;
   if (objects === undefined) throw new Error("the cluster is not backed up");
   const name = freshName("restore-cluster");
-  return withJob(kubectl, renderRestore(settings, objects, copy, name), async () => {
+  const job = await renderAction(kubectl, { settings, copied: objects }, "restore", { COPY: copy });
+  const pod = job.spec.template.spec;
+  job.metadata.name = name;
+  // Keeps the objects in memory until they were read from the pod.
+  pod.initContainers = pod.containers;
+  pod.containers = pod.containers.map((one) => ({
+    ...one,
+    name: "keep",
+    command: ["sleep", "600"],
+  }));
+  return withJob(kubectl, job, async () => {
     await awaitJob(kubectl, namespace, name, 600, ({ status }) => status?.["ready"] === 1);
     const read = ["exec", `job/${name}`, "--namespace", namespace, "--container", "keep"];
-    const text = await kubectl([...read, "--", "cat", fetchedObjects(objects.tag)]);
+    const text = await kubectl([...read, "--", "cat", `${backupPath}/fetched/config/objects.json`]);
     return JSON.parse(text) as SavedObjects;
   });
 }

@@ -37,7 +37,6 @@ const flashPatience = 3600;
 /** Asks another server whether the cluster can lose this node. */
 async function requireSpare({ access }: RebuildOptions, host: HostConfig, before: ClusterState) {
   const args = ["may-forget", "--node", host.name];
-  if (host.discardVolumes.length > 0) args.push("--discard", host.discardVolumes.join(" "));
   await runOnHost(access, { host: otherServer(before, host.name), script: "k3s-node.sh", args });
 }
 
@@ -87,6 +86,10 @@ async function rebuildNode(
   const other = otherServer(before, host.name);
   const drain = { host: other, script: drillScript, args: ["drain", "--node", host.name] };
   await phase("drain", () => runOnHost(access, drain));
+  const move = { host: other, script: "k3s-node.sh", args: ["evacuate", "--node", host.name] };
+  await phase("move volumes", () =>
+    runOnHost(access, { ...move, timeoutSeconds: 86_400 }).then(print),
+  );
   // Do this first, so that the next run repairs the host if this one is interrupted.
   const row = `hosts.${config.hosts.indexOf(host)}`;
   editStackFile(stack, { [`${row}.generation`]: host.generation + 1 }, directory);

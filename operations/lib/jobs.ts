@@ -1,7 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Kubectl, listObjects, type StoredObject } from "./kubectl";
+import { closedGates, type Pod, statusesOf } from "../../components/backup/restorer/objects.ts";
 
-const pollMilliseconds = 2000;
+const pollMilliseconds = 1000;
 
 function ended(job: StoredObject): "Complete" | "Failed" | undefined {
   const conditions = (job.status?.["conditions"] ?? []) as { type: string; status: string }[];
@@ -34,6 +35,7 @@ export async function awaitJob(
   isEnough: (job: StoredObject) => boolean = () => false,
 ): Promise<string> {
   const until = Date.now() + timeoutSeconds * 1000;
+  let startedBy = Date.now() + startSeconds * 1000;
   for (;;) {
     const text = await kubectl(["get", "job", job, "--namespace", namespace, "--output", "json"]);
     const found = JSON.parse(text) as StoredObject;
@@ -45,9 +47,48 @@ export async function awaitJob(
       const look = `kubectl describe job/${job} --namespace ${namespace}`;
       throw new Error(`job ${job} ${why}: ${said === "" ? `see ${look}` : said}`);
     }
+    if (Date.now() > startedBy) {
+      startedBy = Infinity;
+      const why = await whyIdle(kubectl, namespace, job);
+      if (why !== undefined) throw new Error(`job ${job} does not start: ${why}`);
+    }
     await sleep(pollMilliseconds);
   }
 }
+
+/** The newest pod of a job. */
+export async function podOfJob(
+  kubectl: Kubectl,
+  namespace: string,
+  job: string,
+): Promise<Pod | undefined> {
+  const which = ["--selector", `job-name=${job}`, "--sort-by", ".metadata.creationTimestamp"];
+  const text = await kubectl([
+    "get",
+    "pods",
+    "--namespace",
+    namespace,
+    ...which,
+    "--output",
+    "json",
+  ]);
+  return (JSON.parse(text) as { items: Pod[] }).items.at(-1);
+}
+
+/** Why a job has no pod at work, such as a volume on a dead host; undefined if it has one. */
+async function whyIdle(
+  kubectl: Kubectl,
+  namespace: string,
+  job: string,
+): Promise<string | undefined> {
+  const pod = await podOfJob(kubectl, namespace, job);
+  if (pod && statusesOf(pod).some(({ state }) => state.running ?? state.terminated))
+    return undefined;
+  return pod?.status.conditions?.findLast(({ message }) => message)?.message ?? "it has no pod";
+}
+
+/** Time to pull the images. */
+const startSeconds = 600;
 
 /** Returns a unique job name. */
 export function freshName(base: string, now: Date = new Date()): string {
@@ -64,8 +105,8 @@ export async function runNow(
   namespace: string,
   cronJob: string,
   timeoutSeconds: number,
+  name = freshName(cronJob),
 ): Promise<string> {
-  const name = freshName(cronJob);
   const from = `--from=cronjob/${cronJob}`;
   await kubectl(["create", "job", name, from, "--namespace", namespace]);
   return awaitJob(kubectl, namespace, name, timeoutSeconds);
@@ -100,15 +141,17 @@ export async function awaitPodsGone(
   kubectl: Kubectl,
   namespace: string,
   app: string,
+  labels: Readonly<Record<string, string>> = { "app.kubernetes.io/name": app },
 ): Promise<void> {
   const until = Date.now() + leavePatienceSeconds * 1000;
   for (;;) {
-    const left = (await listObjects(kubectl, "pods", namespace)).filter(
+    const left = (await listObjects<Pod>(kubectl, "pods", namespace)).filter(
       ({ metadata, status }) =>
-        metadata.labels?.["app.kubernetes.io/name"] === app &&
-        !["Succeeded", "Failed"].includes(String(status?.["phase"])),
+        Object.entries(labels).every(([key, value]) => metadata.labels?.[key] === value) &&
+        !["Succeeded", "Failed"].includes(status.phase ?? ""),
     );
-    const [pod] = left;
+    // The run of a scheduled app that waits for its data would never end, and touches nothing.
+    const pod = left.find((one) => !closedGates(one).some(({ isRunning }) => isRunning));
     if (pod === undefined) return;
     if (Date.now() > until) {
       throw new Error(`pod ${pod.metadata.name} has not ended: see why, and repeat`);

@@ -4,7 +4,7 @@ import { run } from "./run";
 import { localPath } from "../../config/localFiles";
 import type { Config } from "../../config/schema";
 import { withPrivateFolder } from "./privateFolder";
-import { readConfigSecret, readSecretOutput } from "../secrets/read";
+import { readProviderKubeconfig, readConfigSecret, readSecretOutput } from "../secrets/read";
 
 /** Runs kubectl against one cluster; rejects with kubectl's error message if it fails. */
 export type Kubectl = (args: readonly string[], input?: string) => Promise<string>;
@@ -60,13 +60,13 @@ export function attachedKubectl(kubeconfig: string, context?: string): AttachedK
 }
 
 /** Lists objects by resource type, in kubectl syntax: `pods,services`. */
-export async function listObjects(
+export async function listObjects<T = StoredObject>(
   kubectl: Kubectl,
   kinds: string,
   namespace: string,
-): Promise<StoredObject[]> {
+): Promise<NoInfer<T>[]> {
   const text = await kubectl(["get", kinds, "--namespace", namespace, "--output", "json"]);
-  return (JSON.parse(text) as { items: StoredObject[] }).items;
+  return (JSON.parse(text) as { items: T[] }).items;
 }
 
 /** Why commands read the kubeconfig for themselves. `bramble log` leaves these records out. */
@@ -78,7 +78,11 @@ async function kubeconfigText(stack: string, config: Config, directory: string):
   const text =
     config.cluster.source === "existing"
       ? await readConfigSecret("kubeconfig", reading)
-      : await readSecretOutput("kubeconfig", reading);
+      : await readSecretOutput("kubeconfig", reading).catch(async (error: unknown) => {
+          const found = await readProviderKubeconfig(reading).catch(() => undefined);
+          if (found === undefined) throw error;
+          return found;
+        });
   if (text.trim() === "") throw new Error(`stack ${stack} has no kubeconfig: run pulumi up first`);
   return text;
 }

@@ -1,18 +1,24 @@
 import { readFileSync } from "node:fs";
-import { readSecretOutput } from "../secrets/read";
+import { readConfigSecret, readSecretOutput } from "../secrets/read";
+import { readKeyring, tidyKey } from "../../config/keyring";
+import { projectName, readStackFile } from "./stackFile";
 
 /**
  * Reads the private key that decrypts off-host backups. Secret.
  *
  * @param directory folder of the stack file.
- * @param file file with the key. Default: the stack output.
+ * @param file file with the key. Default: the stack's key, followed by those that it has replaced.
  */
 export async function recoveryKey(
   stack: string,
   file: string | undefined,
   directory: string,
 ): Promise<string> {
-  return file === undefined
-    ? readSecretOutput("recoveryKey", { stack, directory, reason: "to open copies off the hosts" })
-    : readFileSync(file, "utf8");
+  if (file !== undefined) return tidyKey(readFileSync(file, "utf8"));
+  const reading = { stack, directory, reason: "to open copies off the hosts" };
+  const isKept = readStackFile(stack, {}, directory).secretKeys.includes(`${projectName}:keyring`);
+  const key = isKept
+    ? readKeyring(await readConfigSecret("keyring", reading))["recoveryKey"]
+    : undefined;
+  return key ? [key.value, ...key.former].join("") : readSecretOutput("recoveryKey", reading);
 }

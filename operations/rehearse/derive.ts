@@ -21,6 +21,9 @@ export type Sections = Readonly<Record<string, unknown>>;
 
 const off = { enabled: false };
 
+/** Each rehearsal has a password of its own, so it needs a repository of its own. */
+const run = Date.now().toString(36);
+
 /** Enough for new databases, which are discarded after the rehearsal. */
 const small = "1Gi";
 
@@ -48,7 +51,7 @@ export function rehearsalSections(config: Config, cluster: RehearsalCluster): Se
       ? off
       : { s3: place.s3, nfs: place.nfs, ssh: place.ssh, hour, keep, objects: false };
   return {
-    cluster: { name: `${config.cluster.name}-rehearsal`, source: "existing", ...cluster },
+    cluster: { name: `${config.cluster.name}-rehearsal-${run}`, source: "existing", ...cluster },
     network: { domain: network.domain },
     platform: {
       ...Object.fromEntries(

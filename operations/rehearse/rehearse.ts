@@ -1,6 +1,6 @@
-import { backupJobName } from "../../components/ops/renderAppBackups";
+import { backupJobName } from "../../components/backup/settings";
 import type { Config } from "../../config/schema";
-import { requiredSettings, restoreAppConfig } from "../apps/backup";
+import { requiredSettings } from "../apps/backup";
 import { runNow } from "../lib/jobs";
 import type { Kubectl } from "../lib/kubectl";
 import { recordRun, type RunRecorder, runRows } from "../lib/records";
@@ -23,6 +23,7 @@ import {
 } from "./derive";
 import type { RehearsalEngine } from "./engine";
 import type { StackTarget } from "../lib/stackTarget";
+import { restoreAppConfig } from "../apps/restore";
 
 /** Options of a rehearsal. */
 export interface RehearseOptions extends StackTarget {
@@ -128,7 +129,6 @@ async function copyAndRestore(options: RehearseOptions, derived: Config, recorde
     const agreed = () => Promise.resolve(true);
     const rehearsal = { ...options, stack: `${options.stack}-rehearsal`, config: derived };
     await restoreAppConfig({ ...rehearsal, app: tried, confirm: agreed });
-    await kubectl(["rollout", "status", `deployment/${tried}`, ...here, "--timeout=600s"]);
   });
 }
 

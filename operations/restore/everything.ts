@@ -1,19 +1,20 @@
 import { readFile } from "node:fs/promises";
-import { databaseNames } from "../../config/derived";
-import { appBackupPlaces } from "../../stacks/appBackups";
+import { restorerNamespace, appBackupPlaces } from "../../stacks/appBackups";
 import { adopt } from "../adopt/adopt";
 import { urnsBefore } from "../adopt/releases";
-import { restoreApp } from "../apps/backup";
+import { restoreApp } from "../apps/restore";
 import { kubectlWith, withKubeconfig } from "../lib/kubectl";
 import { pulumiCli, runPulumi } from "../lib/pulumi";
 import { recordRun } from "../lib/records";
-import { presentHosts, runOnHost } from "../lib/ssh";
 import { stackRegistrations } from "../plan/plan";
 import { status } from "../status/status";
 import type { RestoreCommandOptions } from "./command";
 import { lookAtHosts } from "./hosts";
 import { ageOf, takeInventory } from "./inventory";
 import { restore } from "./restore";
+import { keyringResource } from "../../components/backup/Keyring";
+import { readLedger, restoredSince } from "../../components/backup/observe";
+import { recoveryKeyMistakes, formsOf, ownerOf } from "../../config/keyring";
 
 interface ExportedState {
   readonly version: number;
@@ -31,8 +32,10 @@ async function stateOf({ stack, directory }: Options): Promise<ExportedState> {
 async function startHosts({ stack, directory }: Options): Promise<void> {
   const registrations = await stackRegistrations(stack, directory);
   const later = registrations.filter(
-    // Copies of the blank cluster would push out those to restore from.
-    ({ type, name }) => type.startsWith("kubernetes:") || name.endsWith("-snapshots"),
+    // Copies of the blank cluster would push out those to restore from, and its new keys must not
+    // get into a stack file that has none yet.
+    ({ type, name }) =>
+      type.startsWith("kubernetes:") || name.endsWith("-snapshots") || name === keyringResource,
   );
   const urns = urnsBefore(registrations, later);
   const targets = urns.flatMap((urn) => ["--target", urn]);
@@ -40,13 +43,19 @@ async function startHosts({ stack, directory }: Options): Promise<void> {
 }
 
 /** The newest copy off the hosts, or the one that an interrupted restore had begun with. */
-async function chooseCopy({ access, print, snapshot }: Options): Promise<string> {
+async function chooseCopy({ access, print, snapshot, recoveryKey }: Options): Promise<string> {
   const { states } = await lookAtHosts(access);
   const begun = states.flatMap(({ restoring }) => restoring?.split("@")[0] ?? [])[0];
   if (begun !== undefined) return begun;
   const { rows, problems } = await takeInventory(access, states);
   const copies = rows.filter(({ from }) => from === "off-host");
-  const copy = snapshot === undefined ? copies[0] : copies.find(({ name }) => name === snapshot);
+  const owner = ownerOf(access.stack, formsOf(await readFile(recoveryKey, "utf8")).open);
+  // Names of format 1 and 2 have no owner.
+  const newest =
+    copies.find(({ name }) => name.includes(`.${owner}.`)) ??
+    copies.find(({ name }) => name.split(".").length === 5) ??
+    copies[0];
+  const copy = snapshot === undefined ? newest : copies.find(({ name }) => name === snapshot);
   if (copy === undefined) {
     const reason = problems.join("\n") || "the destination of the backups has no such copy";
     throw new Error(`nothing was restored: ${reason}`);
@@ -73,6 +82,28 @@ async function takeOver(options: Options): Promise<void> {
   await adopt({ ...options, identity, dryRun: false });
 }
 
+/**
+ * Restores what the restorer has not: data that was still there, or that an app from a snapshot of
+ * format 1 or 2 has just made up. Backups since the start could be of that.
+ */
+async function restoreRest({ stack, directory, print, access: { config } }: Options, began: Date) {
+  const ledger = await withKubeconfig(stack, config, directory, (path, context) =>
+    readLedger(
+      (raw) => kubectlWith(path, context)(["get", "--raw", raw]),
+      restorerNamespace(config),
+    ),
+  );
+  const filled = restoredSince(ledger ?? {}, began.getTime());
+  return restoreApp({
+    stack,
+    directory,
+    print,
+    yes: true,
+    filled,
+    snapshot: began.toISOString().slice(0, 19),
+  });
+}
+
 /** Gives apps five minutes to become ready. The status tells which are not. */
 function awaitApps({ stack, directory, access }: Options): Promise<unknown> {
   const wait = ["wait", "deployments", "--all", "--all-namespaces"];
@@ -89,6 +120,9 @@ function awaitApps({ stack, directory, access }: Options): Promise<unknown> {
  */
 export async function restoreEverything(options: Options): Promise<number> {
   const { stack, directory, access, print } = options;
+  const [mistake] = recoveryKeyMistakes(await readFile(options.recoveryKey, "utf8"));
+  if (mistake !== undefined)
+    throw new Error(`${options.recoveryKey} ${mistake}: name your copy of the recovery key`);
   const { states, lost } = await lookAtHosts(access);
   if (lost.length > 0) {
     const reasons = lost.map(({ reason }) => reason);
@@ -114,6 +148,7 @@ ${hasApps ? "4. restore the volumes and databases of all apps\n" : ""}`);
   if (options.dryRun) return 0;
   const question = "What the hosts have now is replaced by the backups.";
   if (!(await options.confirmUnless(options.yes === true)(question, stack))) return 1;
+  const began = new Date();
   const yes = () => Promise.resolve(true);
   await recordRun({ stack, kind: "restore", nodes, directory }, async ({ phase }) => {
     if (running.length === 0 && !isBegun) await emptyState(options);
@@ -121,14 +156,12 @@ ${hasApps ? "4. restore the volumes and databases of all apps\n" : ""}`);
     const snapshot = await chooseCopy(options);
     const recoveryKey = () => readFile(options.recoveryKey, "utf8");
     const common = { ...options, snapshot, without: [], dryRun: false, confirm: yes };
-    await phase("cluster", () => restore({ ...common, recoveryKey }));
-    const server = presentHosts(access.config).find(({ role }) => role === "server");
-    if (server !== undefined && databaseNames(access.config).length > 0) {
-      const call = { host: server, script: "k3s-restore.sh", args: ["forget-postgres"] };
-      await phase("databases", () => runOnHost(access, { ...call, timeoutSeconds: 400 }));
-    }
-    await phase("pulumi up", () => takeOver(options));
-    if (hasApps) await phase("apps", () => restoreApp({ stack, directory, print, yes: true }));
+    await phase("cluster", () => restore({ ...common, recoveryKey, isAllLost: true }));
+    // An app whose backup is damaged fails this; the others are restored all the same.
+    const deployed = phase("pulumi up", () => takeOver(options));
+    await Promise.allSettled([deployed]);
+    if (hasApps) await phase("apps", () => restoreRest(options, began)).finally(() => deployed);
+    await deployed;
     await phase("start", () => awaitApps(options));
   });
   return status({ stack, directory, print, identity: access.identity, json: false });

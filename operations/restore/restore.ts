@@ -14,6 +14,8 @@ export interface RestoreOptions extends CopyContext {
   /** Lost hosts to skip: they are neither stopped nor waited for. */
   readonly without: readonly string[];
   readonly dryRun: boolean;
+  /** Whether the volumes are lost too, and `pulumi up` follows. */
+  readonly isAllLost?: boolean;
   /** Reads the private key that decrypts off-host backups. Called only if one is needed. */
   readonly recoveryKey: () => Promise<string>;
   readonly confirm: (question: string, word: string) => Promise<boolean>;
@@ -164,8 +166,9 @@ async function carryOut(
       call(first.host, "forget-passwords", "--nodes", names([...all, ...plan.blank])),
     ),
   );
-  await phase("volumes", async () => {
-    const list = await runOnHost(access, call(first.host, "volumes", "--nodes", names(all)));
+  const lost = await phase("volumes", async () => {
+    const which = ["--nodes", names(all), "--lost", options.isAllLost ? "yes" : "no"];
+    const list = await runOnHost(access, call(first.host, "volumes", ...which));
     const rows = list.split("\n").map((line) => line.split(" "));
     const calls = all.flatMap((host) => {
       const folders = rows.flatMap(([node, folder = ""]) => (node === host.name ? [folder] : []));
@@ -173,7 +176,7 @@ async function carryOut(
         ? []
         : [{ ...call(host, "make-volumes"), input: `${folders.join("\n")}\n` }];
     });
-    await onAll(access, calls);
+    return (await Promise.all(calls.map((one) => runOnHost(access, one)))).join("");
   });
   for (const host of servers) {
     const address = ["--server", first.host.address];
@@ -186,6 +189,10 @@ async function carryOut(
   }
   for (const [name, value] of Object.entries(readPairs(await phase("health", health)))) {
     if (name !== "" && value !== undefined) measure(name, Number(value));
+  }
+  if (lost.trim() !== "") {
+    const anew = { host: first.host, script: "k3s-node.sh", args: ["lost"], timeoutSeconds: 1800 };
+    await phase("databases", () => runOnHost(access, { ...anew, input: lost }).then(print));
   }
   await phase("finish", () => onEach(all, "finish"));
 }

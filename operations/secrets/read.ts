@@ -42,3 +42,17 @@ export function readSecretOutput(name: string, reading: SecretReading): Promise<
 export function readConfigSecret(name: SecretName, reading: SecretReading): Promise<string> {
   return read(name, ["config", "get", name], reading);
 }
+
+/** The kubeconfig from the state: a stack has no outputs while its first `up` waits for an app's data. */
+export async function readProviderKubeconfig(reading: SecretReading): Promise<string | undefined> {
+  const { deployment } = JSON.parse(
+    await read("kubeconfig", ["stack", "export", "--show-secrets"], reading),
+  ) as {
+    deployment: {
+      resources?: { type: string; inputs?: { kubeconfig?: { plaintext?: string } } }[];
+    };
+  };
+  const text = deployment.resources?.find(({ type }) => type === "pulumi:providers:kubernetes")
+    ?.inputs?.kubeconfig?.plaintext;
+  return text === undefined ? undefined : (JSON.parse(text) as string);
+}

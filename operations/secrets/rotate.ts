@@ -33,10 +33,10 @@ const noted = (moment: Date): string => moment.toISOString().replace(/\.\d+Z$/, 
 /** Why Bramble cannot rotate a secret; undefined if it can. */
 function refusal(name: string, { stack, directory }: RotateOptions): string | undefined {
   if (!isInventoryName(name)) return `${name} is not a secret${secretNameHint(name)}`;
-  const { rotation, used } = inventory[name];
+  const { rotation, used, isKept } = inventory[name];
   if (rotation.by === "never") return `${name} is never rotated: ${rotation.why}`;
   if (!used(readStackConfig(stack, directory))) return `${name} is not used by this stack`;
-  if (!isSecretName(name)) return undefined;
+  if (!isSecretName(name) || isKept) return undefined;
   const isSet = secretsInFile(stack, directory).encrypted.includes(name);
   return rotation.by === "value" || isSet
     ? `${name} is a value of yours: ${setSecretCommand(stack, name)}`

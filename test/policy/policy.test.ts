@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { Secret } from "@pulumi/policy";
 import { violationsOf } from "../../policy/check";
-import { exemptions } from "../../policy/exemptions";
+import { isAbout, exemptions } from "../../policy/exemptions";
 import { readInputs } from "../../policy/inputs";
 import { placeOf, type Resource } from "../../policy/resource";
 import { type RuleId, rules } from "../../policy/rules";
@@ -87,7 +87,7 @@ describe("the policy", () => {
 
   it("has no exemption for a resource that no stack makes", () => {
     const places = plans.flatMap(({ resources }) => resources.map(placeOf));
-    const unused = exemptions.filter(({ resource }) => !places.includes(resource));
+    const unused = exemptions.filter((row) => !places.some((place) => isAbout(row, place)));
     assert.deepEqual(unused, []);
   });
 

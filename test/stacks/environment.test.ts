@@ -27,19 +27,20 @@ function expectedOfHosts(config: Config): Record<string, number> {
   const servers = config.hosts.filter(({ role }) => role === "server").length;
   const virtualIp = config.k3s.virtualIp === undefined ? 0 : 1;
   // Scripts, facts, preflight, prepare, binary, config, registration, agent token, reboot, back,
-  // teardown, k3s, membership.
-  const onEachHost = 13;
+  // teardown, k3s, membership; its folders, and those that are not used.
+  const onEachHost = 15;
   // The server's token, audit policy, admission, kube-vip.
   const onServers = servers * (3 + virtualIp);
   // Away before an agent is changed, and home.
   const onAgents = (hosts - servers) * 2;
-  // Permission to initialise, kubeconfig, all nodes Ready, their labels; what keeps volumes.
-  const once = 5;
-  // Settings, two keys and a timer on each server; an account on the two hosts that keep the copies;
+  // Permission to initialise, kubeconfig, all nodes Ready, their labels; what finds and keeps volumes.
+  const once = 6;
+  // Settings, owner, two keys and a timer on each server; an account on the two hosts that keep the copies;
   // the recovery file.
-  const copies = hosts > 1 ? servers * 4 + 3 : 0;
+  const copies = hosts > 1 ? servers * 5 + 3 : 0;
   return {
     "command:remote:Command": hosts * onEachHost + onServers + onAgents + once + copies,
+    "command:local:Command": 1,
     "bramble:host:Host": hosts,
     "bramble:k3s:K3sIdentity": 1,
     "bramble:k3s:K3sCluster": 1,
@@ -188,6 +189,8 @@ describe("stacks/environment", () => {
   it("gives every resource its component, and each name once per type", () => {
     const alone = own.filter(({ parent }) => parent === undefined);
     assert.deepEqual(alone.map(({ type }) => type).sort(), [
+      "bramble:backup:FoundVolumes",
+      "bramble:backup:Keyring",
       "bramble:host:Host",
       "bramble:host:Host",
       "bramble:host:Host",

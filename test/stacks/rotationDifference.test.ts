@@ -25,6 +25,8 @@ const generatedOutputs: FakeOutputs = (registration) => {
   if (type.startsWith("random:index/randomPassword")) {
     return { result: value, bcryptHash: `hash-${value}` };
   }
+  if (type.startsWith("tls:"))
+    return { privateKeyOpenssh: `private-${name}`, publicKeyOpenssh: `ssh-ed25519 ${name}` };
   if (name.endsWith("-teardown")) return { stdout: JSON.stringify(inputs) };
   return plausibleOutputs(registration);
 };
@@ -197,6 +199,30 @@ const touched: Partial<Record<InventoryName, readonly [Sections, string[] | "eve
   overseerrApiKey: ofApp("overseerr"),
   qbittorrentPassword: ofApp("qbittorrent", "media-exporters"),
   mediaLoginPassword: [mediaAlone, ["media-web-login", "media-web-login", "media-wiring"]],
+  recoveryKey: [
+    onHostsAlone,
+    [
+      "keyring",
+      "recovery-key-20261121100000",
+      "pi-1-snapshot-recovery",
+      ...["recipient", "owner"].flatMap((file) => onHosts(`snapshot-${file}`).slice(0, 3)),
+    ],
+  ],
+  keepersKey: [
+    ownCluster,
+    [
+      "copies-key",
+      "copies-key-20261121100000",
+      "app-backups",
+      "pi-1-copies",
+      "pi-2-copies",
+      ...onHosts("snapshot-ssh-key").slice(0, 3),
+    ],
+  ],
+  hydraSystemSecret: [
+    { ...appsAlone, apps: { web: { image: "acme/web:1", uses: ["hydra"] } } },
+    ["keyring", "hydra", "hydra-secrets", "hydra-system-rotated"],
+  ],
   serverToken: [
     onHostsAlone,
     ["server-token", ...["server-token", ...restart].flatMap((one) => onHosts(one).slice(0, 3))],
@@ -219,11 +245,18 @@ const touched: Partial<Record<InventoryName, readonly [Sections, string[] | "eve
   argoCdPassword: [platformAlone, ["argocd-admin", "argocd-admin-since", "argocd-secret"]],
   ingressPassword: [own, ["ingress-gate", ...gates]],
   loginPasswords: [loginPage, ["login-user-owner", "login", "login"]],
-  postgresPasswords: [appsAlone, ["postgres-backend", "postgres-backend", "backend", "backend"]],
-  valkeyPassword: [appsAlone, ["valkey-password", "valkey-users", "valkey", "web", "web"]],
+  postgresPasswords: [
+    appsAlone,
+    ["keyring", "postgres-backend", "postgres-backend", "backend", "backend"],
+  ],
+  valkeyPassword: [
+    appsAlone,
+    ["keyring", "valkey-password", "valkey-users", "valkey", "web", "web"],
+  ],
   appBackupPassword: [
     own,
     [
+      "keyring",
       ...["app-backups-password-2", "app-backups", "app-configs-verify"],
       ...mediaAppNames.map((app) => `backup-${app}`),
     ],

@@ -91,7 +91,9 @@ describe("the traffic of the production stack", () => {
     const platform = Object.values<Pods>(table).filter(
       ({ namespace }) => namespaces.includes(namespace) || namespace === "kube-system",
     );
-    const media = ownPods(registrations).filter(({ namespace }) => namespace === "media");
+    const media = ownPods(registrations).filter(({ namespace }) =>
+      ["media", "restorer"].includes(namespace),
+    );
     const all: readonly (readonly [string, string, Labels])[] = [
       ...platform.map(({ name, namespace, labels }) => [name, namespace, labels] as const),
       ...media.map(({ name, namespace, labels }) => [name, namespace, labels] as const),

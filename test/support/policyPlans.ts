@@ -48,7 +48,7 @@ function elsewhere(sections: Sections): Sections {
 }
 
 /** Every secret a stack may be given, in the form it has to have. */
-function secretsOf({ cluster, k3s, platform, apps }: Config): Record<string, string> {
+function secretsOf({ cluster, k3s, platform, apps }: Config): Record<string, string | undefined> {
   const logins = Object.keys(k3s.registries.configs).map((name) => [
     name,
     { username: "me", password: "canary" },
@@ -67,6 +67,8 @@ function secretsOf({ cluster, k3s, platform, apps }: Config): Record<string, str
     ),
     registryCredentials: JSON.stringify(Object.fromEntries(logins)),
     alertReceivers: JSON.stringify(Object.fromEntries(receivers)),
+    recoveryKey: undefined,
+    keyring: undefined,
     heartbeatUrl: "https://check.lan/canary",
   };
 }

@@ -21,7 +21,6 @@ export const reasons: readonly (readonly [pattern: RegExp, reason: string])[] = 
   [/hosts card/, "needs an SD card; the tier `hosts` writes to an image of one"],
   [/cluster (on|off)/, "switches hosts off, which the tier `care` does"],
   [/cluster drill rebuild/, "wipes a host, which the tier `engine` does"],
-  [/delete clusters/, "deletes all databases"],
   [
     /cluster restore [\w-]|apps restore/,
     "replaces data, which the tiers `care` and `pods` do elsewhere",

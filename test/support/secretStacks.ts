@@ -11,6 +11,7 @@ import {
   runProgram,
   type Sections,
 } from "./program";
+import { writeKeyring } from "../../config/keyring";
 
 /** The log-in of a registry comes inside a secret that has a form. */
 const logins = { "registry.lan": { username: "me", password: canary("registryCredentials") } };
@@ -21,6 +22,11 @@ export const givenSecrets = {
   kubeconfig: kubeconfig(canary("kubeconfig")),
   registryCredentials: JSON.stringify(logins),
   alertReceivers: JSON.stringify({ chat: { token: canary("alertReceivers") } }),
+  // Only a real key is accepted under this name.
+  recoveryKey: undefined,
+  keyring: writeKeyring({
+    valkeyPassword: { revision: "", value: canary("keyring"), former: [canary("recoveryKey")] },
+  }),
   heartbeatUrl: `https://hc.example.org/${canary("heartbeatUrl")}`,
 };
 

@@ -196,6 +196,7 @@ main() {
   keep_figures yes
   keep_ups "${option[ups-driver]:-}" "${option[ups]:-}"
   keep_updates "${option[update-hours]:-}" "${option[time-zone]:-}" "${option[drain-timeout]:-}"
+  install_text "$state_dir/format" 0644 <<<"$stored_format"
   finish
 }
 

@@ -7,19 +7,23 @@
 #        k3s-node.sh home --node NAME --revision REVISION
 #                                          waits until the agent is Ready and lets pods return; on its
 #                                          first join only until it is registered
-#        k3s-node.sh remove --node NAME    drains, then deletes the node and its etcd member
+#        k3s-node.sh remove --node NAME    drains, moves its volumes, then deletes the node and its etcd member
+#        k3s-node.sh evacuate --node NAME  only drains and moves its volumes
+#        k3s-node.sh lost                  with the folders that new disks lack on standard input
 #        k3s-node.sh make-room --node NAME [--discard 'NAMESPACE/CLAIM ...']
 #                                          forgets a node whose host comes back with a fresh disk, as
 #                                          standard input says (`fresh` or `member`); prints the
 #                                          folders of the volumes that were on the old one
-#        k3s-node.sh may-forget --node NAME [--discard 'NAMESPACE/CLAIM ...']
-#                                          refuses as forget does, and changes nothing
+#        k3s-node.sh may-forget --node NAME      refuses if etcd cannot spare it
 #        k3s-node.sh forget --node NAME [--discard 'NAMESPACE/CLAIM ...']
-#                                          as remove, for a host that is dead: nothing is drained
+#                                          as remove, for a host that is dead: its volumes start empty on
+#                                          other nodes, and are filled from their backups
 source "$(dirname "$0")/lib.sh"
 source "$(dirname "$0")/etcd.sh"
 source "$(dirname "$0")/touch.sh"
 source "$(dirname "$0")/volumes.sh"
+# shellcheck source=components/backup/scripts/moves.sh
+source "$(dirname "$0")/moves.sh"
 
 readonly ready_patience=600
 
@@ -94,16 +98,38 @@ release_monitoring() {
   done < <(volumes_of "$1")
 }
 
+evacuate() {
+  local node=$1 volumes
+  # To drain a node that does not answer would never end.
+  if all_ready "$node"; then
+    say "draining $node"
+    if kubectl drain "$node" --ignore-daemonsets --delete-emptydir-data --force --timeout=180s >/dev/null; then
+      move_volumes "$node" copy
+      return
+    fi
+    ! all_ready "$node" || fail "draining $node did not finish in 180 s: see 'kubectl get poddisruptionbudgets -A'; run again"
+  fi
+  volumes=$(movable_volumes "$node" | awk '{printf " %s", $1}')
+  [[ -z $volumes ]] || fail "$node is not Ready, so its volumes cannot be moved:$volumes; start it, or put its row back with state: gone"
+}
+
+# Other volumes are filled where they are.
+lose_folders() {
+  local folders volumes
+  folders=$(tr '\n' ' ')
+  volumes=$(local_volumes | awk -v folders=" $folders " '$2 ~ /^postgres\// && index(folders, " " $3 " ") {print $4}')
+  # shellcheck disable=SC2086 # one word for each volume
+  lose_postgres $volumes
+}
+
 remove_node() {
   local node=$1 drain=$2
   if is_known "$node"; then
     keeps_quorum "$node"
-    if [[ $drain == yes ]]; then
-      say "draining $node"
-      kubectl drain "$node" --ignore-daemonsets --delete-emptydir-data --force --timeout=180s >/dev/null || ! all_ready "$node" ||
-        fail "draining $node did not finish in 180 s: see 'kubectl get poddisruptionbudgets -A'; run again"
-    fi
+    [[ $drain != yes ]] || evacuate "$node"
     kubectl delete node "$node" --timeout=60s >/dev/null
+    # Kubernetes would take a minute more to start them elsewhere.
+    kubectl delete pods --all-namespaces --field-selector "spec.nodeName=$node" --force --wait=false >/dev/null 2>&1 || true
     release_monitoring "$node"
     # k3s removes its etcd member in a moment; one left behind would keep a vote that nobody casts.
     await 90 "$node is deleted and still a member of etcd" etcd_members is_no_member "$node"
@@ -178,7 +204,7 @@ main() {
   [[ $verb == none || -x /usr/local/bin/k3s ]] ||
     fail "no k3s is installed on this server, so nothing can be asked of the cluster: move a server that runs to the top of hosts; when every server is blank, $restore_path"
   # The others change nothing that two could not change at once.
-  case $verb in remove | forget | make-room) lock ;; esac
+  case $verb in remove | evacuate | lost | forget | make-room) lock ;; esac
   case $verb in
     await-ready)
       await_ready "$ready_patience" "${option[nodes]}"
@@ -189,16 +215,17 @@ main() {
       ;;
     away) away "${option[node]}" "${option[revision]}" "${option[drain-timeout]}" ;;
     home) home "${option[node]}" "${option[revision]}" ;;
-    # To drain a node that does not answer would never end.
-    remove) if all_ready "${option[node]}"; then remove_node "${option[node]}" yes; else remove_node "${option[node]}" no; fi ;;
-    forget) forget_node "${option[node]}" ;;
-    make-room) make_room "${option[node]}" ;;
-    may-forget)
-      keeps_quorum "${option[node]}"
-      refuse_unsaved_volumes "${option[node]}" "${option[discard]:-}"
+    remove) remove_node "${option[node]}" yes ;;
+    evacuate) evacuate "${option[node]}" ;;
+    lost) lose_folders ;;
+    forget)
+      forget_node "${option[node]}"
+      move_volumes "${option[node]}" empty
       ;;
+    make-room) make_room "${option[node]}" ;;
+    may-forget) keeps_quorum "${option[node]}" ;;
     none) say "unchanged" ;;
-    *) fail "unknown verb '$verb': use await-ready, away, home, remove, make-room, may-forget or forget" ;;
+    *) fail "unknown verb '$verb': use await-ready, away, home, remove, evacuate, lost, make-room, may-forget or forget" ;;
   esac
 }
 

@@ -13,9 +13,8 @@
 #        k3s-restore.sh start --id ID [--version VERSION]
 #        k3s-restore.sh join --id ID --server ADDRESS      puts the old data aside, joins that server
 #        k3s-restore.sh forget-passwords --nodes 'A B'     so that hosts rebuilt since may register
-#        k3s-restore.sh volumes --nodes 'A B'              NODE FOLDER of each local-path volume
+#        k3s-restore.sh volumes --nodes 'A B' [--lost yes] NODE FOLDER of each local-path volume
 #        k3s-restore.sh make-volumes           on a disk that lost them (folders on standard input)
-#        k3s-restore.sh forget-postgres                    which lost its volumes: pulumi up makes it anew
 #        k3s-restore.sh health --nodes 'A B' --servers 'A B'
 #        k3s-restore.sh finish --id ID
 source "$(dirname "$0")/lib.sh"
@@ -89,6 +88,7 @@ fetch_off_host() {
     fail "${option[name]} does not open with this recovery key, or is damaged: the key is that of the stack which made the copy"
   fi
   rm -f "$key"
+  refuse_newer_format "${option[name]}" "$(sed -n 's/^format=//p' "$folder/manifest")"
 }
 
 # Restored data, and k3s's own copies of it. A restore under way has passed this before.
@@ -339,13 +339,12 @@ main() {
     forget-passwords) forget_passwords ;;
     volumes) volumes ;;
     make-volumes) make_volumes ;;
-    forget-postgres) forget_postgres ;;
     health) health ;;
     finish)
       rm -rf --one-file-system "$work_dir"
       say "finished"
       ;;
-    *) fail "unknown verb '$verb': use state, fetch, room, stop, reset, undo, start, join, forget-passwords, volumes, make-volumes, forget-postgres, health or finish" ;;
+    *) fail "unknown verb '$verb': use state, fetch, room, stop, reset, undo, start, join, forget-passwords, volumes, make-volumes, health or finish" ;;
   esac
 }
 

@@ -109,7 +109,7 @@ stage() {
   cp "$state_dir/cluster-id" "$folder/cluster-id"
   cp /etc/rancher/k3s/config.yaml "$folder/config.yaml"
   {
-    say "format=1"
+    say "format=$stored_format"
     say "cluster=${off[cluster]}"
     say "host=$(uname -n)"
     say "snapshot=$name"
@@ -127,8 +127,23 @@ newest_uncopied() {
   grep -qF "\"snapshot\":\"$newest\"" "$status_file" 2>/dev/null || say "$newest"
 }
 
+# A recovery file of another key or stack keeps its name. One of format 2 does not tell its owner: it is
+# ours if the last copy that this host made was of that format too. Usage: store_recovery_file OWNER
+store_recovery_file() {
+  local name=${off[cluster]}.recovery owner=$1 found
+  found=$(offhost_files | awk -v name="$name" '$2 == name')
+  if [[ -n $found ]]; then
+    offhost_get "$name" "$offhost_work/recovery"
+    found=$(sed -n '1s/^bramble-recovery .*owner=//p' "$offhost_work/recovery")
+    if [[ -z $found ]] && grep -Eqs "\.etcd\.$(uname -n)\.[0-9]+T" "$status_file"; then found=$owner; fi
+    [[ $found == "$owner" ]] || name=${off[cluster]}.$owner.recovery
+  fi
+  offhost_store "$offhost_dir/recovery" "$name"
+  [[ $name == "${off[cluster]}.recovery" ]] || renamed="; the recovery file is $name, since ${off[cluster]}.recovery is of another key or stack"
+}
+
 export_snapshot() {
-  local name folder copy size taken beginning
+  local name folder copy size taken beginning owner="" renamed=""
   mkdir -p /run/bramble
   exec 8>/run/bramble/snapshot.lock
   flock --nonblock 8 || fail "a copy is being made already: wait for it"
@@ -145,22 +160,25 @@ export_snapshot() {
     fail "disk full: $(free_megabytes "$folder") MB free under $state_dir; free some and run again"
   stage "$name" "$folder"
   taken=$(date -u -r "$folder/$name" +%s)
-  beginning=${off[cluster]}.etcd.$(uname -n)
+  # With its owner in the name, no copy of another key or stack is overwritten or pruned. A host
+  # of format 2 learns its owner from the next `pulumi up`.
+  [[ ! -e $offhost_dir/owner ]] || owner=$(<"$offhost_dir/owner")
+  beginning=${off[cluster]}.etcd.$(uname -n)${owner:+.$owner}
   copy=$beginning.$(date -u -d "@$taken" +%Y%m%dT%H%M%SZ).age
   tar -C "$folder" -cf - manifest server-token agent-token cluster-id config.yaml "$name" | seal "$offhost_work/sealed"
   rm -rf "$folder"
   size=$(stat -c %s "$offhost_work/sealed")
   offhost_store "$offhost_work/sealed" "$copy"
   # Only the first server has it.
-  [[ ! -f $offhost_dir/recovery ]] || offhost_store "$offhost_dir/recovery" "${off[cluster]}.recovery"
-  offhost_prune "$beginning." "${off[retention]}"
+  [[ ! -f $offhost_dir/recovery ]] || store_recovery_file "$owner"
+  [[ -z $owner ]] || offhost_prune "$beginning." "${off[retention]}"
   offhost_unfinished=""
   note_status ok "$name" "$copy" "$size"
   write_metric "$taken" "$size"
   # For `bramble cluster status`.
   timeout 30 /usr/local/bin/k3s kubectl annotate node "$(uname -n)" --overwrite \
     "bramble.dev/verified-snapshot=$(date -u -d "@$taken" +%Y-%m-%dT%H:%M:%SZ)" >/dev/null 2>&1 || true
-  say "copied $name to $(offhost_place) as $copy ($size bytes, read back)"
+  say "copied $name to $(offhost_place) as $copy ($size bytes, read back)$renamed"
 }
 
 # Usage: list_file FILE

@@ -134,7 +134,8 @@ teardown() {
     fi
   fi
   stop_services
-  kill_containers
+  # Their volumes stay for the next cluster: Valkey, for one, writes its data when it is told to end.
+  end_containers 10 /pvc-
   unmount_all
   remove_links
   remove_rules iptables-save iptables-restore

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Volumes of a namespace that goes or comes back, see kept-volumes.sh. Runs on a server.
-# Usage: k3s-volumes.sh rebind|keep|discard --namespace NAMESPACE
+# Usage: k3s-volumes.sh rebind|keep|discard|release --namespace NAMESPACE
 source "$(dirname "$0")/lib.sh"
 source "$(dirname "$0")/kept-volumes.sh"
 
@@ -11,8 +11,8 @@ main() {
   local -A option=()
   read_options option "${@:2}"
   case $verb in
-    rebind | keep | discard) "${verb}_volumes" "${option[namespace]}" ;;
-    *) fail "unknown verb '$verb': use rebind, keep or discard" ;;
+    rebind | keep | discard | release) "${verb}_volumes" "${option[namespace]}" ;;
+    *) fail "unknown verb '$verb': use rebind, keep, discard or release" ;;
   esac
 }
 

@@ -36,3 +36,8 @@ rebind_volumes() {
       END {for (claim in newest) print newest[claim]}' |
     patch_volumes '{"spec":{"claimRef":{"uid":null,"resourceVersion":null}}}'
 }
+
+# Run before the claim of the backups' NFS export is replaced: also a finished pod keeps its claims.
+release_volumes() {
+  kubectl delete jobs --namespace "$1" --selector app.kubernetes.io/part-of=app-backups
+}

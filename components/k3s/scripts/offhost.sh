@@ -104,14 +104,19 @@ offhost_delete() {
   esac
 }
 
-# Copies whose name begins with a text, oldest first: BYTES NAME. Only names that Bramble gives are listed.
-# Usage: offhost_list BEGINNING
-offhost_list() {
+# All files: BYTES NAME.
+offhost_files() {
   case ${off[kind]} in
     s3) s3 lsf --files-only --format sp --separator ' ' s3: ;;
     nfs) find "$offhost_work/mounted/" -maxdepth 1 -type f -printf '%s %f\n' ;;
     ssh) sftp_batch "ls -ln \"${off[path]}\"" | awk '{name = $NF; sub(/.*\//, "", name); print $5, name}' ;;
-  esac | awk -v start="$1" 'index($2, start) == 1 && $2 ~ /\.[0-9]+T[0-9]+Z\.age$/ {
+  esac
+}
+
+# Copies whose name begins with a text, oldest first: BYTES NAME. Only names that Bramble gives are listed.
+# Usage: offhost_list BEGINNING
+offhost_list() {
+  offhost_files | awk -v start="$1" 'index($2, start) == 1 && $2 ~ /\.[0-9]+T[0-9]+Z\.age$/ {
     stamp = $2; sub(/\.age$/, "", stamp); sub(/.*\./, "", stamp); print stamp, $0
   }' | sort | cut -d ' ' -f 2-
 }
@@ -141,8 +146,13 @@ seal() {
   age --encrypt --recipients-file "$offhost_dir/recipient" --output "$1"
 }
 
-# Opens a copy with the recovery key. Usage: unseal FILE KEY_FILE
+# Opens a copy with one of the recovery keys in a file; age reads one per file. Usage: unseal FILE KEY_FILE
 unseal() {
   command -v age >/dev/null || fail "age is not installed: run pulumi up, or 'sudo apt-get install age'"
-  age --decrypt --identity "$2" "$1" 2>/dev/null
+  local keys number
+  keys=$(tr -d '\r' <"$2")
+  for ((number = 1; number <= $(grep -c -e '-BEGIN ' <<<"$keys"); number++)); do
+    age --decrypt --identity <(awk -v number="$number" '/-BEGIN / {seen++} seen == number' <<<"$keys") "$1" 2>/dev/null && return
+  done
+  return 1
 }

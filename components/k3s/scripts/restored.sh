@@ -12,25 +12,28 @@ forget_passwords() {
   say "hosts may register anew"
 }
 
+# The jobs in a snapshot of format 1 or 2 would save empty volumes over the good backups. They cannot
+# start before their folders exist, and `pulumi up` makes them anew.
+stop_former_backups() {
+  kubectl delete cronjobs,jobs --all-namespaces --selector 'app.kubernetes.io/part-of=app-backups,!bramble.dev/format' >/dev/null
+  kubectl delete pods --all-namespaces --selector app.kubernetes.io/part-of=app-backups --wait=false >/dev/null
+}
+
 volumes() {
   local node
+  [[ ${option[lost]:-no} == no ]] || stop_former_backups
   for node in ${option[nodes]}; do volumes_of "$node" | awk -v node="$node" '{print node, $2}'; done
 }
 
 # As their provisioner makes them: kubelet would make them for root alone.
-# The folders are on standard input, one a line; other lines are ignored.
+# The folders are on standard input, one a line; other lines are ignored. Prints those without data.
 make_volumes() {
   local folder
   while read -r folder || [[ -n $folder ]]; do
-    [[ $folder != "$data_dir"/storage/* || -n $(ls -A "$folder" 2>/dev/null) ]] || install --directory --mode 0777 "$folder"
+    [[ $folder == "$storage_dir"/* && -z $(ls -A "$folder" 2>/dev/null) ]] || continue
+    install --directory --mode 0777 "$folder"
+    say "$folder"
   done
-}
-
-# CloudNativePG starts no server whose data is gone, and makes no new one in its place.
-forget_postgres() {
-  [[ -n $(kubectl get crd clusters.postgresql.cnpg.io --ignore-not-found --output name) ]] || return 0
-  kubectl delete clusters.postgresql.cnpg.io postgres --namespace postgres --cascade foreground \
-    --ignore-not-found --timeout 300s
 }
 
 # Nodes that have renewed their lease since; the API tells for a while what was in the snapshot.

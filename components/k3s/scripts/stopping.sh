@@ -29,14 +29,16 @@ kill_containers() {
 }
 
 # Asks every container to end, as kubelet would, and kills what is left. For when k3s is off.
-# Usage: end_containers SECONDS
+# Usage: end_containers SECONDS [TEXT]     with it, only those that mount such a path are waited for
 end_containers() {
-  local patience=$1 waited=0 pid left
+  local patience=$1 waited=0 pid child left
   for pid in $(shim_pids); do pkill -TERM -P "$pid" 2>/dev/null || true; done
   while [[ $waited -lt $patience ]]; do
     left=0
     for pid in $(shim_pids); do
-      if pgrep -P "$pid" >/dev/null; then left=$((left + 1)); fi
+      for child in $(pgrep -P "$pid"); do
+        if [[ -z ${2:-} ]] || grep -qsF "$2" "/proc/$child/mountinfo"; then left=$((left + 1)); fi
+      done
     done
     [[ $left -gt 0 ]] || break
     sleep 1

@@ -25,6 +25,16 @@ fail() {
   exit 1
 }
 
+# The version of all that Bramble stores, as in config/format.ts.
+readonly stored_format=3
+
+# Usage: refuse_newer_format WHAT FORMAT
+refuse_newer_format() {
+  [[ ! $2 =~ ^[0-9]+$ || $2 -le $stored_format ]] || fail "$1 has format $2, and this Bramble reads up to $stored_format: update Bramble"
+}
+
+[[ ! -r $state_dir/format ]] || refuse_newer_format "what is in $state_dir" "$(<"$state_dir/format")"
+
 # Takes the verb: `check` looks and tells, `converge` acts.
 set_mode() {
   case $1 in

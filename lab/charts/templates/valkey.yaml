@@ -23,6 +23,17 @@ spec:
       {{- end }}
     spec:
       automountServiceAccountToken: false
+      securityContext: { runAsUser: 1000, runAsGroup: 1000, fsGroup: 1000 }
+      initContainers:
+        # That of the real chart leaves the same in the volume.
+        - name: valkey-init
+          image: docker.io/valkey/valkey:{{ .Values.image.tag }}
+          command: [sh, -c, "mkdir -p /data/conf && date >/data/init.log"]
+          securityContext: {{ omit (include "restricted" . | fromYaml) "runAsUser" | toJson }}
+          volumeMounts: [{ name: valkey-data, mountPath: /data }]
+        {{- range .Values.extraInitContainers }}
+        - {{ toJson . }}
+        {{- end }}
       containers:
         - name: valkey
           image: docker.io/valkey/valkey:{{ .Values.image.tag }}
@@ -38,9 +49,12 @@ spec:
           env: [{ name: SETTINGS, value: {{ toJson .Values.valkeyConfig }} }]
           readinessProbe: { tcpSocket: { port: 6379 }, periodSeconds: 2 }
           resources: {{ toJson .Values.resources }}
-          securityContext: {{ include "restricted" . }}
-          volumeMounts: [{ name: data, mountPath: /data }, { name: users, mountPath: /users }]
+          securityContext: {{ omit (include "restricted" . | fromYaml) "runAsUser" | toJson }}
+          volumeMounts: [{ name: valkey-data, mountPath: /data }, { name: users, mountPath: /users }]
       volumes:
-        - { name: data, persistentVolumeClaim: { claimName: valkey } }
+        - { name: valkey-data, persistentVolumeClaim: { claimName: valkey } }
         - { name: users, secret: { secretName: {{ .Values.auth.usersExistingSecret }} } }
+        {{- range .Values.extraVolumes }}
+        - {{ toJson . }}
+        {{- end }}
 {{- include "service" (list . "valkey" 6379) }}

@@ -9,9 +9,10 @@ import { recordRun, type RunRecorder } from "../../lib/records";
 import { outputOf } from "../../lib/run";
 import { editStackFile } from "../../lib/stackFileEdit";
 import { typedWord } from "../../lib/terminal";
-import { whileStopped } from "../backup";
+import { whileStopped } from "../whileStopped";
 import { reference, type RunningApp } from "../running";
 import { findOldApp, type OldApp, onOldHost, sshTo } from "./oldHost";
+import { dataName } from "../../../config/apps";
 
 interface Migration {
   readonly app: RunningApp;
@@ -162,6 +163,7 @@ async function copyDatabase(migration: Migration): Promise<void> {
   const { app, from, database } = migration;
   if (database === undefined) return;
   const { execute, environment } = database;
+  const own = dataName(app.app, app.config.apps[app.app] ?? {});
   const user = environment.get("POSTGRES_USER") ?? "postgres";
   const name = environment.get("POSTGRES_DB") ?? user;
   const login = `-U ${shellQuote(user)} ${shellQuote(name)}`;
@@ -172,13 +174,13 @@ async function copyDatabase(migration: Migration): Promise<void> {
   ].join(" && ");
   const load = [
     ...["--namespace", pods.postgres.namespace, `service/${pods.postgres.name}-rw`, "--"],
-    ...["env", `PGOPTIONS=-c role=${app.app}`, "psql", "--quiet", "--set", "ON_ERROR_STOP=1"],
-    ...["--no-align", "--tuples-only", app.app],
+    ...["env", `PGOPTIONS=-c role=${own}`, "psql", "--quiet", "--set", "ON_ERROR_STOP=1"],
+    ...["--no-align", "--tuples-only", own],
   ];
   await stream(migration, dump, load);
   const rows = await onOldHost(from, `${execute} psql -qAt ${login}`, countRows);
   if ((await app.kubectl(["exec", "--stdin", ...load], countRows)) !== rows) {
-    throw new Error(`database ${app.app}: its tables have other numbers of rows than ${name}`);
+    throw new Error(`database ${own}: its tables have other numbers of rows than ${name}`);
   }
 }
 

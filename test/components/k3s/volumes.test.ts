@@ -21,9 +21,9 @@ function guard(rows: readonly (readonly [string, string])[], discarded = "") {
 const row = (claim: string, saved: string) => [claim, saved] as const;
 
 describe("volumes.sh", () => {
-  it("lets go of a host without volumes, or with fresh copies of all", () => {
+  it("lets go of a host without volumes, or with backups of all, however old", () => {
     assert.equal(guard([]).stdout, "went on\n");
-    assert.equal(guard([row("media/radarr", ago(23)), row("ops/a", ago(0))]).stdout, "went on\n");
+    assert.equal(guard([row("media/radarr", ago(230)), row("ops/a", ago(0))]).stdout, "went on\n");
     assert.equal(guard([row("monitoring/prometheus", "-")]).stdout, "went on\n");
   });
 
@@ -36,20 +36,18 @@ describe("volumes.sh", () => {
   it("names each volume that would be lost in a line with its fix", () => {
     const { code, stderr } = guard([
       row("media/radarr", "-"),
-      row("media/sonarr", ago(25)),
+      row("media/sonarr", "-"),
       row("media/lidarr", ago(1)),
-      row("media/plex", ago(-48)),
     ]);
     assert.equal(code, 1);
     const lines = stderr.trim().split("\n");
-    assert.equal(lines.length, 4, stderr);
+    assert.equal(lines.length, 3, stderr);
     assert.match(
       lines[0] ?? "",
-      /volume media\/radarr \(\/srv\/pvc-1\) on pi-2 has no backup: run `bramble apps backup`, or give its data up with discardVolumes: \[media\/radarr\] in the row of pi-2$/,
+      /volume media\/radarr \(\/srv\/pvc-1\) on pi-2 has no backup: give its data up with discardVolumes: \[media\/radarr\] in the row of pi-2$/,
     );
-    assert.match(lines[1] ?? "", /media\/sonarr .* has a backup only of /);
-    assert.match(lines[2] ?? "", /media\/plex /, "a time from the future is no backup");
-    assert.match(lines[3] ?? "", /3 volume\(s\) on pi-2 would be lost/);
+    assert.match(lines[1] ?? "", /media\/sonarr /);
+    assert.match(lines[2] ?? "", /2 volume\(s\) on pi-2 would be lost/);
   });
 
   it("lets go of what is given up by name, and of nothing else", () => {

@@ -13,8 +13,10 @@ function shellFiles(folder: string): string[] {
     .sort();
 }
 
-// Those under `container` run in a container's image, not on a host.
-const hostScripts = shellFiles("components").filter((path) => !path.includes("/container/"));
+// Those under `container` run in a container's image and store-keys.sh beside Pulumi, not on a host.
+const hostScripts = shellFiles("components").filter(
+  (path) => !/\/container\/|store-keys/.test(path),
+);
 
 describe("shell scripts", () => {
   it("all reach the hosts: one that is not in the bundle would be missing there", () => {

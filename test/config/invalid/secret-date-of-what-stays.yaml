@@ -1,2 +1,2 @@
-# expect: bramble:secrets.rotated.recoveryKey: is never rotated (older backups could no longer be decrypted): remove it
-secrets: { rotated: { recoveryKey: "2026-11-21" } }
+# expect: bramble:secrets.rotated.plexClaimToken: is never rotated (lives four minutes and is used once): remove it
+secrets: { rotated: { plexClaimToken: "2026-11-21" } }

@@ -41,6 +41,7 @@
       app.kubernetes.io/part-of: app-backups
       app.kubernetes.io/version: 0.19.1
       app.kubernetes.io/managed-by: pulumi
+      bramble.dev/format: "3"
     annotations: { description: Copies the files of prowlarr, bramble.dev/copies: media-configs }
   spec:
     schedule: 0 3 * * *
@@ -74,6 +75,7 @@
             automountServiceAccountToken: false
             enableServiceLinks: false
             restartPolicy: Never
+            terminationGracePeriodSeconds: 1
             securityContext:
               runAsNonRoot: true
               runAsUser: 1000
@@ -85,14 +87,9 @@
               - name: databases
                 image: docker.io/library/python:3.14.0-alpine3.22
                 imagePullPolicy: IfNotPresent
-                command:
-                  - python3
-                  - /scripts/databases.py
-                  - copy
-                  - /backup/config
-                  - /backup/databases
-                  - /backup/excluded
-                resources: { requests: { cpu: 10m, memory: 48Mi }, limits: { cpu: "1", memory: 512Mi } }
+                command: [ python3, /scripts/databases.py, copy, /backup ]
+                terminationMessagePolicy: FallbackToLogsOnError
+                resources: { requests: { cpu: 10m, memory: 48Mi }, limits: { cpu: "2", memory: 1536Mi } }
                 securityContext:
                   allowPrivilegeEscalation: false
                   readOnlyRootFilesystem: true
@@ -106,14 +103,28 @@
               - name: restic
                 image: docker.io/restic/restic:0.19.1
                 imagePullPolicy: IfNotPresent
-                command: [ sh, /scripts/app-configs.sh, save, prowlarr, home, "7", "4", "6" ]
+                command: [ sh, /scripts/restic.sh ]
                 env:
+                  - { name: ACTION, value: save }
+                  - { name: KIND, value: volume }
+                  - { name: TAG, value: prowlarr }
+                  - name: EXCLUDED
+                    value: |-
+                      logs
+                      MediaCover
+                      Sentry
+                      Backups/scheduled
+                      *.pid
+                  - { name: CLUSTER, value: home }
+                  - { name: STACK, valueFrom: { configMapKeyRef: { name: app-backups, key: stack } } }
                   - { name: RESTIC_REPOSITORY, value: sftp:copies:/copies/app-configs/home }
                   - { name: RESTIC_PASSWORD_FILE, value: /secrets/password }
                   - { name: RESTIC_CACHE_DIR, value: /tmp/cache }
-                  - { name: GOGC, value: "25" }
+                  - { name: GOMEMLIMIT, value: 900MiB }
+                  - { name: GOGC, value: "50" }
                   - { name: GOMAXPROCS, value: "2" }
-                resources: { requests: { cpu: 10m, memory: 48Mi }, limits: { cpu: "1", memory: 512Mi } }
+                terminationMessagePolicy: FallbackToLogsOnError
+                resources: { requests: { cpu: 10m, memory: 48Mi }, limits: { cpu: "2", memory: 1536Mi } }
                 securityContext:
                   allowPrivilegeEscalation: false
                   readOnlyRootFilesystem: true
@@ -121,7 +132,6 @@
                 volumeMounts:
                   - { name: copies, mountPath: /backup }
                   - { name: config, mountPath: /backup/config, subPath: prowlarr, readOnly: true }
-                  - { name: patterns, mountPath: /backup/patterns, subPath: patterns, readOnly: true }
                   - { name: secrets, mountPath: /secrets, readOnly: true }
                   - { name: ssh, mountPath: /home/backup/.ssh, readOnly: true }
                   - { name: users, mountPath: /etc/passwd, subPath: users, readOnly: true }
@@ -130,21 +140,16 @@
             volumes:
               - { name: config, persistentVolumeClaim: { claimName: media-configs } }
               - { name: copies, emptyDir: {} }
-              - name: patterns
-                configMap: { name: app-backups, items: [ { key: prowlarr.patterns, path: patterns } ] }
-              - name: scripts
-                configMap:
-                  name: app-backups
-                  items:
-                    - { key: app-configs.sh, path: app-configs.sh }
-                    - { key: databases.py, path: databases.py }
-                    - { key: objects.py, path: objects.py }
+              - { name: scripts, configMap: { name: app-backups } }
               - { name: tmp, emptyDir: {} }
               - name: secrets
                 secret:
                   secretName: app-backups
                   defaultMode: 288
-                  items: [ { key: password, path: password }, { key: ssh-key, path: ssh-key } ]
+                  items:
+                    - { key: password, path: password }
+                    - { key: former, path: former }
+                    - { key: ssh-key, path: ssh-key }
               - name: ssh
                 configMap:
                   name: app-backups
@@ -157,108 +162,118 @@
                       matchLabels: { app.kubernetes.io/name: prowlarr, app.kubernetes.io/part-of: media-stack }
                     topologyKey: kubernetes.io/hostname
 - apiVersion: batch/v1
-  kind: Job
+  kind: CronJob
   metadata:
-    name: restore-prowlarr
+    name: app-configs-verify
     namespace: media
     labels:
-      app.kubernetes.io/name: restore-prowlarr
+      app.kubernetes.io/name: app-configs-verify
       app.kubernetes.io/component: backup
       app.kubernetes.io/part-of: app-backups
       app.kubernetes.io/version: 0.19.1
       app.kubernetes.io/managed-by: pulumi
-    annotations: { description: Puts a copy of prowlarr back }
+      bramble.dev/format: "3"
+    annotations: { description: Restores the newest backups for a trial, bramble.dev/destination: 11a78ff4f653 }
   spec:
-    backoffLimit: 0
-    activeDeadlineSeconds: 28800
-    ttlSecondsAfterFinished: 259200
-    template:
+    schedule: 40 6 * * 0
+    timeZone: America/Los_Angeles
+    concurrencyPolicy: Forbid
+    startingDeadlineSeconds: 43200
+    successfulJobsHistoryLimit: 1
+    failedJobsHistoryLimit: 2
+    jobTemplate:
       metadata:
         labels:
-          app.kubernetes.io/name: restore-prowlarr
+          app.kubernetes.io/name: app-configs-verify
           app.kubernetes.io/component: backup
           app.kubernetes.io/part-of: app-backups
           app.kubernetes.io/version: 0.19.1
           app.kubernetes.io/managed-by: pulumi
       spec:
-        serviceAccountName: app-backups
-        automountServiceAccountToken: false
-        enableServiceLinks: false
-        restartPolicy: Never
-        securityContext:
-          runAsNonRoot: true
-          runAsUser: 1000
-          runAsGroup: 1000
-          fsGroup: 1000
-          fsGroupChangePolicy: OnRootMismatch
-          seccompProfile: { type: RuntimeDefault }
-        initContainers:
-          - name: fetch
-            image: docker.io/restic/restic:0.19.1
-            imagePullPolicy: IfNotPresent
-            command: [ sh, /scripts/app-configs.sh, fetch, home, latest, prowlarr ]
-            env:
-              - { name: RESTIC_REPOSITORY, value: sftp:copies:/copies/app-configs/home }
-              - { name: RESTIC_PASSWORD_FILE, value: /secrets/password }
-              - { name: RESTIC_CACHE_DIR, value: /tmp/cache }
-              - { name: GOGC, value: "25" }
-              - { name: GOMAXPROCS, value: "2" }
-            resources: { requests: { cpu: 10m, memory: 48Mi }, limits: { cpu: "1", memory: 512Mi } }
-            securityContext: { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: [ ALL ] } }
-            volumeMounts:
-              - { name: config, mountPath: /config, subPath: prowlarr }
-              - { name: secrets, mountPath: /secrets, readOnly: true }
-              - { name: ssh, mountPath: /home/backup/.ssh, readOnly: true }
-              - { name: users, mountPath: /etc/passwd, subPath: users, readOnly: true }
-              - { name: scripts, mountPath: /scripts, readOnly: true }
-              - { name: tmp, mountPath: /tmp }
-          - name: databases
-            image: docker.io/library/python:3.14.0-alpine3.22
-            imagePullPolicy: IfNotPresent
-            command: [ python3, /scripts/databases.py, check, /config/.restoring ]
-            resources: { requests: { cpu: 10m, memory: 48Mi }, limits: { cpu: "1", memory: 512Mi } }
-            securityContext: { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: [ ALL ] } }
-            volumeMounts:
-              - { name: config, mountPath: /config, subPath: prowlarr }
-              - { name: scripts, mountPath: /scripts, readOnly: true }
-              - { name: tmp, mountPath: /tmp }
-        containers:
-          - name: put
-            image: docker.io/restic/restic:0.19.1
-            imagePullPolicy: IfNotPresent
-            command: [ sh, /scripts/app-configs.sh, put, prowlarr ]
-            env:
-              - { name: RESTIC_REPOSITORY, value: sftp:copies:/copies/app-configs/home }
-              - { name: RESTIC_PASSWORD_FILE, value: /secrets/password }
-              - { name: RESTIC_CACHE_DIR, value: /tmp/cache }
-              - { name: GOGC, value: "25" }
-              - { name: GOMAXPROCS, value: "2" }
-            resources: { requests: { cpu: 10m, memory: 48Mi }, limits: { cpu: "1", memory: 512Mi } }
-            securityContext: { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: [ ALL ] } }
-            volumeMounts:
-              - { name: config, mountPath: /config, subPath: prowlarr }
-              - { name: secrets, mountPath: /secrets, readOnly: true }
-              - { name: ssh, mountPath: /home/backup/.ssh, readOnly: true }
-              - { name: users, mountPath: /etc/passwd, subPath: users, readOnly: true }
-              - { name: scripts, mountPath: /scripts, readOnly: true }
-              - { name: tmp, mountPath: /tmp }
-        volumes:
-          - { name: config, persistentVolumeClaim: { claimName: media-configs } }
-          - name: scripts
-            configMap:
-              name: app-backups
-              items:
-                - { key: app-configs.sh, path: app-configs.sh }
-                - { key: databases.py, path: databases.py }
-                - { key: objects.py, path: objects.py }
-          - { name: tmp, emptyDir: {} }
-          - name: secrets
-            secret:
-              secretName: app-backups
-              defaultMode: 288
-              items: [ { key: password, path: password }, { key: ssh-key, path: ssh-key } ]
-          - name: ssh
-            configMap:
-              name: app-backups
-              items: [ { key: config, path: config }, { key: known_hosts, path: known_hosts } ]
-          - { name: users, configMap: { name: app-backups, items: [ { key: users, path: users } ] } }
+        backoffLimit: 2
+        activeDeadlineSeconds: 28800
+        ttlSecondsAfterFinished: 259200
+        template:
+          metadata:
+            labels:
+              app.kubernetes.io/name: app-configs-verify
+              app.kubernetes.io/component: backup
+              app.kubernetes.io/part-of: app-backups
+              app.kubernetes.io/version: 0.19.1
+              app.kubernetes.io/managed-by: pulumi
+          spec:
+            serviceAccountName: app-backups
+            automountServiceAccountToken: false
+            enableServiceLinks: false
+            restartPolicy: Never
+            terminationGracePeriodSeconds: 1
+            securityContext:
+              runAsNonRoot: true
+              runAsUser: 1000
+              runAsGroup: 1000
+              fsGroup: 1000
+              fsGroupChangePolicy: OnRootMismatch
+              seccompProfile: { type: RuntimeDefault }
+            initContainers:
+              - name: restic
+                image: docker.io/restic/restic:0.19.1
+                imagePullPolicy: IfNotPresent
+                command: [ sh, /scripts/restic.sh ]
+                env:
+                  - { name: ACTION, value: verify }
+                  - { name: TAGS, value: prowlarr qbittorrent sabnzbd radarr sonarr lidarr overseerr plex }
+                  - { name: KIND, value: volume }
+                  - { name: KEEP, value: 7 4 6 }
+                  - { name: CLUSTER, value: home }
+                  - { name: STACK, valueFrom: { configMapKeyRef: { name: app-backups, key: stack } } }
+                  - { name: RESTIC_REPOSITORY, value: sftp:copies:/copies/app-configs/home }
+                  - { name: RESTIC_PASSWORD_FILE, value: /secrets/password }
+                  - { name: RESTIC_CACHE_DIR, value: /tmp/cache }
+                  - { name: GOMEMLIMIT, value: 900MiB }
+                  - { name: GOGC, value: "50" }
+                  - { name: GOMAXPROCS, value: "2" }
+                terminationMessagePolicy: FallbackToLogsOnError
+                resources: { requests: { cpu: 10m, memory: 48Mi }, limits: { cpu: "2", memory: 1536Mi } }
+                securityContext:
+                  allowPrivilegeEscalation: false
+                  readOnlyRootFilesystem: true
+                  capabilities: { drop: [ ALL ] }
+                volumeMounts:
+                  - { name: copies, mountPath: /backup }
+                  - { name: secrets, mountPath: /secrets, readOnly: true }
+                  - { name: ssh, mountPath: /home/backup/.ssh, readOnly: true }
+                  - { name: users, mountPath: /etc/passwd, subPath: users, readOnly: true }
+                  - { name: scripts, mountPath: /scripts, readOnly: true }
+                  - { name: tmp, mountPath: /tmp }
+            containers:
+              - name: databases
+                image: docker.io/library/python:3.14.0-alpine3.22
+                imagePullPolicy: IfNotPresent
+                command: [ python3, /scripts/databases.py, check, /backup ]
+                terminationMessagePolicy: FallbackToLogsOnError
+                resources: { requests: { cpu: 10m, memory: 48Mi }, limits: { cpu: "2", memory: 1536Mi } }
+                securityContext:
+                  allowPrivilegeEscalation: false
+                  readOnlyRootFilesystem: true
+                  capabilities: { drop: [ ALL ] }
+                volumeMounts:
+                  - { name: copies, mountPath: /backup }
+                  - { name: scripts, mountPath: /scripts, readOnly: true }
+                  - { name: tmp, mountPath: /tmp }
+            volumes:
+              - { name: copies, emptyDir: {} }
+              - { name: scripts, configMap: { name: app-backups } }
+              - { name: tmp, emptyDir: {} }
+              - name: secrets
+                secret:
+                  secretName: app-backups
+                  defaultMode: 288
+                  items:
+                    - { key: password, path: password }
+                    - { key: former, path: former }
+                    - { key: ssh-key, path: ssh-key }
+              - name: ssh
+                configMap:
+                  name: app-backups
+                  items: [ { key: config, path: config }, { key: known_hosts, path: known_hosts } ]
+              - { name: users, configMap: { name: app-backups, items: [ { key: users, path: users } ] } }

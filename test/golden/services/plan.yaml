@@ -29,6 +29,51 @@
         usersExistingSecret: valkey-users
       dataStorage: { enabled: true, keepPvc: true, requestedSize: 2Gi }
       deploymentStrategy: Recreate
+      extraInitContainers:
+        - command:
+            - sh
+            - -c
+            - |-
+              trap 'exit 1' TERM
+              volume=$1 word=$2 shown=-
+              shift 2
+              before=`cat "$word"`
+              for name in lost+found $IGNORED; do set -- "$@" ! -name "$name"; done
+              while :; do
+                said=`cat "$word"`
+                found=`find "$volume" -mindepth 1 -maxdepth 1 "$@" | head -n 1`
+                if [ ! -e "$volume/.restoring" ]; then
+                  [ -z "$found" ] && [ -r "$volume" ] || exit 0
+                  case $said in "$before") ;; "new "*) exit 0 ;; esac
+                fi
+                [ "$said" = "$shown" ] || echo "$WAITS_FOR waits for its data. $said"
+                shown=$said
+                sleep 1
+              done
+            - await-valkey-data
+            - /volume
+            - /restorer/word
+          env: [ { name: WAITS_FOR, value: valkey }, { name: IGNORED, value: conf init.log } ]
+          image: docker.io/busybox:1.37.0
+          imagePullPolicy: IfNotPresent
+          name: await-valkey-data
+          resources: { limits: { memory: 32Mi }, requests: { cpu: 10m, memory: 8Mi } }
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities: { drop: [ ALL ] }
+            readOnlyRootFilesystem: true
+            runAsNonRoot: true
+            runAsUser: 1000
+            seccompProfile: { type: RuntimeDefault }
+          volumeMounts:
+            - { mountPath: /volume, name: valkey-data, readOnly: true }
+            - { mountPath: /restorer, name: await-valkey-data, readOnly: true }
+      extraVolumes:
+        - downwardAPI:
+            items:
+              - fieldRef: { apiVersion: v1, fieldPath: "metadata.annotations['bramble.dev/await-valkey-data']" }
+                path: word
+          name: await-valkey-data
       initResources: { limits: { memory: 64Mi }, requests: { cpu: 10m, memory: 16Mi } }
       livenessProbe: { timeoutSeconds: 5 }
       readinessProbe: { enabled: true, timeoutSeconds: 5 }
@@ -72,6 +117,10 @@
     spec:
       ingress:
         - from:
+            - namespaceSelector: { matchLabels: { kubernetes.io/metadata.name: valkey } }
+              podSelector: { matchLabels: { app.kubernetes.io/part-of: app-backups } }
+          ports: [ { port: 6379, protocol: TCP } ]
+        - from:
             - namespaceSelector: { matchLabels: { kubernetes.io/metadata.name: apps } }
               podSelector: { matchLabels: { app.kubernetes.io/name: backend, app.kubernetes.io/part-of: apps } }
           ports: [ { port: 6379, protocol: TCP } ]
@@ -81,17 +130,35 @@
           ports: [ { port: 6379, protocol: TCP } ]
       podSelector: { matchLabels: { app.kubernetes.io/name: valkey } }
       policyTypes: [ Ingress ]
+- NetworkPolicy:
+    apiVersion: networking.k8s.io/v1
+    kind: NetworkPolicy
+    metadata:
+      annotations: { description: The traffic of valkey-backups }
+      labels: { app.kubernetes.io/managed-by: pulumi, app.kubernetes.io/name: valkey-backups }
+      name: valkey-backups
+      namespace: valkey
+    spec:
+      egress:
+        - ports: [ { port: 6379, protocol: TCP } ]
+          to:
+            - namespaceSelector: { matchLabels: { kubernetes.io/metadata.name: valkey } }
+              podSelector: { matchLabels: { app.kubernetes.io/name: valkey } }
+        - {}
+      podSelector: { matchLabels: { app.kubernetes.io/part-of: app-backups } }
+      policyTypes: [ Egress ]
 - CronJob:
     apiVersion: batch/v1
     kind: CronJob
     metadata:
-      annotations: { description: Restores the databases of every app for a trial }
+      annotations: { bramble.dev/destination: a1d61217fc6a, description: Restores the newest backups for a trial }
       labels:
         app.kubernetes.io/component: backup
         app.kubernetes.io/managed-by: pulumi
         app.kubernetes.io/name: app-configs-verify
         app.kubernetes.io/part-of: app-backups
         app.kubernetes.io/version: 0.19.1
+        bramble.dev/format: "3"
       name: app-configs-verify
       namespace: postgres
     spec:
@@ -119,68 +186,55 @@
             spec:
               automountServiceAccountToken: false
               containers:
-                - command:
-                    - sh
-                    - -euc
-                    - for file in /scratch/*/database.dump; do pg_restore --file /dev/null "$file"; done
+                - command: [ sh, /scripts/postgres.sh ]
+                  env:
+                    - { name: ACTION, value: verify }
+                    - { name: TAGS, value: postgres-backend postgres-hydra }
+                    - { name: PGHOST, value: postgres-rw.postgres.svc }
+                    - { name: PGUSER, value: postgres }
+                    - name: PGPASSWORD
+                      valueFrom: { secretKeyRef: { key: password, name: postgres-superuser } }
+                    - { name: PGCONNECT_TIMEOUT, value: "5" }
                   image: ghcr.io/cloudnative-pg/postgresql:18.4-standard-trixie
                   imagePullPolicy: IfNotPresent
-                  name: read
-                  resources: { limits: { cpu: "1", memory: 512Mi }, requests: { cpu: 10m, memory: 48Mi } }
+                  name: postgres
+                  resources: { limits: { cpu: "2", memory: 1536Mi }, requests: { cpu: 10m, memory: 48Mi } }
                   securityContext:
                     allowPrivilegeEscalation: false
                     capabilities: { drop: [ ALL ] }
                     readOnlyRootFilesystem: true
+                  terminationMessagePolicy: FallbackToLogsOnError
                   volumeMounts:
-                    - { mountPath: /scratch, name: scratch }
+                    - { mountPath: /backup, name: copies }
                     - { mountPath: /scripts, name: scripts, readOnly: true }
                     - { mountPath: /tmp, name: tmp }
               enableServiceLinks: false
               initContainers:
-                - command: [ sh, /scripts/app-configs.sh, upkeep ]
+                - command: [ sh, /scripts/restic.sh ]
                   env:
+                    - { name: ACTION, value: verify }
+                    - { name: TAGS, value: postgres-backend postgres-hydra }
+                    - { name: KIND, value: database }
+                    - { name: KEEP, value: 7 4 6 }
+                    - { name: CLUSTER, value: home }
+                    - { name: STACK, valueFrom: { configMapKeyRef: { key: stack, name: app-backups } } }
                     - { name: RESTIC_REPOSITORY, value: /repository/app-configs/home }
                     - { name: RESTIC_PASSWORD_FILE, value: /secrets/password }
                     - { name: RESTIC_CACHE_DIR, value: /tmp/cache }
-                    - { name: GOGC, value: "25" }
+                    - { name: GOMEMLIMIT, value: 900MiB }
+                    - { name: GOGC, value: "50" }
                     - { name: GOMAXPROCS, value: "2" }
                   image: docker.io/restic/restic:0.19.1
                   imagePullPolicy: IfNotPresent
-                  name: upkeep
-                  resources: { limits: { cpu: "1", memory: 512Mi }, requests: { cpu: 10m, memory: 48Mi } }
+                  name: restic
+                  resources: { limits: { cpu: "2", memory: 1536Mi }, requests: { cpu: 10m, memory: 48Mi } }
                   securityContext:
                     allowPrivilegeEscalation: false
                     capabilities: { drop: [ ALL ] }
                     readOnlyRootFilesystem: true
+                  terminationMessagePolicy: FallbackToLogsOnError
                   volumeMounts:
-                    - { mountPath: /secrets, name: secrets, readOnly: true }
-                    - { mountPath: /repository, name: repository }
-                    - { mountPath: /scripts, name: scripts, readOnly: true }
-                    - { mountPath: /tmp, name: tmp }
-                - command:
-                    - sh
-                    - /scripts/app-configs.sh
-                    - fetch
-                    - home
-                    - latest
-                    - postgres-backend
-                    - postgres-hydra
-                  env:
-                    - { name: RESTIC_REPOSITORY, value: /repository/app-configs/home }
-                    - { name: RESTIC_PASSWORD_FILE, value: /secrets/password }
-                    - { name: RESTIC_CACHE_DIR, value: /tmp/cache }
-                    - { name: GOGC, value: "25" }
-                    - { name: GOMAXPROCS, value: "2" }
-                  image: docker.io/restic/restic:0.19.1
-                  imagePullPolicy: IfNotPresent
-                  name: fetch
-                  resources: { limits: { cpu: "1", memory: 512Mi }, requests: { cpu: 10m, memory: 48Mi } }
-                  securityContext:
-                    allowPrivilegeEscalation: false
-                    capabilities: { drop: [ ALL ] }
-                    readOnlyRootFilesystem: true
-                  volumeMounts:
-                    - { mountPath: /scratch, name: scratch }
+                    - { mountPath: /backup, name: copies }
                     - { mountPath: /secrets, name: secrets, readOnly: true }
                     - { mountPath: /repository, name: repository }
                     - { mountPath: /scripts, name: scripts, readOnly: true }
@@ -194,20 +248,15 @@
                 runAsUser: 1000
                 seccompProfile: { type: RuntimeDefault }
               serviceAccountName: app-backups
+              terminationGracePeriodSeconds: 1
               volumes:
-                - { emptyDir: {}, name: scratch }
-                - configMap:
-                    items:
-                      - { key: app-configs.sh, path: app-configs.sh }
-                      - { key: databases.py, path: databases.py }
-                      - { key: objects.py, path: objects.py }
-                    name: app-backups
-                  name: scripts
+                - { emptyDir: {}, name: copies }
+                - { configMap: { name: app-backups }, name: scripts }
                 - { emptyDir: {}, name: tmp }
                 - name: secrets
                   secret:
                     defaultMode: 288
-                    items: [ { key: password, path: password } ]
+                    items: [ { key: password, path: password }, { key: former, path: former } ]
                     secretName: app-backups
                 - { name: repository, persistentVolumeClaim: { claimName: app-backups } }
           ttlSecondsAfterFinished: 259200
@@ -226,6 +275,7 @@
         app.kubernetes.io/name: backup-backend
         app.kubernetes.io/part-of: app-backups
         app.kubernetes.io/version: 0.19.1
+        bramble.dev/format: "3"
       name: backup-backend
       namespace: postgres
     spec:
@@ -253,21 +303,28 @@
             spec:
               automountServiceAccountToken: false
               containers:
-                - command: [ sh, /scripts/app-configs.sh, save, postgres-backend, home, "7", "4", "6" ]
+                - command: [ sh, /scripts/restic.sh ]
                   env:
+                    - { name: ACTION, value: save }
+                    - { name: KIND, value: database }
+                    - { name: TAG, value: postgres-backend }
+                    - { name: CLUSTER, value: home }
+                    - { name: STACK, valueFrom: { configMapKeyRef: { key: stack, name: app-backups } } }
                     - { name: RESTIC_REPOSITORY, value: /repository/app-configs/home }
                     - { name: RESTIC_PASSWORD_FILE, value: /secrets/password }
                     - { name: RESTIC_CACHE_DIR, value: /tmp/cache }
-                    - { name: GOGC, value: "25" }
+                    - { name: GOMEMLIMIT, value: 900MiB }
+                    - { name: GOGC, value: "50" }
                     - { name: GOMAXPROCS, value: "2" }
                   image: docker.io/restic/restic:0.19.1
                   imagePullPolicy: IfNotPresent
                   name: restic
-                  resources: { limits: { cpu: "1", memory: 512Mi }, requests: { cpu: 10m, memory: 48Mi } }
+                  resources: { limits: { cpu: "2", memory: 1536Mi }, requests: { cpu: 10m, memory: 48Mi } }
                   securityContext:
                     allowPrivilegeEscalation: false
                     capabilities: { drop: [ ALL ] }
                     readOnlyRootFilesystem: true
+                  terminationMessagePolicy: FallbackToLogsOnError
                   volumeMounts:
                     - { mountPath: /backup, name: copies }
                     - { mountPath: /secrets, name: secrets, readOnly: true }
@@ -276,28 +333,24 @@
                     - { mountPath: /tmp, name: tmp }
               enableServiceLinks: false
               initContainers:
-                - command:
-                    - sh
-                    - -euc
-                    - |-
-                      timeout 60 sh -c 'until pg_isready; do sleep 1; done'
-                      mkdir /backup/config /backup/databases
-                      touch /backup/excluded /backup/patterns
-                      pg_dump --format custom --compress 0 --file /backup/config/database.dump
+                - command: [ sh, /scripts/postgres.sh ]
                   env:
+                    - { name: ACTION, value: save }
+                    - { name: DATABASE, value: backend }
                     - { name: PGHOST, value: postgres-rw.postgres.svc }
-                    - { name: PGDATABASE, value: backend }
-                    - { name: PGUSER, valueFrom: { secretKeyRef: { key: username, name: account-backend } } }
+                    - { name: PGUSER, value: postgres }
                     - name: PGPASSWORD
-                      valueFrom: { secretKeyRef: { key: password, name: account-backend } }
+                      valueFrom: { secretKeyRef: { key: password, name: postgres-superuser } }
+                    - { name: PGCONNECT_TIMEOUT, value: "5" }
                   image: ghcr.io/cloudnative-pg/postgresql:18.4-standard-trixie
                   imagePullPolicy: IfNotPresent
-                  name: dump
-                  resources: { limits: { cpu: "1", memory: 512Mi }, requests: { cpu: 10m, memory: 48Mi } }
+                  name: postgres
+                  resources: { limits: { cpu: "2", memory: 1536Mi }, requests: { cpu: 10m, memory: 48Mi } }
                   securityContext:
                     allowPrivilegeEscalation: false
                     capabilities: { drop: [ ALL ] }
                     readOnlyRootFilesystem: true
+                  terminationMessagePolicy: FallbackToLogsOnError
                   volumeMounts:
                     - { mountPath: /backup, name: copies }
                     - { mountPath: /scripts, name: scripts, readOnly: true }
@@ -311,20 +364,15 @@
                 runAsUser: 1000
                 seccompProfile: { type: RuntimeDefault }
               serviceAccountName: app-backups
+              terminationGracePeriodSeconds: 1
               volumes:
                 - { emptyDir: {}, name: copies }
-                - configMap:
-                    items:
-                      - { key: app-configs.sh, path: app-configs.sh }
-                      - { key: databases.py, path: databases.py }
-                      - { key: objects.py, path: objects.py }
-                    name: app-backups
-                  name: scripts
+                - { configMap: { name: app-backups }, name: scripts }
                 - { emptyDir: {}, name: tmp }
                 - name: secrets
                   secret:
                     defaultMode: 288
-                    items: [ { key: password, path: password } ]
+                    items: [ { key: password, path: password }, { key: former, path: former } ]
                     secretName: app-backups
                 - { name: repository, persistentVolumeClaim: { claimName: app-backups } }
           ttlSecondsAfterFinished: 259200
@@ -343,6 +391,7 @@
         app.kubernetes.io/name: backup-hydra
         app.kubernetes.io/part-of: app-backups
         app.kubernetes.io/version: 0.19.1
+        bramble.dev/format: "3"
       name: backup-hydra
       namespace: postgres
     spec:
@@ -370,21 +419,28 @@
             spec:
               automountServiceAccountToken: false
               containers:
-                - command: [ sh, /scripts/app-configs.sh, save, postgres-hydra, home, "7", "4", "6" ]
+                - command: [ sh, /scripts/restic.sh ]
                   env:
+                    - { name: ACTION, value: save }
+                    - { name: KIND, value: database }
+                    - { name: TAG, value: postgres-hydra }
+                    - { name: CLUSTER, value: home }
+                    - { name: STACK, valueFrom: { configMapKeyRef: { key: stack, name: app-backups } } }
                     - { name: RESTIC_REPOSITORY, value: /repository/app-configs/home }
                     - { name: RESTIC_PASSWORD_FILE, value: /secrets/password }
                     - { name: RESTIC_CACHE_DIR, value: /tmp/cache }
-                    - { name: GOGC, value: "25" }
+                    - { name: GOMEMLIMIT, value: 900MiB }
+                    - { name: GOGC, value: "50" }
                     - { name: GOMAXPROCS, value: "2" }
                   image: docker.io/restic/restic:0.19.1
                   imagePullPolicy: IfNotPresent
                   name: restic
-                  resources: { limits: { cpu: "1", memory: 512Mi }, requests: { cpu: 10m, memory: 48Mi } }
+                  resources: { limits: { cpu: "2", memory: 1536Mi }, requests: { cpu: 10m, memory: 48Mi } }
                   securityContext:
                     allowPrivilegeEscalation: false
                     capabilities: { drop: [ ALL ] }
                     readOnlyRootFilesystem: true
+                  terminationMessagePolicy: FallbackToLogsOnError
                   volumeMounts:
                     - { mountPath: /backup, name: copies }
                     - { mountPath: /secrets, name: secrets, readOnly: true }
@@ -393,28 +449,24 @@
                     - { mountPath: /tmp, name: tmp }
               enableServiceLinks: false
               initContainers:
-                - command:
-                    - sh
-                    - -euc
-                    - |-
-                      timeout 60 sh -c 'until pg_isready; do sleep 1; done'
-                      mkdir /backup/config /backup/databases
-                      touch /backup/excluded /backup/patterns
-                      pg_dump --format custom --compress 0 --file /backup/config/database.dump
+                - command: [ sh, /scripts/postgres.sh ]
                   env:
+                    - { name: ACTION, value: save }
+                    - { name: DATABASE, value: hydra }
                     - { name: PGHOST, value: postgres-rw.postgres.svc }
-                    - { name: PGDATABASE, value: hydra }
-                    - { name: PGUSER, valueFrom: { secretKeyRef: { key: username, name: account-hydra } } }
+                    - { name: PGUSER, value: postgres }
                     - name: PGPASSWORD
-                      valueFrom: { secretKeyRef: { key: password, name: account-hydra } }
+                      valueFrom: { secretKeyRef: { key: password, name: postgres-superuser } }
+                    - { name: PGCONNECT_TIMEOUT, value: "5" }
                   image: ghcr.io/cloudnative-pg/postgresql:18.4-standard-trixie
                   imagePullPolicy: IfNotPresent
-                  name: dump
-                  resources: { limits: { cpu: "1", memory: 512Mi }, requests: { cpu: 10m, memory: 48Mi } }
+                  name: postgres
+                  resources: { limits: { cpu: "2", memory: 1536Mi }, requests: { cpu: 10m, memory: 48Mi } }
                   securityContext:
                     allowPrivilegeEscalation: false
                     capabilities: { drop: [ ALL ] }
                     readOnlyRootFilesystem: true
+                  terminationMessagePolicy: FallbackToLogsOnError
                   volumeMounts:
                     - { mountPath: /backup, name: copies }
                     - { mountPath: /scripts, name: scripts, readOnly: true }
@@ -428,24 +480,253 @@
                 runAsUser: 1000
                 seccompProfile: { type: RuntimeDefault }
               serviceAccountName: app-backups
+              terminationGracePeriodSeconds: 1
               volumes:
                 - { emptyDir: {}, name: copies }
-                - configMap:
-                    items:
-                      - { key: app-configs.sh, path: app-configs.sh }
-                      - { key: databases.py, path: databases.py }
-                      - { key: objects.py, path: objects.py }
-                    name: app-backups
-                  name: scripts
+                - { configMap: { name: app-backups }, name: scripts }
                 - { emptyDir: {}, name: tmp }
                 - name: secrets
                   secret:
                     defaultMode: 288
-                    items: [ { key: password, path: password } ]
+                    items: [ { key: password, path: password }, { key: former, path: former } ]
                     secretName: app-backups
                 - { name: repository, persistentVolumeClaim: { claimName: app-backups } }
           ttlSecondsAfterFinished: 259200
       schedule: 5 3 * * *
+      startingDeadlineSeconds: 43200
+      successfulJobsHistoryLimit: 1
+      timeZone: America/Los_Angeles
+- CronJob:
+    apiVersion: batch/v1
+    kind: CronJob
+    metadata:
+      annotations: { bramble.dev/destination: a1d61217fc6a, description: Restores the newest backups for a trial }
+      labels:
+        app.kubernetes.io/component: backup
+        app.kubernetes.io/managed-by: pulumi
+        app.kubernetes.io/name: app-configs-verify
+        app.kubernetes.io/part-of: app-backups
+        app.kubernetes.io/version: 0.19.1
+        bramble.dev/format: "3"
+      name: app-configs-verify
+      namespace: valkey
+    spec:
+      concurrencyPolicy: Forbid
+      failedJobsHistoryLimit: 2
+      jobTemplate:
+        metadata:
+          labels:
+            app.kubernetes.io/component: backup
+            app.kubernetes.io/managed-by: pulumi
+            app.kubernetes.io/name: app-configs-verify
+            app.kubernetes.io/part-of: app-backups
+            app.kubernetes.io/version: 0.19.1
+        spec:
+          activeDeadlineSeconds: 28800
+          backoffLimit: 2
+          template:
+            metadata:
+              labels:
+                app.kubernetes.io/component: backup
+                app.kubernetes.io/managed-by: pulumi
+                app.kubernetes.io/name: app-configs-verify
+                app.kubernetes.io/part-of: app-backups
+                app.kubernetes.io/version: 0.19.1
+            spec:
+              automountServiceAccountToken: false
+              containers:
+                - command: [ python3, /scripts/databases.py, check, /backup ]
+                  image: docker.io/library/python:3.14.0-alpine3.22
+                  imagePullPolicy: IfNotPresent
+                  name: databases
+                  resources: { limits: { cpu: "2", memory: 1536Mi }, requests: { cpu: 10m, memory: 48Mi } }
+                  securityContext:
+                    allowPrivilegeEscalation: false
+                    capabilities: { drop: [ ALL ] }
+                    readOnlyRootFilesystem: true
+                  terminationMessagePolicy: FallbackToLogsOnError
+                  volumeMounts:
+                    - { mountPath: /backup, name: copies }
+                    - { mountPath: /scripts, name: scripts, readOnly: true }
+                    - { mountPath: /tmp, name: tmp }
+              enableServiceLinks: false
+              initContainers:
+                - command: [ sh, /scripts/restic.sh ]
+                  env:
+                    - { name: ACTION, value: verify }
+                    - { name: TAGS, value: valkey }
+                    - { name: KIND, value: volume }
+                    - { name: CLUSTER, value: home }
+                    - { name: STACK, valueFrom: { configMapKeyRef: { key: stack, name: app-backups } } }
+                    - { name: RESTIC_REPOSITORY, value: /repository/app-configs/home }
+                    - { name: RESTIC_PASSWORD_FILE, value: /secrets/password }
+                    - { name: RESTIC_CACHE_DIR, value: /tmp/cache }
+                    - { name: GOMEMLIMIT, value: 900MiB }
+                    - { name: GOGC, value: "50" }
+                    - { name: GOMAXPROCS, value: "2" }
+                  image: docker.io/restic/restic:0.19.1
+                  imagePullPolicy: IfNotPresent
+                  name: restic
+                  resources: { limits: { cpu: "2", memory: 1536Mi }, requests: { cpu: 10m, memory: 48Mi } }
+                  securityContext:
+                    allowPrivilegeEscalation: false
+                    capabilities: { drop: [ ALL ] }
+                    readOnlyRootFilesystem: true
+                  terminationMessagePolicy: FallbackToLogsOnError
+                  volumeMounts:
+                    - { mountPath: /backup, name: copies }
+                    - { mountPath: /secrets, name: secrets, readOnly: true }
+                    - { mountPath: /repository, name: repository }
+                    - { mountPath: /scripts, name: scripts, readOnly: true }
+                    - { mountPath: /tmp, name: tmp }
+              restartPolicy: Never
+              securityContext:
+                fsGroup: 1000
+                fsGroupChangePolicy: OnRootMismatch
+                runAsGroup: 1000
+                runAsNonRoot: true
+                runAsUser: 1000
+                seccompProfile: { type: RuntimeDefault }
+              serviceAccountName: app-backups
+              terminationGracePeriodSeconds: 1
+              volumes:
+                - { emptyDir: {}, name: copies }
+                - { configMap: { name: app-backups }, name: scripts }
+                - { emptyDir: {}, name: tmp }
+                - name: secrets
+                  secret:
+                    defaultMode: 288
+                    items: [ { key: password, path: password }, { key: former, path: former } ]
+                    secretName: app-backups
+                - { name: repository, persistentVolumeClaim: { claimName: app-backups } }
+          ttlSecondsAfterFinished: 259200
+      schedule: 15 7 * * 0
+      startingDeadlineSeconds: 43200
+      successfulJobsHistoryLimit: 1
+      timeZone: America/Los_Angeles
+- CronJob:
+    apiVersion: batch/v1
+    kind: CronJob
+    metadata:
+      annotations: { bramble.dev/copies: valkey, description: Copies the files of valkey }
+      labels:
+        app.kubernetes.io/component: backup
+        app.kubernetes.io/managed-by: pulumi
+        app.kubernetes.io/name: backup-valkey
+        app.kubernetes.io/part-of: app-backups
+        app.kubernetes.io/version: 0.19.1
+        bramble.dev/format: "3"
+      name: backup-valkey
+      namespace: valkey
+    spec:
+      concurrencyPolicy: Forbid
+      failedJobsHistoryLimit: 2
+      jobTemplate:
+        metadata:
+          labels:
+            app.kubernetes.io/component: backup
+            app.kubernetes.io/managed-by: pulumi
+            app.kubernetes.io/name: backup-valkey
+            app.kubernetes.io/part-of: app-backups
+            app.kubernetes.io/version: 0.19.1
+        spec:
+          activeDeadlineSeconds: 28800
+          backoffLimit: 2
+          template:
+            metadata:
+              labels:
+                app.kubernetes.io/component: backup
+                app.kubernetes.io/managed-by: pulumi
+                app.kubernetes.io/name: backup-valkey
+                app.kubernetes.io/part-of: app-backups
+                app.kubernetes.io/version: 0.19.1
+            spec:
+              affinity:
+                podAffinity:
+                  requiredDuringSchedulingIgnoredDuringExecution:
+                    - labelSelector: { matchLabels: { app.kubernetes.io/name: valkey } }
+                      topologyKey: kubernetes.io/hostname
+              automountServiceAccountToken: false
+              containers:
+                - command: [ sh, /scripts/restic.sh ]
+                  env:
+                    - { name: ACTION, value: save }
+                    - { name: KIND, value: volume }
+                    - { name: TAG, value: valkey }
+                    - name: EXCLUDED
+                      value: |-
+                        conf
+                        init.log
+                    - { name: IGNORED, value: conf init.log }
+                    - { name: CLUSTER, value: home }
+                    - { name: STACK, valueFrom: { configMapKeyRef: { key: stack, name: app-backups } } }
+                    - { name: RESTIC_REPOSITORY, value: /repository/app-configs/home }
+                    - { name: RESTIC_PASSWORD_FILE, value: /secrets/password }
+                    - { name: RESTIC_CACHE_DIR, value: /tmp/cache }
+                    - { name: GOMEMLIMIT, value: 900MiB }
+                    - { name: GOGC, value: "50" }
+                    - { name: GOMAXPROCS, value: "2" }
+                  image: docker.io/restic/restic:0.19.1
+                  imagePullPolicy: IfNotPresent
+                  name: restic
+                  resources: { limits: { cpu: "2", memory: 1536Mi }, requests: { cpu: 10m, memory: 48Mi } }
+                  securityContext:
+                    allowPrivilegeEscalation: false
+                    capabilities: { drop: [ ALL ] }
+                    readOnlyRootFilesystem: true
+                  terminationMessagePolicy: FallbackToLogsOnError
+                  volumeMounts:
+                    - { mountPath: /backup, name: copies }
+                    - { mountPath: /backup/config, name: config, readOnly: true }
+                    - { mountPath: /secrets, name: secrets, readOnly: true }
+                    - { mountPath: /repository, name: repository }
+                    - { mountPath: /scripts, name: scripts, readOnly: true }
+                    - { mountPath: /tmp, name: tmp }
+              enableServiceLinks: false
+              initContainers:
+                - command: [ python3, /scripts/databases.py, copy, /backup ]
+                  env:
+                    - { name: IGNORED, value: conf init.log }
+                    - { name: VALKEY_HOST, value: valkey.valkey.svc }
+                    - name: VALKEY_PASSWORD
+                      valueFrom: { secretKeyRef: { key: default, name: valkey-users } }
+                  image: docker.io/library/python:3.14.0-alpine3.22
+                  imagePullPolicy: IfNotPresent
+                  name: databases
+                  resources: { limits: { cpu: "2", memory: 1536Mi }, requests: { cpu: 10m, memory: 48Mi } }
+                  securityContext:
+                    allowPrivilegeEscalation: false
+                    capabilities: { drop: [ ALL ] }
+                    readOnlyRootFilesystem: true
+                  terminationMessagePolicy: FallbackToLogsOnError
+                  volumeMounts:
+                    - { mountPath: /backup, name: copies }
+                    - { mountPath: /backup/config, name: config }
+                    - { mountPath: /scripts, name: scripts, readOnly: true }
+                    - { mountPath: /tmp, name: tmp }
+              restartPolicy: Never
+              securityContext:
+                fsGroup: 1000
+                fsGroupChangePolicy: OnRootMismatch
+                runAsGroup: 1000
+                runAsNonRoot: true
+                runAsUser: 1000
+                seccompProfile: { type: RuntimeDefault }
+              serviceAccountName: app-backups
+              terminationGracePeriodSeconds: 1
+              volumes:
+                - { name: config, persistentVolumeClaim: { claimName: valkey } }
+                - { emptyDir: {}, name: copies }
+                - { configMap: { name: app-backups }, name: scripts }
+                - { emptyDir: {}, name: tmp }
+                - name: secrets
+                  secret:
+                    defaultMode: 288
+                    items: [ { key: password, path: password }, { key: former, path: former } ]
+                    secretName: app-backups
+                - { name: repository, persistentVolumeClaim: { claimName: app-backups } }
+          ttlSecondsAfterFinished: 259200
+      schedule: 10 4 * * *
       startingDeadlineSeconds: 43200
       successfulJobsHistoryLimit: 1
       timeZone: America/Los_Angeles
@@ -467,6 +748,24 @@
       resources: { requests: { storage: 1Gi } }
       storageClassName: ""
       volumeName: postgres-app-backups-b089fb
+- PersistentVolumeClaim:
+    apiVersion: v1
+    kind: PersistentVolumeClaim
+    metadata:
+      annotations: { description: Where the apps' configurations are copied to, pulumi.com/skipAwait: "true" }
+      labels:
+        app.kubernetes.io/component: backup
+        app.kubernetes.io/managed-by: pulumi
+        app.kubernetes.io/name: app-backups
+        app.kubernetes.io/part-of: app-backups
+        app.kubernetes.io/version: 0.19.1
+      name: app-backups
+      namespace: valkey
+    spec:
+      accessModes: [ ReadWriteMany ]
+      resources: { requests: { storage: 1Gi } }
+      storageClassName: ""
+      volumeName: valkey-app-backups-b089fb
 - Secret:
     apiVersion: v1
     kind: Secret
@@ -480,6 +779,20 @@
         app.kubernetes.io/version: 0.19.1
       name: app-backups
       namespace: postgres
+    stringData: "[secret]"
+- Secret:
+    apiVersion: v1
+    kind: Secret
+    metadata:
+      annotations: { description: Copies of the apps' configurations }
+      labels:
+        app.kubernetes.io/component: backup
+        app.kubernetes.io/managed-by: pulumi
+        app.kubernetes.io/name: app-backups
+        app.kubernetes.io/part-of: app-backups
+        app.kubernetes.io/version: 0.19.1
+      name: app-backups
+      namespace: valkey
     stringData: "[secret]"
 - ServiceAccount:
     apiVersion: v1
@@ -495,6 +808,90 @@
         app.kubernetes.io/version: 0.19.1
       name: app-backups
       namespace: postgres
+- ServiceAccount:
+    apiVersion: v1
+    automountServiceAccountToken: false
+    kind: ServiceAccount
+    metadata:
+      annotations: { description: Copies of the apps' configurations }
+      labels:
+        app.kubernetes.io/component: backup
+        app.kubernetes.io/managed-by: pulumi
+        app.kubernetes.io/name: app-backups
+        app.kubernetes.io/part-of: app-backups
+        app.kubernetes.io/version: 0.19.1
+      name: app-backups
+      namespace: valkey
+- Role:
+    apiVersion: rbac.authorization.k8s.io/v1
+    kind: Role
+    metadata:
+      annotations: { description: Fills volumes and databases that have lost their data }
+      labels:
+        app.kubernetes.io/component: backup
+        app.kubernetes.io/managed-by: pulumi
+        app.kubernetes.io/name: restorer
+        app.kubernetes.io/part-of: restorer
+        app.kubernetes.io/version: 24.16.0-alpine3.23
+      name: restorer
+      namespace: postgres
+    rules:
+      - { apiGroups: [ "" ], resources: [ pods ], verbs: [ list, watch, patch ] }
+      - { apiGroups: [ "" ], resources: [ pods/log ], verbs: [ get ] }
+      - { apiGroups: [ batch ], resources: [ jobs ], verbs: [ list, watch, create, delete ] }
+      - { apiGroups: [ batch ], resources: [ cronjobs ], verbs: [ list, watch ] }
+      - { apiGroups: [ batch ], resources: [ cronjobs/status ], verbs: [ patch ] }
+      - { apiGroups: [ postgresql.cnpg.io ], resources: [ databases ], verbs: [ list, watch, patch ] }
+- Role:
+    apiVersion: rbac.authorization.k8s.io/v1
+    kind: Role
+    metadata:
+      annotations: { description: Fills volumes and databases that have lost their data }
+      labels:
+        app.kubernetes.io/component: backup
+        app.kubernetes.io/managed-by: pulumi
+        app.kubernetes.io/name: restorer
+        app.kubernetes.io/part-of: restorer
+        app.kubernetes.io/version: 24.16.0-alpine3.23
+      name: restorer
+      namespace: valkey
+    rules:
+      - { apiGroups: [ "" ], resources: [ pods ], verbs: [ list, watch, patch ] }
+      - { apiGroups: [ "" ], resources: [ pods/log ], verbs: [ get ] }
+      - { apiGroups: [ batch ], resources: [ jobs ], verbs: [ list, watch, create, delete ] }
+      - { apiGroups: [ batch ], resources: [ cronjobs ], verbs: [ list, watch ] }
+      - { apiGroups: [ batch ], resources: [ cronjobs/status ], verbs: [ patch ] }
+      - { apiGroups: [ postgresql.cnpg.io ], resources: [ databases ], verbs: [ list, watch, patch ] }
+- RoleBinding:
+    apiVersion: rbac.authorization.k8s.io/v1
+    kind: RoleBinding
+    metadata:
+      annotations: { description: Fills volumes and databases that have lost their data }
+      labels:
+        app.kubernetes.io/component: backup
+        app.kubernetes.io/managed-by: pulumi
+        app.kubernetes.io/name: restorer
+        app.kubernetes.io/part-of: restorer
+        app.kubernetes.io/version: 24.16.0-alpine3.23
+      name: restorer
+      namespace: postgres
+    roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: restorer }
+    subjects: [ { kind: ServiceAccount, name: restorer, namespace: restorer } ]
+- RoleBinding:
+    apiVersion: rbac.authorization.k8s.io/v1
+    kind: RoleBinding
+    metadata:
+      annotations: { description: Fills volumes and databases that have lost their data }
+      labels:
+        app.kubernetes.io/component: backup
+        app.kubernetes.io/managed-by: pulumi
+        app.kubernetes.io/name: restorer
+        app.kubernetes.io/part-of: restorer
+        app.kubernetes.io/version: 24.16.0-alpine3.23
+      name: restorer
+      namespace: valkey
+    roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: restorer }
+    subjects: [ { kind: ServiceAccount, name: restorer, namespace: restorer } ]
 - Namespace:
     apiVersion: v1
     kind: Namespace
@@ -690,6 +1087,7 @@
     metadata: { annotations: { pulumi.com/waitFor: condition=Ready }, name: postgres, namespace: postgres }
     spec:
       enablePDB: true
+      enableSuperuserAccess: true
       imageName: ghcr.io/cloudnative-pg/postgresql:18.4-standard-trixie
       instances: 3
       postgresql: { parameters: { work_mem: 8MB } }
@@ -709,6 +1107,7 @@
       encoding: UTF8
       icuLocale: und
       localeCType: C.UTF-8
+      localeCollate: waits-for-its-data
       localeProvider: icu
       name: backend
       owner: backend
@@ -726,6 +1125,7 @@
       encoding: UTF8
       icuLocale: und
       localeCType: C.UTF-8
+      localeCollate: waits-for-its-data
       localeProvider: icu
       name: hydra
       owner: hydra

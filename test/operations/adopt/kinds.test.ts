@@ -17,7 +17,7 @@ const release = "kubernetes:helm.sh/v3:Release";
  */
 const adoptable = [
   // Run again, and find nothing to do.
-  /^command:remote:(Command|CopyToRemote)$/,
+  /^command:(remote|local):(Command|CopyToRemote)$/,
   // Put into the state, or made anew.
   /^random:index\/random(Password|Uuid|Uuid7):|^tls:index\/privateKey:|^pulumi:providers:kubernetes$/,
   // Applied over the objects that exist.

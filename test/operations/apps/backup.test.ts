@@ -3,33 +3,62 @@ import { configSchema } from "../../../config/schema";
 import {
   type AppConfigsContext,
   backupAppConfigs,
-  restoreAppConfig,
   verifyAppConfigs,
 } from "../../../operations/apps/backup";
 import type { Kubectl } from "../../../operations/lib/kubectl";
 import { withFolder } from "../../support/folders";
 import { ownCluster } from "../../support/program";
 import { recordsOf } from "../../../operations/lib/records";
+import { restoreAppConfig } from "../../../operations/apps/restore";
+import { renderBackups } from "../../../components/backup/renderJobs";
+import { dataPlaces } from "../../../stacks/appBackups";
 
 const config = configSchema.parse({
   ...ownCluster,
   ops: { appBackups: { nfs: { server: "nas.lan", path: "/copies" } } },
 });
 
+const backend = {
+  image: "acme/backend:1",
+  uses: ["postgres"],
+  volumes: { "/data": { size: "1Gi" } },
+};
+const own = configSchema.parse({ ...config, apps: { backend } });
+const cronJobs = dataPlaces(own).flatMap(renderBackups);
+
 const deployment = {
   kind: "Deployment",
   metadata: { name: "radarr", uid: "1" },
-  spec: { replicas: 1 },
+  spec: { replicas: 1, syncPolicy: { automated: { selfHeal: true } } },
 };
 
 /** A cluster whose jobs end as told; notes what it was asked. */
-function cluster(outcome: "Complete" | "Failed" = "Complete") {
+function cluster(failing = /^$/) {
   const asked: string[] = [];
   const created: string[] = [];
   const kubectl: Kubectl = (args, input) => {
     asked.push(args.filter((word) => !/^(--namespace|media|--output|json)$/.test(word)).join(" "));
     if (input !== undefined) created.push(input);
     const [verb, kind] = args;
+    const job = created.at(-1) ?? "a backup";
+    const outcome = failing.test(job) ? "Failed" : "Complete";
+    if (kind === "cronjob")
+      return Promise.resolve(
+        JSON.stringify(cronJobs.find(({ metadata }) => metadata.name === args[2])),
+      );
+    if (kind === "pods" && args.includes("--selector")) {
+      const told = {
+        result: job.includes('"safety"') ? "saved" : "restored",
+        time: "2026-01-31T03:00:00Z",
+      };
+      const terminated =
+        outcome === "Failed"
+          ? { exitCode: 1, reason: "Error", message: "noise\nno backup can be read\n" }
+          : { exitCode: 0, message: JSON.stringify(told) };
+      return Promise.resolve(
+        JSON.stringify({ items: [{ status: { containerStatuses: [{ state: { terminated } }] } }] }),
+      );
+    }
     if (verb === "get" && kind === "job") {
       const conditions = [{ type: outcome, status: "True" }];
       return Promise.resolve(JSON.stringify({ ...deployment, status: { conditions } }));
@@ -66,7 +95,7 @@ describe("backup app-configs", () => {
   });
 
   it("goes on with the others when one fails, tells what the job said, and records both", async () => {
-    const { asked, kubectl } = cluster("Failed");
+    const { asked, kubectl } = cluster(/^/);
     await run(kubectl, async (context) => {
       await assert.rejects(
         backupAppConfigs(context, undefined),
@@ -113,19 +142,22 @@ describe("restore app-configs", () => {
       "scale deployment/radarr --replicas=0",
       "scale deployment/radarr --replicas=1",
     ]);
-    const job = asked.findIndex((call) => call === "create --filename -");
+    const job = asked.findIndex((call) => call.startsWith("replace"));
     assert.ok(job > asked.indexOf("scale deployment/radarr --replicas=0"));
     assert.ok(job < asked.indexOf("scale deployment/radarr --replicas=1"));
-    assert.match(created.join(""), /"fetch","home","latest","radarr"/);
+    assert.match(
+      created.join(""),
+      /"TAG","value":"radarr".*"COPY","value":"latest".*"ACTION","value":"restore"/,
+    );
   });
 
   it("starts the app again when the copy is damaged", async () => {
-    const { asked, kubectl } = cluster("Failed");
+    const { asked, kubectl } = cluster(/^/);
     await assert.rejects(
       run(kubectl, (context) =>
         restoreAppConfig({ ...context, app: "radarr", snapshot: "4b1d", confirm: agreed }),
       ),
-      /failed/,
+      /not restored: radarr/,
     );
     assert.equal(
       asked.filter((call) => call.startsWith("scale")).at(-1),
@@ -133,32 +165,65 @@ describe("restore app-configs", () => {
     );
   });
 
-  it("puts database and volume of an own app back, and copies the present database first", async () => {
-    const volumes = { "/data": { size: "1Gi" } };
-    const apps = { backend: { image: "acme/backend:1", uses: ["postgres"], volumes } };
-    const own = configSchema.parse({ ...config, apps });
-    const { asked, created, kubectl } = cluster();
+  it("goes on after a failure, and ends with a table (D10)", () =>
+    run(cluster(/restore-prowlarr/).kubectl, async (context, said) => {
+      await assert.rejects(
+        restoreAppConfig({ ...context, confirm: agreed }),
+        /^Error: not restored: prowlarr$/,
+      );
+      assert.match(
+        said.at(-1) ?? "",
+        /^APP +DATA +BACKUP OF +RESULT\nprowlarr +volume prowlarr +- +FAILED: no backup can be read\n(.* 2026-01-31T03:00:00Z +restored\n){7}$/,
+      );
+    }));
+
+  for (const isSaved of [true, false]) {
+    it(`restores a database whose present state ${isSaved ? "is" : "cannot be"} saved first (D12)`, async () => {
+      const { asked, created, kubectl } = cluster(isSaved ? undefined : /"safety"/);
+      await run(
+        kubectl,
+        (context) => restoreAppConfig({ ...context, app: "backend", confirm: agreed }),
+        own,
+      );
+      assert.equal(
+        asked.filter((call) => call.startsWith("scale deployment/backend apps")).length,
+        2,
+        "it stops once",
+      );
+      assert.deepEqual(
+        created.map((job) => /action":"(\w+)/.exec(job)?.[1]),
+        ["safety", "restore", "restore"],
+      );
+      assert.equal(created[1]?.includes("HAS_SAFETY_COPY"), isSaved);
+    });
+  }
+
+  it("pauses Argo CD for as long as the app is stopped (D15)", async () => {
+    const { asked, kubectl } = cluster();
+    const delivered = { ...config, delivery: { ...config.delivery, by: "argocd" as const } };
     await run(
       kubectl,
-      (context) => restoreAppConfig({ ...context, app: "backend", confirm: agreed }),
-      own,
+      (context) => restoreAppConfig({ ...context, app: "radarr", confirm: agreed }),
+      delivered,
     );
-    const scaled = asked.filter((call) => call.startsWith("scale deployment/backend apps"));
-    assert.equal(scaled.length, 2, "it stops once");
-    assert.equal(created.length, 2);
-    const [job = "", volume = ""] = created;
-    assert.match(volume, /"fetch","home","latest","apps.backend-data"/);
-    const steps = [
-      '"fetch","home","latest","postgres-backend"',
-      "pg_dump",
-      '"save","postgres-backend-before-restore"',
-      "pg_restore --file /scratch/database.sql /scratch/postgres-backend/database.dump",
-      "--single-transaction",
-    ].map((step) => job.indexOf(step));
-    assert.ok(!steps.includes(-1), job);
-    // The last step is the pod's main container, which runs after the others.
-    assert.match(job, /"containers":\[\{"name":"put"/);
-    assert.match(job, /"namespace":"postgres"/);
+    const steps = asked.flatMap((call) => /"automated":[^}]*|--replicas=\d/.exec(call) ?? []);
+    assert.deepEqual(steps, [
+      '"automated":null',
+      "--replicas=0",
+      "--replicas=1",
+      '"automated":{"selfHeal":true',
+    ]);
+  });
+
+  it("stops nothing for a wish that cannot be met", async () => {
+    const { asked, kubectl } = cluster();
+    for (const wish of [{ snapshot: "31-01-2026" }, { snapshot: "yesterday" }, { empty: true }]) {
+      await assert.rejects(
+        run(kubectl, (context) => restoreAppConfig({ ...context, ...wish, confirm: agreed })),
+        /^Error: --(copy|empty)/,
+      );
+    }
+    assert.deepEqual(asked, []);
   });
 
   it("touches nothing without a person's word", async () => {

@@ -91,11 +91,11 @@ describe("secrets rotate", () => {
   it("refuses what it cannot rotate, with the reason, and changes nothing", () =>
     withFakeStack(
       async (fake) => {
-        const names = ["grafanaPasword", "recoveryKey", "cloudflareApiToken", "radarrApiKey"];
+        const names = ["grafanaPasword", "plexClaimToken", "cloudflareApiToken", "radarrApiKey"];
         await assert.rejects(rotate(fake, ["serverToken", ...names]), ({ message }: Error) => {
           const lines = message.split("\n");
           assert.match(lines[0] ?? "", /did you mean `grafanaPassword`/);
-          assert.match(lines[1] ?? "", /^recoveryKey is never rotated: older backups/);
+          assert.match(lines[1] ?? "", /^plexClaimToken is never rotated: lives four minutes/);
           assert.match(lines[2] ?? "", /^cloudflareApiToken is not used by this stack$/);
           assert.match(lines[3] ?? "", /yours: pulumi config set --secret radarrApiKey --stack h/);
           return lines.length === 4;

@@ -113,6 +113,60 @@ spec:
               name: media
       enableServiceLinks: false
       hostname: radarr
+      initContainers:
+        - command:
+            - sh
+            - -c
+            - |-
+              trap 'exit 1' TERM
+              volume=$1 word=$2 shown=-
+              shift 2
+              before=`cat "$word"`
+              for name in lost+found $IGNORED; do set -- "$@" ! -name "$name"; done
+              while :; do
+                said=`cat "$word"`
+                found=`find "$volume" -mindepth 1 -maxdepth 1 "$@" | head -n 1`
+                if [ ! -e "$volume/.restoring" ]; then
+                  [ -z "$found" ] && [ -r "$volume" ] || exit 0
+                  case $said in "$before") ;; "new "*) exit 0 ;; esac
+                fi
+                [ "$said" = "$shown" ] || echo "$WAITS_FOR waits for its data. $said"
+                shown=$said
+                sleep 1
+              done
+            - await-config
+            - /volume
+            - /restorer/word
+          env:
+            - name: WAITS_FOR
+              value: radarr
+          image: docker.io/busybox:1.37.0
+          imagePullPolicy: IfNotPresent
+          name: await-config
+          resources:
+            limits:
+              memory: 32Mi
+            requests:
+              cpu: 10m
+              memory: 8Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+                - ALL
+            readOnlyRootFilesystem: true
+            runAsNonRoot: true
+            runAsUser: 1000
+            seccompProfile:
+              type: RuntimeDefault
+          volumeMounts:
+            - mountPath: /volume
+              name: config
+              readOnly: true
+              subPath: radarr
+            - mountPath: /restorer
+              name: await-config
+              readOnly: true
       securityContext:
         fsGroup: 1000
         fsGroupChangePolicy: OnRootMismatch
@@ -136,3 +190,10 @@ spec:
         - name: media
           persistentVolumeClaim:
             claimName: media-storage
+        - downwardAPI:
+            items:
+              - fieldRef:
+                  apiVersion: v1
+                  fieldPath: metadata.annotations['bramble.dev/await-config']
+                path: word
+          name: await-config

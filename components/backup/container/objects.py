@@ -1,7 +1,7 @@
 """Copies the objects of a cluster to a file, by the token of this pod's ServiceAccount.
 
 Usage: objects.py FOLDER
-         Writes FOLDER/databases/objects.json, where app-configs.sh looks for what it saves.
+         Writes FOLDER/databases/objects.json, where restic.sh looks for what it saves.
 
 Left out is what the cluster makes itself: what has an owner, runs once, or belongs to the cluster's own
 software. The file has the objects as they can be created again, by resource.
@@ -104,8 +104,7 @@ def main(folder):
     objects["endpoints"] = [one for one in endpoints if place(one) not in selecting]
     os.makedirs(f"{folder}/config")
     os.makedirs(f"{folder}/databases")
-    for name in ("excluded", "patterns"):
-        open(f"{folder}/{name}", "w", encoding="utf-8").close()
+    open(f"{folder}/excluded", "w", encoding="utf-8").close()
     with open(f"{folder}/databases/objects.json", "w", encoding="utf-8") as file:
         json.dump(objects, file, indent=1)
     print(f"copied {sum(map(len, objects.values()))} object(s)")

@@ -1,19 +1,19 @@
 import assert from "node:assert/strict";
+import { renderBackups, renderVerify } from "../../../components/backup/renderJobs";
 import {
-  type AppBackupSettings,
-  renderBackup,
   renderConfigMap,
   renderExport,
   renderNetworkPolicy,
-  renderRestore,
   renderServiceAccount,
-  renderVerify,
-  repositoryAt,
-} from "../../../components/ops/renderAppBackups";
+} from "../../../components/backup/renderShared";
+import { repositoryAt } from "../../../components/backup/repository";
+import type { AppBackupSettings } from "../../../components/backup/settings";
+import { wiringSpec } from "../../../components/workload/renderWiring";
+import { backupSchedule } from "../../../config/apps";
 import { configSchema } from "../../../config/schema";
 import { appBackupPlaces } from "../../../stacks/appBackups";
 import { matchesGoldenYaml } from "../../support/golden";
-import { ownCluster } from "../../support/program";
+import { hostRow, ownCluster } from "../../support/program";
 
 const s3 = { endpoint: "https://s3.example.org", bucket: "bramble", prefix: "home" };
 const ssh = {
@@ -35,16 +35,17 @@ function wanted(ops: object, more?: object): AppBackupSettings {
   return settingsFor(ops, more) ?? assert.fail("no copies");
 }
 
+const renderBackup = (settings: AppBackupSettings, index: number) =>
+  renderBackups(settings)[index] ?? assert.fail();
+
 describe("copies of the apps' configurations", () => {
   it("are made by the reviewed objects", () => {
     const settings = wanted({ ssh });
-    const [prowlarr] = settings.copied;
-    assert.ok(prowlarr);
     matchesGoldenYaml("ops/app-backups.yaml", [
       renderServiceAccount(settings),
       renderNetworkPolicy(settings),
       renderBackup(settings, 0),
-      renderRestore(settings, prowlarr, "latest", "restore-prowlarr"),
+      renderVerify(settings),
     ]);
     matchesGoldenYaml("ops/app-backups-export.yaml", renderExport(wanted({ nfs })));
   });
@@ -65,11 +66,9 @@ describe("copies of the apps' configurations", () => {
       [databases, own].flatMap(({ copied }) => copied.map(({ tag }) => tag)),
       ["postgres-notes", "apps.notes-data", "apps.notes-shared"],
     );
-    const [data] = own.copied;
-    assert.ok(data);
     matchesGoldenYaml("ops/app-backups-own.yaml", [
       renderBackup(own, 0),
-      renderRestore(own, data, "latest", "restore-notes-data"),
+      renderBackup(databases, 0),
     ]);
     const shared = JSON.stringify(renderBackup(own, 1));
     assert.match(shared, /"runAsUser":999,.*"podAffinity":/);
@@ -111,12 +110,79 @@ describe("copies of the apps' configurations", () => {
       const mounted = spec.volumes.find(({ name }) => name === "secrets")?.secret;
       return mounted !== undefined && "items" in mounted ? mounted.items : undefined;
     };
-    assert.deepEqual(itemsOf(1), [{ key: "password", path: "password" }]);
     assert.deepEqual(itemsOf(3), [
       { key: "password-3", path: "password" },
-      { key: "password-2", path: "former-2" },
-      { key: "password", path: "former-1" },
+      { key: "former", path: "former" },
     ]);
+  });
+
+  it("stay on the survivor of two hosts (D12)", () => {
+    const { repository, isOnHost } = wanted(
+      {},
+      { hosts: [hostRow(1, "server"), hostRow(2, "agent", { state: "gone" })] },
+    );
+    assert.match(repository.ssh?.config ?? "", /HostName 10\.69\.1\.11\n/);
+    assert.deepEqual(
+      [repository.mirror, isOnHost, wanted({ ssh }).isOnHost],
+      [undefined, true, false],
+    );
+  });
+
+  it("address an S3 bucket as the stack file says (D15)", () => {
+    const lookup = (pathStyle: boolean) =>
+      wanted({ s3: { ...s3, pathStyle } }).repository.environment["BUCKET_LOOKUP"];
+    assert.deepEqual([lookup(true), lookup(false)], ["path", "dns"]);
+  });
+
+  it("follow an app's own schedule, and keep the names of a renamed app", () => {
+    const row = {
+      image: "acme/notes:1",
+      volumes: { "/data": { size: "1Gi" } },
+      uses: ["postgres"],
+    };
+    const apps = {
+      diary: { ...row, formerly: "notes", backupSchedule: "hourly" },
+      wiki: { ...row, backupSchedule: "15 */6 * * *" },
+    };
+    const jobs = appBackupPlaces(
+      configSchema.parse({ ...ownCluster, media: { enabled: false }, apps }),
+    ).flatMap(({ settings }) => renderBackups(settings));
+    assert.deepEqual(
+      jobs.map(({ metadata, spec }) => `${metadata.name} ${spec.schedule}`),
+      [
+        "backup-notes 0 * * * *",
+        "backup-wiki 15 */6 * * *",
+        "backup-notes-data 10 * * * *",
+        "backup-wiki-data 15 */6 * * *",
+      ],
+    );
+    for (const wrong of [
+      "*/5 * * * *",
+      "60 * * * *",
+      "0 24 * * *",
+      "0 9-3 * * *",
+      "0 3 * * 0",
+      "weekly",
+    ])
+      assert.equal(backupSchedule.safeParse(wrong).success, false, wrong);
+  });
+
+  it("are of the folder that an adopted app really has, and the wiring leaves it alone (D8)", () => {
+    const adoptedSettings = { claim: "configs", folder: "qbit", labels: { app: "qbit" } };
+    const media = {
+      adopted: { qbittorrent: ["Deployment"] },
+      apps: { qbittorrent: { adoptedSettings } },
+    };
+    const job = renderBackups(wanted({ s3 }, { media })).find(
+      ({ metadata }) => metadata.name === "backup-qbittorrent",
+    );
+    assert.match(
+      JSON.stringify(job),
+      /"subPath":"qbit".*"claimName":"configs".*"matchLabels":\{"app":"qbit"\}/,
+    );
+    const wiring = JSON.stringify(wiringSpec(configSchema.parse({ ...ownCluster, media }).media));
+    assert.match(wiring, /sabnzbd/);
+    assert.doesNotMatch(wiring, /qbittorrent/);
   });
 
   it("are made beside the app, since locks in shared memory end at the node", () => {
@@ -144,7 +210,7 @@ describe("copies of the apps' configurations", () => {
     );
     assert.match(text, /"RESTIC_PASSWORD_FILE","value":"\/secrets\/password"/);
     assert.doesNotMatch(text, /"(RESTIC_PASSWORD|AWS_[A-Z_]*KEY[A-Z_]*)","value":/);
-    assert.doesNotMatch(JSON.stringify(renderConfigMap(settings)), /PRIVATE KEY/);
+    assert.doesNotMatch(JSON.stringify(renderConfigMap(settings, "home")), /PRIVATE KEY/);
   });
 
   it("may call the store and nothing else", () => {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { type Destination, renderDestination } from "../../../components/k3s/destination";
+import { type Destination, renderDestination } from "../../../components/backup/destination";
 
 const render = (destination: Destination) =>
   renderDestination({ destination, cluster: "home", retention: 7 });

@@ -4,7 +4,7 @@ import { pods } from "../../catalogue/network";
 import { createGuard } from "../namespace/createGuard";
 import type { GuardSettings } from "../namespace/renderGuard";
 import { createNamespace } from "../platform/namespace";
-import { sharedName } from "./renderAppBackups";
+import { sharedName } from "./settings";
 
 /**
  * Creates the namespace of the job that backs up all objects of the cluster, and lets that job read

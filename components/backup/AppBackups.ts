@@ -1,0 +1,193 @@
+import { CronJob } from "@pulumi/kubernetes/batch/v1/cronJob";
+import { ConfigMap } from "@pulumi/kubernetes/core/v1/configMap";
+import { PersistentVolume } from "@pulumi/kubernetes/core/v1/persistentVolume";
+import { PersistentVolumeClaim } from "@pulumi/kubernetes/core/v1/persistentVolumeClaim";
+import { Secret } from "@pulumi/kubernetes/core/v1/secret";
+import { ServiceAccount } from "@pulumi/kubernetes/core/v1/serviceAccount";
+import { NetworkPolicy } from "@pulumi/kubernetes/networking/v1/networkPolicy";
+import * as pulumi from "@pulumi/pulumi";
+import { RandomPassword } from "@pulumi/random/randomPassword";
+import { type KubectlPlace, volumesCommand } from "../namespace/keepVolumes";
+import type { GuardSettings } from "../namespace/renderGuard";
+import type { Keyring } from "./Keyring";
+import { renderBackups, renderVerify } from "./renderJobs";
+import {
+  renderConfigMap,
+  renderExport,
+  renderNetworkPolicy,
+  renderServiceAccount,
+} from "./renderShared";
+import { passwordKey, secretKeys } from "./repository";
+import { Restorer } from "./Restorer";
+import { type AppBackupSettings, type CopiedVolume, sharedName } from "./settings";
+import { pods } from "../../catalogue/network";
+import { inheritOptions } from "../options";
+
+export interface AppBackupsArgs {
+  /** What to back up, by namespace, with a prefix for names. If empty, only the password is created. */
+  readonly places: readonly { readonly prefix: string; readonly settings: AppBackupSettings }[];
+  /** Generation of the password. Increase by one to rotate it. */
+  readonly generation: number;
+  readonly keyring: Keyring;
+  /** Namespace of the {@link Restorer}. */
+  readonly restorer: string;
+  readonly guards: GuardSettings;
+  readonly kubectl: KubectlPlace;
+  /** Credentials for the backup destination. Those that it does not need are unset. */
+  readonly credentials: {
+    readonly s3AccessKey: pulumi.Output<string> | undefined;
+    readonly s3SecretKey: pulumi.Output<string> | undefined;
+    readonly sshKey: pulumi.Output<string> | undefined;
+  };
+}
+
+/** ssh rejects a key file without a trailing newline. */
+const asFile = (text: string): string => `${text.trimEnd()}\n`;
+
+/**
+ * Encrypted backups of the apps' volumes and databases, a weekly restore test, and the restorer.
+ *
+ * The password is created in any case, so that old backups can still be opened if the feature is
+ * turned off and on again. Previous passwords are kept too, because the repository may still use
+ * one of them.
+ */
+export class AppBackups extends pulumi.ComponentResource {
+  /** Password of the restic repository; secret. */
+  readonly password: pulumi.Output<string>;
+  /** The last resource of each namespace. */
+  readonly ready: pulumi.Resource[] = [];
+  private readonly passwords: Readonly<Record<string, pulumi.Output<string>>>;
+  private readonly restorer: Restorer | undefined;
+
+  constructor(
+    name: string,
+    private readonly args: AppBackupsArgs,
+    private readonly options: pulumi.ResourceOptions,
+  ) {
+    // No resource options here: the password is made before there is a cluster.
+    super("bramble:ops:AppBackups", name);
+    const { places, generation, keyring, guards } = args;
+    const generated = Array.from({ length: generation }, (_, index) => {
+      const key = passwordKey(generation - index);
+      const { result } = new RandomPassword(
+        `${name}-${key}`,
+        { length: 48, special: false },
+        { parent: this },
+      );
+      return [key, pulumi.secret(result)] as const;
+    });
+    const key = keyring.keep(
+      "appBackupPassword",
+      String(generation),
+      ...generated.map(([, value]) => value),
+    );
+    this.password = key.value;
+    this.passwords = {
+      // `bramble cluster adopt` finds them here.
+      ...Object.fromEntries(generated),
+      [passwordKey(generation)]: key.value,
+      // With those of the state, in case a rotation has not reached this stack file.
+      [secretKeys.formerPasswords]: pulumi
+        .all([key.former, pulumi.all(generated.slice(1).map(([, value]) => value))])
+        .apply((lists) => asFile([...new Set(lists.flat())].join("\n"))),
+    };
+    const served = places
+      .map(({ settings }) => settings.namespace)
+      .filter((one) => one !== pods.objectBackups.namespace);
+    const restorer = { namespace: args.restorer, served, isFirst: keyring.isNew, guards };
+    this.restorer =
+      served.length > 0 ? new Restorer(restorer, inheritOptions(this, options)) : undefined;
+    this.registerOutputs({});
+  }
+
+  /** The volumes of a namespace that are backed up, and need a gate. */
+  volumesIn(namespace: string): CopiedVolume[] {
+    return this.placeOf(namespace)?.settings.copied.filter((one) => "claim" in one) ?? [];
+  }
+
+  private placeOf(namespace: string) {
+    return this.args.places.find(({ settings }) => settings.namespace === namespace);
+  }
+
+  /**
+   * Creates the backup jobs of a namespace, if it has any.
+   *
+   * @param home what creates the namespace.
+   * @returns what its apps must depend on: they do not start without it.
+   */
+  protect(namespace: string, home: readonly pulumi.Resource[]): pulumi.Resource[] {
+    const place = this.placeOf(namespace);
+    if (place === undefined) return [];
+    const { prefix, settings } = place;
+    const after = (resources: readonly pulumi.Resource[]) =>
+      inheritOptions(this, this.options, resources);
+    const stringData = { ...this.passwords, ...secretData(this.args.credentials) };
+    const options = after(home);
+    const exported = renderExport(settings);
+    const { metadata } = renderServiceAccount(settings);
+    const name = `${prefix}${sharedName}`;
+
+    const needs: pulumi.Resource[] = [
+      new ServiceAccount(name, renderServiceAccount(settings), options),
+      new ConfigMap(name, renderConfigMap(settings, pulumi.getStack()), options),
+      new Secret(name, { metadata, stringData }, options),
+    ];
+    // The policies of these namespaces include their backups.
+    const guarded: readonly string[] = [
+      pods.databaseBackups.namespace,
+      pods.objectBackups.namespace,
+      pods.valkeyBackups.namespace,
+    ];
+    if (!guarded.includes(settings.namespace)) {
+      needs.push(new NetworkPolicy(name, renderNetworkPolicy(settings), options));
+    }
+    if (exported !== undefined) {
+      const volume = new PersistentVolume(name, exported.volume, options);
+      // Finished Jobs hold the claim, which must be replaced for another volume.
+      const released = volumesCommand(
+        `${name}-release`,
+        {
+          namespace,
+          kubectl: this.args.kubectl,
+          create: "release",
+          revision: exported.volume.metadata.name,
+        },
+        { parent: this, dependsOn: [...home] },
+      );
+      needs.push(new PersistentVolumeClaim(name, exported.claim, after([volume, released])));
+    }
+    const jobs = renderBackups(settings).map(
+      (job) => new CronJob(`${prefix}${job.metadata.name}`, job, after(needs)),
+    );
+    const restorer =
+      this.restorer && namespace !== pods.objectBackups.namespace
+        ? [this.restorer.deployment, this.restorer.serve(namespace, options)]
+        : [];
+    const verify = renderVerify(settings);
+    const last = new CronJob(
+      `${prefix}${verify.metadata.name}`,
+      verify,
+      after([...jobs, ...restorer]),
+    );
+    this.ready.push(last);
+    return [last];
+  }
+}
+
+/** What an app needs of the backups. */
+export type Backups = Pick<AppBackups, "volumesIn" | "protect">;
+
+function secretData({
+  s3AccessKey,
+  s3SecretKey,
+  sshKey,
+}: AppBackupsArgs["credentials"]): Record<string, pulumi.Output<string>> {
+  const all = {
+    [secretKeys.s3AccessKey]: s3AccessKey,
+    [secretKeys.s3SecretKey]: s3SecretKey,
+    [secretKeys.sshKey]: sshKey?.apply(asFile),
+  };
+  return Object.fromEntries(
+    Object.entries(all).flatMap(([key, value]) => (value === undefined ? [] : [[key, value]])),
+  );
+}

@@ -1,0 +1,141 @@
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { Deployment } from "@pulumi/kubernetes/apps/v1/deployment";
+import { ConfigMap, ServiceAccount } from "@pulumi/kubernetes/core/v1";
+import { NetworkPolicy } from "@pulumi/kubernetes/networking/v1/networkPolicy";
+import { Role, RoleBinding } from "@pulumi/kubernetes/rbac/v1";
+import {
+  ComponentResource,
+  mergeOptions,
+  type Resource,
+  type ResourceOptions,
+} from "@pulumi/pulumi";
+import { imageReference, images } from "../../catalogue/images";
+import {
+  appMetadata,
+  type AppSpec,
+  renderConfigMap,
+  renderDeployment,
+  renderServiceAccount,
+  selectorLabels,
+} from "../app/renderApp";
+import { renderPolicies, type GuardSettings } from "../namespace/renderGuard";
+import { inheritOptions } from "../options";
+import { createNamespace } from "../platform/namespace";
+import { leastPrivilege } from "../podSecurity";
+import { ledgerName } from "./restorer/objects.ts";
+import type { rbac } from "@pulumi/kubernetes/types/input";
+
+interface RestorerArgs {
+  /** Its own namespace. */
+  readonly namespace: string;
+  /** Those with backups of volumes or databases. */
+  readonly served: readonly string[];
+  /** See `Ledger`. */
+  readonly isFirst: boolean;
+  readonly guards: GuardSettings;
+}
+
+const name = "restorer";
+
+function specOf({ namespace, served }: RestorerArgs): AppSpec {
+  const folder = join(__dirname, name);
+  const sources = readdirSync(folder).map(
+    (file) => [`/${name}/${file}`, readFileSync(join(folder, file), "utf8")] as const,
+  );
+  return {
+    name,
+    namespace,
+    partOf: name,
+    component: "backup",
+    description: "Fills volumes and databases that have lost their data",
+    image: imageReference(images.node),
+    command: ["node", `/${name}/main.ts`, namespace, ...served],
+    files: { ...Object.fromEntries(sources), [`/${name}/package.json`]: '{ "type": "module" }\n' },
+    requests: { cpu: "10m", memory: "64Mi" },
+    limits: { memory: "256Mi" },
+    user: 65534,
+    security: leastPrivilege,
+    exclusive: false,
+    pod: { automountServiceAccountToken: true },
+    // What needs it waits for it.
+    awaitReady: false,
+  };
+}
+
+const read = ["list", "watch"];
+
+/**
+ * The one pod that knows whether a volume is new or has lost its data, see restorer/reconcile.ts. An
+ * init container of the app could not restore: it would tie each start to an NFS destination, and
+ * open the app's network policy towards the backups.
+ */
+export class Restorer extends ComponentResource {
+  private readonly app: AppSpec;
+  readonly deployment: Resource;
+
+  constructor(args: RestorerArgs, opts: ResourceOptions) {
+    super("bramble:backup:Restorer", name, {}, { parent: opts.parent });
+    const { namespace, isFirst, guards } = args;
+    const app = (this.app = specOf(args));
+    const options = inheritOptions(this, opts, [
+      createNamespace(namespace, "restricted", inheritOptions(this, opts)),
+    ]);
+    const from = { name, namespace, labels: selectorLabels(app) };
+    const flows = [{ from, to: "apiServer", ports: [], why: "objects of the cluster" }] as const;
+    const policies = guards.network ? renderPolicies(app, { ...guards.network, flows }) : [];
+    const ledger = {
+      metadata: { ...appMetadata(app), name: ledgerName },
+      data: { first: String(isFirst) },
+    };
+    const dependsOn = [
+      ...policies.map((one) => new NetworkPolicy(one.metadata.name, one, options)),
+      new ServiceAccount(name, renderServiceAccount(app), options),
+      new ConfigMap(name, renderConfigMap(app), options),
+      new ConfigMap(ledgerName, ledger, { ...options, ignoreChanges: ["data.first"] }),
+      this.grant(namespace, options, [
+        { apiGroups: [""], resources: ["configmaps"], verbs: read },
+        {
+          apiGroups: [""],
+          resources: ["configmaps"],
+          resourceNames: [ledgerName],
+          verbs: ["patch"],
+        },
+      ]),
+    ];
+    this.deployment = new Deployment(
+      name,
+      renderDeployment(app),
+      mergeOptions(options, { dependsOn }),
+    );
+    this.registerOutputs();
+  }
+
+  /** Lets it work in a namespace. */
+  serve(namespace: string, options: ResourceOptions): Resource {
+    return this.grant(namespace, options, [
+      { apiGroups: [""], resources: ["pods"], verbs: [...read, "patch"] },
+      { apiGroups: [""], resources: ["pods/log"], verbs: ["get"] },
+      { apiGroups: ["batch"], resources: ["jobs"], verbs: [...read, "create", "delete"] },
+      { apiGroups: ["batch"], resources: ["cronjobs"], verbs: read },
+      { apiGroups: ["batch"], resources: ["cronjobs/status"], verbs: ["patch"] },
+      { apiGroups: ["postgresql.cnpg.io"], resources: ["databases"], verbs: [...read, "patch"] },
+    ]);
+  }
+
+  private grant(
+    namespace: string,
+    options: ResourceOptions,
+    rules: rbac.v1.PolicyRule[],
+  ): Resource {
+    const metadata = { ...appMetadata(this.app), namespace };
+    const role = new Role(`${namespace}-${name}`, { metadata, rules }, options);
+    const roleRef = { apiGroup: "rbac.authorization.k8s.io", kind: "Role", name };
+    const subjects = [{ kind: "ServiceAccount", name, namespace: this.app.namespace }];
+    return new RoleBinding(
+      `${namespace}-${name}`,
+      { metadata, roleRef, subjects },
+      { ...options, dependsOn: [role] },
+    );
+  }
+}

@@ -1,0 +1,103 @@
+# shellcheck shell=dash
+# shellcheck disable=SC2154 # common.sh and repository.sh assign the rest
+# Sourced: choosing a backup and downloading it.
+
+# Lists the backups to try in the file `chosen`, the best first. Usage: choose TAG latest|DAY|TIME|ID
+choose() {
+  jq -r --arg tag "$1" --arg copy "$2" '.[] | select(
+      if $copy == "latest" then .tag == $tag
+      elif $copy | contains("-") then .tag == $tag and .time[:$copy | length] <= $copy
+      else (.tag == $tag or .tag == $tag + "-before-restore") and (.id | startswith($copy)) end)
+    | "\(.id) \(.time) \(.format) \(.whole) \(.kilobytes) \(.password) \(.root) \(.repository)"' "$work/copies" >"$work/chosen" ||
+    fail "the list of backups cannot be read"
+  [ -s "$work/chosen" ]
+}
+
+# Reads a line of `chosen`, and makes its repository the one in use.
+# shellcheck disable=SC2034 # restic reads them
+next_copy() {
+  read -r id time written whole kilobytes RESTIC_PASSWORD_FILE root RESTIC_REPOSITORY || return
+  [ "$written" -le "$format" ] ||
+    fail "the backup of $time has format $written, and this Bramble reads up to $format: update Bramble"
+}
+
+# Kilobytes that can be written in a folder, leaving 5 % of its disk or 1 GiB.
+room_in() { df -Pk "$1" | awk 'END {spare = ($(NF-3) + $(NF-2)) / 20; printf "%.0f\n", $(NF-2) - (spare < 1048576 ? spare : 1048576)}'; }
+
+# Usage: fits KILOBYTES
+fits() {
+  local measured
+  if [ "$kilobytes" = 0 ]; then
+    kilobytes=$(run --no-lock --json stats "$id" | jq '.total_size / 1024 + 2 * .total_file_count | ceil')
+  fi
+  # If its size cannot be read, neither can the backup, and the download says so.
+  [ "${kilobytes:=0}" -gt "$1" ] || return 0
+  # Sparse files and hard links need less than their sizes.
+  measured=$(run --no-lock dump "$id" "$root/databases/.bramble-kilobytes" 2>/dev/null) && [ "$measured" -le "$1" ]
+}
+
+no_room() { fail "not enough space: the backup of $time needs $((kilobytes / 1024 + 1)) MiB, and $(($(room_in "$1") / 1024)) MiB are free; no changes made"; }
+
+# restic checks each block against its hash. Usage: download FOLDER OPTION...
+download() {
+  remove "$1" && mkdir -p "$1" || return
+  run --quiet --no-lock restore "$id:$root" --sparse --exclude-xattr 'security.*' --exclude-xattr 'trusted.*' --target "$@" &&
+    mkdir -p "$1/config" "$1/databases"
+}
+
+# A database that was damaged when it was saved comes from the newest backup that has it whole.
+replace_damaged() {
+  local name wanted="$time"
+  [ -e "$1/databases/.bramble-damaged" ] || return 0
+  while IFS= read -r name; do
+    (
+      choose "$TAG" "$wanted"
+      while next_copy <&6; do
+        run --no-lock dump "$id" "$root/databases/$name" >"$1/whole" 2>/dev/null || continue
+        cat "$1/whole" >"$1/config/$name" && rm -f "$1/config/$name-wal" "$1/config/$name-shm" "$1/config/$name-journal" || exit
+        note "$name was damaged, and comes from the backup of $time"
+        exit 0
+      done 6<"$work/chosen"
+      note "$name is damaged in every backup"
+    ) || return
+  done <"$1/databases/.bramble-damaged"
+}
+
+# The copies of SQLite databases take the places of the originals.
+assemble() {
+  replace_damaged "$1" && rm -f "$1"/databases/.bramble-* || return
+  # shellcheck disable=SC2016 # the inner shell expands them
+  (cd "$1/databases" && find . -type f -exec sh -ec 'for f; do
+    mkdir -p "../config/${f%/*}"
+    rm -f "../config/$f-wal" "../config/$f-shm" "../config/$f-journal"
+    mv -f "$f" "../config/$f"
+  done' sh {} +)
+}
+
+# Downloads the first of `chosen` that can be read. Usage: fetch FOLDER WHEN_SHORT_OF_ROOM
+fetch() {
+  local unread="" tried=0
+  cp "$work/chosen" "$work/trying"
+  # shellcheck disable=SC2094 # it is only read
+  while next_copy <&5; do
+    remove "$1"
+    mkdir -p "$1"
+    fits "$(room_in "$1")" || "$2" "$1"
+    if download "$1" && assemble "$1"; then
+      [ "${unread:-$time}" = "$time" ] || note "the newer backup of $unread is damaged"
+      [ "$whole" = true ] || note "this backup lacks files that could not be read"
+      [ ! -s "$work/problems" ] || note "$(problems)"
+      return 0
+    fi
+    [ "$(room_in "$1")" -gt 0 ] || fail "the disk ran full while the backup of $time was downloaded"
+    # Only damage is a reason to take an older backup; a lost connection or a local error is none.
+    if [ "$(grep -c " $time " "$work/trying")" -le $((tried += 1)) ]; then
+      if is_readable || ! read_snapshots "$RESTIC_PASSWORD_FILE"; then fail "the backup of $time could not be downloaded"; fi
+      tried=0
+    fi
+    unread=${unread:-$time}
+  done 5<"$work/trying"
+  fail "no backup can be read"
+}
+
+is_readable() { run --no-lock dump "$id" / >/dev/null; }

@@ -1,0 +1,133 @@
+#!/bin/sh
+# shellcheck shell=dash source-path=SCRIPTDIR
+# The step of a backup job that talks to PostgreSQL; see restic.sh for ACTION. It is the superuser:
+# an app's role can neither read past forced row-level security nor create most extensions.
+# A dump is loaded under another name and then renamed, so DATABASE exists only with all its data.
+. "$(dirname "$0")/common.sh"
+
+# No app has an underscore in its name.
+target=${DATABASE:-trial}_restoring
+aside=${DATABASE:-}_before_$(date +%Y%m%d%H%M%S)
+
+# Runs the SQL on standard input. Usage: sql [DATABASE]
+sql() {
+  psql --no-psqlrc --quiet --no-align --tuples-only --set ON_ERROR_STOP=1 --set "name=${DATABASE:-}" \
+    --set "target=$target" --set "aside=$aside" --dbname "${1:-postgres}"
+}
+
+# Usage: await SQL PROBLEM
+await() {
+  local seconds=0
+  until [ "$(say "$1" | sql 2>"$work/error")" = 1 ]; do
+    [ $((seconds += 1)) -lt 90 ] || fail "$2 $(head -n 1 "$work/error")"
+    sleep 1
+  done
+}
+
+exists() {
+  say "SELECT 1 FROM pg_database WHERE datname = :'name'" | sql >"$work/found" || fail "PostgreSQL does not answer"
+  [ -s "$work/found" ]
+}
+
+drop_target() { say 'SET client_min_messages = warning; DROP DATABASE IF EXISTS :"target" WITH (FORCE)' | sql; }
+
+# With the locale of `unicode` in renderPostgres.ts. Only the superuser can connect yet.
+create_target() {
+  drop_target && sql <<'END'
+CREATE DATABASE :"target" TEMPLATE template0 ENCODING 'UTF8' LOCALE_PROVIDER icu ICU_LOCALE 'und'
+  LC_CTYPE 'C.UTF-8' CONNECTION LIMIT 0
+END
+}
+
+dump() {
+  exists || fail "not saved: the database waits for its data"
+  mkdir -p "$config"
+  # Uncompressed, because restic compresses, and only stores what changed.
+  pg_dump --format custom --compress 0 --file "$config/database.dump" --dbname "$DATABASE"
+  # What a dump lacks on a new server: the roles that it names, and the settings of the database.
+  sql >"$config/roles.sql" <<'END'
+SELECT DISTINCT format('SELECT %L WHERE NOT EXISTS (SELECT FROM pg_roles WHERE rolname = %L) \gexec',
+  format('CREATE ROLE %I', rolname), rolname)
+FROM pg_shdepend JOIN pg_roles ON pg_roles.oid = refobjid JOIN pg_database ON pg_database.oid = dbid
+WHERE datname = :'name'
+END
+  sql >"$config/settings.sql" <<'END'
+SELECT format('BEGIN READ WRITE; SELECT set_config(%1$L, %2$L, true); ALTER DATABASE :"target" SET %1$I FROM CURRENT; COMMIT;',
+  split_part(setting, '=', 1), substr(setting, strpos(setting, '=') + 1))
+FROM pg_db_role_setting JOIN pg_database ON pg_database.oid = setdatabase, unnest(setconfig) AS setting
+WHERE datname = :'name' AND setrole = 0
+END
+  : >"$backup/excluded"
+}
+
+# Usage: load FOLDER
+load() {
+  local free needed
+  # Tables, their indexes, and the log.
+  needed=$((3 * $(wc -c <"$1/database.dump") / 1024))
+  free=$(say "CREATE TEMP TABLE disk (line text); COPY disk FROM PROGRAM 'stat -f -c \"%a * %S / 1024\" .'; TABLE disk" | sql) || return
+  # shellcheck disable=SC2004 # an expression
+  [ $(($free)) -gt "$needed" ] ||
+    fail "not enough space: the database needs $((needed / 1024 + 1)) MiB, and PostgreSQL has $(($free / 1024)) MiB free; no changes made"
+  create_target || return
+  [ ! -e "$1/roles.sql" ] || sql <"$1/roles.sql" || return
+  pg_restore --exit-on-error --dbname "$target" "$1/database.dump" 2>"$work/error" ||
+    fail "the dump cannot be loaded: $(head -n 1 "$work/error")"
+  [ ! -e "$1/settings.sql" ] || sql "$target" <"$1/settings.sql" >/dev/null
+}
+
+swap() {
+  local replaces=false
+  if exists; then replaces=true; fi
+  sql >/dev/null <<END
+BEGIN;
+\if $replaces
+SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = :'name';
+ALTER DATABASE :"name" RENAME TO :"aside";
+\endif
+ALTER DATABASE :"target" OWNER TO :"name";
+ALTER DATABASE :"target" CONNECTION LIMIT -1;
+ALTER DATABASE :"target" RENAME TO :"name";
+COMMIT;
+END
+  [ "$replaces" = true ] || return 0
+  if [ -n "${HAS_SAFETY_COPY:-}" ]; then
+    say 'DROP DATABASE :"aside" WITH (FORCE)' | sql
+  else
+    say "{\"notes\":[\"what was there is the database $aside: drop it when all is well\"]}" >"$result_file"
+  fi
+}
+
+verify() {
+  local tag
+  for tag in $TAGS; do
+    [ -d "$backup/$tag" ] || continue
+    if (load "$backup/$tag/config") 2>"$work/problem"; then
+      say "$tag: $(say 'SELECT count(*) FROM pg_stat_user_tables' | sql "$target") table(s) loaded into a scratch database"
+    else
+      say "$tag: $(tail -n 1 "$work/problem")" >>"$backup/problems"
+    fi
+  done
+  [ ! -s "$backup/problems" ] || fail "$(cat "$backup/problems")"
+}
+
+# A new pod's address gets into the network policies of the server a moment after it starts.
+await "SELECT 1" "PostgreSQL does not answer:"
+case $ACTION in
+  save | safety)
+    dump
+    exit
+    ;;
+  fill | create) if exists; then say '{"result":"unchanged"}' >"$result_file" && exit; fi ;;
+  restore) [ -d "$backup/fetched" ] || exit 0 ;;
+esac
+trap drop_target EXIT
+[ "$ACTION" = verify ] ||
+  await "SELECT 1 FROM pg_roles WHERE rolname = :'name'" "the role $DATABASE does not exist: run pulumi up"
+case $ACTION in
+  verify) verify ;;
+  create | empty) create_target ;;
+  fill | restore) load "$backup/fetched/config" ;;
+  *) fail "unknown action '$ACTION': run pulumi up" ;;
+esac
+[ "$ACTION" = verify ] || swap

@@ -1,0 +1,257 @@
+#!/bin/sh
+# shellcheck shell=dash source-path=SCRIPTDIR
+# The step of a backup job that has the keys. It runs in restic's image. ACTION is one of:
+#   save      saves what the step before has prepared, as TAG
+#   safety    the same before a restore: one repository is enough, and it never counts as the newest
+#   fill      brings the newest backup back, unless the volume has its data
+#   restore   brings the backup COPY back: latest, a day, a time or an ID
+#   create    tells whether the volume is empty, without the destination
+#   empty     saves the volume and empties it
+#   settle    puts files in place that volume-archive.sh has unpacked
+#   list      prints the time of the newest backup of each tag
+#   sync      gives each repository the present password, and the backups that only the other has
+#   verify    restores the newest backup of each of TAGS for a trial; with KEEP, prunes first
+. "$(dirname "$0")/common.sh"
+. "$(dirname "$0")/repository.sh"
+. "$(dirname "$0")/volume.sh"
+. "$(dirname "$0")/fetch.sh"
+
+# An NFS export is shared by jobs of different users with one group.
+umask 007
+: >"$work/notes"
+
+note() { say "$*" | tee -a "$work/notes"; }
+
+# Usage: finish RESULT [TIME]
+finish() {
+  jq -cn --arg result "$1" --arg time "${2:-}" --rawfile notes "$work/notes" \
+    '{$result, $time, notes: [$notes | split("\n")[:-1][:8][] | .[:400]]}' >"$result_file"
+  [ "$1" != failed ] || exit 1
+  exit 0
+}
+
+# What a restore changes first and last.
+restores() { find "$config" -maxdepth 1 \( -name .restoring -o -name '.before-restore-*' \) | sort; }
+
+# Usage: save_to TAG OPTION...
+save_to() {
+  local tag="$1" code=0 made
+  shift
+  prepare || return
+  write --quiet --json backup --host "$CLUSTER" --group-by host,tags --time "$now" \
+    --tag "$tag,format=$format,stack=$STACK" "$@" "$config" "$backup/databases" >"$work/summary" || code=$?
+  made=$(jq -Rr 'fromjson? | .snapshot_id // empty' "$work/summary")
+  if [ "$code" = 0 ] && [ "$(restores)" = "$before" ]; then
+    saved=$made
+  elif [ -n "$made" ]; then
+    patiently --quiet tag --add incomplete "$made"
+    problem "the backup is incomplete: files could not be read, or a restore began"
+    return 1
+  else
+    problem "the backup failed"
+    return 1
+  fi
+}
+
+# The same time in both repositories tells that two snapshots are one backup. Usage: save_as TAG OPTION...
+save_as() {
+  saved="" now=$(date '+%F %T')
+  mkdir -p "$backup/databases"
+  each save_to "$@"
+}
+
+save() {
+  before=$(restores)
+  [ ! -e "$stage" ] || fail "not saved: the volume waits for its data"
+  survey
+  # The step before writes this file last, and not for an empty volume.
+  if [ ! -e "$backup/excluded" ]; then
+    ! choose "$TAG" latest || fail "not saved: the volume is empty although it has backups; restart the app to get its data back"
+    # Under a tag of its own: no volume is ever filled from it.
+    if ! save_as "$TAG-empty" || [ -s "$work/problems" ]; then fail "$(problems)"; fi
+    finish empty
+  fi
+  [ ! -e "$backup/databases/.bramble-damaged" ] ||
+    while IFS= read -r name; do note "$name is damaged, and was saved as it is"; done <"$backup/databases/.bramble-damaged"
+  printf '%s\n' .restoring '.before-restore-*' lost+found "${EXCLUDED:-}" | awk -v root="$config/" 'NF {print root $0}' >"$work/patterns"
+  if save_as "$TAG" --exclude-caches --exclude-file "$backup/excluded" --exclude-file "$work/patterns" &&
+    each catch_up "$TAG" && [ ! -s "$work/problems" ]; then
+    finish saved "${now% *}T${now#* }Z"
+  fi
+  [ -n "$saved" ] || fail "$(problems)"
+  note "saved, but not everywhere: $(problems)"
+  finish failed "${now% *}T${now#* }Z"
+}
+
+# Saves everything as it is, and leaves the ID in `saved`.
+safety_copy() {
+  before=$(restores) lock_minutes=0
+  save_as "$TAG-before-restore" --exclude "$stage" || [ -n "$saved" ] || fail "what is there cannot be saved first: $(problems); no changes made"
+  note "what was there is the backup $(say "$saved" | cut -c 1-8)"
+}
+
+# Deletes the volume's files once a safety copy of them has been read back.
+give_up_files() {
+  safety_copy
+  survey
+  { choose "$TAG" "$saved" && next_copy <"$work/chosen" && is_readable; } || fail "the safety copy cannot be read; no changes made"
+  clear_volume "$saved"
+}
+
+# For a disk that cannot hold the volume twice.
+make_room() {
+  { has_files && fits $(($(room_in "$1") + $(du -sk "$config" | cut -f 1))); } || no_room "$1"
+  is_readable || fail "the backup of $time cannot be read; no changes made"
+  (give_up_files)
+}
+
+# Usage: put_back WHEN_SHORT_OF_ROOM
+put_back() {
+  if [ "$KIND" = volume ]; then
+    trap settle EXIT
+    fetch "$stage/fetched" "$1"
+    commit
+  else
+    fetch "$backup/fetched" no_room
+  fi
+}
+
+# Ends what an interrupted restore has left.
+recover() {
+  [ "$KIND" = volume ] || return 0
+  settle
+  [ -e "$stage/cleared" ] || return 0
+  survey
+  choose "$TAG" "$(cat "$stage/cleared")" || fail "an interrupted restore needs its safety copy: $(problems)"
+  clear_volume "$(cat "$stage/cleared")"
+  put_back no_room
+}
+
+no_backup() {
+  [ ! -s "$work/problems" ] || fail "$(problems)"
+  fail "$1"
+}
+
+fill() {
+  recover
+  if [ "$KIND" = volume ] && has_files; then finish unchanged; fi
+  survey
+  choose "$TAG" latest || no_backup "it has had backups, but the destination has none"
+  put_back no_room
+  finish restored "$time"
+}
+
+restore() {
+  recover
+  survey
+  if ! choose "$TAG" "$COPY" && ! choose "$TAG-empty" "$COPY"; then
+    case $COPY in
+      latest) no_backup "it has no backup" ;;
+      *-*) no_backup "it has no backup from then" ;;
+      # An app has backups of several things, and an ID is that of one.
+      *) finish unchanged ;;
+    esac
+  fi
+  put_back make_room
+  finish restored "$time"
+}
+
+empty() {
+  settle
+  if [ -e "$stage/cleared" ]; then
+    clear_volume "$(cat "$stage/cleared")"
+  elif has_files; then
+    survey
+    give_up_files
+  fi
+  remove "$stage"
+  finish empty
+}
+
+list() {
+  survey
+  jq -c --rawfile states "$work/states" --arg problem "$(problems)" '{
+    newest: (reverse | map({key: .tag, value: .time}) | from_entries),
+    states: [$states | split("\n")[:-1][] | split(" ")[0]], $problem }' "$work/copies"
+}
+
+sync_one() { prepare && catch_up ""; }
+
+retire() { RESTIC_PASSWORD_FILE=$present && remove_former_passwords; }
+
+# Only what this stack wrote in this format is ever forgotten.
+prune() {
+  local daily weekly monthly
+  read -r daily weekly monthly <<END
+$KEEP
+END
+  RESTIC_PASSWORD_FILE=$present
+  patiently --quiet forget --host "$CLUSTER" --tag "format=$format,stack=$STACK" --group-by host,tags \
+    --keep-within 7d --keep-daily "$daily" --keep-weekly "$weekly" --keep-monthly "$monthly" &&
+    patiently --quiet prune --max-repack-size 1g && patiently check --read-data-subset 10% && return
+  problem "it cannot be pruned, or is damaged"
+  return 1
+}
+
+# Restores a backup to TAG in the job's folder. Of a large volume: its databases and a sample of files.
+try() {
+  local folder="$backup/$TAG" count
+  choose "$TAG" latest || choose "$TAG-empty" latest || fail "$TAG: it has no backup"
+  next_copy <"$work/chosen"
+  set -- --exclude-xattr '*' --verify
+  if [ "$KIND" = database ] || fits "${SAMPLE_ABOVE_KILOBYTES:-1048576}"; then
+    fits "$(room_in "$backup")" || no_room "$backup"
+  else
+    say /databases >"$work/sample"
+    run --no-lock --json ls "$id" |
+      jq -r --arg root "$root" 'select(.type == "file") | "\(.size // 0) \(.path | ltrimstr($root) | gsub("[^A-Za-z0-9/._-]"; "?"))"' |
+      awk 'BEGIN {srand()} {at = NR <= 100 ? NR : int(rand() * NR) + 1; if (at <= 100) {size[at] = $1; path[at] = $2}}
+        END {for (at in path) if (sum < 268435456) {sum += size[at]; print path[at]}}' >>"$work/sample"
+    set -- "$@" --include-file "$work/sample"
+  fi
+  download "$folder" "$@" || fail "$TAG: the backup of $time cannot be restored"
+  [ ! -e "$folder/databases/.bramble-damaged" ] || fail "$TAG: damaged in the volume itself: $(cat "$folder/databases/.bramble-damaged")"
+  count=$(find "$folder" -type f ! -name '.bramble*' | wc -l)
+  [ "$KIND" = database ] || remove "$folder/config"
+  if [ "$count" -gt 0 ]; then
+    say "$TAG: $count file(s) of $time restored and compared"
+  else
+    [ "$kilobytes" -le 16 ] || fail "$TAG: no file of the backup of $time was restored"
+    say "$TAG: the volume had no files at $time"
+  fi
+}
+
+# Leaves what is wrong to the next step, which checks the rest and then fails.
+verify() {
+  survey
+  if [ -n "${KEEP:-}" ]; then
+    # Each notes its own problems.
+    for task in sync_one retire prune; do each "$task" || true; done
+  fi
+  cp "$work/problems" "$backup/problems"
+  for TAG in $TAGS; do
+    (try) 2>"$work/error" || { cat "$work/error" && tail -n 1 "$work/error" >>"$backup/problems" && remove "$backup/$TAG"; }
+  done
+}
+
+case $ACTION in
+  save | fill | restore | empty | list | verify) "$ACTION" ;;
+  create)
+    settle
+    if has_files || [ -e "$stage" ]; then finish unchanged; else finish empty; fi
+    ;;
+  settle)
+    settle
+    finish restored
+    ;;
+  safety)
+    survey
+    safety_copy
+    finish saved
+    ;;
+  sync)
+    survey
+    { each sync_one && each retire && [ ! -s "$work/problems" ]; } || fail "$(problems)"
+    ;;
+  *) fail "unknown action '$ACTION': run pulumi up" ;;
+esac

@@ -1,0 +1,194 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { mebibytesOf } from "../../config/quantity";
+import type { Api } from "./restorer/api.ts";
+import { actionLabel, type Restored, tagOf } from "./restorer/jobs.ts";
+import {
+  closedGates,
+  type Database,
+  databaseTag,
+  type Ledger,
+  ledgerName,
+  pathOf,
+  type Pod,
+  statusesOf,
+  type Stored,
+} from "./restorer/objects.ts";
+import type { WantedClaim } from "./settings";
+
+// What `pulumi preview` and `pulumi up` find out about the data. No resource can do that: it would
+// run only when its inputs change, and never in a preview.
+
+async function list<T>(api: Api, path: string): Promise<T[]> {
+  return (JSON.parse((await api(path)) ?? "{}") as { items?: T[] }).items ?? [];
+}
+
+export async function readLedger(api: Api, namespace: string): Promise<Ledger | undefined> {
+  const text = await api(pathOf("configmaps", namespace, ledgerName));
+  return (JSON.parse(text ?? "{}") as { data?: Ledger }).data;
+}
+
+interface Claim extends Stored {
+  readonly spec: { readonly resources: { readonly requests: { readonly storage: string } } };
+}
+
+interface Volume extends Stored {
+  readonly spec: { readonly claimRef?: { readonly namespace: string; readonly name: string } };
+  readonly status: { readonly phase: string };
+}
+
+/** Compares the data in the cluster with the stack file: what cannot be done, and what is left behind. */
+export async function compareData(
+  api: Api,
+  wanted: readonly WantedClaim[],
+  databaseNames: readonly string[],
+) {
+  const [claims, volumes, databases] = await Promise.all([
+    list<Claim>(api, "/api/v1/persistentvolumeclaims"),
+    list<Volume>(api, "/api/v1/persistentvolumes"),
+    list<Database>(api, pathOf("databases", "postgres")),
+  ]);
+  const wish = (one: { namespace: string; name: string }) =>
+    wanted.find(({ namespace, name }) => namespace === one.namespace && name === one.name);
+  const errors = claims.flatMap(({ metadata, spec }) => {
+    const { storage } = spec.resources.requests;
+    const { path = "", size = storage } = wish(metadata) ?? {};
+    return mebibytesOf(size) < mebibytesOf(storage)
+      ? [
+          `bramble:${path}: ${size} is less than the ${storage} that the volume has, and volumes cannot shrink: set ${storage} or more`,
+        ]
+      : [];
+  });
+  const left = (what: string, app = "<its former name>") =>
+    `${what} belongs to no app and is not backed up any more. Renamed the app? Add \`formerly: ${app}\` to it.`;
+  const warnings = [
+    ...claims
+      .filter(
+        ({ metadata }) =>
+          metadata.labels?.["app.kubernetes.io/part-of"] === "apps" && !wish(metadata),
+      )
+      .map(
+        ({ metadata: { name, labels } }) =>
+          `${left(`The volume ${name}`, labels?.["app.kubernetes.io/name"])} To delete it: kubectl -n apps delete pvc ${name}`,
+      ),
+    ...volumes.flatMap(({ spec: { claimRef }, status }) =>
+      status.phase !== "Bound" && claimRef?.namespace === "apps" && !wish(claimRef)
+        ? left(`The volume ${claimRef.name}`)
+        : [],
+    ),
+    ...databases
+      .filter(
+        ({ metadata }) =>
+          metadata.annotations?.["pulumi.com/waitFor"] && !databaseNames.includes(metadata.name),
+      )
+      .map(({ metadata: { name } }) => left(`The database ${name}`, name)),
+  ];
+  return { errors: [...new Set(errors)], warnings };
+}
+
+/** The fills that ended after a time, by tag. */
+export function restoredSince(ledger: Ledger, since: number): Map<string, Restored> {
+  const all = Object.entries(ledger).flatMap(([key, text = ""]) =>
+    key.startsWith("restored.")
+      ? [[key.slice("restored.".length), JSON.parse(text) as Restored] as const]
+      : [],
+  );
+  return new Map(all.filter(([, { at }]) => Date.parse(at) >= since));
+}
+
+function ageOf({ time, at }: Restored): string {
+  const minutes = Math.max(0, Math.round((Date.parse(at) - Date.parse(time)) / 60_000));
+  if (minutes < 120) return `${minutes} min`;
+  return minutes < 2880 ? `${Math.round(minutes / 60)} h` : `${Math.round(minutes / 1440)} days`;
+}
+
+/** The volumes and databases to look after. */
+export interface Observed {
+  readonly restorer: string;
+  readonly things: readonly {
+    readonly app: string;
+    readonly tag: string;
+    readonly namespace: string;
+    readonly isAwaited: boolean;
+  }[];
+  readonly since: number;
+  /** Gets each line more than once. */
+  readonly tell: (line: string) => void;
+}
+
+/** Says what was restored and what waits. */
+export async function reportData(api: Api, { restorer, things, since, tell }: Observed) {
+  const ledger = await readLedger(api, restorer);
+  const restored = restoredSince(ledger ?? {}, since);
+  for (const { app, tag } of things) {
+    const [fill, why] = [restored.get(tag), ledger?.[`waits.${tag}`]];
+    const name = tag === app ? app : `${app} (${tag})`;
+    if (fill)
+      tell(
+        [
+          `${name}: restored from the backup of ${fill.time}, ${ageOf(fill)} old`,
+          ...fill.notes,
+        ].join("; "),
+      );
+    if (why)
+      tell(
+        `${name} waits for its data: ${why}. To start without it: bramble apps restore ${app} --empty`,
+      );
+  }
+  return { ledger, restored };
+}
+
+/** What lacks its data or has not started with it, and how many seconds that may last. */
+export async function unfinished(
+  api: Api,
+  observed: Observed,
+): Promise<{ line: string; patience: number }[]> {
+  const namespaces = [...new Set(observed.things.map(({ namespace }) => namespace))];
+  const pods = (
+    await Promise.all(namespaces.map((one) => list<Pod>(api, pathOf("pods", one))))
+  ).flat();
+  const databases = await list<Database>(api, pathOf("databases", "postgres"));
+  const { ledger, restored } = await reportData(api, observed);
+  // A run with --target that did not get so far.
+  if (ledger === undefined) return [];
+  const gates = pods.flatMap(closedGates);
+  return observed.things.flatMap(({ app, tag, isAwaited }) => {
+    const why = ledger[`waits.${tag}`];
+    const job = pods.find(
+      ({ metadata, spec }) => metadata.labels?.[actionLabel] && tagOf(spec) === tag,
+    );
+    const lacks =
+      gates.some((gate) => gate.tag === tag && (isAwaited || `saved.${tag}` in ledger)) ||
+      databases.some(
+        ({ metadata, status }) => databaseTag(metadata.name) === tag && !status?.applied,
+      );
+    if (lacks && why) return { line: `${app} waits for its data: ${why}`, patience: 240 };
+    const isAtWork = job && statusesOf(job).some(({ state }) => state.running);
+    const isStarting = pods.some(
+      ({ metadata, status }) =>
+        metadata.labels?.["app.kubernetes.io/name"] === app &&
+        metadata.labels["pod-template-hash"] &&
+        !metadata.deletionTimestamp &&
+        !["Failed", "Succeeded"].includes(status.phase ?? "") &&
+        !status.conditions?.some(({ type, status: is }) => type === "Ready" && is === "True"),
+    );
+    if (!lacks && !job && !(restored.has(tag) && isStarting)) return [];
+    return {
+      line: `${app} has not started with its data: see bramble apps debug ${app}`,
+      patience: isAtWork ? Infinity : 900,
+    };
+  });
+}
+
+/** Waits until every app has its data, and returns what is wrong if that does not happen. */
+export async function awaitData(api: Api, observed: Observed): Promise<string[]> {
+  let began = Date.now();
+  for (;;) {
+    const left = await unfinished(api, observed).catch((error: unknown) => [
+      { line: `whether the apps have their data is unknown: ${String(error)}`, patience: 120 },
+    ]);
+    if (left.some(({ patience }) => patience === Infinity)) began = Date.now();
+    if (left.every(({ patience }) => Date.now() - began > patience * 1000))
+      return left.map(({ line }) => line);
+    await sleep(2000);
+  }
+}

@@ -1,0 +1,174 @@
+import type { batch, core } from "@pulumi/kubernetes/types/input";
+import { pods } from "../../catalogue/network";
+import { format } from "../../config/format";
+import { checksum } from "../workload/checksum";
+import {
+  backupPath,
+  fromSecret,
+  postgresStep,
+  pythonStep,
+  renderPod,
+  resticStep,
+} from "./renderPod";
+import { labels, metadata } from "./renderShared";
+import { destinationAnnotation, verifyJobName } from "./restorer/jobs.ts";
+import { type AppBackupSettings, backupJobName, type CopiedVolume, copySeconds } from "./settings";
+
+interface JobParts<Pod> {
+  readonly name: string;
+  readonly description: string;
+  readonly annotations: Readonly<Record<string, string>>;
+  readonly schedule: string;
+  readonly pod: Pod;
+}
+
+function cronJob<Pod extends core.v1.PodSpec>(settings: AppBackupSettings, parts: JobParts<Pod>) {
+  const { name, description, annotations, schedule, pod } = parts;
+  const about = metadata(settings, name, description);
+  return {
+    apiVersion: "batch/v1" as const,
+    kind: "CronJob" as const,
+    metadata: {
+      ...about,
+      labels: { ...about.labels, "bramble.dev/format": String(format) },
+      annotations: { ...about.annotations, ...annotations },
+    },
+    spec: {
+      schedule,
+      timeZone: settings.timeZone,
+      concurrencyPolicy: "Forbid",
+      // If the cluster was off at the scheduled time, the job still starts within 12 hours.
+      startingDeadlineSeconds: 12 * 3600,
+      successfulJobsHistoryLimit: 1,
+      failedJobsHistoryLimit: 2,
+      jobTemplate: {
+        metadata: { labels: labels(name) },
+        spec: {
+          backoffLimit: 2,
+          activeDeadlineSeconds: copySeconds,
+          ttlSecondsAfterFinished: 3 * 24 * 3600,
+          template: { metadata: { labels: labels(name) }, spec: pod },
+        },
+      },
+    },
+  } satisfies batch.v1.CronJob;
+}
+
+/** Minutes between the starts of two backups. */
+const minutesApart = 5;
+
+/** Starts between the last backup and the weekly test, which needs the repository for itself. */
+const testAfter = 36;
+
+function startOf({ hour, turn }: AppBackupSettings, index: number) {
+  const minutes = (turn + index) * minutesApart;
+  return { minute: minutes % 60, hour: (hour + Math.floor(minutes / 60)) % 24 };
+}
+
+const copiesVolume = { name: "copies", emptyDir: {} };
+
+/**
+ * The pod that backs up a volume while the app runs. SQLite's backup API copies its databases, on the
+ * node of the app: SQLite's locks end there.
+ */
+function volumePod(settings: AppBackupSettings, volume: CopiedVolume): core.v1.PodSpec {
+  const { tag, claim, folder, users, excluded = [], ignored = [], valkey } = volume;
+  const mount = {
+    name: "config",
+    mountPath: `${backupPath}/config`,
+    ...(folder && { subPath: folder }),
+  };
+  const IGNORED = ignored.join(" ");
+  const server = valkey && {
+    VALKEY_HOST: valkey.host,
+    VALKEY_PASSWORD: fromSecret(valkey.secret, "default"),
+  };
+  const task = {
+    ACTION: "save",
+    KIND: "volume",
+    TAG: tag,
+    EXCLUDED: [...excluded, ...ignored].join("\n"),
+    IGNORED,
+  };
+  const pod = renderPod(
+    settings,
+    [
+      pythonStep("databases", ["copy"], { IGNORED, ...server }, [mount]),
+      resticStep(settings, task, [{ ...mount, readOnly: true }]),
+    ],
+    [{ name: mount.name, persistentVolumeClaim: { claimName: claim } }, copiesVolume],
+    volume,
+  );
+  if (users === undefined) return pod;
+  const beside = { labelSelector: { matchLabels: users }, topologyKey: "kubernetes.io/hostname" };
+  const podAffinity = { requiredDuringSchedulingIgnoredDuringExecution: [beside] };
+  return { ...pod, affinity: { podAffinity } };
+}
+
+/** What a backup copies, the claims that it has all data of, and its pod. */
+function backupOf(settings: AppBackupSettings, copied: AppBackupSettings["copied"][number]) {
+  const save = (KIND: string) => resticStep(settings, { ACTION: "save", KIND, TAG: copied.tag });
+  if ("claim" in copied)
+    return { what: "files", claims: copied.claim, pod: volumePod(settings, copied) };
+  if ("image" in copied) {
+    const steps = [
+      postgresStep(copied.image, { ACTION: "save", DATABASE: copied.name }),
+      save("database"),
+    ];
+    // An instance of PostgreSQL has all databases.
+    return {
+      what: "database",
+      claims: `${pods.postgres.name}-*`,
+      pod: renderPod(settings, steps, [copiesVolume]),
+    };
+  }
+  // The cluster's objects include its Secrets: they stay in memory.
+  const inMemory = { ...copiesVolume, emptyDir: { medium: "Memory" } };
+  const pod = renderPod(settings, [pythonStep("objects", []), save("objects")], [inMemory]);
+  return { what: "objects", claims: "", pod: { ...pod, automountServiceAccountToken: true } };
+}
+
+/** The backups of the volumes or databases of a namespace, or of the cluster's objects. */
+export function renderBackups(settings: AppBackupSettings) {
+  return settings.copied.map((copied, index) => {
+    const { what, claims, pod } = backupOf(settings, copied);
+    const { minute, hour } = startOf(settings, index);
+    const { schedule = "daily" } = copied;
+    return cronJob(settings, {
+      name: backupJobName(copied.name),
+      description: `Copies the ${what} of ${copied.name}`,
+      // Read by volumes.sh, which lets no volume go without a backup.
+      annotations: { "bramble.dev/copies": claims },
+      schedule:
+        { hourly: `${minute} * * * *`, daily: `${minute} ${hour} * * *` }[schedule] ?? schedule,
+      pod,
+    });
+  });
+}
+
+/**
+ * The weekly check: restores files of each volume, and loads each dump into a scratch database. That
+ * of the first namespace also prunes the repository, which all share, and reads back a tenth of it.
+ */
+export function renderVerify(settings: AppBackupSettings) {
+  const { copied, keep, turn, repository, generation, disks } = settings;
+  const database = copied.find((one) => "image" in one);
+  const task = { ACTION: "verify", TAGS: copied.map(({ tag }) => tag).join(" ") };
+  const KEEP = turn === 0 ? `${keep.daily} ${keep.weekly} ${keep.monthly}` : undefined;
+  const steps = [
+    resticStep(settings, { ...task, KIND: database ? "database" : "volume", KEEP }),
+    database ? postgresStep(database.image, task) : pythonStep("databases", ["check"]),
+  ];
+  const { minute, hour } = startOf(settings, copied.length + testAfter);
+  return cronJob(settings, {
+    name: verifyJobName,
+    description: "Restores the newest backups for a trial",
+    annotations: {
+      [destinationAnnotation]: checksum({
+        all: JSON.stringify([repository, generation, disks]),
+      }).slice(0, 12),
+    },
+    schedule: `${minute} ${hour} * * 0`,
+    pod: renderPod(settings, steps, [copiesVolume]),
+  });
+}

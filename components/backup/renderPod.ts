@@ -1,0 +1,199 @@
+import type { core } from "@pulumi/kubernetes/types/input";
+import { type Image, imageReference, images } from "../../catalogue/images";
+import { leastPrivilege } from "../podSecurity";
+import { postgresHost, superuserSecret } from "../services/renderPostgres";
+import { exportPath, homePath, passwordKey, secretKeys, secretsPath } from "./repository";
+import { type AppBackupSettings, type CopiedVolume, sharedName } from "./settings";
+
+/** Variables of a step: text, or a key of a Secret or ConfigMap. Those without a value are left out. */
+type Variables = Readonly<Record<string, string | core.v1.EnvVarSource | undefined>>;
+
+/** A container of a job. restorer/jobs.ts knows them by their names. */
+export interface Step {
+  readonly name: string;
+  readonly image: Image;
+  readonly command: readonly string[];
+  readonly variables: Variables;
+  readonly mounts: readonly core.v1.VolumeMount[];
+}
+
+const scriptsPath = "/scripts";
+
+/** The folder that the steps of a job share. Its path is part of every backup. */
+export const backupPath = "/backup";
+
+/** k3s evicts pods when less than 5 % of a disk is free. */
+const reservePercent = 10;
+
+export const fromSecret = (name: string, key: string) => ({ secretKeyRef: { name, key } });
+
+export function resticStep(
+  { repository, cluster, isOnHost }: AppBackupSettings,
+  variables: Variables,
+  mounts: readonly core.v1.VolumeMount[] = [],
+): Step {
+  const secrets = Object.entries(repository.secretVariables).map(
+    ([name, key]) => [name, fromSecret(sharedName, key)] as const,
+  );
+  return {
+    name: "restic",
+    image: images.restic,
+    command: ["sh", `${scriptsPath}/restic.sh`],
+    variables: {
+      ...variables,
+      CLUSTER: cluster,
+      STACK: { configMapKeyRef: { name: sharedName, key: "stack" } },
+      RESTIC_REPOSITORY: repository.location,
+      MIRROR: repository.mirror,
+      RESERVE_PERCENT: isOnHost ? String(reservePercent) : undefined,
+      RESTIC_PASSWORD_FILE: `${secretsPath}/password`,
+      RESTIC_CACHE_DIR: "/tmp/cache",
+      ...resticLimits,
+      ...repository.environment,
+      ...Object.fromEntries(secrets),
+    },
+    mounts: [
+      ...mounts,
+      { name: "secrets", mountPath: secretsPath, readOnly: true },
+      ...(repository.nfs === undefined ? [] : [{ name: "repository", mountPath: exportPath }]),
+      ...(repository.ssh === undefined
+        ? []
+        : [
+            { name: "ssh", mountPath: `${homePath}/.ssh`, readOnly: true },
+            // ssh exits if its user has no entry in /etc/passwd.
+            { name: "users", mountPath: "/etc/passwd", subPath: "users", readOnly: true },
+          ]),
+    ],
+  };
+}
+
+export function postgresStep(image: Image, variables: Variables): Step {
+  const login = {
+    PGHOST: postgresHost,
+    PGUSER: "postgres",
+    PGPASSWORD: fromSecret(superuserSecret, "password"),
+    PGCONNECT_TIMEOUT: "5",
+  };
+  return {
+    name: "postgres",
+    image,
+    command: ["sh", `${scriptsPath}/postgres.sh`],
+    variables: { ...variables, ...login },
+    mounts: [],
+  };
+}
+
+/** A step that runs one of the Python scripts, such as `databases.py`. */
+export function pythonStep(
+  name: string,
+  args: readonly string[],
+  variables: Variables = {},
+  mounts: readonly core.v1.VolumeMount[] = [],
+): Step {
+  return {
+    name,
+    image: images.python,
+    command: ["python3", `${scriptsPath}/${name}.py`, ...args, backupPath],
+    variables,
+    mounts,
+  };
+}
+
+/** The most that a step may use. restic's needs grow with the number of files. */
+export const memoryLimit = "1536Mi";
+
+/** Go collects garbage more often as it nears its limit. */
+export const resticLimits = { GOMEMLIMIT: "900MiB", GOGC: "50", GOMAXPROCS: "2" };
+
+/** Reads and restores files whoever owns them. The `baseline` level allows these. */
+const ownerCapabilities = ["CHOWN", "DAC_OVERRIDE", "FOWNER", "FSETID"];
+
+function container(step: Step, isRoot: boolean): core.v1.Container {
+  const env = Object.entries(step.variables).flatMap(([name, value]): core.v1.EnvVar[] => {
+    if (value === undefined || value === "") return [];
+    return [typeof value === "string" ? { name, value } : { name, valueFrom: value }];
+  });
+  return {
+    name: step.name,
+    image: imageReference(step.image),
+    imagePullPolicy: "IfNotPresent",
+    command: [...step.command],
+    ...(env.length > 0 && { env }),
+    terminationMessagePolicy: "FallbackToLogsOnError",
+    resources: {
+      requests: { cpu: "10m", memory: "48Mi" },
+      limits: { cpu: "2", memory: memoryLimit },
+    },
+    securityContext: isRoot
+      ? { ...leastPrivilege, capabilities: { drop: ["ALL"], add: [...ownerCapabilities] } }
+      : leastPrivilege,
+    volumeMounts: [
+      { name: "copies", mountPath: backupPath },
+      ...step.mounts,
+      { name: "scripts", mountPath: scriptsPath, readOnly: true },
+      { name: "tmp", mountPath: "/tmp" },
+    ],
+  };
+}
+
+function sharedVolumes(settings: AppBackupSettings, isRoot: boolean): core.v1.Volume[] {
+  const { repository } = settings;
+  const ofMap = (name: string, ...keys: string[]) => ({
+    name,
+    configMap: { name: sharedName, items: keys.map((key) => ({ key, path: key })) },
+  });
+  const { sshKey, formerPasswords } = secretKeys;
+  const opening = [
+    { key: passwordKey(settings.generation), path: "password" },
+    { key: formerPasswords, path: formerPasswords },
+    ...(repository.ssh === undefined ? [] : [{ key: sshKey, path: sshKey }]),
+  ];
+  return [
+    { name: "scripts", configMap: { name: sharedName } },
+    { name: "tmp", emptyDir: {} },
+    {
+      name: "secrets",
+      // ssh refuses a key of its own user that a group can read.
+      secret: { secretName: sharedName, defaultMode: isRoot ? 0o400 : 0o440, items: opening },
+    },
+    ...(repository.nfs === undefined
+      ? []
+      : [{ name: "repository", persistentVolumeClaim: { claimName: sharedName } }]),
+    ...(repository.ssh === undefined
+      ? []
+      : [ofMap("ssh", "config", "known_hosts"), ofMap("users", "users")]),
+  ];
+}
+
+/** A pod that runs the steps one after the other, as the user that owns the files. */
+export function renderPod(
+  settings: AppBackupSettings,
+  steps: readonly Step[],
+  volumes: readonly core.v1.Volume[],
+  { user, fsGroup }: Pick<CopiedVolume, "user" | "fsGroup"> = {
+    user: settings.userId,
+    fsGroup: settings.groupId,
+  },
+) {
+  const isRoot = user === 0;
+  const containers = steps.map((step) => container(step, isRoot));
+  return {
+    serviceAccountName: sharedName,
+    automountServiceAccountToken: false,
+    enableServiceLinks: false,
+    restartPolicy: "Never",
+    // The scripts can be killed at any moment, and a shell as process 1 ignores SIGTERM.
+    terminationGracePeriodSeconds: 1,
+    securityContext: {
+      ...(!isRoot && { runAsNonRoot: true }),
+      runAsUser: user,
+      // All jobs share the group of an NFS export, where their users differ.
+      runAsGroup: settings.groupId,
+      ...(!isRoot && { fsGroup, fsGroupChangePolicy: "OnRootMismatch" }),
+      seccompProfile: { type: "RuntimeDefault" },
+    },
+    initContainers: containers.slice(0, -1),
+    containers: containers.slice(-1),
+    volumes: [...volumes, ...sharedVolumes(settings, isRoot)],
+  } satisfies core.v1.PodSpec;
+}

@@ -1,0 +1,141 @@
+import {
+  type Container,
+  type CronJob,
+  type Job,
+  type Pod,
+  type PodSpec,
+  statusesOf,
+  variableOf,
+} from "./objects.ts";
+
+/** See container/restic.sh. `create` makes an empty database unless there is one. */
+export type Action =
+  "safety" | "fill" | "restore" | "empty" | "create" | "settle" | "list" | "sync";
+
+/** Name of the job that tries the backups of a namespace. */
+export const verifyJobName = "app-configs-verify";
+
+/** Annotation of that job that changes with the destination, its password, or a keeper's disk. */
+export const destinationAnnotation = "bramble.dev/destination";
+
+export const actionLabel = "bramble.dev/action";
+
+const stepsOf = ({ initContainers = [], containers }: PodSpec) => [
+  ...initContainers,
+  ...containers,
+];
+
+export const templateOf = ({ spec }: CronJob): PodSpec => spec.jobTemplate.spec.template.spec;
+
+/** The tag of the backups that a pod of a backup job works on. */
+export function tagOf(pod: PodSpec): string | undefined {
+  const restic = stepsOf(pod).find(({ name }) => name === "restic");
+  return restic && variableOf(restic, "TAG");
+}
+
+/** One name for all that changes a volume or a database, so that no two do so at once. */
+export const restoreJobName = (backup: string): string => backup.replace("backup-", "restore-");
+
+function stepsFor(action: Action, steps: readonly Container[]): Container[] {
+  const named = (...names: string[]) =>
+    names.flatMap((name) => steps.filter((one) => one.name === name));
+  if (action === "safety") return [...steps];
+  if (action === "list" || action === "sync") return named("restic");
+  const both = named("restic", "postgres");
+  return action === "create" || action === "empty" ? both.slice(-1) : both;
+}
+
+/**
+ * A Job that does something else with the volumes, users and keys of a backup job.
+ *
+ * @param more variables for its steps, and the node that has the volume.
+ */
+export function jobFrom(
+  cronJob: CronJob,
+  action: Action,
+  {
+    nodeName,
+    variables = {},
+  }: { nodeName?: string | undefined; variables?: Record<string, string> } = {},
+) {
+  const { namespace, name: from } = cronJob.metadata;
+  const name = from === verifyJobName ? `backups-${action}` : restoreJobName(from);
+  const labels = {
+    ...cronJob.metadata.labels,
+    "app.kubernetes.io/name": name,
+    [actionLabel]: action,
+  };
+  const own = Object.entries({ ...variables, ACTION: action }).map(([key, value]) => ({
+    name: key,
+    value,
+  }));
+  const pod = templateOf(cronJob);
+  const steps = stepsFor(action, stepsOf(pod)).map((step) => ({
+    ...step,
+    env: [...(step.env ?? []).filter((one) => one.name !== "ACTION"), ...own],
+    volumeMounts: step.volumeMounts
+      ?.filter((one) => action !== "create" || one.name !== "repository")
+      .map((one) => (one.name === "config" ? { ...one, readOnly: false } : one)),
+  }));
+  // Without the others, a step that needs no destination also starts while an NFS server is away.
+  const isMounted = ({ name: volume }: { name: string }) =>
+    steps.some(({ volumeMounts = [] }) => volumeMounts.some((one) => one.name === volume));
+  const spec = {
+    ...pod,
+    nodeName,
+    affinity: undefined,
+    volumes: pod.volumes?.filter(isMounted),
+    initContainers: steps.slice(0, -1),
+    containers: steps.slice(-1),
+  };
+  return {
+    apiVersion: "batch/v1",
+    kind: "Job",
+    metadata: { name, namespace, labels },
+    spec: {
+      backoffLimit: 0,
+      activeDeadlineSeconds: action === "list" ? 180 : 7 * 24 * 3600,
+      ttlSecondsAfterFinished: 3600,
+      template: { metadata: { labels }, spec },
+    },
+  };
+}
+
+/** How the steps of a job ended. */
+export interface Outcome {
+  readonly result: "saved" | "restored" | "empty" | "unchanged" | "failed";
+  /** Of the backup; empty if there is none. */
+  readonly time: string;
+  readonly notes: readonly string[];
+}
+
+/** A fill, and when it ended. */
+export interface Restored extends Outcome {
+  readonly at: string;
+}
+
+export const failed = (why: string): Outcome => ({ result: "failed", time: "", notes: [why] });
+
+export function outcomeOf(pod: Pod): Outcome {
+  let outcome: Outcome = { result: "empty", time: "", notes: [] };
+  for (const { name, state } of statusesOf(pod)) {
+    const { exitCode, reason = "it did not start", message = "" } = state.terminated ?? {};
+    // A backup that reached only one keeper fails, and tells its time all the same.
+    if (exitCode !== 0 && !message.startsWith('{"result":"failed"')) {
+      const last = message.trim().split("\n").at(-1);
+      return failed(last && reason === "Error" ? last : `${name}: ${reason}`);
+    }
+    const told = JSON.parse(message || "{}") as Partial<Outcome>;
+    outcome = { ...outcome, ...told, notes: [...outcome.notes, ...(told.notes ?? [])] };
+  }
+  return outcome;
+}
+
+export const podOf = ({ metadata }: Job, pods: readonly Pod[]): Pod | undefined =>
+  pods.find((pod) => pod.metadata.labels?.["batch.kubernetes.io/controller-uid"] === metadata.uid);
+
+/** The condition with which a Job has ended. */
+export const endOf = ({ status }: Job) =>
+  status?.conditions?.find(
+    ({ type, status: is }) => is === "True" && (type === "Complete" || type === "Failed"),
+  );

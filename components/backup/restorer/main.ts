@@ -1,0 +1,49 @@
+// The restorer's pod. Usage: main.ts ITS_NAMESPACE NAMESPACE...
+import { readFileSync } from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
+import { type Access, apiAt, watched } from "./api.ts";
+import { ledgerName } from "./objects.ts";
+import { reconciler } from "./reconcile.ts";
+
+const account = (name: string) =>
+  readFileSync(`/var/run/secrets/kubernetes.io/serviceaccount/${name}`, "utf8");
+
+const access: Access = () => ({
+  host: process.env["KUBERNETES_SERVICE_HOST"],
+  port: process.env["KUBERNETES_SERVICE_PORT"],
+  ca: account("ca.crt"),
+  headers: { authorization: `Bearer ${account("token")}` },
+  // A watch gets a bookmark every minute; a server that lost power closes no connection.
+  timeout: 75_000,
+});
+
+async function main([home = "", ...namespaces]: readonly string[]): Promise<never> {
+  const reconcile = reconciler(apiAt(access), home);
+  const maps = watched(access, "configmaps", home);
+  const places = namespaces.map((namespace) => ({
+    pods: watched(access, "pods", namespace),
+    jobs: watched(access, "jobs", namespace),
+    cronJobs: watched(access, "cronjobs", namespace),
+    databases: namespace === "postgres" ? watched(access, "databases", namespace) : () => [],
+  }));
+  for (;;) {
+    await sleep(500);
+    const ledger = maps()?.find(({ metadata }) => metadata.name === ledgerName);
+    if (ledger === undefined) continue;
+    const read = places.filter(({ pods, jobs }) => pods() && jobs());
+    await reconcile({
+      pods: read.flatMap(({ pods }) => pods() ?? []),
+      jobs: read.flatMap(({ jobs }) => jobs() ?? []),
+      cronJobs: read.flatMap(({ cronJobs }) => cronJobs() ?? []),
+      databases: read.flatMap(({ databases }) => databases() ?? []),
+      ledger: ledger.data ?? {},
+      now: Date.now(),
+    }).catch((error: unknown) => {
+      console.error(String(error));
+      return sleep(2000);
+    });
+  }
+}
+
+process.on("SIGTERM", () => process.exit());
+void main(process.argv.slice(2));

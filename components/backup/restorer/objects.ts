@@ -1,0 +1,140 @@
+// What the restorer reads of Kubernetes objects. It runs without packages, so also without their types.
+
+type Texts = Readonly<Record<string, string | undefined>>;
+
+export interface Stored {
+  readonly metadata: {
+    readonly name: string;
+    readonly namespace: string;
+    readonly uid?: string;
+    readonly labels?: Texts;
+    readonly annotations?: Texts;
+    readonly creationTimestamp?: string;
+    readonly deletionTimestamp?: string;
+  };
+}
+
+export interface Container {
+  readonly name: string;
+  readonly env?: readonly { readonly name: string; readonly value?: string }[];
+  readonly volumeMounts?: readonly { readonly name: string }[];
+}
+
+export interface PodSpec {
+  readonly nodeName?: string;
+  readonly volumes?: readonly { readonly name: string }[];
+  readonly initContainers?: readonly Container[];
+  readonly containers: readonly Container[];
+}
+
+interface ContainerStatus {
+  readonly name: string;
+  readonly state: {
+    readonly running?: { readonly startedAt: string };
+    readonly terminated?: {
+      readonly exitCode: number;
+      readonly reason?: string;
+      readonly message?: string;
+    };
+  };
+}
+
+interface Conditions {
+  readonly conditions?: readonly {
+    readonly type: string;
+    readonly status: string;
+    readonly message?: string;
+    readonly lastTransitionTime?: string;
+  }[];
+}
+
+export interface Pod extends Stored {
+  readonly spec: PodSpec;
+  readonly status: Conditions & {
+    readonly phase?: string;
+    readonly initContainerStatuses?: readonly ContainerStatus[];
+    readonly containerStatuses?: readonly ContainerStatus[];
+  };
+}
+
+export interface Job extends Stored {
+  readonly status?: Conditions;
+}
+
+export interface CronJob extends Stored {
+  readonly spec: {
+    readonly jobTemplate: { readonly spec: { readonly template: { readonly spec: PodSpec } } };
+  };
+  readonly status?: { readonly lastSuccessfulTime?: string };
+}
+
+/** CloudNativePG's `Database`. */
+export interface Database extends Stored {
+  readonly status?: { readonly applied?: boolean; readonly message?: string };
+}
+
+/**
+ * What the cluster remembers of its data, in a ConfigMap:
+ *
+ * - `first`: the keys were made with this cluster, so no earlier one has backups for it.
+ * - `listed`: the destination has told its backups once.
+ * - `saved.<tag>`, `emptied.<tag>`: the time of the newest backup, and of `apps restore --empty`.
+ * - `waits.<tag>`: why its data is not back yet. `restored.<tag>`: a `Restored`.
+ */
+export type Ledger = Texts;
+
+export const ledgerName = "ledger";
+
+export interface Kinds {
+  pods: Pod;
+  configmaps: Stored & { readonly data?: Ledger };
+  jobs: Job;
+  cronjobs: CronJob;
+  databases: Database;
+}
+
+const groups = {
+  pods: "/api/v1",
+  configmaps: "/api/v1",
+  jobs: "/apis/batch/v1",
+  cronjobs: "/apis/batch/v1",
+  databases: "/apis/postgresql.cnpg.io/v1",
+};
+
+export function pathOf(kind: keyof Kinds, namespace: string, name?: string): string {
+  return `${groups[kind]}/namespaces/${namespace}/${kind}${name === undefined ? "" : `/${name}`}`;
+}
+
+export const variableOf = ({ env = [] }: Container, name: string): string | undefined =>
+  env.find((one) => one.name === name)?.value;
+
+export const statusesOf = ({ status }: Pod): ContainerStatus[] => [
+  ...(status.initContainerStatuses ?? []),
+  ...(status.containerStatuses ?? []),
+];
+
+/** The variable by which an init container names the data that it waits for. */
+export const gateVariable = "WAITS_FOR";
+
+/** The annotation of a pod by which the restorer talks to such a container. */
+export const gateAnnotation = (container: string): string => `bramble.dev/${container}`;
+
+/** The init containers of a pod that have not found their data yet. */
+export function closedGates(pod: Pod) {
+  if (pod.metadata.deletionTimestamp || pod.status.phase === "Failed") return [];
+  return (pod.spec.initContainers ?? []).flatMap((container) => {
+    const { name } = container;
+    const tag = variableOf(container, gateVariable);
+    const { running, terminated } = statusesOf(pod).find((one) => one.name === name)?.state ?? {};
+    if (tag === undefined || terminated?.exitCode === 0) return [];
+    return [{ pod, name, tag, isRunning: running !== undefined }];
+  });
+}
+
+/**
+ * A locale that PostgreSQL does not have. With it CloudNativePG manages a database but cannot create
+ * it empty, and the status of the `Database` tells that it is missing.
+ */
+export const withheld = "waits-for-its-data";
+
+export const databaseTag = (database: string): string => `postgres-${database}`;

@@ -1,0 +1,205 @@
+# shellcheck shell=bash
+# shellcheck disable=SC2154 # lib.sh and volumes.sh assign the rest
+# Sourced on a server: takes the local-path volumes off a node. Each PersistentVolume is made again
+# under its name for another node, so its claim, and what Pulumi knows of that, stay as they are.
+# Needs lib.sh, volumes.sh and a function kubectl.
+
+# renovate: datasource=docker depName=docker.io/busybox
+readonly helper_image=docker.io/busybox:1.37.0
+# Objects that are deleted in order to be made again. After an interruption the next run makes them.
+readonly moving_dir=$state_dir/moving
+
+stop_helpers() {
+  kubectl delete pods --namespace kube-system --selector "bramble.dev/helper${1:+=$1}" --grace-period 1 >/dev/null
+}
+
+# Hosts cannot log in to each other, so a pod runs commands there. Prints its node.
+# Usage: start_helper NAME FIELDS_OF_THE_POD [REQUESTS]
+start_helper() {
+  stop_helpers "$1" && kubectl create --filename - >/dev/null <<END || return
+apiVersion: v1
+kind: Pod
+metadata: { name: bramble-$1, namespace: kube-system, labels: { bramble.dev/helper: $1 } }
+spec:
+  $2
+  automountServiceAccountToken: false
+  restartPolicy: Never
+  containers:
+    - name: helper
+      image: $helper_image
+      command: [sleep, "86400"]
+      resources: { requests: ${3:-null} }
+      securityContext: { privileged: true }
+      volumeMounts: [{ name: host, mountPath: /host }]
+  volumes: [{ name: host, hostPath: { path: / } }]
+END
+  kubectl wait --namespace kube-system "pod/bramble-$1" --for condition=PodScheduled --timeout 60s >/dev/null &&
+    kubectl wait --namespace kube-system "pod/bramble-$1" --for condition=Ready --timeout 300s >/dev/null &&
+    kubectl get --namespace kube-system "pod/bramble-$1" --output 'jsonpath={.spec.nodeName}'
+}
+
+# Runs one of the functions below on a helper's host. Usage: on_host HELPER FUNCTION ARGUMENT...
+on_host() {
+  kubectl exec --namespace kube-system "bramble-$1" --stdin="$(yes_if test "$2" = unpack)" -- chroot /host /bin/bash -euo pipefail -c \
+    "export PATH=$PATH LC_ALL=C; $(declare -f "$2" put_aside); \"\$@\"" bash "${@:2}"
+}
+
+kilobytes_of() { du -sck "$@" | awk 'END {print $1}'; }
+# A tenth of the disk stays free.
+kilobytes_free() { mkdir -p "$1" && df --output=used,avail -k "$1" | awk 'END {printf "%.0f\n", $2 - ($1 + $2) / 10}'; }
+pack() { tar --create --numeric-owner --xattrs --sparse --warning=no-file-ignored --directory "$1" .; }
+unpack() { rm -rf "$1" && mkdir -p "$1" && tar --extract --numeric-owner --xattrs --xattrs-include '*' --directory "$1" && sync -f "$1"; }
+contents_of() { cd "$1" && { find . ! -type s -printf '%p %y %m %U %G %l\0' && find . -type f -exec sha256sum --zero {} +; } | sort -z | sha256sum; }
+put_in_place() { put_aside "$1" && if [[ $2 == copy ]]; then mv "$1.incoming" "$1"; else install -d -m 0777 "$1"; fi && sync -f "$1"; }
+
+# Has the scheduler choose a node for the app of a claim, with room for its data.
+# Usage: choose_target NODE NAMESPACE/CLAIM KILOBYTES
+choose_target() {
+  local refused="\"$1\"" wishes selector requests target free
+  wishes=$(kubectl get pods --namespace "${2%/*}" --selector pod-template-hash --output \
+    'jsonpath={range .items[*]}{.spec.nodeSelector};{.spec.containers[0].resources.requests}; {.spec.volumes[*].persistentVolumeClaim.claimName} {"\n"}{end}') || return
+  IFS=';' read -r selector requests _ <<<"$(awk -v claim=" ${2#*/} " 'index($0, claim)' <<<"$wishes" | sort -r)"
+  while target=$(start_helper target "nodeSelector: ${selector:-null}
+  affinity: { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [{ matchExpressions: [{ key: kubernetes.io/hostname, operator: NotIn, values: [$refused] }] }] } } }" "$requests"); do
+    free=$(on_host target kilobytes_free "$storage_dir") || return
+    [[ $free -le $3 ]] || { say "$target" && return; }
+    refused="$refused, \"$target\""
+  done
+  return 1
+}
+
+# Makes the volumes in the folder `volumes` again, as their files there describe them.
+replace_volumes() {
+  local file volume
+  for file in "$moving_dir"/volumes/*; do
+    [[ -e $file ]] || continue
+    volume=$(kubectl get persistentvolume "$(basename "$file")" --ignore-not-found --output name)
+    if [[ -n $volume ]]; then
+      kubectl patch "$volume" --patch '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}' >/dev/null
+      kubectl delete "$volume" --wait=false >/dev/null
+      # One that no claim holds is gone by now; if any other is left, `create` fails.
+      kubectl patch "$volume" --type merge --patch '{"metadata":{"finalizers":null}}' >/dev/null 2>&1 || true
+    fi
+    kubectl create --filename "$file" >/dev/null
+    rm "$file"
+  done
+  rm -rf "$moving_dir/volumes"
+}
+
+# Moves volumes that one pod may need together. Usage: move_group NODE copy|empty ROWS
+move_group() {
+  local node=$1 how=$2 rows=$3 claim path volume size=0 target paths sent came
+  mapfile -t paths < <(cut -d ' ' -f 2 <<<"$rows")
+  [[ $how != copy ]] || size=$(on_host source kilobytes_of "${paths[@]}")
+  target=$(choose_target "$node" "${rows%% *}" "$size") ||
+    fail "no other node can take ${rows%% *} ($((size / 1024)) MB) and its app: add a host or free space, and run again"
+  rm -rf "$moving_dir/next"
+  mkdir -p "$moving_dir/next"
+  while read -r claim path volume; do
+    if [[ $how == copy ]]; then
+      on_host source pack "$path" | on_host target unpack "$path.incoming"
+      sent=$(on_host source contents_of "$path")
+      came=$(on_host target contents_of "$path.incoming")
+      [[ -n $sent && $sent == "$came" ]] || fail "$claim differs on $target from what $node has, and stays on $node: run again"
+    fi
+    on_host target put_in_place "$path" "$how"
+    kubectl get persistentvolume "$volume" --output json | kubectl patch --local --filename - --type merge --output json --patch \
+      "metadata: { annotations: { local.path.provisioner/selected-node: '$target' } }
+spec: { $(node_affinity "$target") }" >"$moving_dir/next/$volume"
+    say "moving $claim from $node to $target"
+  done <<<"$rows"
+  sync -f "$moving_dir"
+  mv -T "$moving_dir/next" "$moving_dir/volumes"
+  replace_volumes
+  [[ $how != copy ]] || for path in "${paths[@]}"; do on_host source put_aside "$path"; done
+}
+
+# Those that are worth moving, as volumes_of prints them. Metrics and logs begin anew.
+movable_volumes() { volumes_of "$1" | awk -v start="$storage_dir/" 'index($2, start) == 1 && $1 !~ /^(monitoring|loki)\//'; }
+
+# The pods that use a claim of `rows` and are not ready, without those of Jobs.
+unready_users() {
+  kubectl get pods --all-namespaces --selector '!job-name' --field-selector status.phase!=Failed,status.phase!=Succeeded --output \
+    'jsonpath={range .items[*]}{.metadata.namespace} {.metadata.name} ready={.status.conditions[?(@.type=="Ready")].status} {.spec.volumes[*].persistentVolumeClaim.claimName}{"\n"}{end}' |
+    awk -v claims=" ${rows//$'\n'/ }" '$3 != "ready=True" {for (i = 4; i <= NF; i++) if (index(claims, " " $1 "/" $i " ")) {printf "%s ", $2; next}}'
+}
+
+all_users_ready() {
+  local pods
+  pods=$(unready_users) && [[ -z $pods ]]
+}
+
+# With `copy`, the node is drained and its files move. With `empty` it is dead, and the restorer
+# fills the new folders. Usage: move_volumes NODE copy|empty
+move_volumes() {
+  local rows row group claim lost=()
+  local -A groups=()
+  replace_volumes
+  rows=$(movable_volumes "$1")
+  while read -r row; do
+    claim=${row%% *} group=${row%%/*}
+    if [[ $2 == empty && $claim == postgres/postgres-* ]]; then
+      lost+=("${row##* }")
+    elif [[ -n $row ]]; then
+      [[ $group != apps ]] ||
+        group+=/$(kubectl get persistentvolumeclaim --namespace apps "${claim#*/}" --ignore-not-found --output 'jsonpath={.metadata.labels.app\.kubernetes\.io/name}')
+      groups[$group]+=$row$'\n'
+    fi
+  done <<<"$rows"
+  if [[ ${#groups[@]} -gt 0 ]]; then
+    trap stop_helpers EXIT
+    [[ $2 != copy ]] || start_helper source "nodeName: '$1'
+  tolerations: [{ operator: Exists }]" >/dev/null || fail "no pod starts on $1 to read its volumes: fix the node, or set its state to gone"
+    for group in "${groups[@]}"; do move_group "$1" "$2" "${group%$'\n'}"; done
+    # The program, which waits for restored apps, has ended by the time Pulumi removes a host.
+    [[ $2 != copy ]] || await 900 "the volumes have moved, but not all their apps are ready" unready_users all_users_ready
+  fi
+  lose_postgres "${lost[@]}"
+}
+
+in_postgres() { kubectl --namespace postgres "$@"; }
+
+has_no_database() {
+  local applied
+  applied=$(in_postgres get databases.postgresql.cnpg.io,databaseroles.postgresql.cnpg.io --output 'jsonpath={.items[*].status.applied}') && [[ $applied != *true* ]]
+}
+
+# CloudNativePG replaces an instance without a claim from the others. It does not start again without
+# any, so then its Cluster is made anew, and the restorer fills that. Usage: lose_postgres VOLUME...
+lose_postgres() {
+  local claims lost left cluster=clusters.postgresql.cnpg.io/postgres file=$moving_dir/postgres
+  if [[ $# -gt 0 && ! -e $file ]]; then
+    claims=$(in_postgres get persistentvolumeclaims --selector cnpg.io/cluster=postgres --output 'jsonpath={range .items[*]}{.metadata.name} {.spec.volumeName}{"\n"}{end}')
+    mapfile -t lost < <(awk -v volumes=" $* " 'index(volumes, " " $2 " ") {print $1}' <<<"$claims")
+    [[ ${#lost[@]} -gt 0 ]] || return 0
+    if [[ $(awk 'NF == 2' <<<"$claims" | wc -l) -gt ${#lost[@]} ]]; then
+      in_postgres delete persistentvolumeclaims,pods "${lost[@]}" --ignore-not-found --wait=false
+      return
+    fi
+    mkdir -p "$moving_dir"
+    in_postgres get "$cluster" --show-managed-fields --output json | install_text "$file" 0600 >/dev/null
+  fi
+  [[ -e $file ]] || return 0
+  saved() { kubectl patch --local --filename "$file" --type merge --patch '{}' --show-managed-fields --output "jsonpath=$1"; }
+  left=$(in_postgres get "$cluster" --ignore-not-found --output 'jsonpath={.metadata.uid}')
+  if [[ -z $left || $left == "$(saved '{.metadata.uid}')" ]]; then
+    # The operator must see the deletion, and may itself be moving off the node.
+    kubectl rollout status deployments --namespace cnpg-system --timeout 600s >/dev/null
+    [[ -z $left ]] || await 300 "CloudNativePG does not act" "say see its log" is_noticed
+    in_postgres delete "$cluster" --cascade=foreground --ignore-not-found --timeout 300s >/dev/null
+    await 300 "CloudNativePG has not let go of its databases" "say see its log" has_no_database
+    kubectl create --filename "$file" >/dev/null
+  fi
+  # Pulumi's fields stay Pulumi's.
+  in_postgres patch "$cluster" --type merge --patch "{\"metadata\":{\"managedFields\":$(saved '{.metadata.managedFields}')}}" >/dev/null
+  rm "$file"
+  say "PostgreSQL has lost its volume, and starts anew"
+}
+
+# Whether an operator that runs leads, and has seen that no instance does.
+is_noticed() {
+  local leader ready
+  leader=$(kubectl get leases --namespace cnpg-system --output 'jsonpath={.items[0].spec.holderIdentity}') &&
+    kubectl get pod --namespace cnpg-system "${leader%_*}" >/dev/null 2>&1 &&
+    ready=$(in_postgres get clusters.postgresql.cnpg.io/postgres --output 'jsonpath={.status.readyInstances}') && [[ ${ready:-0} == 0 ]]
+}

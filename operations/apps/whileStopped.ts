@@ -1,0 +1,119 @@
+import { charts } from "../../catalogue/charts";
+import { services } from "../../catalogue/services";
+import { appsNamespace } from "../../components/app/ownAppSpec";
+import { applicationName } from "../../components/gitops/renderApplication";
+import type { Config } from "../../config/schema";
+import { awaitPodsGone } from "../lib/jobs";
+import type { StoredObject } from "../lib/kubectl";
+import type { RunRecorder } from "../lib/records";
+import { mediaAppNames } from "../../catalogue/media";
+import type { AppConfigsContext } from "./backup";
+
+/** Namespace of an app. Hydra and Valkey have one as well. */
+function homeOf({ apps, media }: Config, app: string): string {
+  if (app === "hydra" || app === "valkey") return services[app].pods.namespace;
+  const isMedia = !(app in apps) && mediaAppNames.some((name) => name === app);
+  return isMedia ? media.namespace : appsNamespace;
+}
+
+const replicasNote = "bramble.dev/replicas-before-copy";
+
+async function scaledDown<T>(
+  context: AppConfigsContext,
+  app: string,
+  recorder: RunRecorder,
+  work: () => Promise<T>,
+): Promise<T> {
+  const { kubectl, config } = context;
+  const { phase } = recorder;
+  const namespace = homeOf(config, app);
+  const here = ["--namespace", namespace];
+  const isScheduled = config.apps[app]?.schedule !== undefined;
+  const workload = `${isScheduled ? "cronjob" : "deployment"}/${app}`;
+  const text = await kubectl(["get", workload, ...here, "--ignore-not-found", "--output", "json"]);
+  // Pulumi creates it only once it has its database.
+  if (text.trim() === "") return work();
+  const { spec, metadata } = JSON.parse(text) as StoredObject;
+  // An adopted app has labels of its own.
+  const { matchLabels } = (spec?.["selector"] ?? {}) as { matchLabels?: Record<string, string> };
+  // The canary has the same volumes and databases.
+  const canary = `${app}-canary`;
+  const find = ["get", "deployment", canary, ...here, "--ignore-not-found", "--output", "name"];
+  const isTried = app in config.apps && (await kubectl(find)).trim() !== "";
+  const stopped = () => (isTried ? scaledDown(context, canary, recorder, work) : work());
+  // An interrupted run leaves the app at zero replicas, with the original number in an annotation.
+  const replicas = metadata.annotations?.[replicasNote] ?? JSON.stringify(spec?.["replicas"] ?? 1);
+  const scaleTo = (count: string) =>
+    isScheduled
+      ? kubectl(["patch", workload, ...here, "-p", `{"spec":{"suspend":${String(count === "0")}}}`])
+      : kubectl(["scale", workload, ...here, `--replicas=${count}`]);
+  await kubectl(["annotate", workload, ...here, "--overwrite", `${replicasNote}=${replicas}`]);
+  try {
+    await phase(`stop ${app}`, async () => {
+      await scaleTo("0");
+      await awaitPodsGone(kubectl, namespace, app, matchLabels);
+    });
+    return await stopped();
+  } finally {
+    await phase(`start ${app}`, async () => {
+      await scaleTo(replicas);
+      await kubectl(["annotate", workload, ...here, `${replicasNote}-`]);
+    });
+  }
+}
+
+/** Argo CD's self-heal would start a media app again while its files are replaced. */
+async function withoutSelfHeal<T>(
+  { config, kubectl }: AppConfigsContext,
+  work: () => Promise<T>,
+): Promise<T> {
+  const namespace = config.platform.argocd.enabled
+    ? charts.argoCd.namespace
+    : config.delivery.namespace;
+  const application = ["applications.argoproj.io", applicationName, "--namespace", namespace];
+  const { metadata, spec } = JSON.parse(
+    await kubectl(["get", ...application, "--output", "json"]),
+  ) as StoredObject;
+  const { automated } = (spec?.["syncPolicy"] ?? {}) as { automated?: object };
+  // An interrupted run leaves it paused, with the original setting in an annotation.
+  const note = "bramble.dev/automated-before-copy";
+  const before = metadata.annotations?.[note] ?? JSON.stringify(automated ?? null);
+  const set = (noted: string | null, value: unknown) => {
+    const patch = {
+      metadata: { annotations: { [note]: noted } },
+      spec: { syncPolicy: { automated: value } },
+    };
+    return kubectl(["patch", ...application, "--type", "merge", "--patch", JSON.stringify(patch)]);
+  };
+  await set(before, null);
+  try {
+    return await work();
+  } finally {
+    await set(null, JSON.parse(before));
+  }
+}
+
+/** Stops an app while its files are in use, and always starts it again. */
+export function whileStopped<T>(
+  context: AppConfigsContext,
+  app: string,
+  recorder: RunRecorder,
+  work: () => Promise<T>,
+): Promise<T> {
+  const { config } = context;
+  const stopped = () => scaledDown(context, app, recorder, work);
+  const isDelivered =
+    config.delivery.by === "argocd" && homeOf(config, app) === config.media.namespace;
+  return isDelivered ? withoutSelfHeal(context, stopped) : stopped();
+}
+
+export async function awaitStarted(
+  { config, kubectl }: AppConfigsContext,
+  app: string,
+): Promise<void> {
+  if (config.apps[app]?.schedule !== undefined) return;
+  const deployment = [`deployment/${app}`, "--namespace", homeOf(config, app)];
+  if ((await kubectl(["get", ...deployment, "--ignore-not-found", "--output", "name"])) === "")
+    return;
+  await kubectl(["rollout", "status", ...deployment, "--timeout=10m"]);
+}

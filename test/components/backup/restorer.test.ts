@@ -1,0 +1,153 @@
+import assert from "node:assert/strict";
+import { renderBackups, renderVerify } from "../../../components/backup/renderJobs";
+import { type Action, jobFrom } from "../../../components/backup/restorer/jobs.ts";
+import type { CronJob, Ledger, Pod } from "../../../components/backup/restorer/objects.ts";
+import { judge, type Listing, reconciler } from "../../../components/backup/restorer/reconcile.ts";
+import { configSchema } from "../../../config/schema";
+import { dataPlaces } from "../../../stacks/appBackups";
+import { needsOf, ownCluster, runProgram } from "../../support/program";
+
+const notes = {
+  image: "acme/notes:1",
+  uses: ["postgres"],
+  volumes: { "/data": { size: "1Gi" } },
+  before: ["migrate"],
+};
+const sections = {
+  ...ownCluster,
+  media: { enabled: false },
+  apps: { notes },
+  ops: { appBackups: { nfs: { server: "nas.lan", path: "/copies" } } },
+};
+const rendered = dataPlaces(configSchema.parse(sections)).flatMap((one) => [
+  ...renderBackups(one),
+  renderVerify(one),
+]);
+const cronJobs = JSON.parse(JSON.stringify(rendered)) as CronJob[];
+
+const answer = (state: Listing["states"][number], newest = {}): Listing => ({
+  newest,
+  states: [state],
+  problem: ["open", "missing"].includes(state) ? "" : state,
+});
+
+describe("the restorer", () => {
+  const cases: [string, Ledger, Listing | undefined, ReturnType<typeof judge>, hasRun?: true][] = [
+    [
+      "before the destination has answered",
+      { first: "true", listed: "true" },
+      undefined,
+      "unknown",
+    ],
+    ["in a rebuilt cluster whose destination has it", {}, answer("open", { t: "2026" }), "lost"],
+    ["in a rebuilt cluster whose destination has others", {}, answer("open", { u: "2026" }), "new"],
+    ["in a rebuilt cluster whose destination is away", {}, answer("away"), "unknown"],
+    [
+      "that was saved, although the destination is empty",
+      { "saved.t": "2026" },
+      answer("missing"),
+      "lost",
+    ],
+    ["of a new app while the destination is away", { listed: "true" }, answer("away"), "new"],
+    ["of a new stack while the destination is away", { first: "true" }, answer("away"), "new"],
+    [
+      "that an earlier release has saved, while the destination is away",
+      { first: "true" },
+      answer("away"),
+      "unknown",
+      true,
+    ],
+    ["beside backups under another key", { first: "true" }, answer("foreign"), "unknown"],
+    [
+      "that somebody has emptied",
+      { "saved.t": "2025", "emptied.t": "2026" },
+      answer("foreign"),
+      "new",
+    ],
+    [
+      "that was saved after it was emptied",
+      { "saved.t": "2027", "emptied.t": "2026" },
+      answer("open"),
+      "lost",
+    ],
+  ];
+  for (const [when, ledger, listing, verdict, hasRun = false] of cases) {
+    it(`takes an empty volume ${when} for ${verdict}`, () => {
+      assert.equal(judge("t", ledger, listing, hasRun), verdict);
+    });
+  }
+
+  it("fills a lost volume once, on the node where its app waits, and does not open the gate", async () => {
+    const name = "await-data-0";
+    const pod: Pod = {
+      metadata: { name: "notes-1", namespace: "apps" },
+      spec: {
+        nodeName: "pi-4",
+        containers: [],
+        initContainers: [{ name, env: [{ name: "WAITS_FOR", value: "apps.notes-data" }] }],
+      },
+      status: { initContainerStatuses: [{ name, state: { running: { startedAt: "" } } }] },
+    };
+    const calls: string[] = [];
+    const reconcile = reconciler((path, method = "", body) => {
+      calls.push(`${method} ${path} ${JSON.stringify(body)}`);
+      return Promise.resolve(undefined);
+    }, "restorer");
+    const seen = {
+      pods: [pod],
+      jobs: [],
+      cronJobs,
+      databases: [],
+      ledger: { "saved.apps.notes-data": "2026" },
+    };
+    for (const now of [0, 500]) await reconcile({ ...seen, now });
+    assert.equal(
+      calls.filter((call) =>
+        /^POST \S+apps\/jobs .*"ACTION","value":"fill".*"nodeName":"pi-4"/.test(call),
+      ).length,
+      1,
+    );
+    assert.doesNotMatch(calls.join(), /pods\/notes-1/);
+  });
+
+  it("downloads before it loads, and creates a new database without the destination", () => {
+    const pod = (action: Action) =>
+      jobFrom(cronJobs[0] ?? assert.fail(), action).spec.template.spec;
+    assert.deepEqual(
+      [...pod("fill").initContainers, ...pod("fill").containers].map(({ name }) => name),
+      ["restic", "postgres"],
+    );
+    assert.deepEqual(
+      pod("create").volumes?.map(({ name }) => name),
+      ["copies", "scripts", "tmp"],
+    );
+  });
+
+  it("stands before every pod of an app, none of which has the keys or the destination", async () => {
+    const { registrations } = await runProgram(sections);
+    const workloads = registrations.filter(
+      ({ name, type }) => name.startsWith("notes") && /:(Job|Deployment)$/.test(type),
+    );
+    assert.equal(workloads.length, 2);
+    for (const { inputs } of workloads) {
+      const { initContainers } = (inputs["spec"] as { template: Pod }).template.spec;
+      assert.equal(initContainers?.[0]?.name, "await-data-0");
+      assert.doesNotMatch(JSON.stringify(inputs), /app-backups/);
+    }
+    assert.ok(needsOf(registrations, "notes-data").has("apps-backup-notes-data"));
+  });
+
+  it("lets finished jobs go before the claim of the export can be replaced (C1)", async () => {
+    const { registrations } = await runProgram(sections);
+    const claim = registrations.find(
+      ({ name, type }) => name === "apps-app-backups" && type.endsWith("Claim"),
+    );
+    const release = registrations.find(
+      ({ urn }) => claim?.dependsOn.includes(urn) && urn.endsWith("-release"),
+    );
+    assert.match(
+      String(release?.inputs["create"]),
+      /release --namespace apps.*apps-app-backups-\w{6}/s,
+    );
+  });
+});
