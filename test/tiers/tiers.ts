@@ -7,6 +7,8 @@ import { buildStandin, standinRequirements } from "../../lab/standin";
 import { platformImages } from "./pods/platform";
 import { testedEngine } from "./support/engine";
 import { runsAll } from "./support/slow";
+import { installRestic } from "../../lab/conda";
+import { spawnSync } from "node:child_process";
 
 /** A deeper tier of tests: what it needs, what it runs on, and what it leaves when it is stopped. */
 export interface Tier {
@@ -67,6 +69,20 @@ export const tiers: Readonly<Record<string, Tier>> = {
       await buildAlertTools(log);
       return alertToolVersions;
     },
+    labs: [],
+  },
+  backups: {
+    trouble: () => {
+      const missing = ["busybox", "jq", "python3", "micromamba"].filter(
+        (name) => spawnSync(name, ["--help"]).error,
+      );
+      if (missing.length > 0) return `install ${missing.join(", ")}`;
+      return process.platform === "linux" && process.getuid?.() === 0
+        ? undefined
+        : "it mounts small disks: run it as root on Linux";
+    },
+    prepare: () =>
+      installRestic().then(() => "the scripts of the backup jobs, with real restic and BusyBox"),
     labs: [],
   },
   package: {

@@ -24,6 +24,7 @@ import {
 } from "./vault";
 import { succeeded } from "../support/finish";
 import { inTurn } from "../support/order";
+import { slow } from "../support/slow";
 
 const [first, second, third] = servers;
 
@@ -146,7 +147,9 @@ describe("snapshots leave the hosts and bring a cluster back", () => {
 
   it("keeps as many copies as asked, of each server its own", async () => {
     const copy = await newestCopy(first);
-    const older = ["2021", "2022", "2023"].map((year) => copy.replace(/\.20\d\d/, `.${year}`));
+    const older = ["2021", "2022", "2023"].map((year) =>
+      copy.replace(/\.20\d\d(?=\d{4}T)/, `.${year}`),
+    );
     const copying = `cd /home/copies/store; for name in ${older.join(" ")}; do cp -p ${copy} $name; done`;
     await asRoot(vault, copying);
     succeeded(await operator("backup", "--host", first));
@@ -324,18 +327,22 @@ describe("snapshots leave the hosts and bring a cluster back", () => {
     assert.equal(await noted(third), "before");
   });
 
-  it("brings everything back on new disks in one command, with the API under the old CA", async () => {
-    await asRoot(first, note("everything"));
-    const authority = "cat /var/lib/rancher/k3s/server/tls/server-ca.crt";
-    const before = await asRoot(first, authority);
-    succeeded(await operator("backup"));
-    await Promise.all(servers.map(blank));
-    succeeded(await command("hosts", "trust", "--yes", "--replace", ...servers));
-    succeeded(await operator("restore", "--everything", "--yes", "--recovery-key", key));
-    for (const server of servers) {
-      assert.equal(await asRoot(server, authority), before);
-      assert.equal(await noted(server), "everything");
-    }
-    assert.deepEqual(await members(first), [...servers]);
-  });
+  // The tier `pods` does this in every run, with apps.
+  slow(
+    "brings everything back on new disks in one command, with the API under the old CA",
+    async () => {
+      await asRoot(first, note("everything"));
+      const authority = "cat /var/lib/rancher/k3s/server/tls/server-ca.crt";
+      const before = await asRoot(first, authority);
+      succeeded(await operator("backup"));
+      await Promise.all(servers.map(blank));
+      succeeded(await command("hosts", "trust", "--yes", "--replace", ...servers));
+      succeeded(await operator("restore", "--everything", "--yes", "--recovery-key", key));
+      for (const server of servers) {
+        assert.equal(await asRoot(server, authority), before);
+        assert.equal(await noted(server), "everything");
+      }
+      assert.deepEqual(await members(first), [...servers]);
+    },
+  );
 });

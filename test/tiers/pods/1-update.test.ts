@@ -8,7 +8,18 @@ import { outputOf } from "../../../operations/lib/run";
 import { projectDirectory } from "../../../operations/lib/stackFile";
 import { succeeded } from "../support/finish";
 import { inTurn } from "../support/order";
-import { askGuestbook, gatePassword, kubectl, lab, labCommand, labOptions, pulumi } from "./lab";
+import {
+  asRoot,
+  command,
+  askGuestbook,
+  gatePassword,
+  kubectl,
+  lab,
+  labCommand,
+  labOptions,
+  pulumi,
+} from "./lab";
+import { guestbookPage } from "./diary";
 
 const release = "3d67fa1";
 
@@ -57,9 +68,25 @@ const inRadarr = (script: string) =>
 const visits = (page: string) => Number(/counts visit (\d+)/.exec(page)?.[1]);
 const update = async () => succeeded(await labCommand("up", "--k3s", labOptions.k3s));
 
+async function exportSnapshot(host: string, scripts: string): Promise<string> {
+  const said = await asRoot(host, `bash ${scripts}/k3s-snapshot.sh export --fresh yes`);
+  return / as (\S+)/.exec(said)?.[1] ?? assert.fail(said);
+}
+
+async function snapshotOfFormat1(): Promise<string> {
+  const pack = "git archive --format tar.gz 2ccd8a2 'components/*/scripts/*' | base64 -w 0";
+  const archive = await outputOf("sh", ["-c", pack], { cwd: projectDirectory });
+  await asRoot(
+    "bramble-1",
+    `mkdir /root/format-1; base64 -d <<<${archive} | tar -xzC /root/format-1 --strip-components 3`,
+  );
+  return exportSnapshot("bramble-1", "/root/format-1");
+}
+
 describe(`an update from commit ${release}`, () => {
   let earlier: { holders: string[]; keys: unknown[]; visits: number };
   let password: string;
+  let snapshots: string[];
 
   inTurn();
   before(async () => {
@@ -68,6 +95,19 @@ describe(`an update from commit ${release}`, () => {
     password = await gatePassword();
     const page = await askGuestbook(password, "--data", "text=before+the+update");
     await inRadarr("echo films >/config/precious");
+    for (const [namespace, job] of [
+      ["postgres", "backup-guestbook"],
+      ["media", "backup-radarr"],
+    ]) {
+      await kubectl(`create job --namespace ${namespace} --from cronjob/${job} released`);
+      await kubectl(
+        `wait --namespace ${namespace} job/released --for condition=Complete --timeout 300s`,
+      );
+    }
+    snapshots = [
+      await exportSnapshot("bramble-1", "/usr/local/lib/bramble"),
+      await snapshotOfFormat1(),
+    ];
     earlier = { holders: await holders(), keys: await keys(), visits: visits(page) };
   });
 
@@ -101,6 +141,36 @@ describe(`an update from commit ${release}`, () => {
     assert.match(page, /before the update/);
     assert.ok(visits(page) > earlier.visits, page);
     assert.equal(await inRadarr("cat /config/precious"), "films");
+  });
+
+  it("restores the backups of that release, and opens the snapshots of both earlier ones", async () => {
+    await askGuestbook(password, "--data", "text=after+the+backup");
+    await inRadarr("echo spoilt >/config/precious");
+    for (const app of ["guestbook", "radarr"]) await command("apps", "restore", app, "--yes");
+    const page = await guestbookPage();
+    assert.match(page, /before the update/);
+    assert.doesNotMatch(page, /after the backup/);
+    assert.equal(await inRadarr("cat /config/precious"), "films");
+    for (const name of snapshots)
+      assert.match(await command("cluster", "restore", name, "--dry-run"), /is good: taken /);
+  });
+
+  it("replaces its own recovery file, and nothing of another key or stack", async () => {
+    const inStore = (script: string) =>
+      asRoot("bramble-2", `cd /var/lib/bramble-copies/store; ${script}`);
+    await command("cluster", "backup", "--host", "bramble-1");
+    assert.match(await inStore("cat local.recovery"), /^bramble-recovery format=3 /);
+    await inStore(
+      "sed -i 1s/owner=.*/owner=00000000/ local.recovery; touch local.etcd.bramble-1.00000000.{1900..1999}0101T000000Z.age",
+    );
+    const foreign = () => inStore("sha256sum local.recovery *.00000000.*");
+    const before = await foreign();
+    assert.match(
+      await command("cluster", "backup", "--host", "bramble-1"),
+      /the recovery file is local\.\w{8}\.recovery/,
+    );
+    assert.equal(await foreign(), before);
+    await inStore("rm *.00000000.*");
   });
 
   it("leaves nothing to do for the next `lab up`", async () => {

@@ -1,0 +1,224 @@
+import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { gateScript } from "../../../components/backup/gate";
+import type { Outcome } from "../../../components/backup/restorer/jobs.ts";
+import { resticFolder } from "../../../lab/conda";
+import { projectDirectory } from "../../../operations/lib/stackFile";
+import { writeQuickKey } from "./quickKey";
+
+type Variables = Record<string, string>;
+
+const scripts = join(projectDirectory, "components/backup/container");
+
+/** The archive of a new repository. */
+let blank: string | undefined;
+
+/**
+ * A volume and two keepers, each on a small disk of its own, and the steps of the jobs as their pods
+ * run them: with real restic, and BusyBox's tools as in its image.
+ */
+export class Bench {
+  readonly root = mkdtempSync(join(tmpdir(), "bramble-backups-"));
+  private readonly disks = ["backup/config", "a", "b"];
+  private lastSave = 0;
+  readonly environment: Variables = {
+    PATH: `${join(resticFolder(), "bin")}:${process.env["PATH"] ?? ""}`,
+    TZ: "UTC",
+    TMPDIR: this.path("tmp"),
+    BACKUP: this.path("backup"),
+    V: this.path("backup/config"),
+    RESULT_FILE: this.path("tmp/result"),
+    RESTIC_REPOSITORY: this.repository("a"),
+    RESTIC_PASSWORD_FILE: this.path("password"),
+    RESTIC_CACHE_DIR: this.path("tmp/cache"),
+    CLUSTER: "home",
+    STACK: "home",
+    KIND: "volume",
+    TAG: "notes",
+    TAGS: "notes",
+    COPY: "latest",
+  };
+
+  constructor() {
+    for (const disk of this.disks)
+      this.sh(`mkdir -p ${disk} && mount -t tmpfs -o size=32m,mode=777 tmpfs ${disk}`);
+    this.sh(
+      "mkdir tmp tools faults; busybox --install -s tools; echo correct >password; : >former",
+    );
+    if (blank === undefined) {
+      this.sh("restic init");
+      this.quicken("a");
+      blank = this.sh("tar -czC a . | base64 -w 0");
+    }
+    for (const keeper of ["a", "b"]) this.sh(`echo ${blank} | base64 -d | tar -xzC ${keeper}`);
+  }
+
+  path(name: string): string {
+    return join(this.root, name);
+  }
+
+  repository(keeper: string): string {
+    return this.path(`${keeper}/app-configs/home`);
+  }
+
+  useBoth(): void {
+    this.environment["MIRROR"] = this.repository("b");
+  }
+
+  quicken(keeper: string): void {
+    writeQuickKey(
+      this.repository(keeper),
+      "correct",
+      this.sh(`restic -r ${this.repository(keeper)} --no-lock cat masterkey`),
+    );
+  }
+
+  private spawn(command: string, more: Variables = {}) {
+    return spawnSync("bash", ["--norc", "-ec", command], {
+      cwd: this.root,
+      env: { ...this.environment, ...more },
+      encoding: "utf8",
+    });
+  }
+
+  /** Runs commands beside the disks; `$V` is the volume. */
+  sh(command: string, more?: Variables): string {
+    const { status, stdout, stderr } = this.spawn(command, more);
+    assert.equal(status, 0, `${command}: ${stdout}${stderr}`);
+    return stdout.trim();
+  }
+
+  sql(file: string, statements: string): string {
+    const program =
+      "import os, sqlite3, sys; c = sqlite3.connect(sys.argv[1], isolation_level=None); print(*[c.execute(s).fetchone() for s in os.environ['SQL'].split(';')][-1] or '')";
+    return this.sh(`python3 -c "${program}" ${file}`, { SQL: statements });
+  }
+
+  /** Runs a job. With `killAt`, it loses power after that many of its commands that change something. */
+  job(
+    action: string,
+    more: Variables = {},
+    killAt?: number,
+  ): Outcome & { log: string; isKilled: boolean } {
+    this.sh(
+      "rm -rf tmp/* faults/*; find backup -mindepth 1 -maxdepth 1 ! -name config -exec rm -rf {} +",
+    );
+    // Backups are told apart by the second, and no two pods start in the same.
+    if (action === "save")
+      this.sh(
+        `sleep ${Math.max(0, Math.ceil(this.lastSave / 1000) - Date.now() / 1000).toFixed(3)}`,
+      );
+    for (const name of killAt === undefined
+      ? []
+      : ["mv", "rm", "mkdir", "rmdir", "chown", "restic"]) {
+      const script = `#!/bin/sh\nPATH=\${PATH#*:} ${name} "$@"; code=$?\necho >>$TMPDIR/count\n[ $(wc -l <$TMPDIR/count) -lt ${killAt} ] || kill -9 0\nexit $code`;
+      writeFileSync(this.path(`faults/${name}`), script, { mode: 0o755 });
+    }
+    const python = (verb: string) => `python3 ${scripts}/databases.py ${verb} $BACKUP`;
+    // Debian's BusyBox shell runs its own tools whatever PATH says.
+    const shell = killAt === undefined ? "sh" : "dash";
+    const restic = `PATH=$PWD/faults:$PWD/tools:$PATH setsid ${shell} ${scripts}/restic.sh`;
+    const steps = [
+      action === "save" && python("copy"),
+      restic,
+      action === "verify" && python("check"),
+      "true",
+    ];
+    const { status, stdout, stderr } = this.spawn(steps.filter(Boolean).join("\n"), {
+      ...more,
+      ACTION: action,
+    });
+    if (action === "save") this.lastSave = Date.now();
+    const file = this.path("tmp/result");
+    const told = JSON.parse(
+      (existsSync(file) && readFileSync(file, "utf8")) || "{}",
+    ) as Partial<Outcome>;
+    return {
+      result: "unchanged",
+      time: "",
+      notes: [],
+      ...told,
+      ...(status !== 0 && { result: "failed" }),
+      log: stdout + stderr,
+      isKilled: status === 137,
+    };
+  }
+
+  succeeds(action: string, more?: Variables) {
+    const outcome = this.job(action, more);
+    assert.notEqual(outcome.result, "failed", outcome.log);
+    return outcome;
+  }
+
+  fails(action: string, reason: RegExp, more?: Variables): void {
+    const { result, log } = this.job(action, more);
+    assert.equal(result, "failed", log);
+    assert.match(log, reason);
+  }
+
+  /** Whether the app's init container lets it start. `later` is what the restorer says meanwhile. */
+  starts(said = "", later = said): boolean {
+    writeFileSync(this.path("word"), said);
+    const patience = `sleep() { [ -z "$slept" ] || exit 1; slept=yes; echo "$LATER" >word; }`;
+    return (
+      this.spawn('busybox sh -c "$GATE" gate $V word', {
+        GATE: `${patience}\n${gateScript}`,
+        LATER: later,
+      }).status === 0
+    );
+  }
+
+  /** Names, owners, modes and contents of the app's files. */
+  files(): string {
+    return this.sh(
+      `cd $V; find . \\( -name '.before-restore-*' -o -name .bramble \\) -prune -o -printf '%p %U:%G %m %l\\n' -type f -exec md5sum {} + | sort`,
+    );
+  }
+
+  lose(): void {
+    this.sh("find $V -mindepth 1 -delete; chown 0:0 $V; chmod 777 $V");
+  }
+
+  /** Leaves that many kilobytes free on a disk; default: plenty. */
+  leave(disk: string, kilobytes = 32_768): void {
+    this.sh(
+      `mount -o remount,size=$(($(df --output=used -k ${disk} | tail -n 1) + ${kilobytes} + 4))k ${disk}`,
+    );
+  }
+
+  /** A file in the place of its folder: it can be neither read nor made anew. */
+  away(keeper: string): void {
+    this.sh(`mount -t tmpfs tmpfs ${keeper} && : >${keeper}/app-configs`);
+  }
+
+  back(keeper: string): void {
+    this.sh(`umount ${keeper}`);
+  }
+
+  snapshots(keeper = "a") {
+    return JSON.parse(
+      this.sh(`restic -r ${this.repository(keeper)} --no-lock --json snapshots`),
+    ) as { id: string; time: string; tags: string[] }[];
+  }
+
+  close(): void {
+    for (const disk of this.disks)
+      this.sh(`while mountpoint -q ${disk}; do umount --lazy ${disk}; done`);
+    rmSync(this.root, { recursive: true });
+  }
+}
+
+/** A test with a bench of its own. */
+export function on(test: (bench: Bench) => unknown) {
+  return async () => {
+    const bench = new Bench();
+    try {
+      await test(bench);
+    } finally {
+      bench.close();
+    }
+  };
+}

@@ -1,0 +1,186 @@
+import assert from "node:assert/strict";
+import { projectDirectory } from "../../../operations/lib/stackFile";
+import { type Bench, on } from "./bench";
+
+function save(bench: Bench, word: string, more = {}) {
+  bench.sh(`echo ${word} >$V/file`);
+  return bench.job("save", more);
+}
+
+function filled(bench: Bench): string {
+  bench.lose();
+  bench.succeeds("fill");
+  return bench.sh("cat $V/file");
+}
+
+const byHand = (bench: Bench, tags: string, when = "now") =>
+  bench.sh(
+    `restic backup --host home --tag ${tags} --time "$(date -d '${when}' '+%F %T')" $V $BACKUP/databases`,
+  );
+
+const KEEP = "1 0 0";
+
+describe("two keepers", () => {
+  it(
+    "give the newest backup of each app, whichever was away (D4, D12)",
+    on((bench) => {
+      bench.useBoth();
+      save(bench, "first");
+      bench.away("a");
+      assert.match(
+        save(bench, "second").notes.join(),
+        /^saved, but not everywhere: .*a\/app-configs/,
+      );
+      assert.equal(filled(bench), "second");
+      bench.succeeds("safety");
+      bench.back("a");
+      save(bench, "other", { TAG: "other" });
+      assert.equal(filled(bench), "second");
+    }),
+  );
+
+  it(
+    "get the history back after a rebuild (D4)",
+    on((bench) => {
+      bench.useBoth();
+      save(bench, "first");
+      save(bench, "other", { TAG: "other" });
+      bench.sh("rm -r a/app-configs");
+      bench.succeeds("sync");
+      bench.succeeds("sync");
+      assert.equal(bench.snapshots("a").length, 2);
+      bench.away("b");
+      assert.equal(filled(bench), "first");
+    }),
+  );
+
+  it(
+    "tell a repository that is missing from one that is away",
+    on((bench) => {
+      bench.useBoth();
+      bench.sh("rm -r a/app-configs");
+      bench.away("b");
+      assert.match(
+        bench.succeeds("list").log,
+        /^\{"newest":\{\},"states":\["missing","away"\],"problem":".*not a directory/,
+      );
+    }),
+  );
+});
+
+describe("a repository", () => {
+  it(
+    "keeps all of the last 7 days, and all that another stack wrote (D2)",
+    on((bench) => {
+      save(bench, "now");
+      for (const tags of [
+        "notes,format=3,stack=home",
+        "notes-before-restore,format=3,stack=home",
+        "notes,format=3,stack=other",
+      ]) {
+        for (const hours of [1, 160, 161, 400, 401]) byHand(bench, tags, `${hours} hours ago`);
+      }
+      bench.succeeds("verify", { KEEP });
+      const count = (tag: string, stack: string) =>
+        bench.snapshots().filter(({ tags }) => tags[0] === tag && tags.includes(`stack=${stack}`))
+          .length;
+      assert.deepEqual(
+        [count("notes", "home"), count("notes-before-restore", "home"), count("notes", "other")],
+        [4, 3, 5],
+      );
+      save(bench, "theirs", { STACK: "other" });
+      assert.equal(filled(bench), "now");
+    }),
+  );
+
+  it(
+    "is not touched with another password (D3)",
+    on((bench) => {
+      save(bench, "data");
+      const state = () => bench.sh("find a -type f | sort");
+      const before = state();
+      bench.sh("echo another >password");
+      for (const action of ["save", "sync", "restore", "verify"])
+        bench.fails(
+          action,
+          /another password: set that one \(pulumi config set --secret appBackupPassword\)/,
+          { KEEP },
+        );
+      assert.equal(state(), before);
+    }),
+  );
+
+  it(
+    "is read on a full disk, and past the lock of a killed check (D13)",
+    on((bench) => {
+      save(bench, "data");
+      bench.sh(
+        'restic check & until ls $RESTIC_REPOSITORY/locks | grep -Eqx "\\w{64}"; do :; done; kill -9 $!; ! cat /dev/zero >a/filler',
+      );
+      assert.equal(filled(bench), "data");
+    }),
+  );
+
+  it(
+    "leaves a share of a host's disk free, also when a backup is under way (D13)",
+    on((bench) => {
+      const RESERVE_PERCENT = "70";
+      assert.equal(save(bench, "data", { RESERVE_PERCENT }).result, "saved");
+      // As slow as a network.
+      bench.sh(
+        `head -c 30M /dev/urandom >$V/large; printf '#!/bin/sh\\nexec %s --limit-upload 2000 "$@"' $(command -v restic) >tools/restic; chmod +x tools/restic`,
+      );
+      bench.fails("save", /its disk has less than 70 % free/, {
+        RESERVE_PERCENT,
+        RESTIC_PACK_SIZE: "4",
+      });
+      assert.equal(bench.snapshots().length, 1);
+      assert.equal(filled(bench), "data");
+    }),
+  );
+
+  it(
+    "takes a new password, also if that is interrupted, and loses the former one",
+    on((bench) => {
+      save(bench, "before");
+      bench.sh("(echo unused; cat password) >former; echo new >password");
+      assert.equal(filled(bench), "before");
+      // After three tries of a password, and `key add`.
+      assert.ok(bench.job("sync", {}, 4).isKilled);
+      assert.equal(bench.sh("ls $RESTIC_REPOSITORY/keys | wc -l"), "2");
+      bench.succeeds("sync");
+      assert.equal(bench.sh(": >former; ls $RESTIC_REPOSITORY/keys | wc -l"), "1");
+      assert.equal(filled(bench), "before");
+    }),
+  );
+
+  it(
+    "is refused where a newer Bramble has written (C5)",
+    on((bench) => {
+      save(bench, "data");
+      byHand(bench, "notes,format=4,stack=home", "1 minute");
+      bench.fails("restore", /has format 4, and this Bramble reads up to 3: update Bramble/);
+    }),
+  );
+
+  for (const [commit, folder] of [
+    ["2ccd8a2", "components/ops/backups/container"],
+    ["3d67fa1", "components/ops/container"],
+  ] as const) {
+    it(
+      `opens as the scripts of commit ${commit} wrote it, and loses nothing of that`,
+      on((bench) => {
+        bench.sql("$V/app.db", "CREATE TABLE t AS SELECT 'row'");
+        bench.sh(`git -C ${projectDirectory} archive ${commit}:${folder} | tar -x
+        echo released >$V/file; : >backup/patterns
+        python3 databases.py copy $V $BACKUP/databases $BACKUP/excluded
+        sh app-configs.sh save notes home 7 4 6`);
+        assert.equal(filled(bench), "released");
+        assert.equal(bench.sql("$V/app.db", "SELECT * FROM t"), "row");
+        save(bench, "today");
+        bench.succeeds("verify", { KEEP });
+        assert.equal(bench.snapshots().length, 2);
+      }),
+    );
+  }
+});

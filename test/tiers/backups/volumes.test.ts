@@ -1,0 +1,251 @@
+import assert from "node:assert/strict";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { type Bench, on } from "./bench";
+
+/** Adds rows to a database, twenty at a time, until it is killed. */
+const writer = `
+import sqlite3, sys, time
+connection = sqlite3.connect(sys.argv[1], isolation_level=None)
+connection.executescript(sys.argv[2] + '; CREATE TABLE t (a INTEGER, b TEXT)')
+for number in range(10 ** 6):
+    connection.execute('BEGIN')
+    for _ in range(20): connection.execute('INSERT INTO t VALUES (?, ?)', (number, 'x' * 200))
+    connection.execute('COMMIT')
+    if number == 20: print('writing', flush=True)
+    if number > 20: time.sleep(0.05)`;
+
+const rows =
+  "CREATE TABLE t AS WITH RECURSIVE n(i) AS (SELECT 1 UNION SELECT i + 1 FROM n LIMIT 200) SELECT hex(randomblob(250)) FROM n";
+const damage = (file: string) =>
+  `head -c 8192 /dev/urandom | dd of=${file} bs=8192 seek=1 conv=notrunc`;
+
+function saved(bench: Bench, commands: string): string {
+  bench.sh(`cd $V; ${commands}`);
+  bench.succeeds("save");
+  return bench.files();
+}
+
+describe("the gate before an app", () => {
+  it(
+    "opens for files, and for a new volume only when it is told after its start",
+    on((bench) => {
+      bench.sh("mkdir $V/lost+found");
+      assert.deepEqual(
+        [
+          bench.starts(),
+          bench.starts("new 1"),
+          bench.starts("", "no route"),
+          bench.starts("new 1", "new 2"),
+        ],
+        [false, false, false, true],
+      );
+      bench.sh("touch $V/.hidden");
+      assert.equal(bench.starts(), true);
+      bench.sh("mkdir $V/.restoring");
+      assert.equal(bench.starts("", "new 1"), false);
+    }),
+  );
+
+  it(
+    "opens for a volume that its app has emptied",
+    on((bench) => {
+      saved(bench, "echo scan >inbox");
+      bench.sh("rm $V/*");
+      assert.equal(bench.starts(), true);
+    }),
+  );
+});
+
+describe("a volume", () => {
+  it(
+    "is filled with its owners, modes, links and odd names (D17)",
+    on((bench) => {
+      bench.sh("mkdir $V/db $V/cache; touch $V/cache/poster");
+      const odd = ["$V/db/$'\\xe9t\\xe9.db'", "$V/'$HOME [1]*.db '"];
+      for (const file of odd) bench.sql(file, rows);
+      bench.sh(
+        "cd $V; echo dear >diary; echo x >$'a\\nb'; echo y >./-rf; ln -s nowhere link; chmod 600 diary; chown -hR 999:998 .; chmod 2750 .",
+      );
+      bench.succeeds("save", { EXCLUDED: "cache" });
+      bench.sh("rm -r $V/cache");
+      const withoutDatabases = () =>
+        bench
+          .files()
+          .replace(/^\w{32} .*\.db ?$\n?/gm, "")
+          .trim();
+      const before = withoutDatabases();
+      bench.lose();
+      assert.equal(bench.succeeds("fill").result, "restored");
+      assert.equal(withoutDatabases(), before);
+      for (const file of odd) assert.equal(bench.sql(file, "SELECT count(*) FROM t"), "200");
+    }),
+  );
+
+  for (const mode of [
+    "PRAGMA journal_mode=WAL",
+    "PRAGMA locking_mode=EXCLUSIVE",
+    "PRAGMA locking_mode=EXCLUSIVE; PRAGMA journal_mode=WAL",
+  ]) {
+    it(
+      `has a whole database back that was written meanwhile, with ${mode} (D17)`,
+      on(async (bench) => {
+        const busy = spawn("python3", ["-c", writer, bench.path("backup/config/app.db"), mode]);
+        try {
+          await once(busy.stdout, "data");
+          assert.deepEqual(bench.succeeds("save").notes, []);
+        } finally {
+          busy.kill("SIGKILL");
+        }
+        await once(busy, "exit");
+        bench.lose();
+        bench.succeeds("fill");
+        const count = Number(bench.sql("$V/app.db", "SELECT count(*) FROM t"));
+        assert.ok(count >= 400 && count % 20 === 0, `${count} rows`);
+      }),
+    );
+  }
+
+  it(
+    "is saved despite a damaged database, which comes back from before the damage (D16)",
+    on((bench) => {
+      bench.sql("$V/app.db", rows);
+      saved(bench, "echo old >file");
+      bench.sh(`echo new >$V/file; ${damage("$V/app.db")}`);
+      assert.match(bench.succeeds("save").notes.join(), /app\.db is damaged/);
+      bench.fails("verify", /damaged in the volume itself: app\.db/);
+      assert.match(bench.succeeds("restore").notes.join(), /app\.db was damaged, and comes from/);
+      assert.deepEqual(
+        [bench.sh("cat $V/file"), bench.sql("$V/app.db", "PRAGMA integrity_check")],
+        ["new", "ok"],
+      );
+      assert.deepEqual(bench.succeeds("save").notes, []);
+    }),
+  );
+
+  it(
+    "is not saved while it waits for its data (D1)",
+    on((bench) => {
+      saved(bench, "echo data >file");
+      bench.lose();
+      bench.fails("save", /empty although it has backups/);
+      bench.sh("mkdir $V/.restoring; touch $V/half");
+      bench.fails("save", /waits for its data/);
+      assert.equal(bench.snapshots().length, 1);
+    }),
+  );
+
+  it(
+    "can be saved and restored when it has always been empty, but is never filled so (D10)",
+    on((bench) => {
+      assert.equal(bench.succeeds("save").result, "empty");
+      bench.fails("fill", /the destination has none/);
+      assert.match(bench.succeeds("verify").log, /had no files/);
+      bench.sh("echo later >$V/file");
+      bench.succeeds("restore");
+      assert.equal(bench.sh("ls $V; cat $V/.before-restore-*/file"), "later");
+    }),
+  );
+
+  it(
+    "keeps what each restore replaces, and leaves alone what a backup is not of (D2)",
+    on((bench) => {
+      saved(bench, "echo saved >file");
+      for (const word of ["one", "two"]) {
+        bench.sh(`echo ${word} >$V/file`);
+        bench.succeeds("restore");
+      }
+      assert.equal(bench.sh("cat $V/file; sort $V/.before-restore-*/file"), "saved\none\ntwo");
+      assert.equal(
+        bench.succeeds("restore", { TAG: "other", COPY: bench.snapshots()[0]?.id ?? "" }).result,
+        "unchanged",
+      );
+      bench.fails("restore", /no backup from then/, { COPY: "2020-01-31" });
+    }),
+  );
+
+  it(
+    "stays as it is when the backup does not fit (D5, D14)",
+    on((bench) => {
+      saved(bench, "head -c 8M /dev/urandom >file");
+      bench.sh("echo small >$V/file");
+      const before = bench.files();
+      bench.leave("$V", 2000);
+      bench.fails("restore", /not enough space: .* needs 9 MiB, and 1 MiB are free/);
+      assert.equal(bench.files(), before);
+    }),
+  );
+
+  it(
+    "is restored on a disk that cannot hold it twice (D14)",
+    on((bench) => {
+      const wanted = saved(bench, "head -c 8M /dev/urandom >file; truncate -s 200M sparse");
+      bench.sh("head -c 8M /dev/urandom >$V/file");
+      const replaced = bench.files();
+      bench.leave("$V", 2000);
+      const [, COPY = ""] = /is the backup (\w+)/.exec(bench.succeeds("restore").log) ?? [];
+      assert.equal(bench.files(), wanted);
+      bench.leave("$V", 300_000);
+      bench.succeeds("restore", { COPY });
+      assert.equal(bench.files(), replaced);
+    }),
+  );
+
+  it(
+    "comes from the backup before if the newest is damaged, and says so",
+    on((bench) => {
+      const wanted = saved(bench, "echo old >file");
+      saved(bench, "head -c 1M /dev/urandom >file");
+      bench.sh(damage("$(find a -size +900k)"));
+      bench.fails("verify", /notes: the backup of \S+ cannot be restored/);
+      bench.lose();
+      assert.match(bench.succeeds("fill").notes.join(), /the newer backup of \S+ is damaged/);
+      assert.equal(bench.files(), wanted);
+    }),
+  );
+
+  it(
+    "is verified by restoring its files, or a sample of them (D18)",
+    on((bench) => {
+      bench.fails("verify", /notes: it has no backup/);
+      saved(bench, 'for n in $(seq 150); do echo $n >"photo é $n"; done');
+      assert.match(bench.succeeds("verify").log, /notes: 150 file\(s\)/);
+      assert.match(
+        bench.succeeds("verify", { SAMPLE_ABOVE_KILOBYTES: "1" }).log,
+        /notes: (9[89]|100) file\(s\)/,
+      );
+    }),
+  );
+
+  for (const [action, room] of [
+    ["fill", 32_768],
+    ["restore", 32_768],
+    ["restore", 500],
+  ] as const) {
+    it(
+      `is whole, old or new, after a power cut at any step of a ${action} with ${room} kB free`,
+      on((bench) => {
+        const wanted = saved(
+          bench,
+          "mkdir d; head -c 1M /dev/urandom >d/large; echo saved >file; chmod 750 .",
+        );
+        let step = 0;
+        for (let isKilled = true; isKilled;) {
+          bench.lose();
+          if (action === "restore")
+            bench.sh("cd $V; mkdir d; yes | head -c 1M >d/other; echo live >file");
+          bench.leave("$V", room);
+          const allowed = action === "fill" ? [wanted] : [wanted, bench.files()];
+          ({ isKilled } = bench.job(action, {}, (step += 1)));
+          if (!bench.starts()) bench.succeeds("fill");
+          assert.ok(
+            bench.starts() && allowed.includes(bench.files()),
+            `step ${step}: ${bench.files()}`,
+          );
+        }
+        assert.ok(step > 12, String(step));
+        assert.equal(bench.files(), wanted);
+      }),
+    );
+  }
+});
