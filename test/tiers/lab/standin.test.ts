@@ -34,7 +34,11 @@ function install(built: Standin, name: string, role: "server" | "agent", config:
 }
 
 async function start(name: string, unit: string): Promise<void> {
-  await onHost(lab, name, `sudo systemctl daemon-reload && sudo systemctl enable --now ${unit}`);
+  await onHost(
+    lab,
+    name,
+    `sudo systemctl daemon-reload && sudo systemctl enable --now ${unit} || { sudo journalctl -u ${unit} | grep level=fatal >&2; false; }`,
+  );
 }
 
 async function kubectl(command: string, name = "bramble-1"): Promise<string> {
@@ -108,6 +112,8 @@ describe("k3s stand-in on lab hosts", function () {
   });
 
   it("frees the etcd member of a deleted node, and restores a snapshot", async () => {
+    // A server that starts again after its removal joins again, and would keep its name.
+    await onHost(lab, "bramble-2", "sudo rm /usr/local/bin/k3s");
     await kubectl("delete node bramble-2");
     await onHost(lab, "bramble-1", "sudo k3s etcd-snapshot save --name kept");
     await kubectl("create namespace too-late");
