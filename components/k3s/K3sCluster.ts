@@ -63,9 +63,8 @@ export class K3sCluster extends pulumi.ComponentResource {
 
     const permit = this.baseline(rotation, this.permitInitialisation(virtualIp));
     // A dead member still counts towards the etcd quorum. Remove it before disturbing other nodes.
-    const forgotten = args.gone.map(
-      (host) => new GoneNode({ host, survivor: first }, { parent: this }).forgotten,
-    );
+    const gone = args.gone.map((host) => new GoneNode({ host, survivor: first }, { parent: this }));
+    const forgotten = gone.map((node) => node.forgotten);
     const nodes: K3sNode[] = [];
     for (const host of hosts) {
       const before = nodes.at(-1);
@@ -100,12 +99,16 @@ export class K3sCluster extends pulumi.ComponentResource {
       },
       { parent: this, dependsOn: [whole] },
     );
+    const moved = gone.reduce<pulumi.Resource>(
+      (before, node) => node.moveVolumes(before),
+      labelled,
+    );
     this.ready =
       baselineOf(rotation) === undefined
-        ? labelled
+        ? moved
         : new K3sRotation(
             `${name}-rotation`,
-            { counters: rotation, first, hosts, drainTimeout, whole: labelled },
+            { counters: rotation, first, hosts, drainTimeout, whole: moved },
             { parent: this },
           ).done;
     this.kubeconfig = this.readKubeconfig(name, k3s, nodes.slice(0, 1));
@@ -215,6 +218,8 @@ interface GoneNodeArgs {
 class GoneNode extends pulumi.ComponentResource {
   /** Ready when the host is no longer a member of the cluster. */
   readonly forgotten: pulumi.Resource;
+  /** Gives its volumes to other nodes. That comes last: the one with room may join in this run. */
+  readonly moveVolumes: (after: pulumi.Resource) => pulumi.Resource;
 
   constructor({ host, survivor }: GoneNodeArgs, opts: pulumi.ComponentResourceOptions) {
     const { name, discardVolumes } = host;
@@ -234,11 +239,22 @@ class GoneNode extends pulumi.ComponentResource {
             ...["forget", "--node", name],
             ...(discardVolumes.length === 0 ? [] : ["--discard", discardVolumes.join(" ")]),
           ],
-          timeoutSeconds: 3600,
+          timeoutSeconds: 400,
         },
       },
       options,
     );
+    const create = {
+      script: "k3s-node.sh",
+      args: ["reassign", "--node", name],
+      timeoutSeconds: 3600,
+    } as const;
+    this.moveVolumes = (before) =>
+      remoteScript(
+        `${name}-reassigned`,
+        { host: survivor, create, update: nothing },
+        { parent: this, dependsOn: [before] },
+      );
     // After it: a host that turns out to be alive keeps the commands that remove it.
     const after = { parent: this, dependsOn: [this.forgotten] };
     for (const part of ["teardown", "membership"]) {

@@ -84,6 +84,7 @@ describe("a cluster of our own", () => {
     const hosts = [...ownCluster.hosts.slice(0, 2), gone, hostRow(4, "agent")];
     const { registrations } = await runProgram({ ...ownCluster, hosts });
     assert.ok(needsOf(registrations, "pi-1-k3s").has("pi-3-forgotten"));
+    assert.ok(needsOf(registrations, "pi-3-reassigned").has("nodes-ready"));
   });
 
   it("changes no host before every host has passed its preflight", () => {
@@ -367,7 +368,9 @@ describe("a host that is gone", () => {
     const urns = async (sections: object) =>
       (await runProgram({ ...ownCluster, ...sections })).registrations.map(({ urn }) => urn);
     const whole = new Set(await urns({}));
-    const kept = (await urns({ hosts })).filter((urn) => /::pi-2(-(?!forgotten)|$)/.test(urn));
+    const kept = (await urns({ hosts })).filter((urn) =>
+      /::pi-2(-(?!forgotten|reassigned)|$)/.test(urn),
+    );
     assert.equal(kept.length, 5);
     for (const urn of kept) assert.ok(whole.has(urn), urn);
   });

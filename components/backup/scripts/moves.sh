@@ -2,7 +2,7 @@
 # shellcheck disable=SC2154 # lib.sh and volumes.sh assign the rest
 # Sourced on a server: takes the local-path volumes off a node. Each PersistentVolume is made again
 # under its name for another node, so its claim, and what Pulumi knows of that, stay as they are.
-# Needs lib.sh, volumes.sh and a function kubectl.
+# Needs lib.sh, volumes.sh and a function kubectl; move_volumes also touch.sh.
 
 # renovate: datasource=docker depName=docker.io/busybox
 readonly helper_image=docker.io/busybox:1.37.0
@@ -129,6 +129,13 @@ all_users_ready() {
   pods=$(unready_users) && [[ -z $pods ]]
 }
 
+# After a failure, apps whose volumes have not begun to change sides run where they were.
+# Usage: end_moves EXIT_CODE NODE
+end_moves() {
+  stop_helpers
+  [[ $1 -eq 0 || -e $moving_dir/volumes ]] || end_maintenance "$2"
+}
+
 # With `copy`, the node is drained and its files move. With `empty` it is dead, and the restorer
 # fills the new folders. Usage: move_volumes NODE copy|empty
 move_volumes() {
@@ -147,7 +154,8 @@ move_volumes() {
     fi
   done <<<"$rows"
   if [[ ${#groups[@]} -gt 0 ]]; then
-    trap stop_helpers EXIT
+    # shellcheck disable=SC2064 # the node is known now, the exit code then
+    trap "end_moves \$? $1" EXIT
     [[ $2 != copy ]] || start_helper source "nodeName: '$1'
   tolerations: [{ operator: Exists }]" >/dev/null || fail "no pod starts on $1 to read its volumes: fix the node, or set its state to gone"
     for group in "${groups[@]}"; do move_group "$1" "$2" "${group%$'\n'}"; done

@@ -16,8 +16,8 @@
 #                                          folders of the volumes that were on the old one
 #        k3s-node.sh may-forget --node NAME      refuses if etcd cannot spare it
 #        k3s-node.sh forget --node NAME [--discard 'NAMESPACE/CLAIM ...']
-#                                          as remove, for a host that is dead: its volumes start empty on
-#                                          other nodes, and are filled from their backups
+#                                          as remove, for a host that is dead: nothing is drained
+#        k3s-node.sh reassign --node NAME  its volumes start on other nodes, to be filled from their backups
 source "$(dirname "$0")/lib.sh"
 source "$(dirname "$0")/etcd.sh"
 source "$(dirname "$0")/touch.sh"
@@ -103,6 +103,7 @@ evacuate() {
   # To drain a node that does not answer would never end.
   if all_ready "$node"; then
     say "draining $node"
+    [[ $(node_field "$node" '{.spec.unschedulable}') == true ]] || kubectl annotate node "$node" --overwrite "$maintenance=$(now)" >/dev/null
     if kubectl drain "$node" --ignore-daemonsets --delete-emptydir-data --force --timeout=180s >/dev/null; then
       move_volumes "$node" copy
       return
@@ -204,7 +205,7 @@ main() {
   [[ $verb == none || -x /usr/local/bin/k3s ]] ||
     fail "no k3s is installed on this server, so nothing can be asked of the cluster: move a server that runs to the top of hosts; when every server is blank, $restore_path"
   # The others change nothing that two could not change at once.
-  case $verb in remove | evacuate | lost | forget | make-room) lock ;; esac
+  case $verb in remove | evacuate | reassign | lost | forget | make-room) lock ;; esac
   case $verb in
     await-ready)
       await_ready "$ready_patience" "${option[nodes]}"
@@ -218,14 +219,12 @@ main() {
     remove) remove_node "${option[node]}" yes ;;
     evacuate) evacuate "${option[node]}" ;;
     lost) lose_folders ;;
-    forget)
-      forget_node "${option[node]}"
-      move_volumes "${option[node]}" empty
-      ;;
+    forget) forget_node "${option[node]}" ;;
+    reassign) move_volumes "${option[node]}" empty ;;
     make-room) make_room "${option[node]}" ;;
     may-forget) keeps_quorum "${option[node]}" ;;
     none) say "unchanged" ;;
-    *) fail "unknown verb '$verb': use await-ready, away, home, remove, evacuate, lost, make-room, may-forget or forget" ;;
+    *) fail "unknown verb '$verb': use await-ready, away, home, remove, evacuate, reassign, lost, make-room, may-forget or forget" ;;
   esac
 }
 
