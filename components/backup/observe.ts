@@ -58,8 +58,10 @@ export async function compareData(
         ]
       : [];
   });
-  const left = (what: string, app = "<its former name>") =>
-    `${what} belongs to no app and is not backed up any more. Renamed the app? Add \`formerly: ${app}\` to it.`;
+  const left = (kind: string, name: string, app?: string) => {
+    const first = app !== undefined && name.startsWith(app) ? app : "<its first name>";
+    return `The ${kind} ${name} belongs to no app and is not backed up any more. Renamed the app? Add \`formerly: ${first}\` to it.`;
+  };
   const warnings = [
     ...claims
       .filter(
@@ -68,11 +70,11 @@ export async function compareData(
       )
       .map(
         ({ metadata: { name, labels } }) =>
-          `${left(`The volume ${name}`, labels?.["app.kubernetes.io/name"])} To delete it: kubectl -n apps delete pvc ${name}`,
+          `${left("volume", name, labels?.["app.kubernetes.io/name"])} To delete it: kubectl -n apps delete pvc ${name}`,
       ),
     ...volumes.flatMap(({ spec: { claimRef }, status }) =>
       status.phase !== "Bound" && claimRef?.namespace === "apps" && !wish(claimRef)
-        ? left(`The volume ${claimRef.name}`)
+        ? left("volume", claimRef.name)
         : [],
     ),
     ...databases
@@ -80,7 +82,7 @@ export async function compareData(
         ({ metadata }) =>
           metadata.annotations?.["pulumi.com/waitFor"] && !databaseNames.includes(metadata.name),
       )
-      .map(({ metadata: { name } }) => left(`The database ${name}`, name)),
+      .map(({ metadata: { name } }) => left("database", name, name)),
   ];
   return { errors: [...new Set(errors)], warnings };
 }

@@ -181,14 +181,14 @@ export function reconciler(api: Api, home: string): (seen: Seen) => Promise<void
     const outcome = resultOf(job);
     const pod = podOf(job, seen.pods);
     if (outcome === undefined) {
-      if (endOf(job) || seen.now - Date.parse(creationTimestamp) < 120_000) return;
-      const isAtWork = pod && statusesOf(pod).some(({ state }) => state.running);
-      note(
-        `waits.${tag}`,
-        isAtWork
-          ? undefined
-          : `its restore does not start: see kubectl -n ${namespace} describe job/${name} pod/${pod?.metadata.name ?? name}`,
-      );
+      const minutes = (seen.now - Date.parse(creationTimestamp)) / 60_000;
+      if (endOf(job) || minutes < 2) return;
+      const hasStarted =
+        pod && statusesOf(pod).some(({ state }) => state.running ?? state.terminated);
+      const look = `kubectl -n ${namespace} describe ${pod ? `pod/${pod.metadata.name}` : `job/${name}`}`;
+      note(`waits.${tag}`, hasStarted ? undefined : `its restore does not start: see ${look}`);
+      // The next one has today's destination and node.
+      if (!hasStarted && minutes > 10 && isOwn(job)) await remove(job);
     } else if (isOwn(job)) {
       console.log(`${tag}: ${[outcome.result, outcome.time, ...outcome.notes].join(" ")}`);
       const at = new Date(seen.now).toISOString();
@@ -257,11 +257,9 @@ export function reconciler(api: Api, home: string): (seen: Seen) => Promise<void
   }
 
   return async (now) => {
-    [seen, changes, running] = [
-      now,
-      {},
-      now.jobs.filter((job) => isOwn(job) && !endOf(job)).length,
-    ];
+    seen = now;
+    changes = {};
+    running = seen.jobs.filter((job) => isOwn(job) && !endOf(job)).length;
     rememberBackups();
     let isNeeded = false;
     for (const cronJob of seen.cronJobs) {

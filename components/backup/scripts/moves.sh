@@ -4,7 +4,7 @@
 # under its name for another node, so its claim, and what Pulumi knows of that, stay as they are.
 # Needs lib.sh, volumes.sh and a function kubectl; move_volumes also touch.sh.
 
-# renovate: datasource=docker depName=docker.io/busybox
+# As in catalogue/images.ts.
 readonly helper_image=docker.io/busybox:1.37.0
 # Objects that are deleted in order to be made again. After an interruption the next run makes them.
 readonly moving_dir=$state_dir/moving

@@ -110,6 +110,35 @@ describe("the restorer", () => {
     assert.doesNotMatch(calls.join(), /pods\/notes-1/);
   });
 
+  it("gives up a fill that never starts, as for an NFS server that was replaced since", async () => {
+    const annotations = { "bramble.dev/by-restorer": "true" };
+    const jobs = [
+      {
+        metadata: {
+          name: "restore-notes-data",
+          namespace: "apps",
+          annotations,
+          creationTimestamp: new Date(0).toISOString(),
+        },
+      },
+    ];
+    const deleted: string[] = [];
+    const reconcile = reconciler((path, method) => {
+      if (method === "DELETE") deleted.push(path);
+      return Promise.resolve(undefined);
+    }, "restorer");
+    for (const minutes of [3, 11])
+      await reconcile({
+        pods: [],
+        jobs,
+        cronJobs,
+        databases: [],
+        ledger: {},
+        now: minutes * 60_000,
+      });
+    assert.deepEqual(deleted, ["/apis/batch/v1/namespaces/apps/jobs/restore-notes-data"]);
+  });
+
   it("downloads before it loads, and creates a new database without the destination", () => {
     const pod = (action: Action) =>
       jobFrom(cronJobs[0] ?? assert.fail(), action).spec.template.spec;
