@@ -16,6 +16,9 @@ func apiserverArguments(settings settings) []string {
 		"bind-address=" + apiAddress,
 		"client-ca-file=" + p.tls("client-ca.crt"),
 		"enable-admission-plugins=NodeRestriction",
+		// As in k3s, webhooks are called at their pods. The rules of a Service lag behind a pod that
+		// has just become ready, and Pulumi does not repeat a request that a webhook has failed.
+		"enable-aggregator-routing=true",
 		"enable-priority-and-fairness=false",
 		"etcd-cafile=" + p.tls("etcd", "server-ca.crt"),
 		"etcd-certfile=" + p.tls("etcd", "client.crt"),
