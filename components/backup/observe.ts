@@ -150,16 +150,17 @@ export async function unfinished(
   ).flat();
   const databases = await list<Database>(api, pathOf("databases", "postgres"));
   const { ledger, restored } = await reportData(api, observed);
-  // A run with --target that did not get so far.
-  if (ledger === undefined) return [];
+  const noLedger = `the ConfigMap ${observed.restorer}/${ledgerName} is missing: run pulumi up --refresh`;
   const gates = pods.flatMap(closedGates);
   return observed.things.flatMap(({ app, tag, isAwaited }) => {
-    const why = ledger[`waits.${tag}`];
+    const why = ledger ? ledger[`waits.${tag}`] : noLedger;
     const job = pods.find(
       ({ metadata, spec }) => metadata.labels?.[actionLabel] && tagOf(spec) === tag,
     );
     const lacks =
-      gates.some((gate) => gate.tag === tag && (isAwaited || `saved.${tag}` in ledger)) ||
+      gates.some(
+        (gate) => gate.tag === tag && (isAwaited || !ledger || `saved.${tag}` in ledger),
+      ) ||
       databases.some(
         ({ metadata, status }) => databaseTag(metadata.name) === tag && !status?.applied,
       );
@@ -181,16 +182,32 @@ export async function unfinished(
   });
 }
 
+/** Seconds for which the API may be away. */
+const apiPatience = 120;
+
 /** Waits until every app has its data, and returns what is wrong if that does not happen. */
-export async function awaitData(api: Api, observed: Observed): Promise<string[]> {
-  let began = Date.now();
+export async function awaitData(
+  api: Api,
+  observed: Observed,
+  clock = { now: Date.now, pause: (): Promise<unknown> => sleep(2000) },
+): Promise<string[]> {
+  // Each kind of wait has its own start: time spent on a slow app says nothing about the API.
+  const began = new Map<number, number>();
   for (;;) {
     const left = await unfinished(api, observed).catch((error: unknown) => [
-      { line: `whether the apps have their data is unknown: ${String(error)}`, patience: 120 },
+      {
+        line: `whether the apps have their data is unknown: ${String(error)}`,
+        patience: apiPatience,
+      },
     ]);
-    if (left.some(({ patience }) => patience === Infinity)) began = Date.now();
-    if (left.every(({ patience }) => Date.now() - began > patience * 1000))
+    const kinds = left.map(({ patience }) => patience);
+    if (!kinds.includes(apiPatience)) began.delete(apiPatience);
+    // Others may be queued behind a fill that is at work.
+    if (kinds.includes(Infinity)) began.clear();
+    const now = clock.now();
+    for (const kind of kinds) if (!began.has(kind)) began.set(kind, now);
+    if (kinds.every((kind) => now - (began.get(kind) ?? now) > kind * 1000))
       return left.map(({ line }) => line);
-    await sleep(2000);
+    await clock.pause();
   }
 }

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { imageReference, images } from "../../../catalogue/images";
-import { compareData, unfinished } from "../../../components/backup/observe";
+import { awaitData, compareData, unfinished } from "../../../components/backup/observe";
 import { scriptText } from "../../../components/remote/scripts";
 
 /** An API that answers by the last word of a path. */
@@ -9,21 +9,64 @@ const apiWith = (answers: Record<string, object | undefined>) => (path: string) 
   return Promise.resolve(answer && JSON.stringify(answer));
 };
 
+const gate = { name: "await-data-0", env: [{ name: "WAITS_FOR", value: "apps.notes-data" }] };
+const pods = {
+  items: [{ metadata: {}, spec: { containers: [], initContainers: [gate] }, status: {} }],
+};
+const things = [{ app: "notes", tag: "apps.notes-data", namespace: "apps", isAwaited: true }];
+const notes = { restorer: "restorer", things, since: 0, tell: () => undefined };
+
+/** Waits for a cluster whose answers depend on the second; without answers, its API is away. */
+async function waitFor(
+  answersAt: (second: number) => Record<string, object | undefined> | undefined,
+) {
+  let second = 0;
+  const api = (path: string) => {
+    const answers = answersAt(second);
+    return answers ? apiWith(answers)(path) : Promise.reject(new Error("connection refused"));
+  };
+  const clock = { now: () => second * 1000, pause: () => Promise.resolve((second += 10)) };
+  const problems = await awaitData(api, notes, clock);
+  return { second, problems: problems.join() };
+}
+
+describe("how long `pulumi up` waits for data", () => {
+  const ledger = { data: {} };
+
+  it("outlasts short outages of the API, however late they come", async () => {
+    const ended = await waitFor((second) => {
+      if (second % 200 === 0) return undefined;
+      return second < 700 ? { pods, ledger } : { ledger };
+    });
+    assert.deepEqual(ended, { second: 700, problems: "" });
+  });
+
+  it("fails two minutes after the API has gone", async () => {
+    const ended = await waitFor((second) => (second < 300 ? { pods, ledger } : undefined));
+    assert.equal(ended.second, 430);
+    assert.match(ended.problems, /is unknown: Error: connection refused$/);
+  });
+
+  it("fails four minutes after a fill first failed, also if the reason keeps changing", async () => {
+    const ended = await waitFor((second) => ({
+      pods,
+      ledger: second < 300 ? ledger : { data: { "waits.apps.notes-data": `error ${second}` } },
+    }));
+    assert.deepEqual(ended, { second: 550, problems: "notes waits for its data: error 550" });
+  });
+
+  it("fails without the ledger if an app waits, and not after a run that made no app", async () => {
+    const { problems } = await waitFor(() => ({ pods }));
+    assert.match(problems, /restorer\/ledger is missing: run pulumi up --refresh$/);
+    assert.deepEqual(await waitFor(() => ({})), { second: 0, problems: "" });
+  });
+});
+
 describe("what `pulumi up` says of the data", () => {
   it("is that an app waits, and why, although no resource has changed", async () => {
-    const gate = { name: "await-data-0", env: [{ name: "WAITS_FOR", value: "apps.notes-data" }] };
-    const pods = {
-      items: [{ metadata: {}, spec: { containers: [], initContainers: [gate] }, status: {} }],
-    };
     const ledger = { data: { "waits.apps.notes-data": "no route to host" } };
     const told: string[] = [];
-    const things = [{ app: "notes", tag: "apps.notes-data", namespace: "apps", isAwaited: true }];
-    const observed = {
-      restorer: "restorer",
-      things,
-      since: 0,
-      tell: (line: string) => told.push(line),
-    };
+    const observed = { ...notes, tell: (line: string) => told.push(line) };
     assert.deepEqual(await unfinished(apiWith({ pods, ledger }), observed), [
       { line: "notes waits for its data: no route to host", patience: 240 },
     ]);
