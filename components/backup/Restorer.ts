@@ -119,7 +119,11 @@ export class Restorer extends ComponentResource {
       { apiGroups: ["batch"], resources: ["jobs"], verbs: [...read, "create", "delete"] },
       { apiGroups: ["batch"], resources: ["cronjobs"], verbs: read },
       { apiGroups: ["batch"], resources: ["cronjobs/status"], verbs: ["patch"] },
-      { apiGroups: ["postgresql.cnpg.io"], resources: ["databases"], verbs: [...read, "patch"] },
+      {
+        apiGroups: ["postgresql.cnpg.io"],
+        resources: ["databases", "databaseroles"],
+        verbs: [...read, "patch"],
+      },
     ]);
   }
 

@@ -39,6 +39,8 @@ export interface ChartReleaseArgs {
   readonly guards?: GuardSettings | undefined;
   /** Backs up what its namespace has. Default: nothing. */
   readonly backups?: Backups;
+  /** What only the release needs. Its namespace and CRDs are made meanwhile. */
+  readonly needs?: readonly pulumi.Resource[];
   /** Helm's timeout in seconds. Default: 900, because image pulls are slow on a Pi. */
   readonly timeoutSeconds?: number;
 }
@@ -108,6 +110,7 @@ export class ChartRelease extends pulumi.ComponentResource {
           ...secrets,
           ...backups,
           ...definitions,
+          ...(args.needs ?? []),
         ]),
         replaceOnChanges: (args.row.fixedValues ?? []).map((path) => `values.${path}`),
         deleteBeforeReplace: true,

@@ -467,7 +467,11 @@ export class Platform extends pulumi.ComponentResource {
       values: ChartReleaseArgs["values"],
       ...needs: (pulumi.Resource | undefined)[]
     ): ChartRelease =>
-      new ChartRelease(row.chart, { row, values, mirror, guards }, after(...needs));
+      new ChartRelease(
+        row.chart,
+        { row, values, mirror, guards, needs: needs.filter((need) => need !== undefined) },
+        after(),
+      );
 
     this.metallb =
       settings.metallb &&

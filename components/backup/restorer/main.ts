@@ -25,6 +25,7 @@ async function main([home = "", ...namespaces]: readonly string[]): Promise<neve
     jobs: watched(access, "jobs", namespace),
     cronJobs: watched(access, "cronjobs", namespace),
     databases: namespace === "postgres" ? watched(access, "databases", namespace) : () => [],
+    roles: namespace === "postgres" ? watched(access, "databaseroles", namespace) : () => [],
   }));
   for (;;) {
     await sleep(500);
@@ -36,6 +37,7 @@ async function main([home = "", ...namespaces]: readonly string[]): Promise<neve
       jobs: read.flatMap(({ jobs }) => jobs() ?? []),
       cronJobs: read.flatMap(({ cronJobs }) => cronJobs() ?? []),
       databases: read.flatMap(({ databases }) => databases() ?? []),
+      roles: read.flatMap(({ roles }) => roles() ?? []),
       ledger: ledger.data ?? {},
       now: Date.now(),
     }).catch((error: unknown) => {

@@ -68,7 +68,7 @@ export interface CronJob extends Stored {
   readonly status?: { readonly lastSuccessfulTime?: string };
 }
 
-/** CloudNativePG's `Database`. */
+/** CloudNativePG's `Database` or `DatabaseRole`. */
 export interface Database extends Stored {
   readonly status?: { readonly applied?: boolean; readonly message?: string };
 }
@@ -91,6 +91,7 @@ export interface Kinds {
   jobs: Job;
   cronjobs: CronJob;
   databases: Database;
+  databaseroles: Database;
 }
 
 const groups = {
@@ -99,6 +100,7 @@ const groups = {
   jobs: "/apis/batch/v1",
   cronjobs: "/apis/batch/v1",
   databases: "/apis/postgresql.cnpg.io/v1",
+  databaseroles: "/apis/postgresql.cnpg.io/v1",
 };
 
 export function pathOf(kind: keyof Kinds, namespace: string, name?: string): string {

@@ -35,6 +35,7 @@ export interface Seen {
   readonly jobs: readonly Job[];
   readonly cronJobs: readonly CronJob[];
   readonly databases: readonly Database[];
+  readonly roles: readonly Database[];
   readonly ledger: Ledger;
   /** Milliseconds since 1970. */
   readonly now: number;
@@ -109,7 +110,7 @@ export function reconciler(api: Api, home: string): (seen: Seen) => Promise<void
     collected.add(uid);
   }
   const annotate = (
-    kind: "pods" | "databases",
+    kind: "pods" | "databases" | "databaseroles",
     { metadata }: Database | Pod,
     key: string,
     value: string,
@@ -256,6 +257,20 @@ export function reconciler(api: Api, home: string): (seen: Seen) => Promise<void
     return false;
   }
 
+  /**
+   * A database is filled after its owner exists. CloudNativePG tries a new role before PostgreSQL is
+   * up, and again only after 30 seconds or a change.
+   */
+  async function retryNewRoles(): Promise<void> {
+    for (const role of seen.roles) {
+      const { name, creationTimestamp = "" } = role.metadata;
+      const isNew = seen.now - Date.parse(creationTimestamp) < 600_000;
+      if (role.status?.applied || !isNew || isPaused(`role/${name}`)) continue;
+      pause(`role/${name}`);
+      await annotate("databaseroles", role, "bramble.dev/retried", String(seen.now));
+    }
+  }
+
   return async (now) => {
     seen = now;
     changes = {};
@@ -269,5 +284,6 @@ export function reconciler(api: Api, home: string): (seen: Seen) => Promise<void
     if (Object.keys(changes).length > 0)
       await api(pathOf("configmaps", home, ledgerName), "PATCH", { data: changes });
     await ask(isNeeded);
+    await retryNewRoles();
   };
 }

@@ -47,7 +47,7 @@ END
 }
 
 bind_folders() {
-  local rows taken node folder volume namespace claim name size class policy
+  local rows taken node folder volume namespace claim name size class policy volumes=() found=()
   rows=$(awk 'NF == 4' | sort -k1,1nr -k2,2nr)
   [[ -n $rows ]] || return 0
   taken=$(kubectl get persistentvolumes --output 'jsonpath={range .items[*]} {.spec.claimRef.namespace}/{.spec.claimRef.name} {end}' |
@@ -64,7 +64,7 @@ bind_folders() {
     [[ $class != *-retain ]] || policy=Retain
     [[ $namespace != postgres ]] || claim_for_postgres "$claim" "$volume" "$size"
     # A folder has no size. That of an app which comes back later must fit whatever it asks for.
-    kubectl create --filename - >/dev/null <<END
+    volumes+=("$(cat <<END
 apiVersion: v1
 kind: PersistentVolume
 metadata:
@@ -79,8 +79,12 @@ spec:
   local: { path: $folder }
   $(node_affinity "$node")
 END
-    say "found the data of $namespace/$claim on $node"
+    )")
+    found+=("$namespace/$claim on $node")
   done <<<"$rows"
+  [[ ${#volumes[@]} -gt 0 ]] || return 0
+  printf -- '---\n%s\n' "${volumes[@]}" | kubectl create --filename - >/dev/null
+  printf 'found the data of %s\n' "${found[@]}"
 }
 
 used() { local_volumes | awk '{print "used", $1, $3}'; }

@@ -3,13 +3,7 @@
 
 # Process ids of containerd's shims of k3s; pods outlive k3s under them. They carry k3s's own paths.
 shim_pids() {
-  local pid
-  for pid in /proc/[0-9]*; do
-    if tr '\0' ' ' 2>/dev/null <"$pid/cmdline" |
-      grep -Eq "^(/var/lib/rancher/k3s/data/|/usr/local/bin/)?[^ ]*containerd-shim[^ ]* .*-address /run/k3s/containerd"; then
-      say "${pid#/proc/}"
-    fi
-  done
+  pgrep --full '^[^ ]*containerd-shim[^ ]* .*-address /run/k3s/containerd' || [[ $? -eq 1 ]]
 }
 
 # Process ids in kubelet's control groups, shims or not; Podman's and Docker's are in others.

@@ -77,6 +77,22 @@ describe("the restorer", () => {
     });
   }
 
+  it("has a new role tried again every five seconds, and leaves other roles alone", async () => {
+    const role = (name: string, applied: boolean, time: number) => ({
+      metadata: { name, namespace: "postgres", creationTimestamp: new Date(time).toISOString() },
+      status: { applied },
+    });
+    const roles = [role("new", false, 0), role("done", true, 0), role("broken", false, -3_600_000)];
+    const touched: unknown[] = [];
+    const reconcile = reconciler((path) => {
+      touched.push(path.split("/databaseroles/")[1]);
+      return Promise.resolve(undefined);
+    }, "restorer");
+    const seen = { pods: [], jobs: [], cronJobs: [], databases: [], roles, ledger: {} };
+    for (const now of [0, 500, 5000]) await reconcile({ ...seen, now });
+    assert.deepEqual(touched, ["new", "new"]);
+  });
+
   it("fills a lost volume once, on the node where its app waits, and does not open the gate", async () => {
     const name = "await-data-0";
     const pod: Pod = {
@@ -98,6 +114,7 @@ describe("the restorer", () => {
       jobs: [],
       cronJobs,
       databases: [],
+      roles: [],
       ledger: { "saved.apps.notes-data": "2026" },
     };
     for (const now of [0, 500]) await reconcile({ ...seen, now });
@@ -133,6 +150,7 @@ describe("the restorer", () => {
         jobs,
         cronJobs,
         databases: [],
+        roles: [],
         ledger: {},
         now: minutes * 60_000,
       });

@@ -841,7 +841,9 @@
       - { apiGroups: [ batch ], resources: [ jobs ], verbs: [ list, watch, create, delete ] }
       - { apiGroups: [ batch ], resources: [ cronjobs ], verbs: [ list, watch ] }
       - { apiGroups: [ batch ], resources: [ cronjobs/status ], verbs: [ patch ] }
-      - { apiGroups: [ postgresql.cnpg.io ], resources: [ databases ], verbs: [ list, watch, patch ] }
+      - apiGroups: [ postgresql.cnpg.io ]
+        resources: [ databases, databaseroles ]
+        verbs: [ list, watch, patch ]
 - Role:
     apiVersion: rbac.authorization.k8s.io/v1
     kind: Role
@@ -861,7 +863,9 @@
       - { apiGroups: [ batch ], resources: [ jobs ], verbs: [ list, watch, create, delete ] }
       - { apiGroups: [ batch ], resources: [ cronjobs ], verbs: [ list, watch ] }
       - { apiGroups: [ batch ], resources: [ cronjobs/status ], verbs: [ patch ] }
-      - { apiGroups: [ postgresql.cnpg.io ], resources: [ databases ], verbs: [ list, watch, patch ] }
+      - apiGroups: [ postgresql.cnpg.io ]
+        resources: [ databases, databaseroles ]
+        verbs: [ list, watch, patch ]
 - RoleBinding:
     apiVersion: rbac.authorization.k8s.io/v1
     kind: RoleBinding
