@@ -94,6 +94,7 @@ runMain(async (argv) => {
     return 0;
   }
   if (options.all) process.env[slowSwitch] = "1";
+  if (tier.skipsCheckpoints) process.env["PULUMI_SKIP_CHECKPOINTS"] = "true";
   const madeOf = await tier.prepare((line) => process.stdout.write(`${line}\n`));
   process.stdout.write(`${name}: ${madeOf}\n`);
   takeDownWhenStopped(tier);

@@ -18,6 +18,8 @@ export interface Tier {
   readonly prepare: (log: (line: string) => void) => Promise<string>;
   /** Labs that its tests bring up. */
   readonly labs: readonly string[];
+  /** Pulumi writes its state once per run, not after each step. Only where no test kills the CLI. */
+  readonly skipsCheckpoints?: true;
 }
 
 const standin = async (): Promise<ChosenK3s> => ({ ...(await buildStandin()), real: false });
@@ -58,6 +60,7 @@ export const tiers: Readonly<Record<string, Tier>> = {
   engine: onLabHosts(standin, "bramble-engine-tier"),
   pods: {
     ...pods,
+    skipsCheckpoints: true,
     prepare: async (log) => {
       if (runsAll()) await buildLayers(log, platformImages);
       return pods.prepare(log);
