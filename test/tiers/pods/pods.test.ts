@@ -1,5 +1,5 @@
 import { strict as assert } from "node:assert";
-import { powerCut } from "../../../lab/hosts";
+import { boot, powerCut } from "../../../lab/hosts";
 import { slow } from "../support/slow";
 import { labIsUp, answer, ask, callWhile, deploy, kubectl, lab, server } from "./lab";
 import { eventually } from "../support/eventually";
@@ -120,7 +120,10 @@ describe("a lab with pods that run", () => {
           );
         },
         2000,
-      );
+      ).finally(() => boot(lab, node));
+      // The tests after this one need all hosts.
+      await eventually(() => kubectl("wait nodes --all --for condition=Ready"));
+      await kubectl("wait deployments --all -A --for condition=Available --timeout 300s");
       // Not by one more request: for two minutes Linux sends those that reuse a port to the dead pod.
       assert.match(called, /^backend /);
       process.stdout.write(`      node ${node} lost: ${JSON.stringify(calls)}\n`);
