@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { mediaAppNames } from "../../../catalogue/media";
-import { powerCut, sshKeyPath, wipe } from "../../../lab/hosts";
+import { down, powerCut, sshKeyPath, wipe } from "../../../lab/hosts";
 import { readStackConfig } from "../../../operations/lib/stackFile";
 import {
   editStackFile,
@@ -11,7 +11,7 @@ import {
 } from "../../../operations/lib/stackFileEdit";
 import { eventually } from "../support/eventually";
 import { inTurn } from "../support/order";
-import { slow } from "../support/slow";
+import { slowSuite, slow } from "../support/slow";
 import { asSuperuser, diary, guestbookPage, inApp, placeOf, read, write } from "./diary";
 import {
   asRoot,
@@ -54,6 +54,15 @@ async function onlyOn<T>(node: string, work: () => Promise<T>): Promise<T> {
   return work().finally(() => kubectl(`uncordon ${others}`));
 }
 
+async function deployDiary(): Promise<void> {
+  edit(
+    Object.fromEntries(
+      mediaAppNames.map((name) => [`media.apps.${name}.enabled`, name === "radarr"]),
+    ),
+  );
+  await onlyOn("bramble-4", () => deploy({ diary }));
+}
+
 /** Deletes the files of the diary and restarts it. */
 async function loseVolume(): Promise<void> {
   const { node, folder: path } = await placeOf("diary-data");
@@ -78,12 +87,7 @@ describe("data that comes back by itself", () => {
   before(labIsUp);
 
   it("lets a new app start with an empty volume, and backs up all kinds of data", async () => {
-    edit(
-      Object.fromEntries(
-        mediaAppNames.map((name) => [`media.apps.${name}.enabled`, name === "radarr"]),
-      ),
-    );
-    await onlyOn("bramble-4", () => deploy({ diary }));
+    await deployDiary();
     // Neither could be saved or restored by the app's own role.
     await asSuperuser(`CREATE EXTENSION pageinspect; CREATE ROLE auditor; CREATE TABLE hidden AS SELECT 7 AS number; ALTER TABLE hidden OWNER TO diary;
       ALTER TABLE hidden ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY; GRANT SELECT ON hidden TO auditor; ALTER DATABASE diary SET search_path = public, more`);
@@ -294,6 +298,68 @@ describe("data that comes back by itself", () => {
       assert.match(await inApp("journal", "cat /data/entries"), /everything$/);
     },
   );
+});
+
+slowSuite("data on a host that is rebuilt, and in a PostgreSQL with a replica", () => {
+  const postgres = "--namespace postgres clusters.postgresql.cnpg.io/postgres";
+  const awaitStatus = (field: string, value: string) =>
+    kubectl(`wait ${postgres} --for 'jsonpath={.status.${field}}=${value}' --timeout 300s`);
+
+  inTurn();
+  before(async () => {
+    await labIsUp();
+    // The drills above leave two hosts.
+    if (readStackConfig(stack, folder()).hosts.length < 4) await down(lab).then(labIsUp);
+    await deployDiary();
+    await write("saved");
+    for (const app of ["diary", "guestbook"]) await command("apps", "backup", app);
+  });
+
+  it("fails an unchanged `up` while an app cannot get its data", async () => {
+    await keepersAnswer("000");
+    await loseVolume();
+    await assert.rejects(up(), /error: .*diary waits for its data: sftp:.*Permission denied/);
+    await keepersAnswer("644");
+    await up();
+    assert.equal(await inApp("diary", "cat /data/entries"), "saved");
+  });
+
+  it("moves the volumes of a live host before it is rebuilt, with every write", async () => {
+    await write("rebuilt");
+    const before = await read();
+    show(await command("cluster", "drill", "rebuild", "bramble-4", "--yes"));
+    assert.notEqual((await placeOf("diary-data")).node, "bramble-4");
+    assert.deepEqual(await read(), before);
+  });
+
+  it("takes the replica's data, not the backup, when the primary's host is dead", async () => {
+    edit({ "services.postgres.instances": 2 });
+    await onlyOn("bramble-4", () => up().then(() => awaitStatus("readyInstances", "2")));
+    await kubectl(
+      `patch ${postgres} --subresource status --type merge --patch '{"status":{"targetPrimary":"postgres-2"}}'`,
+    );
+    await awaitStatus("currentPrimary", "postgres-2");
+    const streams = () =>
+      asSuperuser("SELECT replay_lsn = pg_current_wal_lsn() FROM pg_stat_replication");
+    await eventually(streams, (isEqual) => isEqual === "t");
+    await write("replicated");
+    await eventually(streams, (isEqual) => isEqual === "t");
+    const before = await read();
+    await powerCut(lab, "bramble-4");
+    edit({ "hosts.3.state": "gone" });
+    assert.doesNotMatch(await up(), /restored from/);
+    assert.deepEqual(await read(), before);
+    await awaitStatus("readyInstances", "2");
+  });
+
+  it("starts both instances with every write after destroy and up", async () => {
+    await write("destroyed");
+    const before = await read();
+    await pulumi(["destroy", "--yes", "--skip-preview"]);
+    show(await up());
+    assert.deepEqual(await read(), before);
+    await awaitStatus("readyInstances", "2");
+  });
 });
 
 /** The claims of apps that earlier tests had. */
