@@ -63,7 +63,9 @@ export class K3sCluster extends pulumi.ComponentResource {
 
     const permit = this.baseline(rotation, this.permitInitialisation(virtualIp));
     // A dead member still counts towards the etcd quorum. Remove it before disturbing other nodes.
-    const gone = args.gone.map((host) => new GoneNode({ host, survivor: first }, { parent: this }));
+    const gone = args.gone.map(
+      (host) => new GoneNode({ host, survivor: first, permit }, { parent: this }),
+    );
     const forgotten = gone.map((node) => node.forgotten);
     const nodes: K3sNode[] = [];
     for (const host of hosts) {
@@ -207,6 +209,8 @@ export class K3sCluster extends pulumi.ComponentResource {
 interface GoneNodeArgs {
   readonly host: HostConfig;
   readonly survivor: PreparedHost;
+  /** Tells the survivor whether the cluster is a new one, with nothing to forget. */
+  readonly permit: pulumi.Resource;
 }
 
 /**
@@ -221,11 +225,11 @@ class GoneNode extends pulumi.ComponentResource {
   /** Gives its volumes to other nodes. That comes last: the one with room may join in this run. */
   readonly moveVolumes: (after: pulumi.Resource) => pulumi.Resource;
 
-  constructor({ host, survivor }: GoneNodeArgs, opts: pulumi.ComponentResourceOptions) {
+  constructor({ host, survivor, permit }: GoneNodeArgs, opts: pulumi.ComponentResourceOptions) {
     const { name, discardVolumes } = host;
     // Uses the type token of the former K3sNode, so that Pulumi updates the same resources.
     super("bramble:k3s:K3sNode", name, {}, opts);
-    const options = { parent: this, dependsOn: [survivor.prepared] };
+    const options = { parent: this, dependsOn: [survivor.prepared, permit] };
     const nothing = { script: "k3s-node.sh", args: ["none"], timeoutSeconds: 60 } as const;
     this.forgotten = remoteScript(
       `${name}-forgotten`,

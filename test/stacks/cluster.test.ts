@@ -85,6 +85,7 @@ describe("a cluster of our own", () => {
     const { registrations } = await runProgram({ ...ownCluster, hosts });
     assert.ok(needsOf(registrations, "pi-1-k3s").has("pi-3-forgotten"));
     assert.ok(needsOf(registrations, "pi-3-reassigned").has("nodes-ready"));
+    assert.ok(needsOf(registrations, "pi-3-forgotten").has("initialisation"));
   });
 
   it("changes no host before every host has passed its preflight", () => {

@@ -12,7 +12,7 @@
 #        k3s-node.sh lost                  with the folders that new disks lack on standard input
 #        k3s-node.sh make-room --node NAME [--discard 'NAMESPACE/CLAIM ...']
 #                                          forgets a node whose host comes back with a fresh disk, as
-#                                          standard input says (`fresh` or `member`); prints the
+#                                          standard input says (`k3s.sh standing`); prints the
 #                                          folders of the volumes that were on the old one
 #        k3s-node.sh may-forget --node NAME      refuses if etcd cannot spare it
 #        k3s-node.sh forget --node NAME [--discard 'NAMESPACE/CLAIM ...']
@@ -26,6 +26,11 @@ source "$(dirname "$0")/volumes.sh"
 source "$(dirname "$0")/moves.sh"
 
 readonly ready_patience=600
+
+require_k3s() {
+  [[ -x /usr/local/bin/k3s ]] ||
+    fail "no k3s is installed on this server, so nothing can be asked of the cluster: move a server that runs to the top of hosts; when every server is blank, $restore_path"
+}
 
 # Everything after this talks to the cluster through the virtual address, and kube-vip's image may
 # still be on its way.
@@ -118,6 +123,8 @@ evacuate() {
 lose_folders() {
   local folders volumes
   folders=$(tr '\n' ' ')
+  [[ $folders == */* || -e $moving_dir/postgres ]] || return 0
+  require_k3s
   volumes=$(local_volumes | awk -v folders=" $folders " '$2 ~ /^postgres\// && index(folders, " " $3 " ") {print $4}')
   # shellcheck disable=SC2086 # one word for each volume
   lose_postgres $volumes
@@ -143,16 +150,27 @@ remove_node() {
 }
 
 forget_node() {
+  # The row of a dead host outlives `pulumi destroy`. A cluster that is about to begin never had it.
+  if [[ -e $state_dir/may-initialise && ! -x /usr/local/bin/k3s ]]; then
+    say "unchanged"
+    return
+  fi
+  require_k3s
   refuse_if_alive "$1"
   refuse_unsaved_volumes "$1" "${option[discard]:-}"
   remove_node "$1" no
 }
 
 make_room() {
-  if [[ $(first_line) != fresh ]]; then
+  local standing
+  standing=$(first_line)
+  # Beside a server that runs, it begins no cluster: it joins.
+  [[ $standing != founder || ! -x /usr/local/bin/k3s ]] || standing=fresh
+  if [[ $standing != fresh ]]; then
     say "unchanged"
     return
   fi
+  require_k3s
   if is_known "$1"; then forget_node "$1"; else remove_node "$1" no; fi
   volumes_of "$1" | awk '{print $2}'
 }
@@ -202,8 +220,7 @@ main() {
   shift
   local -A option=()
   read_options option "$@"
-  [[ $verb == none || -x /usr/local/bin/k3s ]] ||
-    fail "no k3s is installed on this server, so nothing can be asked of the cluster: move a server that runs to the top of hosts; when every server is blank, $restore_path"
+  case $verb in none | forget | make-room | lost) ;; *) require_k3s ;; esac
   # The others change nothing that two could not change at once.
   case $verb in remove | evacuate | reassign | lost | forget | make-room) lock ;; esac
   case $verb in

@@ -5,7 +5,8 @@
 #                              (first line of standard input: cluster id; FILE: all that is staged,
 #                              by its path under /etc/bramble/k3s)
 #        k3s.sh permit-initialise [--virtual-ip ADDRESS]
-#        k3s.sh standing      prints `member` where this host carries the cluster's state, else `fresh`
+#        k3s.sh standing      prints `member` where this host carries the cluster's state, `founder` where it
+#                             is about to begin a cluster, else `fresh`
 #        k3s.sh touch-begin --drain-timeout SECONDS
 #                             before a reboot: refuses when quorum would be lost, saves a snapshot, drains
 #        k3s.sh touch-end     after it: waits until what is enabled here serves, and uncordons
@@ -240,7 +241,13 @@ permit_initialise() {
 
 # A fresh disk under an old name: the cluster still remembers a node that is no more.
 standing() {
-  if has_etcd_data || [[ -e /etc/rancher/node/password ]]; then say member; else say fresh; fi
+  if has_etcd_data || [[ -e /etc/rancher/node/password ]]; then
+    say member
+  elif [[ -e $permit_file ]]; then
+    say founder
+  else
+    say fresh
+  fi
 }
 
 await_enabled() {

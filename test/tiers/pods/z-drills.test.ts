@@ -352,10 +352,11 @@ slowSuite("data on a host that is rebuilt, and in a PostgreSQL with a replica", 
     await awaitStatus("readyInstances", "2");
   });
 
-  it("starts both instances with every write after destroy and up", async () => {
+  it("has every write after destroy and up, with the rows of a dead and of a rebuilt host", async () => {
     await write("destroyed");
     const before = await read();
     await pulumi(["destroy", "--yes", "--skip-preview"]);
+    edit({ "hosts.0.generation": 2 });
     show(await up());
     assert.deepEqual(await read(), before);
     await awaitStatus("readyInstances", "2");
