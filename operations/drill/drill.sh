@@ -55,7 +55,7 @@ resume() {
 }
 
 wipe() {
-  "$(dirname "$0")/k3s-teardown.sh" teardown --another-cluster yes
+  "$(dirname "$0")/k3s-teardown.sh" teardown --another-cluster yes || exit
   find "$state_dir" -mindepth 1 -maxdepth 1 ! -name kept -exec rm -rf {} + 2>/dev/null || true
   rm -rf "$desired_dir" /usr/local/lib/bramble
 }

@@ -14,7 +14,7 @@ request() {
     say none
     return 0
   fi
-  "$(dirname "$0")/k3s.sh" touch-begin --drain-timeout "$1"
+  "$(dirname "$0")/k3s.sh" touch-begin --drain-timeout "$1" || exit
   # Without a listener the next connection is made only after the reboot, never to the old system.
   # This session lasts until it has printed its boot id.
   systemctl stop ssh.socket ssh.service 2>/dev/null || true
@@ -31,7 +31,7 @@ await() {
   [[ $(cat "$boot_id_file") != "$before" ]] || fail "did not reboot: run 'sudo systemctl reboot' and then pulumi up again"
   [[ ! -f $reboot_note ]] || fail "rebooted, but a reboot is still wanted: $(cat "$reboot_note")"
   timeout 120 systemctl is-system-running --wait --quiet || true
-  "$(dirname "$0")/k3s.sh" touch-end
+  "$(dirname "$0")/k3s.sh" touch-end || exit
   say "rebooted"
 }
 

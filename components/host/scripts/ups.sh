@@ -39,7 +39,7 @@ watch() {
   say "the UPS runs low: switching off in ${option[wait]} s"
   sleep "${option[wait]}"
   [[ ${option[ups]} != *@localhost ]] || printf upsmon-shutdown-file >"$cut_power"
-  "$(dirname "$0")/power.sh" off
+  "$(dirname "$0")/power.sh" off || exit
 }
 
 [[ ${1:-} == watch ]] || fail "unknown verb '${1:-}': use watch"

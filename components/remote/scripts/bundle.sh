@@ -40,7 +40,7 @@ main() {
     note "runs $script $* (scripts sha256:${digest%% *})"
     chmod 700 ./*.sh
     if [[ -e input ]]; then exec <input; fi
-    timeout --kill-after=10 "$seconds" "./$script" "$@"
+    timeout --kill-after=10 "$seconds" "./$script" "$@" || exit
     return
   fi
   note "installs scripts (sha256:${digest%% *})"

@@ -1,6 +1,10 @@
 # shellcheck shell=bash
 # Sourced by every script that runs on a host.
 set -euo pipefail
+# The trap below holds in functions too.
+set -o errtrace
+# The end of a pipeline runs in this shell, so that `... | install_text` counts its change.
+shopt -s lastpipe
 umask 077
 export LC_ALL=C
 export PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
@@ -20,10 +24,36 @@ changes=0
 
 say() { printf '%s\n' "$*"; }
 
+# Why a script ends is told even from a function whose errors are hidden.
+exec {last_words}>&2
+
+# A subshell that has told why it fails ends with this code, and the script then with 1.
+readonly exit_explained=113
+
 fail() {
+  if [[ $BASHPID == "$$" ]]; then exec 2>&"$last_words"; fi
   printf 'bramble: %s: %s\n' "$(uname -n)" "$*" >&2
+  # Bash skips the trap below a condition, so a caller who expects the failure sees 1.
+  (exit "$exit_explained")
   exit 1
 }
+
+# Names where `set -e` ends the script, and never the command, which may hold a secret. A subshell leaves
+# that to its caller, who may expect the failure. Another script speaks for itself: call it with `|| exit`.
+# The line does not begin as those of `fail` do, which the CLI prefers.
+unexpected_exit() {
+  [[ $1 -ne $exit_explained ]] || exit $((BASHPID == $$ ? 1 : exit_explained))
+  [[ $BASHPID == "$$" && $- == *e* ]] || return 0
+  local frame places=""
+  for ((frame = 1; frame < ${#BASH_SOURCE[@]}; frame++)); do
+    places+="${places:+, from }${BASH_SOURCE[frame]##*/} line ${BASH_LINENO[frame - 1]}"
+  done
+  printf '%s: unexpected exit with code %s at %s\n' "$(uname -n)" "$1" "${places:-line ${BASH_LINENO[0]}}" >&"$last_words"
+  # Callers take these for changes in check mode, and for a failure of ssh.
+  [[ $1 -ne $exit_would_change && $1 -ne 255 ]] || exit 1
+  exit "$1"
+}
+trap 'unexpected_exit $?' ERR
 
 # The version of all that Bramble stores, as in config/format.ts.
 readonly stored_format=3
@@ -253,5 +283,5 @@ disk_kind() {
 free_megabytes() {
   local path=$1
   while [[ ! -e $path ]]; do path=$(dirname "$path"); done
-  df --output=avail -m "$path" | tail -n 1 | tr -d ' '
+  df --output=avail --block-size=1M "$path" | tail -n 1 | tr -dc '0-9\n'
 }
