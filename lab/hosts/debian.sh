@@ -1,10 +1,11 @@
 #!/usr/bin/env bash
-# Fills a folder from the packages of Debian 12.
+# Fills a folder from the packages of Debian 12, or of the release that DEBIAN_SUITE names.
 # Usage: debian.sh TARGET MIRROR OPTION...      options as of mmdebstrap
 set -euo pipefail
 
 target=${1:?target folder}
 mirror=${2:?mirror}
+suite=${DEBIAN_SUITE:-bookworm}
 shift 2
 
 # The machine's own apt may know a proxy, or a mirror frozen in time: pass that on.
@@ -20,7 +21,7 @@ exec mmdebstrap --quiet --mode=root \
   --aptopt='APT::Install-Recommends "false"' \
   --aptopt='Acquire::Languages "none"' \
   "$@" \
-  bookworm "$target" \
-  "deb $mirror/debian bookworm main" \
-  "deb $mirror/debian bookworm-updates main" \
-  "deb $mirror/debian-security bookworm-security main"
+  "$suite" "$target" \
+  "deb $mirror/debian $suite main" \
+  "deb $mirror/debian $suite-updates main" \
+  "deb $mirror/debian-security $suite-security main"

@@ -5,6 +5,7 @@ import { type ChosenK3s, chosenK3s } from "../../lab/k3s";
 import { engineParts, installEngine } from "../../lab/pulumi/engine";
 import { buildStandin, standinRequirements } from "../../lab/standin";
 import { platformImages } from "./pods/platform";
+import { debianRoot, suite } from "./scripts/debian";
 import { testedEngine } from "./support/engine";
 import { runsAll } from "./support/slow";
 import { installRestic } from "../../lab/conda";
@@ -86,6 +87,11 @@ export const tiers: Readonly<Record<string, Tier>> = {
     },
     prepare: () =>
       installRestic().then(() => "the scripts of the backup jobs, with real restic and BusyBox"),
+    labs: [],
+  },
+  scripts: {
+    trouble: requirements,
+    prepare: () => debianRoot().then(() => `the host scripts on Debian ${suite}; systemd STAND-IN`),
     labs: [],
   },
   package: {
