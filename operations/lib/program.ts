@@ -266,6 +266,10 @@ export async function runInProcess<T>(
       const inputs = request.getObject()?.toJavaScript() ?? {};
       const aliases = aliasesOf(request, aliasesByUrn.get(request.getParent()) ?? []);
       const registration = readRegistration(request, inputs, aliases);
+      if (aliasesByUrn.has(registration.urn)) {
+        stop(`two resources have the URN ${registration.urn}: give one of them another name`);
+        return;
+      }
       aliasesByUrn.set(registration.urn, aliases);
       if (registration.type !== stackType) registrations.push(registration);
       const work = (registration.custom ? options.make(registration) : Promise.resolve({}))

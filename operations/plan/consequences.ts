@@ -1,4 +1,6 @@
-import type { PlannedResource } from "./plan";
+import { isDeepStrictEqual } from "node:util";
+import { parseRange } from "../../config/addresses";
+import type { Plan, PlannedResource } from "./plan";
 
 /** Inputs that force the replacement of a resource when they change. */
 interface ReplacingInputs {
@@ -56,6 +58,28 @@ export function restartBy(
     path === "stdin" && String(inputs["create"]).includes(" --path /etc/bramble/k3s/");
   const isUpgrade = path === "create" && versionOfK3s(from) !== versionOfK3s(to);
   return isFileOfK3s || isUpgrade ? `k3s on ${parent?.split("::").at(-1) ?? name}` : undefined;
+}
+
+/** Settings that k3s cannot change in an existing cluster, by their key in its config file. */
+const constantRanges = { "cluster-cidr": "k3s.clusterCidr", "service-cidr": "k3s.serviceCidr" };
+
+/**
+ * Describes the changes that need a new cluster.
+ *
+ * @see https://github.com/k3s-io/k3s/issues/3967
+ */
+export function refusalsOf(before: Plan, after: Plan): string[] {
+  return Object.entries(constantRanges).flatMap(([key, path]) => {
+    const line = new RegExp(String.raw`^"?${key}"?: "?([\d./]+)`, "m");
+    const [from, to] = [before, after].map(
+      ({ resources }) =>
+        resources.flatMap(({ inputs: { stdin } }) =>
+          typeof stdin === "string" ? (line.exec(stdin)?.[1] ?? []) : [],
+        )[0],
+    );
+    if (!from || !to || isDeepStrictEqual(parseRange(from), parseRange(to))) return [];
+    return `${path}: ${from} becomes ${to}, which a running cluster cannot take: keep the range that it has, or rebuild it (docs/runbooks/rebuild.md)`;
+  });
 }
 
 /** What is lost when a resource is removed or replaced. */

@@ -1,4 +1,4 @@
-import { lossOf, replaces, restartBy } from "./consequences";
+import { lossOf, refusalsOf, replaces, restartBy } from "./consequences";
 import { changedValues } from "./flatten";
 import type { Plan, PlannedResource } from "./plan";
 
@@ -31,6 +31,8 @@ export interface Difference {
   readonly forgotten: readonly PlannedResource[];
   /** Descriptions of what would be lost. */
   readonly losses: readonly string[];
+  /** Descriptions of changes that an existing cluster cannot take. */
+  readonly refusals: readonly string[];
   /** Names of what restarts. */
   readonly restarts: readonly string[];
 }
@@ -94,9 +96,19 @@ export function difference(before: Plan, after: Plan): Difference {
       .filter(({ replaced }) => replaced)
       .map(({ resource }) => lossOf(resource, "replaced")),
   ].filter((loss) => loss !== undefined);
+  const refusals = refusalsOf(before, after);
   const restarts = changed
     .flatMap(({ resource, properties }) => properties.map((one) => restartBy(resource, one)))
     .filter((name) => name !== undefined);
   const { stack } = after;
-  return { stack, added, changed, removed, forgotten, losses, restarts: [...new Set(restarts)] };
+  return {
+    stack,
+    added,
+    changed,
+    removed,
+    forgotten,
+    losses,
+    refusals,
+    restarts: [...new Set(restarts)],
+  };
 }

@@ -78,6 +78,7 @@ export function summary({ added, changed, removed, forgotten, restarts }: Differ
 export function renderDifference(found: Difference, against: string): string {
   const lines = [
     `stack ${found.stack} against ${against}: ${summary(found)}`,
+    ...found.refusals.map((refusal) => `REFUSED  ${refusal}`),
     ...found.losses.map((loss) => `DATA LOSS  ${loss}`),
     ...resourceLines(found),
   ];

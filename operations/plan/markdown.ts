@@ -85,6 +85,7 @@ export function renderMarkdown(
     isDifferent(found)
       ? `${summary(found)}, against \`${against}\`. Secrets are masked: a new value of one does not show.`
       : `No difference against \`${against}\`.`,
+    ...found.refusals.map((refusal) => `> [!CAUTION]\n> **Refused.** ${refusal}`),
     ...(found.losses.length === 0
       ? []
       : [

@@ -18,7 +18,7 @@ export interface PlanOptions {
 
 /**
  * Prints the plan of a stack, or its differences from another revision. The exit code is 2 if there are
- * differences, and 3 if resources are removed or data is lost.
+ * differences, and 3 if resources are removed, data is lost or the change needs a new cluster.
  */
 export async function showPlan(options: PlanOptions): Promise<number> {
   const { stack, directory, against, json } = options;
@@ -32,6 +32,6 @@ export async function showPlan(options: PlanOptions): Promise<number> {
   const found = difference(await planAt(stack, against, directory), plan);
   if (json) print(`${JSON.stringify(found, null, 2)}\n`);
   else print(options.markdown ? renderMarkdown(found, against) : renderDifference(found, against));
-  if (found.removed.length + found.losses.length > 0) return 3;
+  if (found.removed.length + found.losses.length + found.refusals.length > 0) return 3;
   return isDifferent(found) ? 2 : 0;
 }

@@ -10,6 +10,7 @@ import { projectDirectory } from "../../../operations/lib/stackFile";
 import {
   existingCluster,
   kubeconfig,
+  ownCluster,
   plausibleOutputs,
   runProgram,
   type Sections,
@@ -88,6 +89,30 @@ describe("operations/plan/difference", () => {
     assert.equal(isDifferent(difference(before, await planned(renamed))), false);
     const lost = difference(before, await planned(program("test:index:New", "new", [])));
     assert.equal(lost.removed.length, 3);
+  });
+
+  it("fails for two resources of one URN, as the engine does", async () => {
+    class Thing extends ComponentResource {}
+    const options = { stack: "home", config: {}, secretKeys: [], preview: true };
+    const twice = () => [1, 2].map(() => new Thing("test:index:Thing", "one"));
+    await assert.rejects(
+      runInProcess(twice, { ...options, make: () => Promise.resolve({}) }),
+      /two resources have the URN urn:pulumi:home::bramble::test:index:Thing::one/,
+    );
+  });
+
+  it("refuses other ranges for a cluster that exists", async () => {
+    const planned = async (sections: Sections) =>
+      planOf("home", (await runProgram(sections)).registrations);
+    const k3s = { ...ownCluster.k3s, clusterCidr: "10.52.0.0/16", serviceCidr: "10.43.0.0/17" };
+    const [before, after] = [await planned(ownCluster), await planned({ ...ownCluster, k3s })];
+    const found = difference(before, after);
+    for (const text of [renderDifference(found, "main"), renderMarkdown(found, "main")]) {
+      assert.match(text, /k3s.clusterCidr: 10.42.0.0\/16 becomes 10.52.0.0\/16.*rebuild\.md/);
+      assert.match(text, /k3s.serviceCidr: 10.43.0.0\/16 becomes 10.43.0.0\/17/);
+    }
+    assert.deepEqual(difference(after, after).refusals, []);
+    assert.deepEqual(difference(plan(), after).refusals, []);
   });
 
   it("says what is replaced, and what is lost by it", () => {
