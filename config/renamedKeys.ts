@@ -9,11 +9,20 @@ export interface RenamedKey {
   readonly to?: string;
   /** The first version without the old path. */
   readonly since: string;
+  /** What changes for a stack that has this value, if anything does. */
+  readonly effect?: (value: unknown) => string | undefined;
 }
 
 /** Never change what a key means: give it a new name, and list the old one here. */
 export const renamedKeys: readonly RenamedKey[] = [
-  { from: "cluster.access", since: "0.1.0" },
+  {
+    from: "cluster.access",
+    since: "0.1.0",
+    effect: (value) =>
+      value === "deployer"
+        ? "this stack now runs as admin, with all rights in the cluster, and no longer as the account deployer"
+        : undefined,
+  },
   { from: "policy", since: "0.1.0" },
   { from: "deployerKubeconfig", since: "0.1.0" },
   { from: "trailKey", since: "0.1.0" },
@@ -31,8 +40,11 @@ export function oldKeysIn(values: Values, table = renamedKeys): readonly Renamed
 }
 
 /** Says what happened to a key. */
-export const fateOf = ({ to, since }: RenamedKey): string =>
-  to === undefined ? `was removed in ${since}` : `is called ${to} since ${since}`;
+export function fateOf({ from, to, since, effect }: RenamedKey, values: Values): string {
+  const fate = to === undefined ? `was removed in ${since}` : `is called ${to} since ${since}`;
+  const result = effect?.(valueAt(values, from.split(".")));
+  return result === undefined ? fate : `${fate}, so ${result}`;
+}
 
 /** Moves values from old paths to new ones, with a warning for each. */
 export function withNewKeys(
@@ -49,7 +61,7 @@ export function withNewKeys(
   }
   const warnings = old.map((row) => ({
     path: row.from,
-    message: `${fateOf(row)}: run bramble migrate --stack <stack>`,
+    message: `${fateOf(row, values)}: run bramble migrate --stack <stack>`,
   }));
   return { values: document.toJS() as Values, warnings };
 }

@@ -25,7 +25,7 @@ export function migrate({ stack, directory, print, table = renamedKeys }: Migrat
     ...(to === undefined ? [] : [[to, stackTextValue(text, from)]]),
   ]);
   editStackFile(stack, Object.fromEntries(edits) as StackEdits, directory);
-  for (const row of old) print(`${prefix}${row.from} ${fateOf(row)}\n`);
+  for (const row of old) print(`${prefix}${row.from} ${fateOf(row, Object.fromEntries(values))}\n`);
   print(old.length === 0 ? "no old keys; no changes made\n" : `Pulumi.${stack}.yaml is changed\n`);
   return 0;
 }

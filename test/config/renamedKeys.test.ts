@@ -35,6 +35,12 @@ describe("config/renamedKeys", () => {
     assert.deepEqual(withNewKeys(given, table), { values: given, warnings: [] });
   });
 
+  it("tells a stack of the deployer that it runs as admin", () => {
+    const told = (access: string) => withNewKeys({ cluster: { access } }).warnings[0]?.message;
+    assert.match(told("deployer") ?? "", /this stack now runs as admin, with all rights/);
+    assert.doesNotMatch(told("admin") ?? "", /now runs/);
+  });
+
   it("accepts a stack file of before with its removed keys", () => {
     const { problems, warnings } = parseConfig({ cluster: { access: { mode: "x" } }, policy: {} });
     assert.deepEqual(
