@@ -1,4 +1,5 @@
 import { isIPv4 } from "node:net";
+import { fromByteArray, IPv4 } from "ipaddr.js";
 
 /** An inclusive range of IPv4 addresses, as 32-bit numbers. */
 export interface AddressRange {
@@ -12,13 +13,17 @@ export interface AddressRange {
  * @returns the address as a number, or `undefined` if the text is not an IPv4 address.
  */
 export function parseAddress(text: string): number | undefined {
-  if (!isIPv4(text)) return undefined;
-  return text.split(".").reduce((sum, part) => sum * 256 + Number(part), 0);
+  // The library also takes forms such as 010.0.0.1, which Go refuses.
+  return isIPv4(text) ? numberOf(IPv4.parse(text)) : undefined;
 }
+
+const numberOf = ({ octets }: IPv4): number => Buffer.from(octets).readUInt32BE();
 
 /** Formats a number as a dotted IPv4 address. */
 export function formatAddress(value: number): string {
-  return [24, 16, 8, 0].map((shift) => Math.floor(value / 2 ** shift) % 256).join(".");
+  const bytes = Buffer.alloc(4);
+  bytes.writeUInt32BE(value);
+  return fromByteArray([...bytes]).toString();
 }
 
 /**
@@ -29,14 +34,11 @@ export function formatAddress(value: number): string {
  * @see https://metallb.universe.tf/configuration/#defining-the-ips-to-assign-to-the-load-balancer-services
  */
 export function parseRange(text: string): AddressRange | undefined {
-  const cidr = /^([^/]+)\/(\d{1,2})$/.exec(text);
-  if (cidr) {
-    const base = parseAddress(cidr[1] ?? "");
-    const bits = Number(cidr[2]);
-    if (base === undefined || bits > 32) return undefined;
-    const size = 2 ** (32 - bits);
-    const first = Math.floor(base / size) * size;
-    return { first, last: first + size - 1 };
+  if (isIPv4(text.replace(/\/\d\d?$/, "")) && IPv4.isValidCIDR(text)) {
+    return {
+      first: numberOf(IPv4.networkAddressFromCIDR(text)),
+      last: numberOf(IPv4.broadcastAddressFromCIDR(text)),
+    };
   }
   const [from, to, ...rest] = text.split("-").map((part) => parseAddress(part.trim()));
   if (rest.length > 0 || from === undefined || to === undefined || from > to) return undefined;
@@ -46,6 +48,11 @@ export function parseRange(text: string): AddressRange | undefined {
 /** Whether the range includes the address. */
 export function contains(range: AddressRange, address: number): boolean {
   return address >= range.first && address <= range.last;
+}
+
+/** Like {@link contains}, for a text; false for a host name. */
+export function holds(range: AddressRange, address: string): boolean {
+  return contains(range, parseAddress(address) ?? -1);
 }
 
 /** Whether two ranges overlap. */

@@ -15,11 +15,7 @@ import {
   shown,
   variableName,
 } from "./fields";
-
-/** A cron schedule. */
-export const cron = z
-  .string()
-  .regex(/^(\S+\s+){4}\S+$/, "is no schedule of five fields, such as 23 * * * *");
+import { cron } from "./schedules";
 
 /** At least daily, or the alert for old backups would fire. */
 export const backupSchedule = checkedString((text) => {
@@ -285,6 +281,10 @@ export const formerNames = ({ formerly = [] }: Pick<OwnAppConfig, "formerly">): 
 /** The name that an app's volumes, database and backups go by. */
 export const dataName = (name: string, row: Pick<OwnAppConfig, "formerly">): string =>
   formerNames(row)[0] ?? name;
+
+/** The claim for a path: `/var/lib/app` of `backend` is `backend-var-lib-app`. */
+export const claimName = (app: string, path: string): string =>
+  `${app}${path.toLowerCase().replaceAll(/[^a-z0-9]+/g, "-")}`.replace(/-$/, "");
 
 /** `paymentKey` as a variable: `PAYMENT_KEY`. */
 function variableOf(key: string): string {

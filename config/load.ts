@@ -3,9 +3,11 @@ import { isConfigSecret } from "@pulumi/pulumi/runtime/config";
 import { configKeys, parseConfig, readValue, secretsOfApps } from "./parse";
 import { kubeconfigFileProblems, localFileProblems } from "./localFiles";
 import type { Config } from "./schema";
+import { asTyped } from "./asTyped";
 import { misplacedKeys } from "./misplacedKeys";
 import { passphraseProblems } from "./passphraseProblems";
 import { nearest, type Problem, problemLine } from "./problems";
+import { type PulumiConfig, readPulumiConfig } from "./pulumiConfig";
 import { renamedKeys } from "./renamedKeys";
 import type { SecretRow } from "./secretRow";
 import {
@@ -105,28 +107,46 @@ function linesOf(problems: readonly Problem[], stack: string): string {
   return problems.map(problemLine).join("\n").replaceAll("<stack>", stack);
 }
 
+/** The stack file itself, for what Pulumi drops or changes before the program sees it. */
+function fileOf(stack: string, directory: string): PulumiConfig | undefined {
+  try {
+    return readPulumiConfig(stack, directory);
+  } catch (error) {
+    // Pulumi has read it, and its parser forgives a little more.
+    const reason = error instanceof Error ? error.message : String(error);
+    void pulumi.log.warn(`${reason}; until then its numbers and indentation are not checked`);
+    return undefined;
+  }
+}
+
 /**
  * Reads and validates the stack's configuration.
  *
+ * @param directory folder of the stack file.
  * @throws pulumi.RunError with one line per problem, before any resource is created.
  */
-export function loadSettings(): Settings {
+export function loadSettings(directory: string = process.cwd()): Settings {
   const prefix = `${pulumi.getProject()}:`;
   const stack = pulumi.getStack();
   const { values, problems: encrypted } = readValues(prefix);
-  const parsed = parseConfig(values);
+  const file = fileOf(stack, directory);
+  const typed = asTyped(values, file?.changed ?? []);
+  const misplaced = file === undefined ? { problems: [], warnings: [] } : misplacedKeys(file);
+  const parsed = parseConfig(typed.values);
   const passphrase = passphraseProblems(stack);
   const mustBeKept = parsed.draft?.secrets.requirePassphrase ?? false;
   const problems = [
     ...encrypted,
-    ...misplacedKeys(stack),
+    ...misplaced.problems,
+    ...typed.problems,
     ...parsed.problems,
     ...(parsed.draft === undefined ? [] : localFileProblems(parsed.draft)),
     ...fileOfCluster(prefix, parsed.draft),
     ...secretProblems(prefix, stack, parsed.draft),
     ...(mustBeKept ? passphrase : []),
   ];
-  for (const warning of [...parsed.warnings, ...(mustBeKept ? [] : passphrase)]) {
+  const warnings = [...misplaced.warnings, ...typed.warnings, ...parsed.warnings];
+  for (const warning of [...warnings, ...(mustBeKept ? [] : passphrase)]) {
     void pulumi.log.warn(linesOf([warning], stack));
   }
   if (parsed.config === undefined || problems.length > 0) {

@@ -1,17 +1,52 @@
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
-import type { Problem } from "./problems";
+import { distance } from "fastest-levenshtein";
+import { configKeys } from "./parse";
+import { type Findings, type Problem, when } from "./problems";
+import { isMap, type PulumiConfig } from "./pulumiConfig";
 
-/** Finds settings beside `config:` in a stack file. Pulumi ignores them without a word. */
-export function misplacedKeys(stack: string, directory: string = process.cwd()): Problem[] {
-  let text: string;
-  try {
-    text = readFileSync(join(directory, `Pulumi.${stack}.yaml`), "utf8");
-  } catch {
-    return [];
-  }
-  return [...text.matchAll(/^bramble:([\w.-]+):/gm)].map(([, path = ""]) => ({
-    path,
-    message: "is not below `config:`: move it there, indented by two spaces",
-  }));
+const pulumiKeys = ["config", "environment", "secretsprovider", "encryptedkey", "encryptionsalt"];
+
+/** The keys of all maps in a value. */
+function keysIn(value: unknown): string[] {
+  if (Array.isArray(value)) return value.flatMap(keysIn);
+  return isMap(value) ? [...Object.keys(value), ...Object.values(value).flatMap(keysIn)] : [];
+}
+
+const bare = (key: string) => key.replace(/^bramble:/, "");
+
+/** Finds settings in places where Pulumi or a chart ignores them without a word. */
+export function misplacedKeys({ documents: [first, ...later], values }: PulumiConfig): Findings {
+  const all = (keys: readonly string[], message: string): Problem[] =>
+    keys.map((key) => ({ path: bare(key), message }));
+  const isSection = (key: string) => key.startsWith("bramble:") && configKeys.includes(bare(key));
+  const isSetting = (key: string) => key.startsWith("bramble:") || configKeys.includes(key);
+  const beside = (first?.unanchoredKeys ?? []).filter((key) => !pulumiKeys.includes(key));
+  return {
+    problems: [
+      ...all(
+        beside.filter(isSetting),
+        "is not below `config:`: move it there, indented by two spaces",
+      ),
+      ...all(
+        Object.values(values).flatMap(keysIn).filter(isSection),
+        "is inside another setting: indent it by two spaces only",
+      ),
+      ...all(
+        later.flatMap(({ value }) => keysIn(value)).filter(isSection),
+        "is below a line `---`, where Pulumi stops reading: move it to `config:` above",
+      ),
+      ...Object.keys(values).flatMap((key) => {
+        const [namespace = "", name = ""] = key.split(":");
+        const isTypo = namespace !== "bramble" && distance(namespace.toLowerCase(), "bramble") <= 2;
+        return when(
+          isTypo && configKeys.includes(name),
+          name,
+          `is written ${key}, which nothing reads: correct the namespace`,
+        );
+      }),
+    ],
+    warnings: all(
+      beside.filter((key) => !isSetting(key)),
+      "is not below `config:`, so Pulumi ignores it: indent it, or remove it",
+    ),
+  };
 }

@@ -29,7 +29,7 @@ export interface Parsed {
 }
 
 /** Finds the schema at a path, unwrapping defaults and optionals. */
-function schemaAt(path: readonly PropertyKey[]): z.core.$ZodType {
+export function schemaAt(path: readonly PropertyKey[]): z.core.$ZodType {
   const unwrapped = (schema: z.core.$ZodType): z.core.$ZodType =>
     schema instanceof z.ZodDefault ||
     schema instanceof z.ZodPrefault ||

@@ -10,6 +10,17 @@ export interface Problem {
   readonly message: string;
 }
 
+/** Problems abort the run; warnings are only printed. */
+export interface Findings {
+  readonly problems: Problem[];
+  readonly warnings: Problem[];
+}
+
+/** Returns the problem if the condition is true. */
+export function when(condition: boolean, path: string, message: string): Problem[] {
+  return condition ? [{ path, message }] : [];
+}
+
 /**
  * Formats a problem as one line: `bramble:hosts[2].address: 10.69.1.300 is not an IPv4 address`.
  * Removes usernames and passwords from URLs.
@@ -71,6 +82,9 @@ function describeIssue(
 ): string {
   switch (issue.code) {
     case "invalid_type":
+      if (issue.expected === "string" && ["number", "boolean"].includes(typeof value)) {
+        return `${shown(value)} is not ${expected ?? "text"}: put it in quotes`;
+      }
       return value === undefined
         ? `is missing: set it to ${expected ?? typeNames[issue.expected] ?? issue.expected}`
         : `${shown(value)} is not ${expected ?? typeNames[issue.expected] ?? issue.expected}`;

@@ -1,12 +1,6 @@
 import { secretForm } from "../catalogue/secretForms";
-import {
-  type AddressRange,
-  contains,
-  overlaps,
-  parseAddress,
-  parseRange,
-  serverOf,
-} from "./addresses";
+import { serverOf } from "./addresses";
+import { addressFindings } from "./addressRules";
 import {
   backupWarning,
   destinationKinds,
@@ -18,8 +12,8 @@ import {
 import { mediaAppNames } from "../catalogue/media";
 import { routes } from "../catalogue/routes";
 import { serviceNames } from "../catalogue/services";
-import { dataName, formerNames, type OwnAppConfig, secretVariables } from "./apps";
-import { formatPath, nearest, type Problem } from "./problems";
+import { claimName, dataName, formerNames, type OwnAppConfig, secretVariables } from "./apps";
+import { type Findings, formatPath, nearest, type Problem, when } from "./problems";
 import { receiverFields, receiverKind } from "./receivers";
 import type {
   CertManagerConfig,
@@ -30,24 +24,21 @@ import type {
   ReceiverConfig,
   RotationItem,
 } from "./schema";
+import { neverRuns } from "./schedules";
 import { secretsProblems } from "./secretsSchema";
-
-/** Result of the cross-field rules. Problems abort the run; warnings are only printed. */
-interface Findings {
-  readonly problems: Problem[];
-  readonly warnings: Problem[];
-}
 
 /** Checks all rules that involve more than one field. */
 export function checkRules(config: Config): Findings {
   const { k3s, platform, network } = config;
+  const addresses = addressFindings(config);
   return {
     problems: [
       ...clusterProblems(config),
       ...peopleProblems(config),
       ...sudoProblems(config),
       ...repeatedNames(config.hosts, "hosts"),
-      ...addressProblems(config),
+      ...repeatedNames(network.pools, "network.pools"),
+      ...addresses.problems,
       ...hostKeyProblems(config),
       ...registryProblems(k3s),
       ...signatureProblems(k3s),
@@ -69,9 +60,12 @@ export function checkRules(config: Config): Findings {
       ...ingressProblems(config),
       ...mediaProblems(config),
       ...Object.entries(config.apps).flatMap(([name, row]) => appProblems(config, name, row)),
+      ...sharedNameProblems(config),
     ],
     warnings: [
       ...serverCountWarnings(config),
+      ...addresses.warnings,
+      ...scheduleWarnings(config),
       ...when(
         platform.traefik.enabled &&
           platform.metallb.enabled &&
@@ -97,15 +91,18 @@ export function checkRules(config: Config): Findings {
   };
 }
 
+/** Only a warning, because 31 February is a known way to have a job that runs by hand only. */
+function scheduleWarnings({ apps, media }: Config): Problem[] {
+  const rows = Object.entries(apps).map(([name, row]) => [`apps.${name}`, row] as const);
+  return [...rows, ["media.wiring", media.wiring] as const].flatMap(([path, { schedule = "" }]) =>
+    when(neverRuns(schedule), `${path}.schedule`, `${schedule} never runs: there is no such day`),
+  );
+}
+
 function placeWarnings(config: Config): Problem[] {
   const message = backupWarning(config);
   const path = config.cluster.source === "existing" ? "ops.appBackups" : "k3s.snapshots.offHost";
   return message === undefined ? [] : [{ path, message }];
-}
-
-/** Returns the problem if the condition is true. */
-function when(condition: boolean, path: string, message: string): Problem[] {
-  return condition ? [{ path, message }] : [];
 }
 
 /** Reports list entries with the same name as an earlier one. */
@@ -684,6 +681,31 @@ function appProblems(config: Config, name: string, app: OwnAppConfig): Problem[]
   ];
 }
 
+/** Objects of apps that would get the same name, which is put together from several. */
+function sharedNameProblems({ apps }: Config): Problem[] {
+  const objects = Object.entries(apps).flatMap(([name, row]) => {
+    const object = (key: string, what: string) => ({ path: `apps.${name}${key}`, what });
+    const workload = (key: string, suffix: string) => object(key, `the name ${name}${suffix}`);
+    return [
+      workload("", ""),
+      ...(row.before ? [workload(".before", "-before")] : []),
+      ...(row.canary ? [workload(".canary", "-canary")] : []),
+      ...(row.canary && row.before ? [workload(".canary", "-canary-before")] : []),
+      ...Object.keys(row.volumes).map((folder) =>
+        object(`.volumes.${folder}`, `the claim ${claimName(dataName(name, row), folder)}`),
+      ),
+    ];
+  });
+  return objects.flatMap((object) => {
+    const first = objects.find(({ what }) => what === object.what) ?? object;
+    return when(
+      first !== object,
+      object.path,
+      `needs ${object.what}, and so does ${first.path}: give the newer one another name or path`,
+    );
+  });
+}
+
 /** Settings that Argo CD needs to deploy the workloads. */
 export function deliveryProblems({ delivery, platform, cluster, media }: Config): Problem[] {
   if (delivery.by === "pulumi") return [];
@@ -734,180 +756,4 @@ export function clearSecretProblems(config: object): Problem[] {
       message: `holds ${what} in clear text: take it out, change it where it is valid, and keep the new one as a secret (docs/secrets.md)`,
     };
   });
-}
-
-/** An address, its owner, and the setting that assigns it. */
-interface Claim {
-  readonly path: string;
-  readonly what: string;
-  readonly address: string;
-}
-
-function hostClaims(config: Config): Claim[] {
-  return config.hosts.flatMap((host, index) =>
-    // Another host may have the address of one that is gone.
-    host.state === "gone"
-      ? []
-      : [
-          {
-            path: `hosts[${String(index)}].address`,
-            what: `host ${host.name}`,
-            address: host.address,
-          },
-        ],
-  );
-}
-
-/** LoadBalancer addresses of the Services. */
-function serviceClaims({ network, media, apps: own, ops }: Config): Claim[] {
-  const apps = Object.entries(media.enabled ? media.apps : {}).map(([name, app]) => ({
-    path: `media.apps.${name}.address`,
-    what: name,
-    address: app.enabled ? app.address : undefined,
-  }));
-  const page = ops.statusPage;
-  return [
-    { path: "network.ingressAddress", what: "the ingress", address: network.ingressAddress },
-    { path: "network.dnsAddress", what: "the DNS server", address: network.dnsAddress },
-    ...apps,
-    ...Object.entries(own).map(([name, { address }]) => ({
-      path: `apps.${name}.address`,
-      what: name,
-      address,
-    })),
-    {
-      path: "ops.statusPage.address",
-      what: "the status page",
-      address: page.enabled ? page.address : undefined,
-    },
-  ].flatMap(({ address, ...claim }) => (address === undefined ? [] : [{ ...claim, address }]));
-}
-
-function virtualIpClaims({ k3s: { virtualIp: address } }: Config): Claim[] {
-  if (address === undefined) return [];
-  return [{ path: "k3s.virtualIp", what: "the API's virtual address", address }];
-}
-
-interface NamedRange {
-  readonly path: string;
-  readonly text: string;
-  readonly range: AddressRange;
-}
-
-function namedRange(path: string, text: string | undefined): NamedRange[] {
-  const range = text === undefined ? undefined : parseRange(text);
-  return text === undefined || range === undefined ? [] : [{ path, text, range }];
-}
-
-function poolRanges(config: Config): NamedRange[] {
-  return config.network.pools.flatMap((pool, index) =>
-    pool.addresses.flatMap((text, position) =>
-      namedRange(`network.pools[${String(index)}].addresses[${String(position)}]`, text),
-    ),
-  );
-}
-
-/**
- * Reports names and addresses that are used more than once. The problem is reported at the later
- * setting and names both owners.
- */
-function duplicates(claims: readonly Claim[]): Problem[] {
-  const owners = new Map<string, Claim>();
-  return claims.flatMap((claim) => {
-    const owner = owners.get(claim.address);
-    if (owner === undefined) {
-      owners.set(claim.address, claim);
-      return [];
-    }
-    return [
-      {
-        path: claim.path,
-        message: `${claim.address} is already the address of ${owner.what} (${owner.path}): give ${claim.what} its own`,
-      },
-    ];
-  });
-}
-
-/** Checks that each address has only one owner and that ranges do not overlap. */
-function addressProblems(config: Config): Problem[] {
-  const services = serviceClaims(config);
-  const fixed = [...hostClaims(config), ...virtualIpClaims(config)];
-  const pools = poolRanges(config);
-  const dhcp = namedRange("network.dhcpRange", config.network.dhcpRange);
-  const inRange = (claim: Claim, ranges: readonly NamedRange[]): NamedRange | undefined => {
-    const value = parseAddress(claim.address);
-    return ranges.find(({ range }) => value !== undefined && contains(range, value));
-  };
-  const fixedInPool = fixed.flatMap((claim) => {
-    const pool = inRange(claim, pools);
-    return pool === undefined
-      ? []
-      : [
-          {
-            path: claim.path,
-            message: `${claim.address} (${claim.what}) lies in MetalLB's range ${pool.text} (${pool.path}): move one of them`,
-          },
-        ];
-  });
-  const serviceOutside = services.flatMap((claim) =>
-    pools.length === 0 || inRange(claim, pools) !== undefined
-      ? []
-      : [
-          {
-            path: claim.path,
-            message: `${claim.address} lies in no pool: add it to network.pools or choose an address from ${pools.map(({ text }) => text).join(", ")}`,
-          },
-        ],
-  );
-  const fixedInDhcp = fixed.flatMap((claim) => {
-    const range = inRange(claim, dhcp);
-    return range === undefined
-      ? []
-      : [
-          {
-            path: claim.path,
-            message: `${claim.address} (${claim.what}) lies in the DHCP range ${range.text}: your router may give it to another machine`,
-          },
-        ];
-  });
-  return [
-    ...duplicates([...fixed, ...services]),
-    ...fixedInPool,
-    ...serviceOutside,
-    ...fixedInDhcp,
-    ...rangeProblems(config, pools, dhcp),
-  ];
-}
-
-/**
- * Checks that address pools, the DHCP range, the pod and Service CIDRs and the host network do not
- * overlap.
- */
-function rangeProblems(
-  config: Config,
-  pools: readonly NamedRange[],
-  dhcp: readonly NamedRange[],
-): Problem[] {
-  const pods = namedRange("k3s.clusterCidr", config.k3s.clusterCidr);
-  const services = namedRange("k3s.serviceCidr", config.k3s.serviceCidr);
-  const ranges = [...dhcp, ...pools, ...pods, ...services];
-  const clashes = ranges.flatMap((right, index) =>
-    ranges
-      .slice(0, index)
-      .filter((left) => overlaps(left.range, right.range))
-      .map((left) => ({
-        path: right.path,
-        message: `${right.text} overlaps ${left.text} (${left.path}): make them disjoint`,
-      })),
-  );
-  const hostsInside = hostClaims(config).flatMap((claim) => {
-    const value = parseAddress(claim.address);
-    return [...pods, ...services]
-      .filter(({ range }) => value !== undefined && contains(range, value))
-      .map((range) => ({
-        path: range.path,
-        message: `${range.text} contains ${claim.what} (${claim.address}): choose a range your network does not use`,
-      }));
-  });
-  return [...clashes, ...hostsInside];
 }

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { backupSchedule, apps, cron, environment as variables, resources } from "./apps";
+import { backupSchedule, apps, environment as variables, resources } from "./apps";
 import {
   absolutePath,
   address,
@@ -32,6 +32,7 @@ import { images } from "../catalogue/images";
 import { k3sDefaults } from "../catalogue/k3s";
 import { receiverTypes, severities } from "./receivers";
 import { mediaAppNames } from "../catalogue/media";
+import { calendar, cron, snapshotCron, timeZone } from "./schedules";
 import { secrets } from "./secretsSchema";
 
 /** An integer of at least `least`. */
@@ -323,12 +324,7 @@ const destinationFields = {
 
 const offHost = z.strictObject({
   ...destinationFields,
-  schedule: z
-    .string()
-    .regex(/^[A-Za-z0-9*,./:~ -]+$/, {
-      error: (issue) =>
-        `${String(issue.input)} is not a calendar expression (such as *-*-* 00/6:30:00)`,
-    })
+  schedule: calendar
     .default("*-*-* 00/6:30:00")
     .describe(
       "When each server copies its newest snapshot, as systemd's `OnCalendar`; the servers follow one another by ten minutes.",
@@ -344,7 +340,7 @@ export const usualCopies = offHost.parse({});
 
 /** etcd snapshots: `bramble:k3s.snapshots`. */
 const snapshots = z.strictObject({
-  schedule: z.string().default("0 */6 * * *").describe("Cron schedule of etcd snapshots."),
+  schedule: snapshotCron.default("0 */6 * * *").describe("Cron schedule of etcd snapshots."),
   retention: atLeast(1).default(12).describe("Snapshots kept on each server."),
   offHost: offHost
     .optional()
@@ -406,8 +402,12 @@ const k3s = z.strictObject({
     .optional()
     .describe("Interface kube-vip announces on. Default: that of the host's default route."),
   tlsSans: z.array(z.string().min(1)).default([]).describe("More names or addresses of the API."),
-  clusterCidr: cidr.default("10.42.0.0/16").describe("Range of pod addresses."),
-  serviceCidr: cidr.default("10.43.0.0/16").describe("Range of Service addresses."),
+  clusterCidr: cidr
+    .default("10.42.0.0/16")
+    .describe("Range of pod addresses: a /24 for each host. Constant for the life of the cluster."),
+  serviceCidr: cidr
+    .default("10.43.0.0/16")
+    .describe("Range of Service addresses. Constant for the life of the cluster."),
   flannelBackend: z
     .enum(["vxlan", "wireguard-native"])
     .default("vxlan")
@@ -822,7 +822,9 @@ const media = z.strictObject({
     .enum(["privileged", "baseline", "restricted"])
     .default("privileged")
     .describe("Pod Security level of the namespace (enforce, audit and warn)."),
-  timeZone: z.string().min(1).default("America/Los_Angeles").describe("TZ of the apps."),
+  timeZone: timeZone
+    .default("America/Los_Angeles")
+    .describe("TZ of the apps, and of their schedules."),
   puid: atLeast(0).default(1000).describe("User id the apps run as."),
   pgid: atLeast(0).default(1000).describe("Group id the apps run as."),
   requestManager: z
@@ -1079,11 +1081,13 @@ const network = z.strictObject({
   subnet: cidr
     .optional()
     .describe(
-      "Your network, for `bramble hosts card`. Default: the /24 of the host, such as `10.69.1.0/24`.",
+      "Your network, for `bramble hosts card` and to check the other addresses. Default: the /24 of the host, such as `10.69.1.0/24`.",
     ),
   gateway: address
     .optional()
-    .describe("Your router, for `bramble hosts card`. Default: the first address of `subnet`."),
+    .describe(
+      "Your router, for `bramble hosts card`; no pool may hold it. Default: the first address of `subnet`.",
+    ),
   nameservers: z
     .array(address)
     .min(1)

@@ -1,10 +1,10 @@
-import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { closedSecret } from "../../config/secretValues";
 import { parseConfig, readValue, secretsOfApps } from "../../config/parse";
 import type { Config, HostConfig } from "../../config/schema";
-import { parseQuietly } from "../../config/parseQuietly";
 import { problemLine } from "../../config/problems";
+import { asTyped } from "../../config/asTyped";
+import { holdsEncrypted, type PulumiConfig, readPulumiConfig } from "../../config/pulumiConfig";
 import { type SecretName, secretNames } from "../../config/secrets";
 
 /** The folder that holds Pulumi.yaml. */
@@ -23,10 +23,12 @@ export function stackFilePath(stack: string, directory: string = projectDirector
   return join(directory, `Pulumi.${stack}.yaml`);
 }
 
-/** Whether a value contains an encrypted value: the CLI then treats the whole value as secret. */
-function holdsEncrypted(value: unknown): boolean {
-  if (typeof value !== "object" || value === null) return false;
-  return Object.keys(value).join() === "secure" || Object.values(value).some(holdsEncrypted);
+function configOf(stack: string, directory: string): PulumiConfig {
+  const found = readPulumiConfig(stack, directory);
+  if (found !== undefined) return found;
+  throw new Error(
+    `no Pulumi.${stack}.yaml here: go to its folder, or name another stack with --stack`,
+  );
 }
 
 /**
@@ -41,24 +43,9 @@ export function readStackFile(
   given: Partial<Record<SecretName, string>> = {},
   directory: string = projectDirectory,
 ): InProcessConfig {
-  let text: string;
-  try {
-    text = readFileSync(stackFilePath(stack, directory), "utf8");
-  } catch {
-    throw new Error(
-      `no Pulumi.${stack}.yaml here: go to its folder, or name another stack with --stack`,
-    );
-  }
-  const values =
-    (
-      parseQuietly(text, `Pulumi.${stack}.yaml`) as {
-        config?: Record<string, unknown> | null;
-      } | null
-    )?.config ?? {};
   const config: Record<string, string> = {};
   const secretKeys: string[] = [];
-  for (const [name, value] of Object.entries(values)) {
-    const key = name.includes(":") ? name : `${projectName}:${name}`;
+  for (const [key, value] of Object.entries(configOf(stack, directory).values)) {
     const encrypted = holdsEncrypted(value);
     config[key] = encrypted
       ? closedSecret
@@ -91,7 +78,8 @@ export function readStackConfig(stack: string, directory: string = projectDirect
     .filter(([key]) => key.startsWith(prefix) && !secretKeys.includes(key))
     .map(([key, text]) => [key.slice(prefix.length), readValue(text)] as const)
     .filter(([key]) => !known.includes(key));
-  const { draft, problems } = parseConfig(Object.fromEntries(values));
+  const typed = asTyped(Object.fromEntries(values), configOf(stack, directory).changed);
+  const { draft, problems } = parseConfig(typed.values);
   if (draft === undefined) {
     throw new Error(
       [`Pulumi.${stack}.yaml has errors; no changes made`, ...problems.map(problemLine)]

@@ -93,7 +93,7 @@ export async function stackRegistrations(
 ): Promise<readonly Registration[]> {
   const { config, secretKeys } = readStackFile(stack, placeholders, directory);
   const { registrations } = await withoutStackTraces(() =>
-    runInProcess(() => environment(loadSettings()), {
+    runInProcess(() => environment(loadSettings(directory)), {
       stack,
       config: change(withHostKeys(config)),
       secretKeys,

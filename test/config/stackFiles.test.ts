@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
+import { addressFindings } from "../../config/addressRules";
 import { checkRules } from "../../config/rules";
 import { projectDirectory, readStackConfig } from "../../operations/lib/stackFile";
 import { requiredAddresses } from "../support/media";
@@ -18,6 +19,7 @@ describe("the stacks of the reference platform", () => {
       const config = readStackConfig(stack, examples);
       const paths = checkRules(config).problems.map(({ path }) => path);
       assert.deepEqual(new Set(paths.map((path) => path.split(".").at(-1))), new Set(["hostKey"]));
+      assert.deepEqual(addressFindings(config).warnings, []);
       const { apps, services } = readStackConfig("production", examples);
       assert.deepEqual(
         keysOf({ ...config.apps, ...config.services }),
@@ -30,6 +32,7 @@ describe("the stacks of the reference platform", () => {
 describe("the three stacks", () => {
   for (const stack of ["local", "staging", "production"]) {
     it(`${stack} lacks nothing but what only its owner knows: host keys`, () => {
+      assert.deepEqual(addressFindings(readStackConfig(stack)).warnings, []);
       const paths = checkRules(readStackConfig(stack)).problems.map(({ path }) => path);
       assert.deepEqual(
         paths.filter((path) => !path.endsWith(".hostKey")),

@@ -1,0 +1,124 @@
+import { isMap, isScalar, type Node, parseAllDocuments, type Scalar, visit } from "yaml";
+
+/** A value without quotes that becomes another text when it is read and written again. */
+export class Changed {
+  constructor(
+    readonly typed: string,
+    readonly value: string | number | boolean,
+  ) {}
+}
+
+/** A document of a YAML file. */
+export interface YamlDocument {
+  readonly value: unknown;
+  /** Its top-level keys, but for those whose value, or a part of it, an alias uses. */
+  readonly unanchoredKeys: readonly string[];
+}
+
+const timestamp =
+  /^(\d{4})-(\d\d?)-(\d\d?)(?:(?:[Tt](?=.*(?:Z|[+-]\d\d:\d\d)$)| +(?=[\d:.]+$))(\d\d?):(\d\d?):(\d\d?)(\.\d+)?(?:Z|([+-]\d\d):(\d\d))?)?$/;
+
+/** A date as Go prints it; undefined if the text is none. */
+function dateOf(text: string): string | undefined {
+  const [, year, ...rest] = timestamp.exec(text) ?? [];
+  if (year === undefined) return undefined;
+  const two = (index: number) => (rest[index] ?? "").padStart(2, "0");
+  const [day, time] = [`${year}-${two(0)}-${two(1)}`, `${two(2)}:${two(3)}:${two(4)}`];
+  const date = new Date(`${day}T${time}Z`);
+  if (isNaN(date.getTime()) || !date.toISOString().startsWith(`${day}T${time}`)) return undefined;
+  const fraction = (rest[5] ?? "").slice(0, 10).replace(/\.?0*$/, "");
+  const offset = `${rest[6] ?? "+00"}${two(7)}`;
+  const zone = Number(offset) === 0 ? "+0000 UTC" : `${offset} ${offset}`;
+  return `${day} ${time}${fraction} ${zone}`;
+}
+
+function numberOf(text: string): number | undefined {
+  if (/^([-+]?\.(inf|Inf|INF)|\.(nan|NaN|NAN))$/.test(text)) return NaN;
+  if (!/^([-+\d]|\.\d+(_\d+)*([eE][-+]?\d+)?$)/.test(text)) return undefined;
+  const plain = text.replaceAll("_", "");
+  const [, sign, whole] = /^([-+]?)(0x[\da-f]+|0o?[0-7]+|0b[01]+)$/i.exec(plain) ?? [];
+  const size = Number(whole?.replace(/^0(?=\d)/, "0o"));
+  if (size <= 2 ** 64) return sign === "-" ? -size : size;
+  const isDecimal = /^[-+]?(\.\d+|\d+(\.\d*)?)(e[-+]?\d+)?$/i.test(plain);
+  return isDecimal && isFinite(Number(plain)) ? Number(plain) : undefined;
+}
+
+/** @see https://github.com/go-yaml/yaml/blob/v3.0.1/resolve.go */
+function valueOf({ source = "", type, tag }: Scalar): string | number | boolean | null {
+  const isResolved = tag === undefined ? type === "PLAIN" : /:(int|float|bool|null)$/.test(tag);
+  if (!isResolved) return source;
+  if (/^(|~|null|Null|NULL)$/.test(source)) return null;
+  if (/^(true|True|TRUE|false|False|FALSE)$/.test(source)) return /^t/i.test(source);
+  return dateOf(source) ?? numberOf(source) ?? source;
+}
+
+function decoded(bytes: Buffer, what: string): string {
+  // Windows PowerShell writes UTF-16.
+  const encoding = { fffe: "utf-16le", feff: "utf-16be" }[bytes.toString("hex", 0, 2)] ?? "utf-8";
+  try {
+    return new TextDecoder(encoding, { fatal: true }).decode(bytes).replaceAll(/\r\n?/g, "\n");
+  } catch {
+    throw new Error(`${what} is not valid YAML: save it as UTF-8`);
+  }
+}
+
+/**
+ * Parses YAML as the Pulumi CLI does, whose library mixes YAML 1.1 and 1.2: `022` is 18, `yes` is
+ * text, and `<<` merges. Values whose text it would change are {@link Changed}.
+ *
+ * @returns the documents; Pulumi reads only the first.
+ * @throws Error with a line number, but without any of the text, which may hold secrets.
+ */
+export function parseGoYaml(bytes: Buffer, what: string): YamlDocument[] {
+  const text = decoded(bytes, what);
+  const invalid = (at: number, why = "") => {
+    const line = text.slice(0, at).split("\n").length;
+    return new Error(`${what} is not valid YAML: look at line ${String(line)}${why}`);
+  };
+  const documents = parseAllDocuments(text, {
+    schema: "failsafe",
+    merge: true,
+    prettyErrors: false,
+    logLevel: "silent",
+    uniqueKeys: (left, right) => isScalar(left) && isScalar(right) && left.source === right.source,
+  });
+  return documents.map((document) => {
+    // Go needs no space before a comment that follows a quote or a bracket.
+    const error = document.errors.find(({ message }) => !message.startsWith("Comments must be"));
+    if (error !== undefined) {
+      throw invalid(error.pos[0], error.code === "DUPLICATE_KEY" ? ", which repeats a key" : "");
+    }
+    const startOf = (node: Node) => node.range?.[0] ?? 0;
+    const anchors: number[] = [];
+    visit(document, {
+      Alias: (_key, node, parents) => {
+        const target = node.resolve(document);
+        if (target === undefined || parents.includes(target)) throw invalid(startOf(node));
+        anchors.push(startOf(target));
+      },
+      Scalar: (key, node, parents) => {
+        const [typed, value] = [node.source ?? "", valueOf(node)];
+        const isInFlow = parents.some((parent) => "flow" in parent && parent.flow === true);
+        if (Number.isNaN(value) || (isInFlow && node.type === "PLAIN" && /^:|\?/.test(typed))) {
+          throw invalid(startOf(node), ", and put the value in quotes");
+        }
+        if (key !== "key") {
+          node.value =
+            value === null || String(value) === typed ? value : new Changed(typed, value);
+        } else if (typed !== "<<") {
+          node.value = String(value ?? "<nil>");
+        }
+      },
+    });
+    const unanchoredKeys = (isMap(document.contents) ? document.contents.items : [])
+      .filter(
+        ({ value }) => !anchors.some((at) => value && at >= value.range[0] && at < value.range[1]),
+      )
+      .flatMap(({ key }) => (isScalar(key) && key.source !== "<<" ? [key.source] : []));
+    try {
+      return { value: document.toJS({ maxAliasCount: 10_000 }) as unknown, unanchoredKeys };
+    } catch {
+      throw new Error(`${what} is not valid YAML: look at its aliases; \`<<\` takes only maps`);
+    }
+  });
+}

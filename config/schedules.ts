@@ -1,0 +1,141 @@
+import { Cron } from "croner";
+import { z } from "zod";
+import { checkedString, shown } from "./fields";
+
+const zoneNames = Intl.supportedValuesOf("timeZone");
+
+/**
+ * The spelling of a zone's other names, such as Asia/Kolkata. Intl gives no list of them, ignores
+ * case, and also knows some that the tz database has not, such as PST.
+ */
+const zoneAlias = new RegExp(
+  [
+    "^(?!Us/|SystemV/)(US|[A-Z][a-z]+)(/(?!(Utc|Uct|Gmt))[A-Z][a-z]+([_-]?[A-Z][A-Za-z]*|_of)*)+$",
+    "^(Etc/)?(UTC|UCT|GMT([+-]?\\d+)?)$|^Australia/[A-Z]{3}$|^[A-Z][a-z]{3,}$",
+    "^([CEMW]ET|[EHM]ST|[A-Z]ST\\d[A-Z]DT|PRC|RO[CK]|GB(-Eire)?|NZ(-CHAT)?|W-SU)$",
+  ].join("|"),
+);
+
+/** Whether Go and systemd find this zone. Both look for a file of exactly that name. */
+function isTimeZone(text: string): boolean {
+  const listed = zoneNames.find((name) => name.toLowerCase() === text.toLowerCase());
+  if (listed !== undefined) return listed === text;
+  try {
+    new Intl.DateTimeFormat("en", { timeZone: text });
+    return zoneAlias.test(text);
+  } catch {
+    return false;
+  }
+}
+
+/** A name of the tz database. */
+export const timeZone = z
+  .string()
+  .superRefine((text, context) => {
+    if (isTimeZone(text)) return;
+    const city = (name: string) => name.split("/").at(-1)?.toLowerCase().replaceAll(" ", "_");
+    const meant = zoneNames.find((name) => city(name) === city(text));
+    const fix = meant === undefined ? " (such as Europe/Berlin or UTC)" : `: write ${meant}`;
+    context.addIssue(`${shown(text)} is not a time zone${fix}`);
+  })
+  .meta({ expected: "a time zone (such as Europe/Berlin)" });
+
+const descriptor =
+  /^@(yearly|annually|monthly|weekly|daily|midnight|hourly|every ((\d+\.?\d*|\.\d+)([nuµm]?s|m|h))+)$/;
+
+const cronFields = [
+  "minute (0 to 59)",
+  "hour (0 to 23)",
+  "day of the month (1 to 31)",
+  "month (1 to 12, or jan to dec)",
+  "day of the week (0 to 6, or sun to sat; Sunday is 0 and comes first)",
+];
+
+/**
+ * Reads the fields of a schedule as robfig/cron does, which Kubernetes and k3s use. Croner has
+ * extensions that it refuses (L, W, #, 7 for Sunday), and refuses long steps and empty list items.
+ */
+function cronOf(fields: readonly string[]): Cron | undefined {
+  const lists = fields.map((field) => field.split(",").filter((item) => item !== ""));
+  const range = /^([*?]|(\d+|[a-z]{3})(-(\d+|[a-z]{3}))?)(\/0*[1-9]\d*)?$/i;
+  const isPastSaturday = (day: string) => /^[^/]*7|^(?!(0+|sun)-).*-sun/i.test(day);
+  if (!lists.flat().every((item) => range.test(item)) || lists[4]?.some(isPastSaturday)) {
+    return undefined;
+  }
+  const pattern = lists.map((items) => items.join(",")).join(" ");
+  try {
+    return new Cron(pattern.replaceAll("?", "*").replaceAll(/\/\d+/g, "/1"), {
+      mode: "5-part",
+      sloppyRanges: true,
+    });
+  } catch {
+    return undefined;
+  }
+}
+
+const fieldsOf = (text: string) => text.trim().split(/\s+/);
+
+function cronMistake(text: string): string | undefined {
+  if (descriptor.test(text)) return undefined;
+  const fields = fieldsOf(text);
+  if (fields.length !== 5) return "write five fields, such as 23 * * * *";
+  const wrong = fields.findIndex(
+    (_field, index) => !cronOf(fields.map((field, at) => (at === index ? field : "*"))),
+  );
+  return wrong < 0 ? undefined : `${fields[wrong] ?? ""} is no ${cronFields[wrong] ?? ""}`;
+}
+
+/** Whether a valid schedule names only days that do not exist, such as 30 February. */
+export function neverRuns(schedule: string): boolean {
+  const fields = fieldsOf(schedule).slice(-5);
+  return fields.length === 5 && cronOf(fields)?.nextRun() === null;
+}
+
+function schedule(mistakeOf: (text: string) => string | undefined) {
+  return z
+    .string()
+    .superRefine((text, context) => {
+      const mistake = mistakeOf(text);
+      if (mistake !== undefined) context.addIssue(`${shown(text)} is no schedule: ${mistake}`);
+    })
+    .meta({ expected: "a cron schedule (such as 23 * * * *)" });
+}
+
+/** The schedule of a CronJob. */
+export const cron = schedule(cronMistake);
+
+/** The schedule of etcd snapshots. Unlike a CronJob, it may begin with its time zone. */
+export const snapshotCron = schedule((text) => {
+  const [, zone, rest = text] = /^(?:CRON_)?TZ=(\S+) +(.*)$/.exec(text) ?? [];
+  if (zone !== undefined && !isTimeZone(zone)) return `${zone} is not a time zone`;
+  return cronMistake(rest) ?? (neverRuns(rest) ? "there is no such day" : undefined);
+});
+
+const weekdays = String.raw`(?:(?:mon|tue|wed|thu|fri|sat|sun)[a-z]*(?:,|\.\.|-)?)+`;
+const part = String.raw`(?:\*|\d[\d,./]*)`;
+const calendarForm = new RegExp(
+  `^(?:(?:minutely|hourly|daily|weekly|monthly|quarterly|yearly|(?:semi-?|bi-?)?ann?ually) |` +
+    `(?:${weekdays} )?(?:(?:${part}-)?(${part})[-~](${part}) )?(?:(${part}):(${part})(?::(${part}))? )?)` +
+    String.raw`(?<=\S )(?:([a-z]\S*) )?$`,
+  "i",
+);
+
+/**
+ * A calendar event of systemd. This finds what people get wrong, such as cron's form or hour 25;
+ * the host asks systemd itself.
+ */
+export const calendar = checkedString((text) => {
+  const match = calendarForm.exec(`${fieldsOf(text).join(" ")} `);
+  if (match === null || !/^[A-Za-z0-9*,./:~_+ -]+$/.test(text)) return false;
+  const isWithin = (index: number, least: number, most: number) =>
+    (match[index]?.match(/(?<![\d/]|\d\.)\d+/g) ?? []).every((n) => +n >= least && +n <= most);
+  const zone = match[6];
+  return (
+    isWithin(1, 1, 12) &&
+    isWithin(2, 1, 31) &&
+    isWithin(3, 0, 23) &&
+    isWithin(4, 0, 59) &&
+    isWithin(5, 0, 59) &&
+    (zone === undefined || /^(utc|[a-z]{1,3}t)$/i.test(zone) || isTimeZone(zone))
+  );
+}, "a calendar expression (such as *-*-* 00/6:30:00)");

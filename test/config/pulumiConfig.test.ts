@@ -1,0 +1,157 @@
+import assert from "node:assert/strict";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import fc from "fast-check";
+import { stringify } from "yaml";
+import { asTyped } from "../../config/asTyped";
+import { misplacedKeys } from "../../config/misplacedKeys";
+import type { Findings } from "../../config/problems";
+import { holdsEncrypted, readPulumiConfig } from "../../config/pulumiConfig";
+import { planStack } from "../../operations/plan/plan";
+import { withFolder } from "../support/folders";
+
+function withStack<T>(text: string | Buffer, work: (folder: string) => T | Promise<T>) {
+  return withFolder((folder) => {
+    writeFileSync(join(folder, "Pulumi.home.yaml"), text);
+    return work(folder);
+  });
+}
+
+const read = (text: string | Buffer) =>
+  withStack(text, (folder) => readPulumiConfig("home", folder) ?? assert.fail("no file"));
+
+/** The paths of problems, and of warnings with a `?`. */
+const paths = ({ problems, warnings }: Findings) => [
+  ...problems.map(({ path }) => path),
+  ...warnings.map(({ path }) => `${path}?`),
+];
+
+async function typed(section: string, text: string) {
+  const { values, changed } = await read(`config:\n  ${section}: ${text}\n`);
+  const result = asTyped({ [section]: values[`bramble:${section}`] }, changed);
+  return [result.values[section], ...paths(result)];
+}
+
+describe("config/pulumiConfig", () => {
+  it("reads values as Go does", async () => {
+    const { values } = await read("config:\n  a: [022, 089, 1_000, 1.10, yes, True, ~, 2026-1-31]");
+    const date = "2026-01-31 00:00:00 +0000 UTC";
+    assert.deepEqual(values, { "bramble:a": [18, 89, 1000, 1.1, "yes", true, null, date] });
+  });
+
+  it("merges, also in files that Windows saved", async () => {
+    const text = "\ufeffconfig:\r\n  a: &a { x: 1, y: 1 }\r\n  b: { y: 2, <<: *a }\r\n";
+    for (const encoding of ["utf8", "utf16le"] as const) {
+      const { values } = await read(Buffer.from(text, encoding));
+      assert.deepEqual(values["bramble:b"], { x: 1, y: 2 });
+    }
+  });
+
+  it("reads back any JSON that was written with quotes", () =>
+    fc.assert(
+      fc.asyncProperty(fc.array(fc.jsonValue()), async (value) => {
+        const text = stringify({ config: { a: value } }, { defaultStringType: "QUOTE_DOUBLE" });
+        const { values } = await read(text);
+        assert.equal(JSON.stringify(values["bramble:a"]), JSON.stringify(value));
+      }),
+      { seed: 1, numRuns: 50 },
+    ));
+
+  it("refuses a key that is there twice, and repeats no value", async () => {
+    await assert.rejects(read("config:\n  a: canary\n  a: canary\n"), {
+      message: "Pulumi.home.yaml is not valid YAML: look at line 3, which repeats a key",
+    });
+    await assert.rejects(read("config:\n  a: 1\n  bramble:a: 2\n"), /has bramble:a twice/);
+  });
+
+  it("takes from Pulumi.yaml what the stack does not set", () =>
+    withStack("config:\n  ssh: { port: 2 }\n", (folder) => {
+      const shared = "config:\n  ssh: { value: { user: a } }\n  ups: { value: { host: b } }\n";
+      writeFileSync(join(folder, "Pulumi.yaml"), shared);
+      assert.deepEqual(readPulumiConfig("home", folder)?.values, {
+        "bramble:ssh": { port: 2 },
+        "bramble:ups": { host: "b" },
+      });
+    }));
+
+  it("takes only a text under `secure` for encrypted", () => {
+    const values = [{ a: [{ secure: "v1:a" }] }, { secure: true }, { secure: "a", b: 1 }];
+    assert.deepEqual(values.map(holdsEncrypted), [true, false, false]);
+  });
+});
+
+describe("values without quotes", () => {
+  it("stay as typed in variables, with a warning", async () => {
+    for (const text of ["1.10", "022", "True", "1e3", "2026-01-31", "123456789012345678"]) {
+      assert.deepEqual(await typed("apps", `{ a: { environment: { V: ${text}, W: 1.5 } } }`), [
+        { a: { environment: { V: text, W: 1.5 } } },
+        "apps.a.environment.V?",
+      ]);
+    }
+  });
+
+  it("stay numbers where a number is meant, unless a zero makes it another", async () => {
+    assert.deepEqual(await typed("ssh", "{ port: 022 }"), [{ port: 18 }, "ssh.port"]);
+    const hour = { appBackups: { hour: 3, enabled: true } };
+    assert.deepEqual(await typed("ops", "{ appBackups: { hour: 03, enabled: True } }"), [hour]);
+  });
+
+  it("are text in a chart's values only as a version", async () => {
+    const given = "{ traefik: { values: { tag: 3.10, defaultMode: 0644, rate: 1.0 } } }";
+    assert.deepEqual(await typed("platform", given), [
+      { traefik: { values: { tag: "3.10", defaultMode: 420, rate: 1 } } },
+      "platform.traefik.values.tag?",
+      "platform.traefik.values.rate?",
+    ]);
+  });
+});
+
+describe("settings where nothing reads them", () => {
+  const right = "config:\n  bramble:cluster: { name: home }\n";
+  const cases: readonly (readonly [string, ...string[]])[] = [
+    ["encryptionsalt: v1:a\n---\n"],
+    ["  kubernetes:context: a\n"],
+    ["bramble:apps: {}\n", "apps"],
+    ['"bramble:apps": {}\n', "apps"],
+    ["apps: {}\n", "apps"],
+    ["notes: { image: a }\n", "notes?"],
+    ["  brambel:apps: {}\n", "apps"],
+    ["  platform:\n    traefik:\n      values:\n        bramble:apps: {}\n", "apps"],
+    ["---\nconfig:\n  bramble:apps: {}\n", "apps"],
+  ];
+  it("are reported", async () => {
+    for (const [more, ...expected] of cases) {
+      assert.deepEqual(paths(misplacedKeys(await read(right + more))), expected, more);
+    }
+  });
+
+  it("are not confused with a place for anchors", async () => {
+    const file = await read("ssh: &ssh { port: 2 }\nconfig:\n  ssh: *ssh\n");
+    assert.deepEqual(paths(misplacedKeys(file)), []);
+  });
+});
+
+describe("plan of a stack file in another folder", () => {
+  const text = `config:
+  cluster: { source: existing }
+  media: { enabled: false }
+  platform: { metallb: { enabled: false }, traefik: { values: { cookie: { secure: true } } } }
+  apps:
+    notes: &notes { image: "example.com/notes:1.0", environment: { UMASK: 022 } }
+    drafts: { <<: *notes, port: 80 }
+`;
+  it("has merged apps with their variables as typed", async () => {
+    const { resources } = await withStack(text, (folder) => planStack("home", folder));
+    const typedIn = resources.filter(({ inputs }) => JSON.stringify(inputs).includes('"022"'));
+    assert.deepEqual(
+      typedIn.map(({ name }) => name),
+      ["drafts", "notes"],
+    );
+  });
+
+  it("refuses a section beside `config:`", () =>
+    assert.rejects(
+      withStack(`${text}bramble:ups: {}\n`, (folder) => planStack("home", folder)),
+      /bramble:ups: is not below `config:`/,
+    ));
+});
