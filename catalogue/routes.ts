@@ -10,6 +10,9 @@ export interface KeyedPath {
   readonly type: "Exact" | "Prefix";
 }
 
+/** Traefik's Middleware before all routes, which removes headers such as `Remote-User`. */
+export const identityMiddleware = "without-identity@file";
+
 /** Access to a web interface through the ingress. */
 export interface WebAccess {
   /**
@@ -19,6 +22,10 @@ export interface WebAccess {
   readonly authentication: "own" | "gate" | "public";
   /** Paths that are exempt from the ingress login. */
   readonly keyedPaths?: readonly KeyedPath[];
+  /** It uses no cookies, so it gets none: the session of the login page is among them. */
+  readonly needsNoCookies?: true;
+  /** Its clients may send tokens of its own in `Authorization`, also behind the gate. */
+  readonly hasTokens?: true;
   /** `Host` header to send to a service that only accepts one specific host name. */
   readonly hostHeader?: string;
 }
@@ -35,6 +42,8 @@ export interface RouteRow extends WebAccess {
   readonly backend: { readonly service: string; readonly port: number } | "dashboard";
   /** The pods behind the Service, and their port. */
   readonly pods: { readonly labels: Readonly<Record<string, string>>; readonly port: number };
+  /** Path that answers 200 when it works. Behind the gate, its name cannot tell. */
+  readonly health?: string;
   /** A one-sentence description. */
   readonly description: string;
 }
@@ -63,6 +72,8 @@ export const routes: readonly RouteRow[] = [
     backend: { service: "kube-prometheus-stack-prometheus", port: 9090 },
     pods: { labels: named("prometheus"), port: 9090 },
     authentication: "gate",
+    needsNoCookies: true,
+    health: "/-/ready",
     description: "Metrics, rules and targets",
   },
   {
@@ -72,6 +83,8 @@ export const routes: readonly RouteRow[] = [
     backend: { service: "kube-prometheus-stack-alertmanager", port: 9093 },
     pods: { labels: named("alertmanager"), port: 9093 },
     authentication: "gate",
+    needsNoCookies: true,
+    health: "/-/ready",
     description: "Firing alerts and silences",
   },
   {
@@ -99,6 +112,8 @@ export const routes: readonly RouteRow[] = [
     backend: { service: "jaeger", port: 16686 },
     pods: { labels: named("jaeger"), port: 16686 },
     authentication: "gate",
+    needsNoCookies: true,
+    health: "/",
     description: "Traces",
   },
 ];

@@ -2,6 +2,7 @@ import { routes } from "../catalogue/routes";
 import { type ServiceName, type ServiceRow, services } from "../catalogue/services";
 import {
   type IngressSettings,
+  isAuthorization,
   platformRoute,
   type Route,
   routeUrl,
@@ -26,7 +27,11 @@ export function ingressSettings({
 }: Config): IngressSettings | undefined {
   if (!platform.traefik.enabled) return undefined;
   const { certManager, ingress } = platform;
-  const { type, user, generation, responseHeaders } = ingress.authentication;
+  const { type, user, generation } = ingress.authentication;
+  // The login server returns the `Authorization` that it was sent, with the password.
+  const responseHeaders = ingress.authentication.responseHeaders.filter(
+    (header) => type !== "users" || !isAuthorization(header),
+  );
   const url = type === "users" ? loginGateUrl : ingress.authentication.url;
   if (type === "forward" && url === undefined) {
     throw new Error("the configuration's rules let a gate that asks nobody through");

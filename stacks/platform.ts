@@ -18,6 +18,7 @@ import { opsNamespace } from "../components/ops/blackbox";
 import type { Secrets } from "../config/load";
 import { serverOf } from "../config/addresses";
 import { chartRows, usedServices, wantedCharts } from "../config/derived";
+import { gatedMediaApps } from "../config/gate";
 import { localPath } from "../config/localFiles";
 import type { Config } from "../config/schema";
 import { alertingSettings, alertSecrets, stackAlerts, stackDashboards } from "./alerting";
@@ -150,15 +151,19 @@ export function platformSettings(
 ): PlatformSettings {
   const { network, platform: knobs } = config;
   const { monitoring, logging, tracing } = knobs;
-  const { type, users } = knobs.ingress.authentication;
+  const { type, users, responseHeaders } = knobs.ingress.authentication;
   const { rotated } = config.secrets;
-  const login = type === "users" ? { domain: network.domain, users, rotated } : undefined;
+  const login =
+    type === "users"
+      ? { domain: network.domain, users, rotated, adminHosts: gatedMediaApps(config) }
+      : undefined;
   const settings: PlatformSettings = {
     traefik: knobs.traefik.enabled
       ? {
           address: network.ingressAddress,
           replicas: knobs.traefik.replicas,
           loadBalancer: network.pools.length > 0 || network.ingressAddress !== undefined,
+          gateHeaders: responseHeaders,
           externalNames: Object.values(config.apps).some(
             ({ previous }) => previous !== undefined && !serverOf(previous.url).isAddress,
           ),

@@ -83,6 +83,13 @@ export class App extends ComponentResource {
         { spec: beside, secretChecksum, monitoring },
         mergeOptions(options, { dependsOn: needs }),
       );
+    if (ingress !== undefined) {
+      const { route, settings, ready } = ingress;
+      const dependsOn = canary ? [...ready, canary] : [...ready];
+      const routes = createRoute(route, settings, mergeOptions(options, { dependsOn }));
+      // An app may give up its own login in the update that puts the gate before it.
+      if (route.authentication === "gate") needs.push(...routes);
+    }
     if (objects.before !== undefined) {
       const replaced = {
         ...mergeOptions(options, { dependsOn: needs }),
@@ -106,17 +113,15 @@ export class App extends ComponentResource {
       ? new CronJob(name, objects.cronJob, renamed)
       : new Deployment(name, objects.deployment, { ...renamed, ignoreChanges });
     if (objects.service) new Service(name, objects.service, { ...options, customTimeouts });
+    if (objects.addressService) {
+      new Service(objects.addressService.metadata.name, objects.addressService, options);
+    }
     if (objects.autoscaler) new HorizontalPodAutoscaler(name, objects.autoscaler, after);
     if (objects.disruptionBudget) new PodDisruptionBudget(name, objects.disruptionBudget, options);
     for (const one of [objects.podMonitor, objects.alerts]) {
       if (one === undefined) continue;
       const dependsOn = monitoring ? [monitoring] : [];
       new CustomResource(`${name}-${one.kind}`, one, mergeOptions(options, { dependsOn }));
-    }
-    if (ingress !== undefined) {
-      const { route, settings, ready } = ingress;
-      const dependsOn = canary ? [...ready, canary] : [...ready];
-      createRoute(route, settings, mergeOptions(options, { dependsOn }));
     }
     this.registerOutputs();
   }

@@ -168,6 +168,7 @@ export function ownAppSpec(
     alerts,
     replicas,
     address,
+    gated: row.login === "gate",
     environment: Object.fromEntries(variables),
     files,
     volumes,
@@ -199,7 +200,7 @@ export function ownRoute(spec: AppSpec, row: OwnAppConfig): Route | undefined {
   if (host === undefined) return undefined;
   const authentication = login === "gate" ? "gate" : "public";
   const canary = row.canary && { app: `${spec.name}-canary`, percent: row.canary.percent };
-  return { ...routeOf(spec, host, { authentication }), previous, canary };
+  return { ...routeOf(spec, host, { authentication, hasTokens: true }), previous, canary };
 }
 
 /** Routes to the apps of the user. */

@@ -111,6 +111,8 @@ export interface AppSpec extends ContainerSpec {
   readonly replicas?: number | Scale;
   /** LoadBalancer address. Default: reachable inside the cluster only. */
   readonly address?: string | undefined;
+  /** The gate stands before its first port, so its address serves only the others. */
+  readonly gated?: boolean;
   /** Data of ConfigMaps that it shares with others. It restarts when this or a file changes. */
   readonly config?: Texts;
   /** Path at its first port from which Prometheus reads its metrics. */
@@ -226,10 +228,27 @@ function listed<T>(items: readonly T[]): T[] | undefined {
   return items.length === 0 ? undefined : [...items];
 }
 
-/** The Service, of type LoadBalancer if the app has an address. */
+/** The ports that everybody may reach at an app's address. */
+function openPorts({ address, gated, ports = [] }: AppSpec): readonly AppPort[] {
+  if (address === undefined) return [];
+  if (gated !== true) return ports;
+  return ports.filter(({ number, protocol }) => protocol === "UDP" || number !== ports[0]?.number);
+}
+
+/** The Service, of type LoadBalancer if all its ports are open at an address. */
 export function renderService(app: AppSpec) {
-  const { address, ports = [] } = app;
-  const metadata = awaited(app);
+  return service(app, app.name, app.ports ?? [], app.gated === true ? undefined : app.address);
+}
+
+/** A second Service for the address of an app behind the gate: a LoadBalancer opens all its ports. */
+function renderAddressService(app: AppSpec) {
+  const ports = openPorts(app);
+  if (app.gated !== true || ports.length === 0) return undefined;
+  return service(app, `${app.name}-address`, ports, app.address);
+}
+
+function service(app: AppSpec, name: string, ports: readonly AppPort[], address?: string) {
+  const metadata = { ...awaited(app), name };
   // The address of a removed or renamed app is only free when Pulumi deletes that, at the end.
   const wanted = address !== undefined && {
     ...unawaited,
@@ -245,10 +264,10 @@ export function renderService(app: AppSpec) {
       allocateLoadBalancerNodePorts: address === undefined ? undefined : false,
       // `bramble apps dev` runs pods of another component.
       selector: { ...selectorLabels(app), "app.kubernetes.io/component": app.component },
-      ports: ports.map(({ name, number, protocol = "TCP" }) => ({
-        name,
+      ports: ports.map(({ name: portName, number, protocol = "TCP" }) => ({
+        name: portName,
         port: number,
-        targetPort: name,
+        targetPort: portName,
         protocol,
       })),
     },
@@ -581,12 +600,17 @@ const outside = { internet: toInternet, lan: toLan, udp: { ports: [{ protocol: "
  * apps it works with, and ingress from the LAN if it has an address there.
  */
 export function renderNetworkPolicy(app: AppSpec) {
-  const { namespace, address, ports = [], traffic = { from: [], to: [] } } = app;
+  const { namespace, ports = [], traffic = { from: [], to: [] } } = app;
   const { from, to } = traffic;
-  // Traffic through MetalLB may have a node's source address, so a rule by source would block the
-  // LAN.
-  const sources = address === undefined ? from.map((peer) => policyPeer(peer, namespace)) : [];
-  const isReachable = ports.length > 0 && (address !== undefined || sources.length > 0);
+  const open = openPorts(app);
+  const closed = ports.filter((port) => !open.includes(port));
+  const sources = from.map((peer) => policyPeer(peer, namespace));
+  const ingress = [
+    ...(sources.length > 0 ? [{ from: sources, ports: closed.map(policyPort) }] : []),
+    // Traffic through MetalLB may have a node's source address, so a rule by source would block the
+    // LAN.
+    { from: undefined, ports: open.map(policyPort) },
+  ];
   return {
     apiVersion: "networking.k8s.io/v1" as const,
     kind: "NetworkPolicy" as const,
@@ -594,7 +618,8 @@ export function renderNetworkPolicy(app: AppSpec) {
     spec: {
       podSelector: { matchLabels: selectorLabels(app) },
       policyTypes: ["Ingress", "Egress"],
-      ingress: isReachable ? [{ from: listed(sources), ports: ports.map(policyPort) }] : undefined,
+      // No ports would mean all of them.
+      ingress: listed(ingress.filter((rule) => rule.ports.length > 0)),
       egress: [
         toClusterDns,
         ...to.map((peer) =>
@@ -738,6 +763,7 @@ export function renderApp(app: AppSpec, secretChecksum?: Input<string>) {
     cronJob: isLasting ? undefined : renderCronJob(delayed(app), schedule, secretChecksum),
     deployment: isLasting ? renderDeployment(app, secretChecksum) : undefined,
     service: isLasting && ports.length > 0 ? renderService(app) : undefined,
+    addressService: renderAddressService(app),
     autoscaler: typeof replicas === "number" ? undefined : renderAutoscaler(app, replicas),
     disruptionBudget: isReplicated(app) ? renderDisruptionBudget(app) : undefined,
     podMonitor: metrics === undefined ? undefined : renderPodMonitor(app, metrics),

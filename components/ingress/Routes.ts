@@ -1,4 +1,4 @@
-import { CustomResource } from "@pulumi/kubernetes/apiextensions";
+import { CustomResource, type CustomResourceArgs } from "@pulumi/kubernetes/apiextensions";
 import { Secret, Service } from "@pulumi/kubernetes/core/v1";
 import { EndpointSlice } from "@pulumi/kubernetes/discovery/v1/endpointSlice";
 import { Ingress } from "@pulumi/kubernetes/networking/v1/ingress";
@@ -20,6 +20,7 @@ import {
   renderRouteCertificate,
   renderSplit,
   renderTlsStore,
+  renderTokenRoute,
   type Route,
 } from "./renderIngress";
 import { keepersOf } from "../keepers";
@@ -83,37 +84,39 @@ export function createGate(
 
 /**
  * Creates the objects of a route. Traefik does not serve the route until all its Middlewares exist.
+ *
+ * @returns those that lead requests to the app.
  */
 export function createRoute(
   route: Route,
   settings: IngressSettings,
   options: ResourceOptions,
-): void {
+): pulumi.Resource[] {
   const header = renderHostHeader(route);
   if (header !== undefined) new CustomResource(header.metadata.name, { ...header }, options);
   if (route.backend === "dashboard") {
     const certificate = renderRouteCertificate(route, settings);
     if (certificate !== undefined) new CustomResource(route.host, { ...certificate }, options);
-    new CustomResource(
-      `${route.host}-dashboard`,
-      { ...renderDashboardRoute(route, settings) },
-      options,
-    );
-    return;
+    const dashboard = renderDashboardRoute(route, settings);
+    return [new CustomResource(`${route.host}-dashboard`, { ...dashboard }, options)];
   }
-  for (const ingress of renderIngresses(route, settings)) {
-    new Ingress(ingress.metadata.name, ingress, options);
-  }
-  const split = renderSplit(route, settings);
-  if (split === undefined) return;
-  const { name, service, endpoints, customResources } = split;
+  const ingresses = renderIngresses(route, settings).map(
+    (ingress) => new Ingress(ingress.metadata.name, ingress, options),
+  );
   let dependsOn: pulumi.Resource[] = [];
-  if (service !== undefined) dependsOn.push(new Service(name, service, options));
-  if (endpoints !== undefined) dependsOn.push(new EndpointSlice(name, endpoints, options));
-  for (const object of customResources) {
-    const after = pulumi.mergeOptions(options, { dependsOn });
-    dependsOn = [new CustomResource(name, { ...object }, after)];
+  const next = (name: string, object: CustomResourceArgs) => {
+    dependsOn = [new CustomResource(name, object, pulumi.mergeOptions(options, { dependsOn }))];
+  };
+  const split = renderSplit(route, settings);
+  if (split !== undefined) {
+    const { name, service, endpoints, customResources } = split;
+    if (service !== undefined) dependsOn.push(new Service(name, service, options));
+    if (endpoints !== undefined) dependsOn.push(new EndpointSlice(name, endpoints, options));
+    for (const object of customResources) next(name, { ...object });
   }
+  const tokens = renderTokenRoute(route, settings);
+  if (tokens !== undefined) next(tokens.metadata.name, { ...tokens });
+  return [...ingresses, ...dependsOn];
 }
 
 /** What apps need to be served by the ingress. */

@@ -3,6 +3,7 @@ import type { KeyedPath, RouteRow, WebAccess } from "../../catalogue/routes";
 import { charts } from "../../catalogue/charts";
 import { serverOf } from "../../config/addresses";
 import { privateIssuer } from "../platform/certManagerValues";
+import { without } from "./headers";
 
 /** Authentication for web interfaces without a login of their own. */
 export type GateSettings =
@@ -125,9 +126,8 @@ export function gateMetadata(name: string, { namespace, labels, annotations }: G
 }
 
 /**
- * The authentication Middleware of a namespace. It removes the credentials from the request: the
- * service does not need them, and some would try to use them for their own login and reject the
- * request.
+ * The authentication Middleware of a namespace. Only basic authentication can remove the password
+ * from the request itself.
  *
  * @see https://doc.traefik.io/traefik/reference/routing-configuration/http/middlewares/basicauth/
  * @see https://doc.traefik.io/traefik/reference/routing-configuration/http/middlewares/forwardauth/
@@ -270,9 +270,30 @@ function reference(namespace: string, name: string): string {
   return `${namespace}-${name}@kubernetescrd`;
 }
 
-function middlewares(route: Route, gated: boolean): string[] {
+/** Whether `Authorization` gets through the gate, with the password that a script has sent in it. */
+function keepsPassword(gate: GateSettings): boolean {
+  return gate.type === "forward" && !gate.responseHeaders.some(isAuthorization);
+}
+
+export const isAuthorization = (header: string): boolean => /^authorization$/i.test(header);
+
+/**
+ * The Middlewares that keep the gate's password and session from an app. Traefik can only remove all
+ * cookies of a request, so an app that needs its own gets the session too.
+ */
+function removals(route: Route, { gate }: IngressSettings, gated: boolean): string[] {
+  // Browsers send the login of a host name to all its paths, also to those without the gate.
+  const isKeyed = route.authentication === "gate" && !gated;
+  return [
+    ...(isKeyed || (gated && keepsPassword(gate)) ? [without.password] : []),
+    ...(isKeyed || route.needsNoCookies ? [without.cookies] : []),
+  ];
+}
+
+function middlewares(route: Route, settings: IngressSettings, gated: boolean): string[] {
   return [
     ...(gated ? [reference(route.namespace, gateName)] : []),
+    ...removals(route, settings, gated),
     ...(route.hostHeader === undefined ? [] : [reference(route.namespace, hostHeaderName(route))]),
   ];
 }
@@ -315,7 +336,7 @@ function renderIngress(route: Route, settings: IngressSettings, part: Part) {
       name,
       namespace: route.namespace,
       labels: { ...route.labels },
-      annotations: annotations(route, middlewares(route, gated), issuer),
+      annotations: annotations(route, middlewares(route, settings, gated), issuer),
     },
     spec: {
       ingressClassName: ingressClass,
@@ -360,15 +381,27 @@ export function renderIngresses(route: Route, settings: IngressSettings): Render
   return [whole, renderIngress(route, settings, { name, paths, gated: false, issuer: undefined })];
 }
 
+/** Where an IngressRoute leads, and for which requests. */
+interface Target {
+  /** A TraefikService; with `port`, a Service. */
+  readonly service: string;
+  readonly port?: number;
+  readonly name?: string;
+  readonly priority?: number;
+  /** Only for requests with a token in `Authorization`, which they keep. */
+  readonly tokens?: true;
+}
+
+/** Matches requests whose `Authorization` is not a password. */
+export const hasToken =
+  "HeaderRegexp(`Authorization`, `.`) && !HeaderRegexp(`Authorization`, `(?i)^basic `)";
+
 /** An IngressRoute, for what an Ingress cannot lead to. */
-function ingressRoute(
-  route: Route,
-  settings: IngressSettings,
-  target: { readonly service: string; readonly name?: string; readonly priority?: number },
-) {
+function ingressRoute(route: Route, settings: IngressSettings, target: Target) {
   const { host, namespace, labels, annotations: notes } = route;
-  const { service, name = host, priority } = target;
-  const match = `Host(\`${hostName(route, settings)}\`)`;
+  const { service, port, name = host, priority, tokens } = target;
+  const match = `Host(\`${hostName(route, settings)}\`)${tokens ? ` && ${hasToken}` : ""}`;
+  const used = [gateName, ...(tokens ? [] : removals(route, settings, true))];
   return {
     apiVersion: "traefik.io/v1alpha1" as const,
     kind: "IngressRoute" as const,
@@ -380,8 +413,11 @@ function ingressRoute(
           kind: "Rule",
           match,
           priority,
-          middlewares: route.authentication === "gate" ? [{ name: gateName }] : undefined,
-          services: [{ kind: "TraefikService", name: service }],
+          middlewares:
+            route.authentication === "gate" ? used.map((one) => ({ name: one })) : undefined,
+          services: [
+            { kind: port === undefined ? "TraefikService" : "Service", name: service, port },
+          ],
         },
       ],
       tls: ownIssuer(settings) === undefined ? {} : { secretName: ownCertificateName(route) },
@@ -396,6 +432,31 @@ function ingressRoute(
  */
 export function renderDashboardRoute(route: Route, settings: IngressSettings) {
   return ingressRoute(route, settings, { service: "api@internal" });
+}
+
+/**
+ * By default, the longest rule wins. This counts as longer than that of the Ingress, but not than the
+ * path at which Let's Encrypt checks the name.
+ */
+function aboveIngress(route: Route, settings: IngressSettings): number {
+  return hostName(route, settings).length + 40;
+}
+
+/**
+ * Lets an app behind the gate have its own tokens in `Authorization`. A Middleware cannot tell them
+ * from the gate's password; a rule can.
+ */
+export function renderTokenRoute(route: Route, settings: IngressSettings) {
+  const { authentication, hasTokens, backend, host } = route;
+  if (authentication !== "gate" || !hasTokens || backend === "dashboard") return undefined;
+  if (!keepsPassword(settings.gate)) return undefined;
+  const split = renderSplit(route, settings);
+  return ingressRoute(route, settings, {
+    ...(split === undefined ? backend : { service: split.name }),
+    name: `${host}-tokens`,
+    priority: aboveIngress(route, settings) + 1,
+    tokens: true,
+  });
 }
 
 /** The system that a route's app replaces, as a Service. */
@@ -451,9 +512,7 @@ export function renderSplit(route: Route, settings: IngressSettings) {
     metadata,
     spec,
   });
-  // By default, the longest rule wins. This counts as longer than that of the Ingress, but not than
-  // the path at which Let's Encrypt checks the name.
-  const target = { service: name, priority: host.length + 40 };
+  const target = { service: name, priority: aboveIngress(route, settings) };
   return {
     name,
     service: outside?.service,

@@ -11,6 +11,8 @@ export interface LoginSettings {
   readonly domain: string;
   readonly users: Config["platform"]["ingress"]["authentication"]["users"];
   readonly rotated: Config["secrets"]["rotated"];
+  /** Names that only admins may open, besides those of the platform. */
+  readonly adminHosts?: readonly string[];
 }
 
 const name = "login";
@@ -38,7 +40,7 @@ function adminNames({ users }: LoginSettings): string[] {
  * @see https://tinyauth.app/docs/reference/configuration
  */
 export function loginService(settings: LoginSettings): AppSpec {
-  const { domain } = settings;
+  const { domain, adminHosts = [] } = settings;
   const clients = Object.entries(returnPaths).flatMap(([host, path]) => {
     const prefix = `TINYAUTH_OIDC_CLIENTS_${host.toUpperCase()}`;
     return [
@@ -49,7 +51,7 @@ export function loginService(settings: LoginSettings): AppSpec {
   });
   // Every user may open what has no entry.
   const gated = routes.filter(({ authentication }) => authentication === "gate");
-  const forAdmins = gated.flatMap(({ host }) => [
+  const forAdmins = [...gated.map(({ host }) => host), ...adminHosts].flatMap((host) => [
     [`TINYAUTH_APPS_${host.toUpperCase()}_CONFIG_DOMAIN`, `${host}.${domain}`] as const,
     [`TINYAUTH_APPS_${host.toUpperCase()}_USERS_ALLOW`, adminNames(settings).join(",")] as const,
   ]);

@@ -122,4 +122,5 @@ export function statusPageService(rows: readonly Endpoint[], page: StatusPage): 
 /** Route of the status page. It needs no login: everyone in the network may see it. */
 export const statusPageRoute = routeOf(statusPageService([], { title: "", links: {} }), "status", {
   authentication: "public",
+  needsNoCookies: true,
 });

@@ -1,4 +1,5 @@
 import { charts } from "../../catalogue/charts";
+import { headerMiddlewares, without } from "../ingress/headers";
 import { resources } from "./resources";
 
 /** Settings of Traefik. */
@@ -11,15 +12,43 @@ export interface TraefikSettings {
   readonly loadBalancer: boolean;
   /** Whether routes lead to host names outside the cluster. */
   readonly externalNames?: boolean;
+  /** Headers in which the gate tells apps who has signed in, besides the usual ones. */
+  readonly gateHeaders?: readonly string[];
 }
+
+const ownPods = { matchLabels: { "app.kubernetes.io/name": "traefik" } };
 
 /** Spreads the replicas across hosts if possible. */
 const apart = {
   maxSkew: 1,
   topologyKey: "kubernetes.io/hostname",
   whenUnsatisfiable: "ScheduleAnyway",
-  labelSelector: { matchLabels: { "app.kubernetes.io/name": "traefik" } },
+  labelSelector: ownPods,
 };
+
+/** A new pod starts beside the old one, so that the address need not move to another host. */
+const inPlace = {
+  podAffinity: {
+    preferredDuringSchedulingIgnoredDuringExecution: [
+      {
+        weight: 100,
+        podAffinityTerm: { topologyKey: "kubernetes.io/hostname", labelSelector: ownPods },
+      },
+    ],
+  },
+};
+
+/**
+ * MetalLB keeps the address at a host until the stopping pod there fails its readiness probe. `/ping`
+ * fails from SIGTERM on, which a `preStop` hook only delays. So Traefik takes requests for longer than
+ * the probe needs to notice.
+ *
+ * @see https://github.com/metallb/metallb/blob/v0.16.1/internal/k8s/epslices/endpoint_slices.go
+ */
+const lifeCycle = { requestAcceptGraceTimeout: "7s" };
+
+/** `/ping` also answers before Traefik has read its routes. */
+const readinessProbe = { initialDelaySeconds: 5, periodSeconds: 2, failureThreshold: 2 };
 
 /**
  * Values of the Traefik chart: one replica with its own address, a redirect from HTTP to HTTPS, and
@@ -31,6 +60,8 @@ export function traefikValues(settings: TraefikSettings) {
   const { replicas = 1 } = settings;
   return {
     deployment: { replicas },
+    readinessProbe,
+    ...(replicas === 1 && { affinity: inPlace }),
     // With a single replica, a PodDisruptionBudget would only block draining its host.
     ...(replicas > 1 && {
       podDisruptionBudget: { enabled: true, minAvailable: 1 },
@@ -41,9 +72,14 @@ export function traefikValues(settings: TraefikSettings) {
         http: {
           redirections: { entryPoint: { to: "websecure", scheme: "https", permanent: true } },
         },
+        transport: { lifeCycle },
       },
-      // By default an upload is cut after 60 s.
-      websecure: { transport: { respondingTimeouts: { readTimeout: "1h" } } },
+      websecure: {
+        // Before every route, so that only the gate can name a user.
+        http: { middlewares: [without.identity] },
+        // By default an upload is cut after 60 s.
+        transport: { lifeCycle, respondingTimeouts: { readTimeout: "1h" } },
+      },
     },
     service: {
       ...(settings.address !== undefined && {
@@ -64,6 +100,10 @@ export function traefikValues(settings: TraefikSettings) {
     // The dashboard's route is created together with all others, behind authentication.
     ingressRoute: { dashboard: { enabled: false } },
     providers: {
+      file: {
+        enabled: true,
+        content: { http: { middlewares: headerMiddlewares(settings.gateHeaders ?? []) } },
+      },
       // Prevents users with access to another namespace from changing the default certificate.
       kubernetesCRD: {
         defaultTLSResourcesNamespace: charts.traefik.namespace,

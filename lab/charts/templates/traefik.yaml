@@ -39,6 +39,13 @@ spec:
     - { name: web, port: 80, targetPort: web }
     - { name: websecure, port: 443, targetPort: websecure }
 ---
+apiVersion: v1
+kind: ConfigMap
+metadata: { name: traefik-file-provider }
+data:
+  config.yml: |-
+    {{- toYaml (.Values.providers.file).content | nindent 4 }}
+---
 apiVersion: apps/v1
 kind: Deployment
 metadata: { name: traefik, labels: {{ include "labels" . }} }
@@ -53,6 +60,10 @@ spec:
       {{- with .Values.topologySpreadConstraints }}
       topologySpreadConstraints: {{ toJson . }}
       {{- end }}
+      {{- with .Values.affinity }}
+      affinity: {{ toJson . }}
+      {{- end }}
+      volumes: [{ name: traefik-extra-config, configMap: { name: traefik-file-provider } }]
       containers:
         - name: traefik
           image: docker.io/traefik:{{ .Values.image.tag }}
@@ -68,6 +79,18 @@ spec:
             - --entryPoints.websecure.address=:8443
             - --entryPoints.websecure.http.tls=true
             - --entryPoints.websecure.transport.respondingTimeouts.readTimeout={{ .Values.ports.websecure.transport.respondingTimeouts.readTimeout }}
+            {{- with (.Values.ports.websecure.http).middlewares }}
+            - --entryPoints.websecure.http.middlewares={{ join "," . }}
+            {{- end }}
+            {{- range $name, $port := .Values.ports }}
+            {{- with (($port.transport).lifeCycle).requestAcceptGraceTimeout }}
+            - --entryPoints.{{ $name }}.transport.lifeCycle.requestAcceptGraceTimeout={{ . }}
+            {{- end }}
+            {{- end }}
+            {{- if (.Values.providers.file).enabled }}
+            - --providers.file.directory=/etc/traefik/dynamic
+            - --providers.file.watch=true
+            {{- end }}
             - --api.dashboard=true
             - --ping=true
             - --metrics.prometheus.entryPoint=metrics
@@ -83,7 +106,11 @@ spec:
             - { name: traefik, containerPort: 8080 }
             - { name: web, containerPort: 8000 }
             - { name: websecure, containerPort: 8443 }
-          readinessProbe: { httpGet: { path: /ping, port: 8080 }, periodSeconds: 2, timeoutSeconds: 2 }
+          readinessProbe:
+            httpGet: { path: /ping, port: 8080 }
+            timeoutSeconds: 2
+            {{- toYaml (.Values.readinessProbe | default (dict "periodSeconds" 2)) | nindent 12 }}
+          volumeMounts: [{ name: traefik-extra-config, mountPath: /etc/traefik/dynamic }]
           resources: {{ toJson .Values.resources }}
           securityContext: {{ include "restricted" . }}
 {{- if (.Values.podDisruptionBudget).enabled }}

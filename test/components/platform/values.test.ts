@@ -75,6 +75,14 @@ describe("the charts' values", () => {
 });
 
 describe("traefikValues", () => {
+  it("takes requests until MetalLB knows that the pod is stopping", () => {
+    const { ports, readinessProbe: probe } = traefikValues({ loadBalancer: true });
+    for (const { transport } of Object.values(ports)) {
+      const seconds = parseInt(transport.lifeCycle.requestAcceptGraceTimeout);
+      assert.ok(seconds > probe.periodSeconds * (probe.failureThreshold + 1));
+    }
+  });
+
   it("lets the pools choose when no address is configured", () => {
     const { service } = traefikValues({ loadBalancer: true });
     assert.deepEqual(service, {

@@ -42,7 +42,20 @@
   spec:
     podSelector: { matchLabels: { app.kubernetes.io/name: backend, app.kubernetes.io/part-of: apps } }
     policyTypes: [ Ingress, Egress ]
-    ingress: [ { ports: [ { port: 8000, protocol: TCP }, { port: 6881, protocol: TCP }, { port: 53, protocol: UDP } ] } ]
+    ingress:
+      - from:
+          - podSelector: { matchLabels: { app.kubernetes.io/name: worker, app.kubernetes.io/part-of: apps } }
+          - podSelector: { matchLabels: { app.kubernetes.io/name: report, app.kubernetes.io/part-of: apps } }
+          - namespaceSelector: { matchLabels: { kubernetes.io/metadata.name: traefik } }
+            podSelector: { matchLabels: { app.kubernetes.io/name: traefik } }
+          - namespaceSelector: { matchLabels: { kubernetes.io/metadata.name: monitoring } }
+            podSelector: { matchLabels: { app.kubernetes.io/name: prometheus } }
+          - namespaceSelector: { matchLabels: { kubernetes.io/metadata.name: ops } }
+            podSelector: { matchLabels: { app.kubernetes.io/name: blackbox-exporter } }
+          - namespaceSelector: { matchLabels: { kubernetes.io/metadata.name: ops } }
+            podSelector: { matchLabels: { app.kubernetes.io/name: status-page } }
+        ports: [ { port: 8000, protocol: TCP } ]
+      - { ports: [ { port: 6881, protocol: TCP }, { port: 53, protocol: UDP } ] }
     egress:
       - to: [ { namespaceSelector: { matchLabels: { kubernetes.io/metadata.name: kube-system } } } ]
         ports: [ { port: 53, protocol: UDP }, { port: 53, protocol: TCP } ]
@@ -277,6 +290,28 @@
       app.kubernetes.io/component: app
       app.kubernetes.io/version: 1.8.0
       app.kubernetes.io/managed-by: pulumi
+    annotations: { description: One of bramble:apps in the stack file }
+  spec:
+    type: ClusterIP
+    selector:
+      app.kubernetes.io/name: backend
+      app.kubernetes.io/part-of: apps
+      app.kubernetes.io/component: app
+    ports:
+      - { name: http, port: 8000, targetPort: http, protocol: TCP }
+      - { name: torrent, port: 6881, targetPort: torrent, protocol: TCP }
+      - { name: dns, port: 53, targetPort: dns, protocol: UDP }
+- apiVersion: v1
+  kind: Service
+  metadata:
+    name: backend-address
+    namespace: apps
+    labels:
+      app.kubernetes.io/name: backend
+      app.kubernetes.io/part-of: apps
+      app.kubernetes.io/component: app
+      app.kubernetes.io/version: 1.8.0
+      app.kubernetes.io/managed-by: pulumi
     annotations:
       description: One of bramble:apps in the stack file
       pulumi.com/skipAwait: "true"
@@ -289,7 +324,6 @@
       app.kubernetes.io/part-of: apps
       app.kubernetes.io/component: app
     ports:
-      - { name: http, port: 8000, targetPort: http, protocol: TCP }
       - { name: torrent, port: 6881, targetPort: torrent, protocol: TCP }
       - { name: dns, port: 53, targetPort: dns, protocol: UDP }
 - apiVersion: autoscaling/v2

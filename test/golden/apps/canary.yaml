@@ -258,6 +258,7 @@
       - { name: http, port: 8000, targetPort: http, protocol: TCP }
       - { name: torrent, port: 6881, targetPort: torrent, protocol: TCP }
       - { name: dns, port: 53, targetPort: dns, protocol: UDP }
+- null
 - apiVersion: autoscaling/v2
   kind: HorizontalPodAutoscaler
   metadata:

@@ -64,6 +64,7 @@ oneCertificate:
         argocd.argoproj.io/sync-wave: "2"
         link.argocd.argoproj.io/external-link: http://10.69.1.156:7878
         traefik.ingress.kubernetes.io/router.entrypoints: websecure
+        traefik.ingress.kubernetes.io/router.middlewares: without-password@file,without-cookies@file
         pulumi.com/skipAwait: "true"
     spec:
       ingressClassName: traefik
@@ -136,7 +137,7 @@ oneCertificate:
         argocd.argoproj.io/sync-wave: "1"
         link.argocd.argoproj.io/external-link: http://10.69.1.161:8080
         traefik.ingress.kubernetes.io/router.entrypoints: websecure
-        traefik.ingress.kubernetes.io/router.middlewares: media-sabnzbd-host@kubernetescrd
+        traefik.ingress.kubernetes.io/router.middlewares: without-password@file,without-cookies@file,media-sabnzbd-host@kubernetescrd
         pulumi.com/skipAwait: "true"
     spec:
       ingressClassName: traefik
@@ -194,6 +195,7 @@ certificatePerHost:
         argocd.argoproj.io/sync-wave: "2"
         link.argocd.argoproj.io/external-link: http://10.69.1.156:7878
         traefik.ingress.kubernetes.io/router.entrypoints: websecure
+        traefik.ingress.kubernetes.io/router.middlewares: without-password@file,without-cookies@file
         pulumi.com/skipAwait: "true"
     spec:
       ingressClassName: traefik

@@ -1,0 +1,59 @@
+import { identityMiddleware } from "../../catalogue/routes";
+
+/** Headers in which login servers name the user, and which apps can be told to trust. */
+const identityHeaders = [
+  ...["User", "Groups", "Email", "Name", "Sub"].map((name) => `Remote-${name}`),
+  ...["Forwarded", "Auth-Request", "Webauth"].flatMap((prefix) =>
+    ["User", "Email", "Groups"].map((name) => `X-${prefix}-${name}`),
+  ),
+  "X-Remote-User",
+  // Oathkeeper's.
+  "X-User",
+];
+
+/** What apps check themselves, and what Traefik sets. Clients need these on routes without a gate. */
+const notAnIdentity = /authorization|cookie|key|token|^x-forwarded-(for|host|port|proto)$/i;
+
+/**
+ * CGI, WSGI and PHP read `Remote_User` as `Remote-User`, and PHP also `Remote.User`. Traefik could
+ * drop all headers with underscores, but some apps need theirs.
+ */
+function spellings(header: string): string[] {
+  const [first = "", ...rest] = header.split(/[-_.]/);
+  return rest.reduce(
+    (starts, word) => starts.flatMap((start) => ["-", "_", "."].map((sign) => start + sign + word)),
+    [first],
+  );
+}
+
+function removing(headers: readonly string[]) {
+  return {
+    headers: { customRequestHeaders: Object.fromEntries(headers.map((name) => [name, ""])) },
+  };
+}
+
+/** The Middlewares of {@link headerMiddlewares}, as routes name them. */
+export const without = {
+  identity: identityMiddleware,
+  password: "without-password@file",
+  cookies: "without-cookies@file",
+} as const;
+
+/**
+ * Middlewares that remove request headers, for Traefik's file provider. Unlike custom resources,
+ * they exist from its first request on, and serve all namespaces.
+ *
+ * @param gateHeaders what the gate tells the apps.
+ * @see https://doc.traefik.io/traefik/reference/routing-configuration/http/middlewares/headers/
+ */
+export function headerMiddlewares(gateHeaders: readonly string[]) {
+  // Traefik reads the file as a template, and the spellings triple with each word.
+  const own = gateHeaders.filter(
+    (name) => /^[a-z\d]+([-_.][a-z\d]+){0,6}$/i.test(name) && !notAnIdentity.test(name),
+  );
+  return {
+    "without-identity": removing([...identityHeaders, ...own].flatMap(spellings)),
+    "without-password": removing(["Authorization"]),
+    "without-cookies": removing(["Cookie"]),
+  };
+}
