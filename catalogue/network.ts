@@ -257,4 +257,9 @@ export const flows: readonly Flow[] = [
   // These check endpoints anywhere, at the same addresses that users see.
   flow(pods.blackbox, "anywhere", [], "probes"),
   flow(pods.statusPage, "anywhere", [], "probes"),
+  ...appProbers.flatMap((from) => [
+    flow(from, pods.prometheus, [9090], "probes behind the gate"),
+    flow(from, pods.alertmanager, [9093], "probes behind the gate"),
+    flow(from, pods.jaeger, [16686], "probes behind the gate"),
+  ]),
 ];

@@ -1,3 +1,5 @@
+import { routes } from "../../catalogue/routes";
+import { gatedMediaApps } from "../../config/gate";
 import type { Config } from "../../config/schema";
 import { ownAppSpecs } from "../app/ownAppSpec";
 import type { AppSpec } from "../app/renderApp";
@@ -59,10 +61,11 @@ const nfsPort = 2049;
 const asLabel = (text: string): string => text.toLowerCase().replaceAll(/[^a-z0-9]+/g, "-");
 
 /** The health check of an app that answers at a TCP port. */
-function appCheck({ name, namespace, address, ports = [], health }: AppSpec): Check | undefined {
+function appCheck(spec: AppSpec): Check | undefined {
+  const { name, namespace, address, gated, ports = [], health } = spec;
   const port = ports.find(({ protocol }) => protocol !== "UDP")?.number;
   if (port === undefined) return undefined;
-  const host = address ?? `${name}.${namespace}.svc`;
+  const host = address === undefined || gated === true ? `${name}.${namespace}.svc` : address;
   if (health === undefined) return { kind: "tcp", host, port };
   const url = `http://${host}:${String(port)}${health.path}`;
   // As its probes ask.
@@ -83,11 +86,28 @@ function apps({ media, apps: own }: Config): Endpoint[] {
   ];
 }
 
-function names({ config: { network }, served }: EndpointInput): Endpoint[] {
-  const ingress = network.ingressAddress ?? "traefik.traefik.svc";
+/** The platform's web interfaces behind the gate, at their Services. */
+function platform({ served }: EndpointInput): Endpoint[] {
+  return routes.flatMap(({ host, namespace, backend, health }) => {
+    if (health === undefined || backend === "dashboard") return [];
+    if (!served.some((one) => one.host === host)) return [];
+    const url = `http://${backend.service}.${namespace}.svc:${String(backend.port)}${health}`;
+    const check = { kind: "http", url, statusCodes: [200, 204], publicCertificate: true } as const;
+    return [{ name: host, app: host, group: "cluster", check }];
+  });
+}
+
+function names({ config, served }: EndpointInput): Endpoint[] {
+  const ingress = config.network.ingressAddress ?? "traefik.traefik.svc";
+  const gated = new Set([
+    ...routes.filter(({ authentication }) => authentication === "gate").map(({ host }) => host),
+    ...gatedMediaApps(config),
+    ...Object.values(config.apps).map(({ login, host }) => (login === "gate" ? host : undefined)),
+  ]);
   return served.map(({ host, hostName, path }) => ({
     name: `name-${host}`,
-    app: host,
+    // The gate answers also when the app is down.
+    app: gated.has(host) ? `${host}-login` : host,
     group: "names",
     check: {
       kind: "http",
@@ -163,5 +183,11 @@ function network({ config, nfsServer }: EndpointInput): Endpoint[] {
  * on.
  */
 export function endpoints(input: EndpointInput): Endpoint[] {
-  return [...apps(input.config), ...names(input), ...cluster(input.config), ...network(input)];
+  return [
+    ...apps(input.config),
+    ...names(input),
+    ...cluster(input.config),
+    ...platform(input),
+    ...network(input),
+  ];
 }

@@ -216,12 +216,17 @@ describe("the traffic of the production stack", () => {
     }
   });
 
-  it("lets nobody at Prometheus but the ingress and Grafana", () => {
+  it("lets nobody at Prometheus but the ingress, Grafana and the probes", () => {
     const prometheus = named("monitoring/prometheus");
     const callers = [...pods, ...outsiders]
       .filter((from) => from !== prometheus && passes(from, prometheus, 9090))
       .map(({ name }) => name);
-    assert.deepEqual(callers, ["traefik/traefik", "monitoring/grafana"]);
+    assert.deepEqual(callers, [
+      "traefik/traefik",
+      "monitoring/grafana",
+      "ops/blackbox-exporter",
+      "ops/status-page",
+    ]);
   });
 
   it("lets Prometheus read the metrics of every release that has some", () => {

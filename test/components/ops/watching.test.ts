@@ -58,6 +58,30 @@ describe("the endpoints that are looked at", () => {
     assert.ok(!check.statusCodes.includes(404));
   });
 
+  it("do not take the gate's answer for that of the app behind it", () => {
+    const notes = { image: "acme/notes:1", port: 80, host: "notes", login: "gate" };
+    const apps = { notes: { ...notes, address: "10.69.1.170" } };
+    const media = { login: { method: "external" } };
+    const hosts = ["prometheus", "alertmanager", "jaeger", "radarr", "notes"];
+    const all = endpoints({
+      config: configSchema.parse({ ...ownCluster, apps, media }),
+      served: hosts.map((host) => ({ host, hostName: `${host}.home.arpa`, path: "/" })),
+      nfsServer: undefined,
+    });
+    const asked = hosts.flatMap((host) =>
+      all
+        .filter(({ app }) => app === host)
+        .map(({ check }) => (check.kind === "http" ? [check.url, ...check.statusCodes] : check)),
+    );
+    assert.deepEqual(asked, [
+      ["http://kube-prometheus-stack-prometheus.monitoring.svc:9090/-/ready", 200, 204],
+      ["http://kube-prometheus-stack-alertmanager.monitoring.svc:9093/-/ready", 200, 204],
+      ["http://jaeger.tracing.svc:16686/", 200, 204],
+      ["http://radarr.media.svc:7878/ping", 200, 204],
+      { kind: "tcp", host: "notes.apps.svc", port: 80 },
+    ]);
+  });
+
   it("leave out dead servers, other people's clusters and apps that are off", () => {
     const off = { plex: { enabled: false } };
     const { hosts, ...rest } = ownCluster;
