@@ -11,7 +11,49 @@ export interface Resource {
   readonly additionalSecretOutputs: readonly string[];
 }
 
-type Texts = Readonly<Record<string, string>>;
+export type Texts = Readonly<Record<string, string>>;
+
+interface Selector {
+  readonly matchLabels?: Texts;
+}
+
+/** A Service or a Middleware, as a route names it. */
+export interface Reference {
+  readonly name?: string | undefined;
+  readonly port?: number | undefined;
+}
+
+/** A port of a container, a Service or a NetworkPolicy. */
+interface Port {
+  readonly name?: string;
+  readonly protocol?: string;
+  readonly port?: number;
+  readonly targetPort?: number | string;
+  readonly containerPort?: number;
+  readonly hostPort?: number;
+}
+
+/** The fields of Ingresses and of Traefik's objects that rules check. */
+interface RoutingSpec {
+  readonly rules?: readonly {
+    readonly host?: string;
+    readonly http?: {
+      readonly paths?: readonly {
+        readonly path?: string;
+        readonly pathType?: string;
+        readonly backend?: { service?: { name?: string; port?: { number?: number } } };
+      }[];
+    };
+  }[];
+  readonly routes?: readonly {
+    readonly match?: string;
+    readonly middlewares?: readonly Reference[];
+    readonly services?: readonly Reference[];
+  }[];
+  readonly weighted?: { readonly services?: readonly Reference[] };
+  readonly basicAuth?: { readonly removeHeader?: boolean };
+  readonly forwardAuth?: { address?: string; authResponseHeaders?: readonly string[] };
+}
 
 /** The fields of a container that rules check. */
 export interface Container {
@@ -19,7 +61,7 @@ export interface Container {
   readonly image?: string;
   readonly restartPolicy?: string;
   readonly resources?: { readonly requests?: Texts; readonly limits?: Texts };
-  readonly ports?: readonly { readonly hostPort?: number; readonly protocol?: string }[];
+  readonly ports?: readonly Port[];
   readonly livenessProbe?: object;
   readonly readinessProbe?: object;
 }
@@ -28,6 +70,7 @@ interface PodSpec {
   readonly containers?: readonly Container[];
   readonly initContainers?: readonly Container[];
   readonly automountServiceAccountToken?: boolean;
+  readonly hostNetwork?: boolean;
 }
 
 interface PodTemplate {
@@ -44,17 +87,22 @@ export interface KubernetesObject {
     readonly labels?: Texts;
     readonly annotations?: Texts;
   };
-  readonly spec?: {
+  readonly spec?: RoutingSpec & {
     readonly type?: string;
+    readonly ports?: readonly Port[];
+    readonly externalIPs?: readonly string[];
     readonly tls?: unknown;
     readonly replicas?: number;
     readonly template?: PodTemplate;
     readonly jobTemplate?: { readonly spec?: { readonly template?: PodTemplate } };
-    readonly selector?: { readonly matchLabels?: Texts };
+    readonly selector?: Selector;
     readonly scaleTargetRef?: { readonly name?: string };
-    readonly podSelector?: object;
+    readonly podSelector?: Selector;
     readonly policyTypes?: readonly string[];
-    readonly ingress?: readonly unknown[];
+    readonly ingress?: readonly {
+      readonly from?: readonly { readonly podSelector?: Selector }[];
+      readonly ports?: readonly Port[];
+    }[];
     readonly egress?: readonly unknown[];
   };
   readonly rules?: readonly Readonly<Record<string, readonly string[]>>[];

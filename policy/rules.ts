@@ -1,4 +1,7 @@
 import { secretForm } from "../catalogue/secretForms";
+import { without } from "../components/ingress/headers";
+import { valueAt } from "../config/problems";
+import { gateProblems } from "./gate";
 import {
   type Container,
   type KubernetesObject,
@@ -199,6 +202,26 @@ export const rules = {
     check: ofKinds(["Ingress", "IngressRoute"], ({ spec }) =>
       spec?.tls === undefined ? ["has no spec.tls"] : [],
     ),
+  },
+  gate: {
+    description:
+      "What is behind the gate has no other way in, and does not get the gate's password.",
+    fix: `Keep its port from other addresses, routes and pods, and put ${without.password} after the gate.`,
+    needsAll: true,
+    check: ofKinds(["Ingress", "IngressRoute"], gateProblems),
+  },
+  "identity-headers": {
+    description: "Traefik removes Remote-User and its kin: else a client chooses who it is.",
+    fix: `Keep ${without.identity} in ports.websecure.http.middlewares, and the file provider on.`,
+    check: ({ type, name, inputs }) => {
+      if (!type.endsWith(":Release") || name !== "traefik") return [];
+      const at = (path: string) => valueAt(inputs["values"], path.split("."));
+      const used = textsIn(at("ports.websecure.http.middlewares"));
+      return used.some(({ text }) => text === without.identity) &&
+        at("providers.file.enabled") === true
+        ? []
+        : ["lets clients name a user"];
+    },
   },
   "disruption-budget": {
     description:

@@ -61,6 +61,8 @@ const mutations: readonly Mutation[] = [
   ],
   ["ingress-tls", "media/Ingress/plex", { "spec.tls": undefined }],
   ["ingress-tls", "traefik/IngressRoute/traefik", { "spec.tls": undefined }],
+  ["gate", "tracing/Service/jaeger", { "spec.type": "NodePort" }],
+  ["identity-headers", "Release/traefik", { "values.ports.websecure.http.middlewares": [] }],
   ["disruption-budget", page, { "spec.replicas": 2 }],
   ["labels", page, { 'metadata.labels["app.kubernetes.io/part-of"]': undefined }],
   ["command-secrets", token, { logging: "stdoutAndStderr" }],

@@ -1,0 +1,184 @@
+import { mediaApps } from "../catalogue/media";
+import { routes } from "../catalogue/routes";
+import { without } from "../components/ingress/headers";
+import { gateName, hasToken, isAuthorization } from "../components/ingress/renderIngress";
+import { loginGateUrl } from "../components/ingress/renderLogin";
+import { type KubernetesObject, podOf, type Reference, type Texts } from "./resource";
+
+const nameLabel = "app.kubernetes.io/name";
+
+/** One rule of an Ingress or an IngressRoute. */
+interface Router {
+  /** Kind and name of its object. */
+  readonly of: string;
+  readonly host: string | undefined;
+  readonly match?: string | undefined;
+  /** Unset: all paths. */
+  readonly paths?: readonly { readonly path?: string; readonly pathType?: string }[];
+  /** Those of its own namespace by their bare names. */
+  readonly middlewares: readonly string[];
+  readonly services: readonly Reference[];
+}
+
+/** A TCP port of some pods. */
+interface Listener {
+  readonly labels: Texts;
+  readonly port: number | undefined;
+  readonly hostNetwork?: boolean | undefined;
+}
+
+function routersOf({ kind, metadata, spec = {} }: KubernetesObject): Router[] {
+  const of = `${kind} ${metadata.name}`;
+  const used = metadata.annotations?.["traefik.ingress.kubernetes.io/router.middlewares"] ?? "";
+  const own = new RegExp(`^${metadata.namespace ?? ""}-(.+)@kubernetescrd$`);
+  return [
+    ...(spec.rules ?? []).map(({ host, http: { paths = [] } = {} }) => ({
+      of,
+      host,
+      paths,
+      middlewares: used.split(",").map((name) => name.replace(own, "$1")),
+      services: paths.map(({ backend: { service } = {} }) => ({
+        name: service?.name,
+        port: service?.port?.number,
+      })),
+    })),
+    ...(spec.routes ?? []).map(({ match, middlewares = [], services = [] }) => ({
+      of,
+      host: /Host\(`([^`]+)`\)/.exec(match ?? "")?.[1],
+      match,
+      middlewares: middlewares.map(({ name = "" }) => name),
+      services,
+    })),
+  ];
+}
+
+const selects = (selector: object, labels: Texts): boolean =>
+  Object.entries(selector).every(([key, value]) => labels[key] === value);
+
+const isSame = (one: Listener, other: Listener): boolean =>
+  one.port === other.port && selects(one.labels, other.labels);
+
+/** Where the TCP ports of a Service lead; with `only`, where that one does. */
+function behind({ spec = {} }: KubernetesObject, here: readonly KubernetesObject[], only?: number) {
+  const { selector, ports = [] } = spec;
+  const served = ports.filter(
+    ({ port, protocol }) => protocol !== "UDP" && port === (only ?? port),
+  );
+  return here.flatMap((object): Listener[] => {
+    const { metadata: { labels = {} } = {}, spec: pod = {} } = podOf(object) ?? {};
+    if (selector === undefined || !selects(selector, labels)) return [];
+    const named = (pod.containers ?? []).flatMap((container) => container.ports ?? []);
+    return served.map(({ port, targetPort = port }) => ({
+      labels,
+      port: named.find(({ name }) => name === targetPort)?.containerPort ?? Number(targetPort),
+      hostNetwork: pod.hostNetwork,
+    }));
+  });
+}
+
+/** Where a route's service leads. Those of charts are not in a plan: the catalogue has their pods. */
+function listenersOf({ name, port }: Reference, here: readonly KubernetesObject[]): Listener[] {
+  const named = (kind: string) =>
+    here.find((one) => one.kind === kind && one.metadata.name === name);
+  const shares = port === undefined ? named("TraefikService")?.spec?.weighted?.services : undefined;
+  if (shares !== undefined) return shares.flatMap((share) => listenersOf(share, here));
+  const service = named("Service");
+  if (service !== undefined) return behind(service, here, port);
+  return routes
+    .filter(({ backend }) => name === (backend === "dashboard" ? "api@internal" : backend.service))
+    .map(({ pods }) => pods);
+}
+
+function addressProblems(listener: Listener, here: readonly KubernetesObject[]): string[] {
+  const services = here.filter(
+    (one) =>
+      one.kind === "Service" &&
+      (["LoadBalancer", "NodePort"].includes(one.spec?.type ?? "") || one.spec?.externalIPs) &&
+      behind(one, here).some((other) => isSame(listener, other)),
+  );
+  return [
+    ...services.map(({ metadata }) => `is open at Service ${metadata.name}`),
+    ...(listener.hostNetwork === true ? ["is open at the address of its host"] : []),
+  ];
+}
+
+/** Only pods that a policy names one by one may connect: no address, and no whole namespace. */
+function callerProblems({ labels, port }: Listener, here: readonly KubernetesObject[]): string[] {
+  const policies = here.filter(
+    ({ kind, spec }) =>
+      kind === "NetworkPolicy" &&
+      spec?.policyTypes?.includes("Ingress") === true &&
+      selects(spec.podSelector?.matchLabels ?? {}, labels),
+  );
+  const wide = policies.filter(({ spec }) =>
+    spec?.ingress?.some(
+      ({ from = [], ports = [] }) =>
+        (ports.length === 0 ||
+          ports.some((one) => one.protocol !== "UDP" && (one.port ?? port) === port)) &&
+        (from.length === 0 ||
+          from.some(({ podSelector }) => podSelector?.matchLabels?.[nameLabel] === undefined)),
+    ),
+  );
+  return [
+    ...(policies.length === 0 ? ["has no NetworkPolicy"] : []),
+    ...wide.map(({ metadata }) => `is open to strangers by NetworkPolicy ${metadata.name}`),
+  ];
+}
+
+/** Whether a router serves only paths at which the app itself asks for its API key. */
+function isKeyed({ paths, services, middlewares }: Router): boolean {
+  const app = Object.values(mediaApps).find(({ name }) => services.every((to) => to.name === name));
+  const keyed = app?.access.keyedPaths ?? [];
+  return (
+    middlewares.includes(without.password) &&
+    paths?.every(({ path, pathType }) =>
+      keyed.some((one) => one.path === path && one.type === pathType),
+    ) === true
+  );
+}
+
+function passesPassword({ middlewares, match }: Router, here: readonly KubernetesObject[]) {
+  const { basicAuth, forwardAuth } =
+    here.find(({ kind, metadata }) => kind === "Middleware" && metadata.name === gateName)?.spec ??
+    {};
+  const isReplaced =
+    forwardAuth?.address !== loginGateUrl &&
+    forwardAuth?.authResponseHeaders?.some(isAuthorization) === true;
+  return !(
+    basicAuth?.removeHeader === true ||
+    isReplaced ||
+    middlewares.indexOf(without.password) > middlewares.indexOf(gateName) ||
+    match?.endsWith(` && ${hasToken}`) === true
+  );
+}
+
+/** The ways round the gate of an Ingress or an IngressRoute; none if it has no gate. */
+export function gateProblems(object: KubernetesObject, all: readonly KubernetesObject[]): string[] {
+  const isGated = ({ middlewares }: Router) => middlewares.includes(gateName);
+  const here = all.filter(({ metadata }) => metadata.namespace === object.metadata.namespace);
+  const reached = ({ services }: Router) => services.flatMap((one) => listenersOf(one, here));
+  return routersOf(object)
+    .filter(isGated)
+    .flatMap((router) => {
+      const listeners = reached(router);
+      const others = here
+        .filter(({ kind }) => kind === "Ingress" || kind === "IngressRoute")
+        .flatMap(routersOf)
+        .filter((other) => !isGated(other) && !isKeyed(other))
+        .filter(
+          (other) =>
+            other.host === router.host ||
+            reached(other).some((one) => listeners.some((own) => isSame(own, one))),
+        );
+      return [
+        ...(passesPassword(router, here) ? ["passes the gate's password on"] : []),
+        ...others.map(({ of }) => `leads to the same app as ${of}, which has no gate`),
+        ...listeners.flatMap((one) =>
+          [...addressProblems(one, here), ...callerProblems(one, here)].map(
+            (problem) =>
+              `leads to port ${String(one.port)} of ${one.labels[nameLabel] ?? "pods"}, which ${problem}`,
+          ),
+        ),
+      ];
+    });
+}
