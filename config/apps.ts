@@ -201,7 +201,11 @@ const app = z.strictObject({
     })
     .optional()
     .describe("A new version to try beside `image`. It shares `host` with it."),
-  address: address.optional().describe("A LoadBalancer address for all its ports, from a pool."),
+  address: address
+    .optional()
+    .describe(
+      "A LoadBalancer address from a pool, for all its ports. With `login: gate`, for `ports` only.",
+    ),
   environment,
   secrets,
   uses: z

@@ -3,6 +3,7 @@ import { appSecretKeys } from "./apps";
 import { type Config, configSchema } from "./schema";
 import { formatPath, type Problem, problemsOf, type SchemaFacts, valueAt } from "./problems";
 import { expectedForm } from "./fields";
+import { withoutGatedAddresses } from "./gate";
 import { withNewKeys } from "./renamedKeys";
 import { checkRules } from "./rules";
 
@@ -141,7 +142,12 @@ export function parseConfig(given: Readonly<Record<string, unknown>>): Parsed {
   const draft = result.data;
   const { problems, warnings: ofRules } = checkRules(draft);
   const warnings = [...renamed, ...ofRules];
-  return { ...(problems.length > 0 ? {} : { config: draft }), draft, problems, warnings };
+  return {
+    ...(problems.length > 0 ? {} : { config: withoutGatedAddresses(draft) }),
+    draft,
+    problems,
+    warnings,
+  };
 }
 
 /** The top-level keys of the configuration. */

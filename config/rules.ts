@@ -13,6 +13,7 @@ import { mediaAppNames } from "../catalogue/media";
 import { routes } from "../catalogue/routes";
 import { serviceNames } from "../catalogue/services";
 import { claimName, dataName, formerNames, type OwnAppConfig, secretVariables } from "./apps";
+import { gateWarnings } from "./gate";
 import { type Findings, formatPath, nearest, type Problem, when } from "./problems";
 import { receiverFields, receiverKind } from "./receivers";
 import type {
@@ -87,6 +88,7 @@ export function checkRules(config: Config): Findings {
           "has no effect without platform.traefik.enabled",
         ),
       ),
+      ...gateWarnings(config),
     ],
   };
 }

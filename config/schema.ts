@@ -714,7 +714,7 @@ const login = z.strictObject({
     .enum(["forms", "external"])
     .default("forms")
     .describe(
-      "`forms`: the apps ask for name and password. `external`: they let everyone in who reaches them; something before them must ask.",
+      "`forms`: the apps ask for name and password. `external`: Traefik's login stands before them instead, and their own addresses are closed.",
     ),
   user: z
     .string()

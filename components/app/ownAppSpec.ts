@@ -1,6 +1,7 @@
 import type { Output, Resource } from "@pulumi/pulumi";
 import { appProbers, pods, type Pods } from "../../catalogue/network";
 import {
+  claimName,
   dataName,
   formerNames,
   type OwnAppConfig,
@@ -77,7 +78,7 @@ export function claimOf(
   volume: OwnAppConfig["volumes"][string],
 ): ClaimSpec {
   return {
-    name: `${app}${path.toLowerCase().replaceAll(/[^a-z0-9]+/g, "-")}`.replace(/-$/, ""),
+    name: claimName(app, path),
     size: volume.size,
     storageClass: volume.shared ? nfsStorageClass : undefined,
     accessMode: volume.shared ? "ReadWriteMany" : "ReadWriteOnce",
