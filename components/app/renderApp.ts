@@ -454,6 +454,8 @@ export function renderDeployment(app: AppSpec, secretChecksum?: Input<string>) {
     spec: {
       replicas: typeof replicas === "number" ? replicas : replicas.min,
       revisionHistoryLimit: 3,
+      // Without a probe, a pod is ready at once, also one that crashes a second later.
+      minReadySeconds: probes(app).readinessProbe === undefined ? 10 : undefined,
       strategy: exclusive
         ? { type: "Recreate" }
         : { type: "RollingUpdate", rollingUpdate: { maxUnavailable: 0, maxSurge: 1 } },

@@ -59,6 +59,7 @@
   spec:
     replicas: 1
     revisionHistoryLimit: 3
+    minReadySeconds: 10
     strategy: { type: RollingUpdate, rollingUpdate: { maxUnavailable: 0, maxSurge: 1 } }
     selector: { matchLabels: { app.kubernetes.io/name: worker, app.kubernetes.io/part-of: apps } }
     template:
