@@ -17,27 +17,67 @@ stop_services() {
   local unit main
   for unit in k3s.service k3s-agent.service; do
     [[ -e /etc/systemd/system/$unit ]] || continue
-    systemctl disable --quiet "$unit" 2>/dev/null || true
+    systemctl disable --quiet "$unit"
     # The data goes anyway: an orderly stop would only cost time. Only k3s itself, not all of its
     # unit: pods that lose their shims before they are ended run on as nobody's.
-    main=$(systemctl show --property MainPID --value "$unit" 2>/dev/null || true)
+    main=$(systemctl show --property MainPID --value "$unit")
+    # It may have ended since.
     if [[ ${main:-0} -gt 0 ]]; then kill -KILL "$main" 2>/dev/null || true; fi
-    systemctl stop "$unit" 2>/dev/null || true
+    systemctl stop "$unit" || ! systemctl is-active --quiet "$unit" || fail "$unit does not stop; nothing was deleted"
     # A killed service counts as failed; the system's state must not stay degraded after it is gone.
+    # One that has not failed may be unloaded by now.
     systemctl reset-failed "$unit" 2>/dev/null || true
     rm -f "/etc/systemd/system/$unit"
   done
   systemctl daemon-reload
 }
 
-unmount_all() {
-  local target
-  # Deepest first.
-  awk '$2 ~ "^/run/k3s/|^/var/lib/rancher/k3s/|^/var/lib/kubelet/" {print $2}' /proc/self/mounts | sort -r |
-    while read -r target; do umount -l "$target" 2>/dev/null || true; done
+# The mount points below some folders, which may be links; the deepest first.
+mounts_below() {
+  local folder target
+  for folder in "$@"; do
+    folder=$(realpath -m "$folder")
+    findmnt --raw --noheadings --output TARGET | sort -r | while read -r target; do
+      printf -v target %b "$target"
+      [[ $target != "$folder"/* ]] || say "$target"
+    done
+  done
 }
 
+# Only what k3s has mounted: a disk at one of its folders is the owner's.
+unmount_all() {
+  local target left folders=(/run/k3s /var/lib/kubelet/{pods,plugins} "$data_dir/agent/containerd")
+  mounts_below "${folders[@]}" | while read -r target; do
+    # One mount can take another along; what is left is looked at below.
+    umount --lazy --no-canonicalize "$target" 2>/dev/null || true
+  done
+  left=$(mounts_below "${folders[@]}")
+  [[ -z $left ]] || fail "${left%%$'\n'*} cannot be unmounted, so nothing was deleted: unmount it or reboot, and run again"
+}
+
+# Deletes files and folders, but nothing behind a link, and nothing of what is mounted below them:
+# `rm --one-file-system` would not stop at a bind mount. A folder that is itself a mount point is emptied.
+remove_trees() {
+  local path below child
+  for path in "$@"; do
+    below=$(mounts_below "$path")
+    if [[ -L $path ]] || { [[ -z $below ]] && ! is_mounted "$path"; }; then
+      rm -rf "$path"
+      continue
+    fi
+    find "$path" -mindepth 1 -maxdepth 1 ! -name lost+found -print0 | while read -r -d '' child; do
+      if is_mounted "$child"; then say "left the mount at $child"; else remove_trees "$child"; fi
+    done
+  done
+}
+
+is_mounted() { [[ ! -L $1 ]] && mountpoint --quiet "$1"; }
+
+# Removes those of some folders that hold nothing else.
+remove_empty() { rmdir "$@" 2>/dev/null || true; }
+
 # Network namespaces that k3s's CNI made for pods; Podman's lie in another folder or carry its name.
+# Each of them, and each link, may not exist or may go with another.
 remove_links() {
   local link namespace
   while read -r namespace; do
@@ -79,11 +119,11 @@ remove_rules() {
 # Sets of addresses that rules of network policies named. k3s brings the tool, hosts may lack it.
 remove_sets() {
   local tool name
-  tool=$(command -v ipset || find "$data_dir/data" -path '*/bin/aux/ipset' 2>/dev/null | head -n 1) || true
+  tool=$(command -v ipset || find "$data_dir/data/" -path '*/bin/aux/ipset' -print -quit 2>/dev/null) || return 0
   [[ -n $tool ]] || return 0
   while read -r name; do
-    "$tool" destroy "$name" 2>/dev/null || true
-  done < <("$tool" list -name 2>/dev/null | grep -E '^(inet6:)?(KUBE-|kube-router)' || true)
+    "$tool" destroy "$name" || say "note: the address set $name is left until the next boot"
+  done < <("$tool" list -name 2>/dev/null | grep -E '^(inet6:)?(KUBE-|kube-router)')
 }
 
 # Data of workloads and the way back to the cluster's state stay, for whoever needs them later.
@@ -92,7 +132,8 @@ keep_data() {
     mkdir -p "$kept_dir/snapshots"
     cp -a "$data_dir/server/db/snapshots/." "$kept_dir/snapshots/"
     # A snapshot opens only with the token of its time.
-    cp -a "$data_dir/server/token" "$kept_dir/snapshots/token" 2>/dev/null || true
+    [[ ! -f $data_dir/server/token ]] || cp -a "$data_dir/server/token" "$kept_dir/snapshots/token"
+    sync -f "$kept_dir"
     say "kept etcd snapshots in $kept_dir/snapshots"
   fi
 }
@@ -100,16 +141,15 @@ keep_data() {
 remove_files() {
   local name
   keep_data
-  find "$data_dir" -mindepth 1 -maxdepth 1 ! -name storage -exec rm -rf {} + 2>/dev/null || true
-  if [[ -d $data_dir/storage ]]; then
-    rmdir "$data_dir/storage" 2>/dev/null || say "kept local-path volumes in $data_dir/storage"
-  fi
-  rmdir "$data_dir" /var/lib/rancher 2>/dev/null || true
-  rm -rf /etc/rancher/k3s /etc/rancher/node /run/k3s /run/flannel /var/lib/kubelet \
+  # By name, since the data folder may be a link to a disk that holds more; each may be a disk of its own.
+  remove_trees "$data_dir"/{server/db/etcd,server/db,server,agent/containerd,agent,data}
+  remove_empty "$data_dir/storage" "$data_dir" /var/lib/rancher
+  [[ ! -d $data_dir/storage ]] || say "kept local-path volumes in $data_dir/storage"
+  remove_trees /etc/rancher/k3s /etc/rancher/node /run/k3s /run/flannel /var/lib/kubelet \
     /var/lib/cni/networks/cbr0 /var/lib/cni/flannel "$desired_dir/k3s" "$state_dir/k3s" "$state_dir/moving"
   # Other CNI users keep their results beside ours.
-  find /var/lib/cni/results -maxdepth 1 -name 'cbr0-*' -delete 2>/dev/null || true
-  rmdir /etc/rancher /var/lib/cni/networks /var/lib/cni/results /var/lib/cni 2>/dev/null || true
+  rm -f /var/lib/cni/results/cbr0-* /etc/systemd/system/k3s.service.d/bramble-tokens.conf
+  remove_empty /etc/rancher /var/lib/cni/networks /var/lib/cni/results /var/lib/cni /etc/systemd/system/k3s.service.d
   for name in kubectl crictl ctr; do
     [[ $(readlink "/usr/local/bin/$name") == k3s ]] && rm -f "/usr/local/bin/$name"
   done
@@ -119,15 +159,18 @@ remove_files() {
     /var/tmp/k3s-airgap-images-{amd64,arm64}.tar.zst
 }
 
-# The folder alone is no k3s: Bramble writes into it before k3s's first start, and before it says
-# whose the host is.
-present() { [[ -e /usr/local/bin/k3s || -e /etc/rancher/k3s/config.yaml || -e $data_dir/server || -e $data_dir/agent ]]; }
+# Folders alone are no k3s: mount points stay, and Bramble writes into them before k3s's first start,
+# and before it says whose the host is.
+present() {
+  [[ -e /usr/local/bin/k3s || -e /etc/rancher/k3s/config.yaml || -e $data_dir/server/tls ||
+    -e $data_dir/server/db/etcd/member || -e $data_dir/agent/kubelet.kubeconfig ]]
+}
 
 teardown() {
   if [[ ${option[another-cluster]:-} != yes ]]; then
-    local found wanted
+    local found="" wanted
     wanted=$(first_line)
-    found=$(cat "$state_dir/cluster-id" 2>/dev/null || true)
+    [[ ! -e $state_dir/cluster-id ]] || found=$(<"$state_dir/cluster-id")
     if present && [[ $found != "$wanted" ]]; then
       say "note: the k3s here is not this cluster's and stays"
       return 0
@@ -152,9 +195,8 @@ teardown() {
 
 main() {
   local verb=${1:-}
-  shift || true
   local -A option=()
-  read_options option "$@"
+  read_options option "${@:2}"
   case $verb in
     check) if present; then say "would remove k3s"; exit "$exit_would_change"; fi ;;
     mark)

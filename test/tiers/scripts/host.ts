@@ -20,7 +20,7 @@ export class Host {
     const { status, stdout, stderr, error } = spawnSync(
       "nsenter",
       [
-        ...["--target", this.pid, "--mount", "--pid", "--uts", "--net", "--ipc"],
+        ...["--target", this.pid, "--mount", "--pid", "--uts", "--net", "--ipc", "--cgroup"],
         ...["setpriv", "--bounding-set=-sys_module,-sys_time,-sys_rawio,-sys_boot,-syslog,-mknod"],
         ...["bash", "-ec", `umask 022; ${command}`],
       ],
@@ -79,7 +79,16 @@ export class Host {
 export function onHost(test: (host: Host) => void | Promise<void>): () => Promise<void> {
   return () =>
     withFolder(async (folder) => {
-      const namespaces = ["--mount", "--pid", "--uts", "--net", "--ipc", "--fork", "--kill-child"];
+      const namespaces = [
+        "--mount",
+        "--pid",
+        "--uts",
+        "--net",
+        "--ipc",
+        "--cgroup",
+        "--fork",
+        "--kill-child",
+      ];
       const boot = [join(__dirname, "boot.sh"), await debianRoot(), folder];
       const first = spawn("unshare", [...namespaces, ...boot], {
         stdio: ["pipe", "pipe", "inherit"],
