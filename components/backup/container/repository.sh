@@ -120,9 +120,13 @@ prepare() {
 }
 
 remove_former_passwords() {
-  local file id
+  local file id code
   for file in "$work"/former-*; do
-    while [ -e "$file" ] && run --password-file "$file" --no-lock --json key list >"$work/keys" 2>/dev/null; do
+    while [ -e "$file" ]; do
+      run --password-file "$file" --no-lock --json key list >"$work/keys" 2>/dev/null && code=0 || code=$?
+      # Only "wrong password" tells that it is gone.
+      [ "$code" != 12 ] || break
+      [ "$code" = 0 ] || { problem "its keys cannot be listed" && return 1; }
       id=$(jq -r '.[] | select(.current).id' "$work/keys")
       patiently key remove "$id" || { problem "a former password still opens it" && return 1; }
     done

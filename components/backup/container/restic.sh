@@ -44,7 +44,7 @@ save_to() {
   if [ "$code" = 0 ] && [ "$(restores)" = "$before" ]; then
     saved=$made
   elif [ -n "$made" ]; then
-    patiently --quiet tag --add incomplete "$made"
+    patiently --quiet tag --add incomplete "$made" || problem "the backup $made could not be marked as incomplete"
     problem "the backup is incomplete: files could not be read, or a restore began"
     return 1
   else

@@ -175,7 +175,7 @@ has_no_database() {
 # CloudNativePG replaces an instance without a claim from the others. It does not start again without
 # any, so then its Cluster is made anew, and the restorer fills that. Usage: lose_postgres VOLUME...
 lose_postgres() {
-  local claims lost left cluster=clusters.postgresql.cnpg.io/postgres file=$moving_dir/postgres
+  local claims lost left text cluster=clusters.postgresql.cnpg.io/postgres file=$moving_dir/postgres
   if [[ $# -gt 0 && ! -e $file ]]; then
     claims=$(in_postgres get persistentvolumeclaims --selector cnpg.io/cluster=postgres --output 'jsonpath={range .items[*]}{.metadata.name} {.spec.volumeName}{"\n"}{end}')
     mapfile -t lost < <(awk -v volumes=" $* " 'index(volumes, " " $2 " ") {print $1}' <<<"$claims")
@@ -185,7 +185,8 @@ lose_postgres() {
       return
     fi
     mkdir -p "$moving_dir"
-    in_postgres get "$cluster" --show-managed-fields --output json | install_text "$file" 0600 >/dev/null
+    text=$(in_postgres get "$cluster" --show-managed-fields --output json)
+    install_text "$file" 0600 <<<"$text" >/dev/null
   fi
   [[ -e $file ]] || return 0
   saved() { kubectl patch --local --filename "$file" --type merge --patch '{}' --show-managed-fields --output "jsonpath=$1"; }

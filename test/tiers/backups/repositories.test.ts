@@ -155,6 +155,16 @@ describe("a repository", () => {
   );
 
   it(
+    "does not claim that a former password is gone while the keys cannot be listed",
+    on((bench) => {
+      bench.sh(`echo unused >former
+        printf '#!/bin/sh\\ncase "$*" in *"key list") exit 1 ;; esac\\nexec %s "$@"' "$(command -v restic)" >tools/restic
+        chmod 755 tools/restic`);
+      assert.match(bench.job("sync").log, /its keys cannot be listed/);
+    }),
+  );
+
+  it(
     "is refused where a newer Bramble has written (C5)",
     on((bench) => {
       save(bench, "data");
