@@ -106,6 +106,6 @@ rotate_authority() {
 
 # The new keys are in the datastore now, encrypted.
 forget_authority_work() {
-  find "$authority_new" -name '*.key' -exec shred -u {} + 2>/dev/null || true
+  find "$authority_new" -name '*.key' -exec shred -u {} +
   rm -rf "$authority_new"
 }

@@ -9,7 +9,7 @@ readonly home=/var/lib/$account
 
 converge() {
   local key
-  read -r key
+  key=$(first_line)
   [[ $key == ssh-* ]] || fail "no public key for $account was given: run pulumi up again"
   if ! id "$account" >/dev/null 2>&1 && change "create the user $account"; then
     useradd --system --home-dir "$home" --shell /usr/sbin/nologin "$account"
@@ -29,7 +29,8 @@ case ${1:-} in
   remove)
     lock
     rm -rf "$home/.ssh"
-    userdel "$account" 2>/dev/null || true
+    # Its last session may linger.
+    if id "$account" >/dev/null 2>&1; then userdel --force "$account"; fi
     say "no host keeps copies here any more; those that were made stay in $home/store"
     ;;
   *)

@@ -5,27 +5,30 @@ readonly etcd_tls=/var/lib/rancher/k3s/server/tls/etcd
 readonly etcd_metrics=http://127.0.0.1:2381/metrics
 readonly joined_file=/etc/rancher/k3s/config.yaml.d/10-join.yaml
 
+# For addresses of this host and of the cluster, which a proxy in the environment does not reach.
+ask() { curl --silent --noproxy '*' "$@"; }
+
 etcd_metric() {
-  curl --silent --max-time 3 "$etcd_metrics" | awk -v name="$1" '$1 == name {print $2; exit}'
+  ask --max-time 3 "$etcd_metrics" | awk -v name="$1" '$1 == name {print $2}'
 }
 
 is_voter() { [[ $(etcd_metric etcd_server_is_learner) == 0 && $(etcd_metric etcd_server_has_leader) == 1 ]]; }
 
 # Asks a voting member to let this learner vote. etcd does so once the learner is in sync; k3s would look
 # only every 15 s. That member's port takes gRPC alone: a message with field 1, the learner's id as a
-# varint, behind five bytes that say how long it is.
+# varint, behind five bytes that say how long it is. Where this fails, k3s still does it.
 claim_vote() {
   local id peer shift message='\0\0\0\0\x0b\x08'
-  id=$(curl --silent --max-time 3 "$etcd_metrics" | awk -F '"' '
+  id=$(ask --max-time 3 "$etcd_metrics" | awk -F '"' '
     /^etcd_server_id\{/ { id = $2 }
     /^etcd_server_is_learner 1$/ { learner = 1 }
-    END { if (learner) print id }') || true
+    END { if (learner) print id }') || return 0
   [[ -n $id ]] || return 0
   id=$((16#$id))
   peer=$(sed -n 's#^server: "\(https://.*\):6443"$#\1#p' "$joined_file")
   for shift in 0 7 14 21 28 35 42 49 56; do message+=$(printf '\\x%02x' $((id >> shift & 127 | 128))); done
   printf '%b' "$message$(printf '\\x%02x' $((id >> 63 & 1)))" |
-    curl --silent --max-time 3 --http2 --header 'content-type: application/grpc' --header 'te: trailers' \
+    ask --max-time 3 --http2 --header 'content-type: application/grpc' --header 'te: trailers' \
       --cacert "$etcd_tls/server-ca.crt" --cert "$etcd_tls/client.crt" --key "$etcd_tls/client.key" \
       --data-binary @- --output /dev/null "$peer:2379/etcdserverpb.Cluster/MemberPromote" || true
 }
@@ -36,7 +39,7 @@ claim_vote() {
 etcd_member() {
   local port
   for port in 2382 2379; do
-    curl --silent --fail --max-time 5 --request POST --data "$2" \
+    ask --fail --max-time 5 --request POST --data "$2" \
       --cacert "$etcd_tls/server-ca.crt" --cert "$etcd_tls/client.crt" --key "$etcd_tls/client.key" \
       "https://127.0.0.1:$port/v3/cluster/member/$1" 2>/dev/null && return 0
   done
@@ -45,7 +48,7 @@ etcd_member() {
 
 # Ids, in hexadecimal, of the members this one is in touch with; its own, when it has a leader.
 etcd_live_ids() {
-  curl --silent --max-time 3 "$etcd_metrics" | awk '
+  ask --max-time 3 "$etcd_metrics" | awk '
     /^etcd_network_active_peers\{/ && $2 == 1 && match($1, /Remote="[0-9a-f]+"/) {
       print substr($1, RSTART + 8, RLENGTH - 9)
     }

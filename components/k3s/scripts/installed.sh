@@ -29,7 +29,7 @@ check_installed() {
   local role=$1 version=$2 name unit recorded
   install_staged
   # The digest of what was verified, not the staged file, which may have rotted itself.
-  recorded=$(cat "$state_dir/k3s/k3s-$version.sha256" 2>/dev/null || true)
+  recorded=$(cat "$state_dir/k3s/k3s-$version.sha256" 2>/dev/null) || recorded=""
   if [[ ! -f /usr/local/bin/k3s ]]; then
     change "install k3s $version (missing)" /usr/local/bin/k3s missing "$version" || true
   elif [[ -n $recorded && $(sha256sum /usr/local/bin/k3s | cut -d ' ' -f 1) != "$recorded" ]]; then

@@ -38,7 +38,7 @@ require_k3s() {
 await_virtual_ip() {
   await "$ready_patience" "the API does not answer at k3s.virtualIp $1" \
     "ill_pods --namespace kube-system --selector app.kubernetes.io/name=kube-vip" \
-    curl --silent --insecure --max-time 5 --output /dev/null "https://$1:6443/ping"
+    ask --insecure --max-time 5 --output /dev/null "https://$1:6443/ping"
   say "the API answers at $1"
 }
 
@@ -86,7 +86,7 @@ remove_voter() {
     keeps_quorum "$1"
     etcd_member remove "{\"ID\":\"$(printf %u "0x$id")\"}" >/dev/null ||
       fail "$1 is no node and still a member of etcd: run again"
-  done < <(etcd_members || true)
+  done < <(etcd_members)
 }
 
 is_no_member() { ! etcd_members | awk -v node="$1" '$2 == node {found = 1} END {exit !found}'; }
@@ -94,13 +94,14 @@ is_no_member() { ! etcd_members | awk -v node="$1" '$2 == node {found = 1} END {
 # Metrics and logs begin anew elsewhere: without these claims, their StatefulSets make others.
 # Usage: release_monitoring NODE
 release_monitoring() {
-  local claim namespace
+  local claim namespace rows
+  rows=$(volumes_of "$1")
   while read -r claim _; do
     [[ $claim == @(monitoring|loki)/* ]] || continue
     namespace=${claim%/*}
     kubectl delete persistentvolumeclaim "${claim#*/}" --namespace "$namespace" --ignore-not-found --wait=false >/dev/null
     kubectl delete pods --namespace "$namespace" --field-selector status.phase=Pending --wait=false >/dev/null
-  done < <(volumes_of "$1")
+  done <<<"$rows"
 }
 
 evacuate() {
@@ -136,7 +137,7 @@ remove_node() {
     keeps_quorum "$node"
     [[ $drain != yes ]] || evacuate "$node"
     kubectl delete node "$node" --timeout=60s >/dev/null
-    # Kubernetes would take a minute more to start them elsewhere.
+    # Only saves the minute that Kubernetes would take to start them elsewhere.
     kubectl delete pods --all-namespaces --field-selector "spec.nodeName=$node" --force --wait=false >/dev/null 2>&1 || true
     release_monitoring "$node"
     # k3s removes its etcd member in a moment; one left behind would keep a vote that nobody casts.
@@ -228,7 +229,8 @@ main() {
       await_ready "$ready_patience" "${option[nodes]}"
       say "ready: ${option[nodes]}"
       # The folder of a volume has no size limit. Without this the API refuses to raise a claim's size.
-      kubectl patch storageclass local-path --patch '{"allowVolumeExpansion": true}' >/dev/null 2>&1 || true
+      kubectl patch storageclass local-path --patch '{"allowVolumeExpansion": true}' >/dev/null ||
+        say "note: volumes of the class local-path cannot be enlarged" >&2
       [[ -z ${option[virtual-ip]:-} ]] || await_virtual_ip "${option[virtual-ip]}"
       ;;
     away) away "${option[node]}" "${option[revision]}" "${option[drain-timeout]}" ;;

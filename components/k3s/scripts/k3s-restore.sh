@@ -73,21 +73,17 @@ fetch_off_host() {
   local folder=$work_dir/incoming/${option[name]} key sealed
   [[ -f $folder/verified ]] && return 0
   offhost_open
-  key=$(mktemp -p /run)
-  cat >"$key"
-  if [[ ! -s $key ]]; then
-    rm -f "$key"
+  key=$(cat)
+  [[ -n $key ]] ||
     fail "the recovery key is missing: 'bramble secrets show recoveryKey', or --recovery-key with your copy of it"
-  fi
   sealed=$offhost_work/sealed
   offhost_get "${option[name]}" "$sealed"
   rm -rf "$folder"
   mkdir -p "$folder"
-  if ! unseal "$sealed" "$key" | tar -C "$folder" --no-same-owner -xf - 2>/dev/null; then
-    rm -rf "$key" "$folder"
+  if ! unseal "$sealed" <(say "$key") | tar -C "$folder" --no-same-owner -xf - 2>/dev/null; then
+    rm -rf "$folder"
     fail "${option[name]} does not open with this recovery key, or is damaged: the key is that of the stack which made the copy"
   fi
-  rm -f "$key"
   refuse_newer_format "${option[name]}" "$(sed -n 's/^format=//p' "$folder/manifest")"
 }
 
@@ -135,7 +131,7 @@ stop() {
   note_done stopped
   [[ $role != none ]] || { say "nothing runs here"; return 0; }
   # After a power cut a server must not come up with the old data.
-  systemctl disable --quiet "$(unit_of "$role")" 2>/dev/null || true
+  systemctl disable --quiet "$(unit_of "$role")"
   systemctl stop "$(unit_of "$role")"
   say "stopped $(unit_of "$role")"
 }
@@ -146,7 +142,7 @@ reset_words() {
   script=$(mktemp)
   find "$config_dir" /etc/bramble/k3s "$work_dir" -name '*token*' -type f -exec cat {} + 2>/dev/null |
     tr ':' '\n' | awk 'length($0) > 7 {gsub(/[][\\.*^$\/]/, "\\\\&"); print "s/" $0 "/[secret]/g"}' >"$script"
-  grep -E 'level=(error|fatal)|rror:|refused|token' "$work_dir/reset.log" | sed -f "$script" | tail -n 4
+  awk '/level=(error|fatal)|rror:|refused|token/' "$work_dir/reset.log" | sed -f "$script" | tail -n 4
   rm -f "$script"
 }
 
@@ -180,6 +176,7 @@ keep_old_state() {
   rm -rf "$old_dir"
   mkdir -p "$old_dir"
   [[ ! -d $data_dir/server/db/etcd ]] || cp "$how" "$data_dir/server/db/etcd" "$old_dir/"
+  # A blank host lacks some of them.
   { find "$config_dir" "$data_dir"/server/{tls,cred,token} -maxdepth 0 2>/dev/null || true; } |
     tar -cPf "$old_dir/files.tar" --files-from -
   rm -f "$work_dir/served"
@@ -204,8 +201,8 @@ reset() {
   fi
   # k3s refuses to reset while its configuration has a server to join, and once more after a reset.
   rm -f "$join_file" "$data_dir/server/db/reset-flag"
-  timeout 900 "$(program_here)" server --cluster-reset "${words[@]}" >"$work_dir/reset.log" 2>&1 </dev/null || true
   # Some releases end a reset that went well with an error's code.
+  timeout 900 "$(program_here)" server --cluster-reset "${words[@]}" >"$work_dir/reset.log" 2>&1 </dev/null || true
   if ! grep -q 'membership has been reset' "$work_dir/reset.log"; then
     reset_words >&2
     fail "k3s could not reset to ${option[name]}: $(reset_words | tail -n 1 | cut -c 1-300)"
@@ -224,7 +221,7 @@ undo() {
   local role
   ! done_for served || fail "the restored data is served here already: run the same command again"
   if kept_here; then
-    systemctl disable --now --quiet k3s.service 2>/dev/null || true
+    [[ $(role_here) != server ]] || systemctl disable --now --quiet k3s.service
     rm -rf "$config_dir" "$data_dir"/server/{db/etcd,db/reset-flag,tls,cred,token}
     [[ ! -d $old_dir/etcd ]] || cp -al "$old_dir/etcd" "$data_dir/server/db/"
     tar -xPf "$old_dir/files.tar"
@@ -280,12 +277,12 @@ start() {
     done_for reset || take_staged_tokens
     start_unit "$(unit_of "$role")"
   elif [[ -n ${option[version]:-} ]]; then
-    # A blank host has no id of its own yet; the copy brought one.
+    # A blank host has no id of its own yet; the copy brought one. Either file may be missing.
     cluster_id=$({ cat "$state_dir/cluster-id" "$work_dir"/incoming/*/cluster-id 2>/dev/null || true; } | awk 'NR == 1')
     # Its first start takes the staged token, and the data opens with that of the snapshot.
     [[ -f $staged ]] || cp /etc/bramble/k3s/server-token "$staged"
     cp "$config_dir/server-token" /etc/bramble/k3s/server-token
-    "$(dirname "$0")/k3s.sh" converge --role server --version "${option[version]}" --peers "" <<<"$cluster_id"
+    "$(dirname "$0")/k3s.sh" converge --role server --version "${option[version]}" --peers "" <<<"$cluster_id" || exit
   else
     say "blank: pulumi up makes this host a node again"
   fi

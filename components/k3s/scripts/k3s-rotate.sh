@@ -13,6 +13,7 @@
 source "$(dirname "$0")/lib.sh"
 source "$(dirname "$0")/etcd.sh"
 source "$(dirname "$0")/service.sh"
+source "$(dirname "$0")/snapshots.sh"
 source "$(dirname "$0")/touch.sh"
 source "$(dirname "$0")/authority.sh"
 
@@ -52,23 +53,24 @@ born_with() {
 secrets_status() { k3s secrets-encrypt status 2>/dev/null; }
 active_key() { secrets_status | awk '$1 == "*" {print $NF}'; }
 
-hashes_match() { secrets_status | grep -q 'All hashes match'; }
+hashes_match() { [[ $(secrets_status) == *'All hashes match'* ]]; }
 
 rotation_settled() {
-  secrets_status | grep -Eq '^Current Rotation Stage: (start|reencrypt_finished)$'
+  grep -Eq '^Current Rotation Stage: (start|reencrypt_finished)$' <<<"$(secrets_status)"
 }
 
 rotate_secrets_key() {
-  local before=$work_dir/secrets-key
+  local before=$work_dir/secrets-key key
+  key=$(active_key) || fail "k3s does not tell the key of Secrets: see 'sudo k3s secrets-encrypt status'"
   # Cut off between the rotation and its record: the key in use is another one already.
-  if [[ -f $before && $(active_key) != "$(cat "$before")" ]] && rotation_settled; then
+  if [[ -s $before && $key != "$(cat "$before")" ]] && rotation_settled; then
     rm -f "$before"
     return 0
   fi
   hashes_match ||
     fail "the servers do not agree on the key of Secrets: restart each of them once, one at a time, until 'sudo k3s secrets-encrypt status' says that all hashes match"
   rotation_settled || fail "an older rotation of the key of Secrets is not finished: see 'sudo k3s secrets-encrypt status'"
-  active_key | install_text "$before" 0600
+  install_text "$before" 0600 <<<"$key"
   k3s secrets-encrypt rotate-keys >/dev/null 2>"$work_dir/errors" ||
     fail "the key of Secrets was not rotated: $(tail -n 1 "$work_dir/errors")"
   await "$most_settling" "Secrets are not encrypted anew" secrets_status rotation_settled
@@ -76,8 +78,9 @@ rotate_secrets_key() {
 }
 
 begin() {
-  local item=$1 counter=$2 done_counter="" mark="" born
-  read -r done_counter mark < <(recorded "$item"; say "")
+  local item=$1 counter=$2 done_counter="" mark="" born row
+  row=$(recorded "$item")
+  read -r done_counter mark <<<"$row"
   born=$(born_with "$item")
   if [[ ${done_counter:-0} -ge $counter ]]; then
     say "$mark"
@@ -159,7 +162,7 @@ follow() {
   if [[ $item == certificates ]]; then
     systemctl stop "$unit"
     # k3s keeps the old ones beside the new, in tls-<time>.
-    k3s certificate rotate >/dev/null 2>&1 || say "note: k3s certificate rotate failed; k3s is started as it was"
+    k3s certificate rotate >/dev/null || say "note: k3s certificate rotate failed; k3s is started as it was"
   fi
   systemctl restart --no-block "$unit"
   unlock
@@ -170,9 +173,11 @@ follow() {
 }
 
 verify() {
+  local nodes
   [[ $1 != secrets-key ]] ||
     await "$most_settling" "the servers do not agree on the key of Secrets" secrets_status hashes_match
-  await_ready "$most_settling" "$(kubectl get nodes --output 'jsonpath={.items[*].metadata.name}')"
+  nodes=$(kubectl get nodes --output 'jsonpath={.items[*].metadata.name}')
+  await_ready "$most_settling" "$nodes"
   say "every node has followed the rotation of $1"
 }
 

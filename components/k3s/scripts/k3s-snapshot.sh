@@ -66,8 +66,8 @@ apply_schedule() {
 }
 
 remove_schedule() {
-  systemctl disable --now --quiet "$unit.timer" 2>/dev/null || true
-  systemctl stop "$unit.service" 2>/dev/null || true
+  [[ ! -e /etc/systemd/system/$unit.timer ]] || systemctl disable --now --quiet "$unit.timer"
+  [[ ! -e /etc/systemd/system/$unit.service ]] || systemctl stop "$unit.service"
   rm -f "/etc/systemd/system/$unit.service" "/etc/systemd/system/$unit.timer" "$metrics_dir/$unit.prom" "$status_file"
   rm -rf "$offhost_dir" "$state_dir/offhost"
   systemctl daemon-reload
@@ -175,7 +175,7 @@ export_snapshot() {
   offhost_unfinished=""
   note_status ok "$name" "$copy" "$size"
   write_metric "$taken" "$size"
-  # For `bramble cluster status`.
+  # For `bramble cluster status`; the copy is as good where the API is away.
   timeout 30 /usr/local/bin/k3s kubectl annotate node "$(uname -n)" --overwrite \
     "bramble.dev/verified-snapshot=$(date -u -d "@$taken" +%Y-%m-%dT%H:%M:%SZ)" >/dev/null 2>&1 || true
   say "copied $name to $(offhost_place) as $copy ($size bytes, read back)$renamed"

@@ -38,6 +38,7 @@ offhost_unfinished=""
 offhost_close() {
   [[ -z $offhost_unfinished ]] || $offhost_unfinished
   [[ -n $offhost_work ]] || return 0
+  # Its mount may have failed.
   if [[ -d $offhost_work/mounted ]]; then umount "$offhost_work/mounted" || umount -l "$offhost_work/mounted" || true; fi
   rm -rf --one-file-system "$offhost_work"
   offhost_work=""
@@ -66,11 +67,11 @@ s3() {
 # Runs sftp commands, one a line: an account that may do nothing else is enough.
 sftp_batch() {
   local said
-  said=$(printf '%s\n' "$@" | sftp -q -b - -P "${off[port]}" -i "$offhost_dir/ssh-key" -F /dev/null \
+  said=$(printf '%s\n' "$@" | sftp -b - -P "${off[port]}" -i "$offhost_dir/ssh-key" -F /dev/null \
     -o BatchMode=yes -o IdentitiesOnly=yes -o StrictHostKeyChecking=yes -o ConnectTimeout=20 \
     -o HostKeyAlgorithms="${off[hostKey]%% *}" -o GlobalKnownHostsFile=/dev/null \
     -o UserKnownHostsFile="$offhost_work/known_hosts" "${off[user]}@${off[host]}" 2>"$offhost_work/sftp-error") ||
-    fail "$(offhost_place): $(tail -n 1 "$offhost_work/sftp-error"): see host, hostKey, user and path under k3s.snapshots.offHost.ssh and the secret snapshotSshKey"
+    fail "$(offhost_place): $(tail -n 3 "$offhost_work/sftp-error" | tr -d '\r' | paste -sd ' '): see host, hostKey, user and path under k3s.snapshots.offHost.ssh and the secret snapshotSshKey"
   printf '%s\n' "$said" | sed '/^sftp> /d'
 }
 
@@ -91,7 +92,10 @@ offhost_put() {
 offhost_get() {
   case ${off[kind]} in
     s3) s3 copyto "s3:$1" "$2" ;;
-    nfs) cp "$offhost_work/mounted/$1" "$2" 2>/dev/null || fail "$(offhost_place) holds no $1" ;;
+    nfs)
+      [[ -e $offhost_work/mounted/$1 ]] || fail "$(offhost_place) holds no $1"
+      cp "$offhost_work/mounted/$1" "$2"
+      ;;
     ssh) sftp_batch "get \"${off[path]}/$1\" \"$2\"" >/dev/null ;;
   esac
 }

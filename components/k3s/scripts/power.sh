@@ -9,6 +9,7 @@
 #        power.sh uncordon              uncordons the nodes that Bramble has cordoned
 source "$(dirname "$0")/lib.sh"
 source "$(dirname "$0")/etcd.sh"
+source "$(dirname "$0")/snapshots.sh"
 source "$(dirname "$0")/touch.sh"
 source "$(dirname "$0")/stopping.sh"
 
@@ -22,12 +23,14 @@ unit_here() {
   done
 }
 
+forget_failure() { if systemctl is-failed --quiet "$1"; then systemctl reset-failed "$1"; fi; }
+
 stop() {
   local unit
   unit=$(unit_here)
   if [[ -n $unit ]]; then
     systemctl stop "$unit"
-    systemctl reset-failed "$unit" 2>/dev/null || true
+    forget_failure "$unit"
   fi
   end_containers "$pod_patience"
   release_virtual_ip "$1"
@@ -52,7 +55,7 @@ start() {
     return 0
   fi
   systemctl enable --quiet "$unit"
-  systemctl reset-failed "$unit" 2>/dev/null || true
+  forget_failure "$unit"
   systemctl start --no-block "$unit"
   say "starting $unit"
 }
@@ -69,7 +72,7 @@ await_nodes() {
   before=$(renewals) || fail "the API does not answer here: see 'sudo journalctl -u k3s'"
   while true; do
     missing=""
-    after=$(renewals 2>/dev/null || true)
+    after=$(renewals 2>/dev/null) || after=""
     for node in $nodes; do
       if ! grep -q "^$node " <<<"$after" || grep -qxF "$(grep "^$node " <<<"$after")" <<<"$before" ||
         [[ $(node_field "$node" '{.status.conditions[?(@.type=="Ready")].status}') != True ]]; then
@@ -86,17 +89,17 @@ await_nodes() {
 }
 
 uncordon() {
-  local node
-  for node in $(kubectl get nodes --output 'jsonpath={range .items[*]}{.metadata.name}{"\n"}{end}'); do
+  local node nodes
+  nodes=$(kubectl get nodes --output 'jsonpath={range .items[*]}{.metadata.name}{"\n"}{end}')
+  for node in $nodes; do
     end_maintenance "$node"
   done
 }
 
 main() {
   local verb=${1:-}
-  shift || true
   local -A option=()
-  read_options option "$@"
+  read_options option "${@:2}"
   case $verb in
     snapshot) save_snapshot ;;
     await) await_nodes "${option[nodes]}" ;;
@@ -111,8 +114,8 @@ main() {
       ;;
     halt) halt ;;
     off)
-      # Without the lock: a battery waits for no other run.
-      stop ""
+      # Without the lock: a battery waits for no other run, and for no step that fails.
+      stop "" || true
       systemctl poweroff
       ;;
     *) fail "unknown verb '$verb': use snapshot, stop, halt, off, start, await or uncordon" ;;

@@ -62,7 +62,7 @@ content_of() { if [[ $1 == *.zip ]]; then open_zip "$1"; else cat "$1"; fi; }
 
 # k3s keeps a cluster's certificates in etcd under /bootstrap/<beginning of the SHA-256 of its token>.
 # Keys of former tokens may still lie in the file: the one with the highest revision counts.
-# Usage: token_digest FILE
+# Prints nothing for a file without such a key. Usage: token_digest FILE
 token_digest() {
   { content_of "$1" | grep -zaoE '/bootstrap/[0-9a-f]{12}.{1,24}' || true; } | perl -0ne '
     my ($digest, $bytes) = m{^/bootstrap/(.{12})\x10[\x80-\xff]*[^\x80-\xff]\x18([\x80-\xff]*[^\x80-\xff])}s or next;

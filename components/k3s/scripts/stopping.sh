@@ -6,7 +6,8 @@ shim_pids() {
   pgrep --full '^[^ ]*containerd-shim[^ ]* .*-address /run/k3s/containerd' || [[ $? -eq 1 ]]
 }
 
-# Process ids in kubelet's control groups, shims or not; Podman's and Docker's are in others.
+# Process ids in kubelet's control groups, shims or not; Podman's and Docker's are in others. There may be
+# none, and any process may end between a look and its signal: no failure here or below means more.
 pod_pids() {
   grep -lE '^[0-9]+:[^:]*:/kubepods(\.slice)?(/|$)' /proc/[0-9]*/cgroup 2>/dev/null |
     cut -d / -f 3 || true

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Sourced: the one way in which a serving node is disturbed. Needs etcd.sh.
+# Sourced: the one way in which a serving node is disturbed. Needs etcd.sh, and snapshots.sh to save one.
 #
 # touch_begin waits for a node that reboots for its updates, asks whether the cluster can spare this server,
 # saves a snapshot, and moves its pods elsewhere; touch_end waits until the node is back and lets pods
@@ -117,7 +117,8 @@ save_snapshot() {
   local output
   output=$(timeout 120 /usr/local/bin/k3s etcd-snapshot save --name bramble-before-change 2>&1) ||
     fail "no snapshot could be saved before the change, so nothing was changed: $(grep -E 'level=(error|fatal)|[Ee]rror' <<<"$output" | tail -n 1)"
-  timeout 60 /usr/local/bin/k3s etcd-snapshot prune --name bramble-before-change --snapshot-retention 4 >/dev/null 2>&1 || true
+  # Not by k3s's `prune`: its flag for the count differs between releases, and clashes with config.yaml.
+  keep_newest bramble-before-change 4
 }
 
 # True when pods that leave a node could run on another.
@@ -161,6 +162,7 @@ end_maintenance() {
   local node=$1 noted
   # shellcheck disable=SC2317 # called by await
   maintained() { noted=$(node_field "$node" '{.metadata.annotations.bramble\.dev/maintenance}'); }
+  # The node may not exist yet, and a note that stays runs out.
   kubectl annotate node "$node" "$rebooting_since-" >/dev/null 2>&1 || true
   await "$touch_patience" "$node may still be cordoned" "unready $node" maintained
   [[ -n $noted ]] || return 0
@@ -174,7 +176,7 @@ now() { date -u +%Y-%m-%dT%H:%M:%S.%6NZ; }
 # Usage: is_back NODE SINCE
 is_back() {
   local renewed
-  renewed=$(kubectl get lease --namespace kube-node-lease "$1" --ignore-not-found --output 'jsonpath={.spec.renewTime}' 2>/dev/null || true)
+  renewed=$(kubectl get lease --namespace kube-node-lease "$1" --ignore-not-found --output 'jsonpath={.spec.renewTime}' 2>/dev/null) || return 1
   [[ $renewed > $2 && -z $(unready "$1") ]]
 }
 

@@ -5,13 +5,17 @@
 # Usage: updates.sh run --hours 'HOUR,HOUR' --zone ZONE --drain-timeout SECONDS
 source "$(dirname "$0")/lib.sh"
 source "$(dirname "$0")/etcd.sh"
+source "$(dirname "$0")/snapshots.sh"
 source "$(dirname "$0")/touch.sh"
 
 readonly reboot_note=bramble.dev/reboot
 readonly rebooting=$state_dir/rebooting
 readonly refused=/run/bramble/reboot-refused
 
-is_due() { [[ -e /run/reboot-required ]] && ! systemctl is-active --quiet apt-daily-upgrade.service; }
+# A oneshot unit is never `active`: while it runs, it is `activating`.
+no_upgrade_runs() { [[ $(systemctl show --property ActiveState --value apt-daily-upgrade.service) == @(inactive|failed) ]]; }
+
+is_due() { [[ -e /run/reboot-required ]] && no_upgrade_runs; }
 
 in_window() { [[ ",${option[hours]}," == *",$(TZ=${option[zone]} date +%-H),"* ]]; }
 
@@ -19,36 +23,39 @@ note() { kubectl annotate node "$1" --overwrite "$reboot_note=$2" >/dev/null; }
 
 # What was refused is not tried again before the next night: each try moves pods.
 try() {
-  ("$@") && return 0
+  mkdir -p "$(dirname "$refused")"
   say "$*" >"$refused"
-  exit 1
+  "$@"
+  rm "$refused"
 }
 
 reboot() {
-  say "rebooting for updates: $(sort -u /run/reboot-required.pkgs 2>/dev/null | tr '\n' ' ' || true)"
-  "$(dirname "$0")/power.sh" stop
+  # One may have begun while the node was drained.
+  await "$reboot_seconds" "updates are being installed" "say see apt-daily-upgrade.service" no_upgrade_runs
+  say "rebooting for updates: $(sort -u /run/reboot-required.pkgs 2>/dev/null | tr '\n' ' ')"
+  "$(dirname "$0")/power.sh" stop || exit
   systemctl reboot
 }
 
 # One host that does not come back is enough.
 may_begin() {
   local nodes
-  nodes=$(kubectl get nodes --output 'jsonpath={.items[*].metadata.name}')
+  nodes=$(kubectl get nodes --output 'jsonpath={.items[*].metadata.name}') || return 1
   # shellcheck disable=SC2086 # one word for each node
   in_window && all_ready $nodes && [[ -z $(find "$refused" -mmin -720 2>/dev/null) ]]
 }
 
-# Other nodes that reboot, or that `pulumi up` changes.
+# Other nodes that reboot, or that `pulumi up` changes; `unknown` where the API does not tell.
 others_at_work() {
-  rebooting_others "$1"
+  rebooting_others "$1" || say unknown
   kubectl get nodes --output 'jsonpath={range .items[*]}{.metadata.name} {.metadata.annotations.bramble\.dev/maintenance}{"\n"}{end}' |
-    awk -v own="$1" '$1 != own && $2 != "" {print $1}'
+    awk -v own="$1" '$1 != own && $2 != "" {print $1}' || say unknown
 }
 
 # Takes the turn of a node. Of two that try at once each sees the other's note, and gives its own back.
 has_turn() {
   [[ -z $(others_at_work "$1") ]] || return 1
-  kubectl annotate node "$1" --overwrite "$rebooting_since=$(date +%s)" >/dev/null
+  kubectl annotate node "$1" --overwrite "$rebooting_since=$(date +%s)" >/dev/null || return 1
   [[ -n $(others_at_work "$1") ]] || return 0
   kubectl annotate node "$1" "$rebooting_since-" >/dev/null
   return 1
@@ -73,7 +80,7 @@ help_agent() {
 run_server() {
   local node state
   if [[ -e $rebooting ]]; then
-    "$(dirname "$0")/k3s.sh" touch-end
+    "$(dirname "$0")/k3s.sh" touch-end || exit
     rm -f "$rebooting"
   fi
   while read -r node state; do
