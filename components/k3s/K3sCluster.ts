@@ -68,10 +68,17 @@ export class K3sCluster extends pulumi.ComponentResource {
     );
     const forgotten = gone.map((node) => node.forgotten);
     const nodes: K3sNode[] = [];
+    // Once one server has changed the token, no other starts with the old one: all must have the new
+    // one at hand. A promise, because the later nodes are made after the first.
+    const tokens = Promise.resolve().then(() =>
+      rotation.serverToken > 1
+        ? nodes.slice(0, servers.length).flatMap(({ staged }) => staged)
+        : [],
+    );
     for (const host of hosts) {
       const before = nodes.at(-1);
       const turn = before === undefined ? [permit, ...forgotten] : [before.last];
-      nodes.push(this.node(host, shared, turn));
+      nodes.push(this.node(host, shared, turn, tokens));
     }
 
     const whole = remoteScript(
@@ -117,7 +124,12 @@ export class K3sCluster extends pulumi.ComponentResource {
     this.registerOutputs({});
   }
 
-  private node(host: PreparedHost, shared: K3sShared, turn: readonly pulumi.Resource[]): K3sNode {
+  private node(
+    host: PreparedHost,
+    shared: K3sShared,
+    turn: readonly pulumi.Resource[],
+    stagedElsewhere: Promise<pulumi.Resource[]>,
+  ): K3sNode {
     const { virtualIp, virtualIpInterface } = shared.k3s;
     const binary = new K3sBinary(
       `${host.name}-k3s-release`,
@@ -134,6 +146,7 @@ export class K3sCluster extends pulumi.ComponentResource {
             : renderKubeVip({ address: virtualIp, networkInterface: virtualIpInterface }),
         binary: binary.staged,
         turn,
+        stagedElsewhere,
       },
       { parent: this },
     );

@@ -42,6 +42,8 @@ interface K3sNodeArgs {
    * Dependencies that must be ready before this node is disturbed: the previous node in the chain.
    */
   readonly turn: readonly pulumi.Resource[];
+  /** Files of other nodes that must be staged before k3s changes here. */
+  readonly stagedElsewhere: Promise<pulumi.Resource[]>;
 }
 
 /**
@@ -79,6 +81,8 @@ export class K3sNode extends pulumi.ComponentResource {
   readonly serving: remote.Command;
   /** The last resource of this node, on which the next node in the chain depends. */
   readonly last: pulumi.Resource;
+  /** Ready when the node's files are staged, which does not wait for its turn. */
+  readonly staged: readonly pulumi.Resource[];
 
   private readonly settings: K3sNodeSettings;
   /** Server through which this node is removed from the cluster. Unset for a single server. */
@@ -130,6 +134,9 @@ export class K3sNode extends pulumi.ComponentResource {
       { parent: this, dependsOn: [back, ...turn] },
     );
     const member = this.membership(host, identity.anchor, teardown);
+    this.staged = this.stage(staged, host, prepared);
+    const needs = [member, ...room, ...this.staged, ...prepared];
+    const dependsOn = args.stagedElsewhere.then((files) => [...needs, ...files]);
     this.serving = remoteScript(
       `${host.name}-k3s`,
       {
@@ -151,10 +158,7 @@ export class K3sNode extends pulumi.ComponentResource {
         stdin: pulumi.interpolate`${identity.clusterId}\n${teardown.stdout}`,
         revision,
       },
-      {
-        parent: this,
-        dependsOn: [member, ...room, ...this.stage(staged, host, prepared), ...prepared],
-      },
+      { parent: this, dependsOn },
     );
     this.last = this.aboutAgent("home", args, [this.serving], teardown.stdout)[0] ?? this.serving;
     this.registerOutputs({});

@@ -35,6 +35,13 @@ describe("rotation", () => {
     assert.equal(find(tokens, "agent-token").inputs["keepers"], undefined);
   });
 
+  it("stages a new server token on every server before the first one changes it", () => {
+    for (const name of ["pi-2-server-token", "pi-3-server-token"]) {
+      assert.ok(needsOf(tokens, "pi-1-k3s").has(name), name);
+      assert.ok(!needsOf(plain, "pi-1-k3s").has(name), name);
+    }
+  });
+
   it("begins each rotation once, on the first server, when the cluster is whole", () => {
     for (const item of ["certificates-2", "certificate-authority-3", "secrets-key-2"]) {
       const needs = needsOf(rest, `rotation-${item}`);

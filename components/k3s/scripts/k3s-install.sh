@@ -37,7 +37,7 @@ bring() {
     cp "${option[directory]}/$1" "$2"
   else
     curl --fail --silent --show-error --location --retry 5 --retry-delay 2 --retry-connrefused \
-      --connect-timeout 20 --output "$2" "${3:-${option[url]}/${option[version]/+/%2B}}/$1"
+      --connect-timeout 20 --speed-time 60 --speed-limit 1 --output "$2" "${3:-${option[url]}/${option[version]/+/%2B}}/$1"
   fi
 }
 
@@ -182,17 +182,37 @@ stage_cosign() {
   fi
 }
 
+# See recover_tokens in tokens.sh. Every server needs it before the first one changes a token, so it cannot
+# wait for this host's turn; and it is no part of the unit, whose change would restart k3s.
+stage_token_recovery() {
+  local before=$changes
+  install_text /etc/systemd/system/k3s.service.d/bramble-tokens.conf 0644 <<'UNIT'
+[Service]
+ExecStopPost=-/usr/local/lib/bramble/k3s.sh ended
+UNIT
+  [[ $mode == check || $changes -eq $before ]] || systemctl daemon-reload
+}
+
+# Not the host's lock: other scripts run beside this one, and would give up during a slow download.
+lock_staging() {
+  [[ $mode == converge ]] || return 0
+  mkdir -p /run/bramble
+  exec 8>/run/bramble/staging.lock
+  flock 8
+}
+
 main() {
   set_mode "$1"
   local -A option=()
   read_options option "${@:2}"
-  lock
+  lock_staging
   local arch sums_read=""
   arch=$(machine_arch)
   # Images first: a tarball that is refused leaves everything as it was.
   stage_images "$arch"
   stage_binary "$arch"
   stage_cosign "$arch"
+  stage_token_recovery
   finish
 }
 

@@ -9,11 +9,13 @@
 #                             is about to begin a cluster, else `fresh`
 #        k3s.sh touch-begin --drain-timeout SECONDS
 #                             before a reboot: refuses when quorum would be lost, saves a snapshot, drains
+#        k3s.sh ended         run by systemd whenever a server's k3s has ended; see recover_tokens
 #        k3s.sh touch-end     after it: waits until what is enabled here serves, and uncordons
 source "$(dirname "$0")/lib.sh"
 source "$(dirname "$0")/etcd.sh"
 source "$(dirname "$0")/service.sh"
 source "$(dirname "$0")/installed.sh"
+source "$(dirname "$0")/snapshots.sh"
 source "$(dirname "$0")/touch.sh"
 source "$(dirname "$0")/tokens.sh"
 source "$(dirname "$0")/stopping.sh"
@@ -31,8 +33,8 @@ readonly removed_dir=$state_dir/removed-manifests
 has_etcd_data() { [[ -d $data_dir/server/db/etcd/member ]]; }
 
 # A server that answers tells that a cluster exists, whatever its health.
-answers() { [[ $(curl --silent --insecure --max-time 5 "https://$1:6443/ping" || true) == pong ]] ||
-  curl --silent --insecure --max-time 5 --fail --output /dev/null "https://$1:6443/cacerts"; }
+answers() { [[ $(ask --insecure --max-time 5 "https://$1:6443/ping") == pong ]] ||
+  ask --insecure --max-time 5 --fail --output /dev/null "https://$1:6443/cacerts"; }
 
 first_answering() {
   local peer
@@ -50,7 +52,7 @@ join_config() {
   local role=$1 peers=$2 peer
   if [[ $role == server ]] && has_etcd_data; then
     refresh_join "$peers" >&2
-    cat "$config_dir/config.yaml.d/10-join.yaml" 2>/dev/null || true
+    [[ ! -f $joined_file ]] || cat "$joined_file"
     return
   fi
   peer=$(first_answering "$peers")
@@ -68,7 +70,8 @@ join_config() {
 # A node that joined through a server that has left since would not find its cluster after a restart.
 refresh_join() {
   local peers=$1 file=$config_dir/config.yaml.d/10-join.yaml joined peer
-  joined=$(sed -n 's#^server: "https://\(.*\):6443"$#\1#p' "$file" 2>/dev/null || true)
+  [[ -f $file ]] || return 0
+  joined=$(sed -n 's#^server: "https://\(.*\):6443"$#\1#p' "$file")
   [[ -n $joined && " $peers " != *" $joined "* ]] || return 0
   peer=$(first_answering "$peers")
   [[ -n $peer ]] || return 0
@@ -81,7 +84,7 @@ wanted_digest() {
     say "$1"
     unit_text "$1"
     cat "$state_dir/k3s/k3s-$2.sha256" 2>/dev/null || say none
-    { find "$wanted_dir" -type f 2>/dev/null || true; } | sort | while read -r file; do
+    { [[ ! -d $wanted_dir ]] || find "$wanted_dir" -type f; } | sort | while read -r file; do
       say "$file"
       cat "$file"
     done
@@ -118,6 +121,7 @@ delete_removed() {
       change "delete the objects of $file" || continue
       kubectl delete --filename "$file" --ignore-not-found --cascade=foreground --timeout=120s >/dev/null ||
         fail "objects of $file are left in the cluster: see why with 'sudo k3s kubectl delete --filename $file', and run again"
+      # Only k3s's record of the file, which counts for nothing without it.
       kubectl delete addons.k3s.cattle.io --namespace kube-system "$(basename "$file" .yaml)" >/dev/null 2>&1 || true
       lease=$(variable_in "$file" vip_leasename)
       [[ -z $lease ]] || kubectl delete lease --namespace kube-system "$lease" --ignore-not-found >/dev/null
@@ -153,15 +157,26 @@ install_wanted() {
 remove_other_backend() {
   local link=flannel-wg
   if grep -q 'flannel-backend: wireguard' "$config_dir/config.yaml"; then link=flannel.1; fi
-  ip link delete "$link" 2>/dev/null || true
+  if ip link show "$link" >/dev/null 2>&1; then ip link delete "$link"; fi
 }
 
 # Whether an earlier run has restarted k3s with this digest and still waits for it, or was killed while it
 # waited. Usage: is_restarted DIGEST UNIT
 is_restarted() {
   local digest="" pid=none
-  read -r digest pid 2>/dev/null <"$started_file" || true
+  read -r digest pid 2>/dev/null <"$started_file" || return 1
   [[ $digest == "$1" ]] && { [[ -e /proc/$pid ]] || systemctl is-active --quiet "$2"; }
+}
+
+# Nodes and Services keep the addresses that they have: with other ranges k3s or its network does not start.
+# Usage: refuse_other_range KEY SETTING DEFAULT
+refuse_other_range() {
+  local installed wanted
+  has_etcd_data && [[ -f $config_dir/config.yaml ]] || return 0
+  installed=$(sed -n "s/^$1: //p" "$config_dir/config.yaml")
+  wanted=$(sed -n "s/^$1: //p" "$wanted_dir/config.yaml")
+  [[ ${installed:=$3} == "${wanted:=$3}" ]] ||
+    fail "$2: the cluster has $installed, and $wanted needs a new cluster: set it back, or rebuild (docs/runbooks/rebuild.md)"
 }
 
 converge() {
@@ -180,8 +195,11 @@ converge() {
     note_applied "$digest"
     return
   fi
+  refuse_other_range cluster-cidr k3s.clusterCidr 10.42.0.0/16
+  refuse_other_range service-cidr k3s.serviceCidr 10.43.0.0/16
   join=$(join_config "$role" "${option[peers]:-}")
   refuse_version_jump "$(installed_version)" "$version"
+  [[ $role == agent ]] || await_present_tokens "${option[peers]:-}"
   local was_active=no
   if [[ $role == server ]] && systemctl is-active --quiet "$unit"; then
     was_active=yes
@@ -267,6 +285,7 @@ main() {
   case $verb in
     touch-begin) touch_begin "${option[drain-timeout]:-0}" ;;
     touch-end) await_enabled ;;
+    ended) [[ $SERVICE_RESULT == success ]] || recover_tokens ;;
     standing) standing ;;
     permit-initialise)
       lock

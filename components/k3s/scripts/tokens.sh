@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Sourced. Needs service.sh and touch.sh, and a touch_begin before. Before a server is restarted with other tokens than it runs with,
+# Sourced. Needs etcd.sh, service.sh and touch.sh. Before a server is restarted with other tokens than it runs with,
 # the cluster has to learn them: the datastore is encrypted with the servers' token and holds the
 # passwords of both. Of all servers only the first to be restarted does it.
 
@@ -8,24 +8,22 @@ readonly tokens_wanted=/etc/bramble/k3s
 readonly tokens_k3s=/var/lib/rancher/k3s/server
 readonly tokens_passwords=$tokens_k3s/cred/passwd
 readonly tokens_dir=/var/lib/bramble/rotation
+# The passwords from before a change; there until k3s has confirmed it.
+readonly tokens_unconfirmed=$tokens_dir/passwd
 readonly tokens_kept=/var/lib/bramble/kept/tokens
 
 # Calls k3s's supervisor as a server does. The token stays out of every process's arguments.
-# Usage: call_supervisor METHOD ADDRESS PATH TOKEN BODY OUTPUT   prints the HTTP status
+# Usage: call_supervisor METHOD ADDRESS PATH TOKEN BODY OUTPUT   prints the HTTP status, 000 without an answer
 call_supervisor() {
   {
     printf 'request = "%s"\nurl = "https://%s:6443/v1-k3s/%s"\n' "$1" "$2" "$3"
     printf 'user = "server:%s"\n' "$4"
     [[ -z $5 ]] || printf 'data = "%s"\n' "${5//\"/\\\"}"
-  } | curl --silent --config - --cacert "$tokens_k3s/tls/server-ca.crt" --max-time 60 \
+  } | ask --config - --cacert "$tokens_k3s/tls/server-ca.crt" --max-time 60 \
     --output "$6" --write-out '%{http_code}' || true
 }
 
-token_of() {
-  local token=""
-  [[ -f $1 ]] && read -r token <"$1"
-  printf '%s' "$token"
-}
+token_of() { [[ ! -f $1 ]] || awk 'NR == 1 {printf "%s", $1}' "$1"; }
 
 # A server that was restarted with the new token takes it: then the cluster knows it.
 known_to_a_peer() {
@@ -37,10 +35,6 @@ known_to_a_peer() {
 }
 
 digest_of_text() { printf '%s' "$1" | sha256sum | cut -d ' ' -f 1; }
-
-this_boot_said() {
-  journalctl --unit k3s.service --boot --lines 400 --no-pager --output cat 2>/dev/null | grep -q "$1"
-}
 
 # The passwords that the cluster's datastore holds, as it decrypts them for a server that joins.
 stored_passwords() {
@@ -62,6 +56,7 @@ write_passwords() {
     esac
     printf '%s,%s,%s\n' "$password" "$user" "$rest"
   done <"$tokens_passwords" >"$temporary"
+  sync "$temporary"
   mv -f "$temporary" "$tokens_passwords"
 }
 
@@ -91,58 +86,74 @@ tokens_refused() {
   fail "the tokens were not changed and nothing was restarted: $1"
 }
 
-# An earlier run was cut off: k3s refuses a list of passwords that is newer than the cluster's.
-mend_passwords() {
-  [[ -f $tokens_dir/passwd ]] || return 0
-  if [[ $1 == serving ]] || this_boot_said 'newer than datastore'; then
-    cp -p "$tokens_dir/passwd" "$tokens_passwords"
+# After a power cut during a rotation, k3s may refuse to start with what is on this disk. Each server has to
+# get over that by itself: a run turns to one server at a time, and that one has no quorum without the others.
+# Only k3s can tell which token its copy of the datastore has. systemd starts it again after this.
+recover_tokens() {
+  local said old
+  journalctl --sync
+  said=$(journalctl "_SYSTEMD_INVOCATION_ID=$INVOCATION_ID" --lines 200 --no-pager --output cat)
+  if [[ $said == *cred/passwd*'newer than datastore'* ]]; then
+    say "removing $tokens_passwords, which k3s makes anew"
+    rm -f "$tokens_passwords"
+  elif [[ $said == *'encrypted with different token'* && -s $tokens_wanted/server-token ]]; then
+    old=$(token_of "$tokens_installed/server-token")
+    [[ $old != "$(token_of "$tokens_wanted/server-token")" ]] || return 0
+    keep_old_token "$old"
+    install_file "$tokens_wanted/server-token" "$tokens_installed/server-token" 0600
   fi
 }
 
-# Usage: follow_tokens 'PEER PEER'
+tokens_changing() {
+  local name
+  [[ -d $tokens_k3s/db/etcd/member && -f $tokens_installed/server-token ]] || return 1
+  for name in server-token agent-token; do
+    [[ $(token_of "$tokens_installed/$name") == "$(token_of "$tokens_wanted/$name")" ]] || return 0
+  done
+  [[ -e $tokens_unconfirmed ]]
+}
+
+# Only a k3s that serves can change the cluster's tokens. Usage: await_present_tokens 'PEER PEER'
+await_present_tokens() {
+  local new
+  tokens_changing && ! systemctl is-active --quiet k3s.service || return 0
+  new=$(token_of "$tokens_wanted/server-token")
+  if [[ $new != "$(token_of "$tokens_installed/server-token")" ]] && known_to_a_peer "$1" "$new"; then return 0; fi
+  systemctl start --no-block k3s.service
+  unlock
+  await_service k3s.service
+  lock
+}
+
+# After a touch_begin. Usage: follow_tokens 'PEER PEER'
 follow_tokens() {
-  local old new old_agent new_agent saved status body
-  [[ -d $tokens_k3s/db/etcd/member && -f $tokens_installed/server-token ]] || return 0
+  local old new new_agent saved status
+  tokens_changing || return 0
   old=$(token_of "$tokens_installed/server-token")
   new=$(token_of "$tokens_wanted/server-token")
-  old_agent=$(token_of "$tokens_installed/agent-token")
   new_agent=$(token_of "$tokens_wanted/agent-token")
-  [[ $old != "$new" || $old_agent != "$new_agent" ]] || return 0
   if [[ $old != "$new" ]]; then
     keep_old_token "$old"
     known_to_a_peer "$1" "$new" && return 0
     [[ $(cat "$tokens_dir/server-token" 2>/dev/null) != "$(digest_of_text "$new")" ]] || return 0
   fi
-  mkdir -p "$tokens_dir"
-  if [[ $(call_supervisor GET 127.0.0.1 server-bootstrap "$old" "" /dev/null) != 200 ]]; then
-    # Cut off between the datastore's new token and this server's restart.
-    this_boot_said 'encrypted with different token' && return 0
-    if [[ -f $tokens_dir/passwd ]] && this_boot_said 'newer than datastore'; then
-      mend_passwords stopped
-      rm -f "$tokens_dir/passwd"
-      systemctl restart --no-block k3s.service
-      await_service k3s.service
-    else
-      tokens_refused "k3s on this server does not take its present token; bring it to health with the old tokens first"
-    fi
-  fi
-  saved=$old_agent
-  if [[ $old_agent != "$new_agent" ]]; then
+  [[ $(call_supervisor GET 127.0.0.1 server-bootstrap "$old" "" /dev/null) == 200 ]] ||
+    tokens_refused "k3s on this server does not take its present token; see 'sudo journalctl -u k3s'"
+  if [[ $old == "$new" && ! -e $tokens_unconfirmed ]]; then
     saved=$(stored_passwords "$old" | sed -n 's/,node,.*//p')
-    [[ $old != "$new" || $saved != "$new_agent" ]] || return 0
+    [[ $saved != "$new_agent" ]] || return 0
   fi
   change "make the cluster know its new tokens" || return 0
-  mend_passwords serving
-  cp -p "$tokens_passwords" "$tokens_dir/passwd"
+  mkdir -p "$tokens_dir"
+  [[ -e $tokens_unconfirmed ]] || cp -p "$tokens_passwords" "$tokens_unconfirmed"
+  sync -f "$tokens_dir"
   write_passwords "$old" "$new_agent"
-  body="{\"newToken\":\"$new\"}"
-  status=$(call_supervisor PUT 127.0.0.1 token "$old" "$body" /dev/null)
+  status=$(call_supervisor PUT 127.0.0.1 token "$old" "{\"newToken\":\"$new\"}" /dev/null)
   if [[ $status != 200 ]]; then
-    mend_passwords serving
-    rm -f "$tokens_dir/passwd"
+    mv -f "$tokens_unconfirmed" "$tokens_passwords"
     tokens_refused "k3s answered $status; see 'sudo journalctl -u k3s' on this server (releases before v1.28 cannot replace a token)"
   fi
   digest_of_text "$new" | install_text "$tokens_dir/server-token" 0600
-  rm -f "$tokens_dir/passwd"
+  rm "$tokens_unconfirmed"
   [[ $old == "$new" ]] || new_server_token=yes
 }

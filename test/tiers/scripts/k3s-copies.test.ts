@@ -1,0 +1,85 @@
+import assert from "node:assert/strict";
+import { succeeded } from "../support/finish";
+import { type Host, onHost } from "./host";
+import { dataFolder, k3sAnswers, startServer } from "./k3s";
+
+const settings = "/etc/bramble/snapshots";
+
+const store = "/var/lib/bramble-copies/store";
+
+/** A server that keeps its copies on itself, through Debian's sshd. */
+function keeper(host: Host): void {
+  startServer(host);
+  host.sh(`mkdir -p ${settings} /run/sshd
+    for key in ${settings}/ssh-key /root/recovery /run/host-key; do
+      ssh-keygen -qt ed25519 -N '' -C '' -f $key
+    done
+    cp /root/recovery.pub ${settings}/recipient
+    /usr/sbin/sshd -h /run/host-key -o ListenAddress=127.0.0.1
+    printf '%s\\n' cluster=home retention=2 kind=ssh host=127.0.0.1 port=22 user=bramble-copies \\
+      path=${store} "hostKey=$(cat /run/host-key.pub)" >${settings}/destination`);
+  succeeded(host.script("copies.sh", ["converge"], host.read(`${settings}/ssh-key.pub`).trim()));
+}
+
+describe("copies.sh, k3s-snapshot.sh, offhost.sh and k3s-restore.sh", () => {
+  it(
+    "copies a snapshot, fetches it with the recovery key, and tells why a reset to it fails",
+    onHost((host) => {
+      keeper(host);
+      succeeded(host.script("k3s-snapshot.sh", ["export"]));
+      const name = host.sh(`ls ${store}`).trim();
+      const restore = (verb: string, copy: string) =>
+        host.script(
+          "k3s-restore.sh",
+          [verb, "--name", copy, "--from", "off-host", "--id", "1"],
+          host.read("/root/recovery"),
+        );
+      assert.equal(restore("fetch", "missing").code, 1);
+      assert.equal(
+        host.try("grep -rls 'PRIVATE KEY' /run /tmp /var/lib/bramble").stdout,
+        "/run/host-key\n",
+      );
+      succeeded(restore("fetch", name));
+      host.sh(
+        `cmp ${dataFolder}/server/db/snapshots/* /var/lib/bramble/restore/incoming/*/bramble-*`,
+      );
+
+      succeeded(restore("stop", name));
+      k3sAnswers(host, '"server --cluster-reset"*) echo Killed; exit 137 ;;');
+      assert.match(restore("reset", name).stderr, /k3s could not reset to home\.etcd/);
+    }),
+  );
+
+  it(
+    "says that the keeper refuses its key; a keeper that is removed keeps the copies",
+    onHost((host) => {
+      keeper(host);
+      succeeded(host.script("k3s-snapshot.sh", ["export"]));
+      succeeded(host.script("copies.sh", ["remove"]));
+      assert.equal(host.try("id bramble-copies").code, 1);
+      assert.match(host.sh(`ls ${store}`), /\.age\n$/);
+      const { code, stderr } = host.script("k3s-snapshot.sh", ["export"]);
+      assert.equal(code, 1);
+      assert.match(stderr, /^bramble: pi-1: .*Permission denied/m);
+    }),
+  );
+});
+
+describe("found-volumes.sh", () => {
+  it(
+    "lists the folders with data, and puts aside those that the cluster does not use",
+    onHost((host) => {
+      const folder = (name: string) => `${dataFolder}/storage/pvc-${name}`;
+      host.write(`${folder("1_apps_notes")}/data`, "new");
+      host.write(`${folder("2_apps_notes")}/data`, "old");
+      host.sh(`mkdir ${folder("3_apps_empty")}`);
+      const list = () =>
+        succeeded(host.script("found-volumes.sh", ["list", "--namespaces", "apps"]));
+      assert.deepEqual(list().match(/pvc-.*/g), ["pvc-1_apps_notes", "pvc-2_apps_notes"]);
+      const input = `${list()}used pi-1 ${folder("1_apps_notes")}`;
+      succeeded(host.script("found-volumes.sh", ["retire"], input));
+      assert.deepEqual(list().match(/pvc-.*/g), ["pvc-1_apps_notes"]);
+      assert.equal(host.sh(`cat ${folder("2_apps_notes")}.unused-*/data`), "old");
+    }),
+  );
+});

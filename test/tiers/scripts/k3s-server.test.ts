@@ -1,0 +1,146 @@
+import assert from "node:assert/strict";
+import { succeeded } from "../support/finish";
+import { type Host, onHost } from "./host";
+import { dataFolder, k3sAnswers, server, startServer } from "./k3s";
+
+const restarts = (host: Host) => host.calls().filter((call) => /restart.* k3s/.test(call)).length;
+
+describe("k3s.sh, service.sh, installed.sh, etcd.sh and touch.sh", () => {
+  it(
+    "starts a server once, and reaches its etcd past a proxy",
+    onHost((host) => {
+      const proxy = "http_proxy=http://127.0.0.1:9 https_proxy=http://127.0.0.1:9 timeout 30";
+      startServer(host, proxy);
+      assert.equal(restarts(host), 1);
+      assert.equal(
+        host.read("/etc/rancher/k3s/config.yaml.d/10-join.yaml"),
+        "cluster-init: true\n",
+      );
+      assert.equal(succeeded(server(host, "converge", proxy)), "unchanged\n");
+      assert.equal(restarts(host), 0);
+      host.sh("echo debug: true >>/etc/rancher/k3s/config.yaml");
+      assert.equal(server(host, "check").code, 10);
+    }),
+  );
+
+  it(
+    "saves a snapshot before a change, and keeps the newest four of those",
+    onHost((host) => {
+      startServer(host);
+      const folder = `${dataFolder}/server/db/snapshots`;
+      host.sh(`mkdir ${folder}; cd ${folder}; touch -d 2020-01-01 etcd-snapshot-pi-1-1
+        for day in 1 2 3 4 5; do touch -d 2021-01-0$day bramble-before-change-pi-1-$day.zip; done
+        echo debug: true >>/etc/bramble/k3s/config.yaml`);
+      succeeded(server(host));
+      assert.match(
+        host.sh(`ls -t ${folder} | xargs`),
+        /^bramble-before-change-pi-1-\d{19} \S+5.zip \S+4.zip \S+3.zip etcd-snapshot-pi-1-1\n$/,
+      );
+    }),
+  );
+
+  it(
+    "refuses other ranges of addresses before it changes anything, and accepts the old ones again",
+    onHost((host) => {
+      startServer(host);
+      host.calls();
+      for (const [key, refusal] of [
+        ["cluster-cidr", "k3s.clusterCidr: the cluster has 10.42.0.0/16, and 10.52.0.0/16 needs"],
+        ["service-cidr", "k3s.serviceCidr: the cluster has 10.43.0.0/16, and 10.52.0.0/16 needs"],
+      ] as const) {
+        host.write("/etc/bramble/k3s/config.yaml", `${key}: 10.52.0.0/16\n`);
+        const { code, stderr } = server(host);
+        assert.equal(code, 1);
+        assert.ok(stderr.includes(refusal), stderr);
+      }
+      assert.equal(restarts(host), 0);
+      assert.equal(host.read("/etc/rancher/k3s/config.yaml"), "node-name: pi-1\n");
+      host.write("/etc/bramble/k3s/config.yaml", "cluster-cidr: 10.42.0.0/16\n");
+      succeeded(server(host));
+    }),
+  );
+});
+
+describe("tokens.sh", () => {
+  const passwords = `${dataFolder}/server/cred/passwd`;
+
+  it(
+    "takes the staged token, or drops the passwords, only when k3s has ended for that reason",
+    onHost((host) => {
+      host.write("/etc/rancher/k3s/server-token", "old-server-token");
+      host.write("/etc/bramble/k3s/server-token", "new-server-token");
+      host.write(passwords, "rows");
+      const after = (words: string) => {
+        host.standIn("journalctl", `echo 'level=fatal msg="${words}"'`);
+        const ended =
+          "SERVICE_RESULT=exit-code INVOCATION_ID=1 /usr/local/lib/bramble/k3s.sh ended";
+        assert.doesNotMatch(host.sh(`${ended} 2>&1`), /(old|new)-server-token/);
+        return [host.read("/etc/rancher/k3s/server-token"), host.exists(passwords)];
+      };
+      assert.deepEqual(after("no space left on device"), ["old-server-token", true]);
+      assert.deepEqual(after("bootstrap data already found and encrypted with different token"), [
+        "new-server-token",
+        true,
+      ]);
+      assert.deepEqual(
+        after(`${passwords} newer than datastore and could cause a cluster outage`),
+        ["new-server-token", false],
+      );
+      assert.equal(
+        host.sh(`openssl enc -d -aes-256-cbc -pbkdf2 -iter 200000 -a -pass pass:new-server-token \\
+          -in /var/lib/bramble/kept/tokens/*`),
+        "old-server-token\n",
+      );
+    }),
+  );
+});
+
+describe("k3s-rotate.sh and authority.sh", () => {
+  const begin = (host: Host, item: string) =>
+    host.script("k3s-rotate.sh", ["begin", "--item", item, "--counter", "2"]);
+
+  it(
+    "makes authorities that the old ones vouch for, and leaves no key of them behind",
+    onHost((host) => {
+      startServer(host);
+      host.sh(`mkdir -p ${dataFolder}/server/tls/etcd; cd ${dataFolder}/server/tls; touch service.key
+        for kind in client server request-header etcd/peer etcd/server; do
+          openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=old \\
+            -keyout $kind-ca.key -out $kind-ca.crt
+        done`);
+      k3sAnswers(host, '"certificate rotate-ca"*) cp "$4/tls/server-ca.crt" /run/new; exit ;;');
+      const mark = succeeded(begin(host, "certificate-authority"));
+      assert.ok(host.sh("openssl x509 -noout -fingerprint -sha256 -in /run/new").endsWith(mark));
+      host.sh(`openssl storeutl -certs /run/new | awk '/BEGIN/ {n++} n == 3' >/run/crossed
+        openssl verify -CAfile ${dataFolder}/server/tls/server-ca.crt -untrusted /run/crossed /run/new`);
+      assert.ok(!host.exists(`${dataFolder}/server/bramble-rotate-ca`));
+    }),
+  );
+
+  it(
+    "rotates the key of Secrets although an earlier run could not note the old one",
+    onHost((host) => {
+      startServer(host);
+      host.write("/var/lib/bramble/rotation/secrets-key", "");
+      k3sAnswers(
+        host,
+        `"secrets-encrypt status")
+           printf 'Current Rotation Stage: start\\nAll hashes match\\n * AES-CBC aescbckey\\n'; exit ;;
+         "secrets-encrypt rotate-keys") touch /run/rotated; exit ;;`,
+      );
+      succeeded(begin(host, "secrets-key"));
+      assert.ok(host.exists("/run/rotated"));
+    }),
+  );
+});
+
+describe("k3s-kubeconfig.sh", () => {
+  it(
+    "prints the admin's kubeconfig, and fails before k3s has written it",
+    onHost((host) => {
+      assert.match(host.script("k3s-kubeconfig.sh").stderr, /k3s has not started here yet/);
+      host.write("/etc/rancher/k3s/k3s.yaml", "kind: Config\n");
+      assert.equal(succeeded(host.script("k3s-kubeconfig.sh")), "kind: Config\n");
+    }),
+  );
+});
