@@ -16,6 +16,7 @@ unpack() {
   } { print > file } END { exit file != "complete" }' "$1" || fail "what came on standard input is no bundle of scripts"
 }
 
+# A host whose journal is down must still take the scripts that fix it.
 note() {
   logger --tag bramble --priority auth.notice -- "${SUDO_USER:-root}: $*" || true
 }

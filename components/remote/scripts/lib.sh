@@ -24,14 +24,22 @@ changes=0
 
 say() { printf '%s\n' "$*"; }
 
-# Why a script ends is told even from a function whose errors are hidden.
-exec {last_words}>&2
+first_stderr=$(readlink /proc/$$/fd/2) || first_stderr=unknown
+
+# Why a script ends is told even from a function whose errors are hidden, by the copy that bash keeps
+# meanwhile. A copy of our own would keep the SSH session open for any process that stays behind.
+restore_stderr() {
+  local fd
+  for fd in "/proc/$$/fd/"[1-9]*; do
+    if [[ $(readlink "$fd") == "$first_stderr" ]]; then exec 2>&"${fd##*/}" && return 0; fi
+  done
+}
 
 # A subshell that has told why it fails ends with this code, and the script then with 1.
 readonly exit_explained=113
 
 fail() {
-  if [[ $BASHPID == "$$" ]]; then exec 2>&"$last_words"; fi
+  [[ $BASHPID != "$$" ]] || restore_stderr
   printf 'bramble: %s: %s\n' "$(uname -n)" "$*" >&2
   # Bash skips the trap below a condition, so a caller who expects the failure sees 1.
   (exit "$exit_explained")
@@ -48,7 +56,8 @@ unexpected_exit() {
   for ((frame = 1; frame < ${#BASH_SOURCE[@]}; frame++)); do
     places+="${places:+, from }${BASH_SOURCE[frame]##*/} line ${BASH_LINENO[frame - 1]}"
   done
-  printf '%s: unexpected exit with code %s at %s\n' "$(uname -n)" "$1" "${places:-line ${BASH_LINENO[0]}}" >&"$last_words"
+  restore_stderr
+  printf '%s: unexpected exit with code %s at %s\n' "$(uname -n)" "$1" "${places:-line ${BASH_LINENO[0]}}" >&2
   # Callers take these for changes in check mode, and for a failure of ssh.
   [[ $1 -ne $exit_would_change && $1 -ne 255 ]] || exit 1
   exit "$1"
@@ -101,6 +110,7 @@ array() { awk 'BEGIN {printf "["} {printf "%s%s", (NR > 1 ? "," : ""), $0} END {
 
 # Names a change; true when it is to be made now. In check mode a line of JSON for commands goes to the file
 # that BRAMBLE_CHANGES names: what differs, what was found there and what is wanted.
+# `change ... || true` is for a caller that only reports.
 # Usage: change TEXT [WHAT FOUND WANTED]
 change() {
   changes=$((changes + 1))
@@ -139,6 +149,7 @@ await() {
     # shellcheck disable=SC2086
     [[ $((SECONDS - began)) -lt $patience && $((SECONDS - hopeful)) -lt 120 ]] ||
       fail "$what after $((SECONDS - began)) s: ${seen:-$($reason)}; the next run goes on from here"
+    # `timeout` ends the sleep too.
     sleep 1 || true
   done
   trap - TERM
@@ -151,7 +162,7 @@ ssh_client() {
   local pid=$1 parent address
   while parent=$(awk '$1 == "PPid:" {print $2}' "/proc/$pid/status" 2>/dev/null) && [[ $parent -gt 1 ]]; do
     if [[ $(cat "/proc/$parent/comm") == sshd* ]]; then
-      address=$(tr '\0' '\n' <"/proc/$pid/environ" | sed -n 's/^SSH_CONNECTION=\([^ ]*\).*/\1/p') || true
+      address=$(tr '\0' '\n' <"/proc/$pid/environ" | sed -n 's/^SSH_CONNECTION=\([^ ]*\).*/\1/p') || address=""
       say "${address:-unknown}"
       return
     fi
@@ -165,6 +176,7 @@ ssh_client() {
 lock_holder() {
   local pid group who
   read -r pid group _ who <"$lock_file" || return 0
+  # It may have ended meanwhile.
   say "another run waits for this host" 2>/dev/null 1<>"/proc/$pid/fd/2" || true
   say "$who: wait for it, or end it with 'sudo pkill -g $group'"
 }
@@ -177,6 +189,7 @@ take_lock() {
   read -r pid group client who <"$lock_file" || return
   if [[ $client != localhost && /proc/$pid/fd/9 -ef $lock_file ]] && ! ssh_client "$pid" >/dev/null; then
     say "ending what a dead run has left: $who" >&2
+    # It may have ended meanwhile.
     kill -TERM -- "-$group" || true
   fi
   return 1
@@ -219,33 +232,64 @@ first_line() {
 
 in_container() { systemd-detect-virt --container --quiet; }
 
+runs_always() { systemctl is-enabled --quiet "$1" 2>/dev/null && systemctl is-active --quiet "$1"; }
+
+memory_controller_active() {
+  if [[ -f /sys/fs/cgroup/cgroup.controllers ]]; then
+    grep -qw memory /sys/fs/cgroup/cgroup.controllers
+  else
+    awk '$1 == "memory" && $4 == 1 {found = 1} END {exit !found}' /proc/cgroups
+  fi
+}
+
+# Exists while the UPS does not answer, and holds the reason.
+# shellcheck disable=SC2034
+readonly ups_silence=/run/bramble/ups-silent
+
 same_file() { [[ -f $2 ]] && cmp -s "$1" "$2"; }
 
 # Installs a prepared file with owner root and a mode, whole or not at all.
 # Usage: install_file SOURCE TARGET MODE
 install_file() {
-  local source=$1 target=$2 file_mode=$3 temporary found=missing
+  local source=$1 target=$2 file_mode=$3 temporary="" found=missing
   if same_file "$source" "$target" && [[ $(stat -c '%a %U' "$target") == "${file_mode#0} root" ]]; then
     return 0
   fi
   [[ ! -e $target ]] || found="differs, mode $(stat -c '%a, %U' "$target")"
   change "write $target" "$target" "$found" "the program's content, mode ${file_mode#0}, root" || return 0
-  mkdir -p "$(dirname "$target")"
-  temporary=$(mktemp "$target.XXXXXX")
-  cat "$source" >"$temporary"
-  chmod "$file_mode" "$temporary"
-  sync "$temporary"
-  # Fails where a folder has the name, instead of moving the file into it.
-  mv -fT "$temporary" "$target"
+  # Each step is checked, since `set -e` is off for a caller in a condition. -T fails where a folder has the name.
+  if ! { mkdir -p "$(dirname "$target")" && temporary=$(mktemp "$target.XXXXXX") && cat "$source" >"$temporary" &&
+    chmod "$file_mode" "$temporary" && sync "$temporary" && mv -fT "$temporary" "$target"; }; then
+    rm -f "$temporary"
+    fail "$target cannot be written, and is as it was: see that its disk has room and is not read-only"
+  fi
 }
 
 # As install_file, with the content on standard input.
 install_text() {
-  local buffer
-  buffer=$(mktemp)
-  cat >"$buffer"
-  install_file "$buffer" "$1" "$2"
-  rm -f "$buffer"
+  local buffer=""
+  if ! { buffer=$(mktemp) && cat >"$buffer"; }; then
+    rm -f "$buffer"
+    fail "$1 cannot be written, and is as it was: see that ${TMPDIR:-/tmp} has room and is not read-only"
+  fi
+  # Deleted first, so that no failure leaves a secret there.
+  # shellcheck disable=SC2094
+  { rm -f "$buffer" && install_file /dev/stdin "$1" "$2"; } <"$buffer"
+}
+
+# Runs COMMAND, which makes a service read its files, if anything has changed since `changes` was BEFORE,
+# or if no run has got that far yet. Usage: take_effect BEFORE SERVICE COMMAND...
+take_effect() {
+  local note=$state_dir/in-effect/$2
+  if [[ $changes -eq $1 ]]; then
+    [[ ! -e $note ]] || return 0
+    change "reload $2" "settings of $2" "not loaded" loaded || return 0
+  fi
+  [[ $mode == converge ]] || return 0
+  rm -f "$note"
+  "${@:3}"
+  mkdir -p "${note%/*}"
+  : >"$note"
 }
 
 # The files in a folder that are not named, by their path in it.
@@ -283,5 +327,5 @@ disk_kind() {
 free_megabytes() {
   local path=$1
   while [[ ! -e $path ]]; do path=$(dirname "$path"); done
-  df --output=avail --block-size=1M "$path" | tail -n 1 | tr -dc '0-9\n'
+  df --output=avail --block-size=1M "$path" | tail -n 1 | tr -d ' '
 }

@@ -21,6 +21,12 @@ function run(text: string, other = "") {
 }
 
 describe("lib.sh", () => {
+  before(function () {
+    if (process.platform === "linux") return;
+    process.stdout.write("skipped: lib.sh needs the bash and the /proc of Linux\n");
+    this.skip();
+  });
+
   const unexpected = {
     "a command": ['test -z "$token"', "own.sh line 3"],
     "a pipeline": ['say "$token" | grep none | wc -l', "own.sh line 3"],
@@ -67,6 +73,13 @@ describe("lib.sh", () => {
   it("is silent about failures that the script expects", async () => {
     const ended = await run("x=$(false; say a); (false) || :; cat < <(false); ! false; say $x");
     assert.deepEqual(ended, { code: 0, stdout: "a\n", said: "" });
+  });
+
+  it("leaves a process in the background nothing that would keep the session open", async () => {
+    const { stdout } = await run(
+      "bash -c 'for fd in {3..20}; do [[ ! -S /dev/fd/$fd ]] || echo $fd; done'",
+    );
+    assert.equal(stdout, "");
   });
 
   it("keeps the code of a failure, unless callers take it for something else", async () => {

@@ -1,9 +1,16 @@
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { join } from "node:path";
+import { readFileSync } from "node:fs";
+import { basename, join } from "node:path";
 import { createInterface } from "node:readline";
-import { renderInstall, shellQuote } from "../../../components/remote/render";
+import {
+  renderInstall,
+  renderTransient,
+  shellQuote,
+  transientInput,
+} from "../../../components/remote/render";
 import { scriptBundle, scriptDirectory, type ScriptName } from "../../../components/remote/scripts";
+import { projectDirectory } from "../../../operations/lib/stackFile";
 import { withFolder } from "../../support/folders";
 import { type Finished, succeeded } from "../support/finish";
 import { debianRoot } from "./debian";
@@ -32,7 +39,7 @@ export class Host {
           HOME: "/root",
         },
         // Mocha cannot end a call that hangs.
-        timeout: 300_000,
+        timeout: 120_000,
       },
     );
     if (status === null && error !== undefined) throw error;
@@ -47,6 +54,14 @@ export class Host {
   /** Runs an installed script, whatever its code. */
   script(name: ScriptName, args: readonly string[] = [], input = ""): Finished {
     return this.try([`${scriptDirectory}/${name}`, ...args].map(shellQuote).join(" "), input);
+  }
+
+  /** Runs a script of `operations/` as the CLI does, with more files beside it. */
+  operate(path: string, args: readonly string[], input = "", files = {}): Finished {
+    const name = basename(path);
+    const text = readFileSync(join(projectDirectory, "operations", path), "utf8");
+    const bundle = scriptBundle({ ...files, [name]: text, [transientInput]: input });
+    return this.try(renderTransient("root", name, args), bundle);
   }
 
   read(path: string): string {

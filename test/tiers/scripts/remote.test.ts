@@ -1,0 +1,106 @@
+import assert from "node:assert/strict";
+import { renderCall, renderInstall, renderTransient } from "../../../components/remote/render";
+import { scriptBundle, scriptDirectory } from "../../../components/remote/scripts";
+import { succeeded } from "../support/finish";
+import { type Host, onHost } from "./host";
+
+const secret = "c4nary-token";
+
+describe("file.sh and lib.sh", () => {
+  const fullDisk = (host: Host, folder: string) =>
+    host.sh(
+      `mount -t tmpfs -o size=8k tmpfs ${folder}; echo old >${folder}/file; head -c 4096 /dev/zero >${folder}/fill`,
+    );
+
+  it(
+    "write a file for root alone",
+    onHost((host) => {
+      succeeded(
+        host.script("file.sh", ["converge", "--path", "/etc/a b/token", "--mode", "0600"], secret),
+      );
+      assert.equal(host.sh("cd '/etc/a b'; stat -c '%a %U' token; cat *"), `600 root\n${secret}`);
+    }),
+  );
+
+  it(
+    "keep the old file on a full disk, and no copy of the new one",
+    onHost((host) => {
+      fullDisk(host, "/mnt");
+      const { code, stderr } = host.script(
+        "file.sh",
+        ["converge", "--path", "/mnt/file", "--mode", "0600"],
+        secret,
+      );
+      assert.equal(code, 1);
+      assert.match(
+        stderr,
+        /No space left on device\nbramble: pi-1: \/mnt\/file cannot be written.*\n$/,
+      );
+      assert.equal(host.sh("cat /mnt/file; ls -A /mnt; ls -A /tmp"), "old\nfile\nfill\n");
+    }),
+  );
+
+  for (const full of ["/mnt", "/tmp"]) {
+    it(
+      `install no empty file when ${full} is full and the caller is a condition`,
+      onHost((host) => {
+        host.write("/mnt/file", "old\n");
+        fullDisk(host, full);
+        const { code, stdout } = host.try(
+          `cd ${scriptDirectory}; . ./lib.sh; . ./upkeep.sh; keep_text /mnt/file new || true; echo late`,
+        );
+        assert.equal(host.read("/mnt/file"), "old\n");
+        assert.deepEqual({ code, stdout: stdout.includes("late") }, { code: 1, stdout: false });
+      }),
+    );
+  }
+});
+
+describe("sudoers.sh and bundle.sh", () => {
+  const asPi = (host: Host, command: string, input = "") => {
+    host.write("/home/command", command);
+    return host.try("runuser -u pi -- sh /home/command", input);
+  };
+  const sudoers = (host: Host, ...args: string[]) =>
+    asPi(host, renderCall({ script: "sudoers.sh", args, timeoutSeconds: 60, user: "pi" }, []));
+  const limited = (test: (host: Host) => void) =>
+    onHost((host) => {
+      host.sh("useradd pi; echo 'pi ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/010_pi");
+      succeeded(sudoers(host, "converge", "--user", "pi"));
+      test(host);
+    });
+
+  it(
+    "leave the user nothing but Bramble's scripts, until that is removed",
+    limited((host) => {
+      assert.match(asPi(host, "sudo -n id -un").stderr, /a password is required/);
+      assert.equal(succeeded(sudoers(host, "probe")), "root\n");
+      succeeded(sudoers(host, "remove"));
+      assert.equal(succeeded(asPi(host, "sudo -n id -un")), "root\n");
+    }),
+  );
+
+  it(
+    "take back rules with which the user could run nothing",
+    onHost((host) => {
+      host.sh("useradd pi; echo 'pi ALL=(ALL) PASSWD: ALL' >/etc/sudoers.d/zzz");
+      const { stderr } = host.script("sudoers.sh", ["converge", "--user", "pi"]);
+      assert.match(stderr, /pi could run no script by the new rules/);
+      assert.ok(!host.exists("/etc/sudoers.d/zz-bramble"));
+    }),
+  );
+
+  it(
+    "install scripts for such a user, and pass on the code and words of one that runs",
+    limited((host) => {
+      host.standIn("logger");
+      const own = { "own.sh": "#!/bin/sh\nid -un; exit 10\n" };
+      succeeded(asPi(host, renderInstall("pi", "pi-1"), scriptBundle(own)));
+      assert.equal(host.read(`${scriptDirectory}/own.sh`), own["own.sh"]);
+      const ran = asPi(host, renderTransient("pi", "own.sh", []), scriptBundle(own));
+      assert.deepEqual(ran, { code: 10, stdout: "root\n", stderr: "" });
+      assert.match(host.calls().join("\n"), /pi: installs scripts.*\n.*pi: runs own.sh/);
+      assert.equal(host.sh("ls -A /dev/shm"), "");
+    }),
+  );
+});
