@@ -85,6 +85,14 @@ export const ownHostAlerts: readonly AlertRow[] = [
     description: "{{ $labels.node }} has been throttled for ten minutes.",
   },
   {
+    name: "BrambleUpsSilent",
+    expression: "max by (node) (bramble_ups_silent) == 1",
+    holds: "10m",
+    severity: "warning",
+    summary: "The UPS does not answer.",
+    description: "{{ $labels.node }} would not be shut down before the battery is empty.",
+  },
+  {
     name: "BrambleDiskWorn",
     expression: "max by (node, device) (bramble_disk_life_used_ratio) > 0.8",
     holds: "1h",

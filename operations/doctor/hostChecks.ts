@@ -133,6 +133,12 @@ export const hostChecks: readonly HostCheck[] = [
     run: ({ rebootReason }) => (rebootReason ? warn(rebootReason) : ok("none")),
   },
   {
+    id: "ups",
+    title: "UPS",
+    fix: "see docs/runbooks/alerts.md#brambleupssilent",
+    run: ({ silentUps }) => (silentUps ? fail(silentUps) : undefined),
+  },
+  {
     id: "service",
     title: "k3s service",
     fix: "see `sudo journalctl -u k3s -u k3s-agent -n 50`; `pulumi up` starts it again",

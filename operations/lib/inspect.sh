@@ -48,7 +48,7 @@ members() {
 
 # How long etcd has waited for its disk since it started: upper bounds in seconds, with the writes below them.
 etcd_writes() {
-  curl --silent --max-time 5 "$etcd_metrics" | awk -F '"' '
+  curl --silent --noproxy '*' --max-time 5 "$etcd_metrics" | awk -F '"' '
     /^etcd_disk_wal_fsync_duration_seconds_bucket/ && $2 != "+Inf" {
       split($0, words, " "); printf "{\"seconds\":%s,\"count\":%d}\n", $2, words[2]
     }
@@ -140,9 +140,11 @@ reboot_reason() {
   done
 }
 
+silent_ups() { [[ -e $ups_silence ]] && json_text "$(<"$ups_silence")"; }
+
 virtual_ip() {
   object held "$(yes_if grep -qwF "inet $1" < <(ip -4 address show | sed 's#/[0-9]*##'))" \
-    answers "$(yes_if curl --silent --insecure --max-time 5 "https://$1:6443/ping")"
+    answers "$(yes_if curl --silent --noproxy '*' --insecure --max-time 5 "https://$1:6443/ping")"
 }
 
 newest_snapshot() {
@@ -204,6 +206,7 @@ checks() {
     : >changes
     case ${words[0]} in
       run) check_run "${words[@]:1}" || code=$? ;;
+      # These two fail for a change, which is in its file.
       secret) BRAMBLE_CHANGES=changes check_secret "${words[@]:1}" >/dev/null || true ;;
       scripts) BRAMBLE_CHANGES=changes check_scripts "${words[@]:1}" >/dev/null || true ;;
       *) continue ;;
@@ -219,7 +222,7 @@ main() {
   if [[ -s checks && -e $lock_file ]] && ! flock --nonblock "$lock_file" true; then
     fail "another run changes this host, try again when it is done: $(cut -d ' ' -f 4- "$lock_file")"
   fi
-  grep -Ev "^(run|secret|scripts) " checks >comparisons || true
+  sed -E '/^(run|secret|scripts) /d' checks >comparisons
   # The API server works while the host is checked.
   if [[ -s comparisons ]]; then
     { ./drift-cluster.sh "$k3s" kubectl <comparisons >compared.part && mv compared.part compared; } &
@@ -237,6 +240,7 @@ main() {
     member memory memory
     member board board
     member rebootReason reboot_reason
+    member silentUps silent_ups
     [[ -z ${option[virtual-ip]:-} ]] || member virtualIp virtual_ip "${option[virtual-ip]}"
     if [[ -d $data_dir/server ]]; then
       member newestSnapshot newest_snapshot

@@ -144,6 +144,8 @@ const hostFacts = z.object({
     })
     .nullish(),
   rebootReason: z.string().nullish(),
+  /** Why the UPS does not answer, while it does not. */
+  silentUps: z.string().nullish(),
   /** Whether this host holds the virtual IP, and whether the API server answers there. */
   virtualIp: z.object({ held: z.boolean(), answers: z.boolean() }).nullish(),
   /** Time of the newest etcd snapshot, in epoch seconds. */

@@ -69,6 +69,7 @@ export const exportedMetrics = {
     "bramble_reboot_required",
     "bramble_snapshot_bytes",
     "bramble_snapshot_last_success_timestamp_seconds",
+    "bramble_ups_silent",
   ],
   /** @see https://cert-manager.io/docs/devops-tips/prometheus-metrics/ */
   certManager: [

@@ -3,14 +3,6 @@
 # Usage: facts.sh
 source "$(dirname "$0")/lib.sh"
 
-# Writes a JSON string.
-quoted() {
-  local text=$1
-  text=${text//\\/\\\\}
-  text=${text//\"/\\\"}
-  printf '"%s"' "${text//[$'\001'-$'\037']/ }"
-}
-
 cgroup_version() {
   if [[ -f /sys/fs/cgroup/cgroup.controllers ]]; then say v2; else say v1; fi
 }
@@ -28,14 +20,15 @@ model() {
 }
 
 main() {
-  local os interface
+  local os interface disk free
   os=$(. /etc/os-release && printf '%s' "${PRETTY_NAME:-unknown}")
-  interface=$(ip -4 route show default | awk '{for (i = 1; i < NF; i++) if ($i == "dev") {print $(i + 1); exit}}')
-  printf '{"hostname":%s,"model":%s,"os":%s,"kernel":%s,"arch":%s,"bits":%s,"cpus":%s,"memoryMb":%s,"cgroup":%s,"disk":%s,"diskFreeMb":%s,"interface":%s}\n' \
-    "$(quoted "$(uname -n)")" "$(quoted "$(model)")" "$(quoted "$os")" "$(quoted "$(uname -r)")" \
-    "$(quoted "$(machine_arch)")" "$(getconf LONG_BIT)" "$(nproc)" \
-    "$(awk '/^MemTotal:/ {print int($2 / 1024)}' /proc/meminfo)" "$(quoted "$(cgroup_version)")" \
-    "$(quoted "$(disk_kind /var/lib)")" "$(free_megabytes /var/lib)" "$(quoted "$interface")"
+  interface=$(ip -4 route show default | awk '!seen {for (i = 1; i < NF; i++) if ($i == "dev") {print $(i + 1); seen = 1}}')
+  disk=$(disk_kind /var/lib)
+  free=$(free_megabytes /var/lib)
+  object hostname "$(json_text "$(uname -n)")" model "$(json_text "$(model)")" os "$(json_text "$os")" \
+    kernel "$(json_text "$(uname -r)")" arch "$(json_text "$(machine_arch)")" bits "$(getconf LONG_BIT)" cpus "$(nproc)" \
+    memoryMb "$(awk '/^MemTotal:/ {print int($2 / 1024)}' /proc/meminfo)" cgroup "\"$(cgroup_version)\"" \
+    disk "\"$disk\"" diskFreeMb "$free" interface "$(json_text "$interface")"
 }
 
 main "$@"

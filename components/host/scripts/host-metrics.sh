@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # What node-exporter cannot see of this host, as a file that it reads: voltage and throttling of a
-# Pi, wear of disks, when k3s's certificates expire. Run by a timer; see upkeep.sh.
+# Pi, wear of disks, when k3s's certificates expire, a silent UPS. Run by a timer; see upkeep.sh.
 # Usage: host-metrics.sh write
 source "$(dirname "$0")/lib.sh"
 
@@ -49,11 +49,13 @@ disk_life() {
     used=""
     if [[ -r $path/device/life_time ]]; then
       local first second
+      # A card may refuse to tell.
       read -r first second <"$path/device/life_time" || true
       first=$((${first:-0})) second=$((${second:-0}))
       if [[ $second -gt $first ]]; then first=$second; fi
       if [[ $first -gt 0 ]]; then used=$((first * 10)); fi
     elif command -v smartctl >/dev/null 2>&1; then
+      # Its exit code also tells of the disk's health.
       used=$(smartctl --attributes "/dev/$device" 2>/dev/null |
         sed -n -e 's/^Percentage Used: *\([0-9]*\)%.*/\1/p' -e 's/.*Percentage Used Endurance Indicator.*[^0-9]\([0-9][0-9]*\)$/\1/p' | head -n 1 || true)
     fi
@@ -85,6 +87,7 @@ render() {
     metric bramble_k3s_certificate_expiry_timestamp_seconds "When a certificate of k3s on this host expires."
   [[ -e /run/bramble/reboot-required || -e /run/reboot-required ]] && flags=1 || flags=0
   say "bramble_reboot_required $flags" | metric bramble_reboot_required "Whether something waits for a reboot."
+  [[ ! -e $ups_silence ]] || say "bramble_ups_silent 1" | metric bramble_ups_silent "Present while the UPS does not answer."
 }
 
 write() {

@@ -5,10 +5,26 @@ source "$(dirname "$0")/lib.sh"
 
 readonly exports_file=/etc/exports.d/bramble.exports
 
+# exports(5) takes what would end a path in octal.
 exports_text() {
-  local path=$1 client clients=""
+  local path client clients=""
+  path=$(sed 's/\\/\\134/g; s/ /\\040/g; s/\t/\\011/g; s/"/\\042/g; s/#/\\043/g' <<<"$1")
   for client in $2; do clients="$clients $client(rw,sync,no_subtree_check,no_root_squash)"; done
   printf '%s%s\n' "$path" "$clients"
+}
+
+# Whether the table that the server reads has the folder for each client. Usage: is_exported PATH CLIENTS
+is_exported() {
+  local table client
+  table=$(sed 's/\\/\\0/g' /var/lib/nfs/etab 2>/dev/null) || return 1
+  printf -v table '\n%b' "$table"
+  for client in $2; do [[ $table == *$'\n'"$(readlink -f "$1")"$'\t'"$client("* ]] || return 1; done
+}
+
+export_all() {
+  # It also fails for the exports of others, such as a disk that is unplugged.
+  exportfs -ra || say "note: exportfs refuses an export of this host"
+  is_exported "$@" || fail "$1 is not exported: see why with 'sudo exportfs -rav' on the host"
 }
 
 main() {
@@ -22,17 +38,15 @@ main() {
   elif [[ $(disk_kind "$path") == sd ]]; then
     say "note: $path lies on an SD card; mount an SSD there for media"
   fi
+  if ! runs_always nfs-server.service && change "start nfs-server"; then
+    systemctl enable --now --quiet nfs-server.service ||
+      fail "nfs-server does not start: see 'sudo journalctl -u nfs-server'"
+  fi
   before=$changes
   exports_text "$path" "${option[clients]}" | install_text "$exports_file" 0644
-  if [[ $changes -gt $before && $mode == converge ]]; then
-    exportfs -ra || fail "exportfs refused $exports_file: look at 'sudo exportfs -v' on the host"
-  fi
-  if ! systemctl is-active --quiet nfs-server.service; then
-    if change "start nfs-server"; then
-      systemctl enable --now --quiet nfs-server.service ||
-        fail "nfs-server does not start: see 'sudo journalctl -u nfs-server'"
-    fi
-  fi
+  [[ $changes -gt $before ]] || is_exported "$path" "${option[clients]}" ||
+    change "export $path" "NFS export $path" missing exported || true
+  take_effect "$before" nfs-server export_all "$path" "${option[clients]}"
   finish
 }
 

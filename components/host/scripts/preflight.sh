@@ -90,7 +90,8 @@ our_cluster() { [[ $(cat "$state_dir/cluster-id" 2>/dev/null) == "$1" ]]; }
 
 has_k3s() {
   [[ -e /etc/systemd/system/k3s.service || -e /etc/systemd/system/k3s-agent.service ||
-    -d /var/lib/rancher/k3s/server/db || -e /var/lib/rancher/k3s/agent/kubelet.kubeconfig ]]
+    -d /var/lib/rancher/k3s/server/tls || -d /var/lib/rancher/k3s/server/db/etcd/member ||
+    -e /var/lib/rancher/k3s/server/db/state.db || -e /var/lib/rancher/k3s/agent/kubelet.kubeconfig ]]
 }
 
 check_other_cluster() {
@@ -99,18 +100,21 @@ check_other_cluster() {
   problem "k3s of another cluster is installed here; it was not touched. Keep it: deploy to it with cluster.source: existing. Wipe it: sudo $(dirname "$(readlink -f "$0")")/k3s-teardown.sh teardown --another-cluster yes"
 }
 
+# A setting of k3s here. An interrupted run may have left the cluster's id, and no settings yet.
+configured() { [[ ! -e /etc/rancher/k3s/config.yaml ]] || sed -n "s/^$1: *//p" /etc/rancher/k3s/config.yaml; }
+
 # A node keeps its name and its role: k3s would start beside its old self, and volumes would lose their host.
 check_identity() {
   local name=$1 role=$2 node other=agent unit=k3s-agent fix address
   our_cluster "$3" || return 0
   fix="delete its row, run \`pulumi up\`, and add it again"
-  node=$(sed -n 's/^node-name: *//p' /etc/rancher/k3s/config.yaml 2>/dev/null)
+  node=$(configured node-name)
   [[ -z $node || $node == "$name" ]] || problem "this is the node $node, which cannot become $name in place: $fix"
   [[ $role == agent ]] && other=server unit=k3s
   [[ ! -e /etc/systemd/system/$unit.service ]] || problem "this $other cannot become a $role in place: $fix"
   [[ -d /var/lib/rancher/k3s/server/db/etcd/member ]] || return 0
-  address=$(sed -n 's/^node-ip: *//p' /etc/rancher/k3s/config.yaml 2>/dev/null)
-  [[ $address == "$4" ]] ||
+  address=$(configured node-ip)
+  [[ -z $address || $address == "$4" ]] ||
     problem "etcd knows this server at $address, and it would not start at $4: give it that address again, or replace it: docs/runbooks/rebuild.md#the-host-is-dead"
 }
 
@@ -118,7 +122,7 @@ check_identity() {
 check_ports() {
   local port owner
   for port in $1; do
-    owner=$(ss -Hltnp "sport = :$port" 2>/dev/null | sed -n 's/.*users:(("\([^"]*\)".*/\1/p' | sort -u | head -n 1)
+    owner=$(ss -Hltnp "sport = :$port" | sed -n 's/.*users:(("\([^"]*\)".*/\1/p' | sort -u | sed -n 1p)
     case $owner in
       "" | k3s* | kube* | etcd | containerd*) ;;
       *) problem "port $port is taken by $owner: stop it or move it, k3s needs the port" ;;
@@ -130,7 +134,8 @@ check_ports() {
 check_podman() {
   command -v podman >/dev/null 2>&1 || return 0
   local count
-  count=$(podman ps --quiet 2>/dev/null | wc -l)
+  # A Podman that does not work runs nothing, and k3s does not need it.
+  count=$(podman ps --quiet 2>/dev/null | wc -l) || return 0
   [[ $count -eq 0 ]] || note "$count Podman container(s) run here and stay untouched"
 }
 

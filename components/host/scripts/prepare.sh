@@ -32,7 +32,8 @@ install_packages() {
   [[ ${#missing[@]} -gt 0 ]] || return 0
   change "install packages: ${missing[*]}" || return 0
   update_lists
-  # apt refuses while a package is half installed, as an interrupted run leaves it.
+  # apt refuses while a package is half installed, as an interrupted run leaves it. Where this fails,
+  # another run holds the lock, or apt tells why below.
   dpkg --configure -a >/dev/null 2>&1 || true
   "${apt[@]}" install --no-install-recommends "${missing[@]}" >/dev/null ||
     fail "installing ${missing[*]} failed: run 'sudo apt-get install ${missing[*]}' on the host to see why"
@@ -50,14 +51,6 @@ boot_command_line_file() {
   done
 }
 
-memory_controller_active() {
-  if [[ -f /sys/fs/cgroup/cgroup.controllers ]]; then
-    grep -qw memory /sys/fs/cgroup/cgroup.controllers
-  else
-    awk '$1 == "memory" && $4 == 1 {found = 1} END {exit !found}' /proc/cgroups
-  fi
-}
-
 note_reboot() {
   mkdir -p "$(dirname "$reboot_note")"
   say "$1" >"$reboot_note"
@@ -71,7 +64,7 @@ enable_cgroups() {
       fail "the memory cgroup is off: add cgroup_enable=memory to the kernel command line and reboot"
     return 0
   fi
-  line=$(tr '\n' ' ' <"$file" | sed 's/ *$//')
+  line=$(tr -d '\r' <"$file" | tr '\n' ' ' | sed 's/ *$//')
   wanted=$line
   for argument in cgroup_memory=1 cgroup_enable=memory; do
     [[ " $wanted " == *" $argument "* ]] || wanted="$wanted $argument"
@@ -80,7 +73,7 @@ enable_cgroups() {
     [[ -f $file.before-bramble || $mode == check ]] || cp -p "$file" "$file.before-bramble"
     say "$wanted" | install_text "$file" "$(stat -c '0%a' "$file")"
   fi
-  if ! grep -qw 'cgroup_enable=memory' /proc/cmdline; then
+  if ! memory_controller_active; then
     if [[ $mode == check ]]; then say "a reboot is needed: cgroup_enable=memory is not active yet"; else
       note_reboot "cgroup_enable=memory is not active yet"
     fi
@@ -90,6 +83,7 @@ enable_cgroups() {
 # Usage: set_sysctl NAME VALUE
 set_sysctl() {
   local current
+  # Not every kernel has each of them.
   current=$(sysctl --values "$1" 2>/dev/null) || return 0
   [[ $current == "$2" ]] && return 0
   change "set $1 = $2 (was $current)" "sysctl $1" "$current" "$2" || return 0
@@ -158,11 +152,11 @@ cap_journal() {
   local before=$changes
   printf '[Journal]\nSystemMaxUse=200M\nMaxRetentionSec=1month\n' |
     install_text /etc/systemd/journald.conf.d/90-bramble.conf 0644
-  if [[ $mode == converge && $changes -gt $before ]]; then systemctl restart systemd-journald; fi
+  take_effect "$before" journald systemctl restart systemd-journald
 }
 
 set_hostname() {
-  local name=$1
+  local name=$1 others
   # Newer Pi images set their name again at each boot, by cloud-init.
   if [[ -d /etc/cloud/cloud.cfg.d ]]; then
     say 'preserve_hostname: true' | install_text /etc/cloud/cloud.cfg.d/90-bramble.cfg 0644
@@ -175,9 +169,8 @@ set_hostname() {
   fi
   if ! grep -Eq "[[:space:]]$name([[:space:]]|\$)" /etc/hosts; then
     if change "add $name to /etc/hosts"; then
-      sed '/^127\.0\.1\.1[[:space:]]/d' /etc/hosts | { cat && printf '127.0.1.1 %s\n' "$name"; } >/etc/hosts.bramble
-      chmod 644 /etc/hosts.bramble
-      mv -f /etc/hosts.bramble /etc/hosts
+      others=$(sed '/^127\.0\.1\.1[[:space:]]/d' /etc/hosts)
+      printf '%s\n127.0.1.1 %s\n' "$others" "$name" | install_text /etc/hosts 0644 >/dev/null
     fi
   fi
 }

@@ -16,10 +16,13 @@ request() {
   fi
   "$(dirname "$0")/k3s.sh" touch-begin --drain-timeout "$1" || exit
   # Without a listener the next connection is made only after the reboot, never to the old system.
-  # This session lasts until it has printed its boot id.
+  # This session lasts until it has printed its boot id. Not every system has both units.
   systemctl stop ssh.socket ssh.service 2>/dev/null || true
   systemd-run --quiet --no-block --collect --unit=bramble-reboot \
-    /bin/sh -c 'sleep 2; systemctl reboot || systemctl start ssh.service'
+    /bin/sh -c 'sleep 2; systemctl reboot || systemctl start ssh.service' || {
+    systemctl start ssh.service
+    fail "the reboot cannot be scheduled: run 'sudo systemctl reboot' and then pulumi up again"
+  }
   say "rebooting $(cat "$boot_id_file")"
 }
 
@@ -29,7 +32,9 @@ await() {
   [[ $line == none ]] && { say none; return 0; }
   before=${line#rebooting }
   [[ $(cat "$boot_id_file") != "$before" ]] || fail "did not reboot: run 'sudo systemctl reboot' and then pulumi up again"
-  [[ ! -f $reboot_note ]] || fail "rebooted, but a reboot is still wanted: $(cat "$reboot_note")"
+  memory_controller_active ||
+    fail "rebooted, but the memory cgroup is still off: put cgroup_enable=memory into the command line that this host boots with (see /proc/cmdline), reboot it and run pulumi up again"
+  # It fails for any failed unit; what k3s needs is checked next.
   timeout 120 systemctl is-system-running --wait --quiet || true
   "$(dirname "$0")/k3s.sh" touch-end || exit
   say "rebooted"

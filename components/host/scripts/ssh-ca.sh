@@ -7,18 +7,25 @@ source "$(dirname "$0")/lib.sh"
 readonly keys_file=/etc/ssh/bramble-user-ca.pub
 readonly drop_in=/etc/ssh/sshd_config.d/50-bramble-user-ca.conf
 
-sshd_path() { command -v sshd || say /usr/sbin/sshd; }
+# Prints the settings that sshd would start with; fails where it would not.
+settings() { mkdir -p /run/sshd && sshd -T; }
 
 reload_sshd() {
-  mkdir -p /run/sshd
-  systemctl reload ssh.service 2>/dev/null || systemctl try-restart ssh.service
+  # An sshd that its socket starts may not be running.
+  systemctl try-reload-or-restart ssh.service
   # While it reads its configuration again it refuses connections.
   sleep 1
 }
 
-valid() {
-  mkdir -p /run/sshd
-  "$(sshd_path)" -t
+trust() {
+  local trusted
+  if ! trusted=$(settings | sed -n 's/^trustedusercakeys //p'); then
+    rm -f "$drop_in"
+    fail "sshd does not take its configuration with the authority, which was taken out again: see 'sudo sshd -t'"
+  fi
+  [[ $trusted == "$keys_file" ]] ||
+    fail "sshd takes its authorities from $trusted alone: remove that TrustedUserCAKeys from /etc/ssh, or set ssh.userCa.enabled to false"
+  reload_sshd
 }
 
 converge() {
@@ -35,19 +42,15 @@ converge() {
   printf 'TrustedUserCAKeys %s\n' "$keys_file" | install_text "$drop_in" 0644
   rm -f "$keys"
   # sshd reads the keys anew at each login; only where they are is part of its configuration.
-  [[ $mode == converge && $changes -gt $before ]] || return 0
-  if ! valid; then
-    rm -f "$drop_in"
-    fail "sshd does not take its configuration with the authority, which was taken out again: see 'sudo sshd -t'"
-  fi
-  reload_sshd
+  take_effect "$before" sshd trust
 }
 
 remove() {
   [[ -e $drop_in || -e $keys_file ]] || return 0
   change "trust no SSH authority" || return 0
   rm -f "$drop_in" "$keys_file"
-  valid && reload_sshd
+  settings >/dev/null || fail "sshd does not take its configuration, and was not reloaded: see 'sudo sshd -t'"
+  reload_sshd
 }
 
 case ${1:-} in

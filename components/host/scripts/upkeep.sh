@@ -7,20 +7,19 @@
 readonly own_scripts=/usr/local/lib/bramble
 readonly nut=/etc/nut
 
-# Installs a file, or removes it where TEXT is empty; true when that has changed something.
+# Installs a file, or removes it where TEXT is empty; true when that has changed something, so
+# `|| true` hides no error. `set -e` is off for such callers.
 # Usage: keep_text PATH TEXT
 keep_text() {
   local before=$changes
   if [[ -n $2 ]]; then
     install_text "$1" 0644 <<<"$2"
   elif [[ -e $1 ]] && change "remove $1" "$1" present removed; then
-    rm -f "$1"
+    rm -f "$1" || fail "$1 cannot be removed: see that its disk is not read-only"
   fi
   [[ $mode == converge && $changes -gt $before ]] || return 1
-  [[ $1 != /etc/systemd/* ]] || systemctl daemon-reload
+  [[ $1 != /etc/systemd/* ]] || systemctl daemon-reload || fail "systemd does not read $1: see 'sudo systemctl daemon-reload'"
 }
-
-runs_always() { systemctl is-enabled --quiet "$1" 2>/dev/null && systemctl is-active --quiet "$1"; }
 
 # Keeps a unit that runs, and starts at boot; where TEXT is empty it is ended and removed.
 # Usage: keep_unit NAME TEXT
@@ -62,6 +61,26 @@ WantedBy=timers.target}"
   if [[ $first == yes ]]; then systemctl start --no-block "$unit.service"; fi
 }
 
+restart_nut() {
+  # NUT 2.7 starts all drivers by one unit, which fails while the UPS is unplugged.
+  if systemctl cat nut-driver-enumerator.service >/dev/null 2>&1; then
+    systemctl restart nut-driver-enumerator
+  else
+    systemctl restart nut-driver || say "note: NUT's driver does not start: see 'sudo journalctl -u nut-driver'"
+  fi
+  systemctl restart nut-server
+}
+
+start_nut() {
+  # NUT's own monitor wants a password, and knows no charge but the one that its server announces.
+  systemctl mask --now --quiet nut-monitor
+  # On Debian 13 the package does not give its driver a UPS that is plugged in already.
+  if command -v udevadm >/dev/null; then
+    udevadm trigger --subsystem-match=usb --action=change || say "note: plug the UPS in again, so that NUT may read it"
+  fi
+  restart_nut
+}
+
 # Lets the other hosts ask for the UPS whose cable is here. Usage: serve_ups DRIVER     empty: no longer
 serve_ups() {
   local name before=$changes
@@ -74,24 +93,23 @@ serve_ups() {
     install_text "$nut/nut.conf" 0644 <<<"MODE=netserver"
     install_text "$nut/upsd.conf" 0644 <<<"LISTEN 0.0.0.0"
     install_text "$nut/ups.conf" 0644 <<<"[ups]"$'\n'"driver = $1"$'\n'"port = auto"
+    take_effect "$before" nut start_nut
   else
     for name in nut.conf ups.conf upsd.conf; do
       [[ -e $nut/$name.before-bramble ]] || continue
       if change "restore $nut/$name"; then mv -f "$nut/$name.before-bramble" "$nut/$name"; fi
     done
+    [[ $mode == converge && $changes -gt $before ]] || return 0
+    systemctl unmask --quiet nut-monitor
+    restart_nut
   fi
-  [[ $mode == converge && $changes -gt $before ]] || return 0
-  # NUT's own monitor wants a password, and knows no charge but the one that its server announces.
-  if [[ -n $1 ]]; then systemctl mask --now --quiet nut-monitor; else systemctl unmask --quiet nut-monitor; fi
-  # NUT 2.7 starts all drivers by one unit.
-  systemctl restart nut-driver-enumerator 2>/dev/null || systemctl restart nut-driver
-  systemctl restart nut-server
 }
 
 ups_unit() {
   cat <<UNIT
 [Unit]
 Description=Switches this host off when the UPS runs low
+Wants=network-online.target
 After=network-online.target
 
 [Service]
@@ -108,6 +126,9 @@ UNIT
 keep_ups() {
   serve_ups "$1"
   keep_unit bramble-ups.service "${2:+$(ups_unit "$2")}"
+  [[ $mode == converge ]] || return 0
+  # shellcheck disable=SC2086 # several arguments
+  if [[ -n $2 ]]; then "$own_scripts/ups.sh" probe $2 || exit; else rm -f "$ups_silence"; fi
 }
 
 apt_settings() {

@@ -138,6 +138,11 @@ describe("operations/doctor", () => {
       ["cluster virtual-ip fail: 10.69.1.10 answers, but is on none of these hosts"],
     ],
     [
+      "a UPS that does not answer",
+      { "pi-2": { silentUps: "the UPS ups@localhost does not answer" } },
+      ["pi-2 ups fail: the UPS ups@localhost does not answer"],
+    ],
+    [
       "certificates that expire, a pending reboot and a service that does not stay up",
       {
         "pi-2": {

@@ -160,6 +160,19 @@ export const hostsCases: readonly AlertCase[] = [
     at: "12m",
   },
   {
+    alert: "BrambleUpsSilent",
+    when: "it is silent for long",
+    series: { [`bramble_ups_silent{${piLabels}}`]: "1x20" },
+    at: "15m",
+    fires: { labels: pi, says: "pi-1 would not be shut down before the battery is empty." },
+  },
+  {
+    alert: "BrambleUpsSilent",
+    when: "it was while its host rebooted",
+    series: { [`bramble_ups_silent{${piLabels}}`]: "1x5 stale" },
+    at: "12m",
+  },
+  {
     alert: "BrambleDiskWorn",
     when: "nine tenths of its life are used",
     series: { [`bramble_disk_life_used_ratio{${piLabels},device="mmcblk0"}`]: "0.9x90" },
