@@ -14,6 +14,7 @@ line_of() { [[ ! -s $1 ]] || json_text "$(head -n 1 "$1")"; }
 # it is removed from the program. As an Update, the provider makes it its own.
 release_fields() {
   local kinds
+  # It fails for an extension that is down, and lists the rest. With no kinds the next command fails.
   kinds=$(kubectl api-resources --verbs=list,patch --output name 2>/dev/null | paste -s -d ,) || true
   kubectl get "$kinds" --all-namespaces --show-managed-fields --output 'go-template={{range .items}}{{with .metadata.managedFields}}{{with index . 0}}{{.operation}} {{.manager}}{{end}}{{end}} {{.apiVersion}} {{.kind}} {{.metadata.name}} {{with .metadata.namespace}}{{.}}{{end}}{{"\n"}}{{end}}' 2>/dev/null |
     awk '$1 == "Apply" && $2 ~ /^pulumi-kubernetes-/ {
@@ -42,8 +43,10 @@ main() {
         "go-template={\"name\":\"$item\",\"data\":{ {{range \$key, \$value := .data}}\"{{\$key}}\":\"{{\$value}}\",{{end}}\"\":\"\"}}{{\"\n\"}}" ||
         fail "Secret $item cannot be read: see that the API answers here, then run this again"
     done | array)
+    # Of a k3s that is stopped the caller learns by `running`.
     releases=$(kubectl get secrets --all-namespaces --selector owner=helm,status=deployed --output \
-      'jsonpath={range .items[*]}"{.metadata.namespace}/{.metadata.labels.name}"{"\n"}{end}' 2>/dev/null | array) || true
+      'jsonpath={range .items[*]}"{.metadata.namespace}/{.metadata.labels.name}"{"\n"}{end}' | array) ||
+      ! systemctl is-active --quiet "$unit" || fail "Helm's releases cannot be listed: see that the API answers here, then run this again"
   fi
   object clusterId "$(line_of "$state_dir/cluster-id")" agentToken "$(line_of /etc/rancher/k3s/agent-token)" \
     serverToken "$(line_of /etc/rancher/k3s/server-token)" running "$(yes_if systemctl is-active "$unit")" \

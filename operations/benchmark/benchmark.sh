@@ -30,7 +30,8 @@ cgroups() {
   fi
   echo system.slice/k3s.service
   ids=$(pods | awk -v own="$namespace" '$1 == "kube-system" || $1 == own {gsub("-", "[-_]", $2); print $2}')
-  find "$memory" -type d -regextype egrep -regex ".*pod(${ids//$'\n'/|})(\.slice)?" -printf '%P\n'
+  # Other cgroups come and go meanwhile.
+  find "$memory" -type d -regextype egrep -regex ".*pod(${ids//$'\n'/|})(\.slice)?" -printf '%P\n' || true
 }
 
 # Adds up the files of that name, or what counts in them. Usage: total FILES CGROUP...
@@ -47,6 +48,7 @@ cpu_of() { total cpu.stat "${@/#/$cpu/}"; }
 
 # Bytes that the processes, and those that they waited for, sent to a disk.
 written_of() {
+  # A process may end meanwhile.
   find "${@/#/$memory/}" -name cgroup.procs -exec cat {} + |
     while read -r pid; do cat "/proc/$pid/io" 2>/dev/null || true; done |
     awk '/^write_bytes/ {sum += $2} END {printf "%.0f", sum}'
@@ -55,8 +57,9 @@ written_of() {
 # Sets `measured` for `object`. Usage: measure SIDE PHASE
 measure() {
   local groups samples=() began cpu_before written_before
-  mapfile -t groups < <(cgroups "$1")
-  cpu_before=$(cpu_of "${groups[@]}") written_before=$(written_of "${groups[@]}")
+  cgroups "$1" | mapfile -t groups
+  cpu_before=$(cpu_of "${groups[@]}")
+  written_before=$(written_of "${groups[@]}")
   began=${EPOCHREALTIME/./}
   while ((${EPOCHREALTIME/./} < began + seconds * 1000000)); do
     samples+=("$(memory_of "${groups[@]}")")
@@ -75,29 +78,33 @@ start() {
   local began=${EPOCHREALTIME/./} urls
   if [[ $1 == k3s ]]; then
     k3s kubectl apply -f apps.json >/dev/null
-    mapfile -t urls < <(k3s kubectl get services -n "$namespace" \
-      -o jsonpath='{range .items[*]}{.spec.clusterIP}:{.spec.ports[0].port}{"\n"}{end}')
+    k3s kubectl get services -n "$namespace" \
+      -o jsonpath='{range .items[*]}{.spec.clusterIP}:{.spec.ports[0].port}{"\n"}{end}' | mapfile -t urls
   else
     systemctl start "${services[@]}"
     mapfile -t urls < <(sed -n "s/^PublishPort=\(.*\):.*/$(hostname -I | cut -d ' ' -f 1):\1/p" "${apps[@]}")
   fi
   for url in "${urls[@]}"; do
-    until curl --silent --fail --max-time 1 --output /dev/null "http://$url/"; do sleep 0.1; done
+    until curl --silent --noproxy '*' --fail --max-time 1 --output /dev/null "http://$url/"; do sleep 0.1; done
   done
   started=$(since "$began")
 }
 
-stop() {
-  k3s kubectl delete namespace "$namespace" --ignore-not-found >/dev/null
+stop_podman() {
+  # Without Quadlet there are no such units.
   systemctl stop "${services[@]}" 2>/dev/null || true
   # Older versions of Podman leave them, and then refuse to start.
   (cd /run && rm -f "${apps[@]/%.container/.cid}")
 }
 
+stop_k3s() { k3s kubectl delete namespace "$namespace" --ignore-not-found >/dev/null; }
+
+# Podman first: it must not keep the apps when the API does not answer.
 clean() {
-  stop
+  stop_podman
   (cd "$units" && rm -f "${apps[@]}")
   systemctl daemon-reload
+  stop_k3s
 }
 
 for program in k3s podman ab; do
@@ -112,12 +119,12 @@ systemctl cat "${services[0]}" >/dev/null 2>&1 || fail "Podman has no Quadlet: i
 case ${1:-} in
   prepare)
     for side in k3s podman; do start "$side"; done
-    model=$(tr -d '\0' 2>/dev/null </proc/device-tree/model || sed -n 's/^model name\s*: //p' /proc/cpuinfo | head -n 1)
+    model=$(tr -d '\0' 2>/dev/null </proc/device-tree/model || sed -n '/^model name/{s/[^:]*: //p;q}' /proc/cpuinfo)
     object machine "$(json_text "$model")" cores "$(nproc)" apps "${#apps[@]}" \
       memory "$(awk '/^MemTotal/ {printf "%.0f", $2 * 1024}' /proc/meminfo)" \
       system "$(json_text "$(. /etc/os-release && echo "$PRETTY_NAME"), Linux $(uname -r)")" \
-      virtual "$(json_text "$(systemd-detect-virt || true)")" \
-      others "$(pods | grep -Evc "^(kube-system|$namespace) " || true)" \
+      virtual "$(json_text "$(systemd-detect-virt)")" \
+      others "$(pods | grep -Evc "^(kube-system|$namespace) ")" \
       k3s "$(json_text "$(k3s --version | head -n 1)")" podman "$(json_text "$(podman --version)")"
     ;;
   round)
@@ -138,7 +145,7 @@ case ${1:-} in
       measure "$side" load
       wait "$load"
       object "${measured[@]}" requests "$(awk '/^Requests per second/ {print $4}' load.txt)"
-      stop
+      "stop_$side"
     done
     ;;
   *) fail "unknown verb '${1:-}'" ;;

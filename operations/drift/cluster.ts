@@ -310,7 +310,9 @@ export function compareCluster(parts: ClusterParts, wanted: WantedCluster): Comp
     ],
     failures: [
       ...results.flatMap(({ failures }) => failures),
-      ...parts.flatMap((one) => (one.part === "failed" ? (one.errors.at(-1) ?? "kubectl") : [])),
+      ...parts.flatMap((one) =>
+        one.part === "failed" ? one.errors.slice(-2).join("; ") || "kubectl" : [],
+      ),
     ],
   };
 }

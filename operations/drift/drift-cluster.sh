@@ -7,6 +7,10 @@
 # Prints a JSON array with one object for each; cluster.ts describes them. Fails when the API does not answer.
 # Usage: drift-cluster.sh KUBECTL_WORD...
 set -euo pipefail
+# As lib.sh does, which a laptop cannot source. Each comparison is a subshell.
+set -o errtrace
+# shellcheck disable=SC2154
+trap 'code=$?; [[ $- != *e* || $BASH_SUBSHELL -gt 1 ]] || echo "unexpected exit with code $code at drift-cluster.sh line $LINENO" >&2' ERR
 export LC_ALL=C
 umask 077
 readonly manager=bramble-drift
@@ -57,7 +61,7 @@ dry_run() {
     --force-conflicts --field-manager="$manager" --output json >"$part/part" 2>"$part/refused"; then
     { [[ ! -s $part/wanted ]] || echo ,; cat "$part/part"; } >>"$part/wanted"
   elif [[ $# -eq 1 || $calls -gt $most_calls || $SECONDS -gt $all_seconds ]]; then
-    reason=$(grep -v '^Warning: ' "$part/refused" | head -n 1 || true)
+    reason=$(sed -n '/^Warning: /!{p;q;}' "$part/refused")
     for file in "$@"; do
       printf '%s %s\n' "$(basename "$file")" "${reason:-the API server did not answer in time}" >>"$part/errors"
     done
@@ -75,11 +79,11 @@ compare() {
   part=$(mktemp -d ./part.XXXXXX)
   touch "$part/wanted" "$part/errors"
   kubectl_in "$namespace" config view >/dev/null
-  # A kind that the API does not know is an error beside what was found.
+  # A kind that the API does not know is an error beside what was found. Without an answer all would seem missing.
   kubectl_in "$namespace" get --filename "$folder" --ignore-not-found --output json \
-    >"$part/live" 2>/dev/null &
+    >"$part/live" 2>"$part/unread" &
   dry_run "$namespace" "$part" "$folder"/*
-  wait $! || true
+  if ! wait $! && grep -E '^(Error from server|Unable to connect|The connection to)' "$part/unread" >&2; then exit 1; fi
   printf ',"live":['
   cat "$part/live"
   printf '],"wanted":['
@@ -114,7 +118,7 @@ release() {
   part=$(mktemp -d ./part.XXXXXX)
   kubectl get secrets --namespace "$namespace" --selector "owner=helm,name=$name" \
     --output "go-template=$revision_template" | sort -n | tail -n 1 >"$part/newest"
-  read -r revision status secret <"$part/newest" || true
+  [[ ! -s $part/newest ]] || read -r revision status secret <"$part/newest"
   printf '{"part":"release","name":"%s/%s"' "$namespace" "$name"
   if [[ -z ${secret:-} ]]; then
     printf ',"status":"missing"}'
@@ -158,10 +162,11 @@ beside() {
 objects() {
   local line count=0
   mkdir objects
+  opened "$1" >objects.lines
   while IFS= read -r line; do
     count=$((count + 1))
     printf '%s' "$line" >"objects/$(printf '%04d' "$count").json"
-  done < <(opened "$1")
+  done <objects.lines
   printf '{"part":"objects"'
   compare objects default
   printf '}'
@@ -177,7 +182,7 @@ secrets() {
 main() {
   local words outputs=() running=0 output comma=""
   cat >input
-  kubectl get --raw /readyz >/dev/null
+  kubectl get --raw /readyz >/dev/null || exit
   while read -r -a words; do
     case ${words[0]} in
       objects) beside objects "${words[1]}" ;;

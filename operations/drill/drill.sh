@@ -24,8 +24,12 @@ unit_here() {
   fail "k3s is not installed here: there is nothing to stop"
 }
 
+cancel_resume() {
+  if systemctl is-active --quiet "$resume_unit.timer"; then systemctl stop "$resume_unit.timer"; fi
+}
+
 # The drill may lose its connection to the host, which then starts k3s by itself.
-cut() {
+cut_off() {
   local kind=$1 minutes=$2 unit
   unit=$(unit_here)
   if [[ $kind == poweroff ]]; then
@@ -34,7 +38,7 @@ cut() {
     say "powering off"
     return
   fi
-  systemctl stop "$resume_unit.timer" 2>/dev/null || true
+  cancel_resume
   systemd-run --quiet --collect --unit="$resume_unit" --on-active="${minutes}min" \
     systemctl start "$unit.service"
   if [[ $kind == kill ]]; then
@@ -42,13 +46,14 @@ cut() {
     systemctl kill --signal=KILL "$unit.service"
   fi
   systemctl stop "$unit.service"
+  # It fails for a unit that systemd has forgotten.
   systemctl reset-failed "$unit.service" 2>/dev/null || true
   say "$unit is stopped; it starts again by itself in $minutes min"
 }
 
 resume() {
   local unit
-  systemctl stop "$resume_unit.timer" 2>/dev/null || true
+  cancel_resume
   unit=$(unit_here)
   systemctl start --no-block "$unit.service"
   say "started $unit"
@@ -56,7 +61,7 @@ resume() {
 
 wipe() {
   "$(dirname "$0")/k3s-teardown.sh" teardown --another-cluster yes || exit
-  find "$state_dir" -mindepth 1 -maxdepth 1 ! -name kept -exec rm -rf {} + 2>/dev/null || true
+  [[ ! -d $state_dir ]] || find "$state_dir" -mindepth 1 -maxdepth 1 ! -name kept -exec rm -rf {} +
   rm -rf "$desired_dir" /usr/local/lib/bramble
 }
 
@@ -67,7 +72,7 @@ main() {
   read_options option "$@"
   case $verb in
     drain) begin_maintenance "${option[node]}" "$drain_patience" ;;
-    cut) cut "${option[kind]}" "${option[minutes]}" ;;
+    cut) cut_off "${option[kind]}" "${option[minutes]}" ;;
     resume) resume ;;
     wipe) wipe ;;
     *) fail "unknown verb '$verb': use drain, cut, resume or wipe" ;;

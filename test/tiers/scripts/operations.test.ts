@@ -1,0 +1,202 @@
+import assert from "node:assert/strict";
+import { gzipSync } from "node:zlib";
+import { parseObserved } from "../../../operations/adopt/observed";
+import { parseFacts, runCheck } from "../../../operations/lib/inspect";
+import { succeeded } from "../support/finish";
+import { type Host, onHost } from "./host";
+
+const k3s = "/usr/local/bin/k3s";
+
+function runK3s(host: Host): void {
+  host.write("/etc/systemd/system/k3s.service", "[Service]\n");
+  host.sh("systemctl start k3s");
+}
+
+describe("inspect.sh", () => {
+  it(
+    "describes the host, and tells what its scripts would change without changing it",
+    onHost((host) => {
+      runK3s(host);
+      host.sh(`mkdir -p /var/lib/rancher/k3s/agent; touch /run/reboot-required
+      openssl req -x509 -newkey ed25519 -nodes -keyout /dev/null -subj /CN=k3s -days 9 -out /var/lib/rancher/k3s/agent/a.crt`);
+      const checks =
+        runCheck("file.sh check --path /etc/new --mode 0644", "text") + runCheck("file.sh wrong");
+      const facts = parseFacts(
+        succeeded(host.operate("lib/inspect.sh", ["--system", "yes"], checks)),
+      );
+      assert.deepEqual(facts?.service, { unit: "k3s", state: "active", restarts: 0 });
+      assert.equal(facts.rebootReason, "/run/reboot-required");
+      assert.deepEqual(
+        facts.filesystems?.map(({ mount }) => mount),
+        ["/"],
+      );
+      assert.deepEqual(
+        facts.certificates?.map(({ end }) => Math.round((end - facts.started) / 86400)),
+        [9],
+      );
+      assert.deepEqual(
+        facts.checks?.map(({ code, changes }) => [code, changes.map(({ what }) => what)]),
+        [
+          [10, ["/etc/new"]],
+          [1, []],
+        ],
+      );
+      assert.ok(!host.exists("/etc/new"));
+    }),
+  );
+});
+
+describe("host-adopt.sh", () => {
+  const adopt = (host: Host) => host.operate("adopt/host-adopt.sh", ["--role", "server"]);
+  const observed = (host: Host) =>
+    parseObserved({ name: "pi-1", role: "server" }, succeeded(adopt(host)));
+
+  it(
+    "reads the cluster's id, its tokens and its releases",
+    onHost((host) => {
+      runK3s(host);
+      host.write("/var/lib/bramble/cluster-id", "our-cluster\n");
+      host.write("/etc/rancher/k3s/server-token", 'a"b');
+      host.standIn(k3s, `echo '"traefik/traefik"'`);
+      const { clusterId, serverToken, agentToken, releases } = observed(host);
+      assert.deepEqual(
+        [clusterId, serverToken, agentToken, releases],
+        ["our-cluster", 'a"b', null, ["traefik/traefik"]],
+      );
+    }),
+  );
+
+  it(
+    "does not take an API without an answer for a cluster without releases",
+    onHost((host) => {
+      host.standIn(k3s, "exit 1");
+      assert.equal(observed(host).running, false);
+      runK3s(host);
+      const { code, stdout, stderr } = adopt(host);
+      assert.deepEqual({ code, stdout }, { code: 1, stdout: "" });
+      assert.match(stderr, /Helm's releases cannot be listed/);
+    }),
+  );
+});
+
+describe("drill.sh", () => {
+  const drill = (host: Host, ...args: string[]) => host.operate("drill/drill.sh", args);
+
+  it(
+    "stops k3s only after its start is scheduled, and starts it again",
+    onHost((host) => {
+      runK3s(host);
+      succeeded(drill(host, "cut", "--kind", "kill", "--minutes", "5"));
+      assert.match(
+        host.calls().join("\n"),
+        /--on-active=5min systemctl start k3s.service\nsystemctl kill/,
+      );
+      assert.equal(host.try("systemctl is-active k3s").stdout, "inactive\n");
+      host.write("/run/stand-in/units/bramble-drill-resume.timer", "active\n");
+      succeeded(drill(host, "resume"));
+      assert.equal(
+        host.sh("systemctl is-active k3s bramble-drill-resume.timer"),
+        "active\ninactive\n",
+      );
+    }),
+  );
+
+  it(
+    "wipes Bramble's state but what is kept, and fails when some of it stays",
+    onHost((host) => {
+      const wipe = () =>
+        host.operate("drill/drill.sh", ["wipe"], "", { "k3s-teardown.sh": "#!/bin/sh\n" });
+      host.sh(
+        "mkdir -p /var/lib/bramble/{kept,stuck}; mount -t tmpfs tmpfs /var/lib/bramble/stuck",
+      );
+      assert.match(wipe().stderr, /unexpected exit with code 1 at drill.sh line/);
+      host.sh("umount /var/lib/bramble/stuck");
+      succeeded(wipe());
+      assert.equal(host.sh("ls /var/lib/bramble"), "kept\n");
+      assert.ok(!host.exists("/usr/local/lib/bramble"));
+    }),
+  );
+});
+
+describe("drift-cluster.sh", () => {
+  const object = { kind: "ConfigMap" };
+  const line = `objects ${gzipSync(`${JSON.stringify(object)}\n`).toString("base64")}\n`;
+  /** With a kubectl whose dry run changes nothing, and that answers `get` in this way. */
+  const compared = (host: Host, get: string, input = line): unknown => {
+    host.standIn(
+      "kubectl",
+      `case "$*" in *' apply '*) cat objects/* ;; *' get --filename '*) ${get} ;; esac`,
+    );
+    return JSON.parse(succeeded(host.operate("drift/drift-cluster.sh", ["kubectl"], input)));
+  };
+
+  it(
+    "prints objects as they are and as they would be, also beside an unknown kind",
+    onHost((host) => {
+      const parts = compared(
+        host,
+        `cat objects/*; echo 'error: no matches for kind "X"' >&2; exit 1`,
+      );
+      assert.deepEqual(parts, [{ part: "objects", live: [object], wanted: [object], errors: [] }]);
+    }),
+  );
+
+  it(
+    "does not take objects that it cannot read for missing",
+    onHost((host) => {
+      const error = "Error from server: etcdserver: request timed out";
+      assert.deepEqual(compared(host, `echo '${error}' >&2; exit 1`), [
+        { part: "failed", errors: [error] },
+      ]);
+    }),
+  );
+
+  it(
+    "names the line of a comparison that breaks off",
+    onHost((host) => {
+      const parts = JSON.stringify(compared(host, ":", "objects AAAA\n"));
+      assert.match(
+        parts,
+        /"failed".*not in gzip format","unexpected exit with code 1 at drift-cluster.sh line \d+"]/,
+      );
+    }),
+  );
+});
+
+describe("benchmark.sh", () => {
+  const prepare = (host: Host, kubectl: string) => {
+    host.standIn(k3s, kubectl);
+    for (const program of ["ab", "curl"]) host.standIn(program);
+    host.standIn("podman", "echo 5.4");
+    host.write("/run/stand-in/units/bramble-benchmark-1.service", "inactive\n");
+    const apps = { "bramble-benchmark-1.container": "PublishPort=8001:8080" };
+    return host.operate("benchmark/benchmark.sh", ["prepare"], "", apps);
+  };
+  const left = (host: Host) =>
+    host.sh(
+      "ls /etc/containers/systemd; systemctl show -p ActiveState --value bramble-benchmark-1",
+    );
+
+  it(
+    "asks the apps of both sides, describes the host and leaves nothing",
+    onHost((host) => {
+      const said = succeeded(prepare(host, `[[ $3 != services ]] || echo 10.43.0.9:80`));
+      const facts = JSON.parse(said) as object;
+      assert.deepEqual(facts, { ...facts, apps: 1, others: 0, virtual: "none", podman: "5.4" });
+      assert.match(
+        host.calls().join("\n"),
+        /10.43.0.9:80[^]*192.0.2.11:8001[^]*delete namespace bramble-benchmark/,
+      );
+      assert.equal(left(host), "inactive\n");
+    }),
+  );
+
+  it(
+    "fails, and leaves Podman no units, when the API stops answering",
+    onHost((host) => {
+      const { code, stdout } = prepare(host, "[[ $2 == apply ]]");
+      assert.deepEqual({ code, stdout }, { code: 1, stdout: "" });
+      assert.equal(left(host), "inactive\n");
+    }),
+  );
+});
