@@ -37,7 +37,7 @@ function verdict(rules: readonly SignedImages[], image: string) {
   });
 }
 
-describe("images that must be signed", () => {
+describe("verify-image.sh and the images that must be signed", () => {
   const rules = [
     { images: "ghcr.io/me/shop", repository: "Me/monorepo" },
     { images: "ghcr.io/me/*" },
