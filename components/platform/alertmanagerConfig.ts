@@ -80,6 +80,9 @@ const title = '{{ template "bramble.title" . }}';
 
 const message = '{{ template "bramble.message" . }}';
 
+/** The default `fallback` has all common labels, however long they are. */
+const slackMessage = { send_resolved: true, title, text: message, fallback: title };
+
 function bearer(name: string, auth: boolean) {
   return auth ? { authorization: { credentials_file: secretFile(name, "token") } } : {};
 }
@@ -145,9 +148,7 @@ function renderReceiver(row: Receiver, severity: RoutedSeverity): ReceiverNotifi
         slack_configs: [
           {
             api_url_file: secretFile(name, "url"),
-            send_resolved: true,
-            title,
-            text: message,
+            ...slackMessage,
             ...(row.channel !== undefined && { channel: row.channel }),
           },
         ],
@@ -155,19 +156,15 @@ function renderReceiver(row: Receiver, severity: RoutedSeverity): ReceiverNotifi
     case "discord":
       // The operator does not know `webhook_url_file`. With `/slack` behind it, Discord's URL takes
       // Slack's messages.
-      return {
-        slack_configs: [
-          { api_url_file: secretFile(name, "url"), send_resolved: true, title, text: message },
-        ],
-      };
+      return { slack_configs: [{ api_url_file: secretFile(name, "url"), ...slackMessage }] };
     case "telegram":
       return {
         telegram_configs: [
           {
             bot_token_file: secretFile(name, "token"),
             chat_id: row.chatId,
-            // Plain text: with HTML, Telegram would reject a message that contains a `<`.
-            parse_mode: "",
+            // The operator drops an empty mode. In this one, Alertmanager escapes a `<` itself.
+            parse_mode: "HTML",
             message: `${title}\n\n${message}`,
           },
         ],

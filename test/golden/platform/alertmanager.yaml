@@ -64,7 +64,7 @@ receivers:
     telegram_configs:
       - bot_token_file: /etc/alertmanager/secrets/alertmanager-receivers/chat.token
         chat_id: -100123
-        parse_mode: ""
+        parse_mode: HTML
         message: |-
           {{ template "bramble.title" . }}
 
@@ -89,11 +89,13 @@ receivers:
         send_resolved: true
         title: '{{ template "bramble.title" . }}'
         text: '{{ template "bramble.message" . }}'
+        fallback: '{{ template "bramble.title" . }}'
         channel: "#home"
       - api_url_file: /etc/alertmanager/secrets/alertmanager-receivers/guild.url
         send_resolved: true
         title: '{{ template "bramble.title" . }}'
         text: '{{ template "bramble.message" . }}'
+        fallback: '{{ template "bramble.title" . }}'
   - name: info
     webhook_configs:
       - url_file: /etc/alertmanager/secrets/alertmanager-receivers/phone.url

@@ -3,7 +3,13 @@ import { z } from "zod";
 import { hostAlerts } from "../../../catalogue/alerts/hosts";
 import type { AlertingSettings } from "../../../components/platform/alertmanagerConfig";
 import { silence } from "../../../operations/lib/records";
-import { type AlertChain, type Received, renderedIntervals, startAlertChain } from "./alertChain";
+import {
+  type AlertChain,
+  arrives,
+  type Received,
+  renderedIntervals,
+  startAlertChain,
+} from "./alertChain";
 
 const alerting: AlertingSettings = {
   heartbeat: true,
@@ -23,20 +29,6 @@ const watchdog = {
 } as const;
 
 const gone = 'kube_node_status_condition{condition="Ready",status="true",node="pi-1"} 0\n';
-
-async function arrives(
-  chain: AlertChain,
-  seconds: number,
-  wanted: (message: Received) => boolean,
-): Promise<Received> {
-  const end = Date.now() + seconds * 1000;
-  for (;;) {
-    const found = chain.received.find(wanted);
-    if (found !== undefined) return found;
-    assert.ok(Date.now() < end, `nothing arrived in ${String(seconds)} s`);
-    await new Promise((resolve) => setTimeout(resolve, 250));
-  }
-}
 
 describe("a critical alert, from its condition to its receivers", () => {
   let chain: AlertChain;
@@ -67,7 +59,7 @@ describe("a critical alert, from its condition to its receivers", () => {
     assert.equal(title, "CRITICAL: BrambleNodeDown in bench");
     assert.match(
       message,
-      /^A node does not answer\.\npi-1 has not .*\nwhere: node pi-1\nsince: \d{4}-.* UTC\nmend: docs\/runbooks\/alerts\.md#bramblenodedown\n\nseen it: https:\/\/alerts\.example\/#\/silences\/new\?filter=%7Balertname%3D%22BrambleNodeDown%22%7D$/,
+      /^A node does not answer\.\npi-1 has not .*\nwhere: node pi-1\nsince: \d{4}-.* UTC\nfix: docs\/runbooks\/alerts\.md#bramblenodedown\n\nseen it: https:\/\/alerts\.example\/#\/silences\/new\?filter=%7Balertname%3D%22BrambleNodeDown%22%7D$/,
     );
     assert.equal(headers["x-priority"], "urgent");
     assert.equal(headers["x-title"], "{{.title}}");

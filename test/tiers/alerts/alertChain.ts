@@ -1,3 +1,4 @@
+import assert from "node:assert/strict";
 import { type ChildProcess, spawn } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { createServer, type IncomingMessage, type Server } from "node:http";
@@ -74,7 +75,9 @@ function receivingServer(received: Received[]): Server {
     request.on("end", () => {
       const receiver = (request.url ?? "/").slice(1);
       received.push({ receiver, at: Date.now(), headers: request.headers, body });
-      response.end();
+      // What Alertmanager takes for success from Telegram, and from Slack.
+      const sent = { ok: true, result: { message_id: 1, chat: { id: 1 } } };
+      response.end(receiver.endsWith("/sendMessage") ? JSON.stringify(sent) : "ok");
     });
   });
 }
@@ -110,6 +113,9 @@ function writeAlertmanager(folder: string, alerting: AlertingSettings, receivers
   mkdirSync(secrets);
   const files = alertmanagerFiles(alerting);
   const config = (files["alertmanager.yaml"] ?? "")
+    .replace("global:\n", `global:\n  telegram_api_url: http://127.0.0.1:${String(receivers)}\n`)
+    // The operator writes the configuration anew, and this field only if it has a value.
+    .replace(/^ *parse_mode: ""\n/m, "")
     .replaceAll(secretPath(""), `${secrets}/`)
     .replaceAll("/etc/alertmanager/config/", `${folder}/`);
   writeFiles(folder, { ...files, "alertmanager.yaml": config });
@@ -209,4 +215,19 @@ export async function startAlertChain(settings: ChainSettings): Promise<AlertCha
     received,
     stop,
   };
+}
+
+/** Waits for a message. */
+export async function arrives(
+  chain: AlertChain,
+  seconds: number,
+  wanted: (message: Received) => boolean,
+): Promise<Received> {
+  const end = Date.now() + seconds * 1000;
+  for (;;) {
+    const found = chain.received.find(wanted);
+    if (found !== undefined) return found;
+    assert.ok(Date.now() < end, `nothing arrived in ${String(seconds)} s`);
+    await new Promise((resolve) => setTimeout(resolve, 250));
+  }
 }
