@@ -1,12 +1,22 @@
-import { getStack } from "@pulumi/pulumi";
+import { getStack, log, RunError } from "@pulumi/pulumi";
 import { isDryRun } from "@pulumi/pulumi/runtime";
 import { loadSettings } from "./config/load";
 import { recordChange } from "./operations/lib/records";
+import { agentProblem } from "./operations/lib/sshAgent";
 import { environment } from "./stacks/environment";
 
 // Pulumi keeps when, what and how it ended, but not who.
 if (!isDryRun()) recordChange(getStack(), process.cwd());
 
-const outputs = Object.entries(environment(loadSettings()));
+const settings = loadSettings();
+const { cluster, ssh } = settings.config;
+const noLogin = cluster.source === "k3s" ? agentProblem(ssh.auth, process.env) : undefined;
+if (noLogin !== undefined) {
+  // A preview connects to no host. Without an agent, an update of apps alone still works.
+  if (isDryRun() || !process.env["SSH_AUTH_SOCK"]) void log.warn(noLogin);
+  else throw new RunError(noLogin);
+}
+
+const outputs = Object.entries(environment(settings));
 // Pulumi would warn of each output that is undefined, in every preview.
 export = Object.fromEntries(outputs.filter(([, value]) => value !== undefined)) as object;

@@ -1,4 +1,5 @@
 import type { Config, HostConfig } from "../../config/schema";
+import { silenceHint } from "../lib/connectionProblem";
 import { readHostConfig } from "../lib/stackFile";
 import { editStackFile, type StackEdits } from "../lib/stackFileEdit";
 import { renderTable } from "../lib/table";
@@ -70,7 +71,7 @@ function problemsOf(judged: readonly Judged[], through: string): string[] {
     if (verdict.kind === "refused") return [refusal(host, verdict)];
     if (verdict.kind !== "unreachable") return [];
     return [
-      `${host.name} does not answer SSH at ${host.address}:${port}${through}: is it on, on this network, and does it run sshd?`,
+      `${host.name} does not answer SSH at ${host.address}:${port}${through}: ${silenceHint()}`,
     ];
   });
 }

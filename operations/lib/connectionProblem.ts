@@ -7,6 +7,13 @@ export interface Destination {
   readonly bastion?: { readonly address: string; readonly user: string } | undefined;
 }
 
+/** What to check when a host is silent. macOS keeps apps from the local network until asked. */
+export function silenceHint(platform = process.platform): string {
+  const permission =
+    " If so, allow your terminal in System Settings > Privacy & Security > Local Network";
+  return `is it on, on this network, and does it run sshd?${platform === "darwin" ? permission : ""}`;
+}
+
 /** ssh error messages and their explanations for a host or a bastion. */
 function meanings({ address, user }: { address: string; user: string }) {
   return [
@@ -24,10 +31,10 @@ function meanings({ address, user }: { address: string; user: string }) {
     ],
     [
       /timed out|no route|refused|unreachable|could not resolve/i,
-      `does not answer SSH at ${address}: is it on, on this network, and does it run sshd?`,
+      `does not answer SSH at ${address}: ${silenceHint()}`,
     ],
     [
-      /password is required|not in the sudoers|not allowed to/i,
+      /password is required|not in the sudoers|not allowed to|interactive authentication is required|afraid I can't do that/i,
       `user ${user} needs passwordless sudo: on the host run \`echo '${user} ALL=(ALL) NOPASSWD: ALL' | sudo tee /etc/sudoers.d/${user}\``,
     ],
   ] as const;

@@ -1,5 +1,6 @@
 import { spawn } from "node:child_process";
 import { pipeline, Readable } from "node:stream";
+import { isAgentStale } from "./sshAgent";
 
 export interface RunOptions {
   readonly cwd?: string;
@@ -38,7 +39,7 @@ const stackKeys = /^PULUMI_(CONFIG_PASSPHRASE|ACCESS_TOKEN)/;
 
 /**
  * Returns the environment for a program. Only the Pulumi CLI gets the variables that decrypt
- * secrets.
+ * secrets, and it gets no ssh-agent that has ended.
  */
 export function environmentOf(
   program: string,
@@ -46,7 +47,9 @@ export function environmentOf(
   own: NodeJS.ProcessEnv = process.env,
 ): NodeJS.ProcessEnv {
   const isCli = program === "pulumi" || program === own["BRAMBLE_ENGINE"];
-  const kept = Object.entries(own).filter(([name]) => isCli || !stackKeys.test(name));
+  const kept = Object.entries(own).filter(([name]) =>
+    isCli ? name !== "SSH_AUTH_SOCK" || !isAgentStale(own) : !stackKeys.test(name),
+  );
   return { ...Object.fromEntries(kept), ...more };
 }
 

@@ -77,7 +77,7 @@ async function call(access: HostAccess, folder: string, wanted: HostCall): Promi
       }),
     },
   );
-  const refused = /^sudo: /m.test(finished.stderr) && finished.stdout === "";
+  const refused = /^sudo(-rs)?: /m.test(finished.stderr) && finished.stdout === "";
   if (finished.code !== noSession && !refused) return { host, ...finished };
   const { name } = host;
   const unreachable = connectionProblem(finished.stderr, { name, address, user, bastion });

@@ -1,4 +1,6 @@
+import { once } from "node:events";
 import { existsSync, writeFileSync } from "node:fs";
+import { connect } from "node:net";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { shellQuote } from "../../../components/remote/render";
@@ -22,6 +24,16 @@ const pause = { first: 100, factor: 1.5, longest: 5000 };
 
 const endOf = (connection: Connection) => ({ ...connection, address: connection.host });
 
+/** The real provider dials the agent first and only once, also when it has a private key. */
+async function dialAgent(path = process.env["SSH_AUTH_SOCK"]): Promise<void> {
+  if (!path) return;
+  const socket = connect({ path });
+  await once(socket, "connect").catch((error: unknown) => {
+    throw new Error(`dial unix ${path}: ${String(error)}`);
+  });
+  socket.destroy();
+}
+
 /**
  * Runs one command on a host with the OpenSSH client. Only the connection is retried, never a
  * command that has started.
@@ -38,6 +50,7 @@ export function runOnHost(
   const { host, port, user, privateKey, dialErrorLimit } = connection;
   const [target, proxy] = [endOf(connection), connection.proxy && endOf(connection.proxy)];
   return withPrivateFolder(async (folder) => {
+    await dialAgent();
     const [knownHosts, connected] = [join(folder, "known_hosts"), join(folder, "connected")];
     const identity = privateKey === undefined ? undefined : join(folder, "key");
     if (identity !== undefined) {

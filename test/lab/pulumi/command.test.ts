@@ -69,6 +69,16 @@ describe("the stand-in for the provider command", () => {
     assert.ok(!existsSync(key));
   });
 
+  it("fails on an ssh-agent that has ended although it has a key, as the real one does", async () => {
+    const { SSH_AUTH_SOCK = "" } = process.env;
+    process.env.SSH_AUTH_SOCK = join(folder, "agent");
+    try {
+      await assert.rejects(run(command("true")), /dial unix .*agent/);
+    } finally {
+      process.env.SSH_AUTH_SOCK = SSH_AUTH_SOCK;
+    }
+  });
+
   it("tells nothing of a script whose output is secret", async () => {
     const outcome = await run(command(`echo ${secret}`, { logging: "none" }));
     assert.deepEqual(notes, []);

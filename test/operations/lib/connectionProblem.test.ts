@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { connectionProblem } from "../../../operations/lib/connectionProblem";
+import { connectionProblem, silenceHint } from "../../../operations/lib/connectionProblem";
 
 describe("operations/ssh/connectionProblem", () => {
   const host = { name: "pi-1", address: "10.0.0.1", user: "pi" };
@@ -8,6 +8,8 @@ describe("operations/ssh/connectionProblem", () => {
     ["pi@10.0.0.1: Permission denied (publickey).", /^pi-1: refuses your key for user pi/],
     ["ssh: connect to host 10.0.0.1 port 22: No route to host", /^pi-1: does not answer SSH/],
     ["sudo: a password is required", /^pi-1: user pi needs passwordless sudo/],
+    ["sudo-rs: interactive authentication is required", /needs passwordless sudo/],
+    ["sudo-rs: I'm sorry pi. I'm afraid I can't do that", /needs passwordless sudo/],
     ["line one\nsomething odd\n", /^pi-1: something odd$/],
     ["", /^pi-1: the check ended early$/],
   ] as const) {
@@ -17,6 +19,11 @@ describe("operations/ssh/connectionProblem", () => {
       assert.ok(!problem.includes("\n"));
     });
   }
+
+  it("names the permission for the local network on macOS alone", () => {
+    assert.match(silenceHint("darwin"), /Privacy & Security > Local Network$/);
+    assert.doesNotMatch(silenceHint("linux"), /Local Network/);
+  });
 
   const behind = { ...host, bastion: { address: "10.0.0.9", user: "guest" } };
   for (const [stderr, expected] of [

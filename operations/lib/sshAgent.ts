@@ -1,0 +1,26 @@
+import { spawnSync } from "node:child_process";
+
+const dial = `require("net").connect({ path: process.argv[1] }, () => process.exit(0))`;
+
+/**
+ * Whether SSH_AUTH_SOCK names an agent that has ended, as in a tmux session of an earlier login.
+ * Pulumi's command provider then connects to no host, even if it has a private key. No input turns
+ * that off, and the provider has the environment of the CLI, not that of the program.
+ */
+export function isAgentStale({ SSH_AUTH_SOCK: socket }: NodeJS.ProcessEnv): boolean {
+  if (socket === undefined || socket === "") return false;
+  // In a process of its own, because the program must know before it registers a resource.
+  return spawnSync(process.execPath, ["-e", dial, "--", socket], { env: {} }).status !== 0;
+}
+
+/** Why the provider will not log in, in one line with the fix; undefined if nothing is known. */
+export function agentProblem(auth: "key" | "agent", own: NodeJS.ProcessEnv): string | undefined {
+  const socket = own["SSH_AUTH_SOCK"] ?? "";
+  const start = 'run eval "$(ssh-agent)" && ssh-add';
+  if (socket === "" && auth === "agent") {
+    return `SSH_AUTH_SOCK: ssh.auth is agent, but no ssh-agent runs: ${start}`;
+  }
+  if (!isAgentStale(own)) return undefined;
+  const fix = auth === "key" ? "run unset SSH_AUTH_SOCK" : start;
+  return `SSH_AUTH_SOCK: no ssh-agent answers at ${socket}, so Pulumi can reach no host: ${fix}`;
+}
