@@ -2,9 +2,10 @@ import { randomUUID } from "node:crypto";
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { basename, join } from "node:path";
-import { contains, formatAddress, parseAddress, parseRange } from "../../config/addresses";
+import { formatAddress, parseRange } from "../../config/addresses";
 import type { Config, HostConfig } from "../../config/schema";
 import { fingerprint, formatHostKey, parseHostKey } from "../lib/hostKeys";
+import { isIn, type OwnNetwork, ownNetwork } from "../lib/ownNetwork";
 import { withPrivateFolder } from "../lib/privateFolder";
 import { outputOf } from "../lib/run";
 import { hostNamed, projectName, readHostConfig, readStackFile } from "../lib/stackFile";
@@ -26,6 +27,8 @@ export interface CardOptions extends StackTarget {
   readonly identity?: string;
   /** Mounted volumes, one of which is the card. Default: those of this machine. */
   readonly volumes?: readonly string[];
+  /** Finds the network of this machine. */
+  readonly findNetwork?: typeof ownNetwork;
   /** Asks the operator to type a word; true if it was typed. */
   readonly confirm?: typeof typedWord;
 }
@@ -84,15 +87,21 @@ function findCard(volumes: readonly string[]): { volume: string; system: CardSys
   return card;
 }
 
-function networkOf({ network }: Config, host: HostConfig) {
-  const { subnet = `${host.address}/24` } = network;
-  const range = parseRange(subnet) ?? { first: 0, last: 0 };
-  const { gateway = formatAddress(range.first + 1), nameservers = [gateway] } = network;
+/** The host's network: that of the stack file, else that of this machine if the host is on it. */
+function networkOf({ network }: Config, host: HostConfig, own: OwnNetwork | undefined) {
+  const shared = own && isIn(own.subnet, host.address) ? own : undefined;
+  const { subnet = shared?.subnet ?? `${host.address}/24` } = network;
+  const seen = shared && isIn(subnet, shared.gateway) ? shared.gateway : undefined;
+  const first = formatAddress((parseRange(subnet)?.first ?? 0) + 1);
+  const { gateway = seen ?? first, nameservers = [gateway] } = network;
   for (const address of [host.address, gateway]) {
-    if (contains(range, parseAddress(address) ?? -1)) continue;
+    if (isIn(subnet, address)) continue;
     throw new Error(`${projectName}:network.subnet: ${address} is not in ${subnet}: correct one`);
   }
-  return { address: `${host.address}/${subnet.split("/")[1] ?? ""}`, gateway, nameservers };
+  const source = seen === undefined ? "assumed" : "as on this machine";
+  const note =
+    network.gateway === undefined ? ` (${source}; another one: set network.gateway)` : "";
+  return { address: `${host.address}/${subnet.split("/")[1] ?? ""}`, gateway, nameservers, note };
 }
 
 /** Returns the public keys of the stack's `sshPrivateKey` and of the operator. */
@@ -135,7 +144,8 @@ export async function card(options: CardOptions): Promise<number> {
   const host = hostNamed(config, options.host, stack);
   const { name, user = config.ssh.user } = host;
   const { volume, system } = findCard(volumes);
-  const network = networkOf(config, host);
+  const { findNetwork = ownNetwork } = options;
+  const { note, ...network } = networkOf(config, host, await findNetwork());
   const { keys, hostKey } = await withPrivateFolder(async (folder) => ({
     keys: await authorizedKeys(options, folder),
     hostKey: await newHostKey(name, folder),
@@ -156,14 +166,12 @@ export async function card(options: CardOptions): Promise<number> {
   const all = [...bootFiles, ...Object.entries(files)];
   const shown = (key: string) => fingerprint(parseHostKey(key));
   const was = host.hostKey === undefined ? "" : `, replaces ${shown(host.hostKey)}`;
-  const assumed =
-    config.network.gateway === undefined ? " (assumed; another one: set network.gateway)" : "";
   print(
     renderTable([
       ["CARD", `${volume} (${system})`],
       ["FILES", all.map(([file]) => file).join(", ")],
       ["HOST", `${name}, ${network.address}`],
-      ["ROUTER", `${network.gateway}${assumed}, DNS ${network.nameservers.join(", ")}`],
+      ["ROUTER", `${network.gateway}${note}, DNS ${network.nameservers.join(", ")}`],
       ["USER", `${user}, sudo without a password, SSH key ${keys.map(shown).join(", ")}`],
       ["HOST KEY", `${shown(hostKey.public)} (new${was})`],
     ]),

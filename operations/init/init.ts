@@ -1,39 +1,72 @@
 import { randomBytes } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
-import { homedir } from "node:os";
+import { homedir, userInfo } from "node:os";
 import { basename, dirname, join, resolve } from "node:path";
 import { shellQuote } from "../../components/remote/render";
 import { dnsLabel } from "../../config/fields";
 import { openRecovery } from "../../config/recoveryFile";
 import { sshKeyMistakes } from "../../config/secretValues";
+import { ownNetwork } from "../lib/ownNetwork";
+import { ownPackage as own } from "../lib/ownPackage";
 import { pulumiCli } from "../lib/pulumi";
-import { outputOf } from "../lib/run";
+import { outputOf, run } from "../lib/run";
 import { projectDirectory, projectName, stackFilePath } from "../lib/stackFile";
 import { stackTextValue } from "../lib/stackFileEdit";
 import { answerTo } from "../lib/terminal";
 import { readConfigSecret } from "../secrets/read";
-import { ownNetwork } from "./network";
 import { type Ask, stackTextFrom } from "./stackText";
 
-const own = JSON.parse(readFileSync(join(projectDirectory, "package.json"), "utf8")) as {
-  name: string;
-  version: string;
-};
+/** Pulumi takes `~` from the user's account, not from HOME. Some containers have no account. */
+function accountHome(): string | undefined {
+  try {
+    return userInfo().homedir;
+  } catch {
+    return undefined;
+  }
+}
+
+const portableState = "file://~/bramble-state";
+
+/** Where Pulumi finds the state: with `~` if it can, which holds on the next machine too. */
+const stateUrl = (): string =>
+  accountHome() === resolve(homedir())
+    ? portableState
+    : `file://${resolve(homedir(), "bramble-state")}`;
+
+/** Refuses a folder from another machine whose state Pulumi would look for where none is. */
+function refuseOtherHome(directory: string): void {
+  const project = join(directory, "Pulumi.yaml");
+  if (!readFileSync(project, "utf8").includes(portableState)) return;
+  const home = accountHome();
+  if (home !== undefined && existsSync(join(home, "bramble-state"))) return;
+  throw new Error(
+    `${project}: for Pulumi, ~ in ${portableState} is not your HOME: write ${stateUrl()}`,
+  );
+}
 
 /** Files that are the same in every folder. `pulumi` runs index.js. */
-const files: Readonly<Record<string, string>> = {
+const files = (): Readonly<Record<string, string>> => ({
   "Pulumi.yaml": `# The name is part of every resource's identity: keep it.
 name: ${projectName}
 runtime: { name: nodejs, options: { typescript: false } }
-backend: { url: "file://~/bramble-state" }
+backend: { url: ${JSON.stringify(stateUrl())} }
 `,
   "index.js": `module.exports = require("${own.name}");\n`,
   "package.json": `${JSON.stringify({ private: true }, null, 2)}\n`,
   ".gitignore": "node_modules/\n",
-};
+});
 
 function writeMissing(path: string, text: string, mode = 0o644): void {
   if (!existsSync(path)) writeFileSync(path, text, { mode, flag: "wx" });
+}
+
+/** Runs npm. A failure has all that it said: its last line only names a log file. */
+async function npm(directory: string, ...args: readonly string[]): Promise<string> {
+  const { code, stdout, stderr } = await run("npm", [...args, "--loglevel=error"], {
+    cwd: directory,
+  });
+  if (code !== 0) throw new Error(`npm ${args[0] ?? ""} failed:\n${stderr.trim()}`);
+  return stdout.trim();
 }
 
 /**
@@ -47,8 +80,7 @@ async function packageSource(directory: string): Promise<string> {
   };
   const resolved = packages[`node_modules/${own.name}`]?.resolved ?? "";
   if (resolved.startsWith("https:")) return `${own.name}@${own.version}`;
-  const pack = ["pack", projectDirectory, "--silent", "--pack-destination", directory];
-  return `./${(await outputOf("npm", pack)).trim()}`;
+  return `./${await npm(directory, "pack", projectDirectory, "--pack-destination", directory)}`;
 }
 
 /** Installs Bramble in the folder; its scripts would only download what Pulumi itself downloads. */
@@ -58,7 +90,7 @@ async function installPackage(directory: string, print: (text: string) => void):
   const isListed = readFileSync(join(directory, "package.json"), "utf8").includes(`"${own.name}"`);
   const source = isListed ? [] : [await packageSource(directory)];
   const flags = ["--save-exact", "--ignore-scripts", "--no-audit", "--no-fund"];
-  await outputOf("npm", ["install", ...flags, ...source], { cwd: directory });
+  await npm(directory, "install", ...flags, ...source);
 }
 
 /** Whether a key has a passphrase, which Pulumi could not type. */
@@ -110,6 +142,14 @@ const asker =
     }
   };
 
+async function askForStack(options: InitOptions): Promise<string> {
+  const network = await ownNetwork();
+  if (network === undefined) {
+    options.print("Found no network with a router: the addresses are examples, so use your own.\n");
+  }
+  return stackTextFrom(asker(options), basename(options.directory), network);
+}
+
 /** Opens the recovery file of a lost machine. */
 function recoveredFrom({ from, recoveryKey, directory }: InitOptions) {
   if (from === undefined) return undefined;
@@ -135,13 +175,12 @@ export async function init(options: InitOptions): Promise<number> {
   if (error !== undefined) throw new Error(`the folder's name: ${error.issues[0]?.message ?? ""}`);
   const stackFile = stackFilePath(stack, directory);
   const recovered = recoveredFrom(options);
-  const text = existsSync(stackFile)
-    ? ""
-    : (recovered?.stackFile ?? (await stackTextFrom(asker(options), stack, await ownNetwork())));
+  const text = existsSync(stackFile) ? "" : (recovered?.stackFile ?? (await askForStack(options)));
 
   mkdirSync(directory, { recursive: true });
   writeMissing(stackFile, text);
-  for (const [name, content] of Object.entries(files)) writeMissing(join(directory, name), content);
+  for (const [name, content] of Object.entries(files()))
+    writeMissing(join(directory, name), content);
   const inHome = (path: string) => join(homedir(), path);
   const passphrase = `.config/bramble/${stack}.passphrase`;
   const sshKey = isLocked(inHome(".ssh/id_ed25519")) ? ".ssh/bramble" : ".ssh/id_ed25519";
@@ -151,6 +190,7 @@ export async function init(options: InitOptions): Promise<number> {
   const secret = recovered?.passphrase ?? randomBytes(32).toString("base64");
   writeMissing(inHome(passphrase), secret, 0o600);
   try {
+    if (!process.env["PULUMI_BACKEND_URL"]) refuseOtherHome(directory);
     await installPackage(directory, print);
     await prepareStack(directory, inHome(passphrase), inHome(sshKey));
   } catch (problem) {

@@ -1,9 +1,11 @@
 import { parse } from "yaml";
 import { z } from "zod";
 import { k3sDefaults } from "../../catalogue/k3s";
+import { formatAddress, parseRange } from "../../config/addresses";
 import { address, addressRange, dnsName } from "../../config/fields";
 import { parseConfig } from "../../config/parse";
 import { problemLine } from "../../config/problems";
+import { isIn, type OwnNetwork } from "../lib/ownNetwork";
 
 /** Asks for a value; an empty answer means the default. Asks again until the value is valid. */
 export type Ask = <T>(question: string, fallback: string, form: z.ZodType<T>) => Promise<T>;
@@ -20,21 +22,42 @@ const nfsExport = z
   .regex(/^(none|[\w.-]+:\/[\w./-]*)$/, "write server:/path, or none")
   .transform((text) => (text === "none" ? undefined : text.split(":", 2)));
 
+/** Addresses to suggest beside another one: within its /24, or within a smaller network. */
+function suggestionsNear(near: string, network: OwnNetwork | undefined) {
+  const known = network && isIn(network.subnet, near) ? network : undefined;
+  const bits = Math.max(24, Number(known?.subnet.split("/")[1] ?? 24));
+  const first = parseRange(`${near}/${String(bits)}`)?.first ?? 0;
+  const at = (offset: number) => formatAddress(first + Math.floor(offset));
+  const [api = "", ...hosts] = [10, 11, 12, 13, 14, 15, 16]
+    .map(at)
+    .filter((one) => one !== known?.gateway && one !== known?.address);
+  const scale = 2 ** (24 - bits);
+  return { api, hosts: hosts.slice(0, 4).join(" "), pool: `${at(150 * scale)}-${at(180 * scale)}` };
+}
+
 /**
  * Asks what a new cluster needs, and returns the text of its stack file.
  *
- * @param network the first three numbers of the addresses to suggest.
+ * @param network that of this machine, if it has one.
  * @throws Error with one line per mistake if the answers contradict each other.
  */
-export async function stackTextFrom(ask: Ask, name: string, network: string): Promise<string> {
-  const suggested = [11, 12, 13].map((last) => `${network}.${String(last)}`).join(" ");
-  const hosts = await ask("Addresses of your hosts", suggested, addresses);
-  const near = hosts[0]?.replace(/\.\d+$/, "") ?? network;
+export async function stackTextFrom(
+  ask: Ask,
+  name: string,
+  network: OwnNetwork | undefined,
+): Promise<string> {
+  const example = network?.address ?? "192.168.1.1";
+  const hosts = await ask(
+    "Addresses of your hosts",
+    suggestionsNear(example, network).hosts,
+    addresses,
+  );
+  const near = suggestionsNear(hosts[0] ?? example, network);
   const user = await ask("User on the hosts, who may use sudo", "pi", userName);
-  const api = await ask("Free address for the Kubernetes API", `${near}.10`, address);
+  const api = await ask("Free address for the Kubernetes API", near.api, address);
   const pool = await ask(
     "Free addresses for apps, which your router gives to nobody",
-    `${near}.150-${near}.180`,
+    near.pool,
     addressRange,
   );
   const domain = await ask("Domain of the apps", "bramble.home.arpa", dnsName);
@@ -48,7 +71,12 @@ export async function stackTextFrom(ask: Ask, name: string, network: string): Pr
     const role = index < servers ? "server" : "agent";
     return `    - { name: pi-${String(index + 1)}, address: ${host}, role: ${role} }`;
   });
-  const { timeZone } = Intl.DateTimeFormat().resolvedOptions();
+  // Node names none for a TZ that it does not know.
+  const known = z
+    .string()
+    .regex(/^(?!Etc\/Unknown)/)
+    .catch("UTC");
+  const timeZone = known.parse(Intl.DateTimeFormat().resolvedOptions().timeZone);
   const media =
     nas === undefined
       ? `  bramble:media:
@@ -56,6 +84,10 @@ export async function stackTextFrom(ask: Ask, name: string, network: string): Pr
       : `  bramble:storage:
     nfs: { server: ${nas[0] ?? ""}, path: ${nas[1] ?? ""} }
   bramble:media:`;
+  const router =
+    network && hosts.every((host) => isIn(network.subnet, host))
+      ? `\n    subnet: ${network.subnet}\n    gateway: ${network.gateway}`
+      : "";
   const text = `config:
   bramble:cluster:
     name: ${name}
@@ -66,7 +98,7 @@ ${rows.join("\n")}
   bramble:k3s:
     version: ${k3sDefaults.version} # raise it to upgrade k3s; an update of Bramble does not
     virtualIp: ${api}
-  bramble:network:
+  bramble:network:${router}
     domain: ${domain}
     pools:
       - name: services

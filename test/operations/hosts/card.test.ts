@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { parse } from "yaml";
 import { z } from "zod";
 import { card } from "../../../operations/hosts/card";
+import type { OwnNetwork } from "../../../operations/lib/ownNetwork";
 import { readStackConfig, stackFilePath } from "../../../operations/lib/stackFile";
 import { withFakeStack } from "../../support/fakePulumi";
 import { withFolder } from "../../support/folders";
@@ -34,7 +35,7 @@ async function withCard(
   work: (place: {
     folder: string;
     volume: string;
-    write: (yes?: boolean) => Promise<{ code: number; output: string }>;
+    write: (yes?: boolean, network?: OwnNetwork) => Promise<{ code: number; output: string }>;
   }) => Promise<void>,
 ): Promise<void> {
   await withFolder(async (folder) => {
@@ -44,7 +45,7 @@ async function withCard(
     writeFileSync(stackFilePath("home", folder), stackText);
     const identity = join(folder, "login");
     makeSshKey(identity);
-    const write = async (yes = true) => {
+    const write = async (yes = true, network?: OwnNetwork) => {
       let output = "";
       const code = await card({
         stack: "home",
@@ -53,6 +54,7 @@ async function withCard(
         yes,
         identity,
         volumes: [folder, volume],
+        findNetwork: () => Promise.resolve(network),
         confirm: () => Promise.resolve(false),
         print: (text) => {
           output += text;
@@ -109,6 +111,22 @@ describe("bramble hosts card", () => {
         read("network-config"),
         /- 10\.69\.1\.11\/24\n.*routes:\n.*\n +via: 10\.69\.1\.1\n/s,
       );
+    });
+  });
+
+  it("takes the router of this machine if the host is on its network, unless the stack has one", async () => {
+    await withCard(trixie, async ({ folder, volume, write }) => {
+      const written = async (network: OwnNetwork) => {
+        await write(true, network);
+        return readFileSync(join(volume, "network-config"), "utf8").match(/10\.[\d./]+/g);
+      };
+      const here = { subnet: "10.69.0.0/22", gateway: "10.69.3.254", address: "10.69.2.7" };
+      assert.deepEqual(await written(here), ["10.69.1.11/22", "10.69.3.254", "10.69.3.254"]);
+      const away = { subnet: "10.8.0.0/24", gateway: "10.8.0.254", address: "10.8.0.7" };
+      assert.deepEqual(await written(away), ["10.69.1.11/24", "10.69.1.1", "10.69.1.1"]);
+      const named = `${stackText}  bramble:network: { gateway: 10.69.1.2 }\n`;
+      writeFileSync(stackFilePath("home", folder), named);
+      assert.deepEqual(await written(here), ["10.69.1.11/22", "10.69.1.2", "10.69.1.2"]);
     });
   });
 
