@@ -1,5 +1,10 @@
 import { Option } from "@commander-js/extra-typings";
+import { existsSync } from "node:fs";
+import { join } from "node:path";
 import { action, command } from "./command";
+
+/** The lab is part of the repository, not of the package. */
+export const hasLab = existsSync(join(__dirname, "..", "lab"));
 
 const labCommand = (name: string, description: string, ...examples: readonly string[]) =>
   command(name, description, ...examples).option("--name <name>", "the lab", "bramble-lab");
@@ -68,6 +73,10 @@ const run = labCommand(
 
 export const lab = command("lab", "a whole cluster on one Linux machine, to try and test", "lab up")
   .enablePositionalOptions()
+  .hook("preSubcommand", () => {
+    if (hasLab) return;
+    throw new Error("the package has no lab: run this in a clone of Bramble's repository");
+  })
   .addCommand(up)
   .addCommand(down)
   .addCommand(status)

@@ -11,7 +11,7 @@ export const plan = stackCommand(
   .option("-j, --json", "as JSON; without --against, every resource with its inputs")
   .addHelpText(
     "after",
-    "\nExit code: 0; with --against, 2 for changes, and 3 if they remove resources or lose data.",
+    "\nExit code: 0; with --against, 2 for changes, and 3 if they remove resources, lose data or need a new cluster.",
   )
   .action(
     action(async (options) => {

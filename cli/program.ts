@@ -1,6 +1,5 @@
 import { Command } from "@commander-js/extra-typings";
-import { existsSync } from "node:fs";
-import { join } from "node:path";
+import { ownPackage } from "../operations/lib/ownPackage";
 import { apps } from "./apps";
 import { benchmark } from "./benchmark";
 import { cluster } from "./cluster";
@@ -9,7 +8,7 @@ import { doctor } from "./doctor";
 import { gitops } from "./gitops";
 import { hosts } from "./hosts";
 import { init } from "./init";
-import { lab } from "./lab";
+import { hasLab, lab } from "./lab";
 import { log } from "./log";
 import { migrate } from "./migrate";
 import { plan } from "./plan";
@@ -19,8 +18,8 @@ import { secrets } from "./secrets";
 export const program = new Command("bramble")
   .description("From bare Raspberry Pi and edge hosts to a running platform.")
   .enablePositionalOptions()
-  // The lab is part of the repository, not of the package.
-  .addCommand(lab, { hidden: !existsSync(join(__dirname, "..", "lab")) })
+  .version(ownPackage.version)
+  .addCommand(lab, { hidden: !hasLab })
   .addCommand(init)
   .addCommand(plan)
   .addCommand(hosts)

@@ -2,7 +2,8 @@ import assert from "node:assert/strict";
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { sealRecovery } from "../../../config/recoveryFile";
-import { outputOf } from "../../../operations/lib/run";
+import { ownPackage } from "../../../operations/lib/ownPackage";
+import { outputOf, run } from "../../../operations/lib/run";
 import { projectDirectory } from "../../../operations/lib/stackFile";
 import { withFolder } from "../../support/folders";
 
@@ -31,6 +32,34 @@ describe("a folder of the user's own", () => {
 
       const install = ["install", "--ignore-scripts", "--prefer-offline", join(folder, tarball)];
       await outputOf("npm", install, { cwd: start, environment });
+      const bramble = (words: readonly string[], more = {}) =>
+        run(join(start, "node_modules", ".bin", "bramble"), words, {
+          cwd: start,
+          environment: { ...environment, ...more },
+        });
+      assert.equal((await bramble(["--version"])).stdout, `${ownPackage.version}\n`);
+      const lab = await bramble(["lab", "status"]);
+      assert.equal(lab.code, 1);
+      assert.match(lab.stderr, /^the package has no lab: .*\n$/);
+
+      // Commands load their code only when they run, so a missing file or dependency shows late.
+      const installed = join(start, "node_modules", ownPackage.name);
+      const modules = readdirSync(join(installed, "operations"), {
+        recursive: true,
+        encoding: "utf8",
+      })
+        .filter((file) => file.endsWith(".ts"))
+        .map((file) => join(installed, "operations", file));
+      const load = "for (const file of process.argv.slice(1)) require(file)";
+      await outputOf("node", ["--require", "tsx/cjs", "-e", load, ...modules], { cwd: start });
+
+      const offline = { npm_config_offline: "true", npm_config_cache: join(folder, "empty") };
+      const failed = await bramble(["init", "home", "--yes"], offline);
+      assert.equal(failed.code, 1);
+      assert.match(failed.stdout, /npm install failed:\n.*ENOTCACHED/);
+      const project = readFileSync(join(home, "Pulumi.yaml"), "utf8");
+      assert.ok(project.includes(`"file://${environment.HOME}/bramble-state"`), project);
+
       const init = () =>
         outputOf("npx", ["bramble", "init", "home", "--yes"], { cwd: start, environment });
       assert.match(
@@ -40,6 +69,24 @@ describe("a folder of the user's own", () => {
       const before = readAll(home);
       await init();
       assert.deepEqual(readAll(home), before);
+
+      // The program as `pulumi up` starts it, with an engine that ends at the first resource.
+      const up = `require("@pulumi/pulumi").runtime.setMocks({ newResource: () => process.exit(9) })
+        .then(() => require("./index.js"))`;
+      const stale = await run("node", ["-e", up], {
+        cwd: home,
+        environment: {
+          SSH_AUTH_SOCK: join(folder, "agent"),
+          PULUMI_CONFIG: JSON.stringify({
+            "project:hosts": '[{"name":"pi-1","address":"10.69.1.11","role":"server"}]',
+            "project:ssh": '{"auth":"agent","requireHostKeys":false}',
+            "project:platform": '{"metallb":{"enabled":false}}',
+            "project:media": '{"enabled":false}',
+          }),
+        },
+      });
+      assert.match(stale.stderr, /SSH_AUTH_SOCK: no ssh-agent answers at/);
+      assert.equal(stale.code, 1);
 
       const [key, recovery] = [join(folder, "key.txt"), join(folder, "home.recovery")];
       const stackFile = readFileSync(join(home, "Pulumi.home.yaml"), "utf8");
@@ -57,7 +104,7 @@ describe("a folder of the user's own", () => {
       const own = await outputOf("npx", ["bramble", ...plan], { cwd: home, environment });
       const clone = join(projectDirectory, "bramble");
       assert.equal(own, await outputOf(clone, [...plan, "--cwd", home], { environment }));
-      assert.match(own, /::pi-3/);
+      assert.match(own, /::pi-4/);
     });
   });
 });
