@@ -37,10 +37,13 @@ const backup = stackCommand(
   "apps backup radarr",
 )
   .argument("[app]", "only this app")
+  .option("--verify-only", "make no new backup; try the newest of every app")
   .action(
-    action(async (app, options) => {
-      const { backupApps } = await import("../operations/apps/backup.ts");
-      return backupApps({ ...(await targetOf(options)), app });
+    action(async (app, { verifyOnly, ...options }) => {
+      const { backupApps, verifyAppConfigs, withApps } =
+        await import("../operations/apps/backup.ts");
+      const target = await targetOf(options);
+      return verifyOnly ? withApps(target, verifyAppConfigs) : backupApps({ ...target, app });
     }),
   );
 

@@ -157,10 +157,11 @@ const adopt = hostCommand(
 )
   .option("--recovery-key <file>", "your copy of the recovery key (default: a new key)")
   .option("--dry-run", "only show what can be taken over")
+  .option("--state-only", "fill the state, and change no host yet")
   .action(
-    action(async ({ identity, recoveryKey, dryRun = false, ...options }) => {
+    action(async ({ identity, recoveryKey, dryRun = false, stateOnly, ...options }) => {
       const { adopt: run } = await import("../operations/adopt/adopt.ts");
-      return run({ ...(await targetOf(options)), identity, recoveryKey, dryRun });
+      return run({ ...(await targetOf(options)), identity, recoveryKey, dryRun, stateOnly });
     }),
   );
 

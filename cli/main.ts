@@ -5,4 +5,8 @@ import { program } from "./program";
 const comment = process.argv.indexOf("#");
 const argv = comment === -1 ? process.argv : process.argv.slice(0, comment);
 
-runMain(() => program.parseAsync(argv));
+runMain(async ([first, script = "", ...words]) => {
+  if (first !== "--npm-script") return program.parseAsync(argv);
+  const { runFormerScript } = await import("./forward.ts");
+  return runFormerScript(script, words);
+});

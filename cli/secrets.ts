@@ -57,6 +57,7 @@ const rotate = stackCommand(
 )
   .argument("[names...]", "as `secrets list` names them")
   .option("--due", "all whose period is over", false)
+  .option("--except <names...>", "with --due: not these")
   .option("--reason <text>", "why, for the record", "a planned rotation")
   .option("-y, --yes", "do not ask", false)
   .action(

@@ -24,6 +24,8 @@ export interface AdoptOptions extends StackTarget {
   readonly recoveryKey?: string | undefined;
   /** Only prints what can be taken over. */
   readonly dryRun: boolean;
+  /** Stops before anything changes on a host. */
+  readonly stateOnly?: boolean;
   /** Runs the Pulumi CLI and returns its output. */
   readonly cli?: (args: readonly string[]) => Promise<string>;
   /** Runs the Pulumi CLI attached to the terminal. */
@@ -197,6 +199,10 @@ export async function adopt(options: AdoptOptions): Promise<number> {
     if (!isKnown) {
       const load = (file: string) => cli(["stack", "import", "--file", file, "--stack", stack]);
       await recorder.phase("state", () => withSecretFile(state, load));
+    }
+    if (options.stateOnly) {
+      print(`next: bramble cluster adopt --stack ${stack}\n`);
+      return 0;
     }
     await recorder.phase("objects", () => askHosts([], unknownJobs(registrations, state)));
     const missing = wanted.filter(({ registration }) => !state.includes(registration.urn));

@@ -22,6 +22,8 @@ export interface RotateOptions extends StackTarget {
   readonly names: readonly string[];
   /** Also rotates all secrets that are due. */
   readonly due: boolean;
+  /** Secrets that `due` leaves alone. */
+  readonly except?: readonly string[];
   readonly reason: string;
   /** Skips the confirmation. */
   readonly yes: boolean;
@@ -63,7 +65,9 @@ async function dueNames(options: RotateOptions): Promise<string[]> {
     due || (await isBegun(name, options)) ? [name] : [],
   );
   const names = (await Promise.all(rows)).flat();
-  return names.filter((name) => refusal(name, options) === undefined);
+  return names.filter(
+    (name) => !options.except?.includes(name) && refusal(name, options) === undefined,
+  );
 }
 
 /**

@@ -1,10 +1,8 @@
 import assert from "node:assert/strict";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, extname, join, relative } from "node:path";
-import type { CommandUnknownOpts } from "@commander-js/extra-typings";
-import type { CommanderError } from "commander";
-import { program } from "../../cli/program";
 import { projectDirectory } from "../../operations/lib/stackFile";
+import { refused } from "../support/commandLine";
 import { shellBlocks } from "../support/shellBlocks";
 
 /** The project's own files of these kinds in a folder and below. */
@@ -48,31 +46,8 @@ function brokenLink(page: string, link: string, folder = dirname(page)): string[
     : [`${page}: ${link}: no such heading in ${relative(".", target)}`];
 }
 
-/** Lets commands check their words and do nothing. */
-function withoutWork(command: CommandUnknownOpts): CommandUnknownOpts {
-  const silent = () => undefined;
-  command.exitOverride().configureOutput({ writeOut: silent, writeErr: silent });
-  if (command.commands.length === 0) command.action(silent);
-  command.commands.forEach(withoutWork);
-  return command;
-}
-
-const cli = withoutWork(program);
-
 /** What a sentence may do with a command: name it without its arguments, and go on behind it. */
 const allowedInText = ["missingArgument", "optionMissingArgument", "excessArguments", "help"];
-
-/** Why `bramble` refuses these words. */
-function refused(words: readonly string[], allowed: readonly string[] = []): string[] {
-  try {
-    cli.parse(words, { from: "user" });
-  } catch (error) {
-    const { code, message } = error as CommanderError;
-    const accepted = ["helpDisplayed", ...allowed].map((name) => `commander.${name}`);
-    if (!accepted.includes(code)) return [`bramble ${words.join(" ")}: ${message}`];
-  }
-  return [];
-}
 
 /** A word of a shell command: quoted, to be filled in by the reader, or plain. */
 const word = /'[^']*'|"[^"]*"|<[\w-]+>|[^\s'"|;&#<>()]+/;

@@ -339,6 +339,27 @@ describe("adopt", () => {
       assert.doesNotMatch(printed, /s3cret/);
     }));
 
+  it("runs no update when it is to fill the state only", () =>
+    withFolder(async (folder) => {
+      writeFileSync(join(folder, "Pulumi.home.yaml"), stackFile);
+      const verbs: unknown[] = [];
+      const code = await adopt({
+        stack: "home",
+        directory: folder,
+        dryRun: false,
+        stateOnly: true,
+        cli: ([, verb]) => {
+          verbs.push(verb);
+          return Promise.resolve('{"version":3,"deployment":{}}');
+        },
+        watch: () => Promise.reject(new Error("up")),
+        print: () => undefined,
+        askHosts: (_, jobs) =>
+          jobs ? Promise.reject(new Error("jobs")) : Promise.resolve([server("pi-1")]),
+      });
+      assert.deepEqual([code, verbs], [0, ["export", "import"]]);
+    }));
+
   it("changes nothing in a dry run, or where the state is of something else", () =>
     withFolder(async (folder) => {
       writeFileSync(join(folder, "Pulumi.home.yaml"), stackFile);

@@ -72,7 +72,9 @@ describe("secrets rotate", () => {
       async (fake) => {
         const broken = join(fake.directory, "cli", "broken");
         writeFileSync(broken, "");
-        await assert.rejects(rotate(fake, [], true));
+        const due = { ...fake.target, names: [], due: true, reason: "a test", yes: true };
+        await assert.rejects(rotateSecrets({ ...due, except: ["grafanaPassword"] }));
+        assert.ok(!Object.keys(written(fake).rotated).includes("grafanaPassword"));
         rmSync(broken);
         assert.equal(await rotate(fake, [], true), 0);
         assert.equal(ups(fake), 2, "what was interrupted is completed");
