@@ -20,6 +20,8 @@ import {
   stringify,
   visit,
 } from "yaml";
+import { valueAt } from "../../config/problems";
+import { readPulumiConfig } from "../../config/pulumiConfig";
 import { projectDirectory, projectName, stackFilePath } from "./stackFile";
 
 /** The new value for a key of a stack file; `undefined` removes the key. */
@@ -193,6 +195,20 @@ function replaceFile(path: string, text: string): void {
   }
 }
 
+/** Refuses to write into a map that comes from elsewhere: a new one would hide all its other keys. */
+function refuseInherited(text: string, path: string, values: unknown): void {
+  const keys = path.split(".");
+  for (let depth = 1; depth < keys.length; depth += 1) {
+    const parent = keys.slice(0, depth).join(".");
+    const inherited = valueAt(values, `${projectName}:${parent}`.split("."));
+    if (inherited && stackTextValue(text, parent) === undefined) {
+      throw new Error(
+        `${projectName}:${parent} comes from Pulumi.yaml, an alias or \`<<\`: write it out in the stack file, so that ${path} can be changed`,
+      );
+    }
+  }
+}
+
 /**
  * Changes values in a stack file. The file is not written if nothing changes.
  *
@@ -207,6 +223,8 @@ export function editStackFile(
   const text = readFileSync(path, "utf8");
   const before = Object.keys(edits).map((name) => [name, stackTextValue(text, name)] as const);
   if (before.some(([name, value]) => value !== edits[name])) {
+    const values = readPulumiConfig(stack, directory)?.values;
+    for (const name of Object.keys(edits)) refuseInherited(text, name, values);
     replaceFile(path, editStackText(text, edits));
   }
   return Object.fromEntries(before) as StackEdits;

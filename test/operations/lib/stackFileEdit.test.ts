@@ -126,6 +126,18 @@ describe("operations/stackFileEdit", () => {
     assert.throws(() => editStackText("config: [", { "a.b": 1 }), /is no YAML/);
   });
 
+  it("keeps merges, and hides no map that comes from elsewhere", () =>
+    withFolder((folder) => {
+      const apps = "    a: &a { image: i, canary: { percent: 5 } }\n    b: { <<: *a }\n";
+      writeFileSync(stackFilePath("home", folder), `config:\n  bramble:apps:\n${apps}`);
+      writeFileSync(join(folder, "Pulumi.yaml"), "config:\n  k3s: { value: { tlsSans: [a] } }\n");
+      editStackFile("home", { "apps.b.image": "j" }, folder);
+      assert.match(readFileSync(stackFilePath("home", folder), "utf8"), /{ <<: \*a, image: j }/);
+      for (const path of ["apps.b.canary.image", "k3s.rotation.serverToken"]) {
+        assert.throws(() => editStackFile("home", { [path]: 2 }, folder), /write it out/);
+      }
+    }));
+
   it("writes the file whole, keeps its mode and a link to it, and tells what was there", () =>
     withFolder((folder) => {
       const real = join(folder, "kept.yaml");
