@@ -5,6 +5,8 @@ import {
   backupWarning,
   destinationKinds,
   emergencyRole,
+  hasAppBackups,
+  hasCopiedVolume,
   signsWildcards,
   usesWildcard,
   usedServices,
@@ -684,7 +686,15 @@ function appProblems(config: Config, name: string, app: OwnAppConfig): Problem[]
 }
 
 /** Objects of apps that would get the same name, which is put together from several. */
-function sharedNameProblems({ apps }: Config): Problem[] {
+function sharedNameProblems(config: Config): Problem[] {
+  const { apps, platform } = config;
+  const hasBackups = hasAppBackups(config) && Object.values(apps).some(hasCopiedVolume);
+  const reserved = [
+    ...(platform.namespaces.networkPolicies
+      ? [{ path: "platform.namespaces.networkPolicies", what: "the name default-deny" }]
+      : []),
+    ...(hasBackups ? [{ path: "ops.appBackups", what: "the name app-backups" }] : []),
+  ];
   const objects = Object.entries(apps).flatMap(([name, row]) => {
     const object = (key: string, what: string) => ({ path: `apps.${name}${key}`, what });
     const workload = (key: string, suffix: string) => object(key, `the name ${name}${suffix}`);
@@ -693,19 +703,23 @@ function sharedNameProblems({ apps }: Config): Problem[] {
       ...(row.before ? [workload(".before", "-before")] : []),
       ...(row.canary ? [workload(".canary", "-canary")] : []),
       ...(row.canary && row.before ? [workload(".canary", "-canary-before")] : []),
-      ...Object.keys(row.volumes).map((folder) =>
-        object(`.volumes.${folder}`, `the claim ${claimName(dataName(name, row), folder)}`),
-      ),
+      ...(row.schedule ? [object("", `the CronJob ${name}`)] : []),
+      ...Object.entries(row.volumes).flatMap(([folder, { backup }]) => {
+        const [key, claim] = [`.volumes.${folder}`, claimName(dataName(name, row), folder)];
+        const job = backup && hasBackups ? [object(key, `the CronJob backup-${claim}`)] : [];
+        return [object(key, `the claim ${claim}`), ...job];
+      }),
     ];
   });
-  return objects.flatMap((object) => {
-    const first = objects.find(({ what }) => what === object.what) ?? object;
+  const problems = objects.flatMap((object) => {
+    const first = [...reserved, ...objects].find(({ what }) => what === object.what) ?? object;
     return when(
       first !== object,
       object.path,
       `needs ${object.what}, and so does ${first.path}: give the newer one another name or path`,
     );
   });
+  return problems.filter(({ path }, index) => path !== problems[index - 1]?.path);
 }
 
 /** Settings that Argo CD needs to deploy the workloads. */
