@@ -9,22 +9,30 @@ type Values = Readonly<Record<string, unknown>>;
 const isFreeForm = (path: readonly PropertyKey[]): boolean =>
   path.some((_key, index) => schemaAt(path.slice(0, index + 1)) instanceof z.ZodUnknown);
 
-function meaningOf({ path, typed, value }: ChangedAt): "text" | "value" | "unclear" | "wrong" {
+const isVersion = (path: ChangedAt["path"]) => /(tag|version)$/i.test(String(path.at(-1)));
+
+/** Whether a number has more digits than JavaScript keeps. */
+const isLong = (typed: string) => /^-?\d{16,}$/.test(typed);
+
+/** What a value without quotes is meant as. */
+function meaningOf({ path, typed, value }: ChangedAt): "text" | "value" | "unclear" {
   // The schema reads the dates of secrets in Go's format too.
   if (typeof value === "string") return path[0] === "secrets" ? "value" : "text";
-  const isOctal = /^[-+]?0\d+$/.test(typed) && Number(typed) !== value;
-  const key = String(path.at(-1));
-  if (isFreeForm(path)) {
-    if (typeof value === "boolean" || (isOctal && /mode$/i.test(key))) return "value";
-    return /(tag|version)$/i.test(key) || /^\d{16,}$/.test(typed) ? "text" : "unclear";
+  if (!isFreeForm(path)) {
+    const isText = path.at(-2) === "environment" || schemaAt(path) instanceof z.ZodString;
+    return isText ? "text" : "value";
   }
-  if (path.at(-2) === "environment" || schemaAt(path) instanceof z.ZodString) return "text";
-  return isOctal ? "wrong" : "value";
+  return isVersion(path) || isLong(typed)
+    ? "text"
+    : typeof value === "number"
+      ? "unclear"
+      : "value";
 }
 
 /**
- * Undoes what Pulumi does to values without quotes, where they are text: `1.10` is not `1.1`.
- * That still warns, because `pulumi config set` writes the changed value into the file.
+ * Checks values without quotes whose text Pulumi changes. What it makes something else is refused:
+ * `022` is not 18. Other text, such as `True`, is kept as typed, with a warning: Pulumi puts its
+ * own spelling there whenever it writes the file.
  *
  * @param given the config as Pulumi passes it, without the `bramble:` prefix.
  */
@@ -50,10 +58,18 @@ export function asTyped(
       findings[list].push({ path: formatPath(path), message });
     };
     const meaning = meaningOf({ path, typed, value });
-    if (meaning === "wrong") report("problems", "write it without the leading zero");
-    if (meaning === "unclear") report("warnings", "write that, or put it in quotes if it is text");
-    if (meaning === "text") {
-      report("warnings", "it is kept as typed, but put it in quotes");
+    const isOctal = /^[-+]?0\d+$/.test(typed) && Number(typed) !== value;
+    const isOtherVersion = isVersion(path) && /^\d+\.\d+0$/.test(typed);
+    if (meaning === "unclear") {
+      // Charts want the modes of files in octal.
+      if (isOctal && /mode$/i.test(String(path.at(-1)))) continue;
+      report("warnings", "write that, or put it in quotes if it is text");
+    } else if (meaning === "value") {
+      if (isOctal) report("problems", "write it without the leading zero");
+    } else {
+      if (isOctal || isOtherVersion || isLong(typed)) report("problems", "put it in quotes");
+      else
+        report("warnings", "put it in quotes; it stays as typed only until Pulumi writes the file");
       Object.assign(valueAt(values, path.slice(0, -1)) ?? {}, { [String(path.at(-1))]: typed });
     }
   }

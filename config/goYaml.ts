@@ -62,6 +62,35 @@ function decoded(bytes: Buffer, what: string): string {
   }
 }
 
+/** Go needs no space before a comment that follows a quote or a bracket. */
+const isRefused = ({ message }: Error) => !message.startsWith("Comments must be");
+
+/** Inside brackets and quotes, Go takes any indentation: such lines are indented until they parse. */
+function parsed(given: string) {
+  const parse = (text: string) => ({
+    text,
+    documents: parseAllDocuments(text, {
+      schema: "failsafe",
+      merge: true,
+      prettyErrors: false,
+      logLevel: "silent",
+      uniqueKeys: (left, right) =>
+        isScalar(left) && isScalar(right) && left.source === right.source,
+    }),
+  });
+  const first = parse(given);
+  for (let tried = first, round = 0; round < 200; round++) {
+    const { text, documents } = tried;
+    const error = documents.flatMap(({ errors }) => errors).find(isRefused);
+    if (error === undefined) return tried;
+    const rest = text.slice(error.pos[0]).trimStart();
+    const before = text.slice(0, text.length - rest.length);
+    if (!/sufficiently indented|closing .quote/.test(error.message) || !/\n *$/.test(before)) break;
+    tried = parse(before + " ".repeat(40) + rest);
+  }
+  return first;
+}
+
 /**
  * Parses YAML as the Pulumi CLI does, whose library mixes YAML 1.1 and 1.2: `022` is 18, `yes` is
  * text, and `<<` merges. Values whose text it would change are {@link Changed}.
@@ -70,21 +99,16 @@ function decoded(bytes: Buffer, what: string): string {
  * @throws Error with a line number, but without any of the text, which may hold secrets.
  */
 export function parseGoYaml(bytes: Buffer, what: string): YamlDocument[] {
-  const text = decoded(bytes, what);
+  const { text, documents } = parsed(decoded(bytes, what));
   const invalid = (at: number, why = "") => {
     const line = text.slice(0, at).split("\n").length;
-    return new Error(`${what} is not valid YAML: look at line ${String(line)}${why}`);
+    // Editors show neither.
+    const hasOddSpace = /^ *\t|\u00a0/.test(text.split("\n")[line - 1] ?? "");
+    const hint = hasOddSpace ? ", which has a tab or a no-break space" : why;
+    return new Error(`${what} is not valid YAML: look at line ${String(line)}${hint}`);
   };
-  const documents = parseAllDocuments(text, {
-    schema: "failsafe",
-    merge: true,
-    prettyErrors: false,
-    logLevel: "silent",
-    uniqueKeys: (left, right) => isScalar(left) && isScalar(right) && left.source === right.source,
-  });
   return documents.map((document) => {
-    // Go needs no space before a comment that follows a quote or a bracket.
-    const error = document.errors.find(({ message }) => !message.startsWith("Comments must be"));
+    const error = document.errors.find(isRefused);
     if (error !== undefined) {
       throw invalid(error.pos[0], error.code === "DUPLICATE_KEY" ? ", which repeats a key" : "");
     }

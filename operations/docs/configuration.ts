@@ -50,9 +50,9 @@ All settings of a stack are in \`Pulumi.<stack>.yaml\` under \`config:\`. Mistak
 one line for each. \`npx bramble plan\` checks the file without hosts, cluster or secrets. What could work, such as a pool
 in another network with a route to it, is only a warning. Set \`network.subnet\` and \`network.gateway\` to have all addresses checked.
 
-Put text in quotes if it looks like a number or a date: Pulumi reads \`1.10\` as 1.1 and \`022\` as 18. Bramble keeps such
-variables and versions as you typed them, and warns. Anchors and \`<<\` work. Cron schedules are read as Kubernetes reads
-them: five fields, with 0 for Sunday, or a word such as \`@daily\`.
+Put text in quotes if it looks like a number or a date: Pulumi reads \`1.10\` as 1.1 and \`022\` as 18, and writes that into
+the file when it saves it, as \`pulumi stack init\` and \`pulumi config set\` do. Run \`plan\` first: it names such values.
+Anchors and \`<<\` work. Cron schedules are read as Kubernetes reads them: five fields, with 0 for Sunday, or a word such as \`@daily\`.
 
 ${sectionText()}
 

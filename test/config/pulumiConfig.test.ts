@@ -64,6 +64,10 @@ describe("config/pulumiConfig", () => {
     await assert.rejects(read("config:\n  a: 1\n  bramble:a: 2\n"), /has bramble:a twice/);
   });
 
+  it("names white space that editors do not show", async () => {
+    await assert.rejects(read("config:\n\ta: 1\n"), /line 2, which has a tab/);
+  });
+
   it("takes from Pulumi.yaml what the stack does not set", () =>
     withStack("config:\n  ssh: { port: 2 }\n", (folder) => {
       const shared = "config:\n  ssh: { value: { user: a } }\n  ups: { value: { host: b } }\n";
@@ -82,12 +86,21 @@ describe("config/pulumiConfig", () => {
 
 describe("values without quotes", () => {
   it("stay as typed in variables, with a warning", async () => {
-    for (const text of ["1.10", "022", "True", "1e3", "2026-01-31", "123456789012345678"]) {
+    for (const text of ["0.50", "03", "True", "1e3", "2026-01-31"]) {
       assert.deepEqual(await typed("apps", `{ a: { environment: { V: ${text}, W: 1.5 } } }`), [
         { a: { environment: { V: text, W: 1.5 } } },
         "apps.a.environment.V?",
       ]);
     }
+  });
+
+  it("are refused where Pulumi makes something else of them", async () => {
+    const variables = "API_VERSION: 1.10, UMASK: 022, ID: 123456789012345678";
+    const [, ...found] = await typed("apps", `{ a: { environment: { ${variables} } } }`);
+    assert.deepEqual(
+      found,
+      ["API_VERSION", "UMASK", "ID"].map((name) => `apps.a.environment.${name}`),
+    );
   });
 
   it("stay numbers where a number is meant, unless a zero makes it another", async () => {
@@ -100,7 +113,7 @@ describe("values without quotes", () => {
     const given = "{ traefik: { values: { tag: 3.10, defaultMode: 0644, rate: 1.0 } } }";
     assert.deepEqual(await typed("platform", given), [
       { traefik: { values: { tag: "3.10", defaultMode: 420, rate: 1 } } },
-      "platform.traefik.values.tag?",
+      "platform.traefik.values.tag",
       "platform.traefik.values.rate?",
     ]);
   });
@@ -137,17 +150,23 @@ describe("plan of a stack file in another folder", () => {
   media: { enabled: false }
   platform: { metallb: { enabled: false }, traefik: { values: { cookie: { secure: true } } } }
   apps:
-    notes: &notes { image: "example.com/notes:1.0", environment: { UMASK: 022 } }
+    notes: &notes { image: "example.com/notes:1.0", environment: { RATIO: 0.50 } }
     drafts: { <<: *notes, port: 80 }
 `;
   it("has merged apps with their variables as typed", async () => {
     const { resources } = await withStack(text, (folder) => planStack("home", folder));
-    const typedIn = resources.filter(({ inputs }) => JSON.stringify(inputs).includes('"022"'));
+    const typedIn = resources.filter(({ inputs }) => JSON.stringify(inputs).includes('"0.50"'));
     assert.deepEqual(
       typedIn.map(({ name }) => name),
       ["drafts", "notes"],
     );
   });
+
+  it("refuses a number that Pulumi changes", () =>
+    assert.rejects(
+      withStack(text.replace("0.50", "022"), (folder) => planStack("home", folder)),
+      /bramble:apps.drafts.environment.RATIO: Pulumi reads 022 as 18: put it in quotes/,
+    ));
 
   it("refuses a section beside `config:`", () =>
     assert.rejects(

@@ -1,0 +1,163 @@
+import { strict as assert } from "node:assert";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import fc from "fast-check";
+import { readValue } from "../../../config/parse";
+import { valueAt } from "../../../config/problems";
+import { configureStack, type LabStack, pulumi } from "../../../lab/pulumi/stack";
+import { projectDirectory, readStackFile } from "../../../operations/lib/stackFile";
+import { kubeconfig } from "../../support/program";
+import { stackIn } from "../support/engine";
+
+const seed = Number(process.env["BRAMBLE_SEED"] ?? 1);
+
+const word = fc.oneof(
+  fc.constantFrom(
+    ...["022", "089", "0o17", "0X1f", "-0b11", "1_000", "1.10", "1.", ".5", "+.5", "1e3", "1e999"],
+    ...["True", "FALSE", "tRue", "yes", "No", "on", "y", "~", "Null", "22:22", "1.2.3", "-0"],
+    ...["123456789012345678", "0xffffffffffffffffff", "2026-01-31", "2026-2-30", "2026-1-2 3:4:5"],
+    ...["2026-01-31T12:00:00.50Z", "2026-01-31T12:00:00", "2026-01-31t12:00:00-03:15", "ä", "a b"],
+  ),
+  fc.stringMatching(/^[-+.]?[0-9][0-9_.exob+-]{0,5}$/),
+);
+const scalar = fc.tuple(word, fc.nat(9)).map(([text, style]) => {
+  return [`"${text}"`, `'${text}'`, `!!str ${text}`][style] ?? text;
+});
+const { value } = fc.letrec<{ value: string }>((inner) => ({
+  value: fc.oneof(
+    { maxDepth: 2 },
+    scalar,
+    fc.constantFrom("*one", "{ <<: [*one, *two], b: 0 }", "{ a: 0, <<: *two }", "{ secure: true }"),
+    fc.array(inner("value")).map((items) => `[${items.join(", ")}]`),
+    fc.dictionary(fc.constantFrom("a", "b", "010", "1.50", "True", "no", "~"), inner("value")).map(
+      (map) =>
+        `{ ${Object.entries(map)
+          .map(([key, item]) => `${key}: ${item}`)
+          .join(", ")} }`,
+    ),
+  ),
+}));
+
+const generated = [
+  "one: &one { a: 022, b: 1 }",
+  "two: &two { <<: *one, a: 2, c: [3] }",
+  "config:",
+  ...fc
+    .sample(value, { seed, numRuns: 400 })
+    .map((text, at) => `  ${["", "bramble:", "other:"][at % 3] ?? ""}k${String(at)}: ${text}`),
+  "",
+].join("\n");
+
+const windows = "\ufeffconfig:\r\n  a: |\r\n    ä\r\n    b\r\n  b: 'c\r\n    d'\r\n";
+
+/** Stack files, some with `config` for Pulumi.yaml. */
+const files: Readonly<Record<string, readonly [stack: string | Buffer, project?: string]>> = {
+  [`random values of seed ${String(seed)}`]: [generated],
+  "a BOM and CRLF": [windows],
+  "UTF-16": [Buffer.from(windows, "utf16le")],
+  "Latin-1": [Buffer.from("config:\n  a: ä\n", "latin1")],
+  "empty, misplaced and old keys": [
+    "config:\n  a:\n  b: { c, d: }\n  bramble:config:e: 'f'#g\nbramble:h: 1\n---\nconfig: { i: 1 }\n",
+  ],
+  "merged sections": ["x: &x { a: 1, bramble:b: 2 }\nconfig:\n  <<: *x\n  a: 3\n"],
+  "brackets over several lines": ['config:\n  a: [\n    1,\n  2\n]\n  b: "c\n  d"\n'],
+  "a bracket that stays open": ["config:\n  a: [1,\n  b: 2\n"],
+  "a quote that stays open": ["config:\n  a: 'b\n  c: 2\n"],
+  "a key twice": ["config:\n  a: { b: 1, b: 2 }\n"],
+  "two merges": ["config:\n  a: { <<: { b: 1 }, <<: { c: 1 } }\n"],
+  "a merged list": ["config:\n  a: { <<: [1] }\n"],
+  "an alias without an anchor": ["config:\n  a: *b\n"],
+  "an alias in its anchor": ["config:\n  a: &a [*a]\n"],
+  "a question mark in braces": ["config:\n  a: { url: http://example.com/?b }\n"],
+  "a tab": ["config:\n\ta: 1\n"],
+  infinity: ["config:\n  a: [.inf]\n"],
+  "two colons": ["config:\n  bramble:a:b: 1\n"],
+  "config of Pulumi.yaml": [
+    "config:\n  a: { b: 1 }\n",
+    "config:\n  a: { value: { c: 2 } }\n  d: [022]\n  bramble:e: { default: f }\n  other:g: { value: 1.10 }\n  a.h: 3\n  i: { value: { j: True } }\n",
+  ],
+  "a key that Pulumi.yaml asks for": ["config: {}\n", "config:\n  a: { type: string }\n"],
+};
+
+describe("plan reads a stack file as the CLI does", () => {
+  let stack: LabStack;
+  let project: string;
+  let salt: string;
+  const write = (name: string, text: string | Buffer) => {
+    writeFileSync(join(stack.folder, name), text);
+  };
+
+  before(async () => {
+    stack = await stackIn(mkdtempSync(join(tmpdir(), "bramble-stack-file-")), "home");
+    const load = JSON.stringify(join(projectDirectory, "config", "load.ts"));
+    mkdirSync(join(stack.folder, "program"));
+    write("program/index.js", `module.exports = require(${load}).loadSettings().config.apps;`);
+    await configureStack(stack, { config: {}, secretKeys: [] }, join(stack.folder, "program"));
+    project = readFileSync(join(stack.folder, "Pulumi.yaml"), "utf8");
+    const made = readFileSync(join(stack.folder, "Pulumi.home.yaml"), "utf8");
+    salt = /^encryptionsalt: (.+)$/m.exec(made)?.[1] ?? assert.fail("no salt");
+  });
+
+  after(() => {
+    rmSync(stack.folder, { recursive: true, force: true });
+  });
+
+  /** Numbers and maps by their value, since Go and JavaScript write JSON differently. */
+  async function outcome(read: () => Promise<Record<string, string>>) {
+    try {
+      const entries = Object.entries(await read());
+      return Object.fromEntries(entries.map(([key, text]) => [key, readValue(text)]));
+    } catch {
+      return "refused";
+    }
+  }
+
+  for (const [name, [text, shared = ""]] of Object.entries(files)) {
+    it(name, async () => {
+      write("Pulumi.home.yaml", text);
+      write("Pulumi.yaml", project + shared);
+      const ours = await outcome(() =>
+        Promise.resolve(readStackFile("home", {}, stack.folder).config),
+      );
+      const theirs = await outcome(async () => {
+        const shown = await pulumi(stack, ["config", "--json"]);
+        const rows = Object.entries(JSON.parse(shown) as Record<string, { value: string }>);
+        return Object.fromEntries(rows.map(([key, row]) => [key, row.value]));
+      });
+      assert.deepEqual(ours, theirs);
+      if (text === generated) assert.equal(Object.keys(theirs).length, 400);
+    });
+  }
+
+  function withVariables(variables: string): void {
+    write("Pulumi.yaml", project);
+    write("kubeconfig", kubeconfig("key"));
+    // Without its salt, the CLI would write the file anew before it runs the program.
+    write(
+      "Pulumi.home.yaml",
+      `encryptionsalt: ${salt}
+config:
+  cluster: { source: existing, kubeconfigPath: kubeconfig }
+  platform: { metallb: { enabled: false } }
+  apps:
+    notes: { image: "example.com/notes:1.0", environment: { ${variables} } }
+`,
+    );
+  }
+
+  it("and `pulumi up` refuses a number that it changes", async () => {
+    withVariables("UMASK: 022");
+    await assert.rejects(
+      pulumi(stack, ["up", "--yes", "--skip-preview"]),
+      /environment\.UMASK: Pulumi reads 022 as 18: put it in quotes/,
+    );
+  });
+
+  it("and `pulumi up` keeps other text as it is typed", async () => {
+    withVariables("A: 0.50, B: True, C: 2026-01-31");
+    await pulumi(stack, ["up", "--yes", "--skip-preview"]);
+    const notes = readValue(await pulumi(stack, ["stack", "output", "notes", "--json"]));
+    assert.deepEqual(valueAt(notes, ["environment"]), { A: "0.50", B: "True", C: "2026-01-31" });
+  });
+});
