@@ -43,7 +43,7 @@ function keysOf(document: Document, path: string): string[] {
 
 function parsed(text: string): Document {
   // The CLI parses an unquoted date as a timestamp and passes it on in another format.
-  const document = parseDocument(text, { compat: "yaml-1.1" });
+  const document = parseDocument(text, { compat: "yaml-1.1", merge: true });
   const [mistake] = document.errors;
   if (mistake !== undefined) {
     throw new Error(`the stack's file is no YAML: ${mistake.message.split("\n")[0] ?? ""}`);
