@@ -703,6 +703,9 @@ function sharedNameProblems(config: Config): Problem[] {
       ...(row.before ? [workload(".before", "-before")] : []),
       ...(row.canary ? [workload(".canary", "-canary")] : []),
       ...(row.canary && row.before ? [workload(".canary", "-canary-before")] : []),
+      ...(row.login === "gate" && row.address && Object.keys(row.ports).length > 0
+        ? [workload(".address", "-address")]
+        : []),
       ...(row.schedule ? [object("", `the CronJob ${name}`)] : []),
       ...Object.entries(row.volumes).flatMap(([folder, { backup }]) => {
         const [key, claim] = [`.volumes.${folder}`, claimName(dataName(name, row), folder)];
