@@ -5,6 +5,7 @@ import { formatAddress, parseRange } from "../../config/addresses";
 import { address, addressRange, dnsName } from "../../config/fields";
 import { parseConfig } from "../../config/parse";
 import { problemLine } from "../../config/problems";
+import { timeZone } from "../../config/schedules";
 import { isIn, type OwnNetwork } from "../lib/ownNetwork";
 
 /** Asks for a value; an empty answer means the default. Asks again until the value is valid. */
@@ -71,12 +72,7 @@ export async function stackTextFrom(
     const role = index < servers ? "server" : "agent";
     return `    - { name: pi-${String(index + 1)}, address: ${host}, role: ${role} }`;
   });
-  // Node names none for a TZ that it does not know.
-  const known = z
-    .string()
-    .regex(/^(?!Etc\/Unknown)/)
-    .catch("UTC");
-  const timeZone = known.parse(Intl.DateTimeFormat().resolvedOptions().timeZone);
+  const ownZone = timeZone.catch("UTC").parse(Intl.DateTimeFormat().resolvedOptions().timeZone);
   const media =
     nas === undefined
       ? `  bramble:media:
@@ -105,7 +101,7 @@ ${rows.join("\n")}
         addresses: [${pool}]
     ingressAddress: ${pool.replace(/[-/].*/, "")}
 ${media}
-    timeZone: ${timeZone}
+    timeZone: ${ownZone}
   bramble:updates:
     window: 04:00-06:00 # security updates; hosts that need a reboot take turns
   bramble:secrets:
