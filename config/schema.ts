@@ -1081,12 +1081,12 @@ const network = z.strictObject({
   subnet: cidr
     .optional()
     .describe(
-      "Your network, for `bramble hosts card` and to check the other addresses. Default: the /24 of the host, such as `10.69.1.0/24`.",
+      "Your network, for `bramble hosts card` and to check the other addresses. Default: the /24 of the host; cards take that of your laptop if the host is on it.",
     ),
   gateway: address
     .optional()
     .describe(
-      "Your router, for `bramble hosts card`; no pool may hold it. Default: the first address of `subnet`.",
+      "Your router, for `bramble hosts card`; no pool may hold it. Default: that of your laptop if the host is on its network, else the first address of `subnet`.",
     ),
   nameservers: z
     .array(address)
