@@ -22,7 +22,7 @@ const check = stackCommand(
 )
   .option("-a, --all", "also what is fine")
   .option("-j, --json", "as JSON")
-  .addHelpText("after", "\nExit code: 0, or 1 when something is broken.")
+  .addHelpText("after", "\nExit code: 0, or 1 when something is broken or cannot be seen.")
   .action(
     action(async ({ all = false, json = false, ...options }) => {
       const { checkApps } = await import("../operations/apps/check.ts");

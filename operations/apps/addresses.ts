@@ -1,45 +1,86 @@
 import { type MediaApp, mediaAppSettings } from "../../components/workload/mediaSettings";
 import type { MediaConfig } from "../../config/schema";
 import type { Diagnosis } from "../doctor/report";
+import { type Kubectl, listObjects } from "../lib/kubectl";
+import type { Forward } from "../lib/portForward";
 
 /** The address of an app, as reachable from this machine. */
 export interface Reached {
   readonly app: string;
   readonly namespace: string;
+  readonly port: number;
   /** Such as `http://10.69.1.156:7878`; undefined if the app has no address of its own. */
   readonly url: string | undefined;
   readonly health: MediaApp["row"]["health"];
+}
+
+/** The ways into a cluster. */
+export interface Inside {
+  readonly kubectl: Kubectl;
+  readonly forward: Forward;
 }
 
 const answerSeconds = 10;
 
 /** Returns the addresses of the enabled apps, as reachable from this machine. */
 export function reachedFrom(media: MediaConfig): Reached[] {
-  return mediaAppSettings(media).map(({ row, spec: { address } }) => ({
-    app: row.name,
+  return mediaAppSettings(media).map(({ row: { name, ports, health }, spec: { address } }) => ({
+    app: name,
     namespace: media.namespace,
-    url: address === undefined ? undefined : `http://${address}:${String(row.ports[0].number)}`,
-    health: row.health,
+    port: ports[0].number,
+    url: address === undefined ? undefined : `http://${address}:${String(ports[0].number)}`,
+    health,
   }));
 }
 
-/** Requests an app's health endpoint without an API key. */
-export async function checkAddress({ app, namespace, url, health }: Reached): Promise<Diagnosis> {
-  const row = { id: `${app}-address`, title: url === undefined ? app : `${app} ${url}` };
-  if (url === undefined) {
-    const found = "it has no address of its own: it is reached inside the cluster only";
-    return { ...row, state: "unknown", found };
-  }
-  const fix = `kubectl get pods,services --namespace ${namespace} --selector app.kubernetes.io/name=${app}`;
-  try {
-    const { status, ok } = await fetch(`${url}${health.path}`, {
-      redirect: "manual",
-      signal: AbortSignal.timeout(answerSeconds * 1000),
-    });
-    const found = `HTTP ${String(status)} on ${health.path}`;
-    return ok ? { ...row, state: "ok", found } : { ...row, state: "fail", found, fix };
-  } catch (error) {
+/** Requests an app's health endpoint without an API key. @throws Error unless it is healthy. */
+async function askHealth(url: string, { health }: Reached): Promise<string> {
+  const { status, ok } = await fetch(`${url}${health.path}`, {
+    redirect: "manual",
+    signal: AbortSignal.timeout(answerSeconds * 1000),
+  }).catch((error: unknown) => {
     const { cause, name } = error as { name: string; cause?: { code?: string } };
-    return { ...row, state: "fail", found: `no answer: ${cause?.code ?? name}`, fix };
+    throw new Error(`no answer: ${cause?.code ?? name}`);
+  });
+  const found = `HTTP ${String(status)} on ${health.path}`;
+  if (!ok) throw new Error(found);
+  return found;
+}
+
+/** Takes the kubelet's word, since qBittorrent refuses every request through a forwarded port. */
+async function enter({ app, namespace, port }: Reached, inside?: Inside): Promise<string> {
+  if (inside === undefined) throw new Error("it has no address, and the cluster cannot be asked");
+  const deployments = await listObjects(inside.kubectl, "deployments", namespace);
+  const { status } = deployments.find(({ metadata }) => metadata.name === app) ?? {};
+  if (!status?.["readyReplicas"]) throw new Error("no pod of it is ready");
+  return inside.forward(namespace, app, port);
+}
+
+/** Checks that an app answers: at its address or, without one, in the cluster. Tells where. */
+export async function checkAddress(
+  one: Reached,
+  inside: Inside | undefined,
+): Promise<{ readonly finding: Diagnosis; readonly url?: string }> {
+  const { app, namespace, url } = one;
+  const row = { id: `${app}-address`, title: url === undefined ? app : `${app} ${url}` };
+  try {
+    if (url !== undefined) {
+      return { url, finding: { ...row, state: "ok", found: await askHealth(url, one) } };
+    }
+    const forwarded = await enter(one, inside);
+    const finding: Diagnosis =
+      app === "plex"
+        ? {
+            ...row,
+            state: "warn",
+            found: "ready, but it has no address to offer to TVs and phones",
+            fix: "set media.apps.plex.address to a free address of a pool",
+          }
+        : { ...row, state: "ok", found: "ready; it has no address of its own" };
+    return { url: forwarded, finding };
+  } catch (error) {
+    const found = error instanceof Error ? error.message : String(error);
+    const fix = `kubectl get pods,services --namespace ${namespace} --selector app.kubernetes.io/name=${app}`;
+    return { finding: { ...row, state: "fail", found, fix } };
   }
 }

@@ -31,8 +31,7 @@ async function step(
 ): Promise<Diagnosis> {
   try {
     const finding = await work();
-    const isWell = finding.state === "ok" || finding.state === "unknown";
-    return { id, title, ...(isWell ? {} : { fix }), ...finding };
+    return { id, title, ...(finding.state !== "ok" && { fix }), ...finding };
   } catch (error) {
     const found = error instanceof Error ? error.message : String(error);
     return { id, title, state: "fail", found, fix };
@@ -139,12 +138,28 @@ export async function walkChain(chain: Chain): Promise<Diagnosis[]> {
   const { spec, urls, namespace } = chain;
   const rewire = `see what the wiring says: kubectl logs --namespace ${namespace} job/${wiringName}`;
   const steps = order
-    .filter((app) => app in spec.apps)
+    .filter((app) => app in spec.apps || urls.has(app))
     .map(async (app): Promise<Diagnosis[]> => {
+      if (!(app in spec.apps)) {
+        const found = "it is adopted, so its connections are not checked";
+        const fix = "remove its line from media.adopted";
+        return [{ id: `${app}-chain`, title: app, state: "warn", found, fix }];
+      }
       const client = clientOf(chain, app);
       if (client === undefined) {
-        const why = urls.has(app) ? "its key is not in the Secret" : "it is not reached from here";
-        return [{ id: `${app}-chain`, title: app, state: "unknown", found: why }];
+        const [found, fix] = urls.has(app)
+          ? ["its key is not in the Secret", "run pulumi up"]
+          : ["its connections are not checked", "make it answer first"];
+        return [{ id: `${app}-chain`, title: app, state: "fail", found, fix }];
+      }
+      if (app === "overseerr") {
+        const fix = "claim Plex: set plexClaimToken, and run pulumi up";
+        const admin = await step(`${app}-admin`, app, fix, async () =>
+          (await client.send("/api/v1/auth/me")).status === 200
+            ? ok("it has an administrator")
+            : fail("it has no administrator yet, or another key"),
+        );
+        if (admin.state !== "ok") return [admin];
       }
       const findings: Diagnosis[] = [];
       if (isServarr(app)) {

@@ -1,71 +1,70 @@
-import type { Keys } from "../../components/workload/wiring/spec.ts";
 import { wiringSpec } from "../../components/workload/renderWiring";
-import type { Config } from "../../config/schema";
-import { kubectlWith, withKubeconfig } from "../lib/kubectl";
+import type { MediaConfig } from "../../config/schema";
+import { clusterOptions, kubectlWith, withKubeconfig } from "../lib/kubectl";
+import { withPortForwards } from "../lib/portForward";
 import { readStackConfig } from "../lib/stackFile";
 import type { DoctorOptions } from "../doctor/doctor";
 import { type Examined, exitCodeOf, renderExamined } from "../doctor/report";
-import { checkAddress, type Reached, reachedFrom } from "./addresses";
+import { checkAddress, type Inside, type Reached, reachedFrom } from "./addresses";
 import { walkChain } from "./chain";
 import { readKeys } from "./keys";
 
 export interface MediaLook {
-  readonly config: Config;
+  readonly media: MediaConfig;
   /** Addresses of the apps. Default: those in the configuration. */
   readonly reached?: readonly Reached[];
-  readonly keys: () => Promise<Keys>;
+  /** Calls a function with the ways into the cluster. */
+  readonly inCluster: (work: (inside: Inside) => Promise<Examined[]>) => Promise<Examined[]>;
 }
 
-/** Checks every address, then the connections between the apps. Read-only. */
-export async function examineMedia({ config, ...look }: MediaLook): Promise<Examined[]> {
-  const { media } = config;
+/** Checks every app, then the connections between them. What cannot be seen fails. Read-only. */
+export async function examineMedia({ media, inCluster, ...look }: MediaLook): Promise<Examined[]> {
   const reached = look.reached ?? reachedFrom(media);
-  const addresses = {
-    subject: "addresses",
-    findings: await Promise.all(reached.map(checkAddress)),
+  if (reached.length === 0) throw new Error("bramble:media.apps: no app is enabled");
+  const checkAll = async (inside?: Inside) => {
+    const urls = new Map<string, string>();
+    const findings = reached.map(async (one) => {
+      const { finding, url } = await checkAddress(one, inside);
+      if (url !== undefined) urls.set(one.app, url);
+      return finding;
+    });
+    return { urls, addresses: { subject: "addresses", findings: await Promise.all(findings) } };
   };
-  const subject = "chain";
-  let keys: Keys;
   try {
-    keys = await look.keys();
+    return await inCluster(async (inside) => {
+      const keys = await readKeys(inside.kubectl, media);
+      const { urls, addresses } = await checkAll(inside);
+      const { namespace } = media;
+      const findings = await walkChain({ spec: wiringSpec(media), namespace, keys, urls });
+      return [addresses, { subject: "chain", findings }];
+    });
   } catch (error) {
     const found = error instanceof Error ? error.message : String(error);
-    const title = "the apps' keys";
-    return [addresses, { subject, findings: [{ id: "keys", title, state: "unknown", found }] }];
+    const fix = "no connection is checked without them: see bramble doctor";
+    const finding = { id: "keys", title: "the apps' keys", state: "fail", found, fix } as const;
+    return [(await checkAll()).addresses, { subject: "chain", findings: [finding] }];
   }
-  const urls = new Map(
-    reached.flatMap(({ app, url }) => (url === undefined ? [] : [[app, url] as const])),
-  );
-  return [
-    addresses,
-    {
-      subject,
-      findings: await walkChain({
-        spec: wiringSpec(media),
-        namespace: media.namespace,
-        keys,
-        urls,
-      }),
-    },
-  ];
 }
 
 /**
- * Reports for each media app whether its address answers and whether it is connected to the next
- * one. kubectl reads the API keys from the cluster's Secrets; without it, only the addresses are
- * checked.
+ * Reports for each media app whether it answers and whether it is connected to the next one.
+ * kubectl reads the API keys from the cluster's Secrets, and reaches the apps without an address.
  *
- * @returns the exit code: 1 if a check failed.
+ * @returns the exit code: 1 if a check failed or could not be made.
  */
 export async function checkApps(options: DoctorOptions): Promise<number> {
   const { stack, directory, json, all, print } = options;
   const config = readStackConfig(stack, directory);
   if (!config.media.enabled) throw new Error(`Pulumi.${stack}.yaml turns the media stack off`);
-  const keys = (): Promise<Keys> =>
-    withKubeconfig(stack, config, directory, (file, context) =>
-      readKeys(kubectlWith(file, context), config.media),
-    );
-  const examined = await examineMedia({ config, keys });
+  const examined = await examineMedia({
+    media: config.media,
+    inCluster: (work) =>
+      withKubeconfig(stack, config, directory, (file, context) =>
+        withPortForwards(clusterOptions(file, context), (forward) =>
+          work({ kubectl: kubectlWith(file, context), forward }),
+        ),
+      ),
+  });
   print(json ? `${JSON.stringify(examined, null, 2)}\n` : renderExamined(examined, all));
   return exitCodeOf(examined);
 }

@@ -1,9 +1,10 @@
 import assert from "node:assert/strict";
+import { mediaAppNames, mediaSecretKeys, mediaSecrets } from "../../../catalogue/media";
 import { configSchema } from "../../../config/schema";
 import type { Kubectl } from "../../../operations/lib/kubectl";
-import { reachedFrom } from "../../../operations/apps/addresses";
+import { type Inside, reachedFrom } from "../../../operations/apps/addresses";
 import { readKeys } from "../../../operations/apps/keys";
-import { examineMedia } from "../../../operations/apps/check";
+import { examineMedia, type MediaLook } from "../../../operations/apps/check";
 import { exitCodeOf, renderExamined } from "../../../operations/doctor/report";
 import { requiredAddresses } from "../../support/media";
 import { startStack } from "../../support/wiring/stack";
@@ -18,15 +19,37 @@ const config = configSchema.parse({
   },
 });
 
-/** The doctor's look at apps that run here. */
-async function look(stack: Stack, keys: () => Promise<Record<string, string>>) {
-  const reached = reachedFrom(config.media).map((one) => ({
-    ...one,
-    url: stack.apps[one.app as keyof typeof stack.apps].url,
+const isRunning = (stack: Stack, app: string): app is keyof Stack["apps"] => app in stack.apps;
+
+/** A cluster in which the given apps are ready, and whose Secret has the stack's keys. */
+function clusterOf(stack: Stack, ready: readonly string[] = mediaAppNames): Inside {
+  const data = Object.fromEntries(
+    mediaSecretKeys.map((key) => [key, btoa(stack.secrets[mediaSecrets[key].app] ?? "")]),
+  );
+  const items = mediaAppNames.map((name) => ({
+    metadata: { name },
+    status: ready.includes(name) ? { readyReplicas: 1 } : {},
   }));
-  const examined = await examineMedia({ config, reached, keys });
-  const text = renderExamined(examined, true);
-  return { examined, text, code: exitCodeOf(examined) };
+  return {
+    kubectl: ([, kind]) =>
+      Promise.resolve(JSON.stringify(kind === "secret" ? { data } : { items })),
+    forward: (_, app) => Promise.resolve(isRunning(stack, app) ? stack.apps[app].url : "unused"),
+  };
+}
+
+async function report(look: MediaLook) {
+  const examined = await examineMedia(look);
+  return { text: renderExamined(examined, true), code: exitCodeOf(examined) };
+}
+
+/** The check of apps that run here at addresses of their own. */
+function look(stack: Stack, inCluster: MediaLook["inCluster"] = (work) => work(clusterOf(stack))) {
+  const reached = reachedFrom(config.media).map(({ app, ...one }) => ({
+    ...one,
+    app,
+    url: isRunning(stack, app) ? stack.apps[app].url : undefined,
+  }));
+  return report({ media: config.media, reached, inCluster });
 }
 
 describe("doctor of the media stack", () => {
@@ -53,10 +76,9 @@ describe("doctor of the media stack", () => {
     stack.forget();
   });
   afterEach(() => stack.stop());
-  const keys = () => Promise.resolve(stack.secrets);
 
   it("finds a wired stack well, from the request to the library, and changes nothing", async () => {
-    const { text, code } = await look(stack, keys);
+    const { text, code } = await look(stack);
     assert.equal(code, 0, text);
     assert.match(text, /^addresses: 8 ok$/m);
     for (const [from, to] of [
@@ -77,7 +99,7 @@ describe("doctor of the media stack", () => {
     stack.apps.radarr.entries["downloadclient"] = [];
     stack.secrets["lidarr"] = "another-key-of-lidarr";
     stack.apps.sonarr.rootFolders.length = 0;
-    const { text, code } = await look(stack, keys);
+    const { text, code } = await look(stack);
     assert.equal(code, 1);
     assert.match(text, /FAIL +radarr → qbittorrent +it does not know qbittorrent/);
     assert.match(text, /FAIL +prowlarr → lidarr .*API Key is invalid/);
@@ -89,23 +111,63 @@ describe("doctor of the media stack", () => {
   });
 
   it("tells an address that does not answer", async () => {
-    await stack.apps.sabnzbd.close();
-    const { text, code } = await look(stack, keys);
+    await stack.apps.plex.close();
+    const { text, code } = await look(stack);
     assert.equal(code, 1);
-    assert.match(text, /FAIL +sabnzbd http:\S+ +no answer: \w+/);
+    assert.match(text, /FAIL +plex http:\S+ +no answer: \w+/);
     assert.match(text, /^addresses: 7 ok, 1 fail$/m);
   });
 
-  it("looks at the addresses alone where it cannot have the keys", async () => {
+  it("fails where it cannot have the keys, and still looks at the addresses", async () => {
     const { text, code } = await look(stack, () => Promise.reject(new Error("kubectl is missing")));
-    assert.equal(code, 0);
-    assert.match(text, /\? +the apps' keys +kubectl is missing/);
+    assert.equal(code, 1);
+    assert.match(text, /FAIL +the apps' keys +kubectl is missing/);
+    assert.match(text, /ok +radarr http/);
   });
 
-  it("says of an app without an address that it cannot be seen from here", async () => {
-    const bare = configSchema.parse({});
-    const [addresses] = await examineMedia({ config: bare, keys: () => Promise.resolve({}) });
-    assert.ok(addresses?.findings.every(({ state }) => state === "unknown"));
+  it("names the one cause when the request app has no administrator", async () => {
+    stack.apps.overseerr.settings.user = false;
+    const { text } = await look(stack);
+    assert.match(text, /FAIL +overseerr +it has no administrator yet/);
+    assert.match(text, /^chain: \d+ ok, 1 fail$/m);
+  });
+
+  describe("without addresses, as after `init`", () => {
+    const { media } = configSchema.parse({});
+
+    it("follows the whole chain through the cluster, and misses an address for Plex", async () => {
+      const { text, code } = await report({ media, inCluster: (work) => work(clusterOf(stack)) });
+      assert.equal(code, 0, text);
+      assert.match(text, /^addresses: 7 ok, 1 warn$/m);
+      assert.match(text, /→ set media\.apps\.plex\.address/);
+      const { text: addressed } = await look(stack);
+      assert.equal(/^chain: \d\d ok$/m.exec(text)?.[0], /^chain: .*/m.exec(addressed)?.[0]);
+    });
+
+    it("fails on an app that is not ready, and on its unseen connections", async () => {
+      const ready = mediaAppNames.filter((name) => name !== "sabnzbd" && name !== "radarr");
+      const inside = clusterOf(stack, ready);
+      const { text, code } = await report({ media, inCluster: (work) => work(inside) });
+      assert.equal(code, 1);
+      assert.match(text, /FAIL +sabnzbd +no pod of it is ready/);
+      assert.match(text, /FAIL +radarr +its connections are not checked/);
+    });
+
+    it("says that it leaves out the connections of an adopted app", async () => {
+      const adopted = { ...media, adopted: { radarr: ["Deployment" as const] } };
+      const { text } = await report({
+        media: adopted,
+        inCluster: (work) => work(clusterOf(stack)),
+      });
+      assert.match(text, /WARN +radarr +it is adopted, so its connections are not checked/);
+    });
+
+    it("fails when there is nothing to look at", async () => {
+      const apps = Object.fromEntries(mediaAppNames.map((name) => [name, { enabled: false }]));
+      const { media: none } = configSchema.parse({ media: { apps } });
+      const inCluster = () => Promise.resolve([]);
+      await assert.rejects(examineMedia({ media: none, inCluster }), /no app is enabled/);
+    });
   });
 
   it("reads the keys from the cluster's Secrets, by kubectl", async () => {
