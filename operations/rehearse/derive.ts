@@ -28,8 +28,9 @@ const run = Date.now().toString(36);
 const small = "1Gi";
 
 /**
- * Derives the configuration of a rehearsal: the media stack of the real stack in its own namespace,
- * without addresses, with small volumes, and without the platform, which already exists.
+ * Derives the configuration of a rehearsal: the media stack of the real stack with all that the stack
+ * file changes in it, in its own namespace, without addresses, with small volumes, and without the
+ * platform, which already exists.
  *
  * @throws Error with one line if the real stack uses the rehearsal namespace.
  */
@@ -40,10 +41,17 @@ export function rehearsalSections(config: Config, cluster: RehearsalCluster): Se
       `media.namespace is ${rehearsalNamespace}, where rehearsals take place and everything is removed: the real stack needs another one`,
     );
   }
-  const apps = Object.entries(media.apps).map(([name, { enabled, secretGeneration }]) => [
+  const apps = Object.entries(media.apps).map(([name, row]) => [
     name,
-    { enabled: enabled || name === tried, secretGeneration },
+    // Those two belong to the running app.
+    {
+      ...row,
+      enabled: row.enabled || name === tried,
+      address: undefined,
+      adoptedSettings: undefined,
+    },
   ]);
+  const { [media.namespace]: quota } = platform.namespaces.quotas;
   const place = appBackupDestination(config);
   const { hour, keep } = ops.appBackups;
   const copies =
@@ -60,7 +68,7 @@ export function rehearsalSections(config: Config, cluster: RehearsalCluster): Se
           "argocd",
         ].map((part) => [part, off]),
       ),
-      namespaces: platform.namespaces,
+      namespaces: { ...platform.namespaces, quotas: quota && { [rehearsalNamespace]: quota } },
     },
     ops: { probes: off, statusPage: off, appBackups: copies },
     media: {

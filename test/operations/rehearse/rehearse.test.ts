@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { parse, stringify } from "yaml";
 import { parseConfig } from "../../../config/parse";
 import { type Config, configSchema } from "../../../config/schema";
 import type { Kubectl } from "../../../operations/lib/kubectl";
@@ -36,6 +37,26 @@ describe("a rehearsal's configuration", () => {
     assert.equal(target.source, "existing");
     assert.deepEqual(hosts, []);
     assert.ok(!platform.monitoring.enabled && !platform.traefik.enabled && !ops.probes.enabled);
+  });
+
+  it("has all that the stack file changes in an app, and the quota of the real namespace", () => {
+    const radarr = {
+      image: "registry.example.org/radarr:7.0.0",
+      environment: { LEVEL: "debug", LIMIT: 3 },
+      resources: { cpu: "250m", memory: "2Gi" },
+      backupSchedule: "hourly",
+    };
+    const running = { address: "10.69.1.156", adoptedSettings: { claim: "old", labels: {} } };
+    const config = configSchema.parse({
+      ...ownCluster,
+      platform: { namespaces: { quotas: { media: { memoryLimit: "64Gi" } } } },
+      media: { apps: { radarr: { ...radarr, ...running } } },
+    });
+    // As the engine hands it over.
+    const written = parse(stringify(rehearsalSections(config, cluster))) as Sections;
+    const { media, platform } = parseConfig(written).config ?? assert.fail("it is refused");
+    assert.deepEqual(media.apps.radarr, { enabled: true, secretGeneration: 1, ...radarr });
+    assert.deepEqual(platform.namespaces.quotas, { "media-test": { memoryLimit: "64Gi" } });
   });
 
   it("keeps its copies apart from the real ones", () => {
