@@ -45,9 +45,10 @@ export const images = {
     tag: "4.0.20.3014-ls325",
   },
   lidarr: {
+    // 3.1.0 and older cannot log in to qBittorrent 5.2, which answers 204 instead of "Ok.".
     // renovate: datasource=docker depName=lscr.io/linuxserver/lidarr
     repository: "lscr.io/linuxserver/lidarr",
-    tag: "3.1.0.4875-ls41",
+    tag: "3.1.6.5079-ls48",
   },
   overseerr: {
     // Archived upstream, so there will be no new releases. `seerr` is its successor.

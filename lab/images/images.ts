@@ -64,6 +64,8 @@ const databases = ["base", "node", "debian", "databases"] as const;
 /** All images that the lab has without a registry to pull from. Those that need compiling come last. */
 export const labImages: readonly LabImage[] = [
   ...[...Object.values(mediaApps), seerr].map(mediaApp),
+  // The tier `pods` starts with an earlier release, which asks for this tag.
+  mediaApp({ ...mediaApps.lidarr, image: { ...images.lidarr, tag: "3.1.0.4875-ls41" } }),
   { replaces: images.pause, layers: ["base"], entrypoint: pause },
   { replaces: images.busybox, layers: ["base"], entrypoint: ["sh"] },
   { replaces: images.node, layers: ["base", "node"], entrypoint: ["node"] },
