@@ -14,6 +14,11 @@ const isMocked = (): boolean => getMonitor() instanceof MockMonitor;
 const apiOf = ({ cluster }: Config, kubeconfig: string) =>
   cluster.source === "k3s" ? ownApi(kubeconfig) : foreignApi(kubeconfig, cluster.context);
 
+/** The API of the cluster, where the program may read it. */
+export function readableApi(config: Config, kubeconfig: pulumi.Output<string>) {
+  return isMocked() ? undefined : kubeconfig.apply((text) => apiOf(config, text));
+}
+
 /**
  * Gives the kubeconfig once the cluster's data was compared with the stack file, so that a refusal
  * comes before any change in the cluster.

@@ -1,6 +1,8 @@
-import type { Resource } from "@pulumi/pulumi";
+import { type Input, log, output, type Resource, unsecret } from "@pulumi/pulumi";
+import type { Api } from "../components/backup/restorer/api.ts";
+import { readPause } from "../components/gitops/pause";
 import { charts } from "../catalogue/charts";
-import type { DeliverySettings } from "../components/gitops/renderApplication";
+import type { DeliverySettings, Resumed } from "../components/gitops/renderApplication";
 import { Delivery } from "../components/gitops/Delivery";
 import type { ClusterScope } from "../components/options";
 import type { MediaStack } from "../components/workload/MediaStack";
@@ -37,7 +39,7 @@ function deliverySettings(config: Config, repository: string): DeliverySettings 
 export function delivery(
   config: Config,
   secrets: Pick<Secrets, "gitRepositoryToken" | "gitRepositorySshKey">,
-  { provider, anchor }: ClusterScope,
+  { provider, anchor, api }: ClusterScope & { readonly api: Input<Api | undefined> },
   argoCd: Resource | undefined,
   workloads: MediaStack | undefined,
 ): void {
@@ -46,8 +48,18 @@ export function delivery(
   const login = isSshRepository(repository)
     ? { sshKey: secrets.gitRepositorySshKey }
     : { token: secrets.gitRepositoryToken };
+  const settings = deliverySettings(config, repository);
+  const unseen = async (error: unknown): Promise<Resumed> => {
+    await log.warn(`Argo CD may be paused: its Application cannot be read (${String(error)})`);
+    return {};
+  };
+  const resumed = output(api).apply(async (found) => {
+    const live = found && (await readPause(found, settings.argoCdNamespace).catch(unseen));
+    return { ...live, ...(argoCd && { hasSwitch: true }) };
+  });
   new Delivery("media", {
-    settings: deliverySettings(config, repository),
+    settings,
+    resumed: unsecret(resumed),
     login: { username, ...login },
     secretChecksums: workloads.secretChecksums,
     scope: {

@@ -10,7 +10,7 @@ import { people } from "./people";
 import { platform } from "./platform";
 import { services } from "./services";
 import { Keyring } from "../components/backup/Keyring";
-import { observeData } from "./data";
+import { observeData, readableApi } from "./data";
 
 /** Stack outputs, as shown by `pulumi stack output`. */
 export interface EnvironmentOutputs {
@@ -51,7 +51,8 @@ export function environment({ config, secrets, appSecrets }: Settings): Environm
   const used = services(config, target, storage, base, backups, keyring);
   const own = apps(config, appSecrets, target, needs, base, used.backings, backups);
   const watch = ops(config, target, base, secrets);
-  delivery(config, secrets, target, base.argoCd, mediaStack);
+  const api = readableApi(config, target.access);
+  delivery(config, secrets, { ...target, api }, base.argoCd, mediaStack);
   people(config, target, [...needs, ...(mediaStack?.ready ?? [])]);
   keyring.store();
   observeData(config, target.access, [...backups.ready, ...own, ...(mediaStack?.ready ?? [])]);

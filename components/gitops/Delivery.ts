@@ -14,6 +14,7 @@ import {
   renderProject,
   renderRepositoryShell,
   type RepositoryLogin,
+  type Resumed,
 } from "./renderApplication";
 
 interface DeliveryArgs {
@@ -21,6 +22,7 @@ interface DeliveryArgs {
   readonly login: RepositoryLogin<Output<string>>;
   /** Checksum of the secrets that each Deployment uses, by Deployment name. */
   readonly secretChecksums: ReadonlyMap<string, Output<string>>;
+  readonly resumed: Output<Resumed>;
   /** `dependsOn`: the Argo CD release and the resources that the workloads need first. */
   readonly scope: ChildScope;
 }
@@ -50,9 +52,15 @@ export class Delivery extends ComponentResource {
         target: { kind: "Deployment", name: deployment },
         patch: digest.apply((text) => checksumPatch(deployment, text)),
       }));
+    const application = renderApplication(settings, patches);
+    const running = args.resumed.apply((resumed) => renderApplication(settings, [], resumed));
     new CustomResource(
       `${name}-application`,
-      renderApplication(settings, patches),
+      {
+        ...application,
+        metadata: { ...application.metadata, annotations: running.metadata.annotations },
+        spec: { ...application.spec, syncPolicy: running.spec.syncPolicy },
+      },
       after(repository, project, binding),
     );
     if (settings.environments.length > 0) {

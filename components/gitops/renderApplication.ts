@@ -39,6 +39,17 @@ export const projectName = "media";
 
 export const applicationName = "media-stack";
 
+/** Annotation of the Application: the generation in which Pulumi last found it paused. */
+export const resumedAt = "bramble.dev/resumed-at";
+
+/** What the Application declares so that it is not paused after `pulumi up`. */
+export interface Resumed {
+  /** Value of {@link resumedAt}. */
+  readonly at?: string | undefined;
+  /** Whether Argo CD knows `automated.enabled`. Before 3.1 it would refuse the field. */
+  readonly hasSwitch?: boolean;
+}
+
 /** URL of the cluster that Argo CD itself runs on. */
 const ownServer = "https://kubernetes.default.svc";
 
@@ -110,9 +121,14 @@ export function renderProject(settings: DeliverySettings) {
  * Automated sync with pruning, self-healing and retries with backoff. An empty directory is never
  * synced.
  */
-function syncPolicy(namespaceLabels: Readonly<Record<string, string>>) {
+function syncPolicy(namespaceLabels: Readonly<Record<string, string>>, hasSwitch = false) {
   return {
-    automated: { prune: true, selfHeal: true, allowEmpty: false },
+    automated: {
+      ...(hasSwitch && { enabled: true }),
+      prune: true,
+      selfHeal: true,
+      allowEmpty: false,
+    },
     syncOptions: ["CreateNamespace=true", "PrunePropagationPolicy=foreground", "PruneLast=true"],
     retry: { limit: 5, backoff: { duration: "5s", factor: 2, maxDuration: "3m" } },
     managedNamespaceMetadata: { labels: { ...namespaceLabels } },
@@ -127,12 +143,14 @@ function syncPolicy(namespaceLabels: Readonly<Record<string, string>>) {
 export function renderApplication<Text>(
   settings: DeliverySettings,
   patches: readonly KustomizePatch<Text>[],
+  { at, hasSwitch }: Resumed = {},
 ) {
   const { namespace, namespaceLabels, path, repository, revision } = settings;
+  const own = metadata(settings, applicationName, "Delivers the media stack from Git");
   return {
     apiVersion: "argoproj.io/v1alpha1",
     kind: "Application",
-    metadata: metadata(settings, applicationName, "Delivers the media stack from Git"),
+    metadata: { ...own, annotations: { ...own.annotations, ...(at && { [resumedAt]: at }) } },
     spec: {
       project: projectName,
       source: {
@@ -142,7 +160,7 @@ export function renderApplication<Text>(
         ...(patches.length > 0 && { kustomize: { patches: [...patches] } }),
       },
       destination: { server: ownServer, namespace },
-      syncPolicy: syncPolicy(namespaceLabels),
+      syncPolicy: syncPolicy(namespaceLabels, hasSwitch),
       revisionHistoryLimit: 10,
     },
   };

@@ -53,6 +53,14 @@ describe("stacks/delivery", () => {
     assert.ok(!registrations.some(({ type }) => type.startsWith("kubernetes:argoproj.io")));
   });
 
+  it("declares that Argo CD syncs, where its version is known", async () => {
+    const { spec } = find(await run(https), "media-application").inputs as {
+      spec: { syncPolicy: { automated: object } };
+    };
+    const automated = { enabled: true, prune: true, selfHeal: true, allowEmpty: false };
+    assert.deepEqual(spec.syncPolicy.automated, automated);
+  });
+
   it("makes the Application once Argo CD runs and all that its pods need is there", async () => {
     const registrations = await run(https);
     const needs = needsOf(registrations, "media-application");

@@ -8,6 +8,7 @@ import {
   renderDeliverRights,
   renderProject,
 } from "../../../components/gitops/renderApplication";
+import { readPause } from "../../../components/gitops/pause";
 import { matchesGoldenYaml } from "../../support/golden";
 
 const settings: DeliverySettings = {
@@ -40,6 +41,37 @@ describe("components/gitops/renderApplication", () => {
       renderApplicationSet(settings),
       renderDeliverRights("argocd", "media"),
     ]);
+  });
+
+  describe("after a pause", () => {
+    type Rendered = ReturnType<typeof renderApplication>;
+    /** What `pulumi up` declares when it finds an Application in a generation. */
+    const declared = async (found: Rendered | undefined, generation = 1, syncPolicy?: object) => {
+      const live = found && {
+        metadata: { ...found.metadata, generation },
+        spec: { syncPolicy: syncPolicy ?? found.spec.syncPolicy },
+      };
+      const api = (path: string) => {
+        assert.equal(path, "/apis/argoproj.io/v1alpha1/namespaces/argocd/applications/media-stack");
+        return Promise.resolve(live && JSON.stringify(live));
+      };
+      return renderApplication(settings, [], await readPause(api, "argocd"));
+    };
+
+    for (const [how, paused, enabled] of [
+      ["by hand", { automated: { enabled: false } }, true],
+      ["by an interrupted restore", {}, undefined],
+    ] as const) {
+      it(`${how}, has changed inputs once for each pause, so that Pulumi applies them`, async () => {
+        const first = await declared(undefined);
+        assert.deepEqual(await declared(first, 2), first);
+        const resumed = await declared(first, 3, paused);
+        assert.notDeepEqual(resumed, first);
+        assert.equal(resumed.spec.syncPolicy.automated.enabled, enabled);
+        assert.deepEqual(await declared(resumed, 4), resumed);
+        assert.notDeepEqual(await declared(resumed, 5, paused), resumed);
+      });
+    }
   });
 
   it("leaves everything where it is when the Application goes", () => {
