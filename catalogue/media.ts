@@ -65,6 +65,11 @@ export interface MediaAppRow {
   readonly access: WebAccess;
   /** HTTP health check on the web port that needs no credentials. */
   readonly health: { readonly path: string };
+  /**
+   * Set if its first visitor would become its administrator. The app then listens on this port of
+   * `localhost`, behind a proxy that asks for this key until there is one.
+   */
+  readonly firstVisitor?: { readonly port: number; readonly key: MediaSecretKey };
   /** Directory in the container for settings and database. */
   readonly configPath: string;
   /**
@@ -194,7 +199,9 @@ const overseerr: MediaAppRow = {
   wave: 3,
   ports: [web(5055)],
   access: { authentication: "own" },
-  health: { path: "/api/v1/status" },
+  // `/api/v1/status` asks GitHub for updates, and hangs without the Internet.
+  health: { path: "/api/v1/settings/public" },
+  firstVisitor: { port: 5056, key: "overseerr-api-key" },
   configPath: "/config",
   media: "none",
   user: "rootFirst",

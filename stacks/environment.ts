@@ -10,6 +10,7 @@ import { people } from "./people";
 import { platform } from "./platform";
 import { services } from "./services";
 import { Keyring } from "../components/backup/Keyring";
+import type { MediaStack } from "../components/workload/MediaStack";
 import { observeData, readableApi } from "./data";
 
 /** Stack outputs, as shown by `pulumi stack output`. */
@@ -32,6 +33,8 @@ export interface EnvironmentOutputs {
   readonly urls: Readonly<Record<string, string>>;
   /** Password for the media apps' web interfaces; secret. */
   readonly mediaPassword: pulumi.Output<string> | undefined;
+  /** Each media app with its wave, port and address. */
+  readonly mediaApps: MediaStack["apps"] | undefined;
   /** Decrypts the backups of the apps' configurations; secret. Keep it on paper as well. */
   readonly appBackupPassword: pulumi.Output<string>;
 }
@@ -67,6 +70,7 @@ export function environment({ config, secrets, appSecrets }: Settings): Environm
     loginPasswords: base.loginPasswords,
     urls: { ...base.urls, ...watch.urls },
     mediaPassword: mediaStack?.login?.password,
+    mediaApps: mediaStack?.apps,
     appBackupPassword: backups.password,
   };
 }

@@ -51,6 +51,8 @@ interface AppArgs {
 export class App extends ComponentResource {
   /** Its Deployment, ready when the app passes its health check, or its CronJob. */
   readonly workload: Resource;
+  /** Unset for an app without ports. */
+  readonly service: Service | undefined;
 
   constructor({ spec, secretChecksum, monitoring, ingress }: AppArgs, opts: ResourceOptions) {
     const { name } = spec;
@@ -112,7 +114,8 @@ export class App extends ComponentResource {
     this.workload = objects.cronJob
       ? new CronJob(name, objects.cronJob, renamed)
       : new Deployment(name, objects.deployment, { ...renamed, ignoreChanges });
-    if (objects.service) new Service(name, objects.service, { ...options, customTimeouts });
+    this.service =
+      objects.service && new Service(name, objects.service, { ...options, customTimeouts });
     if (objects.addressService) {
       new Service(objects.addressService.metadata.name, objects.addressService, options);
     }

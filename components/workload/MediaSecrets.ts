@@ -129,13 +129,8 @@ interface MediaLoginArgs {
   readonly parent: Resource;
 }
 
-/** Whether Bramble sets a password for the apps' web interfaces. */
-export function hasLogin({ wiring, login }: MediaConfig): boolean {
-  return wiring.enabled && login.method === "forms";
-}
-
 /**
- * Password for the apps' web interfaces, generated unless configured. Only the wiring job mounts
+ * Password for the apps' web interfaces, generated unless configured. Only the wiring scripts get
  * it, not the apps.
  */
 export class MediaLogin extends ComponentResource {

@@ -12,6 +12,7 @@ import {
   type Input,
   mergeOptions,
   type Output,
+  output,
   type Resource,
 } from "@pulumi/pulumi";
 import type { MediaConfig } from "../../config/schema";
@@ -19,6 +20,7 @@ import { childOptions, type ChildScope } from "../options";
 import {
   commonConfigName,
   exportersName,
+  hasLogin,
   loginSecret,
   type MediaApp,
   mediaAppSettings,
@@ -29,7 +31,7 @@ import {
 import { keepAdopted } from "./keepAdopted";
 import { renderWiring, renderWiringConfig } from "./renderWiring";
 import { renderExporters } from "./renderExporters";
-import { type GivenMediaSecrets, hasLogin, MediaLogin, MediaSecrets } from "./MediaSecrets";
+import { type GivenMediaSecrets, MediaLogin, MediaSecrets } from "./MediaSecrets";
 import type { InUseSince } from "../keepers";
 import { keepVolumes, type KubectlPlace } from "../namespace/keepVolumes";
 import { type GuardSettings, renderDefaultDeny } from "../namespace/renderGuard";
@@ -127,6 +129,22 @@ class MediaTools extends ComponentResource {
   }
 }
 
+/** An app as the stack output `mediaApps` shows it. */
+interface DeployedApp {
+  readonly name: string;
+  readonly wave: number;
+  readonly port: number;
+  /** The address in the stack file. */
+  readonly requestedAddress: string | undefined;
+  /** The address that the cluster gave. Where Pulumi has not seen one: the requested one. */
+  readonly assignedAddress: Output<string | undefined>;
+}
+
+/** The status of a Service, which is empty until it has an address. */
+interface AddressStatus {
+  readonly loadBalancer?: { readonly ingress?: readonly { readonly ip?: string }[] };
+}
+
 interface MediaStackArgs {
   readonly media: MediaConfig;
   readonly secrets: GivenMediaSecrets;
@@ -156,6 +174,8 @@ interface MediaStackArgs {
 export class MediaStack extends ComponentResource {
   /** Ready when every app is ready. When Argo CD deploys the apps: when it can start. */
   readonly ready: readonly Resource[];
+  readonly apps: readonly DeployedApp[];
+  private readonly statuses = new Map<string, Output<AddressStatus | undefined> | undefined>();
   private readonly secrets: MediaSecrets;
   /** Password for the apps' web interfaces; unset if Bramble does not manage their logins. */
   readonly login: MediaLogin | undefined;
@@ -215,6 +235,15 @@ export class MediaStack extends ComponentResource {
     this.secretChecksums = this.checksums(settings, monitoring !== undefined);
 
     this.ready = delivery === "pulumi" ? this.deployWorkloads(args, settings, needs) : needs;
+    this.apps = settings.map(({ row, spec: { address } }) => ({
+      name: row.name,
+      wave: row.wave,
+      port: row.ports[0].number,
+      requestedAddress: address,
+      assignedAddress: output(this.statuses.get(row.name)).apply(
+        (status) => status?.loadBalancer?.ingress?.[0]?.ip ?? address,
+      ),
+    }));
     this.registerOutputs();
   }
 
@@ -301,10 +330,12 @@ export class MediaStack extends ComponentResource {
         .filter(({ row }) => row.wave === wave)
         .map(({ spec, route }) => {
           const secretChecksum = this.secretChecksums.get(spec.name);
-          return new App(
+          const { workload, service } = new App(
             { spec, secretChecksum, ingress: ingress && { ...ingress, route } },
             options,
-          ).workload;
+          );
+          this.statuses.set(spec.name, service?.status);
+          return workload;
         });
       deployed.push(...previous);
     }

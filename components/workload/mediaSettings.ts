@@ -14,6 +14,7 @@ import type { MediaConfig } from "../../config/schema";
 import {
   type AppSpec,
   type ClaimSpec,
+  type ContainerSpec,
   type MountedVolume,
   type Peer,
   renderTask,
@@ -23,6 +24,7 @@ import {
 import type { Route } from "../ingress/renderIngress";
 import { nodeLocalClasses } from "../k3s/storageClass";
 import { leastPrivilege } from "../podSecurity";
+import { keyVariable } from "./wiring/spec.ts";
 
 /** An enabled app of the media stack. */
 export interface MediaApp {
@@ -54,6 +56,16 @@ export const exportersName = "media-exporters";
 
 /** The Secret with the password for the apps' web interfaces. */
 export const loginSecret = { name: "media-web-login", key: "password" } as const;
+
+/** That password in the environment of a wiring script. */
+export const loginVariable = {
+  [keyVariable("web")]: { secret: loginSecret.name, key: loginSecret.key },
+};
+
+/** Whether Bramble sets a password for the apps' web interfaces. */
+export function hasLogin({ wiring, login }: MediaConfig): boolean {
+  return wiring.enabled && login.method === "forms";
+}
 
 /** Mount path of the wiring scripts. */
 export const scriptsPath = "/wiring";
@@ -154,29 +166,50 @@ const awayFromEtcd: NonNullable<AppSpec["pod"]>["affinity"] = {
   },
 };
 
+/** A container that runs one of the wiring scripts in an app's pod. */
+function scriptContainer(
+  { puid, pgid }: MediaConfig,
+  own: Pick<ContainerSpec, "name" | "command" | "environment" | "volumes">,
+) {
+  return renderTask({
+    ...own,
+    image: scriptRunner,
+    volumes: [...(own.volumes ?? []), scriptsVolume],
+    requests: { cpu: "10m", memory: "48Mi" },
+    limits: { cpu: "1", memory: "256Mi" },
+    security: { ...leastPrivilege, runAsUser: puid, runAsGroup: pgid, runAsNonRoot: puid !== 0 },
+  });
+}
+
 /**
- * Init containers that write an app's API key into its settings file, unless it is already there.
+ * Init containers that close an app before it starts: they write its key and login into its
+ * settings file, or stay beside it as its proxy.
  */
-function preparations({ puid, pgid }: MediaConfig, row: MediaAppRow, config: MountedVolume) {
-  return row.secrets
+function preparations(media: MediaConfig, row: MediaAppRow, config: MountedVolume) {
+  const { name, configPath, firstVisitor, ports, secrets } = row;
+  const login = name === "sabnzbd" && hasLogin(media) && loginVariable;
+  const files = secrets
     .filter(({ appliedBy }) => appliedBy === "file")
     .map(({ key, variable }) =>
-      renderTask({
+      scriptContainer(media, {
         name: "prepare",
-        image: scriptRunner,
-        command: ["node", `${scriptsPath}/prepare.ts`, row.name, row.configPath, variable],
-        environment: { [variable]: { secret: mediaSecretName, key } },
-        volumes: [config, scriptsVolume],
-        requests: { cpu: "10m", memory: "48Mi" },
-        limits: { cpu: "1", memory: "128Mi" },
-        security: {
-          ...leastPrivilege,
-          runAsUser: puid,
-          runAsGroup: pgid,
-          runAsNonRoot: puid !== 0,
-        },
+        command: ["node", `${scriptsPath}/prepare.ts`, name, configPath, variable],
+        environment: { [variable]: { secret: mediaSecretName, key }, ...login },
+        volumes: [config],
       }),
     );
+  if (firstVisitor === undefined) return files;
+  const proxy = scriptContainer(media, {
+    name: "setup-proxy",
+    command: [
+      "node",
+      `${scriptsPath}/setupProxy.ts`,
+      String(ports[0].number),
+      String(firstVisitor.port),
+    ],
+    environment: { API_KEY: { secret: mediaSecretName, key: firstVisitor.key } },
+  });
+  return [...files, { ...proxy, restartPolicy: "Always" }];
 }
 
 /** Connections between the apps and tools of the stack, and to the Internet. */
@@ -222,7 +255,7 @@ function specOf(media: MediaConfig, rows: readonly MediaAppRow[], row: MediaAppR
   };
   const transcoding = name === "plex" ? media.transcoding : undefined;
   const { device, resource, nodeLabels = {} } = transcoding ?? {};
-  const isPrepared = secrets.some(({ appliedBy }) => appliedBy === "file");
+  const initContainers = preparations(media, row, config);
   const { requests, limits } = resourcesOf(resources, row);
   return {
     name,
@@ -246,6 +279,7 @@ function specOf(media: MediaConfig, rows: readonly MediaAppRow[], row: MediaAppR
     environment: {
       ...row.environment,
       ...loginEnvironment(media, name),
+      ...(row.firstVisitor && { HOST: "localhost", PORT: String(row.firstVisitor.port) }),
       // An emptyDir is world-writable. s6 only accepts that for /run if this variable is set.
       ...(ownRun && { S6_YES_I_WANT_A_WORLD_WRITABLE_RUN_BECAUSE_KUBERNETES: "1" }),
       ...Object.fromEntries(
@@ -270,7 +304,7 @@ function specOf(media: MediaConfig, rows: readonly MediaAppRow[], row: MediaAppR
               mount: { mountPath: device },
             },
           ]),
-      ...(isPrepared ? [{ volume: scriptsVolume.volume }] : []),
+      ...(initContainers.length > 0 ? [{ volume: scriptsVolume.volume }] : []),
     ],
     exclusive: true,
     requests,
@@ -288,7 +322,7 @@ function specOf(media: MediaConfig, rows: readonly MediaAppRow[], row: MediaAppR
       hostname: name,
       affinity: row.avoidsEtcd && awayFromEtcd,
       nodeSelector: Object.keys(nodeLabels).length > 0 ? { ...nodeLabels } : undefined,
-      initContainers: isPrepared ? preparations(media, row, config) : undefined,
+      initContainers,
     },
     awaitReady: media.awaitReady,
   };

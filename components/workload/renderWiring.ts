@@ -15,7 +15,7 @@ import {
 } from "../app/renderApp";
 import {
   isAdopted,
-  loginSecret,
+  loginVariable,
   type MediaApp,
   mediaAppSettings,
   mediaSecretName,
@@ -111,11 +111,7 @@ function keys(apps: readonly MediaApp[], withLogin: boolean): Record<string, Sec
       .filter(({ optional }) => optional !== true)
       .map(({ key }) => [keyVariable(row.name), { secret: mediaSecretName, key }] as const),
   );
-  const { name: secret, key } = loginSecret;
-  return {
-    ...Object.fromEntries(ofApps),
-    ...(withLogin && { [keyVariable("web")]: { secret, key } }),
-  };
+  return { ...Object.fromEntries(ofApps), ...(withLogin && loginVariable) };
 }
 
 /** Read-only volume with Plex's settings. They contain its token once the server is claimed. */

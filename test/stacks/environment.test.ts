@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
+import { output } from "@pulumi/pulumi";
 import { stringify } from "yaml";
 import type { Config } from "../../config/schema";
 import type { Registration } from "../../operations/lib/program";
@@ -13,6 +14,7 @@ import {
   find,
   hostRow,
   ownCluster,
+  plausibleOutputs,
   runProgram,
 } from "../support/program";
 
@@ -206,5 +208,46 @@ describe("stacks/environment", () => {
     ]);
     const urns = own.map(({ urn }) => urn);
     assert.equal(new Set(urns).size, urns.length);
+  });
+});
+
+describe("stack outputs", () => {
+  const valueOf = (value: object | undefined) =>
+    new Promise((resolve) => output(value).apply(resolve));
+
+  it("has all that earlier releases had", async () => {
+    const { outputs } = await runProgram(ownCluster, { outputs: plausibleOutputs });
+    const released = [
+      ...["nodes", "kubeconfig", "recoveryKey", "sshAuthority", "grafanaPassword"],
+      ...["argoCdPassword", "ingressPassword", "loginPasswords", "urls", "mediaPassword"],
+      ...["appBackupPassword", "mediaApps"],
+    ];
+    assert.deepEqual(
+      released.filter((name) => !(name in outputs)),
+      [],
+    );
+  });
+
+  it("lists each media app with the address asked for and the one given", async () => {
+    const status = { loadBalancer: { ingress: [{ ip: "10.69.1.170" }] } };
+    const apps = { radarr: { address: "10.69.1.156" }, plex: { address: "10.69.1.154" } };
+    const { outputs } = await runProgram(
+      { ...existingCluster, media: { apps } },
+      {
+        outputs: (one) =>
+          one.type.endsWith(":Service") && one.name === "plex" ? { status } : plausibleOutputs(one),
+      },
+    );
+    const shown = JSON.parse(JSON.stringify(await valueOf(outputs.mediaApps))) as object[];
+    assert.equal(shown.length, 8);
+    const [asked, given] = ["requestedAddress", "assignedAddress"] as const;
+    assert.deepEqual(
+      [shown[0], shown[3], shown[7]],
+      [
+        { name: "prowlarr", wave: 1, port: 9696 },
+        { name: "radarr", wave: 2, port: 7878, [asked]: "10.69.1.156", [given]: "10.69.1.156" },
+        { name: "plex", wave: 4, port: 32400, [asked]: "10.69.1.154", [given]: "10.69.1.170" },
+      ],
+    );
   });
 });

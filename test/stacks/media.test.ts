@@ -190,16 +190,24 @@ describe("stacks/media", () => {
     }
   });
 
-  it("gives the pages' password to the wiring alone", async () => {
+  it("gives the pages' password to the wiring scripts alone", async () => {
     const registered = await register({}, { mediaLoginPassword: pulumi.output("hunter2hunter2") });
     const users = registered.filter(
       ({ type, inputs }) =>
         type !== "kubernetes:core/v1:Secret" && JSON.stringify(inputs).includes("media-web-login"),
     );
-    assert.deepEqual(users.map(({ type }) => type).sort(), [
-      "kubernetes:batch/v1:CronJob",
-      "kubernetes:batch/v1:Job",
+    assert.deepEqual(users.map(({ name }) => name).sort(), [
+      "media-wiring",
+      "media-wiring-regular",
+      "sabnzbd",
     ]);
+    const pod = at(
+      users.find(({ name }) => name === "sabnzbd")?.inputs,
+      "spec",
+      "template",
+      "spec",
+    );
+    assert.doesNotMatch(JSON.stringify(at(pod, "containers")), /media-web-login/);
   });
 
   it("wires nothing where that is turned off, and exports nothing that nobody collects", async () => {

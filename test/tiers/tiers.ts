@@ -4,6 +4,7 @@ import { buildLayers } from "../../lab/images/registry";
 import { type ChosenK3s, chosenK3s } from "../../lab/k3s";
 import { engineParts, installEngine } from "../../lab/pulumi/engine";
 import { buildStandin, standinRequirements } from "../../lab/standin";
+import { downloadClients, installClients } from "./media/programs";
 import { platformImages } from "./pods/platform";
 import { debianRoot, suite } from "./scripts/debian";
 import { testedEngine } from "./support/engine";
@@ -94,6 +95,7 @@ export const tiers: Readonly<Record<string, Tier>> = {
     prepare: () => debianRoot().then(() => `the host scripts on Debian ${suite}; systemd STAND-IN`),
     labs: [],
   },
+  media: { trouble: requirements, prepare: () => installClients().then(downloadClients), labs: [] },
   package: {
     trouble: () => undefined,
     prepare: () => Promise.resolve("the packed tarball, installed by npm"),

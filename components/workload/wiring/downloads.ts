@@ -58,9 +58,9 @@ export async function wireQbittorrent(session: Session): Promise<void> {
 }
 
 /**
- * Wires SABnzbd: it has the categories that others send under, and a user for its web page. Key,
- * host names and folders are put into its settings file before it starts. Every call is a form:
- * in the address the key would show in logs.
+ * Wires SABnzbd: it has the categories that others send under, and the current password for its
+ * web page. Key, first login, host names and folders are put into its settings file before it
+ * starts. Every call is a form: in the address the key would show in logs.
  *
  * @see https://sabnzbd.org/wiki/configuration/5.0/api
  */
@@ -76,7 +76,12 @@ export async function wireSabnzbd(session: Session): Promise<void> {
     throw new Refusal(`mode ${values["mode"] ?? ""}: ${error}`, 200, undefined);
   };
   const categories = fieldsOf(await call({ mode: "get_config", section: "categories" }));
-  const known = listOf(categories["categories"]).map(({ name }) => textOf(name));
+  let known = listOf(categories["categories"]).map(({ name }) => textOf(name));
+  if (!known.includes("*")) {
+    // It makes its default categories when it first needs one, and resets `movies` and `tv` then.
+    await call({ mode: "get_cats" });
+    known = [];
+  }
   for (const category of categoriesOf(session.spec, app)) {
     if (known.includes(category)) {
       session.kept(app);
@@ -97,8 +102,9 @@ async function keepSabnzbdLogin(
   const { webUser } = session.spec;
   if (webUser === undefined) return;
   const password = keyOf(session, "web");
-  const found = fieldsOf(await call({ mode: "get_config", section: "misc", keyword: "username" }));
-  const username = textOf(fieldsOf(found["misc"])["username"]);
+  const misc = fieldsOf(fieldsOf(await call({ mode: "get_config", section: "misc" }))["misc"]);
+  // Without either of the two, the page is open, and takes any name and password.
+  const username = textOf(misc["password"]) === "" ? "" : textOf(misc["username"]);
   if (username !== "" && username !== webUser) {
     session.note(app, "its web page has a user of its own, left alone");
     return;
@@ -107,19 +113,23 @@ async function keepSabnzbdLogin(
     session.kept(app);
     return;
   }
-  // The password first: a user without one would be let in by any.
   for (const [keyword, value] of [
     ["password", password],
     ["username", webUser],
   ] as const) {
     await call({ mode: "set_config", section: "misc", keyword, value });
   }
+  if (!(await opens(session, webUser, password))) {
+    throw new Error("it cannot store mediaLoginPassword: choose one of ASCII characters");
+  }
   session.changed(app, `set the password of ${webUser}`);
 }
 
 /** Whether a name and a password open SABnzbd's page: it then leads on, and else asks again. */
 async function opens(session: Session, username: string, password: string): Promise<boolean> {
-  const client = createClient(targetOf(session, "sabnzbd").url, {});
+  // With `html_login = 0` it asks by the header instead of the form.
+  const Authorization = `Basic ${Buffer.from(`${username}:${password}`).toString("base64")}`;
+  const client = createClient(targetOf(session, "sabnzbd").url, { Authorization });
   const form = { username, password };
   const { status } = await client.send("/login/", { method: "POST", form });
   return status >= 300 && status < 400;

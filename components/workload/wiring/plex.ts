@@ -1,5 +1,5 @@
 import { isIP } from "node:net";
-import { type Client, createClient, fieldsOf, listOf, textOf } from "./http.ts";
+import { type Client, createClient, fieldsOf, listOf, NotReady, textOf } from "./http.ts";
 import { hostOf, isTarget, isWithin, type Session, targetOf, trimmed } from "./session.ts";
 
 /** The token in Plex's own settings file; undefined while the server is unclaimed. */
@@ -19,7 +19,9 @@ export function plexClient(session: Session): Client {
 /** Whether a server belongs to an account. */
 export async function isClaimed(client: Client): Promise<boolean> {
   const { MediaContainer } = fieldsOf(await client.ask("/identity"));
-  const { claimed } = fieldsOf(MediaContainer);
+  const { claimed, startState } = fieldsOf(MediaContainer);
+  // It passes its health check then, but refuses a new library.
+  if (textOf(startState).startsWith("starting")) throw new NotReady("it is still starting");
   return claimed === true || claimed === "1";
 }
 

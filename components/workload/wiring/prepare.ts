@@ -6,7 +6,7 @@ import {
   sabnzbdSettings,
   type SettingsInput,
 } from "./settingsFiles.ts";
-import type { WiringSpec } from "./spec.ts";
+import { keyVariable, type WiringSpec } from "./spec.ts";
 
 /** Apps that read their key from a settings file alone: the file, and what it is to hold. */
 const files: Readonly<
@@ -30,19 +30,31 @@ function readIfThere(file: string): string | undefined {
  * Puts an app's key into its settings file before it starts. The file is replaced as a whole, so
  * that a power cut leaves the old one or the new one.
  *
+ * @param webPassword password of the web pages, for an app that has no login by default.
  * @returns one line that says what was done.
  */
-export function prepare(app: string, folder: string, spec: WiringSpec, secret: string): string {
+export function prepare(
+  app: string,
+  folder: string,
+  spec: WiringSpec,
+  secret: string,
+  webPassword?: string,
+): string {
   const row = files[app];
   const target = spec.apps[app];
   if (row === undefined || target === undefined) throw new Error(`${app} has no settings file`);
-  if (secret === "") throw new Error("its key or password is empty: the Secret lacks it");
+  if (secret === "" || webPassword === "") {
+    throw new Error("its key or password is empty: the Secret lacks it");
+  }
+  const { webUser: user } = spec;
   const file = join(folder, row.file);
   const text = readIfThere(file);
   const downloads = spec.downloads.find(({ client }) => client === app);
   const rendered = row.render({
     text,
     secret,
+    login:
+      user === undefined || webPassword === undefined ? undefined : { user, password: webPassword },
     mediaPath: spec.mediaPath,
     hosts: [new URL(target.url).hostname, ...target.aliases],
     complete: downloads?.complete ?? spec.mediaPath,
@@ -50,7 +62,7 @@ export function prepare(app: string, folder: string, spec: WiringSpec, secret: s
   });
   if (rendered === text) return `${app}: ${row.file} is as declared`;
   mkdirSync(dirname(file), { recursive: true });
-  writeFileSync(`${file}.bramble`, rendered, { mode: 0o600 });
+  writeFileSync(`${file}.bramble`, rendered, { mode: 0o600, flush: true });
   renameSync(`${file}.bramble`, file);
   return `${app}: ${text === undefined ? "made" : "updated"} ${row.file}`;
 }
@@ -61,7 +73,13 @@ if (process.argv[1]?.endsWith("prepare.ts") === true) {
   try {
     const spec = readFileSync(join(dirname(script), "wiring.json"), "utf8");
     const secret = process.env[variable] ?? "";
-    const line = prepare(app, folder, JSON.parse(spec) as WiringSpec, secret);
+    const line = prepare(
+      app,
+      folder,
+      JSON.parse(spec) as WiringSpec,
+      secret,
+      process.env[keyVariable("web")],
+    );
     process.stdout.write(`${line}\n`);
   } catch (error) {
     process.stdout.write(`${app}: FAILED: ${error instanceof Error ? error.message : "?"}\n`);

@@ -4,6 +4,7 @@ import type { Link } from "./spec.ts";
 
 const app = "overseerr";
 const settings = "/api/v1/settings";
+const byHand = "open its page with its API key as the password, and sign in there";
 
 /**
  * Signs in to an Overseerr that has no user yet, with the token of the Plex server's owner: what a
@@ -21,18 +22,15 @@ async function signIn(session: Session, client: Client, initialised: boolean): P
     if (initialised) throw new Refusal("the key in the Secret is not its own", 403, undefined);
   }
   if (session.plexToken === undefined) {
-    session.person(app, "sign in with Plex on its page once: it has no user before");
+    session.person(app, `claim Plex, or ${byHand}`);
     return false;
   }
   const json = { authToken: session.plexToken };
   try {
-    await createClient(targetOf(session, app).url, {}).ask("/api/v1/auth/plex", {
-      method: "POST",
-      json,
-    });
+    await client.ask("/api/v1/auth/plex", { method: "POST", json });
   } catch (error) {
     if (!(error instanceof Refusal)) throw error;
-    session.person(app, "plex.tv did not take the server's token: sign in with Plex on its page");
+    session.person(app, `plex.tv did not take the server's token: ${byHand}`);
     return false;
   }
   session.changed(app, "signed in as the owner of the Plex server");
@@ -51,19 +49,44 @@ async function linkMediaServer(session: Session, client: Client): Promise<void> 
     await client.ask(`${settings}/plex`, { method: "POST", json });
     session.changed(app, "linked to Plex");
   }
-  // Asking Plex again turns every library off, so it is done only while none is on.
+  // Libraries that a person chose stay as they are.
   if (listOf(found["libraries"]).some(({ enabled }) => enabled === true)) {
     session.kept(app);
     return;
   }
-  const known = listOf(await client.ask(`${settings}/plex/library?sync=true`));
-  if (known.length === 0) {
+  const libraries = await enableLibraries(client);
+  if (libraries.length === 0) {
     session.note(app, "Plex has no film or series library yet");
     return;
   }
-  const ids = known.map(({ id }) => textOf(id)).join(",");
-  await client.ask(`${settings}/plex/library?enable=${encodeURIComponent(ids)}`);
-  session.changed(app, `uses ${String(known.length)} libraries of Plex`);
+  if (libraries.some(({ enabled }) => enabled !== true)) {
+    throw new Error("it does not turn the libraries of Plex on: do that in its settings");
+  }
+  session.changed(app, `uses ${String(libraries.length)} libraries of Plex`);
+}
+
+/**
+ * Has the app read the libraries of Plex, and turns all on. Seerr 3.5 replaced the query
+ * parameters of Overseerr by two paths, and each app refuses the way of the other.
+ *
+ * @returns the libraries as the app then has them.
+ * @see https://github.com/seerr-team/seerr/pull/3321
+ */
+async function enableLibraries(client: Client) {
+  const path = `${settings}/plex/library`;
+  const idsIn = (answer: unknown) => listOf(answer).map(({ id }) => encodeURIComponent(textOf(id)));
+  const synced = await client.ask(`${path}/sync`, { method: "POST" }).catch((error: unknown) => {
+    if (error instanceof Refusal && error.status === 404) return undefined;
+    throw error;
+  });
+  if (synced === undefined) {
+    const ids = idsIn(await client.ask(`${path}?sync=true`));
+    if (ids.length > 0) await client.ask(`${path}?enable=${ids.join(",")}`);
+  }
+  for (const id of idsIn(synced)) {
+    await client.ask(`${path}/${id}`, { method: "PUT", json: { enabled: true } });
+  }
+  return listOf(fieldsOf(await client.ask(`${settings}/plex`))["libraries"]);
 }
 
 /** What only Radarr or only Sonarr is asked beside what both are. */

@@ -9,6 +9,8 @@ export interface SettingsInput {
   readonly text: string | undefined;
   /** Key or password. */
   readonly secret: string;
+  /** User of SABnzbd's web page. Unset: its login is left alone. */
+  readonly login: { readonly user: string; readonly password: string } | undefined;
   /** Names under which SABnzbd is reached. */
   readonly hosts: readonly string[];
   /** Where the media volume is mounted. */
@@ -62,40 +64,52 @@ const freshQbittorrent = (complete: string): string =>
 /** qBittorrent.conf with the password's hash. One that fits is kept, salt and all. */
 export function qbittorrentSettings({ text, secret, complete }: SettingsInput): string {
   const before = text ?? freshQbittorrent(complete);
-  const hashKey = "WebUI\\Password_PBKDF2";
-  const userKey = "WebUI\\Username";
-  const stored = iniValue(before, "Preferences", hashKey) ?? "";
-  const user = iniValue(before, "Preferences", userKey) ?? qbittorrentUser;
+  // Version 5.3 moves these keys to a section of their own, once, and then reads them only there.
+  const isMoved = iniValue(before, "WebUI", "Port") !== undefined;
+  const [section, prefix] = isMoved ? ["WebUI", ""] : ["Preferences", "WebUI\\"];
+  const [userKey, hashKey] = [`${prefix}Username`, `${prefix}Password_PBKDF2`];
+  const stored = iniValue(before, section, hashKey) ?? "";
+  const user = iniValue(before, section, userKey) ?? qbittorrentUser;
   if (user === qbittorrentUser && isQbittorrentHash(stored, secret)) return before;
-  return setIniValues(
-    before,
-    "Preferences",
-    { [userKey]: qbittorrentUser, [hashKey]: qbittorrentHash(secret) },
-    "=",
-  );
+  const login = { [userKey]: qbittorrentUser, [hashKey]: qbittorrentHash(secret) };
+  return setIniValues(before, section, login, "=");
 }
+
+const unquoted = (value: string): string => value.trim().replace(/^(["'])(.*)\1$/, "$2");
 
 /** The entries of a list as SABnzbd writes it. */
 function entriesOf(list: string): string[] {
   return list
     .split(",")
-    .map((entry) => entry.trim().replace(/^"(.*)"$/, "$1"))
+    .map(unquoted)
     .filter((entry) => entry !== "");
 }
 
 /**
- * sabnzbd.ini with key, host names, and folders on the shared mount. Folders that a person chose on
- * that mount stay, and so do host names.
+ * A login for a page that lacks user or password: SABnzbd would show its key to everyone. The
+ * password is in SABnzbd's own encoding, in which commas, quotes and `#` mean nothing to the file.
+ */
+function sabnzbdLogin({ text = "", login }: SettingsInput): Record<string, string> {
+  const isSet = (key: string): boolean => unquoted(iniValue(text, "misc", key) ?? "") !== "";
+  if (login === undefined || (isSet("username") && isSet("password"))) return {};
+  const encoded = Buffer.from(login.password, "latin1").toString("hex");
+  return { username: login.user, password: `!!!encoded!!!${encoded}` };
+}
+
+/**
+ * sabnzbd.ini with key, login, host names, and folders on the shared mount. Folders that a person
+ * chose on that mount stay, and so do host names.
  */
 export function sabnzbdSettings(input: SettingsInput): string {
   const { text = "", secret, hosts, mediaPath } = input;
   const value = (key: string): string => iniValue(text, "misc", key) ?? "";
   const onMount = (key: string, folder: string): Record<string, string> =>
-    value(key).startsWith(`${mediaPath}/`) ? {} : { [key]: folder };
+    unquoted(value(key)).startsWith(`${mediaPath}/`) ? {} : { [key]: folder };
   const listed = entriesOf(value("host_whitelist"));
   const missing = hosts.filter((host) => !listed.includes(host));
   const wanted = {
     ...(value("api_key") === secret ? {} : { api_key: secret }),
+    ...sabnzbdLogin(input),
     // A list of one is a list by its comma alone.
     ...(missing.length === 0 ? {} : { host_whitelist: `${[...listed, ...missing].join(", ")},` }),
     ...onMount("download_dir", input.incomplete),

@@ -22,6 +22,8 @@ const wirers: readonly (readonly [string, (session: Session) => Promise<void>])[
 export interface WireOptions {
   readonly spec: WiringSpec;
   readonly keys: Keys;
+  /** The apps whose settings it changes. Default: all of `spec`. */
+  readonly apps?: readonly string[];
   /** Reads the token of the Plex server, which appears when the server starts. */
   readonly plexToken: () => Promise<string | undefined>;
   /** Takes one line, without line break. */
@@ -73,7 +75,7 @@ async function patiently(
  * What a person added stays; a second run changes nothing.
  */
 export async function wire(options: WireOptions): Promise<AppResult[]> {
-  const { spec, keys, patienceSeconds, pauseSeconds = 5 } = options;
+  const { spec, keys, apps = Object.keys(spec.apps), patienceSeconds, pauseSeconds = 5 } = options;
   let plexToken: string | undefined;
   const masked = (line: string): string => masker([...Object.values(keys), plexToken])(line);
   const print = (app: string, text: string): void => {
@@ -82,7 +84,7 @@ export async function wire(options: WireOptions): Promise<AppResult[]> {
   const deadline = Date.now() + patienceSeconds * 1000;
   const results: AppResult[] = [];
   for (const [app, work] of wirers) {
-    if (spec.apps[app] === undefined) continue;
+    if (!apps.includes(app)) continue;
     let [changes, kept] = [0, 0];
     const person: string[] = [];
     const session: Omit<Session, "plexToken"> = {

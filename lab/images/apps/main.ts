@@ -80,7 +80,7 @@ function start(app: string, world: World, place: Place) {
   if (app === "qbittorrent") return startQbittorrent(world, place);
   if (app === "sabnzbd") return startSabnzbd(world, place);
   if (app === "plex") return startPlex(world, true, place);
-  if (app === "overseerr") return startOverseerr(world, place);
+  if (app === "overseerr") return startOverseerr(world, "API_KEY" in process.env, place);
   throw new Error(`${app} has no stand-in`);
 }
 
@@ -94,7 +94,9 @@ const world: World = {
     typeof secret === "string" && (name === app ? isOwn(secret) : otherAccepts(name, secret, url)),
   hasFolder: existsSync,
 };
-const place = { port: Number(port), address: "0.0.0.0", file: join(folder, "stand-in.json") };
+// Only Overseerr and Seerr read these two.
+const { HOST = "0.0.0.0", PORT = port } = app === "overseerr" ? process.env : {};
+const place = { port: Number(PORT), address: HOST, file: join(folder, "stand-in.json") };
 void start(app, world, place).then(() => {
-  process.stdout.write(`${app} answers on port ${port}\n`);
+  process.stdout.write(`${app} answers on port ${PORT}\n`);
 });

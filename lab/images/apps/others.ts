@@ -8,7 +8,7 @@ import {
   type World,
 } from "./server.ts";
 
-/** @see https://github.com/qbittorrent/qBittorrent/wiki/WebUI-API-(qBittorrent-5.0) */
+/** For the lab's pods alone. The tier `media` compares it with the real program. */
 export async function startQbittorrent(world: World, place: Place = {}) {
   const name = "qbittorrent";
   const state = load<{ preferences: Fields; categories: Record<string, Fields> }>(
@@ -45,11 +45,10 @@ export async function startQbittorrent(world: World, place: Place = {}) {
         return { status: 404, body: "Not Found" };
     }
   };
-  const app = await startApp({ name, place, state, page, answer });
-  return { ...app, preferences, categories };
+  return startApp({ name, place, state, page, answer });
 }
 
-/** Every answer is 200, refusals too. @see https://sabnzbd.org/wiki/configuration/5.0/api */
+/** For the lab's pods alone. The tier `media` compares it with the real program. */
 export async function startSabnzbd(world: World, place: Place = {}) {
   const name = "sabnzbd";
   const state = load<{ misc: Record<string, string>; categories: Fields[] }>(
@@ -67,7 +66,7 @@ export async function startSabnzbd(world: World, place: Place = {}) {
     const value = (key: string): string => form.get(key) ?? query.get(key) ?? "";
     if (value("mode") === "version") return { body: { version: "5.1.3" } };
     if (!(await world.accepts(name, value("apikey"), ""))) {
-      return { body: { status: false, error: "API Key Incorrect" } };
+      return { status: 403, body: "API Key Incorrect" };
     }
     if (value("mode") === "set_config") {
       write();
@@ -75,27 +74,33 @@ export async function startSabnzbd(world: World, place: Place = {}) {
       if (value("section") === "categories") categories.push({ name: keyword, dir: value("dir") });
       else misc[keyword] = value("value");
     }
-    return value("section") === "categories"
-      ? { body: { config: { categories } } }
-      : { body: { config: { misc: { [value("keyword")]: misc[value("keyword")] } } } };
+    const shown = { ...misc, password: misc["password"] === "" ? "" : "**********" };
+    return {
+      body: { config: value("section") === "categories" ? { categories } : { misc: shown } },
+    };
   };
-  const app = await startApp({ name, place, state, page, answer });
-  return { ...app, misc, categories };
+  return startApp({ name, place, state, page, answer });
 }
 
 /** @see https://plexapi.dev */
 export async function startPlex(world: World, claimed: boolean, place: Place = {}) {
   const name = "plex";
-  const state = load<{ claimed: boolean; sections: Fields[]; settings: Record<string, string> }>(
-    { claimed, sections: [], settings: { customConnections: "" } },
-    place,
-  );
+  const state = load<{
+    claimed: boolean;
+    startState?: string | undefined;
+    sections: Fields[];
+    settings: Record<string, string>;
+  }>({ claimed, sections: [], settings: { customConnections: "" } }, place);
   const page = () => ({ Libraries: state.sections.map((row) => String(row["name"])) });
   const answer = async (asked: AppRequest, write: () => void): Promise<AppResponse> => {
     const { method, path, query, headers } = asked;
-    if (path === "/identity") return { body: { MediaContainer: { claimed: state.claimed } } };
+    const { claimed, startState } = state;
+    if (path === "/identity") return { body: { MediaContainer: { claimed, startState } } };
     if (!(await world.accepts(name, headers["x-plex-token"], ""))) {
       return { status: 401, body: "<html>" };
+    }
+    if (method === "POST" && startState !== undefined) {
+      return { status: 400, body: "the server is still starting up" };
     }
     if (method !== "GET") write();
     if (path === "/:/prefs") {
@@ -117,9 +122,10 @@ export async function startPlex(world: World, claimed: boolean, place: Place = {
 /**
  * Before its first user signed in its key opens nothing; a body with an id is refused.
  *
+ * @param isSeerr turns libraries on as Seerr 3.5 does.
  * @see https://github.com/sct/overseerr/blob/develop/overseerr-api.yml
  */
-export async function startOverseerr(world: World, place: Place = {}) {
+export async function startOverseerr(world: World, isSeerr: boolean, place: Place = {}) {
   const name = "overseerr";
   const state = load<{
     servers: Record<"radarr" | "sonarr", Fields[]>;
@@ -165,6 +171,14 @@ export async function startOverseerr(world: World, place: Place = {}) {
         Object.assign(plex, sent);
       }
       return { body: plex };
+    }
+    if (isSeerr && place.startsWith("settings/plex/library")) {
+      const library = plex.libraries.find(({ id }) => place.endsWith(`/${String(id)}`));
+      if (query.size > 0) return { status: 400, body: { message: "Unknown query parameter" } };
+      if (method !== "GET") write();
+      if (method === "PUT" && library) return { body: Object.assign(library, sent) };
+      if (method === "POST") plex.libraries = known.map((one) => ({ ...one, enabled: false }));
+      return { body: plex.libraries };
     }
     if (place === "settings/plex/library") {
       write();

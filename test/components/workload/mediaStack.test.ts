@@ -101,7 +101,8 @@ describe("media stack", () => {
           .filter((entry) => "valueFrom" in wire(entry));
         assert.deepEqual(
           references.map((entry) => wire(wire(wire(entry)["valueFrom"])["secretKeyRef"])["key"]),
-          keys,
+          // For the proxy, and for the first login.
+          [...keys, ...(name === "overseerr" ? keys : name === "sabnzbd" ? ["password"] : [])],
         );
         assert.deepEqual(
           app.row.secrets.map(({ key }) => key),

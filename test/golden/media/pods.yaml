@@ -12,7 +12,7 @@
       env:
         - name: QBITTORRENT_PASSWORD
           valueFrom: { secretKeyRef: { name: media-stack-secrets, key: qbittorrent-password } }
-      resources: { requests: { cpu: 10m, memory: 48Mi }, limits: { cpu: "1", memory: 128Mi } }
+      resources: { requests: { cpu: 10m, memory: 48Mi }, limits: { cpu: "1", memory: 256Mi } }
       terminationMessagePolicy: FallbackToLogsOnError
       securityContext:
         allowPrivilegeEscalation: false
@@ -76,7 +76,8 @@
       env:
         - name: SABNZBD_API_KEY
           valueFrom: { secretKeyRef: { name: media-stack-secrets, key: sabnzbd-api-key } }
-      resources: { requests: { cpu: 10m, memory: 48Mi }, limits: { cpu: "1", memory: 128Mi } }
+        - { name: WEB_KEY, valueFrom: { secretKeyRef: { name: media-web-login, key: password } } }
+      resources: { requests: { cpu: 10m, memory: 48Mi }, limits: { cpu: "1", memory: 256Mi } }
       terminationMessagePolicy: FallbackToLogsOnError
       securityContext:
         allowPrivilegeEscalation: false
@@ -136,7 +137,7 @@
       env:
         - name: API_KEY
           valueFrom: { secretKeyRef: { name: media-stack-secrets, key: overseerr-api-key } }
-      resources: { requests: { cpu: 10m, memory: 48Mi }, limits: { cpu: "1", memory: 128Mi } }
+      resources: { requests: { cpu: 10m, memory: 48Mi }, limits: { cpu: "1", memory: 256Mi } }
       terminationMessagePolicy: FallbackToLogsOnError
       securityContext:
         allowPrivilegeEscalation: false
@@ -148,6 +149,24 @@
       volumeMounts:
         - { name: config, mountPath: /config, subPath: overseerr }
         - { name: wiring, mountPath: /wiring, readOnly: true }
+    - name: setup-proxy
+      image: docker.io/library/node:24.16.0-alpine3.23
+      imagePullPolicy: IfNotPresent
+      command: [ node, /wiring/setupProxy.ts, "5055", "5056" ]
+      env:
+        - name: API_KEY
+          valueFrom: { secretKeyRef: { name: media-stack-secrets, key: overseerr-api-key } }
+      resources: { requests: { cpu: 10m, memory: 48Mi }, limits: { cpu: "1", memory: 256Mi } }
+      terminationMessagePolicy: FallbackToLogsOnError
+      securityContext:
+        allowPrivilegeEscalation: false
+        capabilities: { drop: [ ALL ] }
+        readOnlyRootFilesystem: true
+        runAsUser: 1000
+        runAsGroup: 1000
+        runAsNonRoot: true
+      volumeMounts: [ { name: wiring, mountPath: /wiring, readOnly: true } ]
+      restartPolicy: Always
   tolerations:
     - { key: node.kubernetes.io/not-ready, operator: Exists, effect: NoExecute, tolerationSeconds: 300 }
     - { key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 300 }
@@ -156,21 +175,22 @@
       image: lscr.io/linuxserver/overseerr:v1.35.0-ls159
       imagePullPolicy: IfNotPresent
       envFrom: [ { configMapRef: { name: media-common-config } } ]
+      env: [ { name: HOST, value: localhost }, { name: PORT, value: "5056" } ]
       ports: [ { name: http, containerPort: 5055, protocol: TCP } ]
       resources: { requests: { cpu: 50m, memory: 256Mi }, limits: { cpu: "1", memory: 1Gi } }
       terminationMessagePolicy: FallbackToLogsOnError
       startupProbe:
-        httpGet: { path: /api/v1/status, port: http, httpHeaders: [ { name: Host, value: localhost } ] }
+        httpGet: { path: /api/v1/settings/public, port: http, httpHeaders: [ { name: Host, value: localhost } ] }
         periodSeconds: 5
         timeoutSeconds: 5
         failureThreshold: 120
       livenessProbe:
-        httpGet: { path: /api/v1/status, port: http, httpHeaders: [ { name: Host, value: localhost } ] }
+        httpGet: { path: /api/v1/settings/public, port: http, httpHeaders: [ { name: Host, value: localhost } ] }
         periodSeconds: 30
         timeoutSeconds: 10
         failureThreshold: 5
       readinessProbe:
-        httpGet: { path: /api/v1/status, port: http, httpHeaders: [ { name: Host, value: localhost } ] }
+        httpGet: { path: /api/v1/settings/public, port: http, httpHeaders: [ { name: Host, value: localhost } ] }
         periodSeconds: 10
         timeoutSeconds: 5
         failureThreshold: 3

@@ -2,19 +2,16 @@ import { wiringSpec } from "../../../components/workload/renderWiring";
 import { type AppResult, wire } from "../../../components/workload/wiring/wire.ts";
 import type { WiringSpec } from "../../../components/workload/wiring/spec.ts";
 import { mediaConfig } from "../media";
-import {
-  startOverseerr,
-  startPlex,
-  startQbittorrent,
-  startSabnzbd,
-} from "../../../lab/images/apps/others.ts";
+import { startOverseerr, startPlex } from "../../../lab/images/apps/others.ts";
 import type { World } from "../../../lab/images/apps/server.ts";
 import { type ServarrName, startServarr } from "../../../lab/images/apps/servarr.ts";
 
 const folders = ["movies", "tv", "music"].map((name) => `/data/media/${name}`);
 
-/** All eight apps as small servers, and the means to wire them. */
-export async function startStack(options: { claimed?: boolean; radarrUser?: string } = {}) {
+/** Small servers for the apps but the download clients, which run in the tier `media`. */
+export async function startStack(
+  options: { claimed?: boolean; radarrUser?: string; seerr?: boolean } = {},
+) {
   const secrets: Record<string, string> = Object.fromEntries(
     ["prowlarr", "radarr", "sonarr", "lidarr", "sabnzbd", "overseerr", "qbittorrent"]
       .map((name): [string, string] => [name, `secret-of-${name}`])
@@ -36,20 +33,21 @@ export async function startStack(options: { claimed?: boolean; radarrUser?: stri
     radarr: await servarr("radarr"),
     sonarr: await servarr("sonarr"),
     lidarr: await servarr("lidarr"),
-    qbittorrent: await startQbittorrent(world),
-    sabnzbd: await startSabnzbd(world),
     plex: await startPlex(world, options.claimed ?? true),
-    overseerr: await startOverseerr(world),
+    overseerr: await startOverseerr(world, options.seerr ?? false),
   };
   const declared = wiringSpec(mediaConfig());
   const spec: WiringSpec = {
     ...declared,
-    apps: Object.fromEntries(
-      Object.entries(apps).map(([name, { url }]) => {
-        const aliases = declared.apps[name]?.aliases ?? [];
-        return [name, { url, aliases }] as const;
-      }),
-    ),
+    apps: {
+      ...declared.apps,
+      ...Object.fromEntries(
+        Object.entries(apps).map(([name, { url }]) => {
+          const aliases = declared.apps[name]?.aliases ?? [];
+          return [name, { url, aliases }] as const;
+        }),
+      ),
+    },
   };
   const lines: string[] = [];
   return {
@@ -63,6 +61,7 @@ export async function startStack(options: { claimed?: boolean; radarrUser?: stri
     run: (changes: Partial<Parameters<typeof wire>[0]> = {}): Promise<AppResult[]> =>
       wire({
         spec,
+        apps: Object.keys(apps),
         keys: { ...secrets, plex: undefined },
         plexToken: () => Promise.resolve(apps.plex.state.claimed ? secrets["plex"] : undefined),
         print: (line) => lines.push(line),

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { mediaLinks } from "../../../../catalogue/media";
 import type { AppResult } from "../../../../components/workload/wiring/wire.ts";
-import { startPlex, startSabnzbd } from "../../../../lab/images/apps/others.ts";
+import { startOverseerr, startPlex } from "../../../../lab/images/apps/others.ts";
 import { startStack } from "../../../support/wiring/stack";
 
 type Stack = Awaited<ReturnType<typeof startStack>>;
@@ -56,10 +56,6 @@ describe("wiring of the media apps", () => {
     assert.equal(apps.lidarr.rootFolders[0]?.["defaultQualityProfileId"], 7);
     assert.equal(apps.radarr.entries["notification"]?.[0]?.["onDownload"], true);
     assert.equal(apps.radarr.entries["downloadclient"]?.[0]?.["enable"], true);
-    assert.equal(apps.qbittorrent.preferences["save_path"], "/data/torrents");
-    assert.deepEqual(Object.keys(apps.qbittorrent.categories).sort(), [
-      ...["movies", "music", "prowlarr", "tv"],
-    ]);
     assert.deepEqual(
       apps.plex.state.sections.map((one) => [one["name"], one["type"], one["location"]]),
       [
@@ -158,7 +154,6 @@ describe("wiring of the media apps", () => {
     stack.forget();
     stack.secrets["web"] = "rotated-password-of-pages";
     assert.deepEqual(failuresOf(await stack.run()), []);
-    assert.equal(stack.apps.sabnzbd.misc["password"], "rotated-password-of-pages");
     assert.equal(stack.writes().filter((one) => one.includes("/config/host/1")).length, 4);
   });
 
@@ -173,24 +168,24 @@ describe("wiring of the media apps", () => {
 
   it("waits for an app that is late, with one line however long it takes", async () => {
     await begin();
-    const { url, close } = stack.apps.sabnzbd;
+    const { url, close } = stack.apps.overseerr;
     await close();
-    let late: ReturnType<typeof startSabnzbd> | undefined;
+    let late: ReturnType<typeof startOverseerr> | undefined;
     const told: string[] = [];
     const results = await stack.run({
       patienceSeconds: 20,
       print: (line) => {
-        if (!line.startsWith("sabnzbd: waiting")) return;
+        if (!line.startsWith("overseerr: waiting")) return;
         told.push(line);
-        late = startSabnzbd(stack.world, { port: Number(new URL(url).port) });
+        late = startOverseerr(stack.world, false, { port: Number(new URL(url).port) });
       },
     });
-    const sabnzbd = await late;
-    await sabnzbd?.close();
+    const overseerr = await late;
+    await overseerr?.close();
     assert.deepEqual(failuresOf(results), []);
     assert.equal(told.length, 1);
     assert.match(told[0] ?? "", /does not answer: \w+$/);
-    assert.ok(sabnzbd?.categories.some(({ name }) => name === "movies"));
+    assert.equal(overseerr?.settings.initialized, true);
   });
 
   it("uses the token that a late Plex gets as it starts", async () => {
@@ -212,12 +207,38 @@ describe("wiring of the media apps", () => {
     assert.equal(plex?.state.sections.length, 3);
   });
 
+  it("waits with the libraries until Plex has started its plugins", async () => {
+    await begin();
+    const { state } = stack.apps.plex;
+    state.startState = "startingPlugins";
+    const results = await stack.run({
+      patienceSeconds: 20,
+      print: (line) => {
+        if (line === "plex: waiting: it is still starting") state.startState = undefined;
+      },
+    });
+    assert.deepEqual(failuresOf(results), []);
+    assert.equal(state.sections.length, 3);
+  });
+
+  for (const name of ["Overseerr", "Seerr"]) {
+    it(`turns the libraries of Plex on in ${name}, once`, async () => {
+      await begin({ seerr: name === "Seerr" });
+      assert.deepEqual(failuresOf(await stack.run()), []);
+      const { libraries } = stack.apps.overseerr.plex;
+      assert.deepEqual(libraries, [{ id: "1", name: "Movies", enabled: true }]);
+      stack.forget();
+      await stack.run();
+      assert.deepEqual(stack.writes(), []);
+    });
+  }
+
   it("gives up on an app that never comes, and wires the others", async () => {
     await begin();
-    await stack.apps.sabnzbd.close();
+    await stack.apps.radarr.close();
     const results = await stack.run();
-    assert.match(failuresOf(results).join(), /^sabnzbd: http:\S+ does not answer: \w+$/);
-    assert.ok(stack.apps.plex.state.sections.length > 0);
+    assert.match(failuresOf(results).join(), /^radarr: http:\S+ does not answer: \w+$/);
+    assert.equal(stack.apps.sonarr.rootFolders.length, 1);
   });
 
   it("tells a refusal in the app's own words, and wires the others", async () => {
@@ -237,7 +258,7 @@ describe("wiring of the media apps", () => {
       failures,
       /^prowlarr: GET \/api\/v1\/config\/host: HTTP 401: the key or password is not the app's$/m,
     );
-    assert.equal(results.find(({ app }) => app === "qbittorrent")?.failure, undefined);
+    assert.equal(stack.apps.plex.state.sections.length > 0, true);
   });
 
   it("says what a person does once, and goes on when he did", async () => {

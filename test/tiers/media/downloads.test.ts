@@ -1,0 +1,223 @@
+import assert from "node:assert/strict";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { mediaApps } from "../../../catalogue/media";
+import { wiringSpec } from "../../../components/workload/renderWiring";
+import { foldersIn } from "../../../components/workload/wiring/folders.ts";
+import { createClient, fieldsOf, listOf } from "../../../components/workload/wiring/http.ts";
+import { prepare } from "../../../components/workload/wiring/prepare.ts";
+import type { Keys } from "../../../components/workload/wiring/spec.ts";
+import { wire } from "../../../components/workload/wiring/wire.ts";
+import { mediaConfig } from "../../support/media";
+import { eventually } from "../support/eventually";
+import { inTurn } from "../support/order";
+import { type Client, type Isolated, startReal, startStandIn } from "./programs";
+
+const declared = wiringSpec(mediaConfig());
+const categories = ["movies", "music", "prowlarr", "tv"];
+
+/** With all that means something in an INI file, a form or a header. */
+const awkward = ` a,b #c "d" 'e' =&%41:\\ é `;
+const first = { sabnzbd: "0123456789abcdef0123456789abcdef", qbittorrent: awkward, web: awkward };
+
+/** A download client through the life of its pod. Call it in a `describe`. */
+function podOf(app: Client, start = startReal) {
+  let folder = "";
+  let running: Isolated | undefined;
+  const url = () => running?.url ?? assert.fail(`${app} does not run`);
+  const send = (...args: Parameters<ReturnType<typeof createClient>["send"]>) =>
+    createClient(url(), {}).send(...args);
+  before(() => {
+    folder = mkdtempSync(join(tmpdir(), "bramble-media-"));
+    for (const name of ["config", "data"]) mkdirSync(join(folder, name));
+  });
+  after(async () => {
+    await running?.stop();
+    rmSync(folder, { recursive: true });
+  });
+  return {
+    send,
+    file: (name: string) => join(folder, "config", name),
+    /** Runs the init container, then the app until it passes its health check. */
+    restart: async (keys: Keys = first) => {
+      await running?.stop();
+      prepare(app, join(folder, "config"), declared, keys[app] ?? "", keys["web"]);
+      running = await start(app, folder);
+      const { lastWords } = running;
+      const isHealthy = async () => (await send(mediaApps[app].health.path)).status === 200;
+      await eventually(() => lastWords() !== undefined || isHealthy(), Boolean, 60);
+      assert.equal(lastWords(), undefined);
+    },
+    wire: async (keys: Keys = first) => {
+      for (const path of foldersIn(declared)) mkdirSync(join(folder, path), { recursive: true });
+      const [result] = await wire({
+        spec: { ...declared, apps: { [app]: { url: url(), aliases: [] } } },
+        keys,
+        plexToken: () => Promise.resolve(undefined),
+        print: () => undefined,
+        patienceSeconds: 0,
+      });
+      return result?.failure ?? `${String(result?.changes)} changed`;
+    },
+  };
+}
+
+describe("SABnzbd", () => {
+  const pod = podOf("sabnzbd");
+  const api = async (form: Readonly<Record<string, string>>, apikey = first.sabnzbd) => {
+    const { text } = await pod.send("/api", { method: "POST", form: { ...form, apikey } });
+    return fieldsOf(fieldsOf(JSON.parse(text))["config"]);
+  };
+  const set = (keyword: string, value: string) =>
+    api({ mode: "set_config", section: "misc", keyword, value });
+  const signsIn = async (password: string, username = "bramble") =>
+    (await pod.send("/login/", { method: "POST", form: { username, password } })).status === 303;
+  const assertClosed = async () => {
+    for (const path of ["/", "/config/general/", "/wizard/"]) {
+      const { status, headers } = await pod.send(path);
+      assert.match(`${String(status)} ${headers.get("location") ?? ""}`, /^303 .*\/login\/$/, path);
+    }
+    assert.equal((await pod.send("/api?mode=get_config")).status, 403);
+    assert.equal(await signsIn("another password"), false);
+  };
+
+  inTurn();
+
+  it("asks for the login from its first answer, before any wiring", async () => {
+    await pod.restart();
+    await assertClosed();
+    assert.equal(await signsIn(awkward), true);
+  });
+
+  it("gets its categories, stores on the shared volume, and needs no second run", async () => {
+    assert.equal(await pod.wire(), "4 changed");
+    // As at the first download.
+    await api({ mode: "get_cats" });
+    const config = await api({ mode: "get_config" });
+    const folders = new Map(listOf(config["categories"]).map(({ name, dir }) => [name, dir]));
+    assert.deepEqual(
+      categories.map((name) => folders.get(name)),
+      categories,
+    );
+    const { complete_dir, download_dir } = fieldsOf(config["misc"]);
+    assert.deepEqual(
+      [complete_dir, download_dir],
+      ["/data/usenet/complete", "/data/usenet/incomplete"],
+    );
+    assert.equal(await pod.wire(), "0 changed");
+  });
+
+  it("takes a rotated password without a restart", async () => {
+    assert.equal(await pod.wire({ ...first, web: "rotated" }), "1 changed");
+    assert.deepEqual([await signsIn("rotated"), await signsIn(awkward)], [true, false]);
+  });
+
+  it("is closed again after a person emptied its password", async () => {
+    await set("password", "");
+    assert.equal(await pod.wire(), "1 changed");
+    await assertClosed();
+  });
+
+  it("fails on a password that it cannot store, and on a wrong key", async () => {
+    assert.match(await pod.wire({ ...first, web: "€uro" }), /cannot store mediaLoginPassword/);
+    assert.match(await pod.wire({ ...first, sabnzbd: "wrong" }), /HTTP 403: API Key Incorrect/);
+  });
+
+  it("keeps a person's user and Usenet account through a restart with a new key", async () => {
+    await set("username", "someone");
+    await set("password", "their own");
+    const account = { name: "news", host: "news.invalid", password: "secret", enable: "0" };
+    await api({ mode: "set_config", section: "servers", ...account });
+    const keys = { ...first, sabnzbd: "fedcba9876543210fedcba9876543210" };
+    await pod.restart(keys);
+    assert.equal(await pod.wire(keys), "0 changed");
+    assert.equal(await signsIn("their own", "someone"), true);
+    const { servers } = await api({ mode: "get_config" }, keys.sabnzbd);
+    assert.deepEqual(
+      listOf(servers).map(({ host }) => host),
+      ["news.invalid"],
+    );
+  });
+});
+
+describe("SABnzbd that was left open by an earlier release", () => {
+  const pod = podOf("sabnzbd");
+
+  it("is closed at its next start, also if it asks by the browser's dialog", async () => {
+    writeFileSync(
+      pod.file("sabnzbd.ini"),
+      '[misc]\nusername = ""\npassword = ""\nhtml_login = 0\n',
+    );
+    await pod.restart();
+    assert.equal((await pod.send("/config/general/")).status, 401);
+    assert.deepEqual([await pod.wire(), await pod.wire()], ["4 changed", "0 changed"]);
+  });
+});
+
+describe("qBittorrent", () => {
+  const pod = podOf("qbittorrent");
+  const signIn = (password: string) =>
+    pod.send("/api/v2/auth/login", { method: "POST", form: { username: "admin", password } });
+  const api = async (path: string, password: string, form?: Readonly<Record<string, string>>) => {
+    const Cookie = (await signIn(password)).headers.get("set-cookie")?.split(";")[0] ?? "";
+    const call = { headers: { Cookie }, ...(form && { method: "POST" as const, form }) };
+    const { status, text } = await pod.send(`/api/v2/${path}`, call);
+    assert.ok(status < 300, `${path}: ${text}`);
+    return fieldsOf(text === "" ? {} : JSON.parse(text));
+  };
+
+  inTurn();
+
+  it("asks for the password from its first answer, before any wiring", async () => {
+    await pod.restart();
+    assert.equal((await pod.send("/api/v2/app/preferences")).status, 403);
+    assert.equal((await signIn("adminadmin")).status, 401);
+    assert.equal((await signIn(awkward)).status, 204);
+  });
+
+  it("gets its categories, stores on the shared volume, and needs no second run", async () => {
+    assert.equal(await pod.wire(), "4 changed");
+    const found = await api("torrents/categories", awkward);
+    assert.deepEqual(
+      categories.map((name) => fieldsOf(found[name])["savePath"]),
+      categories.map((name) => `/data/torrents/${name}`),
+    );
+    const { save_path, upnp } = await api("app/preferences", awkward);
+    assert.deepEqual([save_path, upnp], ["/data/torrents", false]);
+    assert.equal(await pod.wire(), "0 changed");
+  });
+
+  it("is brought back to the shared volume, and keeps other settings", async () => {
+    const json = JSON.stringify({ save_path: "/config/downloads", dl_limit: 2048 });
+    await api("app/setPreferences", awkward, { json });
+    assert.equal(await pod.wire(), "1 changed");
+    const { save_path, dl_limit } = await api("app/preferences", awkward);
+    assert.deepEqual([save_path, dl_limit], ["/data/torrents", 2048]);
+  });
+
+  it("takes a rotated password at its restart, and keeps its settings", async () => {
+    const keys = { qbittorrent: "rotated" };
+    assert.match(await pod.wire(keys), /HTTP 401: the password in the Secret is not its own/);
+    await pod.restart(keys);
+    assert.equal(await pod.wire(keys), "0 changed");
+    assert.equal((await signIn(awkward)).status, 401);
+    assert.equal((await api("app/preferences", "rotated"))["dl_limit"], 2048);
+  });
+});
+
+for (const [app, refusal] of [
+  ["sabnzbd", /HTTP 403: API Key Incorrect/],
+  ["qbittorrent", /HTTP 401: the password in the Secret is not its own/],
+] as const) {
+  describe(`the lab's stand-in for ${app}`, () => {
+    const pod = podOf(app, startStandIn);
+
+    it("takes the wiring once and refuses a wrong key, as the real program does", async () => {
+      await pod.restart();
+      assert.match(await pod.wire(), /^[1-9] changed$/);
+      assert.equal(await pod.wire(), "0 changed");
+      assert.match(await pod.wire({ ...first, [app]: "wrong" }), refusal);
+    });
+  });
+}
