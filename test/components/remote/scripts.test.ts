@@ -1,27 +1,48 @@
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync, statSync } from "node:fs";
-import { join, relative } from "node:path";
+import { basename, join, relative } from "node:path";
 import { scriptNames, scriptRevision, scriptText } from "../../../components/remote/scripts";
 
 const root = join(__dirname, "..", "..", "..");
 
-function shellFiles(folder: string): string[] {
+function filesIn(folder: string, ending: string): string[] {
   return readdirSync(join(root, folder), { withFileTypes: true, recursive: true })
-    .filter((entry) => entry.isFile() && entry.name.endsWith(".sh"))
+    .filter((entry) => entry.isFile() && entry.name.endsWith(ending))
     .map((entry) => relative(root, join(entry.parentPath, entry.name)))
     .filter((path) => !path.includes("node_modules"))
     .sort();
 }
 
 // Those under `container` run in a container's image and store-keys.sh beside Pulumi, not on a host.
-const hostScripts = shellFiles("components").filter(
+const hostScripts = filesIn("components", ".sh").filter(
   (path) => !/\/container\/|store-keys/.test(path),
 );
+
+/** Only the tiers with a cluster run these. */
+const needCluster = [
+  "k3s-labels.sh",
+  "k3s-node.sh",
+  "k3s-volumes.sh",
+  "restored.sh",
+  "volume-archive.sh",
+];
 
 describe("shell scripts", () => {
   it("all reach the hosts: one that is not in the bundle would be missing there", () => {
     const names = hostScripts.map((path) => path.split("/").at(-1) ?? "");
     assert.deepEqual([...names].sort(), [...scriptNames].sort());
+  });
+
+  it("each have a suite that names them in its title, in the tier scripts or beside their component", () => {
+    const tested = ["test/tiers/scripts", "test/components"]
+      .flatMap((folder) => filesIn(folder, ".test.ts"))
+      .flatMap((path) => readFileSync(join(root, path), "utf8").match(/^describe\(".*"/gm) ?? [])
+      .flatMap((title) => title.match(/[\w-]+\.sh/g) ?? []);
+    const names = [...hostScripts, ...filesIn("operations", ".sh")].map((path) => basename(path));
+    assert.deepEqual(
+      names.filter((name) => ![...tested, ...needCluster].includes(name)),
+      [],
+    );
   });
 
   it("hold no line that the bundle is split at", () => {
