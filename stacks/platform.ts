@@ -43,6 +43,8 @@ export interface PlatformHandle {
   readonly loadBalancer: Resource | undefined;
   /** Ready when claims of class `nfs-client` bind. */
   readonly sharedStorage: Resource | undefined;
+  /** See {@link Platform.largeDefinitions}. */
+  readonly largeDefinitions: readonly Resource[];
   /** The installed releases, in the order of the catalogue. */
   readonly releases: readonly ChartRow[];
   /** Password of Grafana's `admin` user; secret. */
@@ -123,6 +125,7 @@ export function platform(
     monitoring: installed.monitoring,
     loadBalancer: installed.metallb,
     sharedStorage: installed.nfsClass,
+    largeDefinitions: installed.largeDefinitions,
     releases: wantedCharts(config),
     grafanaPassword: installed.monitoring?.adminPassword,
     argoCd: installed.argoCd,

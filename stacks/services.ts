@@ -29,7 +29,11 @@ export function services(
   config: Config,
   { provider, anchor }: ClusterScope,
   dependsOn: readonly Resource[],
-  { guards, ingress }: Pick<PlatformHandle, "guards" | "ingress">,
+  {
+    guards,
+    ingress,
+    largeDefinitions,
+  }: Pick<PlatformHandle, "guards" | "ingress" | "largeDefinitions">,
   backups: Backups,
   keyring: Keyring,
 ): ServicesHandle {
@@ -75,6 +79,7 @@ export function services(
       {
         ...shared,
         row: charts.cloudNativePg,
+        needs: largeDefinitions,
         settings: settings.postgres,
         users: databaseNames(config),
         passwordsSince: postgresPasswords,

@@ -8,6 +8,7 @@ import type { GuardSettings } from "../namespace/renderGuard";
 import { createNamespace } from "../platform/namespace";
 import { inheritOptions } from "../options";
 import { createGuard } from "../namespace/createGuard";
+import { awaitRelease } from "../cluster/ClusterProvider";
 import { chartReference } from "./chartReference";
 import { mergeValues } from "./mergeValues";
 import {
@@ -40,7 +41,7 @@ export interface ChartReleaseArgs {
   /** Backs up what its namespace has. Default: nothing. */
   readonly backups?: Backups;
   /** What only the release needs. Its namespace and CRDs are made meanwhile. */
-  readonly needs?: readonly pulumi.Resource[];
+  readonly needs?: readonly pulumi.Resource[] | undefined;
   /** Helm's timeout in seconds. Default: 900, because image pulls are slow on a Pi. */
   readonly timeoutSeconds?: number;
 }
@@ -116,6 +117,7 @@ export class ChartRelease extends pulumi.ComponentResource {
         deleteBeforeReplace: true,
       },
     );
+    awaitRelease(this.release.status, opts);
     this.registerOutputs({});
   }
 

@@ -45,7 +45,7 @@ import type { LoginSettings } from "../ingress/renderLogin";
 import { GateCredentials, Routes } from "../ingress/Routes";
 
 /** What every release takes. */
-type ReleaseArgs = Pick<ChartReleaseArgs, "row" | "mirror" | "guards">;
+type ReleaseArgs = Pick<ChartReleaseArgs, "row" | "mirror" | "guards" | "needs">;
 
 /** An address pool of MetalLB. */
 interface AddressPool {
@@ -146,6 +146,7 @@ class CertManager extends pulumi.ComponentResource {
         secrets: dnsSecrets(args),
         mirror: args.mirror,
         guards: args.guards,
+        needs: args.needs,
       },
       inheritOptions(this, opts),
     );
@@ -240,6 +241,7 @@ class Monitoring extends pulumi.ComponentResource {
         ],
         mirror: args.mirror,
         guards: args.guards,
+        needs: args.needs,
       },
       inheritOptions(this, opts),
     );
@@ -346,6 +348,7 @@ class ArgoCd extends pulumi.ComponentResource {
         ],
         mirror: args.mirror,
         guards: args.guards,
+        needs: args.needs,
       },
       inheritOptions(this, opts),
     );
@@ -440,6 +443,8 @@ export class Platform extends pulumi.ComponentResource {
   readonly login: Login | undefined;
   /** Resources that must be ready before the ingress controller's custom resources are created. */
   readonly ingressReady: readonly pulumi.Resource[];
+  /** The releases with large CRDs. Another such release must wait for them. */
+  readonly largeDefinitions: readonly pulumi.Resource[];
 
   constructor(name: string, args: PlatformArgs) {
     const {
@@ -490,12 +495,30 @@ export class Platform extends pulumi.ComponentResource {
         { settings: settings.certManager, row: rows.certManager, mirror, guards, dnsToken },
         after(),
       );
+    // Large CRDs are installed in turn: Helm allows them a minute, whatever its timeout.
+    const inTurn = () =>
+      [certManager, this.argoCd, this.monitoring].flatMap((one) => one?.chart.release ?? []);
     this.nfsClass =
       settings.csiDriverNfs &&
       new StorageClass(
         nfsStorageClass,
         renderNfsClass(settings.csiDriverNfs),
         after(install(rows.csiDriverNfs, csiDriverNfsValues())),
+      );
+    this.argoCd =
+      settings.argoCd &&
+      new ArgoCd(
+        "argocd",
+        {
+          settings: settings.argoCd,
+          row: rows.argoCd,
+          mirror,
+          guards,
+          notifications: argoCdNotifications,
+          needs: inTurn(),
+          clientSecret: this.login?.clients.argocd,
+        },
+        after(),
       );
     this.monitoring =
       settings.kubePrometheusStack &&
@@ -508,6 +531,7 @@ export class Platform extends pulumi.ComponentResource {
           guards,
           alertSecrets,
           dashboards,
+          needs: inTurn(),
           clientSecret: this.login?.clients.grafana,
         },
         after(),
@@ -515,20 +539,7 @@ export class Platform extends pulumi.ComponentResource {
     const loki = settings.loki && install(rows.loki, lokiValues(settings.loki));
     if (settings.alloy) install(rows.alloy, alloyValues(settings.alloy), loki);
     const tracing = settings.tracing && new Tracing("tracing", settings.tracing, guards, after());
-    this.argoCd =
-      settings.argoCd &&
-      new ArgoCd(
-        "argocd",
-        {
-          settings: settings.argoCd,
-          row: rows.argoCd,
-          mirror,
-          guards,
-          notifications: argoCdNotifications,
-          clientSecret: this.login?.clients.argocd,
-        },
-        after(),
-      );
+    this.largeDefinitions = inTurn();
 
     this.gate =
       ingress?.settings.gate.type === "basic"

@@ -20,7 +20,7 @@ import {
 import type { Backups } from "../backup/AppBackups";
 import type { Keyring } from "../backup/Keyring";
 
-interface PostgresArgs extends Pick<ChartReleaseArgs, "row" | "mirror" | "guards"> {
+interface PostgresArgs extends Pick<ChartReleaseArgs, "row" | "mirror" | "guards" | "needs"> {
   readonly settings: PostgresSettings;
   /** The apps that get a database. */
   readonly users: readonly string[];
@@ -44,10 +44,10 @@ export class Postgres extends pulumi.ComponentResource {
 
   constructor(name: string, args: PostgresArgs, opts: pulumi.ResourceOptions) {
     super("bramble:services:Postgres", name, {}, componentOptions(opts));
-    const { settings, users, backups, row, mirror, guards } = args;
+    const { settings, users, backups, row, mirror, guards, needs } = args;
     const operator = new ChartRelease(
       row.chart,
-      { row, values: cloudNativePgValues(), mirror, guards },
+      { row, values: cloudNativePgValues(), mirror, guards, needs },
       inheritOptions(this, opts),
     );
     const { namespace } = pods.postgres;

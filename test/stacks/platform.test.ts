@@ -121,6 +121,11 @@ describe("stacks/platform", () => {
     assertOrder("Release alloy", "Release loki");
   });
 
+  it("installs the releases with large CRDs in turn", () => {
+    assertOrder("Release argocd", "Release cert-manager");
+    assertOrder("Release monitoring", "Release argocd");
+  });
+
   it("lets no release wait for the largest one, whose images take minutes on a Pi", () => {
     const monitoring = find(all, "Release monitoring").resource;
     for (const name of ["traefik", "metallb", "cert-manager", "loki", "alloy", "argocd"]) {
