@@ -1,4 +1,3 @@
-import { Provider } from "@pulumi/kubernetes/provider";
 import { StorageClass } from "@pulumi/kubernetes/storage/v1";
 import * as pulumi from "@pulumi/pulumi";
 import { readFileSync } from "node:fs";
@@ -16,16 +15,15 @@ import { access } from "./access";
 import { hosts } from "./hosts";
 import { snapshots } from "./snapshots";
 import type { Keyring } from "../components/backup/Keyring";
-import { checkedFirst } from "./data";
+import { connect, type Connected } from "./provider";
+import type { Resumption } from "../components/cluster/resume/Resumption";
 import { wantedClaims } from "./appBackups";
 import { FoundVolumes } from "../components/backup/FoundVolumes";
 
 /** A cluster to deploy to. */
-interface ClusterHandle extends ClusterScope {
+interface ClusterHandle extends Omit<ClusterScope, "provider">, Connected {
   /** Where kubectl runs for this cluster. */
   readonly kubectl: KubectlPlace;
-  /** The kubeconfig of the provider; secret. */
-  readonly access: pulumi.Output<string>;
   /** Resources that must be ready before anything is installed. */
   readonly ready: readonly pulumi.Resource[];
   /**
@@ -52,43 +50,12 @@ interface ClusterHandle extends ClusterScope {
   readonly nodes: readonly pulumi.Output<unknown>[];
 }
 
-/**
- * The Kubernetes provider of a cluster.
- *
- * Its cluster identifier is fixed: an unknown kubeconfig would otherwise replace the provider and
- * everything on it. ConfigMaps and Secrets are updated in place, so that pods never miss one.
- * Patches are forced: otherwise a manually edited field would keep its field manager, and every
- * later update would fail with a conflict.
- *
- * @see https://www.pulumi.com/registry/packages/kubernetes/api-docs/provider/#inputs
- */
-function clusterProvider(
-  config: Config,
-  kubeconfig: pulumi.Output<string>,
-  dependsOn: readonly pulumi.Resource[],
-): Provider {
-  const { name, context } = config.cluster;
-  return new Provider(
-    "cluster",
-    {
-      kubeconfig: checkedFirst(config, kubeconfig),
-      clusterIdentifier: name,
-      enableConfigMapMutable: true,
-      enableSecretMutable: true,
-      enablePatchForce: true,
-      context,
-    },
-    { dependsOn: [...dependsOn] },
-  );
-}
-
-function existingCluster(config: Config, secrets: Secrets): ClusterHandle {
+function existingCluster(config: Config, secrets: Secrets, resumption?: Resumption): ClusterHandle {
   const { kubeconfigPath: path, context } = config.cluster;
   const kubeconfig =
     secrets.kubeconfig ?? pulumi.secret(readFileSync(localPath(path ?? ""), "utf8"));
   return {
-    provider: clusterProvider(config, kubeconfig, []),
-    access: kubeconfig,
+    ...connect(config, kubeconfig, [], resumption),
     anchor: undefined,
     kubectl: { kubeconfig, context },
     ready: [],
@@ -114,7 +81,12 @@ function registriesOf({ k3s }: Config): Registries {
   return { mirrors: k3s.registries.mirrors, configs: Object.fromEntries(configs) };
 }
 
-function ownCluster(config: Config, secrets: Secrets, keyring: Keyring): ClusterHandle {
+function ownCluster(
+  config: Config,
+  secrets: Secrets,
+  keyring: Keyring,
+  resumption?: Resumption,
+): ClusterHandle {
   const identity = new K3sIdentity(config.cluster.name, config.k3s.rotation);
   const { prepared, exported } = hosts(config, secrets, identity.clusterId);
   const cluster = new K3sCluster(config.cluster.name, {
@@ -125,7 +97,7 @@ function ownCluster(config: Config, secrets: Secrets, keyring: Keyring): Cluster
     registries: registriesOf(config),
     registryLogins: secrets.registryCredentials?.apply(readRegistryCredentials),
   });
-  const provider = clusterProvider(config, cluster.kubeconfig, [cluster.ready]);
+  const { provider, api } = connect(config, cluster.kubeconfig, [cluster.ready], resumption);
   const scope = { provider, anchor: identity.anchor };
   const localStorage = new StorageClass(
     retainingClass,
@@ -141,7 +113,7 @@ function ownCluster(config: Config, secrets: Secrets, keyring: Keyring): Cluster
   });
   return {
     ...scope,
-    access: cluster.kubeconfig,
+    api,
     kubectl: { server: cluster.first },
     ready: [cluster.ready, localStorage, found.bound, ...exported],
     registryLogins: undefined,
@@ -155,8 +127,13 @@ function ownCluster(config: Config, secrets: Secrets, keyring: Keyring): Cluster
 }
 
 /** The cluster of a stack: k3s installed on the hosts, or an existing cluster. */
-export function cluster(config: Config, secrets: Secrets, keyring: Keyring): ClusterHandle {
+export function cluster(
+  config: Config,
+  secrets: Secrets,
+  keyring: Keyring,
+  resumption?: Resumption,
+): ClusterHandle {
   return config.cluster.source === "existing"
-    ? existingCluster(config, secrets)
-    : ownCluster(config, secrets, keyring);
+    ? existingCluster(config, secrets, resumption)
+    : ownCluster(config, secrets, keyring, resumption);
 }

@@ -11,7 +11,8 @@ import { platform } from "./platform";
 import { services } from "./services";
 import { Keyring } from "../components/backup/Keyring";
 import type { MediaStack } from "../components/workload/MediaStack";
-import { observeData, readableApi } from "./data";
+import { observeData } from "./data";
+import { resume } from "./provider";
 
 /** Stack outputs, as shown by `pulumi stack output`. */
 export interface EnvironmentOutputs {
@@ -41,8 +42,9 @@ export interface EnvironmentOutputs {
 
 /** Deploys one environment in order: cluster, platform, workloads. */
 export function environment({ config, secrets, appSecrets }: Settings): EnvironmentOutputs {
+  const resumption = resume();
   const keyring = new Keyring(secrets);
-  const target = cluster(config, secrets, keyring);
+  const target = cluster(config, secrets, keyring, resumption);
   const base = platform(config, target, secrets);
   const needs = [...target.ready, base.loadBalancer, base.sharedStorage].filter(
     (need) => need !== undefined,
@@ -54,11 +56,10 @@ export function environment({ config, secrets, appSecrets }: Settings): Environm
   const used = services(config, target, storage, base, backups, keyring);
   const own = apps(config, appSecrets, target, needs, base, used.backings, backups);
   const watch = ops(config, target, base, secrets);
-  const api = readableApi(config, target.access);
-  delivery(config, secrets, { ...target, api }, base.argoCd, mediaStack);
+  delivery(config, secrets, target, base.argoCd, mediaStack);
   people(config, target, [...needs, ...(mediaStack?.ready ?? [])]);
   keyring.store();
-  observeData(config, target.access, [...backups.ready, ...own, ...(mediaStack?.ready ?? [])]);
+  observeData(config, target, [...backups.ready, ...own, ...(mediaStack?.ready ?? [])]);
   return {
     nodes: target.nodes,
     kubeconfig: target.kubeconfig,

@@ -17,15 +17,13 @@ import {
   type Resource,
   type ResourceOptions,
 } from "@pulumi/pulumi";
+import { awaitRollout, leftToBramble } from "../cluster/ClusterProvider";
 import { createRoute } from "../ingress/Routes";
 import type { IngressSettings, Route } from "../ingress/renderIngress";
 import { inheritOptions } from "../options";
 import { type AppSpec, canaryOf, renderApp } from "./renderApp";
 
-/**
- * Time to pull 1 GB at 10 Mbit/s; Pulumi's default is 10 minutes. Not more, because Pulumi waits to
- * the end even if the image does not exist.
- */
+/** Where the provider waits: time to pull 1 GB at 10 Mbit/s. Its default is 10 minutes. */
 const customTimeouts = { create: "15m", update: "15m" };
 
 interface AppArgs {
@@ -92,6 +90,9 @@ export class App extends ComponentResource {
       // An app may give up its own login in the update that puts the gate before it.
       if (route.authentication === "gate") needs.push(...routes);
     }
+    const peers = (spec.traffic?.to ?? []).flatMap((peer) =>
+      typeof peer === "string" ? [] : (peer.labels["app.kubernetes.io/name"] ?? []),
+    );
     if (objects.before !== undefined) {
       const replaced = {
         ...mergeOptions(options, { dependsOn: needs }),
@@ -100,7 +101,12 @@ export class App extends ComponentResource {
         deleteBeforeReplace: true,
         customTimeouts,
       };
-      needs.push(new Job(objects.before.metadata.name, objects.before, replaced));
+      const job = new Job(
+        objects.before.metadata.name,
+        leftToBramble(objects.before, opts),
+        replaced,
+      );
+      needs.push(awaitRollout("Job", job, opts));
     }
     const after = { ...mergeOptions(options, { dependsOn: needs }), customTimeouts };
     // Only for the first rollout: after that, the autoscaler sets the number.
@@ -113,9 +119,19 @@ export class App extends ComponentResource {
     };
     this.workload = objects.cronJob
       ? new CronJob(name, objects.cronJob, renamed)
-      : new Deployment(name, objects.deployment, { ...renamed, ignoreChanges });
+      : awaitRollout(
+          "Deployment",
+          new Deployment(name, objects.deployment && leftToBramble(objects.deployment, opts), {
+            ...renamed,
+            ignoreChanges,
+          }),
+          opts,
+          peers,
+        );
+    // The provider would wait for its pods too.
     this.service =
-      objects.service && new Service(name, objects.service, { ...options, customTimeouts });
+      objects.service &&
+      new Service(name, leftToBramble(objects.service, opts), { ...options, customTimeouts });
     if (objects.addressService) {
       new Service(objects.addressService.metadata.name, objects.addressService, options);
     }

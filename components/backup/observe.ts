@@ -1,5 +1,6 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import { mebibytesOf } from "../../config/quantity";
+import { list } from "../cluster/api";
+import { type Clock, outwait, type Wait } from "../cluster/waiting";
 import type { Api } from "./restorer/api.ts";
 import { actionLabel, type Restored, tagOf } from "./restorer/jobs.ts";
 import {
@@ -17,10 +18,6 @@ import type { WantedClaim } from "./settings";
 
 // What `pulumi preview` and `pulumi up` find out about the data. No resource can do that: it would
 // run only when its inputs change, and never in a preview.
-
-async function list<T>(api: Api, path: string): Promise<T[]> {
-  return (JSON.parse((await api(path)) ?? "{}") as { items?: T[] }).items ?? [];
-}
 
 export async function readLedger(api: Api, namespace: string): Promise<Ledger | undefined> {
   const text = await api(pathOf("configmaps", namespace, ledgerName));
@@ -143,7 +140,7 @@ export async function reportData(api: Api, { restorer, things, since, tell }: Ob
 export async function unfinished(
   api: Api,
   observed: Observed,
-): Promise<{ line: string; patience: number }[]> {
+): Promise<(Wait & { readonly app: string })[]> {
   const namespaces = [...new Set(observed.things.map(({ namespace }) => namespace))];
   const pods = (
     await Promise.all(namespaces.map((one) => list<Pod>(api, pathOf("pods", one))))
@@ -164,7 +161,7 @@ export async function unfinished(
       databases.some(
         ({ metadata, status }) => databaseTag(metadata.name) === tag && !status?.applied,
       );
-    if (lacks && why) return { line: `${app} waits for its data: ${why}`, patience: 240 };
+    if (lacks && why) return { app, line: `${app} waits for its data: ${why}`, patience: 240 };
     const isAtWork = job && statusesOf(job).some(({ state }) => state.running);
     const isStarting = pods.some(
       ({ metadata, status }) =>
@@ -176,38 +173,19 @@ export async function unfinished(
     );
     if (!lacks && !job && !(restored.has(tag) && isStarting)) return [];
     return {
+      app,
       line: `${app} has not started with its data: see bramble apps debug ${app}`,
       patience: isAtWork ? Infinity : 900,
     };
   });
 }
 
-/** Seconds for which the API may be away. */
-const apiPatience = 120;
-
 /** Waits until every app has its data, and returns what is wrong if that does not happen. */
-export async function awaitData(
-  api: Api,
-  observed: Observed,
-  clock = { now: Date.now, pause: (): Promise<unknown> => sleep(2000) },
-): Promise<string[]> {
-  // Each kind of wait has its own start: time spent on a slow app says nothing about the API.
-  const began = new Map<number, number>();
-  for (;;) {
-    const left = await unfinished(api, observed).catch((error: unknown) => [
-      {
-        line: `whether the apps have their data is unknown: ${String(error)}`,
-        patience: apiPatience,
-      },
-    ]);
-    const kinds = left.map(({ patience }) => patience);
-    if (!kinds.includes(apiPatience)) began.delete(apiPatience);
-    // Others may be queued behind a fill that is at work.
-    if (kinds.includes(Infinity)) began.clear();
-    const now = clock.now();
-    for (const kind of kinds) if (!began.has(kind)) began.set(kind, now);
-    if (kinds.every((kind) => now - (began.get(kind) ?? now) > kind * 1000))
-      return left.map(({ line }) => line);
-    await clock.pause();
-  }
+export async function awaitData(api: Api, observed: Observed, clock?: Clock): Promise<string[]> {
+  const late = await outwait(
+    "whether the apps have their data",
+    () => unfinished(api, observed),
+    clock,
+  );
+  return late.map(({ line }) => line);
 }

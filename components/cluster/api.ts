@@ -1,7 +1,7 @@
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import { parse } from "yaml";
-import { type Api, apiAt } from "./restorer/api.ts";
+import { type Api, apiAt } from "../backup/restorer/api.ts";
 
 type Texts = Readonly<Record<string, string | undefined>>;
 
@@ -22,22 +22,42 @@ export function ownApi(kubeconfig: string): Api {
   return apiAt(() => ({ host, port, timeout: 10_000, ...credentials }));
 }
 
-/** Reads the API of any other cluster: kubectl knows all the ways to log in. */
+/** kubectl's commands for the methods that it can send as they are. */
+const verbs: Readonly<Record<string, readonly string[]>> = {
+  GET: ["get"],
+  DELETE: ["delete"],
+  POST: ["create", "--filename", "-"],
+  PUT: ["replace", "--validate=false", "--filename", "-"],
+};
+
+/** The API of any other cluster: kubectl knows all the ways to log in. */
 export function foreignApi(kubeconfig: string, context = ""): Api {
-  const script =
-    'f=$(mktemp) && trap \'rm -f "$f"\' EXIT && cat >"$f" && kubectl --kubeconfig "$f" "$@"';
-  return async (path) => {
-    const words = ["--context", context, "--request-timeout=10s", "get", "--raw", path];
-    const running = promisify(execFile)("sh", ["-c", script, "sh", ...words], {
+  // Standard input has the body in its first line, then the kubeconfig.
+  const script = `f=$(mktemp) && trap 'rm -f "$f"' EXIT && IFS= read -r body && cat >"$f" &&
+    printf %s "$body" | kubectl --kubeconfig "$f" "$@"`;
+  return async (path, method = "GET", body) => {
+    const words = ["--context", context, "--request-timeout=10s", ...(verbs[method] ?? [method])];
+    const running = promisify(execFile)("sh", ["-c", script, "sh", ...words, "--raw", path], {
       maxBuffer: Infinity,
     });
-    running.child.stdin?.end(kubeconfig);
+    running.child.stdin?.end(`${body ? JSON.stringify(body) : ""}\n${kubeconfig}`);
     try {
       return (await running).stdout;
     } catch (error) {
       const { stderr = "" } = error as { stderr?: string };
-      if (stderr.includes("(NotFound)")) return undefined;
+      if (/\((NotFound|AlreadyExists|Conflict)\)/.test(stderr)) return undefined;
       throw new Error(stderr.trim(), { cause: error });
     }
   };
+}
+
+/** An object; undefined if there is none. */
+export async function read<T>(api: Api, path: string): Promise<T | undefined> {
+  const text = await api(path);
+  return text === undefined ? undefined : (JSON.parse(text) as T);
+}
+
+/** The items of a list; none if the cluster does not know their kind. */
+export async function list<T>(api: Api, path: string): Promise<T[]> {
+  return (await read<{ items?: T[] }>(api, path))?.items ?? [];
 }

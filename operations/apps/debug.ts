@@ -1,3 +1,4 @@
+import { fixFor } from "../../components/cluster/rollout/fixes";
 import type { Kubectl } from "../lib/kubectl";
 import { nameLabel, type RunningApp } from "./running";
 
@@ -35,39 +36,6 @@ interface ObjectStatus {
   readonly message?: string;
   readonly involvedObject?: { readonly name: string };
 }
-
-/** Fixes by what Kubernetes or the app says. The first match counts. */
-const fixes: readonly (readonly [says: RegExp, fix: string])[] = [
-  [/runAsNonRoot|non-numeric user/, "the image starts as root: set `user: root` or a numeric user"],
-  [
-    /exec format error|no match for platform/,
-    "the image is not for this processor: use one for arm64",
-  ],
-  [/not signed by/, "deploy a signed image, or change who signs it in bramble:k3s.signedImages"],
-  [/toomanyrequests/, "the registry limits downloads: log in there, or wait an hour"],
-  [
-    /failed to authorize|unauthorized|denied: /i,
-    "check `image`; a private registry wants the secret registryCredentials",
-  ],
-  [
-    /ImagePull|InvalidImageName/,
-    "check name and tag of `image`, and whether hosts reach its registry",
-  ],
-  [/OOMKilled/, "it needs more memory: raise `resources.memory`"],
-  [/(secret|configmap) \S+ not found|find key/, "run pulumi up: it creates what is missing"],
-  [/exceeded quota/, "raise the namespace's quota in bramble:platform.namespaces.quotas"],
-  [/volume node affinity|Node is not ready/, "its host is away or full: bramble cluster status"],
-  [/Insufficient (cpu|memory)/, "no host has that much free: lower `resources`, or add a host"],
-  [
-    /storageclass\S* \S+ not found|unbound/,
-    "the cluster lacks this storage class: see bramble:storage",
-  ],
-  [/MountVolume|Unable to attach/, "the storage does not answer: bramble doctor"],
-  [/executable file not found/, "the image lacks the program in `command`"],
-  [/permission denied|EACCES|EPERM/i, "set `user` to the one that the image expects"],
-  [/probe failed.*statuscode/, "set `health` to a path that answers 2xx"],
-  [/probe failed/, "nothing answers at `port`: compare it with what the app says"],
-];
 
 const isTrue = ({ status }: ObjectStatus, type: string): boolean =>
   status?.conditions?.some((one) => one.type === type && one.status === "True") === true;
@@ -152,7 +120,7 @@ export async function explainApp(context: RunningApp): Promise<number> {
     ...pending.map(({ metadata }) => `volume ${metadata.name} is pending`),
     ...events.slice(-3).map(({ message = "" }) => message),
   ].filter((line) => line.trim() !== "");
-  const fix = fixes.find(([says]) => messages.some((line) => says.test(line)))?.[1];
+  const fix = fixFor(messages);
   const lines = [...new Set(messages)].map((line) => `  ${line.trim()}\n`).join("");
   print(`${pod?.metadata.name ?? `${app} has no pods`}\n${lines}`);
   print(`→ ${fix ?? `see more with bramble apps logs ${app}`}\n`);

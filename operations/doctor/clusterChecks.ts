@@ -19,7 +19,7 @@ function podProblem({ metadata, status }: KubernetesObject, now: number): string
   return `${metadata.namespace}/${metadata.name} (${reason})`;
 }
 
-/** No release takes 20 minutes: a pending one was interrupted, and Helm refuses to upgrade it. */
+/** No release takes 20 minutes: a pending one was interrupted. */
 const releasePatience = 20 * 60;
 
 /** The checks of the cluster as a whole. */
@@ -156,7 +156,7 @@ export const clusterChecks: readonly ClusterCheck[] = [
   {
     id: "releases",
     title: "Helm releases",
-    fix: "`pulumi up` tries again; see docs/runbooks/manual-apply.md",
+    fix: "`pulumi up` tries again",
     run: ({ releases: revisions }, { now }) => {
       const latest = revisions.filter(
         ({ namespace, labels }) =>
@@ -178,13 +178,7 @@ export const clusterChecks: readonly ClusterCheck[] = [
           ({ namespace, labels }) => `${namespace}/${labels.name} is ${labels.status}`,
         ),
       );
-      if (stuck.length > 0) {
-        const commands = stuck.map(
-          ({ namespace, labels: { name, version } }) =>
-            `\`kubectl delete secret --namespace ${namespace} sh.helm.release.v1.${name}.v${version}\``,
-        );
-        return fail(found, `${commands.join(", ")}, then \`pulumi up\``);
-      }
+      if (stuck.length > 0) return fail(found, "`pulumi up` finishes it");
       return failed.length > 0 ? warn(found) : ok(`all ${latest.length}`);
     },
   },

@@ -228,7 +228,7 @@ function compareRelease(
   const way: Way = { fix: healFix, heal: { urn, by: "refresh" } };
   if (release.status !== "deployed") {
     const interrupted = release.status.startsWith("pending-");
-    const fix = `helm rollback ${name} --namespace ${namespace}, then pulumi up`;
+    const fix = "pulumi up";
     const finding = { where: inCluster, what, found: release.status, wanted: "deployed" };
     return { findings: [{ ...finding, ...(interrupted ? { fix } : way) }], failures: [] };
   }

@@ -127,7 +127,8 @@ export function pulumiEngine(stack: string, directory: string): Engine {
       const pending = await pendingDeletes(stack, directory);
       if (again.length + pending.length > 0) {
         const urns = [...options("--target-replace", again), ...options("--target", pending)];
-        await runPulumi([...selected, ...urns], directory);
+        // The apps may be what the next step repairs.
+        await runPulumi([...selected, ...urns], directory, { BRAMBLE_SKIP_AWAIT: "true" });
       }
       if (refresh.length > 0) {
         await runPulumi([...selected, "--refresh", ...options("--target", refresh)], directory);

@@ -68,7 +68,7 @@ describe("what `pulumi up` says of the data", () => {
     const told: string[] = [];
     const observed = { ...notes, tell: (line: string) => told.push(line) };
     assert.deepEqual(await unfinished(apiWith({ pods, ledger }), observed), [
-      { line: "notes waits for its data: no route to host", patience: 240 },
+      { app: "notes", line: "notes waits for its data: no route to host", patience: 240 },
     ]);
     assert.match(told.join(), /bramble apps restore notes --empty$/);
     assert.deepEqual(await unfinished(apiWith({ ledger }), observed), []);

@@ -214,10 +214,7 @@ describe("operations/doctor", () => {
     };
     const stuck = state("pending-upgrade", 3600);
     assert.equal(stuck?.state, "fail");
-    assert.match(
-      stuck.fix ?? "",
-      /`kubectl delete secret --namespace monitoring sh\.helm\.release\.v1\.prometheus\.v2`/,
-    );
+    assert.equal(stuck.fix, "`pulumi up` finishes it");
     assert.equal(state("pending-upgrade", 60)?.state, "ok");
     assert.equal(state("failed", 60)?.state, "warn");
     assert.equal(state("deployed", 60)?.state, "ok");

@@ -1,0 +1,97 @@
+import { isDeepStrictEqual } from "node:util";
+import { gunzipSync, gzipSync } from "node:zlib";
+import { parseAllDocuments } from "yaml";
+import type { Api } from "../../backup/restorer/api.ts";
+import { list } from "../api";
+import { holdsData, type Objects } from "./objects";
+import type { Inputs } from "./state";
+
+// Helm keeps each revision of a release in a Secret, as gzipped JSON in base64.
+// https://github.com/helm/helm/blob/v3.19.0/pkg/storage/driver/secrets.go
+
+interface Secret {
+  readonly metadata: { readonly name: string; readonly labels: Readonly<Record<string, string>> };
+  readonly data: { readonly release: string };
+}
+
+/** A revision of a Helm release. */
+export interface Revision {
+  readonly path: string;
+  readonly secret: Secret;
+  readonly release: {
+    readonly version: number;
+    readonly namespace: string;
+    readonly info: { readonly status: string };
+    readonly chart: { readonly metadata: { readonly version: string } };
+    readonly config?: object;
+    readonly manifest?: string;
+  };
+}
+
+const secretsOf = ({ namespace = "" }: Inputs) => `/api/v1/namespaces/${namespace}/secrets`;
+
+function revisions(api: Api, release: Inputs, ...more: string[]): Promise<Secret[]> {
+  const selector = ["owner=helm", `name=${release.name ?? ""}`, ...more].join();
+  return list(api, `${secretsOf(release)}?labelSelector=${encodeURIComponent(selector)}`);
+}
+
+/** Cheap to ask, since a revision of a large chart has a megabyte. */
+export async function isPending(api: Api, release: Inputs): Promise<boolean> {
+  return (await revisions(api, release, "status notin (deployed,superseded,failed)")).length > 0;
+}
+
+export async function lastRevision(api: Api, inputs: Inputs): Promise<Revision | undefined> {
+  const [secret] = (await revisions(api, inputs)).sort(
+    (a, b) => Number(b.metadata.labels["version"]) - Number(a.metadata.labels["version"]),
+  );
+  if (secret === undefined) return undefined;
+  const packed = Buffer.from(Buffer.from(secret.data.release, "base64").toString(), "base64");
+  const release = JSON.parse(gunzipSync(packed).toString()) as Revision["release"];
+  return { path: `${secretsOf(inputs)}/${secret.metadata.name}`, secret, release };
+}
+
+/** Whether a revision was made from these inputs. */
+export function isMadeFrom({ release }: Revision, { version = "", values = {} }: Inputs): boolean {
+  return (
+    release.chart.metadata.version.replace(/^v/, "") === version.replace(/^v/, "") &&
+    isDeepStrictEqual(release.config ?? {}, JSON.parse(JSON.stringify(values)))
+  );
+}
+
+/**
+ * Lets Helm upgrade after a revision that has not ended well; it refuses while one is pending.
+ *
+ * An upgrade removes what the last deployed revision had and the new one lacks. So a revision that
+ * is taken back counts as deployed: otherwise what it has added would stay.
+ */
+export async function close(api: Api, last: Revision, wanted: Inputs): Promise<void> {
+  const { path, secret, release } = last;
+  const was = release.info.status;
+  const status = was !== "uninstalling" && isMadeFrom(last, wanted) ? "failed" : "deployed";
+  if (was === status || was === "deployed") return;
+  const packed = gzipSync(JSON.stringify({ ...release, info: { ...release.info, status } }));
+  const saved = await api(path, "PUT", {
+    ...secret,
+    apiVersion: "v1",
+    kind: "Secret",
+    metadata: { ...secret.metadata, labels: { ...secret.metadata.labels, status } },
+    data: { release: Buffer.from(packed.toString("base64")).toString("base64") },
+  });
+  if (saved === undefined) throw new Error(`${secret.metadata.name} has just changed`);
+}
+
+/**
+ * Deletes what a first revision has installed, except for what holds data.
+ *
+ * @returns whether all of it is gone already.
+ */
+export async function removeContent(objects: Objects, { release }: Revision): Promise<boolean> {
+  let isGone = true;
+  for (const document of parseAllDocuments(release.manifest ?? "", { uniqueKeys: false })) {
+    const found = document.toJS() as Inputs | null;
+    if (!found?.metadata || holdsData(found)) continue;
+    const object = { ...found, metadata: { namespace: release.namespace, ...found.metadata } };
+    if (await objects.remove(object)) isGone = false;
+  }
+  return isGone;
+}

@@ -1,0 +1,88 @@
+import { execFileSync } from "node:child_process";
+import type { meta } from "@pulumi/kubernetes/types/output";
+import type { Sparse } from "../rollout/pods";
+
+export type Metadata = Sparse<meta.v1.ObjectMeta>;
+
+/** The fields of a Kubernetes object, a Helm release or a command that are read here. */
+export interface Inputs {
+  readonly apiVersion?: string;
+  readonly kind?: string;
+  readonly metadata?: Metadata;
+  readonly name?: string;
+  readonly namespace?: string;
+  readonly version?: string;
+  readonly values?: object;
+  readonly description?: string;
+  readonly create?: string;
+  readonly update?: string;
+}
+
+/** A resource in Pulumi's state. */
+export interface Recorded {
+  readonly urn: string;
+  readonly type: string;
+  readonly inputs?: Inputs;
+  readonly outputs?: {
+    readonly metadata?: Metadata;
+    readonly status?: { readonly revision?: number };
+  };
+  readonly retainOnDelete?: boolean;
+  /** It was deleted for a replacement, which Pulumi still creates. */
+  readonly pendingReplacement?: boolean;
+}
+
+/** What Pulumi knows of earlier runs. */
+export interface Past {
+  /** Each after those that it depends on. */
+  readonly resources: readonly Recorded[];
+  /** Steps whose end was never recorded, because the CLI was killed. */
+  readonly pending: readonly { readonly type: string; readonly resource: Recorded }[];
+  /** The last run was cancelled or has failed: its last steps may have changed something. */
+  readonly hasFailed: boolean;
+  /** Reads the resources again, with their secrets. */
+  readonly revealed: () => readonly Recorded[];
+}
+
+export const releaseType = "kubernetes:helm.sh/v3:Release";
+
+/** Names what a resource stands for in the cluster; undefined for other resources. */
+export function keyOf({
+  type,
+  inputs = {},
+}: Pick<Recorded, "type" | "inputs">): string | undefined {
+  if (!type.startsWith("kubernetes:")) return undefined;
+  const { kind = "Release", metadata: { namespace, name } = inputs } = inputs;
+  if (typeof name !== "string") return undefined;
+  return `${kind} ${typeof namespace === "string" ? `${namespace}/` : ""}${name}`;
+}
+
+/** Asks the CLI that runs the program. Reading needs no lock. */
+export function readPast(stack: string): Past {
+  const ask = (...words: string[]): string =>
+    execFileSync("pulumi", ["stack", ...words, "--stack", stack, "--non-interactive"], {
+      env: { ...process.env, PULUMI_SKIP_UPDATE_CHECK: "1" },
+      encoding: "utf8",
+      maxBuffer: Infinity,
+      stdio: ["ignore", "pipe", "pipe"],
+    });
+  const exported = (...flags: string[]) => {
+    // A secret is an object with its value as JSON in `plaintext`.
+    const reveal = (_key: string, value: { plaintext?: unknown } | null): unknown =>
+      typeof value?.plaintext === "string" ? JSON.parse(value.plaintext, reveal) : value;
+    const state = JSON.parse(ask("export", ...flags), flags.length > 0 ? reveal : undefined) as {
+      deployment?: { resources?: Recorded[]; pending_operations?: Past["pending"] };
+    };
+    return state.deployment ?? {};
+  };
+  const { resources = [], pending_operations: pending = [] } = exported();
+  const history = JSON.parse(ask("history", "--json", "--page-size", "2")) as { result: string }[];
+  // Pulumi Cloud lists the current run too.
+  const last = history.find(({ result }) => result !== "in-progress");
+  return {
+    resources,
+    pending,
+    hasFailed: last !== undefined && last.result !== "succeeded",
+    revealed: () => exported("--show-secrets").resources ?? [],
+  };
+}

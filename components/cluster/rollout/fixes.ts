@@ -1,0 +1,38 @@
+/** Fixes by what Kubernetes or the app says. The first match counts. */
+const fixes: readonly (readonly [says: RegExp, fix: string])[] = [
+  [/ outside Pulumi$/, "pulumi up --refresh puts it back"],
+  [/runAsNonRoot|non-numeric user/, "the image starts as root: set `user: root` or a numeric user"],
+  [
+    /exec format error|no match for platform/,
+    "the image is not for this processor: use one for arm64",
+  ],
+  [/not signed by/, "deploy a signed image, or change who signs it in bramble:k3s.signedImages"],
+  [/toomanyrequests/, "the registry limits downloads: log in there, or wait an hour"],
+  [
+    /failed to authorize|unauthorized|denied: /i,
+    "check `image`; a private registry wants the secret registryCredentials",
+  ],
+  [
+    /ImagePull|InvalidImageName/,
+    "check name and tag of `image`, and whether hosts reach its registry",
+  ],
+  [/OOMKilled/, "it needs more memory: raise `resources.memory`"],
+  [/(secret|configmap) \S+ not found|find key/, "run pulumi up: it creates what is missing"],
+  [/exceeded quota/, "raise the namespace's quota in bramble:platform.namespaces.quotas"],
+  [/volume node affinity|Node is not ready/, "its host is away or full: bramble cluster status"],
+  [/Insufficient (cpu|memory)/, "no host has that much free: lower `resources`, or add a host"],
+  [
+    /storageclass\S* \S+ not found|unbound/,
+    "the cluster lacks this storage class: see bramble:storage",
+  ],
+  [/MountVolume|Unable to attach/, "the storage does not answer: bramble doctor"],
+  [/executable file not found/, "the image lacks the program in `command`"],
+  [/permission denied|EACCES|EPERM/i, "set `user` to the one that the image expects"],
+  [/probe failed.*statuscode/, "set `health` to a path that answers 2xx"],
+  [/probe failed/, "nothing answers at `port`: compare it with what the app says"],
+];
+
+/** What to do about a pod that says these things; undefined if nothing is known. */
+export function fixFor(messages: readonly string[]): string | undefined {
+  return fixes.find(([says]) => messages.some((line) => says.test(line)))?.[1];
+}

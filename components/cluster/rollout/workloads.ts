@@ -1,0 +1,162 @@
+import type { apps, batch, core, meta } from "@pulumi/kubernetes/types/output";
+import type { Api } from "../../backup/restorer/api.ts";
+import { list, read } from "../api";
+import type { Wait } from "../waiting";
+import { patience, type Pod, type Sparse } from "./pods";
+
+/** An object that runs pods. */
+export interface Workload {
+  readonly kind: "Deployment" | "StatefulSet" | "Job";
+  readonly namespace: string;
+  readonly name: string;
+  /** As Pulumi has recorded it. Default: whatever the cluster has. */
+  readonly wanted?: Spec | undefined;
+  /** The object of the Prometheus operator that it is made from. */
+  readonly source?: string;
+}
+
+interface Spec {
+  readonly replicas?: number;
+  readonly template?: Sparse<core.v1.PodTemplateSpec>;
+}
+
+interface Condition {
+  readonly type?: string;
+  readonly status?: string;
+  readonly message?: string;
+  readonly observedGeneration?: number;
+}
+
+interface Live {
+  readonly metadata: Sparse<meta.v1.ObjectMeta>;
+  readonly spec: Spec & Sparse<Pick<apps.v1.StatefulSetSpec, "selector" | "updateStrategy">>;
+  readonly status?: { readonly conditions?: readonly Condition[] } & Sparse<
+    Omit<apps.v1.StatefulSetStatus & batch.v1.JobStatus, "conditions">
+  >;
+}
+
+/** How far a workload is. */
+export interface Progress {
+  /** Empty when the wanted version runs, and only that. */
+  readonly waits: readonly Wait[];
+  /** Reads the pods of that version. */
+  readonly pods?: () => Promise<Pod[]>;
+  readonly hasFailed?: boolean;
+}
+
+const pathOf = (kind: Workload["kind"] | "ReplicaSet", namespace: string): string =>
+  `/apis/${kind === "Job" ? "batch" : "apps"}/v1/namespaces/${namespace}/${kind.toLowerCase()}s`;
+
+const conditionOf = ({ status }: Live, type: string) =>
+  status?.conditions?.find((one) => one.type === type);
+
+const imagesOf = ({ template }: Spec) =>
+  template?.spec?.containers?.map(({ image }) => image).join();
+
+const revisionOf = ({ metadata }: Live) =>
+  metadata.annotations?.["deployment.kubernetes.io/revision"];
+
+async function currentPods(api: Api, { kind, namespace }: Workload, live: Live): Promise<Pod[]> {
+  const labels = Object.entries(live.spec.selector?.matchLabels ?? {}).map((one) => one.join("="));
+  const selected = `?labelSelector=${encodeURIComponent(labels.join())}`;
+  const all = await list<Pod>(api, `/api/v1/namespaces/${namespace}/pods${selected}`);
+  // Kubernetes keeps failed pods long after others have taken their place.
+  const pods = all.filter(({ status }) => kind === "Job" || status?.phase !== "Failed");
+  const owns = (owner: Live, { metadata }: Pick<Pod, "metadata">) =>
+    metadata?.ownerReferences?.some(({ uid }) => uid === owner.metadata.uid) === true;
+  // A StatefulSet does not replace a pod that is not ready: its old pods count as well.
+  if (kind !== "Deployment") return pods.filter((pod) => owns(live, pod));
+  const sets = await list<Live>(api, pathOf("ReplicaSet", namespace) + selected);
+  const current = sets.find(
+    (set) => owns(live, set) && revisionOf(set) === revisionOf(live) && set.spec.replicas !== 0,
+  );
+  return pods.filter((pod) => pod.metadata?.deletionTimestamp ?? (current && owns(current, pod)));
+}
+
+/** Why the cluster does not run what Pulumi has recorded, however long one waits. */
+function changedByHand({ wanted }: Workload, live: Live | undefined): string | undefined {
+  if (wanted === undefined) return undefined;
+  if (live === undefined) return "was deleted";
+  if (live.spec.replicas === 0 && wanted.replicas !== 0) return "was scaled to 0";
+  const [is, should] = [imagesOf(live.spec), imagesOf(wanted)];
+  return is === should ? undefined : `was changed from ${should ?? ""} to ${is ?? ""}`;
+}
+
+/** As `kubectl rollout status` decides it. */
+function isRolledOut({ metadata, spec, status = {} }: Live): boolean {
+  const { replicas: wanted = 1, updateStrategy } = spec;
+  const { replicas = 0, updatedReplicas = 0, availableReplicas = 0 } = status;
+  return (
+    status.observedGeneration === metadata.generation &&
+    (updatedReplicas === wanted || updateStrategy?.type === "OnDelete") &&
+    replicas === wanted &&
+    availableReplicas === wanted
+  );
+}
+
+/** Why the operator has not made the StatefulSet as its object says. */
+async function unreconciled(api: Api, source: string): Promise<Wait | undefined> {
+  const live = await read<Live>(api, source);
+  const { status, message, observedGeneration } = (live && conditionOf(live, "Reconciled")) ?? {};
+  if (status === undefined || observedGeneration !== live?.metadata.generation)
+    return { line: "the operator has not set it up", patience: patience.away };
+  return status === "False" ? { line: message ?? "", patience: patience.settling } : undefined;
+}
+
+export async function progressOf(api: Api, workload: Workload): Promise<Progress> {
+  const { kind, namespace, name, source } = workload;
+  const before = source === undefined ? undefined : await unreconciled(api, source);
+  if (before !== undefined) return { waits: [before] };
+  const live = await read<Live>(api, `${pathOf(kind, namespace)}/${name}`);
+  const change = changedByHand(workload, live);
+  if (change !== undefined)
+    return { waits: [{ line: `its ${kind} ${change} outside Pulumi`, patience: 0 }] };
+  if (live === undefined) {
+    const isGone = { line: `its ${kind} is missing`, patience: patience.settling };
+    // People delete finished Jobs.
+    return { waits: kind === "Job" ? [] : [isGone] };
+  }
+  const isTrue = (type: string) => conditionOf(live, type)?.status === "True";
+  if (kind === "Job" ? isTrue("Complete") : isRolledOut(live)) return { waits: [] };
+  const refusal = isTrue("ReplicaFailure") && conditionOf(live, "ReplicaFailure")?.message;
+  return {
+    waits: [
+      { line: `it was not ready within ${patience.slow / 60} minutes`, patience: patience.slow },
+      // A quota is free again when the pods that it counts have ended.
+      ...(refusal
+        ? [{ line: refusal, patience: live.status?.replicas ? patience.away : patience.settling }]
+        : []),
+    ],
+    pods: () => currentPods(api, workload, live),
+    hasFailed: isTrue("Failed"),
+  };
+}
+
+/** What a Helm release runs, with the StatefulSets that the Prometheus operator makes for it. */
+export async function workloadsOf(
+  api: Api,
+  namespace: string,
+  release: string,
+): Promise<Workload[]> {
+  const names = async (path: string) =>
+    (await list<Live>(api, path)).flatMap(({ metadata: { name = "", annotations } }) =>
+      annotations?.["meta.helm.sh/release-name"] === release ? [name] : [],
+    );
+  const found: Workload[] = [];
+  for (const kind of ["Deployment", "StatefulSet"] as const)
+    for (const name of await names(pathOf(kind, namespace))) found.push({ kind, namespace, name });
+  for (const [plural, prefix] of [
+    ["prometheuses", "prometheus"],
+    ["alertmanagers", "alertmanager"],
+  ]) {
+    const path = `/apis/monitoring.coreos.com/v1/namespaces/${namespace}/${plural}`;
+    for (const name of await names(path))
+      found.push({
+        kind: "StatefulSet",
+        namespace,
+        name: `${prefix}-${name}`,
+        source: `${path}/${name}`,
+      });
+  }
+  return found;
+}

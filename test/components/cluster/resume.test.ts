@@ -1,0 +1,226 @@
+import assert from "node:assert/strict";
+import { gunzipSync, gzipSync } from "node:zlib";
+import type { Resource } from "@pulumi/pulumi";
+import { Objects } from "../../../components/cluster/resume/objects";
+import { repair } from "../../../components/cluster/resume/repair";
+import { Resumption } from "../../../components/cluster/resume/Resumption";
+import {
+  keyOf,
+  type Past,
+  type Recorded,
+  releaseType,
+} from "../../../components/cluster/resume/state";
+
+const object = (kind: string, more: Partial<Recorded> = {}): Recorded => ({
+  urn: `urn::${kind}`,
+  type: `kubernetes:core/v1:${kind}`,
+  inputs: { apiVersion: "v1", kind, metadata: { name: "notes", namespace: "apps" } },
+  ...more,
+});
+
+const writtenBy = (manager: string, time = "10:00") => ({
+  metadata: {
+    resourceVersion: "7",
+    managedFields: [
+      { manager, time },
+      { manager: "k3s", subresource: "status", time: "12:00" },
+    ],
+  },
+});
+const ours = writtenBy("pulumi-kubernetes-1a2b");
+
+const release = (values: object): Recorded => ({
+  urn: "urn::valkey",
+  type: releaseType,
+  inputs: { name: "valkey", namespace: "apps", version: "1.0.0", values },
+  outputs: { status: { revision: 1 } },
+});
+
+const manifest = ["Service", "PersistentVolumeClaim"]
+  .map((kind) => `---\napiVersion: v1\nkind: ${kind}\nmetadata: { name: valkey }\n`)
+  .join("");
+
+function helmSecret(version: number, status: string, config: object) {
+  const chart = { metadata: { version: "1.0.0" } };
+  const text = JSON.stringify({
+    version,
+    namespace: "apps",
+    info: { status },
+    chart,
+    config,
+    manifest,
+  });
+  return {
+    metadata: { name: `v${version}`, labels: { version: String(version), status } },
+    data: { release: btoa(gzipSync(text).toString("base64")) },
+  };
+}
+
+const resources = ["Service", "PersistentVolumeClaim"].map((kind) => ({
+  kind,
+  name: `${kind.toLowerCase()}s`,
+  namespaced: true,
+}));
+
+interface Scene extends Partial<Past> {
+  readonly wanted?: readonly Recorded[];
+  /** What the stand-in for the API answers, by the end of a path. */
+  readonly live: Record<string, object>;
+  readonly isPreview?: boolean;
+}
+
+async function repaired({ wanted = [], live, isPreview = false, ...past }: Scene) {
+  const changes: string[] = [];
+  const bodies: unknown[] = [];
+  const api = (path: string, method = "GET", body?: object) => {
+    const end = path.replace(/\?.*/, "").replace(/^\/api\/v1(\/namespaces\/apps\/)?/, "");
+    if (method !== "GET") {
+      changes.push(`${method} ${end}`);
+      bodies.push(body);
+      return Promise.resolve(method === "DELETE" && !(end in live) ? undefined : "{}");
+    }
+    const answer = end === "" ? { resources } : live[end];
+    return Promise.resolve(answer && JSON.stringify(answer));
+  };
+  const marks = new Map<string, string>();
+  const { resources: recorded = [] } = past;
+  const result = await repair({
+    past: { resources: [], pending: [], hasFailed: false, revealed: () => recorded, ...past },
+    wanted: new Map(wanted.map((one) => [keyOf(one) ?? "", one.inputs ?? {}])),
+    objects: new Objects(api),
+    isPreview,
+    tell: () => undefined,
+    marks,
+  });
+  return { ...result, changes, bodies, marks: Object.fromEntries(marks) };
+}
+
+const creating = (resource: Recorded) => [{ type: "creating", resource }];
+
+describe("objects after an interrupted run", () => {
+  const service = object("Service", { outputs: ours });
+  const claim = object("PersistentVolumeClaim");
+  const recorded = { resources: [service], wanted: [service] };
+
+  it("applies again what Pulumi wrote without recording it, and nothing else", async () => {
+    const marksOf = async (live: object, hasFailed = true) =>
+      (await repaired({ ...recorded, hasFailed, live: { "services/notes": live } })).marks;
+    const later = writtenBy("pulumi-kubernetes-1a2b", "11:00");
+    assert.deepEqual(await marksOf(later), { "Service apps/notes": "7" });
+    assert.deepEqual(await marksOf(ours), {});
+    assert.deepEqual(await marksOf(later, false), {});
+  });
+
+  it("creates again what was deleted, once it is gone, and only if it is wanted", async () => {
+    const scene = { ...recorded, hasFailed: true, live: {} };
+    const gone = await repaired(scene);
+    assert.deepEqual([gone.changes, gone.bodies], [["POST services"], [service.inputs]]);
+    const going = await repaired({
+      ...scene,
+      live: { "services/notes": { metadata: { deletionTimestamp: "now" } } },
+    });
+    assert.deepEqual([going.changes, going.waits.length], [[], 1]);
+    assert.deepEqual((await repaired({ ...scene, wanted: [] })).changes, []);
+  });
+
+  it("deletes what was created without a record, but never in a preview", async () => {
+    const scene = { pending: creating(service), live: { "services/notes": ours } };
+    assert.deepEqual((await repaired(scene)).changes, ["DELETE services/notes"]);
+    assert.deepEqual((await repaired({ ...scene, isPreview: true })).changes, []);
+    // Pulumi never forgets such a step, not even when a later run has recorded the object.
+    assert.deepEqual((await repaired({ ...scene, ...recorded })).changes, []);
+  });
+
+  it("takes over what may hold data, and never deletes it", async () => {
+    const scene = { pending: creating(claim), live: { "persistentvolumeclaims/notes": ours } };
+    const wanted = await repaired({ ...scene, wanted: [claim] });
+    assert.deepEqual([wanted.changes, wanted.takesOver], [[], true]);
+    const unwanted = await repaired(scene);
+    assert.deepEqual([unwanted.changes, unwanted.takesOver], [[], false]);
+  });
+
+  it("neither deletes nor takes over what somebody else has made", async () => {
+    const live = { "services/notes": writtenBy("kubectl") };
+    const { changes, takesOver } = await repaired({
+      pending: creating(service),
+      wanted: [service],
+      live,
+    });
+    assert.deepEqual([changes, takesOver], [[], false]);
+  });
+});
+
+describe("Helm releases after an interrupted run", () => {
+  const [before, after] = [release({ a: 1 }), release({ a: 2 })];
+  const upgrading = {
+    resources: [before],
+    hasFailed: true,
+    live: {
+      secrets: {
+        items: [helmSecret(1, "deployed", { a: 1 }), helmSecret(2, "pending-upgrade", { a: 2 })],
+      },
+    },
+  };
+  const statusIn = (body: unknown) => {
+    const { metadata, data } = body as ReturnType<typeof helmSecret>;
+    const text = gunzipSync(Buffer.from(atob(data.release), "base64")).toString();
+    return [metadata.labels.status, (JSON.parse(text) as { info: { status: string } }).info.status];
+  };
+
+  it("upgrades from the revision before when the change stays", async () => {
+    const { changes, bodies } = await repaired({ ...upgrading, wanted: [after] });
+    assert.deepEqual([changes, statusIn(bodies[0])], [["PUT secrets/v2"], ["failed", "failed"]]);
+  });
+
+  it("upgrades from the interrupted revision when the change is taken back", async () => {
+    const { bodies, marks } = await repaired({ ...upgrading, wanted: [before] });
+    assert.deepEqual(statusIn(bodies[0]), ["deployed", "deployed"]);
+    assert.deepEqual(marks, { "Release apps/valkey": "Upgrade after revision 2" });
+  });
+
+  it("forgets a first install, after deleting its objects if it is not wanted like that", async () => {
+    const secrets = { items: [helmSecret(1, "pending-install", { a: 1 })] };
+    const live = { secrets, "services/valkey": ours };
+    const changesOf = async (scene: Scene) => (await repaired(scene)).changes;
+    const pending = creating(before);
+    assert.deepEqual(await changesOf({ live, wanted: [before] }), ["DELETE secrets/v1"]);
+    assert.deepEqual(await changesOf({ live, pending, wanted: [after] }), [
+      "DELETE services/valkey",
+    ]);
+    assert.deepEqual(await changesOf({ live: { secrets }, pending }), [
+      "DELETE services/valkey",
+      "DELETE secrets/v1",
+    ]);
+  });
+
+  it("leaves a release of the same name that somebody else has installed", async () => {
+    const live = { secrets: { items: [helmSecret(1, "deployed", { theirs: true })] } };
+    const { changes } = await repaired({
+      live,
+      hasFailed: true,
+      pending: creating(before),
+      wanted: [before],
+    });
+    assert.deepEqual(changes, []);
+  });
+});
+
+describe("scripts on hosts after an interrupted run", () => {
+  const type = "command:remote:Command";
+  const textAfter = (create: string, step?: string) => {
+    const resource = { urn: "urn::pi-1-prepare", type, inputs: { create } };
+    const pending = step === undefined ? [] : [{ type: step, resource }];
+    const past = { resources: [resource], pending, hasFailed: false, revealed: () => [] };
+    const args = { type, name: "pi-1-prepare", props: { create: "prepare.sh" }, opts: {} };
+    const { transformation } = new Resumption(past, false);
+    return transformation({ ...args, resource: {} as Resource })?.props["create"] as string;
+  };
+
+  it("run once more if the CLI was killed while they ran, and not after that", () => {
+    assert.equal(textAfter("prepare.sh"), "prepare.sh");
+    const again = textAfter("prepare.sh", "updating");
+    assert.equal(again, "prepare.sh # again 1");
+    assert.equal(textAfter(again), again);
+    assert.equal(textAfter(again, "updating"), "prepare.sh # again 2");
+  });
+});

@@ -1,0 +1,191 @@
+import assert from "node:assert/strict";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { imageReference, images } from "../../../catalogue/images";
+import { chartImages } from "../../../lab/images/images";
+import { eventually } from "../support/eventually";
+import { inTurn } from "../support/order";
+import { slow } from "../support/slow";
+import { guestbookPage } from "./diary";
+import { interruptUp } from "./interrupt";
+import {
+  answer,
+  deploy,
+  folder,
+  kubectl,
+  labIsUp,
+  pulumi,
+  server,
+  up,
+  writeApps,
+  writeSection,
+} from "./lab";
+
+const address = "10.77.0.171";
+const notes = (version: string, more: object = {}) => server(version, { address, ...more });
+const version = async () => (await answer(`http://${address}:8080/`)).split(" ")[0];
+const isSettled = () => pulumi(["preview", "--expect-no-changes"]);
+
+const crashing = ["node", "--eval", "console.error('no such table: notes'); process.exit(3)"];
+
+describe("an app that cannot start", () => {
+  // Its old pod ends before the new one starts.
+  const volumes = { "/data": { size: "1Gi", backup: false } };
+
+  inTurn();
+  before(async () => {
+    await labIsUp();
+    await deploy({ notes: notes("1", { volumes }) });
+  });
+
+  it("fails `up` with the pod's own words when it crashes", async () => {
+    await assert.rejects(
+      deploy({ notes: notes("2", { volumes, command: crashing }) }),
+      /error: apps\/notes does not start: notes ended with exit code 3 \(Error\)\s+no such table: notes/,
+    );
+  });
+
+  slow("fails an unchanged `up` too", async () => {
+    await assert.rejects(up(), /apps\/notes does not start: notes ended with exit code 3/);
+  });
+
+  it("fails `up` when its image does not exist, before the app is touched", async () => {
+    const image = "docker.io/library/node:0.0.1";
+    await assert.rejects(
+      deploy({ notes: notes("3", { volumes, image, before: ["true"] }) }),
+      /apps\/notes-before does not start: \w*ImagePull.*not found[^]*→ check name and tag of `image`/,
+    );
+    const running = await kubectl("get deployment --namespace apps notes --output yaml");
+    assert.ok(!running.includes(image));
+  });
+
+  it("runs again when the change is taken back", async () => {
+    await deploy({ notes: notes("1", { volumes }) });
+    assert.equal(await version(), "1");
+  });
+
+  it("fails `up` when it was scaled down by hand", async () => {
+    await kubectl("scale deployment --namespace apps notes --replicas 0");
+    await assert.rejects(up(), /was scaled to 0 outside Pulumi\s+→ pulumi up --refresh/);
+    await deploy({ notes: notes("1") });
+    assert.equal(await version(), "1");
+    const volume = "get pvc --namespace apps notes-data --output jsonpath={.spec.volumeName}";
+    await kubectl(`delete --namespace apps pvc/notes-data pv/${await kubectl(volume)}`);
+  });
+});
+
+describe("`up` after an interrupted one", () => {
+  const valkey = () => kubectl("get deployment --namespace valkey valkey --output yaml");
+  const setValkey = (more: object = {}) => {
+    const values = { image: { tag: chartImages.valkey.tag }, ...more };
+    writeSection("services", (before) => ({ ...before, valkey: { values } }));
+  };
+  const stuck = {
+    podAnnotations: { stuck: "here" },
+    extraInitContainers: [
+      {
+        name: "stuck",
+        image: imageReference(images.busybox),
+        command: ["sh", "-c", "trap exit TERM; sleep 9999 & wait"],
+        securityContext: {
+          allowPrivilegeEscalation: false,
+          capabilities: { drop: ["ALL"] },
+          runAsNonRoot: true,
+          seccompProfile: { type: "RuntimeDefault" },
+        },
+      },
+    ],
+  };
+  const takesUpgradeBack = (signal: "SIGINT" | "SIGKILL") => async () => {
+    setValkey(stuck);
+    await interruptUp(signal, "get deployment --namespace valkey --output yaml | grep -q stuck");
+    setValkey();
+    await up();
+    assert.doesNotMatch(await valkey(), /stuck/);
+    assert.match(await guestbookPage(), /counts visit/);
+  };
+  const takesVersionBack = (signal: "SIGINT" | "SIGKILL") => async () => {
+    writeApps({ notes: notes("bad", { health: "/never", port: 8081 }) });
+    await interruptUp(signal, "get pods --namespace apps --output yaml | grep -q 'value: bad'");
+    await deploy({ notes: notes("1") });
+    assert.doesNotMatch(await kubectl("get deployments -n apps --output yaml"), /value: bad/);
+    assert.equal(await version(), "1");
+  };
+
+  inTurn();
+  before(async () => {
+    await labIsUp();
+    setValkey();
+    await deploy({ notes: notes("1") });
+  });
+
+  it("takes a bad version of an app back after Ctrl+C", takesVersionBack("SIGINT"));
+  slow("takes a bad version of an app back after kill -9", takesVersionBack("SIGKILL"));
+  it("takes an upgrade of a release back after kill -9", takesUpgradeBack("SIGKILL"));
+  slow("takes an upgrade of a release back after Ctrl+C", takesUpgradeBack("SIGINT"));
+
+  it("takes back what reached the cluster but not the state, and is quiet afterwards", async () => {
+    // The moment between the two is too short for a signal, so the state is set back to it.
+    const state = JSON.parse(await pulumi(["stack", "export"])) as {
+      deployment: { resources: { urn: string }[]; pending_operations?: object[] };
+    };
+    await deploy({ notes: notes("2"), extra: server("1") });
+    const after = JSON.parse(await pulumi(["stack", "export"])) as typeof state;
+    const steps = (type: string, name: RegExp) =>
+      after.deployment.resources.flatMap((resource) =>
+        name.test(resource.urn) ? [{ type, resource }] : [],
+      );
+    state.deployment.pending_operations = [
+      ...steps("updating", /:Deployment::notes$/),
+      ...steps("creating", /kubernetes:\S+::extra$/),
+    ];
+    // `pulumi stack import` would drop the pending steps.
+    const file = join(folder(), "state/.pulumi/stacks/bramble/local.json");
+    writeFileSync(
+      file,
+      JSON.stringify({
+        version: 3,
+        checkpoint: { stack: "organization/bramble/local", latest: state.deployment },
+      }),
+    );
+    writeApps({ notes: notes("1") });
+    assert.match(await up(), /Deployment apps\/notes was changed by a run that did not finish/);
+    assert.equal(await version(), "1");
+    assert.doesNotMatch(await kubectl("get all,serviceaccounts --namespace apps"), /extra/);
+    await isSettled();
+  });
+
+  it("brings an app back whose removal was killed and taken back", async () => {
+    writeApps({});
+    await interruptUp(
+      "SIGKILL",
+      "get deployment --namespace apps notes --output yaml | grep -q deletionTimestamp",
+    );
+    await deploy({ notes: notes("1") });
+    assert.equal(await version(), "1");
+  });
+
+  const installsAgain = (signal: "SIGINT" | "SIGKILL") => async () => {
+    writeSection("apps", () => ({ notes: notes("1") }));
+    await up();
+    setValkey(stuck);
+    writeApps({ notes: notes("1") });
+    await interruptUp(signal, "get deployment --namespace valkey --output yaml | grep -q stuck");
+    setValkey();
+    await up();
+    assert.doesNotMatch(await valkey(), /stuck/);
+    assert.match(await guestbookPage(), /counts visit/);
+  };
+  slow("installs a release whose first install was killed", installsAgain("SIGKILL"));
+  slow("installs a release whose first install was cancelled", installsAgain("SIGINT"));
+
+  it("renames an address pool, and keeps the addresses", async () => {
+    writeSection("network", ({ pools, ...rest }) => ({
+      ...rest,
+      pools: (pools as object[]).map((pool) => ({ ...pool, name: "home" })),
+    }));
+    await deploy({});
+    assert.match(await kubectl("get ipaddresspools -A --output name"), /^\S+\/home$/);
+    await eventually(guestbookPage, (page) => page.includes("counts visit"));
+  });
+});
