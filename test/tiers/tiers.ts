@@ -20,7 +20,7 @@ export interface Tier {
   readonly prepare: (log: (line: string) => void) => Promise<string>;
   /** Labs that its tests bring up. */
   readonly labs: readonly string[];
-  /** Pulumi writes its state once per run, not after each step. Only where no test kills the CLI. */
+  /** Pulumi writes its state once per run, not after each step. A test that kills the CLI turns this off. */
   readonly skipsCheckpoints?: true;
 }
 
