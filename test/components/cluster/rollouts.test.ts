@@ -215,15 +215,14 @@ describe("how `pulumi up` waits for an app", () => {
       phase: "Failed",
       containerStatuses: [{ name: "notes", state: { terminated } }],
     };
-    const { rollouts } = cluster(() => ({
+    const { rollouts, outcome } = cluster(() => ({
       notes: workload({ conditions: [{ type: "Failed", status: "True" }] }),
       pods: { items: [pod(status, "new", "workload")] },
       log: "migration 7 failed",
     }));
-    await assert.rejects(
-      rollouts.ready({ ...notes, kind: "Job" }),
-      /exit code 1 \(Error\)\n {2}migration 7 failed/,
-    );
+    const { second, error } = await outcome(rollouts.ready({ ...notes, kind: "Job" }));
+    assert.match(error, /exit code 1 \(Error\)\n {2}migration 7 failed/);
+    assert.equal(second, 1);
   });
 });
 
