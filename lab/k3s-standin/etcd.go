@@ -280,14 +280,19 @@ func (d *datastore) keepBundle(ctx context.Context, token string, shared bundle)
 		if err != nil {
 			return err
 		}
-		_, err = d.client.Put(ctx, bootstrapKey(token), sealed)
-		return err
+		if _, err = d.client.Put(ctx, bootstrapKey(token), sealed); err != nil {
+			return err
+		}
+		return d.savePasswords(ctx)
 	}
-	if string(found.Kvs[0].Key) != bootstrapKey(token) {
-		return errWrongToken
+	// A rotation that was cut off leaves two.
+	for _, pair := range found.Kvs {
+		if string(pair.Key) == bootstrapKey(token) {
+			_, err = openBundle(token, string(pair.Value))
+			return err
+		}
 	}
-	_, err = openBundle(token, string(found.Kvs[0].Value))
-	return err
+	return errWrongToken
 }
 
 func (d *datastore) replaceBundle(ctx context.Context, old, token string, shared bundle) error {

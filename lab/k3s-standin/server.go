@@ -78,6 +78,7 @@ func runServer(config Config) error {
 	if err := errors.Join(forgetReset(p), retireRemoved(p)); err != nil {
 		return err
 	}
+	restarting := initialized(p)
 	cluster, err := prepareCluster(ctx, settings)
 	if err != nil {
 		return fmt.Errorf("starting kubernetes: preparing server: %w", err)
@@ -87,9 +88,6 @@ func runServer(config Config) error {
 	}
 	agentToken, err := config.secret("agent-token")
 	if err != nil {
-		return err
-	}
-	if err := writeTokens(p, settings.token, agentToken); err != nil {
 		return err
 	}
 	super, err := newSupervisor(settings, agentToken, cluster.store)
@@ -103,6 +101,18 @@ func runServer(config Config) error {
 		return err
 	}
 	defer cluster.store.leave()
+	onDisk, err := readPasswords(p)
+	if err != nil && !errors.Is(err, os.ErrNotExist) {
+		return err
+	}
+	if restarting {
+		if err := cluster.store.reconcile(ctx, settings.token, onDisk); err != nil {
+			return fmt.Errorf("failed to reconcile with local datastore: %w", err)
+		}
+	}
+	if err := writeTokens(p, settings.token, agentToken); err != nil {
+		return err
+	}
 	return serveCluster(ctx, settings, super)
 }
 

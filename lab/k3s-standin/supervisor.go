@@ -108,16 +108,6 @@ func (s *supervisor) serveBootstrap(w http.ResponseWriter, _ *http.Request) {
 	answer(w, shared, err)
 }
 
-// rotateToken seals the bundle with another token; servers take it with their next start.
-func (s *supervisor) rotateToken(w http.ResponseWriter, r *http.Request) {
-	var wanted struct{ NewToken string }
-	shared, err := readBundle(s.paths)
-	if err = errors.Join(err, json.NewDecoder(r.Body).Decode(&wanted)); err == nil {
-		err = s.datastore.replaceBundle(r.Context(), s.token, wanted.NewToken, shared)
-	}
-	answer(w, nil, err)
-}
-
 func (s *supervisor) serveMembers(w http.ResponseWriter, r *http.Request) {
 	if !s.ready.Load() {
 		http.Error(w, "starting", http.StatusServiceUnavailable)

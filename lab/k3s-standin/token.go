@@ -82,9 +82,10 @@ func writeTokens(p paths, password, agentPassword string) error {
 	if agentPassword != "" {
 		agentToken = full("node", agentPassword)
 	}
-	passwords := fmt.Appendf(nil, "%s,node,k3s:agent,\n%s,server,k3s:server,\n", agentPassword, password)
+	rows := fmt.Appendf(nil, "%s,node,node,k3s:agent\n%s,server,server,k3s:server\n",
+		agentPassword, password)
 	return errors.Join(
-		writePrivate(p.server("cred", "passwd"), passwords),
+		writePrivate(p.server("cred", "passwd"), rows),
 		writePrivate(p.server("token"), full("server", password)),
 		writePrivate(p.server("node-token"), agentToken),
 		writePrivate(p.server("agent-token"), agentToken))

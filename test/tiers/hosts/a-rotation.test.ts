@@ -1,9 +1,23 @@
 import { strict as assert } from "node:assert";
+import { boot, powerCut } from "../../../lab/hosts";
+import { fault } from "../support/faults";
 import { skipBecause } from "../support/slow";
 import { inTurn } from "../support/order";
-import { asRoot, blank, converge, row, spare, testedK3s, tryOn } from "./lab";
+import {
+  asRoot,
+  blank,
+  clusterNames,
+  converge,
+  lab,
+  row,
+  spare,
+  testedK3s,
+  tryOn,
+  when,
+} from "./lab";
 import { readyNodes, runningSince } from "./observe";
-import type { ProgramResult } from "../support/run";
+import { settledNodes, whole } from "./cluster";
+import { failure, passwordsOf, type ProgramResult } from "../support/run";
 
 const stack = "rotation";
 
@@ -101,4 +115,87 @@ describe("rotation of k3s's credentials", () => {
     await asRoot(spare, "systemctl restart k3s && systemctl restart k3s");
     assert.equal(await kept(), "kept");
   });
+});
+
+describe("a rotation of the tokens", () => {
+  const servers = ["bramble-1", "bramble-2", "bramble-3"];
+  const rotate = (counter: number, hooks = {}) =>
+    converge(
+      {
+        stack: "tokens",
+        hosts: clusterNames.map((name) => row(name)),
+        k3s: { rotation: { serverToken: counter, agentToken: counter } },
+      },
+      hooks,
+    );
+
+  /** Stops k3s.sh, once, where it sends the new token to k3s: before that, or after the answer. */
+  const holdRequest = (send: boolean) => `cat >/usr/local/sbin/curl <<'END'
+#!/bin/bash
+[[ $* == *--config* ]] || exec /usr/bin/curl "$@"
+request=$(cat)
+[[ $request == *PUT* ]] || exec /usr/bin/curl "$@" <<<"$request"
+rm "$0"
+${send ? '/usr/bin/curl "$@" <<<"$request"' : ""}
+touch /run/moment
+exec sleep infinity
+END
+chmod 755 /usr/local/sbin/curl`;
+
+  /** Stops k3s.sh, once, where it has installed the new tokens and would restart k3s. */
+  const holdRestart = `cat >/usr/local/sbin/systemctl <<'END'
+#!/bin/bash
+[[ $* == restart*k3s.service ]] || exec /usr/bin/systemctl "$@"
+rm "$0"
+touch /run/moment
+exec sleep infinity
+END
+chmod 755 /usr/local/sbin/systemctl`;
+
+  inTurn();
+  before(async () => {
+    await blank(...clusterNames);
+    await rotate(1);
+    await asRoot("bramble-1", "k3s kubectl create secret generic probe --from-literal=word=kept");
+  });
+
+  const moments = [
+    ["before the datastore has them", "bramble-1", holdRequest(false)],
+    ["when only the datastore has them", "bramble-1", holdRequest(true)],
+    ["between two servers", "bramble-2", holdRestart],
+  ] as const;
+  for (const [index, [moment, host, hold]] of moments.entries()) {
+    it(fault("power cut during a rotation", `${moment}, the next run finishes it`), async () => {
+      const counter = index + 2;
+      const old = await asRoot(host, "cat /etc/rancher/k3s/server-token");
+      const cut = async () => {
+        await when(host, "test -e /run/moment");
+        await Promise.all(clusterNames.map((name) => powerCut(lab, name)));
+        await Promise.all(clusterNames.map((name) => boot(lab, name)));
+      };
+      let cutting: Promise<void> | undefined;
+      const arm = async () => {
+        await asRoot(host, hold);
+        cutting = cut();
+      };
+      const { message } = await failure(rotate(counter, { [`${host}-k3s`]: arm }));
+      assert.match(message, new RegExp(`${host}-k3s`));
+      await cutting;
+
+      const passwords = passwordsOf(await rotate(counter));
+      assert.deepEqual(await settledNodes(), whole);
+      for (const name of servers) {
+        const token = await asRoot(name, "cat /etc/rancher/k3s/server-token");
+        assert.ok(token !== old && passwords.includes(token.trim()), name);
+        const journal = await asRoot(name, "journalctl --boot --no-pager --output cat");
+        assert.ok(![old.trim(), ...passwords].some((secret) => journal.includes(secret)), name);
+      }
+      const agent = await asRoot("bramble-4", "cat /etc/rancher/k3s/agent-token");
+      assert.ok(passwords.includes(agent.trim()));
+      const word = "k3s kubectl get secret probe --output 'jsonpath={.data.word}' | base64 -d";
+      assert.equal(await asRoot("bramble-1", word), "kept");
+      const cordoned = "k3s kubectl get nodes --output 'jsonpath={.items[*].spec.unschedulable}'";
+      assert.equal(await asRoot("bramble-1", cordoned), "");
+    });
+  }
 });

@@ -8,6 +8,7 @@ export const faults = [
   "power cut while a server joins",
   "power cut during an upgrade",
   "power cut during a removal",
+  "power cut during a rotation",
   "partition of one server",
   "partition of the server one talks to",
   "clock two days off",
