@@ -97,12 +97,24 @@ describe("the engine runs the program on lab hosts", () => {
     for (const name of [...servers, agent]) await asRoot(name, "test ! -e /usr/local/lib/bramble");
   });
 
-  it("brings four hosts to a cluster with three voters, after a kill -9 while a server joins", async () => {
+  it("brings four hosts to a cluster with three voters, after Ctrl+C and kill -9 on hosts and in joins", async () => {
+    const interrupt = async (signal: "SIGINT" | "SIGKILL", name: string, condition: string) => {
+      const { code, said } = await workspace.tryRun(update, {
+        killAt: when(name, condition),
+        signal,
+      });
+      assert.notEqual(code, 0, said);
+      assert.doesNotMatch(said, /nodes-ready created/);
+      if (signal === "SIGKILL") await workspace.run(["cancel", "--yes"]);
+    };
+    await interrupt("SIGINT", "bramble-1", "test -d /usr/local/lib/bramble");
+    await interrupt("SIGKILL", "bramble-1", "test -e /etc/modules-load.d/bramble.conf");
     const killAt = when("bramble-2", "test -d /var/lib/rancher/k3s/server/db/etcd/member");
     const { said } = await workspace.tryRun(update, { killAt });
     assert.match(said, /bramble-2-k3s creating/);
     assert.doesNotMatch(said, /bramble-2-k3s created/);
     await workspace.run(["cancel", "--yes"]);
+    await interrupt("SIGINT", "bramble-3", "test -d /var/lib/rancher/k3s/server/db/etcd/member");
     await workspace.run(update);
     assert.deepEqual(await nodes(), ["bramble-1*", "bramble-2*", "bramble-3*", "bramble-4"]);
   });

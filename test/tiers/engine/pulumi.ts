@@ -39,8 +39,9 @@ export interface Workspace {
     options?: {
       input?: string;
       outside?: true;
-      /** Kills the CLI with SIGKILL when it resolves. */
+      /** Sends the CLI `signal` when it resolves. Default: SIGKILL. */
       killAt?: Promise<unknown>;
+      signal?: "SIGINT" | "SIGKILL";
       variables?: Readonly<Record<string, string | undefined>>;
     },
   ) => Promise<Finished>;
@@ -88,7 +89,7 @@ export async function createWorkspace(settings: InProcessConfig): Promise<Worksp
       const content = { ...before, config: { ...before.config, ...values } };
       writeFileSync(stackFile, stringify(content), { mode: 0o600 });
     },
-    tryRun(args, { input = "", outside, killAt, variables = {} } = {}) {
+    tryRun(args, { input = "", outside, killAt, signal = "SIGKILL", variables = {} } = {}) {
       const argv = ["pulumi", ...args, "--stack", stack, "--non-interactive", "--color", "never"];
       const [file = "", ...rest] = outside === true ? argv : inside(lab, argv);
       const child = spawn(file, rest, {
@@ -99,7 +100,7 @@ export async function createWorkspace(settings: InProcessConfig): Promise<Worksp
           ...variables,
         },
       });
-      void killAt?.then(() => child.kill("SIGKILL"));
+      void killAt?.then(() => child.kill(signal));
       let text = "";
       for (const stream of [child.stdout, child.stderr]) {
         stream.setEncoding("utf8").on("data", (more: string) => (text += more));

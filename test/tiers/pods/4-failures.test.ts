@@ -136,7 +136,7 @@ describe("`up` after an interrupted one", () => {
         name.test(resource.urn) ? [{ type, resource }] : [],
       );
     state.deployment.pending_operations = [
-      ...steps("updating", /:Deployment::notes$/),
+      ...steps("updating", /:Deployment::notes$|::bramble-4-prepare$/),
       ...steps("creating", /kubernetes:\S+::extra$/),
     ];
     // `pulumi stack import` would drop the pending steps.
@@ -149,7 +149,9 @@ describe("`up` after an interrupted one", () => {
       }),
     );
     writeApps({ notes: notes("1") });
-    assert.match(await up(), /Deployment apps\/notes was changed by a run that did not finish/);
+    const said = await up();
+    assert.match(said, /Deployment apps\/notes was changed by a run that did not finish/);
+    assert.match(said, /bramble-4-prepare updated/);
     assert.equal(await version(), "1");
     assert.doesNotMatch(await kubectl("get all,serviceaccounts --namespace apps"), /extra/);
     await isSettled();
