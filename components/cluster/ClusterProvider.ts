@@ -16,7 +16,7 @@ export class ClusterProvider extends Provider {
   }
 }
 
-/** The value of an output; undefined if it is unknown, as for a resource that `--target` skips. */
+/** The value of an output; undefined if it is unknown. */
 export async function valueOf<T>(output: pulumi.Output<T>): Promise<T | undefined> {
   let value: T | undefined;
   await pulumi.isSecret(output.apply((known) => void (value = known)));
@@ -52,6 +52,7 @@ type Runner = pulumi.Resource & {
   readonly metadata: pulumi.Output<{
     name: string;
     namespace: string;
+    uid?: string;
     annotations?: Record<string, string>;
   }>;
   readonly spec: pulumi.Output<Workload["wanted"]>;
@@ -73,7 +74,8 @@ export function awaitRollout<T extends Runner>(
   const urn = resource.urn.apply(async (known) => {
     const rollouts = await provider.rollouts;
     const metadata = rollouts && (await valueOf(resource.metadata));
-    if (metadata?.annotations?.[waitFor] !== exists) return known;
+    // Of a resource that `--target` has kept from being created, the outputs are its inputs.
+    if (metadata?.uid === undefined || metadata.annotations?.[waitFor] !== exists) return known;
     const wanted = kind === "Job" ? undefined : await valueOf(resource.spec);
     await rollouts?.ready(
       { kind, namespace: metadata.namespace, name: metadata.name, wanted },
