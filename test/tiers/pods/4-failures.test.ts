@@ -50,10 +50,11 @@ describe("an app that cannot start", () => {
   });
 
   it("fails `up` when its image does not exist, before the app is touched", async () => {
-    const image = "docker.io/library/node:0.0.1";
+    // Of any other registry, containerd would ask the original after the lab's mirror.
+    const image = "10.77.0.1:5000/library/node:0.0.1";
     await assert.rejects(
       deploy({ notes: notes("3", { volumes, image, before: ["true"] }) }),
-      /apps\/notes-before does not start: \w*ImagePull.*not found[^]*→ check name and tag of `image`/,
+      /apps\/notes-before does not start: \w*ImagePull\w*: .*not found[^]*→ check name and tag of `image`/,
     );
     const running = await kubectl("get deployment --namespace apps notes --output yaml");
     assert.ok(!running.includes(image));
