@@ -93,10 +93,14 @@ export function readPulumiConfig(stack: string, directory: string): PulumiConfig
   );
   addProjectConfig(given, directory);
   const changed: ChangedAt[] = [];
-  const resolveMap = (map: Values, path: ChangedAt["path"]): Values =>
-    Object.fromEntries(
-      Object.entries(map).map(([key, one]) => [key, resolve(one, [...path, key])]),
+  const resolveMap = (map: Values, path: ChangedAt["path"]): Values => {
+    const entries = Object.entries(map).map(
+      ([key, one]) => [key, resolve(one, [...path, key])] as const,
     );
+    // The CLI writes a value as JSON with sorted keys, which decides the order of variables and rules.
+    if (path.length > 0) entries.sort(([a], [b]) => Buffer.compare(Buffer.from(a), Buffer.from(b)));
+    return Object.fromEntries(entries);
+  };
   const resolve = (value: unknown, path: ChangedAt["path"]): unknown => {
     if (Array.isArray(value)) return value.map((item, index) => resolve(item, [...path, index]));
     if (!(value instanceof Changed)) return isMap(value) ? resolveMap(value, path) : value;

@@ -52,10 +52,18 @@ describe("config/pulumiConfig", () => {
       fc.asyncProperty(fc.array(fc.jsonValue()), async (value) => {
         const text = stringify({ config: { a: value } }, { defaultStringType: "QUOTE_DOUBLE" });
         const { values } = await read(text);
-        assert.equal(JSON.stringify(values["bramble:a"]), JSON.stringify(value));
+        assert.deepEqual(
+          JSON.parse(JSON.stringify(values["bramble:a"])),
+          JSON.parse(JSON.stringify(value)),
+        );
       }),
       { seed: 1, numRuns: 50 },
     ));
+
+  it("sorts the keys of a value, as the CLI does", async () => {
+    const { values } = await read("config: { apps: { wiki: { b: 1, B: 2 }, blog: {} } }");
+    assert.equal(JSON.stringify(values["bramble:apps"]), '{"blog":{},"wiki":{"B":2,"b":1}}');
+  });
 
   it("refuses a key that is there twice, and repeats no value", async () => {
     await assert.rejects(read("config:\n  a: canary\n  a: canary\n"), {

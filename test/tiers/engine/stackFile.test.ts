@@ -126,6 +126,11 @@ describe("plan reads a stack file as the CLI does", () => {
         return Object.fromEntries(rows.map(([key, row]) => [key, row.value]));
       });
       assert.deepEqual(ours, theirs);
+      const inOrder = (config: typeof ours) =>
+        Object.entries(config)
+          .map((one) => JSON.stringify(one))
+          .sort();
+      assert.deepEqual(inOrder(ours), inOrder(theirs));
       if (text === generated) assert.equal(Object.keys(theirs).length, 400);
     });
   }
