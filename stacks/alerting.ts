@@ -1,7 +1,10 @@
-import { type AlertGroup, alertGroups } from "../catalogue/alerts/all";
-import { dashboards } from "../catalogue/dashboards/all";
-import type { Dashboard } from "../catalogue/dashboards/types";
-import type { AlertingSettings, Receiver } from "../components/platform/alertmanagerConfig";
+import { type AlertGroup, alertGroups } from "../components/platform/monitoring/alerts/all";
+import { dashboards } from "../components/platform/monitoring/dashboards/all";
+import type { Dashboard } from "../components/platform/monitoring/dashboards/types";
+import type {
+  AlertingSettings,
+  Receiver,
+} from "../components/platform/monitoring/alertmanagerConfig";
 import type { AlertSecrets, PlatformSettings } from "../components/platform/Platform";
 import { hasAppBackups, hasSnapshotCopies } from "../config/derived";
 import { type Config, type ReceiverConfig, usualCopies } from "../config/schema";

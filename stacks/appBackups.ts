@@ -15,7 +15,7 @@ import type {
   WantedClaim,
 } from "../components/backup/settings";
 import type { KubectlPlace } from "../components/namespace/keepVolumes";
-import { valkeyVolume } from "../components/services/valkeyValues";
+import { valkeyVolume } from "../components/platform/valkey/values";
 import { dataName } from "../config/apps";
 import {
   mediaClaims,
@@ -25,7 +25,7 @@ import {
   mediaLabels,
 } from "../components/workload/mediaSettings";
 import { childOptions, type ClusterScope } from "../components/options";
-import { postgresImage } from "../components/services/renderPostgres";
+import { postgresImage } from "../components/platform/postgres/renderPostgres";
 import {
   usedServices,
   keepers,

@@ -5,15 +5,19 @@ import { services } from "../catalogue/services";
 import { createDnsRecord } from "../components/ingress/dnsRecord";
 import type { StackIngress } from "../components/ingress/Routes";
 import { appsNamespace } from "../components/app/ownAppSpec";
-import { lokiUrl } from "../components/platform/loggingValues";
-import type { MonitoringSettings } from "../components/platform/monitoringValues";
+import { lokiUrl } from "../components/platform/loki/values";
+import type { MonitoringSettings } from "../components/platform/monitoring/values";
 import type { GuardSettings } from "../components/namespace/renderGuard";
 import { Platform, type PlatformSettings } from "../components/platform/Platform";
 import type { ClusterScope } from "../components/options";
-import type { ArgoCdSettings } from "../components/platform/argoCdValues";
-import type { CsiDriverNfsSettings } from "../components/platform/csiDriverNfsValues";
-import { postgresScrape } from "../components/services/renderPostgres";
-import { jaegerScrape, tracingAddresses, tracingNamespace } from "../components/platform/jaeger";
+import type { ArgoCdSettings } from "../components/platform/argocd/values";
+import type { CsiDriverNfsSettings } from "../components/platform/csi-driver-nfs/values";
+import { postgresScrape } from "../components/platform/postgres/renderPostgres";
+import {
+  jaegerScrape,
+  tracingAddresses,
+  tracingNamespace,
+} from "../components/platform/tracing/jaeger";
 import { opsNamespace } from "../components/ops/blackbox";
 import type { Secrets } from "../config/load";
 import { serverOf } from "../config/addresses";

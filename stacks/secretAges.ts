@@ -1,4 +1,4 @@
-import type { SecretAge } from "../catalogue/alerts/secrets";
+import type { SecretAge } from "../components/platform/monitoring/alerts/secrets";
 import { inventory, rotatedSince, usedSecrets } from "../config/inventory";
 import type { Config } from "../config/schema";
 

@@ -7,9 +7,9 @@ import { ChartRelease, type ChartReleaseArgs } from "../components/helm/ChartRel
 import { createRoute } from "../components/ingress/Routes";
 import { keepersOf } from "../components/keepers";
 import { childOptions, type ClusterScope } from "../components/options";
-import { hydraSecret, hydraValues, oathkeeperValues } from "../components/services/oryValues";
-import { Postgres } from "../components/services/Postgres";
-import { valkeyHost, valkeyUsersSecret, valkeyValues } from "../components/services/valkeyValues";
+import { hydraSecret, hydraValues, oathkeeperValues } from "../components/platform/ory/values";
+import { Postgres } from "../components/platform/postgres/Postgres";
+import { valkeyHost, valkeyUsersSecret, valkeyValues } from "../components/platform/valkey/values";
 import { chartRows, databaseNames, usedServices } from "../config/derived";
 import { localPath } from "../config/localFiles";
 import type { Config } from "../config/schema";

@@ -1,4 +1,4 @@
-import type { AlertRow } from "./types";
+import type { AlertRow } from "../../components/platform/monitoring/alerts/types";
 
 /** Matches an exportarr metric of any app. */
 const ofAnyApp = (what: string, apps = "radarr|sonarr|lidarr"): string =>

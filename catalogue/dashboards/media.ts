@@ -1,4 +1,4 @@
-import type { Dashboard } from "./types";
+import type { Dashboard } from "../../components/platform/monitoring/dashboards/types";
 
 const ofAnyApp = (what: string, apps = "radarr|sonarr|lidarr"): string =>
   `{__name__=~"(${apps})_${what}"`;

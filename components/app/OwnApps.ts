@@ -9,7 +9,7 @@ import { createPolicies, createStackGuard } from "../namespace/createGuard";
 import { keepVolumes, type KubectlPlace } from "../namespace/keepVolumes";
 import { type GuardSettings, renderDefaultDeny } from "../namespace/renderGuard";
 import { childOptions, type ChildScope } from "../options";
-import { createNamespace } from "../platform/namespace";
+import { createNamespace } from "../namespace/createNamespace";
 import { App } from "./App";
 import { appsNamespace, type BackingServices, ownAppSpec, ownRoute } from "./ownAppSpec";
 import { appMetadata } from "./renderApp";

@@ -11,7 +11,7 @@ import {
 } from "../../config/apps";
 import type { Config } from "../../config/schema";
 import type { Route } from "../ingress/renderIngress";
-import { nfsStorageClass } from "../platform/csiDriverNfsValues";
+import { nfsStorageClass } from "../platform/csi-driver-nfs/values";
 import {
   type AppPort,
   type AppSpec,

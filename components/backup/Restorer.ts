@@ -21,7 +21,7 @@ import {
 } from "../app/renderApp";
 import { renderPolicies, type GuardSettings } from "../namespace/renderGuard";
 import { inheritOptions } from "../options";
-import { createNamespace } from "../platform/namespace";
+import { createNamespace } from "../namespace/createNamespace";
 import { leastPrivilege } from "../podSecurity";
 import { ledgerName } from "./restorer/objects.ts";
 import type { rbac } from "@pulumi/kubernetes/types/input";

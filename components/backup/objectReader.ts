@@ -3,7 +3,7 @@ import type { Resource, ResourceOptions } from "@pulumi/pulumi";
 import { pods } from "../../catalogue/network";
 import { createGuard } from "../namespace/createGuard";
 import type { GuardSettings } from "../namespace/renderGuard";
-import { createNamespace } from "../platform/namespace";
+import { createNamespace } from "../namespace/createNamespace";
 import { sharedName } from "./settings";
 
 /**

@@ -1,7 +1,7 @@
 import type { core } from "@pulumi/kubernetes/types/input";
 import { type Image, imageReference, images } from "../../catalogue/images";
 import { leastPrivilege } from "../podSecurity";
-import { postgresHost, superuserSecret } from "../services/renderPostgres";
+import { postgresHost, superuserSecret } from "../platform/postgres/renderPostgres";
 import { exportPath, homePath, passwordKey, secretKeys, secretsPath } from "./repository";
 import { type AppBackupSettings, type CopiedVolume, sharedName } from "./settings";
 

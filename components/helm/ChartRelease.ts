@@ -5,7 +5,7 @@ import { ClusterRole, ClusterRoleBinding } from "@pulumi/kubernetes/rbac/v1";
 import * as pulumi from "@pulumi/pulumi";
 import { type ChartRow, releaseName } from "../../catalogue/charts";
 import type { GuardSettings } from "../namespace/renderGuard";
-import { createNamespace } from "../platform/namespace";
+import { createNamespace } from "../namespace/createNamespace";
 import { inheritOptions } from "../options";
 import { createGuard } from "../namespace/createGuard";
 import { awaitRelease } from "../cluster/ClusterProvider";

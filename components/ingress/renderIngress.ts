@@ -2,7 +2,7 @@ import type { core, discovery, networking } from "@pulumi/kubernetes/types/input
 import type { KeyedPath, RouteRow, WebAccess } from "../../catalogue/routes";
 import { charts } from "../../catalogue/charts";
 import { serverOf } from "../../config/addresses";
-import { privateIssuer } from "../platform/certManagerValues";
+import { privateIssuer } from "../platform/cert-manager/values";
 import { without } from "./headers";
 
 /** Authentication for web interfaces without a login of their own. */

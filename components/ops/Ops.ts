@@ -9,7 +9,7 @@ import type { GuardSettings } from "../namespace/renderGuard";
 import type { Endpoint } from "./endpoints";
 import { createGuard } from "../namespace/createGuard";
 import { inheritOptions } from "../options";
-import { createNamespace } from "../platform/namespace";
+import { createNamespace } from "../namespace/createNamespace";
 import { blackboxService, opsNamespace, renderProbe } from "./blackbox";
 import { type StatusPage, statusPageRoute, statusPageService } from "./statusPage";
 import { authKey } from "./tailscale";

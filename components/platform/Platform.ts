@@ -7,7 +7,7 @@ import { RandomUuid7 } from "@pulumi/random/randomUuid7";
 import type { GuardSettings } from "../namespace/renderGuard";
 import { ChartRelease, type ChartReleaseArgs, type ReleaseSecret } from "../helm/ChartRelease";
 import { type ChartName, type ChartRow, charts } from "../../catalogue/charts";
-import { metallbValues } from "./metallbValues";
+import { metallbValues } from "./metallb/values";
 import { childOptions, type ClusterScope, componentOptions, inheritOptions } from "../options";
 import {
   certManagerValues,
@@ -15,30 +15,31 @@ import {
   type IssuerObject,
   letsEncryptIssuers,
   privateAuthority,
-} from "./certManagerValues";
-import { grafanaSecretName, type MonitoringSettings, monitoringValues } from "./monitoringValues";
-import type { Dashboard } from "../../catalogue/dashboards/types";
+} from "./cert-manager/values";
+import { grafanaSecretName, type MonitoringSettings, monitoringValues } from "./monitoring/values";
+import type { Dashboard } from "./monitoring/dashboards/types";
 import {
   alertmanagerConfigSecret,
   alertmanagerFiles,
   receiverSecretName,
   secretKeys,
-} from "./alertmanagerConfig";
+} from "./monitoring/alertmanagerConfig";
 import { keepersOf } from "../keepers";
-import { dashboardConfigMap } from "./renderDashboard";
-import { jaegerService, tracingNamespace, type TracingSettings } from "./jaeger";
-import { createNamespace } from "./namespace";
+import { dashboardConfigMap } from "./monitoring/renderDashboard";
+import { jaegerService, tracingNamespace, type TracingSettings } from "./tracing/jaeger";
+import { createNamespace } from "../namespace/createNamespace";
 import { createGuard } from "../namespace/createGuard";
 import { App } from "../app/App";
-import { type ArgoCdSettings, argoCdValues, notificationsSecret } from "./argoCdValues";
-import { type TraefikSettings, traefikValues } from "./traefikValues";
-import { type AlloySettings, alloyValues, type LokiSettings, lokiValues } from "./loggingValues";
+import { type ArgoCdSettings, argoCdValues, notificationsSecret } from "./argocd/values";
+import { type TraefikSettings, traefikValues } from "./traefik/values";
+import { type AlloySettings, alloyValues } from "./alloy/values";
+import { type LokiSettings, lokiValues } from "./loki/values";
 import {
   type CsiDriverNfsSettings,
   csiDriverNfsValues,
   nfsStorageClass,
   renderNfsClass,
-} from "./csiDriverNfsValues";
+} from "./csi-driver-nfs/values";
 import type { IngressSettings, Route } from "../ingress/renderIngress";
 import { Login } from "../ingress/Login";
 import type { LoginSettings } from "../ingress/renderLogin";

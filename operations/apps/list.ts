@@ -1,4 +1,4 @@
-import { privateIssuer } from "../../components/platform/certManagerValues";
+import { privateIssuer } from "../../components/platform/cert-manager/values";
 import {
   hostName,
   type IngressSettings,

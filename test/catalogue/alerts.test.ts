@@ -2,11 +2,11 @@ import assert from "node:assert/strict";
 import { parser } from "@prometheus-io/lezer-promql";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { type AlertGroup, alertGroups } from "../../catalogue/alerts/all";
-import { alertRunbook, runbookOf } from "../../catalogue/alerts/types";
-import { dashboards } from "../../catalogue/dashboards/all";
+import { type AlertGroup, alertGroups } from "../../components/platform/monitoring/alerts/all";
+import { alertRunbook, runbookOf } from "../../components/platform/monitoring/alerts/types";
+import { dashboards } from "../../components/platform/monitoring/dashboards/all";
 import { exportedMetrics } from "./metrics";
-import { alertRules } from "../../components/platform/alertmanagerConfig";
+import { alertRules } from "../../components/platform/monitoring/alertmanagerConfig";
 import { matchesGoldenYaml } from "../support/golden";
 
 const nothing = {

@@ -6,7 +6,7 @@ import {
   alertmanagerFiles,
   secretKeys,
   secretPath,
-} from "../../../components/platform/alertmanagerConfig";
+} from "../../../components/platform/monitoring/alertmanagerConfig";
 import { receiverTypes } from "../../../config/receivers";
 import { matchesGoldenYaml } from "../../support/golden";
 

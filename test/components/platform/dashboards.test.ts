@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { dashboards } from "../../../catalogue/dashboards/all";
-import { renderDashboard } from "../../../components/platform/renderDashboard";
+import { dashboards } from "../../../components/platform/monitoring/dashboards/all";
+import { renderDashboard } from "../../../components/platform/monitoring/renderDashboard";
 import { matchesGoldenYaml } from "../../support/golden";
 
 const all = dashboards({ ingress: true, logging: true, mediaNamespace: "media" });

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import {
   letsEncryptIssuers,
   privateAuthority,
-} from "../../../components/platform/certManagerValues";
+} from "../../../components/platform/cert-manager/values";
 import { matchesGoldenYaml } from "../../support/golden";
 
 describe("privateAuthority", () => {

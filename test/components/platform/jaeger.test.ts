@@ -4,8 +4,8 @@ import {
   jaegerScrape,
   jaegerService,
   tracingAddresses,
-} from "../../../components/platform/jaeger";
-import { dataSources } from "../../../components/platform/monitoringValues";
+} from "../../../components/platform/tracing/jaeger";
+import { dataSources } from "../../../components/platform/monitoring/values";
 import {
   renderApp,
   renderConfigMap,

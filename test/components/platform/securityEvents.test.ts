@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 
-const folder = join(__dirname, "..", "..", "..", "components", "platform");
+const folder = join(__dirname, "..", "..", "..", "components", "platform", "alloy");
 
 /** The line filters of Alloy's stages that name an event, by its name. */
 const filters = ["audit.alloy", "journal.alloy"].flatMap((file) =>

@@ -1,24 +1,25 @@
 import assert from "node:assert/strict";
-import { hostAlerts } from "../../../catalogue/alerts/hosts";
+import { hostAlerts } from "../../../components/platform/monitoring/alerts/hosts";
 import { charts } from "../../../catalogue/charts";
-import { alloyValues, lokiUrl, lokiValues } from "../../../components/platform/loggingValues";
-import { certManagerValues } from "../../../components/platform/certManagerValues";
+import { alloyValues } from "../../../components/platform/alloy/values";
+import { lokiUrl, lokiValues } from "../../../components/platform/loki/values";
+import { certManagerValues } from "../../../components/platform/cert-manager/values";
 import {
   type MonitoringSettings,
   monitoringValues,
   retentionSize,
-} from "../../../components/platform/monitoringValues";
-import { argoCdValues } from "../../../components/platform/argoCdValues";
+} from "../../../components/platform/monitoring/values";
+import { argoCdValues } from "../../../components/platform/argocd/values";
 import {
   csiDriverNfsValues,
   renderNfsClass,
-} from "../../../components/platform/csiDriverNfsValues";
-import { jaegerScrape, tracingAddresses } from "../../../components/platform/jaeger";
-import { hydraValues, oathkeeperValues } from "../../../components/services/oryValues";
-import { cloudNativePgValues } from "../../../components/services/renderPostgres";
-import { valkeyValues } from "../../../components/services/valkeyValues";
-import { metallbValues } from "../../../components/platform/metallbValues";
-import { traefikValues } from "../../../components/platform/traefikValues";
+} from "../../../components/platform/csi-driver-nfs/values";
+import { jaegerScrape, tracingAddresses } from "../../../components/platform/tracing/jaeger";
+import { hydraValues, oathkeeperValues } from "../../../components/platform/ory/values";
+import { cloudNativePgValues } from "../../../components/platform/postgres/renderPostgres";
+import { valkeyValues } from "../../../components/platform/valkey/values";
+import { metallbValues } from "../../../components/platform/metallb/values";
+import { traefikValues } from "../../../components/platform/traefik/values";
 import { matchesGoldenYaml } from "../../support/golden";
 
 const monitoring: MonitoringSettings = {

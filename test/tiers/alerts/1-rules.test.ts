@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { stringify } from "yaml";
-import { alertGroups } from "../../../catalogue/alerts/all";
-import { runbookOf, type AlertRow } from "../../../catalogue/alerts/types";
+import { alertGroups } from "../../../components/platform/monitoring/alerts/all";
+import { runbookOf, type AlertRow } from "../../../components/platform/monitoring/alerts/types";
 import { alertCases } from "./cases/all";
 import type { AlertCase } from "./cases/types";
 import { allRules, everythingWatched, runTool } from "./tools";

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { stringify } from "yaml";
-import { alertGroups } from "../../../catalogue/alerts/all";
-import { annotations } from "../../../catalogue/dashboards/annotations";
-import { dashboards } from "../../../catalogue/dashboards/all";
+import { alertGroups } from "../../../components/platform/monitoring/alerts/all";
+import { annotations } from "../../../components/platform/monitoring/dashboards/annotations";
+import { dashboards } from "../../../components/platform/monitoring/dashboards/all";
 import { everythingWatched, runTool } from "./tools";
 
 /** Every expression that Grafana sends to Prometheus, with its variables filled in. */

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
-import { alertGroups } from "../../../catalogue/alerts/all";
+import { alertGroups } from "../../../components/platform/monitoring/alerts/all";
 import {
   type AlertingSettings,
   alertmanagerConfig,
   alertmanagerFiles,
-} from "../../../components/platform/alertmanagerConfig";
+} from "../../../components/platform/monitoring/alertmanagerConfig";
 import { everythingWatched, runTool } from "./tools";
 
 /** One receiver of each kind, each severity served by some. */

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { z } from "zod";
-import { hostAlerts } from "../../../catalogue/alerts/hosts";
-import type { AlertingSettings } from "../../../components/platform/alertmanagerConfig";
+import { hostAlerts } from "../../../components/platform/monitoring/alerts/hosts";
+import type { AlertingSettings } from "../../../components/platform/monitoring/alertmanagerConfig";
 import { silence } from "../../../operations/lib/records";
 import {
   type AlertChain,

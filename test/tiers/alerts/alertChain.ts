@@ -6,15 +6,15 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { stringify } from "yaml";
-import type { AlertGroup } from "../../../catalogue/alerts/all";
+import type { AlertGroup } from "../../../components/platform/monitoring/alerts/all";
 import {
   type AlertingSettings,
   alertmanagerFiles,
   alertRules,
   secretKeys,
   secretPath,
-} from "../../../components/platform/alertmanagerConfig";
-import { monitoringValues } from "../../../components/platform/monitoringValues";
+} from "../../../components/platform/monitoring/alertmanagerConfig";
+import { monitoringValues } from "../../../components/platform/monitoring/values";
 import { alertTools } from "../../../lab/alertTools";
 
 /** One message that a receiver got. */

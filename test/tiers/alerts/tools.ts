@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { alertGroups } from "../../../catalogue/alerts/all";
-import { alertRules } from "../../../components/platform/alertmanagerConfig";
+import { alertGroups } from "../../../components/platform/monitoring/alerts/all";
+import { alertRules } from "../../../components/platform/monitoring/alertmanagerConfig";
 import { alertTools, type AlertTool } from "../../../lab/alertTools";
 import { finish, type Finished } from "../support/finish";
 

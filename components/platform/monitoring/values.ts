@@ -5,9 +5,9 @@ import {
   type ScrapedService,
   withoutToken,
 } from "./scrapeTargets";
-import { type ChartRow, charts } from "../../catalogue/charts";
-import type { AlertGroup } from "../../catalogue/alerts/all";
-import { mebibytesOf } from "../../config/quantity";
+import { type ChartRow, charts } from "../../../catalogue/charts";
+import type { AlertGroup } from "./alerts/all";
+import { mebibytesOf } from "../../../config/quantity";
 import {
   type AlertingSettings,
   alertmanagerConfigSecret,
@@ -15,9 +15,9 @@ import {
   receiverSecretName,
   secretKeys,
 } from "./alertmanagerConfig";
-import { clientSecretKey, grafanaLogin, type LoginSettings } from "../ingress/renderLogin";
-import { resources } from "./resources";
-import { leastPrivilege, runtimeSeccomp } from "../podSecurity";
+import { clientSecretKey, grafanaLogin, type LoginSettings } from "../../ingress/renderLogin";
+import { resources } from "../resources";
+import { leastPrivilege, runtimeSeccomp } from "../../podSecurity";
 import { dashboardFolderAnnotation } from "./renderDashboard";
 
 /** URLs of Grafana's data sources for logs and traces. The chart configures Prometheus itself. */

@@ -1,8 +1,8 @@
-import { charts } from "../../catalogue/charts";
-import { resources } from "../platform/resources";
-import { renderGate } from "../backup/gate";
-import type { CopiedVolume } from "../backup/settings";
-import { pods } from "../../catalogue/network";
+import { charts } from "../../../catalogue/charts";
+import { resources } from "../resources";
+import { renderGate } from "../../backup/gate";
+import type { CopiedVolume } from "../../backup/settings";
+import { pods } from "../../../catalogue/network";
 
 /** DNS name of Valkey's Service. */
 export const valkeyHost = `valkey.${charts.valkey.namespace}.svc`;

@@ -1,7 +1,7 @@
 import { stringify } from "yaml";
-import { imageReference, images } from "../../catalogue/images";
-import type { AppSpec } from "../app/renderApp";
-import { leastPrivilege } from "../podSecurity";
+import { imageReference, images } from "../../../catalogue/images";
+import type { AppSpec } from "../../app/renderApp";
+import { leastPrivilege } from "../../podSecurity";
 
 /** Namespace of Jaeger. */
 export const tracingNamespace = "tracing";

@@ -1,6 +1,6 @@
-import { charts } from "../../catalogue/charts";
-import { type Annotation, annotations } from "../../catalogue/dashboards/annotations";
-import type { Choice, Dashboard, Panel, Query, Unit } from "../../catalogue/dashboards/types";
+import { charts } from "../../../catalogue/charts";
+import { type Annotation, annotations } from "./dashboards/annotations";
+import type { Choice, Dashboard, Panel, Query, Unit } from "./dashboards/types";
 
 /** Version of the dashboard JSON schema. Grafana migrates older versions automatically. */
 const schemaVersion = 39;

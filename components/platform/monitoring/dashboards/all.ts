@@ -1,9 +1,9 @@
 import { checksDashboard } from "./checks";
 import { clusterDashboard } from "./cluster";
 import { hostsDashboard } from "./hosts";
-import { ingressDashboard } from "./ingress";
-import { logsDashboard } from "./logs";
-import { mediaDashboard } from "./media";
+import { ingressDashboard } from "../../traefik/dashboard";
+import { logsDashboard } from "../../loki/dashboard";
+import { mediaDashboard } from "../../../../catalogue/dashboards/media";
 import type { Dashboard } from "./types";
 
 /** Installed components that have dashboards. */

@@ -1,6 +1,6 @@
 import { type BackupAges, backupAlerts } from "./backups";
 import { hostAlerts, ownHostAlerts } from "./hosts";
-import { mediaAlerts } from "./media";
+import { mediaAlerts } from "../../../../catalogue/alerts/media";
 import {
   addressAlerts,
   certificateAlerts,
@@ -10,7 +10,7 @@ import {
   probeAlerts,
 } from "./services";
 import { type SecretAge, secretAlerts } from "./secrets";
-import { securityAlerts } from "./security";
+import { securityAlerts } from "../../alloy/securityAlerts";
 import type { AlertRow } from "./types";
 import { workloadAlerts } from "./workloads";
 

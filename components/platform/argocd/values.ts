@@ -1,8 +1,8 @@
 import { stringify } from "yaml";
-import { charts } from "../../catalogue/charts";
-import { renderWatchRights } from "../gitops/renderApplication";
-import { argoCdLogin, type LoginSettings } from "../ingress/renderLogin";
-import { resources } from "./resources";
+import { charts } from "../../../catalogue/charts";
+import { renderWatchRights } from "../../gitops/renderApplication";
+import { argoCdLogin, type LoginSettings } from "../../ingress/renderLogin";
+import { resources } from "../resources";
 
 /** Settings of Argo CD. */
 export interface ArgoCdSettings {

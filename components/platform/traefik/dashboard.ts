@@ -1,4 +1,4 @@
-import type { Dashboard } from "./types";
+import type { Dashboard } from "../monitoring/dashboards/types";
 
 /** Requests through Traefik, and TLS certificates. */
 export const ingressDashboard: Dashboard = {

@@ -1,5 +1,5 @@
 import type { storage } from "@pulumi/kubernetes/types/input";
-import { resources } from "./resources";
+import { resources } from "../resources";
 
 /** Name of the storage class for shared volumes. */
 export const nfsStorageClass = "nfs-client";

@@ -1,4 +1,4 @@
-import { resources } from "./resources";
+import { resources } from "../resources";
 
 /**
  * Values of the cert-manager chart. Its startup check is a hook that waits for the webhook, so

@@ -3,12 +3,12 @@ import { CustomResourcePatch } from "@pulumi/kubernetes/apiextensions/customReso
 import { Secret } from "@pulumi/kubernetes/core/v1/secret";
 import * as pulumi from "@pulumi/pulumi";
 import { RandomPassword } from "@pulumi/random/randomPassword";
-import { pods } from "../../catalogue/network";
-import { ChartRelease, type ChartReleaseArgs } from "../helm/ChartRelease";
-import { keepersOf } from "../keepers";
-import { createGuard } from "../namespace/createGuard";
-import { componentOptions, inheritOptions } from "../options";
-import { createNamespace } from "../platform/namespace";
+import { pods } from "../../../catalogue/network";
+import { ChartRelease, type ChartReleaseArgs } from "../../helm/ChartRelease";
+import { keepersOf } from "../../keepers";
+import { createGuard } from "../../namespace/createGuard";
+import { componentOptions, inheritOptions } from "../../options";
+import { createNamespace } from "../../namespace/createNamespace";
 import {
   accountSecret,
   cloudNativePgValues,
@@ -17,8 +17,8 @@ import {
   renderAccount,
   renderCluster,
 } from "./renderPostgres";
-import type { Backups } from "../backup/AppBackups";
-import type { Keyring } from "../backup/Keyring";
+import type { Backups } from "../../backup/AppBackups";
+import type { Keyring } from "../../backup/Keyring";
 
 interface PostgresArgs extends Pick<ChartReleaseArgs, "row" | "mirror" | "guards" | "needs"> {
   readonly settings: PostgresSettings;

@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { stringify } from "yaml";
-import type { AlertGroup } from "../../catalogue/alerts/all";
-import { runbookOf } from "../../catalogue/alerts/types";
-import { receiverSecretKeys } from "../../config/receivers";
+import type { AlertGroup } from "./alerts/all";
+import { runbookOf } from "./alerts/types";
+import { receiverSecretKeys } from "../../../config/receivers";
 
 /**
  * Bramble's alerts as Prometheus rule groups.

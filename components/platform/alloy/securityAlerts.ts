@@ -1,4 +1,4 @@
-import type { AlertRow } from "./types";
+import type { AlertRow } from "../monitoring/alerts/types";
 
 const events = (event: string, more = "") => `bramble_security_events{event="${event}"${more}}`;
 

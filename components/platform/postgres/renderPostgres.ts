@@ -1,8 +1,8 @@
-import { type Image, imageReference, images } from "../../catalogue/images";
-import { pods } from "../../catalogue/network";
-import { mergeValues } from "../helm/mergeValues";
-import { resources } from "../platform/resources";
-import { withheld } from "../backup/restorer/objects.ts";
+import { type Image, imageReference, images } from "../../../catalogue/images";
+import { pods } from "../../../catalogue/network";
+import { mergeValues } from "../../helm/mergeValues";
+import { resources } from "../resources";
+import { withheld } from "../../backup/restorer/objects.ts";
 
 /** Settings of PostgreSQL. */
 export interface PostgresSettings {

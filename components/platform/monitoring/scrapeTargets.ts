@@ -1,4 +1,4 @@
-import { type ChartRow, charts, releaseName } from "../../catalogue/charts";
+import { type ChartRow, charts, releaseName } from "../../../catalogue/charts";
 
 /** Pods in a namespace that serve metrics on a named port. */
 export interface ScrapedService {
