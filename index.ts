@@ -1,8 +1,8 @@
 import { getStack, log, RunError } from "@pulumi/pulumi";
 import { isDryRun } from "@pulumi/pulumi/runtime";
 import { loadSettings } from "./config/load";
-import { recordChange } from "./operations/lib/records";
-import { agentProblem } from "./operations/lib/sshAgent";
+import { recordChange } from "./config/records";
+import { agentProblem } from "./components/remote/sshAgent";
 import { environment } from "./stacks/environment";
 
 // Pulumi keeps when, what and how it ended, but not who.

@@ -1,6 +1,6 @@
 import { spawn } from "node:child_process";
 import { pipeline, Readable } from "node:stream";
-import { isAgentStale } from "./sshAgent";
+import { isAgentStale } from "../../components/remote/sshAgent";
 
 export interface RunOptions {
   readonly cwd?: string;

@@ -4,7 +4,7 @@ import { linkSync } from "node:fs";
 import { createServer } from "node:net";
 import { join } from "node:path";
 import { environmentOf } from "../../../operations/lib/run";
-import { agentProblem } from "../../../operations/lib/sshAgent";
+import { agentProblem } from "../../../components/remote/sshAgent";
 import { withFolder } from "../../support/folders";
 
 describe("an ssh-agent that has ended", () => {
