@@ -1,25 +1,9 @@
 import { dataName, type OwnAppConfig } from "./apps";
-import type { CertManagerConfig, Config, DestinationConfig, HostConfig } from "./schema";
+import { type DestinationConfig, destinationKinds } from "./destination";
+import type { HostConfig } from "./hosts";
+import type { Config } from "./schema";
 import { type ChartName, chartNames, type ChartRow, charts } from "../catalogue/charts";
 import { type ServiceName, serviceNames } from "../catalogue/services";
-
-/** A role for which no client certificates are issued, and the reason. */
-export const emergencyRole = {
-  name: "cluster-admin",
-  why: "cluster-admin is for emergencies only, and has a kubeconfig of its own: use admin, or a ClusterRole with what is needed",
-} as const;
-
-/** Whether the issuer can sign wildcard certificates. Let's Encrypt requires DNS-01 for them. */
-export function signsWildcards({ issuer, dns01 }: CertManagerConfig): boolean {
-  return issuer === "bramble-ca" || dns01 !== undefined;
-}
-
-/** Whether a single wildcard certificate is used for all host names. */
-export function usesWildcard(config: CertManagerConfig): boolean {
-  return config.certificates === undefined
-    ? signsWildcards(config)
-    : config.certificates === "wildcard";
-}
 
 /** The apps that use a backing service. */
 export function appsUsing({ apps }: Config, service: ServiceName): string[] {
@@ -94,9 +78,6 @@ export function deliveryPath({ delivery: { path }, cluster }: Config): string {
 export function isSshRepository(repository: string): boolean {
   return !/^https?:/.test(repository);
 }
-
-/** The supported kinds of backup destinations. */
-export const destinationKinds = ["s3", "nfs", "ssh"] as const;
 
 /** Whether a volume of one of the user's apps is backed up. */
 export function hasCopiedVolume({ volumes }: Pick<OwnAppConfig, "volumes">): boolean {

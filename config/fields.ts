@@ -246,3 +246,15 @@ export const keptFor = z
     { error: (issue) => `${shown(issue.input)} is not how long to keep data (${example})` },
   )
   .meta({ expected: `a time (${example})` });
+
+/** An integer of at least `least`. */
+export const atLeast = (least: number) => z.number().int().min(least);
+
+/** Characters of a path or key that need no quoting in a shell or a URL. */
+export const plain = (expected: string) =>
+  z
+    .string()
+    .regex(/^[A-Za-z0-9][A-Za-z0-9._/-]*$/, {
+      error: (issue) => `${String(issue.input)} is not ${expected}`,
+    })
+    .meta({ expected });

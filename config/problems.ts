@@ -121,3 +121,15 @@ export function problemsOf(
     return [{ path: formatPath(issue.path), message }];
   });
 }
+
+/** Reports list entries with the same name as an earlier one. */
+export function repeatedNames(rows: readonly { readonly name: string }[], list: string): Problem[] {
+  return rows.flatMap(({ name }, index) => {
+    const first = rows.findIndex((row) => row.name === name);
+    return when(
+      first !== index,
+      `${list}[${String(index)}].name`,
+      `${name} is already the name of ${list}[${String(first)}]: names must differ`,
+    );
+  });
+}

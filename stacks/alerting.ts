@@ -7,7 +7,9 @@ import type {
 } from "../components/platform/monitoring/alertmanagerConfig";
 import type { AlertSecrets, PlatformSettings } from "../components/platform/Platform";
 import { hasAppBackups, hasSnapshotCopies } from "../config/derived";
-import { type Config, type ReceiverConfig, usualCopies } from "../config/schema";
+import { usualCopies } from "../config/k3s";
+import type { ReceiverConfig } from "../config/platform";
+import type { Config } from "../config/schema";
 import { readReceiverSecrets } from "../config/secretValues";
 import type { Secrets } from "../config/load";
 import { secretAges } from "./secretAges";

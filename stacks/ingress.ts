@@ -12,7 +12,8 @@ import type { PlatformSettings } from "../components/platform/Platform";
 import { ownRoutes } from "../components/app/ownAppSpec";
 import { mediaAppSettings } from "../components/workload/mediaSettings";
 import { statusPageRoute } from "../components/ops/statusPage";
-import { usedServices, usesWildcard } from "../config/derived";
+import { usedServices } from "../config/derived";
+import { usesWildcard } from "../config/platform";
 import type { Config } from "../config/schema";
 
 /**

@@ -4,7 +4,7 @@ import { existsSync } from "node:fs";
 import { basename, join } from "node:path";
 import { cosign } from "../../catalogue/k3s";
 import { localPath } from "../../config/localFiles";
-import type { K3sConfig } from "../../config/schema";
+import type { K3sConfig } from "../../config/k3s";
 import type { PreparedHost } from "../host/Host";
 import { connectionOf } from "../remote/connection";
 import { remoteScript } from "../remote/remoteScript";

@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { HostConfig, K3sConfig, RotationConfig } from "../../config/schema";
+import type { K3sConfig, RotationConfig } from "../../config/k3s";
+import type { HostConfig } from "../../config/schema";
 import type { PreparedHost } from "../host/Host";
 import { remoteScript } from "../remote/remoteScript";
 import { K3sBinary } from "./K3sBinary";

@@ -1,6 +1,6 @@
 import type { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
-import type { K3sConfig } from "../../config/schema";
+import type { K3sConfig } from "../../config/k3s";
 import type { PreparedHost } from "../host/Host";
 import type { K3sIdentity } from "./K3sIdentity";
 import { basename } from "node:path";

@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { RotationConfig } from "../../config/schema";
+import type { RotationConfig } from "../../config/k3s";
 import type { PreparedHost } from "../host/Host";
 import type { HostTarget } from "../remote/connection";
 import { remoteScript } from "../remote/remoteScript";

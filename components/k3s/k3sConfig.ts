@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import { stringify } from "yaml";
-import type { HostConfig, K3sConfig } from "../../config/schema";
+import type { K3sConfig } from "../../config/k3s";
+import type { HostConfig } from "../../config/schema";
 import { hardenedArguments } from "./renderHardening";
 
 /** Directory from which k3s reads its configuration. Files are staged in /etc/bramble/k3s first. */

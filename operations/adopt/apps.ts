@@ -1,7 +1,8 @@
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { stringify } from "yaml";
-import { type AdoptedKind, adoptedKinds, type MediaConfig } from "../../config/schema";
+import { type AdoptedKind, adoptedKinds } from "../../config/media";
+import type { MediaConfig } from "../../config/schema";
 import {
   comparable,
   compareCluster,

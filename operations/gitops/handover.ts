@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { z } from "zod";
 import { deliveryPath } from "../../config/derived";
-import { deliveryProblems } from "../../config/rules";
+import { deliveryProblems } from "../../config/delivery";
 import type { Config } from "../../config/schema";
 import { problemLine } from "../../config/problems";
 import {

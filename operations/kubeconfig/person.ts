@@ -3,7 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { stringify } from "yaml";
 import { run } from "../lib/run";
 import { peopleGroup } from "../../components/platform/renderPeople";
-import { emergencyRole } from "../../config/derived";
+import { emergencyRole } from "../../config/cluster";
 import type { Config } from "../../config/schema";
 import type { Kubectl } from "../lib/kubectl";
 

@@ -4,7 +4,7 @@ import {
   readReceiverSecrets,
   receiverSecretMistakes,
 } from "../../config/secretValues";
-import { monitoringWarnings } from "../../config/rules";
+import { monitoringWarnings } from "../../config/platform";
 import { parseConfig } from "../../config/parse";
 
 const phone = { name: "phone", type: "ntfy", auth: true } as const;

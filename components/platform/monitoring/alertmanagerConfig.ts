@@ -29,7 +29,7 @@ export function alertRules(groups: readonly AlertGroup[], runbookBase?: string) 
 }
 
 /**
- * An alert receiver; see `config/schema.ts`. Secrets are not included: Alertmanager reads them from
+ * An alert receiver; see `config/platform.ts`. Secrets are not included: Alertmanager reads them from
  * files.
  */
 export type Receiver = {

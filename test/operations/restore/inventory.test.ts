@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { host } from "../../../config/schema";
+import { host } from "../../../config/hosts";
 import {
   ageOf,
   chooseSnapshot,

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
-import { host as hostSchema, type HostConfig } from "../../../config/schema";
+import { host as hostSchema } from "../../../config/hosts";
+import type { HostConfig } from "../../../config/schema";
 import { readState } from "../../../operations/restore/hosts";
 import { describePlan, planRestore, type PlanInput } from "../../../operations/restore/plan";
 

@@ -1,0 +1,233 @@
+import { mediaAppNames } from "../catalogue/media";
+import { routes } from "../catalogue/routes";
+import { serviceNames } from "../catalogue/services";
+import { serverOf } from "./addresses";
+import { claimName, dataName, formerNames, type OwnAppConfig, secretVariables } from "./apps";
+import { hasAppBackups, hasCopiedVolume, usedServices } from "./derived";
+import type { MediaConfig } from "./media";
+import { nearest, type Problem, when } from "./problems";
+import { neverRuns } from "./schedules";
+import type { Config } from "./schema";
+
+/** Names at `https://<name>.<network.domain>` that an app cannot have, and what they belong to. */
+function takenHosts(config: Config, before: string): Map<string, string> {
+  const { media, apps, platform } = config;
+  const { type } = platform.ingress.authentication;
+  return new Map([
+    ...routes.map(({ host }) => [host, "the platform"] as const),
+    ["status", "the status page"],
+    ...(type === "users" ? [["login", "the login page"] as const] : []),
+    ...usedServices(config).flatMap((name) => {
+      const settings = config.services[name];
+      return "host" in settings ? [[settings.host, `services.${name}`] as const] : [];
+    }),
+    ...shippedApps(media).map((name) => [name, `media.apps.${name}`] as const),
+    ...Object.entries(apps)
+      .slice(0, Object.keys(apps).indexOf(before))
+      .flatMap(([name, { host }]) => (host === undefined ? [] : [[host, `apps.${name}`] as const])),
+  ]);
+}
+
+function shippedApps(media: MediaConfig): string[] {
+  return media.enabled ? mediaAppNames.filter((name) => media.apps[name].enabled) : [];
+}
+
+/** Settings of one of the user's apps that contradict each other or the rest of the stack. */
+export function appProblems(config: Config, name: string, app: OwnAppConfig): Problem[] {
+  const { port, host, schedule, replicas, volumes, uses, previous, canary } = app;
+  const { domain } = config.network;
+  const path = `apps.${name}`;
+  const most = typeof replicas === "number" ? replicas : replicas.max;
+  const owner = host === undefined ? undefined : takenHosts(config, name).get(host);
+  const isReachable = port !== undefined || Object.keys(app.ports).length > 0;
+  const lasting = {
+    port,
+    ports: Object.keys(app.ports)[0],
+    host,
+    address: app.address,
+    replicas: replicas === 1 ? undefined : replicas,
+    before: app.before,
+    metrics: app.metrics,
+  };
+  return [
+    ...when(
+      shippedApps(config.media).includes(name),
+      path,
+      `${name} is already an app of the media stack: choose another name, or turn that one off (media.apps.${name}.enabled)`,
+    ),
+    ...formerNames(app).flatMap((former) =>
+      when(
+        Object.hasOwn(config.apps, former) ||
+          serviceNames.some((service) => service === former) ||
+          Object.values(config.apps).some(
+            (other) => other !== app && formerNames(other).includes(former),
+          ),
+        `${path}.formerly`,
+        `${former} is in use, and two apps cannot have the same data: remove it here or there`,
+      ),
+    ),
+    ...when(
+      dataName(name, app) === "app" && app.uses.includes("postgres"),
+      path,
+      "PostgreSQL has a user of this name already: choose another name",
+    ),
+    ...when(
+      serviceNames.some((service) => service === name),
+      path,
+      `${name} is the name of a service that apps can use: choose another name`,
+    ),
+    ...Object.entries(lasting).flatMap(([key, value]) =>
+      when(
+        schedule !== undefined && value !== undefined,
+        `${path}.${key}`,
+        "is for apps that run always: remove it, or `schedule`",
+      ),
+    ),
+    ...(["host", "health", "metrics"] as const).flatMap((key) =>
+      when(
+        app[key] !== undefined && port === undefined && schedule === undefined,
+        `${path}.${key}`,
+        "needs an HTTP server: set `port` to the port it listens on",
+      ),
+    ),
+    ...when(
+      (app.metrics !== undefined || Object.keys(app.alerts).length > 0) &&
+        config.cluster.source === "k3s" &&
+        !config.platform.monitoring.enabled,
+      `${path}.${app.metrics === undefined ? "alerts" : "metrics"}`,
+      "needs Prometheus: set platform.monitoring.enabled to true",
+    ),
+    ...when(
+      app.address !== undefined && !isReachable && schedule === undefined,
+      `${path}.address`,
+      "leads to no port: set `port` or `ports`",
+    ),
+    ...when(
+      app.login === "gate" && host === undefined,
+      `${path}.login`,
+      "gate stands before a `host` only: set one, or remove it",
+    ),
+    ...(["previous", "canary"] as const).flatMap((key) =>
+      when(
+        app[key] !== undefined && host === undefined,
+        `${path}.${key}`,
+        "shares the requests to a `host`: set one, or remove it",
+      ),
+    ),
+    ...when(
+      canary !== undefined && previous !== undefined,
+      `${path}.canary`,
+      "has to wait until `previous` is gone: requests are shared by two sides only",
+    ),
+    ...when(
+      canary?.image === app.image,
+      `${path}.canary.image`,
+      "is the version that runs already: name the new one, or remove `canary`",
+    ),
+    ...when(
+      previous !== undefined && serverOf(previous.url).hostname === `${host ?? ""}.${domain}`,
+      `${path}.previous.url`,
+      `${previous?.url ?? ""} leads to this app: name the old system by its IP address`,
+    ),
+    ...when(
+      owner !== undefined,
+      `${path}.host`,
+      `${host ?? ""} is taken by ${owner ?? ""}: choose another name`,
+    ),
+    ...when(
+      typeof replicas !== "number" && replicas.min > replicas.max,
+      `${path}.replicas`,
+      "has a `min` above its `max`: swap them",
+    ),
+    ...Object.entries(volumes).flatMap(([folder, { shared }]) => [
+      ...when(
+        !shared && most > 1,
+        `${path}.volumes.${folder}`,
+        `is on one host's disk, but ${String(most)} replicas want it: set \`shared: true\`, or replicas to 1`,
+      ),
+      ...when(
+        !shared && canary !== undefined,
+        `${path}.canary`,
+        `would write to ${folder} together with the old version: set \`shared: true\` there, or put the new version into \`image\``,
+      ),
+      ...when(
+        shared && config.storage.nfs === undefined && config.cluster.source === "k3s",
+        `${path}.volumes.${folder}.shared`,
+        "needs an NFS server: set storage.nfs, or leave it out and run one replica",
+      ),
+    ]),
+    ...uses.flatMap((used, index) => {
+      const known = [...serviceNames, ...Object.keys(config.apps).filter((one) => one !== name)];
+      return when(
+        !known.includes(used),
+        `${path}.uses[${String(index)}]`,
+        `${used} is no service and not in bramble:apps${nearest(used, known)}`,
+      );
+    }),
+    ...Object.values(secretVariables(app)).flatMap((key) =>
+      when(
+        key in config,
+        `${path}.secrets`,
+        `${key} is a section of the configuration, not a secret: choose another key`,
+      ),
+    ),
+  ];
+}
+
+export function appHostWarnings({ apps, platform }: Config): Problem[] {
+  return Object.entries(apps).flatMap(([name, { host }]) =>
+    when(
+      host !== undefined && !platform.traefik.enabled,
+      `apps.${name}.host`,
+      "has no effect without platform.traefik.enabled",
+    ),
+  );
+}
+
+/** Only a warning, because 31 February is a known way to have a job that runs by hand only. */
+export function scheduleWarnings({ apps, media }: Config): Problem[] {
+  const rows = Object.entries(apps).map(([name, row]) => [`apps.${name}`, row] as const);
+  return [...rows, ["media.wiring", media.wiring] as const].flatMap(([path, { schedule = "" }]) =>
+    when(neverRuns(schedule), `${path}.schedule`, `${schedule} never runs: there is no such day`),
+  );
+}
+
+/** Objects of apps that would get the same name, which is put together from several. */
+export function sharedNameProblems(config: Config): Problem[] {
+  const { apps, platform } = config;
+  const hasBackups = hasAppBackups(config) && Object.values(apps).some(hasCopiedVolume);
+  const reserved = [
+    ...(platform.namespaces.networkPolicies
+      ? [{ path: "platform.namespaces.networkPolicies", what: "the name default-deny" }]
+      : []),
+    ...(hasBackups ? [{ path: "ops.appBackups", what: "the name app-backups" }] : []),
+  ];
+  const objects = Object.entries(apps).flatMap(([name, row]) => {
+    const object = (key: string, what: string) => ({ path: `apps.${name}${key}`, what });
+    const workload = (key: string, suffix: string) => object(key, `the name ${name}${suffix}`);
+    return [
+      workload("", ""),
+      ...(row.before ? [workload(".before", "-before")] : []),
+      ...(row.canary ? [workload(".canary", "-canary")] : []),
+      ...(row.canary && row.before ? [workload(".canary", "-canary-before")] : []),
+      ...(row.login === "gate" && row.address && Object.keys(row.ports).length > 0
+        ? [workload(".address", "-address")]
+        : []),
+      ...(row.schedule ? [object("", `the CronJob ${name}`)] : []),
+      ...Object.entries(row.volumes).flatMap(([folder, { backup }]) => {
+        const [key, claim] = [`.volumes.${folder}`, claimName(dataName(name, row), folder)];
+        const job = backup && hasBackups ? [object(key, `the CronJob backup-${claim}`)] : [];
+        return [object(key, `the claim ${claim}`), ...job];
+      }),
+    ];
+  });
+  const problems = objects.flatMap((object) => {
+    const first = [...reserved, ...objects].find(({ what }) => what === object.what) ?? object;
+    return when(
+      first !== object,
+      object.path,
+      `needs ${object.what}, and so does ${first.path}: give the newer one another name or path`,
+    );
+  });
+  return problems.filter(({ path }, index) => path !== problems[index - 1]?.path);
+}

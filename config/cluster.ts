@@ -1,0 +1,69 @@
+import { z } from "zod";
+import { dnsLabel, shown } from "./fields";
+import { type Problem, when } from "./problems";
+
+/** Roles that people can get client certificates for: `bramble:cluster.people`. */
+const people = z
+  .array(
+    z.strictObject({
+      role: z
+        .string()
+        .refine((text) => /^[a-z][a-z0-9-]{0,40}$/.test(text), {
+          error: ({ input }) =>
+            `${shown(input)} is not the name of a ClusterRole (lower-case letters, digits, '-', such as view)`,
+        })
+        .describe("A ClusterRole, such as Kubernetes' own `view`, `edit` and `admin`."),
+      namespaces: z
+        .array(dnsLabel)
+        .min(1)
+        .optional()
+        .describe("Where it holds. Default: in the whole cluster."),
+    }),
+  )
+  .default([])
+  .describe(
+    "Roles for people with short-lived certificates: `bramble cluster kubeconfig --for <name> --role <role>`.",
+  );
+
+export const cluster = z.strictObject({
+  name: dnsLabel
+    .default("bramble")
+    .describe("Name of the cluster. Constant for its life: the Kubernetes provider is tied to it."),
+  source: z
+    .enum(["k3s", "existing"])
+    .default("k3s")
+    .describe(
+      "`k3s`: Bramble makes the cluster on `hosts`. `existing`: deploy to a cluster you have.",
+    ),
+  kubeconfigPath: z
+    .string()
+    .min(1)
+    .optional()
+    .describe("Existing cluster: kubeconfig file on this machine. Or set the secret `kubeconfig`."),
+  context: z.string().min(1).optional().describe("Existing cluster: context in the kubeconfig."),
+  people,
+});
+
+/** Settings of the cluster. */
+export type ClusterConfig = z.output<typeof cluster>;
+
+/** A role for which no client certificates are issued, and the reason. */
+export const emergencyRole = {
+  name: "cluster-admin",
+  why: "cluster-admin is for emergencies only, and has a kubeconfig of its own: use admin, or a ClusterRole with what is needed",
+} as const;
+
+export function peopleProblems({ people }: ClusterConfig): Problem[] {
+  return people.flatMap(({ role, namespaces }, index) => {
+    const path = `cluster.people[${String(index)}]`;
+    if (role === emergencyRole.name) return [{ path: `${path}.role`, message: emergencyRole.why }];
+    const first = people.findIndex(
+      (row) => row.role === role && (row.namespaces === undefined) === (namespaces === undefined),
+    );
+    return when(
+      first !== index,
+      path,
+      `${role} is already in cluster.people[${String(first)}]: list its namespaces there`,
+    );
+  });
+}

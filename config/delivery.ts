@@ -1,0 +1,90 @@
+import { z } from "zod";
+import type { ClusterConfig } from "./cluster";
+import { dnsLabel, gitRepository, relativePath } from "./fields";
+import type { MediaConfig } from "./media";
+import type { PlatformConfig } from "./platform";
+import { type Problem, repeatedNames, when } from "./problems";
+
+export const environment = z.strictObject({
+  name: dnsLabel.describe("Name of the environment; its Application is `media-stack-<name>`."),
+  server: z
+    .string()
+    .min(1)
+    .default("https://kubernetes.default.svc")
+    .describe("Its cluster's API, as Argo CD knows it. Default: the cluster Argo CD runs on."),
+  namespace: dnsLabel.default("media").describe("Namespace of its media stack."),
+  path: relativePath.optional().describe("Its folder. Default: `gitops/<name>`."),
+  revision: z.string().min(1).optional().describe("Its branch. Default: `delivery.revision`."),
+});
+
+/** Whether Pulumi or Argo CD deploys the workloads: `bramble:delivery`. */
+export const delivery = z.strictObject({
+  by: z
+    .enum(["pulumi", "argocd"])
+    .default("pulumi")
+    .describe(
+      "`pulumi`: `up` applies them. `argocd`: Argo CD takes them from Git. Changed by `bramble gitops handover`.",
+    ),
+  repository: gitRepository.optional().describe("Git repository that holds the rendered files."),
+  revision: z.string().min(1).default("main").describe("Branch or tag that Argo CD follows."),
+  path: relativePath
+    .optional()
+    .describe("Folder of the rendered files. Default: `gitops/<cluster.name>`."),
+  username: z
+    .string()
+    .min(1)
+    .default("git")
+    .describe("User name beside the secret `gitRepositoryToken`."),
+  knownHosts: z
+    .array(z.string().min(1))
+    .default([])
+    .describe("known_hosts lines of a Git server of your own; those of the large ones are known."),
+  namespace: dnsLabel
+    .default("argocd")
+    .describe("Where Argo CD looks for Applications, if it is not the one Bramble installs."),
+  notifications: z
+    .enum(["none", "webhook", "ntfy"])
+    .default("none")
+    .describe("What is told, at the secret `gitopsNotificationUrl`, of failed and bad syncs."),
+  environments: z
+    .array(environment)
+    .default([])
+    .describe("Other environments that this Argo CD delivers too, by one ApplicationSet."),
+});
+
+/** What the rules of this section read. */
+interface Sections {
+  readonly delivery: z.output<typeof delivery>;
+  readonly cluster: ClusterConfig;
+  readonly platform: PlatformConfig;
+  readonly media: MediaConfig;
+}
+
+/** Settings that Argo CD needs to deploy the workloads. */
+export function deliveryProblems({ delivery, platform, cluster, media }: Sections): Problem[] {
+  if (delivery.by === "pulumi") return [];
+  const installed = platform.argocd.enabled;
+  return [
+    ...when(
+      delivery.repository === undefined,
+      "delivery.repository",
+      "is missing: name the Git repository that holds the rendered files, or set delivery.by to pulumi",
+    ),
+    ...when(
+      !installed && cluster.source === "k3s",
+      "platform.argocd.enabled",
+      "is false, but Argo CD is to deliver: set it to true, or delivery.by to pulumi",
+    ),
+    ...when(
+      !installed && delivery.notifications !== "none",
+      "delivery.notifications",
+      "can be set up in Bramble's own Argo CD only: set it to none, or platform.argocd.enabled to true",
+    ),
+    ...when(
+      Object.keys(media.adopted).length > 0,
+      "media.adopted",
+      "Argo CD delivers whole objects only: remove these lines and run `pulumi up`, before delivery.by is argocd",
+    ),
+    ...repeatedNames(delivery.environments, "delivery.environments"),
+  ];
+}

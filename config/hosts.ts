@@ -1,0 +1,136 @@
+import { z } from "zod";
+import type { ClusterConfig } from "./cluster";
+import { address, atLeast, dnsLabel, hostKey, labelKey, labelValue, port } from "./fields";
+import { type Problem, when } from "./problems";
+import type { SshConfig } from "./ssh";
+
+/** A Kubernetes node taint. */
+const taint = z.strictObject({
+  key: labelKey.describe("Key of the taint."),
+  value: labelValue.default("").describe("Value of the taint."),
+  effect: z
+    .enum(["NoSchedule", "PreferNoSchedule", "NoExecute"])
+    .describe("What the taint does to pods that do not tolerate it."),
+});
+
+/** One entry of `bramble:hosts`. */
+export const host = z.strictObject({
+  name: dnsLabel.describe("Host name; also the name of its Kubernetes node."),
+  address: address.describe("Address of the host on your network, outside the DHCP range."),
+  role: z
+    .enum(["server", "agent"])
+    .describe("`server`: control plane, etcd and workloads. `agent`: workloads only."),
+  user: z.string().min(1).optional().describe("SSH user of this host. Default: `ssh.user`."),
+  port: port.optional().describe("SSH port of this host. Default: `ssh.port`."),
+  hostKey: hostKey
+    .optional()
+    .describe(
+      "Pinned SSH host key, `<type> <base64>`; `bramble hosts card` and `hosts trust` write it.",
+    ),
+  labels: z
+    .record(labelKey, labelValue)
+    .default({})
+    .describe("Labels of the node. Those set by others stay; k3s is not restarted for a change."),
+  taints: z
+    .array(taint)
+    .default([])
+    .describe("Taints of the node. Those set by others stay; k3s is not restarted for a change."),
+  generation: atLeast(1)
+    .default(1)
+    .describe("Raise it by one to converge the host again: a wiped disk, healed drift."),
+  discardVolumes: z
+    .array(z.string().regex(/^[^/]+\/[^/]+$/, "is not <namespace>/<claim>"))
+    .default([])
+    .describe(
+      "local-path claims on this host, `<namespace>/<claim>`, that may start empty when its disk is lost. All others must have a backup.",
+    ),
+  state: z
+    .enum(["present", "gone"])
+    .default("present")
+    .describe(
+      "`gone`: the host is dead; it is removed through a surviving server, then drop the row.",
+    ),
+});
+
+/** One host. */
+export type HostConfig = z.output<typeof host>;
+
+/** What the rules of this section read. */
+interface Sections {
+  readonly cluster: ClusterConfig;
+  readonly hosts: readonly HostConfig[];
+  readonly ssh: SshConfig;
+}
+
+export function clusterProblems({ cluster, hosts }: Sections): Problem[] {
+  if (cluster.source === "existing") {
+    return when(
+      hosts.length > 0,
+      "hosts",
+      "an existing cluster has no hosts of Bramble's: remove the list or set cluster.source to k3s",
+    );
+  }
+  const present = hosts.filter(({ state }) => state === "present");
+  return [
+    ...when(
+      !present.some(({ role }) => role === "server"),
+      "hosts",
+      present.length === 0
+        ? "no host: list at least one with role server, or set cluster.source to existing"
+        : "agents need a server: give at least one present host the role server",
+    ),
+    ...(["kubeconfigPath", "context"] as const).flatMap((key) =>
+      when(
+        cluster[key] !== undefined,
+        `cluster.${key}`,
+        `${cluster[key] ?? ""} is for an existing cluster only: remove it or set cluster.source to existing`,
+      ),
+    ),
+  ];
+}
+
+export function serverCountWarnings({ cluster, hosts }: Sections): Problem[] {
+  const servers = hosts.filter(({ role, state }) => role === "server" && state === "present");
+  const count = servers.length;
+  if (cluster.source === "existing") return [];
+  return [
+    ...when(
+      count === 1,
+      "hosts",
+      "one server: the cluster is down whenever it is; three survive the loss of one",
+    ),
+    ...when(
+      count > 0 && count % 2 === 0,
+      "hosts",
+      `${String(count)} servers survive no more losses than ${String(count - 1)}: use an odd number`,
+    ),
+  ];
+}
+
+export function sudoProblems({ ssh, hosts }: Sections): Problem[] {
+  return hosts.flatMap(({ user = ssh.user, state }, index) =>
+    when(
+      ssh.sudo === "scripts" && user === "root" && state === "present",
+      `hosts[${String(index)}].user`,
+      "root needs no sudo, so ssh.sudo: scripts would limit nothing: log in as another user, or set it to all",
+    ),
+  );
+}
+
+export function hostKeyProblems({ ssh, hosts }: Sections): Problem[] {
+  if (!ssh.requireHostKeys) return [];
+  return [
+    ...hosts.flatMap(({ name, address, hostKey, state }, index) =>
+      when(
+        hostKey === undefined && state === "present",
+        `hosts[${String(index)}].hostKey`,
+        `${name} has no pinned host key: run \`bramble hosts trust\` (or set ssh.requireHostKeys to false and accept any machine at ${address})`,
+      ),
+    ),
+    ...when(
+      ssh.bastion !== undefined && ssh.bastion.hostKey === undefined,
+      "ssh.bastion.hostKey",
+      "the bastion has no pinned host key: run `bramble hosts trust` (or set ssh.requireHostKeys to false)",
+    ),
+  ];
+}

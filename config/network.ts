@@ -1,0 +1,78 @@
+import { z } from "zod";
+import { address, addressRange, cidr, dnsLabel, dnsName } from "./fields";
+import type { PlatformConfig } from "./platform";
+import { type Problem, when } from "./problems";
+
+export const network = z.strictObject({
+  domain: dnsName.default("bramble.home.arpa").describe("DNS zone of the apps' names."),
+  dhcpRange: addressRange
+    .optional()
+    .describe("Range your router hands out; nothing of the cluster may lie in it."),
+  subnet: cidr
+    .optional()
+    .describe(
+      "Your network, for `bramble hosts card` and to check the other addresses. Default: the /24 of the host; cards take that of your laptop if the host is on it.",
+    ),
+  gateway: address
+    .optional()
+    .describe(
+      "Your router, for `bramble hosts card`; no pool may hold it. Default: that of your laptop if the host is on its network, else the first address of `subnet`.",
+    ),
+  nameservers: z
+    .array(address)
+    .min(1)
+    .optional()
+    .describe("DNS servers, for `bramble hosts card`. Default: `gateway`."),
+  pools: z
+    .array(
+      z.strictObject({
+        name: dnsLabel.describe("Name of the IPAddressPool."),
+        addresses: z.array(addressRange).min(1).describe("Ranges MetalLB may announce."),
+      }),
+    )
+    .default([])
+    .describe("MetalLB's address pools."),
+  ingressAddress: address.optional().describe("Traefik's address; must lie in a pool."),
+  dnsRecord: z.boolean().default(false).describe("Keep the record `*.<domain>` at Cloudflare."),
+  dnsAddress: address.optional().describe("Address of a DNS server for these names, in a pool."),
+  remote: z
+    .strictObject({ type: z.enum(["tailscale"]).describe("The network that your devices join.") })
+    .optional()
+    .describe("The apps on your own devices, wherever they are. No port is opened."),
+});
+
+/** What the rules of this section read. */
+interface Sections {
+  readonly network: z.output<typeof network>;
+  readonly platform: PlatformConfig;
+}
+
+export function poolProblems({ network, platform }: Sections): Problem[] {
+  return when(
+    platform.metallb.enabled && network.pools.length === 0,
+    "network.pools",
+    "MetalLB has no addresses: list a pool outside your router's DHCP range, or set platform.metallb.enabled to false",
+  );
+}
+
+/** Names and routes need an address to lead to, and a record needs a token. */
+export function nameProblems({ network, platform: { certManager } }: Sections): Problem[] {
+  const wanted = (["dnsRecord", "dnsAddress", "remote"] as const).filter((key) => network[key]);
+  const message = "has no address to lead to: set network.ingressAddress to an address of a pool";
+  return [
+    ...(network.ingressAddress ? [] : wanted.map((key) => ({ path: `network.${key}`, message }))),
+    ...when(
+      network.dnsRecord && !(certManager.enabled && certManager.dns01),
+      "network.dnsRecord",
+      "has no token for the DNS zone: set platform.certManager.dns01, or dnsRecord to false",
+    ),
+  ];
+}
+
+export function ingressAddressWarnings({ network, platform }: Sections): Problem[] {
+  return when(
+    platform.traefik.enabled && platform.metallb.enabled && network.ingressAddress === undefined,
+    "network.ingressAddress",
+    "is not set: Traefik takes a free address of the pools, which may change, and your DNS records would then be wrong; set it (`kubectl -n traefik get service traefik` shows today's)",
+  );
+}

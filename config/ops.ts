@@ -1,0 +1,88 @@
+import { z } from "zod";
+import { destinationFields, destinationProblems } from "./destination";
+import { address, atLeast, httpUrl } from "./fields";
+import type { Problem } from "./problems";
+
+const kept = (usual: number, what: string) =>
+  atLeast(0).default(usual).describe(`Copies kept, the newest of each ${what}.`);
+
+/** Backups of the apps: `bramble:ops.appBackups`. */
+const appBackups = z.strictObject({
+  enabled: z
+    .boolean()
+    .default(true)
+    .describe(
+      "Copy the volumes and databases of the apps every night, encrypted, to the place named here or, without one, to that of `k3s.snapshots.offHost`.",
+    ),
+  objects: z
+    .boolean()
+    .default(true)
+    .describe(
+      "Also all objects of the cluster, if Bramble did not create it. Turn it off if something else does that, such as Velero.",
+    ),
+  ...destinationFields,
+  hour: z
+    .number()
+    .int()
+    .min(0)
+    .max(23)
+    .default(3)
+    .describe("Hour of the first copy, in `media.timeZone`; the apps follow by five minutes."),
+  keep: z
+    .strictObject({
+      daily: atLeast(1).default(7).describe("Copies kept, the newest of each day."),
+      weekly: kept(4, "week"),
+      monthly: kept(6, "month"),
+    })
+    .prefault({})
+    .describe("How many backups of each app are kept, besides all of the last 7 days."),
+  rotation: z
+    .number()
+    .int()
+    .min(1)
+    .max(100)
+    .default(1)
+    .describe(
+      "Raise it by one to replace the repository's password; copies from before stay readable. Never revert that commit: the newest password would be lost.",
+    ),
+  alertAfterHours: atLeast(1)
+    .default(36)
+    .describe("Age of an app's newest copy at which an alert fires."),
+});
+
+/** Endpoint probes, status page and app backups: `bramble:ops`. */
+export const ops = z.strictObject({
+  probes: z
+    .strictObject({
+      enabled: z
+        .boolean()
+        .default(true)
+        .describe("Ask every address each minute whether it answers; needs platform.monitoring."),
+      gateway: address.optional().describe("Your router, asked by ping."),
+      dnsServers: z
+        .array(address)
+        .default([])
+        .describe("Name servers of your network, asked for a public name."),
+      internet: z
+        .array(httpUrl)
+        .default(["https://www.gstatic.com/generate_204"])
+        .describe("Addresses that tell whether the internet is there. `[]`: none is asked."),
+    })
+    .prefault({})
+    .describe("Probes."),
+  statusPage: z
+    .strictObject({
+      enabled: z.boolean().default(true).describe("Serve a page that shows what works."),
+      address: address
+        .optional()
+        .describe("Its LoadBalancer address; must lie in a pool. Unset: `status.<domain>` only."),
+    })
+    .prefault({})
+    .describe("The status page."),
+  appBackups: appBackups.prefault({}).describe("Copies of the apps' volumes and databases."),
+});
+
+/** App backups without a destination use that of the snapshots. */
+export function appBackupProblems({ appBackups }: z.output<typeof ops>): Problem[] {
+  return destinationProblems("ops.appBackups", appBackups, "optional");
+}

@@ -1,0 +1,63 @@
+import { z } from "zod";
+import { images } from "../catalogue/images";
+import { chartOverrides } from "./charts";
+import { atLeast, dnsLabel, quantity, shown } from "./fields";
+
+/** Backing services of your apps: `bramble:services`. Each is installed if an app `uses` it. */
+export const services = z.strictObject({
+  postgres: z
+    .strictObject({
+      instances: atLeast(1)
+        .default(1)
+        .describe("Copies of the data, on hosts apart. `3`: it survives the loss of a host."),
+      storage: quantity
+        .default("5Gi")
+        .describe(
+          "Size of new volumes. It can only grow. `spec: { storage: { resizeInUseVolumes: true } }` lets existing ones grow too, if their class can.",
+        ),
+      version: z
+        .string()
+        .regex(/^\d+(\.\d+)?-[\w.-]+$/, {
+          error: ({ input }) =>
+            `${shown(input)} is not a tag of CloudNativePG's images (such as ${images.postgres.tag})`,
+        })
+        .default(images.postgres.tag)
+        .describe(
+          "Tag of `ghcr.io/cloudnative-pg/postgresql`; `standard` instead of `minimal` has pgvector.",
+        ),
+      spec: z
+        .record(z.string(), z.unknown())
+        .optional()
+        .describe(
+          "Changes to the `spec` of CloudNativePG's Cluster, such as `resources`, merged like the values of charts.",
+        ),
+      operator: z.strictObject(chartOverrides).prefault({}).describe("Chart of CloudNativePG."),
+    })
+    .prefault({})
+    .describe("PostgreSQL, with a database for each app that uses it."),
+  valkey: z
+    .strictObject({
+      storage: quantity.default("1Gi").describe("Size of its volume."),
+      ...chartOverrides,
+    })
+    .prefault({})
+    .describe("Valkey, which speaks Redis' protocol."),
+  hydra: z
+    .strictObject({
+      host: dnsLabel.default("hydra").describe("People log in at `https://<host>.<domain>`."),
+      ...chartOverrides,
+    })
+    .prefault({})
+    .describe("Ory Hydra. It has no users: name your own login page in its `values`."),
+  oathkeeper: z
+    .strictObject({
+      host: dnsLabel.default("gateway").describe("It answers at `https://<host>.<domain>`."),
+      rules: z
+        .array(z.record(z.string(), z.unknown()))
+        .default([])
+        .describe("Access rules, as in its documentation. Requests without a rule are refused."),
+      ...chartOverrides,
+    })
+    .prefault({})
+    .describe("Ory Oathkeeper, a gateway before the apps that use it."),
+});

@@ -1,0 +1,69 @@
+import { z } from "zod";
+import { atLeast, hostKey, machine, port, shown } from "./fields";
+
+/**
+ * A jump host for all hosts: `bramble:ssh.bastion`. Preferably not a cluster host, because those
+ * reboot. If it is one, it is reached directly.
+ */
+const bastion = z.strictObject({
+  address: machine.describe("Address or name of the bastion, as this machine reaches it."),
+  port: port.default(22).describe("SSH port of the bastion."),
+  user: z
+    .string()
+    .min(1)
+    .optional()
+    .describe("SSH user of the bastion; needs no sudo. Default: `ssh.user`."),
+  hostKey: hostKey
+    .optional()
+    .describe("Pinned SSH host key of the bastion; `bramble hosts trust` writes it."),
+});
+
+const linuxUser = z.string().refine((text) => /^[a-z_][a-z0-9_-]{0,31}$/.test(text), {
+  error: ({ input }) =>
+    `${shown(input)} is not a Linux user (lower-case letters, digits, '-' and '_', such as pi)`,
+});
+
+/** SSH certificate authority for people and for Bramble itself: `bramble:ssh.userCa`. */
+const userCa = z.strictObject({
+  enabled: z
+    .boolean()
+    .default(false)
+    .describe(
+      "Hosts accept certificates of this stack's own authority beside keys; `bramble hosts certificate` issues one.",
+    ),
+  hours: z.number().int().min(1).max(168).default(8).describe("How long a certificate is good."),
+  principals: z
+    .array(linuxUser)
+    .default([])
+    .describe("Users a certificate may log in as. Default: `ssh.user`."),
+  rotation: atLeast(1)
+    .default(1)
+    .describe(
+      "Raise it by one to replace the authority. Hosts trust the one before as well until it is raised again.",
+    ),
+});
+
+/** SSH connection settings: `bramble:ssh`. */
+export const ssh = z.strictObject({
+  user: z.string().min(1).default("pi").describe("SSH user; needs passwordless sudo unless root."),
+  port: port.default(22).describe("SSH port."),
+  auth: z
+    .enum(["key", "agent"])
+    .default("key")
+    .describe("`key`: the secret `sshPrivateKey`. `agent`: the running ssh-agent (SSH_AUTH_SOCK)."),
+  bastion: bastion.optional().describe("Machine through which the hosts are reached."),
+  sudo: z
+    .enum(["all", "scripts"])
+    .default("all")
+    .describe(
+      "What the SSH user may do on hosts without a password. `scripts`: run Bramble's own scripts, nothing else. Needs sudo 1.9.10.",
+    ),
+  userCa: userCa.prefault({}).describe("Short-lived certificates for whoever logs in to hosts."),
+  requireHostKeys: z
+    .boolean()
+    .default(true)
+    .describe("Refuse hosts without a pinned `hostKey`. Without a pin any host key is accepted."),
+});
+
+/** How hosts are reached. */
+export type SshConfig = z.output<typeof ssh>;

@@ -1,0 +1,56 @@
+import { z } from "zod";
+import { chartOverrides } from "./charts";
+import type { ClusterConfig } from "./cluster";
+import { absolutePath, dnsLabel } from "./fields";
+import type { HostConfig } from "./hosts";
+import type { MediaConfig } from "./media";
+import { type Problem, when } from "./problems";
+
+export const storage = z.strictObject({
+  nfs: z
+    .strictObject({
+      server: z.string().min(1).optional().describe("Name or address of the NFS server."),
+      host: dnsLabel
+        .optional()
+        .describe("Instead of `server`: a host of this cluster that exports its SSD."),
+      path: absolutePath.describe("Exported directory."),
+      mountOptions: z
+        .array(z.string())
+        .default(["nfsvers=4.1", "hard"])
+        .describe("Options with which hosts mount new volumes."),
+      driver: z.strictObject(chartOverrides).prefault({}).describe("Chart of csi-driver-nfs."),
+    })
+    .optional()
+    .describe("NFS for shared volumes (class `nfs-client`, ReadWriteMany)."),
+});
+
+/** What the rules of this section read. */
+interface Sections {
+  readonly storage: z.output<typeof storage>;
+  readonly cluster: ClusterConfig;
+  readonly hosts: readonly HostConfig[];
+  readonly media: MediaConfig;
+}
+
+export function storageProblems({ storage: { nfs }, media, cluster, hosts }: Sections): Problem[] {
+  if (nfs === undefined) {
+    // On a k3s cluster of Bramble, only `storage.nfs` provides the class `nfs-client`.
+    return (["mediaClass", "configClass"] as const).flatMap((key) =>
+      when(
+        media.enabled && cluster.source === "k3s" && media.storage[key] === "nfs-client",
+        `media.storage.${key}`,
+        "nfs-client needs an NFS server: set storage.nfs, name another class (local-path keeps the data on one host), or set media.enabled to false",
+      ),
+    );
+  }
+  if ((nfs.server === undefined) === (nfs.host === undefined)) {
+    const message =
+      "name either `server` (a NAS) or `host` (a host that exports its SSD), not both";
+    return [{ path: "storage.nfs", message }];
+  }
+  return when(
+    nfs.host !== undefined && !hosts.some(({ name }) => name === nfs.host),
+    "storage.nfs.host",
+    `${nfs.host ?? ""} is not the name of a host in \`hosts\``,
+  );
+}
