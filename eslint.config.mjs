@@ -85,11 +85,11 @@ export default defineConfig(
     rules: restrict(noLab, noPulumi, noUpwards),
   },
   {
-    files: ["components/{workload/wiring,backup/restorer}/**/*.ts"],
+    files: ["components/{media/wiring,backup/restorer}/**/*.ts"],
     rules: restrict(noPackages),
   },
   {
-    files: ["components/{workload/wiring,backup/restorer}/**/*.ts", "examples/**/*.ts"],
+    files: ["components/{media/wiring,backup/restorer}/**/*.ts", "examples/**/*.ts"],
     rules: {
       "@typescript-eslint/consistent-type-imports": "error",
       "no-restricted-syntax": ["error", ...erasable],

@@ -1,4 +1,4 @@
-import type { RunningApp } from "../operations/apps/running";
+import type { RunningApp } from "../operations/apps/findApp";
 import { action, command, stackCommand, targetOf } from "./command";
 
 const list = stackCommand(
@@ -113,11 +113,11 @@ async function onApp(
   options: { stack?: string; cwd: string },
   work: (app: RunningApp) => Promise<number>,
 ): Promise<number> {
-  const { withApp } = await import("../operations/apps/running.ts");
+  const { withApp } = await import("../operations/apps/findApp.ts");
   return withApp({ ...(await targetOf(options)), app }, work);
 }
 
-const daily = () => import("../operations/apps/daily.ts");
+const podCommands = () => import("../operations/apps/podCommands.ts");
 
 const open = stackCommand(
   "open",
@@ -126,7 +126,9 @@ const open = stackCommand(
 )
   .argument("<app>")
   .action(
-    action((name, options) => onApp(name, options, async (app) => (await daily()).openApp(app))),
+    action((name, options) =>
+      onApp(name, options, async (app) => (await podCommands()).openApp(app)),
+    ),
   );
 
 const logs = stackCommand("logs", "print an app's logs", "apps logs radarr --follow")
@@ -134,7 +136,7 @@ const logs = stackCommand("logs", "print an app's logs", "apps logs radarr --fol
   .option("-f, --follow", "go on until Ctrl+C", false)
   .action(
     action((name, { follow, ...options }) =>
-      onApp(name, options, async (app) => (await daily()).showLogs(app, follow)),
+      onApp(name, options, async (app) => (await podCommands()).showLogs(app, follow)),
     ),
   );
 
@@ -148,7 +150,7 @@ const shell = stackCommand(
   .argument("[command...]")
   .action(
     action((name, words, options) =>
-      onApp(name, options, async (app) => (await daily()).openShell(app, words)),
+      onApp(name, options, async (app) => (await podCommands()).openShell(app, words)),
     ),
   );
 
@@ -159,7 +161,9 @@ const restart = stackCommand(
 )
   .argument("<app>")
   .action(
-    action((name, options) => onApp(name, options, async (app) => (await daily()).restartApp(app))),
+    action((name, options) =>
+      onApp(name, options, async (app) => (await podCommands()).restartApp(app)),
+    ),
   );
 
 const rollback = stackCommand(

@@ -23,7 +23,7 @@ import {
   isAdopted,
   mediaAppSettings,
   mediaLabels,
-} from "../components/workload/mediaSettings";
+} from "../components/media/mediaSettings";
 import { childOptions, type ClusterScope } from "../components/options";
 import { postgresImage } from "../components/platform/postgres/renderPostgres";
 import {

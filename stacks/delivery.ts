@@ -5,7 +5,7 @@ import { charts } from "../catalogue/charts";
 import type { DeliverySettings, Resumed } from "../components/gitops/renderApplication";
 import { Delivery } from "../components/gitops/Delivery";
 import type { ClusterScope } from "../components/options";
-import type { MediaStack } from "../components/workload/MediaStack";
+import type { MediaStack } from "../components/media/MediaStack";
 import { podSecurityLabels } from "../components/podSecurity";
 import { deliveryPath, isSshRepository } from "../config/derived";
 import type { Config } from "../config/schema";

@@ -10,7 +10,7 @@ import { people } from "./people";
 import { platform } from "./platform";
 import { services } from "./services";
 import { Keyring } from "../components/backup/Keyring";
-import type { MediaStack } from "../components/workload/MediaStack";
+import type { MediaStack } from "../components/media/MediaStack";
 import { observeData } from "./data";
 import { resume } from "./provider";
 

@@ -8,10 +8,10 @@ import {
   type NetworkSettings,
   solverName,
 } from "../components/namespace/renderGuard";
-import { exportersName, mediaLabels } from "../components/workload/mediaSettings";
+import { exportersName, mediaLabels } from "../components/media/mediaSettings";
 import { mediaQuota, type QuotaRow, quotas } from "../catalogue/quotas";
 import { statusPageRoute } from "../components/ops/statusPage";
-import { enabledExporters } from "../components/workload/renderExporters";
+import { enabledExporters } from "../components/media/renderExporters";
 import { formatAddress, parseRange, serverOf } from "../config/addresses";
 import type { Config } from "../config/schema";
 

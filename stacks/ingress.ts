@@ -10,7 +10,7 @@ import {
 import { loginGateUrl, loginRoute } from "../components/ingress/renderLogin";
 import type { PlatformSettings } from "../components/platform/Platform";
 import { ownRoutes } from "../components/app/ownAppSpec";
-import { mediaAppSettings } from "../components/workload/mediaSettings";
+import { mediaAppSettings } from "../components/media/mediaSettings";
 import { statusPageRoute } from "../components/ops/statusPage";
 import { usedServices } from "../config/derived";
 import { usesWildcard } from "../config/platform";

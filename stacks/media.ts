@@ -1,8 +1,8 @@
 import type { Resource } from "@pulumi/pulumi";
 import type { KubectlPlace } from "../components/namespace/keepVolumes";
 import type { ClusterScope } from "../components/options";
-import type { GivenMediaSecrets } from "../components/workload/MediaSecrets";
-import { MediaStack } from "../components/workload/MediaStack";
+import type { GivenMediaSecrets } from "../components/media/MediaSecrets";
+import { MediaStack } from "../components/media/MediaStack";
 import type { Config } from "../config/schema";
 import type { PlatformHandle } from "./platform";
 import type { Backups } from "../components/backup/AppBackups";

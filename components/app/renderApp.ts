@@ -12,7 +12,7 @@ import type { Pods } from "../../catalogue/network";
 import type { WebAccess } from "../../catalogue/routes";
 import type { Route } from "../ingress/renderIngress";
 import { toClusterDns } from "../namespace/renderGuard";
-import { checksum } from "../workload/checksum";
+import { checksum } from "./checksum";
 
 type Texts = Readonly<Record<string, string>>;
 

@@ -1,5 +1,5 @@
 import { all, type Input, type Output, secret } from "@pulumi/pulumi";
-import { keyedChecksum } from "../workload/checksum";
+import { keyedChecksum } from "./checksum";
 
 /** A value for the field `data` of a Secret. In `stringData`, a removed key would remain. */
 export function encoded(value: Output<string>): Output<string> {

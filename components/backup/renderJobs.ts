@@ -1,7 +1,7 @@
 import type { batch, core } from "@pulumi/kubernetes/types/input";
 import { pods } from "../../catalogue/network";
 import { format } from "../../config/format";
-import { checksum } from "../workload/checksum";
+import { checksum } from "../app/checksum";
 import {
   backupPath,
   fromSecret,

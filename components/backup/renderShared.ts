@@ -3,7 +3,7 @@ import { join } from "node:path";
 import type { core, networking } from "@pulumi/kubernetes/types/input";
 import { images } from "../../catalogue/images";
 import { toClusterDns } from "../namespace/renderGuard";
-import { checksum } from "../workload/checksum";
+import { checksum } from "../app/checksum";
 import { homePath } from "./repository";
 import { type AppBackupSettings, sharedName } from "./settings";
 

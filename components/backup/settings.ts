@@ -1,5 +1,5 @@
 import type { Image } from "../../catalogue/images";
-import { checksum } from "../workload/checksum";
+import { checksum } from "../app/checksum";
 import type { Repository } from "./repository";
 
 /** Something of an app that has a backup job of its own. */

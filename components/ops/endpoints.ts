@@ -3,7 +3,7 @@ import { gatedMediaApps } from "../../config/gate";
 import type { Config } from "../../config/schema";
 import { ownAppSpecs } from "../app/ownAppSpec";
 import type { AppSpec } from "../app/renderApp";
-import { mediaAppSettings } from "../workload/mediaSettings";
+import { mediaAppSettings } from "../media/mediaSettings";
 
 /** A check that runs inside the cluster. */
 export type Check =

@@ -80,7 +80,7 @@ export const platformFolder = "/srv";
 
 const platformSources = "examples/platform";
 
-const scriptSources = ["lab/images/apps", "components/workload/wiring"];
+const scriptSources = ["lab/images/apps", "components/media/wiring"];
 
 /** Removes what no container needs, and adds what packages only create when they are installed. */
 const tidy = `cd "$1"

@@ -1,4 +1,4 @@
-import { type MediaApp, mediaAppSettings } from "../../components/workload/mediaSettings";
+import { type MediaApp, mediaAppSettings } from "../../components/media/mediaSettings";
 import type { MediaConfig } from "../../config/schema";
 import type { Diagnosis } from "../doctor/report";
 import { type Kubectl, listObjects } from "../lib/kubectl";

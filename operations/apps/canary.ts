@@ -3,7 +3,7 @@ import { charts, releaseName } from "../../catalogue/charts";
 import type { Kubectl } from "../lib/kubectl";
 import { stackFilePath } from "../lib/stackFile";
 import { editStackFile, type StackEdits } from "../lib/stackFileEdit";
-import type { RunningApp } from "./running";
+import type { RunningApp } from "./findApp";
 
 /** Shares of the requests that a new version gets, one after the other, before it gets all. */
 const steps = [10, 25, 50];

@@ -1,4 +1,4 @@
-import { wiringSpec } from "../../components/workload/renderWiring";
+import { wiringSpec } from "../../components/media/renderWiring";
 import type { MediaConfig } from "../../config/schema";
 import { clusterOptions, kubectlWith, withKubeconfig } from "../lib/kubectl";
 import { withPortForwards } from "../lib/portForward";
@@ -6,7 +6,7 @@ import { readStackConfig } from "../lib/stackFile";
 import type { DoctorOptions } from "../doctor/doctor";
 import { type Examined, exitCodeOf, renderExamined } from "../doctor/report";
 import { checkAddress, type Inside, type Reached, reachedFrom } from "./addresses";
-import { walkChain } from "./chain";
+import { walkChain } from "./checkLinks";
 import { readKeys } from "./keys";
 
 export interface MediaLook {

@@ -1,6 +1,6 @@
 import { fixFor } from "../../components/cluster/rollout/fixes";
 import type { Kubectl } from "../lib/kubectl";
-import { nameLabel, type RunningApp } from "./running";
+import { nameLabel, type RunningApp } from "./findApp";
 
 interface ContainerState {
   readonly waiting?: { readonly reason: string; readonly message?: string };

@@ -3,8 +3,8 @@ import { readdirSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { outputOf, run } from "../lib/run";
-import { freePort, portOf } from "./daily";
-import { reference, type RunningApp } from "./running";
+import { freePort, portOf } from "./podCommands";
+import { reference, type RunningApp } from "./findApp";
 
 /** What a development pod runs, and in which directory. */
 interface Program {

@@ -1,6 +1,6 @@
 import { mediaSecretKeys, mediaSecrets } from "../../catalogue/media";
-import { loginSecret, mediaSecretName } from "../../components/workload/mediaSettings";
-import type { Keys } from "../../components/workload/wiring/spec.ts";
+import { loginSecret, mediaSecretName } from "../../components/media/mediaSettings";
+import type { Keys } from "../../components/media/wiring/spec.ts";
 import type { MediaConfig } from "../../config/schema";
 import type { Kubectl } from "../lib/kubectl";
 

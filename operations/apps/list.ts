@@ -12,7 +12,7 @@ import { platformSettings } from "../../stacks/platform";
 import { kubectlWith, type StoredObject, withKubeconfig } from "../lib/kubectl";
 import { readStackConfig } from "../lib/stackFile";
 import { renderTable } from "../lib/table";
-import { appNamespaces, appObjects, appOf, nameLabel, workloadKinds } from "./running";
+import { appNamespaces, appObjects, appOf, nameLabel, workloadKinds } from "./findApp";
 
 /**
  * Prints each app of a stack: how many of its pods are ready, its address, how it authenticates

@@ -4,7 +4,7 @@ import { listObjects, type StoredObject } from "../lib/kubectl";
 import { stackFilePath } from "../lib/stackFile";
 import { editStackFile, stackTextLine } from "../lib/stackFileEdit";
 import { typedWord } from "../lib/terminal";
-import { nameLabel, reference, type RunningApp } from "./running";
+import { nameLabel, reference, type RunningApp } from "./findApp";
 
 /** A version of an app that the cluster still knows. */
 function versionOf({ metadata, spec }: StoredObject) {

@@ -2,7 +2,7 @@ import { lookup, Resolver } from "node:dns/promises";
 import { hostName, type Route } from "../../components/ingress/renderIngress";
 import type { Config } from "../../config/schema";
 import { served } from "../apps/list";
-import { nameLabel } from "../apps/running";
+import { nameLabel } from "../apps/findApp";
 import type { KubernetesObject } from "../lib/inspect";
 import { run } from "../lib/run";
 import { fail, type Finding, listed, ok, warn } from "./check";

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Kubectl, listObjects, type StoredObject } from "../lib/kubectl";
-import { rehearsalNamespace } from "./derive";
+import { rehearsalNamespace } from "./stackSections";
 
 /** Returns whether the rehearsal namespace exists, and whom it belongs to. */
 export async function namespaceState(

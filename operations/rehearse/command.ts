@@ -5,7 +5,7 @@ import { problemLine } from "../../config/problems";
 import { kubectlWith, withKubeconfig } from "../lib/kubectl";
 import { readConfigSecret } from "../secrets/read";
 import { readStackConfig } from "../lib/stackFile";
-import { rehearsalSections } from "./derive";
+import { rehearsalSections } from "./stackSections";
 import { type RehearsalSecrets, withPulumiRehearsal } from "./engine";
 import { rehearse } from "./rehearse";
 

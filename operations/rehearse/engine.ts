@@ -5,7 +5,7 @@ import { parse, stringify } from "yaml";
 import { withPrivateFolder } from "../lib/privateFolder";
 import { pulumiCli, runPulumi, takeOver } from "../lib/pulumi";
 import { projectDirectory, projectName, stackFilePath } from "../lib/stackFile";
-import type { Sections } from "./derive";
+import type { Sections } from "./stackSections";
 
 /** The engine for a rehearsal: the Pulumi CLI, or a mock in tests. */
 export interface RehearsalEngine {

@@ -20,7 +20,7 @@ import {
   rehearsalSections,
   tried,
   withRotatedKey,
-} from "./derive";
+} from "./stackSections";
 import type { RehearsalEngine } from "./engine";
 import type { StackTarget } from "../lib/stackTarget";
 import { restoreAppConfig } from "../apps/restore";

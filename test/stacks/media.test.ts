@@ -7,9 +7,9 @@ import {
   mediaApps,
   mediaSecretKeys,
 } from "../../catalogue/media";
-import type { GivenMediaSecrets } from "../../components/workload/MediaSecrets";
+import type { GivenMediaSecrets } from "../../components/media/MediaSecrets";
 import { configSchema } from "../../config/schema";
-import type { MediaStack } from "../../components/workload/MediaStack";
+import type { MediaStack } from "../../components/media/MediaStack";
 import { media } from "../../stacks/media";
 
 const deploymentType = "kubernetes:apps/v1:Deployment";

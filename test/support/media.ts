@@ -1,6 +1,6 @@
 import type { core } from "@pulumi/kubernetes/types/output";
 import { renderDeployment } from "../../components/app/renderApp";
-import { type MediaApp, mediaAppSettings } from "../../components/workload/mediaSettings";
+import { type MediaApp, mediaAppSettings } from "../../components/media/mediaSettings";
 import { configSchema, type MediaConfig } from "../../config/schema";
 
 /** The addresses of the media stack's users. */

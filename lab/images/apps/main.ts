@@ -1,12 +1,12 @@
 import { randomBytes } from "node:crypto";
 import { chownSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { createClient, fieldsOf } from "../../../components/workload/wiring/http.ts";
-import { iniValue } from "../../../components/workload/wiring/ini.ts";
-import { plexTokenIn } from "../../../components/workload/wiring/plex.ts";
-import { apiOf, isServarr } from "../../../components/workload/wiring/servarr.ts";
-import { isQbittorrentHash } from "../../../components/workload/wiring/settingsFiles.ts";
-import { qbittorrentUser } from "../../../components/workload/wiring/spec.ts";
+import { createClient, fieldsOf } from "../../../components/media/wiring/http.ts";
+import { iniValue } from "../../../components/media/wiring/ini.ts";
+import { plexTokenIn } from "../../../components/media/wiring/plex.ts";
+import { apiOf, isServarr } from "../../../components/media/wiring/servarr.ts";
+import { isQbittorrentHash } from "../../../components/media/wiring/settingsFiles.ts";
+import { qbittorrentUser } from "../../../components/media/wiring/spec.ts";
 import { startOverseerr, startPlex, startQbittorrent, startSabnzbd } from "./others.ts";
 import type { Place, World } from "./server.ts";
 import { startServarr } from "./servarr.ts";

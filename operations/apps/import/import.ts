@@ -6,7 +6,7 @@ import { typedWord } from "../../lib/terminal";
 import { writeConfigSecret } from "../../secrets/write";
 import { readCompose } from "./compose";
 import { readQuadlet } from "./quadlet";
-import { imageBuild, translate } from "./rows";
+import { imageBuild, translate } from "./translate";
 import type { Project } from "./service";
 import type { StackTarget } from "../../lib/stackTarget";
 

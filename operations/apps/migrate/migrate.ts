@@ -4,13 +4,13 @@ import { imageReference, images } from "../../../catalogue/images";
 import { pods } from "../../../catalogue/network";
 import { leastPrivilege, runtimeSeccomp } from "../../../components/podSecurity";
 import { shellQuote } from "../../../components/remote/render";
-import { mediaClaim } from "../../../components/workload/mediaSettings";
+import { mediaClaim } from "../../../components/media/mediaSettings";
 import { recordRun, type RunRecorder } from "../../lib/records";
 import { outputOf } from "../../lib/run";
 import { editStackFile } from "../../lib/stackFileEdit";
 import { typedWord } from "../../lib/terminal";
 import { whileStopped } from "../whileStopped";
-import { reference, type RunningApp } from "../running";
+import { reference, type RunningApp } from "../findApp";
 import { findOldApp, type OldApp, onOldHost, sshTo } from "./oldHost";
 import { dataName } from "../../../config/apps";
 

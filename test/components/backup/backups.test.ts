@@ -8,7 +8,7 @@ import {
 } from "../../../components/backup/renderShared";
 import { repositoryAt } from "../../../components/backup/repository";
 import type { AppBackupSettings } from "../../../components/backup/settings";
-import { wiringSpec } from "../../../components/workload/renderWiring";
+import { wiringSpec } from "../../../components/media/renderWiring";
 import { backupSchedule } from "../../../config/apps";
 import { configSchema } from "../../../config/schema";
 import { appBackupPlaces } from "../../../stacks/appBackups";

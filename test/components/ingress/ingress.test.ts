@@ -14,7 +14,7 @@ import {
   renderTlsStore,
   type Route,
 } from "../../../components/ingress/renderIngress";
-import { mediaAppSettings } from "../../../components/workload/mediaSettings";
+import { mediaAppSettings } from "../../../components/media/mediaSettings";
 import { routes as rows } from "../../../catalogue/routes";
 import { parseConfig } from "../../../config/parse";
 import { ingressSettings } from "../../../stacks/ingress";

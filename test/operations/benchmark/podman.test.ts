@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { readQuadlet } from "../../../operations/apps/import/quadlet";
-import { translate } from "../../../operations/apps/import/rows";
+import { translate } from "../../../operations/apps/import/translate";
 import {
   type Benchmark,
   benchmarkApps,

@@ -8,7 +8,7 @@ import {
   rehearsalSections,
   type Sections,
   withRotatedKey,
-} from "../../../operations/rehearse/derive";
+} from "../../../operations/rehearse/stackSections";
 import { rehearse } from "../../../operations/rehearse/rehearse";
 import { withFolder } from "../../support/folders";
 import { ownCluster } from "../../support/program";

@@ -1,6 +1,6 @@
-import { wiringSpec } from "../../../components/workload/renderWiring";
-import { type AppResult, wire } from "../../../components/workload/wiring/wire.ts";
-import type { WiringSpec } from "../../../components/workload/wiring/spec.ts";
+import { wiringSpec } from "../../../components/media/renderWiring";
+import { type AppResult, wire } from "../../../components/media/wiring/wire.ts";
+import type { WiringSpec } from "../../../components/media/wiring/spec.ts";
 import { mediaConfig } from "../media";
 import { startOverseerr, startPlex } from "../../../lab/images/apps/others.ts";
 import type { World } from "../../../lab/images/apps/server.ts";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import type { Server } from "node:http";
 import type { AddressInfo } from "node:net";
-import { createSetupProxy } from "../../../../components/workload/wiring/setupProxy.ts";
+import { createSetupProxy } from "../../../../components/media/wiring/setupProxy.ts";
 import { appPod, appSettings, mediaConfig } from "../../../support/media";
 import { startStack } from "../../../support/wiring/stack";
 

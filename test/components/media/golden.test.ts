@@ -1,13 +1,13 @@
 import { renderApp, renderNetworkPolicy, renderService } from "../../../components/app/renderApp";
 import { renderDefaultDeny } from "../../../components/namespace/renderGuard";
-import { mediaClaims } from "../../../components/workload/mediaSettings";
+import { mediaClaims } from "../../../components/media/mediaSettings";
 import {
   placeOf,
   renderCommonConfig,
   renderMediaClaim,
   renderNamespace,
   renderSecretShell,
-} from "../../../components/workload/renderShared";
+} from "../../../components/media/renderShared";
 import { matchesGoldenYaml } from "../../support/golden";
 import { appPod, appSettings, mediaConfig } from "../../support/media";
 

@@ -4,11 +4,11 @@ import {
   fieldsOf,
   listOf,
   textOf,
-} from "../../components/workload/wiring/http.ts";
-import { apiOf, isServarr } from "../../components/workload/wiring/servarr.ts";
-import { isTarget, trimmed } from "../../components/workload/wiring/session.ts";
-import type { Keys, Link, WiringSpec } from "../../components/workload/wiring/spec.ts";
-import { wiringName } from "../../components/workload/mediaSettings";
+} from "../../components/media/wiring/http.ts";
+import { apiOf, isServarr } from "../../components/media/wiring/servarr.ts";
+import { isTarget, trimmed } from "../../components/media/wiring/session.ts";
+import type { Keys, Link, WiringSpec } from "../../components/media/wiring/spec.ts";
+import { wiringName } from "../../components/media/mediaSettings";
 import type { Diagnosis } from "../doctor/report";
 
 type Fields = Readonly<Record<string, unknown>>;

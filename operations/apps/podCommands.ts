@@ -2,7 +2,7 @@ import { type AddressInfo, createServer } from "node:net";
 import { routeUrl } from "../../components/ingress/renderIngress";
 import { runNow } from "../lib/jobs";
 import { served } from "./list";
-import { nameLabel, reference, type RunningApp } from "./running";
+import { nameLabel, reference, type RunningApp } from "./findApp";
 
 /** Prints what all pods of an app say. */
 export function showLogs({ attached, namespace, app }: RunningApp, follow: boolean) {

@@ -3,13 +3,13 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { iniValue, setIniValues } from "../../../../components/workload/wiring/ini.ts";
-import { prepare } from "../../../../components/workload/wiring/prepare.ts";
+import { iniValue, setIniValues } from "../../../../components/media/wiring/ini.ts";
+import { prepare } from "../../../../components/media/wiring/prepare.ts";
 import {
   isQbittorrentHash,
   qbittorrentHash,
-} from "../../../../components/workload/wiring/settingsFiles.ts";
-import { wiringScripts, wiringSpec } from "../../../../components/workload/renderWiring";
+} from "../../../../components/media/wiring/settingsFiles.ts";
+import { wiringScripts, wiringSpec } from "../../../../components/media/renderWiring";
 import { mediaConfig } from "../../../support/media";
 
 const spec = wiringSpec(mediaConfig());

@@ -12,8 +12,8 @@ import {
   renderNetworkPolicy,
   renderService,
 } from "../../../components/app/renderApp";
-import { mediaAppSettings, mediaClaims } from "../../../components/workload/mediaSettings";
-import { renderNamespace } from "../../../components/workload/renderShared";
+import { mediaAppSettings, mediaClaims } from "../../../components/media/mediaSettings";
+import { renderNamespace } from "../../../components/media/renderShared";
 import { appPod, appSettings, mediaConfig, requiredAddresses } from "../../support/media";
 
 /** What a manifest looks like to Kubernetes. */

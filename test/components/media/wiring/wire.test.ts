@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { mediaLinks } from "../../../../catalogue/media";
-import type { AppResult } from "../../../../components/workload/wiring/wire.ts";
+import type { AppResult } from "../../../../components/media/wiring/wire.ts";
 import { startOverseerr, startPlex } from "../../../../lab/images/apps/others.ts";
 import { startStack } from "../../../support/wiring/stack";
 

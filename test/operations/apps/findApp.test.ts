@@ -3,10 +3,10 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse, stringify } from "yaml";
 import { configSchema } from "../../../config/schema";
-import { openApp } from "../../../operations/apps/daily";
+import { openApp } from "../../../operations/apps/podCommands";
 import { explainApp } from "../../../operations/apps/debug";
 import { rollBack } from "../../../operations/apps/rollback";
-import { findWorkload, type RunningApp } from "../../../operations/apps/running";
+import { findWorkload, type RunningApp } from "../../../operations/apps/findApp";
 import type { Kubectl, StoredObject } from "../../../operations/lib/kubectl";
 import { withFolder } from "../../support/folders";
 

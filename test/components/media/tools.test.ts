@@ -8,14 +8,14 @@ import {
   mediaLibraries,
   mediaLinks,
 } from "../../../catalogue/media";
-import { mediaAppSettings } from "../../../components/workload/mediaSettings";
+import { mediaAppSettings } from "../../../components/media/mediaSettings";
 import {
   renderWiring,
   renderWiringConfig,
   wiringSpec,
-} from "../../../components/workload/renderWiring";
-import { renderExporters } from "../../../components/workload/renderExporters";
-import { renderLoginShell } from "../../../components/workload/renderShared";
+} from "../../../components/media/renderWiring";
+import { renderExporters } from "../../../components/media/renderExporters";
+import { renderLoginShell } from "../../../components/media/renderShared";
 import type { MediaConfig } from "../../../config/schema";
 import { matchesGoldenYaml } from "../../support/golden";
 import { appPod, appSettings, mediaConfig, podOf } from "../../support/media";
@@ -86,7 +86,7 @@ describe("tools of the media stack", () => {
   }
 
   it("the wiring sends every script, and what they are to do", () => {
-    const folder = join(__dirname, "..", "..", "..", "components", "workload", "wiring");
+    const folder = join(__dirname, "..", "..", "..", "components", "media", "wiring");
     const data: Readonly<Record<string, string>> = renderWiringConfig(mediaConfig(), []).data;
     for (const name of readdirSync(folder)) {
       assert.equal(data[name], readFileSync(join(folder, name), "utf8"), name);

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { checksum, keyedChecksum } from "../../../components/workload/checksum";
+import { checksum, keyedChecksum } from "../../../components/app/checksum";
 
 describe("checksums", () => {
   it("do not depend on the order of keys", () => {
