@@ -21,7 +21,8 @@ import { awaitRollout, leftToBramble } from "../cluster/ClusterProvider";
 import { createRoute } from "../ingress/Routes";
 import type { IngressSettings, Route } from "../ingress/renderIngress";
 import { inheritOptions } from "../options";
-import { type AppSpec, canaryOf, renderApp } from "./renderApp";
+import { canaryOf, renderApp } from "./renderApp";
+import type { AppSpec } from "./spec";
 
 /** Where the provider waits: time to pull 1 GB at 10 Mbit/s. Its default is 10 minutes. */
 const customTimeouts = { create: "15m", update: "15m" };

@@ -12,7 +12,7 @@ import { childOptions, type ChildScope } from "../options";
 import { createNamespace } from "../namespace/createNamespace";
 import { App } from "./App";
 import { appsNamespace, type BackingServices, ownAppSpec, ownRoute } from "./ownAppSpec";
-import { appMetadata } from "./renderApp";
+import { appMetadata } from "./renderMetadata";
 import { encoded, secretChecksum } from "./secretData";
 import type { Backups } from "../backup/AppBackups";
 import { withGates } from "../backup/gate";

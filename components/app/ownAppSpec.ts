@@ -12,16 +12,10 @@ import {
 import type { Config } from "../../config/schema";
 import type { Route } from "../ingress/renderIngress";
 import { nfsStorageClass } from "../platform/csi-driver-nfs/values";
-import {
-  type AppPort,
-  type AppSpec,
-  type ClaimSpec,
-  type Peer,
-  rootCapabilities,
-  routeOf,
-  type SecretKey,
-  selectorLabels,
-} from "./renderApp";
+import { selectorLabels } from "./renderMetadata";
+import { routeOf } from "./renderNetwork";
+import { rootCapabilities } from "./renderPod";
+import type { AppPort, AppSpec, ClaimSpec, Peer, SecretKey } from "./spec";
 
 /** Namespace of the user's own apps. */
 export const appsNamespace = "apps";

@@ -11,14 +11,10 @@ import {
   type ResourceOptions,
 } from "@pulumi/pulumi";
 import { imageReference, images } from "../../catalogue/images";
-import {
-  appMetadata,
-  type AppSpec,
-  renderConfigMap,
-  renderDeployment,
-  renderServiceAccount,
-  selectorLabels,
-} from "../app/renderApp";
+import { appMetadata, selectorLabels } from "../app/renderMetadata";
+import { renderConfigMap, renderServiceAccount } from "../app/renderPod";
+import { renderDeployment } from "../app/renderWorkloads";
+import type { AppSpec } from "../app/spec";
 import { renderPolicies, type GuardSettings } from "../namespace/renderGuard";
 import { inheritOptions } from "../options";
 import { createNamespace } from "../namespace/createNamespace";

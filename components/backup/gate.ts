@@ -1,6 +1,6 @@
 import type { core } from "@pulumi/kubernetes/types/input";
 import { imageReference, images } from "../../catalogue/images";
-import type { AppSpec } from "../app/renderApp";
+import type { AppSpec } from "../app/spec";
 import { leastPrivilege } from "../podSecurity";
 import { gateAnnotation, gateVariable } from "./restorer/objects.ts";
 import type { CopiedVolume } from "./settings";

@@ -2,7 +2,7 @@ import { Secret } from "@pulumi/kubernetes/core/v1/secret";
 import * as pulumi from "@pulumi/pulumi";
 import { RandomPassword } from "@pulumi/random/randomPassword";
 import { App } from "../app/App";
-import { appMetadata } from "../app/renderApp";
+import { appMetadata } from "../app/renderMetadata";
 import { secretChecksum } from "../app/secretData";
 import { keepersOf } from "../keepers";
 import { componentOptions, inheritOptions } from "../options";

@@ -3,7 +3,8 @@ import { charts } from "../../catalogue/charts";
 import { imageReference, images } from "../../catalogue/images";
 import { routes } from "../../catalogue/routes";
 import type { Config } from "../../config/schema";
-import { type AppSpec, routeOf, type SecretKey } from "../app/renderApp";
+import { routeOf } from "../app/renderNetwork";
+import type { AppSpec, SecretKey } from "../app/spec";
 import { leastPrivilege } from "../podSecurity";
 
 /** Settings of the login server. */

@@ -11,16 +11,10 @@ import { imageReference, images } from "../../catalogue/images";
 import { appProbers, pods } from "../../catalogue/network";
 import { resourcesOf, variablesOf } from "../../config/apps";
 import type { MediaConfig } from "../../config/schema";
-import {
-  type AppSpec,
-  type ClaimSpec,
-  type ContainerSpec,
-  type MountedVolume,
-  type Peer,
-  renderTask,
-  routeOf,
-  selectorLabels,
-} from "../app/renderApp";
+import { selectorLabels } from "../app/renderMetadata";
+import { routeOf } from "../app/renderNetwork";
+import { renderTask } from "../app/renderPod";
+import type { AppSpec, ClaimSpec, ContainerSpec, MountedVolume, Peer } from "../app/spec";
 import type { Route } from "../ingress/renderIngress";
 import { nodeLocalClasses } from "../k3s/storageClass";
 import { leastPrivilege } from "../podSecurity";

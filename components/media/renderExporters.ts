@@ -2,15 +2,11 @@ import type { Input } from "@pulumi/pulumi";
 import { imageReference, images } from "../../catalogue/images";
 import { type ExporterRow, mediaExporters } from "../../catalogue/media";
 import type { MediaConfig } from "../../config/schema";
-import {
-  appMetadata,
-  type AppSpec,
-  renderDeployment,
-  renderNetworkPolicy,
-  renderServer,
-  renderServiceAccount,
-  selectorLabels,
-} from "../app/renderApp";
+import { appMetadata, selectorLabels } from "../app/renderMetadata";
+import { renderNetworkPolicy } from "../app/renderNetwork";
+import { renderServer, renderServiceAccount } from "../app/renderPod";
+import { renderDeployment } from "../app/renderWorkloads";
+import type { AppSpec } from "../app/spec";
 import { leastPrivilege } from "../podSecurity";
 import { exportersName, type MediaApp, mediaSecretName, toolOf } from "./mediaSettings";
 

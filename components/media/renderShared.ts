@@ -1,6 +1,6 @@
 import type { core } from "@pulumi/kubernetes/types/input";
 import type { MediaConfig } from "../../config/schema";
-import { renderClaim } from "../app/renderApp";
+import { renderClaim } from "../app/renderPod";
 import type { GatePlace } from "../ingress/renderIngress";
 import { podSecurityLabels } from "../podSecurity";
 import {

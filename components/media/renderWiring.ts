@@ -4,15 +4,10 @@ import type { core } from "@pulumi/kubernetes/types/input";
 import type { Input } from "@pulumi/pulumi";
 import { mediaDownloads, mediaLibraries, mediaLinks, mediaPath } from "../../catalogue/media";
 import type { MediaConfig } from "../../config/schema";
-import {
-  type AppSpec,
-  type MountedVolume,
-  renderCronJob,
-  renderJob,
-  renderNetworkPolicy,
-  renderServiceAccount,
-  type SecretKey,
-} from "../app/renderApp";
+import { renderNetworkPolicy } from "../app/renderNetwork";
+import { renderServiceAccount } from "../app/renderPod";
+import { renderCronJob, renderJob } from "../app/renderWorkloads";
+import type { AppSpec, MountedVolume, SecretKey } from "../app/spec";
 import {
   isAdopted,
   loginVariable,

@@ -2,7 +2,7 @@ import { CustomResource } from "@pulumi/kubernetes/apiextensions";
 import { Secret } from "@pulumi/kubernetes/core/v1/secret";
 import * as pulumi from "@pulumi/pulumi";
 import { App } from "../app/App";
-import type { AppSpec } from "../app/renderApp";
+import type { AppSpec } from "../app/spec";
 import { createRoute } from "../ingress/Routes";
 import type { IngressSettings } from "../ingress/renderIngress";
 import type { GuardSettings } from "../namespace/renderGuard";

@@ -2,7 +2,7 @@ import { routes } from "../../catalogue/routes";
 import { gatedMediaApps } from "../../config/gate";
 import type { Config } from "../../config/schema";
 import { ownAppSpecs } from "../app/ownAppSpec";
-import type { AppSpec } from "../app/renderApp";
+import type { AppSpec } from "../app/spec";
 import { mediaAppSettings } from "../media/mediaSettings";
 
 /** A check that runs inside the cluster. */

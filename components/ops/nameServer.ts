@@ -1,5 +1,5 @@
 import { imageReference, images } from "../../catalogue/images";
-import type { AppSpec } from "../app/renderApp";
+import type { AppSpec } from "../app/spec";
 import { leastPrivilege } from "../podSecurity";
 import { opsNamespace } from "./blackbox";
 

@@ -1,6 +1,7 @@
 import { stringify } from "yaml";
 import { imageReference, images } from "../../catalogue/images";
-import { type AppSpec, routeOf } from "../app/renderApp";
+import { routeOf } from "../app/renderNetwork";
+import type { AppSpec } from "../app/spec";
 import { leastPrivilege } from "../podSecurity";
 import type { Check, Endpoint } from "./endpoints";
 import { opsNamespace } from "./blackbox";

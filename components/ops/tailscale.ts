@@ -1,6 +1,7 @@
 import { imageReference, images } from "../../catalogue/images";
 import { pods } from "../../catalogue/network";
-import { type AppSpec, selectorLabels } from "../app/renderApp";
+import { selectorLabels } from "../app/renderMetadata";
+import type { AppSpec } from "../app/spec";
 import { opsNamespace } from "./blackbox";
 
 /** The Secret with the auth key, and its key there. */

@@ -1,5 +1,5 @@
 import type { core } from "@pulumi/kubernetes/types/output";
-import { renderDeployment } from "../../components/app/renderApp";
+import { renderDeployment } from "../../components/app/renderWorkloads";
 import { type MediaApp, mediaAppSettings } from "../../components/media/mediaSettings";
 import { configSchema, type MediaConfig } from "../../config/schema";
 

@@ -1,6 +1,6 @@
 import { stringify } from "yaml";
 import { imageReference, images } from "../../../catalogue/images";
-import type { AppSpec } from "../../app/renderApp";
+import type { AppSpec } from "../../app/spec";
 import { leastPrivilege } from "../../podSecurity";
 
 /** Namespace of Jaeger. */

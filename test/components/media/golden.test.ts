@@ -1,4 +1,5 @@
-import { renderApp, renderNetworkPolicy, renderService } from "../../../components/app/renderApp";
+import { renderApp } from "../../../components/app/renderApp";
+import { renderNetworkPolicy, renderService } from "../../../components/app/renderNetwork";
 import { renderDefaultDeny } from "../../../components/namespace/renderGuard";
 import { mediaClaims } from "../../../components/media/mediaSettings";
 import {

@@ -7,11 +7,8 @@ import {
   mediaSecretKeys,
   mediaSecrets,
 } from "../../../catalogue/media";
-import {
-  renderDeployment,
-  renderNetworkPolicy,
-  renderService,
-} from "../../../components/app/renderApp";
+import { renderNetworkPolicy, renderService } from "../../../components/app/renderNetwork";
+import { renderDeployment } from "../../../components/app/renderWorkloads";
 import { mediaAppSettings, mediaClaims } from "../../../components/media/mediaSettings";
 import { renderNamespace } from "../../../components/media/renderShared";
 import { appPod, appSettings, mediaConfig, requiredAddresses } from "../../support/media";

@@ -1,11 +1,9 @@
 import assert from "node:assert/strict";
 import { blackboxConfig, blackboxService, renderProbe } from "../../../components/ops/blackbox";
 import { type Endpoint, endpoints } from "../../../components/ops/endpoints";
-import {
-  renderDeployment,
-  renderService,
-  renderServiceAccount,
-} from "../../../components/app/renderApp";
+import { renderService } from "../../../components/app/renderNetwork";
+import { renderServiceAccount } from "../../../components/app/renderPod";
+import { renderDeployment } from "../../../components/app/renderWorkloads";
 import { statusPageConfig, statusPageService } from "../../../components/ops/statusPage";
 import { type Config, configSchema } from "../../../config/schema";
 import { matchesGoldenYaml } from "../../support/golden";

@@ -6,13 +6,10 @@ import {
   tracingAddresses,
 } from "../../../components/platform/tracing/jaeger";
 import { dataSources } from "../../../components/platform/monitoring/values";
-import {
-  renderApp,
-  renderConfigMap,
-  renderDeployment,
-  renderService,
-  renderServiceAccount,
-} from "../../../components/app/renderApp";
+import { renderApp } from "../../../components/app/renderApp";
+import { renderService } from "../../../components/app/renderNetwork";
+import { renderConfigMap, renderServiceAccount } from "../../../components/app/renderPod";
+import { renderDeployment } from "../../../components/app/renderWorkloads";
 import { matchesGoldenYaml } from "../../support/golden";
 
 const settings = { retention: "72h", storage: "5Gi" };

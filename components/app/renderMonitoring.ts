@@ -1,0 +1,31 @@
+import { appMetadata, selectorLabels } from "./renderMetadata";
+import type { AppSpec, Texts } from "./spec";
+
+/** Has Prometheus read the metrics of an app's pods. */
+export function renderPodMonitor(app: AppSpec, path: string) {
+  return {
+    apiVersion: "monitoring.coreos.com/v1" as const,
+    kind: "PodMonitor" as const,
+    metadata: appMetadata(app),
+    spec: {
+      selector: { matchLabels: selectorLabels(app) },
+      podMetricsEndpoints: [{ port: app.ports?.[0]?.name, path }],
+    },
+  };
+}
+
+/** An app's own alerts, as warnings. */
+export function renderAlerts(app: AppSpec, alerts: Texts) {
+  const rules = Object.entries(alerts).map(([alert, expr]) => ({
+    alert,
+    expr,
+    labels: { severity: "warning", app: app.name },
+    annotations: { summary: `An alert of ${app.name}.`, description: "{{ $value | humanize }}" },
+  }));
+  return {
+    apiVersion: "monitoring.coreos.com/v1" as const,
+    kind: "PrometheusRule" as const,
+    metadata: appMetadata(app),
+    spec: { groups: [{ name: app.name, rules }] },
+  };
+}

@@ -1,0 +1,190 @@
+import type { core } from "@pulumi/kubernetes/types/input";
+import type { Input } from "@pulumi/pulumi";
+import { checksum } from "./checksum";
+import { appMetadata, listed, podLabels, unawaited } from "./renderMetadata";
+import type { AppSpec, ClaimSpec, ContainerSpec, Texts } from "./spec";
+
+/**
+ * The startup probe allows ten minutes: on an SD card, the first start unpacks and migrates data.
+ * The liveness probe tolerates storage outages, because a restart would not fix them.
+ */
+export function probes({ ports = [], health }: ContainerSpec) {
+  const port = health?.port ?? ports.find(({ protocol }) => protocol !== "UDP")?.name;
+  if (port === undefined) return {};
+  // As the images' own health checks ask: many apps refuse an address as host name.
+  const httpHeaders = [{ name: "Host", value: "localhost" }];
+  const check = health
+    ? { httpGet: { path: health.path, port, httpHeaders } }
+    : { tcpSocket: { port } };
+  return {
+    startupProbe: { ...check, periodSeconds: 5, timeoutSeconds: 5, failureThreshold: 120 },
+    livenessProbe: { ...check, periodSeconds: 30, timeoutSeconds: 10, failureThreshold: 5 },
+    readinessProbe: { ...check, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 3 },
+  };
+}
+
+/** Files are mounted one by one: a whole directory would hide those that the image has there. */
+function fileVolumes({ files = {} }: ContainerSpec): core.v1.VolumeMount[] {
+  return Object.keys(files).map((path) => ({
+    name: "files",
+    mountPath: path,
+    subPath: fileKey(path),
+    readOnly: true,
+  }));
+}
+
+/** Key of a file in the ConfigMap, which allows no slashes. */
+function fileKey(path: string): string {
+  return path.slice(1).replaceAll("/", "_");
+}
+
+export function renderConfigMap(app: AppSpec) {
+  const data = Object.entries(app.files ?? {}).map(([path, text]) => [fileKey(path), text]);
+  return {
+    apiVersion: "v1" as const,
+    kind: "ConfigMap" as const,
+    metadata: appMetadata(app),
+    data: Object.fromEntries(data) as Record<string, string>,
+  } satisfies core.v1.ConfigMap;
+}
+
+/**
+ * Capabilities of images that start as root, change the owner of their data, switch to another user
+ * and later send signals to the app. The `baseline` level allows all of them.
+ *
+ * @see https://github.com/just-containers/s6-overlay
+ */
+export const rootCapabilities = ["CHOWN", "DAC_OVERRIDE", "FOWNER", "KILL", "SETGID", "SETUID"];
+
+function container(spec: ContainerSpec, more?: Omit<core.v1.Container, "name">): core.v1.Container {
+  const { name, image, command, args, environment = {}, environmentFrom } = spec;
+  const { ports = [], volumes = [] } = spec;
+  return {
+    name,
+    image,
+    imagePullPolicy: "IfNotPresent",
+    command: command && [...command],
+    args: args && listed(args),
+    envFrom:
+      environmentFrom === undefined ? undefined : [{ configMapRef: { name: environmentFrom } }],
+    env: listed(
+      Object.entries(environment).map(([variable, value]) => {
+        if (typeof value === "string") return { name: variable, value };
+        const { secret, key, optional } = value;
+        return { name: variable, valueFrom: { secretKeyRef: { name: secret, key, optional } } };
+      }),
+    ),
+    ports: listed(
+      ports.map(({ name: portName, number, protocol = "TCP" }) => ({
+        name: portName,
+        containerPort: number,
+        protocol,
+      })),
+    ),
+    resources: { requests: { ...spec.requests }, limits: { ...spec.limits } },
+    // `pulumi up` and `kubectl describe` show the last log lines of a container that failed.
+    terminationMessagePolicy: "FallbackToLogsOnError",
+    ...more,
+    securityContext: {
+      allowPrivilegeEscalation: false,
+      capabilities: { drop: ["ALL"], add: spec.user === "root" ? rootCapabilities : undefined },
+      ...spec.security,
+    },
+    volumeMounts: listed([
+      ...volumes.flatMap(({ volume, mount }) => (mount ? [{ name: volume.name, ...mount }] : [])),
+      ...fileVolumes(spec),
+    ]),
+  };
+}
+
+/** A container that does its work and ends. */
+export function renderTask(spec: ContainerSpec): core.v1.Container {
+  return container(spec);
+}
+
+/** A container that runs always and is checked at its ports. */
+export function renderServer(spec: ContainerSpec): core.v1.Container {
+  return container(spec, probes(spec));
+}
+
+/**
+ * The pod template.
+ *
+ * @param secretChecksum restarts the app when a secret changes.
+ */
+export function template(
+  app: AppSpec,
+  secretChecksum: Input<string> | undefined,
+  pod: core.v1.PodSpec,
+) {
+  const { owner = app.name, user, group, files = {}, volumes = [] } = app;
+  const userId = typeof user === "number" ? user : undefined;
+  const config = { ...app.config, ...files };
+  return {
+    metadata: {
+      labels: podLabels(app),
+      annotations: {
+        ...(Object.keys(config).length > 0 && { "checksum/config": checksum(config) }),
+        ...(secretChecksum !== undefined && { "checksum/secrets": secretChecksum }),
+      },
+    },
+    spec: {
+      serviceAccountName: owner,
+      automountServiceAccountToken: false,
+      imagePullSecrets: app.pullSecret === undefined ? undefined : [{ name: app.pullSecret }],
+      // `<SERVICE>_PORT=tcp://…` variables conflict with settings that apps read.
+      enableServiceLinks: false,
+      terminationGracePeriodSeconds: 60,
+      securityContext: {
+        runAsNonRoot: user === "root" || user === 0 ? undefined : true,
+        runAsUser: userId,
+        runAsGroup: userId === undefined ? undefined : (group ?? userId),
+        fsGroup: group ?? userId ?? 1000,
+        // Changing the owner of terabytes of files on every start would delay the pod for hours.
+        fsGroupChangePolicy: "OnRootMismatch",
+        seccompProfile: { type: "RuntimeDefault" },
+      },
+      ...app.pod,
+      ...pod,
+      initContainers: listed([...(app.gates ?? []), ...(app.pod?.initContainers ?? [])]),
+      volumes: listed([
+        ...volumes.map(({ volume }) => volume),
+        ...(Object.keys(files).length > 0 ? [{ name: "files", configMap: { name: owner } }] : []),
+      ]),
+    },
+  } satisfies core.v1.PodTemplateSpec;
+}
+
+/** ServiceAccount without a token, because no app uses the Kubernetes API. */
+export function renderServiceAccount(app: AppSpec) {
+  return {
+    apiVersion: "v1" as const,
+    kind: "ServiceAccount" as const,
+    metadata: appMetadata(app),
+    automountServiceAccountToken: false,
+  } satisfies core.v1.ServiceAccount;
+}
+
+/**
+ * A claim. With `WaitForFirstConsumer`, it stays pending until a pod uses it, so Pulumi does not
+ * wait for it. If it does not bind, the apps that wait for it show that.
+ */
+export function renderClaim(
+  metadata: { readonly name: string; readonly annotations: Texts },
+  { name, storageClass, size, accessMode }: ClaimSpec,
+) {
+  return {
+    apiVersion: "v1" as const,
+    kind: "PersistentVolumeClaim" as const,
+    metadata: {
+      ...metadata,
+      name,
+      annotations: { ...metadata.annotations, ...unawaited },
+    },
+    spec: {
+      accessModes: [accessMode],
+      storageClassName: storageClass,
+      resources: { requests: { storage: size } },
+    },
+  } satisfies core.v1.PersistentVolumeClaim;
+}

@@ -1,0 +1,135 @@
+import type { apps, autoscaling, batch, core, policy } from "@pulumi/kubernetes/types/input";
+import type { Input } from "@pulumi/pulumi";
+import { appMetadata, awaited, selectorLabels } from "./renderMetadata";
+import { probes, renderServer, renderTask, template } from "./renderPod";
+import type { AppSpec, Scale } from "./spec";
+
+/** Whether several replicas may run. */
+export function isReplicated({ replicas = 1 }: AppSpec): boolean {
+  return typeof replicas !== "number" || replicas > 1;
+}
+
+/** On different nodes where there is room, and away from a lost node soon. */
+function placement(app: AppSpec): Partial<core.v1.PodSpec> {
+  const { exclusive } = app;
+  return {
+    topologySpreadConstraints: isReplicated(app)
+      ? [
+          {
+            maxSkew: 1,
+            topologyKey: "kubernetes.io/hostname",
+            whenUnsatisfiable: "ScheduleAnyway",
+            labelSelector: { matchLabels: selectorLabels(app) },
+            // Otherwise the pods of the version before count as well.
+            matchLabelKeys: ["pod-template-hash"],
+          },
+        ]
+      : undefined,
+    tolerations: ["not-ready", "unreachable"].map((state) => ({
+      key: `node.kubernetes.io/${state}`,
+      operator: "Exists",
+      effect: "NoExecute",
+      // A node that is only cut off still runs the app, and two processes would damage its files.
+      tolerationSeconds: exclusive ? 300 : 30,
+    })),
+  };
+}
+
+export function renderDeployment(app: AppSpec, secretChecksum?: Input<string>) {
+  const { replicas = 1, exclusive, ports = [] } = app;
+  // Requests still arrive until all nodes know that the pod is going.
+  const lifecycle =
+    exclusive || ports.length === 0 ? undefined : { preStop: { sleep: { seconds: 5 } } };
+  return {
+    apiVersion: "apps/v1" as const,
+    kind: "Deployment" as const,
+    metadata: awaited(app),
+    spec: {
+      replicas: typeof replicas === "number" ? replicas : replicas.min,
+      revisionHistoryLimit: 3,
+      // Without a probe, a pod is ready at once, also one that crashes a second later.
+      minReadySeconds: probes(app).readinessProbe === undefined ? 10 : undefined,
+      strategy: exclusive
+        ? { type: "Recreate" }
+        : { type: "RollingUpdate", rollingUpdate: { maxUnavailable: 0, maxSurge: 1 } },
+      selector: { matchLabels: selectorLabels(app) },
+      template: template(app, secretChecksum, {
+        ...placement(app),
+        containers: app.containers ? [...app.containers] : [{ ...renderServer(app), lifecycle }],
+      }),
+    },
+  } satisfies apps.v1.Deployment;
+}
+
+/** Runs an app once. If Pulumi waits for it and it fails, the next `pulumi up` runs it again. */
+export function renderJob(app: AppSpec, secretChecksum?: Input<string>) {
+  const metadata = awaited(app);
+  const retried = app.awaitReady !== false && { "pulumi.com/replaceUnready": "true" };
+  return {
+    apiVersion: "batch/v1" as const,
+    kind: "Job" as const,
+    metadata: { ...metadata, annotations: { ...metadata.annotations, ...retried } },
+    spec: {
+      backoffLimit: 2,
+      template: template(app, secretChecksum, {
+        restartPolicy: "Never",
+        containers: [renderTask(app)],
+      }),
+    },
+  } satisfies batch.v1.Job;
+}
+
+/** Runs an app at the given times. */
+export function renderCronJob(app: AppSpec, schedule: string, secretChecksum?: Input<string>) {
+  return {
+    apiVersion: "batch/v1" as const,
+    kind: "CronJob" as const,
+    metadata: appMetadata(app),
+    spec: {
+      schedule,
+      timeZone: app.timeZone,
+      concurrencyPolicy: "Forbid",
+      startingDeadlineSeconds: 600,
+      successfulJobsHistoryLimit: 1,
+      failedJobsHistoryLimit: 1,
+      jobTemplate: { spec: renderJob(app, secretChecksum).spec },
+    },
+  } satisfies batch.v1.CronJob;
+}
+
+/** Keeps the average CPU use of the replicas at the given percentage. */
+export function renderAutoscaler(app: AppSpec, { min, max, cpu }: Scale) {
+  return {
+    apiVersion: "autoscaling/v2" as const,
+    kind: "HorizontalPodAutoscaler" as const,
+    metadata: awaited(app),
+    spec: {
+      scaleTargetRef: { apiVersion: "apps/v1", kind: "Deployment", name: app.name },
+      minReplicas: min,
+      maxReplicas: max,
+      metrics: [
+        {
+          type: "Resource",
+          resource: { name: "cpu", target: { type: "Utilization", averageUtilization: cpu } },
+        },
+      ],
+    },
+  } satisfies autoscaling.v2.HorizontalPodAutoscaler;
+}
+
+/** Lets a drain evict one replica at a time. It never blocks: a single replica may go as well. */
+export function renderDisruptionBudget(app: AppSpec) {
+  return {
+    apiVersion: "policy/v1" as const,
+    kind: "PodDisruptionBudget" as const,
+    metadata: appMetadata(app),
+    spec: {
+      maxUnavailable: 1,
+      // Without the Jobs of `bramble apps dev`: it cannot count those, and would let no pod go.
+      selector: {
+        matchLabels: { ...selectorLabels(app), "app.kubernetes.io/component": app.component },
+      },
+      unhealthyPodEvictionPolicy: "AlwaysAllow",
+    },
+  } satisfies policy.v1.PodDisruptionBudget;
+}

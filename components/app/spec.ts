@@ -1,0 +1,146 @@
+import type { core } from "@pulumi/kubernetes/types/input";
+import type { Pods } from "../../catalogue/network";
+
+export type Texts = Readonly<Record<string, string>>;
+
+/** A port, with the same number in the container and on the Service. */
+export interface AppPort {
+  /** Port name, at most 15 characters. */
+  readonly name: string;
+  readonly number: number;
+  /** Default: TCP. */
+  readonly protocol?: "TCP" | "UDP";
+}
+
+/** A key of a Secret in the app's namespace. */
+export interface SecretKey {
+  readonly secret: string;
+  readonly key: string;
+  /** The app also starts without it. */
+  readonly optional?: true | undefined;
+}
+
+/** A volume of the pod, and where the container finds it. Unset: only other containers mount it. */
+export interface MountedVolume {
+  readonly volume: core.v1.Volume;
+  readonly mount?: Omit<core.v1.VolumeMount, "name">;
+}
+
+/** A claim for a volume. */
+export interface ClaimSpec {
+  readonly name: string;
+  /** Default: the cluster's default class. */
+  readonly storageClass?: string | undefined;
+  readonly size: string;
+  readonly accessMode: "ReadWriteMany" | "ReadWriteOnce";
+}
+
+/** Other pods; of any namespace if none is named. */
+export type PodsElsewhere = Pick<Pods, "labels"> & Partial<Pick<Pods, "namespace">>;
+
+/** Pods that an app connects to, and their ports. */
+export interface Peer extends PodsElsewhere {
+  readonly ports: readonly Pick<AppPort, "number" | "protocol">[];
+}
+
+/** As many replicas as keep the average CPU use at `cpu` percent of the request. */
+export interface Scale {
+  readonly min: number;
+  readonly max: number;
+  readonly cpu: number;
+}
+
+/** A container: what distinguishes it from others. */
+export interface ContainerSpec {
+  readonly name: string;
+  /** Image reference with a tag or digest. */
+  readonly image: string;
+  readonly command?: readonly string[] | undefined;
+  readonly args?: readonly string[] | undefined;
+  /** Without ports, it has no Service and no health checks. */
+  readonly ports?: readonly AppPort[];
+  /** HTTP health check. Default: a TCP check. `port` is a name; default: the first TCP port. */
+  readonly health?: { readonly path: string; readonly port?: string } | undefined;
+  readonly environment?: Readonly<Record<string, string | SecretKey>>;
+  /** A ConfigMap with more variables. */
+  readonly environmentFrom?: string;
+  /** Files by path. They must not contain secrets. */
+  readonly files?: Texts;
+  readonly volumes?: readonly MountedVolume[];
+  readonly requests: { readonly cpu: string; readonly memory: string };
+  readonly limits: Texts;
+  /** User ID, or `root` for images that start as root. Default: the image's own, never root. */
+  readonly user?: number | "root" | undefined;
+  /** Changes to its security context. */
+  readonly security?: core.v1.SecurityContext | undefined;
+}
+
+/**
+ * An app: what distinguishes it from others. The platform's small services, the media apps and the
+ * user's own apps are all rendered from this.
+ */
+export interface AppSpec extends ContainerSpec {
+  /** Namespace of its objects, which are named like the app. */
+  readonly namespace: string;
+  /** Label `app.kubernetes.io/part-of`. */
+  readonly partOf: string;
+  /** Label `app.kubernetes.io/component`. */
+  readonly component: string;
+  /** A one-sentence description. */
+  readonly description: string;
+  /** More annotations of its objects. */
+  readonly annotations?: Texts;
+  /** Secret with the logins of private registries. Default: the nodes log in. */
+  readonly pullSecret?: string | undefined;
+  /** The app whose ServiceAccount and files it uses. Default: its own. */
+  readonly owner?: string;
+  /** Default: 1. */
+  readonly replicas?: number | Scale;
+  /** LoadBalancer address. Default: reachable inside the cluster only. */
+  readonly address?: string | undefined;
+  /** The gate stands before its first port, so its address serves only the others. */
+  readonly gated?: boolean;
+  /** Data of ConfigMaps that it shares with others. It restarts when this or a file changes. */
+  readonly config?: Texts;
+  /** Path at its first port from which Prometheus reads its metrics. */
+  readonly metrics?: string | undefined;
+  /** PromQL expressions by the name of their alert. */
+  readonly alerts?: Texts;
+  /** Claims that belong to this app alone. */
+  readonly claims?: readonly ClaimSpec[];
+  /** Such claims that stay when the app is removed, and are found again when it comes back. */
+  readonly keptClaims?: readonly ClaimSpec[];
+  /**
+   * The old pod ends before the new one starts, because only one process may use its volumes.
+   * Otherwise an update loses no request, which needs Kubernetes 1.30.
+   */
+  readonly exclusive: boolean;
+  /** Group of the process and its volumes. Default: same as `user`. */
+  readonly group?: number;
+  /** Allowed connections, besides DNS. Unset: the policies of the namespace name them. */
+  readonly traffic?: {
+    readonly from: readonly PodsElsewhere[];
+    /** `udp`: to every address, in the LAN too. */
+    readonly to: readonly (Peer | "internet" | "lan" | "udp")[];
+  };
+  /** Containers in place of its own one. */
+  readonly containers?: readonly core.v1.Container[];
+  /** Init containers that wait for its data, before all others. */
+  readonly gates?: readonly core.v1.Container[];
+  /** Names that it had before. Their pods end before its own start. */
+  readonly formerly?: readonly string[];
+  /** More fields of the pod. */
+  readonly pod?: Partial<Omit<core.v1.PodSpec, "initContainers">> & {
+    readonly initContainers?: core.v1.Container[] | undefined;
+  };
+  /** Cron schedule. Default: it runs always. */
+  readonly schedule?: string | undefined;
+  /** Time zone of `schedule`. Default: that of the hosts, which is usually UTC. */
+  readonly timeZone?: string | undefined;
+  /** Command that runs once before each rollout. */
+  readonly before?: readonly string[] | undefined;
+  /** A new version to run beside it, and its share of the requests. */
+  readonly canary?: { readonly image: string; readonly percent: number } | undefined;
+  /** Whether Pulumi waits until it is ready. Default: true. */
+  readonly awaitReady?: boolean;
+}
