@@ -76,7 +76,10 @@ function renderDevelopment(
     volumes: [...volumes, source],
     initContainers: [
       {
-        ...{ name: "source", image, securityContext, resources },
+        name: "source",
+        image,
+        securityContext,
+        resources,
         // What its user may not read, the app does without.
         command: ["sh", "-c", 'cp -R "$0/." /bramble-source || true', directory],
         volumeMounts: [{ name: source.name, mountPath: "/bramble-source" }],
@@ -86,7 +89,9 @@ function renderDevelopment(
       {
         ...container,
         ...without,
-        ...{ stdin: true, stdinOnce: true, workingDir: directory },
+        stdin: true,
+        stdinOnce: true,
+        workingDir: directory,
         command: ["sh", "-c", supervisor, "sh", ...command],
         args: [],
         volumeMounts: [...volumeMounts, { name: source.name, mountPath: directory }],
