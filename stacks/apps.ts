@@ -28,17 +28,20 @@ export function apps(
 ): readonly Resource[] {
   if (Object.keys(config.apps).length === 0) return [];
   const { provider, anchor, kubectl, registryLogins } = cluster;
-  return new OwnApps("apps", {
-    apps: config.apps,
-    timeZone: config.media.timeZone,
-    secrets,
-    services,
-    kubectl,
-    registryLogins,
-    monitoring,
-    ingress,
-    guards,
-    scope: { provider, anchor, dependsOn },
-    backups,
-  }).workloads;
+  return new OwnApps(
+    "apps",
+    {
+      apps: config.apps,
+      timeZone: config.media.timeZone,
+      secrets,
+      services,
+      kubectl,
+      registryLogins,
+      monitoring,
+      ingress,
+      guards,
+      backups,
+    },
+    { provider, deletedWith: anchor, dependsOn: [...dependsOn] },
+  ).workloads;
 }

@@ -28,18 +28,21 @@ export function media(
   if (!config.media.enabled) return undefined;
   const { provider, anchor, kubectl } = cluster;
   const { ingress, guards, monitoring } = base;
-  return new MediaStack("media", {
-    media: config.media,
-    secrets,
-    since: config.secrets.rotated,
-    delivery: config.delivery.by,
-    kubectl,
-    ingress,
-    guards,
-    backups,
-    monitoring: exported(config) ? (monitoring === undefined ? [] : [monitoring]) : undefined,
-    scope: { provider, anchor, dependsOn },
-  });
+  return new MediaStack(
+    "media",
+    {
+      media: config.media,
+      secrets,
+      since: config.secrets.rotated,
+      delivery: config.delivery.by,
+      kubectl,
+      ingress,
+      guards,
+      backups,
+      monitoring: exported(config) ? (monitoring === undefined ? [] : [monitoring]) : undefined,
+    },
+    { provider, deletedWith: anchor, dependsOn: [...dependsOn] },
+  );
 }
 
 /** Whether to export the apps' metrics. Defaults to whether monitoring is enabled. */

@@ -12,23 +12,24 @@ import { NetworkPolicy } from "@pulumi/kubernetes/networking/v1/networkPolicy";
 import { PodDisruptionBudget } from "@pulumi/kubernetes/policy/v1/podDisruptionBudget";
 import {
   ComponentResource,
+  type ComponentResourceOptions,
   type Input,
   mergeOptions,
   type Resource,
-  type ResourceOptions,
 } from "@pulumi/pulumi";
 import { awaitRollout, leftToBramble } from "../cluster/ClusterProvider";
 import { createRoute } from "../ingress/Routes";
 import type { IngressSettings, Route } from "../ingress/renderIngress";
 import { inheritOptions } from "../options";
+import { groupOptions } from "./groupOptions";
 import { canaryOf, renderApp } from "./renderApp";
-import type { AppSpec } from "./spec";
+import { type GivenSpec, withDefaults } from "./spec";
 
 /** Where the provider waits: time to pull 1 GB at 10 Mbit/s. Its default is 10 minutes. */
 const customTimeouts = { create: "15m", update: "15m" };
 
-interface AppArgs {
-  readonly spec: AppSpec;
+/** Only `namespace`, which must exist, and `image` are required. */
+export interface AppArgs extends GivenSpec {
   /**
    * Checksum of the app's secrets. The app restarts when it changes, so a rotation only restarts
    * the apps that use the secret. Unset for an app without secrets.
@@ -46,19 +47,22 @@ interface AppArgs {
     | undefined;
 }
 
-/** An app with all its objects except its Secret, see {@link AppSpec}. */
+/** An app with all its objects except its Secret. They are named like the component. */
 export class App extends ComponentResource {
   /** Its Deployment, ready when the app passes its health check, or its CronJob. */
   readonly workload: Resource;
   /** Unset for an app without ports. */
   readonly service: Service | undefined;
 
-  constructor({ spec, secretChecksum, monitoring, ingress }: AppArgs, opts: ResourceOptions) {
-    const { name } = spec;
+  constructor(name: string, args: AppArgs, opts: ComponentResourceOptions = {}) {
     // The platform's small services had a type of their own.
     const aliases = [{ type: "bramble:service:SmallService" }];
-    super("bramble:workload:App", name, {}, { parent: opts.parent, aliases });
-    const options = inheritOptions(this, opts);
+    super("bramble:workload:App", name, {}, mergeOptions(groupOptions(opts), { aliases }));
+    const { secretChecksum, monitoring, ingress, ...given } = args;
+    const spec = withDefaults(name, given);
+    // The provider may also come from `providers` or from a parent, and it decides who waits.
+    const provider = this.getProvider("kubernetes:apps/v1:Deployment");
+    const options = inheritOptions(this, { ...opts, provider });
     const objects = renderApp(spec, secretChecksum);
 
     const needs: Resource[] = [
@@ -81,7 +85,8 @@ export class App extends ComponentResource {
     const canary =
       beside &&
       new App(
-        { spec: beside, secretChecksum, monitoring },
+        beside.name,
+        { ...beside, secretChecksum, monitoring },
         mergeOptions(options, { dependsOn: needs }),
       );
     if (ingress !== undefined) {
@@ -104,10 +109,10 @@ export class App extends ComponentResource {
       };
       const job = new Job(
         objects.before.metadata.name,
-        leftToBramble(objects.before, opts),
+        leftToBramble(objects.before, options),
         replaced,
       );
-      needs.push(awaitRollout("Job", job, opts));
+      needs.push(awaitRollout("Job", job, options));
     }
     const after = { ...mergeOptions(options, { dependsOn: needs }), customTimeouts };
     // Only for the first rollout: after that, the autoscaler sets the number.
@@ -122,17 +127,17 @@ export class App extends ComponentResource {
       ? new CronJob(name, objects.cronJob, renamed)
       : awaitRollout(
           "Deployment",
-          new Deployment(name, objects.deployment && leftToBramble(objects.deployment, opts), {
+          new Deployment(name, objects.deployment && leftToBramble(objects.deployment, options), {
             ...renamed,
             ignoreChanges,
           }),
-          opts,
+          options,
           peers,
         );
     // The provider would wait for its pods too.
     this.service =
       objects.service &&
-      new Service(name, leftToBramble(objects.service, opts), { ...options, customTimeouts });
+      new Service(name, leftToBramble(objects.service, options), { ...options, customTimeouts });
     if (objects.addressService) {
       new Service(objects.addressService.metadata.name, objects.addressService, options);
     }

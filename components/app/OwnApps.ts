@@ -1,5 +1,11 @@
 import { Secret } from "@pulumi/kubernetes/core/v1/secret";
-import { ComponentResource, mergeOptions, type Output, type Resource } from "@pulumi/pulumi";
+import {
+  ComponentResource,
+  type ComponentResourceOptions,
+  mergeOptions,
+  type Output,
+  type Resource,
+} from "@pulumi/pulumi";
 import { RandomPassword } from "@pulumi/random/randomPassword";
 import { dataName, secretVariables } from "../../config/apps";
 import { hasCopiedVolume } from "../../config/derived";
@@ -8,7 +14,8 @@ import { createGate, createGateUsers, type StackIngress } from "../ingress/Route
 import { createPolicies, createStackGuard } from "../namespace/createGuard";
 import { keepVolumes, type KubectlPlace } from "../namespace/keepVolumes";
 import { type GuardSettings, renderDefaultDeny } from "../namespace/renderGuard";
-import { childOptions, type ChildScope } from "../options";
+import { inheritOptions } from "../options";
+import { groupOptions } from "./groupOptions";
 import { createNamespace } from "../namespace/createNamespace";
 import { App } from "./App";
 import { appsNamespace, type BackingServices, ownAppSpec, ownRoute } from "./ownAppSpec";
@@ -17,7 +24,7 @@ import { encoded, secretChecksum } from "./secretData";
 import type { Backups } from "../backup/AppBackups";
 import { withGates } from "../backup/gate";
 
-interface OwnAppsArgs {
+export interface OwnAppsArgs {
   readonly apps: Config["apps"];
   /** Values of the encrypted config that the apps name, by key. */
   readonly secrets: Readonly<Record<string, Output<string>>>;
@@ -33,7 +40,6 @@ interface OwnAppsArgs {
   readonly ingress: StackIngress | undefined;
   readonly guards: GuardSettings;
   readonly backups: Backups;
-  readonly scope: ChildScope;
 }
 
 /** Name of the Secret with the logins of private registries. */
@@ -43,16 +49,16 @@ const pullSecret = "registry-logins";
 export class OwnApps extends ComponentResource {
   readonly workloads: Resource[] = [];
 
-  constructor(name: string, args: OwnAppsArgs) {
-    super("bramble:workload:OwnApps", name);
-    const { apps, secrets, services, monitoring, ingress, scope } = args;
-    const ready = this.prepareNamespace(args);
+  constructor(name: string, args: OwnAppsArgs, opts: ComponentResourceOptions = {}) {
+    super("bramble:workload:OwnApps", name, {}, groupOptions(opts));
+    const { apps, secrets, services, monitoring, ingress } = args;
+    const ready = this.prepareNamespace(args, opts);
     const salt = new RandomPassword(
       `${name}-salt`,
       { length: 43, special: false },
       { parent: this },
     ).result;
-    const options = childOptions(this, { ...scope, dependsOn: ready });
+    const options = inheritOptions(this, opts, ready);
     // Kept in the cluster, so that it can be adopted without restarting its apps.
     const metadata = { name: "checksum-salt", namespace: appsNamespace };
     new Secret(`${name}-salt`, { metadata, data: { salt: encoded(salt) } }, options);
@@ -79,8 +85,9 @@ export class OwnApps extends ComponentResource {
           : [new Secret(app, { metadata: appMetadata(spec), data }, options)];
       const route = ownRoute(spec, row);
       const { workload } = new App(
+        app,
         {
-          spec,
+          ...spec,
           secretChecksum: secretChecksum(salt, values),
           monitoring,
           ingress: ingress && route && { ...ingress, route },
@@ -95,8 +102,8 @@ export class OwnApps extends ComponentResource {
   }
 
   /** The namespace with its quota, its default policy, and the login that routes share. */
-  private prepareNamespace(args: OwnAppsArgs): Resource[] {
-    const { apps, kubectl, registryLogins, ingress, guards, scope } = args;
+  private prepareNamespace(args: OwnAppsArgs, opts: ComponentResourceOptions): Resource[] {
+    const { apps, kubectl, registryLogins, ingress, guards } = args;
     // A backup reads the files of any user as root.
     const needsRoot = Object.values(apps).some(
       (row) => row.user === "root" || hasCopiedVolume(row),
@@ -104,22 +111,22 @@ export class OwnApps extends ComponentResource {
     const namespace = createNamespace(
       appsNamespace,
       needsRoot ? "baseline" : "restricted",
-      childOptions(this, scope),
+      inheritOptions(this, opts),
     );
     const volumes = keepVolumes(
       { namespace: appsNamespace, kubectl, discard: false },
-      { parent: this, dependsOn: [namespace], deletedWith: scope.anchor },
+      { parent: this, dependsOn: [namespace], deletedWith: opts.deletedWith },
     );
     const place = {
       namespace: appsNamespace,
       labels: { "app.kubernetes.io/part-of": appsNamespace },
       annotations: {},
     };
-    const options = childOptions(this, { ...scope, dependsOn: [namespace, volumes] });
+    const options = inheritOptions(this, opts, [namespace, volumes]);
     if (ingress && Object.values(apps).some(({ login }) => login === "gate")) {
-      const after = { ...scope, dependsOn: [namespace, ...ingress.ready] };
+      const after = inheritOptions(this, opts, [namespace, ...ingress.ready]);
       if (ingress.users !== undefined) createGateUsers(place, ingress.users, options);
-      createGate(place, ingress.settings.gate, childOptions(this, after));
+      createGate(place, ingress.settings.gate, after);
     }
     const logins = registryLogins && {
       metadata: { name: pullSecret, namespace: appsNamespace },

@@ -15,7 +15,14 @@ import { nfsStorageClass } from "../platform/csi-driver-nfs/values";
 import { selectorLabels } from "./renderMetadata";
 import { routeOf } from "./renderNetwork";
 import { rootCapabilities } from "./renderPod";
-import type { AppPort, AppSpec, ClaimSpec, Peer, SecretKey } from "./spec";
+import {
+  type AppPort,
+  type AppSpec,
+  type ClaimSpec,
+  defaultRequests,
+  type Peer,
+  type SecretKey,
+} from "./spec";
 
 /** Namespace of the user's own apps. */
 export const appsNamespace = "apps";
@@ -37,10 +44,7 @@ export interface Backing {
 /** Backing services by their name under `uses`. Each gives an app credentials of its own. */
 export type BackingServices = Readonly<Record<string, (app: string) => Backing>>;
 
-const usualResources = {
-  requests: { cpu: "50m", memory: "256Mi" },
-  limits: { memory: "256Mi" },
-};
+const usualResources = { requests: defaultRequests, limits: { memory: defaultRequests.memory } };
 
 function portsOf({ port, ports }: OwnAppConfig): AppPort[] {
   return [

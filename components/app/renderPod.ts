@@ -69,7 +69,7 @@ function container(spec: ContainerSpec, more?: Omit<core.v1.Container, "name">):
       environmentFrom === undefined ? undefined : [{ configMapRef: { name: environmentFrom } }],
     env: listed(
       Object.entries(environment).map(([variable, value]) => {
-        if (typeof value === "string") return { name: variable, value };
+        if (typeof value === "string" || !("key" in value)) return { name: variable, value };
         const { secret, key, optional } = value;
         return { name: variable, valueFrom: { secretKeyRef: { name: secret, key, optional } } };
       }),

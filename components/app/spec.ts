@@ -1,4 +1,5 @@
 import type { core } from "@pulumi/kubernetes/types/input";
+import type { Input } from "@pulumi/pulumi";
 import type { Pods } from "../../catalogue/network";
 
 export type Texts = Readonly<Record<string, string>>;
@@ -61,13 +62,15 @@ export interface ContainerSpec {
   readonly ports?: readonly AppPort[];
   /** HTTP health check. Default: a TCP check. `port` is a name; default: the first TCP port. */
   readonly health?: { readonly path: string; readonly port?: string } | undefined;
-  readonly environment?: Readonly<Record<string, string | SecretKey>>;
+  readonly environment?: Readonly<Record<string, Input<string> | SecretKey>>;
   /** A ConfigMap with more variables. */
   readonly environmentFrom?: string;
   /** Files by path. They must not contain secrets. */
   readonly files?: Texts;
   readonly volumes?: readonly MountedVolume[];
+  /** Default of an `App`: 50m of CPU and 256Mi of memory. */
   readonly requests: { readonly cpu: string; readonly memory: string };
+  /** Default of an `App`: the memory that it requests. */
   readonly limits: Texts;
   /** User ID, or `root` for images that start as root. Default: the image's own, never root. */
   readonly user?: number | "root" | undefined;
@@ -82,9 +85,9 @@ export interface ContainerSpec {
 export interface AppSpec extends ContainerSpec {
   /** Namespace of its objects, which are named like the app. */
   readonly namespace: string;
-  /** Label `app.kubernetes.io/part-of`. */
+  /** Label `app.kubernetes.io/part-of`. Default: its name. */
   readonly partOf: string;
-  /** Label `app.kubernetes.io/component`. */
+  /** Label `app.kubernetes.io/component`. Default: `app`. */
   readonly component: string;
   /** A one-sentence description. */
   readonly description: string;
@@ -112,7 +115,8 @@ export interface AppSpec extends ContainerSpec {
   readonly keptClaims?: readonly ClaimSpec[];
   /**
    * The old pod ends before the new one starts, because only one process may use its volumes.
-   * Otherwise an update loses no request, which needs Kubernetes 1.30.
+   * Otherwise an update loses no request, which needs Kubernetes 1.30. Default: whether it has a
+   * `ReadWriteOnce` claim.
    */
   readonly exclusive: boolean;
   /** Group of the process and its volumes. Default: same as `user`. */
@@ -143,4 +147,26 @@ export interface AppSpec extends ContainerSpec {
   readonly canary?: { readonly image: string; readonly percent: number } | undefined;
   /** Whether Pulumi waits until it is ready. Default: true. */
   readonly awaitReady?: boolean;
+}
+
+/** An app as a user writes it. */
+export type GivenSpec = Partial<Omit<AppSpec, "name">> & Pick<AppSpec, "namespace" | "image">;
+
+export const defaultRequests = { cpu: "50m", memory: "256Mi" };
+
+export function withDefaults(name: string, given: GivenSpec): AppSpec {
+  // JavaScript has no compiler to refuse an output here.
+  for (const key of ["namespace", "image"] as const) {
+    if (typeof given[key] === "string") continue;
+    throw new Error(`App ${name}: ${key} is missing or an output: set it to a plain string`);
+  }
+  const { requests = defaultRequests, claims = [], keptClaims = [] } = given;
+  const {
+    partOf = name,
+    component = "app",
+    description = name,
+    limits = { memory: requests.memory },
+    exclusive = [...claims, ...keptClaims].some(({ accessMode }) => accessMode === "ReadWriteOnce"),
+  } = given;
+  return { ...given, name, partOf, component, description, requests, limits, exclusive };
 }

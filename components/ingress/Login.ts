@@ -41,8 +41,8 @@ export class Login extends pulumi.ComponentResource {
     const data = { users: list, grafana, argocd };
     const manifest = { metadata: appMetadata(spec), stringData: data };
     const needs = [new Secret(name, manifest, inheritOptions(this, opts))];
-    const app = { spec, secretChecksum: secretChecksum(grafana, data) };
-    new App(app, inheritOptions(this, opts, needs));
+    const app = { ...spec, secretChecksum: secretChecksum(grafana, data) };
+    new App(spec.name, app, inheritOptions(this, opts, needs));
     this.registerOutputs({});
   }
 }

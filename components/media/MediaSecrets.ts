@@ -1,5 +1,5 @@
 import { Secret } from "@pulumi/kubernetes/core/v1/secret";
-import { ComponentResource, type Output, type Resource, secret } from "@pulumi/pulumi";
+import { ComponentResource, type Output, type ResourceOptions, secret } from "@pulumi/pulumi";
 import { RandomPassword } from "@pulumi/random/randomPassword";
 import {
   type MediaSecretConfigKey,
@@ -10,7 +10,8 @@ import {
 import { loginSecret } from "./mediaSettings";
 import type { MediaConfig } from "../../config/schema";
 import { type InUseSince, keepersOf } from "../keepers";
-import { childOptions, type ChildScope } from "../options";
+import { inheritOptions } from "../options";
+import { groupOptions } from "../app/groupOptions";
 import { renderLoginShell, renderSecretShell } from "./renderShared";
 import { encoded, secretChecksum } from "../app/secretData";
 
@@ -24,8 +25,6 @@ interface MediaSecretsArgs {
   readonly given: GivenMediaSecrets;
   /** Dates of the last rotation, by config key. Changing a date generates a new value. */
   readonly since?: InUseSince | undefined;
-  readonly scope: ChildScope;
-  readonly parent: Resource;
 }
 
 /**
@@ -57,8 +56,8 @@ export class MediaSecrets extends ComponentResource {
   readonly object: Secret;
   private readonly salt: Output<string>;
 
-  constructor(name: string, { media, given, since = {}, scope, parent }: MediaSecretsArgs) {
-    super("bramble:workload:MediaSecrets", name, {}, { parent });
+  constructor(name: string, { media, given, since = {} }: MediaSecretsArgs, opts: ResourceOptions) {
+    super("bramble:workload:MediaSecrets", name, {}, groupOptions(opts));
 
     const values = new Map<MediaSecretKey, Output<string>>();
     for (const key of mediaSecretKeys) {
@@ -84,7 +83,7 @@ export class MediaSecrets extends ComponentResource {
       // The salt is kept in the Secret, so that a cluster can be adopted without restarting its
       // apps.
       { ...renderSecretShell(media), data: { ...data, "checksum-salt": encoded(this.salt) } },
-      childOptions(this, scope),
+      inheritOptions(this, opts),
     );
     this.registerOutputs();
   }
@@ -125,8 +124,6 @@ interface MediaLoginArgs {
   readonly given: Output<string> | undefined;
   /** Date of the last rotation. Changing it generates a new password. */
   readonly since?: string | undefined;
-  readonly scope: ChildScope;
-  readonly parent: Resource;
 }
 
 /**
@@ -138,8 +135,8 @@ export class MediaLogin extends ComponentResource {
   /** The Kubernetes Secret that contains it. */
   readonly object: Secret;
 
-  constructor(name: string, { media, given, since, scope, parent }: MediaLoginArgs) {
-    super("bramble:workload:MediaLogin", name, {}, { parent });
+  constructor(name: string, { media, given, since }: MediaLoginArgs, opts: ResourceOptions) {
+    super("bramble:workload:MediaLogin", name, {}, groupOptions(opts));
     const random = {
       length: 24,
       special: false,
@@ -155,7 +152,7 @@ export class MediaLogin extends ComponentResource {
         ...renderLoginShell(media),
         data: { [loginSecret.key]: encoded(this.password) },
       },
-      childOptions(this, scope),
+      inheritOptions(this, opts),
     );
     this.registerOutputs();
   }

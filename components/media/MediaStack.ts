@@ -7,16 +7,21 @@ import { Namespace } from "@pulumi/kubernetes/core/v1/namespace";
 import { PersistentVolumeClaim } from "@pulumi/kubernetes/core/v1/persistentVolumeClaim";
 import { ServiceAccount } from "@pulumi/kubernetes/core/v1/serviceAccount";
 import { NetworkPolicy } from "@pulumi/kubernetes/networking/v1/networkPolicy";
+import type { core } from "@pulumi/kubernetes/types/output";
 import {
   ComponentResource,
+  type ComponentResourceOptions,
   type Input,
   mergeOptions,
   type Output,
   output,
   type Resource,
+  type ResourceOptions,
 } from "@pulumi/pulumi";
 import type { MediaConfig } from "../../config/schema";
-import { childOptions, type ChildScope } from "../options";
+import type { Sparse } from "../cluster/rollout/pods";
+import { inheritOptions } from "../options";
+import { groupOptions } from "../app/groupOptions";
 import {
   commonConfigName,
   exportersName,
@@ -67,9 +72,6 @@ interface MediaToolsArgs {
   readonly exportersChecksum: Input<string> | undefined;
   /** Resources that install the PodMonitor CRD. Unset without monitoring. */
   readonly monitoring: readonly Resource[] | undefined;
-  /** `dependsOn`: the apps and their shared resources. */
-  readonly scope: ChildScope;
-  readonly parent: Resource;
 }
 
 /** The wiring job may wait for an app twice, for up to 10 minutes each. */
@@ -77,15 +79,15 @@ const wiringTimeouts = { create: "35m", update: "35m" };
 
 /** The wiring job and the metrics exporters of the apps. */
 class MediaTools extends ComponentResource {
-  constructor(name: string, args: MediaToolsArgs) {
-    super("bramble:workload:MediaTools", name, {}, { parent: args.parent });
-    if (args.media.wiring.enabled) this.wire(args);
-    if (args.monitoring !== undefined) this.exportMetrics(args, args.monitoring);
+  constructor(name: string, args: MediaToolsArgs, opts: ResourceOptions) {
+    super("bramble:workload:MediaTools", name, {}, groupOptions(opts));
+    const options = inheritOptions(this, opts);
+    if (args.media.wiring.enabled) this.wire(args, options);
+    if (args.monitoring !== undefined) this.exportMetrics(args, args.monitoring, options);
     this.registerOutputs();
   }
 
-  private wire({ media, apps, wiringChecksum, scope }: MediaToolsArgs): void {
-    const options = childOptions(this, scope);
+  private wire({ media, apps, wiringChecksum }: MediaToolsArgs, options: ResourceOptions): void {
     const { serviceAccount, networkPolicy, job, cronJob } = renderWiring(
       media,
       apps,
@@ -107,10 +109,10 @@ class MediaTools extends ComponentResource {
   }
 
   private exportMetrics(
-    { media, apps, exportersChecksum, scope }: MediaToolsArgs,
+    { media, apps, exportersChecksum }: MediaToolsArgs,
     monitoring: readonly Resource[],
+    options: ResourceOptions,
   ): void {
-    const options = childOptions(this, scope);
     const { serviceAccount, networkPolicy, deployment, podMonitor } = renderExporters(
       media,
       apps,
@@ -140,12 +142,7 @@ interface DeployedApp {
   readonly assignedAddress: Output<string | undefined>;
 }
 
-/** The status of a Service, which is empty until it has an address. */
-interface AddressStatus {
-  readonly loadBalancer?: { readonly ingress?: readonly { readonly ip?: string }[] };
-}
-
-interface MediaStackArgs {
+export interface MediaStackArgs {
   readonly media: MediaConfig;
   readonly secrets: GivenMediaSecrets;
   /** Dates of the last rotation of generated values, by config key. */
@@ -164,7 +161,6 @@ interface MediaStackArgs {
   readonly monitoring?: readonly Resource[] | undefined;
   /** Default: nothing is backed up. */
   readonly backups?: Backups | undefined;
-  readonly scope: ChildScope;
 }
 
 /**
@@ -175,16 +171,25 @@ export class MediaStack extends ComponentResource {
   /** Ready when every app is ready. When Argo CD deploys the apps: when it can start. */
   readonly ready: readonly Resource[];
   readonly apps: readonly DeployedApp[];
-  private readonly statuses = new Map<string, Output<AddressStatus | undefined> | undefined>();
+  private readonly statuses = new Map<
+    string,
+    Output<Sparse<core.v1.ServiceStatus> | undefined> | undefined
+  >();
   private readonly secrets: MediaSecrets;
   /** Password for the apps' web interfaces; unset if Bramble does not manage their logins. */
   readonly login: MediaLogin | undefined;
   /** Checksum of the secrets that each Deployment uses, by Deployment name. */
   readonly secretChecksums: ReadonlyMap<string, Output<string>>;
 
-  constructor(name: string, args: MediaStackArgs) {
-    const { media, secrets, since, delivery, kubectl, ingress, monitoring, scope } = args;
-    super("bramble:workload:MediaStack", name, {}, { transformations: keepAdopted(media) });
+  constructor(name: string, args: MediaStackArgs, opts: ComponentResourceOptions = {}) {
+    const { media, secrets, since, delivery, kubectl, ingress, monitoring } = args;
+    const transformations = keepAdopted(media);
+    super(
+      "bramble:workload:MediaStack",
+      name,
+      {},
+      mergeOptions(groupOptions(opts), { transformations }),
+    );
     const copied = args.backups?.volumesIn(media.namespace) ?? [];
     const settings = mediaAppSettings(media).map((app) => ({
       ...app,
@@ -194,33 +199,25 @@ export class MediaStack extends ComponentResource {
     const namespace = new Namespace(
       media.namespace,
       renderNamespace(media),
-      childOptions(this, scope),
+      inheritOptions(this, opts),
     );
     const volumes = keepVolumes(
       { namespace: media.namespace, kubectl, discard: media.storage.discardVolumes },
-      { parent: this, dependsOn: [namespace], ...(scope.anchor && { deletedWith: scope.anchor }) },
+      { parent: this, dependsOn: [namespace], deletedWith: opts.deletedWith },
     );
-    const inNamespace: ChildScope = { ...scope, dependsOn: [namespace, volumes] };
+    const inNamespace = inheritOptions(this, opts, [namespace, volumes]);
 
-    this.secrets = new MediaSecrets(mediaSecretName, {
-      media,
-      given: secrets,
-      since,
-      scope: inNamespace,
-      parent: this,
-    });
+    this.secrets = new MediaSecrets(mediaSecretName, { media, given: secrets, since }, inNamespace);
     const gateUsers =
       ingress?.users === undefined
         ? []
-        : [createGateUsers(placeOf(media), ingress.users, childOptions(this, inNamespace))];
+        : [createGateUsers(placeOf(media), ingress.users, inNamespace)];
     this.login = hasLogin(media)
-      ? new MediaLogin(loginSecret.name, {
-          media,
-          given: secrets.mediaLoginPassword,
-          since: since?.["mediaLoginPassword"],
-          scope: inNamespace,
-          parent: this,
-        })
+      ? new MediaLogin(
+          loginSecret.name,
+          { media, given: secrets.mediaLoginPassword, since: since?.["mediaLoginPassword"] },
+          inNamespace,
+        )
       : undefined;
     const loginObject = this.login === undefined ? [] : [this.login.object];
     const backups = args.backups?.protect(media.namespace, [namespace, volumes]) ?? [];
@@ -234,7 +231,7 @@ export class MediaStack extends ComponentResource {
     ];
     this.secretChecksums = this.checksums(settings, monitoring !== undefined);
 
-    this.ready = delivery === "pulumi" ? this.deployWorkloads(args, settings, needs) : needs;
+    this.ready = delivery === "pulumi" ? this.deployWorkloads(args, settings, needs, opts) : needs;
     this.apps = settings.map(({ row, spec: { address } }) => ({
       name: row.name,
       wave: row.wave,
@@ -253,12 +250,13 @@ export class MediaStack extends ComponentResource {
    * the Pulumi state without being deleted.
    */
   private deployWorkloads(
-    { media, ingress, guards, monitoring, scope }: MediaStackArgs,
+    { media, ingress, guards, monitoring }: MediaStackArgs,
     settings: readonly MediaApp[],
     needs: readonly Resource[],
+    opts: ResourceOptions,
   ): Resource[] {
-    const anchor = new DeliveredByPulumi("media-delivery", this);
-    const options = childOptions(this, { ...scope, anchor, dependsOn: needs });
+    const delivered = { ...opts, deletedWith: new DeliveredByPulumi("media-delivery", this) };
+    const options = inheritOptions(this, delivered, needs);
     const shared = [
       ...needs,
       new ConfigMap(commonConfigName, renderCommonConfig(media), options),
@@ -277,16 +275,18 @@ export class MediaStack extends ComponentResource {
       const after = mergeOptions(options, { dependsOn: [...ingress.ready] });
       createGate(placeOf(media), ingress.settings.gate, after);
     }
-    const deployed = this.deployWaves(settings, shared, { ...scope, anchor }, ingress);
-    new MediaTools("media-tools", {
-      media,
-      apps: settings,
-      monitoring,
-      wiringChecksum: this.wiringChecksum(settings),
-      exportersChecksum: this.secretChecksums.get(exportersName),
-      scope: { ...scope, anchor, dependsOn: [...shared, ...deployed] },
-      parent: this,
-    });
+    const deployed = this.deployWaves(settings, shared, delivered, ingress);
+    new MediaTools(
+      "media-tools",
+      {
+        media,
+        apps: settings,
+        monitoring,
+        wiringChecksum: this.wiringChecksum(settings),
+        exportersChecksum: this.secretChecksums.get(exportersName),
+      },
+      inheritOptions(this, delivered, [...shared, ...deployed]),
+    );
     return deployed;
   }
 
@@ -318,20 +318,21 @@ export class MediaStack extends ComponentResource {
   private deployWaves(
     apps: readonly MediaApp[],
     shared: readonly Resource[],
-    scope: ChildScope,
+    opts: ResourceOptions,
     ingress: StackIngress | undefined,
   ): Resource[] {
     const waves = [...new Set(apps.map(({ row }) => row.wave))].sort((a, b) => a - b);
     const deployed: Resource[] = [];
     let previous: readonly Resource[] = [];
     for (const wave of waves) {
-      const options = childOptions(this, { ...scope, dependsOn: [...shared, ...previous] });
+      const options = inheritOptions(this, opts, [...shared, ...previous]);
       previous = apps
         .filter(({ row }) => row.wave === wave)
         .map(({ spec, route }) => {
           const secretChecksum = this.secretChecksums.get(spec.name);
           const { workload, service } = new App(
-            { spec, secretChecksum, ingress: ingress && { ...ingress, route } },
+            spec.name,
+            { ...spec, secretChecksum, ingress: ingress && { ...ingress, route } },
             options,
           );
           this.statuses.set(spec.name, service?.status);

@@ -52,7 +52,8 @@ export class Ops extends pulumi.ComponentResource {
       inheritOptions(this, opts, [namespace, ...guard, ...more]);
 
     if (monitoring !== undefined) {
-      const exporter = new App({ spec: blackboxService(endpoints) }, after());
+      const blackbox = blackboxService(endpoints);
+      const exporter = new App(blackbox.name, blackbox, after());
       for (const endpoint of endpoints) {
         new CustomResource(
           `probe-${endpoint.name}`,
@@ -61,17 +62,18 @@ export class Ops extends pulumi.ComponentResource {
         );
       }
     }
-    if (nameServer !== undefined) new App({ spec: nameServer }, after());
+    if (nameServer !== undefined) new App(nameServer.name, nameServer, after());
     if (remote !== undefined) {
       const metadata = { name: authKey.secret, namespace: opsNamespace };
       const stringData = { [authKey.key]: remote.key };
       let before: pulumi.Resource = new Secret(authKey.secret, { metadata, stringData }, after());
       // One after the other, so that an update leaves one of them running.
-      for (const spec of remote.routers) before = new App({ spec }, after(before));
+      for (const spec of remote.routers) before = new App(spec.name, spec, after(before));
     }
     if (statusPage !== undefined) {
       const { ingress } = statusPage;
-      const page = new App({ spec: statusPageService(endpoints, statusPage) }, after());
+      const spec = statusPageService(endpoints, statusPage);
+      const page = new App(spec.name, spec, after());
       if (ingress !== undefined) {
         createRoute(statusPageRoute, ingress.settings, after(page, ...ingress.ready));
       }

@@ -274,10 +274,8 @@ class Tracing extends pulumi.ComponentResource {
       guards === undefined
         ? []
         : createGuard(tracingNamespace, guards, inheritOptions(this, opts, [namespace]));
-    const jaeger = new App(
-      { spec: jaegerService(settings) },
-      inheritOptions(this, opts, [namespace, ...guard]),
-    );
+    const spec = jaegerService(settings);
+    const jaeger = new App(spec.name, spec, inheritOptions(this, opts, [namespace, ...guard]));
     this.ready = jaeger.workload;
     this.registerOutputs({});
   }
