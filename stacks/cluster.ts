@@ -12,10 +12,11 @@ import { localPath } from "../config/localFiles";
 import { readRegistryCredentials } from "../config/secretValues";
 import type { Config } from "../config/schema";
 import { access } from "./access";
-import { hosts } from "./hosts";
+import { prepareHosts } from "../components/host/prepareHosts";
 import { snapshots } from "./snapshots";
 import type { Keyring } from "../components/backup/Keyring";
-import { connect, type Connected } from "./provider";
+import { connect } from "./provider";
+import type { Connected } from "../components/cluster/ClusterProvider";
 import type { Resumption } from "../components/cluster/resume/Resumption";
 import { wantedClaims } from "./appBackups";
 import { FoundVolumes } from "../components/backup/FoundVolumes";
@@ -88,7 +89,7 @@ function ownCluster(
   resumption?: Resumption,
 ): ClusterHandle {
   const identity = new K3sIdentity(config.cluster.name, config.k3s.rotation);
-  const { prepared, exported } = hosts(config, secrets, identity.clusterId);
+  const { prepared, exported } = prepareHosts(config, secrets.sshPrivateKey, identity.clusterId);
   const cluster = new K3sCluster(config.cluster.name, {
     identity,
     hosts: prepared,

@@ -12,7 +12,7 @@ import { runError } from "../components/cluster/runError";
 import { databaseNames } from "../config/derived";
 import type { Config } from "../config/schema";
 import { dataPlaces, restorerNamespace, wantedClaims } from "./appBackups";
-import type { Connected } from "./provider";
+import type { Connected } from "../components/cluster/ClusterProvider";
 
 /** Compares the cluster's data with the stack file, and refuses what cannot be done. */
 export async function checkData(config: Config, api: Api): Promise<void> {

@@ -1,9 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
 import { MockMonitor } from "@pulumi/pulumi/runtime/mocks";
 import { getMonitor } from "@pulumi/pulumi/runtime/settings";
-import type { Api } from "../components/backup/restorer/api.ts";
 import { foreignApi, ownApi } from "../components/cluster/api";
-import { ClusterProvider, valueOf } from "../components/cluster/ClusterProvider";
+import { ClusterProvider, type Connected, valueOf } from "../components/cluster/ClusterProvider";
 import { Resumption } from "../components/cluster/resume/Resumption";
 import { readPast } from "../components/cluster/resume/state";
 import { Rollouts } from "../components/cluster/rollout/Rollouts";
@@ -32,12 +31,6 @@ export function resume(): Resumption | undefined {
     );
     return undefined;
   }
-}
-
-/** A provider, and the API of its cluster where the program may read it. */
-export interface Connected {
-  readonly provider: ClusterProvider;
-  readonly api: Promise<Api | undefined>;
 }
 
 /**

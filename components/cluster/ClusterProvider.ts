@@ -1,5 +1,6 @@
 import { Provider, type ProviderArgs } from "@pulumi/kubernetes/provider";
 import * as pulumi from "@pulumi/pulumi";
+import type { Api } from "../backup/restorer/api.ts";
 import type { Rollouts } from "./rollout/Rollouts";
 import type { Workload } from "./rollout/workloads";
 
@@ -14,6 +15,12 @@ export class ClusterProvider extends Provider {
   ) {
     super(name, args, opts);
   }
+}
+
+/** A provider, and the API of its cluster where the program may read it. */
+export interface Connected {
+  readonly provider: ClusterProvider;
+  readonly api: Promise<Api | undefined>;
 }
 
 /** The value of an output; undefined if it is unknown. */

@@ -119,9 +119,10 @@ export function forgetHost(
   name: string,
   parts: readonly ("sudo" | "ssh-ca")[],
   survivor: PreparedHost,
+  opts?: pulumi.ComponentResourceOptions,
 ): void {
   if (parts.length === 0) return;
-  const parent = new pulumi.ComponentResource("bramble:host:Host", name);
+  const parent = new pulumi.ComponentResource("bramble:host:Host", name, {}, opts);
   const create = { script: "k3s-node.sh", args: ["none"], timeoutSeconds: 60 } as const;
   for (const part of parts) {
     const options = { parent, dependsOn: [survivor.prepared] };

@@ -1,5 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { forgetHost, Host, limitSudo, nfsExport, type PreparedHost } from "../components/host/Host";
+import { forgetHost, Host, limitSudo, nfsExport, type PreparedHost } from "./Host";
 import {
   backupPackages,
   hasUps,
@@ -7,12 +7,11 @@ import {
   nfsServerPackages,
   upkeepArgs,
   upkeepPackages,
-} from "../components/host/requirements";
-import type { Bastion } from "../components/remote/connection";
-import type { Secrets } from "../config/load";
-import { hasSnapshotCopies } from "../config/derived";
-import { airGapArchitectures } from "../config/localFiles";
-import type { Config, HostConfig } from "../config/schema";
+} from "./requirements";
+import type { Bastion, HostTarget } from "../remote/connection";
+import { hasSnapshotCopies } from "../../config/derived";
+import { airGapArchitectures } from "../../config/localFiles";
+import type { Config, HostConfig } from "../../config/schema";
 
 /** The bastion for a host. A host that is itself the bastion is reached directly. */
 function bastionOf({ bastion, user }: Config["ssh"], host: HostConfig): Bastion | undefined {
@@ -22,7 +21,7 @@ function bastionOf({ bastion, user }: Config["ssh"], host: HostConfig): Bastion 
 }
 
 /** A host's configuration with the stack's defaults and its connection settings. */
-function hostTarget({ ssh }: Config, host: HostConfig, privateKey: Secrets["sshPrivateKey"]) {
+function hostTarget({ ssh }: Config, host: HostConfig, privateKey: HostTarget["privateKey"]) {
   return {
     ...host,
     user: host.user ?? ssh.user,
@@ -38,37 +37,44 @@ function hostTarget({ ssh }: Config, host: HostConfig, privateKey: Secrets["sshP
  *
  * @returns the hosts, and the NFS export of `storage.nfs.path` if one of them serves it.
  */
-export function hosts(
+export function prepareHosts(
   config: Config,
-  secrets: Secrets,
+  privateKey: pulumi.Output<string> | undefined,
   clusterId: pulumi.Output<string>,
+  opts?: pulumi.ComponentResourceOptions,
 ): { readonly prepared: PreparedHost[]; readonly exported: pulumi.Resource[] } {
   const { k3s, ssh, storage, ups, updates } = config;
   const exports = (name: string) => storage.nfs?.host === name;
   const checked = config.hosts
     .filter(({ state }) => state === "present")
     .map((row) => {
-      const host = hostTarget(config, row, secrets.sshPrivateKey);
-      const component = new Host(row.name, {
-        host,
-        role: row.role,
-        k3sVersion: k3s.version,
-        kubeletArgs: k3s.kubeletArgs,
-        embeddedRegistry: k3s.embeddedRegistry,
-        architectures:
-          k3s.airGapDirectory === undefined ? undefined : airGapArchitectures(k3s.airGapDirectory),
-        clusterId,
-        packages: [
-          ...hostPackages,
-          ...(exports(row.name) ? nfsServerPackages : []),
-          ...(hasSnapshotCopies(config) ? backupPackages.seal : []),
-          ...(k3s.snapshots.offHost?.s3 === undefined ? [] : backupPackages.s3),
-          ...(hasUps(ups) ? upkeepPackages.ups : []),
-          ...(ups.host === row.name ? upkeepPackages.cable : []),
-          ...(updates.window === undefined ? [] : upkeepPackages.updates),
-        ],
-        upkeep: upkeepArgs(config, row.name),
-      });
+      const host = hostTarget(config, row, privateKey);
+      const component = new Host(
+        row.name,
+        {
+          host,
+          role: row.role,
+          k3sVersion: k3s.version,
+          kubeletArgs: k3s.kubeletArgs,
+          embeddedRegistry: k3s.embeddedRegistry,
+          architectures:
+            k3s.airGapDirectory === undefined
+              ? undefined
+              : airGapArchitectures(k3s.airGapDirectory),
+          clusterId,
+          packages: [
+            ...hostPackages,
+            ...(exports(row.name) ? nfsServerPackages : []),
+            ...(hasSnapshotCopies(config) ? backupPackages.seal : []),
+            ...(k3s.snapshots.offHost?.s3 === undefined ? [] : backupPackages.s3),
+            ...(hasUps(ups) ? upkeepPackages.ups : []),
+            ...(ups.host === row.name ? upkeepPackages.cable : []),
+            ...(updates.window === undefined ? [] : upkeepPackages.updates),
+          ],
+          upkeep: upkeepArgs(config, row.name),
+        },
+        opts,
+      );
       return { ...host, component };
     });
   const fit = checked.map(({ component }) => component.preflight);
@@ -89,7 +95,7 @@ export function hosts(
     ...(ssh.userCa.enabled ? (["ssh-ca"] as const) : []),
   ];
   for (const { name, state } of config.hosts) {
-    if (state === "gone" && survivor !== undefined) forgetHost(name, parts, survivor);
+    if (state === "gone" && survivor !== undefined) forgetHost(name, parts, survivor, opts);
   }
   return { prepared, exported };
 }
