@@ -4,7 +4,7 @@ import { join } from "node:path";
 import type { HostConfig } from "../../config/schema";
 import type { Registration } from "../lib/program";
 import { stackRegistrations } from "../plan/plan";
-import { withPrivateFolder } from "../lib/privateFolder";
+import { withPrivateFolder } from "../../components/remote/privateFolder";
 import { recordRun } from "../lib/records";
 import { failureOf, presentHosts, runOnHosts } from "../lib/ssh";
 import { readHostConfig, readStackConfig } from "../lib/stackFile";

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { compare } from "../lib/compare";
 import { inspect } from "../lib/inspect";
 import { withKubeconfig } from "../lib/kubectl";
-import { withPrivateFolder } from "../lib/privateFolder";
+import { withPrivateFolder } from "../../components/remote/privateFolder";
 import type { Registration } from "../lib/program";
 import { pulumiEngine } from "../lib/pulumi";
 import { addRecord, operatorName, recordRun, recordsOf } from "../lib/records";

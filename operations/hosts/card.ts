@@ -6,7 +6,7 @@ import { formatAddress, parseRange } from "../../config/addresses";
 import type { Config, HostConfig } from "../../config/schema";
 import { fingerprint, formatHostKey, parseHostKey } from "../lib/hostKeys";
 import { isIn, type OwnNetwork, ownNetwork } from "../lib/ownNetwork";
-import { withPrivateFolder } from "../lib/privateFolder";
+import { withPrivateFolder } from "../../components/remote/privateFolder";
 import { outputOf } from "../lib/run";
 import { hostNamed, projectName, readHostConfig, readStackFile } from "../lib/stackFile";
 import { editStackFile } from "../lib/stackFileEdit";

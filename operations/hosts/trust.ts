@@ -11,7 +11,8 @@ import {
   sshAddress,
   type SshAddress,
 } from "../lib/hostKeys";
-import { bastionOf, type SshEnd } from "../lib/sshOptions";
+import type { SshEnd } from "../../components/remote/openSsh";
+import { bastionOf } from "../lib/sshOptions";
 import { scanThrough } from "../lib/scanThrough";
 import { typedWord } from "../lib/terminal";
 import { judge, pinEdits, refusal, type Verdict } from "./pins";

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { run } from "./run";
 import { localPath } from "../../config/localFiles";
 import type { Config } from "../../config/schema";
-import { withPrivateFolder } from "./privateFolder";
+import { withPrivateFolder } from "../../components/remote/privateFolder";
 import { readProviderKubeconfig, readConfigSecret, readSecretOutput } from "../secrets/read";
 
 /** Runs kubectl against one cluster; rejects with kubectl's error message if it fails. */

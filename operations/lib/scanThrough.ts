@@ -11,7 +11,8 @@ import {
   sshAddress,
   type SshAddress,
 } from "./hostKeys";
-import { bastionOf, knownHostLine, proxyOptions, type SshEnd } from "./sshOptions";
+import { knownHostLine, proxyOptions, type SshEnd } from "../../components/remote/openSsh";
+import { bastionOf } from "./sshOptions";
 
 /**
  * Key types to request, one connection per group: a server presents only one key per connection.

@@ -2,7 +2,7 @@ import { randomBytes } from "node:crypto";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { parse, stringify } from "yaml";
-import { withPrivateFolder } from "../lib/privateFolder";
+import { withPrivateFolder } from "../../components/remote/privateFolder";
 import { pulumiCli, runPulumi, takeOver } from "../lib/pulumi";
 import { projectDirectory, projectName, stackFilePath } from "../lib/stackFile";
 import type { Sections } from "./stackSections";

@@ -6,7 +6,7 @@ import { addRecord, operatorName } from "../lib/records";
 import { outputOf } from "../lib/run";
 import { readStackConfig } from "../lib/stackFile";
 import { readSecretOutput } from "../secrets/read";
-import { withPrivateFolder } from "../lib/privateFolder";
+import { withPrivateFolder } from "../../components/remote/privateFolder";
 import { fingerprint, parseHostKey } from "../lib/hostKeys";
 
 /** The content of a certificate. */

@@ -4,9 +4,9 @@ import { connect } from "node:net";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { shellQuote } from "../../../components/remote/render";
-import { withPrivateFolder } from "../../../operations/lib/privateFolder";
+import { withPrivateFolder } from "../../../components/remote/privateFolder";
 import { type Finished, run } from "../../../operations/lib/run";
-import { endOptions, knownHostLine, proxyOptions } from "../../../operations/lib/sshOptions";
+import { endOptions, knownHostLine, proxyOptions } from "../../../components/remote/openSsh";
 
 /** The `connection` of `command.remote`, with the SDK's defaults filled in. */
 export interface Connection {

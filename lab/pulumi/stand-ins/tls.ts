@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { withPrivateFolder } from "../../../operations/lib/privateFolder";
+import { withPrivateFolder } from "../../../components/remote/privateFolder";
 import { type Fields, markSecret } from "../../../operations/lib/programValues";
 import { outputOf } from "../../../operations/lib/run";
 import type { ResourceType } from "./provider";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { EventEmitter } from "node:events";
 import { existsSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type EndingProcess, withPrivateFolder } from "../../../operations/lib/privateFolder";
+import { type EndingProcess, withPrivateFolder } from "../../../components/remote/privateFolder";
 
 /** A process that is told to end, and what it does about it. */
 class Ending extends EventEmitter implements EndingProcess {
