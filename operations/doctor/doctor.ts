@@ -5,7 +5,7 @@ import type { Finding } from "./check";
 import { clusterChecks } from "./clusterChecks";
 import { hostChecks } from "./hostChecks";
 import { type Diagnosis, type Examined, exitCodeOf, renderExamined } from "./report";
-import { examineWay } from "./way";
+import { examineIngress } from "./ingressChecks";
 import type { StackTarget } from "../lib/stackTarget";
 
 /** Options of `bramble doctor`. */
@@ -79,7 +79,7 @@ export async function doctor(options: DoctorOptions): Promise<number> {
       : await inspect(access, { objects, system: true });
   const examined = [
     ...examine(inspection, config, Date.now() / 1000),
-    ...(await examineWay(config, inspection.objects)),
+    ...(await examineIngress(config, inspection.objects)),
   ];
   print(json ? `${JSON.stringify(examined, null, 2)}\n` : renderExamined(examined, all));
   return exitCodeOf(examined);

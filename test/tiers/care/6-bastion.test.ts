@@ -20,7 +20,7 @@ import {
   release,
   runThroughGate,
   serve,
-} from "./gate";
+} from "./bastionLab";
 import { slowSuite, slow } from "../support/slow";
 
 const password = "c4nary-of-the-registry";

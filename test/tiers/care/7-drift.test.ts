@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { compareCluster, readClusterParts } from "../../../operations/drift/cluster";
 import { projectDirectory } from "../../../operations/lib/stackFile";
-import { asRoot, drift, recordedChecks, labDown, labUp, names } from "./astray";
+import { asRoot, drift, recordedChecks, labDown, labUp, names } from "./driftLab";
 import { differences } from "../hosts/observe";
 import { slowSuite } from "../support/slow";
 

@@ -1,6 +1,15 @@
 import assert from "node:assert/strict";
 import { boot, powerCut } from "../../../lab/hosts";
-import { agent, asRoot, clinicDown, clinicLab, clinicUp, doctor, findings, server } from "./clinic";
+import {
+  agent,
+  asRoot,
+  clinicDown,
+  clinicLab,
+  clinicUp,
+  doctor,
+  findings,
+  server,
+} from "./doctorLab";
 import { eventually } from "../support/eventually";
 import { slowSuite } from "../support/slow";
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { boot, powerCut, running } from "../../../lab/hosts";
-import { asRoot, clusterUp, operator, runs, servers, vault, vaultLab } from "./vault";
+import { asRoot, clusterUp, operator, runs, servers, vault, vaultLab } from "./restoreLab";
 import { slow } from "../support/slow";
 import { succeeded } from "../support/finish";
 import { eventually } from "../support/eventually";

@@ -21,7 +21,7 @@ import {
   vault,
   vaultDown,
   vaultLab,
-} from "./vault";
+} from "./restoreLab";
 import { succeeded } from "../support/finish";
 import { inTurn } from "../support/order";
 import { slow } from "../support/slow";

@@ -109,7 +109,7 @@ function brokenLink(
 }
 
 /** Follows the way from this machine to each web interface. What several share is one finding. */
-export async function examineWay(
+export async function examineIngress(
   config: Config,
   objects: readonly KubernetesObject[] = [],
   see = look,

@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseConfig } from "../../../config/parse";
 import type { Config } from "../../../config/schema";
-import { ask, examineWay, type Seen } from "../../../operations/doctor/way";
+import { ask, examineIngress, type Seen } from "../../../operations/doctor/ingressChecks";
 import { parseObjects } from "../../../operations/lib/inspect";
 import { outputOf } from "../../../operations/lib/run";
 import { ownCluster } from "../../support/program";
@@ -22,7 +22,7 @@ const healthy: Seen = { here: ["10.69.1.150"], code: 0, status: 200 };
 async function lines(seen: Partial<Seen>, sections?: object, host = "radarr"): Promise<string[]> {
   const see = (name: string) =>
     Promise.resolve(name.startsWith(`${host}.`) ? { ...healthy, ...seen } : healthy);
-  const [way] = await examineWay(configOf(sections), undefined, see);
+  const [way] = await examineIngress(configOf(sections), undefined, see);
   return (way?.findings ?? [])
     .filter(({ state }) => state !== "ok")
     .map(({ title, state, found, fix = "" }) => `${title} ${state}: ${found} → ${fix}`);
@@ -119,11 +119,11 @@ describe("bramble doctor, on the way from this machine to an app", () => {
     const items = [pod("radarr", "True"), pod("sonarr", "False")];
     const see = () => Promise.resolve({ ...healthy, status: 401 });
     const objects = parseObjects(JSON.stringify({ items }));
-    const [way] = await examineWay(configOf(), objects, see);
+    const [way] = await examineIngress(configOf(), objects, see);
     const found = way?.findings.map((one) => one.found) ?? [];
     assert.ok(found.includes("radarr: answer"), found.join("\n"));
     assert.ok(found.includes("sonarr: no pod is ready"), found.join("\n"));
-    const unknown = await examineWay(configOf(), [], () =>
+    const unknown = await examineIngress(configOf(), [], () =>
       Promise.resolve({ ...healthy, here: [] }),
     );
     assert.equal(unknown[0]?.findings.length, 1);
@@ -131,7 +131,7 @@ describe("bramble doctor, on the way from this machine to an app", () => {
 
   it("says nothing of names where Bramble installs no ingress", async () => {
     const none = configOf({ platform: { traefik: { enabled: false } } });
-    assert.deepEqual(await examineWay(none), []);
+    assert.deepEqual(await examineIngress(none), []);
   });
 });
 
