@@ -9,6 +9,7 @@ import { type HostAccess, presentHosts, runOnHost } from "../lib/ssh";
 
 const file = "docs/benchmarks/k8s_vs_podman_resource_usage.md";
 const rounds = 3;
+const chartedApps = 50;
 const namespace = "bramble-benchmark";
 
 // `ab` speaks HTTP 1.0, where Node.js ends a connection after each request unless it is told.
@@ -132,9 +133,15 @@ export function renderBenchmark({ date, host, phases }: Benchmark): string {
   const fixed = median(values("k3s", "empty", "memory"));
   const inK3s = (median(values("k3s", "idle", "memory")) - fixed) / host.apps;
   const inPodman = median(values("podman", "idle", "memory")) / host.apps;
-  const enough = Math.ceil(fixed / inPodman);
+  const isStandIn = host.k3s.includes("not k3s");
+  const subject = isStandIn ? "the stand-in" : "k3s";
+  const column = isStandIn ? "stand-in" : "k3s";
+  const verdict =
+    inK3s < inPodman
+      ? `Podman needs less memory up to ${Math.floor(fixed / (inPodman - inK3s))} apps like these`
+      : "Podman needs less memory for any number of apps like these";
   const line = (first: number, each: number) =>
-    `line [${first.toFixed(0)}, ${(first + 2 * enough * each).toFixed(0)}]`;
+    `line [${first.toFixed(0)}, ${(first + chartedApps * each).toFixed(0)}]`;
   const perDay = (median(values("k3s", "empty", "written")) * 24) / 1024;
   const virtual = host.virtual === "none" ? "" : `, virtual (${host.virtual})`;
   return `# Kubernetes and Podman: what the same apps cost
@@ -149,7 +156,7 @@ Measured ${date}, ${rounds} rounds, on one host:
 - ${host.podman}, with Quadlet units
 - pods of others on it: ${host.others}
 ${
-  host.k3s.includes("not k3s")
+  isStandIn
     ? `
 **This was not k3s**, but the lab's [stand-in](../../lab/k3s-standin/README.md): upstream Kubernetes and etcd,
 without k3s's savings and add-ons. Run the command on your own host for figures to decide by.
@@ -159,7 +166,7 @@ without k3s's savings and add-ons. Run the command on your own host for figures 
 The apps are ${host.apps} small web servers in Node.js, from one image. Each cell is the median, with the lowest and
 highest round.
 
-| | k3s without apps | k3s with apps | Podman with apps |
+| | ${column} without apps | ${column} with apps | Podman with apps |
 | --- | --- | --- | --- |
 ${[
   row("memory idle, MiB", "idle", "memory"),
@@ -172,20 +179,20 @@ ${[
   row("requests a second, to one app", "load", "requests"),
 ].join("\n")}
 
-## Which one for this size of host
+## Which one to choose
 
-**Below ${enough} apps like these, stay with Podman**: k3s needs more memory than all of them together. It takes
-${shown(fixed)} MiB before the first app, then ${shown(inK3s)} MiB for each; Podman takes ${shown(inPodman)} MiB for each and nothing
-besides. For other apps, divide ${shown(fixed)} MiB by the memory of one: with 250 MiB each, the limit is ${Math.ceil(fixed / 250)}.
+**${verdict}.** It takes ${shown(inPodman)} MiB for each app and nothing
+besides; ${subject} takes ${shown(fixed)} MiB before the first app, then ${shown(inK3s)} MiB for each. The chart extends
+these figures from ${host.apps} apps in straight lines.
 
-k3s alone writes ${shown(perDay)} GiB a day to the disk, which an SD card feels and an SSD does not. What it gives in
-return needs more than one host: apps that move when a host fails, and updates without downtime.
+Without apps, ${subject} writes to the disk at a rate of ${shown(perDay)} GiB a day, which wears out an SD card sooner than an SSD.
+The benefits of Kubernetes need more than one host: apps that move when a host fails, and updates without downtime.
 
 \`\`\`mermaid
 xychart-beta
-  title "Memory in MiB by number of apps: k3s above, Podman below"
-  x-axis "apps" 0 --> ${2 * enough}
-  y-axis "MiB" 0 --> ${(Math.ceil((fixed + 2 * enough * Math.max(inK3s, inPodman)) / 100) * 100).toFixed(0)}
+  title "Memory in MiB by number of apps: ${subject} (first line) and Podman"
+  x-axis "apps" 0 --> ${chartedApps}
+  y-axis "MiB" 0 --> ${(Math.ceil((fixed + chartedApps * Math.max(inK3s, inPodman)) / 100) * 100).toFixed(0)}
   ${line(fixed, inK3s)}
   ${line(0, inPodman)}
 \`\`\`
@@ -193,8 +200,8 @@ xychart-beta
 ## How it was measured
 
 Per cgroup: \`cpu.stat\`, and anonymous and kernel memory of \`memory.stat\`, without the file cache; of 20 seconds after
-settling, the 95th percentile. k3s counts with its own pods. Disk writes are those of the processes. \`ab\` on the
-same host sent the load, over 16 connections. k3s ran idle beside Podman.
+settling, the 95th percentile. The figures of ${subject} include its own pods. Disk writes are those of the processes.
+\`ab\` on the same host sent the load, over 16 connections. While Podman was measured, ${subject} ran idle.
 `;
 }
 

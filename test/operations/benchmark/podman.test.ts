@@ -59,13 +59,19 @@ describe("bramble benchmark podman", () => {
   it("advises by the median of what was measured", () => {
     const phases = rounds([500, 980, 320], [480, 960, 400], [900, 1700, 330]);
     const text = renderBenchmark({ date: "2026-12-21", host, phases });
-    // 500 MiB for k3s itself; 330 MiB for eight apps in Podman.
-    assert.match(text, /\*\*Below 13 apps like these, stay with Podman\*\*/);
+    // 500 + 60n MiB under k3s never meets 41n MiB under Podman.
+    assert.match(text, /\*\*Podman needs less memory for any number of apps like these/);
     assert.match(
       text,
       /\| memory idle, MiB \| 500 \(480–900\) \| 980 \(960–1700\) \| 330 \(320–400\) \|/,
     );
     assert.doesNotMatch(text, /not k3s/);
+  });
+
+  it("names the number of apps at which both need the same memory, if there is one", () => {
+    // 500 + 20n MiB against 50n MiB.
+    const text = renderBenchmark({ date: "2026-12-21", host, phases: rounds([500, 660, 400]) });
+    assert.match(text, /\*\*Podman needs less memory up to 16 apps like these/);
   });
 
   it("says plainly that a stand-in was measured", () => {
@@ -76,5 +82,8 @@ describe("bramble benchmark podman", () => {
       phases: rounds([500, 980, 320]),
     });
     assert.match(text, /\*\*This was not k3s\*\*/);
+    const figures = text.slice(text.indexOf("| |"));
+    assert.match(figures, /^\| \| stand-in without apps \| stand-in with apps \|/);
+    assert.doesNotMatch(figures, /k3s/);
   });
 });
