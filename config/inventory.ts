@@ -1,8 +1,9 @@
 import { generatedSecrets, type GeneratedSecretName } from "./generatedSecrets";
-import { nearest } from "./problems";
+import { nearest, type Problem } from "./problems";
 import type { Config } from "./schema";
 import type { InventoryRow } from "./secretRow";
 import { type SecretName, secretRows } from "./secrets";
+import type { SecretsConfig } from "./secretsSchema";
 
 /** Name of a secret in commands, in the inventory and in `secrets.rotated`. */
 export type InventoryName = SecretName | GeneratedSecretName;
@@ -34,22 +35,27 @@ export function rotatedSince({ secrets }: Config, name: InventoryName): string |
   return secrets.rotated[name];
 }
 
-// The following functions are for the configuration schema. Their types must not refer to `Config`,
-// because it is inferred from the schema.
-
-/** Same as {@link isInventoryName}. */
-export function isKnownSecret(word: string): boolean {
-  return isInventoryName(word);
-}
-
 /** Suggests a secret with a similar name. */
 export function secretNameHint(word: string): string {
   return nearest(word, inventoryNames);
 }
 
-/** Why a secret is never rotated; `undefined` if it can be. */
-export function neverRotated(name: string): string | undefined {
-  if (!isInventoryName(name)) return undefined;
-  const { rotation } = inventory[name];
-  return rotation.by === "never" ? rotation.why : undefined;
+const day = 86_400_000;
+
+/**
+ * Reports rotation dates for secrets that are unknown or never rotated, and dates in the future,
+ * because such a secret would not be reported as due. One day of tolerance allows for time zones.
+ */
+export function secretsProblems({ rotated }: SecretsConfig, now = new Date()): Problem[] {
+  return Object.entries(rotated).flatMap(([name, date]) => {
+    const path = `secrets.rotated.${name}`;
+    if (!isInventoryName(name)) return [{ path, message: `is no secret${secretNameHint(name)}` }];
+    const { rotation } = inventory[name];
+    if (rotation.by === "never") {
+      return [{ path, message: `is never rotated (${rotation.why}): remove it` }];
+    }
+    return Date.parse(date) <= now.getTime() + day
+      ? []
+      : [{ path, message: `${date} is in the future: correct the date, or this machine's clock` }];
+  });
 }

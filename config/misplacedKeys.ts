@@ -3,7 +3,14 @@ import { configKeys } from "./parse";
 import { type Findings, type Problem, when } from "./problems";
 import { isMap, type PulumiConfig } from "./pulumiConfig";
 
-const pulumiKeys = ["config", "environment", "secretsprovider", "encryptedkey", "encryptionsalt"];
+/** The keys that Pulumi reads at the top of a stack file. */
+export const pulumiKeys = [
+  "config",
+  "environment",
+  "secretsprovider",
+  "encryptedkey",
+  "encryptionsalt",
+];
 
 /** The keys of all maps in a value. */
 function keysIn(value: unknown): string[] {

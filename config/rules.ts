@@ -5,6 +5,7 @@ import { peopleProblems } from "./cluster";
 import { deliveryProblems } from "./delivery";
 import { backupWarning } from "./derived";
 import { gateWarnings } from "./gate";
+import { secretsProblems } from "./inventory";
 import { clusterProblems, hostKeyProblems, serverCountWarnings, sudoProblems } from "./hosts";
 import {
   registryProblems,
@@ -24,7 +25,6 @@ import {
 } from "./platform";
 import { type Findings, formatPath, type Problem, repeatedNames } from "./problems";
 import type { Config } from "./schema";
-import { secretsProblems } from "./secretsSchema";
 import { storageProblems } from "./storage";
 import { upsProblems } from "./ups";
 

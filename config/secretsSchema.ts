@@ -1,6 +1,4 @@
 import { z } from "zod";
-import { isKnownSecret, neverRotated, secretNameHint } from "./inventory";
-import type { Problem } from "./problems";
 
 /**
  * Restores the original format of an unquoted date: YAML parses it as a timestamp, and the Pulumi
@@ -27,10 +25,6 @@ const since = z
       `${String(input)} is no date: write it as 2026-01-31 or 2026-01-31T12:00:00Z`,
   });
 
-const name = z.string().refine(isKnownSecret, {
-  error: ({ input }) => `is no secret${secretNameHint(String(input))}`,
-});
-
 /** Settings and rotation dates of secrets, never their values: `bramble:secrets`. */
 export const secrets = z.strictObject({
   requirePassphrase: z
@@ -40,7 +34,7 @@ export const secrets = z.strictObject({
       "Refuse to run with an empty passphrase, or with one in a file that others can read. `false`: warn.",
     ),
   rotated: z
-    .record(name, since)
+    .record(z.string(), since)
     .default({})
     .describe(
       "Since when a secret is in use, by its name in the inventory. A generated value is made anew when its date changes. Written by `bramble secrets rotate`.",
@@ -49,20 +43,3 @@ export const secrets = z.strictObject({
 
 /** Settings and rotation dates of secrets. */
 export type SecretsConfig = z.output<typeof secrets>;
-
-const day = 86_400_000;
-
-/**
- * Reports rotation dates for secrets that are never rotated, and dates in the future, because such
- * a secret would not be reported as due. One day of tolerance allows for time zones.
- */
-export function secretsProblems({ rotated }: SecretsConfig, now = new Date()): Problem[] {
-  return Object.entries(rotated).flatMap(([secret, date]) => {
-    const path = `secrets.rotated.${secret}`;
-    const why = neverRotated(secret);
-    if (why !== undefined) return [{ path, message: `is never rotated (${why}): remove it` }];
-    return Date.parse(date) <= now.getTime() + day
-      ? []
-      : [{ path, message: `${date} is in the future: correct the date, or this machine's clock` }];
-  });
-}

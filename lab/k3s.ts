@@ -8,8 +8,15 @@ import { pipeline } from "node:stream/promises";
 import { k3sDefaults } from "../catalogue/k3s";
 import { cacheFolder } from "./folders";
 import { onHost } from "./hosts";
-import type { LabK3s } from "./settings";
 import { buildStandin } from "./standin";
+
+/** A k3s release, or its stand-in, in a local folder. */
+export interface LabK3s {
+  readonly version: string;
+  readonly directory: string;
+  /** Checksum of the binary. Set if different builds can have the same version. */
+  readonly sha256?: string;
+}
 
 const releases = "https://github.com/k3s-io/k3s/releases/download";
 

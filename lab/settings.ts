@@ -12,19 +12,12 @@ import { type LabHost, type LabHostSpec, sshKeyPath } from "./hosts";
 import { keptChoices } from "./choices";
 import { guestbook } from "./guestbook/app";
 import { chartImages, oryImages } from "./images/images";
+import type { LabK3s } from "./k3s";
 import { installEngine } from "./pulumi/engine";
 import { type LabStack, stackFileOf } from "./pulumi/stack";
 
 /** The stack that the lab runs. */
 export const labStack = "local";
-
-/** A k3s release, or its stand-in, in a local folder. */
-export interface LabK3s {
-  readonly version: string;
-  readonly directory: string;
-  /** Checksum of the binary. Set if different builds can have the same version. */
-  readonly sha256?: string;
-}
 
 /** Values that replace those of the stack file in a lab. */
 export interface LabOverrides {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { parseConfig } from "../../config/parse";
-import { secretsProblems } from "../../config/secretsSchema";
+import { secretsProblems } from "../../config/inventory";
 import { existingCluster } from "../support/program";
 
 function datesOf(rotated: Readonly<Record<string, string>>): unknown {

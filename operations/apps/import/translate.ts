@@ -4,7 +4,7 @@ import { basename, resolve } from "node:path";
 import type { z } from "zod";
 import type { apps } from "../../../config/apps";
 import { serviceNames } from "../../../catalogue/services";
-import { isKnownSecret } from "../../../config/inventory";
+import { isInventoryName } from "../../../config/inventory";
 import { configKeys } from "../../../config/parse";
 import { type Backing, backingImages, backingOf, connected } from "./backing";
 import { hiddenValues, holdsSecret, isSecret } from "./secret";
@@ -242,7 +242,7 @@ function configKeyOf(app: string, variable: string): string {
   const [prefix, own] = [app, variable].map((text) => text.toLowerCase().replaceAll(/\W/g, "_"));
   const full = own?.startsWith(prefix ?? "") === true ? own : `${prefix ?? ""}_${own ?? ""}`;
   const key = full.replaceAll(/_+(.?)/g, (_all, letter: string) => letter.toUpperCase());
-  return isKnownSecret(key) || configKeys.includes(key) ? `${key}OfApp` : key;
+  return isInventoryName(key) || configKeys.includes(key) ? `${key}OfApp` : key;
 }
 
 const textsOf = (value: unknown): string[] =>
