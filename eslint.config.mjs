@@ -41,7 +41,7 @@ const restrict = (...patterns) => ({
 });
 
 export default defineConfig(
-  globalIgnores(["node_modules/", "gitops/", "test/golden/"]),
+  globalIgnores(["node_modules/", "dist/", "gitops/", "test/golden/"]),
   {
     files: ["**/*.ts"],
     extends: [typescript.configs.strictTypeChecked, typescript.configs.stylisticTypeChecked],
@@ -75,6 +75,7 @@ export default defineConfig(
   {
     files: [
       "components/**/{render,revision,kubeconfig}*.ts",
+      "components/platform/**/[a-z]*.ts",
       "components/**/*{Values,Config,Manifest,Settings}.ts",
     ],
     rules: restrict(noLab, noPulumi, noUpwards),

@@ -2,9 +2,11 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { runMain } from "../lib/terminal";
 import { projectDirectory } from "../lib/stackFile";
+import { commandsPage } from "./commands";
 import { configurationPage } from "./configuration";
 import { contract } from "./contract";
 import { secretsPage } from "./secrets";
+import { stackSchema } from "./stackSchema";
 
 /** Writes a file if its content changed, and prints the result. */
 function write(name: string, text: string): void {
@@ -23,5 +25,7 @@ runMain(() => {
   write("docs/configuration.md", configurationPage());
   write("docs/secrets.md", secretsPage(["local", "staging", "production"]));
   write("docs/openapi.yaml", contract());
+  write("docs/commands.md", commandsPage());
+  write("stack.schema.json", stackSchema());
   return Promise.resolve(0);
 });

@@ -82,7 +82,9 @@ describe("the documentation", () => {
 
   it("names only commands and options that exist, as errors and alerts do", () => {
     const { scripts } = JSON.parse(textOf("package.json")) as { scripts: Record<string, string> };
-    const unknown = [...pages, ...sources].flatMap((file) => {
+    // The command reference is generated, and its usage lines are no commands to type.
+    const written = pages.filter((page) => page !== "docs/commands.md");
+    const unknown = [...written, ...sources].flatMap((file) => {
       const text = textOf(file);
       const npm = [...text.matchAll(/npm run (?:-s |--silent )?([a-z][a-z:]*)/g)]
         .map(([, script = ""]) => script)

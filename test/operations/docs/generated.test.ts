@@ -2,8 +2,10 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { secretNames } from "../../../config/secrets";
+import { commandsPage } from "../../../operations/docs/commands";
 import { configurationPage } from "../../../operations/docs/configuration";
 import { secretsPage } from "../../../operations/docs/secrets";
+import { stackSchema } from "../../../operations/docs/stackSchema";
 import { projectDirectory } from "../../../operations/lib/stackFile";
 
 const read = (name: string) => readFileSync(join(projectDirectory, name), "utf8");
@@ -15,6 +17,21 @@ describe("npm run docs", () => {
 
   it("has been run: docs/secrets.md says what the inventory says, also of each stack", () => {
     assert.equal(read("docs/secrets.md"), secretsPage(["local", "staging", "production"]));
+  });
+
+  it("has been run: stack.schema.json says what the schema says", () => {
+    assert.equal(read("stack.schema.json"), stackSchema());
+  });
+
+  it("has been run: docs/commands.md says what the command line says", () => {
+    assert.equal(read("docs/commands.md"), commandsPage());
+  });
+
+  it("gives a nested command its options and examples, with its notes outside the shell block", () => {
+    const section = commandsPage().split("### bramble cluster drift\n")[1]?.split("\n#")[0] ?? "";
+    assert.match(section, /^\| `--heal` \| \w/m);
+    assert.match(section, /^Takes `--stack`, `--cwd`, `--identity`\.$/m);
+    assert.match(section, /```sh\n(bramble cluster drift.*\n)+```\n\nExit code: 0/);
   });
 
   it("describes every key and tells how each secret is set", () => {
