@@ -11,61 +11,8 @@ export interface Image {
   readonly digest?: string;
 }
 
-/**
- * All images that are not part of a chart. Tags of linuxserver.io in the format
- * `<version>-ls<build>` are immutable. Their shorter tags (`6.4.4`, `latest`) move with each
- * rebuild.
- *
- * @see https://docs.linuxserver.io/general/understanding-image-tags
- */
+/** The images that belong neither to a chart nor to one media app. */
 export const images = {
-  prowlarr: {
-    // renovate: datasource=docker depName=lscr.io/linuxserver/prowlarr
-    repository: "lscr.io/linuxserver/prowlarr",
-    tag: "2.6.5.5623-ls161",
-  },
-  qbittorrent: {
-    // renovate: datasource=docker depName=lscr.io/linuxserver/qbittorrent
-    repository: "lscr.io/linuxserver/qbittorrent",
-    tag: "5.2.4_v2.0.15-ls479",
-  },
-  sabnzbd: {
-    // renovate: datasource=docker depName=lscr.io/linuxserver/sabnzbd
-    repository: "lscr.io/linuxserver/sabnzbd",
-    tag: "5.1.3-ls274",
-  },
-  radarr: {
-    // renovate: datasource=docker depName=lscr.io/linuxserver/radarr
-    repository: "lscr.io/linuxserver/radarr",
-    tag: "6.4.4.10685-ls318",
-  },
-  sonarr: {
-    // renovate: datasource=docker depName=lscr.io/linuxserver/sonarr
-    repository: "lscr.io/linuxserver/sonarr",
-    tag: "4.0.20.3014-ls325",
-  },
-  lidarr: {
-    // 3.1.0 and older cannot log in to qBittorrent 5.2, which answers 204 instead of "Ok.".
-    // renovate: datasource=docker depName=lscr.io/linuxserver/lidarr
-    repository: "lscr.io/linuxserver/lidarr",
-    tag: "3.1.6.5079-ls48",
-  },
-  overseerr: {
-    // Archived upstream, so there will be no new releases. `seerr` is its successor.
-    // renovate: datasource=docker depName=lscr.io/linuxserver/overseerr
-    repository: "lscr.io/linuxserver/overseerr",
-    tag: "v1.35.0-ls159",
-  },
-  seerr: {
-    // renovate: datasource=docker depName=ghcr.io/seerr-team/seerr
-    repository: "ghcr.io/seerr-team/seerr",
-    tag: "v3.5.0",
-  },
-  plex: {
-    // renovate: datasource=docker depName=lscr.io/linuxserver/plex
-    repository: "lscr.io/linuxserver/plex",
-    tag: "1.43.4.10903-e5521bd8c-ls324",
-  },
   // Does nothing. k3s runs it in every pod, so it is already on every node.
   pause: {
     // renovate: datasource=docker depName=docker.io/rancher/mirrored-pause

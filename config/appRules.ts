@@ -1,4 +1,4 @@
-import { mediaAppNames } from "../catalogue/media";
+import { mediaAppNames } from "../components/media/mediaApps";
 import { routes } from "../catalogue/routes";
 import { serviceNames } from "../catalogue/services";
 import { serverOf } from "./addresses";

@@ -1,4 +1,4 @@
-import { type MediaAppName, mediaAppNames, mediaApps } from "../catalogue/media";
+import { type MediaAppName, mediaAppNames, mediaApps } from "../components/media/mediaApps";
 import { identityMiddleware } from "../catalogue/routes";
 import { type Problem, valueAt } from "./problems";
 import type { Config } from "./schema";

@@ -1,16 +1,12 @@
-import { type MediaAppName, mediaLinks } from "../catalogue/media";
+import { titlesOf } from "../components/media/definition";
+import {
+  type MediaAppName,
+  mediaApps,
+  mediaLinks,
+  type MediaSecretConfigKey,
+  mediaSecrets,
+} from "../components/media/mediaApps";
 import type { SecretRow } from "./secretRow";
-
-const titles: Readonly<Record<MediaAppName, string>> = {
-  prowlarr: "Prowlarr",
-  qbittorrent: "qBittorrent",
-  sabnzbd: "SABnzbd",
-  radarr: "Radarr",
-  sonarr: "Sonarr",
-  lidarr: "Lidarr",
-  overseerr: "Overseerr",
-  plex: "Plex",
-};
 
 /**
  * Defaults for secrets of the media stack, which are generated unless the stack's config sets them.
@@ -28,29 +24,38 @@ const made = {
  * that connect to it.
  */
 function keyOf(app: MediaAppName, what: "API key" | "password"): SecretRow {
-  const told = mediaLinks.filter(({ to }) => to === app).map(({ from }) => titles[from]);
+  const { title } = mediaApps[app];
+  const told = mediaLinks.filter(({ to }) => to === app).map(({ from }) => mediaApps[from].title);
   return {
     ...made,
-    description: `The ${what} of ${titles[app]}. Generated unless set.`,
-    source: `the ${what} of the running ${titles[app]}, to keep it`,
-    consumers: [...new Set([titles[app], ...told, "media wiring", "media exporters"])],
+    description: `The ${what} of ${title}. Generated unless set.`,
+    source: `the ${what} of the running ${title}, to keep it`,
+    consumers: [...new Set([title, ...told, "media wiring", "media exporters"])],
     used: ({ media }) => media.enabled && media.apps[app].enabled,
   };
 }
 
+/** Plex's claim token is never generated, and has an entry of its own. */
+const generated = Object.fromEntries(
+  mediaSecrets
+    .filter((secret) => secret.generated !== "never")
+    .map(({ app, configKey, generated: form }) => [
+      configKey,
+      keyOf(app, form === "apiKey" ? "API key" : "password"),
+    ]),
+) as Record<Exclude<MediaSecretConfigKey, "plexClaimToken">, SecretRow>;
+
+/** The apps that have no login until the wiring sets one. */
+const withLogin = [...new Set(mediaSecrets.map(({ app }) => mediaApps[app]))].filter(
+  ({ access }) => access.authentication === "gate",
+);
+
 /** API keys and passwords of the media stack that can be set instead of generated. */
 export const mediaSecretRows = {
-  prowlarrApiKey: keyOf("prowlarr", "API key"),
-  radarrApiKey: keyOf("radarr", "API key"),
-  sonarrApiKey: keyOf("sonarr", "API key"),
-  lidarrApiKey: keyOf("lidarr", "API key"),
-  sabnzbdApiKey: keyOf("sabnzbd", "API key"),
-  overseerrApiKey: keyOf("overseerr", "API key"),
-  qbittorrentPassword: keyOf("qbittorrent", "password"),
+  ...generated,
   mediaLoginPassword: {
     ...made,
-    description:
-      "The password of `media.login.user` in Prowlarr, Radarr, Sonarr, Lidarr and SABnzbd. Generated unless set.",
+    description: `The password of \`media.login.user\` in ${titlesOf(withLogin)}. Generated unless set.`,
     source: "a password of your own",
     consumers: ["media wiring", "people"],
     used: ({ media }) => media.enabled && media.wiring.enabled && media.login.method === "forms",

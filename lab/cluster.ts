@@ -7,7 +7,7 @@ import { json } from "node:stream/consumers";
 import type { apps, core, networking } from "@pulumi/kubernetes/types/output";
 import { parse } from "yaml";
 import { imageReference } from "../catalogue/images";
-import { mediaAppNames } from "../catalogue/media";
+import { mediaAppNames } from "../components/media/mediaApps";
 import { keptChoices } from "./choices";
 import { labFolder } from "./folders";
 import { labImages } from "./images/images";

@@ -1,4 +1,4 @@
-import { mediaApps } from "../catalogue/media";
+import { mediaApps } from "../components/media/mediaApps";
 import { routes } from "../catalogue/routes";
 import { without } from "../components/ingress/headers";
 import { gateName, hasToken, isAuthorization } from "../components/ingress/renderIngress";

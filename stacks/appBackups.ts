@@ -3,7 +3,6 @@ import { pods } from "../catalogue/network";
 import { appsNamespace, claimOf, podsOf } from "../components/app/ownAppSpec";
 import { nodeLocalClasses } from "../components/k3s/storageClass";
 import { AppBackups, type AppBackupsArgs } from "../components/backup/AppBackups";
-import { excluded } from "../components/backup/excluded";
 import type { Keyring } from "../components/backup/Keyring";
 import { createObjectReader } from "../components/backup/objectReader";
 import { repositoryAt } from "../components/backup/repository";
@@ -46,7 +45,7 @@ type CopySecrets = Pick<Secrets, "snapshotS3AccessKey" | "snapshotS3SecretKey" |
 function mediaVolumes({ media }: Config): CopiedVolume[] {
   if (!media.enabled) return [];
   const isLocal = nodeLocalClasses.includes(media.storage.configClass);
-  return mediaAppSettings(media).flatMap(({ row: { name }, configVolume }) => {
+  return mediaAppSettings(media).flatMap(({ row: { name, notBackedUp }, configVolume }) => {
     const { backupSchedule: schedule, adoptedSettings } = media.apps[name];
     const usual = { ...configVolume, labels: isLocal ? undefined : mediaLabels(name) };
     const { claim, folder, labels } = isAdopted(media, name) ? (adoptedSettings ?? usual) : usual;
@@ -58,7 +57,7 @@ function mediaVolumes({ media }: Config): CopiedVolume[] {
       claim,
       folder,
       schedule,
-      excluded: excluded[name],
+      excluded: notBackedUp,
       user: media.puid,
       fsGroup: media.pgid,
       users: labels,

@@ -1,12 +1,7 @@
 import { Secret } from "@pulumi/kubernetes/core/v1/secret";
 import { ComponentResource, type Output, type ResourceOptions, secret } from "@pulumi/pulumi";
 import { RandomPassword } from "@pulumi/random/randomPassword";
-import {
-  type MediaSecretConfigKey,
-  type MediaSecretKey,
-  mediaSecretKeys,
-  mediaSecrets,
-} from "../../catalogue/media";
+import { type MediaSecretConfigKey, mediaSecrets } from "./mediaApps";
 import { loginSecret } from "./mediaSettings";
 import type { MediaConfig } from "../../config/schema";
 import { type InUseSince, keepersOf } from "../keepers";
@@ -41,9 +36,7 @@ const apiKey = {
   overrideSpecial: "0123456789abcdef",
 };
 
-const generationOf = ({ secretGeneration }: { readonly secretGeneration: number }) => ({
-  generation: String(secretGeneration),
-});
+const formats = { apiKey, password: { length: 32, special: false } };
 
 /**
  * The API keys and passwords of the media apps in one Secret. Values that are not set are
@@ -51,7 +44,7 @@ const generationOf = ({ secretGeneration }: { readonly secretGeneration: number 
  */
 export class MediaSecrets extends ComponentResource {
   /** All values, by key in the Secret. Each is a secret output. */
-  readonly values: ReadonlyMap<MediaSecretKey, Output<string>>;
+  readonly values: ReadonlyMap<string, Output<string>>;
   /** The Kubernetes Secret that contains them. */
   readonly object: Secret;
   private readonly salt: Output<string>;
@@ -59,15 +52,15 @@ export class MediaSecrets extends ComponentResource {
   constructor(name: string, { media, given, since = {} }: MediaSecretsArgs, opts: ResourceOptions) {
     super("bramble:workload:MediaSecrets", name, {}, groupOptions(opts));
 
-    const values = new Map<MediaSecretKey, Output<string>>();
-    for (const key of mediaSecretKeys) {
-      const { app, configKey } = mediaSecrets[key];
+    const values = new Map<string, Output<string>>();
+    for (const { key, app, configKey, generated } of mediaSecrets) {
       const fromConfig = given[configKey];
-      const value =
-        fromConfig === undefined
-          ? this.generate(key, keepersOf(since[configKey], generationOf(media.apps[app])))
-          : secret(fromConfig);
-      if (value !== undefined) values.set(key, value);
+      if (fromConfig !== undefined) values.set(key, secret(fromConfig));
+      else if (generated !== "never") {
+        const generation = String(media.apps[app].secretGeneration);
+        const random = { ...formats[generated], ...keepersOf(since[configKey], { generation }) };
+        values.set(key, new RandomPassword(key, random, { parent: this }).result);
+      }
     }
     this.values = values;
     this.salt = new RandomPassword(
@@ -100,21 +93,6 @@ export class MediaSecrets extends ComponentResource {
   ): Output<string> | undefined {
     const own = [...this.values].filter(([key]) => keys.includes(key));
     return secretChecksum(this.salt, { ...Object.fromEntries(own), ...more });
-  }
-
-  private generate(
-    key: MediaSecretKey,
-    kept: ReturnType<typeof keepersOf>,
-  ): Output<string> | undefined {
-    switch (mediaSecrets[key].generated) {
-      case "apiKey":
-        return new RandomPassword(key, { ...apiKey, ...kept }, { parent: this }).result;
-      case "password":
-        return new RandomPassword(key, { length: 32, special: false, ...kept }, { parent: this })
-          .result;
-      case "never":
-        return undefined;
-    }
   }
 }
 

@@ -44,7 +44,7 @@ import { App } from "../app/App";
 import { createStackGuard } from "../namespace/createGuard";
 import { placeOf, renderCommonConfig, renderMediaClaim, renderNamespace } from "./renderShared";
 import { createGate, createGateUsers, type StackIngress } from "../ingress/Routes";
-import { mediaExporters } from "../../catalogue/media";
+import { mediaExporters } from "./mediaApps";
 import type { Backups } from "../backup/AppBackups";
 import { withGates } from "../backup/gate";
 

@@ -1,12 +1,6 @@
-import {
-  type MediaAppName,
-  mediaAppNames,
-  type MediaAppRow,
-  mediaApps,
-  mediaExporters,
-  mediaPath,
-  seerr,
-} from "../../catalogue/media";
+import { seerr } from "./apps/overseerr";
+import { mediaPath } from "./definition";
+import { calls, type MediaAppName, mediaAppNames, type MediaAppRow, mediaApps } from "./mediaApps";
 import { imageReference, images } from "../../catalogue/images";
 import { appProbers, pods } from "../../catalogue/network";
 import { resourcesOf, variablesOf } from "../../config/apps";
@@ -94,14 +88,14 @@ function enabledRows(media: MediaConfig): MediaAppRow[] {
 }
 
 /**
- * Makes Prowlarr, Radarr, Sonarr and Lidarr require a login from their first start. By default, the
- * first visitor could choose the password. The wiring job creates the user.
+ * Makes a Servarr app require a login from its first start. By default, the first visitor could
+ * choose the password. The wiring job creates the user.
  *
  * @see https://wiki.servarr.com/radarr/environment-variables
  */
-function loginEnvironment({ wiring, login }: MediaConfig, app: MediaAppName) {
-  if (!wiring.enabled || !["prowlarr", "radarr", "sonarr", "lidarr"].includes(app)) return {};
-  const prefix = `${app.toUpperCase()}__AUTH__`;
+function loginEnvironment({ wiring, login }: MediaConfig, { name, servarr }: MediaAppRow) {
+  if (!wiring.enabled || !servarr) return {};
+  const prefix = `${name.toUpperCase()}__AUTH__`;
   return {
     [`${prefix}METHOD`]: login.method === "forms" ? "Forms" : "External",
     [`${prefix}REQUIRED`]: "Enabled",
@@ -109,7 +103,7 @@ function loginEnvironment({ wiring, login }: MediaConfig, app: MediaAppName) {
 }
 
 function toolsThatCall({ wiring, exporters }: MediaConfig, app: MediaAppName): string[] {
-  const exported = exporters.enabled !== false && mediaExporters.some((row) => row.app === app);
+  const exported = exporters.enabled !== false && mediaApps[app].exporter !== undefined;
   return [...(wiring.enabled ? [wiringName] : []), ...(exported ? [exportersName] : [])];
 }
 
@@ -181,7 +175,7 @@ function scriptContainer(
  */
 function preparations(media: MediaConfig, row: MediaAppRow, config: MountedVolume) {
   const { name, configPath, firstVisitor, ports, secrets } = row;
-  const login = name === "sabnzbd" && hasLogin(media) && loginVariable;
+  const login = row.access.authentication === "gate" && hasLogin(media) && loginVariable;
   const files = secrets
     .filter(({ appliedBy }) => appliedBy === "file")
     .map(({ key, variable }) =>
@@ -210,7 +204,7 @@ function preparations(media: MediaConfig, row: MediaAppRow, config: MountedVolum
 function trafficOf(media: MediaConfig, rows: readonly MediaAppRow[], row: MediaAppRow) {
   const { namespace } = media;
   const callers = [
-    ...rows.filter(({ calls }) => calls.includes(row.name)).map(({ name }) => name),
+    ...rows.filter(({ name }) => calls(name, row.name)).map(({ name }) => name),
     ...toolsThatCall(media, row.name),
   ];
   return {
@@ -220,7 +214,7 @@ function trafficOf(media: MediaConfig, rows: readonly MediaAppRow[], row: MediaA
       ...appProbers,
     ],
     to: [
-      ...rows.filter(({ name }) => row.calls.includes(name)).map((one) => peerOf(media, one)),
+      ...rows.filter(({ name }) => calls(row.name, name)).map((one) => peerOf(media, one)),
       "internet" as const,
     ],
   };
@@ -247,7 +241,7 @@ function specOf(media: MediaConfig, rows: readonly MediaAppRow[], row: MediaAppR
     volume: { name: "run", emptyDir: { medium: "Memory", sizeLimit: "16Mi" } },
     mount: { mountPath: "/run" },
   };
-  const transcoding = name === "plex" ? media.transcoding : undefined;
+  const transcoding = row.transcodes && media.transcoding;
   const { device, resource, nodeLabels = {} } = transcoding ?? {};
   const initContainers = preparations(media, row, config);
   const { requests, limits } = resourcesOf(resources, row);
@@ -272,16 +266,16 @@ function specOf(media: MediaConfig, rows: readonly MediaAppRow[], row: MediaAppR
     config: commonEnvironment(media),
     environment: {
       ...row.environment,
-      ...loginEnvironment(media, name),
+      ...loginEnvironment(media, row),
       ...(row.firstVisitor && { HOST: "localhost", PORT: String(row.firstVisitor.port) }),
       // An emptyDir is world-writable. s6 only accepts that for /run if this variable is set.
       ...(ownRun && { S6_YES_I_WANT_A_WORLD_WRITABLE_RUN_BECAUSE_KUBERNETES: "1" }),
       ...Object.fromEntries(
         secrets
           .filter(({ appliedBy }) => appliedBy === "environment")
-          .map(({ key, variable, optional }) => [
+          .map(({ key, variable, generated }) => [
             variable,
-            { secret: mediaSecretName, key, optional },
+            { secret: mediaSecretName, key, optional: generated === "never" || undefined },
           ]),
       ),
       ...variablesOf(environment),
@@ -363,10 +357,9 @@ export function mediaAppSettings(media: MediaConfig): MediaApp[] {
       `bramble:media.podSecurity: restricted does not admit ${names}, whose images start as root: choose baseline, or turn them off`,
     );
   }
-  const wiredLogin = media.wiring.enabled && media.login.method === "forms";
   return rows.map((row) => {
     const spec = specOf(media, rows, row);
-    const access = wiredLogin ? { ...row.access, authentication: "own" as const } : row.access;
+    const access = hasLogin(media) ? { ...row.access, authentication: "own" as const } : row.access;
     return {
       row,
       spec,

@@ -1,6 +1,6 @@
 import type { Input } from "@pulumi/pulumi";
 import { imageReference, images } from "../../catalogue/images";
-import { type ExporterRow, mediaExporters } from "../../catalogue/media";
+import { mediaExporters } from "./mediaApps";
 import type { MediaConfig } from "../../config/schema";
 import { appMetadata, selectorLabels } from "../app/renderMetadata";
 import { renderNetworkPolicy } from "../app/renderNetwork";
@@ -8,6 +8,7 @@ import { renderServer, renderServiceAccount } from "../app/renderPod";
 import { renderDeployment } from "../app/renderWorkloads";
 import type { AppSpec } from "../app/spec";
 import { leastPrivilege } from "../podSecurity";
+import type { Exporter } from "./definition";
 import { exportersName, type MediaApp, mediaSecretName, toolOf } from "./mediaSettings";
 
 /** User ID for images that do not define one. */
@@ -19,12 +20,12 @@ const amounts = {
 };
 
 /** Exporters of the enabled apps. */
-export function enabledExporters(media: MediaConfig): ExporterRow[] {
+export function enabledExporters(media: MediaConfig) {
   return mediaExporters.filter(({ app }) => media.apps[app].enabled);
 }
 
-function container(row: ExporterRow, webPort: number) {
-  const { app, port, healthPath: path } = row;
+function container(app: string, row: Exporter, webPort: number) {
+  const { port, healthPath: path } = row;
   return renderServer({
     name: app,
     image: imageReference(row.image),
@@ -42,7 +43,7 @@ function container(row: ExporterRow, webPort: number) {
 }
 
 /**
- * A single pod with one exporter container per app, which saves the overhead of six pods. A failing
+ * A single pod with one exporter container per app, which saves the overhead of a pod for each. A failing
  * exporter does not affect the others. Prometheus may be in any namespace.
  *
  * In the PodMonitor, `job` is set to the app's name, so that shared metrics such as `up` can be
@@ -69,7 +70,7 @@ export function renderExporters(
     containers: rows.flatMap((one) =>
       exported
         .filter(({ row }) => row.name === one.app)
-        .map(({ row }) => container(one, row.ports[0].number)),
+        .map(({ row }) => container(one.app, one, row.ports[0].number)),
     ),
   };
   const metadata = appMetadata(app);

@@ -2,7 +2,8 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { core } from "@pulumi/kubernetes/types/input";
 import type { Input } from "@pulumi/pulumi";
-import { mediaDownloads, mediaLibraries, mediaLinks, mediaPath } from "../../catalogue/media";
+import { mediaPath } from "./definition";
+import { mediaDownloads, mediaLibraries, mediaLinks } from "./mediaApps";
 import type { MediaConfig } from "../../config/schema";
 import { renderNetworkPolicy } from "../app/renderNetwork";
 import { renderServiceAccount } from "../app/renderPod";
@@ -49,7 +50,9 @@ function targetOf({ spec: { name, namespace, address }, row: { ports } }: MediaA
   return {
     url: `http://${name}:${String(ports[0].number)}`,
     aliases: [
-      ...[inNamespace, `${inNamespace}.svc`, `${inNamespace}.svc.cluster.local`],
+      inNamespace,
+      `${inNamespace}.svc`,
+      `${inNamespace}.svc.cluster.local`,
       ...(address === undefined ? [] : [address]),
     ],
   };
@@ -61,7 +64,7 @@ function wired(media: MediaConfig, apps: readonly MediaApp[]): MediaApp[] {
 }
 
 /**
- * The desired state for the wiring job, from the tables and the enabled apps. Links, libraries and
+ * The desired state for the wiring job, from the enabled apps. Links, libraries and
  * directories of disabled apps are left out.
  */
 export function wiringSpec(
@@ -103,7 +106,7 @@ export function renderWiringConfig(media: MediaConfig, apps: readonly MediaApp[]
 function keys(apps: readonly MediaApp[], withLogin: boolean): Record<string, SecretKey> {
   const ofApps = apps.flatMap(({ row }) =>
     row.secrets
-      .filter(({ optional }) => optional !== true)
+      .filter(({ generated }) => generated !== "never")
       .map(({ key }) => [keyVariable(row.name), { secret: mediaSecretName, key }] as const),
   );
   return { ...Object.fromEntries(ofApps), ...(withLogin && loginVariable) };

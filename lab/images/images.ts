@@ -1,5 +1,6 @@
 import { type Image, images } from "../../catalogue/images";
-import { type MediaAppRow, mediaApps, seerr } from "../../catalogue/media";
+import { seerr } from "../../components/media/apps/overseerr";
+import { type MediaAppRow, mediaApps } from "../../components/media/mediaApps";
 import type { ServiceName } from "../../catalogue/services";
 import { modules, moduleVersion } from "../goPrograms";
 import { condaVersions, type LayerName, ory, scriptsFolder } from "./layers";
@@ -65,7 +66,7 @@ const databases = ["base", "node", "debian", "databases"] as const;
 export const labImages: readonly LabImage[] = [
   ...[...Object.values(mediaApps), seerr].map(mediaApp),
   // The tier `pods` starts with an earlier release, which asks for this tag.
-  mediaApp({ ...mediaApps.lidarr, image: { ...images.lidarr, tag: "3.1.0.4875-ls41" } }),
+  mediaApp({ ...mediaApps.lidarr, image: { ...mediaApps.lidarr.image, tag: "3.1.0.4875-ls41" } }),
   { replaces: images.pause, layers: ["base"], entrypoint: pause },
   { replaces: images.busybox, layers: ["base"], entrypoint: ["sh"] },
   { replaces: images.node, layers: ["base", "node"], entrypoint: ["node"] },

@@ -8,6 +8,7 @@ import {
 import { apiOf, isServarr } from "../../components/media/wiring/servarr.ts";
 import { isTarget, trimmed } from "../../components/media/wiring/session.ts";
 import type { Keys, Link, WiringSpec } from "../../components/media/wiring/spec.ts";
+import { mediaAppNames } from "../../components/media/mediaApps";
 import { wiringName } from "../../components/media/mediaSettings";
 import type { Diagnosis } from "../doctor/report";
 
@@ -119,8 +120,8 @@ async function library(client: Client, app: string, folder: string) {
 }
 
 /** Reads the health issues that an app reports about itself. */
-async function ownHealth(client: Client, app: "prowlarr" | "radarr" | "sonarr" | "lidarr") {
-  const issues = listOf(await client.ask(`${apiOf(app)}/health`));
+async function ownHealth(client: Client, api: string) {
+  const issues = listOf(await client.ask(`${api}/health`));
   const told = issues.map(({ message }) => textOf(message)).join("; ");
   if (issues.length === 0) return ok("it has nothing to say against itself");
   const failed = issues.some(({ type }) => type === "error");
@@ -128,7 +129,7 @@ async function ownHealth(client: Client, app: "prowlarr" | "radarr" | "sonarr" |
 }
 
 /** The order in which a request for a film passes through the apps, up to the library. */
-const order = ["overseerr", "prowlarr", "radarr", "sonarr", "lidarr"];
+const order = ["overseerr", ...mediaAppNames.filter(isServarr)];
 
 /**
  * Checks the connection of each app to the next one through the app's own API. Read-only: the
@@ -164,7 +165,7 @@ export async function walkChain(chain: Chain): Promise<Diagnosis[]> {
       const findings: Diagnosis[] = [];
       if (isServarr(app)) {
         const fix = `open its page, System, Status`;
-        findings.push(await step(`${app}-health`, app, fix, () => ownHealth(client, app)));
+        findings.push(await step(`${app}-health`, app, fix, () => ownHealth(client, apiOf(app))));
       }
       for (const link of spec.links.filter(({ from }) => from === app)) {
         const title = `${app} → ${link.to}`;

@@ -1,4 +1,4 @@
-import { mediaSecretKeys, mediaSecrets } from "../../catalogue/media";
+import { mediaSecrets } from "../../components/media/mediaApps";
 import { loginSecret, mediaSecretName } from "../../components/media/mediaSettings";
 import type { Keys } from "../../components/media/wiring/spec.ts";
 import type { MediaConfig } from "../../config/schema";
@@ -18,9 +18,9 @@ export async function readKeys(kubectl: Kubectl, media: MediaConfig): Promise<Ke
   const login = await read(loginSecret.name).catch((): Record<string, string> => ({}));
   return {
     ...Object.fromEntries(
-      mediaSecretKeys
-        .filter((key) => mediaSecrets[key].generated !== "never")
-        .map((key) => [mediaSecrets[key].app, decoded(values[key])]),
+      mediaSecrets
+        .filter(({ generated }) => generated !== "never")
+        .map(({ app, key }) => [app, decoded(values[key])]),
     ),
     web: decoded(login[loginSecret.key]),
   };

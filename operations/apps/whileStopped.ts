@@ -6,7 +6,7 @@ import type { Config } from "../../config/schema";
 import { awaitPodsGone } from "../lib/jobs";
 import type { StoredObject } from "../lib/kubectl";
 import type { RunRecorder } from "../lib/records";
-import { mediaAppNames } from "../../catalogue/media";
+import { mediaAppNames } from "../../components/media/mediaApps";
 import type { AppConfigsContext } from "./backup";
 
 /** Namespace of an app. Hydra and Valkey have one as well. */

@@ -1,18 +1,6 @@
+import { mediaSecrets } from "../../components/media/mediaApps";
 import type { Kubectl, StoredObject } from "../lib/kubectl";
 import type { FoundValue } from "./documents";
-
-/** Patterns that find the API key in each app's settings file. */
-const settings = {
-  prowlarr: /<ApiKey>\s*([^<\s]+)\s*<\/ApiKey>/,
-  radarr: /<ApiKey>\s*([^<\s]+)\s*<\/ApiKey>/,
-  sonarr: /<ApiKey>\s*([^<\s]+)\s*<\/ApiKey>/,
-  lidarr: /<ApiKey>\s*([^<\s]+)\s*<\/ApiKey>/,
-  sabnzbd: /^api_key\s*=\s*"?([^"\s]+)/m,
-  overseerr: /"main":\s*\{[^{}]*?"apiKey":\s*"([^"]+)"/,
-} as const;
-
-const files =
-  "/config/config.xml /config/sabnzbd.ini /app/config/settings.json /config/settings.json";
 
 /**
  * Reads the API keys of running media apps from their settings files, however the apps were
@@ -27,22 +15,23 @@ export async function runningAppKeys(
   const { items } = JSON.parse(await kubectl(["get", "pods", ...place, "--output", "json"])) as {
     items: readonly StoredObject[];
   };
-  const keyOf = async (app: keyof typeof settings): Promise<string | undefined> => {
+  const keyOf = async (app: string, files: string, pattern: RegExp) => {
     for (const { metadata } of items) {
       const names = [metadata.name, ...Object.values(metadata.labels ?? {})];
       if (!names.some((name) => name.includes(app))) continue;
       const command = ["exec", metadata.name, ...place, "--", "sh", "-c", `cat ${files} || true`];
       const text = await kubectl(command).catch(() => "");
-      const [, key] = settings[app].exec(text) ?? [];
+      const [, key] = pattern.exec(text) ?? [];
       if (key !== undefined) return key;
     }
     return undefined;
   };
   const found: FoundValue[] = [];
-  for (const app of Object.keys(settings) as (keyof typeof settings)[]) {
-    const value = await keyOf(app);
+  for (const { app, configKey, stored } of mediaSecrets) {
+    if (stored === undefined) continue;
+    const value = await keyOf(app, stored.files.join(" "), stored.pattern);
     if (value === undefined) print(`${app}: no running pod in ${namespace} has an API key\n`);
-    else found.push({ path: app, key: `${app}ApiKey`, value });
+    else found.push({ path: app, key: configKey, value });
   }
   return found;
 }

@@ -2,9 +2,17 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { imageReference, images, type Image } from "../../catalogue/images";
+import { seerr } from "../../components/media/apps/overseerr";
+import { mediaAppNames, mediaApps } from "../../components/media/mediaApps";
 
 describe("images", () => {
-  const rows: [string, Image][] = Object.entries(images);
+  const rows: [string, Image][] = [
+    ...Object.entries(images),
+    ...[...Object.values(mediaApps), seerr].map(({ image }): [string, Image] => [
+      image.repository,
+      image,
+    ]),
+  ];
 
   for (const [name, image] of rows) {
     it(`pins ${name} to a tag that is also a valid label`, () => {
@@ -14,11 +22,17 @@ describe("images", () => {
   }
 
   it("tells Renovate the name of every image", () => {
-    const source = readFileSync(join(__dirname, "..", "..", "catalogue", "images.ts"), "utf8");
+    const source = [
+      "catalogue/images",
+      ...mediaAppNames.map((name) => `components/media/apps/${name}`),
+    ]
+      .map((file) => readFileSync(join(__dirname, "..", "..", `${file}.ts`), "utf8"))
+      .join("")
+      .replaceAll(/^ +/gm, "");
     for (const [, { repository }] of rows) {
       assert.ok(
         source.includes(
-          `// renovate: datasource=docker depName=${repository}\n    repository: "${repository}"`,
+          `// renovate: datasource=docker depName=${repository}\nrepository: "${repository}"`,
         ),
         repository,
       );

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { mediaSecrets } from "../../catalogue/media";
+import { mediaSecrets } from "../../components/media/mediaApps";
 import { inventory, inventoryNames, usedSecrets } from "../../config/inventory";
 import { parseConfig } from "../../config/parse";
 import { configSchema } from "../../config/schema";
@@ -14,7 +14,7 @@ function configOf(sections: Sections) {
 
 describe("the inventory of secrets", () => {
   it("knows every key of the media stack's Secret", () => {
-    for (const { configKey } of Object.values(mediaSecrets)) assert.ok(configKey in secretRows);
+    for (const { configKey } of mediaSecrets) assert.ok(configKey in secretRows);
   });
 
   it("lets nothing grow old unseen: what is replaced has a period, what is not has a reason", () => {

@@ -5,8 +5,8 @@ import {
   type MediaAppName,
   mediaAppNames,
   mediaApps,
-  mediaSecretKeys,
-} from "../../catalogue/media";
+  mediaSecrets,
+} from "../../components/media/mediaApps";
 import type { GivenMediaSecrets } from "../../components/media/MediaSecrets";
 import { configSchema } from "../../config/schema";
 import type { MediaStack } from "../../components/media/MediaStack";
@@ -146,7 +146,7 @@ describe("stacks/media", () => {
   });
 
   it("puts every key into the one Secret, the claim token only when it is given", async () => {
-    const keys = mediaSecretKeys.filter((key) => key !== "plex-claim-token");
+    const keys = mediaSecrets.map(({ key }) => key).filter((key) => key !== "plex-claim-token");
     const generated = [...keys, "checksum-salt"];
     assert.deepEqual(Object.keys(secretData(await register())).sort(), [...generated].sort());
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { isDeepStrictEqual } from "node:util";
 import { parse, stringify } from "yaml";
-import { mediaAppNames } from "../../catalogue/media";
+import { mediaAppNames } from "../../components/media/mediaApps";
 import { momentOf } from "../../components/platform/Platform";
 import { type InventoryName, inventory, inventoryNames } from "../../config/inventory";
 import { secretNames } from "../../config/secrets";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { mediaAppNames } from "../../catalogue/media";
+import { mediaAppNames } from "../../components/media/mediaApps";
 import {
   type FlowPort,
   flows,

@@ -4,9 +4,8 @@ import {
   type MediaAppName,
   mediaAppNames,
   mediaApps,
-  mediaSecretKeys,
   mediaSecrets,
-} from "../../../catalogue/media";
+} from "../../../components/media/mediaApps";
 import { renderNetworkPolicy, renderService } from "../../../components/app/renderNetwork";
 import { renderDeployment } from "../../../components/app/renderWorkloads";
 import { mediaAppSettings, mediaClaims } from "../../../components/media/mediaSettings";
@@ -91,7 +90,7 @@ describe("media stack", () => {
       });
 
       it("takes its secrets by reference, never as a value", () => {
-        const keys = mediaSecretKeys.filter((key) => mediaSecrets[key].app === name);
+        const keys = mediaSecrets.filter((one) => one.app === name).map(({ key }) => key);
         const { initContainers = [] } = appPod(app);
         const references = [container(app), ...initContainers]
           .flatMap((one) => (wire(one)["env"] ?? []) as unknown[])

@@ -2,12 +2,15 @@ import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import {
+  calls,
+  type MediaAppName,
+  mediaAppNames,
   mediaApps,
   mediaDownloads,
   mediaExporters,
   mediaLibraries,
   mediaLinks,
-} from "../../../catalogue/media";
+} from "../../../components/media/mediaApps";
 import { mediaAppSettings } from "../../../components/media/mediaSettings";
 import {
   renderWiring,
@@ -125,10 +128,17 @@ describe("tools of the media stack", () => {
 });
 
 describe("links between the media apps", () => {
-  it("go where the network lets the app go", () => {
-    for (const { from, to } of mediaLinks) {
-      assert.ok(mediaApps[from].calls.includes(to), `${from} may not call ${to}`);
-    }
+  it("decide where the network lets an app go", () => {
+    const called = (from: MediaAppName) => mediaAppNames.filter((to) => calls(from, to));
+    assert.deepEqual(called("radarr"), ["prowlarr", "qbittorrent", "sabnzbd", "plex"]);
+    assert.deepEqual(called("overseerr"), ["radarr", "sonarr", "plex"]);
+    assert.deepEqual(called("plex"), []);
+  });
+
+  it("name only apps and components that exist", () => {
+    const rows = Object.values(mediaApps);
+    const known = rows.flatMap(({ name, component }) => [name, component]);
+    for (const { to } of rows.flatMap(({ links = [] }) => links)) assert.ok(known.includes(to), to);
   });
 
   it("are all that was asked for", () => {

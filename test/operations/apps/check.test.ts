@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { mediaAppNames, mediaSecretKeys, mediaSecrets } from "../../../catalogue/media";
+import { mediaAppNames, mediaSecrets } from "../../../components/media/mediaApps";
 import { configSchema } from "../../../config/schema";
 import type { Kubectl } from "../../../operations/lib/kubectl";
 import { type Inside, reachedFrom } from "../../../operations/apps/addresses";
@@ -24,7 +24,7 @@ const isRunning = (stack: Stack, app: string): app is keyof Stack["apps"] => app
 /** A cluster in which the given apps are ready, and whose Secret has the stack's keys. */
 function clusterOf(stack: Stack, ready: readonly string[] = mediaAppNames): Inside {
   const data = Object.fromEntries(
-    mediaSecretKeys.map((key) => [key, btoa(stack.secrets[mediaSecrets[key].app] ?? "")]),
+    mediaSecrets.map(({ key, app }) => [key, btoa(stack.secrets[app] ?? "")]),
   );
   const items = mediaAppNames.map((name) => ({
     metadata: { name },

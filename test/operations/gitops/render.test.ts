@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { deliveredKinds } from "../../../catalogue/kinds";
-import { mediaAppNames, mediaApps } from "../../../catalogue/media";
+import { mediaAppNames, mediaApps } from "../../../components/media/mediaApps";
 import { secretNames } from "../../../config/secrets";
 import { type GitObject, gitObjects } from "../../../operations/gitops/objects";
 import {

@@ -1,7 +1,8 @@
 import { strict as assert } from "node:assert";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { imageReference, images } from "../../../catalogue/images";
+import { imageReference } from "../../../catalogue/images";
+import { mediaApps } from "../../../components/media/mediaApps";
 import { labFolder } from "../../../lab/folders";
 import { readStackConfig } from "../../../operations/lib/stackFile";
 import { editStackFile } from "../../../operations/lib/stackFileEdit";
@@ -65,7 +66,7 @@ const found = [
           containers: [
             {
               name: "app",
-              image: imageReference(images.radarr),
+              image: imageReference(mediaApps.radarr.image),
               volumeMounts: [
                 { name: "config", mountPath: "/config" },
                 { name: "data", mountPath: "/data" },

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { mediaApps } from "../../../catalogue/media";
+import { mediaApps } from "../../../components/media/mediaApps";
 import { wiringSpec } from "../../../components/media/renderWiring";
 import { foldersIn } from "../../../components/media/wiring/folders.ts";
 import { createClient, fieldsOf, listOf } from "../../../components/media/wiring/http.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { chromium } from "playwright-core";
-import { mediaAppNames } from "../../../catalogue/media";
+import { mediaAppNames } from "../../../components/media/mediaApps";
 import { pageAddress } from "../../../lab/services";
 import { eventually } from "../support/eventually";
 import { finish } from "../support/finish";

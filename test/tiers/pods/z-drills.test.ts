@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { mediaAppNames } from "../../../catalogue/media";
+import { mediaAppNames } from "../../../components/media/mediaApps";
 import { down, powerCut, sshKeyPath, wipe } from "../../../lab/hosts";
 import { readStackConfig } from "../../../operations/lib/stackFile";
 import {

@@ -1,6 +1,6 @@
 import { type BackupAges, backupAlerts } from "./backups";
 import { hostAlerts, ownHostAlerts } from "./hosts";
-import { mediaAlerts } from "../../../../catalogue/alerts/media";
+import { mediaAlerts } from "../../../media/alerts";
 import {
   addressAlerts,
   certificateAlerts,

@@ -3,7 +3,7 @@ import { clusterDashboard } from "./cluster";
 import { hostsDashboard } from "./hosts";
 import { ingressDashboard } from "../../traefik/dashboard";
 import { logsDashboard } from "../../loki/dashboard";
-import { mediaDashboard } from "../../../../catalogue/dashboards/media";
+import { mediaDashboard } from "../../../media/dashboard";
 import type { Dashboard } from "./types";
 
 /** Installed components that have dashboards. */

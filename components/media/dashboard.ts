@@ -1,7 +1,6 @@
-import type { Dashboard } from "../../components/platform/monitoring/dashboards/types";
-
-const ofAnyApp = (what: string, apps = "radarr|sonarr|lidarr"): string =>
-  `{__name__=~"(${apps})_${what}"`;
+import type { Dashboard } from "../platform/monitoring/dashboards/types";
+import { ofAnyApp, servarrApps } from "./alerts";
+import { mediaApps } from "./mediaApps";
 
 /**
  * The media apps.
@@ -59,7 +58,7 @@ export function mediaDashboard(namespace: string): Dashboard {
             ],
             queries: [
               {
-                expression: `max by (job, type, message) (${ofAnyApp("system_health_issues", "radarr|sonarr|lidarr|prowlarr")}})`,
+                expression: `max by (job, type, message) (${ofAnyApp("system_health_issues", servarrApps)}})`,
                 legend: "{{job}} {{type}}: {{message}}",
               },
             ],
@@ -127,11 +126,9 @@ export function mediaDashboard(namespace: string): Dashboard {
             title: "Wanted and missing",
             shows: "curve",
             unit: "none",
-            queries: [
-              { expression: "sum(radarr_movie_missing_total)", legend: "films" },
-              { expression: "sum(sonarr_episode_missing_total)", legend: "episodes" },
-              { expression: "sum(lidarr_albums_missing_total)", legend: "albums" },
-            ],
+            queries: Object.values(mediaApps).flatMap(({ missing }) =>
+              missing ? { expression: `sum(${missing.metric})`, legend: missing.legend } : [],
+            ),
           },
           {
             title: "Room for the library",

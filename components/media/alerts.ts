@@ -1,8 +1,16 @@
-import type { AlertRow } from "../../components/platform/monitoring/alerts/types";
+import type { AlertRow } from "../platform/monitoring/alerts/types";
+import { mediaAppNames, mediaApps, mediaLibraries } from "./mediaApps";
 
-/** Matches an exportarr metric of any app. */
-const ofAnyApp = (what: string, apps = "radarr|sonarr|lidarr"): string =>
-  `{__name__=~"(${apps})_${what}"`;
+const managers = mediaLibraries.map(({ manager }) => manager);
+
+/** The library managers, and then the other apps that report their own health. */
+export const servarrApps = [
+  ...new Set([...managers, ...mediaAppNames.filter((name) => mediaApps[name].servarr)]),
+];
+
+/** The start of a selector for an exportarr metric of any of the apps. */
+export const ofAnyApp = (what: string, apps = managers): string =>
+  `{__name__=~"(${apps.join("|")})_${what}"`;
 
 /**
  * Alerts for the media apps, from Kubernetes and exportarr metrics.
@@ -23,7 +31,7 @@ export function mediaAlerts(namespace: string): readonly AlertRow[] {
     },
     {
       name: "BrambleMediaHealth",
-      expression: `max by (job, source, message) (${ofAnyApp("system_health_issues", "radarr|sonarr|lidarr|prowlarr")},type="error"}) > 0`,
+      expression: `max by (job, source, message) (${ofAnyApp("system_health_issues", servarrApps)},type="error"}) > 0`,
       holds: "30m",
       severity: "warning",
       summary: "A media app reports an error of its own.",
