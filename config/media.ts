@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { mediaAppNames } from "../catalogue/media";
+import { mediaAppNames } from "../components/media/mediaApps";
 import { backupSchedule, environment, resources } from "./apps";
 import type { ClusterConfig } from "./cluster";
 import {
@@ -24,13 +24,10 @@ const wiring = z.strictObject({
     .describe("Tell the apps each other's addresses and keys. `false`: by hand, in their pages."),
   schedule: cron
     .default("23 * * * *")
-    .describe("When what is declared is held against the apps again, in cron's form."),
+    .describe("Cron schedule on which the wiring is checked and repaired."),
 });
 
-/**
- * Login to the web interfaces of Prowlarr, Radarr, Sonarr, Lidarr and SABnzbd:
- * `bramble:media.login`.
- */
+/** Login to the web interfaces that have no accounts of their own: `bramble:media.login`. */
 const login = z.strictObject({
   method: z
     .enum(["forms", "external"])
@@ -91,7 +88,7 @@ const transcoding = z
 
 const mediaApp = z.strictObject({
   enabled: z.boolean().default(true).describe("Deploy this app."),
-  address: address.optional().describe("Its LoadBalancer address; must lie in a pool."),
+  address: address.optional().describe("Its LoadBalancer address; must be in a pool."),
   secretGeneration: atLeast(1)
     .default(1)
     .describe("Raise it by one to replace its generated key or password; only this app restarts."),
@@ -118,7 +115,7 @@ const mediaApp = z.strictObject({
 /** All media apps with their defaults. A stack file only needs to set what differs. */
 const mediaApps = z.strictObject(
   Object.fromEntries(
-    mediaAppNames.map((name) => [name, mediaApp.prefault({}).describe(`The ${name} row.`)]),
+    mediaAppNames.map((name) => [name, mediaApp.prefault({}).describe(`Settings of ${name}.`)]),
   ) as Record<(typeof mediaAppNames)[number], z.ZodPrefault<typeof mediaApp>>,
 );
 
@@ -152,7 +149,7 @@ export const media = z.strictObject({
   requestManager: z
     .enum(["overseerr", "seerr"])
     .default("overseerr")
-    .describe("What serves requests: Overseerr as asked, or its successor Seerr."),
+    .describe("The app for requests: Overseerr, or its successor Seerr."),
   storage: z
     .strictObject({
       mediaClass: z.string().default("nfs-client").describe("Class of claim `media-storage`."),
@@ -179,7 +176,7 @@ export const media = z.strictObject({
     .describe(
       "Wait for each app to answer before the next wave. `false`: for clusters whose pods cannot run.",
     ),
-  apps: mediaApps.prefault({}).describe("The eight apps."),
+  apps: mediaApps.prefault({}).describe("Settings of each app."),
   wiring: wiring.prefault({}).describe("The links between the apps."),
   login: login.prefault({}).describe("Who may open the pages of the apps without accounts."),
   exporters: exporters.prefault({}).describe("Metrics of the apps."),
