@@ -84,12 +84,12 @@ export function stackSchema(formerKeys = renamedKeys): string {
     patternProperties: {
       // Pulumi takes these spellings too; as patterns, editors do not offer them.
       ...refs((name) => `^(bramble:config:)?${name}$`),
+      [`^(bramble:(config:)?)?(?!(${Object.keys(definitions).join("|")})$)[^:]+$`]: {
+        description: "An encrypted secret that the stack file names elsewhere.",
+        errorMessage: "Neither a setting of Bramble nor an encrypted secret.",
+        ...encrypted,
+      },
       "^(?!bramble:)[^:]+:": { description: "A key of a provider or of your own code." },
-    },
-    additionalProperties: {
-      description: "An encrypted secret that the stack file names elsewhere.",
-      errorMessage: "Neither a setting of Bramble nor an encrypted secret.",
-      ...encrypted,
     },
   };
   const schema = {

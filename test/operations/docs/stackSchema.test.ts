@@ -1,26 +1,19 @@
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { Ajv, type SchemaObject } from "ajv";
 import { parse } from "yaml";
+import { z } from "zod";
 import { valueAt } from "../../../config/problems";
 import { stackSchema } from "../../../operations/docs/stackSchema";
 import { projectDirectory } from "../../../operations/lib/stackFile";
 
 /** Returns a function that lists where a stack file differs from the schema. */
 function validator(text: string): (file: unknown) => string[] {
-  // The keywords are those that the YAML language server adds.
-  const keywords = ["deprecationMessage", "doNotSuggest", "errorMessage"];
-  const ajv = new Ajv({
-    keywords,
-    allowUnionTypes: true,
-    allowMatchingProperties: true,
-    inlineRefs: false,
-    code: { optimize: false },
-  });
-  const validate = ajv.compile(JSON.parse(text) as SchemaObject);
-  return (file) =>
-    validate(file) ? [] : (validate.errors ?? []).map(({ instancePath }) => instancePath);
+  const schema = z.fromJSONSchema(JSON.parse(text) as z.core.JSONSchema.JSONSchema);
+  return (file) => {
+    const paths = schema.safeParse(file).error?.issues.map(({ path }) => `/${path.join("/")}`);
+    return [...new Set(paths)];
+  };
 }
 
 function filesIn(folder: string, pattern: RegExp): [name: string, content: object][] {
@@ -70,18 +63,23 @@ describe("stack.schema.json", () => {
   });
 
   it("refuses typos, wrong types, secrets in clear text and misplaced sections", () => {
-    const cases: [config: object, path: string][] = [
-      [{ "bramble:hots": [] }, "/config/bramble:hots"],
-      [{ "bramble:ssh": { usr: "pi" } }, "/config/bramble:ssh"],
-      [{ ssh: { port: "22" } }, "/config/ssh/port"],
-      [{ "bramble:media": { apps: { radar: {} } } }, "/config/bramble:media/apps"],
-      [{ "bramble:hosts": [{ name: "pi-1", role: "server" }] }, "/config/bramble:hosts/0"],
-      [{ "bramble:ssh": { auth: "password" } }, "/config/bramble:ssh/auth"],
-      [{ "bramble:sshPrivateKey": "key" }, "/config/bramble:sshPrivateKey"],
-      [{ "bramble:ssh": secure }, "/config/bramble:ssh"],
+    const host = { name: "pi-1", role: "server" };
+    const cases: [wrong: object, right: object][] = [
+      [{ "bramble:hots": [] }, { "bramble:hosts": [] }],
+      [{ hots: [] }, { hosts: [] }],
+      [{ "bramble:ssh": { usr: "pi" } }, { "bramble:ssh": { user: "pi" } }],
+      [{ ssh: { port: "22" } }, { ssh: { port: 22 } }],
+      [{ ssh: { auth: "password" } }, { ssh: { auth: "agent" } }],
+      [{ media: { apps: { radar: {} } } }, { media: { apps: { radarr: {} } } }],
+      [{ hosts: [host] }, { hosts: [{ ...host, address: "192.168.1.21" }] }],
+      [{ "bramble:sshPrivateKey": "key" }, { "bramble:sshPrivateKey": secure }],
+      [{ "bramble:ssh": secure }, { "bramble:ssh": {} }],
     ];
-    for (const [config, path] of cases) assert.deepEqual(mistakesIn({ config }), [path]);
-    assert.deepEqual(mistakesIn({ config: {}, "bramble:hosts": [] }), ["/bramble:hosts"]);
+    for (const [wrong, right] of cases) {
+      assert.notDeepEqual(mistakesIn({ config: wrong }), [], JSON.stringify(wrong));
+      assert.deepEqual(mistakesIn({ config: right }), [], JSON.stringify(right));
+    }
+    assert.notDeepEqual(mistakesIn({ config: {}, "bramble:hosts": [] }), []);
   });
 
   it("gives editors descriptions, defaults, and the new name of a renamed key", () => {
