@@ -48,7 +48,7 @@ export const host = z.strictObject({
     .enum(["present", "gone"])
     .default("present")
     .describe(
-      "`gone`: the host is dead; it is removed through a surviving server, then drop the row.",
+      "`gone`: the host is dead; it is removed through a surviving server, then delete its entry.",
     ),
 });
 

@@ -149,10 +149,10 @@ const offHost = z.strictObject({
     .describe(
       "When each server copies its newest snapshot, as systemd's `OnCalendar`; the servers follow one another by ten minutes.",
     ),
-  retention: atLeast(1).default(28).describe("Copies kept of each server."),
+  retention: atLeast(1).default(28).describe("Off-host snapshots kept of each server."),
   alertAfterHours: atLeast(1)
     .default(24)
-    .describe("Age of the newest verified copy at which an alert fires."),
+    .describe("Age of the newest verified off-host snapshot at which an alert fires."),
 });
 
 /** How snapshots are copied when the configuration names no place for them. */

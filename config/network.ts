@@ -7,7 +7,7 @@ export const network = z.strictObject({
   domain: dnsName.default("bramble.home.arpa").describe("DNS zone of the apps' names."),
   dhcpRange: addressRange
     .optional()
-    .describe("Range your router hands out; nothing of the cluster may lie in it."),
+    .describe("Range your router hands out; nothing of the cluster may be in it."),
   subnet: cidr
     .optional()
     .describe(
@@ -32,7 +32,7 @@ export const network = z.strictObject({
     )
     .default([])
     .describe("MetalLB's address pools."),
-  ingressAddress: address.optional().describe("Traefik's address; must lie in a pool."),
+  ingressAddress: address.optional().describe("Traefik's address; must be in a pool."),
   dnsRecord: z.boolean().default(false).describe("Keep the record `*.<domain>` at Cloudflare."),
   dnsAddress: address.optional().describe("Address of a DNS server for these names, in a pool."),
   remote: z

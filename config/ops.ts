@@ -4,7 +4,7 @@ import { address, atLeast, httpUrl } from "./fields";
 import type { Problem } from "./problems";
 
 const kept = (usual: number, what: string) =>
-  atLeast(0).default(usual).describe(`Copies kept, the newest of each ${what}.`);
+  atLeast(0).default(usual).describe(`Backups kept, the newest of each ${what}.`);
 
 /** Backups of the apps: `bramble:ops.appBackups`. */
 const appBackups = z.strictObject({
@@ -12,7 +12,7 @@ const appBackups = z.strictObject({
     .boolean()
     .default(true)
     .describe(
-      "Copy the volumes and databases of the apps every night, encrypted, to the place named here or, without one, to that of `k3s.snapshots.offHost`.",
+      "Back up the volumes and databases of the apps every night, encrypted, to the place named here or, without one, to that of `k3s.snapshots.offHost`.",
     ),
   objects: z
     .boolean()
@@ -27,10 +27,10 @@ const appBackups = z.strictObject({
     .min(0)
     .max(23)
     .default(3)
-    .describe("Hour of the first copy, in `media.timeZone`; the apps follow by five minutes."),
+    .describe("Hour of the first backup, in `media.timeZone`; the apps follow by five minutes."),
   keep: z
     .strictObject({
-      daily: atLeast(1).default(7).describe("Copies kept, the newest of each day."),
+      daily: atLeast(1).default(7).describe("Backups kept, the newest of each day."),
       weekly: kept(4, "week"),
       monthly: kept(6, "month"),
     })
@@ -43,11 +43,11 @@ const appBackups = z.strictObject({
     .max(100)
     .default(1)
     .describe(
-      "Raise it by one to replace the repository's password; copies from before stay readable. Never revert that commit: the newest password would be lost.",
+      "Raise it by one to replace the repository's password; earlier backups stay readable. Never revert that commit: the newest password would be lost.",
     ),
   alertAfterHours: atLeast(1)
     .default(36)
-    .describe("Age of an app's newest copy at which an alert fires."),
+    .describe("Age of an app's newest backup at which an alert fires."),
 });
 
 /** Endpoint probes, status page and app backups: `bramble:ops`. */
@@ -75,11 +75,11 @@ export const ops = z.strictObject({
       enabled: z.boolean().default(true).describe("Serve a page that shows what works."),
       address: address
         .optional()
-        .describe("Its LoadBalancer address; must lie in a pool. Unset: `status.<domain>` only."),
+        .describe("Its LoadBalancer address; must be in a pool. Unset: `status.<domain>` only."),
     })
     .prefault({})
     .describe("The status page."),
-  appBackups: appBackups.prefault({}).describe("Copies of the apps' volumes and databases."),
+  appBackups: appBackups.prefault({}).describe("Backups of the apps' volumes and databases."),
 });
 
 /** App backups without a destination use that of the snapshots. */

@@ -31,7 +31,7 @@ const kept = { kind: "generated", isKept: true, required: never } as const;
 const onOwnHosts = ({ cluster }: Config): boolean => cluster.source === "k3s";
 
 /** Consumers of the credentials for backup destinations. */
-const copiers = ["copies of snapshots and volumes", "copies of the apps' configurations"];
+const copiers = ["backups of etcd", "backups of the apps"];
 
 const wantsCloudflare = ({ platform: { certManager } }: Config): boolean =>
   certManager.enabled && certManager.dns01?.provider === "cloudflare";
@@ -92,7 +92,7 @@ export const secretRows = {
     ...given,
     consumers: copiers,
     used: (config) => copiesGoTo(config, "s3"),
-    description: "Access key id of the S3 store that takes copies.",
+    description: "Access key id of the S3 store for backups.",
     source: "the access key id",
     required: (config) => copiesGoTo(config, "s3"),
   },
@@ -109,7 +109,7 @@ export const secretRows = {
     consumers: copiers,
     used: (config) => copiesGoTo(config, "ssh"),
     description:
-      "Private key, in OpenSSH's format and without passphrase, that opens the machine which takes copies.",
+      "Private key, in OpenSSH's format and without passphrase, for the machine that stores the backups.",
     source: "< ~/.ssh/bramble-copies",
     mistakes: sshKeyMistakes,
     required: (config) => copiesGoTo(config, "ssh"),
