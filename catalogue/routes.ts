@@ -1,5 +1,3 @@
-import { charts } from "./charts";
-
 /**
  * A path that requires its own API key, so that external tools can use it without the ingress
  * login.
@@ -33,10 +31,6 @@ export interface WebAccess {
 /** A web interface of the platform, served at `https://<host>.<network.domain>`. */
 export interface RouteRow extends WebAccess {
   readonly host: string;
-  /**
-   * The platform component that it belongs to. The route only exists if the component is installed.
-   */
-  readonly part: "traefik" | "kubePrometheusStack" | "argoCd" | "tracing";
   readonly namespace: string;
   /** Service and port to forward requests to, or the ingress controller's own dashboard. */
   readonly backend: { readonly service: string; readonly port: number } | "dashboard";
@@ -47,73 +41,3 @@ export interface RouteRow extends WebAccess {
   /** A one-sentence description. */
   readonly description: string;
 }
-
-const monitoring = charts.kubePrometheusStack.namespace;
-
-function named(name: string): Readonly<Record<string, string>> {
-  return { "app.kubernetes.io/name": name };
-}
-
-/** All web interfaces of the platform. To expose another one, add it here. */
-export const routes: readonly RouteRow[] = [
-  {
-    host: "grafana",
-    part: "kubePrometheusStack",
-    namespace: monitoring,
-    backend: { service: "kube-prometheus-stack-grafana", port: 80 },
-    pods: { labels: named("grafana"), port: 3000 },
-    authentication: "own",
-    description: "Dashboards and logs",
-  },
-  {
-    host: "prometheus",
-    part: "kubePrometheusStack",
-    namespace: monitoring,
-    backend: { service: "kube-prometheus-stack-prometheus", port: 9090 },
-    pods: { labels: named("prometheus"), port: 9090 },
-    authentication: "gate",
-    needsNoCookies: true,
-    health: "/-/ready",
-    description: "Metrics, rules and targets",
-  },
-  {
-    host: "alertmanager",
-    part: "kubePrometheusStack",
-    namespace: monitoring,
-    backend: { service: "kube-prometheus-stack-alertmanager", port: 9093 },
-    pods: { labels: named("alertmanager"), port: 9093 },
-    authentication: "gate",
-    needsNoCookies: true,
-    health: "/-/ready",
-    description: "Firing alerts and silences",
-  },
-  {
-    host: "argocd",
-    part: "argoCd",
-    namespace: charts.argoCd.namespace,
-    backend: { service: "argocd-server", port: 80 },
-    pods: { labels: named("argocd-server"), port: 8080 },
-    authentication: "own",
-    description: "Deployments from Git",
-  },
-  {
-    host: "traefik",
-    part: "traefik",
-    namespace: charts.traefik.namespace,
-    backend: "dashboard",
-    pods: { labels: named("traefik"), port: 8080 },
-    authentication: "gate",
-    description: "Routes, services and certificates of the ingress",
-  },
-  {
-    host: "jaeger",
-    part: "tracing",
-    namespace: "tracing",
-    backend: { service: "jaeger", port: 16686 },
-    pods: { labels: named("jaeger"), port: 16686 },
-    authentication: "gate",
-    needsNoCookies: true,
-    health: "/",
-    description: "Traces",
-  },
-];

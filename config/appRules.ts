@@ -1,5 +1,5 @@
 import { mediaAppNames } from "../components/media/mediaApps";
-import { routes } from "../catalogue/routes";
+import { routes } from "../components/platform/parts";
 import { serviceNames } from "../catalogue/services";
 import { serverOf } from "./addresses";
 import { claimName, dataName, formerNames, type OwnAppConfig, secretVariables } from "./apps";

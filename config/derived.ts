@@ -2,7 +2,6 @@ import { dataName, type OwnAppConfig } from "./apps";
 import { type DestinationConfig, destinationKinds } from "./destination";
 import type { HostConfig } from "./hosts";
 import type { Config } from "./schema";
-import { type ChartName, chartNames, type ChartRow, charts } from "../catalogue/charts";
 import { type ServiceName, serviceNames } from "../catalogue/services";
 
 /** The apps that use a backing service. */
@@ -24,49 +23,6 @@ export function usedServices(config: Config): ServiceName[] {
   return serviceNames.filter(
     (name) => (name === "postgres" ? databaseNames(config) : appsUsing(config, name)).length > 0,
   );
-}
-
-/** Whether a configuration installs each chart, and its settings for it. */
-function chartSettings(config: Config) {
-  const { platform, storage, services } = config;
-  const { traefik, metallb, certManager, monitoring, logging, argocd } = platform;
-  const used = new Set(usedServices(config));
-  return {
-    traefik: [traefik.enabled, traefik],
-    metallb: [metallb.enabled, metallb],
-    certManager: [certManager.enabled, certManager],
-    kubePrometheusStack: [monitoring.enabled, monitoring],
-    loki: [logging.enabled, logging.loki],
-    alloy: [logging.enabled, logging.alloy],
-    argoCd: [argocd.enabled, argocd],
-    csiDriverNfs: [storage.nfs !== undefined, storage.nfs?.driver],
-    cloudNativePg: [used.has("postgres"), services.postgres.operator],
-    valkey: [used.has("valkey"), services.valkey],
-    hydra: [used.has("hydra"), services.hydra],
-    oathkeeper: [used.has("oathkeeper"), services.oathkeeper],
-  } as const satisfies Record<ChartName, readonly [boolean, ChartOverrides | undefined]>;
-}
-
-/** A chart's version and values in the stack file. */
-type ChartOverrides = Partial<Pick<ChartRow, "version" | "values">>;
-
-/** All charts, with the versions and values of the stack file. */
-export function chartRows(config: Config): Readonly<Record<ChartName, ChartRow>> {
-  const settings = chartSettings(config);
-  const rows = chartNames.map((name): [ChartName, ChartRow] => {
-    const own: ChartOverrides = settings[name][1] ?? {};
-    return [
-      name,
-      { ...charts[name], ...(own.version && { version: own.version }), values: own.values },
-    ];
-  });
-  return Object.fromEntries(rows) as Record<ChartName, ChartRow>;
-}
-
-/** The charts that a configuration installs, in the order of the catalogue. */
-export function wantedCharts(config: Config): readonly ChartRow[] {
-  const [rows, settings] = [chartRows(config), chartSettings(config)];
-  return chartNames.filter((name) => settings[name][0]).map((name) => rows[name]);
 }
 
 /** Directory of a stack's rendered manifests, relative to the repository. */

@@ -5,7 +5,7 @@ import type { Config } from "./schema";
 import type { Problem } from "./problems";
 import { kubeconfigMistakes } from "./secretValues";
 import { chartArchive, type ChartRow, isChartDirectory } from "../catalogue/charts";
-import { wantedCharts } from "./derived";
+import { wantedCharts } from "../components/platform/parts";
 
 /** Expands `~` in a local path to the home directory. */
 export function localPath(path: string): string {

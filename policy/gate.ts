@@ -1,5 +1,5 @@
 import { mediaApps } from "../components/media/mediaApps";
-import { routes } from "../catalogue/routes";
+import { routes } from "../components/platform/parts";
 import { without } from "../components/ingress/headers";
 import { gateName, hasToken, isAuthorization } from "../components/ingress/renderIngress";
 import { loginGateUrl } from "../components/ingress/renderLogin";

@@ -5,8 +5,14 @@ import type {
   AlertingSettings,
   Receiver,
 } from "../components/platform/monitoring/alertmanagerConfig";
-import type { AlertSecrets, PlatformSettings } from "../components/platform/Platform";
-import { hasAppBackups, hasSnapshotCopies } from "../config/derived";
+import type { AlertSecrets } from "../components/platform/monitoring/Monitoring";
+import type { MonitoringSettings } from "../components/platform/monitoring/values";
+import { loginSettings } from "../components/ingress/renderLogin";
+import { lokiUrl } from "../components/platform/loki/values";
+import { installedParts, wantedCharts } from "../components/platform/parts";
+import { postgresScrape } from "../components/platform/postgres/renderPostgres";
+import { jaegerScrape, tracingAddresses } from "../components/platform/tracing/jaeger";
+import { hasAppBackups, hasSnapshotCopies, usedServices } from "../config/derived";
 import { usualCopies } from "../config/k3s";
 import type { ReceiverConfig } from "../config/platform";
 import type { Config } from "../config/schema";
@@ -49,7 +55,7 @@ export function alertingSettings({ platform: { monitoring } }: Config): Alerting
 }
 
 /** Alert rules for the components that this stack installs. */
-export function stackAlerts(config: Config, settings: PlatformSettings): readonly AlertGroup[] {
+export function stackAlerts(config: Config): readonly AlertGroup[] {
   const ownHosts = config.cluster.source === "k3s";
   return alertGroups({
     ownHosts,
@@ -60,23 +66,51 @@ export function stackAlerts(config: Config, settings: PlatformSettings): readonl
       apps: hasAppBackups(config) ? config.ops.appBackups.alertAfterHours : undefined,
     },
     mediaNamespace: config.media.enabled ? config.media.namespace : undefined,
-    metallb: settings.metallb !== undefined,
-    traefik: settings.traefik !== undefined,
-    certManager: settings.certManager !== undefined,
-    logging: settings.alloy !== undefined,
-    argoCd: settings.argoCd !== undefined,
+    parts: installedParts(config),
     probes: config.ops.probes.enabled,
     secrets: secretAges(config),
   });
 }
 
 /** Dashboards for the components that this stack installs. */
-export function stackDashboards(config: Config, settings: PlatformSettings): readonly Dashboard[] {
-  return dashboards({
-    ingress: settings.traefik !== undefined,
-    logging: settings.alloy !== undefined,
-    mediaNamespace: config.media.enabled ? config.media.namespace : undefined,
-  });
+export function stackDashboards(config: Config): readonly Dashboard[] {
+  const { enabled, namespace } = config.media;
+  return dashboards(installedParts(config), enabled ? namespace : undefined);
+}
+
+/** @param etcdEndpoints addresses of the k3s servers; empty on an existing cluster. */
+export function monitoringSettings(
+  config: Config,
+  etcdEndpoints: readonly string[],
+): MonitoringSettings {
+  const { monitoring, logging, tracing, traefik } = config.platform;
+  const url = (host: string): string => `https://${host}.${config.network.domain}/`;
+  return {
+    retention: monitoring.retention ?? "10d",
+    storage: monitoring.storage ?? "20Gi",
+    passwordSince: config.secrets.rotated.grafanaPassword,
+    login: loginSettings(config),
+    etcdEndpoints,
+    lokiUrl: logging.enabled ? lokiUrl : undefined,
+    tracesUrl: tracing.enabled ? tracingAddresses.query : undefined,
+    scrapedServices: [
+      ...(tracing.enabled ? [jaegerScrape] : []),
+      ...(usedServices(config).includes("postgres") ? [postgresScrape] : []),
+    ],
+    scraped: wantedCharts(config),
+    urls: traefik.enabled
+      ? {
+          grafana: url("grafana"),
+          prometheus: url("prometheus"),
+          alertmanager: url("alertmanager"),
+        }
+      : undefined,
+    ownHosts: config.cluster.source === "k3s",
+    cluster: config.cluster.name,
+    alerts: stackAlerts(config),
+    alerting: alertingSettings(config),
+    runbookBase: monitoring.runbookBase,
+  };
 }
 
 /** Credentials for Alertmanager's receivers. */

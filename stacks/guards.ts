@@ -1,6 +1,6 @@
 import { serviceNames, services } from "../catalogue/services";
 import { podsOf } from "../components/app/ownAppSpec";
-import { type Flow, flows, type Party, pods, type Pods } from "../catalogue/network";
+import { type Flow, type Party, pods, type Pods } from "../catalogue/network";
 import type { GateSettings, IngressSettings, Route } from "../components/ingress/renderIngress";
 import { loginGateUrl, loginRoute } from "../components/ingress/renderLogin";
 import {
@@ -9,7 +9,8 @@ import {
   solverName,
 } from "../components/namespace/renderGuard";
 import { exportersName, mediaLabels } from "../components/media/mediaSettings";
-import { mediaQuota, type QuotaRow, quotas } from "../catalogue/quotas";
+import { mediaQuota, type QuotaRow } from "../catalogue/quotas";
+import { flows, platformPods, quotas } from "../components/platform/parts";
 import { statusPageRoute } from "../components/ops/statusPage";
 import { enabledExporters } from "../components/media/renderExporters";
 import { formatAddress, parseRange, serverOf } from "../config/addresses";
@@ -81,15 +82,15 @@ function routeFlows(routes: readonly Route[]): Flow[] {
 }
 
 /**
- * The pods behind a route. Uses the entry in the `pods` table if there is one, so that each set of
+ * The pods behind a route. Uses the platform's entry if there is one, so that each set of
  * pods gets a single policy.
  */
 function servedPods(served: Pods): Pods {
-  const known: readonly Pods[] = Object.values(pods);
   const nameOf = ({ labels }: Pods): string | undefined => labels["app.kubernetes.io/name"];
   return (
-    known.find((one) => one.namespace === served.namespace && nameOf(one) === nameOf(served)) ??
-    served
+    platformPods.find(
+      (one) => one.namespace === served.namespace && nameOf(one) === nameOf(served),
+    ) ?? served
   );
 }
 

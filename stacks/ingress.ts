@@ -1,4 +1,3 @@
-import { routes } from "../catalogue/routes";
 import { type ServiceName, type ServiceRow, services } from "../catalogue/services";
 import {
   type IngressSettings,
@@ -8,7 +7,7 @@ import {
   routeUrl,
 } from "../components/ingress/renderIngress";
 import { loginGateUrl, loginRoute } from "../components/ingress/renderLogin";
-import type { PlatformSettings } from "../components/platform/Platform";
+import { installedParts, partRoutes } from "../components/platform/parts";
 import { ownRoutes } from "../components/app/ownAppSpec";
 import { mediaAppSettings } from "../components/media/mediaSettings";
 import { statusPageRoute } from "../components/ops/statusPage";
@@ -50,9 +49,9 @@ export function ingressSettings({
 }
 
 /** Routes to the web interfaces of the installed platform components. */
-export function platformRoutes(settings: PlatformSettings): Route[] {
-  const own = routes.filter(({ part }) => settings[part] !== undefined).map(platformRoute);
-  return settings.login === undefined ? own : [...own, loginRoute];
+export function platformRoutes(config: Config): Route[] {
+  const own = partRoutes(installedParts(config)).map(platformRoute);
+  return config.platform.ingress.authentication.type === "users" ? [...own, loginRoute] : own;
 }
 
 /** Route to a backing service; `undefined` if it has none. */

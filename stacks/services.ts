@@ -7,10 +7,15 @@ import { ChartRelease, type ChartReleaseArgs } from "../components/helm/ChartRel
 import { createRoute } from "../components/ingress/Routes";
 import { keepersOf } from "../components/keepers";
 import { childOptions, type ClusterScope } from "../components/options";
+import { hydra as hydraPart, oathkeeper } from "../components/platform/ory/part";
+import { chartOf } from "../components/platform/parts";
+import type { Part } from "../components/platform/part";
+import { postgres as postgresPart } from "../components/platform/postgres/part";
+import { valkey as valkeyPart } from "../components/platform/valkey/part";
 import { hydraSecret, hydraValues, oathkeeperValues } from "../components/platform/ory/values";
 import { Postgres } from "../components/platform/postgres/Postgres";
 import { valkeyHost, valkeyUsersSecret, valkeyValues } from "../components/platform/valkey/values";
-import { chartRows, databaseNames, usedServices } from "../config/derived";
+import { databaseNames, usedServices } from "../config/derived";
 import { localPath } from "../config/localFiles";
 import type { Config } from "../config/schema";
 import { serviceRoute } from "./ingress";
@@ -40,21 +45,20 @@ export function services(
   const { services: settings, network } = config;
   const { postgresPasswords, valkeyPassword, hydraSystemSecret } = config.secrets.rotated;
   const used = usedServices(config);
-  const charts = chartRows(config);
   const shared = {
     mirror: config.charts.mirror && localPath(config.charts.mirror),
     guards,
-    backups,
   };
   const scope = { provider, anchor };
   const install = (
-    name: Exclude<ServiceName, "postgres">,
-    values: ChartReleaseArgs["values"],
+    part: Part,
+    defaults: NonNullable<ChartReleaseArgs["defaults"]>,
     secrets: ChartReleaseArgs["secrets"] = [],
     after: readonly Resource[] = [],
   ) => {
     const needs = childOptions(undefined, { ...scope, dependsOn: [...dependsOn, ...after] });
-    return new ChartRelease(name, { ...shared, row: charts[name], values, secrets }, needs);
+    const row = chartOf(part, config);
+    return new ChartRelease(row.chart, { ...row, ...shared, backups, defaults, secrets }, needs);
   };
 
   const backings: Partial<Record<ServiceName, BackingServices[string]>> = {};
@@ -77,9 +81,8 @@ export function services(
     const postgres = new Postgres(
       "postgres",
       {
-        ...shared,
-        row: charts.cloudNativePg,
-        needs: largeDefinitions,
+        release: { ...chartOf(postgresPart, config), ...shared, needs: largeDefinitions },
+        backups,
         settings: settings.postgres,
         users: databaseNames(config),
         passwordsSince: postgresPasswords,
@@ -111,7 +114,7 @@ export function services(
       const dsn = url.apply((text) => text.replace(/^postgresql:/, "postgres:"));
       const stringData = { dsn, secretsSystem: system, secretsCookie: system };
       const secrets = [{ name: hydraSecret, stringData }];
-      const hydra = install("hydra", hydraValues(issuer, dates), secrets, [postgres]);
+      const hydra = install(hydraPart, hydraValues(issuer, dates), secrets, [postgres]);
       const environment = { ...rows.hydra.environment, HYDRA_ISSUER_URL: issuer };
       add("hydra", hydra, () => ({ environment }));
     }
@@ -122,7 +125,7 @@ export function services(
     const password = keyring.keep("valkeyPassword", valkeyPassword, generated).value;
     const [volume] = backups.volumesIn(pods.valkey.namespace);
     const valkey = install(
-      "valkey",
+      valkeyPart,
       valkeyValues(settings.valkey.storage, valkeyPassword, volume),
       [{ name: valkeyUsersSecret, stringData: { default: password } }],
     );
@@ -136,7 +139,7 @@ export function services(
   }
   if (used.includes("oathkeeper")) {
     const values = oathkeeperValues(settings.oathkeeper.rules, used.includes("hydra"));
-    add("oathkeeper", install("oathkeeper", values), () => ({ callers: [pods.oathkeeper] }));
+    add("oathkeeper", install(oathkeeper, values), () => ({ callers: [pods.oathkeeper] }));
   }
   return { backings };
 }

@@ -3,7 +3,7 @@ import { ConfigMap, Secret, ServiceAccount } from "@pulumi/kubernetes/core/v1";
 import { Release } from "@pulumi/kubernetes/helm/v3/release";
 import { ClusterRole, ClusterRoleBinding } from "@pulumi/kubernetes/rbac/v1";
 import * as pulumi from "@pulumi/pulumi";
-import { type ChartRow, releaseName } from "../../catalogue/charts";
+import type { ChartRow } from "../../catalogue/charts";
 import type { GuardSettings } from "../namespace/renderGuard";
 import { createNamespace } from "../namespace/createNamespace";
 import { inheritOptions } from "../options";
@@ -28,10 +28,15 @@ export interface ReleaseSecret {
   readonly stringData: Readonly<Record<string, pulumi.Input<string>>>;
 }
 
-export interface ChartReleaseArgs {
-  readonly row: ChartRow;
-  /** Chart values. Must not contain secrets, because `helm get values` shows them. */
-  readonly values: Readonly<Record<string, unknown>>;
+/** By default, its namespace and its release have the resource's name, at the level `baseline`. */
+export interface ChartReleaseArgs extends Partial<ChartRow> {
+  readonly chart: string;
+  readonly repository: string;
+  readonly version: string;
+  /** Values that `values` are merged over. */
+  readonly defaults?: Readonly<Record<string, unknown>>;
+  /** `false`: the namespace exists already, and is left as it is. Default: `true`. */
+  readonly createNamespace?: boolean;
   /** Secrets that the values refer to, created before the release. */
   readonly secrets?: readonly ReleaseSecret[];
   /** See {@link chartReference}. */
@@ -55,35 +60,40 @@ export interface ChartReleaseArgs {
  * @see https://www.pulumi.com/registry/packages/kubernetes/api-docs/helm/v3/release/
  */
 export class ChartRelease extends pulumi.ComponentResource {
-  readonly row: ChartRow;
+  /** Unset if it exists already. */
+  readonly namespace: pulumi.Resource | undefined;
   readonly release: Release;
 
-  constructor(name: string, args: ChartReleaseArgs, opts: pulumi.ResourceOptions) {
+  constructor(name: string, args: ChartReleaseArgs, opts: pulumi.ComponentResourceOptions = {}) {
     super("bramble:helm:ChartRelease", name, {}, opts);
-    this.row = args.row;
+    const { namespace = name, podSecurity = "baseline", crds = { from: "chart" }, mirror } = args;
+    const { release = name } = args;
+    const row = { ...args, namespace, release, podSecurity, crds };
 
-    const namespace = createNamespace(
-      args.row.namespace,
-      args.row.podSecurity,
-      inheritOptions(this, opts),
-      args.row.keepsData,
-    );
-    const guard =
-      args.guards === undefined
-        ? []
-        : createGuard(args.row.namespace, args.guards, inheritOptions(this, opts, [namespace]));
-    const secrets = (args.secrets ?? []).map((secret) =>
-      this.createSecret(secret, namespace, opts),
-    );
-    const backups = args.backups?.protect(args.row.namespace, [namespace, ...guard]) ?? [];
-    const { crds } = args.row;
+    this.namespace =
+      args.createNamespace === false
+        ? undefined
+        : createNamespace(namespace, podSecurity, inheritOptions(this, opts), args.keepsData);
+    const home = this.namespace ? [this.namespace] : [];
+    // What waits for the namespace has waited for the component's dependencies with it.
+    const after = (needs: readonly pulumi.Resource[]) =>
+      pulumi.mergeOptions(inheritOptions(this, opts, needs), {
+        dependsOn: this.namespace ? [] : (opts.dependsOn ?? []),
+      });
+    const guard = args.guards ? createGuard(namespace, args.guards, after(home)) : [];
+    const secrets = (args.secrets ?? []).map(({ name: secret, labels, stringData }) => {
+      const metadata = { name: secret, namespace, ...(labels && { labels }) };
+      return new Secret(secret, { metadata, stringData }, after(home));
+    });
+    const guarded = [...home, ...guard];
+    const backups = args.backups?.protect(namespace, guarded) ?? [];
     const definitions =
       crds.from === "directory"
         ? [
             new DefinitionsJob(
               `${name}-definitions`,
-              { row: args.row, definitions: crds.definitions, mirror: args.mirror },
-              inheritOptions(this, opts, [namespace, ...guard]),
+              { row, definitions: crds.definitions, mirror },
+              after(guarded),
             ),
           ]
         : [];
@@ -91,13 +101,13 @@ export class ChartRelease extends pulumi.ComponentResource {
     this.release = new Release(
       name,
       {
-        ...chartReference(args.row, args.mirror),
-        name: releaseName(args.row),
-        namespace: args.row.namespace,
+        ...chartReference(row, mirror),
+        name: release,
+        namespace,
         createNamespace: false,
         values: mergeValues(
-          { ...args.values, ...(crds.from === "hook" && crds.values) },
-          args.row.values ?? {},
+          { ...args.defaults, ...(crds.from === "hook" && crds.values) },
+          args.values ?? {},
         ),
         timeout: args.timeoutSeconds ?? 900,
         waitForJobs: true,
@@ -105,35 +115,13 @@ export class ChartRelease extends pulumi.ComponentResource {
         maxHistory: 5,
       },
       {
-        ...inheritOptions(this, opts, [
-          namespace,
-          ...guard,
-          ...secrets,
-          ...backups,
-          ...definitions,
-          ...(args.needs ?? []),
-        ]),
-        replaceOnChanges: (args.row.fixedValues ?? []).map((path) => `values.${path}`),
+        ...after([...guarded, ...secrets, ...backups, ...definitions, ...(args.needs ?? [])]),
+        replaceOnChanges: (args.fixedValues ?? []).map((path) => `values.${path}`),
         deleteBeforeReplace: true,
       },
     );
     awaitRelease(this.release.status, opts);
     this.registerOutputs({});
-  }
-
-  private createSecret(
-    { name, labels, stringData }: ReleaseSecret,
-    namespace: pulumi.Resource,
-    opts: pulumi.ResourceOptions,
-  ): Secret {
-    return new Secret(
-      name,
-      {
-        metadata: { name, namespace: this.row.namespace, ...(labels && { labels: { ...labels } }) },
-        stringData: { ...stringData },
-      },
-      inheritOptions(this, opts, [namespace]),
-    );
   }
 }
 

@@ -65,7 +65,7 @@ export function routeUrl(route: Route, settings: IngressSettings): string {
 }
 
 /** The route for an entry of the platform's table. */
-export function platformRoute(row: Omit<RouteRow, "part">): Route {
+export function platformRoute(row: RouteRow): Route {
   return {
     ...row,
     labels: {

@@ -1,10 +1,11 @@
 import { stringify } from "yaml";
 import { charts } from "../../catalogue/charts";
 import { imageReference, images } from "../../catalogue/images";
-import { routes } from "../../catalogue/routes";
+import { gatedMediaApps } from "../../config/gate";
 import type { Config } from "../../config/schema";
 import { routeOf } from "../app/renderNetwork";
 import type { AppSpec, SecretKey } from "../app/spec";
+import { routes } from "../platform/parts";
 import { leastPrivilege } from "../podSecurity";
 
 /** Settings of the login server. */
@@ -14,6 +15,15 @@ export interface LoginSettings {
   readonly rotated: Config["secrets"]["rotated"];
   /** Names that only admins may open, besides those of the platform. */
   readonly adminHosts?: readonly string[];
+}
+
+/** `undefined` for a stack without the login page. */
+export function loginSettings(config: Config): LoginSettings | undefined {
+  const { type, users } = config.platform.ingress.authentication;
+  if (type !== "users") return undefined;
+  const { network, secrets } = config;
+  const adminHosts = gatedMediaApps(config);
+  return { domain: network.domain, users, rotated: secrets.rotated, adminHosts };
 }
 
 const name = "login";

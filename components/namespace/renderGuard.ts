@@ -1,4 +1,5 @@
 import type { core, networking } from "@pulumi/kubernetes/types/input";
+import type { Unwrap } from "@pulumi/pulumi";
 import type { Flow, FlowPort, Other, Party, Pods } from "../../catalogue/network";
 import type { QuotaRow } from "../../catalogue/quotas";
 
@@ -46,7 +47,7 @@ export interface GuardSettings {
 }
 
 /** Egress to the cluster's DNS. */
-export const toClusterDns: networking.v1.NetworkPolicyEgressRule = {
+export const toClusterDns: Egress = {
   to: [{ namespaceSelector: { matchLabels: { "kubernetes.io/metadata.name": "kube-system" } } }],
   ports: [
     { port: 53, protocol: "UDP" },
@@ -97,27 +98,14 @@ export function renderQuota(place: GuardPlace, quota: QuotaRow) {
   } satisfies core.v1.ResourceQuota;
 }
 
-type Peer = networking.v1.NetworkPolicyPeer;
+type Egress = Unwrap<networking.v1.NetworkPolicyEgressRule>;
 
-type Port = networking.v1.NetworkPolicyPort;
+type Peer = Unwrap<networking.v1.NetworkPolicyPeer>;
+
+type Port = Unwrap<networking.v1.NetworkPolicyPort>;
 
 /** A NetworkPolicy manifest. */
-export interface Policy {
-  readonly apiVersion: "networking.k8s.io/v1";
-  readonly kind: "NetworkPolicy";
-  readonly metadata: {
-    readonly name: string;
-    readonly namespace: string;
-    readonly labels: Readonly<Record<string, string>>;
-    readonly annotations: Readonly<Record<string, string>>;
-  };
-  readonly spec: {
-    readonly podSelector: { readonly matchLabels?: Record<string, string> };
-    readonly policyTypes: string[];
-    readonly ingress?: networking.v1.NetworkPolicyIngressRule[];
-    readonly egress?: networking.v1.NetworkPolicyEgressRule[];
-  };
-}
+export type Policy = ReturnType<typeof policy>;
 
 /** One direction of a flow, from the point of view of one of its ends. */
 interface Side {
@@ -186,10 +174,7 @@ function renderPorts(ports: readonly FlowPort[]): Port[] {
  * controller whether a rule matches the Service's address or the server's: k3s matches the
  * server's.
  */
-function toApi({
-  apiServers,
-  apiService,
-}: NetworkSettings): networking.v1.NetworkPolicyEgressRule[] {
+function toApi({ apiServers, apiService }: NetworkSettings): Egress[] {
   if (apiServers.length === 0) return [{ to: addresses([]), ports: [tcp(apiPort), tcp(443)] }];
   return [
     { to: addresses(apiServers), ports: [tcp(apiPort)] },
@@ -230,14 +215,14 @@ function policy(
   name: string,
   description: string,
   place: GuardPlace,
-  spec: Policy["spec"],
-): Policy {
+  spec: Unwrap<networking.v1.NetworkPolicySpec>,
+) {
   return {
-    apiVersion: "networking.k8s.io/v1",
-    kind: "NetworkPolicy",
+    apiVersion: "networking.k8s.io/v1" as const,
+    kind: "NetworkPolicy" as const,
     metadata: guardMetadata(name, description, place),
     spec,
-  };
+  } satisfies networking.v1.NetworkPolicy;
 }
 
 /** Name of the policy for cert-manager's HTTP-01 solver pods, in each namespace that has them. */

@@ -1,4 +1,4 @@
-import { routes } from "../../catalogue/routes";
+import { routes } from "../platform/parts";
 import { gatedMediaApps } from "../../config/gate";
 import type { Config } from "../../config/schema";
 import { ownAppSpecs } from "../app/ownAppSpec";

@@ -8,7 +8,6 @@ import {
 import { loginGateUrl } from "../../components/ingress/renderLogin";
 import type { Config } from "../../config/schema";
 import { appRoutes, ingressSettings, platformRoutes } from "../../stacks/ingress";
-import { platformSettings } from "../../stacks/platform";
 import { kubectlWith, type StoredObject, withKubeconfig } from "../lib/kubectl";
 import { readStackConfig } from "../lib/stackFile";
 import { renderTable } from "../lib/table";
@@ -65,11 +64,9 @@ export interface Served {
 export function served(config: Config): Served | undefined {
   const settings = ingressSettings(config);
   if (settings === undefined) return undefined;
-  // Neither value affects host names.
-  const parts = platformSettings(config, { serverAddresses: [], nfsServer: "unread" });
   return {
     settings,
-    routes: [...platformRoutes(parts), ...appRoutes(config)],
+    routes: [...platformRoutes(config), ...appRoutes(config)],
     network: config.network,
   };
 }

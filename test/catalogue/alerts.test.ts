@@ -3,19 +3,18 @@ import { parser } from "@prometheus-io/lezer-promql";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type AlertGroup, alertGroups } from "../../components/platform/monitoring/alerts/all";
+import { parts } from "../../components/platform/parts";
 import { alertRunbook, runbookOf } from "../../components/platform/monitoring/alerts/types";
 import { dashboards } from "../../components/platform/monitoring/dashboards/all";
 import { exportedMetrics } from "./metrics";
 import { alertRules } from "../../components/platform/monitoring/alertmanagerConfig";
 import { matchesGoldenYaml } from "../support/golden";
 
-const nothing = {
-  ...{ ownHosts: false, metallb: false, traefik: false, certManager: false },
-  ...{ logging: false, argoCd: false, probes: false, secrets: [] },
-};
+const nothing = { ownHosts: false, parts: [], probes: false, secrets: [] };
 const everything = {
   ...{ ownHosts: true, backups: { snapshots: 24, apps: 36 }, mediaNamespace: "media" },
-  ...{ metallb: true, traefik: true, certManager: true, logging: true, argoCd: true, probes: true },
+  parts,
+  probes: true,
   secrets: [
     { name: "radarrApiKey", days: 365, since: 1767225600 },
     { name: "grafanaPassword", days: 365, since: { namespace: "monitoring" } },
@@ -92,9 +91,7 @@ describe("metrics", () => {
   });
 
   it("that dashboards ask for are exported by something", () => {
-    for (const { uid, rows, choices = [] } of dashboards({
-      ...{ ingress: true, logging: true, mediaNamespace: "media" },
-    })) {
+    for (const { uid, rows, choices = [] } of dashboards(parts, "media")) {
       const panels = rows.flatMap((row) => row.panels).filter(({ asks }) => asks !== "loki");
       const asked = [
         ...choices.map(({ metric }) => metric),
@@ -114,14 +111,12 @@ describe("metrics", () => {
     const asked = new Set(
       [
         ...alertGroups(everything).flatMap(({ alerts }) => alerts.map((row) => row.expression)),
-        ...dashboards({ ingress: true, logging: true, mediaNamespace: "media" }).flatMap(
-          ({ rows, choices = [] }) => [
-            ...choices.map(({ metric }) => metric),
-            ...rows.flatMap(({ panels }) =>
-              panels.flatMap(({ queries }) => queries.map(({ expression }) => expression)),
-            ),
-          ],
-        ),
+        ...dashboards(parts, "media").flatMap(({ rows, choices = [] }) => [
+          ...choices.map(({ metric }) => metric),
+          ...rows.flatMap(({ panels }) =>
+            panels.flatMap(({ queries }) => queries.map(({ expression }) => expression)),
+          ),
+        ]),
       ].flatMap(metricsIn),
     );
     assert.deepEqual(

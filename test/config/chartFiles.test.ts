@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { chartArchive } from "../../catalogue/charts";
-import { wantedCharts } from "../../config/derived";
+import { wantedCharts } from "../../components/platform/parts";
 import { localFileProblems } from "../../config/localFiles";
 import { parseConfig } from "../../config/parse";
 import type { Config } from "../../config/schema";

@@ -2,7 +2,6 @@ import assert from "node:assert/strict";
 import { parseConfig } from "../../config/parse";
 import type { Config } from "../../config/schema";
 import { alertingSettings, stackAlerts, stackDashboards } from "../../stacks/alerting";
-import { platformSettings } from "../../stacks/platform";
 import { existingCluster, ownCluster, type Sections } from "../support/program";
 
 function configOf(sections: Sections): Config {
@@ -13,8 +12,7 @@ function configOf(sections: Sections): Config {
 
 function groupsOf(sections: Sections): string[] {
   const config = configOf(sections);
-  const settings = platformSettings(config, { serverAddresses: [], nfsServer: undefined });
-  return stackAlerts(config, settings).map(({ name }) => name.replace("bramble-", ""));
+  return stackAlerts(config).map(({ name }) => name.replace("bramble-", ""));
 }
 
 const copies = { snapshots: { offHost: { nfs: { server: "nas", path: "/copies" } } } };
@@ -47,9 +45,8 @@ describe("stacks/alerting", () => {
       assert.ok(!groups.includes(group), group);
     }
     const config = configOf(sections);
-    const settings = platformSettings(config, { serverAddresses: [], nfsServer: undefined });
     assert.deepEqual(
-      stackDashboards(config, settings).map(({ uid }) => uid),
+      stackDashboards(config).map(({ uid }) => uid),
       ["bramble-cluster", "bramble-hosts", "bramble-checks"],
     );
   });

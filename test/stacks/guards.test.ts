@@ -7,11 +7,10 @@ import {
   renderQuota,
   solverName,
 } from "../../components/namespace/renderGuard";
-import { quotas } from "../../catalogue/quotas";
+import { quotas } from "../../components/platform/parts";
 import { parseConfig } from "../../config/parse";
 import { guardSettings } from "../../stacks/guards";
 import { appRoutes, ingressSettings, platformRoutes } from "../../stacks/ingress";
-import { platformSettings } from "../../stacks/platform";
 import { matchesGoldenYaml } from "../support/golden";
 import { existingCluster, ownCluster, type Sections } from "../support/program";
 
@@ -21,8 +20,7 @@ function guards(sections: Sections) {
   const { config, problems } = parseConfig(sections);
   assert.ok(config, JSON.stringify(problems));
   const own = config.cluster.source === "k3s";
-  const settings = platformSettings(config, { serverAddresses: [], nfsServer: undefined });
-  const routes = [...platformRoutes(settings), ...appRoutes(config)];
+  const routes = [...platformRoutes(config), ...appRoutes(config)];
   return guardSettings(config, {
     namespaces: new Set([...Object.keys(quotas), config.media.namespace]),
     ingress: ingressSettings(config),

@@ -1,9 +1,13 @@
 import assert from "node:assert/strict";
 import { Provider } from "@pulumi/kubernetes/provider";
 import * as pulumi from "@pulumi/pulumi";
-import { wantedCharts } from "../../config/derived";
+import { wantedCharts } from "../../components/platform/parts";
 import { configSchema } from "../../config/schema";
-import { platform, type PlatformCluster, platformSettings } from "../../stacks/platform";
+import { platform, type PlatformCluster } from "../../stacks/platform";
+import { monitoringSettings } from "../../stacks/alerting";
+import { renderNfsClass } from "../../components/platform/csi-driver-nfs/values";
+import { traefik } from "../../components/platform/traefik/part";
+import { valueAt } from "../../config/problems";
 
 const config = {
   network: {
@@ -246,38 +250,38 @@ describe("stacks/platform", () => {
   }
 });
 
-describe("platformSettings", () => {
-  const settings = (section: object, cluster = {}) =>
-    platformSettings(configSchema.parse(section), { serverAddresses: [], ...cluster });
-
-  it("scrapes and queries just what is installed", () => {
+describe("the settings of the platform's parts", () => {
+  it("scrape and query just what is installed", () => {
     const off = { enabled: false };
-    const { kubePrometheusStack } = settings({ platform: { logging: off, argocd: off } });
-    assert.equal(kubePrometheusStack?.lokiUrl, undefined);
+    const few = configSchema.parse({ platform: { logging: off, argocd: off } });
+    const { lokiUrl, scraped } = monitoringSettings(few, []);
+    assert.equal(lokiUrl, undefined);
     assert.deepEqual(
-      kubePrometheusStack?.scraped.map(({ chart }) => chart),
+      scraped.map(({ chart }) => chart),
       ["traefik", "metallb", "cert-manager", "kube-prometheus-stack"],
     );
   });
 
-  it("takes etcd's addresses from our own servers", () => {
-    const serverAddresses = ["192.168.1.21", "192.168.1.22"];
-    const { kubePrometheusStack } = settings({}, { serverAddresses });
-    assert.deepEqual(kubePrometheusStack?.etcdEndpoints, serverAddresses);
+  it("take etcd's addresses from our own servers", () => {
+    const servers = ["192.168.1.21", "192.168.1.22"];
+    assert.deepEqual(monitoringSettings(configSchema.parse({}), servers).etcdEndpoints, servers);
   });
 
-  it("mounts from the host of the cluster that exports its disk", () => {
-    const section = { storage: { nfs: { host: "pi-4", path: "/srv" } } };
-    assert.deepEqual(settings(section, { nfsServer: "192.168.1.24" }).csiDriverNfs, {
-      server: "192.168.1.24",
-      path: "/srv",
-      mountOptions: ["nfsvers=4.1", "hard"],
-    });
-    assert.throws(() => settings(section), /bramble:storage\.nfs: set `server`, or `host`/);
+  it("mount from the host of the cluster that exports its disk", () => {
+    const { nfs } = configSchema.parse({
+      storage: { nfs: { host: "pi-4", path: "/srv" } },
+    }).storage;
+    assert.ok(nfs);
+    const { parameters, mountOptions } = renderNfsClass(nfs, "192.168.1.24");
+    assert.deepEqual([parameters.server, parameters.share], ["192.168.1.24", "/srv"]);
+    assert.deepEqual(mountOptions, ["nfsvers=4.1", "hard"]);
+    assert.throws(() => renderNfsClass(nfs), /bramble:storage\.nfs: set `server`, or `host`/);
   });
 
-  it("asks for an address only where one can be given", () => {
-    assert.equal(settings({}).traefik?.loadBalancer, false);
-    assert.equal(settings({ network: config.network }).traefik?.loadBalancer, true);
+  it("ask for an address only where one can be given", () => {
+    const typeOf = (section: object) =>
+      valueAt(traefik.values?.(configSchema.parse(section)), ["service", "spec", "type"]);
+    assert.equal(typeOf({}), "ClusterIP");
+    assert.equal(typeOf({ network: config.network }), "LoadBalancer");
   });
 });

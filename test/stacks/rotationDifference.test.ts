@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { isDeepStrictEqual } from "node:util";
 import { parse, stringify } from "yaml";
 import { mediaAppNames } from "../../components/media/mediaApps";
-import { momentOf } from "../../components/platform/Platform";
+import { momentOf } from "../../components/platform/argocd/ArgoCd";
 import { type InventoryName, inventory, inventoryNames } from "../../config/inventory";
 import { secretNames } from "../../config/secrets";
 import type { Registration } from "../../operations/lib/program";

@@ -1,13 +1,7 @@
 import assert from "node:assert/strict";
 import { mediaAppNames } from "../../components/media/mediaApps";
-import {
-  type FlowPort,
-  flows,
-  type Party,
-  pods as table,
-  type Pods,
-} from "../../catalogue/network";
-import { wantedCharts } from "../../config/derived";
+import type { FlowPort, Party, Pods } from "../../catalogue/network";
+import { flows, platformPods, wantedCharts } from "../../components/platform/parts";
 import type { Registration } from "../../operations/lib/program";
 import { readStackConfig } from "../../operations/lib/stackFile";
 import { stackRegistrations } from "../../operations/plan/plan";
@@ -88,7 +82,7 @@ describe("the traffic of the production stack", () => {
     const namespaces = inputsOf<{ metadata: { name: string } }>(registrations, "Namespace").map(
       ({ metadata }) => metadata.name,
     );
-    const platform = Object.values<Pods>(table).filter(
+    const platform = platformPods.filter(
       ({ namespace }) => namespaces.includes(namespace) || namespace === "kube-system",
     );
     const media = ownPods(registrations).filter(({ namespace }) =>

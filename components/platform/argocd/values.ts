@@ -1,7 +1,8 @@
 import { stringify } from "yaml";
 import { charts } from "../../../catalogue/charts";
+import type { Config } from "../../../config/schema";
 import { renderWatchRights } from "../../gitops/renderApplication";
-import { argoCdLogin, type LoginSettings } from "../../ingress/renderLogin";
+import { argoCdLogin, type LoginSettings, loginSettings } from "../../ingress/renderLogin";
 import { resources } from "../resources";
 
 /** Settings of Argo CD. */
@@ -18,6 +19,19 @@ export interface ArgoCdSettings {
   readonly delivered?: string | undefined;
   /** Receiver of notifications about failed syncs. Unset: no notifications. */
   readonly notify?: ArgoCdNotifySettings | undefined;
+}
+
+/** @param token whether the stack has a token for notifications. */
+export function argoCdSettings(config: Config, token: boolean): ArgoCdSettings {
+  const { by, knownHosts, notifications: kind } = config.delivery;
+  return {
+    domain: `argocd.${config.network.domain}`,
+    passwordSince: config.secrets.rotated.argoCdPassword,
+    login: loginSettings(config),
+    knownHosts,
+    delivered: by === "argocd" ? config.media.namespace : undefined,
+    notify: by === "argocd" && kind !== "none" ? { kind, token } : undefined,
+  };
 }
 
 /** A notification receiver. Its URL and token are keys of a Secret. */

@@ -1,17 +1,9 @@
 import type { storage } from "@pulumi/kubernetes/types/input";
+import type { Config } from "../../../config/schema";
 import { resources } from "../resources";
 
 /** Name of the storage class for shared volumes. */
 export const nfsStorageClass = "nfs-client";
-
-/** Settings of the NFS CSI driver. */
-export interface CsiDriverNfsSettings {
-  /** Name or address of the NFS server. */
-  readonly server: string;
-  /** Exported directory. */
-  readonly path: string;
-  readonly mountOptions: readonly string[];
-}
 
 /** Values of the NFS CSI driver chart. */
 export function csiDriverNfsValues() {
@@ -43,9 +35,17 @@ export function csiDriverNfsValues() {
  * A volume's directory is named after its claim and kept when the claim is deleted, so that a claim
  * recreated after a rebuild finds its data.
  *
+ * @param host address of the host that exports the path, if one of the stack's hosts does.
  * @see https://github.com/kubernetes-csi/csi-driver-nfs/blob/master/docs/driver-parameters.md
  */
-export function renderNfsClass({ server, path, mountOptions }: CsiDriverNfsSettings) {
+export function renderNfsClass(
+  nfs: Omit<NonNullable<Config["storage"]["nfs"]>, "driver">,
+  host?: string,
+) {
+  const { server = host, path, mountOptions } = nfs;
+  if (server === undefined) {
+    throw new Error("bramble:storage.nfs: set `server`, or `host` to a host of this cluster");
+  }
   return {
     metadata: { name: nfsStorageClass },
     provisioner: "nfs.csi.k8s.io",

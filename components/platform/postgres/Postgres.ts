@@ -20,7 +20,9 @@ import {
 import type { Backups } from "../../backup/AppBackups";
 import type { Keyring } from "../../backup/Keyring";
 
-interface PostgresArgs extends Pick<ChartReleaseArgs, "row" | "mirror" | "guards" | "needs"> {
+interface PostgresArgs {
+  /** That of the operator. */
+  readonly release: ChartReleaseArgs;
   readonly settings: PostgresSettings;
   /** The apps that get a database. */
   readonly users: readonly string[];
@@ -44,10 +46,11 @@ export class Postgres extends pulumi.ComponentResource {
 
   constructor(name: string, args: PostgresArgs, opts: pulumi.ResourceOptions) {
     super("bramble:services:Postgres", name, {}, componentOptions(opts));
-    const { settings, users, backups, row, mirror, guards, needs } = args;
+    const { settings, users, backups, release } = args;
+    const { guards } = release;
     const operator = new ChartRelease(
-      row.chart,
-      { row, values: cloudNativePgValues(), mirror, guards, needs },
+      release.chart,
+      { ...release, defaults: cloudNativePgValues() },
       inheritOptions(this, opts),
     );
     const { namespace } = pods.postgres;

@@ -15,7 +15,7 @@ import {
   type Route,
 } from "../../../components/ingress/renderIngress";
 import { mediaAppSettings } from "../../../components/media/mediaSettings";
-import { routes as rows } from "../../../catalogue/routes";
+import { routes as rows } from "../../../components/platform/parts";
 import { parseConfig } from "../../../config/parse";
 import { ingressSettings } from "../../../stacks/ingress";
 import { matchesGoldenYaml } from "../../support/golden";

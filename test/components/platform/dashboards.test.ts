@@ -1,9 +1,10 @@
 import assert from "node:assert/strict";
 import { dashboards } from "../../../components/platform/monitoring/dashboards/all";
+import { parts } from "../../../components/platform/parts";
 import { renderDashboard } from "../../../components/platform/monitoring/renderDashboard";
 import { matchesGoldenYaml } from "../../support/golden";
 
-const all = dashboards({ ingress: true, logging: true, mediaNamespace: "media" });
+const all = dashboards(parts, "media");
 
 interface Placed {
   readonly id: number;
@@ -49,7 +50,7 @@ describe("the dashboards", () => {
   });
 
   it("leave out what a stack does not have", () => {
-    const few = dashboards({ ingress: false, logging: false });
+    const few = dashboards([]);
     assert.deepEqual(
       few.map(({ uid }) => uid),
       ["bramble-cluster", "bramble-hosts", "bramble-checks"],

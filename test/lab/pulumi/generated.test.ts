@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { compare } from "bcryptjs";
-import { momentOf } from "../../../components/platform/Platform";
+import { momentOf } from "../../../components/platform/argocd/ArgoCd";
 import { diffOf } from "../../../lab/pulumi/stand-ins/provider";
 import { random } from "../../../lab/pulumi/stand-ins/random";
 import { tls } from "../../../lab/pulumi/stand-ins/tls";

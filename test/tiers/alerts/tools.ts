@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { alertGroups } from "../../../components/platform/monitoring/alerts/all";
+import { parts } from "../../../components/platform/parts";
 import { alertRules } from "../../../components/platform/monitoring/alertmanagerConfig";
 import { alertTools, type AlertTool } from "../../../lab/alertTools";
 import { finish, type Finished } from "../support/finish";
@@ -10,7 +11,8 @@ import { finish, type Finished } from "../support/finish";
 /** A stack that has everything there is an alert for. */
 export const everythingWatched = {
   ...{ ownHosts: true, backups: { snapshots: 24, apps: 48 }, mediaNamespace: "media" },
-  ...{ metallb: true, traefik: true, certManager: true, logging: true, argoCd: true, probes: true },
+  parts,
+  probes: true,
   secrets: [
     { name: "radarrApiKey", days: 365, since: 0 },
     { name: "grafanaPassword", days: 365, since: { namespace: "monitoring" } },

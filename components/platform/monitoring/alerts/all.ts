@@ -1,16 +1,10 @@
+import { probeAlerts } from "../../../ops/alerts";
+import type { Part } from "../../part";
+import { partAlerts } from "../../parts";
 import { type BackupAges, backupAlerts } from "./backups";
 import { hostAlerts, ownHostAlerts } from "./hosts";
 import { mediaAlerts } from "../../../media/alerts";
-import {
-  addressAlerts,
-  certificateAlerts,
-  deliveryAlerts,
-  ingressAlerts,
-  loggingAlerts,
-  probeAlerts,
-} from "./services";
 import { type SecretAge, secretAlerts } from "./secrets";
-import { securityAlerts } from "../../alloy/securityAlerts";
 import type { AlertRow } from "./types";
 import { workloadAlerts } from "./workloads";
 
@@ -21,11 +15,8 @@ interface Watched {
   readonly backups?: BackupAges;
   /** Namespace of the media stack, if it is deployed. */
   readonly mediaNamespace?: string | undefined;
-  readonly metallb: boolean;
-  readonly traefik: boolean;
-  readonly certManager: boolean;
-  readonly logging: boolean;
-  readonly argoCd: boolean;
+  /** The parts of the platform that are installed. */
+  readonly parts: readonly Part[];
   readonly probes: boolean;
   /** Secrets whose age is known. */
   readonly secrets: readonly SecretAge[];
@@ -47,12 +38,10 @@ export function alertGroups(watched: Watched): readonly AlertGroup[] {
       ["own-hosts", watched.ownHosts, ownHostAlerts],
       ["backups", backups.length > 0, backups],
       ["workloads", true, workloadAlerts],
-      ["addresses", watched.metallb, addressAlerts],
-      ["ingress", watched.traefik, ingressAlerts],
-      ["certificates", watched.certManager, certificateAlerts],
-      ["logging", watched.logging, loggingAlerts],
-      ["security", watched.logging && watched.ownHosts, securityAlerts],
-      ["delivery", watched.argoCd, deliveryAlerts],
+      ...partAlerts(watched.parts).map(
+        ({ name, alerts, needsOwnHosts }) =>
+          [name, watched.ownHosts || !needsOwnHosts, alerts] as const,
+      ),
       ["probes", watched.probes, probeAlerts],
       ["secrets", watched.secrets.length > 0, secretAlerts(watched.secrets)],
       ["media", mediaNamespace !== undefined, mediaAlerts(mediaNamespace ?? "")],

@@ -1,0 +1,30 @@
+import { charts } from "../../../catalogue/charts";
+import { flow, of, pods } from "../../../catalogue/network";
+import { quota } from "../../../catalogue/quotas";
+import type { Part } from "../part";
+import { loki } from "../loki/part";
+import { lokiUrl } from "../loki/values";
+import { loggingAlerts } from "./alerts";
+import { securityAlerts } from "./securityAlerts";
+import { alloyValues } from "./values";
+
+const agent = of(charts.alloy, "alloy");
+
+export const alloy: Part = {
+  chart: charts.alloy,
+  isInstalled: loki.isInstalled,
+  section: ({ platform }) => platform.logging.alloy,
+  values: ({ cluster }) => alloyValues({ lokiUrl, ownHosts: cluster.source === "k3s" }),
+  after: [loki],
+  quotas: { [agent.namespace]: quota(30, "12Gi") },
+  apiClients: [agent],
+  scraped: [[agent, 12345]],
+  flows: [
+    flow(agent, pods.loki, [3100], "logs"),
+    flow(agent, agent, [12345], "who of them reads the cluster's events"),
+  ],
+  alerts: [
+    { name: "logging", alerts: loggingAlerts },
+    { name: "security", alerts: securityAlerts, needsOwnHosts: true },
+  ],
+};

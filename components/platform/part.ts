@@ -1,0 +1,34 @@
+import type { ChartRow } from "../../catalogue/charts";
+import type { Flow, Pods } from "../../catalogue/network";
+import type { QuotaRow } from "../../catalogue/quotas";
+import type { RouteRow } from "../../catalogue/routes";
+import type { Config } from "../../config/schema";
+import type { AlertRow } from "./monitoring/alerts/types";
+import type { Dashboard } from "./monitoring/dashboards/types";
+
+/** One part of the platform, usually a chart, as plain data. */
+export interface Part {
+  readonly chart?: ChartRow;
+  readonly isInstalled: (config: Config) => boolean;
+  /** The section of the stack file that overrides the chart's version and values. */
+  readonly section?: (config: Config) => Partial<Pick<ChartRow, "version" | "values">> | undefined;
+  /** Bramble's values. Unset if more than a release is made: a component then installs it. */
+  readonly values?: (config: Config) => Readonly<Record<string, unknown>>;
+  /** Its release waits for these, if they are installed. */
+  readonly after?: readonly Part[];
+  /** Its namespaces, each with a quota well above the needs of a cluster with ten nodes. */
+  readonly quotas: Readonly<Record<string, QuotaRow>>;
+  /** Its pods that use the Kubernetes API. */
+  readonly apiClients?: readonly Pods[];
+  /** Its pods that Prometheus scrapes, with their ports. */
+  readonly scraped?: readonly (readonly [Pods, ...number[]])[];
+  /** Its other connections. DNS, its routes and the kubelet's probes are allowed anyway. */
+  readonly flows?: readonly Flow[];
+  readonly routes?: readonly RouteRow[];
+  readonly alerts?: readonly {
+    readonly name: string;
+    readonly alerts: readonly AlertRow[];
+    readonly needsOwnHosts?: true;
+  }[];
+  readonly dashboards?: readonly Dashboard[];
+}

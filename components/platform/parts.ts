@@ -1,0 +1,87 @@
+import { type ChartRow, releaseName } from "../../catalogue/charts";
+import { backupFlows, type Flow, flow, pods } from "../../catalogue/network";
+import { ownQuota, type QuotaRow } from "../../catalogue/quotas";
+import type { RouteRow } from "../../catalogue/routes";
+import type { Config } from "../../config/schema";
+import { ops } from "../ops/part";
+import { alloy } from "./alloy/part";
+import { argoCd } from "./argocd/part";
+import { certManager } from "./cert-manager/part";
+import { csiDriverNfs } from "./csi-driver-nfs/part";
+import { loki } from "./loki/part";
+import { metallb } from "./metallb/part";
+import { monitoring } from "./monitoring/part";
+import { hydra, oathkeeper } from "./ory/part";
+import type { Part } from "./part";
+import { postgres } from "./postgres/part";
+import { tracing } from "./tracing/part";
+import { traefik } from "./traefik/part";
+import { valkey } from "./valkey/part";
+
+/** The platform. Add a new part at the end: its place is that of its rules in running clusters. */
+export const parts: readonly Part[] = [
+  traefik,
+  metallb,
+  certManager,
+  monitoring,
+  loki,
+  alloy,
+  argoCd,
+  csiDriverNfs,
+  postgres,
+  valkey,
+  hydra,
+  oathkeeper,
+  tracing,
+  ops,
+];
+
+export const installedParts = (config: Config) => parts.filter((part) => part.isInstalled(config));
+
+/** The chart of a part, with the version and the values of the stack file. */
+export function chartOf({ chart, section }: Part, config: Config): ChartRow {
+  if (chart === undefined) throw new Error("this part of the platform is no chart");
+  const { version = chart.version, values } = section?.(config) ?? {};
+  return { ...chart, release: releaseName(chart), version, values };
+}
+
+/** The platform's charts that a configuration installs. */
+export function wantedCharts(config: Config): ChartRow[] {
+  return installedParts(config).flatMap((part) => (part.chart ? chartOf(part, config) : []));
+}
+
+/** Keeps an order that running clusters have: another would renew certificates and restart pods. */
+const startingWith = (first: readonly Part[], some: readonly Part[]) =>
+  [...new Set([...first, ...some])].filter((part) => some.includes(part));
+
+export const partRoutes = (some: readonly Part[]): RouteRow[] =>
+  startingWith([monitoring, argoCd], some).flatMap((part) => part.routes ?? []);
+
+export const partAlerts = (some: readonly Part[]) =>
+  startingWith([metallb], some).flatMap((part) => part.alerts ?? []);
+
+/** All web interfaces of the platform. */
+export const routes = partRoutes(parts);
+
+/** Quotas of the platform's namespaces and of that of the user's apps. */
+export const quotas: Readonly<Record<string, QuotaRow>> = {
+  ...Object.fromEntries(parts.flatMap((part) => Object.entries(part.quotas))),
+  [pods.apps.namespace]: ownQuota,
+};
+
+/** All connections that the platform needs. */
+export const flows: readonly Flow[] = [
+  ...parts
+    .flatMap((part) => part.apiClients ?? [])
+    .map((from) => flow(from, "apiServer", [], "objects of the cluster")),
+  ...parts
+    .flatMap((part) => part.scraped ?? [])
+    .map(([to, ...ports]) => flow(pods.prometheus, to, ports, "metrics")),
+  ...parts.flatMap((part) => part.flows ?? []),
+  ...backupFlows,
+];
+
+/** All pods that have such connections. */
+export const platformPods = [...new Set(flows.flatMap(({ from, to }) => [from, to]))].filter(
+  (party) => typeof party !== "string",
+);

@@ -1,0 +1,50 @@
+import { charts } from "../../../catalogue/charts";
+import { flow, of, pods } from "../../../catalogue/network";
+import { quota } from "../../../catalogue/quotas";
+import type { Part } from "../part";
+import { serverOf } from "../../../config/addresses";
+import { metallb } from "../metallb/part";
+import { ingressAlerts } from "./alerts";
+import { ingressDashboard } from "./dashboard";
+import { traefikValues } from "./values";
+
+const chart = charts.traefik;
+
+/** Downloads and applies the chart's CRDs. */
+const definitions = of(chart, "traefik-definitions", "definitions");
+
+export const traefik: Part = {
+  chart,
+  isInstalled: ({ platform }) => platform.traefik.enabled,
+  section: ({ platform }) => platform.traefik,
+  values: ({ platform, network, apps }) =>
+    traefikValues({
+      address: network.ingressAddress,
+      replicas: platform.traefik.replicas,
+      loadBalancer: network.pools.length > 0 || network.ingressAddress !== undefined,
+      gateHeaders: platform.ingress.authentication.responseHeaders,
+      externalNames: Object.values(apps).some(
+        ({ previous }) => previous !== undefined && !serverOf(previous.url).isAddress,
+      ),
+    }),
+  after: [metallb],
+  quotas: { [chart.namespace]: quota(10, "4Gi") },
+  apiClients: [pods.traefik, definitions],
+  scraped: [[pods.traefik, 9100]],
+  flows: [
+    flow("anywhere", pods.traefik, [8000, 8443], "people and tools on the LAN"),
+    flow(definitions, "outside", [], "the chart's repository, on whatever port"),
+  ],
+  routes: [
+    {
+      host: "traefik",
+      namespace: chart.namespace,
+      backend: "dashboard",
+      pods: { labels: pods.traefik.labels, port: 8080 },
+      authentication: "gate",
+      description: "Routes, services and certificates of the ingress",
+    },
+  ],
+  alerts: [{ name: "ingress", alerts: ingressAlerts }],
+  dashboards: [ingressDashboard],
+};

@@ -1,0 +1,11 @@
+import { charts } from "../../../catalogue/charts";
+import { quota } from "../../../catalogue/quotas";
+import { usedServices } from "../../../config/derived";
+import type { Part } from "../part";
+
+export const valkey: Part = {
+  chart: charts.valkey,
+  isInstalled: (config) => usedServices(config).includes("valkey"),
+  section: ({ services }) => services.valkey,
+  quotas: { [charts.valkey.namespace]: quota(10, "8Gi") },
+};
