@@ -39,7 +39,7 @@ export function secretPlaces(registrations: readonly Registration[]): SecretPlac
   const places = new Map<string, string>();
   for (const { type, inputs } of registrations) {
     if (type !== "kubernetes:core/v1:Secret") continue;
-    const { namespace, name } = fieldsOf(inputs["metadata"]);
+    const { namespace = "default", name } = fieldsOf(inputs["metadata"]);
     if (typeof namespace !== "string" || typeof name !== "string") continue;
     const texts = [
       ...Object.entries(fieldsOf(inputs["stringData"])),

@@ -1,3 +1,4 @@
+import type { meta } from "@pulumi/kubernetes/types/output";
 import type { Registration } from "../lib/program";
 
 const releaseType = "kubernetes:helm.sh/v3:Release";
@@ -16,7 +17,7 @@ export function existingReleases(
   return registrations
     .filter(({ type }) => type === releaseType)
     .map((registration) => {
-      const { namespace, name } = registration.inputs;
+      const { namespace = "default", name } = registration.inputs;
       return { registration, id: `${String(namespace)}/${String(name)}` };
     })
     .filter(({ id }) => found.includes(id));
@@ -61,9 +62,11 @@ export function urnsBefore(
 export function unknownJobs(registrations: readonly Registration[], state: string): string[] {
   return registrations
     .filter(({ type, urn }) => type === "kubernetes:batch/v1:Job" && !state.includes(urn))
-    .map(({ inputs }) => {
-      const { namespace, name } = inputs["metadata"] as { namespace: string; name: string };
-      return `${namespace}/${name}`;
+    .flatMap(({ inputs }) => {
+      const metadata = inputs["metadata"] as Partial<meta.v1.ObjectMeta> | undefined;
+      // A name that Pulumi generates is new, so no Job is in its way.
+      const { namespace = "default", name } = metadata ?? {};
+      return name === undefined ? [] : `${namespace}/${name}`;
     });
 }
 

@@ -13,7 +13,12 @@ import {
   secretsToRead,
 } from "../../../operations/adopt/generated";
 import { agreedFacts, parseObserved, refusals } from "../../../operations/adopt/observed";
-import { existingReleases, importFile, urnsBefore } from "../../../operations/adopt/releases";
+import {
+  existingReleases,
+  importFile,
+  unknownJobs,
+  urnsBefore,
+} from "../../../operations/adopt/releases";
 import { adoptedState } from "../../../operations/adopt/state";
 import type { Registration } from "../../../operations/lib/program";
 import { stackRegistrations } from "../../../operations/plan/plan";
@@ -208,6 +213,21 @@ describe("the state of an adopted stack", () => {
         }),
       /stack home already has 2 resources/,
     );
+  });
+
+  it("accepts a user's resources without a name or a namespace", () => {
+    const [any = assert.fail()] = registrations;
+    const own = (type: string, inputs: Registration["inputs"]) => ({ ...any, type, inputs });
+    const jobs = [{}, { metadata: { namespace: "web" } }, { metadata: { name: "seed" } }].map(
+      (inputs) => own("kubernetes:batch/v1:Job", inputs),
+    );
+    assert.deepEqual(unknownJobs(jobs, ""), ["default/seed"]);
+    const release = own("kubernetes:helm.sh/v3:Release", { name: "wiki" });
+    assert.equal(existingReleases([release], ["default/wiki"]).length, 1);
+    const password = own("random:index/randomPassword:RandomPassword", {});
+    const stringData = { key: marked(password).outputs?.["result"] };
+    const secret = own("kubernetes:core/v1:Secret", { metadata: { name: "wiki" }, stringData });
+    assert.deepEqual([...secretPlaces([password, secret]).values()], ["default/wiki/key"]);
   });
 
   it("makes all that comes before a release first, and takes the release over by its id", () => {
