@@ -1,5 +1,7 @@
+import type { core } from "@pulumi/kubernetes/types/output";
 import { mebibytesOf } from "../../config/quantity";
 import { list } from "../cluster/api";
+import type { Sparse } from "../cluster/rollout/pods";
 import { type Clock, outwait, type Wait } from "../cluster/waiting";
 import type { Api } from "./restorer/api.ts";
 import { actionLabel, type Restored, tagOf } from "./restorer/jobs.ts";
@@ -24,14 +26,7 @@ export async function readLedger(api: Api, namespace: string): Promise<Ledger | 
   return (JSON.parse(text ?? "{}") as { data?: Ledger }).data;
 }
 
-interface Claim extends Stored {
-  readonly spec: { readonly resources: { readonly requests: { readonly storage: string } } };
-}
-
-interface Volume extends Stored {
-  readonly spec: { readonly claimRef?: { readonly namespace: string; readonly name: string } };
-  readonly status: { readonly phase: string };
-}
+type Claim = Stored & Sparse<Pick<core.v1.PersistentVolumeClaim, "spec">>;
 
 /** Compares the data in the cluster with the stack file: what cannot be done, and what is left behind. */
 export async function compareData(
@@ -41,13 +36,13 @@ export async function compareData(
 ) {
   const [claims, volumes, databases] = await Promise.all([
     list<Claim>(api, "/api/v1/persistentvolumeclaims"),
-    list<Volume>(api, "/api/v1/persistentvolumes"),
+    list<Sparse<core.v1.PersistentVolume>>(api, "/api/v1/persistentvolumes"),
     list<Database>(api, pathOf("databases", "postgres")),
   ]);
-  const wish = (one: { namespace: string; name: string }) =>
+  const wish = (one: Sparse<core.v1.ObjectReference>) =>
     wanted.find(({ namespace, name }) => namespace === one.namespace && name === one.name);
   const errors = claims.flatMap(({ metadata, spec }) => {
-    const { storage } = spec.resources.requests;
+    const { storage = "0" } = spec?.resources?.requests ?? {};
     const { path = "", size = storage } = wish(metadata) ?? {};
     return mebibytesOf(size) < mebibytesOf(storage)
       ? [
@@ -69,9 +64,9 @@ export async function compareData(
         ({ metadata: { name, labels } }) =>
           `${left("volume", name, labels?.["app.kubernetes.io/name"])} To delete it: kubectl -n apps delete pvc ${name}`,
       ),
-    ...volumes.flatMap(({ spec: { claimRef }, status }) =>
-      status.phase !== "Bound" && claimRef?.namespace === "apps" && !wish(claimRef)
-        ? left("volume", claimRef.name)
+    ...volumes.flatMap(({ spec: { claimRef } = {}, status }) =>
+      status?.phase !== "Bound" && claimRef?.namespace === "apps" && !wish(claimRef)
+        ? left("volume", claimRef.name ?? "")
         : [],
     ),
     ...databases

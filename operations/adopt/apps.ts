@@ -1,6 +1,8 @@
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { stringify } from "yaml";
+import type { apps } from "@pulumi/kubernetes/types/output";
+import type { Sparse } from "../../components/cluster/rollout/pods";
 import { type AdoptedKind, adoptedKinds } from "../../config/media";
 import type { MediaConfig } from "../../config/schema";
 import {
@@ -30,35 +32,14 @@ export interface AdoptAppsOptions extends StackTarget {
   readonly yes: boolean;
 }
 
-/** The parts of a workload that are compared. */
-interface Workload extends LiveObject {
-  readonly spec?: {
-    readonly selector?: { readonly matchLabels?: Readonly<Record<string, string>> };
-    readonly template?: {
-      readonly spec?: {
-        readonly containers?: readonly {
-          readonly image?: string;
-          readonly volumeMounts?: readonly {
-            readonly name: string;
-            readonly mountPath: string;
-            readonly subPath?: string;
-          }[];
-        }[];
-        readonly volumes?: readonly {
-          readonly name: string;
-          readonly persistentVolumeClaim?: { readonly claimName: string };
-        }[];
-      };
-    };
-  };
-}
+type Workload = LiveObject & Sparse<Pick<apps.v1.Deployment, "spec">>;
 
 /** Folder of each claim that a workload mounts, with its path in the container. */
 function claimsOf({ spec }: Workload) {
   const { containers = [], volumes = [] } = spec?.template?.spec ?? {};
   return containers
     .flatMap(({ volumeMounts = [] }) => volumeMounts)
-    .flatMap(({ name, mountPath, subPath }) => {
+    .flatMap(({ name, mountPath = "", subPath }) => {
       const claim = volumes.find((one) => one.name === name)?.persistentVolumeClaim?.claimName;
       return claim === undefined ? [] : [{ mountPath, claim, folder: subPath }];
     });

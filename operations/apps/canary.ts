@@ -111,7 +111,7 @@ export async function judgeCanary(app: RunningApp): Promise<number> {
   const { app: name, config, stack, directory, print } = app;
   const canary = config.apps[name]?.canary;
   if (canary === undefined) {
-    throw new Error(`${name} has no new version to judge: set \`canary\` in its row`);
+    throw new Error(`${name} has no new version to judge: set \`canary\` in the stack file`);
   }
   const seconds = await secondsDeployed(app, `${name}-canary`, canary);
   if (seconds === undefined) {

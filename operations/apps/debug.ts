@@ -1,41 +1,14 @@
+import type { core } from "@pulumi/kubernetes/types/output";
+import type { Sparse } from "../../components/cluster/rollout/pods";
 import { fixFor } from "../../components/cluster/rollout/fixes";
 import type { Kubectl } from "../lib/kubectl";
 import { nameLabel, type RunningApp } from "./findApp";
 
-interface ContainerState {
-  readonly waiting?: { readonly reason: string; readonly message?: string };
-  readonly terminated?: { readonly reason: string; readonly exitCode: number };
-}
-
-interface ContainerStatus {
-  readonly name: string;
-  readonly ready: boolean;
-  readonly restartCount: number;
-  readonly state: ContainerState;
-  readonly lastState?: ContainerState;
-}
-
 /** The fields of pods, claims and events that tell why an app does not run. */
-interface ObjectStatus {
-  readonly kind: string;
-  readonly metadata: {
-    readonly name: string;
-    readonly creationTimestamp: string;
-    readonly labels?: Readonly<Record<string, string>>;
-  };
-  readonly status?: {
-    readonly phase?: string;
-    readonly message?: string;
-    readonly conditions?: readonly { type: string; status: string; message?: string }[];
-    readonly initContainerStatuses?: readonly ContainerStatus[];
-    readonly containerStatuses?: readonly ContainerStatus[];
-  };
-  /** Events only. */
-  readonly type?: string;
-  readonly reason?: string;
-  readonly message?: string;
-  readonly involvedObject?: { readonly name: string };
-}
+type ObjectStatus = Sparse<
+  { kind: string } & Pick<core.v1.Pod, "metadata" | "status"> &
+    Pick<core.v1.Event, "type" | "reason" | "message" | "involvedObject">
+>;
 
 const isTrue = ({ status }: ObjectStatus, type: string): boolean =>
   status?.conditions?.some((one) => one.type === type && one.status === "True") === true;
@@ -44,7 +17,8 @@ const isTrue = ({ status }: ObjectStatus, type: string): boolean =>
 const repeating = ["BackOff", "Failed", "FailedScheduling"];
 
 /** Returns what a container says of itself: why it waits, how it ended. */
-function containerMessages({ name, restartCount, state, lastState }: ContainerStatus): string[] {
+function containerMessages(status: Sparse<core.v1.ContainerStatus>): string[] {
+  const { name = "", restartCount = 0, state = {}, lastState } = status;
   const { reason = "", message = "" } = state.waiting ?? {};
   const { terminated: ended = lastState?.terminated } = state;
   return [
@@ -52,22 +26,24 @@ function containerMessages({ name, restartCount, state, lastState }: ContainerSt
     ...(ended === undefined || ended.reason === "Completed"
       ? []
       : [
-          `${name} ended ${String(restartCount + 1)} times: ${ended.reason}, exit code ${String(ended.exitCode)}`,
+          `${name} ended ${String(restartCount + 1)} times: ${ended.reason ?? ""}, exit code ${String(ended.exitCode)}`,
         ]),
   ];
 }
 
 /** Returns why a pod is not ready, as Kubernetes tells it, and the last lines of its log. */
 async function messagesOf(
-  { status = {}, metadata: { name } }: ObjectStatus,
+  { status = {}, metadata: { name = "" } = {} }: ObjectStatus,
   kubectl: Kubectl,
   namespace: string,
 ): Promise<string[]> {
   const { initContainerStatuses = [], containerStatuses = [], conditions = [] } = status;
   const containers = [...initContainerStatuses, ...containerStatuses];
-  const culprit = containers.find(({ ready, state }) => !ready && state.terminated?.exitCode !== 0);
+  const culprit = containers.find(
+    ({ ready, state }) => !ready && state?.terminated?.exitCode !== 0,
+  );
   const which = [name, "--namespace", namespace, "--container", culprit?.name ?? ""];
-  const previous = culprit?.state.waiting && culprit.restartCount > 0 ? ["--previous"] : [];
+  const previous = culprit?.state?.waiting && culprit.restartCount ? ["--previous"] : [];
   const said =
     culprit === undefined
       ? ""
@@ -92,12 +68,13 @@ export async function explainApp(context: RunningApp): Promise<number> {
   const all = (JSON.parse(text) as { items: ObjectStatus[] }).items.filter(
     // Its objects, the Job that runs before it, and events about all of them.
     ({ metadata, involvedObject }) =>
-      [app, `${app}-before`].includes(metadata.labels?.[nameLabel] ?? "") ||
-      involvedObject?.name.startsWith(`${context.workload.metadata.name}-`),
+      [app, `${app}-before`].includes(metadata?.labels?.[nameLabel] ?? "") ||
+      involvedObject?.name?.startsWith(`${context.workload.metadata.name}-`),
   );
+  const created = ({ metadata }: ObjectStatus) => metadata?.creationTimestamp ?? "";
   const pods = all
     .filter(({ kind }) => kind === "Pod")
-    .sort((a, b) => b.metadata.creationTimestamp.localeCompare(a.metadata.creationTimestamp));
+    .sort((a, b) => created(b).localeCompare(created(a)));
   // Kubernetes keeps failed pods long after others have taken their place.
   const broken = pods.filter(({ status }, index) => status?.phase !== "Failed" || index === 0);
   const [pod] = broken.filter((one) => !isTrue(one, "Ready") && one.status?.phase !== "Succeeded");
@@ -108,7 +85,7 @@ export async function explainApp(context: RunningApp): Promise<number> {
   const pending = all.filter(
     ({ kind, status }) => kind === "PersistentVolumeClaim" && status?.phase === "Pending",
   );
-  const about = [pod, ...pending].map((one) => one?.metadata.name);
+  const about = [pod, ...pending].map((one) => one?.metadata?.name);
   const events = all.filter(
     ({ type, reason = "", involvedObject }) =>
       type === "Warning" &&
@@ -117,12 +94,12 @@ export async function explainApp(context: RunningApp): Promise<number> {
   );
   const messages = [
     ...(pod === undefined ? [] : await messagesOf(pod, kubectl, namespace)),
-    ...pending.map(({ metadata }) => `volume ${metadata.name} is pending`),
+    ...pending.map(({ metadata }) => `volume ${metadata?.name ?? ""} is pending`),
     ...events.slice(-3).map(({ message = "" }) => message),
   ].filter((line) => line.trim() !== "");
   const fix = fixFor(messages);
   const lines = [...new Set(messages)].map((line) => `  ${line.trim()}\n`).join("");
-  print(`${pod?.metadata.name ?? `${app} has no pods`}\n${lines}`);
+  print(`${pod?.metadata?.name ?? `${app} has no pods`}\n${lines}`);
   print(`→ ${fix ?? `see more with bramble apps logs ${app}`}\n`);
   return 1;
 }

@@ -1,3 +1,5 @@
+import type { apps, core } from "@pulumi/kubernetes/types/output";
+import type { Sparse } from "../../components/cluster/rollout/pods";
 import { privateIssuer } from "../../components/platform/cert-manager/values";
 import {
   hostName,
@@ -106,12 +108,7 @@ function authorityLines({ certificates }: IngressSettings): string[] {
 }
 
 /** The numbers of a workload's pods, in the fields of its kind. */
-interface Pods {
-  readonly replicas?: number;
-  readonly readyReplicas?: number;
-  readonly desiredNumberScheduled?: number;
-  readonly numberReady?: number;
-}
+type Pods = Sparse<apps.v1.DeploymentStatus & apps.v1.DaemonSetStatus>;
 
 function stateOf({ kind, spec, status }: StoredObject): string {
   if (kind === "CronJob") return "scheduled";
@@ -122,10 +119,8 @@ function stateOf({ kind, spec, status }: StoredObject): string {
 
 /** The address of a Service of type LoadBalancer. */
 function ownAddress({ spec, status }: StoredObject): string | undefined {
-  const { loadBalancer } = (status ?? {}) as {
-    readonly loadBalancer?: { readonly ingress?: readonly { readonly ip?: string }[] };
-  };
-  const { ports = [] } = (spec ?? {}) as { readonly ports?: readonly { readonly port: number }[] };
+  const { loadBalancer }: Sparse<core.v1.ServiceStatus> = status ?? {};
+  const { ports = [] }: Sparse<core.v1.ServiceSpec> = spec ?? {};
   const ip = loadBalancer?.ingress?.[0]?.ip;
   return ip === undefined ? undefined : `${ip}:${String(ports[0]?.port)}`;
 }

@@ -1,4 +1,6 @@
 import { type AddressInfo, createServer } from "node:net";
+import type { apps } from "@pulumi/kubernetes/types/output";
+import type { Sparse } from "../../components/cluster/rollout/pods";
 import { routeUrl } from "../../components/ingress/renderIngress";
 import { runNow } from "../lib/jobs";
 import { served } from "./list";
@@ -53,18 +55,10 @@ export function freePort(): Promise<number> {
   });
 }
 
-interface PodTemplate {
-  readonly spec: {
-    readonly containers: readonly {
-      readonly ports?: readonly { readonly containerPort: number }[];
-    }[];
-  };
-}
-
 /** The first port of an app, if it has one. */
 export function portOf({ workload }: RunningApp): number | undefined {
-  const template = workload.spec?.["template"] as PodTemplate | undefined;
-  const [port] = template?.spec.containers.flatMap(({ ports = [] }) => ports) ?? [];
+  const { template }: Sparse<apps.v1.DeploymentSpec> = workload.spec ?? {};
+  const [port] = template?.spec?.containers?.flatMap(({ ports = [] }) => ports) ?? [];
   return port?.containerPort;
 }
 
@@ -81,7 +75,7 @@ export async function openApp(app: RunningApp): Promise<number> {
   }
   const port = portOf(app);
   if (port === undefined) {
-    throw new Error(`${app.app} has no port to open: set \`port\` in its row`);
+    throw new Error(`${app.app} has no port to open: set \`port\` in the stack file`);
   }
   const tunnel = `${String(await freePort())}:${String(port)}`;
   print(`http://localhost:${tunnel.split(":")[0] ?? ""} until you press Ctrl+C\n`);

@@ -1,22 +1,20 @@
 import { readFileSync } from "node:fs";
 import { basename } from "node:path";
-import { listObjects, type StoredObject } from "../lib/kubectl";
+import type { apps } from "@pulumi/kubernetes/types/output";
+import type { Sparse } from "../../components/cluster/rollout/pods";
+import { listObjects } from "../lib/kubectl";
 import { stackFilePath } from "../lib/stackFile";
 import { editStackFile, stackTextLine } from "../lib/stackFileEdit";
 import { typedWord } from "../lib/terminal";
 import { nameLabel, reference, type RunningApp } from "./findApp";
 
 /** A version of an app that the cluster still knows. */
-function versionOf({ metadata, spec }: StoredObject) {
-  const template = spec?.["template"] as {
-    metadata?: { annotations?: Readonly<Record<string, string>> };
-    spec: { containers: { image: string }[] };
-  };
-  const { metadata: { annotations = {} } = {}, spec: pod } = template;
+function versionOf({ metadata, spec }: Sparse<apps.v1.ReplicaSet>) {
+  const { metadata: { annotations = {} } = {}, spec: pod } = spec?.template ?? {};
   const files = annotations["checksum/config"];
   return {
-    revision: Number(metadata.annotations?.["deployment.kubernetes.io/revision"]),
-    image: pod.containers[0]?.image ?? "",
+    revision: Number(metadata?.annotations?.["deployment.kubernetes.io/revision"]),
+    image: pod?.containers?.[0]?.image ?? "",
     files,
     // Without other annotations: a restart or a rotated secret makes no other version.
     content: JSON.stringify([pod, files]),
@@ -38,15 +36,17 @@ export async function rollBack(
   if (!isOwn && config.delivery.by === "argocd") {
     throw new Error(`Argo CD would undo this: revert the commit that changed ${name}`);
   }
-  const versions = (await listObjects(kubectl, "replicasets", namespace))
-    .filter(({ metadata }) => metadata.labels?.[nameLabel] === name)
+  const versions = (
+    await listObjects<Sparse<apps.v1.ReplicaSet>>(kubectl, "replicasets", namespace)
+  )
+    .filter(({ metadata }) => metadata?.labels?.[nameLabel] === name)
     .map(versionOf)
     .sort((a, b) => b.revision - a.revision);
   const [current] = versions;
   const previous = versions.find(({ content }) => content !== current?.content);
   if (previous === undefined) throw new Error(`the cluster has no earlier version of ${name}`);
   if (previous.files !== current?.files) {
-    const fix = "change its row back and run pulumi up";
+    const fix = "change its settings back and run pulumi up";
     throw new Error(`its files changed too, and the cluster has only the new ones: ${fix}`);
   }
   const to = `--to-revision=${String(previous.revision)}`;

@@ -1,3 +1,4 @@
+import type { apps } from "@pulumi/kubernetes/types/output";
 import { charts } from "../../catalogue/charts";
 import { services } from "../../catalogue/services";
 import { appsNamespace } from "../../components/app/ownAppSpec";
@@ -35,7 +36,7 @@ async function scaledDown<T>(
   if (text.trim() === "") return work();
   const { spec, metadata } = JSON.parse(text) as StoredObject;
   // An adopted app has labels of its own.
-  const { matchLabels } = (spec?.["selector"] ?? {}) as { matchLabels?: Record<string, string> };
+  const { selector }: Partial<apps.v1.DeploymentSpec> = spec ?? {};
   // The canary has the same volumes and databases.
   const canary = `${app}-canary`;
   const find = ["get", "deployment", canary, ...here, "--ignore-not-found", "--output", "name"];
@@ -51,7 +52,7 @@ async function scaledDown<T>(
   try {
     await phase(`stop ${app}`, async () => {
       await scaleTo("0");
-      await awaitPodsGone(kubectl, namespace, app, matchLabels);
+      await awaitPodsGone(kubectl, namespace, app, selector?.matchLabels);
     });
     return await stopped();
   } finally {

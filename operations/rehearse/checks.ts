@@ -1,4 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import type { core } from "@pulumi/kubernetes/types/output";
+import type { Sparse } from "../../components/cluster/rollout/pods";
 import { type Kubectl, listObjects, type StoredObject } from "../lib/kubectl";
 import { rehearsalNamespace } from "./stackSections";
 
@@ -50,12 +52,9 @@ const goneWithinSeconds = 180;
 /** Returns the PersistentVolumes that were bound to claims of the rehearsal. */
 async function volumes(kubectl: Kubectl): Promise<string[]> {
   const text = await kubectl(["get", "persistentvolumes", "--output", "json"]);
-  return (JSON.parse(text) as { items: StoredObject[] }).items
-    .filter(({ spec }) => {
-      const claim = spec?.["claimRef"] as { namespace?: string } | undefined;
-      return claim?.namespace === rehearsalNamespace;
-    })
-    .map(({ metadata }) => metadata.name);
+  return (JSON.parse(text) as { items: Sparse<core.v1.PersistentVolume>[] }).items
+    .filter(({ spec }) => spec?.claimRef?.namespace === rehearsalNamespace)
+    .flatMap(({ metadata }) => metadata?.name ?? []);
 }
 
 /**
