@@ -10,7 +10,7 @@ import { runInProcess } from "../../../operations/lib/program";
 const hello = { namespace: "web", image: "example.org/hello:1.2.3" };
 
 async function deployed(args: AppArgs, options: () => ComponentResourceOptions) {
-  const { registrations } = await runInProcess(() => void new App("hello", args, options()), {
+  const { registrations } = await runInProcess(() => new App("hello", args, options()), {
     stack: "home",
     config: {},
     secretKeys: [],
