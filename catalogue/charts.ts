@@ -213,8 +213,11 @@ export function releaseName(row: ChartRow): string {
   return row.release ?? row.chart;
 }
 
+/** Where a chart is published. */
+export type ChartSource = Pick<ChartRow, "chart" | "repository" | "version">;
+
 /** File name of a chart archive, as created by `helm pull` and `helm package`. */
-export function chartArchive({ chart, version }: ChartRow): string {
+export function chartArchive({ chart, version }: ChartSource): string {
   return `${chart}-${version}.tgz`;
 }
 

@@ -10,7 +10,7 @@ import { neverRuns } from "./schedules";
 import type { Config } from "./schema";
 
 /** Names at `https://<name>.<network.domain>` that an app cannot have, and what they belong to. */
-function takenHosts(config: Config, before: string): Map<string, string> {
+export function takenHosts(config: Config, before?: string): Map<string, string> {
   const { media, apps, platform } = config;
   const { type } = platform.ingress.authentication;
   return new Map([
@@ -23,12 +23,12 @@ function takenHosts(config: Config, before: string): Map<string, string> {
     }),
     ...shippedApps(media).map((name) => [name, `media.apps.${name}`] as const),
     ...Object.entries(apps)
-      .slice(0, Object.keys(apps).indexOf(before))
+      .slice(0, before === undefined ? undefined : Object.keys(apps).indexOf(before))
       .flatMap(([name, { host }]) => (host === undefined ? [] : [[host, `apps.${name}`] as const])),
   ]);
 }
 
-function shippedApps(media: MediaConfig): string[] {
+export function shippedApps(media: MediaConfig): string[] {
   return media.enabled ? mediaAppNames.filter((name) => media.apps[name].enabled) : [];
 }
 

@@ -76,7 +76,7 @@ export const environment = z
   .describe("Environment variables, in plain text.");
 
 /** The error does not repeat the text, which may be the secret itself. */
-const configKey = z
+export const configKey = z
   .string()
   .regex(
     /^[A-Za-z][A-Za-z0-9_-]*$/,

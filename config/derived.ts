@@ -53,6 +53,7 @@ export function wantsAppBackups(config: Config): boolean {
     (hasObjectBackups(config) ||
       media.enabled ||
       usedServices(config).some((name) => name === "postgres" || name === "valkey") ||
+      Object.values(config.releases).some(({ backup }) => backup) ||
       Object.values(apps).some(hasCopiedVolume))
   );
 }

@@ -32,12 +32,13 @@ export interface Settings {
   readonly stack: string;
   readonly config: Config;
   readonly secrets: Secrets;
-  /** Secrets of the user's own apps, by their key in the encrypted config. */
+  /** Secrets of the user's own apps and releases, by their key in the encrypted config. */
   readonly appSecrets: Readonly<Record<string, pulumi.Output<string>>>;
 }
 
 function namedByApps(prefix: string): string[] {
-  return secretsOfApps(pulumi.runtime.allConfig()[`${prefix}apps`]);
+  const all = pulumi.runtime.allConfig();
+  return secretsOfApps(all[`${prefix}apps`], all[`${prefix}releases`]);
 }
 
 /** Why an encrypted value is refused that is no known secret. */
@@ -48,7 +49,7 @@ function strayMessage(key: string): string {
   const hint = nearest(key, secretNames);
   return hint.startsWith(":")
     ? `is no secret${hint}`
-    : `is used by nothing: name it under \`secrets\` of an app in bramble:apps, or remove it (pulumi config rm ${key} --stack <stack>)`;
+    : `is used by nothing: name it under \`secrets\` in bramble:apps or bramble:releases, or remove it (pulumi config rm ${key} --stack <stack>)`;
 }
 
 function readValues(prefix: string): { values: Record<string, unknown>; problems: Problem[] } {

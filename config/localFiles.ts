@@ -1,10 +1,11 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
+import { ownReleases } from "./releases";
 import type { Config } from "./schema";
 import type { Problem } from "./problems";
 import { kubeconfigMistakes } from "./secretValues";
-import { chartArchive, type ChartRow, isChartDirectory } from "../catalogue/charts";
+import { chartArchive, type ChartSource, isChartDirectory } from "../catalogue/charts";
 import { wantedCharts } from "../components/platform/parts";
 
 /** Expands `~` in a local path to the home directory. */
@@ -95,7 +96,7 @@ function chartFileProblems(config: Config): Problem[] {
   if (statSync(directory, { throwIfNoEntry: false })?.isDirectory() !== true) {
     return [{ path, message: `${mirror} is not a directory on this machine: make it` }];
   }
-  return wantedCharts(config)
+  return [...wantedCharts(config), ...ownReleases(config)]
     .filter((row) => !existsSync(join(directory, chartArchive(row))))
     .map((row) => ({
       path,
@@ -103,7 +104,7 @@ function chartFileProblems(config: Config): Problem[] {
     }));
 }
 
-function pullCommand({ chart, repository, version }: ChartRow): string {
+function pullCommand({ chart, repository, version }: ChartSource): string {
   return repository.startsWith("oci://")
     ? `helm pull ${repository}/${chart} --version ${version}`
     : `helm pull ${chart} --repo ${repository} --version ${version}`;

@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { appSecretKeys } from "./apps";
+import { releaseSecretKeys } from "./releases";
 import { type Config, configSchema } from "./schema";
 import { formatPath, type Problem, problemsOf, type SchemaFacts, valueAt } from "./problems";
 import { expectedForm } from "./fields";
@@ -154,12 +155,13 @@ export function parseConfig(given: Readonly<Record<string, unknown>>): Parsed {
 export const configKeys = Object.keys(configSchema.shape);
 
 /**
- * Secrets that the user's own apps name. A section of the configuration cannot be one.
+ * Secrets that the user's own apps and releases name. A section of the configuration cannot be one.
  *
  * @param apps `bramble:apps` as Pulumi passes it.
  */
-export function secretsOfApps(apps = "{}"): string[] {
-  return appSecretKeys(readValue(apps)).filter((key) => !configKeys.includes(key));
+export function secretsOfApps(apps = "{}", releases = "{}"): string[] {
+  const keys = [...appSecretKeys(readValue(apps)), ...releaseSecretKeys(readValue(releases))];
+  return keys.filter((key) => !configKeys.includes(key));
 }
 
 /**

@@ -24,6 +24,7 @@ import {
   receiverProblems,
 } from "./platform";
 import { type Findings, formatPath, type Problem, repeatedNames } from "./problems";
+import { releaseHostWarnings, releasesProblems } from "./releaseRules";
 import type { Config } from "./schema";
 import { storageProblems } from "./storage";
 import { upsProblems } from "./ups";
@@ -59,6 +60,7 @@ export function checkRules(config: Config): Findings {
       ...mediaProblems(config),
       ...Object.entries(config.apps).flatMap(([name, row]) => appProblems(config, name, row)),
       ...sharedNameProblems(config),
+      ...releasesProblems(config),
     ],
     warnings: [
       ...serverCountWarnings(config),
@@ -69,6 +71,7 @@ export function checkRules(config: Config): Findings {
       ...monitoringWarnings(platform.monitoring),
       ...placeWarnings(config),
       ...appHostWarnings(config),
+      ...releaseHostWarnings(config),
       ...gateWarnings(config),
     ],
   };

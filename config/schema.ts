@@ -9,6 +9,7 @@ import { media } from "./media";
 import { network } from "./network";
 import { ops } from "./ops";
 import { platform } from "./platform";
+import { releases } from "./releases";
 import { secrets } from "./secretsSchema";
 import { services } from "./services";
 import { ssh } from "./ssh";
@@ -34,6 +35,7 @@ export const configSchema = z.strictObject({
   platform: platform.prefault({}).describe("The platform's releases."),
   media: media.prefault({}).describe("The media stack."),
   apps: apps.default({}).describe("Your own apps, by name."),
+  releases: releases.default({}).describe("Your own Helm charts, by the name of the release."),
   services: services.prefault({}).describe("What your apps use: databases and the like."),
   ops: ops.prefault({}).describe("What watches the services and keeps their configurations."),
   charts: charts.prefault({}).describe("Where charts come from."),

@@ -25,6 +25,8 @@ interface Listener {
   readonly labels: Texts;
   readonly port: number | undefined;
   readonly hostNetwork?: boolean | undefined;
+  /** The Service of a chart of the user, which may lead to any pod and port of its namespace. */
+  readonly service?: string | undefined;
 }
 
 function routersOf({ kind, metadata, spec = {} }: KubernetesObject): Router[] {
@@ -56,7 +58,7 @@ const selects = (selector: object, labels: Texts): boolean =>
   Object.entries(selector).every(([key, value]) => labels[key] === value);
 
 const isSame = (one: Listener, other: Listener): boolean =>
-  one.port === other.port && selects(one.labels, other.labels);
+  one.port === other.port && one.service === other.service && selects(one.labels, other.labels);
 
 /** Where the TCP ports of a Service lead; with `only`, where that one does. */
 function behind({ spec = {} }: KubernetesObject, here: readonly KubernetesObject[], only?: number) {
@@ -84,9 +86,10 @@ function listenersOf({ name, port }: Reference, here: readonly KubernetesObject[
   if (shares !== undefined) return shares.flatMap((share) => listenersOf(share, here));
   const service = named("Service");
   if (service !== undefined) return behind(service, here, port);
-  return routes
+  const known = routes
     .filter(({ backend }) => name === (backend === "dashboard" ? "api@internal" : backend.service))
     .map(({ pods }) => pods);
+  return known.length > 0 ? known : [{ labels: {}, port: undefined, service: name }];
 }
 
 function addressProblems(listener: Listener, here: readonly KubernetesObject[]): string[] {
@@ -102,21 +105,32 @@ function addressProblems(listener: Listener, here: readonly KubernetesObject[]):
   ];
 }
 
-/** Only pods that a policy names one by one may connect: no address, and no whole namespace. */
-function callerProblems({ labels, port }: Listener, here: readonly KubernetesObject[]): string[] {
+/** Only pods that a policy names one by one may connect: no address, and no whole namespace but a chart's own. */
+function callerProblems(
+  { labels, port, service }: Listener,
+  here: readonly KubernetesObject[],
+): string[] {
   const policies = here.filter(
     ({ kind, spec }) =>
       kind === "NetworkPolicy" &&
       spec?.policyTypes?.includes("Ingress") === true &&
       selects(spec.podSelector?.matchLabels ?? {}, labels),
   );
-  const wide = policies.filter(({ spec }) =>
+  const wide = policies.filter(({ spec, metadata }) =>
     spec?.ingress?.some(
       ({ from = [], ports = [] }) =>
         (ports.length === 0 ||
-          ports.some((one) => one.protocol !== "UDP" && (one.port ?? port) === port)) &&
+          ports.some(
+            (one) => one.protocol !== "UDP" && (port === undefined || (one.port ?? port) === port),
+          )) &&
         (from.length === 0 ||
-          from.some(({ podSelector }) => podSelector?.matchLabels?.[nameLabel] === undefined)),
+          from.some(
+            ({ podSelector, namespaceSelector }) =>
+              podSelector?.matchLabels?.[nameLabel] === undefined &&
+              (service === undefined ||
+                namespaceSelector?.matchLabels?.["kubernetes.io/metadata.name"] !==
+                  metadata.namespace),
+          )),
     ),
   );
   return [
@@ -176,7 +190,7 @@ export function gateProblems(object: KubernetesObject, all: readonly KubernetesO
         ...listeners.flatMap((one) =>
           [...addressProblems(one, here), ...callerProblems(one, here)].map(
             (problem) =>
-              `leads to port ${String(one.port)} of ${one.labels[nameLabel] ?? "pods"}, which ${problem}`,
+              `leads to ${one.service ?? `port ${String(one.port)} of ${one.labels[nameLabel] ?? "pods"}`}, which ${problem}`,
           ),
         ),
       ];

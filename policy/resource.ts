@@ -100,7 +100,7 @@ export interface KubernetesObject {
     readonly podSelector?: Selector;
     readonly policyTypes?: readonly string[];
     readonly ingress?: readonly {
-      readonly from?: readonly { readonly podSelector?: Selector }[];
+      readonly from?: readonly Partial<Record<"podSelector" | "namespaceSelector", Selector>>[];
       readonly ports?: readonly Port[];
     }[];
     readonly egress?: readonly unknown[];

@@ -146,16 +146,21 @@ export const rules = {
     description:
       "Secrets are in Secret objects alone, not in variables, arguments, ConfigMaps, annotations or chart values, which far more people may read.",
     fix: "Put the value into a Secret and refer to it, for example by secretKeyRef.",
-    check: ({ type, inputs, secretInputs }) => {
+    check: ({ urn, type, inputs, secretInputs }) => {
       const isSecret = ["Secret", "CustomResourceDefinition"].includes(String(inputs["kind"]));
       if (!type.startsWith("kubernetes:") || isSecret) return [];
+      // What `secrets` of a release asks for. Helm keeps values in a Secret.
+      const meant = type.endsWith(":Release") && urn.includes(":OwnReleases$") ? secretInputs : [];
       const found = textsIn(inputs).flatMap(({ path, name, text }) => {
+        if (isUnder(path, meant)) return [];
         const form = secretForm(text, "policy");
         if (form !== undefined) return [`${path} holds ${form}`];
         return secretName.test(name) && mayBeSecret(text) ? [`${path} holds a secret`] : [];
       });
       // The checksum in a pod template is an HMAC, so it cannot be used to guess the secret.
-      const marked = secretInputs.filter((path) => !path.endsWith("checksum/secrets"));
+      const marked = secretInputs.filter(
+        (path) => !path.endsWith("checksum/secrets") && !meant.includes(path),
+      );
       return [...marked.map((path) => `${path} is a secret output`), ...found];
     },
   },

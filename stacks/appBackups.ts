@@ -33,6 +33,7 @@ import {
   hasAppBackups,
   hasObjectBackups,
 } from "../config/derived";
+import { type OwnRelease, ownReleases, releasesByNamespace } from "../config/releases";
 import type { Config } from "../config/schema";
 import type { GuardSettings } from "../components/namespace/renderGuard";
 import type { Secrets } from "../config/load";
@@ -91,6 +92,15 @@ function ownVolumes({ apps }: Config): CopiedVolume[] {
   });
 }
 
+function releaseVolumes({ name: app, namespace, backup }: OwnRelease): CopiedVolume[] {
+  if (backup === undefined) return [];
+  const { claims, user, schedule } = backup;
+  return claims.map((claim) => {
+    const tag = `releases.${namespace}.${claim}`;
+    return { app, name: claim, tag, claim, schedule, user, fsGroup: user };
+  });
+}
+
 function databases(config: Config): CopiedDatabase[] {
   const image = postgresImage(config.services.postgres);
   return databaseNames(config).map((name) => {
@@ -100,7 +110,7 @@ function databases(config: Config): CopiedDatabase[] {
   });
 }
 
-/** The claims of apps and Valkey, backed up or not. */
+/** The claims of apps, releases and Valkey, backed up or not. */
 export function wantedClaims(config: Config): WantedClaim[] {
   const { apps, media, services } = config;
   const valkey = {
@@ -123,6 +133,8 @@ export function wantedClaims(config: Config): WantedClaim[] {
       path: `media.storage.${claim.name === mediaClaim ? "media" : "config"}Size`,
     })),
     ...(usedServices(config).includes("valkey") ? [valkey] : []),
+    // Only a chart knows the names and sizes of its claims.
+    ...ownReleases(config).map(({ namespace }) => ({ namespace, name: "", size: "", path: "" })),
   ];
 }
 
@@ -186,6 +198,11 @@ export function appBackupPlaces(config: Config): AppBackupsArgs["places"] {
         ? [{ app: "cluster", name: "cluster", tag: "cluster-objects" }]
         : [],
     },
+    ...[...releasesByNamespace(config)].map(([namespace, releases]) => ({
+      prefix: `releases.${namespace}.`,
+      namespace,
+      copied: releases.flatMap(releaseVolumes),
+    })),
   ]
     .filter(({ copied }) => copied.length > 0)
     .map(({ prefix, ...more }) => {

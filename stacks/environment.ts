@@ -8,6 +8,7 @@ import { media } from "./media";
 import { ops } from "./ops";
 import { people } from "./people";
 import { platform } from "./platform";
+import { releases } from "./releases";
 import { services } from "./services";
 import { Keyring } from "../components/backup/Keyring";
 import type { MediaStack } from "../components/media/MediaStack";
@@ -55,6 +56,7 @@ export function environment({ config, secrets, appSecrets }: Settings): Environm
   const storage = needs.filter((need) => need !== base.loadBalancer);
   const used = services(config, target, storage, base, backups, keyring);
   const own = apps(config, appSecrets, target, needs, base, used.backings, backups);
+  releases(config, appSecrets, target, needs, base, backups);
   const watch = ops(config, target, base, secrets);
   delivery(config, secrets, target, base.argoCd, mediaStack);
   people(config, target, [...needs, ...(mediaStack?.ready ?? [])]);

@@ -9,11 +9,13 @@ import {
   solverName,
 } from "../components/namespace/renderGuard";
 import { exportersName, mediaLabels } from "../components/media/mediaSettings";
-import { mediaQuota, type QuotaRow } from "../catalogue/quotas";
+import { mediaQuota, ownQuota, type QuotaRow } from "../catalogue/quotas";
 import { flows, platformPods, quotas } from "../components/platform/parts";
 import { statusPageRoute } from "../components/ops/statusPage";
 import { enabledExporters } from "../components/media/renderExporters";
 import { formatAddress, parseRange, serverOf } from "../config/addresses";
+import { releaseFlows } from "../components/helm/renderOwnRelease";
+import { releasesByNamespace } from "../config/releases";
 import type { Config } from "../config/schema";
 
 /** What the network policies need to know besides the configuration. */
@@ -168,11 +170,13 @@ function networkSettings(config: Config, traffic: Traffic): NetworkSettings {
   const own = config.cluster.source === "k3s";
   const installed = (party: Party): boolean =>
     typeof party === "string" || namespaces.has(party.namespace) || given.includes(party.namespace);
+  const releases = releasesByNamespace(config);
+  const ofReleases = [...releases].flatMap((entry) => releaseFlows(...entry));
   return {
     flows: [
-      ...flows.filter(({ from, to }) => installed(from) && installed(to)),
+      ...[...flows, ...ofReleases].filter(({ from, to }) => installed(from) && installed(to)),
       ...routes.filter((route) => route === loginRoute).flatMap(loginFlows),
-      ...routeFlows(routes),
+      ...routeFlows(routes.filter(({ namespace }) => !releases.has(namespace))),
       ...previousFlows(routes),
       ...(installed(pods.argoServer) ? clusterFlows(config) : []),
       ...solverFlows(config, routes),
@@ -190,10 +194,18 @@ function networkSettings(config: Config, traffic: Traffic): NetworkSettings {
   };
 }
 
-function quotaSettings({ platform, media }: Config): GuardSettings["quotas"] {
+function quotaSettings(config: Config): GuardSettings["quotas"] {
+  const { platform, media } = config;
   const { enforceQuotas, quotas: changes } = platform.namespaces;
   if (!enforceQuotas) return {};
-  const usual: Readonly<Record<string, QuotaRow>> = { ...quotas, [media.namespace]: mediaQuota };
+  const asked = [...releasesByNamespace(config).keys()].filter((one) =>
+    Object.hasOwn(changes, one),
+  );
+  const usual: Readonly<Record<string, QuotaRow>> = {
+    ...quotas,
+    [media.namespace]: mediaQuota,
+    ...Object.fromEntries(asked.map((namespace) => [namespace, ownQuota])),
+  };
   return Object.fromEntries(
     Object.entries(usual).map(([namespace, row]) => {
       const { pods: most, cpu, memory, memoryLimit } = changes[namespace] ?? {};

@@ -13,6 +13,8 @@ import { mediaAppSettings } from "../components/media/mediaSettings";
 import { statusPageRoute } from "../components/ops/statusPage";
 import { usedServices } from "../config/derived";
 import { usesWildcard } from "../config/platform";
+import { releaseRoutes } from "../components/helm/renderOwnRelease";
+import { ownReleases } from "../config/releases";
 import type { Config } from "../config/schema";
 
 /**
@@ -69,12 +71,13 @@ export function serviceRoute(config: Config, name: ServiceName): Route | undefin
   });
 }
 
-/** Routes to the web interfaces of the media stack, the user's own apps and the status page. */
+/** Routes to the web interfaces of the media stack, the user's own apps and charts, and the status page. */
 export function appRoutes(config: Config): Route[] {
   const { media, apps, ops } = config;
   return [
     ...(media.enabled ? mediaAppSettings(media).map(({ route }) => route) : []),
     ...ownRoutes(apps),
+    ...ownReleases(config).flatMap(releaseRoutes),
     ...usedServices(config).flatMap((name) => serviceRoute(config, name) ?? []),
     ...(ops.statusPage.enabled ? [statusPageRoute] : []),
   ];

@@ -9,6 +9,7 @@ import { Platform } from "../components/platform/Platform";
 import { usedServices } from "../config/derived";
 import type { Secrets } from "../config/load";
 import { localPath } from "../config/localFiles";
+import { ownReleases } from "../config/releases";
 import type { Config } from "../config/schema";
 import { alertSecrets, monitoringSettings, stackDashboards } from "./alerting";
 import { guardSettings } from "./guards";
@@ -78,6 +79,7 @@ export function platform(
     namespaces: new Set([
       ...installedParts(config).flatMap(({ quotas }) => Object.keys(quotas)),
       ...(usedServices(config).length > 0 ? [pods.apps.namespace] : []),
+      ...ownReleases(config).map(({ namespace }) => namespace),
       ...others.map(({ namespace }) => namespace),
       ...(config.cluster.source === "existing" ? [pods.objectBackups.namespace] : []),
     ]),

@@ -17,3 +17,20 @@ export function mergeValues(base: Values, own: Values): Values {
   });
   return { ...base, ...(Object.fromEntries(merged) as Values) };
 }
+
+/** A copy of values with one more. Maps and lists on the way are made if they are missing. */
+export function withValue(
+  values: Values,
+  [step, ...rest]: readonly (string | number)[],
+  value: unknown,
+): Values {
+  const put = (within: unknown, [next, ...more]: typeof rest): unknown => {
+    if (next === undefined) return value;
+    if (typeof next === "string")
+      return withValue(isMap(within) ? within : {}, [next, ...more], value);
+    const list: unknown[] = Array.isArray(within) ? within.slice() : [];
+    list[next] = put(list[next], more);
+    return list;
+  };
+  return step === undefined ? values : { ...values, [step]: put(values[step], rest) };
+}

@@ -38,7 +38,7 @@ export function keepVolumes(
 }
 
 interface VolumesCommandArgs extends Omit<KeepVolumesArgs, "discard"> {
-  readonly create: "rebind" | "release";
+  readonly create: "rebind" | "release" | "keep";
   readonly leaving?: "keep" | "discard";
   /** A change runs `create` again. */
   readonly revision?: string;

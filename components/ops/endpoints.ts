@@ -102,7 +102,9 @@ function names({ config, served }: EndpointInput): Endpoint[] {
   const gated = new Set([
     ...routes.filter(({ authentication }) => authentication === "gate").map(({ host }) => host),
     ...gatedMediaApps(config),
-    ...Object.values(config.apps).map(({ login, host }) => (login === "gate" ? host : undefined)),
+    ...[...Object.values(config.apps), ...Object.values(config.releases)].map(({ login, host }) =>
+      login === "gate" ? host : undefined,
+    ),
   ]);
   return served.map(({ host, hostName, path }) => ({
     name: `name-${host}`,

@@ -1,14 +1,14 @@
 import { existsSync, readFileSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { stringify } from "yaml";
-import { chartArchive, type ChartRow } from "../../catalogue/charts";
+import { chartArchive, type ChartSource } from "../../catalogue/charts";
 import { fullOutputOf } from "../programs";
 
 /** Texts by their path in a chart. */
 export type ChartFiles = Readonly<Record<string, string>>;
 
 /** Packs the chart in `parent` as `helm package` does. The same files give the same archive. */
-export async function packChart(mirror: string, row: ChartRow, parent: string): Promise<void> {
+export async function packChart(mirror: string, row: ChartSource, parent: string): Promise<void> {
   const files = [`--file=${join(mirror, chartArchive(row))}`, `--directory=${parent}`, row.chart];
   const ignore = join(parent, row.chart, ".helmignore");
   // tar knows neither a slash around a pattern nor Windows line ends.
@@ -19,7 +19,11 @@ export async function packChart(mirror: string, row: ChartRow, parent: string): 
 }
 
 /** Writes a chart of these files under the name and version of a real one. */
-export async function writeChart(mirror: string, row: ChartRow, files: ChartFiles): Promise<void> {
+export async function writeChart(
+  mirror: string,
+  row: ChartSource,
+  files: ChartFiles,
+): Promise<void> {
   const description = `Stands in for the chart ${row.chart} in Bramble's lab`;
   const about = stringify({ apiVersion: "v2", name: row.chart, version: row.version, description });
   for (const [path, text] of Object.entries({ "Chart.yaml": about, ...files })) {

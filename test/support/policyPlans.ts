@@ -4,6 +4,7 @@ import { parse } from "yaml";
 import { appSecretKeys } from "../../config/apps";
 import { parseConfig } from "../../config/parse";
 import { receiverSecretKeys } from "../../config/receivers";
+import { releaseSecretKeys } from "../../config/releases";
 import type { Config } from "../../config/schema";
 import { secretNames } from "../../config/secrets";
 import type { Registration } from "../../operations/lib/program";
@@ -48,7 +49,13 @@ function elsewhere(sections: Sections): Sections {
 }
 
 /** Every secret a stack may be given, in the form it has to have. */
-function secretsOf({ cluster, k3s, platform, apps }: Config): Record<string, string | undefined> {
+function secretsOf({
+  cluster,
+  k3s,
+  platform,
+  apps,
+  releases,
+}: Config): Record<string, string | undefined> {
   const logins = Object.keys(k3s.registries.configs).map((name) => [
     name,
     { username: "me", password: "canary" },
@@ -60,7 +67,12 @@ function secretsOf({ cluster, k3s, platform, apps }: Config): Record<string, str
     ),
   ]);
   return {
-    ...Object.fromEntries([...secretNames, ...appSecretKeys(apps)].map((name) => [name, "canary"])),
+    ...Object.fromEntries(
+      [...secretNames, ...appSecretKeys(apps), ...releaseSecretKeys(releases)].map((name) => [
+        name,
+        "canary",
+      ]),
+    ),
     kubeconfig: kubeconfig("canary").replaceAll(
       '"default"',
       JSON.stringify(cluster.context ?? "default"),

@@ -99,7 +99,7 @@ export function kubeconfig(key: string): string {
 
 /** How a program is run on fakes. */
 export interface ProgramOptions {
-  readonly secrets?: Partial<Record<SecretName, string>>;
+  readonly secrets?: Partial<Record<SecretName | `${string}Password`, string>>;
   /** Outputs of resources. Without them it is a preview: outputs are unknown. */
   readonly outputs?: FakeOutputs;
 }

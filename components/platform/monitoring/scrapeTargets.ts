@@ -7,7 +7,7 @@ export interface ScrapedService {
   readonly port: string;
 }
 
-interface Relabeling {
+export interface Relabeling {
   readonly action: string;
   readonly sourceLabels?: readonly string[];
   readonly regex?: string;

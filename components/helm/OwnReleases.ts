@@ -1,0 +1,131 @@
+import * as pulumi from "@pulumi/pulumi";
+import { type OwnRelease, stepsOf } from "../../config/releases";
+import { checksum } from "../app/checksum";
+import type { Backups } from "../backup/AppBackups";
+import type { Api } from "../backup/restorer/api.ts";
+import { valueOf } from "../cluster/ClusterProvider";
+import { runError } from "../cluster/runError";
+import { createGate, createGateUsers, createRoute, type StackIngress } from "../ingress/Routes";
+import { createBounds, createPolicies } from "../namespace/createGuard";
+import { createNamespace } from "../namespace/createNamespace";
+import { type KubectlPlace, volumesCommand } from "../namespace/keepVolumes";
+import { type GuardSettings, renderPolicies } from "../namespace/renderGuard";
+import { inheritOptions } from "../options";
+import { ChartRelease } from "./ChartRelease";
+import { checkRelease } from "./checkRelease";
+import { withValue } from "./mergeValues";
+import { releaseRoutes } from "./renderOwnRelease";
+
+interface OwnReleasesArgs {
+  readonly releases: readonly OwnRelease[];
+  /** Values of the encrypted config, by key. */
+  readonly secrets: Readonly<Record<string, pulumi.Output<string>>>;
+  readonly mirror: string | undefined;
+  readonly guards: GuardSettings;
+  readonly ingress: StackIngress | undefined;
+  readonly backups: Backups;
+  readonly kubectl: KubectlPlace;
+  /** Gives nothing where there is no cluster to ask. */
+  readonly api: Promise<Api | undefined>;
+}
+
+/** The releases of `bramble:releases`. Their namespaces and volumes stay when they are removed. */
+export class OwnReleases extends pulumi.ComponentResource {
+  private readonly homes = new Map<string, pulumi.Resource[]>();
+  private readonly installed = new Map<string, pulumi.Resource>();
+
+  constructor(
+    name: string,
+    private readonly args: OwnReleasesArgs,
+    private readonly options: pulumi.ComponentResourceOptions,
+  ) {
+    super("bramble:helm:OwnReleases", name, {}, options);
+    for (const release of args.releases) this.install(release);
+    this.registerOutputs({});
+  }
+
+  private after(needs?: readonly pulumi.Resource[]) {
+    return inheritOptions(this, this.options, needs);
+  }
+
+  private isClosed(namespace: string): boolean {
+    return this.args.releases.some((one) => one.namespace === namespace && one.isGated);
+  }
+
+  /** Creates a namespace once, with all that its releases share. */
+  private home({ namespace, podSecurity }: OwnRelease): pulumi.Resource[] {
+    const known = this.homes.get(namespace);
+    if (known !== undefined) return known;
+    const { guards, ingress, backups } = this.args;
+    const created = createNamespace(namespace, podSecurity, this.after(), true);
+    const options = this.after([created]);
+    const place = {
+      namespace,
+      labels: { "app.kubernetes.io/part-of": "releases" },
+      annotations: {},
+    };
+    const home = [
+      created,
+      ...createPolicies(guards.network ? renderPolicies(place, guards.network) : [], options),
+      // Only on request: the default memory limit would end or refuse the pods of many charts.
+      ...(Object.hasOwn(guards.quotas, namespace)
+        ? createBounds(place, guards.quotas, options)
+        : []),
+    ];
+    if (ingress !== undefined && this.isClosed(namespace)) {
+      if (ingress.users !== undefined) home.push(createGateUsers(place, ingress.users, options));
+      home.push(createGate(place, ingress.settings.gate, options));
+    }
+    home.push(...backups.protect(namespace, home));
+    this.homes.set(namespace, home);
+    return home;
+  }
+
+  private install(row: OwnRelease): pulumi.Resource {
+    const { name, namespace, chart, repository, version } = row;
+    const known = this.installed.get(name);
+    if (known !== undefined) return known;
+    const { releases, secrets, mirror, ingress, kubectl, api } = this.args;
+    const home = this.home(row);
+    const before = releases
+      .filter((one) => row.after.includes(one.name))
+      .map((one) => this.install(one));
+    const onVolumes = (dependsOn: pulumi.Resource[]) => {
+      const { provider: _ofKubernetes, ...options } = this.after(dependsOn);
+      return options;
+    };
+    const rebound = volumesCommand(
+      `${name}-rebind`,
+      { namespace, kubectl, create: "rebind" },
+      onVolumes(home),
+    );
+    const values = Object.entries(row.secrets).reduce<Readonly<Record<string, unknown>>>(
+      (all, [path, key]) => withValue(all, stepsOf(path), secrets[key]),
+      row.values,
+    );
+    const { release } = new ChartRelease(
+      name,
+      { chart, repository, version, values, namespace, mirror, createNamespace: false },
+      this.after([...home, rebound, ...before]),
+    );
+    // Helm deletes a chart's claims with the release. A replacement does so before any `delete` runs,
+    // so the volumes are also kept after each change.
+    const revision = checksum({ version, values: JSON.stringify(row.values) });
+    volumesCommand(
+      `${name}-keep`,
+      { namespace, kubectl, create: "keep", leaving: "keep", revision },
+      onVolumes([release]),
+    );
+    if (ingress !== undefined) {
+      for (const route of releaseRoutes(row))
+        createRoute(route, ingress.settings, this.after([release]));
+    }
+    void api.then(async (found) => {
+      if (!found || pulumi.runtime.isDryRun() || !(await valueOf(release.status))) return;
+      const problems = await checkRelease(found, row, this.isClosed(namespace));
+      if (problems.length > 0) throw runError(problems.join("\n"));
+    });
+    this.installed.set(name, release);
+    return release;
+  }
+}

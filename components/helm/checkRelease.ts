@@ -1,0 +1,63 @@
+import type { OwnRelease } from "../../config/releases";
+import type { Api } from "../backup/restorer/api.ts";
+import type { Stored } from "../backup/restorer/objects.ts";
+import { list } from "../cluster/api";
+
+interface Found extends Stored {
+  readonly spec?: { readonly ports?: readonly { readonly port: number }[] };
+}
+
+const routers = [
+  ["Ingress", "networking.k8s.io/v1", "ingresses"],
+  ["IngressRoute", "traefik.io/v1alpha1", "ingressroutes"],
+  ["IngressRouteTCP", "traefik.io/v1alpha1", "ingressroutetcps"],
+] as const;
+
+/**
+ * What shows only once a chart is installed: a Service or a claim that it has not made, and a route of
+ * its own that leads past the gate.
+ *
+ * @param isClosed whether a release of its namespace is behind the gate.
+ */
+export async function checkRelease(
+  api: Api,
+  release: OwnRelease,
+  isClosed: boolean,
+): Promise<string[]> {
+  const { name, namespace, host, service, port, backup } = release;
+  const all = (group: string, kinds: string) =>
+    list<Found>(api, `${group}/namespaces/${namespace}/${kinds}`);
+  const problems: string[] = [];
+  const need = (key: string, wanted: readonly string[], found: readonly string[]) => {
+    const fix =
+      found.length > 0
+        ? `choose from ${found.join(", ")}`
+        : "there is none: see the chart's values";
+    for (const one of wanted.filter((each) => !found.includes(each)))
+      problems.push(`${key}: ${one} is not in the namespace ${namespace}: ${fix}`);
+  };
+  if (host !== undefined) {
+    const ports = (await all("/api/v1", "services")).flatMap(
+      ({ metadata, spec }) =>
+        spec?.ports?.map((one) => `${metadata.name} with port ${one.port}`) ?? [],
+    );
+    need("service", [`${service} with port ${port}`], ports);
+  }
+  if (backup !== undefined) {
+    const claims = await all("/api/v1", "persistentvolumeclaims");
+    need(
+      "backup.claims",
+      backup.claims,
+      claims.map(({ metadata }) => metadata.name),
+    );
+  }
+  for (const [kind, group, kinds] of isClosed ? routers : []) {
+    for (const { metadata } of await all(`/apis/${group}`, kinds)) {
+      if (metadata.annotations?.["meta.helm.sh/release-name"] !== name) continue;
+      problems.push(
+        `values: the chart's ${kind} ${metadata.name} leads past the login: turn it off, or set \`login: none\``,
+      );
+    }
+  }
+  return problems.map((problem) => `bramble:releases.${name}.${problem}`);
+}

@@ -1,0 +1,39 @@
+import { type Flow, flow, pods } from "../../catalogue/network";
+import type { OwnRelease } from "../../config/releases";
+import { platformRoute, type Route } from "../ingress/renderIngress";
+
+/** The route of one of the user's releases, if it has a `host`. Only the chart knows its pods. */
+export function releaseRoutes({
+  name,
+  namespace,
+  host,
+  service,
+  port,
+  isGated,
+}: OwnRelease): Route[] {
+  if (host === undefined) return [];
+  const route = platformRoute({
+    host,
+    namespace,
+    backend: { service, port },
+    pods: { labels: {}, port },
+    authentication: isGated ? "gate" : "own",
+    hasTokens: true,
+    description: `The release ${name}`,
+  });
+  return [{ ...route, labels: { ...route.labels, "app.kubernetes.io/part-of": "releases" } }];
+}
+
+/**
+ * The connections of a namespace of the user's releases. Nobody knows what a chart needs, so its pods
+ * may call everything. Everybody may call them too, unless one is behind the gate.
+ */
+export function releaseFlows(namespace: string, releases: readonly OwnRelease[]): Flow[] {
+  const all = { name: "releases", namespace, labels: {} };
+  return [
+    flow(all, "anywhere", [], "whatever the chart calls"),
+    flow(releases.some(({ isGated }) => isGated) ? all : "anywhere", all, [], "its callers"),
+    flow(pods.traefik, all, [], "its web interfaces"),
+    flow(pods.prometheus, all, [], "metrics, if the chart has a monitor"),
+  ];
+}

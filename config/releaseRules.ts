@@ -1,0 +1,144 @@
+import { charts, releaseName } from "../catalogue/charts";
+import { pods } from "../catalogue/network";
+import { serviceNames } from "../catalogue/services";
+import { quotas } from "../components/platform/parts";
+import { shippedApps, takenHosts } from "./appRules";
+import { nearest, type Problem, valueAt, when } from "./problems";
+import { type OwnRelease, ownReleases, stepsOf } from "./releases";
+import type { Config } from "./schema";
+
+/** Also those of parts that are off: turning one off later would delete the namespace. */
+function isReserved({ media }: Config, namespace: string): boolean {
+  const own = [...Object.keys(quotas), media.namespace, pods.objectBackups.namespace];
+  return own.includes(namespace) || /^(default$|kube-|restorer($|-))/.test(namespace);
+}
+
+function nameProblems(config: Config, { name, namespace, host }: OwnRelease): Problem[] {
+  const path = `releases.${name}`;
+  const shipped: string[] = [...Object.values(charts).map(releaseName), ...serviceNames];
+  if (shipped.includes(name)) {
+    const message = `${name} is a release that Bramble installs: set its version and values in its own section, or choose another name`;
+    return [{ path, message }];
+  }
+  const first = ownReleases(config).find((one) => one.host === host)?.name;
+  const owner =
+    host &&
+    (takenHosts(config).get(host) ?? (first === name ? undefined : `releases.${first ?? ""}`));
+  return [
+    ...when(
+      [...Object.keys(config.apps), ...shippedApps(config.media)].includes(name),
+      path,
+      `${name} is the name of an app: choose another name`,
+    ),
+    ...when(
+      isReserved(config, namespace),
+      `${path}.namespace`,
+      `${namespace} belongs to Bramble or to Kubernetes: choose another namespace`,
+    ),
+    ...when(
+      owner !== undefined,
+      `${path}.host`,
+      `${host ?? ""} is taken by ${owner ?? ""}: choose another name`,
+    ),
+  ];
+}
+
+function orderProblems({ releases }: Config, { name, after }: OwnRelease): Problem[] {
+  const known = Object.keys(releases);
+  const before = new Set(after);
+  for (const one of before) for (const next of releases[one]?.after ?? []) before.add(next);
+  const path = `releases.${name}.after`;
+  return [
+    ...after.flatMap((one) =>
+      when(!known.includes(one), path, `${one} is not in bramble:releases${nearest(one, known)}`),
+    ),
+    ...when(
+      before.has(name),
+      path,
+      `${after.join(", ")} makes ${name} wait for itself: remove one entry`,
+    ),
+  ];
+}
+
+/** The values by which most charts open a way of their own into their pods. */
+function openings(value: unknown, path: readonly string[] = []): string[] {
+  if (typeof value === "object" && value !== null) {
+    if (valueAt(value, ["enabled"]) === false) return [];
+    return Object.entries(value).flatMap(([key, part]) => openings(part, [...path, key]));
+  }
+  const text = `${path.join(".")}: ${String(value)}`;
+  const opens =
+    /(^|\.)(ingress|ingressRoute|httpRoute|route)(\.\w+)?\.enabled: true$|type: (LoadBalancer|NodePort)$|hostNetwork: true$/i;
+  return opens.test(text) ? [text] : [];
+}
+
+/** Whether a secret can be put at its path without the loss of a plain value. */
+function fits(values: unknown, steps: readonly (string | number)[]): boolean {
+  return steps.every((step, index) => {
+    const at = valueAt(values, steps.slice(0, index)) ?? (typeof step === "number" ? [] : {});
+    return Array.isArray(at)
+      ? typeof step === "number" && step <= at.length
+      : typeof at === "object" && typeof step === "string";
+  });
+}
+
+function releaseProblems(config: Config, release: OwnRelease, all: OwnRelease[]): Problem[] {
+  const { name, namespace, podSecurity, values, secrets, backup } = release;
+  const path = `releases.${name}`;
+  const beside = all.filter((one) => one.namespace === namespace);
+  const [first = release] = beside;
+  const gated = beside.find((one) => one.isGated)?.name;
+  const claims = beside.flatMap((one) => one.backup?.claims ?? []);
+  return [
+    ...nameProblems(config, release),
+    ...orderProblems(config, release),
+    ...when(
+      podSecurity !== first.podSecurity,
+      `${path}.podSecurity`,
+      `${podSecurity} differs from ${first.podSecurity} of ${first.name} in the same namespace: set the same level`,
+    ),
+    ...(gated === undefined ? [] : openings(values)).map((opening) => ({
+      path: `${path}.values`,
+      message: `${opening} would lead past the login of ${gated}: remove it, or set \`login: none\` there`,
+    })),
+    ...Object.entries(secrets).flatMap(([at, key]) => [
+      ...when(
+        key in config,
+        `${path}.secrets`,
+        `${key} is a section of the configuration, not a secret: choose another key`,
+      ),
+      ...when(
+        !fits(values, stepsOf(at)),
+        `${path}.secrets`,
+        `${at} does not fit the maps and lists of \`values\`: correct the path`,
+      ),
+    ]),
+    ...when(
+      backup?.user === 0 && podSecurity === "restricted",
+      `${path}.backup.user`,
+      "0 is not allowed under `restricted`: set the id of the user that owns the files",
+    ),
+    ...[...new Set(backup?.claims)].flatMap((claim) =>
+      when(
+        claims.indexOf(claim) !== claims.lastIndexOf(claim),
+        `${path}.backup.claims`,
+        `${claim} is listed twice in the namespace ${namespace}: remove one`,
+      ),
+    ),
+  ];
+}
+
+/** Settings of the user's releases that contradict each other or the rest of the stack. */
+export function releasesProblems(config: Config): Problem[] {
+  return ownReleases(config).flatMap((one, _index, all) => releaseProblems(config, one, all));
+}
+
+export function releaseHostWarnings(config: Config): Problem[] {
+  return ownReleases(config).flatMap(({ name, host }) =>
+    when(
+      host !== undefined && !config.platform.traefik.enabled,
+      `releases.${name}.host`,
+      "has no effect without platform.traefik.enabled",
+    ),
+  );
+}

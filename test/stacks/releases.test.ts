@@ -1,0 +1,191 @@
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import fc from "fast-check";
+import { parse } from "yaml";
+import { checkRelease } from "../../components/helm/checkRelease";
+import { withValue } from "../../components/helm/mergeValues";
+import { localFileProblems } from "../../config/localFiles";
+import { parseConfig } from "../../config/parse";
+import { problemLine, valueAt } from "../../config/problems";
+import { ownReleases, stepsOf } from "../../config/releases";
+import type { Config } from "../../config/schema";
+import { whileReleaseStopped } from "../../operations/apps/stopRelease";
+import type { Registration } from "../../operations/lib/program";
+import { checkRule, violationsOf } from "../../policy/check";
+import { placeOf } from "../../policy/resource";
+import { rules } from "../../policy/rules";
+import { withAt } from "../support/mutate";
+import { isLetThrough, type NetworkPolicy } from "../support/networkPolicies";
+import { plausibleOutputs, runProgram, type Sections } from "../support/program";
+
+const fixture = join(__dirname, "..", "config", "valid", "releases.yaml");
+const sections = parse(readFileSync(fixture, "utf8")) as Sections;
+const configOf = (given: Sections): Config => parseConfig(given).config ?? assert.fail("invalid");
+const wiki = () => ownReleases(configOf(sections))[0] ?? assert.fail("no release");
+
+describe("bramble:releases", () => {
+  let all: readonly Registration[];
+  const at = (place: string) =>
+    all.find((one) => placeOf(one) === place) ?? assert.fail(`no ${place}`);
+  const release = (name: string) => at(`Release/${name}`);
+
+  before(async () => {
+    const options = { secrets: { wikiPassword: "canary" }, outputs: plausibleOutputs };
+    all = (await runProgram(sections, options)).registrations;
+  });
+
+  it("installs charts from both kinds of repository, in their order", () => {
+    const { chart, repositoryOpts, namespace } = release("wiki-db").inputs;
+    assert.deepEqual(
+      [chart, repositoryOpts, namespace],
+      ["mariadb", { repo: "https://charts.example.org" }, "wiki"],
+    );
+    assert.equal(release("wiki").inputs["chart"], "oci://ghcr.io/acme/charts/wiki");
+    assert.ok(release("wiki").dependsOn.includes(release("wiki-db").urn));
+    assert.ok(at("Namespace/blog").dependsOn.includes(release("monitoring").urn));
+    for (const first of ["blog/NetworkPolicy/releases", "Command/blog-rebind"])
+      assert.ok(release("blog").dependsOn.includes(at(first).urn), first);
+  });
+
+  it("gives a chart its secrets, which no plan shows", () => {
+    assert.deepEqual(release("wiki").inputs["values"], {
+      auth: { user: "me", password: "canary" },
+      env: [{ name: "TOKEN", value: "canary" }],
+    });
+    assert.doesNotMatch(JSON.stringify(all.map(({ shown }) => shown)), /canary/);
+  });
+
+  it("lets only Traefik and its own pods reach what is behind the gate", () => {
+    const policies = all
+      .filter(({ type }) => type.endsWith(":NetworkPolicy"))
+      .map(({ inputs }: { inputs: object }) => inputs as NetworkPolicy);
+    const pod = (namespace: string, name = "any") => ({
+      address: "10.42.0.9",
+      pod: { namespace, labels: { "app.kubernetes.io/name": name } },
+    });
+    const lan = { address: "10.69.1.77" };
+    const callers = [pod("traefik", "traefik"), pod("wiki", "db"), pod("blog", "other"), lan];
+    const reach = (to: Parameters<typeof isLetThrough>[1]["to"], from = callers) =>
+      from.map((one) => isLetThrough(policies, { from: one, to, port: 6443, protocol: "TCP" }));
+    assert.deepEqual(reach(pod("wiki")), [true, true, false, false]);
+    assert.deepEqual(reach(pod("blog")), [true, true, true, true]);
+    assert.deepEqual(reach(lan, [pod("wiki"), pod("blog")]), [true, true]);
+    assert.deepEqual(violationsOf(all), []);
+  });
+
+  it("fails the policy when strangers can reach it", () => {
+    const policy = at("wiki/NetworkPolicy/releases");
+    const inputs = withAt(
+      policy.inputs,
+      "spec.ingress[0].from[0].namespaceSelector",
+      {},
+    ) as Sections;
+    const changed = all.map((one) => (one === policy ? { ...one, inputs } : one));
+    assert.match(
+      checkRule(["gate", rules.gate], changed)[0]?.problem ?? "",
+      /leads to wiki, which is open to strangers/,
+    );
+  });
+
+  it("backs its claims up, and keeps its volumes before Helm can delete them", () => {
+    const job = at("wiki/CronJob/backup-wiki-data").inputs;
+    assert.match(JSON.stringify(job), /"claimName":"wiki-data"/);
+    const keep = at("Command/blog-keep");
+    assert.match(String(keep.inputs["delete"]), /\nkeep_volumes blog$/);
+    assert.ok(keep.dependsOn.includes(release("blog").urn));
+    assert.match(at("Namespace/blog").type, /NamespacePatch$/);
+    assert.ok(!all.some((one) => placeOf(one).startsWith("blog/LimitRange")));
+  });
+
+  for (const [path, value, line] of [
+    ["blog.namespace", "monitoring", /blog.namespace: monitoring belongs to Bramble/],
+    ["blog.namespace", "kube-system", /kube-system belongs to Bramble or to Kubernetes/],
+    [
+      "traefik",
+      { chart: "a", repository: "oci://b", version: "1.0.0" },
+      /traefik is a release that Bramble/,
+    ],
+    ["blog.host", "grafana", /blog.host: grafana is taken by the platform/],
+    ["blog.host", "wiki", /blog.host: wiki is taken by releases.wiki/],
+    ["blog.version", "^1.2.3", /is not one version of a chart/],
+    ["blog.after", ["wikki"], /wikki is not in bramble:releases.*wiki/],
+    ["blog.after", ["blog"], /makes blog wait for itself/],
+    ["blog.namespace", "wiki", /restricted differs from baseline of wiki/],
+    ["blog.backup", { claims: ["data"] }, /backup.user: 0 is not allowed under `restricted`/],
+    ["wiki.values.ingress", { enabled: true }, /ingress.enabled: true would lead past the login/],
+    ["wiki.values.service", { type: "NodePort" }, /service.type: NodePort would lead past/],
+    ["wiki.secrets", { "env[5].value": "key" }, /env\[5\].value does not fit/],
+    ["wiki.secrets", { password: "network" }, /network is a section/],
+  ] as const) {
+    it(`refuses ${path}: ${JSON.stringify(value)} in one line`, () => {
+      const { problems } = parseConfig(withAt(sections, `releases.${path}`, value) as Sections);
+      assert.equal(problems.length, 1, JSON.stringify(problems));
+      assert.match(problems.map(problemLine).join(), line);
+    });
+  }
+
+  it("says how to fetch a chart that the mirror lacks", () => {
+    const problems = localFileProblems(configOf({ ...sections, charts: { mirror: __dirname } }));
+    assert.match(
+      JSON.stringify(problems),
+      /helm pull oci:..ghcr.io.acme.charts.wiki --version 2.0.1/,
+    );
+  });
+
+  it("puts a secret at any path", () => {
+    const key = fc.stringMatching(/^[a-z0-9./-]{1,8}$/);
+    const paths = fc.tuple(key, fc.array(fc.oneof(key, fc.constant(0)), { maxLength: 4 }));
+    const property = fc.property(paths, ([first, rest]) => {
+      const steps = [first, ...rest];
+      const text = steps.map((one) =>
+        typeof one === "number" ? "[0]" : `.${one.replaceAll(".", "\\.")}`,
+      );
+      const values = withValue({ Other: 1 }, stepsOf(text.join("").slice(1)), "secret");
+      assert.deepEqual([valueAt(values, steps), values["Other"]], ["secret", 1]);
+    });
+    fc.assert(property, { seed: 1 });
+  });
+
+  const annotations = { "meta.helm.sh/release-name": "wiki" };
+
+  it("names what an installed chart lacks, and its own way past the gate", async () => {
+    const objects: Record<string, object[]> = {
+      services: [{ metadata: { name: "wiki" }, spec: { ports: [{ port: 3000 }] } }],
+      ingresses: [{ metadata: { name: "wiki" } }, { metadata: { name: "own", annotations } }],
+    };
+    const api = (path: string) =>
+      Promise.resolve(JSON.stringify({ items: objects[path.split("/").at(-1) ?? ""] }));
+    assert.deepEqual(await checkRelease(api, wiki(), true), [
+      "bramble:releases.wiki.service: wiki with port 80 is not in the namespace wiki: choose from wiki with port 3000",
+      "bramble:releases.wiki.backup.claims: wiki-data is not in the namespace wiki: there is none: see the chart's values",
+      "bramble:releases.wiki.values: the chart's Ingress own leads past the login: turn it off, or set `login: none`",
+    ]);
+  });
+
+  it("restores only while nothing uses the volume, and starts the release again", async () => {
+    const spec = { replicas: 2, selector: { matchLabels: { app: "wiki" } } };
+    const volumes = [{ persistentVolumeClaim: { claimName: "wiki-data" } }];
+    const objects: Record<string, object[]> = {
+      statefulsets: [
+        { metadata: { name: "wiki", annotations }, spec },
+        { metadata: { name: "db" }, spec },
+      ],
+    };
+    const done: string[] = [];
+    const kubectl = ([verb, what = "", ...rest]: readonly string[]) => {
+      if (verb === "scale") done.push(`${what} ${rest.at(-1) ?? ""}`);
+      return Promise.resolve(JSON.stringify({ items: objects[what] ?? [] }));
+    };
+    const recorder = { phase: <T>(_name: string, work: () => Promise<T>) => work() };
+    const restore = () =>
+      whileReleaseStopped(kubectl, wiki(), recorder, () => Promise.resolve(done.push("restore")));
+    const [stop, start] = ["statefulsets/wiki --replicas=0", "statefulsets/wiki --replicas=2"];
+    await restore();
+    objects["pods"] = [
+      { metadata: { name: "agent" }, spec: { volumes }, status: { phase: "Running" } },
+    ];
+    await assert.rejects(restore(), /pod agent still uses the volume/);
+    assert.deepEqual(done, [stop, "restore", start, stop, start]);
+  });
+});
