@@ -3,7 +3,10 @@ import { isDryRun } from "@pulumi/pulumi/runtime";
 import { loadSettings } from "./config/load";
 import { recordChange } from "./config/records";
 import { agentProblem } from "./components/remote/sshAgent";
+import { trimDebuggingAids } from "./stacks/debuggingAids";
 import { environment } from "./stacks/environment";
+
+trimDebuggingAids();
 
 // Pulumi keeps when, what and how it ended, but not who.
 if (!isDryRun()) recordChange(getStack(), process.cwd());

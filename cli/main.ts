@@ -1,3 +1,4 @@
+import "../operations/lib/leanSdk";
 import { runMain } from "../operations/lib/terminal";
 import { program } from "./program";
 

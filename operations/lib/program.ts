@@ -322,15 +322,40 @@ export function dropDebuggingAids(): () => void {
   };
 }
 
-/** Runs without the SDK's debugging aids, and without stack traces. Error messages are kept. */
+/** The SDK's own copy of the class in which it sends inputs. */
+const { Struct } = createRequire(createRequire(__filename).resolve("@pulumi/pulumi"))(
+  "google-protobuf/google/protobuf/struct_pb",
+) as { Struct: (new () => object) & { fromJavaScript: (inputs: unknown) => object } };
+
+/** What a value is after its way through protobuf: a copy whose keys are sorted. */
+function sorted(value: unknown): unknown {
+  if (typeof value !== "object" || value === null) return value;
+  if (Array.isArray(value)) return value.map(sorted);
+  const entries = Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1));
+  return Object.fromEntries(entries.map(([key, inner]) => [key, sorted(inner)]));
+}
+
+/**
+ * Without an engine, inputs would be encoded only to be decoded at once: a quarter of each plan.
+ *
+ * @returns a function that turns encoding on again.
+ */
+export function skipEncoding(): () => void {
+  const { fromJavaScript } = Struct;
+  Struct.fromJavaScript = (inputs) =>
+    Object.assign(new Struct(), { toJavaScript: () => sorted(inputs) });
+  return () => (Struct.fromJavaScript = fromJavaScript);
+}
+
+/** For {@link runInProcess}: without debugging aids, stack traces and encoding. Messages are kept. */
 export async function withoutStackTraces<T>(work: () => Promise<T>): Promise<T> {
   const limit = Error.stackTraceLimit;
-  const restore = dropDebuggingAids();
+  const restores = [dropDebuggingAids(), skipEncoding()];
   Error.stackTraceLimit = 0;
   try {
     return await work();
   } finally {
     Error.stackTraceLimit = limit;
-    restore();
+    for (const restore of restores) restore();
   }
 }

@@ -1,4 +1,4 @@
-import { execFileSync } from "node:child_process";
+import { spawnSync } from "node:child_process";
 import type { meta } from "@pulumi/kubernetes/types/output";
 import type { Sparse } from "../rollout/pods";
 
@@ -57,32 +57,46 @@ export function keyOf({
   return `${kind} ${typeof namespace === "string" ? `${namespace}/` : ""}${name}`;
 }
 
+/** Runs a script in which `ask` is `pulumi stack`. Returns what it writes to descriptors 1 and 3. */
+function asking(stack: string, script: string): [string, string] {
+  const ask = 'ask() { pulumi stack "$@" --stack "$STACK" --non-interactive; }';
+  const { status, error, output } = spawnSync("sh", ["-c", `${ask}; ${script}`], {
+    env: { ...process.env, PULUMI_SKIP_UPDATE_CHECK: "1", STACK: stack },
+    encoding: "utf8",
+    maxBuffer: Infinity,
+    stdio: ["ignore", "pipe", "pipe", "pipe"],
+  });
+  if (status !== 0) throw error ?? new Error(output[2] ?? "");
+  return [output[1] ?? "", output[3] ?? ""];
+}
+
+interface Exported {
+  readonly deployment?: { resources?: Recorded[]; pending_operations?: Past["pending"] };
+}
+
+/** A secret is an object with its value as JSON in `plaintext`. */
+const reveal = (_key: string, value: { plaintext?: unknown } | null): unknown =>
+  typeof value?.plaintext === "string" ? JSON.parse(value.plaintext, reveal) : value;
+
 /** Asks the CLI that runs the program. Reading needs no lock. */
 export function readPast(stack: string): Past {
-  const ask = (...words: string[]): string =>
-    execFileSync("pulumi", ["stack", ...words, "--stack", stack, "--non-interactive"], {
-      env: { ...process.env, PULUMI_SKIP_UPDATE_CHECK: "1" },
-      encoding: "utf8",
-      maxBuffer: Infinity,
-      stdio: ["ignore", "pipe", "pipe"],
-    });
-  const exported = (...flags: string[]) => {
-    // A secret is an object with its value as JSON in `plaintext`.
-    const reveal = (_key: string, value: { plaintext?: unknown } | null): unknown =>
-      typeof value?.plaintext === "string" ? JSON.parse(value.plaintext, reveal) : value;
-    const state = JSON.parse(ask("export", ...flags), flags.length > 0 ? reveal : undefined) as {
-      deployment?: { resources?: Recorded[]; pending_operations?: Past["pending"] };
-    };
-    return state.deployment ?? {};
-  };
-  const { resources = [], pending_operations: pending = [] } = exported();
-  const history = JSON.parse(ask("history", "--json", "--page-size", "2")) as { result: string }[];
+  // Side by side, since the program registers nothing until it has both.
+  const [state, runs] = asking(
+    stack,
+    "ask history --json --page-size 2 >&3 & ask export && wait $!",
+  );
+  const { resources = [], pending_operations: pending = [] } =
+    (JSON.parse(state) as Exported).deployment ?? {};
+  const history = JSON.parse(runs) as { result: string }[];
   // Pulumi Cloud lists the current run too.
   const last = history.find(({ result }) => result !== "in-progress");
   return {
     resources,
     pending,
     hasFailed: last !== undefined && last.result !== "succeeded",
-    revealed: () => exported("--show-secrets").resources ?? [],
+    revealed: () => {
+      const [open] = asking(stack, "ask export --show-secrets");
+      return (JSON.parse(open, reveal) as Exported).deployment?.resources ?? [];
+    },
   };
 }

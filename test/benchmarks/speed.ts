@@ -1,0 +1,124 @@
+// `pulumi preview` and `bramble plan` of the stack production, each against the least that Pulumi
+// itself needs. The stack is empty, so nothing is dialled.
+// Usage: npm run benchmark:speed [-- --runs 3] [--engine path] [--only plan|preview]
+//        [--bramble <launcher of an installed package>]
+import { copyFileSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { parseArgs } from "node:util";
+import { closedSecret } from "../../config/secretValues";
+import { installEngine } from "../../lab/pulumi/engine";
+import { type LabStack, pulumi, pulumiEnvironment, writeValues } from "../../lab/pulumi/stack";
+import { environmentOf, run } from "../../operations/lib/run";
+import { projectDirectory, readStackFile } from "../../operations/lib/stackFile";
+import { runMain } from "../../operations/lib/terminal";
+import { testedEngine } from "../tiers/support/engine";
+
+const { values: options } = parseArgs({
+  options: {
+    runs: { type: "string", default: "3" },
+    engine: { type: "string" },
+    bramble: { type: "string", default: "./bramble" },
+    only: { type: "string" },
+  },
+});
+
+interface Timed {
+  readonly wall: number;
+  /** Of all its processes. */
+  readonly cpu: number;
+  readonly stdout: string;
+}
+
+async function timed(words: readonly string[], stack?: LabStack): Promise<Timed> {
+  const { code, stdout, stderr } = await run("bash", ["-c", 'time "$@"', "bash", ...words], {
+    cwd: stack?.folder ?? projectDirectory,
+    environment: {
+      // With Go's garbage collector as users have it.
+      ...(stack && environmentOf("pulumi", { ...pulumiEnvironment(stack), GOGC: undefined })),
+      TIMEFORMAT: "%R %U %S",
+      LC_NUMERIC: "C",
+    },
+  });
+  if (code !== 0) throw new Error(`${words.join(" ")}: code ${code}\n${stdout}${stderr}`);
+  const [wall = NaN, user = NaN, system = NaN] = stderr.trim().split(/\s/).slice(-3).map(Number);
+  return { wall, cpu: user + system, stdout };
+}
+
+type Case = readonly [name: string, once: () => Promise<Timed>];
+
+/** Runs both in turn, so that a busy moment of the machine hits both. */
+async function compare(aim: number, ...cases: [ours: Case, least: Case]): Promise<void> {
+  const rows = cases.map(([name, once]) => ({ name, once, runs: new Array<Timed>() }));
+  for (let round = 0; round < Number(options.runs); round += 1) {
+    for (const { once, runs } of rows) runs.push(await once());
+  }
+  const median = (row: number, key: "wall" | "cpu") => {
+    const all = rows[row]?.runs.map((one) => one[key]).sort((a, b) => a - b) ?? [];
+    return all[Math.floor(all.length / 2)] ?? NaN;
+  };
+  const line = (name: string, unit: string, figure: (key: "wall" | "cpu") => number) => {
+    const [wall, cpu] = [figure("wall").toFixed(2), figure("cpu").toFixed(2)];
+    console.log(`${name.padEnd(32)} wall ${wall}${unit}  CPU ${cpu}${unit}`);
+  };
+  for (const [row, { name }] of rows.entries()) line(name, " s", (key) => median(row, key));
+  line(`ratio (aim: ${aim})`, "  ", (key) => median(0, key) / median(1, key));
+}
+
+/** An empty stack with the project file of this repository. */
+async function project(stack: LabStack, program: string): Promise<() => Promise<Timed>> {
+  const inside = (name: string) => join(stack.folder, name);
+  mkdirSync(inside("state"), { recursive: true });
+  copyFileSync(join(projectDirectory, "Pulumi.yaml"), inside("Pulumi.yaml"));
+  symlinkSync(join(projectDirectory, "node_modules"), inside("node_modules"));
+  writeFileSync(inside("package.json"), "{}");
+  writeFileSync(inside("index.js"), program);
+  writeFileSync(inside("passphrase"), "a passphrase that protects nothing", { mode: 0o600 });
+  await pulumi(stack, ["stack", "init", stack.name]);
+  return () => timed(["pulumi", "preview", "--non-interactive", "--color", "never"], stack);
+}
+
+const configMaps = (count: number) => `
+const k8s = require("@pulumi/kubernetes");
+const provider = new k8s.Provider("files", { renderYamlToDirectory: "rendered" });
+for (let n = 0; n < ${count}; n++)
+  new k8s.core.v1.ConfigMap("c" + n, { metadata: { name: "c" + n }, data: { a: "b" } }, { provider });
+`;
+
+async function previews(folder: string, count: number): Promise<void> {
+  const engine = await installEngine(options.engine === "path" ? "path" : await testedEngine());
+  const stack = { folder: join(folder, "bramble"), name: "production", engine };
+  const program = JSON.stringify(join(projectDirectory, "index.ts"));
+  const ours = await project(stack, `module.exports = require(${program});`);
+  const { config } = readStackFile(stack.name);
+  const hostKey = "ssh-ed25519 AAAAplaceholderplaceholderplaceholderplaceholder";
+  const hosts = (JSON.parse(config["bramble:hosts"] ?? "") as object[]).map((host) => ({
+    ...host,
+    hostKey,
+  }));
+  writeValues(stack, {
+    config: { ...config, "bramble:hosts": JSON.stringify(hosts) },
+    secretKeys: [],
+  });
+  await pulumi(stack, ["config", "set", "--secret", "sshPrivateKey"], { input: closedSecret });
+  const plain = await project({ ...stack, folder: join(folder, "plain") }, configMaps(count));
+  await compare(1.25, ["pulumi preview", ours], [`preview of ${count} ConfigMaps`, plain]);
+}
+
+runMain(async () => {
+  const plan = [options.bramble, "plan", "--stack", "production"];
+  // This also fills the cache of tsx.
+  const { resources } = JSON.parse((await timed([...plan, "--json"])).stdout) as {
+    resources: unknown[];
+  };
+  const sdks = ["node", "--eval", 'require("@pulumi/pulumi"); require("@pulumi/kubernetes")'];
+  if (options.only !== "preview")
+    await compare(2, ["bramble plan", () => timed(plan)], ["loading both SDKs", () => timed(sdks)]);
+  if (options.only === "plan") return;
+  const folder = mkdtempSync(join(tmpdir(), "bramble-speed-"));
+  try {
+    await previews(folder, resources.length);
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+});
