@@ -39,6 +39,8 @@ export interface EnvironmentOutputs {
   readonly mediaApps: MediaStack["apps"] | undefined;
   /** Decrypts the backups of the apps' configurations; secret. Keep it on paper as well. */
   readonly appBackupPassword: pulumi.Output<string>;
+  /** The next step. Pulumi sorts outputs by name, so `up` ends with `urls` and this. */
+  readonly whatNext: string;
 }
 
 /** Deploys one environment in order: cluster, platform, workloads. */
@@ -75,5 +77,6 @@ export function environment({ config, secrets, appSecrets }: Settings): Environm
     mediaPassword: mediaStack?.login?.password,
     mediaApps: mediaStack?.apps,
     appBackupPassword: backups.password,
+    whatNext: "npx bramble apps list: every app with its login, and the DNS record to add",
   };
 }

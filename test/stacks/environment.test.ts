@@ -228,6 +228,11 @@ describe("stack outputs", () => {
     );
   });
 
+  it("ends with the addresses and the next step, in Pulumi's order", async () => {
+    const { outputs } = await runProgram(ownCluster, { outputs: plausibleOutputs });
+    assert.deepEqual(Object.keys(outputs).sort().slice(-2), ["urls", "whatNext"]);
+  });
+
   it("lists each media app with the address asked for and the one given", async () => {
     const status = { loadBalancer: { ingress: [{ ip: "10.69.1.170" }] } };
     const apps = { radarr: { address: "10.69.1.156" }, plex: { address: "10.69.1.154" } };
