@@ -41,7 +41,7 @@ export interface ChartRow {
   readonly keepsData?: true;
   /** Paths of values that Kubernetes cannot change in place. The release is then installed anew. */
   readonly fixedValues?: readonly string[];
-  /** The stack's own values, merged over Bramble's. Must not contain secrets. */
+  /** The stack's own values, merged over Bramble's. */
   readonly values?: Readonly<Record<string, unknown>> | undefined;
 }
 

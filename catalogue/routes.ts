@@ -28,7 +28,7 @@ export interface WebAccess {
   readonly hostHeader?: string;
 }
 
-/** A web interface of the platform, served at `https://<host>.<network.domain>`. */
+/** A web interface, served at `https://<host>.<network.domain>`. */
 export interface RouteRow extends WebAccess {
   readonly host: string;
   readonly namespace: string;

@@ -39,7 +39,7 @@ function routersOf({ kind, metadata, spec = {} }: KubernetesObject): Router[] {
       host,
       paths,
       middlewares: used.split(",").map((name) => name.replace(own, "$1")),
-      services: paths.map(({ backend: { service } = {} }) => ({
+      services: paths.map(({ backend: { service } }) => ({
         name: service?.name,
         port: service?.port?.number,
       })),
@@ -67,13 +67,13 @@ function behind({ spec = {} }: KubernetesObject, here: readonly KubernetesObject
     ({ port, protocol }) => protocol !== "UDP" && port === (only ?? port),
   );
   return here.flatMap((object): Listener[] => {
-    const { metadata: { labels = {} } = {}, spec: pod = {} } = podOf(object) ?? {};
+    const { metadata: { labels = {} } = {}, spec: pod } = podOf(object) ?? {};
     if (selector === undefined || !selects(selector, labels)) return [];
-    const named = (pod.containers ?? []).flatMap((container) => container.ports ?? []);
+    const named = (pod?.containers ?? []).flatMap((container) => container.ports ?? []);
     return served.map(({ port, targetPort = port }) => ({
       labels,
       port: named.find(({ name }) => name === targetPort)?.containerPort ?? Number(targetPort),
-      hostNetwork: pod.hostNetwork,
+      hostNetwork: pod?.hostNetwork,
     }));
   });
 }

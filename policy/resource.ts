@@ -1,3 +1,6 @@
+import type { core, meta, networking, rbac } from "@pulumi/kubernetes/types/input";
+import type { Unwrap } from "@pulumi/pulumi";
+
 /** A resource with its inputs from the program. */
 export interface Resource {
   readonly urn: string;
@@ -13,38 +16,14 @@ export interface Resource {
 
 export type Texts = Readonly<Record<string, string>>;
 
-interface Selector {
-  readonly matchLabels?: Texts;
-}
-
 /** A Service or a Middleware, as a route names it. */
 export interface Reference {
   readonly name?: string | undefined;
   readonly port?: number | undefined;
 }
 
-/** A port of a container, a Service or a NetworkPolicy. */
-interface Port {
-  readonly name?: string;
-  readonly protocol?: string;
-  readonly port?: number;
-  readonly targetPort?: number | string;
-  readonly containerPort?: number;
-  readonly hostPort?: number;
-}
-
-/** The fields of Ingresses and of Traefik's objects that rules check. */
-interface RoutingSpec {
-  readonly rules?: readonly {
-    readonly host?: string;
-    readonly http?: {
-      readonly paths?: readonly {
-        readonly path?: string;
-        readonly pathType?: string;
-        readonly backend?: { service?: { name?: string; port?: { number?: number } } };
-      }[];
-    };
-  }[];
+/** The fields of Traefik's objects that rules check. */
+interface TraefikSpec {
   readonly routes?: readonly {
     readonly match?: string;
     readonly middlewares?: readonly Reference[];
@@ -55,58 +34,28 @@ interface RoutingSpec {
   readonly forwardAuth?: { address?: string; authResponseHeaders?: readonly string[] };
 }
 
-/** The fields of a container that rules check. */
-export interface Container {
-  readonly name?: string;
-  readonly image?: string;
-  readonly restartPolicy?: string;
-  readonly resources?: { readonly requests?: Texts; readonly limits?: Texts };
-  readonly ports?: readonly Port[];
-  readonly livenessProbe?: object;
-  readonly readinessProbe?: object;
-}
+export type Container = Unwrap<core.v1.Container>;
 
-interface PodSpec {
-  readonly containers?: readonly Container[];
-  readonly initContainers?: readonly Container[];
-  readonly automountServiceAccountToken?: boolean;
-  readonly hostNetwork?: boolean;
-}
+type PodTemplate = Unwrap<core.v1.PodTemplateSpec>;
 
-interface PodTemplate {
-  readonly metadata?: { readonly labels?: Texts };
-  readonly spec?: PodSpec;
-}
+type Specs = Unwrap<Omit<core.v1.ServiceSpec, "selector">> &
+  Unwrap<networking.v1.IngressSpec> &
+  Partial<Unwrap<networking.v1.NetworkPolicySpec>> &
+  TraefikSpec;
 
-/** The fields of a Kubernetes object that rules check. */
+/** A Kubernetes object of any kind that rules check. */
 export interface KubernetesObject {
   readonly kind: string;
-  readonly metadata: {
-    readonly name: string;
-    readonly namespace?: string;
-    readonly labels?: Texts;
-    readonly annotations?: Texts;
-  };
-  readonly spec?: RoutingSpec & {
-    readonly type?: string;
-    readonly ports?: readonly Port[];
-    readonly externalIPs?: readonly string[];
-    readonly tls?: unknown;
+  readonly metadata: Unwrap<meta.v1.ObjectMeta> & { readonly name: string };
+  readonly spec?: Specs & {
     readonly replicas?: number;
     readonly template?: PodTemplate;
     readonly jobTemplate?: { readonly spec?: { readonly template?: PodTemplate } };
-    readonly selector?: Selector;
+    readonly selector?: Unwrap<meta.v1.LabelSelector>;
     readonly scaleTargetRef?: { readonly name?: string };
-    readonly podSelector?: Selector;
-    readonly policyTypes?: readonly string[];
-    readonly ingress?: readonly {
-      readonly from?: readonly Partial<Record<"podSelector" | "namespaceSelector", Selector>>[];
-      readonly ports?: readonly Port[];
-    }[];
-    readonly egress?: readonly unknown[];
   };
-  readonly rules?: readonly Readonly<Record<string, readonly string[]>>[];
-  readonly roleRef?: { readonly name: string };
+  readonly rules?: Unwrap<rbac.v1.PolicyRule>[];
+  readonly roleRef?: Unwrap<rbac.v1.RoleRef>;
 }
 
 function isObject(inputs: object): inputs is KubernetesObject {

@@ -54,7 +54,7 @@ function ofContainers(
     const isLasting = lasting.includes(object.kind);
     const problemsOf = (container: Container, stays: boolean): string[] => {
       const problem = check(container, stays);
-      return problem === undefined ? [] : [`container ${container.name ?? ""} ${problem}`];
+      return problem === undefined ? [] : [`container ${container.name} ${problem}`];
     };
     return [
       // An init container with `restartPolicy: Always` is a sidecar.

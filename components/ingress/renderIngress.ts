@@ -1,5 +1,5 @@
-import type { core, discovery, networking } from "@pulumi/kubernetes/types/input";
-import type { KeyedPath, RouteRow, WebAccess } from "../../catalogue/routes";
+import type { core, discovery, meta, networking } from "@pulumi/kubernetes/types/input";
+import type { KeyedPath, RouteRow } from "../../catalogue/routes";
 import { charts } from "../../catalogue/charts";
 import { serverOf } from "../../config/addresses";
 import { privateIssuer } from "../platform/cert-manager/values";
@@ -34,13 +34,7 @@ export interface IngressSettings {
 }
 
 /** A web interface of the platform or of an app stack. */
-export interface Route extends WebAccess {
-  readonly host: string;
-  readonly namespace: string;
-  readonly backend: RouteRow["backend"];
-  /** The pods behind the Service, and their port. */
-  readonly pods: RouteRow["pods"];
-  readonly description: string;
+export interface Route extends RouteRow {
   readonly labels: Readonly<Record<string, string>>;
   readonly annotations: Readonly<Record<string, string>>;
   /** Path of the start page. Default: `/`. */
@@ -87,17 +81,11 @@ export const gateName = "gate";
  */
 export const gateSecretName = "gate-users";
 
-/** A Traefik Middleware manifest. */
-interface Middleware {
-  readonly apiVersion: "traefik.io/v1alpha1";
-  readonly kind: "Middleware";
-  readonly metadata: {
-    readonly name: string;
-    readonly namespace: string;
-    readonly labels: Readonly<Record<string, string>>;
-    readonly annotations: Readonly<Record<string, string>>;
-  };
-  readonly spec: Readonly<Record<string, unknown>>;
+function middleware<Metadata extends meta.v1.ObjectMeta>(
+  metadata: Metadata,
+  spec: Readonly<Record<string, unknown>>,
+) {
+  return { apiVersion: "traefik.io/v1alpha1", kind: "Middleware", metadata, spec } as const;
 }
 
 /** Namespace and metadata of an authentication Middleware. */
@@ -132,21 +120,13 @@ export function gateMetadata(name: string, { namespace, labels, annotations }: G
  * @see https://doc.traefik.io/traefik/reference/routing-configuration/http/middlewares/basicauth/
  * @see https://doc.traefik.io/traefik/reference/routing-configuration/http/middlewares/forwardauth/
  */
-export function renderGate(gate: GateSettings, place: GatePlace): Middleware {
-  return {
-    apiVersion: "traefik.io/v1alpha1",
-    kind: "Middleware",
-    metadata: gateMetadata(gateName, place),
-    spec:
-      gate.type === "basic"
-        ? { basicAuth: { secret: gateSecretName, removeHeader: true, realm: "Bramble" } }
-        : {
-            forwardAuth: {
-              address: gate.url,
-              authResponseHeaders: [...gate.responseHeaders],
-            },
-          },
-  };
+export function renderGate(gate: GateSettings, place: GatePlace) {
+  return middleware(
+    gateMetadata(gateName, place),
+    gate.type === "basic"
+      ? { basicAuth: { secret: gateSecretName, removeHeader: true, realm: "Bramble" } }
+      : { forwardAuth: { address: gate.url, authResponseHeaders: [...gate.responseHeaders] } },
+  );
 }
 
 /** Name of the Middleware that sets a route's `Host` header. */
@@ -155,19 +135,11 @@ function hostHeaderName({ host }: Route): string {
 }
 
 /** A Middleware for services that only accept one specific host name; `undefined` for most. */
-export function renderHostHeader(route: Route): Middleware | undefined {
-  if (route.hostHeader === undefined) return undefined;
-  return {
-    apiVersion: "traefik.io/v1alpha1",
-    kind: "Middleware",
-    metadata: {
-      name: hostHeaderName(route),
-      namespace: route.namespace,
-      labels: { ...route.labels },
-      annotations: { ...route.annotations },
-    },
-    spec: { headers: { customRequestHeaders: { Host: route.hostHeader } } },
-  };
+export function renderHostHeader(route: Route) {
+  const { namespace, labels, annotations: notes, hostHeader: Host } = route;
+  if (Host === undefined) return undefined;
+  const metadata = { name: hostHeaderName(route), namespace, labels, annotations: notes };
+  return middleware(metadata, { headers: { customRequestHeaders: { Host } } });
 }
 
 /** Name of the default certificate and of its Secret. */

@@ -76,11 +76,7 @@ describe("bramble:releases", () => {
 
   it("fails the policy when strangers can reach it", () => {
     const policy = at("wiki/NetworkPolicy/releases");
-    const inputs = withAt(
-      policy.inputs,
-      "spec.ingress[0].from[0].namespaceSelector",
-      {},
-    ) as Sections;
+    const inputs = withAt<Sections>(policy.inputs, "spec.ingress[0].from[0].namespaceSelector", {});
     const changed = all.map((one) => (one === policy ? { ...one, inputs } : one));
     assert.match(
       checkRule(["gate", rules.gate], changed)[0]?.problem ?? "",
@@ -119,7 +115,7 @@ describe("bramble:releases", () => {
     ["wiki.secrets", { password: "network" }, /network is a section/],
   ] as const) {
     it(`refuses ${path}: ${JSON.stringify(value)} in one line`, () => {
-      const { problems } = parseConfig(withAt(sections, `releases.${path}`, value) as Sections);
+      const { problems } = parseConfig(withAt<Sections>(sections, `releases.${path}`, value));
       assert.equal(problems.length, 1, JSON.stringify(problems));
       assert.match(problems.map(problemLine).join(), line);
     });

@@ -1,16 +1,9 @@
 import { charts } from "../../../catalogue/charts";
+import type { Config } from "../../../config/schema";
 import { resources } from "../resources";
 
 /** URL of Loki inside the cluster. */
 export const lokiUrl = `http://loki.${charts.loki.namespace}.svc:3100`;
-
-/** Settings of Loki. */
-export interface LokiSettings {
-  /** How long logs are kept, as a Go duration. */
-  readonly retention: string;
-  /** Size of the volume. */
-  readonly storage: string;
-}
 
 /**
  * Limits for the SD card and memory of a Pi. A pod that logs in a loop gets status 429 instead of
@@ -38,7 +31,10 @@ const unusedTargets = { read: { replicas: 0 }, write: { replicas: 0 }, backend: 
  *
  * @see https://grafana.com/docs/loki/latest/setup/install/helm/install-monolithic/
  */
-export function lokiValues({ retention, storage }: LokiSettings) {
+export function lokiValues({
+  retention,
+  storage,
+}: Pick<Config["platform"]["logging"], "retention" | "storage">) {
   return {
     deploymentMode: "Monolithic",
     loki: {

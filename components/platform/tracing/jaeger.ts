@@ -1,5 +1,6 @@
 import { stringify } from "yaml";
 import { imageReference, images } from "../../../catalogue/images";
+import type { Config } from "../../../config/schema";
 import type { AppSpec } from "../../app/spec";
 import { leastPrivilege } from "../../podSecurity";
 
@@ -25,13 +26,7 @@ export const jaegerScrape = {
   port: "metrics",
 } as const;
 
-/** Settings of Jaeger. */
-export interface TracingSettings {
-  /** How long traces are kept, in hours, days or weeks: `72h`, `3d`. */
-  readonly retention: string;
-  /** Size of the volume. */
-  readonly storage: string;
-}
+export type TracingSettings = Pick<Config["platform"]["tracing"], "retention" | "storage">;
 
 const dataPath = "/data";
 
