@@ -1,6 +1,7 @@
 import { charts, releaseName } from "../catalogue/charts";
 import { pods } from "../catalogue/network";
 import { serviceNames } from "../catalogue/services";
+import { withValue } from "../components/helm/mergeValues";
 import { quotas } from "../components/platform/parts";
 import { shippedApps, takenHosts } from "./appRules";
 import { nearest, type Problem, valueAt, when } from "./problems";
@@ -72,13 +73,20 @@ function openings(value: unknown, path: readonly string[] = []): string[] {
   return opens.test(text) ? [text] : [];
 }
 
-/** Whether a secret can be put at its path without the loss of a plain value. */
-function fits(values: unknown, steps: readonly (string | number)[]): boolean {
-  return steps.every((step, index) => {
-    const at = valueAt(values, steps.slice(0, index)) ?? (typeof step === "number" ? [] : {});
-    return Array.isArray(at)
-      ? typeof step === "number" && step <= at.length
-      : typeof at === "object" && typeof step === "string";
+/** The paths at which a secret would take the place of other values, or leave a gap in a list. */
+function misfits({ values, secrets }: OwnRelease): string[] {
+  let all = values;
+  return Object.keys(secrets).filter((path) => {
+    const steps = stepsOf(path);
+    const fits = steps.every((step, index) => {
+      const at = valueAt(all, steps.slice(0, index)) ?? (typeof step === "number" ? [] : {});
+      return Array.isArray(at)
+        ? typeof step === "number" && step <= at.length
+        : typeof at === "object" && typeof step === "string";
+    });
+    if (!fits || typeof (valueAt(all, steps) ?? "") === "object") return true;
+    all = withValue(all, steps, "");
+    return false;
   });
 }
 
@@ -101,18 +109,17 @@ function releaseProblems(config: Config, release: OwnRelease, all: OwnRelease[])
       path: `${path}.values`,
       message: `${opening} would lead past the login of ${gated}: remove it, or set \`login: none\` there`,
     })),
-    ...Object.entries(secrets).flatMap(([at, key]) => [
-      ...when(
+    ...Object.values(secrets).flatMap((key) =>
+      when(
         key in config,
         `${path}.secrets`,
         `${key} is a section of the configuration, not a secret: choose another key`,
       ),
-      ...when(
-        !fits(values, stepsOf(at)),
-        `${path}.secrets`,
-        `${at} does not fit the maps and lists of \`values\`: correct the path`,
-      ),
-    ]),
+    ),
+    ...misfits(release).map((at) => ({
+      path: `${path}.secrets`,
+      message: `${at} does not fit the maps and lists of the other values: correct the path`,
+    })),
     ...when(
       backup?.user === 0 && podSecurity === "restricted",
       `${path}.backup.user`,

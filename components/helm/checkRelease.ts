@@ -1,11 +1,11 @@
+import type { core } from "@pulumi/kubernetes/types/output";
 import type { OwnRelease } from "../../config/releases";
 import type { Api } from "../backup/restorer/api.ts";
 import type { Stored } from "../backup/restorer/objects.ts";
 import { list } from "../cluster/api";
+import type { Sparse } from "../cluster/rollout/pods";
 
-interface Found extends Stored {
-  readonly spec?: { readonly ports?: readonly { readonly port: number }[] };
-}
+type Found = Stored & Sparse<Pick<core.v1.Service, "spec">>;
 
 const routers = [
   ["Ingress", "networking.k8s.io/v1", "ingresses"],
@@ -39,7 +39,7 @@ export async function checkRelease(
   if (host !== undefined) {
     const ports = (await all("/api/v1", "services")).flatMap(
       ({ metadata, spec }) =>
-        spec?.ports?.map((one) => `${metadata.name} with port ${one.port}`) ?? [],
+        spec?.ports?.map((one) => `${metadata.name} with port ${String(one.port)}`) ?? [],
     );
     need("service", [`${service} with port ${port}`], ports);
   }

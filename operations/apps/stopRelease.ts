@@ -1,3 +1,5 @@
+import type { apps, core } from "@pulumi/kubernetes/types/output";
+import type { Sparse } from "../../components/cluster/rollout/pods";
 import { sharedName } from "../../components/backup/settings";
 import type { OwnRelease } from "../../config/releases";
 import { awaitPodsGone } from "../lib/jobs";
@@ -7,19 +9,7 @@ import type { RunRecorder } from "../lib/records";
 /** An interrupted run leaves a workload at zero replicas, with the original number in this annotation. */
 export const replicasNote = "bramble.dev/replicas-before-copy";
 
-interface Workload extends Pick<StoredObject, "metadata"> {
-  readonly spec: {
-    readonly replicas?: number;
-    readonly selector: { readonly matchLabels?: Readonly<Record<string, string>> };
-  };
-}
-
-interface Pod extends Pick<StoredObject, "metadata"> {
-  readonly spec: {
-    readonly volumes?: readonly { persistentVolumeClaim?: { claimName: string } }[];
-  };
-  readonly status: { readonly phase?: string };
-}
+type Workload = Pick<StoredObject, "metadata"> & Pick<apps.v1.Deployment, "spec">;
 
 /** The Deployments and StatefulSets that Helm has made for a release. */
 async function workloadsOf(kubectl: Kubectl, { name, namespace }: OwnRelease) {
@@ -43,7 +33,7 @@ export async function whileReleaseStopped<T>(
 ): Promise<T> {
   const { name, namespace, backup } = release;
   const workloads = (await workloadsOf(kubectl, release)).map(({ words, metadata, spec }) => {
-    const replicas = metadata.annotations?.[replicasNote] ?? String(spec.replicas ?? 1);
+    const replicas = metadata.annotations?.[replicasNote] ?? String(spec.replicas);
     return { words, replicas, labels: spec.selector.matchLabels };
   });
   try {
@@ -53,17 +43,17 @@ export async function whileReleaseStopped<T>(
         await kubectl(["scale", ...words, "--replicas=0"]);
       }
       for (const { labels } of workloads) await awaitPodsGone(kubectl, namespace, name, labels);
-      const user = (await listObjects<Pod>(kubectl, "pods", namespace)).find(
+      const user = (await listObjects<Sparse<core.v1.Pod>>(kubectl, "pods", namespace)).find(
         ({ metadata, spec, status }) =>
-          status.phase === "Running" &&
-          metadata.labels?.["app.kubernetes.io/part-of"] !== sharedName &&
-          spec.volumes?.some((one) =>
+          status?.phase === "Running" &&
+          metadata?.labels?.["app.kubernetes.io/part-of"] !== sharedName &&
+          spec?.volumes?.some((one) =>
             backup?.claims.includes(one.persistentVolumeClaim?.claimName ?? ""),
           ),
       );
       if (user)
         throw new Error(
-          `pod ${user.metadata.name} still uses the volume: stop what runs it, and repeat`,
+          `pod ${user.metadata?.name ?? ""} still uses the volume: stop what runs it, and repeat`,
         );
     });
     return await work();

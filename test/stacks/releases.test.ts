@@ -112,6 +112,8 @@ describe("bramble:releases", () => {
     ["wiki.values.ingress", { enabled: true }, /ingress.enabled: true would lead past the login/],
     ["wiki.values.service", { type: "NodePort" }, /service.type: NodePort would lead past/],
     ["wiki.secrets", { "env[5].value": "key" }, /env\[5\].value does not fit/],
+    ["blog.secrets", { "a[0]": "k", "a[1]": "k", "a[1].b": "k" }, /a\[1\].b does not fit/],
+    ["wiki.secrets", { auth: "key" }, /auth does not fit/],
     ["wiki.secrets", { password: "network" }, /network is a section/],
   ] as const) {
     it(`refuses ${path}: ${JSON.stringify(value)} in one line`, () => {
