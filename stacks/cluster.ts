@@ -3,7 +3,8 @@ import * as pulumi from "@pulumi/pulumi";
 import { readFileSync } from "node:fs";
 import { K3sCluster } from "../components/k3s/K3sCluster";
 import { K3sIdentity } from "../components/k3s/K3sIdentity";
-import { type Registries, renderDockerLogins } from "../components/k3s/registries";
+import { registriesOf } from "../components/k3s/plainCluster";
+import { renderDockerLogins } from "../components/k3s/registries";
 import { renderRetainingClass, retainingClass } from "../components/k3s/storageClass";
 import type { KubectlPlace } from "../components/namespace/keepVolumes";
 import { childOptions, type ClusterScope } from "../components/options";
@@ -71,15 +72,6 @@ function existingCluster(config: Config, secrets: Secrets, resumption?: Resumpti
     keepersKey: undefined,
     nodes: [],
   };
-}
-
-/** The registry settings, with CA files read from the local machine. */
-function registriesOf({ k3s }: Config): Registries {
-  const configs = Object.entries(k3s.registries.configs).map(([name, { tls, auth }]) => {
-    const ca = tls.caFile === undefined ? {} : { ca: readFileSync(localPath(tls.caFile), "utf8") };
-    return [name, { ...ca, insecureSkipVerify: tls.insecureSkipVerify, auth }] as const;
-  });
-  return { mirrors: k3s.registries.mirrors, configs: Object.fromEntries(configs) };
 }
 
 function ownCluster(

@@ -1,20 +1,22 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { K3sConfig, RotationConfig } from "../../config/k3s";
-import type { HostConfig } from "../../config/schema";
+import type { Config, HostConfig } from "../../config/schema";
 import type { PreparedHost } from "../host/Host";
+import { prepareHosts } from "../host/prepareHosts";
 import { remoteScript } from "../remote/remoteScript";
 import { K3sBinary } from "./K3sBinary";
 import { renderNodeMarks, revisionOf } from "./k3sConfig";
-import type { K3sIdentity } from "./K3sIdentity";
+import { K3sIdentity } from "./K3sIdentity";
 import { K3sNode, type K3sShared } from "./K3sNode";
 import { baselineOf, K3sRotation, raisedCounters } from "./K3sRotation";
 import { renderKubeconfig } from "./kubeconfig";
 import { renderKubeVip } from "./kubeVipManifest";
+import { configOf, type K3sClusterArgs, registriesOf } from "./plainCluster";
 import type { Registries, RegistryLogins } from "./registries";
 import { registryFiles } from "./registryFiles";
 
-/** Arguments of {@link K3sCluster}. */
-interface K3sClusterArgs {
+/** A cluster whose identity and hosts are resources of the caller. */
+interface PreparedCluster {
   readonly identity: K3sIdentity;
   /** The hosts, including at least one server. They converge one at a time, servers first. */
   readonly hosts: readonly PreparedHost[];
@@ -27,7 +29,7 @@ interface K3sClusterArgs {
 }
 
 /**
- * A k3s cluster with embedded etcd on prepared hosts.
+ * A k3s cluster with embedded etcd. Given plain arguments, it also checks and prepares the hosts.
  *
  * The nodes depend on each other in a chain, servers first. A node is only created or changed once
  * the previous one is Ready and, on servers, a voting etcd member. So no two nodes are ever down at
@@ -40,10 +42,19 @@ export class K3sCluster extends pulumi.ComponentResource {
   readonly kubeconfig: pulumi.Output<string>;
   /** Ready when every node is Ready and every rotation is complete. */
   readonly ready: pulumi.Resource;
+  /** Of the names of its children, so that a program can have several clusters. */
+  private readonly prefix: string;
 
   /** @param name name of the cluster, also used in the kubeconfig. */
-  constructor(name: string, args: K3sClusterArgs, opts?: pulumi.ComponentResourceOptions) {
+  constructor(
+    name: string,
+    given: K3sClusterArgs | PreparedCluster,
+    opts?: pulumi.ComponentResourceOptions,
+  ) {
+    const checked = "identity" in given ? given : { ...given, config: configOf(name, given) };
     super("bramble:k3s:K3sCluster", name, {}, opts);
+    this.prefix = "identity" in checked ? "" : `${name}-`;
+    const args = "identity" in checked ? checked : this.prepare(name, checked, opts);
     const { identity, k3s } = args;
     const { virtualIp, rotation, drainTimeout } = k3s;
     const servers = args.hosts.filter(({ role }) => role === "server");
@@ -83,7 +94,7 @@ export class K3sCluster extends pulumi.ComponentResource {
     }
 
     const whole = remoteScript(
-      "nodes-ready",
+      `${this.prefix}nodes-ready`,
       {
         host: first,
         create: {
@@ -100,7 +111,7 @@ export class K3sCluster extends pulumi.ComponentResource {
     );
     // Runs again for a rebuilt node, which lost the labels that a kubelet must not set itself.
     const labelled = remoteScript(
-      "node-labels",
+      `${this.prefix}node-labels`,
       {
         host: first,
         create: { script: "k3s-labels.sh", args: ["converge"], timeoutSeconds: 300 },
@@ -118,11 +129,29 @@ export class K3sCluster extends pulumi.ComponentResource {
         ? moved
         : new K3sRotation(
             `${name}-rotation`,
-            { counters: rotation, first, hosts, drainTimeout, whole: moved },
+            { counters: rotation, prefix: this.prefix, first, hosts, drainTimeout, whole: moved },
             { parent: this },
           ).done;
     this.kubeconfig = this.readKubeconfig(name, k3s, nodes.slice(0, 1));
     this.registerOutputs({});
+  }
+
+  private prepare(
+    name: string,
+    { config, privateKey, registryLogins }: K3sClusterArgs & { readonly config: Config },
+    { dependsOn }: pulumi.ComponentResourceOptions = {},
+  ): PreparedCluster {
+    const options = { parent: this, dependsOn };
+    const identity = new K3sIdentity(name, config.k3s.rotation, options, this.prefix);
+    const key = privateKey === undefined ? undefined : pulumi.secret(privateKey);
+    return {
+      identity,
+      hosts: prepareHosts(config, key, identity.clusterId, options).prepared,
+      gone: config.hosts.filter(({ state }) => state === "gone"),
+      k3s: config.k3s,
+      registries: registriesOf(config),
+      registryLogins: registryLogins && pulumi.secret(registryLogins),
+    };
   }
 
   private node(
@@ -160,7 +189,7 @@ export class K3sCluster extends pulumi.ComponentResource {
   private permitInitialisation(address: string | undefined): pulumi.Resource {
     const virtualIp = address === undefined ? [] : ["--virtual-ip", address];
     return remoteScript(
-      "initialisation",
+      `${this.prefix}initialisation`,
       {
         host: { ...this.first, generation: 1 },
         create: { script: "k3s.sh", args: ["permit-initialise", ...virtualIp], timeoutSeconds: 60 },
@@ -176,7 +205,7 @@ export class K3sCluster extends pulumi.ComponentResource {
     const counters = baselineOf(rotation);
     if (counters === undefined) return permit;
     return remoteScript(
-      "rotation-baseline",
+      `${this.prefix}rotation-baseline`,
       {
         host: { ...this.first, generation: 1 },
         create: {
@@ -202,7 +231,7 @@ export class K3sCluster extends pulumi.ComponentResource {
   ): pulumi.Output<string> {
     const rotated = raisedCounters(rotation, ["certificates", "certificateAuthority"]);
     const command = remoteScript(
-      "kubeconfig",
+      `${this.prefix}kubeconfig`,
       {
         host: { ...this.first, generation: 1 },
         create: { script: "k3s-kubeconfig.sh", args: [], timeoutSeconds: 60 },

@@ -10,18 +10,24 @@ export class K3sIdentity extends pulumi.ComponentResource {
   /** Never replaced, and only deleted together with the whole stack. */
   readonly anchor: RandomUuid;
 
-  constructor(name: string, rotation: RotationConfig, opts?: pulumi.ComponentResourceOptions) {
+  /** @param prefix of the names of its children. */
+  constructor(
+    name: string,
+    rotation: RotationConfig,
+    opts?: pulumi.ComponentResourceOptions,
+    prefix = "",
+  ) {
     super("bramble:k3s:K3sIdentity", name, {}, opts);
     const token = (kind: "server" | "agent") => {
       const counter = rotation[`${kind}Token`];
       const keepers = counter > 1 ? { rotation: String(counter) } : undefined;
       return new RandomPassword(
-        `${kind}-token`,
+        `${prefix}${kind}-token`,
         { length: 48, special: false, keepers },
         { parent: this },
       ).result;
     };
-    this.anchor = new RandomUuid("cluster-id", {}, { parent: this });
+    this.anchor = new RandomUuid(`${prefix}cluster-id`, {}, { parent: this });
     this.clusterId = this.anchor.result;
     this.serverToken = token("server");
     this.agentToken = token("agent");

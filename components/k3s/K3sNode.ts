@@ -8,13 +8,8 @@ import { rebootIfNeeded } from "../host/Host";
 import { remoteFile, remoteScript } from "../remote/remoteScript";
 import { hardeningFiles } from "./renderHardening";
 import { signedImageFiles } from "./signedImages";
-import {
-  k3sConfigDirectory,
-  type K3sNodeSettings,
-  renderK3sConfig,
-  renderRegistration,
-  revisionOf,
-} from "./k3sConfig";
+import { k3sConfigDirectory } from "./installation";
+import { type K3sNodeSettings, renderK3sConfig, renderRegistration, revisionOf } from "./k3sConfig";
 import type { HostTarget } from "../remote/connection";
 import type { StagedFile } from "./registryFiles";
 

@@ -6,6 +6,8 @@ import { remoteScript } from "../remote/remoteScript";
 
 interface K3sRotationArgs {
   readonly counters: RotationConfig;
+  /** Of the names of its children. */
+  readonly prefix: string;
   /** The server on which each rotation starts. */
   readonly first: HostTarget;
   /** All nodes in the order they are restarted, servers first. */
@@ -70,7 +72,7 @@ export class K3sRotation extends pulumi.ComponentResource {
 
   private rotate(
     { counter, item, agentsFollow }: RotationRow,
-    { counters, first, hosts, drainTimeout }: K3sRotationArgs,
+    { counters, prefix, first, hosts, drainTimeout }: K3sRotationArgs,
     before: pulumi.Resource,
   ): pulumi.Resource {
     const generation = `${item}-${String(counters[counter])}`;
@@ -82,7 +84,7 @@ export class K3sRotation extends pulumi.ComponentResource {
       mark?: pulumi.Output<string>,
     ) =>
       remoteScript(
-        name,
+        prefix + name,
         {
           host: { ...host, generation: 1 },
           create: {

@@ -2,15 +2,8 @@ import { createHash } from "node:crypto";
 import { stringify } from "yaml";
 import type { K3sConfig } from "../../config/k3s";
 import type { HostConfig } from "../../config/schema";
+import { k3sConfigDirectory, minorOf } from "./installation";
 import { hardenedArguments } from "./renderHardening";
-
-/** Directory from which k3s reads its configuration. Files are staged in /etc/bramble/k3s first. */
-export const k3sConfigDirectory = "/etc/rancher/k3s";
-
-/** The minor version of a k3s release: 36 for v1.36.4+k3s1. */
-export function minorOf(version: string): number {
-  return Number(/^v1\.(\d+)\./.exec(version)?.[1] ?? 0);
-}
 
 /** A node's name, labels and taints. */
 export type NodeMarks = Pick<HostConfig, "name" | "labels" | "taints">;

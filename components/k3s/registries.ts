@@ -1,5 +1,5 @@
 import { stringify } from "yaml";
-import { k3sConfigDirectory } from "./k3sConfig";
+import { k3sConfigDirectory } from "./installation";
 
 /** Mirror endpoints of a registry. */
 interface RegistryMirror {

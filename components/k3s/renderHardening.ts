@@ -1,6 +1,6 @@
 import { stringify } from "yaml";
 import { type ChartRow, charts, type PodSecurityLevel } from "../../catalogue/charts";
-import { k3sConfigDirectory, minorOf } from "./k3sConfig";
+import { k3sConfigDirectory, minorOf } from "./installation";
 
 /** Pod Security defaults for namespaces without labels of their own. */
 interface PodSecuritySettings {

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { parse } from "yaml";
-import { type K3sNodeSettings, minorOf, renderK3sConfig } from "../../../components/k3s/k3sConfig";
+import { minorOf } from "../../../components/k3s/installation";
+import { type K3sNodeSettings, renderK3sConfig } from "../../../components/k3s/k3sConfig";
 import { matchesGolden } from "../../support/golden";
 
 const server: K3sNodeSettings = {

@@ -1,0 +1,19 @@
+import type { CopyContext } from "./hosts";
+
+/** Options of `bramble cluster restore`. */
+export interface RestoreCommandOptions extends CopyContext {
+  readonly stack: string;
+  readonly directory: string;
+  /** Snapshot to restore. If unset, snapshots are listed. */
+  readonly snapshot?: string;
+  readonly on?: string;
+  readonly without?: readonly string[];
+  readonly resetOnly?: true;
+  /** Also volumes and databases, on blank hosts and with an empty state. */
+  readonly everything?: true;
+  /** File with the recovery key. Default: the stack output. */
+  readonly recoveryKey?: string;
+  readonly dryRun?: true;
+  readonly yes?: true;
+  readonly confirmUnless: (yes: boolean) => (question: string, word: string) => Promise<boolean>;
+}
