@@ -1,3 +1,12 @@
-// The program, for Pulumi. Node reads no TypeScript below node_modules, so tsx does.
-require("tsx/cjs");
-module.exports = require("./index.ts");
+// The program, for Pulumi.
+const load = require("./cli/load.cjs");
+
+module.exports = load("index");
+// Never runs: Node reads the names for `import { … }` from it.
+0 && (module.exports = { provider, options, config, kubeconfig, urls });
+
+// A folder's index.js may require TypeScript files of its own.
+require.extensions[".ts"] ??= (module, file) => {
+  require("tsx/cjs");
+  require.extensions[".ts"](module, file);
+};
