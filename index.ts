@@ -4,7 +4,7 @@ import { loadSettings } from "./config/load";
 import { recordChange } from "./config/records";
 import { agentProblem } from "./components/remote/sshAgent";
 import { trimDebuggingAids } from "./stacks/debuggingAids";
-import { environment } from "./stacks/environment";
+import { deploy, type EnvironmentOutputs, type Handles } from "./stacks/environment";
 
 trimDebuggingAids();
 
@@ -20,6 +20,11 @@ if (noLogin !== undefined) {
   else throw new RunError(noLogin);
 }
 
-const outputs = Object.entries(environment(settings));
+const { outputs, handles } = deploy(settings);
 // Pulumi would warn of each output that is undefined, in every preview.
-export = Object.fromEntries(outputs.filter(([, value]) => value !== undefined)) as object;
+const program = Object.fromEntries(Object.entries(outputs).filter(([, one]) => one !== undefined));
+// Not enumerable, so that they do not become stack outputs.
+for (const [name, value] of Object.entries<unknown>({ ...handles })) {
+  Object.defineProperty(program, name, { value });
+}
+export = program as object as EnvironmentOutputs & Handles;

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { z } from "zod";
 import type { Environment } from "./passphraseRules";
 import { format, newerFormat } from "./format";
+import { ownCode } from "./ownCode";
 
 /** What a new machine needs to manage a stack, when hosts and laptop are lost. Secret. */
 const contents = z.object({
@@ -12,6 +13,8 @@ const contents = z.object({
   stackFile: z.string(),
   /** Unset if another secrets provider than a passphrase encrypts the stack. */
   passphrase: z.string().optional(),
+  /** See {@link ownCode}. Unset for a folder without code of its own. */
+  code: z.record(z.string(), z.string().nullable()).optional(),
 });
 
 export type RecoveryContents = z.output<typeof contents>;
@@ -33,6 +36,7 @@ export function recoveryContents(
 ): RecoveryContents {
   const stackFile = join(directory, `Pulumi.${stack}.yaml`);
   const file = environment["PULUMI_CONFIG_PASSPHRASE_FILE"] ?? "";
+  const code = ownCode(directory);
   return {
     stack,
     // Tests have none.
@@ -40,6 +44,7 @@ export function recoveryContents(
     passphrase:
       environment["PULUMI_CONFIG_PASSPHRASE"] ??
       (existsSync(file) ? readFileSync(file, "utf8").trim() : undefined),
+    ...(code && { code }),
   };
 }
 

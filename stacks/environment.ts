@@ -1,5 +1,8 @@
 import type * as pulumi from "@pulumi/pulumi";
+import type { Provider } from "@pulumi/kubernetes/provider";
+import { childOptions } from "../components/options";
 import type { Settings } from "../config/load";
+import type { Config } from "../config/schema";
 import { appBackups } from "./appBackups";
 import { apps } from "./apps";
 import { cluster } from "./cluster";
@@ -43,8 +46,29 @@ export interface EnvironmentOutputs {
   readonly whatNext: string;
 }
 
+/** What the user's own code builds on. None of it is a stack output. */
+export interface Handles {
+  /** The Kubernetes provider of the cluster. */
+  readonly provider: Provider;
+  /**
+   * Options for a resource in the cluster. It gets the provider, waits for nodes, load balancer,
+   * storage and the CRDs of ingress and monitoring, and goes when the cluster is destroyed.
+   */
+  readonly options: pulumi.ResourceOptions;
+  /** The settings of the stack file, with their defaults. */
+  readonly config: Config;
+}
+
+/** Deploys one environment, and returns its stack outputs. */
+export function environment(settings: Settings): EnvironmentOutputs {
+  return deploy(settings).outputs;
+}
+
 /** Deploys one environment in order: cluster, platform, workloads. */
-export function environment({ config, secrets, appSecrets }: Settings): EnvironmentOutputs {
+export function deploy({ config, secrets, appSecrets }: Settings): {
+  readonly outputs: EnvironmentOutputs;
+  readonly handles: Handles;
+} {
   const resumption = resume();
   const keyring = new Keyring(secrets);
   const target = cluster(config, secrets, keyring, resumption);
@@ -64,7 +88,7 @@ export function environment({ config, secrets, appSecrets }: Settings): Environm
   people(config, target, [...needs, ...(mediaStack?.ready ?? [])]);
   keyring.store();
   observeData(config, target, [...backups.ready, ...own, ...(mediaStack?.ready ?? [])]);
-  return {
+  const outputs = {
     nodes: target.nodes,
     kubeconfig: target.kubeconfig,
     recoveryKey: target.recoveryKey,
@@ -79,4 +103,7 @@ export function environment({ config, secrets, appSecrets }: Settings): Environm
     appBackupPassword: backups.password,
     whatNext: "npx bramble apps list: every app with its login, and the DNS record to add",
   };
+  const dependsOn = [...needs, ...(base.ingress?.ready ?? []), base.monitoring ?? []].flat();
+  const options = childOptions(undefined, { ...target, dependsOn });
+  return { outputs, handles: { provider: target.provider, options, config } };
 }

@@ -182,8 +182,10 @@ function compareObjects(compared: Compared, wishes: readonly WantedObject[]): Co
   );
   wishes.forEach((wish, index) => {
     const way: Way = { fix: healFix, heal: { urn: wish.urn, by: "refresh" } };
-    const found = live.get(keyOf(wish));
-    const applied = wanted.get(keyOf(wish));
+    // Only the API server knows whether a kind has namespaces.
+    const inDefault = keyOf({ ...wish, metadata: { namespace: "default", ...wish.metadata } });
+    const found = live.get(keyOf(wish)) ?? live.get(inDefault);
+    const applied = wanted.get(keyOf(wish)) ?? wanted.get(inDefault);
     if (applied !== undefined && isUnread(applied, live)) {
       failures.push(`${labelOf(wish)} was not compared: the API server did not answer in time`);
       return;
@@ -219,9 +221,14 @@ function compareSecrets(
   });
 }
 
+const withoutValues = ({ found, wanted }: Finding) =>
+  found === "missing" && wanted === "present"
+    ? {}
+    : { found: "another value", wanted: "the chart's" };
+
 function compareRelease(
   release: Extract<ClusterParts[number], { part: "release" }> | undefined,
-  { urn, name, namespace, version }: WantedRelease,
+  { urn, name, namespace, version, hasSecrets }: WantedRelease,
 ): Comparison {
   const what = `release ${namespace}/${name}`;
   if (release === undefined) return { findings: [], failures: [`${what} was not compared`] };
@@ -237,8 +244,9 @@ function compareRelease(
   const unread = release.wanted.filter((object) => isUnread(object, live));
   const findings = release.wanted
     .filter((object) => !unread.includes(object))
-    .flatMap((object) => compareObject(live.get(keyOf(object)), object, { fix }));
-  if (release.version.replace(/^v/, "") !== version.replace(/^v/, "")) {
+    .flatMap((object) => compareObject(live.get(keyOf(object)), object, { fix }))
+    .map((one) => (hasSecrets ? { ...one, ...withoutValues(one) } : one));
+  if (version !== undefined && release.version.replace(/^v/, "") !== version.replace(/^v/, "")) {
     const row = { where: inCluster, what: `${what} chart version`, found: release.version };
     findings.unshift({ ...row, wanted: version, ...way });
   }

@@ -22,7 +22,13 @@ import {
 import { type Finding, inCluster } from "./finding";
 import { compareHost } from "./hosts";
 import { renderRate } from "./rate";
-import { hostChecks, rebootCheck, wantedCluster, type WantedCluster } from "./wanted";
+import {
+  hostChecks,
+  rebootCheck,
+  unnamedObjects,
+  wantedCluster,
+  type WantedCluster,
+} from "./wanted";
 import type { StackTarget } from "../lib/stackTarget";
 
 /** The differences between the program and the real hosts and cluster. */
@@ -150,14 +156,15 @@ function ordered(findings: readonly Finding[]): Finding[] {
 }
 
 /** Compares hosts and cluster with the resources a program registers. Read-only. */
-export function findDrift(
+export async function findDrift(
   access: HostAccess,
   registrations: readonly Registration[],
   directory: string,
 ): Promise<Drift> {
-  return access.config.cluster.source === "existing"
+  const found = await (access.config.cluster.source === "existing"
     ? compareExisting(access, registrations, directory)
-    : compareOwn(access, registrations);
+    : compareOwn(access, registrations));
+  return { ...found, notCompared: [...found.notCompared, ...unnamedObjects(registrations)] };
 }
 
 /** Renders the differences as a table, followed by what was not checked. */

@@ -108,7 +108,10 @@ export interface WantedRelease {
   readonly urn: string;
   readonly name: string;
   readonly namespace: string;
-  readonly version: string;
+  /** Unset for the newest. */
+  readonly version?: string | undefined;
+  /** Its chart may have put a secret value into any object. */
+  readonly hasSecrets?: true;
 }
 
 /** The cluster resources of the program. */
@@ -153,20 +156,57 @@ function without(fields: Fields, [key = "", ...rest]: readonly string[]): Fields
 
 const releaseType = "kubernetes:helm.sh/v3:Release";
 
+/** Whether a plan knows which object a resource stands for. Pulumi generates a name that is unset. */
+function isNamed({ type, shown }: Registration): boolean {
+  const names = type === releaseType ? shown : shown["metadata"];
+  if (!isFields(names) || known(names["name"]) === undefined) return false;
+  return names["namespace"] === undefined || known(names["namespace"]) !== undefined;
+}
+
+/** The Kubernetes resources that {@link wantedCluster} leaves out, each with the reason. */
+export function unnamedObjects(registrations: readonly Registration[]): string[] {
+  return registrations.flatMap((one) => {
+    if (!one.type.startsWith("kubernetes:")) return [];
+    const label = `${one.type.split(":").at(-1) ?? ""} ${one.name}`;
+    if (one.custom)
+      return isNamed(one) ? [] : [`${label}: set its name and namespace in your code`];
+    const isOpen = registrations.some(({ parent }) => parent === one.urn);
+    return isOpen ? [] : [`${label}: only its provider knows its objects`];
+  });
+}
+
 /** Derives the expected cluster resources from the program. */
 export function wantedCluster(registrations: readonly Registration[]): WantedCluster {
   const objects: WantedObject[] = [];
   const secrets: WantedSecret[] = [];
   const releases: WantedRelease[] = [];
-  for (const { urn, type, custom, inputs, shown, ignoreChanges } of registrations) {
+  for (const {
+    urn,
+    type,
+    custom,
+    inputs,
+    shown,
+    ignoreChanges,
+    secretInputs,
+  } of registrations.filter(isNamed)) {
     if (!custom || !type.startsWith("kubernetes:")) continue;
     if (type === releaseType) {
-      const { name, namespace, version } = inputs as {
+      const {
+        name,
+        namespace = "default",
+        version,
+      } = inputs as {
         name: string;
-        namespace: string;
-        version: string;
+        namespace?: string;
+        version?: string;
       };
-      releases.push({ urn, name, namespace, version });
+      releases.push({
+        urn,
+        name,
+        namespace,
+        version,
+        ...(secretInputs.length > 0 && { hasSecrets: true }),
+      });
       continue;
     }
     const body = ignoreChanges.reduce<Fields>(

@@ -1,4 +1,5 @@
 import { loadSettings } from "../../config/load";
+import { ownProgram } from "../../config/ownCode";
 import { closedSecret } from "../../config/secretValues";
 import type { SecretName } from "../../config/secrets";
 import { environment } from "../../stacks/environment";
@@ -6,6 +7,7 @@ import { compare } from "../lib/compare";
 import { type Made, type Registration, runInProcess } from "../lib/program";
 import { withoutStackTraces } from "../lib/program";
 import { projectDirectory, projectName, readStackFile } from "../lib/stackFile";
+import { ownRegistrations } from "./ownProgram";
 
 /** A resource that a stack would create. */
 export interface PlannedResource {
@@ -75,33 +77,67 @@ export function planOf(stack: string, registrations: readonly Registration[]): P
   return { stack, resources };
 }
 
-/**
- * Runs a stack's program in this process and returns the resources it registers. Needs no CLI,
- * hosts, cluster or secrets.
- *
- * @param directory folder of the stack file. Default: the project's.
- * @param make provides resource outputs. Default: all are unknown.
- * @param change changes the configuration of the file before planning; keys have the namespace.
- * Default: unchanged.
- * @throws pulumi.RunError with one line per configuration error.
- */
-export async function stackRegistrations(
-  stack: string,
-  directory: string = projectDirectory,
-  make: (registration: Registration) => Made = () => ({}),
-  change: (config: Record<string, string>) => Record<string, string> = (config) => config,
-): Promise<readonly Registration[]> {
+type Make = (registration: Registration) => Made;
+type Change = (config: Record<string, string>) => Record<string, string>;
+
+function inputsOf(stack: string, directory: string, change: Change = (config) => config) {
   const { config, secretKeys } = readStackFile(stack, placeholders, directory);
+  return { stack, config: change(withHostKeys(config)), secretKeys };
+}
+
+/** Like {@link stackRegistrations}, without what the folder's own code adds. */
+async function brambleRegistrations(
+  stack: string,
+  directory: string,
+  make: Make = () => ({}),
+  change?: Change,
+): Promise<readonly Registration[]> {
   const { registrations } = await withoutStackTraces(() =>
     runInProcess(() => environment(loadSettings(directory)), {
-      stack,
-      config: change(withHostKeys(config)),
-      secretKeys,
+      ...inputsOf(stack, directory, change),
       preview: true,
       make: (registration) => Promise.resolve(make(registration)),
     }),
   );
   return registrations;
+}
+
+/**
+ * Runs a stack's program, with the folder's own code, and returns the resources it registers. Needs
+ * no CLI, hosts, cluster or secrets.
+ *
+ * @param directory folder of the stack file. Default: the project's.
+ * @param make provides resource outputs. Default: all are unknown.
+ * @param change changes the configuration of the file before planning; keys have the namespace.
+ * Default: unchanged.
+ * @throws Error with one line per configuration error.
+ */
+export async function stackRegistrations(
+  stack: string,
+  directory: string = projectDirectory,
+  make?: Make,
+  change?: Change,
+): Promise<readonly Registration[]> {
+  const file = ownProgram(directory);
+  if (file === undefined) return brambleRegistrations(stack, directory, make, change);
+  return ownRegistrations({ ...inputsOf(stack, directory, change), file }, make);
+}
+
+/** Those of a stack's resources that the folder's own code adds. */
+export async function ownAmong<T extends { readonly urn: string }>(
+  resources: readonly T[],
+  stack: string,
+  directory: string,
+): Promise<T[]> {
+  if (ownProgram(directory) === undefined) return [];
+  // The user has seen the warnings of the first run.
+  const { warn } = console;
+  console.warn = () => undefined;
+  // A program of components alone has a stack file that Bramble's program refuses.
+  const shipped = await brambleRegistrations(stack, directory).catch(() => []);
+  console.warn = warn;
+  const urns = new Set(shipped.map(({ urn }) => urn));
+  return resources.filter(({ urn }) => !urns.has(urn));
 }
 
 /** Plans a stack from scratch; see {@link stackRegistrations}. */

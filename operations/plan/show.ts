@@ -2,7 +2,7 @@ import { planAt } from "./against";
 import { difference, isDifferent } from "./difference";
 import { renderDifference } from "./differenceLines";
 import { renderMarkdown } from "./markdown";
-import { planStack } from "./plan";
+import { ownAmong, planStack } from "./plan";
 import { renderSummary } from "./summary";
 
 /** Options of `bramble plan`. */
@@ -26,7 +26,7 @@ export async function showPlan(options: PlanOptions): Promise<number> {
   const plan = await planStack(stack, directory);
   if (against === undefined) {
     if (json) print(`${JSON.stringify(plan, null, 2)}\n`);
-    else print(renderSummary(plan));
+    else print(renderSummary(plan, await ownAmong(plan.resources, stack, directory)));
     return 0;
   }
   const found = difference(await planAt(stack, against, directory), plan);

@@ -24,10 +24,15 @@ function path(resource: PlannedResource, all: ReadonlyMap<string, PlannedResourc
 /**
  * Summarizes what a stack creates, one line per layer: the number of resources and their
  * components.
+ *
+ * @param added the resources of the folder's own code.
  */
-export function renderSummary({ stack, resources }: Plan): string {
+export function renderSummary(
+  { stack, resources }: Plan,
+  added: readonly PlannedResource[] = [],
+): string {
   const all = new Map(resources.map((resource) => [resource.urn, resource]));
-  const paths = resources.map((resource) => path(resource, all));
+  const paths = resources.filter((one) => !added.includes(one)).map((one) => path(one, all));
   const rows = layers.flatMap(([layer, prefix]) => {
     const own = paths.filter(([outermost]) => outermost?.type.startsWith(prefix));
     // If a layer has only one component, list the components inside it.
@@ -35,6 +40,8 @@ export function renderSummary({ stack, resources }: Plan): string {
     const parts = new Set(own.flatMap((parents) => parents[single ? 1 : 0]?.name ?? []));
     return own.length === 0 ? [] : [[layer, String(own.length), [...parts].sort().join(", ")]];
   });
+  const names = added.filter(({ parent }) => parent === undefined).map(({ name }) => name);
+  if (added.length > 0) rows.push(["your code", String(added.length), names.sort().join(", ")]);
   return [
     `stack ${stack}: ${String(resources.length)} resources\n`,
     renderTable([["LAYER", "RESOURCES", "CONTENTS"], ...rows]),

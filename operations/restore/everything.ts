@@ -6,9 +6,9 @@ import { restoreApp } from "../apps/restore";
 import { kubectlWith, withKubeconfig } from "../lib/kubectl";
 import { pulumiCli, runPulumi } from "../lib/pulumi";
 import { recordRun } from "../lib/records";
-import { stackRegistrations } from "../plan/plan";
+import { ownAmong, stackRegistrations } from "../plan/plan";
 import { status } from "../status/status";
-import type { RestoreCommandOptions } from "./command";
+import type { RestoreCommandOptions } from "./options";
 import { lookAtHosts } from "./hosts";
 import { ageOf, takeInventory } from "./inventory";
 import { restore } from "./restore";
@@ -37,7 +37,9 @@ async function startHosts({ stack, directory }: Options): Promise<void> {
     ({ type, name }) =>
       type.startsWith("kubernetes:") || name.endsWith("-snapshots") || name === keyringResource,
   );
-  const urns = urnsBefore(registrations, later);
+  // The state of this run is thrown away, and what the user's code made would be made twice.
+  const own = await ownAmong(registrations, stack, directory);
+  const urns = urnsBefore(registrations, [...later, ...own]);
   const targets = urns.flatMap((urn) => ["--target", urn]);
   await runPulumi(["up", "--stack", stack, "--yes", "--skip-preview", ...targets], directory);
 }

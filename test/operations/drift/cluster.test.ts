@@ -32,6 +32,31 @@ function compared(part: object, wanted: Partial<WantedCluster>) {
 }
 
 describe("operations/drift/cluster", () => {
+  it("finds an object without a namespace in `default`", () => {
+    const [live, wanted] = [1, 2].map((count) => [deployment(count, { namespace: "default" })]);
+    const objects = [{ ...wish, metadata: { name: "plex" } }];
+    const { findings } = compared({ part: "objects", live, wanted }, { objects });
+    assert.deepEqual(
+      findings.map(({ what }) => what),
+      ["Deployment default/plex spec.replicas"],
+    );
+  });
+
+  it("shows no value of a release that has secret values", () => {
+    const live = [deployment(1, { labels: { a: "old-secret" } })];
+    const wanted = [deployment(1, { labels: { a: "new-secret", b: "added-secret" } })];
+    const part = { part: "release", name: "media/plex", status: "deployed", live, wanted };
+    const release = {
+      urn: "urn:plex",
+      name: "plex",
+      namespace: "media",
+      hasSecrets: true,
+    } as const;
+    const { findings } = compared(part, { releases: [release] });
+    assert.equal(findings.length, 2);
+    assert.doesNotMatch(JSON.stringify(findings), /-secret/);
+  });
+
   it("names each place in which two documents differ", () => {
     const found = { spec: { ports: [{ port: 80 }, { port: 81 }], "a/b": "x" }, extra: 1 };
     const wanted = { spec: { ports: [{ port: 80 }, { port: 443 }], "a/b": "y" } };

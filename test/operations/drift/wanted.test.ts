@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { hostChecks, wantedCluster } from "../../../operations/drift/wanted";
+import { hostChecks, unnamedObjects, wantedCluster } from "../../../operations/drift/wanted";
 import { runCheck, secretCheck } from "../../../operations/lib/inspect";
 import type { Registration } from "../../../operations/lib/program";
 import { shownAs } from "../../../operations/lib/programValues";
@@ -117,6 +117,19 @@ describe("operations/drift/wanted", () => {
       metadata: { name: "d", namespace: "media", annotations: {} },
       spec: { env },
     });
+  });
+
+  it("names the objects whose name or namespace only the state knows, and compares none of them", () => {
+    const type = "kubernetes:core/v1:ConfigMap";
+    const metadata = { name: "b", namespace: shownAs.unknown };
+    const all = [
+      registration({ type, name: "a", shown: { kind: "ConfigMap" } }),
+      registration({ type, name: "b", shown: { kind: "ConfigMap", metadata } }),
+      registration({ type: "kubernetes:helm.sh/v4:Chart", name: "c", custom: false }),
+    ];
+    assert.deepEqual(wantedCluster(all).objects, []);
+    const labels = unnamedObjects(all).map((line) => line.split(":")[0]);
+    assert.deepEqual(labels, ["ConfigMap a", "ConfigMap b", "Chart c"]);
   });
 
   it("leaves out what only counts at the start, such as the replicas that an autoscaler changes", () => {

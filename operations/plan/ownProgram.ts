@@ -1,0 +1,65 @@
+import { fork } from "node:child_process";
+import { existsSync } from "node:fs";
+import { createRequire } from "node:module";
+import { dirname, join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { ownPackage } from "../lib/ownPackage";
+import type { InProcessOptions, Made, Registration } from "../lib/program";
+import { projectDirectory } from "../lib/stackFile";
+
+/** The first message to the process that runs the program. */
+export interface Start extends Omit<InProcessOptions, "make" | "preview"> {
+  readonly file: string;
+  /** Whether it asks for the outputs of each resource. */
+  readonly asks: boolean;
+}
+
+/** A message from that process. */
+export type Message =
+  | { readonly make: Registration }
+  | { readonly registrations: readonly Registration[] }
+  | { readonly error: string };
+
+/** The loader of the Bramble that a program gets: only that one knows the mocks of its own SDK. */
+function loaderFor(file: string): string {
+  const folders = createRequire(file).resolve.paths(ownPackage.name) ?? [];
+  const installed = folders.map((folder) => join(folder, ownPackage.name)).find(existsSync);
+  const loader = join(installed ?? projectDirectory, "cli", "load.cjs");
+  if (existsSync(loader)) return loader;
+  throw new Error(
+    `${file} has code of its own, and its Bramble is too old to plan it: update that`,
+  );
+}
+
+/**
+ * Runs the program of a user's folder without the engine. That takes a process of its own: modules
+ * run only once in each, read files relative to their folder, and print what they like.
+ *
+ * @throws Error with the place and the reason if the program fails.
+ */
+export function ownRegistrations(
+  start: Omit<Start, "asks">,
+  make?: (registration: Registration) => Made,
+): Promise<readonly Registration[]> {
+  const { file } = start;
+  const tsx = ["--import", pathToFileURL(require.resolve("tsx")).href];
+  const child = fork(loaderFor(file), ["operations/plan/runOwnProgram"], {
+    cwd: dirname(file),
+    execArgv: file.endsWith("ts") ? tsx : [],
+    stdio: ["ignore", 2, 2, "ipc"],
+    serialization: "advanced",
+  });
+  child.send({ ...start, asks: make !== undefined } satisfies Start);
+  return new Promise((resolve, reject) => {
+    child.on("message", (message: Message) => {
+      if ("make" in message) return void child.send(make?.(message.make) ?? {});
+      // The program may have left a timer or a socket open.
+      child.kill("SIGKILL");
+      if ("error" in message) reject(new Error(message.error));
+      else resolve(message.registrations);
+    });
+    child.on("error", reject).on("close", () => {
+      reject(new Error(`${file} ended early, or waits for a value that a preview does not have`));
+    });
+  });
+}

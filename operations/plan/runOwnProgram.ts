@@ -1,0 +1,72 @@
+// The process that ownProgram.ts starts.
+import "../lib/leanSdk";
+import { once } from "node:events";
+import { dirname } from "node:path";
+import { pathToFileURL } from "node:url";
+import { RunError, runtime } from "@pulumi/pulumi";
+import type { MockMonitor, Mocks } from "@pulumi/pulumi/runtime/mocks";
+import { getMonitor, rpcKeepAlive } from "@pulumi/pulumi/runtime/settings";
+import { parseAllDocuments } from "yaml";
+import { dropDebuggingAids, type Made, type Registration, runInProcess } from "../lib/program";
+import type { Message, Start } from "./ownProgram";
+
+const send = (message: Message) => process.send?.(message);
+const receive = async <T>() => ((await once(process, "message")) as [T])[0];
+
+/** Users' code may also read resources and call functions of providers. A plan asks no provider. */
+const reads: Mocks = {
+  newResource: ({ id }) => ({ id, state: {} }),
+  call: ({ token, inputs }) => {
+    if (!token.startsWith("kubernetes:")) return inputs as Record<string, unknown>;
+    // The objects of a ConfigFile; those of a chart or a kustomization stay unknown.
+    const { text = "" } = inputs as { text?: string };
+    const documents = parseAllDocuments(text).map((document): unknown => document.toJS());
+    return { result: documents.filter((document) => document !== null) };
+  },
+};
+
+/** Runs the program as Pulumi does: below the stack, and also a function that it exports. */
+function startProgram(file: string): void {
+  Object.assign((getMonitor() as MockMonitor).mocks, reads);
+  // Not inside `import()`, where the compiler leaves imported names as they are.
+  const url = pathToFileURL(file).href;
+  const done = rpcKeepAlive();
+  // `runInProcess` handles a rejection.
+  void runtime
+    .runInPulumiStack(async () => {
+      const module = (await import(url)) as { default?: unknown };
+      const exported = module.default;
+      await (typeof exported === "function" ? (exported as () => unknown)() : exported);
+    })
+    .then(done);
+}
+
+/** One line, with the place in the user's code if the stack trace has it. */
+function reasonOf(error: unknown, file: string): string {
+  if (RunError.isInstance(error)) return error.message;
+  const { message, stack = "" } = error instanceof Error ? error : new Error(String(error));
+  const places = stack.match(/(?<=^|[( ]|file:\/\/)\/[^\n():]+:\d+/gm) ?? [];
+  const own = places.find((one) => one.startsWith(dirname(file)) && !one.includes("node_modules"));
+  return `${own ?? file}: ${message.split("\n")[0] ?? ""}`;
+}
+
+async function main(): Promise<void> {
+  const { file, asks, ...options } = await receive<Start>();
+  // In turn, so that each answer meets its question.
+  let last = Promise.resolve<Made>({});
+  const ask = (registration: Registration) => {
+    send({ make: registration });
+    return receive<Made>();
+  };
+  const make = (one: Registration) => (asks ? (last = last.then(() => ask(one))) : last);
+  const program = () => {
+    startProgram(file);
+  };
+  dropDebuggingAids();
+  // More failures may follow the first.
+  process.on("uncaughtException", (error) => send({ error: reasonOf(error, file) }));
+  const { registrations } = await runInProcess(program, { ...options, preview: true, make });
+  send({ registrations });
+}
+
+void main();
