@@ -5,9 +5,14 @@ export const init = command(
   "init",
   "make a folder for a cluster of your own, with Bramble as a dependency",
   "init home",
+  "init home --stack staging",
   "init home --from home.recovery --recovery-key recovery-key.txt",
 )
-  .argument("[folder]", "its name is the stack's name", ".")
+  .argument("[folder]", "the folder to make, or one to add a stack to", ".")
+  .option(
+    "-s, --stack <name>",
+    "the stack, with a passphrase of its own (default: the folder's name)",
+  )
   .option("-y, --yes", "take the default of every question", false)
   .option("--from <file>", "bring back a lost folder: <cluster>.recovery from the backups")
   .option("--recovery-key <file>", "with --from: your copy of the recovery key")

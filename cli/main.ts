@@ -1,10 +1,13 @@
 import "../operations/lib/leanSdk";
+import { findPulumi } from "../operations/init/installPulumi";
 import { runMain } from "../operations/lib/terminal";
 import { program } from "./program";
 
 // zsh, the shell of macOS, takes a comment that was pasted with a command for arguments.
 const comment = process.argv.indexOf("#");
 const argv = comment === -1 ? process.argv : process.argv.slice(0, comment);
+
+findPulumi();
 
 runMain(async ([first, script = "", ...words]) => {
   if (first !== "--npm-script") return program.parseAsync(argv);

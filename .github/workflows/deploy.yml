@@ -32,9 +32,21 @@ jobs:
           persist-credentials: false
       - run: npm ci --no-audit --no-fund
       # Ends when every app is ready, or fails with the reason.
-      - run: pulumi up --yes --stack "$STACK"
+      - name: pulumi up
         env:
           STACK: ${{ inputs.stack }}
+        shell: bash
+        run: |
+          PATH=$PATH:$HOME/.pulumi/bin
+          # The stack's own passphrase, if the runner has one that opens it; else the runner's.
+          shared=${PULUMI_CONFIG_PASSPHRASE_FILE:-$HOME/.config/bramble/none}
+          file=$(dirname "$shared")/$STACK.passphrase
+          own=(env -u PULUMI_CONFIG_PASSPHRASE "PULUMI_CONFIG_PASSPHRASE_FILE=$file")
+          if [[ -f $file ]] && "${own[@]}" pulumi config --show-secrets --non-interactive --stack "$STACK" &>/dev/null; then
+            "${own[@]}" pulumi up --yes --stack "$STACK"
+          else
+            pulumi up --yes --stack "$STACK"
+          fi
 
   promote:
     name: Propose for ${{ inputs.next }}

@@ -4,6 +4,7 @@ import { homedir, userInfo } from "node:os";
 import { basename, dirname, join, resolve } from "node:path";
 import { shellQuote } from "../../components/remote/render";
 import { dnsLabel } from "../../config/fields";
+import { ownProgram } from "../../config/ownCode";
 import { openRecovery } from "../../config/recoveryFile";
 import { sshKeyMistakes } from "../../config/secretValues";
 import { ownNetwork } from "../lib/ownNetwork";
@@ -14,6 +15,8 @@ import { projectDirectory, projectName, stackFilePath } from "../lib/stackFile";
 import { stackTextValue } from "../lib/stackFileEdit";
 import { answerTo } from "../lib/terminal";
 import { readConfigSecret } from "../secrets/read";
+import { installPulumi } from "./installPulumi";
+import { recoveredFiles, recoveryNote } from "./recoveredCode";
 import { type Ask, stackTextFrom } from "./stackText";
 
 /** Pulumi takes `~` from the user's account, not from HOME. Some containers have no account. */
@@ -44,19 +47,24 @@ function refuseOtherHome(directory: string): void {
   );
 }
 
-/** Files that are the same in every folder. `pulumi` runs index.js. */
+/** Files that are the same in every folder. */
 const files = (): Readonly<Record<string, string>> => ({
   "Pulumi.yaml": `# The name is part of every resource's identity: keep it.
 name: ${projectName}
 runtime: { name: nodejs, options: { typescript: false } }
 backend: { url: ${JSON.stringify(stateUrl())} }
 `,
-  "index.js": `module.exports = require("${own.name}");\n`,
   "package.json": `${JSON.stringify({ private: true }, null, 2)}\n`,
   ".gitignore": "node_modules/\n",
 });
 
-function writeMissing(path: string, text: string, mode = 0o644): void {
+const plainProgram = `module.exports = require("${own.name}");\n`;
+
+/** Lets editors with the YAML language server complete and check a stack file. */
+const schemaLine = `# yaml-language-server: $schema=node_modules/${own.name}/stack.schema.json\n`;
+
+function writeMissing(path: string, text: string | Buffer, mode = 0o644): void {
+  mkdirSync(dirname(path), { recursive: true });
   if (!existsSync(path)) writeFileSync(path, text, { mode, flag: "wx" });
 }
 
@@ -80,7 +88,9 @@ async function packageSource(directory: string): Promise<string> {
   };
   const resolved = packages[`node_modules/${own.name}`]?.resolved ?? "";
   if (resolved.startsWith("https:")) return `${own.name}@${own.version}`;
-  return `./${await npm(directory, "pack", projectDirectory, "--pack-destination", directory)}`;
+  // A clone compiles itself in a script, whose name npm would print before that of the tarball.
+  const flags = ["--ignore-scripts=false", "--foreground-scripts=false"];
+  return `./${await npm(directory, "pack", projectDirectory, ...flags, "--pack-destination", directory)}`;
 }
 
 /** Installs Bramble in the folder; its scripts would only download what Pulumi itself downloads. */
@@ -101,8 +111,7 @@ const isLocked = (sshKey: string): boolean =>
  * Creates the stack in Pulumi's state. The stack file gets your SSH key, or a new machine the key of
  * the stack file.
  */
-async function prepareStack(directory: string, passphrase: string, sshKey: string): Promise<void> {
-  const stack = basename(directory);
+async function prepareStack(stack: string, directory: string, passphrase: string, sshKey: string) {
   const environment = { PULUMI_CONFIG_PASSPHRASE: readFileSync(passphrase, "utf8").trim() };
   await pulumiCli(["stack", "select", stack, "--create"], directory, environment);
   const text = readFileSync(stackFilePath(stack, directory), "utf8");
@@ -122,6 +131,8 @@ async function prepareStack(directory: string, passphrase: string, sshKey: strin
 
 interface InitOptions {
   readonly directory: string;
+  /** Default: the name of the folder. */
+  readonly stack?: string;
   /** Take the default of every question. */
   readonly yes: boolean;
   /** Recovery file from the destination of the backups, in place of the questions. */
@@ -142,45 +153,61 @@ const asker =
     }
   };
 
-async function askForStack(options: InitOptions): Promise<string> {
+async function askForStack(options: InitOptions, stack: string): Promise<string> {
   const network = await ownNetwork();
   if (network === undefined) {
     options.print("Found no network with a router: the addresses are examples, so use your own.\n");
   }
-  return stackTextFrom(asker(options), basename(options.directory), network);
+  return schemaLine + (await stackTextFrom(asker(options), stack, network));
 }
 
 /** Opens the recovery file of a lost machine. */
-function recoveredFrom({ from, recoveryKey, directory }: InitOptions) {
+function recoveredFrom({ from, recoveryKey }: InitOptions, stack: string) {
   if (from === undefined) return undefined;
   if (recoveryKey === undefined) throw new Error("--from needs --recovery-key <file>");
   const recovered = openRecovery(readFileSync(from, "utf8"), readFileSync(recoveryKey, "utf8"));
-  if (recovered.stack === basename(directory)) return recovered;
-  throw new Error(`${from} is of stack ${recovered.stack}: give the folder this name`);
+  if (recovered.stack === stack) return recovered;
+  throw new Error(`${from} is of stack ${recovered.stack}: add --stack ${recovered.stack}`);
+}
+
+/** All folders share the state, so a stack file of that name would take over another's cluster. */
+function refuseTakenName(stack: string): void {
+  const state = join(homedir(), "bramble-state", ".pulumi", "stacks", projectName, `${stack}.json`);
+  if (existsSync(state)) {
+    throw new Error(
+      `--stack ${stack}: ~/bramble-state has this stack already: choose another name`,
+    );
+  }
 }
 
 /**
- * Makes a folder for the user's own cluster, which has Bramble as a dependency. What exists stays
- * as it is, so a second run completes an interrupted one.
+ * Makes a folder for the user's own cluster, which has Bramble as a dependency, or adds a stack
+ * to one. What exists stays as it is, so a second run completes an interrupted one.
  *
- * @returns the exit code: 1 if npm or the Pulumi CLI is missing or failed.
+ * @returns the exit code: 1 if npm, the Pulumi CLI or its download failed.
  */
 export async function init(options: InitOptions): Promise<number> {
   const { directory, print } = options;
   if (directory === projectDirectory) {
     throw new Error("this is Bramble itself: name a folder of your own, such as ~/home");
   }
-  const stack = basename(directory);
+  const { stack = basename(directory) } = options;
   const { error } = dnsLabel.safeParse(stack);
-  if (error !== undefined) throw new Error(`the folder's name: ${error.issues[0]?.message ?? ""}`);
+  const source = options.stack === undefined ? "the folder's name" : "--stack";
+  if (error !== undefined) throw new Error(`${source}: ${error.issues[0]?.message ?? ""}`);
   const stackFile = stackFilePath(stack, directory);
-  const recovered = recoveredFrom(options);
-  const text = existsSync(stackFile) ? "" : (recovered?.stackFile ?? (await askForStack(options)));
+  const recovered = recoveredFrom(options, stack);
+  const isNew = recovered === undefined && !existsSync(stackFile);
+  if (isNew && options.stack !== undefined) refuseTakenName(stack);
+  const text = isNew ? await askForStack(options, stack) : (recovered?.stackFile ?? "");
 
-  mkdirSync(directory, { recursive: true });
   writeMissing(stackFile, text);
-  for (const [name, content] of Object.entries(files()))
+  const wanted = { ...files(), ...recoveredFiles(recovered?.code ?? {}, stateUrl()) };
+  for (const [name, content] of Object.entries(wanted))
     writeMissing(join(directory, name), content);
+  // It would hide an index.ts.
+  if (ownProgram(directory) === undefined) writeMissing(join(directory, "index.js"), plainProgram);
+  if (recovered !== undefined) print(recoveryNote(recovered.code, directory));
   const inHome = (path: string) => join(homedir(), path);
   const passphrase = `.config/bramble/${stack}.passphrase`;
   const sshKey = isLocked(inHome(".ssh/id_ed25519")) ? ".ssh/bramble" : ".ssh/id_ed25519";
@@ -189,14 +216,21 @@ export async function init(options: InitOptions): Promise<number> {
   }
   const secret = recovered?.passphrase ?? randomBytes(32).toString("base64");
   writeMissing(inHome(passphrase), secret, 0o600);
+  let isOnPath: boolean;
   try {
     if (!process.env["PULUMI_BACKEND_URL"]) refuseOtherHome(directory);
     await installPackage(directory, print);
-    await prepareStack(directory, inHome(passphrase), inHome(sshKey));
+    isOnPath = await installPulumi(print);
+    await prepareStack(stack, directory, inHome(passphrase), inHome(sshKey));
   } catch (problem) {
     print(`${problem instanceof Error ? problem.message : String(problem)}\n`);
     print("Fix this, then run the same command again: it completes what is missing.\n");
     return 1;
+  }
+  if (options.stack !== undefined) {
+    print(
+      `\nStack ${stack} is selected. For another: pulumi stack select, and export its passphrase.`,
+    );
   }
   print(`
 Keep copies of ~/bramble-state and ~/${passphrase}, in different places.
@@ -204,7 +238,7 @@ Next, write the card of each host. Hosts that run already, and know your key ~/$
 \`npx bramble hosts trust\` instead. Add what is exported to the profile of your shell, too.
 
   cd ${shellQuote(directory)}
-  export PULUMI_CONFIG_PASSPHRASE_FILE=~/${passphrase}
+${isOnPath ? "" : `  export PATH="$HOME/.pulumi/bin:$PATH"\n`}  export PULUMI_CONFIG_PASSPHRASE_FILE=~/${passphrase}
 ${sshKey === ".ssh/bramble" ? `  export BRAMBLE_IDENTITY=~/${sshKey}\n` : ""}  npx bramble hosts card pi-1
 ${recovered === undefined ? "" : `  npx bramble cluster restore --everything --recovery-key ${resolve(options.recoveryKey ?? "")}\n`}`);
   return 0;

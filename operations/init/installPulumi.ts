@@ -1,0 +1,36 @@
+import { existsSync } from "node:fs";
+import { homedir } from "node:os";
+import { delimiter, join } from "node:path";
+import { engineProgram } from "../lib/pulumi";
+
+/** Where Pulumi's own installer puts the CLI. */
+const root = join(homedir(), ".pulumi");
+const bin = join(root, "bin");
+
+const folders = (process.env["PATH"] ?? "").split(delimiter);
+const isInShell = () => folders.some((folder) => existsSync(join(folder, "pulumi")));
+
+/** Lets this process run the CLI of `bramble init`, also where the shell does not know it yet. */
+export function findPulumi(): void {
+  if (!isInShell()) process.env["PATH"] = [...folders, bin].join(delimiter);
+}
+
+/**
+ * Downloads the Pulumi CLI of the SDK's version, unless there is one.
+ *
+ * @returns whether the user's shell finds it.
+ * @throws Error with one line if the download fails.
+ */
+export async function installPulumi(print: (text: string) => void): Promise<boolean> {
+  if (engineProgram() !== "pulumi" || isInShell()) return true;
+  if (existsSync(join(bin, "pulumi"))) return false;
+  print(`installing the Pulumi CLI in ${bin} …\n`);
+  const { PulumiCommand } = await import("@pulumi/pulumi/automation/cmd.js");
+  await PulumiCommand.install({ root }).catch((error: unknown) => {
+    const reason = (error instanceof Error ? error.message : String(error)).replaceAll(/\s+/g, " ");
+    throw new Error(
+      `the Pulumi CLI was not installed (${reason.trim()}): see https://www.pulumi.com/docs/install/`,
+    );
+  });
+  return isInShell();
+}

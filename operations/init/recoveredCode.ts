@@ -1,0 +1,45 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { parseDocument } from "yaml";
+import type { OwnCode } from "../../config/ownCode";
+import { ownPackage } from "../lib/ownPackage";
+
+/** The files of the user's own code in a recovery file, fitted to this machine. */
+export function recoveredFiles(code: OwnCode, stateUrl: string): Record<string, string | Buffer> {
+  const files: Record<string, string | Buffer> = {};
+  for (const [name, content] of Object.entries(code)) {
+    if (content !== null) files[name] = Buffer.from(content, "base64");
+  }
+  const { "Pulumi.yaml": project, "package.json": manifest } = files;
+  if (project !== undefined) {
+    const document = parseDocument(project.toString());
+    // Another backend has survived the laptop.
+    const url = document.getIn(["backend", "url"]);
+    if (typeof url !== "string" || url.startsWith("file:"))
+      document.set("backend", { url: stateUrl });
+    files["Pulumi.yaml"] = document.toString();
+  }
+  if (manifest !== undefined) {
+    // It names a tarball that is lost with the folder: `init` installs its own version.
+    const withoutBramble = (key: string, value: unknown) =>
+      key === ownPackage.name ? undefined : value;
+    const kept: unknown = JSON.parse(manifest.toString(), withoutBramble);
+    files["package.json"] = `${JSON.stringify(kept, null, 2)}\n`;
+  }
+  return files;
+}
+
+/** Tells what the folder has of the user's own code, and what not. */
+export function recoveryNote(code: OwnCode | undefined, directory: string): string {
+  const fix = "copy it from Git before you restore";
+  if (code === undefined) {
+    return `The recovery file has no code of your own. If index.js had any, ${fix}.\n`;
+  }
+  const lines = Object.entries(code).map(([name, content]) => {
+    if (content === null) return `${name}: NOT restored, too large for the recovery file: ${fix}`;
+    const isFitted = ["Pulumi.yaml", "package.json"].includes(name);
+    const isSame = isFitted || readFileSync(join(directory, name), "base64") === content;
+    return `${name}: ${isSame ? "restored" : "NOT restored, the folder has another: remove it first"}`;
+  });
+  return [...lines, `If your code needs another file, ${fix}.\n`].join("\n");
+}
