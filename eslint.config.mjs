@@ -76,8 +76,10 @@ export default defineConfig(
     files: [
       "components/**/{render,revision,kubeconfig}*.ts",
       "components/platform/**/[a-z]*.ts",
+      "components/{app,media,media/apps}/[a-z]*.ts",
       "components/**/*{Values,Config,Manifest,Settings}.ts",
     ],
+    ignores: ["components/app/secretData.ts"],
     rules: restrict(noLab, noPulumi, noUpwards),
   },
   {
