@@ -9,6 +9,7 @@ module.exports = {
     : [
         "test/{cli,config,catalogue,components,stacks,operations,policy,docs}/**/*.test.ts",
         "test/lab/**/*.test.ts",
+        "test/imports.test.ts",
       ],
   require: ["./test/support/quiet.ts"],
   // Files share nothing, and most of their time goes into planning whole stacks.

@@ -1,0 +1,63 @@
+import assert from "node:assert/strict";
+import { readdirSync, readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+
+const root = join(__dirname, "..");
+
+const folders = "catalogue cli components config lab operations policy stacks test".split(" ");
+
+const files = new Set(
+  [
+    ...readdirSync(root),
+    ...folders.flatMap((folder) =>
+      readdirSync(join(root, folder), { recursive: true, encoding: "utf8" }).map((name) =>
+        join(folder, name),
+      ),
+    ),
+  ].filter((name) => name.endsWith(".ts")),
+);
+
+/** The project's files that a file imports. Types and lazy imports count too. */
+function importsOf(file: string): string[] {
+  const text = readFileSync(join(root, file), "utf8");
+  return [...text.matchAll(/\b(?:from |import |import\(|require\()"(\.[^"]*)"/g)].flatMap(
+    ([, name = ""]) => {
+      const path = join(dirname(file), name);
+      return [path, `${path}.ts`, join(path, "index.ts")].find((one) => files.has(one)) ?? [];
+    },
+  );
+}
+
+/** Follows all imports from some files, and returns each chain that ends in a wrong import. */
+function wrongChains(
+  starts: readonly string[],
+  isWrong: (file: string, importers: readonly string[]) => boolean,
+): string[] {
+  const seen = new Set<string>();
+  const follow = (file: string, importers: readonly string[]): string[] => {
+    const chain = [...importers, file];
+    if (isWrong(file, importers)) return [chain.join(" → ")];
+    if (seen.has(file)) return [];
+    seen.add(file);
+    return importsOf(file).flatMap((next) => follow(next, chain));
+  };
+  return starts.flatMap((file) => follow(file, []));
+}
+
+describe("imports", () => {
+  it("form no cycle", () => {
+    assert.notEqual(importsOf("index.ts").length, 0);
+    assert.deepEqual(
+      wrongChains([...files], (file, importers) => importers.includes(file)),
+      [],
+    );
+  });
+
+  it("never lead from the program or a component to the command line or the lab", () => {
+    const starts = [...files].filter((file) => /^(index\.ts$|components\/)/.test(file));
+    assert.deepEqual(
+      wrongChains(starts, (file) => /^(operations|cli|lab)\//.test(file)),
+      [],
+    );
+  });
+});
