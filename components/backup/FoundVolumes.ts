@@ -32,17 +32,17 @@ export class FoundVolumes extends pulumi.ComponentResource {
     { hosts, cluster, claims, mediaNamespace, postgresSize }: FoundVolumesArgs,
   ) {
     super("bramble:backup:FoundVolumes", name);
-    const namespaces = [
+    const namespaces = new Set([
       mediaNamespace,
-      ...[pods.apps, pods.postgres, pods.valkey].map((one) => one.namespace),
-    ];
+      ...[pods.apps, pods.postgres, pods.valkey, ...claims].map((one) => one.namespace),
+    ]);
     const once = (host: PreparedHost) => ({
       host: { ...host, generation: 1 },
       update: nothing,
       constant: true,
     });
     const found = hosts.map((host) => {
-      const create = run("list", "--namespaces", namespaces.join(" "));
+      const create = run("list", "--namespaces", [...namespaces].join(" "));
       // After the cluster, so that an interrupted destroy leaves no outdated list in the state.
       const options = { parent: this, dependsOn: [cluster.ready], ignoreChanges: ["create"] };
       return {

@@ -39,7 +39,8 @@ export interface AdoptOptions extends StackTarget {
 
 /**
  * Reads the given Secrets (`namespace/name`). With Jobs, even none, it also prepares the cluster's
- * objects for a new state: it deletes these Jobs and releases the fields that the old state owned.
+ * objects for a new state: it deletes these Jobs, or Helm's records of a `release:namespace/name`,
+ * and releases the fields that the old state owned.
  */
 type AskHosts = (secrets: readonly string[], jobs?: readonly string[]) => Promise<ObservedHost[]>;
 
@@ -192,7 +193,13 @@ export async function adopt(options: AdoptOptions): Promise<number> {
   const state = isKnown
     ? exported
     : adoptedState({ stack, exported, registrations, values, versions });
-  const wanted = existingReleases(registrations, releases);
+  const existing = existingReleases(registrations, releases);
+  // An import would put secret values into the state as plain text. Without Helm's record of such a
+  // release, an install takes its objects over.
+  const wanted = existing.filter(({ registration }) => registration.secretInputs.length === 0);
+  const forgotten = existing
+    .filter((one) => !wanted.includes(one) && !state.includes(`${one.registration.urn}"`))
+    .map(({ id }) => `release:${id}`);
   const common = ["--stack", stack, "--yes", "--skip-preview"];
   const nodes = hosts.map(({ name }) => name);
   return recordRun({ stack, kind: "adopt", nodes, directory }, async (recorder) => {
@@ -204,7 +211,9 @@ export async function adopt(options: AdoptOptions): Promise<number> {
       print(`next: bramble cluster adopt --stack ${stack}\n`);
       return 0;
     }
-    await recorder.phase("objects", () => askHosts([], unknownJobs(registrations, state)));
+    await recorder.phase("objects", () =>
+      askHosts([], [...unknownJobs(registrations, state), ...forgotten]),
+    );
     const missing = wanted.filter(({ registration }) => !state.includes(registration.urn));
     if (missing.length > 0) {
       await recorder.phase("hosts and objects", async () => {

@@ -33,6 +33,12 @@ main() {
     member=$(yes_if test -d /var/lib/rancher/k3s/server/db/etcd/member)
     if [[ ${option[prepare]:-no} == yes ]]; then
       for item in ${option[delete-jobs]:-}; do
+        if [[ $item == release:* ]]; then
+          item=${item#release:}
+          kubectl delete secrets --namespace "${item%/*}" --selector "owner=helm,name=${item#*/}" >/dev/null ||
+            fail "Helm's records of $item cannot be deleted: see that the API answers here, then run this again"
+          continue
+        fi
         kubectl delete job --namespace "${item%/*}" "${item#*/}" --ignore-not-found --timeout=60s >/dev/null ||
           fail "Job $item cannot be deleted: see 'sudo k3s kubectl get jobs -A', then run this again"
       done

@@ -3,12 +3,14 @@ import { charts } from "../../catalogue/charts";
 import { services } from "../../catalogue/services";
 import { appsNamespace } from "../../components/app/ownAppSpec";
 import { applicationName } from "../../components/gitops/renderApplication";
+import { ownReleases } from "../../config/releases";
 import type { Config } from "../../config/schema";
 import { awaitPodsGone } from "../lib/jobs";
 import type { StoredObject } from "../lib/kubectl";
 import type { RunRecorder } from "../lib/records";
 import { mediaAppNames } from "../../components/media/mediaApps";
 import type { AppConfigsContext } from "./backup";
+import { awaitReleaseStarted, replicasNote, whileReleaseStopped } from "./stopRelease";
 
 /** Namespace of an app. Hydra and Valkey have one as well. */
 function homeOf({ apps, media }: Config, app: string): string {
@@ -17,7 +19,8 @@ function homeOf({ apps, media }: Config, app: string): string {
   return isMedia ? media.namespace : appsNamespace;
 }
 
-const replicasNote = "bramble.dev/replicas-before-copy";
+const releaseOf = (config: Config, app: string) =>
+  ownReleases(config).find(({ name }) => name === app);
 
 async function scaledDown<T>(
   context: AppConfigsContext,
@@ -102,6 +105,8 @@ export function whileStopped<T>(
   work: () => Promise<T>,
 ): Promise<T> {
   const { config } = context;
+  const release = releaseOf(config, app);
+  if (release) return whileReleaseStopped(context.kubectl, release, recorder, work);
   const stopped = () => scaledDown(context, app, recorder, work);
   const isDelivered =
     config.delivery.by === "argocd" && homeOf(config, app) === config.media.namespace;
@@ -112,6 +117,8 @@ export async function awaitStarted(
   { config, kubectl }: AppConfigsContext,
   app: string,
 ): Promise<void> {
+  const release = releaseOf(config, app);
+  if (release) return awaitReleaseStarted(kubectl, release);
   if (config.apps[app]?.schedule !== undefined) return;
   const deployment = [`deployment/${app}`, "--namespace", homeOf(config, app)];
   if ((await kubectl(["get", ...deployment, "--ignore-not-found", "--output", "name"])) === "")
