@@ -137,7 +137,9 @@ describe("the traffic of the production stack", () => {
         const ports = opened(from, to).join(", ");
         if (ports !== "") byPorts.set(ports, [...(byPorts.get(ports) ?? []), to.name]);
       }
-      return [...byPorts].map(([ports, names]) => `${from.name} -> ${names.join(", ")}: ${ports}`);
+      return [...byPorts].map(
+        ([ports, names]) => `${from.name} -> ${names.sort().join(", ")}: ${ports}`,
+      );
     });
   }
 
