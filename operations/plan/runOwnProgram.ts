@@ -20,7 +20,7 @@ const reads: Mocks = {
     if (!token.startsWith("kubernetes:")) return inputs as Record<string, unknown>;
     // The objects of a ConfigFile; those of a chart or a kustomization stay unknown.
     const { text = "" } = inputs as { text?: string };
-    const documents = parseAllDocuments(text).map((document): unknown => document.toJS());
+    const documents = parseAllDocuments(text).map((document) => document.toJS() as unknown);
     return { result: documents.filter((document) => document !== null) };
   },
 };
