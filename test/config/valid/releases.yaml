@@ -15,7 +15,8 @@ releases:
     values: { auth: { user: me }, env: [{ name: TOKEN }] }
     secrets: { auth.password: wikiPassword, "env[0].value": wikiPassword }
     backup: { claims: [wiki-data], schedule: hourly }
-  wiki-db: { chart: mariadb, repository: https://charts.example.org, version: 1.2.3, namespace: wiki }
+  wiki-db:
+    { chart: mariadb, repository: https://charts.example.org, version: 1.2.3, namespace: wiki }
   blog:
     chart: ghost
     repository: https://charts.example.org
