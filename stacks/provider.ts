@@ -4,7 +4,7 @@ import { getMonitor } from "@pulumi/pulumi/runtime/settings";
 import { foreignApi, ownApi } from "../components/cluster/api";
 import { ClusterProvider, type Connected, valueOf } from "../components/cluster/ClusterProvider";
 import { Resumption } from "../components/cluster/resume/Resumption";
-import { readPast } from "../components/cluster/resume/state";
+import { providerName, readPast } from "../components/cluster/resume/state";
 import { Rollouts } from "../components/cluster/rollout/Rollouts";
 import type { Config } from "../config/schema";
 import { checkData } from "./data";
@@ -66,7 +66,7 @@ export function connect(
   const tell = (line: string) => void pulumi.log.info(line, undefined, undefined, true);
   const isAwaited = !pulumi.runtime.isDryRun() && !isSet("BRAMBLE_SKIP_AWAIT");
   const provider = new ClusterProvider(
-    "cluster",
+    providerName,
     {
       kubeconfig,
       clusterIdentifier: name,

@@ -1,5 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { Api } from "../../backup/restorer/api.ts";
+import { scriptDirectory } from "../../remote/scripts";
+import { ClusterProvider } from "../ClusterProvider";
 import { runError } from "../runError";
 import { outwait } from "../waiting";
 import { Objects } from "./objects";
@@ -35,7 +37,7 @@ export class Resumption {
   readonly transformation: pulumi.ResourceTransformation = ({ type, name, props, opts }) => {
     const inputs = props as Inputs;
     if (type === "command:remote:Command") return { props: this.marked(name, inputs), opts };
-    const key = keyOf({ type, inputs });
+    const key = opts.provider instanceof ClusterProvider ? keyOf({ type, inputs }) : undefined;
     // An update of an adopted object would remove the fields that the program does not name.
     if (key === undefined || opts.ignoreChanges?.includes("metadata.labels")) return undefined;
     this.wanted.set(key, inputs);
@@ -44,7 +46,8 @@ export class Resumption {
       type === releaseType ? before?.description : before?.metadata?.annotations?.[annotation];
     if (before === undefined) return undefined;
     const mark = this.marks.then((marks) => marks.get(key) ?? kept);
-    if (type === releaseType) return { props: { ...props, description: mark }, opts };
+    if (type === releaseType)
+      return { props: { ...props, description: inputs.description ?? mark }, opts };
     if (kept === undefined && !isUnsettled(this.past)) return undefined;
     const { metadata } = inputs;
     const marked = mark.then((value) =>
@@ -57,7 +60,7 @@ export class Resumption {
     return { props: { ...props, metadata: marked }, opts };
   };
 
-  /** A script that was under way when the CLI was killed runs again. They are all idempotent. */
+  /** A script that was under way when the CLI was killed runs again. Bramble's are all idempotent. */
   private marked(name: string, inputs: Inputs): Inputs {
     const isIt = ({ type, urn }: Past["resources"][number]) =>
       type === "command:remote:Command" && urn.endsWith(`::${name}`);
@@ -68,7 +71,7 @@ export class Resumption {
     );
     const count = Number(before?.[1] ?? 0) + Number(wasCut);
     const text = inputs[verb];
-    return count === 0 || typeof text !== "string"
+    return count === 0 || typeof text !== "string" || !text.includes(scriptDirectory)
       ? inputs
       : { ...inputs, [verb]: `${text} # again ${count}` };
   }

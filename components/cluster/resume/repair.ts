@@ -156,7 +156,7 @@ export async function repair(run: Run): Promise<Repairs> {
  */
 async function removeFormerPools({ past, wanted, objects }: Run): Promise<void> {
   for (const one of past.resources) {
-    if (one.inputs?.kind === "IPAddressPool" && !wanted.has(keyOf(one) ?? ""))
-      await objects.remove(one.inputs);
+    const isPool = /:MetalLb\$.*:IPAddressPool::/.test(one.urn);
+    if (isPool && !wanted.has(keyOf(one) ?? "")) await objects.remove(one.inputs ?? {});
   }
 }

@@ -22,6 +22,8 @@ export interface Inputs {
 export interface Recorded {
   readonly urn: string;
   readonly type: string;
+  /** URN and ID of its provider. */
+  readonly provider?: string;
   readonly inputs?: Inputs;
   readonly outputs?: {
     readonly metadata?: Metadata;
@@ -46,15 +48,20 @@ export interface Past {
 
 export const releaseType = "kubernetes:helm.sh/v3:Release";
 
-/** Names what a resource stands for in the cluster; undefined for other resources. */
-export function keyOf({
-  type,
-  inputs = {},
-}: Pick<Recorded, "type" | "inputs">): string | undefined {
-  if (!type.startsWith("kubernetes:")) return undefined;
+/** Name of the provider of the stack's cluster. A user's code may have others, for other clusters. */
+export const providerName = "cluster";
+
+/** Names what a resource stands for in the stack's cluster; undefined for other resources. */
+export function keyOf({ type, provider, inputs = {} }: Omit<Recorded, "urn">): string | undefined {
+  const isElsewhere =
+    provider !== undefined &&
+    !provider.includes(`::pulumi:providers:kubernetes::${providerName}::`);
+  if (!type.startsWith("kubernetes:") || isElsewhere) return undefined;
   const { kind = "Release", metadata: { namespace, name } = inputs } = inputs;
+  // A user's code may leave these to Pulumi, or take them from outputs.
   if (typeof name !== "string") return undefined;
-  return `${kind} ${typeof namespace === "string" ? `${namespace}/` : ""}${name}`;
+  if (typeof namespace === "string") return `${kind} ${namespace}/${name}`;
+  return namespace === undefined && type !== releaseType ? `${kind} ${name}` : undefined;
 }
 
 /** Runs a script in which `ask` is `pulumi stack`. Returns what it writes to descriptors 1 and 3. */

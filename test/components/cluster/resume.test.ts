@@ -139,6 +139,12 @@ describe("objects after an interrupted run", () => {
     assert.deepEqual([unwanted.changes, unwanted.takesOver], [[], false]);
   });
 
+  it("leaves the objects of a user's other provider, which are in another cluster", async () => {
+    const provider = "urn:pulumi:home::bramble::pulumi:providers:kubernetes::office::1";
+    const pending = creating(object("Service", { provider }));
+    assert.deepEqual((await repaired({ pending, live: { "services/notes": ours } })).changes, []);
+  });
+
   it("neither deletes nor takes over what somebody else has made", async () => {
     const live = { "services/notes": writtenBy("kubectl") };
     const { changes, takesOver } = await repaired({
@@ -207,20 +213,25 @@ describe("Helm releases after an interrupted run", () => {
 
 describe("scripts on hosts after an interrupted run", () => {
   const type = "command:remote:Command";
-  const textAfter = (create: string, step?: string) => {
+  const script = "/usr/local/lib/bramble/prepare.sh";
+  const textAfter = (create: string, step?: string, wanted = script) => {
     const resource = { urn: "urn::pi-1-prepare", type, inputs: { create } };
     const pending = step === undefined ? [] : [{ type: step, resource }];
     const past = { resources: [resource], pending, hasFailed: false, revealed: () => [] };
-    const args = { type, name: "pi-1-prepare", props: { create: "prepare.sh" }, opts: {} };
+    const args = { type, name: "pi-1-prepare", props: { create: wanted }, opts: {} };
     const { transformation } = new Resumption(past, false);
     return transformation({ ...args, resource: {} as Resource })?.props["create"] as string;
   };
 
   it("run once more if the CLI was killed while they ran, and not after that", () => {
-    assert.equal(textAfter("prepare.sh"), "prepare.sh");
-    const again = textAfter("prepare.sh", "updating");
-    assert.equal(again, "prepare.sh # again 1");
+    assert.equal(textAfter(script), script);
+    const again = textAfter(script, "updating");
+    assert.equal(again, `${script} # again 1`);
     assert.equal(textAfter(again), again);
-    assert.equal(textAfter(again, "updating"), "prepare.sh # again 2");
+    assert.equal(textAfter(again, "updating"), `${script} # again 2`);
+  });
+
+  it("do not include a user's own commands, which may not bear it", () => {
+    assert.equal(textAfter("echo >>log", "updating", "echo >>log"), "echo >>log");
   });
 });
