@@ -158,7 +158,7 @@ describe("`up` after an interrupted one", () => {
     await isSettled();
   });
 
-  it("brings an app back whose removal was killed and taken back", async () => {
+  slow("brings an app back whose removal was killed and taken back", async () => {
     writeApps({});
     await interruptUp(
       "SIGKILL",
@@ -169,7 +169,8 @@ describe("`up` after an interrupted one", () => {
   });
 
   const installsAgain = (signal: "SIGINT" | "SIGKILL") => async () => {
-    writeSection("apps", () => ({ notes: notes("1") }));
+    // Without the guestbook, nothing uses Valkey.
+    writeSection("apps", () => ({ notes: notes("1", { uses: ["postgres"] }) }));
     await up();
     setValkey(stuck);
     writeApps({ notes: notes("1") });
