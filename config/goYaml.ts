@@ -43,10 +43,16 @@ function numberOf(text: string): number | undefined {
   return isDecimal && isFinite(Number(plain)) ? Number(plain) : undefined;
 }
 
+/** The CLI writes a value and reads it again. A text that it writes as a block loses an empty first line. */
+function rewritten(text: string): string {
+  const needsQuotes = / \n| $|[^\t\n -~\u00a0-\ud7ff\ue000-\ufefe\uff00-\ufffd]/.test(text);
+  return needsQuotes ? text : text.replace(/^\n/, "");
+}
+
 /** @see https://github.com/go-yaml/yaml/blob/v3.0.1/resolve.go */
 function valueOf({ source = "", type, tag }: Scalar): string | number | boolean | null {
   const isResolved = tag === undefined ? type === "PLAIN" : /:(int|float|bool|null)$/.test(tag);
-  if (!isResolved) return source;
+  if (!isResolved) return rewritten(source);
   if (/^(|~|null|Null|NULL)$/.test(source)) return null;
   if (/^(true|True|TRUE|false|False|FALSE)$/.test(source)) return /^t/i.test(source);
   return dateOf(source) ?? numberOf(source) ?? source;

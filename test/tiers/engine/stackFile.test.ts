@@ -54,6 +54,9 @@ const windows = "\ufeffconfig:\r\n  a: |\r\n    ä\r\n    b\r\n  b: 'c\r\n    d'
 /** Stack files, some with `config` for Pulumi.yaml. */
 const files: Readonly<Record<string, readonly [stack: string | Buffer, project?: string]>> = {
   [`random values of seed ${String(seed)}`]: [generated],
+  "texts with an empty first line": [
+    `config: { a: ${JSON.stringify(["\na\nb", "\n\na", "\n", "\n a", "\na \nb", "\na ", "\na\tb\n", "\né", "\n😀"])}, b: "\\na" }`,
+  ],
   "a BOM and CRLF": [windows],
   "UTF-16": [Buffer.from(windows, "utf16le")],
   "Latin-1": [Buffer.from("config:\n  a: ä\n", "latin1")],
