@@ -57,8 +57,9 @@ export function keyOf({ type, provider, inputs = {} }: Omit<Recorded, "urn">): s
     provider !== undefined &&
     !provider.includes(`::pulumi:providers:kubernetes::${providerName}::`);
   if (!type.startsWith("kubernetes:") || isElsewhere) return undefined;
-  const { kind = "Release", metadata: { namespace, name } = inputs } = inputs;
+  const { kind = "Release", metadata = inputs } = inputs;
   // A user's code may leave these to Pulumi, or take them from outputs.
+  const { namespace, name }: { namespace?: unknown; name?: unknown } = metadata;
   if (typeof name !== "string") return undefined;
   if (typeof namespace === "string") return `${kind} ${namespace}/${name}`;
   return namespace === undefined && type !== releaseType ? `${kind} ${name}` : undefined;
