@@ -52,7 +52,7 @@ function rewritten(text: string): string {
 /** @see https://github.com/go-yaml/yaml/blob/v3.0.1/resolve.go */
 function valueOf({ source = "", type, tag }: Scalar): string | number | boolean | null {
   const isResolved = tag === undefined ? type === "PLAIN" : /:(int|float|bool|null)$/.test(tag);
-  if (!isResolved) return rewritten(source);
+  if (!isResolved) return source;
   if (/^(|~|null|Null|NULL)$/.test(source)) return null;
   if (/^(true|True|TRUE|false|False|FALSE)$/.test(source)) return /^t/i.test(source);
   return dateOf(source) ?? numberOf(source) ?? source;
@@ -133,8 +133,11 @@ export function parseGoYaml(bytes: Buffer, what: string): YamlDocument[] {
           throw invalid(startOf(node), ", and put the value in quotes");
         }
         if (key !== "key") {
-          node.value =
-            value === null || String(value) === typed ? value : new Changed(typed, value);
+          // A lost first line is not `Changed`: no quotes would keep it.
+          if (value === typed) node.value = rewritten(typed);
+          else
+            node.value =
+              value === null || String(value) === typed ? value : new Changed(typed, value);
         } else if (typed !== "<<") {
           node.value = String(value ?? "<nil>");
         }

@@ -39,6 +39,12 @@ describe("config/pulumiConfig", () => {
     assert.deepEqual(values, { "bramble:a": [18, 89, 1000, 1.1, "yes", true, null, date] });
   });
 
+  it("drops the empty first line of a text for good, so that Pulumi's rewrite changes nothing", async () => {
+    const row = (text: string) => typed("apps", `{ notes: { command: ["${text}"] } }`);
+    assert.deepEqual(await row("\\na\\nb"), [{ notes: { command: ["a\nb"] } }]);
+    assert.deepEqual(await row("\\na\\nb"), await row("a\\nb"));
+  });
+
   it("merges, also in files that Windows saved", async () => {
     const text = "\ufeffconfig:\r\n  a: &a { x: 1, y: 1 }\r\n  b: { y: 2, <<: *a }\r\n";
     for (const encoding of ["utf8", "utf16le"] as const) {
