@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
-import { existsSync, mkdirSync, readdirSync, readFileSync } from "node:fs";
+import { execFileSync, spawnSync } from "node:child_process";
+import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { recordsOf } from "../../../operations/lib/records";
 import { issueCertificate } from "../../../operations/ssh/certificate";
@@ -10,12 +10,12 @@ function makeKey(file: string): void {
   execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-C", "me@laptop", "-f", file]);
 }
 
-/** Folders in memory that hold keys for a moment. */
-function leftBehind(): string[] {
-  const memory = "/dev/shm";
-  return existsSync(memory)
-    ? readdirSync(memory).filter((name) => name.startsWith("bramble-"))
-    : [];
+/** Files in memory that hold a key. Other programs of this machine have theirs there too. */
+function copiesOf(keyFile: string): string {
+  // The third line has the public key; those before it are the same in all.
+  const line = readFileSync(keyFile, "utf8").split("\n")[2] ?? "";
+  return spawnSync("grep", ["-rlsF", "-D", "skip", "--", line, "/dev/shm"], { encoding: "utf8" })
+    .stdout;
 }
 
 describe("a certificate for a person's key", () => {
@@ -25,7 +25,6 @@ describe("a certificate for a person's key", () => {
       const key = join(folder, "id_ed25519");
       makeKey(authority);
       makeKey(key);
-      const before = leftBehind();
       const { file, serial, until } = await issueCertificate({
         ...{ stack: "home", hours: 8, principals: ["pi", "admin"], directory: folder },
         authority: readFileSync(authority, "utf8").trim(),
@@ -38,7 +37,7 @@ describe("a certificate for a person's key", () => {
       assert.match(shown, new RegExp(`Serial: ${serial}\\n`));
       assert.match(shown, /Principals: \n +pi\n +admin\n/);
       assert.ok(Math.abs(until.getTime() - Date.now() - 8 * 3_600_000) < 60_000);
-      assert.deepEqual(leftBehind(), before);
+      assert.equal(copiesOf(authority), "");
     }));
 
   it("is noted without any key", () =>
