@@ -208,6 +208,7 @@ export function sharedNameProblems(config: Config): Problem[] {
     return [
       workload("", ""),
       ...(row.before ? [workload(".before", "-before")] : []),
+      ...(row.previous ? [workload(".previous", "-previous")] : []),
       ...(row.canary ? [workload(".canary", "-canary")] : []),
       ...(row.canary && row.before ? [workload(".canary", "-canary-before")] : []),
       ...(row.login === "gate" && row.address && Object.keys(row.ports).length > 0
