@@ -171,11 +171,21 @@ function recoveredFrom({ from, recoveryKey }: InitOptions, stack: string) {
 }
 
 /** All folders share the state, so a stack file of that name would take over another's cluster. */
-function refuseTakenName(stack: string): void {
+function refuseTakenName(stack: string, isNamed: boolean): void {
   const state = join(homedir(), "bramble-state", ".pulumi", "stacks", projectName, `${stack}.json`);
-  if (existsSync(state)) {
+  if (!existsSync(state)) return;
+  if (isNamed) {
     throw new Error(
       `--stack ${stack}: ~/bramble-state has this stack already: choose another name`,
+    );
+  }
+  const { checkpoint } = JSON.parse(readFileSync(state, "utf8")) as {
+    checkpoint?: { latest?: { resources?: unknown[] } };
+  };
+  // The first is the stack itself.
+  if ((checkpoint?.latest?.resources?.length ?? 0) > 1) {
+    throw new Error(
+      `the folder's name: ~/bramble-state has a deployed stack ${stack}: copy its Pulumi.${stack}.yaml into the folder, or name a new one with --stack`,
     );
   }
 }
@@ -198,7 +208,7 @@ export async function init(options: InitOptions): Promise<number> {
   const stackFile = stackFilePath(stack, directory);
   const recovered = recoveredFrom(options, stack);
   const isNew = recovered === undefined && !existsSync(stackFile);
-  if (isNew && options.stack !== undefined) refuseTakenName(stack);
+  if (isNew) refuseTakenName(stack, options.stack !== undefined);
   const text = isNew ? await askForStack(options, stack) : (recovered?.stackFile ?? "");
 
   writeMissing(stackFile, text);
