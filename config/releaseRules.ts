@@ -140,12 +140,25 @@ export function releasesProblems(config: Config): Problem[] {
   return ownReleases(config).flatMap((one, _index, all) => releaseProblems(config, one, all));
 }
 
+/** The paths of texts whose key says that they are secret. */
+function passwordsIn(value: unknown, path: string): string[] {
+  if (typeof value === "object" && value !== null)
+    return Object.entries(value).flatMap(([key, part]) => passwordsIn(part, `${path}.${key}`));
+  const isText = typeof value === "string" && !/^(true|false|[./].*|\$[({].*|\{\{.*|)$/.test(value);
+  return isText && /(password|passphrase|token|api_?key)$/i.test(path) ? [path] : [];
+}
+
 export function releaseHostWarnings(config: Config): Problem[] {
-  return ownReleases(config).flatMap(({ name, host }) =>
-    when(
+  return ownReleases(config).flatMap(({ name, host, values }) => [
+    ...when(
       host !== undefined && !config.platform.traefik.enabled,
       `releases.${name}.host`,
       "has no effect without platform.traefik.enabled",
     ),
-  );
+    ...passwordsIn(values, `releases.${name}.values`).map((path) => ({
+      path,
+      message:
+        "is in clear text in Git, previews and the state: if it is a secret, name it under `secrets`",
+    })),
+  ]);
 }

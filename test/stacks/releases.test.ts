@@ -123,6 +123,20 @@ describe("bramble:releases", () => {
     });
   }
 
+  it("warns of a password among the values, and does not print it", () => {
+    const values = {
+      auth: { rootPassword: "canary", existingSecret: "db", usePassword: true, password: "" },
+      automountServiceAccountToken: "false",
+    };
+    const { warnings } = parseConfig(withAt<Sections>(sections, "releases.blog.values", values));
+    assert.deepEqual(
+      warnings.map(problemLine).filter((line) => line.includes("releases")),
+      [
+        "bramble:releases.blog.values.auth.rootPassword: is in clear text in Git, previews and the state: if it is a secret, name it under `secrets`",
+      ],
+    );
+  });
+
   it("says how to fetch a chart that the mirror lacks", () => {
     const problems = localFileProblems(configOf({ ...sections, charts: { mirror: __dirname } }));
     assert.match(
