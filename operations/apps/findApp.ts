@@ -1,6 +1,7 @@
 import { charts } from "../../catalogue/charts";
 import { appsNamespace } from "../../components/app/ownAppSpec";
 import { nearest } from "../../config/problems";
+import { ownReleases } from "../../config/releases";
 import type { Config } from "../../config/schema";
 import {
   type AttachedKubectl,
@@ -75,7 +76,7 @@ export async function findWorkload(
   // Where two namespaces have the same app, the first one counts.
   const namespaces = [
     ...appNamespaces(config),
-    ...Object.values(charts).map(({ namespace }) => namespace),
+    ...[...Object.values(charts), ...ownReleases(config)].map(({ namespace }) => namespace),
   ];
   const known = namespaces.flatMap((namespace) =>
     items.filter(({ metadata }) => metadata.namespace === namespace),

@@ -73,7 +73,10 @@ export function readStackFile(
 export function readStackConfig(stack: string, directory: string = projectDirectory): Config {
   const { config, secretKeys } = readStackFile(stack, {}, directory);
   const prefix = `${projectName}:`;
-  const known: readonly string[] = [...secretNames, ...secretsOfApps(config[`${prefix}apps`])];
+  const known: readonly string[] = [
+    ...secretNames,
+    ...secretsOfApps(config[`${prefix}apps`], config[`${prefix}releases`]),
+  ];
   const values = Object.entries(config)
     .filter(([key]) => key.startsWith(prefix) && !secretKeys.includes(key))
     .map(([key, text]) => [key.slice(prefix.length), readValue(text)] as const)

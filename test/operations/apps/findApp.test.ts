@@ -73,6 +73,18 @@ describe("bramble apps: finding an app", () => {
     await assert.rejects(findWorkload(kubectl, config, "backend"), /no app backend in the cluster/);
     await assert.rejects(findWorkload(kubectl, config, "radar"), /did you mean `radarr`/);
   });
+
+  it("finds a release of the user in its namespace", async () => {
+    const wiki = {
+      chart: "wiki",
+      repository: "oci://example.com",
+      version: "1.0.0",
+      namespace: "notes",
+    };
+    const { kubectl } = cluster([deployment("somebody", "wiki"), deployment("notes", "wiki")]);
+    const found = await findWorkload(kubectl, configSchema.parse({ releases: { wiki } }), "wiki");
+    assert.equal(found.metadata.namespace, "notes");
+  });
 });
 
 describe("bramble apps open", () => {
