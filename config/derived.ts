@@ -102,9 +102,10 @@ export function backupWarning(config: Config): string | undefined {
   }
   if (config.k3s.snapshots.offHost !== undefined) return undefined;
   const names = keepers(config).map(({ name }) => name);
+  const lacking = hasAppBackups(config) ? "only the apps' data is" : "nothing is";
   const found =
     names.length === 0
-      ? "nothing is backed up, because there is no second host with a pinned key to copy to"
+      ? `${lacking} backed up, because there is no second host with a pinned key to copy to`
       : `all backups are in the same building, on ${names.join(" and ")}`;
   return `${found}: set k3s.snapshots.offHost to a place outside, see docs/runbooks/backup.md`;
 }
