@@ -148,7 +148,7 @@ function passwordsIn(value: unknown, path: string): string[] {
   return isText && /(password|passphrase|token|api_?key)$/i.test(path) ? [path] : [];
 }
 
-export function releaseHostWarnings(config: Config): Problem[] {
+export function releaseWarnings(config: Config): Problem[] {
   return ownReleases(config).flatMap(({ name, host, values }) => [
     ...when(
       host !== undefined && !config.platform.traefik.enabled,

@@ -24,7 +24,7 @@ import {
   receiverProblems,
 } from "./platform";
 import { type Findings, formatPath, type Problem, repeatedNames } from "./problems";
-import { releaseHostWarnings, releasesProblems } from "./releaseRules";
+import { releaseWarnings, releasesProblems } from "./releaseRules";
 import type { Config } from "./schema";
 import { storageProblems } from "./storage";
 import { upsProblems } from "./ups";
@@ -71,7 +71,7 @@ export function checkRules(config: Config): Findings {
       ...monitoringWarnings(platform.monitoring),
       ...placeWarnings(config),
       ...appHostWarnings(config),
-      ...releaseHostWarnings(config),
+      ...releaseWarnings(config),
       ...gateWarnings(config),
     ],
   };

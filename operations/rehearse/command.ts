@@ -5,6 +5,7 @@ import { problemLine } from "../../config/problems";
 import { kubectlWith, withKubeconfig } from "../lib/kubectl";
 import { readConfigSecret } from "../secrets/read";
 import { readStackConfig } from "../lib/stackFile";
+import type { StackTarget } from "../lib/stackTarget";
 import { rehearsalSections } from "./stackSections";
 import { type RehearsalSecrets, withPulumiRehearsal } from "./engine";
 import { rehearse } from "./rehearse";
@@ -26,11 +27,7 @@ async function secretsOf(
   return Object.fromEntries(await Promise.all(values)) as RehearsalSecrets;
 }
 
-export function rehearseApps(options: {
-  readonly stack: string;
-  readonly directory: string;
-  readonly print: (text: string) => void;
-}): Promise<number> {
+export function rehearseApps(options: StackTarget): Promise<number> {
   const { stack, directory, print } = options;
   const config = readStackConfig(stack, directory);
   return withKubeconfig(stack, config, directory, async (kubeconfigPath, context) => {

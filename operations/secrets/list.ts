@@ -11,6 +11,7 @@ import {
 import { secretAges } from "../../stacks/secretAges";
 import { pulumiCli } from "../lib/pulumi";
 import { projectName, readStackConfig, readStackFile } from "../lib/stackFile";
+import type { StackTarget } from "../lib/stackTarget";
 import { renderTable } from "../lib/table";
 
 /** The state of a secret in a stack. `optional`: not set and not required. */
@@ -99,11 +100,7 @@ export async function agesOf(
  *
  * @returns the exit code: 2 if a secret is missing, in plain text or due for rotation.
  */
-export async function listSecrets(options: {
-  readonly stack: string;
-  readonly directory: string;
-  readonly print: (text: string) => void;
-}): Promise<number> {
+export async function listSecrets(options: StackTarget): Promise<number> {
   const { stack, directory, print } = options;
   const config = readStackConfig(stack, directory);
   const file = secretsInFile(stack, directory);
