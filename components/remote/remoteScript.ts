@@ -1,8 +1,9 @@
 import { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
-import { scriptBundle, type ScriptName, scriptRevision } from "./scripts";
+import { type ScriptName, scriptRevision } from "./scripts";
 import { connectionOf, type HostTarget } from "./connection";
-import { renderCall, renderCleanup, renderInstall } from "./render";
+import { renderCall, renderCleanup, renderInstalled } from "./render";
+import { sendingHooks } from "./sendScripts";
 
 interface ScriptRun {
   readonly script: ScriptName;
@@ -93,21 +94,25 @@ export function remoteScript(
   );
 }
 
-/** Installs all scripts on a host. Every other command on the host depends on it. */
+/**
+ * Installs all scripts on a host. Every other command on the host depends on it.
+ *
+ * As an input, the scripts would be in the state twice for each host. So a hook sends them whenever
+ * Pulumi is about to run the command, and the command checks that they are there.
+ */
 export function installScripts(
   name: string,
   host: HostTarget,
   opts: pulumi.CustomResourceOptions,
 ): remote.Command {
-  const install = renderInstall(host.user, host.name);
+  const check = renderInstalled(host.user, host.name);
   return new remote.Command(
     name,
     {
       ...common(host, false),
-      create: host.generation > 1 ? `${install}\n# generation-${String(host.generation)}` : install,
-      stdin: scriptBundle(),
+      create: host.generation > 1 ? `${check}\n# generation-${String(host.generation)}` : check,
     },
-    opts,
+    { ...opts, hooks: sendingHooks(host) },
   );
 }
 

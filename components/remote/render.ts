@@ -1,4 +1,4 @@
-import { scriptDirectory, type ScriptName } from "./scripts";
+import { scriptDirectory, type ScriptName, scriptNames, scriptsDigest } from "./scripts";
 
 const plainWord = /^[A-Za-z0-9_@%+=:,./-]+$/;
 
@@ -119,13 +119,31 @@ export function renderInstall(user: string, host: string): string {
     `rmdir ${scriptDirectory}.new`,
   ].join("\n");
   if (user === "root") return `sh -c ${shellQuote(install)}`;
+  return whereLimited(
+    ["install"],
+    `${requireSudo(user, host)}\nsudo -n sh -c ${shellQuote(install)}`,
+  );
+}
+
+/** Renders a command that fails unless the installed scripts are those of this version. */
+export function renderInstalled(user: string, host: string): string {
+  const missing = `bramble: ${host}: the scripts have not arrived: fix what the warning of ssh says, then run pulumi up again`;
+  const found = `cd ${scriptDirectory} 2>/dev/null && cat ${scriptNames.join(" ")} 2>/dev/null | sha256sum`;
+  return [
+    ...(user === "root" ? [] : [`if ! test -e ${limited}; then`, requireSudo(user, host), "fi"]),
+    `if test "$(${found})" != "${scriptsDigest()}  -"; then`,
+    `  echo ${shellQuote(missing)} >&2`,
+    "  exit 1",
+    "fi",
+  ].join("\n");
+}
+
+function requireSudo(user: string, host: string): string {
   const refused = `bramble: ${host}: user ${user} needs passwordless sudo. Run on the host: echo '${user} ALL=(ALL) NOPASSWD: ALL' | sudo tee /etc/sudoers.d/${user}`;
-  const unlimited = [
+  return [
     "if ! sudo -n true </dev/null 2>/dev/null; then",
     `  echo ${shellQuote(refused)} >&2`,
     "  exit 1",
     "fi",
-    `sudo -n sh -c ${shellQuote(install)}`,
   ].join("\n");
-  return whereLimited(["install"], unlimited);
 }

@@ -80,6 +80,16 @@ export function scriptRevision(name: ScriptName): string {
   return hash.digest("hex").slice(0, 12);
 }
 
+/** As a script is on a host: awk ends its last line. */
+const ended = (text: string): string => (text === "" || text.endsWith("\n") ? text : `${text}\n`);
+
+/** SHA-256 of all installed scripts, one after the other. */
+export function scriptsDigest(): string {
+  const hash = createHash("sha256");
+  for (const name of scriptNames) hash.update(ended(scriptText(name)));
+  return hash.digest("hex");
+}
+
 /** Starts each script in a bundle. No script contains such a line. */
 const separator = "#### bramble script";
 
@@ -94,7 +104,7 @@ export function scriptBundle(more: Readonly<Record<string, string>> = {}): strin
     [...own, ...Object.entries(more)]
       // Last, because a connection may end in the midst of it.
       .concat([["complete", ""]])
-      .map(([name, text]) => `${separator} ${name}\n${text.replace(/(?<=[^\n])$/, "\n")}`)
+      .map(([name, text]) => `${separator} ${name}\n${ended(text)}`)
       .join("")
   );
 }

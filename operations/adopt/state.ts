@@ -7,7 +7,7 @@ import { formsOf } from "../../config/keyring";
 
 /** The parts of the `pulumi stack export` output that are read here. */
 const exported = z.looseObject({
-  version: z.literal(3),
+  version: z.literal([3, 4]),
   deployment: z.looseObject({ resources: z.array(z.unknown()).nullish() }),
 });
 

@@ -1,4 +1,4 @@
-import { scriptDirectory, scriptNames } from "../../components/remote/scripts";
+import { scriptDirectory, scriptNames, scriptsDigest } from "../../components/remote/scripts";
 import { runCheck, secretCheck } from "../lib/inspect";
 import type { Registration } from "../lib/program";
 import { type Fields, isFields, isUnknown, shownAs } from "../lib/programValues";
@@ -35,7 +35,7 @@ function readsClusterId({ dependsOn }: Registration): boolean {
 
 /** Returns the check line for a command; undefined if the command does not converge anything. */
 function checkOf(registration: Registration, { create = "", stdin = "" }: CommandInputs) {
-  if (create.includes(`${scriptDirectory}.new`)) return `scripts ${scriptNames.join(" ")}\n`;
+  if (create.includes(scriptsDigest())) return `scripts ${scriptNames.join(" ")}\n`;
   const start = create.indexOf(`${scriptDirectory}/`);
   const command = create.slice(start + scriptDirectory.length + 1);
   const [script, verb] = command.split(" ", 2);

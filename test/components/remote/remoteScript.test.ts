@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
 import type { HostTarget } from "../../../components/remote/connection";
 import { installScripts, remoteFile, remoteScript } from "../../../components/remote/remoteScript";
-import { scriptBundle, scriptRevision } from "../../../components/remote/scripts";
+import { scriptRevision, scriptsDigest } from "../../../components/remote/scripts";
 import { type Registration, runInProcess } from "../../../operations/lib/program";
 
 const host: HostTarget = {
@@ -143,9 +143,10 @@ describe("remoteFile", () => {
 });
 
 describe("installScripts", () => {
-  it("sends every script along", async () => {
+  it("has the digest of the scripts among its inputs, and not their text", async () => {
     const one = await only(() => installScripts("it", host, {}));
-    assert.equal(one.inputs["stdin"], scriptBundle());
+    assert.ok(String(one.inputs["create"]).includes(scriptsDigest()));
+    assert.ok(JSON.stringify(one.inputs).length < 2000);
   });
 
   it("installs them again on a host that was wiped", async () => {

@@ -6,6 +6,7 @@ import {
   renderCall,
   renderCleanup,
   renderInstall,
+  renderInstalled,
   renderTransient,
   shellQuote,
 } from "../../../components/remote/render";
@@ -108,6 +109,19 @@ describe("renderInstall", () => {
       for (const name of scriptNames) {
         assert.equal(readFileSync(join(target, name), "utf8"), scriptText(name));
       }
+    });
+  });
+
+  it("is confirmed by renderInstalled only while every script is whole", async () => {
+    await withFolder((folder) => {
+      const target = join(folder, "bramble");
+      const command = renderInstalled("root", "pi-1").replaceAll(scriptDirectory, target);
+      const check = () => spawnSync("sh", ["-c", command]).status;
+      assert.equal(check(), 1);
+      install(target, scriptBundle());
+      assert.equal(check(), 0);
+      writeFileSync(join(target, "k3s.sh"), "");
+      assert.equal(check(), 1);
     });
   });
 

@@ -20,7 +20,7 @@ import { debianRoot } from "./debian";
  * installed. All programs are Debian's but those in `stand-ins/`.
  */
 export class Host {
-  constructor(private readonly pid: string) {}
+  constructor(readonly pid: string) {}
 
   /** Runs shell as root, whatever its code. What it leaves in the background must close its output. */
   try(command: string, input = ""): Finished {
