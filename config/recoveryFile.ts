@@ -49,10 +49,10 @@ export function recoveryContents(
 }
 
 /**
- * Encrypts the recovery file. Equal contents give equal text, so that Pulumi sees no change: the
- * nonce is derived from them.
+ * Encrypts the recovery file. Equal contents give equal text, so that a host has nothing to write:
+ * the nonce is derived from them. The first line changes only with a key or an encrypted value.
  *
- * @param owner see `ownerOf`. It is in the first line, by which a host knows its own file.
+ * @param owner see `ownerOf`. It ends the first line, by which a host knows its own file.
  */
 export function sealRecovery(given: RecoveryContents, recoveryKey: string, owner = ""): string {
   const key = keyOf(recoveryKey);
@@ -60,7 +60,13 @@ export function sealRecovery(given: RecoveryContents, recoveryKey: string, owner
   const nonce = createHmac("sha256", key).update(text).digest().subarray(0, nonceBytes);
   const sealing = createCipheriv(cipher, key, nonce);
   const sealed = [sealing.update(text, "utf8"), sealing.final()];
-  return `bramble-recovery format=${format} owner=${owner}\n${Buffer.concat([nonce, sealing.getAuthTag(), ...sealed]).toString("base64")}\n`;
+  // Each is `v1:<nonce>:<data>` under a passphrase, and a long word in base64 otherwise.
+  const encrypted = given.stackFile.match(/(?<=secure["']?:\s+["']?)[\w+/=:]+/g) ?? [];
+  const keys = createHmac("sha256", key)
+    .update(JSON.stringify([given.passphrase, encrypted.sort()]))
+    .digest("hex")
+    .slice(0, 16);
+  return `bramble-recovery format=${format} keys=${keys} owner=${owner}\n${Buffer.concat([nonce, sealing.getAuthTag(), ...sealed]).toString("base64")}\n`;
 }
 
 /**

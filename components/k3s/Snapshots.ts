@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { PreparedHost } from "../host/Host";
-import { remoteFile, remoteScript } from "../remote/remoteScript";
+import { remoteFile, remoteScript, sentFile } from "../remote/remoteScript";
 import {
   type Destination,
   type DestinationSettings,
@@ -88,8 +88,6 @@ export class Snapshots extends pulumi.ComponentResource {
       ...Object.entries(args.secrets).flatMap(([name, secret]) =>
         secret === undefined ? [] : [{ name, content: secret.apply(asFile), secret: true }],
       ),
-      // It changes with every edit of the stack file: one host is enough to store it.
-      ...(turn > 0 ? [] : [{ name: "recovery", content: args.recoveryFile, secret: true }]),
     ];
     const written = files.map(({ name, content, secret }) =>
       remoteFile(
@@ -98,6 +96,15 @@ export class Snapshots extends pulumi.ComponentResource {
         options,
       ),
     );
+    const names = files.map(({ name }) => name);
+    const [after] = written;
+    // One host is enough to store it.
+    if (turn === 0 && after !== undefined) {
+      const file = { host, path: `${directory}/recovery`, content: args.recoveryFile, after };
+      const what = "the current recovery file";
+      written.push(sentFile(`${host.name}-snapshot-recovery`, { ...file, what }, options));
+      names.push("recovery");
+    }
     const delay = String(turn * staggerSeconds);
     remoteScript(
       `${host.name}-snapshots`,
@@ -106,7 +113,7 @@ export class Snapshots extends pulumi.ComponentResource {
         create: {
           script: "k3s-snapshot.sh",
           args: [
-            ...["converge", "--files", files.map(({ name }) => name).join(" ")],
+            ...["converge", "--files", names.join(" ")],
             ...["--schedule", args.schedule, "--delay", delay],
           ],
           timeoutSeconds: 120,

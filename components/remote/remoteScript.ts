@@ -1,9 +1,10 @@
+import { createHash } from "node:crypto";
 import { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
-import { type ScriptName, scriptRevision } from "./scripts";
+import { scriptBundle, type ScriptName, scriptRevision } from "./scripts";
 import { connectionOf, type HostTarget } from "./connection";
-import { renderCall, renderCleanup, renderInstalled } from "./render";
-import { sendingHooks } from "./sendScripts";
+import { renderCall, renderCleanup, renderInstall, renderInstalled } from "./render";
+import { isSending, send } from "./send";
 
 interface ScriptRun {
   readonly script: ScriptName;
@@ -52,8 +53,7 @@ function common(host: HostTarget, secret: boolean, dialErrorLimit?: number) {
 }
 
 /**
- * Runs one idempotent script on a host. Besides `installScripts`, this is the only way in which
- * Bramble runs commands on hosts.
+ * Runs one idempotent script on a host.
  *
  * It uses no `triggers`: a trigger replaces the resource, and the `delete` command of the old one
  * would then tear down what the new one has just set up.
@@ -99,6 +99,8 @@ export function remoteScript(
  *
  * As an input, the scripts would be in the state twice for each host. So a hook sends them whenever
  * Pulumi is about to run the command, and the command checks that they are there.
+ *
+ * @see https://www.pulumi.com/docs/iac/concepts/options/hooks/
  */
 export function installScripts(
   name: string,
@@ -106,13 +108,15 @@ export function installScripts(
   opts: pulumi.CustomResourceOptions,
 ): remote.Command {
   const check = renderInstalled(host.user, host.name);
+  const command = renderInstall(host.user, host.name);
+  const hook = () => send(host, { what: "the scripts", command, stdin: scriptBundle() });
   return new remote.Command(
     name,
     {
       ...common(host, false),
       create: host.generation > 1 ? `${check}\n# generation-${String(host.generation)}` : check,
     },
-    { ...opts, hooks: sendingHooks(host) },
+    { ...opts, hooks: isSending() ? { beforeCreate: [hook], beforeUpdate: [hook] } : undefined },
   );
 }
 
@@ -150,4 +154,41 @@ export function remoteFile(
     },
     opts,
   );
+}
+
+interface SentFileArgs extends Pick<RemoteFileArgs, "host" | "path"> {
+  /** What it is, for a warning. */
+  readonly what: string;
+  /** Its first line changes whenever an earlier version of the file would not do. */
+  readonly content: pulumi.Output<string>;
+  /** The host is ready for the file when this has run. */
+  readonly after: remote.Command;
+}
+
+/**
+ * Like a secret {@link remoteFile}, for a file that changes with every edit of the stack file. Each
+ * `up` sends it. Only its first line is an input, so a preview shows no other change, and no other
+ * change fails while the host is away.
+ */
+export function sentFile(
+  name: string,
+  { host, path, what, content, after }: SentFileArgs,
+  opts: pulumi.CustomResourceOptions,
+): remote.Command {
+  const run = (...more: string[]) =>
+    ({
+      script: "file.sh",
+      args: ["converge", "--path", path, "--mode", "0600", ...more],
+      timeoutSeconds: 60,
+    }) as const;
+  const sent = isSending()
+    ? pulumi.all([content, after.id]).apply(async ([stdin]) => {
+        const sum = createHash("sha256").update(stdin).digest("hex");
+        const command = renderCall({ ...run("--sha256", sum), user: host.user }, []);
+        await send(host, { what, command, stdin });
+        return stdin;
+      })
+    : content;
+  const stdin = sent.apply((text) => text.split("\n", 1).join(""));
+  return remoteScript(name, { host, create: run("--sent", "yes"), stdin, secret: true }, opts);
 }

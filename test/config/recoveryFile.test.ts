@@ -20,9 +20,23 @@ describe("config/recoveryFile", () => {
         stackFile: "config: {}\n",
         passphrase: "correct horse",
       });
-      assert.equal(sealed, sealRecovery(contents, key), "every preview would show a change");
+      assert.equal(sealed, sealRecovery(contents, key), "every `up` would write the file");
       assert.throws(() => openRecovery(sealed, `${key}x`), /does not open with this recovery key/);
       assert.throws(() => openRecovery(sealed.slice(0, 60), key), /or is damaged/);
     });
+  });
+
+  it("has a first line that changes with keys and secrets, and with no other edit", () => {
+    const stackFile =
+      "config:\n  a: 1\n  b:\n    secure: v1:AAAA:b+/=\n  c: { secure: 'v1:C:D' }\n";
+    const line = (changes: object, recoveryKey = key) =>
+      sealRecovery({ stack: "home", stackFile, passphrase: "p", ...changes }, recoveryKey).split(
+        "\n",
+      )[0];
+    const edited = (from: string, to: string) => line({ stackFile: stackFile.replace(from, to) });
+    assert.equal(edited("a: 1", "a: 2"), line({}));
+    assert.equal(line({ code: { "index.js": "" } }), line({}));
+    const others = [edited("b+/=", "b+/A"), edited("C:D", "C:E"), line({ passphrase: "q" })];
+    assert.equal(new Set([line({}), line({}, `${key}x`), ...others]).size, 5);
   });
 });

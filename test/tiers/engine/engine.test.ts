@@ -8,7 +8,8 @@ import { stack, createWorkspace, lab, positionOf, stepsOf, type Workspace } from
 import { startRegistry } from "../../../lab/images/registry";
 import { bramble } from "../support/bramble";
 import { join } from "node:path";
-import { writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
+import { openRecovery } from "../../../config/recoveryFile";
 import { readStackFile, type InProcessConfig } from "../../../operations/lib/stackFile";
 import { hostsOf } from "../support/hosts";
 import { succeeded } from "../support/finish";
@@ -160,11 +161,7 @@ describe("the engine runs the program on lab hosts", () => {
     const touched = new Set(steps.map(({ name }) => name).filter((name) => name.includes("-")));
     assert.deepEqual(
       [...touched].sort(),
-      // The recovery file beside the backups has the text of the stack file.
-      [
-        ...servers.flatMap((name) => [`${name}-config`, `${name}-k3s`, `${name}-teardown`]),
-        "bramble-1-snapshot-recovery",
-      ].sort(),
+      servers.flatMap((name) => [`${name}-config`, `${name}-k3s`, `${name}-teardown`]).sort(),
     );
     const restarts = await Promise.all(servers.map(restartOf));
     for (const [index, { stopped, served }] of restarts.entries()) {
@@ -176,6 +173,13 @@ describe("the engine runs the program on lab hosts", () => {
     assert.deepEqual(await restartOf(agent), agentBefore);
     const config = await onHost(lab, "bramble-3", "sudo cat /etc/rancher/k3s/config.yaml");
     assert.match(config, /^etcd-snapshot-retention: 20$/m);
+  });
+
+  it("has sent the edited stack file in the recovery file all the same", async () => {
+    const sealed = await asRoot("bramble-1", "cat /etc/bramble/snapshots/recovery");
+    const key = succeeded(await command("secrets", "show", "recoveryKey"));
+    const file = readFileSync(join(workspace.folder, `Pulumi.${stack}.yaml`), "utf8");
+    assert.equal(openRecovery(sealed, key).stackFile, file);
   });
 
   it("rebuilds the first server on a blank disk in a drill, as part of the same cluster", async () => {

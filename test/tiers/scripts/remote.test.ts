@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { createHash } from "node:crypto";
 import { renderCall, renderInstall, renderTransient } from "../../../components/remote/render";
 import { scriptBundle, scriptDirectory } from "../../../components/remote/scripts";
 import { succeeded } from "../support/finish";
@@ -19,6 +20,26 @@ describe("file.sh and lib.sh", () => {
         host.script("file.sh", ["converge", "--path", "/etc/a b/token", "--mode", "0600"], secret),
       );
       assert.equal(host.sh("cd '/etc/a b'; stat -c '%a %U' token; cat *"), `600 root\n${secret}`);
+    }),
+  );
+
+  it(
+    "take a sent file only whole, and confirm it by its first line",
+    onHost((host) => {
+      const text = `head\n${secret}\n`;
+      const file = (option: string, value: string, input: string) =>
+        host.script(
+          "file.sh",
+          ["converge", "--path", "/etc/sent", "--mode", "0600", option, value],
+          input,
+        );
+      const sum = createHash("sha256").update(text).digest("hex");
+      assert.match(file("--sent", "yes", "head").stderr, /^bramble: .*has not arrived.*\n$/);
+      succeeded(file("--sha256", sum, text));
+      assert.match(file("--sha256", sum, "head\nc4").stderr, /^bramble: .*only in part.*\n$/);
+      succeeded(file("--sent", "yes", "head"));
+      assert.equal(file("--sent", "yes", "other").code, 1);
+      assert.equal(host.sh("stat -c %a /etc/sent; cat /etc/sent"), `600\n${text}`);
     }),
   );
 

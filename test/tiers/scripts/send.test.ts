@@ -3,9 +3,9 @@ import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { HostTarget } from "../../../components/remote/connection";
-import { renderInstalled } from "../../../components/remote/render";
-import { scriptDirectory } from "../../../components/remote/scripts";
-import { sendScripts } from "../../../components/remote/sendScripts";
+import { renderInstall, renderInstalled } from "../../../components/remote/render";
+import { scriptBundle, scriptDirectory } from "../../../components/remote/scripts";
+import { deliver } from "../../../components/remote/send";
 import { projectDirectory } from "../../../operations/lib/stackFile";
 import { withFolder } from "../../support/folders";
 import { succeeded } from "../support/finish";
@@ -30,7 +30,8 @@ function withSshd(test: (host: Host, send: Send, target: HostTarget) => Promise<
       process.env["PATH"] = `${folder}:${path}`;
       try {
         const key = host.read("/run/login").trim();
-        await test(host, (changes) => sendScripts({ ...target, ...changes }, key), target);
+        const parcel = { command: renderInstall("pi", "pi-1"), stdin: scriptBundle() };
+        await test(host, (changes) => deliver({ ...target, ...changes }, parcel, key), target);
       } finally {
         process.env["PATH"] = path;
       }

@@ -8,17 +8,27 @@ import { getMonitor } from "@pulumi/pulumi/runtime/settings";
 import type { HostTarget } from "./connection";
 import { endOptions, knownHostLine, proxyOptions } from "./openSsh";
 import { withPrivateFolder } from "./privateFolder";
-import { renderInstall } from "./render";
-import { scriptBundle } from "./scripts";
+
+/** Text for a host that is no input of a resource, and the command that takes it there. */
+export interface Parcel {
+  /** What it is, for a warning. */
+  readonly what: string;
+  readonly command: string;
+  readonly stdin: string;
+}
 
 /**
- * Installs the scripts on a host with OpenSSH, which logs in as Pulumi's command provider does.
+ * Runs a command on a host with OpenSSH, which logs in as Pulumi's command provider does.
  *
  * @param key private key. Default: the ssh-agent.
  * @returns why that has failed; undefined if it has not.
  */
-export function sendScripts(host: HostTarget, key?: string): Promise<string | undefined> {
-  const { name, address, port, user, bastion } = host;
+export function deliver(
+  host: HostTarget,
+  { command, stdin }: Omit<Parcel, "what">,
+  key?: string,
+): Promise<string | undefined> {
+  const { address, port, user, bastion } = host;
   return withPrivateFolder(async (folder) => {
     const knownHosts = join(folder, "known_hosts");
     writeFileSync(knownHosts, (bastion ? [host, bastion] : [host]).map(knownHostLine).join(""));
@@ -29,13 +39,13 @@ export function sendScripts(host: HostTarget, key?: string): Promise<string | un
       ...["-F", "/dev/null", "-o", "ConnectionAttempts=3", "-p", String(port), "-l", user],
       ...endOptions(host, knownHosts, identity),
       ...proxyOptions(bastion, knownHosts, identity),
-      ...["--", address, renderInstall(user, name)],
+      ...["--", address, command],
     ];
     // Without the passphrase of the stack.
     const env = { PATH: process.env["PATH"], SSH_AUTH_SOCK: process.env["SSH_AUTH_SOCK"] };
     const running = promisify(execFile)("ssh", args, { env, timeout: 300_000 });
     // An ssh that ends early reads no more; its own words say why.
-    running.child.stdin?.on("error", () => undefined).end(scriptBundle());
+    running.child.stdin?.on("error", () => undefined).end(stdin);
     try {
       await running;
       return undefined;
@@ -47,21 +57,18 @@ export function sendScripts(host: HostTarget, key?: string): Promise<string | un
   });
 }
 
-/**
- * Sends the scripts before each run of a command. A failure is only a warning: the command finds
- * out whether the host can be reached and has the scripts.
- *
- * @see https://www.pulumi.com/docs/iac/concepts/options/hooks/
- */
-export function sendingHooks(host: HostTarget): pulumi.ResourceHookBinding | undefined {
-  // Nothing runs in a preview or under mocks, and hooks need a server of their own.
-  if (pulumi.runtime.isDryRun() || getMonitor() instanceof MockMonitor) return undefined;
-  const key = new Promise<string | undefined>((resolve) =>
+/** Nothing is sent in a preview or under mocks. */
+export const isSending = (): boolean =>
+  !pulumi.runtime.isDryRun() && !(getMonitor() instanceof MockMonitor);
+
+/** Sends a parcel. A failure is only a warning: a command checks that all it needs has arrived. */
+export async function send(host: HostTarget, parcel: Parcel): Promise<void> {
+  const key = await new Promise<string | undefined>((resolve) =>
     pulumi.output(host.privateKey).apply(resolve),
   );
-  const send = async () => {
-    const problem = await sendScripts(host, await key);
-    if (problem) await pulumi.log.warn(`ssh has sent no scripts to ${host.name}: ${problem}`);
-  };
-  return { beforeCreate: [send], beforeUpdate: [send] };
+  const problem = await deliver(host, parcel, key);
+  if (problem === undefined) return;
+  await pulumi.log.warn(
+    `${host.name} has not got ${parcel.what} (ssh: ${problem}): the next pulumi up tries again`,
+  );
 }
