@@ -103,7 +103,7 @@ export class Resumption {
         tell,
         marks,
       });
-      takesOver = repairs.takesOver;
+      takesOver ||= repairs.takesOver;
       return repairs.waits;
     };
     if (isPreview) await pass().catch(() => undefined);

@@ -67,13 +67,18 @@ export function writtenAt(metadata: Metadata = {}): string | undefined {
 export const isOnlyOfPulumi = (metadata: Metadata): boolean =>
   writersOf(metadata).every((one) => one.manager?.startsWith(manager));
 
+/** API groups whose objects are known. Any other operator may delete a database with its object. */
+const knownGroups =
+  /^([^.]+$|(?!snapshot\.)[\w.]+\.k8s\.io\/|(traefik|metallb|cert-manager|argoproj)\.io\/|monitoring\.coreos\.com\/)/;
+
 /** Whether data may be lost with an object. */
-export function holdsData({ apiVersion = "", kind = "", metadata }: Inputs): boolean {
+export function holdsData({ apiVersion = "", kind = "", metadata, spec }: Inputs): boolean {
   return (
     /^(Namespace|PersistentVolume(Claim)?|Secret|CustomResourceDefinition|Application)$/.test(
       kind,
     ) ||
-    apiVersion.startsWith("postgresql.cnpg.io/") ||
+    !knownGroups.test(apiVersion) ||
+    spec?.persistentVolumeClaimRetentionPolicy?.whenDeleted === "Delete" ||
     metadata?.annotations?.["helm.sh/resource-policy"] === "keep"
   );
 }

@@ -86,7 +86,8 @@ async function settleRelease(
 ) {
   const last = await lastRevision(run.objects.api, wanted);
   if (last === undefined) {
-    repairs.waits.push({ line: `${key} is gone: run pulumi up --refresh`, patience: 0 });
+    // Not `up --refresh`: its program still reads the state from before the refresh.
+    repairs.waits.push({ line: `${key} is gone: run pulumi refresh, then pulumi up`, patience: 0 });
     return;
   }
   const { version, info } = last.release;
@@ -127,7 +128,7 @@ export async function repair(run: Run): Promise<Repairs> {
     if (type !== "creating" || key === undefined || (known && !known.pendingReplacement)) continue;
     if (resource.type !== releaseType) await undoCreation(run, repairs, key, resource);
     else if (wanted.has(key)) begun.set(key, resource.inputs);
-    else await undoInstall(run, repairs, key, resource.inputs);
+    else if (!resource.retainOnDelete) await undoInstall(run, repairs, key, resource.inputs);
   }
   const missing = new Set<string | undefined>();
   for (const [key, inputs] of wanted) {
@@ -144,6 +145,8 @@ export async function repair(run: Run): Promise<Repairs> {
   }
   if (!run.isPreview) await removeFormerPools(run);
   if (run.isPreview || missing.size === 0 || repairs.waits.length > 0) return repairs;
+  // After the refresh of `up --refresh`, which the state does not show yet, Pulumi creates them too.
+  repairs.takesOver = true;
   for (const one of past.revealed()) {
     if (missing.delete(keyOf(one))) await run.objects.create(one.inputs ?? {});
   }

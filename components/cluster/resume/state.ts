@@ -9,6 +9,9 @@ export interface Inputs {
   readonly apiVersion?: string;
   readonly kind?: string;
   readonly metadata?: Metadata;
+  readonly spec?: {
+    readonly persistentVolumeClaimRetentionPolicy?: { readonly whenDeleted?: string };
+  };
   readonly name?: string;
   readonly namespace?: string;
   readonly version?: string;

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { gunzipSync, gzipSync } from "node:zlib";
 import type { Resource } from "@pulumi/pulumi";
-import { Objects } from "../../../components/cluster/resume/objects";
+import { holdsData, Objects } from "../../../components/cluster/resume/objects";
 import { repair } from "../../../components/cluster/resume/repair";
 import { Resumption } from "../../../components/cluster/resume/Resumption";
 import {
@@ -123,6 +123,12 @@ describe("objects after an interrupted run", () => {
     assert.deepEqual((await repaired({ ...scene, wanted: [] })).changes, []);
   });
 
+  it("lets Pulumi create it once more, as it does after `up --refresh` has found it missing", async () => {
+    const scene = { ...recorded, hasFailed: true };
+    assert.equal((await repaired({ ...scene, live: {} })).takesOver, true);
+    assert.equal((await repaired({ ...scene, live: { "services/notes": ours } })).takesOver, false);
+  });
+
   it("deletes what was created without a record, but never in a preview", async () => {
     const scene = { pending: creating(service), live: { "services/notes": ours } };
     assert.deepEqual((await repaired(scene)).changes, ["DELETE services/notes"]);
@@ -137,6 +143,23 @@ describe("objects after an interrupted run", () => {
     assert.deepEqual([wanted.changes, wanted.takesOver], [[], true]);
     const unwanted = await repaired(scene);
     assert.deepEqual([unwanted.changes, unwanted.takesOver], [[], false]);
+  });
+
+  it("counts as data what takes volumes with it, and what an unknown operator runs", () => {
+    const set = (whenDeleted: string) => ({
+      apiVersion: "apps/v1",
+      kind: "StatefulSet",
+      spec: { persistentVolumeClaimRetentionPolicy: { whenDeleted } },
+    });
+    const of = (apiVersion: string) => ({ apiVersion, kind: "Any" });
+    const kept = [
+      "k8s.mariadb.com/v1alpha1",
+      "postgresql.cnpg.io/v1",
+      "snapshot.storage.k8s.io/v1",
+    ];
+    const others = ["v1", "batch/v1", "networking.k8s.io/v1", "traefik.io/v1alpha1"];
+    const withData = [set("Delete"), ...kept.map(of)];
+    assert.deepEqual([...withData, set("Retain"), ...others.map(of)].filter(holdsData), withData);
   });
 
   it("leaves the objects of a user's other provider, which are in another cluster", async () => {
@@ -197,6 +220,17 @@ describe("Helm releases after an interrupted run", () => {
       "DELETE services/valkey",
       "DELETE secrets/v1",
     ]);
+  });
+
+  it("leaves a release that is to stay when it is removed from the program", async () => {
+    const live = { secrets: { items: [helmSecret(1, "deployed", { a: 1 })] } };
+    const pending = creating({ ...before, retainOnDelete: true });
+    assert.deepEqual((await repaired({ live, pending })).changes, []);
+  });
+
+  it("asks for a refresh of its own if a release is gone, since `up` saves its refresh too late", async () => {
+    const { waits } = await repaired({ ...upgrading, wanted: [before], live: {} });
+    assert.match(waits[0]?.line ?? "", /is gone: run pulumi refresh, then pulumi up$/);
   });
 
   it("leaves a release of the same name that somebody else has installed", async () => {
