@@ -103,6 +103,16 @@ function fileOfCluster(prefix: string, config: Config | undefined): Problem[] {
   return config === undefined || isGiven ? [] : kubeconfigFileProblems(config);
 }
 
+/** Plex belongs to whoever claims it first, and only the token lets it start claimed. */
+function plexWarnings(prefix: string, config: Config | undefined): Problem[] {
+  if (config === undefined || !secretRows.plexClaimToken.used(config)) return [];
+  const { address } = config.media.apps.plex;
+  const isGiven = pulumi.runtime.allConfig()[`${prefix}plexClaimToken`] !== undefined;
+  if (address === undefined || isGiven || config.media.adopted.plex !== undefined) return [];
+  const message = `is not set, so anyone who reaches ${address} can claim a new Plex: get a token from https://plex.tv/claim (if Plex is claimed already, any text will do), then ${setSecretCommand("<stack>", "plexClaimToken")}`;
+  return [{ path: "plexClaimToken", message }];
+}
+
 /** Formats problems, with the stack's name inserted into the suggested commands. */
 function linesOf(problems: readonly Problem[], stack: string): string {
   return problems.map(problemLine).join("\n").replaceAll("<stack>", stack);
@@ -146,7 +156,12 @@ export function loadSettings(directory: string = process.cwd()): Settings {
     ...secretProblems(prefix, stack, parsed.draft),
     ...(mustBeKept ? passphrase : []),
   ];
-  const warnings = [...misplaced.warnings, ...typed.warnings, ...parsed.warnings];
+  const warnings = [
+    ...misplaced.warnings,
+    ...typed.warnings,
+    ...parsed.warnings,
+    ...plexWarnings(prefix, parsed.draft),
+  ];
   for (const warning of [...warnings, ...(mustBeKept ? [] : passphrase)]) {
     void pulumi.log.warn(linesOf([warning], stack));
   }
