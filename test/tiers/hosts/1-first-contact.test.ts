@@ -2,7 +2,10 @@ import { strict as assert } from "node:assert";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse } from "yaml";
+import { renderInstall } from "../../../components/remote/render";
+import { scriptBundle } from "../../../components/remote/scripts";
 import { fault } from "../support/faults";
+import { succeeded } from "../support/finish";
 import { setUp } from "../support/order";
 import type { ProgramFailure } from "../support/run";
 import {
@@ -118,6 +121,7 @@ describe("first contact with blank hosts", () => {
   });
 
   it("looks at a blank host in check mode, tells what it would change, and changes nothing", async () => {
+    succeeded(await tryOn("bramble-1", renderInstall("pi", "bramble-1"), scriptBundle()));
     const before = await fingerprint("bramble-1");
     const script = "/usr/local/lib/bramble/prepare.sh check --name other --packages nosuchpackage";
     const { code, stdout } = await tryOn("bramble-1", `sudo -n ${script}`);

@@ -94,7 +94,7 @@ describe("bad days of one host", () => {
     const unlocked = await tryOn(spare, `${prepare} "ca-certificates curl"`);
     assert.equal(unlocked.stdout, "unchanged\n", "needs no apt when nothing is missing");
     const holding = tryOn(spare, "sudo -n perl -w -", holdLocks);
-    await asRoot(spare, "until [ -e /run/apt-held ]; do sleep 0.1; done");
+    await when(spare, "test -e /run/apt-held");
     const { code, stdout, stderr } = await tryOn(spare, `${prepare} "curl bramble-probe"`);
     assert.equal(code, 0, stderr);
     assert.equal(stdout, "install packages: bramble-probe\n");
@@ -123,7 +123,8 @@ describe("bad days of one host", () => {
       assert.match(writing.message, /No space left on device/);
       await asRoot(spare, "rm -f /var/lib/fill");
 
-      const placing = await failure(run({ [`${spare}-k3s`]: () => fillBut(60) }));
+      // Room for the settings, and not for a binary: the stand-in's has 56 MiB.
+      const placing = await failure(run({ [`${spare}-k3s`]: () => fillBut(10) }));
       assert.match(placing.message, /No space left on device/);
       assert.doesNotMatch(await installed(), /\/usr\/local\/bin\/k3s$/m);
       await asRoot(spare, "rm -f /var/lib/fill");

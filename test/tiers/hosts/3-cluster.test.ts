@@ -180,8 +180,9 @@ describe("secrets of a cluster", () => {
 
   it("are in no file of the hosts' folders for temporary files, and in no environment", async () => {
     for (const name of clusterNames) {
+      // find rounds sizes up to their unit: only an empty file has less than 1M.
       const look =
-        "find /tmp /var/tmp /dev/shm -type f -size -1M -print -exec cat {} + ; echo looked";
+        "find /tmp /var/tmp /dev/shm -type f -size -1024k -print -exec cat {} + ; echo looked";
       assertHoldsNone(`temporary files of ${name}`, await asRoot(name, look));
       const environments = "cat /proc/[0-9]*/environ 2>/dev/null | tr '\\0' '\\n'";
       assertHoldsNone(`environments of ${name}`, await asRoot(name, environments));

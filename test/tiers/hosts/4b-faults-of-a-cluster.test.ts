@@ -93,6 +93,8 @@ describe("faults of a cluster", () => {
         await asRoot("bramble-1", `mv /run/kept ${config}`);
         for (const name of lost) await asRoot(name, "systemctl start --no-block k3s");
       }
+      // The API still calls them Ready from before.
+      for (const name of lost) await when(name, "systemctl is-active --quiet k3s");
       await wholeAgain();
     },
   );

@@ -127,7 +127,7 @@ describe("faults of a run", () => {
       const first = `sudo -n timeout --kill-after=10 600 bash -c '${script}'`;
       const [file = "", ...args] = sshCommand(lab, spare, first);
       const holder = spawn(file, args, { stdio: ["ignore", "pipe", "ignore"] });
-      await once(holder.stdout, "data");
+      await Promise.race([once(holder.stdout, "data"), once(holder, "close")]);
       const change = (seconds: number) =>
         tryOn(
           spare,
