@@ -141,14 +141,14 @@ slowSuite("a host behind a bastion", () => {
       const address = "10.77.0.20";
       const kubeVip = "k3s kubectl --namespace kube-system get daemonset,serviceaccount,lease,role";
       const manifests = "/var/lib/rancher/k3s/server/manifests";
-      // Pods of the stand-in do nothing: what kube-vip does is done here.
+      // This lab has no images: what kube-vip does is done here.
       await onInner(
         `ip address add ${address}/32 dev "$(ip -4 route show default | sed 's/.* dev \\([^ ]*\\).*/\\1/')"
        echo '{apiVersion: v1, kind: ConfigMap, metadata: {name: own, namespace: kube-system}}' >${manifests}/own.yaml`,
       );
       await runThroughGate({ k3s: { virtualIp: address } });
       await onInner(
-        `until [ "$(${kubeVip} --output name | grep -c kube-vip)" -eq 3 ]; do sleep 1; done
+        `until [ "$(${kubeVip} --output name | grep -c kube-vip)" -eq 3 ]; do [ $SECONDS -lt 120 ]; sleep 1; done
        echo '{apiVersion: coordination.k8s.io/v1, kind: Lease, metadata: {name: plndr-cp-lock, namespace: kube-system}}' |
          k3s kubectl apply --filename -`,
       );

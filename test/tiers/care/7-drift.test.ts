@@ -48,10 +48,11 @@ async function starts(name: string): Promise<string[]> {
   return text.trim().split("\n").sort();
 }
 
+/** Without those of the backups' jobs, which come when they like and have an account of their own. */
 function logins(name: string): Promise<string> {
   return asRoot(
     name,
-    "journalctl --sync; journalctl --unit ssh --output cat | grep -c 'Accepted publickey'",
+    "journalctl --sync; journalctl --unit ssh --output cat | grep -c 'Accepted publickey for pi '",
   );
 }
 
@@ -129,7 +130,7 @@ const cordoned = "cluster node bramble-2";
 const manifests = ["old", "own"].map(
   (name) => `file=/var/lib/rancher/k3s/server/manifests/${name}.yaml
     echo '{apiVersion: v1, kind: ConfigMap, metadata: {name: ${name}, namespace: media}}' >$file
-    until ${k} get configmap ${name} >/dev/null 2>&1; do sleep 1; done`,
+    until ${k} get configmap ${name} >/dev/null 2>&1; do [ $SECONDS -lt 120 ]; sleep 1; done`,
 );
 
 slowSuite("what is no longer as the program has it", () => {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { boot, powerCut } from "../../../lab/hosts";
+import { powerCut } from "../../../lab/hosts";
 import {
   agent,
   asRoot,
@@ -117,6 +117,5 @@ DATE
       /^clinic-2 .*: 0 ok, 1 fail\n +FAIL +reachable by SSH +does not answer SSH/m,
     );
     assert.match(stdout, /^clinic-1 .*: \d+ ok/m);
-    await boot(clinicLab, agent);
   });
 });

@@ -71,14 +71,17 @@ slowSuite("hosts that look after themselves", () => {
     // Its API may still be starting.
     const value = "k3s kubectl get configmap canary --output 'jsonpath={.data.value}'";
     const create = "k3s kubectl create configmap canary --from-literal=value=one";
-    await asRoot(first, `until ${create} >/dev/null || ${value} >/dev/null; do sleep 1; done`);
+    await asRoot(
+      first,
+      `until ${create} >/dev/null || ${value} >/dev/null; do [ $SECONDS -lt 300 ]; sleep 1; done`,
+    );
     await asRoot(
       first,
       "printf 'battery.charge: 100\\nups.status: OL\\n' >/run/ups; systemctl restart nut-driver@ups",
     );
     await asRoot(
       second,
-      "until upsc ups@10.77.0.21 ups.status 2>/dev/null | grep -q OL; do sleep 1; done",
+      "until upsc ups@10.77.0.21 ups.status 2>/dev/null | grep -q OL; do [ $SECONDS -lt 120 ]; sleep 1; done",
     );
     await asRoot(first, "printf 'battery.charge: 50\\nups.status: OB\\n' >/run/ups");
     await sleep(15_000);

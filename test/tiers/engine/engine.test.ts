@@ -265,11 +265,11 @@ describe("the engine runs the program on lab hosts", () => {
     change("bramble:hosts", rows);
     const interrupted = asRoot(
       "bramble-2",
-      "until test -d /var/lib/rancher/k3s/server/db/etcd/member; do sleep 0.1; done; pkill -f ^bash./usr/local/lib/bramble/k3s.sh",
+      `until test -d /var/lib/rancher/k3s/server/db/etcd/member; do [ $SECONDS -lt 300 ]; sleep 0.1; done
+       pkill -f ^bash./usr/local/lib/bramble/k3s.sh`,
     );
-    const { code } = await workspace.tryRun(update);
-    await interrupted;
-    assert.notEqual(code, 0);
+    const [{ code, said }] = await Promise.all([workspace.tryRun(update), interrupted]);
+    assert.notEqual(code, 0, said);
     await when("bramble-1", `[ $(${voters}) = 3 ]`);
     change(
       "bramble:hosts",
@@ -283,13 +283,15 @@ describe("the engine runs the program on lab hosts", () => {
   slow("puts a host back once a change that broke it is taken back", async () => {
     const k3s = JSON.parse(String(values["bramble:k3s"])) as { kubeletArgs: string[] };
     change("bramble:k3s", { ...k3s, kubeletArgs: [...k3s.kubeletArgs, "no-such-flag=1"] });
-    const { code } = await workspace.tryRun(update);
-    assert.notEqual(code, 0);
-    const broken = "cat /etc/rancher/k3s/config.yaml; systemctl is-active k3s || true";
-    assert.match(await onHost(lab, "bramble-1", `sudo sh -c '${broken}'`), /no-such-flag[^]*ing$/m);
+    const { code, said } = await workspace.tryRun(update);
+    assert.notEqual(code, 0, said);
+    // Its state tells nothing: after each start it is active until kubelet has read its flags.
+    const look = "cat /etc/rancher/k3s/config.yaml; systemctl show k3s --property NRestarts";
+    assert.match(await asRoot("bramble-1", look), /no-such-flag[^]*^NRestarts=[1-9]/m);
+    assert.doesNotMatch(await asRoot("bramble-3", look), /no-such-flag/, said);
     change("bramble:k3s", k3s);
     await workspace.run(update);
-    const found = await onHost(lab, "bramble-1", `sudo sh -c '${broken}'`);
+    const found = await asRoot("bramble-1", `${look}; systemctl is-active k3s`);
     assert.doesNotMatch(found, /no-such-flag/);
     assert.match(found, /^active$/m);
   });
