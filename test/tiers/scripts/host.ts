@@ -37,6 +37,8 @@ export class Host {
         env: {
           PATH: "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
           HOME: "/root",
+          // kubectl and etcdctl spend much of their short lives collecting garbage.
+          GOGC: "800",
         },
         // Mocha cannot end a call that hangs.
         timeout: 120_000,

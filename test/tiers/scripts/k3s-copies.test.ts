@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { zipped } from "../../support/zip";
 import { succeeded } from "../support/finish";
 import { type Host, onHost } from "./host";
 import { dataFolder, k3sAnswers, startServer } from "./k3s";
@@ -61,6 +62,53 @@ describe("copies.sh, k3s-snapshot.sh, offhost.sh and k3s-restore.sh", () => {
       const { code, stderr } = host.script("k3s-snapshot.sh", ["export"]);
       assert.equal(code, 1);
       assert.match(stderr, /^bramble: pi-1: .*Permission denied/m);
+    }),
+  );
+});
+
+describe("snapshots.sh", () => {
+  const folder = `${dataFolder}/server/db/snapshots`;
+  const save = (host: Host) => succeeded(host.script("k3s-snapshot.sh", ["save"])).trim();
+
+  it(
+    "tells whole snapshots from damaged ones, packed or not, and copies no damaged one",
+    onHost((host) => {
+      keeper(host);
+      const name = save(host);
+      const content = Buffer.from(host.sh(`base64 ${folder}/${name}`), "base64");
+      host.sh(
+        `cd ${folder}; base64 -d >packed.zip; head -c -100 packed.zip >cut.zip; cp ${name} rotten
+        printf rot | dd of=rotten bs=1 seek=5000 conv=notrunc; touch -d tomorrow rotten`,
+        zipped(content).toString("base64"),
+      );
+      const rows = succeeded(host.script("k3s-snapshot.sh", ["list"]))
+        .trim()
+        .split("\n");
+      assert.deepEqual(rows.map((row) => row.replace(/^local (\S+) .* /, "$1 ")).sort(), [
+        `${name} good`,
+        "cut.zip DAMAGED",
+        "packed.zip good",
+        "rotten DAMAGED",
+      ]);
+      assert.match(host.script("k3s-snapshot.sh", ["export"]).stderr, /rotten is damaged/);
+      assert.equal(host.sh(`ls ${store}`), "");
+    }),
+  );
+
+  it(
+    "refuses a snapshot whose token is not here, and names no old one when k3s saves none",
+    onHost((host) => {
+      startServer(host);
+      host.sh("etcdctl put /bootstrap/$(printf former | sha256sum | head -c 12) certificates");
+      const args = ["fetch", "--name", save(host), "--from", "local"];
+      assert.match(host.script("k3s-restore.sh", args).stderr, /former server token that is not/);
+      host.write("/var/lib/bramble/kept/snapshots/token", "K10abc::server:former\n");
+      succeeded(host.script("k3s-restore.sh", args));
+
+      k3sAnswers(host, `etcd-snapshot*) echo 'level=fatal msg="no space left"'; exit 1 ;;`);
+      const { code, stdout, stderr } = host.script("k3s-snapshot.sh", ["save"]);
+      assert.deepEqual({ code, stdout }, { code: 1, stdout: "" });
+      assert.match(stderr, /could not save a snapshot: .*no space left/);
     }),
   );
 });
