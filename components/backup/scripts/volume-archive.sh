@@ -11,13 +11,14 @@ source "$(dirname "$0")/moves.sh"
 
 kubectl() { /usr/local/bin/k3s kubectl "$@"; }
 
+unfinished_in() { [[ ! -d $1 ]] || find "$1" -maxdepth 1 -name ready -o -name moving; }
 # For the user of the job.
 offer() { mv "$1/fetched" "$1/ready" && chmod 0777 "$1"; }
 take_back() { rm -rf "$1/fetched" && rmdir "$1"; }
 
 main() {
   local -A option=()
-  local key row node path free
+  local key row node path free earlier
   read_options option "$@"
   key=$(cat)
   lock
@@ -28,6 +29,9 @@ main() {
   offhost_get "${option[name]}" "$offhost_work/sealed"
   offhost_unfinished=stop_helpers
   start_helper target "nodeName: '$node'" >/dev/null
+  earlier=$(on_host target unfinished_in "$path/.restoring")
+  [[ -z $earlier ]] ||
+    fail "an earlier restore of ${option[claim]} was interrupted, and ends when its app starts: run this again then; no changes made"
   free=$(on_host target kilobytes_free "$path")
   [[ $free -gt $(kilobytes_of "$offhost_work/sealed") ]] || fail "not enough space on $node for ${option[name]}; no changes made"
   if ! unseal "$offhost_work/sealed" <(say "$key") | on_host target unpack "$path/.restoring/fetched"; then

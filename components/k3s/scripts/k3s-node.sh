@@ -71,6 +71,7 @@ keeps_quorum() {
       others=$((others + 1))
     fi
   done < <(known_members)
+  [[ $total -gt 0 ]] || fail "neither etcd nor the API lists the servers, so it is unknown whether $node can be spared: run again"
   [[ $voter == yes ]] || return 0
   [[ $healthy -ge $((total / 2 + 1)) ]] ||
     fail "quorum is lost: of $total servers only $healthy answer, so $node cannot be removed; switch them on again, or $restore_path"
@@ -181,9 +182,15 @@ readonly revision_note=bramble.dev/revision
 # The revision a node runs with; a node that is at it already is not disturbed.
 at_revision() { [[ $(node_field "$1" '{.metadata.annotations.bramble\.dev/revision}') == "$2" ]]; }
 
+# Sets `field`. A request that fails must not look like a node that is new.
+# Usage: await_field SECONDS NODE JSONPATH
+await_field() { await "$1" "$2 cannot be looked up" "unready $2" read_field "$2" "$3"; }
+read_field() { field=$(node_field "$@"); }
+
 away() {
-  local node=$1
-  if [[ -z $(node_field "$node" '{.metadata.name}') ]] || at_revision "$node" "$2"; then
+  local node=$1 field
+  await_field "$touch_patience" "$node" '{.metadata.name}'
+  if [[ -z $field ]] || at_revision "$node" "$2"; then
     # A run that was ended here, and whose change was taken back since, has drained it.
     end_maintenance "$node"
     say "unchanged"
@@ -194,8 +201,9 @@ away() {
 }
 
 home() {
-  local node=$1 revision=$2 since=""
-  if [[ -z $(node_field "$node" '{.metadata.annotations.bramble\.dev/revision}{.metadata.annotations.bramble\.dev/maintenance}') ]]; then
+  local node=$1 revision=$2 since="" field
+  await_field "$back_patience" "$node" '{.metadata.annotations.bramble\.dev/revision}{.metadata.annotations.bramble\.dev/maintenance}'
+  if [[ -z $field ]]; then
     # A node that joins holds up nobody: all are awaited together at the end.
     await "$back_patience" "$node is no node yet" "unready $node" is_registered "$node"
   else
