@@ -18,29 +18,19 @@ const hostScripts = filesIn("components", ".sh").filter(
   (path) => !/\/container\/|store-keys/.test(path),
 );
 
-/** Only the tiers with a cluster run these. */
-const needCluster = [
-  "k3s-labels.sh",
-  "k3s-node.sh",
-  "k3s-volumes.sh",
-  "restored.sh",
-  "volume-archive.sh",
-];
-
 describe("shell scripts", () => {
   it("all reach the hosts: one that is not in the bundle would be missing there", () => {
     const names = hostScripts.map((path) => path.split("/").at(-1) ?? "");
     assert.deepEqual([...names].sort(), [...scriptNames].sort());
   });
 
-  it("each have a suite that names them in its title, in the tier scripts or beside their component", () => {
-    const tested = ["test/tiers/scripts", "test/components"]
-      .flatMap((folder) => filesIn(folder, ".test.ts"))
+  it("each have a suite that names them in its title, in the tier that runs them on Debian", () => {
+    const tested = filesIn("test/tiers/scripts", ".test.ts")
       .flatMap((path) => readFileSync(join(root, path), "utf8").match(/^describe\(".*"/gm) ?? [])
       .flatMap((title) => title.match(/[\w-]+\.sh/g) ?? []);
     const names = [...hostScripts, ...filesIn("operations", ".sh")].map((path) => basename(path));
     assert.deepEqual(
-      names.filter((name) => ![...tested, ...needCluster].includes(name)),
+      names.filter((name) => !tested.includes(name)),
       [],
     );
   });

@@ -1,0 +1,156 @@
+import assert from "node:assert/strict";
+import { succeeded } from "../../support/finish";
+import type { Host } from "../host";
+import { apiFails, create, fields, withApi } from "./api";
+import { backupJob, lease, node, password, renew, server, volume } from "./objects";
+
+describe("k3s-labels.sh", () => {
+  const run = (host: Host, rows: string, verb = "converge") =>
+    host.script("k3s-labels.sh", [verb], rows);
+  const marks = (host: Host) =>
+    fields(host, "nodes", "{.metadata.labels}{range .spec.taints[*]} {.key}={.value}{end}");
+
+  it(
+    "sets the labels and taints of a row, and removes only those again",
+    withApi((host) => {
+      const taints = [{ key: "theirs", value: "1", effect: "NoSchedule" }];
+      create(host, node("pi-1", "True", { theirs: "1" }, { taints }));
+      const row = "pi-1|disk=ssd|slow=:NoSchedule";
+      assert.equal(run(host, row, "check").code, 10);
+      succeeded(run(host, row));
+      assert.deepEqual(marks(host), ['{"disk":"ssd","theirs":"1"} slow= theirs=1']);
+      assert.equal(succeeded(run(host, row)), "unchanged\n");
+      succeeded(run(host, "pi-1||"));
+      assert.deepEqual(marks(host), ['{"theirs":"1"} theirs=1']);
+    }),
+  );
+
+  it(
+    "fails when a taint is not set, and for a node that has not joined",
+    withApi((host) => {
+      create(host, node("pi-1"));
+      apiFails(host, '"kubectl taint "*');
+      const { code, stderr } = run(host, "pi-1||slow=:NoSchedule");
+      assert.equal(code, 1);
+      assert.match(stderr, /unexpected exit with code 1 at k3s-labels.sh line/);
+      assert.match(run(host, "pi-1||\npi-2||").stderr, /pi-2 is no node of the cluster/);
+    }),
+  );
+});
+
+describe("k3s-node.sh and volumes.sh", () => {
+  const run = (host: Host, verb: string, ...args: string[]) =>
+    host.script("k3s-node.sh", [verb, "--node", "pi-2", ...args]);
+  const away = (host: Host) => run(host, "away", "--revision", "2", "--drain-timeout", "60");
+  const home = (host: Host) => run(host, "home", "--revision", "2");
+  const cordoned = (host: Host) => fields(host, "nodes", "{.spec.unschedulable}");
+
+  it(
+    "forgets a dead node only when each of its volumes has a backup or is given up",
+    withApi((host) => {
+      const volumes = [volume("notes", "pi-2"), volume("cache", "pi-2"), volume("shop", "pi-1")];
+      const nodes = [server("pi-1"), node("pi-2", "Unknown"), password("pi-2")];
+      create(host, ...nodes, ...volumes, backupJob("notes"));
+      const { code, stderr } = run(host, "forget");
+      assert.equal(code, 1);
+      assert.deepEqual(stderr.match(/(?<=volume )apps\/\w+/g), ["apps/cache", "apps/notes"]);
+      host.sh(`kubectl patch cronjob notes --namespace apps --subresource status \\
+        --patch 'status: { lastSuccessfulTime: "2026-01-01T00:00:00Z" }'`);
+      apiFails(host, '"kubectl get persistentvolumes "*', "once");
+      assert.match(run(host, "forget").stderr, /the volumes on pi-2 cannot be listed/);
+      const left = () => fields(host, "nodes,secrets --namespace kube-system");
+      assert.deepEqual(left(), ["pi-1", "pi-2", "pi-2.node-password.k3s"]);
+      succeeded(run(host, "forget", "--discard", "apps/cache"));
+      assert.deepEqual(left(), ["pi-1"]);
+    }),
+  );
+
+  it(
+    "keeps a node that is alive, and a server that the majority needs",
+    withApi((host) => {
+      create(host, server("pi-1"), server("pi-2"), server("pi-3", "Unknown"), lease("pi-2"));
+      host.standIn("sleep", renew("pi-2"));
+      assert.match(run(host, "forget").stderr, /pi-2 is alive and was not forgotten/);
+      assert.match(run(host, "remove").stderr, /leaves 1 healthy servers of 2: quorum would be/);
+      assert.deepEqual(cordoned(host), ["", "", ""]);
+    }),
+  );
+
+  it(
+    "does not say that a server can be spared when nobody lists the servers",
+    withApi((host) => {
+      create(host, server("pi-1"), server("pi-2"), server("pi-3"));
+      succeeded(run(host, "may-forget"));
+      apiFails(host, "kubectl*");
+      const { code, stderr } = run(host, "may-forget");
+      assert.equal(code, 1);
+      assert.match(stderr, /^bramble: pi-1: neither etcd nor the API lists the servers/);
+    }),
+  );
+
+  it(
+    "drains an agent once for a revision, and lets pods return after its next heartbeat",
+    withApi((host) => {
+      create(host, server("pi-1"), node("pi-2"), lease("pi-2"));
+      host.standIn("sleep", renew("pi-2"));
+      succeeded(away(host));
+      assert.deepEqual(cordoned(host), ["", "true"]);
+      succeeded(home(host));
+      assert.deepEqual(host.calls(), ["sleep 1"]);
+      assert.equal(succeeded(away(host)), "unchanged\n");
+      assert.deepEqual(cordoned(host), ["", ""]);
+    }),
+  );
+
+  it(
+    "does not take an agent for a new one, which needs no drain and no heartbeat, when a request fails",
+    withApi((host) => {
+      create(host, server("pi-1"), node("pi-2"), lease("pi-2"));
+      host.standIn("sleep");
+      apiFails(host, '"kubectl get node "*', "once");
+      succeeded(away(host));
+      const drained = cordoned(host);
+      host.sh("kubectl annotate node pi-2 bramble.dev/revision=1");
+      host.standIn("sleep", `[[ ! -e /run/asked ]] || ${renew("pi-2")}`);
+      apiFails(host, '"kubectl get node "*', "once");
+      host.sh(`echo '"kubectl get lease "*) touch /run/asked ;;' >>/run/k3s-cases`);
+      succeeded(home(host));
+      const awaited = host.try("rm /run/asked").code === 0;
+      assert.deepEqual({ drained, awaited }, { drained: ["", "true"], awaited: true });
+    }),
+  );
+});
+
+describe("restored.sh", () => {
+  const run = (host: Host, verb: string, ...args: string[]) =>
+    host.script("k3s-restore.sh", [verb, "--nodes", "pi-1", ...args]);
+
+  it(
+    "makes the folders of lost volumes, after it has stopped the jobs that would save them empty",
+    withApi((host) => {
+      const jobs = [backupJob("notes"), backupJob("shop", { "bramble.dev/format": "3" })];
+      create(host, volume("notes", "pi-1"), volume("shop", "pi-1"), ...jobs);
+      apiFails(host, '"kubectl delete cronjobs"*', "once");
+      const refused = run(host, "volumes", "--lost", "yes");
+      assert.deepEqual([refused.code, refused.stdout], [1, ""]);
+      const folders = succeeded(run(host, "volumes", "--lost", "yes")).replace(/^pi-1 /gm, "");
+      assert.deepEqual(fields(host, "cronjobs --namespace apps"), ["shop"]);
+      const [lost = "", kept = ""] = folders.split("\n");
+      host.sh(`install -d -m 700 ${kept}; touch ${kept}/data`);
+      const made = host.script("k3s-restore.sh", ["make-volumes"], `/srv/other\n${folders}`);
+      assert.equal(succeeded(made), `${lost}\n`);
+      assert.equal(host.sh(`stat -c %a ${lost} ${kept}`), "777\n700\n");
+      assert.ok(!host.exists("/srv/other"));
+    }),
+  );
+
+  it(
+    "does not believe a node that is Ready only in the snapshot",
+    withApi((host) => {
+      create(host, server("pi-1"), lease("pi-1"));
+      host.standIn("sleep", renew("pi-1"));
+      assert.match(succeeded(run(host, "health", "--servers", "pi-1")), /^nodes 1\n/);
+      assert.deepEqual(host.calls(), ["sleep 1"]);
+    }),
+  );
+});

@@ -1,0 +1,139 @@
+import assert from "node:assert/strict";
+import { succeeded } from "../../support/finish";
+import type { Host } from "../host";
+import { k3sAnswers } from "../k3s";
+import { apiFails, create, fields, onDisk, withApi } from "./api";
+import { node, server, volume } from "./objects";
+
+describe("k3s-volumes.sh and kept-volumes.sh", () => {
+  const run = (host: Host, verb: string) =>
+    host.script("k3s-volumes.sh", [verb, "--namespace", "apps"]);
+  const policies = (host: Host) =>
+    fields(host, "persistentvolumes", "{.spec.persistentVolumeReclaimPolicy}").join(" ");
+
+  it(
+    "keeps the volumes of one namespace, offers them to its next claims, and discards only those",
+    withApi((host) => {
+      const others = [volume("b", "pi-1", "apps", "Retain"), volume("c", "pi-1", "apps-2")];
+      create(host, volume("a", "pi-1"), ...others);
+      succeeded(run(host, "keep"));
+      assert.equal(policies(host), "Retain Retain Delete");
+      host.sh("kubectl patch pv a b c --subresource status --patch 'status: { phase: Released }'");
+      succeeded(run(host, "rebind"));
+      assert.deepEqual(fields(host, "persistentvolumes", "{.spec.claimRef.uid}"), ["", "1", "1"]);
+      succeeded(run(host, "discard"));
+      assert.equal(policies(host), "Delete Retain Delete");
+    }),
+  );
+
+  it(
+    "fails, so that the namespace stays, when the list or one of the volumes is refused",
+    withApi((host) => {
+      create(host, volume("a", "pi-1"), volume("b", "pi-1"));
+      for (const verb of ["get", "patch"]) {
+        apiFails(host, `"kubectl ${verb} "*`, "once");
+        const { code, stderr } = run(host, "keep");
+        assert.equal(code, 1);
+        assert.match(stderr, /unexpected exit with code 1 at .*kept-volumes.sh line/);
+      }
+    }),
+  );
+});
+
+describe("moves.sh", () => {
+  const [from, to] = [onDisk("pi-2", "notes"), onDisk("pi-1", "notes")];
+  const remove = (host: Host) => host.script("k3s-node.sh", ["remove", "--node", "pi-2"]);
+  const plant = (host: Host) => {
+    create(host, server("pi-1"), node("pi-2"), volume("notes", "pi-2"));
+    host.write(`${from}/data`, "precious", "640");
+    host.sh(`chown 1000:1001 ${from}/data`);
+  };
+  const volumes = (host: Host) =>
+    fields(
+      host,
+      "persistentvolumes",
+      "{.spec.claimRef.name} {..matchExpressions[0].values[0]} {.spec.persistentVolumeReclaimPolicy}",
+    );
+
+  it(
+    "moves a volume off a node that is removed, also when a run ends while the cluster lacks it",
+    withApi((host) => {
+      plant(host);
+      apiFails(host, '"kubectl create --filename /"*', "once");
+      assert.equal(remove(host).code, 1);
+      assert.deepEqual(volumes(host), []);
+      succeeded(remove(host));
+      assert.deepEqual(volumes(host), ["notes pi-1 Delete"]);
+      assert.equal(
+        host.sh(`stat -c '%u:%g %a' ${to}/data; cat ${to}/data`),
+        "1000:1001 640\nprecious",
+      );
+      assert.deepEqual(fields(host, "nodes,pods --all-namespaces"), ["pi-1"]);
+    }),
+  );
+
+  it(
+    "leaves the volume and its app where they are when the copy differs",
+    withApi((host) => {
+      plant(host);
+      k3sAnswers(host, '*" --stdin=true "*) exec < <(sed s/precious/precioux/) ;;');
+      const { code, stderr } = remove(host);
+      assert.equal(code, 1);
+      assert.match(stderr, /apps\/notes differs on pi-1 from what pi-2 has/);
+      assert.deepEqual(volumes(host), ["notes pi-2 Delete"]);
+      assert.equal(host.read(`${from}/data`), "precious");
+      assert.deepEqual(fields(host, "nodes", "{.spec.unschedulable}"), ["", ""]);
+    }),
+  );
+});
+
+describe("volume-archive.sh", () => {
+  const folder = onDisk("pi-2", "notes");
+  const unpack = (host: Host, name: string, key = "recovery") =>
+    host.script(
+      "volume-archive.sh",
+      ["--name", name, "--claim", "apps/notes"],
+      host.read(`/srv/${key}`),
+    );
+  const files = (host: Host) => host.sh(`cd ${folder}; grep -r --include data . | sort`);
+
+  /** A volume, and archives of it from two days on an NFS server, which a folder stands in for. */
+  function plant(host: Host): void {
+    create(host, volume("notes", "pi-2"));
+    host.write(`${folder}/data`, "today");
+    host.write("/etc/bramble/snapshots/destination", "kind=nfs\nserver=nas\npath=/copies\n");
+    host.standIn("mount", 'exec /usr/bin/mount --bind /srv/copies "${@: -1}"');
+    host.sh(`cd /srv; mkdir copies then
+      for key in recovery other; do ssh-keygen -qt ed25519 -N '' -f $key; done
+      for day in monday tuesday; do
+        echo $day >then/data; head -c 200000 /dev/zero >then/empty
+        tar -C then -cf - ./data ./empty | age -R recovery.pub -o copies/$day
+      done
+      head -c -1000 copies/monday >copies/cut`);
+  }
+
+  it(
+    "offers the files of an archive beside those of the volume, and never over an earlier offer",
+    withApi((host) => {
+      plant(host);
+      succeeded(unpack(host, "monday"));
+      const offered = ".restoring/ready/data:monday\ndata:today\n";
+      assert.equal(files(host), offered);
+      const { code, stderr } = unpack(host, "tuesday");
+      assert.deepEqual([code, files(host)], [1, offered]);
+      assert.match(stderr, /an earlier restore of apps\/notes was interrupted/);
+    }),
+  );
+
+  it(
+    "leaves the volume as it is with another key, and with an archive that is cut off",
+    withApi((host) => {
+      plant(host);
+      for (const { code, stderr } of [unpack(host, "monday", "other"), unpack(host, "cut")]) {
+        assert.equal(code, 1);
+        assert.match(stderr, /does not open with this recovery key, or is damaged/);
+      }
+      assert.equal(host.sh(`ls -A ${folder}; cat ${folder}/data`), "data\ntoday");
+    }),
+  );
+});
