@@ -8,6 +8,7 @@ import type { Settings } from "../config/load";
 import { localPath } from "../config/localFiles";
 import { ownReleases } from "../config/releases";
 import type { Config } from "../config/schema";
+import { restorerNamespace } from "./appBackups";
 import type { PlatformHandle } from "./platform";
 
 /** Installs the user's own charts, after the platform's CRDs, which they may use. */
@@ -23,9 +24,22 @@ export function releases(
   if (rows.length === 0) return;
   const mirror = config.charts.mirror && localPath(config.charts.mirror);
   const dependsOn = [...needs, ...largeDefinitions, ...(ingress?.ready ?? [])];
+  const restorer = restorerNamespace(config);
+  const goneHosts = config.hosts.filter(({ state }) => state === "gone").map(({ name }) => name);
   new OwnReleases(
     "releases",
-    { releases: rows, secrets, mirror, guards, ingress, backups, kubectl, api },
+    {
+      releases: rows,
+      secrets,
+      mirror,
+      guards,
+      ingress,
+      backups,
+      restorer,
+      goneHosts,
+      kubectl,
+      api,
+    },
     childOptions(undefined, { provider, anchor, dependsOn }),
   );
 }

@@ -13,6 +13,7 @@ import { type GuardSettings, renderPolicies } from "../namespace/renderGuard";
 import { inheritOptions } from "../options";
 import { ChartRelease } from "./ChartRelease";
 import { checkRelease } from "./checkRelease";
+import { onGoneHosts, startedEmpty } from "./lostVolumes";
 import { withValue } from "./mergeValues";
 import { releaseRoutes } from "./renderOwnRelease";
 
@@ -24,9 +25,18 @@ interface OwnReleasesArgs {
   readonly guards: GuardSettings;
   readonly ingress: StackIngress | undefined;
   readonly backups: Backups;
+  /** Namespace of the restorer. */
+  readonly restorer: string;
+  /** Names of the hosts with `state: gone`. */
+  readonly goneHosts: readonly string[];
   readonly kubectl: KubectlPlace;
   /** Gives nothing where there is no cluster to ask. */
   readonly api: Promise<Api | undefined>;
+}
+
+/** If the cluster does not answer, its provider says so. */
+async function warnOf(lines: Promise<string[]>): Promise<void> {
+  for (const line of await lines.catch(() => [])) await pulumi.log.warn(line);
 }
 
 /** The releases of `bramble:releases`. Their namespaces and volumes stay when they are removed. */
@@ -121,7 +131,11 @@ export class OwnReleases extends pulumi.ComponentResource {
         createRoute(route, ingress.settings, this.after([release]));
     }
     void api.then(async (found) => {
-      if (!found || pulumi.runtime.isDryRun() || !(await valueOf(release.status))) return;
+      if (!found) return;
+      const { goneHosts, restorer } = this.args;
+      if (row.backup && goneHosts.length > 0) await warnOf(onGoneHosts(found, row, goneHosts));
+      if (pulumi.runtime.isDryRun() || !(await valueOf(release.status))) return;
+      if (row.backup) await warnOf(startedEmpty(found, row, restorer));
       const problems = await checkRelease(found, row, this.isClosed(namespace));
       if (problems.length > 0) throw runError(problems.join("\n"));
     });
