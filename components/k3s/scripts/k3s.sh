@@ -142,7 +142,10 @@ install_wanted() {
   if [[ $role == server ]]; then install -d -m 0700 "$data_dir/server/logs"; fi
   if ! cmp -s "$state_dir/k3s/k3s-$version" /usr/local/bin/k3s; then
     change "install k3s $version" || true
-    cp "$state_dir/k3s/k3s-$version" /usr/local/bin/k3s.bramble
+    cp "$state_dir/k3s/k3s-$version" /usr/local/bin/k3s.bramble || {
+      rm -f /usr/local/bin/k3s.bramble
+      fail "k3s cannot be installed: see that /usr/local/bin has room and is not read-only"
+    }
     chmod 755 /usr/local/bin/k3s.bramble
     sync /usr/local/bin/k3s.bramble
     mv -f /usr/local/bin/k3s.bramble /usr/local/bin/k3s
@@ -221,11 +224,9 @@ converge() {
   say "$digest $$" >"$started_file"
   unlock
   await_service "$unit"
-  if [[ $was_active == yes ]]; then
-    touch_end "$(started_at "$unit")"
-  elif [[ $role == server ]]; then
-    end_maintenance "$(uname -n)"
-  fi
+  # Not touch_end, which passes while k3s is down: it serves for a moment before kubelet refuses a flag.
+  if [[ $was_active == yes ]]; then await_node "$(uname -n)" "$(started_at "$unit")"; fi
+  if [[ $role == server ]]; then end_maintenance "$(uname -n)"; fi
   token_snapshot
   note_applied "$digest"
 }

@@ -40,6 +40,23 @@ describe("k3s.sh, service.sh, installed.sh, etcd.sh and touch.sh", () => {
   );
 
   it(
+    "waits for the node of a changed server that ends right after it has served",
+    onHost((host) => {
+      startServer(host);
+      const unit = "/run/stand-in/units/k3s.service";
+      host.write(`${unit}.restart`, "touch /run/restarted");
+      k3sAnswers(
+        host,
+        `"kubectl get --raw /readyz") [ ! -e /run/restarted ] || echo activating >${unit}; exit ;;
+         "kubectl get lease "*) echo active >${unit}; echo 9999; exit ;;`,
+      );
+      host.sh("echo debug: true >>/etc/bramble/k3s/config.yaml");
+      succeeded(server(host));
+      assert.equal(host.read(unit), "active\n");
+    }),
+  );
+
+  it(
     "refuses other ranges of addresses before it changes anything, and accepts the old ones again",
     onHost((host) => {
       startServer(host);
