@@ -98,7 +98,7 @@ export async function hostPlaces(): Promise<Place[]> {
     ["processes", "ps axww -o args", "k3s"],
     [
       "files that all may read",
-      "sudo find / -xdev -type f -perm -o=r -not -path '/usr/*' -not -path '/proc/*' -not -path '/sys/*' -size -1M -newer /etc/hostname -print -exec cat {} + 2>/dev/null",
+      "sudo find / -xdev -type f -perm -o=r -not -path '/usr/*' -not -path '/proc/*' -not -path '/sys/*' -size -1024k -newer /etc/hostname -print -exec cat {} + 2>/dev/null",
       "/",
     ],
     [
