@@ -91,7 +91,8 @@ export const tiers: Readonly<Record<string, Tier>> = {
     labs: [],
   },
   scripts: {
-    trouble: requirements,
+    trouble: () =>
+      requirements() ?? (spawnSync("micromamba", ["--help"]).error && "install micromamba"),
     prepare: () => debianRoot().then(() => `the host scripts on Debian ${suite}; systemd STAND-IN`),
     labs: [],
   },
