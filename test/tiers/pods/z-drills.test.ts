@@ -303,7 +303,17 @@ describe("data that comes back by itself", () => {
 slowSuite("data on a host that is rebuilt, and in a PostgreSQL with a replica", () => {
   const postgres = "--namespace postgres clusters.postgresql.cnpg.io/postgres";
   const awaitStatus = (field: string, value: string) =>
-    kubectl(`wait ${postgres} --for 'jsonpath={.status.${field}}=${value}' --timeout 300s`);
+    kubectl(`wait ${postgres} --for 'jsonpath={.status.${field}}=${value}' --timeout 300s`).catch(
+      async (error) => {
+        for (const question of [
+          "get --namespace postgres clusters.postgresql.cnpg.io,pods,jobs,pvc,pv,events --output wide",
+          "logs --namespace postgres --selector cnpg.io/jobRole --all-containers --tail 20",
+          "logs --namespace cnpg-system --selector app.kubernetes.io/name=cloudnative-pg --tail 40",
+        ])
+          console.log(await kubectl(question).catch(String));
+        throw error;
+      },
+    );
 
   inTurn();
   before(async () => {
