@@ -181,6 +181,8 @@ lose_postgres() {
     mapfile -t lost < <(awk -v volumes=" $* " 'index(volumes, " " $2 " ") {print $1}' <<<"$claims")
     [[ ${#lost[@]} -gt 0 ]] || return 0
     if [[ $(awk 'NF == 2' <<<"$claims" | wc -l) -gt ${#lost[@]} ]]; then
+      # The replacement gets the same name. A finished Job that is left would pass its empty volume as filled.
+      in_postgres delete jobs --selector "cnpg.io/instanceName in ($(IFS=, && say "${lost[*]}"))" >/dev/null
       in_postgres delete persistentvolumeclaims,pods "${lost[@]}" --ignore-not-found --wait=false
       return
     fi

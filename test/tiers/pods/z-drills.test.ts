@@ -306,8 +306,8 @@ slowSuite("data on a host that is rebuilt, and in a PostgreSQL with a replica", 
     kubectl(`wait ${postgres} --for 'jsonpath={.status.${field}}=${value}' --timeout 300s`).catch(
       async (error) => {
         for (const question of [
-          "get --namespace postgres clusters.postgresql.cnpg.io,pods,jobs,pvc,pv,events --output wide",
-          "logs --namespace postgres --selector cnpg.io/jobRole --all-containers --tail 20",
+          "get --namespace postgres clusters.postgresql.cnpg.io,pods,jobs,pvc --output wide",
+          "logs --namespace postgres --selector cnpg.io/cluster --all-containers --tail 20",
           "logs --namespace cnpg-system --selector app.kubernetes.io/name=cloudnative-pg --tail 40",
         ])
           console.log(await kubectl(question).catch(String));
