@@ -304,7 +304,7 @@ slowSuite("data on a host that is rebuilt, and in a PostgreSQL with a replica", 
   const postgres = "--namespace postgres clusters.postgresql.cnpg.io/postgres";
   const awaitStatus = (field: string, value: string) =>
     kubectl(`wait ${postgres} --for 'jsonpath={.status.${field}}=${value}' --timeout 300s`).catch(
-      async (error) => {
+      async (error: unknown) => {
         for (const question of [
           "get --namespace postgres clusters.postgresql.cnpg.io,pods,jobs,pvc --output wide",
           "logs --namespace postgres --selector cnpg.io/cluster --all-containers --tail 20",
