@@ -2,8 +2,10 @@ import { mediaAppNames } from "../components/media/mediaApps";
 import { routes } from "../components/platform/parts";
 import { serviceNames } from "../catalogue/services";
 import { serverOf } from "./addresses";
-import { claimName, dataName, formerNames, type OwnAppConfig, secretVariables } from "./apps";
-import { hasAppBackups, hasCopiedVolume, usedServices } from "./derived";
+import { podProblems } from "./appPodRules";
+import { databaseName, formerNames, type OwnAppConfig } from "./apps";
+import { hasCopiedVolume, mountsOf, ownClaims } from "./appVolumes";
+import { hasAppBackups, usedServices } from "./derived";
 import type { MediaConfig } from "./media";
 import { nearest, type Problem, when } from "./problems";
 import { neverRuns } from "./schedules";
@@ -34,10 +36,9 @@ export function shippedApps(media: MediaConfig): string[] {
 
 /** Settings of one of the user's apps that contradict each other or the rest of the stack. */
 export function appProblems(config: Config, name: string, app: OwnAppConfig): Problem[] {
-  const { port, host, schedule, replicas, volumes, uses, previous, canary } = app;
+  const { port, host, schedule, replicas, uses, previous, canary } = app;
   const { domain } = config.network;
   const path = `apps.${name}`;
-  const most = typeof replicas === "number" ? replicas : replicas.max;
   const owner = host === undefined ? undefined : takenHosts(config, name).get(host);
   const isReachable = port !== undefined || Object.keys(app.ports).length > 0;
   const lasting = {
@@ -48,6 +49,8 @@ export function appProblems(config: Config, name: string, app: OwnAppConfig): Pr
     replicas: replicas === 1 ? undefined : replicas,
     before: app.before,
     metrics: app.metrics,
+    aliases: app.aliases[0],
+    expose: app.expose[0],
   };
   return [
     ...when(
@@ -67,7 +70,7 @@ export function appProblems(config: Config, name: string, app: OwnAppConfig): Pr
       ),
     ),
     ...when(
-      dataName(name, app) === "app" && app.uses.includes("postgres"),
+      databaseName(name, app) === "app" && app.uses.includes("postgres"),
       path,
       "PostgreSQL has a user of this name already: choose another name",
     ),
@@ -85,7 +88,7 @@ export function appProblems(config: Config, name: string, app: OwnAppConfig): Pr
     ),
     ...(["host", "health", "metrics"] as const).flatMap((key) =>
       when(
-        app[key] !== undefined && port === undefined && schedule === undefined,
+        typeof app[key] === "string" && port === undefined && schedule === undefined,
         `${path}.${key}`,
         "needs an HTTP server: set `port` to the port it listens on",
       ),
@@ -139,23 +142,6 @@ export function appProblems(config: Config, name: string, app: OwnAppConfig): Pr
       `${path}.replicas`,
       "has a `min` above its `max`: swap them",
     ),
-    ...Object.entries(volumes).flatMap(([folder, { shared }]) => [
-      ...when(
-        !shared && most > 1,
-        `${path}.volumes.${folder}`,
-        `is on one host's disk, but ${String(most)} replicas want it: set \`shared: true\`, or replicas to 1`,
-      ),
-      ...when(
-        !shared && canary !== undefined,
-        `${path}.canary`,
-        `would write to ${folder} together with the old version: set \`shared: true\` there, or put the new version into \`image\``,
-      ),
-      ...when(
-        shared && config.storage.nfs === undefined && config.cluster.source === "k3s",
-        `${path}.volumes.${folder}.shared`,
-        "needs an NFS server: set storage.nfs, or leave it out and run one replica",
-      ),
-    ]),
     ...uses.flatMap((used, index) => {
       const known = [...serviceNames, ...Object.keys(config.apps).filter((one) => one !== name)];
       return when(
@@ -164,13 +150,7 @@ export function appProblems(config: Config, name: string, app: OwnAppConfig): Pr
         `${used} is no service and not in bramble:apps${nearest(used, known)}`,
       );
     }),
-    ...Object.values(secretVariables(app)).flatMap((key) =>
-      when(
-        key in config,
-        `${path}.secrets`,
-        `${key} is a section of the configuration, not a secret: choose another key`,
-      ),
-    ),
+    ...podProblems(config, name, app),
   ];
 }
 
@@ -195,7 +175,7 @@ export function scheduleWarnings({ apps, media }: Config): Problem[] {
 /** Objects of apps that would get the same name, which is put together from several. */
 export function sharedNameProblems(config: Config): Problem[] {
   const { apps, platform } = config;
-  const hasBackups = hasAppBackups(config) && Object.values(apps).some(hasCopiedVolume);
+  const hasBackups = hasAppBackups(config) && hasCopiedVolume(apps);
   const reserved = [
     ...(platform.namespaces.networkPolicies
       ? [{ path: "platform.namespaces.networkPolicies", what: "the name default-deny" }]
@@ -215,15 +195,22 @@ export function sharedNameProblems(config: Config): Problem[] {
         ? [workload(".address", "-address")]
         : []),
       ...(row.schedule ? [object("", `the CronJob ${name}`)] : []),
-      ...Object.entries(row.volumes).flatMap(([folder, { backup }]) => {
-        const [key, claim] = [`.volumes.${folder}`, claimName(dataName(name, row), folder)];
-        const job = backup && hasBackups ? [object(key, `the CronJob backup-${claim}`)] : [];
-        return [object(key, `the claim ${claim}`), ...job];
+      ...(row.networks.length > 0
+        ? [workload(".networks", row.expose.length > 0 ? "-exposed" : "-pods")]
+        : []),
+      ...mountsOf(name, row).flatMap(({ claim, volume, path }) => {
+        const owner = claim === undefined ? undefined : ownClaims(apps).get(claim);
+        // A `name` asks for the volume of another.
+        if (owner === undefined || (volume.name !== undefined && owner.path !== path)) return [];
+        if (owner.volume.name !== undefined && owner.path !== path) return [];
+        const job = volume.backup && hasBackups ? [`the CronJob backup-${owner.claim}`] : [];
+        return [`the claim ${owner.claim}`, ...job].map((what) => ({ path, what }));
       }),
     ];
   });
+  const firsts = new Map([...reserved, ...objects].reverse().map((one) => [one.what, one]));
   const problems = objects.flatMap((object) => {
-    const first = [...reserved, ...objects].find(({ what }) => what === object.what) ?? object;
+    const first = firsts.get(object.what) ?? object;
     return when(
       first !== object,
       object.path,

@@ -1,19 +1,25 @@
 import { parser } from "@prometheus-io/lezer-promql";
 import { z } from "zod";
-import { mebibytesOf } from "./quantity";
+import { parseAddress } from "./addresses";
 import {
-  absolutePath,
+  argument,
+  configKey,
+  container,
+  type ContainerConfig,
+  containerKeys,
+  secrets,
+  secretVariables,
+  urlPath,
+} from "./appContainer";
+import {
   address,
   appName,
   checkedString,
   checkedValue,
-  cpuQuantity,
   dnsLabel,
   imageName,
   port,
-  quantity,
   shown,
-  variableName,
 } from "./fields";
 import { cron } from "./schedules";
 
@@ -57,42 +63,69 @@ const replicas = z
     "How many run at once. `{ min: 2, max: 5, cpu: 70 }`: as many as keep their CPU use at 70 % of what they request.",
   );
 
-const anyPort = checkedValue<number | string>(
-  (text) => port.safeParse(Number(text.replace(/\/(tcp|udp)$/, ""))).success,
-  "a port (such as 6881 or 53/udp)",
+const isPort = (text: string): boolean => /^\d+$/.test(text) && port.safeParse(+text).success;
+
+/** `53:5353/udp` in its parts. What is before the colon may be missing. */
+export function portOf(given: number | string) {
+  const [, before, number = "", udp] =
+    /^(?:(.+):)?(.*?)(?:\/tcp|(\/udp))?$/s.exec(String(given)) ?? [];
+  return { before, number, protocol: udp === undefined ? ("TCP" as const) : ("UDP" as const) };
+}
+
+const portWith = (isBefore: (text: string) => boolean, expected: string) =>
+  checkedValue<number | string>((text) => {
+    const { before, number } = portOf(text);
+    return isPort(number) && (before === undefined || isBefore(before));
+  }, expected);
+
+const anyPort = portWith(isPort, "a port (such as 6881 or 53/udp)");
+
+const ownPort = portWith(() => false, "a port (such as 3000 or 53/udp)");
+
+const internet = z
+  .union(
+    [
+      z.boolean(),
+      z.array(
+        portWith(
+          (text) => parseAddress(text) !== undefined,
+          "a port, or an address with its port (such as 51820/udp or 203.0.113.5:51820/udp)",
+        ),
+      ),
+    ],
+    { error: ({ input }) => `${shown(input)} is not true, false or a list (such as [51820/udp])` },
+  )
+  .meta({ expected: "true, false or a list of ports" })
+  .default(true)
+  .describe(
+    "Whether it may call the Internet. A list, such as `[203.0.113.5:51820/udp]`, allows only that: nothing then gets past a VPN.",
+  );
+
+const alias = checkedString(
+  (text) => /^[a-z]([-a-z0-9]{0,61}[a-z0-9])?$/.test(text),
+  "a name for DNS (lower-case letters, digits and '-', the first a letter)",
+);
+
+/** Others would change the whole host. */
+const sysctl = checkedString(
+  (text) => /^(net\.[\w.-]+|kernel\.(shm\w+|msg\w+|sem)|fs\.mqueue\.\w+)$/.test(text),
+  "a sysctl of a pod (net.*, kernel.shm*, kernel.msg*, kernel.sem or fs.mqueue.*)",
+);
+
+const sysctlValue = checkedValue<number | string>(
+  (text) => /^[\w ,.:-]+$/.test(text),
+  "the value of a sysctl (such as 1)",
+);
+
+const extension = checkedString(
+  (text) => /^[a-z][a-z0-9_-]*$/.test(text),
+  "an extension (such as vector or pg_trgm)",
 );
 
 const portName = z.string().refine((text) => /^(?!http$)(?=.*[a-z])[a-z0-9-]{1,15}$/.test(text), {
   error: ({ input }) =>
     `${shown(input)} is no name of a port (lower-case letters, digits and '-', at most 15; http is that of \`port\`)`,
 });
-
-const text = checkedValue<string | number | boolean>(() => true, "text (put it in quotes)");
-
-/** Variables with plain text, which people and previews see. */
-export const environment = z
-  .record(variableName, text)
-  .default({})
-  .describe("Environment variables, in plain text.");
-
-/** The error does not repeat the text, which may be the secret itself. */
-export const configKey = z
-  .string()
-  .regex(
-    /^[A-Za-z][A-Za-z0-9_-]*$/,
-    "is no key of the encrypted config (letters, digits, '_' and '-', such as paymentKey)",
-  );
-
-const secrets = z
-  .union([z.array(configKey), z.record(variableName, configKey)], {
-    error:
-      "names no secrets (write [paymentKey], or { STRIPE_KEY: paymentKey } to choose the variable)",
-  })
-  .meta({ expected: "a list of names, or a map of variables to them" })
-  .default([])
-  .describe(
-    "Keys of the encrypted config (`pulumi config set --secret paymentKey`). The app gets `paymentKey` as PAYMENT_KEY; `{ STRIPE_KEY: paymentKey }` chooses the variable.",
-  );
 
 const alertName = checkedString(
   (text) => /^[A-Z][A-Za-z0-9]*$/.test(text),
@@ -109,66 +142,21 @@ const promql = checkedString((text) => {
   return isValid;
 }, "PromQL (such as increase(payments_failed_total[10m]) > 5)");
 
-const argument = z.array(z.string());
-
 const server = checkedValue<string>(
   (text) => /^https?:\/\/[a-z0-9.-]+(:\d+)?\/?$/i.test(text) && URL.canParse(text),
   "the URL of a server (such as http://10.69.1.20:8080, without a path)",
 );
 
-/** What an app requests of CPU and memory, and what it may use. */
-export const resources = z.strictObject({
-  cpu: cpuQuantity.optional().describe("CPU it is sure to get, such as `250m`; it may use more."),
-  memory: quantity.optional().describe("Memory it is sure to get; also its limit."),
-  memoryLimit: quantity.optional().describe("Memory at which it is ended. Default: `memory`."),
-});
-
-/** The text of plain variables: YAML reads some as numbers. */
-export function variablesOf(given: z.output<typeof environment>): Record<string, string> {
-  return Object.fromEntries(Object.entries(given).map(([name, value]) => [name, String(value)]));
-}
-
-interface Resources {
-  readonly requests: { readonly cpu: string; readonly memory: string };
-  readonly limits: { readonly cpu?: string; readonly memory: string };
-}
-
-/** Requests and limits of an app: those of the stack file, or else the usual ones. */
-export function resourcesOf(
-  { cpu, memory, memoryLimit = memory }: z.output<typeof resources>,
-  usual: Resources,
-): Resources {
-  const isLess =
-    memoryLimit !== undefined && mebibytesOf(memoryLimit) < mebibytesOf(usual.requests.memory);
-  return {
-    requests: {
-      cpu: String(cpu ?? usual.requests.cpu),
-      memory: memory ?? (isLess ? memoryLimit : usual.requests.memory),
-    },
-    limits: {
-      // A request above the usual limit would be refused.
-      ...(cpu === undefined && usual.limits),
-      memory: memoryLimit ?? usual.limits.memory,
-    },
-  };
-}
-
-const urlPath = (example: string) =>
-  z.string().regex(/^\/\S*$/, {
-    error: ({ input }) => `${shown(input)} is no path (such as ${example})`,
-  });
-
 const app = z.strictObject({
-  image: imageName.describe("Container image with its tag or digest."),
+  ...containerKeys,
   port: port
     .optional()
     .describe("The port of its HTTP server. Unset: nobody can reach it, as with a worker."),
-  ports: z.record(portName, anyPort).default({}).describe("More ports by name, such as 53/udp."),
-  health: urlPath("/healthz")
-    .optional()
-    .describe(
-      "Path that answers 2xx when it works, asked for the host `localhost`. Default: the port accepts connections.",
-    ),
+  scheme: z.enum(["http", "https"]).default("http").describe("What it speaks at `port`."),
+  ports: z
+    .record(portName, anyPort)
+    .default({})
+    .describe("More ports by name, such as `53/udp`. `53:5353/udp` leads from 53 to its 5353."),
   metrics: urlPath("/metrics")
     .optional()
     .describe("Path at `port` from which Prometheus reads its metrics."),
@@ -206,35 +194,47 @@ const app = z.strictObject({
     .describe(
       "A LoadBalancer address from a pool, for all its ports. With `login: gate`, for `ports` only.",
     ),
-  environment,
-  secrets,
   uses: z
     .array(dnsLabel)
     .default([])
     .describe("Apps that it may call, each at `http://<name>:<port>`."),
+  database: z
+    .strictObject({
+      name: appName
+        .optional()
+        .describe("Apps that give the same name share a database. Default: the app's name."),
+      extensions: z.array(extension).default([]).describe("Extensions of PostgreSQL."),
+    })
+    .prefault({})
+    .describe("Its database, if it `uses` postgres or mariadb."),
+  networks: z
+    .array(appName)
+    .default([])
+    .describe("As in Compose: the apps of a network may call each other, by name, on all ports."),
+  aliases: z.array(alias).default([]).describe("More names that it has in its `networks`."),
+  expose: z
+    .array(ownPort)
+    .default([])
+    .describe(
+      "The ports at which its `networks` call it, besides `port` and `ports`. Its names then keep their address when it is updated. Default: they lead to the pod itself.",
+    ),
   lan: z
     .boolean()
     .default(false)
-    .describe(
-      "Whether it may call devices in your network, such as cameras. It may always call the Internet.",
-    ),
-  volumes: z
-    .record(
-      absolutePath,
-      z.strictObject({
-        size: quantity.describe("Size of the volume."),
-        shared: z
-          .boolean()
-          .default(false)
-          .describe("On the NFS server, for several replicas. Otherwise on one host's disk."),
-        backup: z
-          .boolean()
-          .default(true)
-          .describe("Back it up. `false`: for large files that you have elsewhere."),
-      }),
-    )
+    .describe("Whether it may call devices in your network, such as cameras."),
+  internet,
+  node: dnsLabel.optional().describe("The host on which it runs. Default: any."),
+  hostNetwork: z
+    .boolean()
+    .default(false)
+    .describe("It uses the network of the host in `node`, where no network policy applies."),
+  sysctls: z.record(sysctl, sysctlValue).default({}).describe("Kernel parameters of its pod."),
+  sidecars: z
+    .record(appName, container)
     .default({})
-    .describe("Volumes by the path at which it finds them. They stay when the app is removed."),
+    .describe(
+      "More containers in its pod, such as a VPN. They start first, and all reach each other at `localhost`.",
+    ),
   backupSchedule,
   formerly: z
     .union([appName, z.array(appName).min(1)], {
@@ -246,31 +246,17 @@ const app = z.strictObject({
     .describe(
       "Its name before it was renamed; after several renames a list, the oldest first. Its volumes, database and backups keep that name, so this line stays.",
     ),
-  files: z
-    .record(
-      z.string().refine((path) => /^(\/[A-Za-z0-9._-]+)+$/.test(path), {
-        error: ({ input }) => `${shown(input)} is no path of a file (such as /etc/app/config.toml)`,
-      }),
-      z.string(),
-    )
-    .default({})
-    .describe("Small text files by their path, without secrets."),
-  resources: resources.prefault({}).describe("Default: `{ cpu: 50m, memory: 256Mi }`."),
-  command: argument.min(1).optional().describe("Replaces the image's entrypoint."),
-  args: argument.optional().describe("Replaces the image's arguments."),
-  user: checkedValue<number | string>(
-    (text) => /^([1-9]\d*|root)$/.test(text),
-    "a user (a number, such as 1000, or root)",
-  )
-    .optional()
-    .describe(
-      "User id it runs as; `root` for images that have to start so. Default: the image's own, if that is a number other than 0.",
-    ),
   schedule: cron.optional().describe("Run it at these times and let it end, instead of always."),
   before: argument
     .min(1)
     .optional()
     .describe("Command that runs once, with the new image, before it replaces the old version."),
+  patch: z
+    .record(z.string(), z.unknown())
+    .optional()
+    .describe(
+      "Changes to the `spec` of its pod, merged last. Containers, variables and volumes are matched by `name`; `null` removes a field.",
+    ),
 });
 
 /** The user's own apps, by name: `bramble:apps`. */
@@ -286,28 +272,34 @@ export const formerNames = ({ formerly = [] }: Pick<OwnAppConfig, "formerly">): 
 export const dataName = (name: string, row: Pick<OwnAppConfig, "formerly">): string =>
   formerNames(row)[0] ?? name;
 
-/** The claim for a path: `/var/lib/app` of `backend` is `backend-var-lib-app`. */
-export const claimName = (app: string, path: string): string =>
-  `${app}${path.toLowerCase().replaceAll(/[^a-z0-9]+/g, "-")}`.replace(/-$/, "");
+/** The name of an app's database and of its user. */
+export const databaseName = (name: string, row: Pick<OwnAppConfig, "formerly" | "database">) =>
+  row.database.name ?? dataName(name, row);
 
-/** `paymentKey` as a variable: `PAYMENT_KEY`. */
-function variableOf(key: string): string {
-  return key
-    .replaceAll(/([a-z0-9])([A-Z])/g, "$1_$2")
-    .replaceAll("-", "_")
-    .toUpperCase();
-}
+/** A container of an app, and the name under `sidecars` if it is one. */
+export type NamedContainer = readonly [sidecar: string | undefined, ContainerConfig];
 
-/** An app's secrets: keys of the encrypted config, by environment variable. */
-export function secretVariables({ secrets }: Pick<OwnAppConfig, "secrets">) {
-  return Array.isArray(secrets)
-    ? Object.fromEntries(secrets.map((key) => [variableOf(key), key]))
-    : secrets;
-}
+/** The app's own container, then its sidecars. */
+export const containersOf = (row: OwnAppConfig): NamedContainer[] => [
+  [undefined, row],
+  ...Object.entries(row.sidecars),
+];
 
-const named = z
-  .record(z.string(), z.object({ secrets: secrets.catch([]) }).catch({ secrets: [] }))
-  .catch({});
+/** Where the stack file has a container. */
+export const containerPath = (app: string, sidecar: string | undefined): string =>
+  sidecar === undefined ? `apps.${app}` : `apps.${app}.sidecars.${sidecar}`;
+
+/** The keys of a container that name secrets. */
+const namesSecrets = z
+  .object({
+    secrets: secrets.catch([]),
+    files: z
+      .record(z.string(), z.object({ secret: configKey }).optional().catch(undefined))
+      .catch({}),
+  })
+  .catch({ secrets: [], files: {} });
+
+const rowsOf = z.record(z.string(), z.unknown()).catch({});
 
 /**
  * Keys of the encrypted config that apps name.
@@ -315,6 +307,12 @@ const named = z
  * @param input `bramble:apps` as written; other mistakes in it do not matter here.
  */
 export function appSecretKeys(input: unknown): string[] {
-  const rows = Object.values(named.parse(input));
-  return [...new Set(rows.flatMap((row) => Object.values(secretVariables(row))))];
+  const keys = Object.values(rowsOf.parse(input))
+    .flatMap((row) => [row, ...Object.values(rowsOf.parse(rowsOf.parse(row)["sidecars"]))])
+    .map((one) => namesSecrets.parse(one))
+    .flatMap((one) => [
+      ...Object.values(secretVariables(one)),
+      ...Object.values(one.files).flatMap((file) => file?.secret ?? []),
+    ]);
+  return [...new Set(keys)];
 }

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { dnsLabel, shown } from "./fields";
+import { address, dnsLabel, shown } from "./fields";
 import { type Problem, when } from "./problems";
 
 /** Roles that people can get client certificates for: `bramble:cluster.people`. */
@@ -41,6 +41,9 @@ export const cluster = z.strictObject({
     .optional()
     .describe("Existing cluster: kubeconfig file on this machine. Or set the secret `kubeconfig`."),
   context: z.string().min(1).optional().describe("Existing cluster: context in the kubeconfig."),
+  dnsAddress: address
+    .optional()
+    .describe("Existing cluster: ClusterIP of its DNS server. Only apps with `networks` need it."),
   people,
 });
 

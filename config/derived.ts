@@ -1,4 +1,6 @@
-import { dataName, type OwnAppConfig } from "./apps";
+import { formatAddress, parseRange } from "./addresses";
+import { dataName } from "./apps";
+import { hasCopiedVolume } from "./appVolumes";
 import { type DestinationConfig, destinationKinds } from "./destination";
 import type { HostConfig } from "./hosts";
 import type { Config } from "./schema";
@@ -25,6 +27,13 @@ export function usedServices(config: Config): ServiceName[] {
   );
 }
 
+/** Address of the cluster's DNS server; `undefined` if it is not known. k3s takes the tenth. */
+export function clusterDns({ cluster, k3s }: Config): string | undefined {
+  if (cluster.source === "existing") return cluster.dnsAddress;
+  const range = parseRange(k3s.serviceCidr);
+  return range && formatAddress(range.first + 10);
+}
+
 /** Directory of a stack's rendered manifests, relative to the repository. */
 export function deliveryPath({ delivery: { path }, cluster }: Config): string {
   return path ?? `gitops/${cluster.name}`;
@@ -33,11 +42,6 @@ export function deliveryPath({ delivery: { path }, cluster }: Config): string {
 /** Whether the repository URL uses SSH. */
 export function isSshRepository(repository: string): boolean {
   return !/^https?:/.test(repository);
-}
-
-/** Whether a volume of one of the user's apps is backed up. */
-export function hasCopiedVolume({ volumes }: Pick<OwnAppConfig, "volumes">): boolean {
-  return Object.values(volumes).some(({ backup }) => backup);
 }
 
 /** Whether all objects are backed up, because the cluster's etcd is somebody else's. */
@@ -54,7 +58,7 @@ export function wantsAppBackups(config: Config): boolean {
       media.enabled ||
       usedServices(config).some((name) => name === "postgres" || name === "valkey") ||
       Object.values(config.releases).some(({ backup }) => backup) ||
-      Object.values(apps).some(hasCopiedVolume))
+      hasCopiedVolume(apps))
   );
 }
 

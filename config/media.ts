@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { mediaAppNames } from "../components/media/mediaApps";
-import { backupSchedule, environment, resources } from "./apps";
+import { environment, resources } from "./appContainer";
+import { backupSchedule } from "./apps";
 import type { ClusterConfig } from "./cluster";
 import {
   absolutePath,

@@ -74,6 +74,7 @@ const readByRules: readonly (readonly [problem: RegExp, reads: readonly string[]
   [/^platform\.ingress/, ["platform.ingress"]],
   [/^media\.apps\./, ["network.pools", "media.enabled"]],
   [/^apps\./, ["apps", "network.pools", "media", "storage", "cluster.source"]],
+  [/^apps\.[^.]+\.node$/, ["hosts"]],
   [/^media\.storage\./, ["media", "storage", "cluster.source"]],
   [/^storage\.nfs$/, ["storage.nfs"]],
   [/^delivery\./, ["delivery", "platform.argocd", "cluster.source"]],

@@ -1,5 +1,6 @@
 import { z } from "zod";
-import { backupSchedule, configKey } from "./apps";
+import { configKey } from "./appContainer";
+import { backupSchedule } from "./apps";
 import { appName, checkedString, dnsLabel, port, shown } from "./fields";
 
 const name = String.raw`([^.[\]\\]|\\\.)+`;

@@ -1,6 +1,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { pods } from "../catalogue/network";
-import { appsNamespace, claimOf, podsOf } from "../components/app/ownAppSpec";
+import { appsNamespace, podsOf } from "../components/app/ownAppSpec";
+import { claimSpec } from "../components/app/ownVolumes";
 import { nodeLocalClasses } from "../components/k3s/storageClass";
 import { AppBackups, type AppBackupsArgs } from "../components/backup/AppBackups";
 import type { Keyring } from "../components/backup/Keyring";
@@ -15,7 +16,9 @@ import type {
 } from "../components/backup/settings";
 import type { KubectlPlace } from "../components/namespace/keepVolumes";
 import { valkeyVolume } from "../components/platform/valkey/values";
+import { idsOf } from "../config/appContainer";
 import { dataName } from "../config/apps";
+import { ownClaims } from "../config/appVolumes";
 import {
   mediaClaims,
   mediaClaim,
@@ -68,28 +71,25 @@ function mediaVolumes({ media }: Config): CopiedVolume[] {
 
 /** Volumes of the user's own apps, unless a row says that it needs no backup. */
 function ownVolumes({ apps }: Config): CopiedVolume[] {
-  return Object.entries(apps).flatMap(([app, row]) => {
-    const user = Number(row.user);
-    const [owner] = podsOf(app, row);
-    return Object.entries(row.volumes)
-      .filter(([, { backup }]) => backup)
-      .map(([path, volume]): CopiedVolume => {
-        const claim = claimOf(dataName(app, row), path, volume).name;
-        // Its own user is only known by the image. An NFS server lets root read no private files.
-        const isKnown = volume.shared && !Number.isNaN(user);
-        return {
-          app,
-          name: claim,
-          tag: `apps.${claim}`,
-          claim,
-          schedule: row.backupSchedule,
-          user: isKnown ? user : 0,
-          fsGroup: isKnown ? user : 0,
-          // A scheduled app has no pod most of the time.
-          users: volume.shared && row.schedule === undefined ? owner?.labels : undefined,
-        };
-      });
-  });
+  return [...ownClaims(apps).values()]
+    .filter(({ volume }) => volume.backup)
+    .map(({ app, row, claim, volume, users }): CopiedVolume => {
+      const [owner] = podsOf(app, row);
+      // Its own user is only known by the image. An NFS server lets root read no private files.
+      const { user = 0, group = 0 } = volume.shared ? idsOf(row) : {};
+      return {
+        app,
+        sharedWith: users.filter((one) => one !== app),
+        name: claim,
+        tag: `apps.${claim}`,
+        claim,
+        schedule: row.backupSchedule,
+        user,
+        fsGroup: group,
+        // A scheduled app has no pod most of the time.
+        users: volume.shared && row.schedule === undefined ? owner?.labels : undefined,
+      };
+    });
 }
 
 function releaseVolumes({ name: app, namespace, backup }: OwnRelease): CopiedVolume[] {
@@ -120,13 +120,11 @@ export function wantedClaims(config: Config): WantedClaim[] {
     path: "services.valkey.storage",
   };
   return [
-    ...Object.entries(apps).flatMap(([app, row]) =>
-      Object.entries(row.volumes).map(([path, volume]) => ({
-        ...claimOf(dataName(app, row), path, volume),
-        namespace: appsNamespace,
-        path: `apps.${app}.volumes.${path}.size`,
-      })),
-    ),
+    ...[...ownClaims(apps).values()].map((claim) => ({
+      ...claimSpec(claim),
+      namespace: appsNamespace,
+      path: `${claim.path}.size`,
+    })),
     ...(media.enabled ? mediaClaims(media) : []).map((claim) => ({
       ...claim,
       namespace: media.namespace,

@@ -3,6 +3,8 @@ import { OwnApps } from "../components/app/OwnApps";
 import type { BackingServices } from "../components/app/ownAppSpec";
 import type { KubectlPlace } from "../components/namespace/keepVolumes";
 import type { ClusterScope } from "../components/options";
+import { mediaLibrary } from "../config/appVolumes";
+import { clusterDns } from "../config/derived";
 import type { Config } from "../config/schema";
 import type { PlatformHandle } from "./platform";
 import type { Backups } from "../components/backup/AppBackups";
@@ -35,6 +37,7 @@ export function apps(
       timeZone: config.media.timeZone,
       secrets,
       services,
+      surroundings: { library: mediaLibrary(config), dns: clusterDns(config), hosts: config.hosts },
       kubectl,
       registryLogins,
       monitoring,

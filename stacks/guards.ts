@@ -71,11 +71,11 @@ const solverPort = 8089;
 function routeFlows(routes: readonly Route[]): Flow[] {
   return routes
     .filter(({ backend }) => backend !== "dashboard")
-    .flatMap(({ host, namespace, pods: { labels, port }, canary }) =>
+    .flatMap(({ host, namespace, pods: { labels, port }, canary, hostNetwork }) =>
       [labels, ...(canary ? [{ ...labels, "app.kubernetes.io/name": canary.app }] : [])].map(
         (each) => ({
           from: pods.traefik,
-          to: servedPods({ name: host, namespace, labels: each }),
+          to: hostNetwork ? "nodes" : servedPods({ name: host, namespace, labels: each }),
           ports: [port],
           why: `https://${host}`,
         }),

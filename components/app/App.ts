@@ -19,11 +19,11 @@ import {
 } from "@pulumi/pulumi";
 import { awaitRollout, leftToBramble } from "../cluster/ClusterProvider";
 import { createRoute } from "../ingress/Routes";
-import type { IngressSettings, Route } from "../ingress/renderIngress";
+import { type IngressSettings, type Route, serviceAnnotations } from "../ingress/renderIngress";
 import { inheritOptions } from "../options";
 import { groupOptions } from "./groupOptions";
 import { canaryOf, renderApp } from "./renderApp";
-import { type GivenSpec, withDefaults } from "./spec";
+import { type GivenSpec, isPeer, withDefaults } from "./spec";
 
 /** Where the provider waits: time to pull 1 GB at 10 Mbit/s. Its default is 10 minutes. */
 const customTimeouts = { create: "15m", update: "15m" };
@@ -64,6 +64,9 @@ export class App extends ComponentResource {
     const provider = this.getProvider("kubernetes:apps/v1:Deployment");
     const options = inheritOptions(this, { ...opts, provider });
     const objects = renderApp(spec, secretChecksum);
+    if (objects.service && ingress) {
+      Object.assign(objects.service.metadata.annotations, serviceAnnotations(ingress.route));
+    }
 
     const needs: Resource[] = [
       ...(objects.serviceAccount
@@ -96,9 +99,9 @@ export class App extends ComponentResource {
       // An app may give up its own login in the update that puts the gate before it.
       if (route.authentication === "gate") needs.push(...routes);
     }
-    const peers = (spec.traffic?.to ?? []).flatMap((peer) =>
-      typeof peer === "string" ? [] : (peer.labels["app.kubernetes.io/name"] ?? []),
-    );
+    const peers = (spec.traffic?.to ?? [])
+      .flatMap((peer) => (isPeer(peer) ? (peer.labels["app.kubernetes.io/name"] ?? []) : []))
+      .concat(spec.networks?.members ?? []);
     if (objects.before !== undefined) {
       const replaced = {
         ...mergeOptions(options, { dependsOn: needs }),
@@ -138,8 +141,8 @@ export class App extends ComponentResource {
     this.service =
       objects.service &&
       new Service(name, leftToBramble(objects.service, options), { ...options, customTimeouts });
-    if (objects.addressService) {
-      new Service(objects.addressService.metadata.name, objects.addressService, options);
+    for (const one of [objects.addressService, objects.networkService]) {
+      if (one !== undefined) new Service(one.metadata.name, one, options);
     }
     if (objects.autoscaler) new HorizontalPodAutoscaler(name, objects.autoscaler, after);
     if (objects.disruptionBudget) new PodDisruptionBudget(name, objects.disruptionBudget, options);

@@ -1,3 +1,4 @@
+import { PersistentVolumeClaimPatch } from "@pulumi/kubernetes/core/v1/persistentVolumeClaimPatch";
 import { Secret } from "@pulumi/kubernetes/core/v1/secret";
 import {
   ComponentResource,
@@ -7,8 +8,8 @@ import {
   type Resource,
 } from "@pulumi/pulumi";
 import { RandomPassword } from "@pulumi/random/randomPassword";
-import { dataName, secretVariables } from "../../config/apps";
-import { hasCopiedVolume } from "../../config/derived";
+import { databaseName } from "../../config/apps";
+import { claimsOf, hasCopiedVolume, ownClaims } from "../../config/appVolumes";
 import type { Config } from "../../config/schema";
 import { createGate, createGateUsers, type StackIngress } from "../ingress/Routes";
 import { createPolicies, createStackGuard } from "../namespace/createGuard";
@@ -18,7 +19,17 @@ import { inheritOptions } from "../options";
 import { groupOptions } from "./groupOptions";
 import { createNamespace } from "../namespace/createNamespace";
 import { App } from "./App";
-import { appsNamespace, type BackingServices, ownAppSpec, ownRoute } from "./ownAppSpec";
+import {
+  appsNamespace,
+  type BackingServices,
+  ownAppSpec,
+  ownRoute,
+  type Surroundings,
+} from "./ownAppSpec";
+import { createNetworks } from "./createNetworks";
+import { secretEntries } from "./ownFiles";
+import { claimSpec } from "./ownVolumes";
+import { renderClaim } from "./renderPod";
 import { appMetadata } from "./renderMetadata";
 import { encoded, secretChecksum } from "./secretData";
 import type { Backups } from "../backup/AppBackups";
@@ -29,6 +40,7 @@ export interface OwnAppsArgs {
   /** Values of the encrypted config that the apps name, by key. */
   readonly secrets: Readonly<Record<string, Output<string>>>;
   readonly services: BackingServices;
+  readonly surroundings: Surroundings;
   readonly monitoring: Resource | undefined;
   /** Where to run kubectl to keep the volumes when the namespace is deleted. */
   readonly kubectl: KubectlPlace;
@@ -44,6 +56,24 @@ export interface OwnAppsArgs {
 
 /** Name of the Secret with the logins of private registries. */
 const pullSecret = "registry-logins";
+
+/** Creates the claims that several apps may mount, so that none has to wait for another app. */
+function createNamedClaims(apps: Config["apps"], options: ComponentResourceOptions) {
+  const named = [...ownClaims(apps).values()].filter(({ isNamed }) => isNamed);
+  return new Map(
+    named.map((one) => {
+      const metadata = {
+        name: one.claim,
+        namespace: appsNamespace,
+        labels: { "app.kubernetes.io/name": one.app, "app.kubernetes.io/part-of": appsNamespace },
+        annotations: {},
+      };
+      const claim = renderClaim(metadata, claimSpec(one));
+      const kept = { ...options, retainOnDelete: true };
+      return [one.claim, new PersistentVolumeClaimPatch(one.claim, claim, kept)];
+    }),
+  );
+}
 
 /** The user's own apps and their namespace. */
 export class OwnApps extends ComponentResource {
@@ -62,22 +92,31 @@ export class OwnApps extends ComponentResource {
     // Kept in the cluster, so that it can be adopted without restarting its apps.
     const metadata = { name: "checksum-salt", namespace: appsNamespace };
     new Secret(`${name}-salt`, { metadata, data: { salt: encoded(salt) } }, options);
-    for (const [app, row] of Object.entries(apps)) {
-      const backings = row.uses.flatMap((used) => services[used]?.(dataName(app, row)) ?? []);
+    const all = Object.entries(apps).map(([app, row]) => {
+      const backings = row.uses.flatMap((used) => services[used]?.(databaseName(app, row)) ?? []);
+      const own = ownAppSpec(apps, app, row, backings, args.surroundings);
       const spec = {
-        ...withGates(ownAppSpec(apps, app, row, backings), args.backups.volumesIn(appsNamespace)),
+        ...withGates(own, args.backups.volumesIn(appsNamespace)),
         pullSecret: args.registryLogins && pullSecret,
         timeZone: args.timeZone,
       };
-      const values = Object.fromEntries([
-        ...Object.entries(secretVariables(row)).flatMap(([variable, key]) => {
-          const value = secrets[key];
-          return value === undefined ? [] : [[variable, value] as const];
+      return { app, row, backings, spec, aliases: row.aliases };
+    });
+    const names = createNetworks(all, options);
+    const claims = createNamedClaims(apps, options);
+    for (const { app, row, backings, spec } of all) {
+      const entries = [
+        ...secretEntries(row).flatMap(({ key, configKey, isBase64 = false }) => {
+          const value = secrets[configKey];
+          return value === undefined ? [] : [{ key, value, isBase64 }];
         }),
-        ...backings.flatMap((backing) => Object.entries(backing.secrets)),
-      ]);
+        ...backings.flatMap((backing) =>
+          Object.entries(backing.secrets).map(([key, value]) => ({ key, value, isBase64: false })),
+        ),
+      ];
+      const values = Object.fromEntries(entries.map(({ key, value }) => [key, value]));
       const data = Object.fromEntries(
-        Object.entries(values).map(([variable, value]) => [variable, encoded(value)]),
+        entries.map(({ key, value, isBase64 }) => [key, encoded(value, isBase64)]),
       );
       const needs =
         Object.keys(data).length === 0
@@ -93,7 +132,13 @@ export class OwnApps extends ComponentResource {
           ingress: ingress && route && { ...ingress, route },
         },
         mergeOptions(options, {
-          dependsOn: [...needs, ...backings.flatMap((backing) => backing.ready)],
+          dependsOn: [
+            ...needs,
+            ...backings.flatMap((backing) => backing.ready),
+            ...claimsOf(apps, app, row).flatMap(({ claim }) => claims.get(claim) ?? []),
+            // Its own names only: with those of all members, the state would grow with their square.
+            ...(names.get(app) ?? []),
+          ],
         }),
       );
       this.workloads.push(workload);
@@ -105,9 +150,8 @@ export class OwnApps extends ComponentResource {
   private prepareNamespace(args: OwnAppsArgs, opts: ComponentResourceOptions): Resource[] {
     const { apps, kubectl, registryLogins, ingress, guards } = args;
     // A backup reads the files of any user as root.
-    const needsRoot = Object.values(apps).some(
-      (row) => row.user === "root" || hasCopiedVolume(row),
-    );
+    const needsRoot =
+      Object.values(apps).some((row) => row.user === "root") || hasCopiedVolume(apps);
     const namespace = createNamespace(
       appsNamespace,
       needsRoot ? "baseline" : "restricted",

@@ -1,28 +1,18 @@
 import type { Output, Resource } from "@pulumi/pulumi";
 import { appProbers, pods, type Pods } from "../../catalogue/network";
-import {
-  claimName,
-  dataName,
-  formerNames,
-  type OwnAppConfig,
-  resourcesOf,
-  secretVariables,
-  variablesOf,
-} from "../../config/apps";
+import { deviceOf, idsOf, tunDevice } from "../../config/appContainer";
+import { containersOf, formerNames, type OwnAppConfig, portOf } from "../../config/apps";
+import { claimsOf, filesFolder, mountsOf, type OwnClaim } from "../../config/appVolumes";
 import type { Config } from "../../config/schema";
 import type { Route } from "../ingress/renderIngress";
-import { nfsStorageClass } from "../platform/csi-driver-nfs/values";
-import { selectorLabels } from "./renderMetadata";
-import { routeOf } from "./renderNetwork";
-import { rootCapabilities } from "./renderPod";
-import {
-  type AppPort,
-  type AppSpec,
-  type ClaimSpec,
-  defaultRequests,
-  type Peer,
-  type SecretKey,
-} from "./spec";
+import { fileWriter, ownContainer, sysctlsOf } from "./ownContainers";
+import { ownFiles, plainFiles } from "./ownFiles";
+import { claimSpec, deviceVolumes, ownVolumes } from "./ownVolumes";
+import { checksum } from "./checksum";
+import { listed, selectorLabels } from "./renderMetadata";
+import { networkLabel, routeOf } from "./renderNetwork";
+import { containerPorts, renderServer } from "./renderPod";
+import type { AppPort, AppSpec, Destination, Peer } from "./spec";
 
 /** Namespace of the user's own apps. */
 export const appsNamespace = "apps";
@@ -44,16 +34,65 @@ export interface Backing {
 /** Backing services by their name under `uses`. Each gives an app credentials of its own. */
 export type BackingServices = Readonly<Record<string, (app: string) => Backing>>;
 
-const usualResources = { requests: defaultRequests, limits: { memory: defaultRequests.memory } };
+/** What apps need to know of the rest of the stack. */
+export interface Surroundings {
+  /** The media stack's library, as `<server>:<path>`. */
+  readonly library?: string | undefined;
+  /** Address of the cluster's DNS server. */
+  readonly dns?: string | undefined;
+  readonly hosts?: readonly { readonly name: string; readonly address: string }[];
+}
 
 function portsOf({ port, ports }: OwnAppConfig): AppPort[] {
   return [
     ...(port === undefined ? [] : [{ name: "http", number: port }]),
     ...Object.entries(ports).map(([name, text]): AppPort => {
-      const [number, protocol] = String(text).split("/");
-      return { name, number: Number(number), protocol: protocol === "udp" ? "UDP" : "TCP" };
+      const { before, number, protocol } = portOf(text);
+      return before === undefined
+        ? { name, number: Number(number), protocol }
+        : { name, number: Number(before), target: Number(number), protocol };
     }),
   ];
+}
+
+/** The namespace that holds the names of a network, and nothing else. */
+export const networkNamespace = (network: string): string => `network-${network}`;
+
+function networksOf(apps: Config["apps"], row: OwnAppConfig) {
+  const names = [...new Set(row.networks)];
+  const exposed = row.expose.map(portOf).map(({ number, protocol }) => ({
+    name: `${protocol.toLowerCase()}-${number}`,
+    number: Number(number),
+    protocol,
+  }));
+  const all = containerPorts({ ports: [...portsOf(row), ...exposed] }).map((port) => ({
+    ...port,
+    name: `${port.protocol.toLowerCase()}-${port.number}`,
+  }));
+  const members = Object.keys(apps).filter(
+    (app) => apps[app] !== row && apps[app]?.networks.some((one) => names.includes(one)),
+  );
+  return { names, ports: exposed.length === 0 ? [] : all, members };
+}
+
+/**
+ * The names of its networks come first. Kubernetes would put them after the domains of the host, which
+ * may answer for any name, and after those of the cluster, where `postgres` is a namespace.
+ */
+function resolverOf({ networks, hostNetwork }: OwnAppConfig, { dns = "" }: Surroundings) {
+  if (hostNetwork) return { hostNetwork, dnsPolicy: "ClusterFirstWithHostNet" };
+  if (networks.length === 0) return {};
+  const own = [...new Set(networks.map(networkNamespace)), appsNamespace].map(
+    (one) => `${one}.svc.`,
+  );
+  return {
+    dnsPolicy: "None",
+    dnsConfig: {
+      nameservers: [dns],
+      searches: [...own, "svc.", ""].map((one) => `${one}cluster.local`),
+      options: [{ name: "ndots", value: "5" }],
+    },
+  };
 }
 
 /** The pods of an app: of both versions, and of the Jobs that run before them. */
@@ -69,18 +108,11 @@ export function podsOf(
     }));
 }
 
-/** The claim for a path: `/var/lib/app` of `backend` is `backend-var-lib-app`. */
-export function claimOf(
-  app: string,
-  path: string,
-  volume: OwnAppConfig["volumes"][string],
-): ClaimSpec {
-  return {
-    name: claimName(app, path),
-    size: volume.size,
-    storageClass: volume.shared ? nfsStorageClass : undefined,
-    accessMode: volume.shared ? "ReadWriteMany" : "ReadWriteOnce",
-  };
+function internetOf({ internet }: OwnAppConfig): (Destination | "internet")[] {
+  if (typeof internet === "boolean") return internet ? ["internet"] : [];
+  return internet
+    .map(portOf)
+    .map(({ before, number, protocol }) => ({ address: before, number: Number(number), protocol }));
 }
 
 /** Connections of an app: to what it uses, and from the apps that use it. */
@@ -89,6 +121,7 @@ function trafficOf(
   name: string,
   row: OwnAppConfig,
   backings: readonly Backing[],
+  { hosts = [] }: Surroundings,
 ): AppSpec["traffic"] {
   const rows = Object.entries(apps);
   // Their public names, as OpenID Connect needs them, belong to the ingress.
@@ -104,20 +137,75 @@ function trafficOf(
     to: [
       ...rows
         .filter(([used]) => row.uses.includes(used))
-        .flatMap(([used, one]) =>
-          podsOf(used, {}).map((peer) => ({
-            ...peer,
-            ports: portsOf(one),
-          })),
-        )
-        // No ports would mean all of them.
-        .filter(({ ports }) => ports.length > 0),
+        .flatMap(([used, one]): (Peer | Destination)[] => {
+          const ports = containerPorts({ ports: portsOf(one) });
+          const address = hosts.find(({ name: host }) => host === one.node)?.address;
+          if (one.hostNetwork) return address ? ports.map((port) => ({ ...port, address })) : [];
+          // No ports would mean all of them.
+          return ports.length === 0 ? [] : podsOf(used, {}).map((peer) => ({ ...peer, ports }));
+        }),
       ...backings.flatMap(({ peers }) => peers),
       ...(callsHosts ? [{ ...pods.traefik, ports: [{ number: 8443 }] }] : []),
       { ...pods.jaeger, ports: [{ number: 4317 }, { number: 4318 }] },
-      "internet",
+      ...internetOf(row),
       ...(row.lan ? (["lan"] as const) : []),
     ],
+  };
+}
+
+/** The containers of an app, each with its volumes and files. */
+function containersWithVolumes(
+  name: string,
+  row: OwnAppConfig,
+  backings: readonly Backing[],
+  { library }: Surroundings,
+) {
+  const all = ownVolumes(mountsOf(name, row), library);
+  return containersOf(row).map(([sidecar, container]) => {
+    const own = all.filter(({ of }) => of.sidecar === sidecar);
+    const { data, mounted, first } = ownFiles(name, sidecar, container, own);
+    const volumes = [
+      ...own.filter(({ of }) => of.mountPath !== filesFolder || filesFolder in container.volumes),
+      ...mounted,
+      ...deviceVolumes(container),
+    ].map(({ volume, mount }) => (mount ? { volume, mount } : { volume }));
+    return { spec: { ...ownContainer(name, row, sidecar, backings), volumes }, data, first };
+  });
+}
+
+/** Whether two of its pods would get in each other's way. */
+function isExclusive(row: OwnAppConfig, claims: readonly OwnClaim[]): boolean {
+  const isSingle = row.replicas === 1 && row.canary === undefined;
+  const holdsSomething = containersOf(row).some(
+    ([, { devices, volumes }]) =>
+      devices.some((device) => deviceOf(device).onHost !== tunDevice) ||
+      Object.values(volumes).some(
+        (one) => (one.hostPath ?? one.nfs) !== undefined && !one.readOnly,
+      ),
+  );
+  // A VPN server lets one connection have a key.
+  const hasTunnel = Array.isArray(row.internet);
+  return (
+    row.hostNetwork ||
+    claims.some(({ volume }) => !volume.shared) ||
+    (isSingle && (holdsSomething || hasTunnel))
+  );
+}
+
+/** Apps that share a volume of one host stay together, also if that volume could move. */
+function companionsOf(claims: readonly OwnClaim[]) {
+  const labels = claims
+    .filter(({ users, volume }) => users.length > 1 && !volume.shared && volume.storageClass)
+    .map(({ claim }) => ({ [`volume.bramble.dev/${checksum({ claim })}`]: "user" }));
+  const terms = labels.map((matchLabels) => ({
+    topologyKey: "kubernetes.io/hostname",
+    labelSelector: { matchLabels },
+  }));
+  return {
+    labels: Object.fromEntries(labels.flatMap((one) => Object.entries(one))),
+    affinity: listed(terms) && {
+      podAffinity: { requiredDuringSchedulingIgnoredDuringExecution: terms },
+    },
   };
 }
 
@@ -131,56 +219,64 @@ export function ownAppSpec(
   name: string,
   row: OwnAppConfig,
   backings: readonly Backing[] = [],
+  surroundings: Surroundings = {},
 ): AppSpec {
-  const { image, command, args, health, replicas, address, files, user } = row;
-  const { schedule, before, canary, metrics, alerts } = row;
-  const volumes = Object.entries(row.volumes).map(([path, volume], index) => {
-    const claim = claimOf(dataName(name, row), path, volume);
-    const source = { persistentVolumeClaim: { claimName: claim.name } };
-    return {
-      claim,
-      volume: { name: `data-${String(index)}`, ...source },
-      mount: { mountPath: path },
-    };
-  });
-  const secrets = [secretVariables(row), ...backings.map((backing) => backing.secrets)];
-  const variables: (readonly [string, string | SecretKey])[] = [
-    ...backings.flatMap(({ environment }) => Object.entries(environment)),
-    ...secrets
-      .flatMap((one) => Object.keys(one))
-      .map((key) => [key, { secret: name, key }] as const),
-    // Last, because `$(NAME)` can only refer to variables before it.
-    ...Object.entries(variablesOf(row.environment)),
-  ];
+  const { replicas, address, scheme, node, schedule, before, canary, metrics, alerts } = row;
+  const containers = containersWithVolumes(name, row, backings, surroundings);
+  const [own = { ...ownContainer(name, row, undefined, backings), volumes: [] }, ...sidecars] =
+    containers.map(({ spec }) => spec);
+  const claims = claimsOf(apps, name, row);
+  const companions = companionsOf(claims);
+  const sysctls = sysctlsOf(row);
+  const { user, group } = idsOf(row);
+  // With two groups, each start of one app would take the files away from the other.
+  const [owner = row] = claims.filter(({ users }) => users.length > 1).map((one) => one.row);
   return {
-    name,
+    ...own,
     namespace: appsNamespace,
     partOf: appsNamespace,
     component: "app",
     description: "One of bramble:apps in the stack file",
-    image,
-    command,
-    args,
     ports: portsOf(row),
-    health: health === undefined ? undefined : { path: health },
+    scheme,
     metrics,
     alerts,
     replicas,
     address,
     gated: row.login === "gate",
-    environment: Object.fromEntries(variables),
-    files,
-    volumes,
-    keptClaims: volumes.map(({ claim }) => claim),
-    exclusive: Object.values(row.volumes).some(({ shared }) => !shared),
-    ...resourcesOf(row.resources, usualResources),
-    user: user === undefined || user === "root" ? user : Number(user),
-    // sshd needs SYS_CHROOT for each connection: Git by SSH.
-    security:
-      user === "root"
-        ? { capabilities: { drop: ["ALL"], add: [...rootCapabilities, "SYS_CHROOT"] } }
-        : undefined,
-    traffic: trafficOf(apps, name, row, backings),
+    files: plainFiles(row),
+    fileData: Object.fromEntries(containers.flatMap(({ data }) => Object.entries(data))),
+    volumes: [
+      ...own.volumes,
+      ...sidecars.flatMap(({ volumes }) => volumes.map(({ volume }) => ({ volume }))),
+    ],
+    keptClaims: claims.filter(({ isNamed }) => !isNamed).map(claimSpec),
+    exclusive: isExclusive(row, claims),
+    user: row.user === "root" ? "root" : user,
+    ...(group !== undefined && { group }),
+    fsGroup: idsOf(owner).group ?? 1000,
+    runsAsContainers: sidecars.length > 0,
+    sysctls: sysctls.safe,
+    podLabels: {
+      ...Object.fromEntries(row.networks.map((network) => [networkLabel(network), "member"])),
+      ...companions.labels,
+    },
+    ...(row.networks.length > 0 && { networks: networksOf(apps, row) }),
+    pod: {
+      ...resolverOf(row, surroundings),
+      ...(node !== undefined && { nodeSelector: { "kubernetes.io/hostname": node } }),
+      ...(companions.affinity && { affinity: companions.affinity }),
+      initContainers: [
+        ...sysctls.containers,
+        ...fileWriter(
+          row,
+          containers.flatMap(({ first }) => first),
+        ),
+        ...sidecars.map((one) => ({ ...renderServer(one), restartPolicy: "Always" })),
+      ],
+    },
+    patch: row.patch,
+    traffic: trafficOf(apps, name, row, backings, surroundings),
     formerly: formerNames(row),
     schedule,
     before,

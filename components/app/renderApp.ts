@@ -2,7 +2,12 @@ import type { Input } from "@pulumi/pulumi";
 import { imageReference, images } from "../../catalogue/images";
 import { appMetadata } from "./renderMetadata";
 import { renderAlerts, renderPodMonitor } from "./renderMonitoring";
-import { renderAddressService, renderNetworkPolicy, renderService } from "./renderNetwork";
+import {
+  renderAddressService,
+  renderNetworkPolicy,
+  renderNetworkService,
+  renderService,
+} from "./renderNetwork";
 import { renderClaim, renderConfigMap, renderServiceAccount, renderTask } from "./renderPod";
 import {
   isReplicated,
@@ -25,7 +30,7 @@ function delayed(app: AppSpec): AppSpec {
   const command = ["sleep", "5"];
   const security = { runAsUser: 65534 };
   const wait = renderTask({ name: "wait", image, command, requests, limits, security });
-  return { ...app, pod: { ...pod, initContainers: [wait] } };
+  return { ...app, pod: { ...pod, initContainers: [wait, ...(pod?.initContainers ?? [])] } };
 }
 
 /**
@@ -39,6 +44,7 @@ function preparationOf(app: AppSpec): AppSpec {
     name: `${name}-before`,
     owner,
     ports: [],
+    health: undefined,
     command: before,
     args: undefined,
   };
@@ -82,7 +88,9 @@ export function renderApp(app: AppSpec, secretChecksum?: Input<string>) {
   return {
     serviceAccount: owner === undefined ? renderServiceAccount(app) : undefined,
     configMap:
-      owner === undefined && Object.keys(files).length > 0 ? renderConfigMap(app) : undefined,
+      owner === undefined && Object.keys({ ...files, ...app.fileData }).length > 0
+        ? renderConfigMap(app)
+        : undefined,
     networkPolicies: app.traffic ? [app, ...preparation].map(renderNetworkPolicy) : [],
     claims: claims.map((claim) => renderClaim(appMetadata(app), claim)),
     keptClaims: keptClaims.map((claim) => renderClaim(appMetadata(app), claim)),
@@ -91,6 +99,7 @@ export function renderApp(app: AppSpec, secretChecksum?: Input<string>) {
     deployment: isLasting ? renderDeployment(app, secretChecksum) : undefined,
     service: isLasting && ports.length > 0 ? renderService(app) : undefined,
     addressService: renderAddressService(app),
+    networkService: isLasting && owner === undefined ? renderNetworkService(app) : undefined,
     autoscaler: typeof replicas === "number" ? undefined : renderAutoscaler(app, replicas),
     disruptionBudget: isReplicated(app) ? renderDisruptionBudget(app) : undefined,
     podMonitor: metrics === undefined ? undefined : renderPodMonitor(app, metrics),

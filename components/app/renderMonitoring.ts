@@ -1,6 +1,8 @@
 import { appMetadata, selectorLabels } from "./renderMetadata";
 import type { AppSpec, Texts } from "./spec";
 
+const ownCertificate = { scheme: "https", tlsConfig: { insecureSkipVerify: true } };
+
 /** Has Prometheus read the metrics of an app's pods. */
 export function renderPodMonitor(app: AppSpec, path: string) {
   return {
@@ -9,7 +11,9 @@ export function renderPodMonitor(app: AppSpec, path: string) {
     metadata: appMetadata(app),
     spec: {
       selector: { matchLabels: selectorLabels(app) },
-      podMetricsEndpoints: [{ port: app.ports?.[0]?.name, path }],
+      podMetricsEndpoints: [
+        { port: app.ports?.[0]?.name, path, ...(app.scheme === "https" && ownCertificate) },
+      ],
     },
   };
 }

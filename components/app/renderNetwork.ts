@@ -3,7 +3,8 @@ import type { WebAccess } from "../../catalogue/routes";
 import type { Route } from "../ingress/renderIngress";
 import { toClusterDns } from "../namespace/renderGuard";
 import { appMetadata, awaited, listed, selectorLabels, unawaited } from "./renderMetadata";
-import type { AppPort, AppSpec, PodsElsewhere } from "./spec";
+import { containerPorts } from "./renderPod";
+import { type AppPort, type AppSpec, type Destination, isPeer, type PodsElsewhere } from "./spec";
 
 /** The route to an app's first port. */
 export function routeOf(app: AppSpec, host: string, access: WebAccess, webPath?: string): Route {
@@ -20,6 +21,8 @@ export function routeOf(app: AppSpec, host: string, access: WebAccess, webPath?:
     labels,
     annotations,
     webPath,
+    ...(app.scheme === "https" && { scheme: "https" }),
+    ...(app.pod?.hostNetwork === true && { hostNetwork: true }),
   };
 }
 
@@ -27,7 +30,9 @@ export function routeOf(app: AppSpec, host: string, access: WebAccess, webPath?:
 function openPorts({ address, gated, ports = [] }: AppSpec): readonly AppPort[] {
   if (address === undefined) return [];
   if (gated !== true) return ports;
-  return ports.filter(({ number, protocol }) => protocol === "UDP" || number !== ports[0]?.number);
+  return ports.filter(
+    ({ number, target = number, protocol }) => protocol === "UDP" || target !== ports[0]?.number,
+  );
 }
 
 /** The Service, of type LoadBalancer if all its ports are open at an address. */
@@ -42,6 +47,30 @@ export function renderAddressService(app: AppSpec) {
   return service(app, `${app.name}-address`, ports, app.address);
 }
 
+/**
+ * The Service to which an app's names in its networks lead. As under Docker, they are known before it
+ * is ready. Only a headless Service lets all ports through; only another one keeps its address.
+ */
+export function renderNetworkService(app: AppSpec) {
+  if (app.networks === undefined) return undefined;
+  const { ports } = app.networks;
+  const { metadata, spec, ...kind } = service({ ...app, ports }, networkServiceName(app), ports);
+  return {
+    ...kind,
+    metadata: { ...metadata, annotations: { ...metadata.annotations, ...unawaited } },
+    spec: {
+      ...spec,
+      clusterIP: ports.length === 0 ? "None" : undefined,
+      publishNotReadyAddresses: ports.length === 0 ? true : undefined,
+      ports: listed(spec.ports.map((port) => ({ ...port, targetPort: port.port }))),
+    },
+  } satisfies core.v1.Service;
+}
+
+/** Two names, because a Service cannot change between the two kinds. */
+export const networkServiceName = ({ name, networks }: AppSpec): string =>
+  `${name}-${networks?.ports.length === 0 ? "pods" : "exposed"}`;
+
 function service(app: AppSpec, name: string, ports: readonly AppPort[], address?: string) {
   const metadata = { ...awaited(app), name };
   // The address of a removed or renamed app is only free when Pulumi deletes that, at the end.
@@ -49,6 +78,7 @@ function service(app: AppSpec, name: string, ports: readonly AppPort[], address?
     ...unawaited,
     "metallb.io/loadBalancerIPs": address,
   };
+  const named = containerPorts(app).map((port) => port.name);
   return {
     apiVersion: "v1" as const,
     kind: "Service" as const,
@@ -59,10 +89,10 @@ function service(app: AppSpec, name: string, ports: readonly AppPort[], address?
       allocateLoadBalancerNodePorts: address === undefined ? undefined : false,
       // `bramble apps dev` runs pods of another component.
       selector: { ...selectorLabels(app), "app.kubernetes.io/component": app.component },
-      ports: ports.map(({ name: portName, number, protocol = "TCP" }) => ({
+      ports: ports.map(({ name: portName, number, target = number, protocol = "TCP" }) => ({
         name: portName,
         port: number,
-        targetPort: portName,
+        targetPort: named.includes(portName) ? portName : target,
         protocol,
       })),
     },
@@ -77,8 +107,9 @@ function policyPeer({ namespace, labels }: PodsElsewhere, own: string) {
   };
 }
 
-function policyPort({ number, protocol = "TCP" }: Pick<AppPort, "number" | "protocol">) {
-  return { port: number, protocol };
+/** A policy sees a connection after the Service has led it to the container. */
+function policyPort({ number, target = number, protocol = "TCP" }: Omit<AppPort, "name">) {
+  return { port: target, protocol };
 }
 
 /** Private, shared and link-local address ranges, which are excluded from Internet access. */
@@ -91,9 +122,7 @@ const privateRanges = [
 ];
 
 /** All ports, because indexers, trackers, peers and metadata services use any of them. */
-const toInternet: networking.v1.NetworkPolicyEgressRule = {
-  to: [{ ipBlock: { cidr: "0.0.0.0/0", except: privateRanges } }],
-};
+const toInternet = { to: [{ ipBlock: { cidr: "0.0.0.0/0", except: privateRanges } }] };
 
 /**
  * Without the link-local range, where clouds serve secrets of the node. Pods have such addresses too;
@@ -106,6 +135,14 @@ const toLan: networking.v1.NetworkPolicyEgressRule = {
 };
 
 const outside = { internet: toInternet, lan: toLan, udp: { ports: [{ protocol: "UDP" }] } };
+
+function toDestination({ address, ...port }: Destination): networking.v1.NetworkPolicyEgressRule {
+  const to = address === undefined ? toInternet.to : [{ ipBlock: { cidr: `${address}/32` } }];
+  return { to, ports: [policyPort(port)] };
+}
+
+/** Label of the pods in a network of apps. */
+export const networkLabel = (network: string): string => `network.bramble.dev/${network}`;
 
 /**
  * Network policy of an app, in addition to the namespace's default deny. Allows DNS, traffic with the
@@ -123,6 +160,11 @@ export function renderNetworkPolicy(app: AppSpec) {
     // LAN.
     { from: undefined, ports: open.map(policyPort) },
   ];
+  const members = listed(
+    (app.networks?.names ?? []).map((one) => ({
+      podSelector: { matchLabels: { [networkLabel(one)]: "member" } },
+    })),
+  );
   return {
     apiVersion: "networking.k8s.io/v1" as const,
     kind: "NetworkPolicy" as const,
@@ -131,14 +173,18 @@ export function renderNetworkPolicy(app: AppSpec) {
       podSelector: { matchLabels: selectorLabels(app) },
       policyTypes: ["Ingress", "Egress"],
       // No ports would mean all of them.
-      ingress: listed(ingress.filter((rule) => rule.ports.length > 0)),
+      ingress: listed([
+        ...ingress.filter((rule) => rule.ports.length > 0),
+        ...(members ? [{ from: members, ports: undefined }] : []),
+      ]),
       egress: [
         toClusterDns,
-        ...to.map((peer) =>
-          typeof peer === "string"
-            ? outside[peer]
-            : { to: [policyPeer(peer, namespace)], ports: peer.ports.map(policyPort) },
-        ),
+        ...(members ? [{ to: members }] : []),
+        ...to.map((peer) => {
+          if (typeof peer === "string") return outside[peer];
+          if (!isPeer(peer)) return toDestination(peer);
+          return { to: [policyPeer(peer, namespace)], ports: listed(peer.ports.map(policyPort)) };
+        }),
       ],
     },
   } satisfies networking.v1.NetworkPolicy;

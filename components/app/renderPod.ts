@@ -1,21 +1,44 @@
 import type { core } from "@pulumi/kubernetes/types/input";
 import type { Input } from "@pulumi/pulumi";
 import { checksum } from "./checksum";
+import { patched } from "./patch";
 import { appMetadata, listed, podLabels, unawaited } from "./renderMetadata";
 import type { AppSpec, ClaimSpec, ContainerSpec, Texts } from "./spec";
+
+/** The ports of the container, each once: several ports of the Service may lead to it. */
+export function containerPorts({ ports = [] }: Pick<ContainerSpec, "ports">) {
+  return ports
+    .map(({ name, number, target = number, protocol = "TCP" }) => ({
+      name,
+      number: target,
+      protocol,
+    }))
+    .filter(
+      (port, index, all) =>
+        all.findIndex((one) => one.number === port.number && one.protocol === port.protocol) ===
+        index,
+    );
+}
+
+function healthCheck(spec: ContainerSpec) {
+  const { health: { command, path, port: given } = {}, ports = [], scheme } = spec;
+  if (command !== undefined) return { exec: { command: [...command] } };
+  const port = given ?? ports.find(({ protocol }) => protocol !== "UDP")?.name;
+  if (port === undefined) return undefined;
+  if (path === undefined) return { tcpSocket: { port } };
+  const isSecure = scheme === "https" && (given === undefined || given === ports[0]?.number);
+  // As the images' own health checks ask: many apps refuse an address as host name.
+  const httpHeaders = [{ name: "Host", value: "localhost" }];
+  return { httpGet: { path, port, httpHeaders, ...(isSecure && { scheme: "HTTPS" }) } };
+}
 
 /**
  * The startup probe allows ten minutes: on an SD card, the first start unpacks and migrates data.
  * The liveness probe tolerates storage outages, because a restart would not fix them.
  */
-export function probes({ ports = [], health }: ContainerSpec) {
-  const port = health?.port ?? ports.find(({ protocol }) => protocol !== "UDP")?.name;
-  if (port === undefined) return {};
-  // As the images' own health checks ask: many apps refuse an address as host name.
-  const httpHeaders = [{ name: "Host", value: "localhost" }];
-  const check = health
-    ? { httpGet: { path: health.path, port, httpHeaders } }
-    : { tcpSocket: { port } };
+export function probes(spec: ContainerSpec) {
+  const check = healthCheck(spec);
+  if (check === undefined) return {};
   return {
     startupProbe: { ...check, periodSeconds: 5, timeoutSeconds: 5, failureThreshold: 120 },
     livenessProbe: { ...check, periodSeconds: 30, timeoutSeconds: 10, failureThreshold: 5 },
@@ -34,7 +57,7 @@ function fileVolumes({ files = {} }: ContainerSpec): core.v1.VolumeMount[] {
 }
 
 /** Key of a file in the ConfigMap, which allows no slashes. */
-function fileKey(path: string): string {
+export function fileKey(path: string): string {
   return path.slice(1).replaceAll("/", "_");
 }
 
@@ -44,7 +67,7 @@ export function renderConfigMap(app: AppSpec) {
     apiVersion: "v1" as const,
     kind: "ConfigMap" as const,
     metadata: appMetadata(app),
-    data: Object.fromEntries(data) as Record<string, string>,
+    data: { ...(Object.fromEntries(data) as Record<string, string>), ...app.fileData },
   } satisfies core.v1.ConfigMap;
 }
 
@@ -58,7 +81,7 @@ export const rootCapabilities = ["CHOWN", "DAC_OVERRIDE", "FOWNER", "KILL", "SET
 
 function container(spec: ContainerSpec, more?: Omit<core.v1.Container, "name">): core.v1.Container {
   const { name, image, command, args, environment = {}, environmentFrom } = spec;
-  const { ports = [], volumes = [] } = spec;
+  const { volumes = [] } = spec;
   return {
     name,
     image,
@@ -75,7 +98,7 @@ function container(spec: ContainerSpec, more?: Omit<core.v1.Container, "name">):
       }),
     ),
     ports: listed(
-      ports.map(({ name: portName, number, protocol = "TCP" }) => ({
+      containerPorts(spec).map(({ name: portName, number, protocol }) => ({
         name: portName,
         containerPort: number,
         protocol,
@@ -119,16 +142,18 @@ export function template(
 ) {
   const { owner = app.name, user, group, files = {}, volumes = [] } = app;
   const userId = typeof user === "number" ? user : undefined;
-  const config = { ...app.config, ...files };
+  const config = { ...app.config, ...files, ...app.fileData };
+  // Containers may share a volume, and one may mount several of its folders.
+  const sources = [...new Map(volumes.map(({ volume }) => [volume.name, volume])).values()];
   return {
     metadata: {
-      labels: podLabels(app),
+      labels: { ...podLabels(app), ...app.podLabels },
       annotations: {
         ...(Object.keys(config).length > 0 && { "checksum/config": checksum(config) }),
         ...(secretChecksum !== undefined && { "checksum/secrets": secretChecksum }),
       },
     },
-    spec: {
+    spec: patched(app, {
       serviceAccountName: owner,
       automountServiceAccountToken: false,
       imagePullSecrets: app.pullSecret === undefined ? undefined : [{ name: app.pullSecret }],
@@ -136,10 +161,13 @@ export function template(
       enableServiceLinks: false,
       terminationGracePeriodSeconds: 60,
       securityContext: {
-        runAsNonRoot: user === "root" || user === 0 ? undefined : true,
-        runAsUser: userId,
-        runAsGroup: userId === undefined ? undefined : (group ?? userId),
-        fsGroup: group ?? userId ?? 1000,
+        ...(app.runsAsContainers !== true && {
+          runAsNonRoot: user === "root" || user === 0 ? undefined : true,
+          runAsUser: userId,
+          runAsGroup: userId === undefined ? undefined : (group ?? userId),
+        }),
+        sysctls: listed(app.sysctls ?? []),
+        fsGroup: app.fsGroup ?? group ?? userId ?? 1000,
         // Changing the owner of terabytes of files on every start would delay the pod for hours.
         fsGroupChangePolicy: "OnRootMismatch",
         seccompProfile: { type: "RuntimeDefault" },
@@ -148,10 +176,10 @@ export function template(
       ...pod,
       initContainers: listed([...(app.gates ?? []), ...(app.pod?.initContainers ?? [])]),
       volumes: listed([
-        ...volumes.map(({ volume }) => volume),
+        ...sources,
         ...(Object.keys(files).length > 0 ? [{ name: "files", configMap: { name: owner } }] : []),
       ]),
-    },
+    }),
   } satisfies core.v1.PodTemplateSpec;
 }
 

@@ -2,8 +2,8 @@ import { all, type Input, type Output, secret } from "@pulumi/pulumi";
 import { keyedChecksum } from "./checksum";
 
 /** A value for the field `data` of a Secret. In `stringData`, a removed key would remain. */
-export function encoded(value: Output<string>): Output<string> {
-  return value.apply((text) => Buffer.from(text).toString("base64"));
+export function encoded(value: Output<string>, isBase64 = false): Output<string> {
+  return value.apply((text) => Buffer.from(text, isBase64 ? "base64" : "utf8").toString("base64"));
 }
 
 /**

@@ -4,13 +4,23 @@ import type { Pods } from "../../catalogue/network";
 
 export type Texts = Readonly<Record<string, string>>;
 
-/** A port, with the same number in the container and on the Service. */
+/** A port of the app's Service. */
 export interface AppPort {
   /** Port name, at most 15 characters. */
   readonly name: string;
   readonly number: number;
+  /** The container's port that it leads to. Default: the same number. */
+  readonly target?: number;
   /** Default: TCP. */
   readonly protocol?: "TCP" | "UDP";
+}
+
+/** A health check. Without `command` and `path`, the port has to accept connections. */
+export interface Health {
+  readonly command?: readonly string[];
+  readonly path?: string | undefined;
+  /** A name or a number. Default: the first TCP port. */
+  readonly port?: string | number;
 }
 
 /** A key of a Secret in the app's namespace. */
@@ -41,8 +51,18 @@ export type PodsElsewhere = Pick<Pods, "labels"> & Partial<Pick<Pods, "namespace
 
 /** Pods that an app connects to, and their ports. */
 export interface Peer extends PodsElsewhere {
+  /** Empty: all. */
   readonly ports: readonly Pick<AppPort, "number" | "protocol">[];
 }
+
+/** A port outside the pod network that an app connects to. */
+export interface Destination extends Pick<AppPort, "number" | "protocol"> {
+  /** Default: any address of the Internet. */
+  readonly address?: string | undefined;
+}
+
+export const isPeer = (to: Peer | Destination | string): to is Peer =>
+  typeof to !== "string" && "labels" in to;
 
 /** As many replicas as keep the average CPU use at `cpu` percent of the request. */
 export interface Scale {
@@ -60,8 +80,9 @@ export interface ContainerSpec {
   readonly args?: readonly string[] | undefined;
   /** Without ports, it has no Service and no health checks. */
   readonly ports?: readonly AppPort[];
-  /** HTTP health check. Default: a TCP check. `port` is a name; default: the first TCP port. */
-  readonly health?: { readonly path: string; readonly port?: string } | undefined;
+  readonly health?: Health | undefined;
+  /** What it speaks at its first port. Default: `http`. */
+  readonly scheme?: "http" | "https";
   readonly environment?: Readonly<Record<string, Input<string> | SecretKey>>;
   /** A ConfigMap with more variables. */
   readonly environmentFrom?: string;
@@ -121,11 +142,27 @@ export interface AppSpec extends ContainerSpec {
   readonly exclusive: boolean;
   /** Group of the process and its volumes. Default: same as `user`. */
   readonly group?: number;
+  /** Group of its volumes, if that is another one. */
+  readonly fsGroup?: number | undefined;
+  /** Each container names its own user, and the pod none. */
+  readonly runsAsContainers?: boolean;
+  /** Kernel parameters that the kubelet allows. */
+  readonly sysctls?: readonly { readonly name: string; readonly value: string }[];
+  /** More labels of its pods. */
+  readonly podLabels?: Texts;
+  /** More keys of its ConfigMap, which its `volumes` mount. */
+  readonly fileData?: Texts;
+  /** Its networks; its ports for them, if it names any; and the names of the other apps in them. */
+  readonly networks?: {
+    readonly names: readonly string[];
+    readonly ports: readonly AppPort[];
+    readonly members: readonly string[];
+  };
   /** Allowed connections, besides DNS. Unset: the policies of the namespace name them. */
   readonly traffic?: {
     readonly from: readonly PodsElsewhere[];
     /** `udp`: to every address, in the LAN too. */
-    readonly to: readonly (Peer | "internet" | "lan" | "udp")[];
+    readonly to: readonly (Peer | Destination | "internet" | "lan" | "udp")[];
   };
   /** Containers in place of its own one. */
   readonly containers?: readonly core.v1.Container[];
@@ -137,6 +174,8 @@ export interface AppSpec extends ContainerSpec {
   readonly pod?: Partial<Omit<core.v1.PodSpec, "initContainers">> & {
     readonly initContainers?: core.v1.Container[] | undefined;
   };
+  /** Changes to the `spec` of its pods, merged last. */
+  readonly patch?: Readonly<Record<string, unknown>> | undefined;
   /** Cron schedule. Default: it runs always. */
   readonly schedule?: string | undefined;
   /** Time zone of `schedule`. Default: that of the hosts, which is usually UTC. */

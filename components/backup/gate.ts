@@ -76,10 +76,13 @@ export function renderGate(
 /** An app with a gate before each of its volumes that is backed up. */
 export function withGates(app: AppSpec, copied: readonly CopiedVolume[]): AppSpec {
   const { name, volumes = [], user } = app;
-  const gates = volumes.flatMap(({ volume }) => {
+  const sources = new Map(volumes.map(({ volume }) => [volume.name, volume]));
+  const gates = [...sources.values()].flatMap((volume) => {
     const { claimName } = (volume.persistentVolumeClaim ?? {}) as { claimName?: string };
     return copied
-      .filter((one) => one.app === name && one.claim === claimName)
+      .filter(
+        (one) => [one.app, ...(one.sharedWith ?? [])].includes(name) && one.claim === claimName,
+      )
       .map((one) =>
         renderGate(one, volume.name as string, typeof user === "number" ? user : one.user),
       );

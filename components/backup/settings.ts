@@ -16,6 +16,8 @@ interface BackedUp {
 /** A volume with files of an app. */
 export interface CopiedVolume extends BackedUp {
   readonly claim: string;
+  /** Other apps that mount it. */
+  readonly sharedWith?: readonly string[];
   /** Directory in the claim. Default: all of it. */
   readonly folder?: string | undefined;
   /** User that owns the files. 0 can read those of any user, but not on an NFS server. */

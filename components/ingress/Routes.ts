@@ -21,6 +21,7 @@ import {
   renderSplit,
   renderTlsStore,
   renderTokenRoute,
+  renderTransport,
   type Route,
 } from "./renderIngress";
 import { keepersOf } from "../keepers";
@@ -92,8 +93,9 @@ export function createRoute(
   settings: IngressSettings,
   options: ResourceOptions,
 ): pulumi.Resource[] {
-  const header = renderHostHeader(route);
-  if (header !== undefined) new CustomResource(header.metadata.name, { ...header }, options);
+  for (const one of [renderHostHeader(route), renderTransport(route)]) {
+    if (one !== undefined) new CustomResource(one.metadata.name, { ...one }, options);
+  }
   if (route.backend === "dashboard") {
     const certificate = renderRouteCertificate(route, settings);
     if (certificate !== undefined) new CustomResource(route.host, { ...certificate }, options);

@@ -39,6 +39,10 @@ export interface Route extends RouteRow {
   readonly annotations: Readonly<Record<string, string>>;
   /** Path of the start page. Default: `/`. */
   readonly webPath?: string | undefined;
+  /** The app speaks HTTPS, with a certificate of its own that nobody can check. */
+  readonly scheme?: "https";
+  /** The app listens at its host's address. */
+  readonly hostNetwork?: true;
   /** The system outside the cluster that it replaces, and the share of requests that goes there. */
   readonly previous?: { readonly url: string; readonly percent: number } | undefined;
   /** The new version beside it, as an app of its own, and the share of requests that goes there. */
@@ -140,6 +144,33 @@ export function renderHostHeader(route: Route) {
   if (Host === undefined) return undefined;
   const metadata = { name: hostHeaderName(route), namespace, labels, annotations: notes };
   return middleware(metadata, { headers: { customRequestHeaders: { Host } } });
+}
+
+/** Name of the ServersTransport for an app that speaks HTTPS. */
+const transportName = (host: string): string => `${host}-https`;
+
+/** That ServersTransport; `undefined` for most routes. */
+export function renderTransport({ host, namespace, labels, annotations: notes, scheme }: Route) {
+  if (scheme === undefined) return undefined;
+  const metadata = { name: transportName(host), namespace, labels, annotations: notes };
+  const spec = { insecureSkipVerify: true };
+  return { apiVersion: "traefik.io/v1alpha1", kind: "ServersTransport", metadata, spec } as const;
+}
+
+/** How Traefik's own objects lead to a route's Service. */
+const transportOf = ({ host, scheme }: Route) =>
+  scheme && { scheme, serversTransport: transportName(host) };
+
+/** How an Ingress does: by annotations of that Service. */
+export function serviceAnnotations({ host, namespace, scheme }: Route): Record<string, string> {
+  if (scheme === undefined) return {};
+  return {
+    "traefik.ingress.kubernetes.io/service.serversscheme": scheme,
+    "traefik.ingress.kubernetes.io/service.serverstransport": reference(
+      namespace,
+      transportName(host),
+    ),
+  };
 }
 
 /** Name of the default certificate and of its Secret. */
@@ -388,7 +419,9 @@ function ingressRoute(route: Route, settings: IngressSettings, target: Target) {
           middlewares:
             route.authentication === "gate" ? used.map((one) => ({ name: one })) : undefined,
           services: [
-            { kind: port === undefined ? "TraefikService" : "Service", name: service, port },
+            port === undefined
+              ? { kind: "TraefikService", name: service, port }
+              : { kind: "Service", name: service, port, ...transportOf(route) },
           ],
         },
       ],
@@ -477,7 +510,12 @@ export function renderSplit(route: Route, settings: IngressSettings) {
   const name = canary?.app ?? `${service}-previous`;
   const metadata = { name, namespace, labels: { ...labels }, annotations: { ...notes } };
   const outside = previous && renderPrevious(metadata, previous, host);
-  const other = outside?.side ?? { name, port, weight: canary?.percent ?? 0 };
+  const other = outside?.side ?? {
+    name,
+    port,
+    weight: canary?.percent ?? 0,
+    ...transportOf(route),
+  };
   const custom = (kind: string, spec: object) => ({
     apiVersion: "traefik.io/v1alpha1",
     kind,
@@ -495,7 +533,10 @@ export function renderSplit(route: Route, settings: IngressSettings) {
       // With the cookie, each person stays on one side as long as that has a share.
       custom("TraefikService", {
         weighted: {
-          services: [{ name: service, port, weight: 100 - other.weight }, other],
+          services: [
+            { name: service, port, weight: 100 - other.weight, ...transportOf(route) },
+            other,
+          ],
           sticky: { cookie: { secure: true, httpOnly: true } },
         },
       }),

@@ -3,7 +3,7 @@ import { mediaPath } from "./definition";
 import { calls, type MediaAppName, mediaAppNames, type MediaAppRow, mediaApps } from "./mediaApps";
 import { imageReference, images } from "../../catalogue/images";
 import { appProbers, pods } from "../../catalogue/network";
-import { resourcesOf, variablesOf } from "../../config/apps";
+import { resourcesOf, variablesOf } from "../../config/appContainer";
 import type { MediaConfig } from "../../config/schema";
 import { selectorLabels } from "../app/renderMetadata";
 import { routeOf } from "../app/renderNetwork";

@@ -63,14 +63,24 @@ const asLabel = (text: string): string => text.toLowerCase().replaceAll(/[^a-z0-
 /** The health check of an app that answers at a TCP port. */
 function appCheck(spec: AppSpec): Check | undefined {
   const { name, namespace, address, gated, ports = [], health } = spec;
-  const port = ports.find(({ protocol }) => protocol !== "UDP")?.number;
+  const served = ports.filter(({ protocol }) => protocol !== "UDP");
+  const checked = served.find(({ number, target = number }) => target === health?.port);
+  const port = (checked ?? served[0])?.number;
   if (port === undefined) return undefined;
   const host = address === undefined || gated === true ? `${name}.${namespace}.svc` : address;
-  if (health === undefined) return { kind: "tcp", host, port };
-  const url = `http://${host}:${String(port)}${health.path}`;
+  const isElsewhere = typeof health?.port === "number" && checked === undefined;
+  if (health?.path === undefined || isElsewhere) return { kind: "tcp", host, port };
+  const scheme = (port === served[0]?.number ? spec.scheme : undefined) ?? "http";
+  const url = `${scheme}://${host}:${String(port)}${health.path}`;
   // As its probes ask.
   const hostName = "localhost";
-  return { kind: "http", url, hostName, statusCodes: [200, 204], publicCertificate: true };
+  return {
+    kind: "http",
+    url,
+    hostName,
+    statusCodes: [200, 204],
+    publicCertificate: scheme === "http",
+  };
 }
 
 function apps({ media, apps: own }: Config): Endpoint[] {

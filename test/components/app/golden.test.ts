@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { parse } from "yaml";
 import { ownAppSpec, ownRoutes } from "../../../components/app/ownAppSpec";
 import { canaryOf, renderApp } from "../../../components/app/renderApp";
-import { secretVariables } from "../../../config/apps";
+import { secretVariables } from "../../../config/appContainer";
 import { configSchema } from "../../../config/schema";
 import { renderSplit } from "../../../components/ingress/renderIngress";
 import { matchesGoldenYaml } from "../../support/golden";
@@ -36,7 +36,7 @@ describe("rendered manifests of the user's own apps", () => {
     const spec = canaryOf(ownAppSpec({ ...apps, backend }, "backend", backend)) ?? assert.fail();
     const [route] = ownRoutes({ backend });
     matchesGoldenYaml("apps/canary.yaml", [
-      ...Object.values(renderApp(spec, "of secrets")).flat(),
+      ...Object.values(renderApp(spec, "of secrets")).flatMap((one) => one ?? []),
       ...(renderSplit(route ?? assert.fail(), settings)?.customResources ?? []),
     ]);
   });

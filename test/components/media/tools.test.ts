@@ -121,7 +121,7 @@ describe("tools of the media stack", () => {
     assert.equal(new Set(mediaExporters.map(({ port }) => port)).size, mediaExporters.length);
     const [rule] = exporters(mediaConfig()).networkPolicy.spec.ingress ?? [];
     assert.deepEqual(
-      rule?.ports.map(({ port }) => port),
+      rule?.ports?.map(({ port }) => port),
       mediaExporters.map(({ port }) => port),
     );
   });

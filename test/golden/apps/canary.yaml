@@ -1,5 +1,3 @@
-- null
-- null
 - apiVersion: networking.k8s.io/v1
   kind: NetworkPolicy
   metadata:
@@ -141,7 +139,6 @@
         volumes:
           - { name: data-0, persistentVolumeClaim: { claimName: backend-data } }
           - { name: files, configMap: { name: backend } }
-- null
 - apiVersion: apps/v1
   kind: Deployment
   metadata:
@@ -258,7 +255,6 @@
       - { name: http, port: 8000, targetPort: http, protocol: TCP }
       - { name: torrent, port: 6881, targetPort: torrent, protocol: TCP }
       - { name: dns, port: 53, targetPort: dns, protocol: UDP }
-- null
 - apiVersion: autoscaling/v2
   kind: HorizontalPodAutoscaler
   metadata:
@@ -311,7 +307,6 @@
   spec:
     selector: { matchLabels: { app.kubernetes.io/name: backend-canary, app.kubernetes.io/part-of: apps } }
     podMetricsEndpoints: [ { port: http, path: /metrics } ]
-- null
 - apiVersion: traefik.io/v1alpha1
   kind: TraefikService
   metadata:

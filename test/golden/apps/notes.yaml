@@ -113,8 +113,23 @@
             livenessProbe: { tcpSocket: { port: http }, periodSeconds: 30, timeoutSeconds: 10, failureThreshold: 5 }
             readinessProbe: { tcpSocket: { port: http }, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 3 }
             securityContext:
-              allowPrivilegeEscalation: false
-              capabilities: { drop: [ ALL ], add: [ CHOWN, DAC_OVERRIDE, FOWNER, KILL, SETGID, SETUID, SYS_CHROOT ] }
+              allowPrivilegeEscalation: true
+              capabilities:
+                drop: [ ALL ]
+                add:
+                  - CHOWN
+                  - DAC_OVERRIDE
+                  - FOWNER
+                  - KILL
+                  - SETGID
+                  - SETUID
+                  - SYS_CHROOT
+                  - AUDIT_WRITE
+                  - FSETID
+                  - MKNOD
+                  - NET_BIND_SERVICE
+                  - SETFCAP
+                  - SETPCAP
             volumeMounts: [ { name: data-0, mountPath: /config } ]
         volumes: [ { name: data-0, persistentVolumeClaim: { claimName: notes-config } } ]
 - apiVersion: v1

@@ -1,0 +1,50 @@
+import type { AppSpec } from "./spec";
+
+type Fields = Readonly<Record<string, unknown>>;
+
+const isMap = (value: unknown): value is Fields =>
+  typeof value === "object" && value !== null && !Array.isArray(value);
+
+/** The field by which entries of a list are matched, as in a strategic merge patch. */
+const mergeKeys: Readonly<Record<string, string>> = {
+  containers: "name",
+  initContainers: "name",
+  env: "name",
+  volumes: "name",
+  imagePullSecrets: "name",
+  volumeMounts: "mountPath",
+  ports: "containerPort",
+};
+
+function mergeLists(base: readonly unknown[], patch: readonly unknown[], key: string): unknown[] {
+  const isSame = (one: unknown, other: unknown) =>
+    isMap(one) && isMap(other) && one[key] === other[key];
+  return [
+    ...base.map((one) => patch.filter((other) => isSame(one, other)).reduce(merge, one)),
+    ...patch.filter((other) => !base.some((one) => isSame(one, other))),
+  ];
+}
+
+function merge(base: unknown, patch: unknown): unknown {
+  if (!isMap(patch)) return patch ?? undefined;
+  const before = isMap(base) ? base : {};
+  const changed = Object.entries(patch).map(([field, value]) => {
+    const [old, key] = [before[field], Object.hasOwn(mergeKeys, field) && mergeKeys[field]];
+    const isKeyed = typeof key === "string" && Array.isArray(old) && Array.isArray(value);
+    // Bramble's own tolerations take an app away from a lost node.
+    const isAdded = field === "tolerations" && Array.isArray(old) && Array.isArray(value);
+    if (isAdded) return [field, [old, value].flat()];
+    return [field, isKeyed ? mergeLists(old, value, key) : merge(old, value)];
+  });
+  return { ...before, ...(Object.fromEntries(changed) as Fields) };
+}
+
+/** A pod's `spec` with the app's patch. That names the app's container like the app, in all its pods. */
+export function patched<Spec>({ name, owner = name, patch }: AppSpec, spec: Spec): Spec {
+  if (patch === undefined) return spec;
+  const given: unknown[] = [patch["containers"] ?? []].flat();
+  const containers = given.map((one) =>
+    isMap(one) && one["name"] === owner ? { ...one, name } : one,
+  );
+  return merge(spec, { ...patch, containers }) as Spec;
+}
