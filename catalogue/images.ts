@@ -37,6 +37,12 @@ export const images = {
     repository: "ghcr.io/cloudnative-pg/postgresql",
     tag: "18.4-minimal-trixie",
   },
+  // A long-term release. Also for backups. There is no way back from a new major version.
+  mariadb: {
+    // renovate: datasource=docker depName=docker.io/library/mariadb
+    repository: "docker.io/library/mariadb",
+    tag: "11.8.9-noble",
+  },
   // For applying CRDs: Bramble's Job uses helm and kubectl, the hook of kube-prometheus-stack uses
   // busybox and kubectl.
   helm: {

@@ -87,6 +87,12 @@ export const pods = {
     namespace: charts.valkey.namespace,
     labels: { "app.kubernetes.io/part-of": "app-backups" },
   },
+  mariadb: of({ namespace: "mariadb" }, "mariadb"),
+  mariadbBackups: {
+    name: "mariadb-backups",
+    namespace: "mariadb",
+    labels: { "app.kubernetes.io/part-of": "app-backups" },
+  },
   hydra: of(charts.hydra, "hydra"),
   oathkeeper: of(charts.oathkeeper, "oathkeeper"),
   // The user's apps. Each has a policy of its own.

@@ -15,6 +15,7 @@ export interface ServiceRow {
 /** All backing services of the user's apps. Each is installed only if an app uses it. */
 export const services = {
   postgres: { description: "Databases", pods: pods.postgres, ports: [5432] },
+  mariadb: { description: "Databases for MySQL's clients", pods: pods.mariadb, ports: [3306] },
   valkey: { description: "Cache and queues", pods: pods.valkey, ports: [6379] },
   hydra: {
     description: "Login by OAuth 2 and OpenID Connect",
