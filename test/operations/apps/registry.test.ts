@@ -1,0 +1,166 @@
+import assert from "node:assert/strict";
+import { createHash } from "node:crypto";
+import { once } from "node:events";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { createServer, type RequestListener, type Server } from "node:http";
+import type { AddressInfo } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { inspectImage, normalImage } from "../../../operations/apps/import/registry";
+
+const documents = new Map<string, string>();
+function stored(value: object, tag?: string): string {
+  const text = JSON.stringify(value, null, 3);
+  const digest = `sha256:${createHash("sha256").update(text).digest("hex")}`;
+  documents.set(digest, text).set(tag ?? digest, text);
+  return digest;
+}
+function build(architecture: string, config: object | null, tag?: string, os = "linux") {
+  const platform = { os, architecture };
+  return { platform, digest: stored({ config: { digest: stored({ ...platform, config }) } }, tag) };
+}
+
+const single = build("amd64", null, "single");
+const arm = build("arm64", {
+  User: "1000",
+  ExposedPorts: { "80": {}, "53/udp": {} },
+  Volumes: { "/data": {} },
+  Healthcheck: { Test: ["CMD", "true"] },
+});
+const attestation = build("unknown", {}, "attestation", "unknown");
+const facts = {
+  digest: stored({ manifests: [attestation, single, arm] }, "latest"),
+  architectures: ["amd64", "arm64"],
+  user: "1000",
+  ports: ["80/tcp", "53/udp"],
+  volumes: ["/data"],
+  healthcheck: ["CMD", "true"],
+};
+const forged = `sha256:${"0".repeat(64)}`;
+documents.set(forged, "{}").set("huge", " ".repeat(5 * 2 ** 20));
+const login = { username: "me", password: "pass:wörd" };
+const auth = Buffer.from("me:pass:wörd").toString("base64");
+
+describe("the facts of an image", () => {
+  const servers: Server[] = [];
+  const storageSaw = new Set<string | undefined>();
+  let host = "";
+  async function serve(listener: RequestListener): Promise<string> {
+    const server = createServer(listener).listen(0, "127.0.0.1");
+    servers.push(server);
+    await once(server, "listening");
+    return `127.0.0.1:${String((server.address() as AddressInfo).port)}`;
+  }
+
+  before(async () => {
+    const storage = await serve(({ url = "", headers }, response) => {
+      storageSaw.add(headers.authorization);
+      response.end(documents.get(url.slice(1)));
+    });
+    host = await serve(({ url = "", headers: { authorization } }, response) => {
+      const { pathname, searchParams } = new URL(url, `http://${host}`);
+      const [, , repository = "", kind, name = ""] = pathname.split("/");
+      const send = (status: number, body = "", headers = {}) =>
+        void response.writeHead(status, headers).end(body);
+      if (pathname === "/token") {
+        const scope = searchParams.get("scope") ?? "";
+        const isPublic = authorization === undefined && !scope.includes("private");
+        if (isPublic || authorization === `Basic ${auth}`) send(200, `{"token":"${scope}"}`);
+        else send(401);
+      } else if (repository === "proxy") send(404, "Not Found");
+      else if (repository === "loop") send(307, "", { location: url });
+      else if (repository === "plain") send(307, "", { location: `ftp://${storage}/` });
+      else if (repository === "basic" && authorization !== `Basic ${auth}`) {
+        send(401, "", { "www-authenticate": 'Basic realm="home"' });
+      } else if (
+        repository !== "basic" &&
+        authorization !== `Bearer repository:${repository}:pull`
+      ) {
+        send(401, "", { "www-authenticate": `Bearer realm="http://${host}/token",service="s"` });
+      } else if (kind === "blobs") send(307, "", { location: `http://${storage}/${name}` });
+      else if (documents.has(name)) send(200, documents.get(name));
+      else send(404, '{"errors":[{"code":"MANIFEST_UNKNOWN"}]}');
+    });
+  });
+  after(() => {
+    for (const server of servers) server.close().closeAllConnections();
+  });
+
+  it("names images as containerd does", () => {
+    for (const [given, expected = given] of [
+      ["redis:7.2", "docker.io/library/redis:7.2"],
+      ["me/app", "docker.io/me/app"],
+      ["docker.io/redis", "docker.io/library/redis"],
+      ["index.docker.io/me/app:1", "docker.io/me/app:1"],
+      [`redis@${forged}`, `docker.io/library/redis@${forged}`],
+      ["localhost/app"],
+      ["nas:5000/app:1"],
+      ["ghcr.io/app"],
+    ]) {
+      assert.equal(normalImage(given ?? ""), expected);
+    }
+  });
+
+  it("reads arm64 of an index, and keeps its token from the storage of blobs", async () => {
+    assert.deepEqual(await inspectImage(`${host}/app`, {}), facts);
+    assert.deepEqual(await inspectImage(`${host}/app:single@${facts.digest}`, {}), facts);
+    assert.deepEqual([...storageSaw], [undefined]);
+  });
+
+  it("reads an image of one architecture", async () => {
+    assert.deepEqual(await inspectImage(`${host}/app:single`, {}), {
+      digest: single.digest,
+      architectures: ["amd64"],
+      user: "",
+      ports: [],
+      volumes: [],
+      healthcheck: undefined,
+    });
+  });
+
+  it("logs in, with the login of the longest path; a public image needs none", async () => {
+    const expired = { ...login, password: "old" };
+    const logins = { [host]: expired, [`${host}/private`]: login, [`${host}/basic`]: login };
+    for (const name of ["private", "basic", "app"]) {
+      assert.deepEqual(await inspectImage(`${host}/${name}`, logins), facts);
+    }
+  });
+
+  it("takes the logins that Docker saved", async () => {
+    const [folder, before] = [mkdtempSync(join(tmpdir(), "bramble-")), process.env];
+    const auths = { [`https://${host}/v1/`]: { auth }, other: {} };
+    writeFileSync(join(folder, "config.json"), `\ufeff${JSON.stringify({ auths })}`);
+    process.env = { DOCKER_CONFIG: folder, XDG_CONFIG_HOME: folder };
+    try {
+      assert.deepEqual(await inspectImage(`${host}/private`), facts);
+    } finally {
+      process.env = before;
+      rmSync(folder, { recursive: true });
+    }
+  });
+
+  it("calls an image missing only if the registry says so", async () => {
+    for (const [name, problem] of Object.entries({
+      "app:gone": /has no such image/,
+      private: /refuses .* docker login/,
+      basic: /refuses .* docker login/,
+      proxy: /HTTP status 404/,
+      loop: /redirects without end/,
+      plain: /without HTTPS/,
+      "app:huge": /more than 4 MiB/,
+      "app:attestation": /no container image/,
+      [`app@${forged}`]: /does not match its digest/,
+      "app/../x": /is not the name of an image/,
+    })) {
+      const found = await inspectImage(`${host}/${name}`, {});
+      assert.ok("problem" in found, name);
+      assert.match(found.problem, problem);
+      assert.equal(found.isMissing, name === "app:gone");
+    }
+    const broken = await serve(({ socket }) => socket.destroy());
+    assert.deepEqual(await inspectImage(`${broken}/app`, {}), {
+      problem: `${broken} cannot be reached (UND_ERR_SOCKET)`,
+      isMissing: false,
+    });
+  });
+});
