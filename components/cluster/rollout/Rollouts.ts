@@ -2,7 +2,8 @@ import type { Api } from "../../backup/restorer/api.ts";
 import { runError } from "../runError";
 import { type Clock, outwait, realClock, type Wait } from "../waiting";
 import { fixFor } from "./fixes";
-import { hasRestarted, type Pod, type Trouble, troubleOf } from "./pods";
+import { hasRestarted, isMounting, mountTrouble, type Pod, type Trouble, troubleOf } from "./pods";
+import { list } from "../api";
 import { progressOf, type Workload, workloadsOf } from "./workloads";
 
 /** One workload that is waited for. */
@@ -82,12 +83,13 @@ export class Rollouts {
     const excused = (rollout.excused ??= new Set(
       staying.filter(hasRestarted).map(({ metadata }) => metadata?.uid),
     ));
-    const [culprit] = staying
-      .flatMap((pod) => {
-        const trouble = troubleOf(pod, staying.length < all.length);
+    const troubles = await Promise.all(
+      staying.map(async (pod) => {
+        const trouble = troubleOf(pod, staying.length < all.length) ?? (await this.unmounted(pod));
         return trouble ? [{ pod, trouble }] : [];
-      })
-      .sort((a, b) => a.trouble.patience - b.trouble.patience);
+      }),
+    );
+    const [culprit] = troubles.flat().sort((a, b) => a.trouble.patience - b.trouble.patience);
     rollout.culprit = culprit;
     rollout.isCrashing = culprit?.trouble.ended !== undefined;
     if (hasFailed) return [{ line: culprit?.trouble.line ?? "its Job has failed", patience: 0 }];
@@ -108,6 +110,14 @@ export class Rollouts {
       return waits;
     }
     return [trouble, ...waits];
+  }
+
+  private async unmounted(pod: Pod): Promise<Trouble | undefined> {
+    const isForeign = pod.spec?.volumes?.some(({ hostPath, nfs }) => hostPath ?? nfs) === true;
+    if (!isForeign || !isMounting(pod)) return undefined;
+    const { namespace = "", uid = "" } = pod.metadata ?? {};
+    const path = `/api/v1/namespaces/${namespace}/events?fieldSelector=involvedObject.uid%3D${uid}`;
+    return mountTrouble(await list(this.api, path));
   }
 
   private awaitsPeer({ workload, peers }: Rollout): boolean {

@@ -25,6 +25,14 @@ const fixes: readonly (readonly [says: RegExp, fix: string])[] = [
     /storageclass\S* \S+ not found|unbound/,
     "the cluster lacks this storage class: see bramble:storage",
   ],
+  [
+    /hostPath type check failed/,
+    "the host in `node` lacks this folder or device: correct the path, or create or plug it in",
+  ],
+  [
+    /mount\.nfs.*(access denied|No such file)/,
+    "the NFS server does not export this folder to the hosts",
+  ],
   [/MountVolume|Unable to attach/, "the storage does not answer: bramble doctor"],
   [/executable file not found/, "the image lacks the program in `command`"],
   [/permission denied|EACCES|EPERM/i, "set `user` to the one that the image expects"],

@@ -78,3 +78,17 @@ export function troubleOf(pod: Pod, isRoomComing: boolean): Trouble | undefined 
   const isFull = line.includes("Insufficient") && !line.includes("taint") && !isRoomComing;
   return { line, patience: isFull ? patience.settling : patience.away };
 }
+
+/** Whether the kubelet has the pod but no sandbox for it yet, as while it mounts the volumes. */
+export const isMounting = ({ status }: Pod): boolean =>
+  status?.conditions?.some(
+    (one) => one.type === "PodReadyToStartContainers" && one.status === "False",
+  ) === true;
+
+/** A folder or device that is not there. Only events tell of it. */
+export function mountTrouble(events: readonly Sparse<core.v1.Event>[]): Trouble | undefined {
+  const lacking = /hostPath type check failed|access denied by server|No such file or directory/;
+  const { message } =
+    events.find((one) => one.reason === "FailedMount" && lacking.test(one.message ?? "")) ?? {};
+  return message === undefined ? undefined : { line: message, patience: patience.settling };
+}

@@ -99,6 +99,21 @@ describe("how `pulumi up` waits for an app", () => {
     });
   });
 
+  it("fails within a minute when the host lacks a folder or device", async () => {
+    const message =
+      'MountVolume.SetUp failed for volume "data-0" : hostPath type check failed: /srv/photos is not a directory';
+    const mounting = pod({ conditions: [{ type: "PodReadyToStartContainers", status: "False" }] });
+    const { second, error } = await waitFor(() => ({
+      notes: workload(starting),
+      pods: {
+        items: [{ ...mounting, spec: { volumes: [{ hostPath: { path: "/srv/photos" } }] } }],
+      },
+      events: { items: [{ reason: "FailedMount", message }] },
+    }));
+    assert.ok(second < 60);
+    assert.match(error, /\/srv\/photos is not a directory\n→ the host in `node` lacks this folder/);
+  });
+
   it("fails at the fourth crash, with the pod's last lines and the fix", async () => {
     const ended = await waitFor((second) => ({
       ...withPod(crashed(restartsAt(second))),
