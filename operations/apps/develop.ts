@@ -54,11 +54,20 @@ function renderDevelopment(
   }
   const { image, securityContext, resources } = container;
   const { volumeMounts = [] } = container as Partial<core.v1.Container>;
-  const { volumes: given = [] } = template.spec as Partial<core.v1.PodSpec>;
+  const {
+    volumes: given = [],
+    initContainers = [],
+    hostNetwork,
+  } = template.spec as Partial<core.v1.PodSpec>;
+  if (hostNetwork === true) {
+    throw new Error(`${app} has its host's ports, which a second pod cannot have too`);
+  }
+  const isWritten = ({ name }: core.v1.Volume) =>
+    name.startsWith("data-") && volumeMounts.some((one) => one.name === name && !one.readOnly);
   const source = { name: "bramble-source", emptyDir: {} };
   // An app that replaces its pod before it starts another may not run twice on the same files.
   const volumes = given.map((volume) =>
-    strategy?.type === "Recreate" && "persistentVolumeClaim" in volume
+    strategy?.type === "Recreate" && ("persistentVolumeClaim" in volume || isWritten(volume))
       ? { name: volume.name, emptyDir: {} }
       : volume,
   );
@@ -75,6 +84,8 @@ function renderDevelopment(
     readinessGates: [{ conditionType: "bramble.dev/gets-requests" }],
     volumes: [...volumes, source],
     initContainers: [
+      // Its sidecars and files, but no waiting for data that this pod never gets.
+      ...initContainers.filter(({ name }) => !name.startsWith("await-")),
       {
         name: "source",
         image,

@@ -78,6 +78,7 @@ export async function openApp(app: RunningApp): Promise<number> {
     throw new Error(`${app.app} has no port to open: set \`port\` in the stack file`);
   }
   const tunnel = `${String(await freePort())}:${String(port)}`;
-  print(`http://localhost:${tunnel.split(":")[0] ?? ""} until you press Ctrl+C\n`);
+  const { scheme = "http" } = config.apps[app.app] ?? {};
+  print(`${scheme}://localhost:${tunnel.split(":")[0] ?? ""} until you press Ctrl+C\n`);
   return attached(["port-forward", "--namespace", namespace, reference(app), tunnel]);
 }
