@@ -217,7 +217,8 @@ export const containerKeys = {
   privileged: z.boolean().default(false).describe("It may do all that root may do on its host."),
 };
 
-export const container = z.strictObject(containerKeys);
+/** A sidecar. The reference lists its keys once, with those of an app. */
+export const container = z.strictObject(containerKeys).meta({ isUnlisted: true });
 
 /** A container of an app, with its defaults. */
 export type ContainerConfig = z.output<typeof container>;
@@ -252,3 +253,8 @@ export function secretVariables({ secrets }: Pick<ContainerConfig, "secrets">) {
     ? Object.fromEntries(secrets.map((key) => [variableOf(key), key]))
     : secrets;
 }
+
+export const writableFiles = ({ files }: ContainerConfig): string[] =>
+  Object.entries(files).flatMap(([path, file]) =>
+    typeof file !== "string" && file.writable ? [path] : [],
+  );

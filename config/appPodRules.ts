@@ -1,4 +1,10 @@
-import { deviceOf, secretVariables, tunDevice, type ContainerConfig } from "./appContainer";
+import {
+  deviceOf,
+  secretVariables,
+  tunDevice,
+  type ContainerConfig,
+  writableFiles,
+} from "./appContainer";
 import { containerPath, containersOf, type OwnAppConfig, portOf } from "./apps";
 import {
   folderOf,
@@ -7,7 +13,6 @@ import {
   type Mount,
   mountsOf,
   ownClaims,
-  writableFiles,
 } from "./appVolumes";
 import { clusterDns } from "./derived";
 import { nearest, type Problem, when } from "./problems";

@@ -1,4 +1,4 @@
-import type { ContainerConfig, VolumeConfig } from "./appContainer";
+import { type ContainerConfig, type VolumeConfig, writableFiles } from "./appContainer";
 import { containerPath, containersOf, dataName, type OwnAppConfig } from "./apps";
 import type { Config } from "./schema";
 
@@ -38,11 +38,6 @@ export function folderOf({ volumes }: ContainerConfig, file: string): string | u
     .filter((folder) => file.startsWith(folder.replace(/\/*$/, "/")))
     .sort((one, other) => other.length - one.length)[0];
 }
-
-export const writableFiles = ({ files }: ContainerConfig): string[] =>
-  Object.entries(files).flatMap(([path, file]) =>
-    typeof file !== "string" && file.writable ? [path] : [],
-  );
 
 /** The volumes of all containers of an app. */
 export function mountsOf(app: string, row: OwnAppConfig): Mount[] {

@@ -82,7 +82,8 @@ const anyPort = portWith(isPort, "a port (such as 6881 or 53/udp)");
 
 const ownPort = portWith(() => false, "a port (such as 3000 or 53/udp)");
 
-const internet = z
+/** What of the Internet an app may call. */
+export const internet = z
   .union(
     [
       z.boolean(),
@@ -93,7 +94,10 @@ const internet = z
         ),
       ),
     ],
-    { error: ({ input }) => `${shown(input)} is not true, false or a list (such as [51820/udp])` },
+    {
+      error: ({ input }) =>
+        `${shown(input)} is not true, false or a list of ports, each with or without an IP address (such as [203.0.113.5:51820/udp])`,
+    },
   )
   .meta({ expected: "true, false or a list of ports" })
   .default(true)
@@ -233,7 +237,7 @@ const app = z.strictObject({
     .record(appName, container)
     .default({})
     .describe(
-      "More containers in its pod, such as a VPN. They start first, and all reach each other at `localhost`.",
+      "More containers in its pod, such as a VPN. They start first, and all reach each other at `localhost`. Each has the keys from `image` to `privileged`.",
     ),
   backupSchedule,
   formerly: z

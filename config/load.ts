@@ -38,7 +38,7 @@ export interface Settings {
 
 function namedByApps(prefix: string): string[] {
   const all = pulumi.runtime.allConfig();
-  return secretsOfApps(all[`${prefix}apps`], all[`${prefix}releases`]);
+  return secretsOfApps(all[`${prefix}apps`], all[`${prefix}releases`], all[`${prefix}media`]);
 }
 
 /** Why an encrypted value is refused that is no known secret. */

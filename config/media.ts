@@ -1,11 +1,16 @@
 import { z } from "zod";
-import { mediaAppNames } from "../components/media/mediaApps";
-import { environment, resources } from "./appContainer";
-import { backupSchedule } from "./apps";
+import {
+  type MediaAppName,
+  mediaAppNames,
+  mediaApps as shipped,
+} from "../components/media/mediaApps";
+import { container, environment, resources, writableFiles } from "./appContainer";
+import { backupSchedule, internet } from "./apps";
 import type { ClusterConfig } from "./cluster";
 import {
   absolutePath,
   address,
+  appName,
   atLeast,
   dnsLabel,
   imageName,
@@ -111,6 +116,11 @@ const mediaApp = z.strictObject({
     ),
   environment,
   resources: resources.prefault({}).describe("In place of Bramble's own."),
+  sidecars: z
+    .record(appName, container)
+    .default({})
+    .describe("More containers in its pod, such as a VPN: as those of your apps, without volumes."),
+  internet,
 });
 
 /** All media apps with their defaults. A stack file only needs to set what differs. */
@@ -193,6 +203,39 @@ export const media = z.strictObject({
 /** Settings of the media stack. */
 export type MediaConfig = z.output<typeof media>;
 
+function sidecarProblems(media: MediaConfig, app: MediaAppName): Problem[] {
+  return Object.entries(media.apps[app].sidecars).flatMap(([name, sidecar]) => {
+    const path = `media.apps.${app}.sidecars.${name}`;
+    return [
+      ...when(
+        media.podSecurity !== "privileged",
+        path,
+        `${media.podSecurity} does not admit a VPN: set media.podSecurity to privileged`,
+      ),
+      ...when(
+        shipped[app].user === "unprivileged",
+        path,
+        `${app} runs without root, and so would its sidecar: remove it`,
+      ),
+      ...when(
+        Object.keys(sidecar.volumes).length + writableFiles(sidecar).length > 0,
+        path,
+        "can keep nothing: remove its `volumes` and writable files",
+      ),
+      ...when(
+        typeof sidecar.health === "string",
+        `${path}.health`,
+        "needs its port: write { port: <port>, path: <path> }",
+      ),
+      ...when(
+        [app, "prepare", "await-config"].includes(name),
+        path,
+        "is the name of another container in the pod: choose another",
+      ),
+    ];
+  });
+}
+
 /** What the rules of this section read. */
 interface Sections {
   readonly media: MediaConfig;
@@ -204,6 +247,7 @@ export function mediaProblems({ media, cluster, platform }: Sections): Problem[]
   if (!media.enabled) return [];
   const { transcoding, podSecurity, exporters, login, wiring } = media;
   return [
+    ...mediaAppNames.flatMap((name) => sidecarProblems(media, name)),
     ...when(
       transcoding !== undefined &&
         (transcoding.device === undefined) === (transcoding.resource === undefined),

@@ -160,8 +160,12 @@ export const configKeys = Object.keys(configSchema.shape);
  *
  * @param apps `bramble:apps` as Pulumi passes it.
  */
-export function secretsOfApps(apps = "{}", releases = "{}"): string[] {
-  const keys = [...appSecretKeys(readValue(apps)), ...releaseSecretKeys(readValue(releases))];
+export function secretsOfApps(apps = "{}", releases = "{}", media = "{}"): string[] {
+  const keys = [
+    ...appSecretKeys(readValue(apps)),
+    ...releaseSecretKeys(readValue(releases)),
+    ...appSecretKeys(valueAt(readValue(media), ["apps"])),
+  ];
   return keys.filter((key) => !configKeys.includes(key));
 }
 

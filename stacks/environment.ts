@@ -77,7 +77,7 @@ export function deploy({ config, secrets, appSecrets }: Settings): {
     (need) => need !== undefined,
   );
   const backups = appBackups(config, secrets, target, base.guards, keyring);
-  const mediaStack = media(config, secrets, target, needs, base, backups);
+  const mediaStack = media(config, secrets, target, needs, base, backups, appSecrets);
   // They have no address of their own, and PostgreSQL takes longest to start.
   const storage = needs.filter((need) => need !== base.loadBalancer);
   const used = services(config, target, storage, base, backups, keyring);

@@ -1,4 +1,4 @@
-import type { Resource } from "@pulumi/pulumi";
+import type { Output, Resource } from "@pulumi/pulumi";
 import type { KubectlPlace } from "../components/namespace/keepVolumes";
 import type { ClusterScope } from "../components/options";
 import type { GivenMediaSecrets } from "../components/media/MediaSecrets";
@@ -24,6 +24,7 @@ export function media(
   dependsOn: readonly Resource[],
   base: MediaPlatform = {},
   backups?: Backups,
+  sidecarSecrets: Readonly<Record<string, Output<string>>> = {},
 ): MediaStack | undefined {
   if (!config.media.enabled) return undefined;
   const { provider, anchor, kubectl } = cluster;
@@ -33,6 +34,7 @@ export function media(
     {
       media: config.media,
       secrets,
+      sidecarSecrets,
       since: config.secrets.rotated,
       delivery: config.delivery.by,
       kubectl,

@@ -8,7 +8,7 @@ import {
   type Resource,
 } from "@pulumi/pulumi";
 import { RandomPassword } from "@pulumi/random/randomPassword";
-import { databaseName } from "../../config/apps";
+import { containersOf, databaseName } from "../../config/apps";
 import { claimsOf, hasCopiedVolume, ownClaims } from "../../config/appVolumes";
 import type { Config } from "../../config/schema";
 import { createGate, createGateUsers, type StackIngress } from "../ingress/Routes";
@@ -27,11 +27,10 @@ import {
   type Surroundings,
 } from "./ownAppSpec";
 import { createNetworks } from "./createNetworks";
-import { secretEntries } from "./ownFiles";
 import { claimSpec } from "./ownVolumes";
 import { renderClaim } from "./renderPod";
 import { appMetadata } from "./renderMetadata";
-import { encoded, secretChecksum } from "./secretData";
+import { encoded, secretChecksum, secretOf } from "./secretData";
 import type { Backups } from "../backup/AppBackups";
 import { withGates } from "../backup/gate";
 
@@ -105,19 +104,8 @@ export class OwnApps extends ComponentResource {
     const names = createNetworks(all, options);
     const claims = createNamedClaims(apps, options);
     for (const { app, row, backings, spec } of all) {
-      const entries = [
-        ...secretEntries(row).flatMap(({ key, configKey, isBase64 = false }) => {
-          const value = secrets[configKey];
-          return value === undefined ? [] : [{ key, value, isBase64 }];
-        }),
-        ...backings.flatMap((backing) =>
-          Object.entries(backing.secrets).map(([key, value]) => ({ key, value, isBase64: false })),
-        ),
-      ];
-      const values = Object.fromEntries(entries.map(({ key, value }) => [key, value]));
-      const data = Object.fromEntries(
-        entries.map(({ key, value, isBase64 }) => [key, encoded(value, isBase64)]),
-      );
+      const told = backings.flatMap((backing) => Object.entries(backing.secrets));
+      const { values, data } = secretOf(containersOf(row), secrets, Object.fromEntries(told));
       const needs =
         Object.keys(data).length === 0
           ? []

@@ -1,17 +1,23 @@
 import type { Output, Resource } from "@pulumi/pulumi";
 import { appProbers, pods, type Pods } from "../../catalogue/network";
 import { deviceOf, idsOf, tunDevice } from "../../config/appContainer";
-import { containersOf, formerNames, type OwnAppConfig, portOf } from "../../config/apps";
+import {
+  containersOf,
+  formerNames,
+  type NamedContainer,
+  type OwnAppConfig,
+  portOf,
+} from "../../config/apps";
 import { claimsOf, filesFolder, mountsOf, type OwnClaim } from "../../config/appVolumes";
 import type { Config } from "../../config/schema";
 import type { Route } from "../ingress/renderIngress";
-import { fileWriter, ownContainer, sysctlsOf } from "./ownContainers";
+import { fileWriter, ownContainer, renderSidecar, sysctlsOf } from "./ownContainers";
 import { ownFiles, plainFiles } from "./ownFiles";
 import { claimSpec, deviceVolumes, ownVolumes } from "./ownVolumes";
 import { checksum } from "./checksum";
 import { listed, selectorLabels } from "./renderMetadata";
-import { networkLabel, routeOf } from "./renderNetwork";
-import { containerPorts, renderServer } from "./renderPod";
+import { internetOf, networkLabel, routeOf } from "./renderNetwork";
+import { containerPorts } from "./renderPod";
 import type { AppPort, AppSpec, Destination, Peer } from "./spec";
 
 /** Namespace of the user's own apps. */
@@ -108,13 +114,6 @@ export function podsOf(
     }));
 }
 
-function internetOf({ internet }: OwnAppConfig): (Destination | "internet")[] {
-  if (typeof internet === "boolean") return internet ? ["internet"] : [];
-  return internet
-    .map(portOf)
-    .map(({ before, number, protocol }) => ({ address: before, number: Number(number), protocol }));
-}
-
 /** Connections of an app: to what it uses, and from the apps that use it. */
 function trafficOf(
   apps: Config["apps"],
@@ -161,7 +160,9 @@ function containersWithVolumes(
   { library }: Surroundings,
 ) {
   const all = ownVolumes(mountsOf(name, row), library);
-  return containersOf(row).map(([sidecar, container]) => {
+  const others = Object.entries(row.sidecars);
+  const withVolumes = (named: NamedContainer) => {
+    const [sidecar, container] = named;
     const own = all.filter(({ of }) => of.sidecar === sidecar);
     const { data, mounted, first } = ownFiles(name, sidecar, container, own);
     const volumes = [
@@ -169,8 +170,10 @@ function containersWithVolumes(
       ...mounted,
       ...deviceVolumes(container),
     ].map(({ volume, mount }) => (mount ? { volume, mount } : { volume }));
-    return { spec: { ...ownContainer(name, row, sidecar, backings), volumes }, data, first };
-  });
+    const spec = { ...ownContainer(name, named, backings, others.length > 0), volumes };
+    return { spec, data, first };
+  };
+  return [withVolumes([undefined, row]), ...others.map(withVolumes)] as const;
 }
 
 /** Whether two of its pods would get in each other's way. */
@@ -223,8 +226,8 @@ export function ownAppSpec(
 ): AppSpec {
   const { replicas, address, scheme, node, schedule, before, canary, metrics, alerts } = row;
   const containers = containersWithVolumes(name, row, backings, surroundings);
-  const [own = { ...ownContainer(name, row, undefined, backings), volumes: [] }, ...sidecars] =
-    containers.map(({ spec }) => spec);
+  const [{ spec: own }, ...others] = containers;
+  const sidecars = others.map(({ spec }) => spec);
   const claims = claimsOf(apps, name, row);
   const companions = companionsOf(claims);
   const sysctls = sysctlsOf(row);
@@ -272,7 +275,7 @@ export function ownAppSpec(
           row,
           containers.flatMap(({ first }) => first),
         ),
-        ...sidecars.map((one) => ({ ...renderServer(one), restartPolicy: "Always" })),
+        ...sidecars.map(renderSidecar),
       ],
     },
     patch: row.patch,

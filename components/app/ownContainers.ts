@@ -9,9 +9,9 @@ import {
   tunDevice,
   variablesOf,
 } from "../../config/appContainer";
-import type { OwnAppConfig } from "../../config/apps";
+import type { NamedContainer, OwnAppConfig } from "../../config/apps";
 import { type FirstFile, secretKey } from "./ownFiles";
-import { renderTask, rootCapabilities } from "./renderPod";
+import { renderServer, renderTask, rootCapabilities } from "./renderPod";
 import { type ContainerSpec, defaultRequests, type Health, type SecretKey } from "./spec";
 
 /** What Docker gives every container, without NET_RAW: the `baseline` level allows all the others. */
@@ -58,11 +58,10 @@ export interface Told {
 /** A container of an app, without its ports, volumes and files. */
 export function ownContainer(
   app: string,
-  row: OwnAppConfig,
-  sidecar: string | undefined,
+  [sidecar, container]: NamedContainer,
   backings: readonly Told[],
+  hasSidecars: boolean,
 ): ContainerSpec {
-  const container = (sidecar === undefined ? undefined : row.sidecars[sidecar]) ?? row;
   const { image, command, args } = container;
   const variables: (readonly [string, string | SecretKey])[] = [
     ...backings.flatMap(({ environment }) => Object.entries(environment)),
@@ -75,7 +74,6 @@ export function ownContainer(
     // Last, because `$(NAME)` can only refer to variables before it.
     ...Object.entries(variablesOf(container.environment)),
   ];
-  const hasSidecars = Object.keys(row.sidecars).length > 0;
   const security = securityOf(container);
   return {
     name: sidecar ?? app,
@@ -88,6 +86,12 @@ export function ownContainer(
     security: hasSidecars ? { ...security, ...runAs(container) } : security,
   };
 }
+
+/** A sidecar is an init container that stays. The next one starts when its health check passes. */
+export const renderSidecar = (spec: ContainerSpec): core.v1.Container => ({
+  ...renderServer(spec),
+  restartPolicy: "Always",
+});
 
 /** Those that every kubelet allows. */
 const safeSysctls = [

@@ -1,7 +1,7 @@
 import { posix } from "node:path";
 import type { core } from "@pulumi/kubernetes/types/input";
 import { type ContainerConfig, secretVariables } from "../../config/appContainer";
-import { containersOf, type OwnAppConfig } from "../../config/apps";
+import type { NamedContainer } from "../../config/apps";
 import { filesFolder, folderOf } from "../../config/appVolumes";
 import { checksum } from "./checksum";
 import type { OwnVolume } from "./ownVolumes";
@@ -27,8 +27,8 @@ export interface SecretEntry {
   readonly isBase64?: boolean;
 }
 
-export function secretEntries(row: OwnAppConfig): SecretEntry[] {
-  return containersOf(row).flatMap(([sidecar, container]) => [
+export function secretEntries(containers: readonly NamedContainer[]): SecretEntry[] {
+  return containers.flatMap(([sidecar, container]) => [
     ...Object.entries(secretVariables(container)).map(([variable, configKey]) => ({
       key: secretKey(sidecar, variable),
       configKey,

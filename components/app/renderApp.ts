@@ -28,7 +28,7 @@ function delayed(app: AppSpec): AppSpec {
   if (traffic === undefined || traffic.to.every((peer) => peer === "internet")) return app;
   const image = imageReference(images.busybox);
   const command = ["sleep", "5"];
-  const security = { runAsUser: 65534 };
+  const security = { runAsUser: 65534, ...(app.runsAsContainers && { runAsNonRoot: true }) };
   const wait = renderTask({ name: "wait", image, command, requests, limits, security });
   return { ...app, pod: { ...pod, initContainers: [wait, ...(pod?.initContainers ?? [])] } };
 }

@@ -1,5 +1,6 @@
 import type { core, networking } from "@pulumi/kubernetes/types/input";
 import type { WebAccess } from "../../catalogue/routes";
+import { type OwnAppConfig, portOf } from "../../config/apps";
 import type { Route } from "../ingress/renderIngress";
 import { toClusterDns } from "../namespace/renderGuard";
 import { appMetadata, awaited, listed, selectorLabels, unawaited } from "./renderMetadata";
@@ -135,6 +136,16 @@ const toLan: networking.v1.NetworkPolicyEgressRule = {
 };
 
 const outside = { internet: toInternet, lan: toLan, udp: { ports: [{ protocol: "UDP" }] } };
+
+/** What an app may call of the Internet. */
+export function internetOf({
+  internet,
+}: Pick<OwnAppConfig, "internet">): (Destination | "internet")[] {
+  if (typeof internet === "boolean") return internet ? ["internet"] : [];
+  return internet
+    .map(portOf)
+    .map(({ before, number, protocol }) => ({ address: before, number: Number(number), protocol }));
+}
 
 function toDestination({ address, ...port }: Destination): networking.v1.NetworkPolicyEgressRule {
   const to = address === undefined ? toInternet.to : [{ ipBlock: { cidr: `${address}/32` } }];

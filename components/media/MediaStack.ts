@@ -5,6 +5,7 @@ import { Job } from "@pulumi/kubernetes/batch/v1/job";
 import { ConfigMap } from "@pulumi/kubernetes/core/v1/configMap";
 import { Namespace } from "@pulumi/kubernetes/core/v1/namespace";
 import { PersistentVolumeClaim } from "@pulumi/kubernetes/core/v1/persistentVolumeClaim";
+import { Secret } from "@pulumi/kubernetes/core/v1/secret";
 import { ServiceAccount } from "@pulumi/kubernetes/core/v1/serviceAccount";
 import { NetworkPolicy } from "@pulumi/kubernetes/networking/v1/networkPolicy";
 import type { core } from "@pulumi/kubernetes/types/output";
@@ -41,6 +42,8 @@ import type { InUseSince } from "../keepers";
 import { keepVolumes, type KubectlPlace } from "../namespace/keepVolumes";
 import { type GuardSettings, renderDefaultDeny } from "../namespace/renderGuard";
 import { App } from "../app/App";
+import { appMetadata } from "../app/renderMetadata";
+import { secretOf } from "../app/secretData";
 import { createStackGuard } from "../namespace/createGuard";
 import { placeOf, renderCommonConfig, renderMediaClaim, renderNamespace } from "./renderShared";
 import { createGate, createGateUsers, type StackIngress } from "../ingress/Routes";
@@ -145,6 +148,8 @@ interface DeployedApp {
 export interface MediaStackArgs {
   readonly media: MediaConfig;
   readonly secrets: GivenMediaSecrets;
+  /** Values of the encrypted config that sidecars name, by key. */
+  readonly sidecarSecrets?: Readonly<Record<string, Output<string>>>;
   /** Dates of the last rotation of generated values, by config key. */
   readonly since?: InUseSince | undefined;
   /**
@@ -221,15 +226,23 @@ export class MediaStack extends ComponentResource {
       : undefined;
     const loginObject = this.login === undefined ? [] : [this.login.object];
     const backups = args.backups?.protect(media.namespace, [namespace, volumes]) ?? [];
+    const tunnels = settings.flatMap(({ row, spec }) => {
+      const sidecars = Object.entries(media.apps[row.name].sidecars);
+      const { values, data } = secretOf(sidecars, args.sidecarSecrets ?? {});
+      if (Object.keys(data).length === 0) return [];
+      const object = new Secret(row.name, { metadata: appMetadata(spec), data }, inNamespace);
+      return [{ app: row.name, values, object }];
+    });
     const needs = [
       namespace,
       volumes,
+      ...tunnels.map(({ object }) => object),
       ...backups,
       this.secrets.object,
       ...loginObject,
       ...gateUsers,
     ];
-    this.secretChecksums = this.checksums(settings, monitoring !== undefined);
+    this.secretChecksums = this.checksums(settings, monitoring !== undefined, tunnels);
 
     this.ready = delivery === "pulumi" ? this.deployWorkloads(args, settings, needs, opts) : needs;
     this.apps = settings.map(({ row, spec: { address } }) => ({
@@ -293,6 +306,7 @@ export class MediaStack extends ComponentResource {
   private checksums(
     settings: readonly MediaApp[],
     exported: boolean,
+    tunnels: readonly { app: string; values: Record<string, Output<string>> }[],
   ): ReadonlyMap<string, Output<string>> {
     const apps = settings.map(({ row }) => row);
     const exporters = mediaExporters.filter(({ app }) => apps.some(({ name }) => name === app));
@@ -302,7 +316,7 @@ export class MediaStack extends ComponentResource {
     ];
     return new Map(
       used.flatMap(([name, keys]) => {
-        const digest = this.secrets.checksum(keys);
+        const digest = this.secrets.checksum(keys, tunnels.find(({ app }) => app === name)?.values);
         return digest === undefined ? [] : [[name, digest] as const];
       }),
     );

@@ -12,6 +12,7 @@ import type { AppSpec, ClaimSpec, ContainerSpec, MountedVolume, Peer } from "../
 import type { Route } from "../ingress/renderIngress";
 import { nodeLocalClasses } from "../k3s/storageClass";
 import { leastPrivilege } from "../podSecurity";
+import { withTunnel } from "./tunnel";
 import { keyVariable } from "./wiring/spec.ts";
 
 /** An enabled app of the media stack. */
@@ -358,7 +359,7 @@ export function mediaAppSettings(media: MediaConfig): MediaApp[] {
     );
   }
   return rows.map((row) => {
-    const spec = specOf(media, rows, row);
+    const spec = withTunnel(media, row.name, specOf(media, rows, row));
     const access = hasLogin(media) ? { ...row.access, authentication: "own" as const } : row.access;
     return {
       row,

@@ -105,7 +105,7 @@ function rowsBelow(path: string, schema: z.core.$ZodType): ConfigRow[] {
   const { schema: inner } = unwrap(schema);
   if (inner instanceof z.ZodArray) return rowsBelow(`${path}[]`, inner.element);
   if (inner instanceof z.ZodRecord) return rowsBelow(`${path}.<key>`, inner.valueType);
-  if (!(inner instanceof z.ZodObject)) return [];
+  if (!(inner instanceof z.ZodObject) || inner.meta()?.["isUnlisted"] === true) return [];
   return fieldsOf(inner).flatMap(([name, field]) => [
     // The row of the parent already describes `<name>`.
     ...(name === "<name>" ? [] : [rowOf(`${path}.${name}`, field)]),

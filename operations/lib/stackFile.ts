@@ -75,7 +75,11 @@ export function readStackConfig(stack: string, directory: string = projectDirect
   const prefix = `${projectName}:`;
   const known: readonly string[] = [
     ...secretNames,
-    ...secretsOfApps(config[`${prefix}apps`], config[`${prefix}releases`]),
+    ...secretsOfApps(
+      config[`${prefix}apps`],
+      config[`${prefix}releases`],
+      config[`${prefix}media`],
+    ),
   ];
   const values = Object.entries(config)
     .filter(([key]) => key.startsWith(prefix) && !secretKeys.includes(key))

@@ -13,7 +13,11 @@ interface Migration extends StackTarget {
 export function migrate({ stack, directory, print, table = renamedKeys }: Migration): number {
   const { config } = readStackFile(stack, {}, directory);
   const prefix = `${projectName}:`;
-  const ofApps = secretsOfApps(config[`${prefix}apps`], config[`${prefix}releases`]);
+  const ofApps = secretsOfApps(
+    config[`${prefix}apps`],
+    config[`${prefix}releases`],
+    config[`${prefix}media`],
+  );
   const values = Object.entries(config)
     .filter(([key]) => key.startsWith(prefix))
     .map(([key, text]) => [key.slice(prefix.length), readValue(text)] as const)

@@ -49,6 +49,8 @@ export function rehearsalSections(config: Config, cluster: RehearsalCluster): Se
       enabled: row.enabled || name === tried,
       address: undefined,
       adoptedSettings: undefined,
+      // A second connection with the same key would end the VPN of the real app.
+      sidecars: {},
     },
   ]);
   const { [media.namespace]: quota } = platform.namespaces.quotas;

@@ -36,7 +36,9 @@ describe("rendered manifests of the user's own apps", () => {
     const spec = canaryOf(ownAppSpec({ ...apps, backend }, "backend", backend)) ?? assert.fail();
     const [route] = ownRoutes({ backend });
     matchesGoldenYaml("apps/canary.yaml", [
-      ...Object.values(renderApp(spec, "of secrets")).flatMap((one) => one ?? []),
+      ...Object.values(renderApp(spec, "of secrets"))
+        .flat()
+        .filter((object) => object !== undefined),
       ...(renderSplit(route ?? assert.fail(), settings)?.customResources ?? []),
     ]);
   });
