@@ -45,8 +45,13 @@ describe("a rehearsal's configuration", () => {
       environment: { LEVEL: "debug", LIMIT: 3 },
       resources: { cpu: "250m", memory: "2Gi" },
       backupSchedule: "hourly",
+      internet: ["51820/udp"],
     };
-    const running = { address: "10.69.1.156", adoptedSettings: { claim: "old", labels: {} } };
+    const running = {
+      address: "10.69.1.156",
+      adoptedSettings: { claim: "old", labels: {} },
+      sidecars: { vpn: { image: "example.com/vpn:3" } },
+    };
     const config = configSchema.parse({
       ...ownCluster,
       platform: { namespaces: { quotas: { media: { memoryLimit: "64Gi" } } } },
@@ -55,7 +60,12 @@ describe("a rehearsal's configuration", () => {
     // As the engine hands it over.
     const written = parse(stringify(rehearsalSections(config, cluster))) as Sections;
     const { media, platform } = parseConfig(written).config ?? assert.fail("it is refused");
-    assert.deepEqual(media.apps.radarr, { enabled: true, secretGeneration: 1, ...radarr });
+    assert.deepEqual(media.apps.radarr, {
+      enabled: true,
+      secretGeneration: 1,
+      sidecars: {},
+      ...radarr,
+    });
     assert.deepEqual(platform.namespaces.quotas, { "media-test": { memoryLimit: "64Gi" } });
   });
 
