@@ -1,0 +1,248 @@
+import type { Fields } from "../model";
+import { cleanPath } from "./longSyntax";
+import {
+  all,
+  boolean,
+  each,
+  eachValue,
+  fields,
+  isFields,
+  lines,
+  list,
+  mapping,
+  number,
+  pairs,
+  refuse,
+  type Shape,
+  text,
+} from "./shapes";
+import { splitCommand } from "./words";
+
+/** Compose prints no empty text, list or mapping, no 0 and no `false`, unless they differ from none. */
+const filled =
+  (shape: Shape): Shape =>
+  (value) => {
+    const result = shape(value);
+    const isEmpty = typeof result === "object" ? Object.keys(result ?? {}).length === 0 : !result;
+    return isEmpty ? undefined : result;
+  };
+
+/** Like `fields`, without keys that have no value. */
+const record = (shapes: Readonly<Record<string, Shape>>, defaults: Fields = {}) => {
+  const shape = fields(shapes, defaults);
+  return (value: unknown) =>
+    shape(Object.fromEntries(Object.entries(mapping(value)).filter(([, one]) => one !== null)));
+};
+
+/** Of entries with the same key, the last takes the place of the first. */
+const unique = <T>(shape: (entry: unknown) => T, keyOf: (entry: T) => unknown) =>
+  filled((value) => [
+    ...new Map(
+      list(value)
+        .map(shape)
+        .map((one) => [keyOf(one), one]),
+    ).values(),
+  ]);
+
+const [word, flag, amount] = [filled(text), filled(boolean), filled(number)];
+const names = unique(text, (name) => name.split("=")[0]);
+const options = filled(eachValue(text));
+const labels = filled((value) =>
+  Object.fromEntries([...pairs(value)].map(([name, one]) => [name, one ?? ""])),
+);
+
+function bytes(value: unknown): string | undefined {
+  const [, size, unit = ""] =
+    /^(-1$|\d+(?:\.\d*)?|\.\d+) ?(?:([kmgtp])(?:i?b)?|b)?$/i.exec(text(value)) ?? [];
+  if (size === undefined) refuse("has a value that is no size: write it like 512m or 2g");
+  const count = Math.trunc(Number(size) * 1024 ** " kmgtp".indexOf(unit.toLowerCase() || " "));
+  return count === 0 ? undefined : String(count);
+}
+
+const nanoseconds = {
+  w: 6048e11,
+  d: 864e11,
+  h: 36e11,
+  m: 6e10,
+  s: 1e9,
+  ms: 1e6,
+  us: 1e3,
+  µs: 1e3,
+  ns: 1,
+};
+
+/** As Go prints it, such as `1m30s`. */
+function duration(value: unknown): string {
+  let total = 0;
+  const rest = text(value).replace(
+    /(\d+(?:\.\d*)?|\.\d+)([muµn]s|[wdhms])/gy,
+    (_, count: string, unit: keyof typeof nanoseconds) => {
+      total += Math.round(Number(count) * nanoseconds[unit]);
+      return "";
+    },
+  );
+  if (rest !== "" && text(value) !== "0")
+    refuse("has a value that is no duration: write it like 30s");
+  const { h, m, s } = nanoseconds;
+  if (total > 0 && total < s) {
+    const unit = total >= 1e6 ? "ms" : total >= 1e3 ? "µs" : "ns";
+    return `${total / nanoseconds[unit]}${unit}`;
+  }
+  const hours = total >= h ? `${Math.floor(total / h)}h` : "";
+  return `${hours}${total >= m ? `${Math.floor((total % h) / m)}m` : ""}${(total % m) / s}s`;
+}
+
+function fileMode(value: unknown): string {
+  if (typeof value === "number") return `0${value.toString(8)}`;
+  if (!/^[0-7]+$/.test(text(value))) refuse('has a mode that is not octal: write it like "0440"');
+  return fileMode(parseInt(text(value), 8));
+}
+
+const hosts = (value: unknown): string[] =>
+  lines(value)
+    .flatMap((line) => {
+      const [, host, addresses] = /^([^=:]+)[=:](.*)$/.exec(line) ?? [];
+      if (addresses === undefined) refuse("has an entry that is not HOST=ADDRESS: write it so");
+      return addresses.split(",").map((one) => `${host ?? ""}=${one.replace(/^\[(.+)\]$/, "$1")}`);
+    })
+    .sort();
+
+const command: Shape = (value) =>
+  Array.isArray(value) ? value.map(text) : splitCommand(text(value)).words;
+
+function test(value: unknown): string[] {
+  const words = Array.isArray(value) ? value.map(text) : ["CMD-SHELL", text(value)];
+  const isKnown = /^(CMD|CMD-SHELL|NONE)$/.test(words[0] ?? "NONE");
+  return isKnown ? words : refuse("has a test of no kind: start it with CMD, CMD-SHELL or NONE");
+}
+
+/** An entry of a list that is nothing without these keys. */
+const needing =
+  (keys: readonly string[], shape: (entry: unknown) => Fields) => (entry: unknown) => {
+    const result = shape(entry);
+    const missing = keys.find((key) => result[key] === undefined);
+    return missing === undefined ? result : refuse(`has an entry without \`${missing}\`: add it`);
+  };
+
+const port = needing(
+  ["target"],
+  record(
+    { target: amount, ...all("published host_ip", word) },
+    { mode: "ingress", protocol: "tcp" },
+  ),
+);
+
+const mount = needing(
+  ["type", "target"],
+  record({
+    source: word,
+    target: cleanPath,
+    read_only: flag,
+    bind: record({ create_host_path: (value) => (boolean(value) ? undefined : false) }),
+    volume: record({ nocopy: flag, subpath: word, labels }),
+    tmpfs: record({ size: bytes, mode: amount }),
+  }),
+);
+
+const file = needing(["source"], record({ ...all("source target uid gid", word), mode: fileMode }));
+
+const secret = (entry: unknown): Fields => ({
+  target: `/run/secrets/${text(file(entry)["source"])}`,
+  ...file(entry),
+});
+
+const deviceRequest = (entry: unknown) =>
+  record(
+    { count: (count) => (count === "all" ? -1 : number(count)), device_ids: each(text) },
+    "device_ids" in mapping(entry) ? {} : { count: "all" },
+  )(entry);
+
+const resources = record({
+  ...all("cpus pids", amount),
+  memory: bytes,
+  devices: each(deviceRequest),
+});
+const hooks = each(record({ command, privileged: flag, environment: labels }));
+const dependency = record(
+  { required: boolean, restart: flag },
+  { condition: "service_started", required: true },
+);
+const connection = record({
+  ...all("aliases link_local_ips", names),
+  ...all("priority gw_priority", amount),
+  driver_opts: options,
+});
+
+/** The keys of a merged service, as `docker compose config --format json` prints them. */
+export const printedService = record({
+  ...all(
+    `cgroup cgroup_parent container_name cpuset domainname hostname image ipc mac_address network_mode
+    pid platform restart runtime stop_signal user userns_mode uts working_dir`,
+    word,
+  ),
+  ...all(
+    `cpu_count cpu_percent cpu_period cpu_quota cpu_rt_period cpu_rt_runtime cpu_shares cpus
+    oom_score_adj pids_limit`,
+    amount,
+  ),
+  ...all("oom_kill_disable privileged read_only stdin_open tty use_api_socket", flag),
+  ...all("attach init", boolean),
+  ...all("mem_limit mem_reservation mem_swappiness memswap_limit shm_size", bytes),
+  ...all("cap_add cap_drop dns_opt dns_search expose links profiles tmpfs", names),
+  ...all(
+    "device_cgroup_rules external_links group_add security_opt volumes_from",
+    filled(each(text)),
+  ),
+  ...all("annotations labels sysctls", labels),
+  ...all("command entrypoint", command),
+  ...all("post_start pre_stop", hooks),
+  build: record({ args: labels, labels }),
+  configs: unique(file, (one) => one["target"] ?? `/${text(one["source"])}`),
+  depends_on: filled(eachValue(dependency)),
+  deploy: record({
+    replicas: number,
+    labels,
+    resources: record(all("limits reservations", resources)),
+    restart_policy: record({ ...all("delay window", duration), max_attempts: number }),
+  }),
+  devices: unique(
+    needing(["source"], record(all("source target permissions", word))),
+    (one) => one["target"] ?? one,
+  ),
+  dns: (value) => names(list(value).filter(Boolean)),
+  env_file: unique(
+    needing(["path"], record({ path: word, required: boolean })),
+    (one) => one["path"],
+  ),
+  environment: lines,
+  extra_hosts: filled(hosts),
+  gpus: each(deviceRequest),
+  healthcheck: record({
+    test: filled(test),
+    ...all("interval timeout start_period start_interval", duration),
+    retries: number,
+    disable: flag,
+  }),
+  logging: record({ options }),
+  networks: filled(eachValue((value) => (value === null ? null : connection(value)))),
+  ports: unique(port, ({ host_ip = "0.0.0.0", published, target, protocol }) =>
+    JSON.stringify([host_ip, published, target, protocol]),
+  ),
+  pull_policy: (value) => (value === "if_not_present" ? "missing" : word(value)),
+  scale: number,
+  secrets: unique(secret, (one) => one["target"]),
+  stop_grace_period: duration,
+  storage_opt: options,
+  ulimits: filled(eachValue((one) => (isFields(one) ? eachValue(number)(one) : number(one)))),
+  volumes: unique(mount, (one) => one["target"]),
+});
+
+/** The same for a network, volume, secret or config. */
+export const printedResource = record({
+  ...all("name driver file environment content", word),
+  ...all("external internal attachable", flag),
+  ...all("enable_ipv4 enable_ipv6", boolean),
+  driver_opts: options,
+  ipam: filled(record({ config: unique(mapping, (one) => one["subnet"]) })),
+  labels,
+});

@@ -1,0 +1,93 @@
+import type { Fields } from "../model";
+
+/** Checks a value and returns it in another form; undefined leaves it out. */
+export type Shape = (value: unknown) => unknown;
+
+/** Throws a problem and its fix; {@link shaped} adds the place. The value may be a secret. */
+export function refuse(problem: string): never {
+  throw new Error(problem);
+}
+
+export const isFields = (value: unknown): value is Fields =>
+  typeof value === "object" && value !== null && !Array.isArray(value);
+
+/** The value of a key, which may be one such as `constructor`. */
+export const own = <T>(from: Readonly<Record<string, T>>, key: string): T | undefined =>
+  Object.hasOwn(from, key) ? from[key] : undefined;
+
+export function mapping(value: unknown): Fields {
+  const given = value ?? {};
+  return isFields(given) ? given : refuse("is no mapping: write lines of `key: value`");
+}
+
+export function list(value: unknown): readonly unknown[] {
+  const given = value ?? [];
+  return Array.isArray(given) ? given : refuse("is no list: start each entry with `- `");
+}
+
+export const oneOrList = (value: unknown) => (Array.isArray(value) ? list(value) : [value]);
+
+export function text(value: unknown): string {
+  if (typeof value === "number" || typeof value === "boolean") return String(value);
+  const given = value ?? "";
+  return typeof given === "string"
+    ? given
+    : refuse("has a value that is no text: put it in quotes");
+}
+
+export function number(value: unknown): number {
+  const isNumber = /^[-+]?(\d+(\.\d*)?|\.\d+)(e[-+]?\d+)?$/i.test(text(value));
+  return isNumber ? Number(value) : refuse("has a value that is no number: write one");
+}
+
+export function boolean(value: unknown): boolean {
+  if (/^(true|y|yes|on)$/i.test(text(value))) return true;
+  return !/^(false|n|no|off)$/i.test(text(value)) && refuse("is no switch: write true or false");
+}
+
+export const each = (shape: Shape) => (value: unknown) => list(value).map((one) => shape(one));
+
+export const eachValue = (shape: Shape) => (value: unknown) =>
+  Object.fromEntries(Object.entries(mapping(value)).map(([key, one]) => [key, shape(one)]));
+
+/** A mapping whose keys have shapes. Other keys stay as they are, but for extensions (`x-`). */
+export const fields =
+  (shapes: Readonly<Record<string, Shape>>, defaults: Fields = {}) =>
+  (value: unknown): Fields =>
+    Object.fromEntries(
+      Object.entries({ ...defaults, ...mapping(value) }).flatMap(([key, given]) => {
+        const shape = own(shapes, key);
+        const result = shape && given !== null && given !== undefined ? shape(given) : given;
+        return result === undefined || key.startsWith("x-") ? [] : [[key, result]];
+      }),
+    );
+
+/** Gives each of these keys, which spaces separate, the same shape. */
+export const all = (keys: string, shape: Shape): Record<string, Shape> =>
+  Object.fromEntries(keys.split(/\s+/).map((key) => [key, shape]));
+
+/** Runs `work`, and starts its error with the place. */
+export function shaped<T>(place: string, work: () => T): T {
+  try {
+    return work();
+  } catch (cause) {
+    throw new Error(`${place}: ${(cause as Error).message}`, { cause });
+  }
+}
+
+/** `NAME=value` and `NAME`, from a list of these or from a mapping. */
+export function lines(value: unknown): string[] {
+  if (!isFields(value)) return list(value).map(text);
+  return Object.entries(value).flatMap(([name, given]) =>
+    given === null ? [name] : oneOrList(given).map((one) => `${name}=${text(one)}`),
+  );
+}
+
+/** The names and values of such lines. The last of a name wins. */
+export const pairs = (value: unknown): Map<string, string | undefined> =>
+  new Map(
+    lines(value).map((line) => {
+      const sign = line.indexOf("=");
+      return sign < 0 ? [line, undefined] : [line.slice(0, sign), line.slice(sign + 1)];
+    }),
+  );
