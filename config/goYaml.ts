@@ -43,14 +43,19 @@ function numberOf(text: string): number | undefined {
   return isDecimal && isFinite(Number(plain)) ? Number(plain) : undefined;
 }
 
-/** The CLI writes a value and reads it again. A text that it writes as a block loses an empty first line. */
-function rewritten(text: string): string {
-  const needsQuotes = / \n| $|[^\t\n -~\u00a0-\ud7ff\ue000-\ufefe\uff00-\ufffd]/.test(text);
-  return needsQuotes ? text : text.replace(/^\n/, "");
-}
+/** The CLI writes each text and reads it again. Whether it writes this one as a block. */
+const becomesBlock = (text: string): boolean =>
+  text.includes("\n") && !/ \n| $|[^\t\n -~\x85\u00a0-\ud7ff\ue000-\ufefe\uff00-\ufffd]/.test(text);
+
+/** A block loses an empty first line. */
+const rewritten = (text: string) => (becomesBlock(text) ? text.replace(/^\n/, "") : text);
 
 /** @see https://github.com/go-yaml/yaml/blob/v3.0.1/resolve.go */
-function valueOf({ source = "", type, tag }: Scalar): string | number | boolean | null {
+function valueOf({
+  source = "",
+  type,
+  tag,
+}: Pick<Scalar, "source" | "type" | "tag">): string | number | boolean | null {
   const isResolved = tag === undefined ? type === "PLAIN" : /:(int|float|bool|null)$/.test(tag);
   if (!isResolved) return source;
   if (/^(|~|null|Null|NULL)$/.test(source)) return null;
@@ -58,11 +63,29 @@ function valueOf({ source = "", type, tag }: Scalar): string | number | boolean 
   return dateOf(source) ?? numberOf(source) ?? source;
 }
 
-function decoded(bytes: Buffer, what: string): string {
+/** What Go refuses in a file, or takes for the end of a line. */
+const unprintable = /[^\t\n -~\u00a0-\u2027\u202a-\ufefe\uff00-\ufffd]/g;
+
+/** A text in quotes, if Go might read it as something else without them or as a block. */
+export function quotedForGo(text: string): string | undefined {
+  const isUnsafe = text.includes("\n")
+    ? /^\s|[ \t]$|\n\n$/.test(text)
+    : /^:|[?\t]|^<<$/.test(text) || valueOf({ source: text, type: "PLAIN" }) !== text;
+  if (!isUnsafe && text.search(unprintable) < 0) return undefined;
+  const escaped = (one: string) => `\\u${one.charCodeAt(0).toString(16).padStart(4, "0")}`;
+  return JSON.stringify(text).replaceAll(unprintable, escaped);
+}
+
+/** Whether the CLI passes a text on as it is. If not, no quotes help; as a secret it would. */
+export const survivesPulumi = (text: string): boolean =>
+  !(becomesBlock(text) && /^[\n\t]|[\x85\u2028\u2029]/.test(text));
+
+/** The text of a YAML file, without its BOM. */
+export function decoded(bytes: Buffer, what: string): string {
   // Windows PowerShell writes UTF-16.
   const encoding = { fffe: "utf-16le", feff: "utf-16be" }[bytes.toString("hex", 0, 2)] ?? "utf-8";
   try {
-    return new TextDecoder(encoding, { fatal: true }).decode(bytes).replaceAll(/\r\n?/g, "\n");
+    return new TextDecoder(encoding, { fatal: true }).decode(bytes);
   } catch {
     throw new Error(`${what} is not valid YAML: save it as UTF-8`);
   }
@@ -105,7 +128,7 @@ function parsed(given: string) {
  * @throws Error with a line number, but without any of the text, which may hold secrets.
  */
 export function parseGoYaml(bytes: Buffer, what: string): YamlDocument[] {
-  const { text, documents } = parsed(decoded(bytes, what));
+  const { text, documents } = parsed(decoded(bytes, what).replaceAll(/\r\n?/g, "\n"));
   const invalid = (at: number, why = "") => {
     const line = text.slice(0, at).split("\n").length;
     // Editors show neither.
@@ -120,17 +143,24 @@ export function parseGoYaml(bytes: Buffer, what: string): YamlDocument[] {
     }
     const startOf = (node: Node) => node.range?.[0] ?? 0;
     const anchors: number[] = [];
+    // The library would search the whole document for each alias.
+    const anchored = new Map<string | undefined, Node>();
     visit(document, {
+      Collection: (_key, node) => void anchored.set(node.anchor, node),
       Alias: (_key, node, parents) => {
-        const target = node.resolve(document);
+        const target = anchored.get(node.source);
         if (target === undefined || parents.includes(target)) throw invalid(startOf(node));
         anchors.push(startOf(target));
       },
       Scalar: (key, node, parents) => {
+        anchored.set(node.anchor, node);
         const [typed, value] = [node.source ?? "", valueOf(node)];
         const isInFlow = parents.some((parent) => "flow" in parent && parent.flow === true);
         if (Number.isNaN(value) || (isInFlow && node.type === "PLAIN" && /^:|\?/.test(typed))) {
           throw invalid(startOf(node), ", and put the value in quotes");
+        }
+        if (typed.startsWith("\t") && becomesBlock(typed)) {
+          throw invalid(startOf(node), ": Pulumi cannot read lines of text that begin with a tab");
         }
         if (key !== "key") {
           // A lost first line is not `Changed`: no quotes would keep it.

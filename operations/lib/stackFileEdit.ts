@@ -7,7 +7,7 @@ import {
   renameSync,
   statSync,
   unlinkSync,
-  writeSync,
+  writeFileSync,
 } from "node:fs";
 import {
   Document,
@@ -18,8 +18,10 @@ import {
   type Node,
   parseDocument,
   stringify,
+  type Tags,
   visit,
 } from "yaml";
+import { decoded, parseGoYaml, quotedForGo } from "../../config/goYaml";
 import { valueAt } from "../../config/problems";
 import { readPulumiConfig } from "../../config/pulumiConfig";
 import { projectDirectory, projectName, stackFilePath } from "./stackFile";
@@ -30,25 +32,53 @@ type StackValue = string | number | boolean | Node | undefined;
 /** Changes by path, without the project's namespace: `k3s.rotation.serverToken`. */
 export type StackEdits = Readonly<Record<string, StackValue>>;
 
+/** The keys beside `config` that say how secrets are encrypted. They are paths too. */
+export const encryptionKeys = ["secretsprovider", "encryptedkey", "encryptionsalt"];
+
 /**
  * Splits a path into the keys of the document. The first key may have the project's namespace or
  * not.
  */
 function keysOf(document: Document, path: string): string[] {
+  if (encryptionKeys.includes(path)) return [path];
   const [first = "", ...rest] = path.split(".");
   const prefixed = `${projectName}:${first}`;
   const plain = document.hasIn(["config", first]) && !document.hasIn(["config", prefixed]);
   return ["config", plain ? first : prefixed, ...rest];
 }
 
+/** Keeps values as they were typed, such as `022`, and quotes new text that Go would misread. */
+const customTags = (tags: Tags): Tags =>
+  tags.map((tag) => {
+    if (typeof tag === "string" || tag.collection || tag.stringify === undefined) return tag;
+    const usual = tag.stringify;
+    const exact: typeof usual = (node, context, ...rest) => {
+      const { type, source = "\n", value } = node;
+      const isTyped = type === "PLAIN" && !(context.inFlow ? /[\n,[\]{}]/ : /\n/).test(source);
+      if (isTyped) return source;
+      const quoted = typeof value === "string" ? quotedForGo(value) : undefined;
+      return quoted ?? usual(node, context, ...rest);
+    };
+    return { ...tag, stringify: exact };
+  });
+
+const options = { compat: "yaml-1.1", merge: true, customTags, lineWidth: 0 } as const;
+
 function parsed(text: string): Document {
-  // The CLI parses an unquoted date as a timestamp and passes it on in another format.
-  const document = parseDocument(text, { compat: "yaml-1.1", merge: true });
+  const document = parseDocument(text, options);
   const [mistake] = document.errors;
   if (mistake !== undefined) {
     throw new Error(`the stack's file is no YAML: ${mistake.message.split("\n")[0] ?? ""}`);
   }
   return document;
+}
+
+let lastRead: { text: string; document: Document } | undefined;
+
+/** For reading only: a caller may ask for hundreds of values of one text. */
+function parsedOnce(text: string): Document {
+  if (lastRead?.text !== text) lastRead = { text, document: parsed(text) };
+  return lastRead.document;
 }
 
 /** Removes a value and all maps that become empty, except the top-level `config`. */
@@ -69,18 +99,20 @@ function makeRoom(document: Document, keys: readonly string[]): void {
   }
 }
 
-/** Returns the range from the start of the key's first line to the end of its value's last line. */
-function linesOf(text: string, document: Document, key: string): [number, number] | undefined {
-  const config = document.get("config");
-  if (!isMap(config) || config.flow === true) return undefined;
-  const pair = config.items.find((item) => isScalar(item.key) && item.key.value === key);
-  const at = isScalar(pair?.key) ? pair.key.range?.[0] : undefined;
-  if (pair === undefined || at === undefined) return undefined;
-  const last = isNode(pair.value) ? (pair.value.range?.[1] ?? at) : at;
-  // A block ends with its line. Any other value may be followed by a comment.
-  const isWhole = text[last - 1] === "\n";
-  const end = isWhole ? last : text.indexOf("\n", last) + 1;
-  return [text.lastIndexOf("\n", at - 1) + 1, end === 0 ? text.length : end];
+type Range = readonly [start: number, end: number];
+
+/** The lines of each key of a block map, to the end of its value's last line. */
+function linesOf(text: string, map: unknown): Map<unknown, Range> {
+  const lines = new Map<unknown, Range>();
+  for (const { key, value } of isMap(map) && map.flow !== true ? map.items : []) {
+    if (!isScalar(key) || !key.range) continue;
+    const [at] = key.range;
+    const last = isNode(value) ? (value.range?.[1] ?? at) : at;
+    // A block ends with its line. Any other value may be followed by a comment.
+    const end = text[last - 1] === "\n" ? last : text.indexOf("\n", last) + 1;
+    lines.set(key.value, [text.lastIndexOf("\n", at - 1) + 1, end === 0 ? text.length : end]);
+  }
+  return lines;
 }
 
 /** The number of columns by which the file indents its config. */
@@ -91,48 +123,58 @@ function indentOf(text: string, document: Document): number {
   return Math.max(2, at === 0 ? 2 : at - text.lastIndexOf("\n", at - 1) - 1);
 }
 
-/** The position at which to insert a new config key; undefined if the file has no config block. */
-function endOfConfig(text: string, document: Document): number | undefined {
-  const config = document.get("config");
-  const last = isMap(config) ? config.items.at(-1)?.key : undefined;
-  return isScalar(last) ? linesOf(text, document, String(last.value))?.[1] : undefined;
-}
+type Patch = readonly [Range, string];
 
 /**
- * Copies only the lines of one key from the re-rendered text, so that all other lines stay
+ * Takes only the lines of some keys from the re-rendered text, so that all other lines stay
  * unchanged.
  */
-function withLinesOf(key: string, text: string, anew: string): string {
-  const [before, after] = [parsed(text), parsed(anew)];
-  const end = endOfConfig(text, before);
-  if (end === undefined) return anew;
-  const from = linesOf(anew, after, key);
-  const lines = from === undefined ? "" : anew.slice(...from);
-  const [start, stop] = linesOf(text, before, key) ?? [end, end];
-  const gap = lines === "" || start === 0 || text[start - 1] === "\n" ? "" : "\n";
-  return text.slice(0, start) + gap + lines + text.slice(stop);
+function patchesFrom(anew: string, text: string, keys: ReadonlySet<string>): Patch[] {
+  const [before, after] = [parsedOnce(text), parsed(anew)];
+  return [["config"], []].flatMap((path) => {
+    const [old, now] = [linesOf(text, before.getIn(path)), linesOf(anew, after.getIn(path))];
+    const end = [...old.values()].at(-1)?.[1] ?? text.length;
+    return [...keys]
+      .filter((key) => encryptionKeys.includes(key) === (path.length === 0))
+      .map((key): Patch => {
+        const lines = now.get(key);
+        return [old.get(key) ?? [end, end], lines ? anew.slice(...lines) : ""];
+      });
+  });
 }
 
-function editOne(text: string, path: string, value: StackValue): string {
-  const document = parsed(text);
-  const keys = keysOf(document, path);
-  const layout = { lineWidth: 0, indent: indentOf(text, document) };
-  const known: unknown = document.getIn(keys, true);
-  const range = isScalar(known) ? known.range : undefined;
-  if (value !== undefined && isScalar(known) && known.value !== null && range) {
-    const written = stringify(value, { lineWidth: 0, compat: "yaml-1.1" }).trimEnd();
-    return text.slice(0, range[0]) + written + text.slice(range[1]);
+function patched(text: string, patches: readonly Patch[]): string {
+  let [result, done] = ["", 0];
+  for (const [[start, end], written] of patches.toSorted(([[a]], [[b]]) => a - b)) {
+    const kept = text.slice(done, start);
+    const needsBreak = start === text.length && written !== "" && /[^\n]$/.test(kept);
+    result += kept + (needsBreak ? "\n" : "") + written;
+    done = end;
   }
+  return result + text.slice(done);
+}
+
+/** Changes the document. If one word takes another's place, returns that change to its text too. */
+function editOne(document: Document, path: string, value: StackValue): Patch | undefined {
+  const keys = keysOf(document, path);
+  const known: unknown = document.getIn(keys, true);
   if (value === undefined) take(document, keys);
-  else {
+  else if (isScalar(known) && known.value !== null && !isNode(value)) {
+    const { range, type = "" } = known;
+    Object.assign(known, { value, type: undefined, tag: undefined });
+    const written = stringify(value, options).slice(0, -1);
+    // The place may be inside brackets.
+    const fits = !type.startsWith("BLOCK") && !/^[^"'].*[\n,[\]{}]/s.test(written);
+    if (range && fits && !written.includes("\n")) return [[range[0], range[1]], written];
+  } else {
     makeRoom(document, keys);
     try {
-      document.setIn(keys, value);
+      document.setIn(keys, isNode(value) ? value : document.createNode(value));
     } catch {
       throw new Error(`${path}: what holds it in the stack's file is no map`);
     }
   }
-  return withLinesOf(keys[1] ?? "", text, document.toString(layout));
+  return undefined;
 }
 
 /**
@@ -142,15 +184,26 @@ function editOne(text: string, path: string, value: StackValue): string {
  * @throws Error with one line if a path leads through a value that is not a map.
  */
 export function editStackText(text: string, edits: StackEdits): string {
-  return Object.entries(edits).reduce(
-    (edited, [path, value]) => editOne(edited, path, value),
-    text,
-  );
+  if (text.includes("\r\n") && !/(?<!\r)\n/.test(text)) {
+    return editStackText(text.replaceAll("\r\n", "\n"), edits).replaceAll("\n", "\r\n");
+  }
+  const document = parsed(text);
+  const indent = indentOf(text, document);
+  const hasBlock = linesOf(text, document.get("config")).size > 0;
+  const changes = Object.entries(edits).map(([path, value]) => {
+    const [top = "", key = top] = keysOf(document, path);
+    return { key, patch: editOne(document, path, value) };
+  });
+  const rendered = new Set(changes.flatMap(({ key, patch }) => (patch ? [] : [key])));
+  const words = changes.flatMap(({ key, patch }) => (patch && !rendered.has(key) ? [patch] : []));
+  if (rendered.size === 0) return patched(text, words);
+  const anew = document.toString({ lineWidth: 0, indent, doubleQuotedAsJSON: true });
+  return hasBlock ? patched(text, [...words, ...patchesFrom(anew, text, rendered)]) : anew;
 }
 
 /** A value as people write it: short lists and maps are on one line. */
 export function inShortLines(value: object): Node {
-  const written = new Document().createNode(value);
+  const written = new Document().createNode(value, { aliasDuplicateObjects: false });
   visit(written, {
     Collection: (_key, node, path) => {
       const isShort = JSON.stringify(node).length < 70;
@@ -162,13 +215,13 @@ export function inShortLines(value: object): Node {
 
 /** Reads a value from the text of a stack file; `undefined` if it is not set. */
 export function stackTextValue(text: string, path: string): unknown {
-  const document = parsed(text);
+  const document = parsedOnce(text);
   return document.getIn(keysOf(document, path));
 }
 
 /** Returns the line of a value in the text of a stack file; 1 if it is not set. */
 export function stackTextLine(text: string, path: string): number {
-  const document = parsed(text);
+  const document = parsedOnce(text);
   const node = document.getIn(keysOf(document, path), true);
   return text.slice(0, isNode(node) ? (node.range?.[0] ?? 0) : 0).split("\n").length;
 }
@@ -183,7 +236,7 @@ function replaceFile(path: string, text: string): void {
   const file = openSync(beside, "wx", statSync(real).mode & 0o777);
   try {
     try {
-      writeSync(file, text);
+      writeFileSync(file, text);
       fsyncSync(file);
     } finally {
       closeSync(file);
@@ -209,6 +262,11 @@ function refuseInherited(text: string, path: string, values: unknown): void {
   }
 }
 
+/** The text of a stack file, in whichever encoding Pulumi reads. */
+export function stackText(stack: string, directory: string = projectDirectory): string {
+  return decoded(readFileSync(stackFilePath(stack, directory)), `Pulumi.${stack}.yaml`);
+}
+
 /**
  * Changes values in a stack file. The file is not written if nothing changes.
  *
@@ -219,13 +277,14 @@ export function editStackFile(
   edits: StackEdits,
   directory: string = projectDirectory,
 ): StackEdits {
-  const path = stackFilePath(stack, directory);
-  const text = readFileSync(path, "utf8");
+  const text = stackText(stack, directory);
   const before = Object.keys(edits).map((name) => [name, stackTextValue(text, name)] as const);
   if (before.some(([name, value]) => value !== edits[name])) {
     const values = readPulumiConfig(stack, directory)?.values;
     for (const name of Object.keys(edits)) refuseInherited(text, name, values);
-    replaceFile(path, editStackText(text, edits));
+    const edited = editStackText(text, edits);
+    parseGoYaml(Buffer.from(edited), `Pulumi.${stack}.yaml is left as it is: with the change, it`);
+    replaceFile(stackFilePath(stack, directory), edited);
   }
   return Object.fromEntries(before) as StackEdits;
 }

@@ -20,6 +20,9 @@ const answers = {
   "config set": () => {
     const value = readFileSync(0, "utf8").replace(/\\n$/, "");
     writeFileSync(file("secrets.json"), JSON.stringify({ ...secrets, [words[1]]: value }));
+    const own = words.indexOf("--config-file");
+    const row = "config:\\n  bramble:" + words[1] + ":\\n    secure: v1:AAAA:BBBB\\n";
+    if (own >= 0) appendFileSync(words[own + 1], row);
   },
   "stack output": () => secrets[words[0]],
   "stack export": () => readFileSync(file("state.json"), "utf8"),

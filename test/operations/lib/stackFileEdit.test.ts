@@ -10,13 +10,17 @@ import {
 import { join } from "node:path";
 import fc from "fast-check";
 import { Document, parse } from "yaml";
+import { parseGoYaml } from "../../../config/goYaml";
+import { valueAt } from "../../../config/problems";
 import { stackFilePath } from "../../../operations/lib/stackFile";
 import {
   editStackFile,
   editStackText,
+  inShortLines,
   stackTextValue,
 } from "../../../operations/lib/stackFileEdit";
 import { withFolder } from "../../support/folders";
+import { anyText, rowOfTexts } from "../../support/texts";
 
 const text = `# How this cluster is.
 encryptionsalt: v1:abc
@@ -105,6 +109,40 @@ describe("operations/stackFileEdit", () => {
       for (const file of [added, changed]) assert.ok(file.includes(`grafanaPassword: "${date}"`));
       assert.ok(added.includes("dhcpRange: 10.69.1.200-10.69.1.250"));
     }
+  });
+
+  it("keeps the other values of a section as they are typed", () => {
+    const typed = "{ A: 022, B: 1.10, C: 12345678901234567890, D: 2026-01-31, E: 1_000, F: 0X1f }";
+    const rows = `${text}  bramble:apps:\n    shop: { environment: ${typed} }\n`;
+    assert.equal(editStackText(rows, { "apps.web.port": 80 }), `${rows}    web:\n      port: 80\n`);
+  });
+
+  it("keeps the line ends of Windows", () => {
+    const edits = { "apps.web": inShortLines({ command: "a\nb\n" }), "k3s.virtualIp": "10.0.0.1" };
+    const windows = (file: string) => file.replaceAll("\n", "\r\n");
+    assert.equal(editStackText(windows(text), edits), windows(editStackText(text, edits)));
+  });
+
+  it("writes each text so that it is read back exactly, also after the next change", () => {
+    const files = [
+      text,
+      text.replaceAll("\n  ", "\n    "),
+      `${text}  apps: { x: 1 }`,
+      "config: {}",
+    ];
+    fc.assert(
+      fc.property(fc.constantFrom(...files), rowOfTexts, anyText, (file, row, word) => {
+        const edited = [
+          { "apps.web": inShortLines(row), "k3s.rotation.serverToken": 1 },
+          { "apps.db.port": 1, "k3s.rotation.serverToken": word },
+        ].reduce(editStackText, file);
+        const config = valueAt(parseGoYaml(Buffer.from(edited), "it"), [0, "value", "config"]);
+        const apps = valueAt(config, ["apps"]) ?? valueAt(config, ["bramble:apps"]);
+        assert.deepEqual(valueAt(apps, ["web"]), row);
+        assert.equal(valueAt(config, ["bramble:k3s", "rotation", "serverToken"]), word);
+      }),
+      { seed: 1, numRuns: 150 },
+    );
   });
 
   it("keeps what stands behind the config", () => {

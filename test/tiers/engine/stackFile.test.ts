@@ -5,9 +5,17 @@ import { join } from "node:path";
 import fc from "fast-check";
 import { readValue } from "../../../config/parse";
 import { valueAt } from "../../../config/problems";
-import { configureStack, type LabStack, pulumi } from "../../../lab/pulumi/stack";
+import {
+  configureStack,
+  type LabStack,
+  pulumi,
+  pulumiEnvironment,
+} from "../../../lab/pulumi/stack";
 import { projectDirectory, readStackFile } from "../../../operations/lib/stackFile";
+import { inShortLines } from "../../../operations/lib/stackFileEdit";
+import { writeWithSecrets } from "../../../operations/secrets/write";
 import { kubeconfig } from "../../support/program";
+import { rowOfTexts } from "../../support/texts";
 import { stackIn } from "../support/engine";
 
 const seed = Number(process.env["BRAMBLE_SEED"] ?? 1);
@@ -57,6 +65,7 @@ const files: Readonly<Record<string, readonly [stack: string | Buffer, project?:
   "texts with an empty first line": [
     `config: { a: ${JSON.stringify(["\na\nb", "\n\na", "\n", "\n a", "\na \nb", "\na ", "\na\tb\n", "\né", "\n😀"])}, b: "\\na" }`,
   ],
+  "lines of text that begin with a tab": ['config: { a: "\\ta\\nb" }'],
   "a BOM and CRLF": [windows],
   "UTF-16": [Buffer.from(windows, "utf16le")],
   "Latin-1": [Buffer.from("config:\n  a: ä\n", "latin1")],
@@ -137,6 +146,30 @@ describe("plan reads a stack file as the CLI does", () => {
       if (text === generated) assert.equal(Object.keys(theirs).length, 400);
     });
   }
+
+  it("and gets texts and secrets exactly as Bramble wrote them", async () => {
+    const rows = Object.fromEntries(fc.sample(rowOfTexts, { seed, numRuns: 200 }).entries());
+    const secrets = new Map([
+      ["key", " a\r\n\nb\r\n\n"],
+      ["pin", "022"],
+    ]);
+    write("Pulumi.yaml", project);
+    write("Pulumi.home.yaml", "config:\n  ratio: [0.50]\n");
+    const before = process.env;
+    process.env = { ...before, ...pulumiEnvironment(stack) };
+    try {
+      const use = { stack: "home", directory: stack.folder, reason: "test" };
+      await writeWithSecrets({ apps: inShortLines(rows) }, secrets, use);
+    } finally {
+      process.env = before;
+    }
+    assert.match(readFileSync(join(stack.folder, "Pulumi.home.yaml"), "utf8"), /\[0\.50\]/);
+    const shown = readValue(await pulumi(stack, ["config", "--json", "--show-secrets"]));
+    assert.deepEqual(valueAt(shown, ["bramble:apps", "objectValue"]), rows);
+    for (const [name, value] of secrets) {
+      assert.deepEqual(valueAt(shown, [`bramble:${name}`]), { value, secret: true });
+    }
+  });
 
   function withVariables(variables: string): void {
     write("Pulumi.yaml", project);
