@@ -79,7 +79,7 @@ export function variablesText(
   return readInput(beside);
 }
 
-const quoted = /'([^']*)'\s*?|"((?:\\.|[^"\\])*)"/gs;
+const quoted = /'([^']*)'|"((?:\\.|[^"\\])*)"/gs;
 const assignment = new RegExp(
   String.raw`^[ \t]*(?<name>\w+)[ \t]*=[ \t]*(?<start>(?:'[^']*'|"(?:\\.|[^"\\])*")*)(?<rest>(?:\\.|[^\n\\])*)`,
   "gms",

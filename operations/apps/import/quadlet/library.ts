@@ -1,6 +1,7 @@
 import { existsSync, readdirSync } from "node:fs";
 import { basename, join } from "node:path";
 import { commandOf, type Command, type Option, readerOf } from "./options";
+import { cut } from "./syntax";
 import { readUnit, type Unit, unitFile, valueOf } from "./unit";
 import type { Fields } from "../model";
 
@@ -72,13 +73,19 @@ export function libraryOf(paths: readonly string[]) {
 
   const fieldsOf = (unit: Unit): Fields => {
     const { all, one, isOn, reportRest } = readerOf(command(unit).options, findings);
-    all("label");
-    const settings = { type: one("type"), device: one("device"), o: one("options") };
+    // The cluster gives a volume to the user of its app.
+    all("label", "user", "group", "uid", "gid");
+    const settings = unit.kind === "volume" && {
+      type: one("type"),
+      device: one("device"),
+      o: one("options"),
+      ...Object.fromEntries(all("opt").map(({ value }) => cut(value, "="))),
+    };
     const fields = {
       name: podmanName(unit, one("name")),
       driver: one("driver"),
       internal: isOn("internal") || undefined,
-      driver_opts: unit.kind === "volume" ? defined(settings) : undefined,
+      driver_opts: settings ? defined(settings) : undefined,
     };
     reportRest();
     return defined(fields);

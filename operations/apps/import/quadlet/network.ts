@@ -13,7 +13,9 @@ function portsOf({ value, place }: Option): Fields[] {
   const [from = 0, to = from] = host?.split("-").map(Number) ?? [];
   const isUneven = host !== undefined && to - from !== last - first;
   if (first < 1 || last < first || Math.max(last, to) > 65_535 || isUneven) {
-    throw new Error(`${place}: ${value} is no port: write one such as 8080:80 or 53:53/udp`);
+    throw new Error(
+      `${place}: "${value}" is no port: write one such as 8080:80, with its variables set in [Service]`,
+    );
   }
   return Array.from({ length: last - first + 1 }, (_, index) =>
     defined({
@@ -55,7 +57,8 @@ export function networkOf({ all }: Reader, names: readonly string[], library: Li
     // Beside an internal network, the default one is the way out.
     else if (several || !unnamed.test(list)) {
       const pairs = settings.split(",").map((pair) => cut(pair, "="));
-      const own = (key: string) => pairs.flatMap(([name, value]) => (name === key && value) || []);
+      const own = (key: string) =>
+        pairs.flatMap(([name, value = ""]) => (name === key ? value : []));
       for (const name of list.split(",")) {
         const fields = {
           aliases: unnamed.test(name) ? [] : [...new Set([...aliases, ...own("alias")])],

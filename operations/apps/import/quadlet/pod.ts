@@ -42,7 +42,11 @@ export function podServices(
   members: readonly Command[],
   library: Library,
 ): Service[] {
-  const first = members.reduce((a, b) => (likelihood(b, pod) > likelihood(a, pod) ? b : a));
+  // A member that names a network, such as a VPN, is not on that of the pod.
+  const joining = members.filter(({ options }) => !options.some(({ flag }) => flag === "network"));
+  const first = (joining.length > 0 ? joining : members).reduce((a, b) =>
+    likelihood(b, pod) > likelihood(a, pod) ? b : a,
+  );
   const name = podmanName(pod.unit, pod.options.findLast(({ flag }) => flag === "name")?.value);
   const options = pod.options.filter(({ flag }) => flag !== "name");
   const shared = options.filter(({ flag }) => /^(volume|userns|shm-size|device)$/.test(flag));
@@ -56,6 +60,7 @@ export function podServices(
     .filter((host) => words.has(host))
     .map((host) => `${host}=127.0.0.1`);
   return services.map((service) => {
+    if (!joining.some(({ unit }) => unit.name === service.name)) return service;
     const hosts = [service.values["extra_hosts"] ?? [], [...new Set(local)]].flat();
     const added =
       service.name === first.unit.name

@@ -32,6 +32,16 @@ function awaitedBy(unit: Unit, { near }: Library): Unit[] {
 
 const runsOnce = ({ entries }: Unit) => valueOf(entries, "Service", "Type") === "oneshot";
 
+/** Whether a unit is a template for which one of the others stands. */
+const hasLink = ({ file, prefix, instance }: Unit, others: readonly Unit[]) =>
+  file.includes("@.") &&
+  others.some(
+    (other) =>
+      other.file !== file &&
+      other.file.startsWith(`${prefix}@`) &&
+      [other.instance, ""].includes(instance),
+  );
+
 /** The named containers and all that they refer to, each with its pod. */
 function containersOf(library: Library): Map<Unit, Unit | undefined> {
   const { notes } = library.findings;
@@ -41,19 +51,22 @@ function containersOf(library: Library): Map<Unit, Unit | undefined> {
   for (const unit of units) {
     if (unit.kind === "kube") {
       notes.add(`${unit.file}: is not carried over: write a .container unit or a Compose file`);
-    } else if (unit.kind === "pod") {
-      for (const member of membersOf(unit, library)) units.add(member);
-    } else if (unit.kind === "container" && unit.instance === "") {
+    }
+    if (!/^(container|pod)$/.test(unit.kind) || hasLink(unit, library.named)) continue;
+    if (unit.instance === "") {
       const example = unit.file.replace("@", "@NAME");
       notes.add(`${unit.file}: is a template: for each instance, name a link to it, ${example}`);
-    } else if (unit.kind === "container") {
-      const command = library.command(unit);
-      const pod = podOf(command, library);
-      containers.set(unit, pod);
-      const joined = command.options.map((option) => joinedBy(option, library));
-      for (const other of [pod, ...joined, ...awaitedBy(unit, library)])
-        if (other) units.add(other);
+      continue;
     }
+    const command = library.command(unit);
+    const pod = podOf(command, library);
+    if (unit.kind === "container") containers.set(unit, pod);
+    const others = [
+      ...(unit.kind === "pod" ? membersOf(unit, library) : [pod]),
+      ...command.options.map((option) => joinedBy(option, library)),
+      ...awaitedBy(unit, library),
+    ];
+    for (const other of others) if (other) units.add(other);
   }
   return containers;
 }

@@ -31,6 +31,9 @@ function mountOf(option: Option, library: Library): Fields[] {
   if (target?.startsWith("/") !== true || (type === "bind" && source === undefined)) {
     throw new Error(`${place}: is no mount: name a source and an absolute path in the container`);
   }
+  if (type === "volume" && source?.includes("/") === true) {
+    throw new Error(`${place}: ${source} is no volume: begin a path with /, ./ or %h`);
+  }
   for (const name of [...settings.keys()].filter((one) => !knownSettings.test(one))) {
     notes.add(`${place}: the option ${name} has no equivalent: check the volume at ${target}`);
   }
