@@ -82,15 +82,22 @@ const importing = stackCommand(
   "import",
   "turn containers of Docker Compose or Podman Quadlet into apps of the stack file",
   "apps import compose.yaml",
+  "apps import compose.yaml --yes --answer frigate.node=pi-2",
   "apps import ~/.config/containers/systemd/*.container",
 )
-  .argument("<files...>", "Compose files and .container units")
+  .argument("<files...>", "Compose files and Quadlet units, or their folders")
+  .option(
+    "--answer <id=value>",
+    "answer one of its questions; may be repeated",
+    (one: string, before: string[] | undefined) => [...(before ?? []), one],
+  )
+  .option("--offline", "ask no registry about the images", false)
   .option("--replace", "replace apps and secrets that are there already", false)
-  .option("-y, --yes", "write without asking", false)
+  .option("-y, --yes", "take the default answers, and write without asking", false)
   .action(
-    action(async (files, { replace, yes, ...options }) => {
+    action(async (files, { replace, yes, answer: answers = [], offline, ...options }) => {
       const { importApps } = await import("../operations/apps/import/import.ts");
-      return importApps({ ...(await targetOf(options)), files, replace, yes });
+      return importApps({ ...(await targetOf(options)), files, replace, yes, answers, offline });
     }),
   );
 

@@ -1,12 +1,19 @@
 import { createInterface } from "node:readline/promises";
+import { PassThrough } from "node:stream";
 
 /**
  * Asks on the terminal. The answer has no spaces around it; end of input counts as empty.
  *
+ * @param isSecret what is typed is not shown, and keeps its spaces.
  * @throws Error if the user presses Ctrl-C.
  */
-export async function answerTo(question: string): Promise<string> {
-  const terminal = createInterface({ input: process.stdin, output: process.stdout });
+export async function answerTo(question: string, isSecret = false): Promise<string> {
+  const unseen = { output: new PassThrough().resume(), terminal: true };
+  const terminal = createInterface({
+    input: process.stdin,
+    ...(isSecret ? unseen : { output: process.stdout }),
+  });
+  if (isSecret) process.stdout.write(question);
   const closed = new Promise<string>((resolve, reject) => {
     terminal.once("close", () => {
       resolve("");
@@ -16,9 +23,11 @@ export async function answerTo(question: string): Promise<string> {
     });
   });
   try {
-    return (await Promise.race([terminal.question(question), closed])).trim();
+    const answer = await Promise.race([terminal.question(question), closed]);
+    return isSecret ? answer : answer.trim();
   } finally {
     terminal.close();
+    if (isSecret) process.stdout.write("\n");
   }
 }
 

@@ -1,69 +1,153 @@
-import { holdsHost, hostPattern, type Service, textOf } from "./service";
+import { z } from "zod";
+import type { Mention } from "./mentions";
+import type { Source } from "./source";
+
+/** Images whose container Bramble's own service can replace. */
+export const backingImages = {
+  postgres: /^(docker\.io\/)?((library\/)?postgres|(pgvector|ankane)\/pgvector)([:@]|$)/,
+  mariadb: /^(docker\.io\/)?(library\/)?(mariadb|mysql)([:@]|$)/,
+} as const;
+
+const kinds = {
+  postgres: {
+    port: 5432,
+    variables: ["PGHOST", "PGPORT", "PGUSER", "PGPASSWORD", "PGDATABASE", "DATABASE_URL"],
+    settings: /^(POSTGRES_|PG)/,
+    usual: /^(POSTGRES_(USER|PASSWORD|DB)|PG(DATA|USER))$/,
+    loginOf: ({ POSTGRES_USER: user = "postgres", ...more }: Source["environment"]) => ({
+      user,
+      password: more["POSTGRES_PASSWORD"],
+      database: more["POSTGRES_DB"] ?? user,
+    }),
+  },
+  mariadb: {
+    port: 3306,
+    variables: ["HOST", "PORT", "USER", "PASSWORD", "DATABASE", "URL"].map((one) => `MYSQL_${one}`),
+    settings: /^(MYSQL|MARIADB)_/,
+    usual: /_(USER|PASSWORD|DATABASE|HOST|AUTO_UPGRADE|DISABLE_UPGRADE_BACKUP)$/,
+    loginOf(given: Source["environment"]) {
+      const of = (key: string) => given[`MARIADB_${key}`] ?? given[`MYSQL_${key}`];
+      return { user: of("USER"), password: of("PASSWORD"), database: of("DATABASE") };
+    },
+  },
+} as const;
+
+/** Stands for a variable of Bramble in a text, until the rest of that text is escaped. */
+export const reference = (variable: string): string => `\0${variable}\0`;
 
 /** A service of Bramble that takes the place of a container. */
 export interface Backing {
   /** The name under `uses`. */
-  readonly name: "postgres" | "valkey";
-  readonly service: Service;
+  readonly kind: keyof typeof kinds;
+  readonly source: Source;
+  readonly extensions: readonly string[];
+  /** The containers that use it, with their changed variables. `undefined`: Bramble sets that one. */
+  readonly callers: ReadonlyMap<Source, Readonly<Record<string, string | undefined>>>;
 }
 
-/** Images whose container Bramble's own service replaces. */
-export const backingImages = {
-  postgres: /^(docker\.io\/)?(library\/)?postgres([:@]|$)/,
-  valkey: /^(docker\.io\/)?((library\/)?redis|valkey\/valkey)([:@]|$)/,
-} as const;
+const ofDatabase = /db|database|sql|postgres|^pg|maria/i;
 
-const schemeAndLogin = "^([\\w+.:-]+://)(?:[^@/]*(@))?";
+const urlParts =
+  /^([\w+.:-]+:\/\/)(?:([^:@/]*)(?::([^/]*))?@)?([\w.-]+)((?::\d+)?)(?:\/([^?]*))?(\?.*)?$/s;
 
-/** What Bramble tells an app of its database. */
-const login = ["PGHOST", "PGUSER", "PGPASSWORD", "PGDATABASE"];
+/** Whether a part of a URL is this text. */
+const isEncoded = (part: string, text = "") => [text, encodeURIComponent(text)].includes(part);
 
-/** Whether a container is told everything about its database, so that it can be told of another. */
-function isTold({ environment }: Service, backing: Backing): boolean {
-  const told = Object.entries(environment).map(([name, value]) => connected(name, value, backing));
-  return "PGHOST" in environment || login.every((name) => told.join().includes(`$(${name})`));
+/** The changed variables of a caller, if they tell it host, login and database. */
+function connected(
+  caller: Source,
+  kind: Backing["kind"],
+  server: Source,
+  found: readonly Mention[],
+) {
+  const { port, variables, loginOf } = kinds[kind];
+  const { user, password, database } = loginOf(server.environment);
+  const [HOST = "", PORT = "", USER = "", PASSWORD = "", DATABASE = ""] = variables.map(reference);
+  const hosts = found.filter(({ text, isHost }) => text.source === caller && isHost);
+  const changed: Record<string, string | undefined> = {};
+  for (const [name, value] of Object.entries(caller.environment)) {
+    const host = hosts.find(({ text }) => text.name === name);
+    const [, scheme, login, secret, at, number = "", path, query = ""] = urlParts.exec(value) ?? [];
+    if (host === undefined) {
+      if (!ofDatabase.test(name) || /root|engine|type|driver|client|dialect/i.test(name)) continue;
+      if (/user/i.test(name)) {
+        if (value === user) changed[name] = USER;
+      } else if (/pass|pw/i.test(name)) {
+        if (value === password) changed[name] = PASSWORD;
+      } else if (/(db|database|name)$/i.test(name) && value === database) changed[name] = DATABASE;
+    } else if ((host.port ?? port) !== port) {
+      return undefined;
+    } else if (value.toLowerCase().replace(/:\d+$/, "") === host.word) {
+      changed[name] = HOST + (name === variables[0] ? "" : value.slice(host.word.length));
+    } else if (scheme !== undefined && at?.toLowerCase() === host.word) {
+      const isSame =
+        (login === undefined || isEncoded(login, user)) &&
+        (secret === undefined || isEncoded(secret, password)) &&
+        (path === undefined || isEncoded(path, database));
+      if (!isSame || /user|pass|key|token/i.test(query)) return undefined;
+      const who = login === undefined ? "" : `${USER}${secret ? `:${PASSWORD}` : ""}@`;
+      changed[name] = `${scheme}${who}${HOST}${number}${path ? `/${DATABASE}` : ""}${query}`;
+    } else return undefined;
+  }
+  const told = Object.values(changed).join();
+  if (![HOST, USER, PASSWORD, DATABASE].every((one) => told.includes(one))) return undefined;
+  for (const name of variables.filter((one) => one in caller.environment)) {
+    const isPort = reference(name) === PORT && caller.environment[name] === String(port);
+    if (isPort || changed[name] === reference(name)) changed[name] = undefined;
+    // Bramble's variable of this name would take its place, or the other way round.
+    else if (!name.endsWith("_URL") || changed[name] === undefined) return undefined;
+  }
+  return changed;
 }
+
+/** Options that change nothing for an app that has Bramble's MariaDB. */
+const usualOption =
+  /^(--(default.authentication.plugin|transaction.isolation|log.bin|binlog.format|character.set.server=utf8mb4)(=|$))/;
+
+const mounts = z.array(z.object({ target: z.string() })).catch([]);
+const dataFolder = /^\/(var\/lib\/(postgresql|mysql)(\/|$)|etc\/(localtime|timezone)$|dev\/shm$)/;
 
 /**
- * Returns what takes the place of a container. Otherwise it becomes an app: a database that several
- * apps share, because Bramble gives each app its own, and one whose login an app has built in.
+ * What takes the place of a database server, if that is certainly right; otherwise why not.
  *
- * @param callers the containers that name it in their variables.
+ * @param others the other containers of its project.
+ * @param found where its names stand.
  */
-export function backingOf(service: Service, callers: readonly Service[]): Backing | undefined {
-  const image = textOf(service.values["image"]);
-  const [caller, ...others] = callers;
-  const postgres = { name: "postgres", service } as const;
-  if (backingImages.postgres.test(image) && caller && others.length === 0) {
-    return isTold(caller, postgres) ? postgres : undefined;
+export function backingOf(
+  source: Source,
+  others: readonly Source[],
+  found: readonly Mention[],
+): Backing | string {
+  const { image, environment, ports, entrypoint, command, service } = source;
+  const kind = (["postgres", "mariadb"] as const).find((one) => backingImages[one].test(image));
+  if (kind === undefined || "build" in service.values) return "it has a special image";
+  const { settings, usual } = kinds[kind];
+  const setting = Object.keys(environment).find((one) => settings.test(one) && !usual.test(one));
+  const { volumes, configs, secrets } = service.values;
+  if (ports.length > 0) return "its port is published";
+  if (setting !== undefined) return `it has ${setting}`;
+  if (entrypoint || command?.some((one) => !usualOption.test(one))) return "it has its own command";
+  if (configs || secrets || mounts.parse(volumes).some(({ target }) => !dataFolder.test(target))) {
+    return "it has scripts or files of its own";
   }
-  const named = callers
-    .flatMap(({ environment }) => Object.entries(environment))
-    .filter(([name, text]) => holdsHost(name, text, service.aliases));
-  const isUrl = named.length > 0 && named.every(([, text]) => /^rediss?:/.test(text));
-  return backingImages.valkey.test(image) && isUrl ? { name: "valkey", service } : undefined;
+  const outside = found.filter(({ text }) => text.source !== source);
+  const fixed = outside.find(({ text, isHost }) => text.kind !== "variable" && isHost)?.text;
+  const inFile = outside.find(({ text }) => text.kind === "file")?.text;
+  if (inFile ?? fixed)
+    return `${(inFile ?? fixed)?.source.name ?? ""} names it outside of variables`;
+  const naming = new Set(outside.filter(({ isHost }) => isHost).map(({ text }) => text.source));
+  const callers = new Map<Source, Record<string, string | undefined>>();
+  for (const caller of others.filter((one) => naming.has(one) || source.name in one.depends_on)) {
+    const changed = connected(caller, kind, source, outside);
+    if (changed === undefined || caller.network_mode === "host") {
+      return `${caller.name} does not get host, user, password and database from variables`;
+    }
+    callers.set(caller, changed);
+  }
+  if (callers.size === 0) return "no other container names it";
+  return { kind, source, callers, extensions: image.includes("pgvector") ? ["vector"] : [] };
 }
 
-/** Replaces what a variable knows of the old container by the variables that Bramble sets. */
-export function connected(name: string, value: string, { name: kind, service }: Backing): string {
-  const host = hostPattern(service.aliases).source;
-  const url = new RegExp(`${schemeAndLogin}${host}(?::\\d+)?(?:/[^?]*)?`);
-  if (kind === "valkey") return url.test(value) ? "$(REDIS_URL)" : value;
-  const { POSTGRES_USER = "postgres", POSTGRES_PASSWORD, POSTGRES_DB } = service.environment;
-  if (/pass|pw/i.test(name) && value === POSTGRES_PASSWORD) return "$(PGPASSWORD)";
-  if (/user/i.test(name) && value === POSTGRES_USER) return "$(PGUSER)";
-  if (
-    /(db|database|name)$/i.test(name) &&
-    !/host/i.test(name) &&
-    value === (POSTGRES_DB ?? POSTGRES_USER)
-  ) {
-    return "$(PGDATABASE)";
-  }
-  if (!holdsHost(name, value, service.aliases)) return value;
-  return value
-    .replace(url, (_all, scheme: string, login?: string) => {
-      const user = login === undefined ? "" : "$(PGUSER):$(PGPASSWORD)@";
-      return `${scheme}${user}$(PGHOST):$(PGPORT)/$(PGDATABASE)`;
-    })
-    .replace(new RegExp(host), "$$(PGHOST)");
-}
+/** Whether a container is a database server, whose files are not safe to copy while it runs. */
+export const isDatabase = ({ image }: Source): boolean =>
+  /(^|\/)(postg(res|resql|is)|pgvect[\w.-]*|timescaledb|mysql|mariadb|mongo)([:@]|$)/.test(image);

@@ -1,420 +1,235 @@
-import { existsSync, readFileSync, statSync } from "node:fs";
-import { homedir } from "node:os";
-import { basename, resolve } from "node:path";
-import type { z } from "zod";
-import type { apps } from "../../../config/apps";
-import { serviceNames } from "../../../catalogue/services";
-import { isInventoryName } from "../../../config/inventory";
-import { configKeys } from "../../../config/parse";
-import { type Backing, backingImages, backingOf, connected } from "./backing";
-import { hiddenValues, holdsSecret, isSecret } from "./secret";
-import {
-  holdsHost,
-  hostPattern,
-  isMap,
-  listOf,
-  pairsOf,
-  type Project,
-  type Service,
-  textOf,
-  wordsOf,
-} from "./service";
+import { relative } from "node:path";
+import { type Backing, backingOf, isDatabase } from "./backing";
+import type { Image, imagesWith } from "./images";
+import { mentionsOf, type Text, textsOf, withHosts } from "./mentions";
+import type { Project } from "./model";
+import { type Storage, translateMounts } from "./mounts";
+import { appNameOf, claim, longName, plainName } from "./names";
+import { networksFor } from "./networks";
+import { membersOf, type Pod, podsOf } from "./pods";
+import { guardsOf } from "./proxy";
+import type { Ask } from "./questions";
+import { type Row, rowOf } from "./row";
+import { hiddenValues, newConfigKey } from "./secret";
+import { hostNames, repositoryOf, type Source, sourceOf } from "./source";
+import { type Stack, type Taken, takenIn } from "./stack";
 
-/** A row of `bramble:apps` as written in the stack file. */
-export type Row = z.input<typeof apps>[string];
-
-/** What becomes of a project. */
+/** What becomes of some projects. */
 export interface Translation {
-  readonly rows: Readonly<Record<string, Row>>;
-  /** Values for the encrypted config, by key. */
-  readonly secrets: ReadonlyMap<string, string>;
-  /** One line for each part without an equivalent: where it is, and what to do. */
-  readonly notes: readonly string[];
+  /** The rows of `bramble:apps`, each with the comment by which the next import knows it. */
+  readonly apps: Map<string, { row: Row; origin: string; hasData: boolean }>;
+  /** Values for the encrypted config, by key. `undefined`: the files do not have it. */
+  readonly secrets: Map<string, string | undefined>;
+  /** One line for each part that is changed or left out: where it is, and what to do. */
+  readonly notes: string[];
 }
 
-/** What all services of a project share while they are translated. */
-interface Context {
-  readonly project: Project;
-  /** The services that become apps, with their names. */
-  readonly apps: ReadonlyMap<Service, string>;
-  readonly backings: readonly Backing[];
-  /** Secrets that must not appear in anything else. */
-  readonly hidden: readonly string[];
-  readonly secrets: Map<string, string>;
+/** What an import works with. */
+export interface Context {
+  readonly stack: Stack;
+  /** The folder of the stack file. */
+  readonly directory: string;
+  readonly ask: Ask;
+  readonly images: ReturnType<typeof imagesWith>;
 }
 
-type Note = (key: string, text: string) => void;
+const originOf = ({ folder, name }: Project, directory: string, service = ""): string =>
+  `from ${relative(directory, folder) || "."}: ${name}/${service}`.replaceAll(/\s+/g, " ");
 
-const outside = "or run it in Docker or Podman beside k3s";
-
-/** How to make an image for a Raspberry Pi. */
-export const imageBuild = "docker buildx build --platform linux/arm64 --tag <image> --push .";
-
-/** What to do about keys without an equivalent. */
-const advice: Readonly<Record<string, string>> = {
-  build: `Bramble builds no images: run \`${imageBuild}\``,
-  cap_add: `apps get no more capabilities: try without, ${outside}`,
-  devices: `apps get no devices of the host: try without, ${outside}`,
-  extends: "write one file first: docker compose config >all.yaml",
-  network_mode: `apps have a network of their own: \`lan\` lets one call devices in yours; if it was behind a VPN, run it in Docker or Podman beside k3s`,
-  privileged: `apps are never privileged: try without, ${outside}`,
-  working_dir: "name the programs in `command` and `args` with their full path",
-};
-
-/** Keys that are translated below, or that need no translation in a cluster. */
-const covered =
-  /^(command|container_name|depends_on|deploy|entrypoint|env_file|environment|expose|healthcheck|hostname|image|init|labels|links|logging|mem_limit|networks|platform|ports|profiles|pull_policy|restart|scale|secrets|stdin_open|tmpfs|tty|user|volumes|x-.*)$/;
-
-/** Ports that do not speak HTTP: number, name, and images that listen there without saying so. */
-const otherPorts: readonly (readonly [port: number, name: string, image?: RegExp])[] = [
-  [22, "ssh"],
-  [25, "smtp"],
-  [53, "dns"],
-  [1883, "mqtt", /^(eclipse-)?mosquitto/],
-  [3306, "mysql", /^(mysql|mariadb)/],
-  [5432, "postgres", /^(postg|pgvect)/],
-  [5672, "amqp", /^rabbitmq/],
-  [6379, "redis", /^(redis|valkey)/],
-  [11211, "memcached", /^memcached/],
-  [27017, "mongodb", /^mongo/],
-];
-
-const shortPort =
-  /^(?:(?<host_ip>\[.*\]|\d+(?:\.\d+){3}):)?(?:\d*:)?(?<target>\d+)(?:\/(?<protocol>tcp|udp))?$/;
-
-/** The port at which others call a service that names none. */
-function calledPort({ aliases, values }: Service, { services }: Project): unknown {
-  const called = new RegExp(`${hostPattern(aliases).source}:(\\d+)`);
-  const texts = services.flatMap(({ environment }) => Object.values(environment));
-  const image = basename(textOf(values["image"]));
-  return (
-    texts.flatMap((text) => called.exec(text)?.[1] ?? [])[0] ??
-    otherPorts.find(([, , images]) => images?.test(image))?.[0]
-  );
+/** The app that an earlier import made of a service. */
+function earlierApp(project: Project, name: string, image: unknown, { stack, directory }: Context) {
+  const marked = stack.origins.get(originOf(project, directory, name));
+  if (marked !== undefined) return marked;
+  // Without the comment, only its name and image tell.
+  const app = appNameOf(name, project.name);
+  const old = Object.hasOwn(stack.config.apps, app) ? stack.config.apps[app]?.image : undefined;
+  const isOwn = project.services.length === 1 || app === longName(app, project.name);
+  const isSame = old !== undefined && repositoryOf(old) === repositoryOf(String(image));
+  return isOwn && isSame && ![...stack.origins.values()].includes(app) ? app : undefined;
 }
 
-/** Ports, route and health check. */
-function reachOf(service: Service, name: string, project: Project, note: Note): Partial<Row> {
-  const { values } = service;
-  const { services } = project;
-  const read = (given: unknown) => {
-    const found = isMap(given) ? given : shortPort.exec(String(given))?.groups;
-    if (found === undefined) note("ports", "ranges are not carried over: list each in `ports`");
-    const { target, protocol = "tcp", host_ip: address } = found ?? {};
-    const isLocal = /^(127\.|\[?::1)/.test(String(address));
-    return { target: Number(target), isTcp: protocol === "tcp", isLocal };
+/** Names the apps. One that people use keeps its name; the others get that of the project before it. */
+function named(project: Project, pods: readonly Pod[], context: Context, taken: Taken) {
+  const services = new Set(project.services.map(({ name }) => name));
+  const nameOf = ({ main, owner }: Pod): string => {
+    const earlier = earlierApp(project, main.name, main.image, context);
+    if (earlier !== undefined) return earlier;
+    const isUsed = pods.length === 1 || owner.ports.length > 0 || owner.network_mode === "host";
+    const short = appNameOf(main.name, project.name);
+    const isShort =
+      (isUsed || short === plainName(project.name)) &&
+      (short === main.name || !services.has(short));
+    return claim([...(isShort ? [short] : []), longName(main.name, project.name)], taken.apps);
   };
-  const published = listOf(values["ports"])
-    .map(read)
-    .filter(({ target }) => target > 0);
-  const inner = [...listOf(values["expose"]), ...listOf(calledPort(service, project))].map(read);
-  const labels = pairsOf(values["labels"])
-    .map(([key, value]) => `${key}=${value ?? ""}`)
-    .join("\n");
-  const routed = /^traefik\..*\.server\.port=(\d+)$/m.exec(labels)?.[1];
-  const routeHost = /^traefik\..*\.rule=.*Host\(`([^.`]+)/m.exec(labels)?.[1];
-
-  const check = values["healthcheck"];
-  const asked = /https?:\/\/[^\s'"|;)]+/.exec(
-    listOf(isMap(check) ? check["test"] : check).join(" "),
-  )?.[0];
-  const url = asked !== undefined && URL.canParse(asked) ? new URL(asked) : undefined;
-  const checked = url && Number(url.port || 80);
-
-  if (asked === undefined && JSON.stringify(check ?? "").includes("CMD")) {
-    note("healthcheck", "whether its port answers is checked instead");
-  }
-
-  const known = [...published, ...inner];
-  const nameOf = (target: number) => otherPorts.find(([port]) => port === target)?.[1];
-  const web = known.find(({ target, isTcp }) => isTcp && !nameOf(target))?.target;
-  const port = routed === undefined ? (web ?? checked) : Number(routed);
-  const others = known.filter(({ target, isTcp }) => target !== port || !isTcp);
-  const ports = others.map(({ target, isTcp }): [string, string | number] => {
-    const plain = nameOf(target) ?? `port-${String(target)}`;
-    return isTcp ? [plain, target] : [`${plain}-udp`, `${String(target)}/udp`];
-  });
-  if (others.some((one) => published.includes(one) && !one.isLocal)) {
-    const list = Object.keys(Object.fromEntries(ports)).join(", ");
-    note("ports", `${list}: only apps reach it now: set \`address\` to a free one of a pool`);
-  }
-  if (port === undefined && ports.length === 0) {
-    const caller = services.find((one) => calls(one, service))?.name;
-    if (caller !== undefined) {
-      note("ports", `${caller} calls it: set \`port\`, or name others in \`ports\``);
-    } else if (values["depends_on"] === undefined) {
-      note("ports", `does an app call it? Set \`port\` here, and name ${name} in \`uses\` there`);
-    }
-  }
-  const front = published.find(({ target, isTcp }) => target === port && isTcp);
-  if (front?.isLocal === true && routeHost === undefined) {
-    note("ports", `only this host reached it: use bramble apps open ${name}, or set \`host\``);
-  }
-  return {
-    port,
-    ports: ports.length === 0 ? undefined : Object.fromEntries(ports),
-    health: checked === port ? url?.pathname : undefined,
-    host: routeHost ?? (front?.isLocal === false ? name : undefined),
-  };
+  return new Map(pods.map((pod) => [pod, nameOf(pod)]));
 }
 
-/** Leaves out what is empty, as nobody would write it. */
-function withoutEmpty<T extends object>(row: T): T {
-  const isEmpty = (value: unknown) => ["", "{}", "[]", '""'].includes(JSON.stringify(value ?? ""));
-  return Object.fromEntries(Object.entries(row).filter(([, value]) => !isEmpty(value))) as T;
+function sidecarNames({ sidecars }: Pod, app: string): (readonly [Source, string])[] {
+  const taken = new Set([app, `${app}-before`, `${app}-canary`, "wait", "sysctls", "write-files"]);
+  return sidecars.map((one) => [one, claim([plainName(one.name)], taken)]);
 }
 
-/** `512m` as a quantity of Kubernetes: Docker's units are powers of 1024. */
-function quantityOf(size: unknown): string | undefined {
-  const [, number, unit = ""] = /^(\d+(?:\.\d+)?)([kmg]?)i?b?$/i.exec(String(size)) ?? [];
-  if (number === undefined || unit === "") return number;
-  return `${number}${unit.toUpperCase()}i`;
-}
-
-/** Replicas, and what they request. */
-function sizeOf({ values }: Service, note: Note): Partial<Row> {
-  const find = (path: string): unknown =>
-    path.split(".").reduce<unknown>((one, key) => (isMap(one) ? one[key] : undefined), values);
-  const limit = quantityOf(find("deploy.resources.limits.memory") ?? find("mem_limit"));
-  const reserved = quantityOf(find("deploy.resources.reservations.memory"));
-  const memory = reserved ?? limit ?? "256Mi";
-  // Without a limit, Compose lets a container use all memory.
-  const most = reserved === undefined ? (limit ?? "2Gi") : limit;
-  const cpu = find("deploy.resources.reservations.cpus");
-  const replicas = Number(find("deploy.replicas") ?? find("scale") ?? 1);
-  if (find("deploy.resources.reservations.devices")) note("deploy", advice["devices"] ?? "");
-  if (find("deploy.placement")) note("deploy", "placement: Kubernetes chooses the host");
-  return {
-    replicas: replicas > 1 ? replicas : undefined,
-    resources: withoutEmpty({
-      cpu: textOf(cpu),
-      memory,
-      memoryLimit: most === memory ? undefined : most,
-    }),
-  };
-}
-
-/** The volumes of a container in short or long form: `data:/var/lib/app:ro`. */
-function mountsOf({ values }: Service) {
-  return listOf(values["volumes"]).flatMap((given) => {
-    const [first = "", second] = String(given).split(":");
-    const short = second === undefined ? { target: first } : { source: first, target: second };
-    const { type, source = "", target } = isMap(given) ? given : { type: "volume", ...short };
-    const inside = String(target).replace(/(?<=.)\/$/, "");
-    return type === "tmpfs" ? [] : [{ source: String(source), inside }];
+function filesOf(source: Source, storage: Storage | undefined): Text[] {
+  return Object.entries(storage?.files ?? {}).flatMap(([name, file]) => {
+    const text = typeof file === "string" ? file : "text" in file ? file.text : undefined;
+    const isHidden = typeof file !== "string" && "secret" in file && file.base64 !== true;
+    const value = isHidden ? storage?.secrets.get(file.secret) : text;
+    return value === undefined ? [] : { source, kind: "file", name, value };
   });
 }
 
-/** Volumes, and the small files that were mounted one by one. */
-function storageOf(service: Service, context: Context, note: Note): Partial<Row> {
-  const volumes: Record<string, { size: string }> = {};
-  const files: Record<string, string> = {};
-  for (const { source, inside } of mountsOf(service)) {
-    const from = resolve(service.folder, source.replace(/^(~|%h)(?=\/)/, homedir()));
-    const isPath = /^[./~%]/.test(source);
-    if (/^\/etc\/(localtime|timezone)$/.test(inside)) {
-      if (!("TZ" in service.environment)) note("volumes", `${inside}: set TZ in \`environment\``);
-    } else if (isPath && /^\/(dev|proc|run|sys|var\/run)(\/|$)|\.sock$|^\/$/.test(from)) {
-      note("volumes", `${from}: apps do not see their host: try without, ${outside}`);
-    } else if (isPath && existsSync(from) && statSync(from).isFile()) {
-      const text = readFileSync(from, "utf8");
-      if (holdsSecret(text, context.hidden)) {
-        note("volumes", `${inside}: has a secret in it: give the app that as a variable`);
-      } else if (text.length > 100_000 || text.includes("\0")) {
-        note("volumes", `${inside}: is no small text: put it in the image`);
-      } else files[inside] = text;
-    } else if (isPath && !existsSync(from) && /\.\w+$/.test(inside)) {
-      note("volumes", `${inside}: ${source} is missing here: put its text into \`files\``);
-    } else {
-      volumes[inside] = { size: "5Gi" };
-      const shares = (one: Service) => mountsOf(one).some((mount) => mount.source === source);
-      const other = [...context.apps].find(([one]) => one !== service && shares(one))?.[1];
-      if (source !== "" && other !== undefined) {
-        note("volumes", `${inside}: ${other} had the same files; now each app has its own`);
-      }
-    }
-  }
-  return { volumes, files };
+function replaceInFile({ files, secrets }: Storage, { name }: Text, text: string): void {
+  const file = files[name] ?? "";
+  if (typeof file === "string") files[name] = text;
+  else if ("text" in file) files[name] = { ...file, text };
+  else secrets.set(file.secret, text);
 }
 
-/** `paperless` and `PAPERLESS_SECRET_KEY` as a key of the encrypted config: `paperlessSecretKey`. */
-function configKeyOf(app: string, variable: string): string {
-  const [prefix, own] = [app, variable].map((text) => text.toLowerCase().replaceAll(/\W/g, "_"));
-  const full = own?.startsWith(prefix ?? "") === true ? own : `${prefix ?? ""}_${own ?? ""}`;
-  const key = full.replaceAll(/_+(.?)/g, (_all, letter: string) => letter.toUpperCase());
-  return isInventoryName(key) || configKeys.includes(key) ? `${key}OfApp` : key;
+/** The containers that Compose would start. */
+function sourcesOf(project: Project, notes: string[]): Source[] {
+  return project.services
+    .map((service) => sourceOf(service, notes))
+    .filter(({ deploy, scale, note }) => {
+      const isOff = (deploy.replicas ?? scale) === "0";
+      if (isOff) note("deploy", "is left out, as it has no replicas");
+      return !isOff;
+    });
 }
 
-const textsOf = (value: unknown): string[] =>
-  typeof value === "string" ? wordsOf(value) : listOf(value).map(String);
+async function translateProject(
+  project: Project,
+  context: Context,
+  taken: Taken,
+  result: Translation,
+) {
+  const { stack, ask, directory } = context;
+  const sources = sourcesOf(project, result.notes);
+  const names = hostNames(sources);
+  const all = named(project, podsOf(sources), context, taken);
+  const texts = sources.flatMap(textsOf);
+  const servers = [...all.keys()].filter(({ main, sidecars }) => isDatabase(main) && !sidecars[0]);
+  /** Why servers stay containers. */
+  const reasons = new Map<Source, string>();
+  const backingsWith = (mentions: ReturnType<typeof mentionsOf>): Backing[] =>
+    servers.reduce<Backing[]>((found, { main }) => {
+      const others = sources.filter((one) => one !== main);
+      const backing = reasons.get(main) ?? backingOf(main, others, mentions(main));
+      const isSecond =
+        typeof backing !== "string" && found.some(({ kind }) => kind === backing.kind);
+      if (typeof backing !== "string" && !isSecond) return [...found, backing];
+      reasons.set(main, typeof backing === "string" ? backing : "the project has another one");
+      return found;
+    }, []);
 
-/** Whether a service names another one in its variables or arguments. */
-function names({ environment, values }: Service, { aliases }: Service): boolean {
-  const words = [...textsOf(values["entrypoint"]), ...textsOf(values["command"])];
-  const options = words.map((word): [string, string] => {
-    const [, option = "", value = word] = /^--?([\w-]+)=(.*)$/s.exec(word) ?? [];
-    return [option, value];
-  });
-  return [...Object.entries(environment), ...options].some(([name, text]) =>
-    holdsHost(name, text, aliases),
-  );
-}
-
-/** Whether a service names another one or waits for it. */
-function calls(service: Service, other: Service): boolean {
-  const { depends_on: awaited } = service.values;
-  const dependencies = isMap(awaited) ? Object.keys(awaited) : listOf(awaited);
-  return other !== service && (dependencies.includes(other.name) || names(service, other));
-}
-
-/** Variables and arguments. Other services in them get the names that they have in the cluster. */
-function contentOf(service: Service, name: string, context: Context, note: Note): Partial<Row> {
-  const { apps, hidden } = context;
-  const { values, kept } = service;
-  const environment: Record<string, string> = {};
-  const secrets: Record<string, string> = {};
-  const backings = context.backings.filter((one) => calls(service, one.service));
-  const others = [...apps].filter(([other]) => calls(service, other));
-  const moved = (variable: string, text: string): string =>
-    others.reduce(
-      (result, [{ aliases }, app]) =>
-        holdsHost(variable, result, aliases) ? result.replace(hostPattern(aliases), app) : result,
-      backings.reduce((result, backing) => connected(variable, result, backing), text),
+  const images = new Map<Source, Image>();
+  /** Images and mounts of what stays. Only their files tell whether more has to stay. */
+  async function without(backings: readonly Backing[], keys: Set<string>) {
+    const pods = new Map(
+      [...all].filter(([pod]) => !backings.some((one) => one.source === pod.main)),
     );
-  const hide = (variable: string, value: string): void => {
+    const places = new Map<Source, { app: string; sidecar?: string }>();
+    for (const [pod, app] of pods) {
+      places.set(pod.main, { app });
+      for (const [one, sidecar] of sidecarNames(pod, app)) places.set(one, { app, sidecar });
+    }
+    for (const { image } of places.keys()) void context.images.lookUp(image);
+    for (const [one, { app, sidecar }] of places) {
+      const row = stack.config.apps[app];
+      const before = (sidecar === undefined ? row : row?.sidecars[sidecar])?.image;
+      const id = sidecar === undefined ? app : `${app}.${sidecar}`;
+      if (!images.has(one)) images.set(one, await context.images.imageOf(one, id, before));
+    }
+    const volumes = new Map([...images].map(([one, { facts }]) => [one.service, facts?.volumes]));
+    const storages = await translateMounts(project, {
+      config: stack.config,
+      places: new Map([...places].map(([{ service }, place]) => [service, place])),
+      imageVolumes: (service) => volumes.get(service),
+      taken: keys,
+      ask,
+    });
+    const files = sources.flatMap((one) => filesOf(one, storages.get(one.service)));
+    return { pods, places, storages, files };
+  }
+  const tried = await without(backingsWith(mentionsOf(names, texts)), new Set(taken.keys));
+  const backings = backingsWith(mentionsOf(names, [...texts, ...tried.files]));
+  const { pods, places, storages, files } = await without(backings, taken.keys);
+  const mentions = mentionsOf(names, [...texts, ...files]);
+  const namesOf = (one: Source) => names.get(one) ?? [];
+  const { memberships, hosts } = networksFor(project, pods, namesOf, mentions, taken.networks);
+  for (const file of hosts.size === 0 ? [] : files) {
+    const storage = storages.get(file.source.service);
+    if (storage) replaceInFile(storage, file, withHosts(file, hosts));
+  }
+  for (const { secrets, notes } of storages.values()) {
+    for (const [key, value] of secrets) result.secrets.set(key, value);
+    result.notes.push(...notes);
+  }
+
+  const keys = new Map<string, string>();
+  const encrypt = (owner: string, name: string, value: string | undefined): string => {
     // Containers share a secret as before.
-    const known = [...context.secrets].find(([, other]) => other === value);
-    const key = known?.[0] ?? configKeyOf(name, variable);
-    context.secrets.set(key, value);
-    secrets[variable] = key;
+    const id = value ?? `\0${name}`;
+    const key = keys.get(id) ?? newConfigKey(owner, name, taken.keys);
+    keys.set(id, key);
+    result.secrets.set(key, value);
+    return key;
   };
-  /** Kubernetes replaces `$(NAME)` in arguments, which keeps secrets out of them. */
-  const concealed = (words: readonly string[]): string[] =>
-    words.map((word, index) => {
-      const [, start = "", flag, assigned] = /^(--?([\w-]+)=)(.*)$/s.exec(word) ?? [];
-      const before = /^--?([\w-]+)$/.exec(words[index - 1] ?? "")?.[1];
-      const option = flag ?? (word.startsWith("-") ? undefined : before) ?? "";
-      const value = moved(option, assigned ?? word);
-      if (!isSecret(option, value, hidden)) return start + value;
-      const variable = `ARGUMENT_${option || String(index)}`.toUpperCase().replaceAll("-", "_");
-      hide(variable, value);
-      return `${start}$(${variable})`;
-    });
-  for (const [variable, old] of Object.entries(service.environment)) {
-    const value = moved(variable, old);
-    // Bramble sets it under the same name.
-    if (value === `$(${variable})`) continue;
-    if (isSecret(variable, value, hidden)) hide(variable, value);
-    else environment[variable] = value;
-  }
-  for (const [variable, source] of Object.entries(kept)) {
-    const key = configKeyOf(name, variable);
-    secrets[variable] = key;
-    const print = source === undefined ? "" : `${source} | `;
-    note("secrets", `set ${variable} yourself: ${print}pulumi config set --secret ${key}`);
-  }
-  return {
-    environment,
-    secrets,
-    uses: [...new Set([...backings.map((one) => one.name), ...others.map(([, app]) => app)])],
-    command: concealed(textsOf(values["entrypoint"])),
-    args: concealed(textsOf(values["command"])),
+  const hidden = hiddenValues([project.variables, ...sources.map((one) => one.environment)]);
+  const appsOf = ({ callers }: Backing) => [
+    ...new Set([...callers.keys()].flatMap((one) => places.get(one)?.app ?? [])),
+  ];
+  const shared = {
+    project,
+    config: stack.config,
+    ask,
+    taken,
+    places,
+    images,
+    storages,
+    files,
+    mentions,
+    texts: { hosts, hidden, encrypt },
+    guardOf: guardsOf(sources),
+    databases: backings.map((backing) => ({ ...backing, apps: appsOf(backing) })),
   };
+  for (const [pod, app] of pods) {
+    const row = await rowOf(pod, app, memberships.get(pod), shared);
+    const isFilled = membersOf(pod).some(({ service }) => storages.get(service)?.hasData);
+    const hasData = isFilled || shared.databases.some(({ apps }) => apps[0] === app);
+    result.apps.set(app, { row, origin: originOf(project, directory, pod.main.name), hasData });
+  }
+  for (const { source, kind, apps } of shared.databases) {
+    const changes = "with Bramble's version and settings, and a login that is no administrator";
+    source.note("image", `is now \`uses: [${kind}]\` of ${apps.join(", ")}, ${changes}`);
+  }
+  for (const source of [...places.keys()].filter(isDatabase)) {
+    const why = reasons.get(source) ?? "it shares a pod";
+    const fix = "it may not start from a backup of its files: add a dump, see docs/apps.md#volumes";
+    source.note("image", `stays a container, because ${why}; ${fix}`);
+  }
 }
 
-/** The user of the container. Compose starts an image as it likes, be it as root. */
-function userOf({ values }: Service, note: Note): Row["user"] {
-  const given = textOf(values["user"] ?? "root");
-  const [user = "", group = user] = given.split(":");
-  if (group !== user) note("user", `files belong to group ${user}, not ${group}`);
-  if (/^(root|0)$/.test(user)) return "root";
-  if (/^\d+$/.test(user)) return Number(user);
-  note("user", `${user} is a name: set \`user\` to its number`);
-  return "root";
-}
-
-/** Names that say nothing in a cluster with many apps: of the app itself, and of its helpers. */
-const itself = /^(app|main|server|service|web|webserver)$/;
-const helper =
-  /^(api|backend|broker|cache|cron|db|database|frontend|nginx|proxy|scheduler|worker|.*sql|mariadb|mongo(db)?|postgres|redis|valkey)$/;
-
-/** Name of an app: lower-case letters, digits and `-`. */
-export function appNameOf(name: string, project: string): string {
-  const long = helper.test(name) ? `${project}-${name}` : name;
-  const plain = (itself.test(name) ? project || name : long).toLowerCase();
-  return plain
-    .replaceAll(/[^a-z0-9]+/g, "-")
-    .replaceAll(/^[^a-z]+|-+$/g, "")
-    .slice(0, 40);
-}
-
-/** Translates services to rows of `bramble:apps`. */
-export function translate(project: Project): Translation {
-  const { services, variables } = project;
-  const notes = [...project.notes];
-  const callersOf = (service: Service) => services.filter((one) => calls(one, service));
-  // Images with a default such as `redis` need a host of that name.
-  const isNamed = (service: Service) => callersOf(service).every((one) => names(one, service));
-  const backings = services
-    .filter(isNamed)
-    .flatMap((service) => backingOf(service, callersOf(service)) ?? []);
-  const apps = new Map<Service, string>();
-  for (const service of services.filter(
-    (one) => !backings.some(({ service: old }) => old === one),
-  )) {
-    let name = appNameOf(service.name, isNamed(service) ? project.name : "");
-    if (serviceNames.some((one) => one === name)) {
-      name = appNameOf(`${project.name || "own"}-${service.name}`, "");
-      const text = `is called ${name} now: name that host in the variables of its callers`;
-      if (!isNamed(service)) notes.push(`${service.at("image")}: ${text}`);
-    }
-    const awaiting = services.find(
-      ({ values: { depends_on: awaited } }) =>
-        isMap(awaited) && JSON.stringify(awaited[service.name] ?? "").includes("_completed_"),
+/** Translates projects to rows of `bramble:apps`. */
+export async function translate(
+  projects: readonly Project[],
+  context: Context,
+): Promise<Translation> {
+  const result: Translation = { apps: new Map(), secrets: new Map(), notes: [] };
+  const earlier = projects.flatMap((project) =>
+    project.services.flatMap(
+      ({ name, values }) => earlierApp(project, name, values["image"], context) ?? [],
+    ),
+  );
+  const taken = takenIn(context.stack, new Set(earlier));
+  for (const project of projects) {
+    result.notes.push(...project.notes);
+    await translateProject(project, context, taken, result);
+  }
+  const rows = [...result.apps.values()].map(({ row }) => row);
+  if (rows.some((row) => (row.lan ?? row.hostNetwork ?? row.internet) === undefined)) {
+    result.notes.push(
+      "An app reaches no device in your network, such as a printer, unless it has `lan: true`",
     );
-    if (awaiting === undefined) {
-      apps.set(service, [...apps.values()].includes(name) ? `${name}-${service.name}` : name);
-    } else {
-      notes.push(`${service.at("command")}: runs once: make it \`before\` of ${awaiting.name}`);
-    }
   }
-  const hidden = hiddenValues([variables, ...services.map(({ environment }) => environment)]);
-  const secrets = new Map<string, string>();
-  const context: Context = { project, apps, backings, hidden, secrets };
-  const rows: Record<string, Row> = {};
-  for (const [service, name] of apps) {
-    const { values, at } = service;
-    const note: Note = (key, text) => notes.push(`${at(key)}: ${text}`);
-    for (const key of Object.keys(values).filter((one) => !covered.test(one))) {
-      note(key, advice[key] ?? "has no equivalent: try without");
-    }
-    const image = textOf(values["image"]);
-    if (image !== "" && !/:(?!latest$)[^/]+$/.test(image)) {
-      const digest = `docker image inspect --format '{{index .RepoDigests 0}}' ${image}`;
-      note("image", `has no fixed version: write one, or what this prints: ${digest}`);
-    }
-    if (/(^|\/)(postg|pgvect|mysql|mariadb|mongo)/.test(image)) {
-      note("image", "its backup may not start: add a dump, see docs/apps.md#volumes");
-    }
-    const [caller, ...others] = callersOf(service);
-    if (backingImages.postgres.test(image) && caller && others.length === 0) {
-      const login = "host, user, password and database as variables";
-      note("image", `stays as it is: for Bramble's PostgreSQL, ${caller.name} needs ${login}`);
-    }
-    rows[name] = withoutEmpty({
-      image,
-      ...reachOf(service, name, project, note),
-      ...sizeOf(service, note),
-      ...contentOf(service, name, context, note),
-      ...storageOf(service, context, note),
-      user: userOf(service, note),
-      lan: textOf(values["network_mode"]) === "host" || undefined,
-    });
-  }
-  for (const backing of backings) {
-    const { name, service } = backing;
-    const users = callersOf(service).map((one) => apps.get(one) ?? one.name);
-    notes.push(`${service.at("image")}: is now \`uses: [${name}]\` of ${users.join(", ")}`);
-  }
-  return { rows, secrets, notes };
+  return result;
 }

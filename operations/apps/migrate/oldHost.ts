@@ -1,7 +1,7 @@
 import { shellQuote } from "../../../components/remote/render";
 import { outputOf } from "../../lib/run";
 import { backingImages } from "../import/backing";
-import { appNameOf } from "../import/translate";
+import { appNameOf } from "../import/names";
 import { hostPattern, pairsOf } from "../import/service";
 
 /** What Podman and Docker both tell of a container. */

@@ -1,423 +1,482 @@
 import assert from "node:assert/strict";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { parse } from "yaml";
-import { importApps } from "../../../operations/apps/import/import";
+import fc from "fast-check";
+import { parse, stringify } from "yaml";
+import { imagesWith } from "../../../operations/apps/import/images";
+import { type ImportAppsOptions, importApps } from "../../../operations/apps/import/import";
+import { readCompose } from "../../../operations/apps/import/compose/read";
+import { questionsWith } from "../../../operations/apps/import/questions";
+import { sourceOf } from "../../../operations/apps/import/source";
+import { readStack } from "../../../operations/apps/import/stack";
+import { translate } from "../../../operations/apps/import/translate";
+import { contentOf } from "../../../operations/apps/import/variables";
 import { type FakeStack, withFakeStack } from "../../support/fakePulumi";
+import type { ImageFacts } from "../../../operations/apps/import/model";
+import type { Row } from "../../../operations/apps/import/row";
 
 type Files = Readonly<Record<string, string>>;
+type Options = Partial<ImportAppsOptions>;
 
-interface Imported {
-  /** `bramble:apps` in the stack file afterwards. */
-  readonly apps: Readonly<Record<string, Readonly<Record<string, unknown>>>>;
-  readonly printed: string;
-  /** Everything that anybody could read: terminal, arguments, stack file, record. */
-  readonly visible: string;
-  readonly secrets: Readonly<Record<string, string>>;
+const sections = {
+  hosts: [{ name: "pi-1", address: "192.0.2.11", role: "server" }],
+  network: {
+    domain: "home.example.com",
+    pools: [{ name: "services", addresses: ["192.0.2.150-192.0.2.152"] }],
+    ingressAddress: "192.0.2.152",
+  },
+  media: { enabled: false },
+} as const;
+
+const withStack = <T>(work: (fake: FakeStack) => Promise<T>, secrets = {}) =>
+  withFakeStack(work, secrets, sections);
+
+const stackText = ({ directory }: FakeStack) =>
+  readFileSync(join(directory, "Pulumi.home.yaml"), "utf8");
+
+/** Writes files, and returns the Compose files and units among them. */
+function written(files: Files, { directory }: FakeStack): string[] {
+  return Object.entries(files).flatMap(([name, text]) => {
+    const path = join(directory, name.includes("/") ? "" : "shop", name);
+    mkdirSync(dirname(path), { recursive: true });
+    writeFileSync(path, text);
+    return /compose\.yaml$|\.container$/.test(name) ? path : [];
+  });
 }
 
-/** Imports files from a folder `home`; names ending in `.yaml` and `.container` are named. */
-async function imported(files: Files, fake: FakeStack, replace = false): Promise<Imported> {
-  const folder = join(fake.directory, "home");
-  for (const [name, text] of Object.entries(files)) {
-    mkdirSync(dirname(join(folder, name)), { recursive: true });
-    writeFileSync(join(folder, name), text);
-  }
-  const named = Object.keys(files).filter((name) => /compose\.ya?ml$|\.container$/.test(name));
-  const paths = named.map((name) => join(folder, name));
-  assert.equal(await importApps({ ...fake.target, files: paths, replace, yes: true }), 0);
-  const stackFile = readFileSync(join(fake.directory, "Pulumi.home.yaml"), "utf8");
-  const { config } = parse(stackFile) as { config: Record<string, Imported["apps"]> };
-  const record = fake.calls().includes("--secret") ? JSON.stringify(fake.record()) : "";
+async function imported(given: Files | string, fake: FakeStack, options: Options = {}) {
+  const files = written(typeof given === "string" ? { "compose.yaml": given } : given, fake);
+  const usual = { replace: false, yes: true, offline: true };
+  assert.equal(await importApps({ ...fake.target, files, ...usual, ...options }), 0);
+  const { config } = parse(stackText(fake)) as { config: Record<string, Record<string, Row>> };
+  const apps = config["bramble:apps"] ?? {};
   return {
-    apps: config["bramble:apps"] ?? {},
+    apps,
+    app: (name: string) =>
+      apps[name] ?? assert.fail(`${name} is not in ${Object.keys(apps).join()}`),
+    keys: Object.keys(config),
     printed: fake.printed(),
-    visible: fake.printed() + fake.calls() + stackFile + record,
+    /** Everything that anybody could read. */
+    visible: fake.printed() + fake.calls() + stackText(fake),
     secrets: fake.secrets(),
   };
 }
 
-const importing = (files: Files): Promise<Imported> =>
-  withFakeStack((fake) => imported(files, fake));
+const importing = (files: Files | string, ...answers: string[]) =>
+  withStack((fake) => imported(files, fake, { answers }));
 
-const password = "wei0-rd#Pass$word";
+const refused = (files: Files | string, message: RegExp, ...answers: string[]) =>
+  withStack(async (fake) => {
+    const before = stackText(fake);
+    await assert.rejects(imported(files, fake, { answers }), message);
+    assert.equal(stackText(fake), before);
+  });
 
-/** Shaped like Paperless: a database, a queue, and helpers without a port. */
-const documents: Files = {
-  "compose.yaml": `
-name: paperless
-services:
-  broker:
-    image: docker.io/library/redis:8
-    volumes: [redisdata:/data]
-  db:
-    image: postgres:17
-    environment:
-      POSTGRES_DB: documents
-      POSTGRES_USER: clerk
-      POSTGRES_PASSWORD: \${DB_PASSWORD:?set it}
-  webserver:
-    image: ghcr.io/paperless-ngx/paperless-ngx:\${VERSION:-2.18.4}
-    restart: unless-stopped
-    depends_on: { db: { condition: service_healthy }, broker: {}, gotenberg: {} }
-    ports: ["8000:8000"]
-    healthcheck:
-      test: ["CMD", "curl", "-fs", "http://localhost:8000/accounts/login"]
-    volumes:
-      - data:/usr/src/paperless/data
-      - type: bind
-        source: ./export
-        target: /usr/src/paperless/export
-    env_file: documents.env
-    environment:
-      PAPERLESS_REDIS: redis://broker:6379
-      PAPERLESS_DBHOST: db
-      PAPERLESS_DBNAME: documents
-      PAPERLESS_DBUSER: clerk
-      PAPERLESS_DBPASS: \${DB_PASSWORD}
-      PAPERLESS_CONVERTER: http://gotenberg:3000
-  gotenberg:
-    image: gotenberg/gotenberg:8.24
-    command: gotenberg --chromium-allow-list="file:///tmp/.*"
-`,
-  ".env": `DB_PASSWORD='${password}'\n`,
-  "documents.env":
-    "PAPERLESS_SECRET_KEY=aLong-Key-0123\nPAPERLESS_URL=https://\${VERSION:-docs}.lan\n",
-};
+const compose = (services: object, more: object = {}) => stringify({ services, ...more });
+
+/** Compares only the keys that are named. */
+function has(row: object | undefined, wanted: Record<string, unknown>): void {
+  const found = new Map(Object.entries(row ?? {}));
+  assert.deepEqual(
+    Object.fromEntries(Object.keys(wanted).map((key) => [key, found.get(key)])),
+    wanted,
+  );
+}
 
 describe("bramble apps import", () => {
-  it("makes an app of a container, and uses Bramble's database and cache", async () => {
-    const { apps, printed } = await importing(documents);
-    assert.deepEqual(apps["paperless"], {
-      image: "ghcr.io/paperless-ngx/paperless-ngx:2.18.4",
-      port: 8000,
-      health: "/accounts/login",
-      host: "paperless",
-      resources: { memory: "256Mi", memoryLimit: "2Gi" },
-      environment: {
-        PAPERLESS_URL: "https://docs.lan",
-        PAPERLESS_REDIS: "$(REDIS_URL)",
-        PAPERLESS_DBHOST: "$(PGHOST)",
-        PAPERLESS_DBNAME: "$(PGDATABASE)",
-        PAPERLESS_DBUSER: "$(PGUSER)",
-        PAPERLESS_DBPASS: "$(PGPASSWORD)",
-        PAPERLESS_CONVERTER: "http://gotenberg:3000",
-      },
-      secrets: { PAPERLESS_SECRET_KEY: "paperlessSecretKey" },
-      uses: ["valkey", "postgres", "gotenberg"],
-      volumes: {
-        "/usr/src/paperless/data": { size: "5Gi" },
-        "/usr/src/paperless/export": { size: "5Gi" },
-      },
-      user: "root",
-    });
-    assert.deepEqual(apps["gotenberg"]?.["args"], [
-      "gotenberg",
-      "--chromium-allow-list=file:///tmp/.*",
-    ]);
-    assert.equal(apps["gotenberg"]["port"], 3000);
-    assert.deepEqual(Object.keys(apps), ["paperless", "gotenberg"]);
-    assert.match(printed, /compose\.yaml:8 db\.image: is now `uses: \[postgres\]` of paperless/);
-    assert.match(printed, /bramble apps migrate paperless --from/);
-    assert.match(printed, /Next: bramble plan\n$/);
-  });
-
-  it("leaves out variables that Bramble sets under the same names", async () => {
-    const { apps } = await importing({
-      "compose.yaml": `
-services:
-  shop:
-    image: shop:1
-    environment: { PGHOST: db, PGPASSWORD: a-Word-12, REDIS_URL: "redis://cache" }
-  db: { image: "postgres:18", environment: { POSTGRES_PASSWORD: a-Word-12 } }
-  cache: { image: "redis:8" }
-`,
-    });
-    assert.deepEqual(apps["shop"]?.["uses"], ["postgres", "valkey"]);
-    assert.equal(apps["shop"]["environment"], undefined);
-  });
-
-  it("writes secrets to the encrypted config, and nowhere else", async () => {
-    const { secrets, visible } = await importing(documents);
-    assert.deepEqual(secrets, { paperlessSecretKey: "aLong-Key-0123" });
-    assert.doesNotMatch(visible, /aLong-Key|wei0-rd/);
-  });
-
-  it("keeps apps and secrets that are there, unless it is told to replace them", () =>
-    withFakeStack(async (fake) => {
-      const shop = (tag: string) => ({
-        "compose.yaml": `services: { shop: { image: "shop:${tag}", environment: { TOKEN: token-${tag} } } }`,
+  describe("projects", () => {
+    it("keeps old names and all text, in a network of the project", async () => {
+      const environment = {
+        API: "http://backend:8000/app",
+        DATA_DIR: "/app/data",
+        CACHE: "redis://cache/1",
+      };
+      const { app, apps } = await importing(
+        compose({
+          app: { image: "front:1", ports: ["8080:80"], environment, command: "jobs --module app" },
+          backend: { image: "backend:1", container_name: "api" },
+          cache: { image: "redis:8" },
+        }),
+      );
+      assert.deepEqual(Object.keys(apps), ["shop", "shop-backend", "shop-cache"]);
+      has(app("shop"), {
+        port: 80,
+        host: "shop",
+        environment,
+        args: ["jobs", "--module", "app"],
+        networks: ["shop"],
       });
-      await imported(shop("1"), fake);
-      const again = await imported(shop("2"), fake);
-      assert.equal(again.apps["shop"]?.["image"], "shop:1");
-      assert.deepEqual(again.secrets, { shopToken: "token-1" });
-      assert.match(again.printed, /Already there and kept.*:\n {2}apps\.shop\n/);
-      const replaced = await imported(shop("2"), fake, true);
-      assert.equal(replaced.apps["shop"]?.["image"], "shop:2");
-      assert.deepEqual(replaced.secrets, { shopToken: "token-2" });
-    }));
-
-  it("keeps hosts that an image expects, and says what it leaves behind", async () => {
-    const { apps, secrets, printed } = await importing({
-      "docker-compose.yml": `
-name: photos
-x-common: &common { restart: always, logging: { driver: none } }
-services:
-  photos-server:
-    <<: *common
-    image: ghcr.io/immich-app/immich-server:\${VERSION:-v2.4.1}
-    extends: { file: hwaccel.yml, service: quicksync }
-    volumes:
-      - \${UPLOAD}:/data
-      - /etc/localtime:/etc/localtime:ro
-    ports:
-      - { target: 2283, published: "2283", host_ip: 127.0.0.1 }
-      - "7000-7005:7000-7005"
-    environment: { DB_PASSWORD: "\${DB_PASSWORD}", LEARNING: "http://photos_learning:3003" }
-    depends_on: [redis, database]
-  learning:
-    container_name: photos_learning
-    image: ghcr.io/immich-app/immich-machine-learning:v2.4.1
-    devices: ["/dev/dri:/dev/dri"]
-    deploy:
-      resources: { limits: { memory: 4g }, reservations: { memory: 1500m, cpus: "0.5" } }
-  redis:
-    image: valkey/valkey:9
-  database:
-    image: ghcr.io/immich-app/postgres:14-vectorchord0.4.3
-    environment: { POSTGRES_PASSWORD: "\${DB_PASSWORD}", POSTGRES_USER: immich }
-    volumes: ["./postgres:/var/lib/postgresql/data"]
-    shm_size: 128mb
-`,
-      ".env": "UPLOAD=./library\nDB_PASSWORD=Db-0123456\n",
+      has(app("shop-backend"), { aliases: ["backend", "api"], expose: [8000], networks: ["shop"] });
+      has(app("shop-cache"), { aliases: ["cache"], expose: undefined, health: { port: 6379 } });
     });
-    assert.deepEqual(Object.keys(apps), ["photos-server", "learning", "redis", "database"]);
-    const { port, host, uses, environment } = apps["photos-server"] ?? {};
-    assert.deepEqual([port, host], [2283, undefined]);
-    assert.deepEqual(uses, ["learning", "redis", "database"]);
-    assert.deepEqual(environment, { LEARNING: "http://learning:3003" });
-    const resources = { cpu: "0.5", memory: "1500Mi", memoryLimit: "4Gi" };
-    assert.deepEqual(apps["learning"]?.["resources"], resources);
-    assert.deepEqual(apps["database"]?.["ports"], { postgres: 5432 });
-    assert.deepEqual(apps["database"]["secrets"], { POSTGRES_PASSWORD: "photosServerDbPassword" });
-    assert.deepEqual(secrets, { photosServerDbPassword: "Db-0123456" });
-    for (const line of [
-      /yml:8 photos-server\.extends: write one file first: docker compose config/,
-      /yml:9 photos-server\.volumes: \/etc\/localtime: set TZ/,
-      /yml:12 photos-server\.ports: ranges are not carried over/,
-      /yml:12 photos-server\.ports: only this host reached it: use bramble apps open/,
-      /yml:20 learning\.devices: apps get no devices/,
-      /yml:29 database\.shm_size: has no equivalent/,
-      /bramble apps migrate database --from/,
-    ]) {
-      assert.match(printed, line);
+
+    it("replaces a name with an underscore only where it is a host", async () => {
+      const { app, printed } = await importing({
+        "compose.yaml": compose({
+          app: {
+            image: "front:1",
+            environment: { API: "http://my_api:81/my_api", API_HOST: "my_api", DB_NAME: "my_api" },
+            volumes: ["./front.conf:/etc/front.conf:ro"],
+          },
+          my_api: { image: "api:1" },
+        }),
+        "front.conf": "forward http://my_api:81\n",
+      });
+      has(app("shop"), {
+        environment: {
+          API: "http://shop-my-api:81/my_api",
+          API_HOST: "shop-my-api",
+          DB_NAME: "my_api",
+        },
+        files: { "/etc/front.conf": "forward http://shop-my-api:81\n" },
+      });
+      assert.match(printed, /the host my_api in API is now shop-my-api/);
+    });
+
+    it("gives no project the apps, network, route or secrets of another", () =>
+      withStack(async (fake) => {
+        const site = (token: string) =>
+          compose({
+            site: { image: "site:1", ports: ["80:80"], environment: { TOKEN: token } },
+            db: { image: "mongo:8" },
+          });
+        await imported({ "one/docker/compose.yaml": site("made-up-1") }, fake);
+        const { app, secrets } = await imported(
+          { "two/docker/compose.yaml": site("made-up-2") },
+          fake,
+          { replace: true },
+        );
+        has(app("site"), { networks: ["docker"], host: "site" });
+        has(app("docker-site"), { networks: ["docker-2"], host: "docker-site" });
+        has(app("docker-db-2"), { networks: ["docker-2"], aliases: ["db"] });
+        assert.deepEqual(secrets, { siteToken: "made-up-1", dockerSiteToken: "made-up-2" });
+      }));
+
+    it("keeps what is there, unless it is told to replace it", () =>
+      withStack(async (fake) => {
+        const shop = (tag: string, environment: object) =>
+          compose({ shop: { image: `shop:${tag}`, ports: ["53:53/udp"], environment } });
+        await imported(shop("1", { TOKEN: "token-1", OLD_PASSWORD: "made-up-3" }), fake);
+        const again = await imported(shop("2", { TOKEN: "token-2" }), fake);
+        assert.equal(again.app("shop").image, "shop:1");
+        assert.equal(again.secrets["shopToken"], "token-1");
+        assert.match(again.printed, /Already there and kept.*:\n {2}apps\.shop\n/);
+        const replaced = await imported(shop("2", { TOKEN: "token-2" }), fake, { replace: true });
+        has(replaced.app("shop"), { image: "shop:2", address: "192.0.2.151" });
+        assert.equal(replaced.secrets["shopToken"], "token-2");
+        assert.ok(!replaced.keys.includes("bramble:shopOldPassword"));
+      }));
+
+    it("runs what others wait for to its end, in their pod", async () => {
+      const { app, apps } = await importing(
+        compose({
+          app: {
+            image: "shop:1",
+            depends_on: { migrate: { condition: "service_completed_successfully" } },
+          },
+          migrate: { image: "shop:1", command: "migrate" },
+        }),
+      );
+      assert.deepEqual(Object.keys(apps), ["shop"]);
+      has(app("shop").sidecars?.["migrate"], { args: ["migrate"], health: undefined });
+      has(app("shop").patch, { initContainers: [{ name: "migrate", restartPolicy: null }] });
+    });
+  });
+
+  describe("databases", () => {
+    const db = {
+      image: "postgres:17",
+      environment: { POSTGRES_USER: "clerk", POSTGRES_PASSWORD: "made-up-4" },
+    };
+    const url = { DATABASE_URL: "postgres://clerk:made-up-4@postgres/clerk?sslmode=disable" };
+
+    it("changes only host and login, and gives an app and its worker one database", async () => {
+      const { app, apps, visible } = await importing(
+        compose({
+          app: {
+            image: "shop:1",
+            environment: { ...url, DB_ENGINE: "postgres", ADMIN_USER: "clerk" },
+          },
+          worker: { image: "shop:1", environment: url },
+          postgres: { ...db, image: "pgvector/pgvector:pg17" },
+        }),
+      );
+      assert.deepEqual(Object.keys(apps), ["shop", "shop-worker"]);
+      const DATABASE_URL =
+        "postgres://$(PGUSER):$(PGPASSWORD)@$(PGHOST)/$(PGDATABASE)?sslmode=disable";
+      const both = { uses: ["postgres"], database: { name: "shop", extensions: ["vector"] } };
+      has(app("shop"), {
+        ...both,
+        environment: { DATABASE_URL, DB_ENGINE: "postgres", ADMIN_USER: "clerk" },
+      });
+      has(app("shop-worker"), both);
+      assert.doesNotMatch(visible, /made-up-4/);
+    });
+
+    it("leaves out variables that Bramble sets under the same names", async () => {
+      const login = { MYSQL_USER: "clerk", MYSQL_PASSWORD: "made-up-5", MYSQL_DATABASE: "books" };
+      const { app } = await importing(
+        compose({
+          app: { image: "shop:1", environment: { ...login, MYSQL_HOST: "db:3306", DB_HOST: "db" } },
+          db: { image: "mariadb:11.8", environment: login },
+        }),
+      );
+      has(app("shop"), {
+        uses: ["mariadb"],
+        environment: { DB_HOST: "$(MYSQL_HOST)" },
+        secrets: undefined,
+      });
+    });
+
+    for (const [why, ofApp, ofServer] of [
+      ["does not get host, user", { environment: { DB_HOST: "postgres" } }, {}],
+      ["its port is published", {}, { ports: ["127.0.0.1:5432:5432"] }],
+      ["special image", {}, { image: "postgis/postgis:17-3.5" }],
+      ["scripts or files", {}, { volumes: ["./a.conf:/docker-entrypoint-initdb.d/a.sql:ro"] }],
+      ["outside of variables", { volumes: ["./a.conf:/etc/a.conf:ro"] }, {}],
+    ] as const) {
+      it(`keeps the server: ${why}`, async () => {
+        const { app, printed } = await importing({
+          "compose.yaml": compose({
+            app: { image: "shop:1", environment: url, ...ofApp },
+            postgres: { ...db, ...ofServer },
+          }),
+          "a.conf": "host = postgres\n",
+        });
+        has(app("shop"), { uses: undefined, networks: ["shop"] });
+        has(app("shop-postgres"), { aliases: ["postgres"], address: undefined });
+        assert.match(printed, new RegExp(`stays a container, because .*${why}.*add a dump`));
+      });
     }
   });
 
-  it("follows labels, secret files and several containers that share a database", async () => {
-    const { apps, secrets, printed, visible } = await importing({
-      "docker-compose.yml": `
-name: cloud
-x-env: &env
-  MYSQL_HOST: db
-  MYSQL_PASSWORD_FILE: /run/secrets/mysql
-services:
-  db:
-    image: mariadb:11.8
-    command: --transaction-isolation=READ-COMMITTED
-    environment: [MARIADB_ROOT_PASSWORD_FILE=/run/secrets/mysql, MARIADB_DATABASE=nextcloud]
-    volumes: ["./db:/var/lib/mysql"]
-  redis:
-    image: redis:8-alpine
-    command: redis-server --requirepass \${REDIS_PASSWORD}
-  app:
-    image: nextcloud:latest
-    user: "33:33"
-    cap_add: [NET_ADMIN]
-    environment:
-      <<: *env
-      REDIS_HOST: redis
-      REDIS_HOST_PASSWORD: \${REDIS_PASSWORD}
-      PHP_MEMORY_LIMIT: 512M
-    volumes:
-      - ./php.ini:/usr/local/etc/php/conf.d/own.ini:ro
-      - ./mail.php:/var/www/html/config/mail.config.php
-      - /var/run/docker.sock:/var/run/docker.sock
-    deploy: { replicas: 2, resources: { limits: { memory: 1G } } }
-    labels:
-      - traefik.http.routers.cloud.rule=Host(\`files.example.org\`)
-      - traefik.http.services.cloud.loadbalancer.server.port=80
-  cron:
-    image: nextcloud:31.0.9
-    entrypoint: /cron.sh
-    environment: *env
-    secrets: [mysql]
-secrets:
-  mysql: { file: ./mysql.txt }
-`,
-      ".env": "REDIS_PASSWORD=Red-0123456\n",
-      "mysql.txt": "My-0123456789\n",
-      "php.ini": "memory_limit = 512M\n",
-      "mail.php": "<?php $CONFIG = ['mail_smtppassword' => 'Mail-0123'];\n",
+  describe("ports and protection", () => {
+    it("routes only HTTP, and keeps published and closed ports", async () => {
+      const { app } = await importing(
+        compose({
+          names: { image: "names:1", ports: ["53:5353/udp", "8080:80", "127.0.0.1:953:22"] },
+          console: { image: "console:1", ports: ["8443:443"] },
+          mosquitto: { image: "eclipse-mosquitto:2.0", ports: ["9001:9001", "1883:1883"] },
+          vault: { image: "vault:1", ports: ["127.0.0.1:81:80"] },
+        }),
+      );
+      has(app("names"), { port: 80, ports: { "dns-udp": "53:5353/udp" }, address: "192.0.2.151" });
+      has(app("console"), { port: 443, scheme: "https", host: "console", address: undefined });
+      has(app("mosquitto"), { host: undefined, health: { port: 1883 }, address: "192.0.2.150" });
+      has(app("vault"), { port: 80, host: undefined, address: undefined });
     });
-    assert.deepEqual(apps["cloud"], {
-      image: "nextcloud:latest",
-      port: 80,
-      host: "files",
-      replicas: 2,
-      resources: { memory: "1Gi" },
-      environment: { MYSQL_HOST: "cloud-db", REDIS_HOST: "cloud-redis", PHP_MEMORY_LIMIT: "512M" },
-      secrets: {
-        MYSQL_PASSWORD: "cloudDbMariadbRootPassword",
-        REDIS_HOST_PASSWORD: "cloudRedisArgumentRequirepass",
-      },
-      uses: ["cloud-db", "cloud-redis"],
-      files: { "/usr/local/etc/php/conf.d/own.ini": "memory_limit = 512M\n" },
-      user: 33,
-    });
-    assert.deepEqual(apps["cloud-redis"]?.["args"], [
-      "redis-server",
-      "--requirepass",
-      "$(ARGUMENT_REQUIREPASS)",
-    ]);
-    assert.deepEqual(apps["cloud-db"]?.["ports"], { mysql: 3306 });
-    assert.deepEqual(apps["cloud-cron"]?.["command"], ["/cron.sh"]);
-    assert.deepEqual(Object.values(secrets).sort(), ["My-0123456789", "Red-0123456"]);
-    assert.doesNotMatch(visible, /My-0123|Red-0123|Mail-0123/);
-    for (const line of [
-      /docker-compose\.yml:18 app\.cap_add: apps get no more capabilities/,
-      /docker-compose\.yml:24 app\.volumes: \/var\/www\S+mail\.config\.php: has a secret in it/,
-      /docker-compose\.yml:24 app\.volumes: \/var\/run\/docker\.sock: apps do not see their host/,
-      /docker-compose\.yml:16 app\.image: has no fixed version: .* nextcloud:latest$/m,
-    ]) {
-      assert.match(printed, line);
+
+    const rule = "traefik.http.routers.a.rule=Host(`panel.example.com`)";
+    const traefik = [rule, "traefik.http.services.a.loadbalancer.server.port=81"];
+    const caddy = ["caddy=panel.example.com", "caddy.reverse_proxy={{upstreams 81}}"];
+    const nginx = { VIRTUAL_HOST: "panel.example.com", VIRTUAL_PORT: 81 };
+    const compress = [
+      "traefik.http.routers.a.middlewares=zip",
+      "traefik.http.middlewares.zip.compress=true",
+    ];
+    for (const [what, login, keys] of [
+      [
+        "a middleware of Traefik",
+        "gate",
+        { labels: [...traefik, "traefik.http.routers.a.middlewares=in@file"] },
+      ],
+      ["a harmless middleware", undefined, { labels: [...traefik, ...compress] }],
+      ["Caddy", undefined, { labels: caddy }],
+      ["Caddy's login", "gate", { labels: [...caddy, "caddy.basic_auth.me=made-up-6"] }],
+      [
+        "nginx-proxy's allow-list",
+        "gate",
+        { environment: { ...nginx, NETWORK_ACCESS: "internal" } },
+      ],
+    ] as const) {
+      it(`follows ${what}`, async () => {
+        const { app, visible } = await importing(compose({ app: { image: "panel:1", ...keys } }));
+        has(app("shop"), { port: 81, host: "panel", login });
+        assert.doesNotMatch(visible, /made-up-6/);
+      });
     }
+
+    it("lets nothing past a VPN, or out of an internal network", async () => {
+      const environment = {
+        VPN_TYPE: "wireguard",
+        WIREGUARD_ENDPOINT_PORT: 1637,
+        WIREGUARD_ADDRESSES: "10.2.0.2/32",
+      };
+      const { app, apps, printed } = await importing(
+        compose(
+          {
+            vpn: { image: "gluetun:3", cap_add: ["NET_ADMIN"], ports: ["8080:8080"], environment },
+            fetcher: { image: "fetcher:1", network_mode: "service:vpn" },
+            stray: { image: "stray:1", network_mode: "container:elsewhere" },
+            inner: { image: "inner:1", networks: ["closed"] },
+            camera: { image: "camera:1", environment: { SOURCE: "rtsp://192.168.1.9/live" } },
+          },
+          { networks: { closed: { internal: true } } },
+        ),
+      );
+      assert.deepEqual(Object.keys(apps), ["fetcher", "shop-inner", "shop-camera"]);
+      has(app("fetcher"), { port: 8080, internet: ["1637/udp"], lan: undefined });
+      has(app("fetcher").sidecars?.["vpn"], { capabilities: ["NET_ADMIN"] });
+      has(app("shop-inner"), { internet: false });
+      has(app("shop-camera"), { lan: true });
+      assert.match(printed, /stray\.network_mode: is left out/);
+    });
   });
 
-  it("takes a word for a host only where one is expected", async () => {
-    const { apps, visible } = await importing({
-      "compose.yaml": `
-name: git
-services:
-  mealie:
-    image: mealie:3
-    environment:
-      DB_ENGINE: postgres
-      POSTGRES_SERVER: postgres
-      POSTGRES_USER: mealie
-      POSTGRES_PASSWORD: Meal-012345
-      POSTGRES_DB: mealie
-  postgres:
-    image: postgres:17
-    environment: { POSTGRES_USER: mealie, POSTGRES_PASSWORD: Meal-012345 }
-  server:
-    image: forgejo:13
-    container_name: forgejo
-    environment: { DB_HOST: "db:3306", DB_USER: forgejo, BACKEND: api }
-    entrypoint: [sh, -c, "PASSWORD=$\${PASSWORD:-Hunter-2345} run"]
-  api: { image: "api:1" }
-  db: { image: "mysql:8", environment: { MYSQL_USER: forgejo } }
-`,
-    });
-    assert.deepEqual(apps["mealie"]?.["environment"], {
-      DB_ENGINE: "postgres",
-      POSTGRES_SERVER: "$(PGHOST)",
-      POSTGRES_USER: "$(PGUSER)",
-      POSTGRES_PASSWORD: "$(PGPASSWORD)",
-      POSTGRES_DB: "$(PGDATABASE)",
-    });
-    assert.deepEqual(apps["git"]?.["environment"], {
-      DB_HOST: "git-db:3306",
-      DB_USER: "forgejo",
-      BACKEND: "git-api",
-    });
-    assert.doesNotMatch(visible, /Hunter/);
-    assert.deepEqual(apps["git-db"]?.["environment"], { MYSQL_USER: "forgejo" });
-    assert.equal(apps["git-db"]["uses"], undefined);
-  });
-
-  it("keeps a database whose login the app has built in, and leaves out what is off", async () => {
-    const { apps, printed } = await importing({
-      "compose.yaml": `
-name: docs
-services:
-  webserver: { image: "paperless:2", environment: { PAPERLESS_DBHOST: db } }
-  db: { image: "postgres:18", environment: { POSTGRES_PASSWORD: paperless }, mem_limit: 1.5g }
-  adminer: { image: "adminer:5", profiles: [debug], ports: ["8081:8080"] }
-  homeassistant: { image: "home-assistant:2026.1", network_mode: host }
-`,
-    });
-    assert.deepEqual(Object.keys(apps), ["docs", "docs-db", "homeassistant"]);
-    assert.deepEqual(apps["docs"]?.["environment"], { PAPERLESS_DBHOST: "docs-db" });
-    assert.deepEqual(apps["docs-db"]?.["resources"], { memory: "1.5Gi" });
-    assert.equal(apps["homeassistant"]?.["lan"], true);
-    assert.match(printed, /db\.image: stays as it is: for Bramble's PostgreSQL, webserver needs/);
-    assert.match(
-      printed,
-      /adminer\.profiles: is left out, as by Compose: .*COMPOSE_PROFILES=debug/,
+  it("carries over rights and limits, and reports the rest", async () => {
+    const { app, printed } = await importing(
+      compose({
+        hub: {
+          image: "hub:1",
+          user: "1000:20",
+          devices: ["/dev/ttyUSB0:/dev/ttyACM0:rw"],
+          network_mode: "host",
+          cap_add: ["CAP_NET_ADMIN"],
+          working_dir: "/srv",
+          read_only: true,
+          group_add: ["44"],
+          extra_hosts: ["nas:192.0.2.5"],
+          stop_grace_period: "1m30s",
+          ulimits: { nofile: 1024 },
+          deploy: {
+            resources: { reservations: { memory: "64M" }, limits: { cpus: "0.5", pids: 9 } },
+          },
+        },
+      }),
     );
+    const own = {
+      workingDir: "/srv",
+      resources: { limits: { cpu: "500m" } },
+      securityContext: { readOnlyRootFilesystem: true },
+    };
+    has(app("hub"), {
+      user: "1000:20",
+      devices: ["/dev/ttyUSB0:/dev/ttyACM0"],
+      capabilities: ["NET_ADMIN"],
+      hostNetwork: true,
+      node: "pi-1",
+      resources: { memory: "64Mi", memoryLimit: "2Gi" },
+      patch: {
+        hostAliases: [{ ip: "192.0.2.5", hostnames: ["nas"] }],
+        terminationGracePeriodSeconds: 90,
+        securityContext: { supplementalGroups: [44] },
+        containers: [{ name: "hub", ...own }],
+      },
+    });
+    assert.match(printed, /--answer hub\.node=pi-1/);
+    assert.match(printed, /hub\.ulimits: is not carried over/);
+    assert.match(printed, /hub\.deploy: resources\.limits\.pids is not carried over/);
   });
 
-  it("reads Quadlet units, with their volumes, files and secrets", async () => {
-    const { apps, printed, secrets, visible } = await importing({
-      "vault.container": `
-[Unit]
-Description=Passwords
-After=mail.service
-
-[Container]
-Image=docker.io/vaultwarden/server:1.34.3
-ContainerName=vaultwarden
-AutoUpdate=registry
-PublishPort=127.0.0.1:8080:80
-PublishPort=53:53/udp
-Volume=vault.volume:/data:Z
-Environment=DOMAIN=https://vault.lan "SMTP_FROM_NAME=My Vault" \\
-  SIGNUPS_ALLOWED=false
-EnvironmentFile=vault.env
-Secret=vault-admin,type=env,target=ADMIN_TOKEN
-AddDevice=/dev/ttyUSB0
-PodmanArgs=--memory 1g
-
-[Service]
-Restart=always
-`,
-      "mail.container":
-        "[Container]\nImage=docker.io/axllent/mailpit:v1.27\nExec=--smtp 'a b'\nNetwork=host\nSecret=tls\n",
-      "vault.volume": "[Volume]\n",
-      "vault.env": "SMTP_HOST=systemd-mail\nSMTP_PASSWORD=Mail-0123456\n",
+  describe("secrets and text", () => {
+    it("hides secrets in variables, commands and health checks", async () => {
+      const { app, secrets, visible } = await importing(
+        compose({
+          cache: {
+            image: "cache:1",
+            environment: { HOOK: "chat://made-up-7@example.com" },
+            command: "serve --requirepass made-up-8",
+            healthcheck: { test: ["CMD", "redis-cli", "-a", "made-up-8", "ping"] },
+          },
+        }),
+      );
+      has(app("shop-cache"), {
+        args: ["serve", "--requirepass", "$(ARGUMENT_REQUIREPASS)"],
+        health: { command: ["/bin/sh", "-c", 'eval "$HEALTH_COMMAND"'] },
+      });
+      assert.equal(secrets["shopCacheArgumentRequirepass"], "made-up-8");
+      assert.match(secrets["shopCacheHealthCommand"] ?? "", /redis-cli.*made-up-8.*ping/);
+      assert.doesNotMatch(visible, /made-up/);
     });
-    assert.deepEqual(apps["vault"], {
-      image: "docker.io/vaultwarden/server:1.34.3",
-      port: 80,
-      ports: { "dns-udp": "53/udp" },
-      resources: { memory: "256Mi", memoryLimit: "2Gi" },
-      environment: {
-        DOMAIN: "https://vault.lan",
-        SMTP_FROM_NAME: "My Vault",
-        SIGNUPS_ALLOWED: "false",
-        SMTP_HOST: "mail",
-      },
-      secrets: { SMTP_PASSWORD: "vaultSmtpPassword", ADMIN_TOKEN: "vaultAdminToken" },
-      uses: ["mail"],
-      volumes: { "/data": { size: "5Gi" } },
-      user: "root",
+
+    it("needs a secret that the files do not have", async () => {
+      const unit = {
+        "vault.container": "[Container]\nImage=vault:1\nSecret=admin,type=env,target=TOKEN\n",
+      };
+      await refused(unit, /pulumi config set --secret vaultAdmin/);
+      await refused(unit, /does not belong in a command line/, "vaultAdmin=made-up-9");
+      const { app } = await withStack((fake) => imported(unit, fake), { vaultAdmin: "made-up-9" });
+      has(app("vault"), { secrets: { TOKEN: "vaultAdmin" } });
     });
-    assert.deepEqual(apps["mail"]?.["args"], ["--smtp", "a b"]);
-    assert.deepEqual(secrets, { vaultSmtpPassword: "Mail-0123456" });
-    assert.doesNotMatch(visible, /Mail-0123/);
-    for (const line of [
-      /vault\.container:11 vault\.PublishPort: dns-udp: only apps reach it now: set `address`/,
-      /mail\.container:4 mail\.Network: apps have a network of their own/,
-      /mail\.container:5 mail\.Secret: apps get secrets as variables/,
-      /mail\.container mail\.ports: vault calls it: set `port`/,
-      /vault\.container:17 vault\.AddDevice: apps get no devices of the host/,
-      /vault\.container:18 vault\.PodmanArgs: has no equivalent/,
-      /podman secret inspect .* vault-admin \| pulumi config set --secret vaultAdminToken/,
-      /bramble apps migrate vault --from/,
-    ]) {
-      assert.match(printed, line);
-    }
+
+    it("gives the app the exact text after Kubernetes has expanded it", () => {
+      const expanded = (text: string) => text.replaceAll(/\$(?:(\$)|\(A\))/g, "$1");
+      const context = { hosts: new Map(), hidden: [], encrypt: () => assert.fail() };
+      const text = fc.string({ unit: fc.constantFrom("$", "(", ")", "A", "$(A)", " ") });
+      const isExact = (value: string) => {
+        const values = { environment: { A: value }, command: [value] };
+        const { keys } = contentOf(
+          sourceOf({ name: "a", values, at: String }, []),
+          "a",
+          {},
+          context,
+        );
+        const args = keys.args ?? [];
+        assert.deepEqual([keys.environment["A"] ?? "", ...args].map(expanded), [value, value]);
+      };
+      fc.assert(fc.property(text, isExact), { seed: 29, numRuns: 300 });
+    });
+  });
+
+  describe("questions and images", () => {
+    const moving = compose({
+      notes: { image: "notes", user: "clerk" },
+      search: { image: "search:release" },
+    });
+
+    it("lists all open questions, and takes their answers", async () => {
+      await refused(moving, /notes\.version=…[^]*search\.version=…[^]*notes\.user=…/);
+      await refused(moving, /latest is not a fixed version/, "shop-notes.version=latest");
+      const digest = `sha256:${"a".repeat(64)}`;
+      const answers = [
+        "shop-notes.version=1.2",
+        `shop-search.version=${digest}`,
+        "shop-notes.user=33",
+      ];
+      await refused(moving, /nodes: there is no such question/, ...answers, "nodes=pi-1");
+      const { app } = await importing(moving, ...answers);
+      has(app("shop-notes"), { image: "notes:1.2", user: 33 });
+      has(app("shop-search"), { image: `search@${digest}` });
+    });
+
+    it("writes nothing that would make the stack file invalid", () =>
+      refused(
+        compose({ names: { image: "names:1", ports: ["53:53"] } }),
+        /would have errors.*\n.*names\.address/,
+        "names.address=192.0.2.152",
+      ));
+
+    it("pins a moving tag, and uses what the registry tells", () =>
+      withStack(async (fake) => {
+        const digest = `sha256:${"b".repeat(64)}`;
+        const facts: ImageFacts = {
+          digest,
+          architectures: ["amd64"],
+          user: "65534",
+          ports: ["3000/tcp"],
+          volumes: ["/data"],
+        };
+        const labels = ["traefik.http.routers.a.rule=Host(`notes.example.com`)"];
+        const files = written(
+          { "compose.yaml": compose({ notes: { image: "notes:latest", labels } }) },
+          fake,
+        );
+        const { ask, open } = questionsWith([], false);
+        const { directory } = fake;
+        const images = imagesWith(() => Promise.resolve(facts), ask);
+        const { apps } = await translate(readCompose(files), {
+          stack: readStack("home", directory),
+          directory,
+          ask,
+          images,
+        });
+        has(apps.get("notes")?.row, {
+          image: `notes:latest@${digest}`,
+          user: 65534,
+          port: 3000,
+          volumes: { "/data": { size: "5Gi" } },
+        });
+        assert.match(open.join(), /notes\.node=… .*not for arm64/);
+      }));
   });
 });

@@ -1,15 +1,15 @@
 import assert from "node:assert/strict";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { readQuadlet } from "../../../operations/apps/import/quadlet";
-import { translate } from "../../../operations/apps/import/translate";
+import { importApps } from "../../../operations/apps/import/import";
+import { readStackConfig } from "../../../operations/lib/stackFile";
 import {
   type Benchmark,
   benchmarkApps,
   renderBenchmark,
   renderQuadlet,
 } from "../../../operations/benchmark/podman";
+import { withFakeStack } from "../../support/fakePulumi";
 
 const host: Benchmark["host"] = {
   machine: "Raspberry Pi 4 Model B Rev 1.4",
@@ -40,21 +40,17 @@ function rounds(...all: readonly (readonly [empty: number, k3s: number, podman: 
 }
 
 describe("bramble benchmark podman", () => {
-  it("runs the same app in Podman: its unit imports as the row that it was made from", () => {
-    const [row = assert.fail()] = Object.values(benchmarkApps);
-    const folder = mkdtempSync(join(tmpdir(), "bramble-"));
-    try {
-      const file = join(folder, "web.container");
+  it("runs the same app in Podman: its unit imports as the row that it was made from", () =>
+    withFakeStack(async ({ directory, target }) => {
+      const [row = assert.fail()] = Object.values(benchmarkApps);
+      const file = join(directory, "web.container");
       writeFileSync(file, renderQuadlet(row, 18_080));
-      const services = [readQuadlet(file, [])];
-      const { web } = translate({ name: "", services, variables: {}, notes: [] }).rows;
+      await importApps({ ...target, files: [file], replace: false, yes: true, offline: true });
+      const { web } = readStackConfig("home", directory).apps;
       for (const key of ["image", "args", "port", "user"] as const) {
         assert.deepEqual(web?.[key], row[key]);
       }
-    } finally {
-      rmSync(folder, { recursive: true });
-    }
-  });
+    }));
 
   it("advises by the median of what was measured", () => {
     const phases = rounds([500, 980, 320], [480, 960, 400], [900, 1700, 330]);

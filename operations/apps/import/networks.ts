@@ -1,0 +1,102 @@
+import type { Mention } from "./mentions";
+import type { Project } from "./model";
+import { claim, longName, plainName } from "./names";
+import { membersOf, type Pod } from "./pods";
+import { networksOf, type Source } from "./source";
+
+/** The networks of an app, and its other names in them. */
+export interface Membership {
+  readonly networks: string[];
+  readonly aliases: string[];
+}
+
+const isAlias = (name: string) => /^[a-z]([-a-z0-9]{0,61}[a-z0-9])?$/.test(name);
+
+/**
+ * Keeps the networks of a project and the names in them.
+ *
+ * @param pods with the names of their apps.
+ * @param foreign the names in the networks of other projects; those of this one are added.
+ * @returns also the replacements of the names that DNS cannot carry.
+ */
+export function networksFor(
+  project: Project,
+  pods: ReadonlyMap<Pod, string>,
+  namesOf: (source: Source) => readonly string[],
+  mentions: (source: Source) => readonly Mention[],
+  foreign: Map<string, Set<string>>,
+) {
+  const memberships = new Map<Pod, Membership>();
+  const hosts = new Map<string, string>();
+  const groups = new Map<string, Set<Pod>>();
+  const wanted = new Map<Pod, string[]>();
+  for (const [pod, app] of pods) {
+    const lasting = membersOf(pod).filter((one) => !pod.tasks.includes(one));
+    const names = lasting.flatMap(namesOf).filter((name) => name !== app);
+    wanted.set(pod, [...new Set(names)].filter(isAlias));
+    memberships.set(pod, { networks: [], aliases: [] });
+    if (pod.owner.network_mode === "host") continue;
+    for (const key of membersOf(pod).flatMap(networksOf)) {
+      groups.set(key, (groups.get(key) ?? new Set()).add(pod));
+    }
+    for (const { word, isHost, text } of lasting.flatMap(mentions)) {
+      if (!isHost || isAlias(word) || word.includes(".")) continue;
+      hosts.set(word, app);
+      const key = text.kind === "variable" ? "environment" : "command";
+      const where = text.name === "" ? "" : ` in ${text.name}`;
+      text.source.note(
+        key,
+        `the host ${word}${where} is now ${app}, as DNS cannot carry that name`,
+      );
+    }
+  }
+  const taken = new Set(foreign.keys());
+  for (const [key, members] of groups) {
+    const { name: given, external, driver } = project.networks[key] ?? {};
+    const [first] = members;
+    if (first === undefined) continue;
+    if (driver === "macvlan" || driver === "ipvlan") {
+      const fix = "list its ports in `ports` and set `address`, or set `hostNetwork`";
+      for (const { owner } of members) owner.note("networks", `${key} gave it an address: ${fix}`);
+    }
+    const outer = plainName(typeof given === "string" ? given : key);
+    const all = [...members].flatMap((pod) => [pods.get(pod) ?? "", ...(wanted.get(pod) ?? [])]);
+    // Other projects find such a network by its name.
+    const isShared =
+      Boolean(external) || (given !== undefined && given !== `${project.name}_${key}`);
+    const clash = isShared ? all.find((name) => foreign.get(outer)?.has(name)) : undefined;
+    if (clash !== undefined) {
+      first.owner.note(
+        "networks",
+        `${key} is this project's own now: ${outer} has a ${clash} already`,
+      );
+    }
+    const callsItself = membersOf(first)
+      .flatMap(mentions)
+      .some(({ isHost }) => isHost);
+    const isJoined = isShared && clash === undefined;
+    if (members.size === 1 && !isJoined && !callsItself) continue;
+    const base = project.name || (pods.get(first) ?? "");
+    const own = key === "default" ? plainName(base) : longName(key, base);
+    const network = isJoined ? outer : claim([own], taken);
+    const names = foreign.get(network) ?? new Set<string>();
+    foreign.set(network, names);
+    for (const name of all) names.add(name);
+    for (const pod of members) memberships.get(pod)?.networks.push(network);
+  }
+  const holders = new Map<string, Membership[]>();
+  for (const [pod, own] of memberships) holders.set(pods.get(pod) ?? "", [own]);
+  for (const [pod, own] of memberships) {
+    for (const alias of own.networks.length === 0 ? [] : (wanted.get(pod) ?? [])) {
+      const others = holders.get(alias) ?? [];
+      if (others.some(({ networks }) => networks.some((one) => own.networks.includes(one)))) {
+        pod.main.note(
+          "networks",
+          `the name ${alias} leads only to the first container that has it`,
+        );
+      } else own.aliases.push(alias);
+      holders.set(alias, [...others, own]);
+    }
+  }
+  return { memberships, hosts };
+}

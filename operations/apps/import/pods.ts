@@ -1,0 +1,73 @@
+import type { Source } from "./source";
+
+/** Containers that become one app. */
+export interface Pod {
+  readonly main: Source;
+  /** The container whose network they all use. */
+  readonly owner: Source;
+  /** The others, in the order in which they start. */
+  readonly sidecars: Source[];
+  /** Those of them that end before the app starts. */
+  readonly tasks: Source[];
+  readonly isBehindVpn: boolean;
+}
+
+export const membersOf = ({ main, sidecars }: Pod): Source[] => [main, ...sidecars];
+
+function isVpn({ image, name, cap_add: added, devices }: Source): boolean {
+  // These add a way in, and do not carry what goes out.
+  if (/tailscale|zerotier|netbird|cloudflared/.test(image)) return false;
+  const all = `${image} ${name} ${added.join()} ${JSON.stringify(devices)}`;
+  return /vpn|gluetun|wireguard|tunnel|NET_ADMIN|\/dev\/net\/tun/i.test(all);
+}
+
+const awaited = ({ depends_on: all }: Source): string[] =>
+  Object.keys(all).filter((name) => all[name]?.condition === "service_completed_successfully");
+
+/** Groups containers that share a network, and puts those that run once before what waits for them. */
+export function podsOf(sources: readonly Source[]): Pod[] {
+  const named = new Map<string, Source>(
+    sources.flatMap((one) => [
+      [`container:${one.container_name ?? one.name}`, one] as const,
+      [`service:${one.name}`, one] as const,
+    ]),
+  );
+  const ownerOf = (source: Source, depth = 0): Source | undefined => {
+    if (!/^(service|container):/.test(source.network_mode)) return source;
+    const next = named.get(source.network_mode);
+    return next && depth < 10 ? ownerOf(next, depth + 1) : undefined;
+  };
+  const once = new Set(sources.flatMap(awaited));
+  const groups = new Map<Source, Source[]>();
+  for (const source of sources.filter(({ name }) => !once.has(name))) {
+    const owner = ownerOf(source);
+    if (owner === undefined) {
+      const fix = "import both together";
+      source.note("network_mode", `is left out, as it needs ${source.network_mode}: ${fix}`);
+    } else groups.set(owner, [...(groups.get(owner) ?? []), ...(source === owner ? [] : [source])]);
+  }
+  const placed = new Map<string, string>();
+  const tasksOf = (source: Source, app: string): Source[] =>
+    awaited(source).flatMap((name) => {
+      const [task, other] = [named.get(`service:${name}`), placed.get(name)];
+      if (other !== undefined && other !== app) {
+        source.note("depends_on", `does not wait for ${name}, which runs before ${other} only`);
+      }
+      if (task === undefined || other !== undefined) return [];
+      placed.set(name, app);
+      task.note("image", `runs to its end before each start of ${app}, in the same pod`);
+      return [...tasksOf(task, app), task];
+    });
+  const pods = [...groups].map(([owner, guests]): Pod => {
+    const isBehindVpn = guests.length > 0 && isVpn(owner);
+    const main = (isBehindVpn ? guests[0] : undefined) ?? owner;
+    const others = guests.filter((one) => one !== main);
+    const tasks = [owner, ...guests].flatMap((one) => tasksOf(one, main.name));
+    const sidecars = [...(main === owner ? [] : [owner]), ...tasks, ...others];
+    return { main, owner, sidecars, tasks, isBehindVpn };
+  });
+  for (const source of sources.filter(({ name }) => once.has(name) && !placed.has(name))) {
+    source.note("image", "is left out: it runs once, for a container that is not imported");
+  }
+  return pods;
+}

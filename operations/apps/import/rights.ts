@@ -1,0 +1,183 @@
+import type { ImageFacts } from "./model";
+import { type Ask, expecting } from "./questions";
+import { type Source, withoutEmpty } from "./source";
+
+const capabilities = (names: readonly string[]) =>
+  names.map((name) => name.toUpperCase().replace(/^CAP_/, ""));
+
+/** Docker's sizes are powers of 1024. */
+function mebibytes(size: string | undefined): number | undefined {
+  const [, number, unit = ""] = /^(\d+(?:\.\d+)?) ?([kmgt]?)i?b?$/i.exec(size ?? "") ?? [];
+  const power = unit === "" ? 0 : "kmgt".indexOf(unit.toLowerCase()) + 1;
+  return Math.ceil(Number(number) * 1024 ** (power - 2)) || undefined;
+}
+
+const quantity = (size: number) => (size % 1024 === 0 ? `${size / 1024}Gi` : `${size}Mi`);
+
+const millicores = (cpus: string | undefined) => Math.round(Number(cpus) * 1000) || undefined;
+
+function resourcesOf({ deploy, ...source }: Source) {
+  const { limits, reservations } = deploy.resources;
+  const reserved = mebibytes(reservations.memory ?? source.mem_reservation);
+  // Without a limit, Compose lets a container use all memory.
+  const limit = mebibytes(limits.memory ?? source.mem_limit) ?? Math.max(2048, 2 * (reserved ?? 0));
+  const memory = Math.min(reserved ?? 256, limit);
+  const cpuLimit = millicores(limits.cpus ?? source.cpus);
+  const cpu = millicores(reservations.cpus) ?? (cpuLimit && cpuLimit < 50 ? cpuLimit : undefined);
+  return {
+    resources: withoutEmpty({
+      cpu: cpu && `${cpu}m`,
+      memory: quantity(memory),
+      memoryLimit: limit === memory ? undefined : quantity(limit),
+    }),
+    limits: cpuLimit && { limits: { cpu: `${cpuLimit}m` } },
+  };
+}
+
+const ids = /^\d+(:\d+)?$/;
+
+async function userOf(source: Source, id: string, facts: ImageFacts | undefined, ask: Ask) {
+  const given = source.user?.replaceAll(/\broot\b/g, "0").replace(/:$/, "") ?? "";
+  const own = facts !== undefined && ids.test(facts.user) ? facts.user : undefined;
+  const question = `${source.name} runs as ${given}. Which numbers does \`id\` print in its container?`;
+  const numbers = expecting((one) => ids.test(one), "a user and a group, such as 33:33");
+  const isKnown = given === "" || ids.test(given) || given === facts?.user;
+  const text = isKnown ? given : await ask(`${id}.user`, question, undefined, numbers);
+  const [user = 0, group = user] =
+    (text && ids.test(text) ? text : own)?.split(":").map(Number) ?? [];
+  if (user > 0) return { user: group === user ? user : `${user}:${group}` };
+  // `root` starts an image as its own user, which the source may have overridden.
+  const isForced = /^0\b/.test(text ?? "") && facts?.user !== "";
+  return { user: "root", runAsUser: isForced ? 0 : undefined, runAsGroup: group || undefined };
+}
+
+function devicesOf({ devices, note }: Source): string[] {
+  return devices.flatMap((given) => {
+    const [source = "", target = source] =
+      typeof given === "string" ? given.split(/:(?=\/)|:[rwm]+$/) : [given.source, given.target];
+    if (source.startsWith("/dev/"))
+      return [source, target].includes("") || target === source ? source : `${source}:${target}`;
+    note("devices", `${source} is not carried over: name its path under /dev in \`devices\``);
+    return [];
+  });
+}
+
+/**
+ * The user, rights and resources of a container, and what only a patch can say of it.
+ *
+ * @param mounted the devices that it has as volumes.
+ */
+export async function rightsOf(
+  source: Source,
+  id: string,
+  facts: ImageFacts | undefined,
+  mounted: readonly string[],
+  ask: Ask,
+) {
+  const { user, ...runAs } = await userOf(source, id, facts, ask);
+  const [add, drop] = [capabilities(source.cap_add), capabilities(source.cap_drop)];
+  const devices = [...new Set([...devicesOf(source), ...mounted])];
+  const privileged = source.privileged || add.includes("ALL");
+  const hasAll = privileged || devices.some((one) => one !== "/dev/net/tun");
+  if (hasAll && !source.privileged) {
+    source.note(privileged ? "cap_add" : "devices", "makes the container privileged");
+  }
+  const closed = /^no-new-privileges([:=]true)?$/;
+  for (const option of source.security_opt) {
+    if (closed.test(option) || /^label[:=]/.test(option)) continue;
+    source.note("security_opt", `${option} is not carried over: the runtime's default applies`);
+  }
+  const isClosed = source.security_opt.some((one) => closed.test(one));
+  // The runtime drops single capabilities after it has added the others.
+  const fewer = drop.includes("ALL") ? { add } : { drop: ["ALL", ...drop] };
+  const securityContext = withoutEmpty({
+    ...runAs,
+    readOnlyRootFilesystem: source.read_only || undefined,
+    allowPrivilegeEscalation: isClosed && !hasAll && !add.includes("SYS_ADMIN") ? false : undefined,
+    capabilities: drop.length > 0 && user === "root" && !hasAll ? fewer : undefined,
+  });
+  const { resources, limits } = resourcesOf(source);
+  return {
+    keys: {
+      resources,
+      user,
+      capabilities: privileged ? [] : add,
+      devices,
+      privileged: privileged || undefined,
+    },
+    patch: withoutEmpty({
+      workingDir: source.working_dir,
+      tty: source.tty || undefined,
+      stdin: source.stdin_open || undefined,
+      resources: limits,
+      securityContext,
+    }),
+  };
+}
+
+function secondsOf(duration = ""): number {
+  const units: Record<string, number> = { h: 3600, m: 60, s: 1 };
+  const parts = [...duration.matchAll(/([\d.]+)([a-zµ]+)/g)];
+  return parts.reduce((sum, [, number, unit = ""]) => sum + Number(number) * (units[unit] ?? 0), 0);
+}
+
+function hostAliases({ extra_hosts: hosts, note }: Source) {
+  return hosts.flatMap((entry) => {
+    const [, host = "", ip = ""] = /^([^=:]+)[=:]\[?(.*?)\]?$/.exec(entry) ?? [];
+    if (/^[\da-f.:]+$/i.test(ip)) return { ip, hostnames: [host.toLowerCase()] };
+    note(
+      "extra_hosts",
+      `${host} is not carried over: name the host by its address, and set \`lan\``,
+    );
+    return [];
+  });
+}
+
+function resolver({ dns, dns_search: searches, dns_opt: given, note }: Source, inNetwork: boolean) {
+  if (dns.length + searches.length + given.length === 0) return {};
+  if (inNetwork) {
+    note("dns", "is not carried over: only the cluster's DNS server knows the other containers");
+    return {};
+  }
+  const options = given.map((one) => one.split(":")).map(([name, value]) => ({ name, value }));
+  return {
+    dnsPolicy: dns.length > 0 ? "None" : undefined,
+    dnsConfig: withoutEmpty({ nameservers: dns.slice(0, 3), searches, options }),
+  };
+}
+
+/**
+ * What only a patch can say of a pod.
+ *
+ * @param inNetwork it calls other apps or services by name.
+ */
+export function podPatch(owner: Source, members: readonly Source[], inNetwork: boolean) {
+  const isMember = (mode: string) => members.some(({ name }) => mode === `service:${name}`);
+  for (const { pid, ipc, group_add: groups, note } of members) {
+    for (const [key, mode] of Object.entries({ pid, ipc })) {
+      if (mode === undefined || /^(|host|private|shareable)$/.test(mode) || isMember(mode))
+        continue;
+      note(key, `${mode} is not carried over: only the containers of one app can share it`);
+    }
+    for (const name of groups.filter((one) => !/^\d+$/.test(one))) {
+      note("group_add", `${name} is not carried over: name the group by its number`);
+    }
+  }
+  const [hostname, domain] = owner.hostname?.toLowerCase().split(".") ?? [];
+  const isLabel = /^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/.test(hostname ?? "");
+  if (hostname !== undefined && (domain !== undefined || !isLabel)) {
+    owner.note("hostname", `is ${isLabel ? hostname : "that of the pod"} now`);
+  }
+  const groups = members.flatMap((one) => one.group_add).filter((one) => /^\d+$/.test(one));
+  const grace = Math.max(...members.map((one) => secondsOf(one.stop_grace_period)));
+  return {
+    hostname: isLabel ? hostname : undefined,
+    hostAliases: members.flatMap(hostAliases),
+    ...resolver(owner, inNetwork),
+    hostPID: members.some(({ pid }) => pid === "host") || undefined,
+    hostIPC: members.some(({ ipc }) => ipc === "host") || undefined,
+    shareProcessNamespace: members.some(({ pid = "" }) => isMember(pid)) || undefined,
+    terminationGracePeriodSeconds: Math.ceil(grace) || undefined,
+    securityContext: withoutEmpty({ supplementalGroups: [...new Set(groups)].map(Number) }),
+  };
+}

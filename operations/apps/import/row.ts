@@ -1,0 +1,260 @@
+import type { z } from "zod";
+import { parseAddress } from "../../../config/addresses";
+import { type apps, databaseName } from "../../../config/apps";
+import type { Config } from "../../../config/schema";
+import type { Backing } from "./backing";
+import type { Image } from "./images";
+import { isPrivateAddress, type Mention, namesLan, type Text, textsOf } from "./mentions";
+import type { Project, Service } from "./model";
+import type { Storage } from "./mounts";
+import { claim, plainName } from "./names";
+import type { Membership } from "./networks";
+import { membersOf, type Pod } from "./pods";
+import { proxiedOf } from "./proxy";
+import { type Ask, expecting } from "./questions";
+import { exposeOf, reachOf, serverPort, vpnPorts } from "./reach";
+import { podPatch, rightsOf } from "./rights";
+import { isCutOff, type Source, withoutEmpty } from "./source";
+import { freeAddress, type Taken } from "./stack";
+import { contentOf, type TextContext } from "./variables";
+
+/** A row of `bramble:apps` as written in the stack file. */
+export type Row = z.input<typeof apps>[string];
+
+/** What the pods of a project share while they are translated. */
+export interface Shared {
+  readonly project: Project;
+  readonly config: Config;
+  readonly ask: Ask;
+  readonly taken: Taken;
+  readonly places: ReadonlyMap<Source, { readonly app: string; readonly sidecar?: string }>;
+  readonly images: ReadonlyMap<Source, Image>;
+  readonly storages: ReadonlyMap<Service, Storage>;
+  readonly files: readonly Text[];
+  readonly texts: TextContext;
+  readonly mentions: (source: Source) => readonly Mention[];
+  readonly guardOf: (source: Source) => string | undefined;
+  readonly databases: readonly (Backing & { readonly apps: readonly string[] })[];
+  /** The answer to "which host", once there is one: all came from one host. */
+  node?: string | undefined;
+}
+
+async function containerOf(source: Source, pod: Pod, shared: Shared) {
+  const { app = "", sidecar } = shared.places.get(source) ?? {};
+  const { name: image = "", facts } = shared.images.get(source) ?? {};
+  const storage = shared.storages.get(source.service);
+  const isTask = pod.tasks.includes(source);
+  const changed = shared.databases.flatMap(({ callers }) =>
+    Object.entries(callers.get(source) ?? {}),
+  );
+  const owner = sidecar === undefined ? app : `${app}-${sidecar}`;
+  const content = contentOf(source, owner, Object.fromEntries(changed), shared.texts);
+  const id = sidecar === undefined ? app : `${app}.${sidecar}`;
+  const rights = await rightsOf(source, id, facts, storage?.devices ?? [], shared.ask);
+  const port = serverPort(source, image);
+  if (source.restart === "no" && !isTask) {
+    source.note("restart", "an app is started again when it ends: if it runs once, set `schedule`");
+  }
+  const patch = {
+    ...rights.patch,
+    ...withoutEmpty({ env: content.env }),
+    ...(isTask && { restartPolicy: null }),
+  };
+  return {
+    keys: withoutEmpty({
+      image,
+      ...content.keys,
+      health: isTask
+        ? undefined
+        : (content.keys.health ?? (port === undefined ? undefined : { port })),
+      environment: { ...content.keys.environment, ...storage?.environment },
+      volumes: storage?.volumes,
+      files: storage?.files,
+      ...rights.keys,
+    }),
+    name: sidecar ?? app,
+    page: content.page,
+    patch: Object.keys(patch).length === 0 ? [] : [{ name: sidecar ?? app, ...patch }],
+    needsNode:
+      storage?.needsNode === true || rights.keys.devices.some((one) => one !== "/dev/net/tun"),
+  };
+}
+
+/** The host of a pod that cannot run on any. */
+async function nodeOf(pod: Pod, app: string, needsNode: boolean, shared: Shared) {
+  const { config, ask, images } = shared;
+  const hosts = config.hosts.filter(({ state }) => state === "present").map(({ name }) => name);
+  const isHost = (one: string) => config.cluster.source === "existing" || hosts.includes(one);
+  const expected = expecting(isHost, `one of ${hosts.join(", ")}`);
+  const before = config.apps[app]?.node;
+  // The stack file does not say what its hosts are.
+  const odd = membersOf(pod).find((one) => {
+    const known = images.get(one)?.facts?.architectures ?? one.platform?.split("/") ?? ["arm64"];
+    return !known.some((name) => /^(arm64|aarch64)$/.test(name));
+  });
+  if (odd !== undefined) {
+    const question = `${odd.image} is not for arm64, so not for a Raspberry Pi. Which host can run it?`;
+    return ask(`${app}.node`, question, before, expected);
+  }
+  if (!needsNode) return undefined;
+  const question = `Which host has the devices, folders or network that ${app} uses?`;
+  const usual = before ?? shared.node ?? (hosts.length === 1 ? hosts[0] : undefined);
+  shared.node = await ask(`${app}.node`, question, usual, expected);
+  return shared.node;
+}
+
+async function addressOf(app: string, ports: string, { config, taken, ask }: Shared) {
+  const answer = await ask(
+    `${app}.address`,
+    `At which address of a pool does your network reach ${ports} of ${app}?`,
+    config.apps[app]?.address ?? freeAddress(config, taken.addresses) ?? "none",
+    expecting((one) => one === "none" || parseAddress(one) !== undefined, "an address, or none"),
+  );
+  if (answer === undefined || answer === "none") return undefined;
+  taken.addresses.add(answer);
+  return answer;
+}
+
+/** Images that are made to call machines at home, which they are told of only later. */
+const callsDevices =
+  /frigate|home-?assistant|uptime-kuma|syncthing|wg-easy|pihole|adguardhome|esphome|node-red/;
+
+/** What a pod may call outside of the cluster. */
+async function egressOf(pod: Pod, app: string, { project, files, ask }: Shared) {
+  const { owner, isBehindVpn } = pod;
+  const textsIn = (one: Source) => [
+    ...textsOf(one),
+    ...files.filter(({ source }) => source === one),
+  ];
+  if (isCutOff(owner, project)) return { internet: false };
+  if (owner.network_mode === "host") return { hostNetwork: true };
+  if (isBehindVpn) {
+    const texts = textsIn(owner).map(({ name, value, kind }) =>
+      kind === "file" ? value : `${name}=${value}`,
+    );
+    return { internet: await vpnPorts(pod, app, texts, ask) };
+  }
+  const lan = membersOf(pod).some(
+    (one) =>
+      callsDevices.test(one.image) ||
+      textsIn(one).some(namesLan) ||
+      [...one.dns, ...one.extra_hosts.flatMap((entry) => entry.split(/[=:]/))].some(
+        isPrivateAddress,
+      ),
+  );
+  return { lan: lan || undefined };
+}
+
+function databasesOf(app: string, { databases, config }: Shared) {
+  const used = databases.filter(({ apps: users }) => users.includes(app));
+  const [first = app, second] = used[0]?.apps ?? [];
+  const old = config.apps[first];
+  const name = old ? databaseName(first, old) : first;
+  return {
+    uses: used.map(({ kind }) => kind),
+    database: withoutEmpty({
+      name: second === undefined && name === app ? undefined : name,
+      extensions: used.flatMap(({ extensions }) => extensions),
+    }),
+  };
+}
+
+function replicasOf({ deploy, scale, note }: Source, row: Row): number | undefined {
+  const replicas = Number(deploy.replicas ?? scale ?? 1);
+  const isBound =
+    row.hostNetwork === true ||
+    /"(size|name|writable)":/.test(JSON.stringify([row.volumes, row.files, row.sidecars]));
+  if (replicas > 1 && isBound) {
+    note(
+      "deploy",
+      `has one replica: for ${replicas}, set \`replicas\`, and \`shared: true\` for its volumes`,
+    );
+  }
+  return replicas > 1 && !isBound ? replicas : undefined;
+}
+
+/** Tells of what leads to the old place of an app, or from there. */
+function noteOldAddresses(pod: Pod, row: Row, domain: string, { config }: Shared): void {
+  const now = `${row.host ?? ""}.${config.network.domain}`;
+  const published = pod.owner.ports.map((one) => `localhost:${one.published}`);
+  const old = [...(domain === "" || domain === now ? [] : [domain]), ...published];
+  for (const { environment, note } of membersOf(pod)) {
+    const holding = (words: readonly string[]) =>
+      Object.keys(environment)
+        .filter((key) => words.some((one) => environment[key]?.includes(one)))
+        .join(", ");
+    const [own, outer] = [
+      holding(old),
+      holding(["host.docker.internal", "host.containers.internal"]),
+    ];
+    if (own !== "" && row.host !== undefined)
+      note("environment", `check ${own}: the app is now at https://${now}`);
+    if (outer !== "")
+      note("environment", `check ${outer}: name the host by its address, and set \`lan\``);
+  }
+  if (row.hostNetwork === true) {
+    pod.owner.note(
+      "network_mode",
+      "it answers at the address of its host, and reaches other apps only at their `host` or `address`",
+    );
+  }
+}
+
+/** Translates a pod to its row. */
+export async function rowOf(
+  pod: Pod,
+  app: string,
+  membership: Membership | undefined,
+  shared: Shared,
+): Promise<Row> {
+  const { project, taken, ask, mentions } = shared;
+  const { main, owner } = pod;
+  const members = membersOf(pod);
+  const own = await containerOf(main, pod, shared);
+  const sidecars = [];
+  for (const one of pod.sidecars) sidecars.push(await containerOf(one, pod, shared));
+  const { image, health, ...keys } = own.keys;
+  const { facts } = shared.images.get(main) ?? {};
+  const proxied = members.map(proxiedOf).find(Boolean);
+  const reach = await reachOf(pod, {
+    app,
+    image,
+    facts,
+    ask,
+    proxied,
+    checked: own.page?.port,
+    guard: members.map(shared.guardOf).find(Boolean),
+    isCutOff: isCutOff(owner, project),
+    hostFor: (wanted) => claim([...(wanted ? [plainName(wanted)] : []), app], taken.hosts),
+    addressFor: (ports) => addressOf(app, ports, shared),
+  });
+  const isHostNetwork = owner.network_mode === "host";
+  const sysctls = Object.fromEntries(members.flatMap((one) => Object.entries(one.sysctls)));
+  if (isHostNetwork && Object.keys(sysctls).length > 0) {
+    owner.note("sysctls", "are not carried over, as they would change the host: set them there");
+  }
+  const databases = databasesOf(app, shared);
+  const inNetwork = (membership?.networks.length ?? 0) > 0;
+  const listening = [serverPort(main, image) ?? [], facts?.ports ?? []].flat();
+  const needsNode = isHostNetwork || [own, ...sidecars].some((one) => one.needsNode);
+  const row = withoutEmpty({
+    image,
+    ...reach,
+    health: own.page && own.page.port === reach.port ? own.page.path : health,
+    ...keys,
+    ...databases,
+    ...membership,
+    expose: inNetwork ? exposeOf(pod, members.flatMap(mentions), listening) : [],
+    ...(await egressOf(pod, app, shared)),
+    node: await nodeOf(pod, app, needsNode, shared),
+    sysctls: isHostNetwork ? {} : sysctls,
+    sidecars: Object.fromEntries(sidecars.map((one) => [one.name, one.keys])),
+    patch: withoutEmpty({
+      ...podPatch(owner, members, inNetwork || databases.uses.length > 0),
+      containers: own.patch,
+      initContainers: sidecars.flatMap((one) => one.patch),
+    }),
+  });
+  noteOldAddresses(pod, row, proxied?.domain ?? "", shared);
+  return withoutEmpty({ ...row, replicas: replicasOf(main, row) });
+}
