@@ -5,14 +5,14 @@ import { placeOf } from "./expand";
 import { type Library, libraryOf } from "./library";
 import { joinedBy } from "./network";
 import { membersOf, podOf, podServices } from "./pod";
-import { type Unit, unitsBelow, valueOf } from "./unit";
+import { type Unit, unitFile, unitsBelow, valueOf } from "./unit";
 import type { Project, Service } from "../model";
 
 function pathsOf(file: string): string[] {
   const path = resolve(file);
-  if (statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true) return [path];
-  const found = unitsBelow(path);
-  if (found.length === 0) throw new Error(`${file} has no Quadlet units: check the path`);
+  const isFolder = statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
+  const found = isFolder ? unitsBelow(path) : [path].filter((one) => unitFile.test(one));
+  if (found.length === 0) throw new Error(`${file} has no unit: name a file such as app.container`);
   return found;
 }
 

@@ -264,6 +264,7 @@ describe("the reader of Quadlet units", () => {
     ] as const) {
       assert.throws(() => valueOf("image", line), message);
     }
+    assert.throws(() => read({ "app.CONTAINER": unit() }), /has no unit/);
   });
 
   it("returns any words as they were before they were escaped", () => {
