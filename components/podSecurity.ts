@@ -4,13 +4,14 @@ import type { PodSecurityLevel } from "../catalogue/charts";
 /**
  * Labels that make Pod Security admission enforce, audit and warn at a level in a namespace.
  *
+ * @param reported the level for audit and warnings, if that is another one.
  * @see https://kubernetes.io/docs/concepts/security/pod-security-admission/
  */
-export function podSecurityLabels(level: PodSecurityLevel) {
+export function podSecurityLabels(level: PodSecurityLevel, reported = level) {
   return {
     "pod-security.kubernetes.io/enforce": level,
-    "pod-security.kubernetes.io/audit": level,
-    "pod-security.kubernetes.io/warn": level,
+    "pod-security.kubernetes.io/audit": reported,
+    "pod-security.kubernetes.io/warn": reported,
   };
 }
 

@@ -6,6 +6,7 @@ import {
   mergeOptions,
   type Output,
   type Resource,
+  RunError,
 } from "@pulumi/pulumi";
 import { RandomPassword } from "@pulumi/random/randomPassword";
 import { containersOf, databaseName } from "../../config/apps";
@@ -17,7 +18,9 @@ import { keepVolumes, type KubectlPlace } from "../namespace/keepVolumes";
 import { type GuardSettings, renderDefaultDeny } from "../namespace/renderGuard";
 import { inheritOptions } from "../options";
 import { groupOptions } from "./groupOptions";
-import { createNamespace } from "../namespace/createNamespace";
+import { createNamespaceFor } from "../namespace/createNamespace";
+import { accountOf } from "../namespace/renderAdmission";
+import { rightsOf } from "../namespace/rights";
 import { App } from "./App";
 import {
   appsNamespace,
@@ -28,11 +31,14 @@ import {
 } from "./ownAppSpec";
 import { createNetworks } from "./createNetworks";
 import { claimSpec } from "./ownVolumes";
+import { podSpecsOf } from "./renderApp";
 import { renderClaim } from "./renderPod";
 import { appMetadata } from "./renderMetadata";
 import { encoded, secretChecksum, secretOf } from "./secretData";
+import type { AppSpec } from "./spec";
 import type { Backups } from "../backup/AppBackups";
 import { withGates } from "../backup/gate";
+import { sharedName } from "../backup/settings";
 
 export interface OwnAppsArgs {
   readonly apps: Config["apps"];
@@ -74,6 +80,17 @@ function createNamedClaims(apps: Config["apps"], options: ComponentResourceOptio
   );
 }
 
+/** The pods of an app. Its rights go to their ServiceAccount, so that must not be one of other pods. */
+function podsToAdmit(apps: Config["apps"], spec: AppSpec) {
+  const pods = podSpecsOf(spec);
+  const others = ["default", sharedName, ...Object.keys(apps).filter((app) => app !== spec.name)];
+  const shared = pods.find((pod) => rightsOf(pod).length > 0 && others.includes(accountOf(pod)));
+  if (shared === undefined) return pods;
+  throw new RunError(
+    `bramble:apps.${spec.name}.patch.serviceAccountName: ${accountOf(shared)} would give this app's rights to other pods: remove it`,
+  );
+}
+
 /** The user's own apps and their namespace. */
 export class OwnApps extends ComponentResource {
   readonly workloads: Resource[] = [];
@@ -81,16 +98,6 @@ export class OwnApps extends ComponentResource {
   constructor(name: string, args: OwnAppsArgs, opts: ComponentResourceOptions = {}) {
     super("bramble:workload:OwnApps", name, {}, groupOptions(opts));
     const { apps, secrets, services, monitoring, ingress } = args;
-    const ready = this.prepareNamespace(args, opts);
-    const salt = new RandomPassword(
-      `${name}-salt`,
-      { length: 43, special: false },
-      { parent: this },
-    ).result;
-    const options = inheritOptions(this, opts, ready);
-    // Kept in the cluster, so that it can be adopted without restarting its apps.
-    const metadata = { name: "checksum-salt", namespace: appsNamespace };
-    new Secret(`${name}-salt`, { metadata, data: { salt: encoded(salt) } }, options);
     const all = Object.entries(apps).map(([app, row]) => {
       const backings = row.uses.flatMap((used) => services[used]?.(databaseName(app, row)) ?? []);
       const own = ownAppSpec(apps, app, row, backings, args.surroundings);
@@ -101,6 +108,17 @@ export class OwnApps extends ComponentResource {
       };
       return { app, row, backings, spec, aliases: row.aliases };
     });
+    const pods = all.flatMap(({ spec }) => podsToAdmit(apps, spec));
+    const ready = this.prepareNamespace(args, pods, opts);
+    const salt = new RandomPassword(
+      `${name}-salt`,
+      { length: 43, special: false },
+      { parent: this },
+    ).result;
+    const options = inheritOptions(this, opts, ready);
+    // Kept in the cluster, so that it can be adopted without restarting its apps.
+    const metadata = { name: "checksum-salt", namespace: appsNamespace };
+    new Secret(`${name}-salt`, { metadata, data: { salt: encoded(salt) } }, options);
     const names = createNetworks(all, options);
     const claims = createNamedClaims(apps, options);
     for (const { app, row, backings, spec } of all) {
@@ -135,14 +153,18 @@ export class OwnApps extends ComponentResource {
   }
 
   /** The namespace with its quota, its default policy, and the login that routes share. */
-  private prepareNamespace(args: OwnAppsArgs, opts: ComponentResourceOptions): Resource[] {
+  private prepareNamespace(
+    args: OwnAppsArgs,
+    pods: readonly unknown[],
+    opts: ComponentResourceOptions,
+  ): Resource[] {
     const { apps, kubectl, registryLogins, ingress, guards } = args;
     // A backup reads the files of any user as root.
-    const needsRoot =
-      Object.values(apps).some((row) => row.user === "root") || hasCopiedVolume(apps);
-    const namespace = createNamespace(
+    const needsRoot = hasCopiedVolume(apps);
+    const namespace = createNamespaceFor(
       appsNamespace,
-      needsRoot ? "baseline" : "restricted",
+      pods,
+      needsRoot,
       inheritOptions(this, opts),
     );
     const volumes = keepVolumes(

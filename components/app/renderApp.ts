@@ -106,3 +106,11 @@ export function renderApp(app: AppSpec, secretChecksum?: Input<string>) {
     alerts: Object.keys(alerts).length > 0 ? renderAlerts(app, alerts) : undefined,
   };
 }
+
+/** The `spec` of each kind of pod that an app has. Those of its canary differ only in the image. */
+export function podSpecsOf(app: AppSpec) {
+  const { before, cronJob, deployment } = renderApp(app);
+  return [before?.spec, cronJob?.spec.jobTemplate.spec, deployment?.spec].flatMap(
+    (one) => one?.template.spec ?? [],
+  );
+}

@@ -1,7 +1,11 @@
+import { ValidatingAdmissionPolicy } from "@pulumi/kubernetes/admissionregistration/v1/validatingAdmissionPolicy";
+import { ValidatingAdmissionPolicyBinding } from "@pulumi/kubernetes/admissionregistration/v1/validatingAdmissionPolicyBinding";
 import { Namespace, NamespacePatch } from "@pulumi/kubernetes/core/v1";
-import type { Resource, ResourceOptions } from "@pulumi/pulumi";
+import { mergeOptions, type Resource, type ResourceOptions } from "@pulumi/pulumi";
 import type { PodSecurityLevel } from "../../catalogue/charts";
 import { podSecurityLabels } from "../podSecurity";
+import { renderAdmission } from "./renderAdmission";
+import { levelOf } from "./rights";
 
 /**
  * A namespace with its Pod Security labels.
@@ -19,4 +23,27 @@ export function createNamespace(
   return keep
     ? new NamespacePatch(name, manifest, { ...options, retainOnDelete: true })
     : new Namespace(name, manifest, options);
+}
+
+/**
+ * A namespace that admits the given pods, and gives no other pod their rights.
+ *
+ * @param pods the `spec` of each.
+ * @param needsRoot whether other pods in it need `baseline`.
+ */
+export function createNamespaceFor(
+  name: string,
+  pods: readonly unknown[],
+  needsRoot: boolean,
+  options: ResourceOptions,
+): Resource {
+  const level = levelOf(pods);
+  if (level !== "privileged") return createNamespace(name, needsRoot ? "baseline" : level, options);
+  const { policy, binding } = renderAdmission(name, pods);
+  // What depends on the policy is changed after it, and before it is deleted.
+  const after = (...dependsOn: Resource[]) => mergeOptions(options, { dependsOn });
+  const checks = new ValidatingAdmissionPolicy(`${name}-rights`, policy, options);
+  const bound = new ValidatingAdmissionPolicyBinding(`${name}-rights`, binding, after(checks));
+  const labels = podSecurityLabels(level, "baseline");
+  return new Namespace(name, { metadata: { name, labels } }, after(checks, bound));
 }

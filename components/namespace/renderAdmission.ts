@@ -1,0 +1,111 @@
+import type { admissionregistration } from "@pulumi/kubernetes/types/input";
+import { containerLists, type Limit, limitEntries, rightsOf, textsAt } from "./rights";
+
+/** The ServiceAccount of a pod's `spec`. */
+export const accountOf = (pod: unknown): string =>
+  [...textsAt(pod, "serviceAccountName"), ...textsAt(pod, "serviceAccount")].find(Boolean) ??
+  "default";
+
+/** The rights of each ServiceAccount that has any, in an order that the stack file does not change. */
+function grantsOf(pods: readonly unknown[]): Record<string, string[]> {
+  const grants = new Map<string, Set<string>>();
+  for (const pod of pods) {
+    for (const { name, value } of rightsOf(pod)) {
+      const account = accountOf(pod);
+      grants.set(account, (grants.get(account) ?? new Set<string>()).add(`${name}=${value}`));
+    }
+  }
+  const accounts = [...grants.keys()].sort();
+  return Object.fromEntries(accounts.map((one) => [one, [...(grants.get(one) ?? [])].sort()]));
+}
+
+/** CEL: whether each value at a path, which it calls `v`, passes a test. */
+function every(from: string, path: string, test: string): string {
+  const [head = "", rest] = path.split(/\[\]\.?(.*)/);
+  const field = [from, ...head.split(".")].join(".?");
+  if (rest === undefined) return `${field}.optMap(v, ${test}).orValue(true)`;
+  return `${field}.orValue([]).all(${rest === "" ? `v, ${test}` : `item, ${every("item", rest, test)}`})`;
+}
+
+function expressionOf(name: string, { pod = [], container = [], allowed, unless }: Limit): string {
+  const test = `string(v) in ${JSON.stringify(allowed)} || "${name}=" + string(v) in variables.granted`;
+  const all = [
+    ...pod.map((path) => every("object.spec", path, test)),
+    ...container.map((path) => `variables.containers.all(c, ${every("c", path, test)})`),
+  ].join(" && ");
+  return unless === undefined ? all : `object.spec.?${unless}.orValue(false) || ${all}`;
+}
+
+const writesWhereGranted = `object.spec.?volumes.orValue([]).all(v, ${[
+  "!has(v.hostPath)",
+  '"writableHostPath=" + v.hostPath.path in variables.granted',
+  "variables.containers.all(c, c.?volumeMounts.orValue([]).all(m, m.name != v.name || m.?readOnly.orValue(false)))",
+].join(" || ")})`;
+
+/**
+ * What stands in for Pod Security in a `privileged` namespace: the policy holds each pod to `baseline`,
+ * except for the rights that the given pods with the same ServiceAccount have.
+ *
+ * @param pods the `spec` of each pod that the namespace is meant for.
+ */
+export function renderAdmission(namespace: string, pods: readonly unknown[]) {
+  const name = `bramble-${namespace}-rights`;
+  const metadata = {
+    name,
+    labels: { "app.kubernetes.io/name": name, "app.kubernetes.io/managed-by": "pulumi" },
+    annotations: { description: `Holds the pods in ${namespace} to baseline and their own rights` },
+  };
+  const rule = (resource: string, operation: string) => ({
+    apiGroups: [""],
+    apiVersions: ["v1"],
+    resources: [resource],
+    operations: [operation],
+    scope: "Namespaced",
+  });
+  const checks = [
+    ...limitEntries.map(([right, limit]) => [right, expressionOf(right, limit)] as const),
+    ["writableHostPath", writesWhereGranted] as const,
+  ];
+  const apiVersion = "admissionregistration.k8s.io/v1" as const;
+  return {
+    policy: {
+      apiVersion,
+      kind: "ValidatingAdmissionPolicy" as const,
+      metadata,
+      spec: {
+        failurePolicy: "Fail",
+        // An apply replaces this field as a whole, so it names what the API server would add.
+        matchConstraints: {
+          matchPolicy: "Equivalent",
+          namespaceSelector: { matchLabels: { "kubernetes.io/metadata.name": namespace } },
+          objectSelector: {},
+          // No other update adds a right, and a pod that has lost one must still be able to go.
+          resourceRules: [rule("pods", "CREATE"), rule("pods/ephemeralcontainers", "UPDATE")],
+        },
+        variables: [
+          {
+            name: "granted",
+            expression: `${JSON.stringify(grantsOf(pods))}[?object.spec.?serviceAccountName.orValue("default")].orValue([])`,
+          },
+          {
+            name: "containers",
+            expression: containerLists
+              .map((list) => `dyn(object.spec).?${list}.orValue([])`)
+              .join(" + "),
+          },
+        ],
+        validations: checks.map(([right, expression]) => ({
+          expression,
+          reason: "Forbidden",
+          message: `violates PodSecurity "baseline": ${right} is not among the rights of the pod's ServiceAccount; ask for it in the app's row of the stack file`,
+        })),
+      },
+    } satisfies admissionregistration.v1.ValidatingAdmissionPolicy,
+    binding: {
+      apiVersion,
+      kind: "ValidatingAdmissionPolicyBinding" as const,
+      metadata,
+      spec: { policyName: name, validationActions: ["Deny"] },
+    } satisfies admissionregistration.v1.ValidatingAdmissionPolicyBinding,
+  };
+}
