@@ -2,11 +2,16 @@ import { isUtf8 } from "node:buffer";
 import { opendirSync, readFileSync, type Stats, statSync } from "node:fs";
 import { posix } from "node:path";
 
-/** A ConfigMap or a Secret holds 1 MiB; the rest is for names and variables. */
-export const bytesPerApp = 1_000_000;
+/**
+ * How much the files of all apps may have. Pulumi hands the whole config to the program in one
+ * variable, to which Linux allows 128 KiB: far less than a ConfigMap holds.
+ */
+export const bytesOfFiles = 90_000;
 
 /** More than this in a folder is data, not settings. */
-const settings = { entries: 50, bytes: 64_000 };
+const settings = { entries: 50, bytes: 40_000 };
+
+export const tooLarge = "is too large for the stack file";
 
 /** A file that the import carries over. */
 export interface Content {
@@ -34,7 +39,7 @@ const fileName =
 export function kindOf(source: string, target: string): "file" | "folder" | "socket" {
   const stats = statsOf(source);
   if (stats !== undefined)
-    return stats.isDirectory() ? "folder" : stats.isFile() ? "file" : "socket";
+    return stats.isDirectory() ? "folder" : stats.isSocket() ? "socket" : "file";
   if (/[./]sock(et)?$/.test(source)) return "socket";
   return fileName.test(source) && posix.basename(target).search(/\.|file$/) >= 0
     ? "file"
@@ -44,11 +49,7 @@ export function kindOf(source: string, target: string): "file" | "folder" | "soc
 export const isText = (bytes: Buffer): boolean =>
   isUtf8(bytes) && bytes.every((byte) => byte >= 32 || [9, 10, 13].includes(byte));
 
-/** A copy of a database that is in use may be broken, and is soon out of date. */
-const isDatabase = (path: string, bytes: Buffer): boolean =>
-  bytes.length > 0 &&
-  (/\.(db|sqlite3?|rdb|aof)(-wal|-shm)?$|\/(PG_VERSION|ibdata1)$/.test(path) ||
-    bytes.toString("latin1", 0, 15) === "SQLite format 3");
+const databaseName = /\.(db|sqlite3?|rdb|aof)(-wal|-shm)?$|\/(PG_VERSION|ibdata1)$/;
 
 /** Reads a file as it is, byte by byte. A text says why it was not read. */
 export function readContent(path: string): Content | string {
@@ -56,15 +57,18 @@ export function readContent(path: string): Content | string {
     const stats = statSync(path);
     // A pipe or a device may never end.
     if (!stats.isFile()) return "is no regular file";
-    if (stats.size > bytesPerApp) return "is too large for the stack file";
+    if (stats.size > 0 && databaseName.test(path)) return "is a database";
+    if (stats.size > bytesOfFiles) return tooLarge;
     const bytes = readFileSync(path);
-    if (isDatabase(path, bytes)) return "is a database";
+    // A copy of one that is in use may be broken, and is soon out of date.
+    if (bytes.toString("latin1", 0, 15) === "SQLite format 3") return "is a database";
     // Windows and archives lose the execute bit; some file systems give it to every file.
     const isScript = bytes.toString("latin1", 0, 2) === "#!";
     const executable = isScript || ((stats.mode & 0o111) !== 0 && !/\.(?!sh$)\w+$/.test(path));
     return { path, bytes, executable };
   } catch (error) {
-    return isMissing(error) ? "is missing here" : "cannot be read by this user";
+    if (!isMissing(error)) return "cannot be read by this user";
+    return databaseName.test(path) ? "is a database" : "is missing here";
   }
 }
 
@@ -82,7 +86,7 @@ export function readFolder(folder: string): Content[] | string {
           const path = posix.join(one, entry.name);
           const stats = statSync(path);
           left.bytes -= stats.isFile() ? stats.size : 0;
-          if (--left.entries < 0 || left.bytes < 0) return "is too large for the stack file";
+          if (--left.entries < 0 || left.bytes < 0) return tooLarge;
           const content = stats.isDirectory() ? undefined : readContent(path);
           if (typeof content === "string") return `has ${entry.name}, which ${content}`;
           if (content === undefined) folders.push(path);
@@ -93,7 +97,7 @@ export function readFolder(folder: string): Content[] | string {
       }
     }
   } catch (error) {
-    return isMissing(error) && statsOf(folder) === undefined ? [] : "cannot be read by this user";
+    return isMissing(error) && statsOf(folder) === undefined ? [] : "cannot be read completely";
   }
   return found.sort((one, other) => (one.path < other.path ? -1 : 1));
 }

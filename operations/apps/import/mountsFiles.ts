@@ -1,9 +1,10 @@
 import { posix } from "node:path";
 import type { z } from "zod";
 import type { container } from "../../../config/appContainer";
+import { survivesPulumi } from "../../../config/goYaml";
 import type { Fields, Project, Service } from "./model";
-import { bytesPerApp, type Content, isText, readContent } from "./mountsDisk";
-import { cleanPath, fieldsOf, listOf, pathsTo, textOf } from "./mountsSource";
+import { bytesOfFiles, type Content, isText, readContent, tooLarge } from "./mountsDisk";
+import { cleanPath, fieldsOf, listOf, pathsTo, type SourceMount, textOf } from "./mountsSource";
 import { holdsSecret, isSecretFile, newConfigKey } from "./secret";
 
 type Row = Required<z.input<typeof container>>;
@@ -17,7 +18,7 @@ export interface Storage {
   readonly devices: string[];
   /** Variables that stand for a mount, such as TZ. The service has none of them. */
   readonly environment: Record<string, string>;
-  /** Exact values to encrypt, by config key. `undefined`: the user has to set it, as a note says. */
+  /** Exact values to encrypt, by config key. `undefined`: the files do not have it. */
   readonly secrets: Map<string, string | undefined>;
   /** Whether the app has to name its host. */
   needsNode: boolean;
@@ -32,21 +33,33 @@ export interface Target {
   readonly app: string;
   readonly sidecar: string | undefined;
   readonly storage: Storage;
-  /** Shared by the containers of an app. */
+  /** All paths at which the service mounts something. */
+  readonly paths: ReadonlySet<string>;
+  /** What the files of all apps take so far. */
   readonly room: { bytes: number };
   readonly taken: Set<string>;
   readonly hidden: readonly string[];
   readonly note: (key: string, text: string) => void;
 }
 
+/** A mount, and the container that gets it. */
+export interface Use extends SourceMount {
+  readonly to: Target;
+}
+
+const neverWritten = /^\/run\/secrets\/|^\/docker-entrypoint|\.(pem|crt|key)$/;
+
 export const migrateStep = ({ app }: Target): string =>
   `copy it with \`bramble apps migrate ${app} --from <old host>\``;
 
-/** Takes room for files in the app's ConfigMap and Secret, if all of them fit. */
-export function fits({ room }: Target, contents: readonly Content[]): boolean {
-  const bytes = contents.reduce((sum, one) => sum + one.bytes.length, room.bytes);
-  if (bytes <= bytesPerApp) room.bytes = bytes;
-  return bytes <= bytesPerApp;
+/** Takes room in the stack file for all of these files, or for none. */
+export function fits({ room }: Target, contents: readonly Content[], most = bytesOfFiles): boolean {
+  // As JSON in JSON, with its path.
+  const sizeOf = ({ path, bytes }: Content) =>
+    JSON.stringify(JSON.stringify(path + bytes.toString(isText(bytes) ? "utf8" : "base64"))).length;
+  const bytes = contents.reduce((sum, one) => sum + sizeOf(one), room.bytes);
+  if (bytes <= most) room.bytes = bytes;
+  return bytes <= most;
 }
 
 /** Adds a file, as a secret unless it is clearly none. */
@@ -64,7 +77,7 @@ export function addFile(
     [`/${posix.basename(source)}`, path].some(isSecretFile) ||
     /^\S+$/.test(text.trim()) ||
     holdsSecret(text, hidden);
-  if (text === "" || !(secret || base64 || isHidden())) {
+  if (text === "" || !(secret || base64 || !survivesPulumi(text) || isHidden())) {
     storage.files[path] = executable || writable ? { text, ...mode } : text;
     return;
   }
@@ -73,44 +86,34 @@ export function addFile(
   storage.files[path] = { secret: key, ...(base64 && { base64 }), ...mode };
 }
 
-/** The path of the innermost volume that holds a file. */
-const volumeAbove = ({ storage }: Target, path: string): string | undefined =>
-  pathsTo(path).findLast((one) => one in storage.volumes);
-
 /** Adds a file that a service mounts by itself. Its volumes have to be there already. */
-export function mountFile(target: Target, source: string, path: string, readOnly: boolean): void {
-  const note = (text: string) => target.note("volumes", `${path}: ${text}`);
+export function mountFile({ to, key, source, target: path, readOnly }: Use): void {
+  const { storage } = to;
+  const note = (text: string) => {
+    to.note(key, `${path}: ${text}`);
+  };
   const read = readContent(source);
-  if (read === "is missing here") {
-    note(`left out, because ${source} ${read}: put it there and import again with --replace`);
-    return;
-  }
-  const content = typeof read === "string" || fits(target, [read]) ? read : "is too large";
-  const above = volumeAbove(target, path);
-  const { size, name, readOnly: isLocked } = target.storage.volumes[above ?? ""] ?? {};
-  const canKeep = above === undefined || ((size ?? name) !== undefined && isLocked !== true);
-  if (typeof content === "string") {
-    if (canKeep) {
-      target.storage.files[path] = { text: "", writable: true };
-      target.storage.hasData = true;
-    }
-    const fix = canKeep
-      ? `starts empty: ${migrateStep(target)}`
-      : `is left out: put it in ${above}`;
-    note(`${source} ${content}, so it ${fix}`);
-    return;
-  }
-  const isStatic =
-    content.executable || /^\/run\/secrets\/|^\/docker-entrypoint|\.(pem|crt|key)$/.test(path);
-  const writable = !readOnly && !isStatic && canKeep;
-  addFile(target, path, content, { writable });
-  if (writable) {
-    target.storage.hasData = true;
-    note(
-      "is written once and then belongs to the app; if the app only reads it, remove `writable`",
-    );
-  } else if (!readOnly) {
-    note("is read-only now; if the app changes it, put it on a volume with `writable: true`");
+  const content = typeof read === "string" || fits(to, [read]) ? read : tooLarge;
+  const above = pathsTo(path).findLast((one) => one in storage.volumes);
+  const { size, name, readOnly: isLocked } = storage.volumes[above ?? ""] ?? {};
+  const isKept = above === undefined || ((size ?? name) !== undefined && isLocked !== true);
+  const mayWrite = !readOnly && isKept;
+  if (content === "is missing here") {
+    note(`left out, because ${source} ${content}: put it there and import again with --replace`);
+  } else if (typeof content === "string" && !mayWrite) {
+    const fix = "put it on a host, and name it under `volumes` with `hostPath` and `type: File`";
+    note(`left out, because ${source} ${content}: ${fix}`);
+  } else if (typeof content === "string") {
+    storage.files[path] = { text: "", writable: true };
+    storage.hasData = true;
+    note(`starts empty, because ${source} ${content}: ${migrateStep(to)}`);
+  } else if (mayWrite && !content.executable && !neverWritten.test(path)) {
+    addFile(to, path, content, { writable: true });
+    storage.hasData = true;
+    note("is written once and then belongs to the app; if it is only read, remove `writable`");
+  } else {
+    addFile(to, path, content);
+    if (!readOnly) note("is read-only now; if the app changes it, set `writable: true`");
   }
 }
 
@@ -127,10 +130,6 @@ export function mountDeclared(target: Target, project: Project, key: "secrets" |
       const secret = newConfigKey(app, name, taken);
       storage.secrets.set(secret, undefined);
       storage.files[path] = { secret };
-      target.note(
-        key,
-        `${name} is not in the files: set it with \`bramble secrets set ${secret}\``,
-      );
       continue;
     }
     const content =
@@ -138,7 +137,7 @@ export function mountDeclared(target: Target, project: Project, key: "secrets" |
         ? readContent(textOf(file))
         : { path: name, bytes: Buffer.from(textOf(text)), executable: false };
     if (typeof content === "string" || !fits(target, [content])) {
-      const problem = typeof content === "string" ? content : "is too large for the stack file";
+      const problem = typeof content === "string" ? content : tooLarge;
       const fix = "correct its `file`, or mount it from a folder";
       throw new Error(`${service.at(key)}: ${textOf(file) || name} ${problem}: ${fix}`);
     }

@@ -1,74 +1,64 @@
 import type { Config } from "../../../config/schema";
 import { kindOf } from "./mountsDisk";
-import type { Target } from "./mountsFiles";
-import { fieldsOf, type SourceMount } from "./mountsSource";
+import type { Use } from "./mountsFiles";
+import { fieldsOf } from "./mountsSource";
 
 /** The sockets of container engines, and the folders that hold them or all containers. */
-const engine =
-  /\/(docker|podman|containerd|crio|balena(-engine)?)\.sock$|^\/(var\/?)?(run(\/user(\/\d+)?)?)?$|^(\/var)?\/(run|lib)(\/user\/\d+)?\/(docker|podman|containerd|containers)(\/|$)/;
+const engine = [
+  /\/(docker|podman|containerd|crio|balena(-engine)?)\.sock$/,
+  /^\/$|^(\/var)?\/run(\/user(\/\d+)?)?(\/(docker|podman|containerd)(\/.*)?)?$/,
+  /^\/var\/lib\/(docker|containerd|containers)(\/(containers|volumes|storage))?$/,
+];
 
-const systemFile =
-  /^\/etc\/(passwd|group|shadow|hosts|hostname|resolv\.conf|machine-id|os-release|ssl\/certs\/ca-certificates\.crt)$|^\/var\/lib\/dbus\/machine-id$|^\/proc\/\w+info$/;
+/** What every host has, or has with the same software. */
+const systemPaths = [
+  ["Socket", /^\/dev\/log$|^(\/var)?\/run\/.*(socket|\/pulse\/native|\/bus)$/],
+  ["File", /^\/etc\/(passwd|group|hosts|hostname|resolv\.conf|os-release)$|^\/proc\/\w+info$/],
+  ["File", /^\/(etc|var\/lib\/dbus)\/machine-id$|^\/etc\/ssl\/certs\/ca-certificates\.crt$/],
+  ["Directory", /^\/(proc|sys|(usr\/)?lib\/(modules|firmware)|usr\/src|opt\/vc)(\/|$)/],
+  ["Directory", /^(\/var)?\/run\/(dbus|udev|systemd|avahi-daemon|log\/journal)(\/|$)/],
+  ["Directory", /^\/(dev(\/(disk|mapper|hugepages))?|var\/log(\/journal)?|etc\/ssl\/certs)$/],
+] as const;
 
-const systemFolder =
-  /^\/(proc|sys|(var\/)?run(?!\/(media|secrets)\/)|(usr\/)?lib\/(modules|firmware)|usr\/src|boot|opt\/vc|var\/log|etc\/ssl\/certs)(\/|$)|^\/(dev|etc)$|^\/dev\/(disk|mapper|hugepages|mqueue|shm\/.*)$/;
-
-const zoneFile = /^\/etc\/(localtime|timezone|TZ)$/;
-
-function setZone({ service, storage, note }: Target, { source }: SourceMount, { media }: Config) {
+function setZone({ to: { service, storage, note }, key, source }: Use, { media }: Config): void {
   if ("TZ" in fieldsOf(service.values["environment"])) {
-    note("volumes", `${source}: left out, because TZ gives the time zone`);
+    note(key, `${source}: left out, because TZ gives the time zone`);
   } else if (!("TZ" in storage.environment)) {
     const usual = media.enabled ? media.timeZone : Intl.DateTimeFormat().resolvedOptions().timeZone;
     const zone = /\/zoneinfo\/(.+)/.exec(source)?.[1] ?? usual;
     storage.environment["TZ"] = zone;
-    note("volumes", `${source}: is now TZ=${zone}; correct it if the old host had another zone`);
+    note(key, `${source}: is now TZ=${zone}; correct it if the old host had another zone`);
   }
 }
 
-/** Returns what to do with a mount that is part of the host's system; `undefined` for other mounts. */
-export function systemMount(mount: SourceMount, config: Config) {
-  const { key, source, target: path, readOnly } = mount;
-  const ofHost = (type: "Directory" | "File" | "Socket") => (target: Target) => {
-    target.storage.volumes[path] = {
-      hostPath: source,
-      ...(type !== "Directory" && { type }),
-      ...(readOnly && { readOnly }),
-    };
-    target.storage.needsNode = true;
-    target.note(key, `${path}: is ${source} of the host in \`node\`, where it has to exist`);
-  };
-  if (engine.test(source)) {
+/** Translates a mount of a part of the host's system. Returns false for any other path. */
+export function mountSystem(use: Use, config: Config): boolean {
+  const { to, key, source, target, readOnly } = use;
+  const { storage, note } = to;
+  const isSocket = !source.startsWith("/dev/") && kindOf(source, target) === "socket";
+  const type = isSocket ? "Socket" : systemPaths.find(([, form]) => form.test(source))?.[0];
+  if (engine.some((form) => form.test(source) || (isSocket && form.test(target)))) {
     const why = "it gives control of the host's containers, and Kubernetes has no Docker";
-    return ({ note }: Target) =>
-      note(key, `${source}: left out, because ${why}: turn off what needs it in the app`);
-  }
-  if (zoneFile.test(path)) return (target: Target) => setZone(target, mount, config);
-  if (source === "/dev/null") {
-    return ({ storage }: Target) => {
-      storage.files[path] = "";
-    };
-  }
-  if (systemFile.test(source)) return ofHost("File");
-  if (
-    /^\/dev\/log$|\/(system_bus_socket|pulse\/native|bus)$/.test(source) &&
-    source !== "/dev/bus"
-  ) {
-    return ofHost("Socket");
-  }
-  const kind = kindOf(source, path);
-  if (source.startsWith("/dev/") && !systemFolder.test(source)) {
-    return ({ storage, note }: Target) => {
-      // Every container has these.
-      if (source === path && /^\/dev\/(u?random|zero|shm)$/.test(source)) {
-        note(key, `${source}: the app has its own now`);
-        return;
-      }
-      storage.devices.push(source === path ? source : `${source}:${path}`);
-      storage.needsNode ||= source !== "/dev/net/tun";
-      note(key, `${source}: is now under \`devices\`${readOnly ? ", which are writable" : ""}`);
-    };
-  }
-  if (kind === "socket") return ofHost("Socket");
-  return systemFolder.test(source) ? ofHost(kind === "file" ? "File" : "Directory") : undefined;
+    note(key, `${source}: left out, because ${why}: turn off what needs it in the app`);
+  } else if (/^\/etc\/(localtime|timezone|TZ)$/.test(target)) {
+    setZone(use, config);
+  } else if (type !== undefined) {
+    const rest = { ...(type !== "Directory" && { type }), ...(readOnly && { readOnly }) };
+    storage.volumes[target] = { hostPath: source, ...rest };
+    storage.needsNode = true;
+    note(key, `${target}: is ${source} of the host in \`node\`, where it has to exist`);
+  } else if (source === "/dev/null") {
+    storage.files[target] = "";
+  } else if (source === "/dev/shm") {
+    storage.volumes[target] = { tmpfs: "1Gi" };
+    note(key, `${target}: is 1Gi of the app's own now, not the host's shared memory`);
+  } else if (/^\/dev\/u?random$/.test(source)) {
+    // Naming it as a device would make the container privileged.
+    note(key, `${source}: left out, because every container has its own`);
+  } else if (/^\/dev\/(?!shm\/)/.test(source)) {
+    storage.devices.push(source === target ? source : `${source}:${target}`);
+    storage.needsNode ||= source !== "/dev/net/tun";
+    note(key, `${source}: is now under \`devices\`${readOnly ? ", which are writable" : ""}`);
+  } else return false;
+  return true;
 }

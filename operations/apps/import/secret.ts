@@ -72,8 +72,12 @@ function looksRandom(word: string): boolean {
 const assignment =
   /(?<![\w.-])([\w.-]+)["'\]]{0,2}(?=([ \t]{0,80}(?:=>?[ \t]*|:(?!\/\/)\s*)|>|(?<=["']), *|[ \t]+)["']?([^\s"']{1,200}))/g;
 
-/** What stands for a value that is elsewhere: in a shell, Kubernetes, Home Assistant or Frigate. */
-const reference = /^(\$\{\w+(:?[-?+])?\}|\$\(\w+\)|\$[A-Z_]+\b|!secret$|\{[A-Z_]+\})/;
+/** What stands for a value that is elsewhere: in a shell, Kubernetes or Frigate. */
+const reference = /^(\$\{\w+\}|\$\(\w+\)|\$[A-Z_]+\b|\{[A-Z_]+\})/;
+
+/** A digest, a variable without a default, a reference of Home Assistant, and a backend of nginx. */
+const lookAlikes =
+  /sha256:[\da-f]{64}|\$\{\w+:?[-?+]\}|!secret \w+|\b(proxy|fastcgi|uwsgi|grpc)_pass (?=[\w$])/g;
 
 /**
  * Whether a file, a value or a command line may have a secret in it.
@@ -81,12 +85,12 @@ const reference = /^(\$\{\w+(:?[-?+])?\}|\$\(\w+\)|\$[A-Z_]+\b|!secret$|\{[A-Z_]
  * @param hidden see {@link hiddenValues}.
  */
 export function holdsSecret(text: string, hidden: readonly string[] = []): boolean {
-  const rest = text.replaceAll(/sha256:[\da-f]{64}/g, "");
+  const rest = text.replaceAll(lookAlikes, "$X ");
   return (
     secretTexts.some((form) => form.test(text)) ||
     hidden.some((value) => text.includes(value)) ||
     [/[A-Za-z\d]{14,}/g, /[\w+/-]{20,}/g].some((word) => rest.match(word)?.some(looksRandom)) ||
-    [...text.matchAll(assignment)].some(([, name = "", between = "", value = ""]) => {
+    [...rest.matchAll(assignment)].some(([, name = "", between = "", value = ""]) => {
       // Any two words of a sentence have a space between them.
       const isPair =
         between.trim() !== "" || name.startsWith("-") || sureWord.test(wordsIn(name).at(-1) ?? "");

@@ -1,0 +1,186 @@
+import { posix } from "node:path";
+import { container } from "../../../config/appContainer";
+import { claimName, mediaLibrary, ownClaims } from "../../../config/appVolumes";
+import type { Config } from "../../../config/schema";
+import type { Project, Service } from "./model";
+import { bytesOfFiles, type Content, readFolder, tooLarge } from "./mountsDisk";
+import { addFile, fits, migrateStep, type Use, type Volume } from "./mountsFiles";
+import { fieldsOf, optionOf, pathsTo, textOf } from "./mountsSource";
+
+/** What the translation of mounts needs to know. */
+export interface MountsContext {
+  readonly config: Config;
+  /** Where each service goes. The others, such as a database that Bramble runs, are left out. */
+  readonly places: ReadonlyMap<
+    Service,
+    { readonly app: string; readonly sidecar?: string | undefined }
+  >;
+  /** The folders that a service's image declares as volumes, if they are known. */
+  readonly imageVolumes?: (service: Service) => readonly string[] | undefined;
+  /** Config keys in use. New keys and names of volumes are added: pass one set for all projects. */
+  readonly taken: Set<string>;
+  readonly ask: (
+    id: string,
+    question: string,
+    fallback?: string,
+    expected?: { readonly problem: (answer: string) => string | undefined },
+  ) => Promise<string | undefined>;
+}
+
+const size = "5Gi";
+
+const isValid = (volume: Volume): boolean =>
+  container.shape.volumes.safeParse({ "/": volume }).success;
+
+/** Asks where a folder is from now on; `undefined`: on a volume that Bramble keeps. */
+async function askForFolder({ ask, config }: MountsContext, id: string, what: string) {
+  const hasMedia = mediaLibrary(config) !== undefined;
+  const choices = [
+    "<server>:/<path> (NFS)",
+    id.startsWith("/") ? "host, host:/<path>" : "host:/<path>",
+    ...(hasMedia ? ["media, media/<folder>"] : []),
+    "or volume (a new one)",
+  ].join(", ");
+  const volumeOf = (answer: string): Volume => {
+    const [, word, rest = ""] = /^(host|media)(?::(?=\/)|\/|$)(.*?)\/?$/.exec(answer) ?? [];
+    if (word === "host") return { hostPath: rest || id };
+    return word && hasMedia ? { media: true, ...(rest && { subPath: rest }) } : { nfs: answer };
+  };
+  const problem = (answer: string) =>
+    answer === "volume" || isValid(volumeOf(answer)) ? undefined : `${answer} is not ${choices}`;
+  const question = `Where is ${what} from now on: ${choices}?`;
+  const answer = (await ask(id, question, "volume", { problem })) ?? "volume";
+  return answer === "volume" ? undefined : volumeOf(answer);
+}
+
+/** The existing folder that a volume or a path stands for, if there is one. */
+async function existingFolder(project: Project, context: MountsContext, root: string, use: Use) {
+  const { to, key, type, target } = use;
+  const { driver = "local", driver_opts: given } = project.volumes[root] ?? {};
+  const options = fieldsOf(given);
+  const [kind, mount, device] = ["type", "o", "device"].map((name) => textOf(options[name]));
+  if (type === "bind" ? pathsTo(root).includes(project.folder) : driver === "local" && !device) {
+    return undefined;
+  }
+  if (kind?.startsWith("nfs") === true) {
+    const [, server, path] = /^([^:/]*):?(\/.*)$/s.exec(device ?? "") ?? [];
+    const nfs = `${optionOf(mount ?? "", "addr") ?? server ?? ""}:${path ?? ""}`;
+    if (isValid({ nfs })) {
+      const others = mount?.split(",").filter((one) => !/^\s*(addr=.*|r[ow]|)$/.test(one)) ?? [];
+      if (others.length > 0)
+        to.note(key, `${root}: has the host's options for NFS, not ${others.join(",")}`);
+      return { nfs };
+    }
+  }
+  // The options of a share may hold its password.
+  const what = type === "bind" ? root : `the ${kind || textOf(driver)} volume ${root}`;
+  const folder = await askForFolder(context, root, `${what} (${target} of ${to.app})`);
+  if (folder === undefined) {
+    const fix = "to use the folder itself, replace `size` with `nfs` or `hostPath`";
+    to.note(key, `${target}: is a new volume in place of ${what}; ${fix}`);
+  }
+  return folder;
+}
+
+const labelOf = (text: string): string => claimName("", text).slice(0, 40).replaceAll(/^-|-$/g, "");
+
+/** The keys of a volume that Bramble keeps. It has a name only if it needs one. */
+function keptVolume(
+  project: Project,
+  context: MountsContext,
+  root: string,
+  use: Use,
+  uses: number,
+) {
+  const { config, taken } = context;
+  const { app, sidecar, note } = use.to;
+  const others = (claim: string) => {
+    const users = ownClaims(config.apps).get(claim)?.users ?? [];
+    return users.includes(app) ? [] : users;
+  };
+  const isFree = (claim: string) => !taken.has(`claim ${claim}`) && others(claim).length === 0;
+  const { name: given, external } = project.volumes[root] ?? {};
+  // Other projects find a volume by a name that is not this project's.
+  const known = given === `${project.name}_${root}` ? "" : labelOf(textOf(given));
+  if (known !== "") {
+    const fix = "all apps that give its `name` share it";
+    if (!isFree(known)) note(use.key, `${use.target}: another app has the volume ${known}: ${fix}`);
+    else if (external) note(use.key, `${use.target}: the external volume is a new one: ${fix}`);
+    taken.add(`claim ${known}`);
+    return others(known).length > 0 ? { name: known } : { name: known, size };
+  }
+  const usual = claimName([app, sidecar ?? []].flat().join("-"), use.target);
+  const isNamed = uses > 1 || usual.length > 45 || !isFree(usual);
+  const first = isNamed ? labelOf(`${app}-${posix.basename(root)}`) : usual;
+  let name = first;
+  for (let count = 2; !isFree(name); count++) name = `${first}-${count}`;
+  taken.add(`claim ${name}`);
+  return { ...(isNamed && { name }), size };
+}
+
+/**
+ * Adds the files of a small folder, all or none. A text says why none.
+ *
+ * @param written the files that another mount writes to the same volume. Unset: they are read-only.
+ */
+function addFolder(use: Use, written?: Set<string>): Content[] | string {
+  const { to, source, target, readOnly } = use;
+  const read = readFolder(source);
+  if (typeof read === "string") return read;
+  const pathOf = ({ path }: Content) => posix.join(target, posix.relative(source, path));
+  // Another mount may hide a part of it.
+  const isSeen = (one: Content) =>
+    pathsTo(pathOf(one)).findLast((at) => to.paths.has(at)) === target;
+  const contents = read.filter((one) => written?.has(one.path) !== true && isSeen(one));
+  if (contents.length === 0) return contents;
+  if (written !== undefined && readOnly) return "is read-only here";
+  // Single files come first, because a volume is no way out for them.
+  if (!fits(to, contents, (bytesOfFiles * 2) / 3)) return tooLarge;
+  for (const content of contents) {
+    addFile(to, pathOf(content), content, { writable: written !== undefined });
+    written?.add(content.path);
+  }
+  return contents;
+}
+
+/** Gives a container the files of a small folder that nobody changes, in place of a volume. */
+function mountSettings(use: Use): boolean {
+  const added = addFolder(use);
+  if (typeof added === "string" || added.length === 0) return false;
+  // The mount hid what the image has there, such as a default site.
+  use.to.storage.volumes[use.target] = { tmpfs: "1Mi" };
+  use.to.note(use.key, `${use.target}: is an empty folder with read-only \`files\` in it now`);
+  return true;
+}
+
+/** Turns all mounts of one volume, or of one folder and those in it, into `volumes`. */
+export async function mountFolder(
+  project: Project,
+  context: MountsContext,
+  root: string,
+  uses: readonly Use[],
+): Promise<void> {
+  const folder = uses[0] && (await existingFolder(project, context, root, uses[0]));
+  const isSettings = !folder && uses.every((one) => one.type === "bind" && one.readOnly);
+  const rest = uses.filter((use) => !(isSettings && mountSettings(use)));
+  const written = new Set<string>();
+  let volume: Volume | undefined = folder;
+  // Only a container that may write can fill the volume.
+  for (const use of rest.toSorted((one, other) => Number(one.readOnly) - Number(other.readOnly))) {
+    const { to, key, type, source, target, readOnly } = use;
+    volume ??= keptVolume(project, context, root, use, rest.length);
+    const within = type === "bind" ? posix.relative(root, source) : use.subPath;
+    const subPath = [volume.subPath, within].filter(Boolean).join("/");
+    const part = { ...(subPath && { subPath }), ...(readOnly && { readOnly }) };
+    to.storage.volumes[target] = { ...volume, ...part };
+    to.storage.needsNode ||= volume.hostPath !== undefined;
+    if (folder !== undefined) continue;
+    to.storage.hasData = true;
+    const added = type === "bind" ? addFolder(use, written) : [];
+    if (typeof added === "string") {
+      to.note(key, `${target}: starts empty, because ${source} ${added}: ${migrateStep(to)}`);
+    } else if (type !== "bind" && /^\/(etc|usr|opt|app$|var\/www)|node_modules$/.test(target)) {
+      to.note(key, `${target}: starts empty, while Docker first copies the image's files there`);
+    }
+  }
+}
