@@ -12,7 +12,7 @@ const kinds = {
   postgres: {
     port: 5432,
     variables: ["PGHOST", "PGPORT", "PGUSER", "PGPASSWORD", "PGDATABASE", "DATABASE_URL"],
-    settings: /^(POSTGRES_|PG)/,
+    settings: /^(POSTGRES_|PG[A-Z])/,
     usual: /^(POSTGRES_(USER|PASSWORD|DB)|PG(DATA|USER))$/,
     loginOf: ({ POSTGRES_USER: user = "postgres", ...more }: Source["environment"]) => ({
       user,

@@ -24,7 +24,7 @@ export function imagesWith(inspect: typeof inspectImage | undefined, ask: Ask) {
   const known = new Map<string, ReturnType<typeof inspectImage>>();
   const answers = new Map<string, string | undefined>();
   /** Why nothing is known of some images, each reason once. */
-  const problems = new Set(inspect === undefined ? ["--offline"] : []);
+  const problems = new Set(inspect === undefined ? ["because of --offline"] : []);
 
   /** Begins to ask for an image, so that slow registries are waited for together. */
   function lookUp(image: string) {

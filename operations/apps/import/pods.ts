@@ -47,27 +47,32 @@ export function podsOf(sources: readonly Source[]): Pod[] {
     } else groups.set(owner, [...(groups.get(owner) ?? []), ...(source === owner ? [] : [source])]);
   }
   const placed = new Map<string, string>();
-  const tasksOf = (source: Source, app: string): Source[] =>
+  const tasksOf = (source: Source, app: string, owner: Source): Source[] =>
     awaited(source).flatMap((name) => {
       const [task, other] = [named.get(`service:${name}`), placed.get(name)];
       if (other !== undefined && other !== app) {
         source.note("depends_on", `does not wait for ${name}, which runs before ${other} only`);
       }
       if (task === undefined || other !== undefined) return [];
+      // In this pod it would get past its VPN.
+      if (ownerOf(task) !== owner && !/^(|bridge|host|none)$/.test(task.network_mode)) return [];
       placed.set(name, app);
-      task.note("image", `runs to its end before each start of ${app}, in the same pod`);
-      return [...tasksOf(task, app), task];
+      task.note("image", `runs to its end before each start of ${app}, in its pod and network`);
+      return [...tasksOf(task, app, owner), task];
     });
   const pods = [...groups].map(([owner, guests]): Pod => {
     const isBehindVpn = guests.length > 0 && isVpn(owner);
     const main = (isBehindVpn ? guests[0] : undefined) ?? owner;
     const others = guests.filter((one) => one !== main);
-    const tasks = [owner, ...guests].flatMap((one) => tasksOf(one, main.name));
+    const tasks = [owner, ...guests].flatMap((one) => tasksOf(one, main.name, owner));
     const sidecars = [...(main === owner ? [] : [owner]), ...tasks, ...others];
     return { main, owner, sidecars, tasks, isBehindVpn };
   });
   for (const source of sources.filter(({ name }) => once.has(name) && !placed.has(name))) {
-    source.note("image", "is left out: it runs once, for a container that is not imported");
+    source.note(
+      "image",
+      "is left out: it runs once, and no app with the same network waits for it",
+    );
   }
   return pods;
 }

@@ -33,6 +33,9 @@ export function proxiedOf(source: Source): Proxied | undefined {
     VIRTUAL_HOST?.split(",")[0] ??
     find(/^traefik\.http\.(?:routers|services)()/);
   if (domain === undefined) return undefined;
+  const routes = new Set(lines.match(/Host\(.*?\)|^caddy(_\d+)?(?==)/gm));
+  if (routes.size > 1)
+    source.note("labels", `an app has one \`host\`: only ${domain} is carried over`);
   const port =
     find(/^traefik\.(?:http\..*\.server\.)?port=(\d+)$/) ??
     find(/^caddy.*reverse_proxy=.*upstreams(?: https?)? (\d+)/) ??

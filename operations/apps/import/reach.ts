@@ -195,16 +195,18 @@ export async function reachOf(pod: Pod, around: Surroundings) {
 }
 
 /** The ports at which a pod's networks call it, if all of them are known. */
-export function exposeOf(pod: Pod, found: readonly Mention[], more: readonly (number | string)[]) {
+export function exposeOf(pod: Pod, all: readonly Mention[], more: readonly (number | string)[]) {
   const given = membersOf(pod).flatMap(({ expose }) => expose);
+  // Its command may well begin with its own name.
+  const found = all.filter(({ isHost, text }) => isHost || !membersOf(pod).includes(text.source));
   const named = found.flatMap(({ port }) => port ?? []);
   const isKnown = given.length > 0 || (named.length > 0 && named.length === found.length);
   // A range is served by the pod itself.
   if (!isKnown || given.some((one) => one.includes("-"))) return [];
   const isUdp = ({ text, index }: Mention) => text.value.slice(0, index).endsWith("udp://");
   const udp = found.filter(isUdp).flatMap(({ port }) => (port ? `${port}/udp` : []));
-  const all = [...given, ...named, ...udp, ...more].map((one) => String(one).replace("/tcp", ""));
-  return [...new Set(all)].map((one) => Number(one) || one);
+  const ports = [...given, ...named, ...udp, ...more].map((one) => String(one).replace("/tcp", ""));
+  return [...new Set(ports)].map((one) => Number(one) || one);
 }
 
 /** The ports to which a VPN connects. Nothing else may leave its pod. */

@@ -1,6 +1,9 @@
 import type { ImageFacts } from "./model";
+import type { Storage } from "./mounts";
 import { type Ask, expecting } from "./questions";
 import { type Source, withoutEmpty } from "./source";
+
+type Mounted = Pick<Storage, "volumes" | "devices">;
 
 const capabilities = (names: readonly string[]) =>
   names.map((name) => name.toUpperCase().replace(/^CAP_/, ""));
@@ -16,11 +19,16 @@ const quantity = (size: number) => (size % 1024 === 0 ? `${size / 1024}Gi` : `${
 
 const millicores = (cpus: string | undefined) => Math.round(Number(cpus) * 1000) || undefined;
 
-function resourcesOf({ deploy, ...source }: Source) {
+function resourcesOf({ deploy, ...source }: Source, { volumes }: Mounted) {
   const { limits, reservations } = deploy.resources;
   const reserved = mebibytes(reservations.memory ?? source.mem_reservation);
   // Without a limit, Compose lets a container use all memory.
-  const limit = mebibytes(limits.memory ?? source.mem_limit) ?? Math.max(2048, 2 * (reserved ?? 0));
+  const inMemory = Object.values(volumes).reduce(
+    (sum, one) => sum + (mebibytes(one.tmpfs) ?? 0),
+    0,
+  );
+  const usual = Math.max(2048, 2 * (reserved ?? 0)) + 1024 * Math.floor(inMemory / 1024);
+  const limit = mebibytes(limits.memory ?? source.mem_limit) ?? usual;
   const memory = Math.min(reserved ?? 256, limit);
   const cpuLimit = millicores(limits.cpus ?? source.cpus);
   const cpu = millicores(reservations.cpus) ?? (cpuLimit && cpuLimit < 50 ? cpuLimit : undefined);
@@ -62,21 +70,17 @@ function devicesOf({ devices, note }: Source): string[] {
   });
 }
 
-/**
- * The user, rights and resources of a container, and what only a patch can say of it.
- *
- * @param mounted the devices that it has as volumes.
- */
+/** The user, rights and resources of a container, and what only a patch can say of it. */
 export async function rightsOf(
   source: Source,
   id: string,
   facts: ImageFacts | undefined,
-  mounted: readonly string[],
+  mounted: Mounted,
   ask: Ask,
 ) {
   const { user, ...runAs } = await userOf(source, id, facts, ask);
   const [add, drop] = [capabilities(source.cap_add), capabilities(source.cap_drop)];
-  const devices = [...new Set([...devicesOf(source), ...mounted])];
+  const devices = [...new Set([...devicesOf(source), ...mounted.devices])];
   const privileged = source.privileged || add.includes("ALL");
   const hasAll = privileged || devices.some((one) => one !== "/dev/net/tun");
   if (hasAll && !source.privileged) {
@@ -96,7 +100,7 @@ export async function rightsOf(
     allowPrivilegeEscalation: isClosed && !hasAll && !add.includes("SYS_ADMIN") ? false : undefined,
     capabilities: drop.length > 0 && user === "root" && !hasAll ? fewer : undefined,
   });
-  const { resources, limits } = resourcesOf(source);
+  const { resources, limits } = resourcesOf(source, mounted);
   return {
     keys: {
       resources,

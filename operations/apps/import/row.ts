@@ -50,7 +50,13 @@ async function containerOf(source: Source, pod: Pod, shared: Shared) {
   const owner = sidecar === undefined ? app : `${app}-${sidecar}`;
   const content = contentOf(source, owner, Object.fromEntries(changed), shared.texts);
   const id = sidecar === undefined ? app : `${app}.${sidecar}`;
-  const rights = await rightsOf(source, id, facts, storage?.devices ?? [], shared.ask);
+  const rights = await rightsOf(
+    source,
+    id,
+    facts,
+    storage ?? { volumes: {}, devices: [] },
+    shared.ask,
+  );
   const port = serverPort(source, image);
   if (source.restart === "no" && !isTask) {
     source.note("restart", "an app is started again when it ends: if it runs once, set `schedule`");
@@ -215,7 +221,9 @@ export async function rowOf(
   for (const one of pod.sidecars) sidecars.push(await containerOf(one, pod, shared));
   const { image, health, ...keys } = own.keys;
   const { facts } = shared.images.get(main) ?? {};
-  const proxied = members.map(proxiedOf).find(Boolean);
+  const [proxied, ...unrouted] = members.flatMap((one) => proxiedOf(one) ?? []);
+  for (const { domain } of unrouted)
+    main.note("labels", `an app has one \`host\`: ${domain} is not carried over`);
   const reach = await reachOf(pod, {
     app,
     image,

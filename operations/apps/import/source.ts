@@ -90,6 +90,8 @@ const advice: Readonly<Record<string, string>> = {
   device_cgroup_rules: "name the device in `devices`",
   gpus: gpu,
   mac_address: "an app's `address` is announced by its host",
+  "networks.ipv4_address": "other apps call it by name, and your network at its `address`",
+  "networks.ipv6_address": "apps have no IPv6 address",
   post_start: "write it as `lifecycle` in `patch`",
   pre_stop: "write it as `lifecycle` in `patch`",
   stop_signal: "the app gets the stop signal of its image",

@@ -1,4 +1,5 @@
-import { relative } from "node:path";
+import { basename, relative } from "node:path";
+import { survivesPulumi } from "../../../config/goYaml";
 import { type Backing, backingOf, isDatabase } from "./backing";
 import type { Image, imagesWith } from "./images";
 import { mentionsOf, type Text, textsOf, withHosts } from "./mentions";
@@ -11,7 +12,7 @@ import { guardsOf } from "./proxy";
 import type { Ask } from "./questions";
 import { type Row, rowOf } from "./row";
 import { hiddenValues, newConfigKey } from "./secret";
-import { hostNames, repositoryOf, type Source, sourceOf } from "./source";
+import { hostNames, repositoryOf, type Source, sourceOf, withoutEmpty } from "./source";
 import { type Stack, type Taken, takenIn } from "./stack";
 
 /** What becomes of some projects. */
@@ -51,10 +52,11 @@ function earlierApp(project: Project, name: string, image: unknown, { stack, dir
 /** Names the apps. One that people use keeps its name; the others get that of the project before it. */
 function named(project: Project, pods: readonly Pod[], context: Context, taken: Taken) {
   const services = new Set(project.services.map(({ name }) => name));
+  const isAlone = pods.filter(({ main }) => !isDatabase(main)).length <= 1;
   const nameOf = ({ main, owner }: Pod): string => {
     const earlier = earlierApp(project, main.name, main.image, context);
     if (earlier !== undefined) return earlier;
-    const isUsed = pods.length === 1 || owner.ports.length > 0 || owner.network_mode === "host";
+    const isUsed = isAlone || owner.ports.length > 0 || owner.network_mode === "host";
     const short = appNameOf(main.name, project.name);
     const isShort =
       (isUsed || short === plainName(project.name)) &&
@@ -78,11 +80,22 @@ function filesOf(source: Source, storage: Storage | undefined): Text[] {
   });
 }
 
-function replaceInFile({ files, secrets }: Storage, { name }: Text, text: string): void {
-  const file = files[name] ?? "";
-  if (typeof file === "string") files[name] = text;
-  else if ("text" in file) files[name] = { ...file, text };
-  else secrets.set(file.secret, text);
+function replaceInFile(
+  { files, secrets }: Storage,
+  path: string,
+  text: string,
+  newKey: () => string,
+): void {
+  const file = files[path] ?? "";
+  if (typeof file !== "string" && "secret" in file) secrets.set(file.secret, text);
+  else if (survivesPulumi(text)) files[path] = typeof file === "string" ? text : { ...file, text };
+  else {
+    // Pulumi would drop its first, empty line.
+    const secret = newKey();
+    const { executable, writable } = typeof file === "string" ? {} : file;
+    secrets.set(secret, Buffer.from(text).toString("base64"));
+    files[path] = withoutEmpty({ secret, base64: true, executable, writable });
+  }
 }
 
 /** The containers that Compose would start. */
@@ -156,9 +169,11 @@ async function translateProject(
   const mentions = mentionsOf(names, [...texts, ...files]);
   const namesOf = (one: Source) => names.get(one) ?? [];
   const { memberships, hosts } = networksFor(project, pods, namesOf, mentions, taken.networks);
-  for (const file of hosts.size === 0 ? [] : files) {
+  for (const file of files) {
     const storage = storages.get(file.source.service);
-    if (storage) replaceInFile(storage, file, withHosts(file, hosts));
+    const newKey = () =>
+      newConfigKey(places.get(file.source)?.app ?? "", basename(file.name), taken.keys);
+    if (storage) replaceInFile(storage, file.name, withHosts(file, hosts), newKey);
   }
   for (const { secrets, notes } of storages.values()) {
     for (const [key, value] of secrets) result.secrets.set(key, value);

@@ -308,7 +308,12 @@ describe("bramble apps import", () => {
             vpn: { image: "gluetun:3", cap_add: ["NET_ADMIN"], ports: ["8080:8080"], environment },
             fetcher: { image: "fetcher:1", network_mode: "service:vpn" },
             stray: { image: "stray:1", network_mode: "container:elsewhere" },
-            inner: { image: "inner:1", networks: ["closed"] },
+            once: { image: "once:1", network_mode: "service:vpn" },
+            inner: {
+              image: "inner:1",
+              networks: ["closed"],
+              depends_on: { once: { condition: "service_completed_successfully" } },
+            },
             camera: { image: "camera:1", environment: { SOURCE: "rtsp://192.168.1.9/live" } },
           },
           { networks: { closed: { internal: true } } },
@@ -317,7 +322,7 @@ describe("bramble apps import", () => {
       assert.deepEqual(Object.keys(apps), ["fetcher", "shop-inner", "shop-camera"]);
       has(app("fetcher"), { port: 8080, internet: ["1637/udp"], lan: undefined });
       has(app("fetcher").sidecars?.["vpn"], { capabilities: ["NET_ADMIN"] });
-      has(app("shop-inner"), { internet: false });
+      has(app("shop-inner"), { internet: false, sidecars: undefined });
       has(app("shop-camera"), { lan: true });
       assert.match(printed, /stray\.network_mode: is left out/);
     });
@@ -387,6 +392,21 @@ describe("bramble apps import", () => {
       assert.equal(secrets["shopCacheArgumentRequirepass"], "made-up-8");
       assert.match(secrets["shopCacheHealthCommand"] ?? "", /redis-cli.*made-up-8.*ping/);
       assert.doesNotMatch(visible, /made-up/);
+    });
+
+    it("keeps a text whose first line is empty, which Pulumi would change", async () => {
+      const { app, secrets } = await importing({
+        "compose.yaml": compose({
+          app: {
+            image: "shop:1",
+            environment: { BANNER: "\nhi" },
+            volumes: ["./a.conf:/a.conf:ro"],
+          },
+        }),
+        "a.conf": "\nlisten 80\n",
+      });
+      has(app("shop"), { files: { "/a.conf": { secret: "shopAConf", base64: true } } });
+      assert.deepEqual(secrets, { shopAConf: btoa("\nlisten 80\n"), shopBanner: "\nhi" });
     });
 
     it("needs a secret that the files do not have", async () => {
