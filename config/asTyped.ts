@@ -11,13 +11,28 @@ const isFreeForm = (path: readonly PropertyKey[]): boolean =>
 
 const isVersion = (path: ChangedAt["path"]) => /(tag|version)$/i.test(String(path.at(-1)));
 
+const isMode = (path: ChangedAt["path"]) => /mode$/i.test(String(path.at(-1)));
+
 /** Whether a number has more digits than JavaScript keeps. */
 const isLong = (typed: string) => /^-?\d{16,}$/.test(typed);
+
+/** Whether a place in an app holds text, although its schema takes more or does not know it. */
+function isTextOfApp(path: ChangedAt["path"]): boolean {
+  const [parent, key] = [String(path.at(-2)), String(path.at(-1))];
+  // The keys of `files` are paths.
+  return (
+    /^(sysctls|nodeSelector|command|args|values)$/.test(parent) || /^(text$|value$|\/)/.test(key)
+  );
+}
 
 /** What a value without quotes is meant as. */
 function meaningOf({ path, typed, value }: ChangedAt): "text" | "value" | "unclear" {
   // The schema reads the dates of secrets in Go's format too.
   if (typeof value === "string") return path[0] === "secrets" ? "value" : "text";
+  if (path[0] === "apps") {
+    if (isTextOfApp(path.slice(2)) || isLong(typed)) return "text";
+    if (path[2] === "patch" && !isMode(path)) return "value";
+  }
   if (!isFreeForm(path)) {
     const isText = path.at(-2) === "environment" || schemaAt(path) instanceof z.ZodString;
     return isText ? "text" : "value";
@@ -62,7 +77,7 @@ export function asTyped(
     const isOtherVersion = isVersion(path) && /^\d+\.\d+0$/.test(typed);
     if (meaning === "unclear") {
       // Charts want the modes of files in octal.
-      if (isOctal && /mode$/i.test(String(path.at(-1)))) continue;
+      if (isOctal && isMode(path)) continue;
       report("warnings", "write that, or put it in quotes if it is text");
     } else if (meaning === "value") {
       if (isOctal) report("problems", "write it without the leading zero");

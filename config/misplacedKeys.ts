@@ -1,6 +1,6 @@
 import { distance } from "fastest-levenshtein";
 import { configKeys } from "./parse";
-import { type Findings, type Problem, when } from "./problems";
+import { type Findings, formatPath, type Problem, when } from "./problems";
 import { isMap, type PulumiConfig } from "./pulumiConfig";
 
 /** The keys that Pulumi reads at the top of a stack file. */
@@ -16,6 +16,16 @@ export const pulumiKeys = [
 function keysIn(value: unknown): string[] {
   if (Array.isArray(value)) return value.flatMap(keysIn);
   return isMap(value) ? [...Object.keys(value), ...Object.values(value).flatMap(keysIn)] : [];
+}
+
+/** Maps that are not meant as encrypted values, but look like one to Pulumi. */
+function falseSecrets(value: unknown, path: readonly PropertyKey[]): string[] {
+  if (Array.isArray(value)) return value.flatMap((one, at) => falseSecrets(one, [...path, at]));
+  if (!isMap(value)) return [];
+  const { secure, ...rest } = value;
+  const isPlain = typeof secure === "string" && !/^v1:|^[\w+/=]{32,}$/.test(secure);
+  if (isPlain && Object.keys(rest).length === 0) return [formatPath(path)];
+  return Object.entries(value).flatMap(([key, one]) => falseSecrets(one, [...path, key]));
 }
 
 const bare = (key: string) => key.replace(/^bramble:/, "");
@@ -40,6 +50,12 @@ export function misplacedKeys({ documents: [first, ...later], values }: PulumiCo
       ...all(
         later.flatMap(({ value }) => keysIn(value)).filter(isSection),
         "is below a line `---`, where Pulumi stops reading: move it to `config:` above",
+      ),
+      ...all(
+        Object.keys(values)
+          .filter(isSection)
+          .flatMap((key) => falseSecrets(values[key], [bare(key)])),
+        "has only the key `secure`, so Pulumi takes it for an encrypted value: rename that key, or add a second one",
       ),
       ...Object.keys(values).flatMap((key) => {
         const [namespace = "", name = ""] = key.split(":");

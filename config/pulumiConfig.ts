@@ -45,12 +45,14 @@ function entriesOf(document: unknown, file: string): [string, unknown][] {
     key.includes(":") ? key.replace(/^([^:]*):config:/, "$1:") : `bramble:${key}`,
     value,
   ]);
-  for (const [index, [key]] of entries.entries()) {
+  const seen = new Set<string>();
+  for (const [key] of entries) {
     if (key.split(":").length !== 2) throw new Error(`${file}: ${key} has more than one colon`);
     // Pulumi would take either, by chance.
-    if (entries.findIndex(([other]) => other === key) !== index) {
+    if (seen.has(key)) {
       throw new Error(`${file} has ${key} twice, with and without its namespace: keep one`);
     }
+    seen.add(key);
   }
   return entries;
 }

@@ -78,6 +78,10 @@ describe("config/pulumiConfig", () => {
     await assert.rejects(read("config:\n  a: 1\n  bramble:a: 2\n"), /has bramble:a twice/);
   });
 
+  it("refuses lines of text that begin with a tab, as the CLI does", async () => {
+    await assert.rejects(read('config:\n  a: "\\tb\\nc"\n'), /line 2: .* begin with a tab/);
+  });
+
   it("names white space that editors do not show", async () => {
     await assert.rejects(read("config:\n\ta: 1\n"), /line 2, which has a tab/);
   });
@@ -117,6 +121,32 @@ describe("values without quotes", () => {
     );
   });
 
+  it("are text in sidecars, sysctls, files and the variables of a patch", async () => {
+    const row = (text: string) => `{ a: {
+      files: { /a: ${text}, /b: { text: ${text} } },
+      patch: { containers: [{ args: [${text}], env: [{ value: ${text} }] }] },
+      sidecars: { b: { environment: { V: ${text} } } },
+      sysctls: { kernel.shmmax: ${text} } } }`;
+    const [quoted] = await typed("apps", row('"1.10"'));
+    assert.deepEqual((await typed("apps", row("1.10")))[0], quoted);
+    for (const text of ["022", "18446744073692774399"]) {
+      const [, ...found] = await typed("apps", row(text));
+      assert.equal(found.filter((path) => !String(path).endsWith("?")).length, 6, text);
+    }
+  });
+
+  it("are as meant in a user, a port and the numbers of a patch", async () => {
+    const patch = "{ defaultMode: 0644, priority: 1_000, runAsUser: 0100 }";
+    const row = { user: "1000:100", ports: { a: "53:53" } };
+    assert.deepEqual(
+      await typed("apps", `{ a: { user: 1000:100, ports: { a: 53:53 }, patch: ${patch} } }`),
+      [
+        { a: { ...row, patch: { defaultMode: 420, priority: 1000, runAsUser: 64 } } },
+        "apps.a.patch.runAsUser",
+      ],
+    );
+  });
+
   it("stay numbers where a number is meant, unless a zero makes it another", async () => {
     assert.deepEqual(await typed("ssh", "{ port: 022 }"), [{ port: 18 }, "ssh.port"]);
     const hour = { appBackups: { hour: 3, enabled: true } };
@@ -142,6 +172,8 @@ describe("settings where nothing reads them", () => {
     ['"bramble:apps": {}\n', "apps"],
     ["apps: {}\n", "apps"],
     ["notes: { image: a }\n", "notes?"],
+    ["  apps: { a: { ports: { secure: 443/udp } } }\n", "apps.a.ports"],
+    ["  apps: { a: { ports: { secure: 443/udp, b: 1 } } }\n  key: { secure: v1:a }\n"],
     ["  brambel:apps: {}\n", "apps"],
     ["  platform:\n    traefik:\n      values:\n        bramble:apps: {}\n", "apps"],
     ["---\nconfig:\n  bramble:apps: {}\n", "apps"],
