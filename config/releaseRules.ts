@@ -1,6 +1,7 @@
 import { charts, releaseName } from "../catalogue/charts";
 import { pods } from "../catalogue/network";
 import { serviceNames } from "../catalogue/services";
+import { networkNamespace } from "../components/app/ownAppSpec";
 import { withValue } from "../components/helm/mergeValues";
 import { quotas } from "../components/platform/parts";
 import { shippedApps, takenHosts } from "./appRules";
@@ -12,6 +13,19 @@ import type { Config } from "./schema";
 function isReserved({ media }: Config, namespace: string): boolean {
   const own = [...Object.keys(quotas), media.namespace, pods.objectBackups.namespace];
   return own.includes(namespace) || /^(default$|kube-|restorer($|-))/.test(namespace);
+}
+
+/** A network's namespace goes with its last member, and would take along whatever else is in it. */
+function networkProblems({ apps }: Config, namespace: string, path: string): Problem[] {
+  const [member] =
+    Object.entries(apps).find(([, { networks }]) =>
+      networks.map(networkNamespace).includes(namespace),
+    ) ?? [];
+  return when(
+    member !== undefined,
+    path,
+    `${namespace} belongs to a network in apps.${member ?? ""}.networks: choose another namespace, or rename the network`,
+  );
 }
 
 function nameProblems(config: Config, { name, namespace, host }: OwnRelease): Problem[] {
@@ -36,6 +50,7 @@ function nameProblems(config: Config, { name, namespace, host }: OwnRelease): Pr
       `${path}.namespace`,
       `${namespace} belongs to Bramble or to Kubernetes: choose another namespace`,
     ),
+    ...networkProblems(config, namespace, `${path}.namespace`),
     ...when(
       owner !== undefined,
       `${path}.host`,
@@ -138,6 +153,11 @@ function releaseProblems(config: Config, release: OwnRelease, all: OwnRelease[])
 /** Settings of the user's releases that contradict each other or the rest of the stack. */
 export function releasesProblems(config: Config): Problem[] {
   return ownReleases(config).flatMap((one, _index, all) => releaseProblems(config, one, all));
+}
+
+/** The media stack's namespace, if it is that of a network. */
+export function mediaNamespaceProblems(config: Config): Problem[] {
+  return networkProblems(config, config.media.namespace, "media.namespace");
 }
 
 /** The paths of texts whose key says that they are secret. */

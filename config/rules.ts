@@ -24,7 +24,7 @@ import {
   receiverProblems,
 } from "./platform";
 import { type Findings, formatPath, type Problem, repeatedNames } from "./problems";
-import { releaseWarnings, releasesProblems } from "./releaseRules";
+import { mediaNamespaceProblems, releaseWarnings, releasesProblems } from "./releaseRules";
 import type { Config } from "./schema";
 import { storageProblems } from "./storage";
 import { upsProblems } from "./ups";
@@ -58,6 +58,7 @@ export function checkRules(config: Config): Findings {
       ...nameProblems(config),
       ...ingressProblems(platform, network.domain),
       ...mediaProblems(config),
+      ...mediaNamespaceProblems(config),
       ...Object.entries(config.apps).flatMap(([name, row]) => appProblems(config, name, row)),
       ...sharedNameProblems(config),
       ...releasesProblems(config),

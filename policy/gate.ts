@@ -1,9 +1,10 @@
+import { networkLabel } from "../components/app/renderNetwork";
 import { mediaApps } from "../components/media/mediaApps";
 import { routes } from "../components/platform/parts";
 import { without } from "../components/ingress/headers";
 import { gateName, hasToken, isAuthorization } from "../components/ingress/renderIngress";
 import { loginGateUrl } from "../components/ingress/renderLogin";
-import { type KubernetesObject, podOf, type Reference, type Texts } from "./resource";
+import { type KubernetesObject, type Peer, podOf, type Reference, type Texts } from "./resource";
 
 const nameLabel = "app.kubernetes.io/name";
 
@@ -69,7 +70,9 @@ function behind({ spec = {} }: KubernetesObject, here: readonly KubernetesObject
   return here.flatMap((object): Listener[] => {
     const { metadata: { labels = {} } = {}, spec: pod } = podOf(object) ?? {};
     if (selector === undefined || !selects(selector, labels)) return [];
-    const named = (pod?.containers ?? []).flatMap((container) => container.ports ?? []);
+    const named = [...(pod?.containers ?? []), ...(pod?.initContainers ?? [])].flatMap(
+      (container) => container.ports ?? [],
+    );
     return served.map(({ port, targetPort = port }) => ({
       labels,
       port: named.find(({ name }) => name === targetPort)?.containerPort ?? Number(targetPort),
@@ -105,7 +108,15 @@ function addressProblems(listener: Listener, here: readonly KubernetesObject[]):
   ];
 }
 
-/** Only pods that a policy names one by one may connect: no address, and no whole namespace but a chart's own. */
+/** Whether a peer is the members of a network of apps. In another namespace, any pod may have the label. */
+const isNetwork = ({ podSelector, namespaceSelector }: Peer): boolean =>
+  namespaceSelector === undefined &&
+  Object.keys(podSelector?.matchLabels ?? {}).some((label) => label.startsWith(networkLabel("")));
+
+/**
+ * Only pods that a policy names one by one or by their network may connect: no address, and no whole
+ * namespace but a chart's own.
+ */
 function callerProblems(
   { labels, port, service }: Listener,
   here: readonly KubernetesObject[],
@@ -127,6 +138,7 @@ function callerProblems(
           from.some(
             ({ podSelector, namespaceSelector }) =>
               podSelector?.matchLabels?.[nameLabel] === undefined &&
+              !isNetwork({ podSelector, namespaceSelector }) &&
               (service === undefined ||
                 namespaceSelector?.matchLabels?.["kubernetes.io/metadata.name"] !==
                   metadata.namespace),

@@ -36,6 +36,8 @@ interface TraefikSpec {
 
 export type Container = Unwrap<core.v1.Container>;
 
+export type Peer = Unwrap<networking.v1.NetworkPolicyPeer>;
+
 type PodTemplate = Unwrap<core.v1.PodTemplateSpec>;
 
 type Specs = Unwrap<Omit<core.v1.ServiceSpec, "selector">> &

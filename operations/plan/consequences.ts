@@ -1,4 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
+import { networkNamespace } from "../../components/app/ownAppSpec";
+import { textsAt } from "../../components/namespace/rights";
 import { parseRange } from "../../config/addresses";
 import type { Plan, PlannedResource } from "./plan";
 
@@ -27,7 +29,7 @@ const replacingInputs: readonly ReplacingInputs[] = [
   },
   { type: /^kubernetes:batch\/v1:Job$/, inputs: /^spec\.(template|selector|completions)/ },
   {
-    type: /^kubernetes:core\/v1:PersistentVolumeClaim$/,
+    type: /^kubernetes:core\/v1:PersistentVolumeClaim(Patch)?$/,
     inputs: /^spec\.(accessModes|storageClassName|volumeName|selector|volumeMode)/,
   },
   { type: /^kubernetes:core\/v1:Secret$/, inputs: /^type$/ },
@@ -111,7 +113,7 @@ const losses: readonly Loss[] = [
     what: () => "the volume stays, but no app uses it and nothing backs it up any more",
   },
   {
-    type: /^kubernetes:core\/v1:PersistentVolumeClaim$/,
+    type: /^kubernetes:core\/v1:PersistentVolumeClaim(Patch)?$/,
     when: ["replaced"],
     what: () => "a claim cannot be changed in this way: a new one would be empty",
   },
@@ -137,11 +139,28 @@ const losses: readonly Loss[] = [
   },
 ];
 
+/** Whether a kept claim only passes to another resource, as when its volume gets a `name`. */
+export function isTakenOver(gone: PlannedResource, added: readonly PlannedResource[]): boolean {
+  const claimOf = ({ type, inputs }: PlannedResource) => [
+    type,
+    ...["namespace", "name"].map((key) => textsAt(inputs, `metadata.${key}`)),
+  ];
+  return (
+    gone.type.endsWith(":PersistentVolumeClaimPatch") &&
+    added.some((one) => isDeepStrictEqual(claimOf(one), claimOf(gone)))
+  );
+}
+
+/** The namespace of a network holds only names. */
+const isOfNetwork = ({ urn }: PlannedResource): boolean =>
+  urn.includes(`:OwnApps$kubernetes:core/v1:Namespace::${networkNamespace("")}`);
+
 /** Describes what a change would destroy; undefined if nothing is lost. */
 export function lossOf(
   resource: PlannedResource,
   change: "removed" | "replaced",
 ): string | undefined {
+  if (isOfNetwork(resource)) return undefined;
   const found = losses.find(({ type, when }) => type.test(resource.type) && when.includes(change));
   return found === undefined ? undefined : `${resource.name}: ${found.what(resource)}`;
 }

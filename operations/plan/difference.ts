@@ -1,6 +1,7 @@
-import { lossOf, refusalsOf, replaces, restartBy } from "./consequences";
+import { isTakenOver, lossOf, refusalsOf, replaces, restartBy } from "./consequences";
 import { changedValues } from "./flatten";
 import type { Plan, PlannedResource } from "./plan";
+import { type AppRight, newRights } from "./rights";
 
 /** One changed input. `undefined` means that the input is missing on that side. */
 export interface PropertyChange {
@@ -33,6 +34,8 @@ export interface Difference {
   readonly losses: readonly string[];
   /** Descriptions of changes that an existing cluster cannot take. */
   readonly refusals: readonly string[];
+  /** What apps may do that they could not before. */
+  readonly rights: readonly AppRight[];
   /** Names of what restarts. */
   readonly restarts: readonly string[];
 }
@@ -82,7 +85,8 @@ export function difference(before: Plan, after: Plan): Difference {
   const added = after.resources.filter(({ urn }) => !old.has(urn));
   const gone = earlier.filter(({ urn }) => !now.has(urn));
   const goneUrns = new Set(gone.map(({ urn }) => urn));
-  const isForgotten = ({ deletedWith }: PlannedResource) => goneUrns.has(deletedWith ?? "");
+  const isForgotten = (one: PlannedResource) =>
+    goneUrns.has(one.deletedWith ?? "") || isTakenOver(one, added);
   const [forgotten, removed] = [gone.filter(isForgotten), gone.filter((one) => !isForgotten(one))];
   const changed = after.resources.flatMap((resource): ChangedResource[] => {
     const was = old.get(resource.urn);
@@ -109,6 +113,7 @@ export function difference(before: Plan, after: Plan): Difference {
     forgotten,
     losses,
     refusals,
+    rights: newRights(before, after),
     restarts: [...new Set(restarts)],
   };
 }

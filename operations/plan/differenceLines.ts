@@ -2,6 +2,7 @@ import { createTwoFilesPatch } from "diff";
 import { stringify } from "yaml";
 import type { ChangedResource, Difference, PropertyChange } from "./difference";
 import type { PlannedResource } from "./plan";
+import { rightLine } from "./rights";
 
 /** Longer texts, and those with several lines, are shown as a diff. */
 const longestInline = 160;
@@ -80,6 +81,7 @@ export function renderDifference(found: Difference, against: string): string {
     `stack ${found.stack} against ${against}: ${summary(found)}`,
     ...found.refusals.map((refusal) => `REFUSED  ${refusal}`),
     ...found.losses.map((loss) => `DATA LOSS  ${loss}`),
+    ...found.rights.map((right) => `NEW RIGHT  ${rightLine(right)}`),
     ...resourceLines(found),
   ];
   return `${lines.join("\n")}\n`;

@@ -1,5 +1,6 @@
 import { isDifferent, type Difference } from "./difference";
 import { changeLines, inputLines, label, summary } from "./differenceLines";
+import { rightLine } from "./rights";
 
 /** GitHub limits comments to 65,536 characters. This leaves room for the markup. */
 const longestComment = 60_000;
@@ -25,8 +26,18 @@ function details(title: string, items: readonly string[]): string {
   return `<details><summary>${title}</summary>\n\n${items.join("\n\n")}\n\n</details>`;
 }
 
+const code = (text: string) => `\`${text.replaceAll("`", "'").replaceAll("\n", " ")}\``;
+
+/** Above the sections, which are folded. */
+function rightsWarning({ rights }: Difference): string[] {
+  if (rights.length === 0) return [];
+  const lines = rights.slice(0, 100).map((right) => `> - ${code(rightLine(right))}`);
+  const rest = rights.length - lines.length;
+  const more = rest === 0 ? [] : [`> - … and ${rest} more: see the whole plan of this run.`];
+  return [["> [!WARNING]", "> **New rights.**", ...lines, ...more].join("\n")];
+}
+
 function sections({ added, changed, removed, forgotten }: Difference): Section[] {
-  const code = (text: string) => `\`${text.replaceAll("`", "'")}\``;
   const all: Section[] = [
     {
       title: `Removed (${removed.length})`,
@@ -95,6 +106,7 @@ export function renderMarkdown(
             ...found.losses.slice(0, 50).map((loss) => `> - ${loss}`),
           ].join("\n"),
         ]),
+    ...rightsWarning(found),
   ].join("\n\n");
   const parts: string[] = [head];
   for (const section of sections(found)) {

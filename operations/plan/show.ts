@@ -3,6 +3,7 @@ import { difference, isDifferent } from "./difference";
 import { renderDifference } from "./differenceLines";
 import { renderMarkdown } from "./markdown";
 import { ownAmong, planStack } from "./plan";
+import { rightsIn } from "./rights";
 import { renderSummary } from "./summary";
 
 /** Options of `bramble plan`. */
@@ -25,7 +26,7 @@ export async function showPlan(options: PlanOptions): Promise<number> {
   const print = (text: string) => process.stdout.write(text);
   const plan = await planStack(stack, directory);
   if (against === undefined) {
-    if (json) print(`${JSON.stringify(plan, null, 2)}\n`);
+    if (json) print(`${JSON.stringify({ ...plan, rights: rightsIn(plan) }, null, 2)}\n`);
     else print(renderSummary(plan, await ownAmong(plan.resources, stack, directory)));
     return 0;
   }

@@ -1,5 +1,6 @@
 import { renderTable } from "../lib/table";
 import type { Plan, PlannedResource } from "./plan";
+import { rightsIn } from "./rights";
 
 /** Layers in the order in which `up` creates them, with the type prefix of their components. */
 const layers = [
@@ -23,7 +24,7 @@ function path(resource: PlannedResource, all: ReadonlyMap<string, PlannedResourc
 
 /**
  * Summarizes what a stack creates, one line per layer: the number of resources and their
- * components.
+ * components. Then the rights of its apps.
  *
  * @param added the resources of the folder's own code.
  */
@@ -42,9 +43,11 @@ export function renderSummary(
   });
   const names = added.filter(({ parent }) => parent === undefined).map(({ name }) => name);
   if (added.length > 0) rows.push(["your code", String(added.length), names.sort().join(", ")]);
+  const rights = rightsIn({ stack, resources }).map(({ app, right }) => [app, right]);
   return [
     `stack ${stack}: ${String(resources.length)} resources\n`,
     renderTable([["LAYER", "RESOURCES", "CONTENTS"], ...rows]),
+    ...(rights.length === 0 ? [] : [renderTable([["APP", "RIGHTS"], ...rights])]),
     "\nEvery resource: add --json. Changes since a Git revision: add --against <revision>.\n",
   ].join("\n");
 }

@@ -17,6 +17,7 @@ const responseHeaders = ["Remote-User", "X-Login-Id", "Authorization"];
 /** A stack file with every setting that could lead past the gate. */
 const sections = {
   ...existingCluster,
+  cluster: { ...existingCluster.cluster, dnsAddress: "10.96.0.10" },
   network: { ...existingCluster.network, domain: "home.example.org" },
   platform: { ingress: { authentication: { type: "users", users, responseHeaders } } },
   media: {
@@ -28,7 +29,8 @@ const sections = {
       ...gated,
       host: "git",
       address: "10.69.1.170",
-      ports: { ssh: 22, quic: "80/udp" },
+      ports: { ssh: 22, quic: "80/udp", web: "8080:80" },
+      networks: ["code"],
       canary: { image: "acme/app:2", percent: 10 },
     },
     notes: {
@@ -52,6 +54,8 @@ const holes: readonly (readonly [string, string, unknown, RegExp])[] = [
   ["apps/Service/git-address", "spec.ports[0].targetPort", 80, /open at Service git-address/],
   ["apps/Deployment/git", "spec.template.spec.hostNetwork", true, /address of its host/],
   ["apps/NetworkPolicy/git", "spec.ingress[1].ports", [], /strangers by NetworkPolicy git/],
+  ["apps/NetworkPolicy/git", "spec.ingress[2].from[0].namespaceSelector", {}, /strangers/],
+  ["apps/NetworkPolicy/git", "spec.ingress[2].from[0].podSelector.matchLabels", {}, /strangers/],
   ["media/NetworkPolicy/radarr", "spec.ingress[0].from[0].podSelector", {}, /strangers/],
   ["monitoring/NetworkPolicy/alertmanager", "spec.ingress[0].from", [], /9093 of alertmanager/],
   ["traefik/NetworkPolicy/traefik", "spec.ingress[0]", {}, /8080 of traefik/],

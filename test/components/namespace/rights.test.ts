@@ -30,8 +30,12 @@ describe("the namespace of the user's apps", () => {
     const { registrations } = await runProgram({ ...rightsStack, apps });
     const of = (kind: string, name: string) =>
       registrations.find((one) => one.type.endsWith(`:${kind}`) && one.name === name);
-    const { labels } = of("Namespace", "apps")?.inputs["metadata"] as { labels: Record<string, string> };
-    const levels = ["enforce", "audit", "warn"].map((mode) => labels[`pod-security.kubernetes.io/${mode}`]);
+    const { labels } = of("Namespace", "apps")?.inputs["metadata"] as {
+      labels: Record<string, string>;
+    };
+    const levels = ["enforce", "audit", "warn"].map(
+      (mode) => labels[`pod-security.kubernetes.io/${mode}`],
+    );
     return { of, levels: levels.join(" ") };
   }
 

@@ -1,6 +1,7 @@
 # warn: bramble:hosts: one server: the cluster is down whenever it is; three survive the loss of one
 # warn: bramble:platform.monitoring.receivers: nobody gets alerts: they only show in Alertmanager and Grafana; list a receiver
 # warn: bramble:k3s.snapshots.offHost: nothing is backed up, because there is no second host with a pinned key to copy to: set k3s.snapshots.offHost to a place outside, see docs/runbooks/backup.md
+# warn: bramble:apps.photos.address: 10.69.1.160 does not serve port 8080, which would lead past `login: gate`: use https://photos.bramble.home.arpa and keep the address only for `ports`, or remove `login` if the app has its own
 ssh: { requireHostKeys: false }
 hosts:
   - { name: pi-1, address: 10.69.1.11, role: server }
@@ -26,7 +27,8 @@ apps:
     node: pi-2
     user: 1000
     port: 8080
-    ports: { web: "80:8080" }
+    ports: { web: "80:8080", sync: 22000 }
+    address: 10.69.1.160
     host: photos
     login: gate
     networks: [photos]
@@ -37,7 +39,7 @@ apps:
       /cache: { name: photos-cache, size: 1Gi }
       /dev/shm: { tmpfs: 64Mi }
     files:
-      /etc/photos/token: { secret: photosToken }
+      /etc/photos/token: { secret: photosPassword }
       /etc/photos/start.sh: { text: exec photos, executable: true }
       /etc/photos/state.json: { text: "{}", writable: true }
   search:
@@ -64,7 +66,7 @@ apps:
         user: root
         capabilities: [NET_ADMIN]
         devices: [/dev/net/tun]
-        secrets: [vpnKey]
+        secrets: [vpnPassword]
         health: { command: [vpn, check] }
   hub:
     image: example.org/hub:1.0
