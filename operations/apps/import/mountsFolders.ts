@@ -29,6 +29,9 @@ export interface MountsContext {
 
 const size = "5Gi";
 
+/** Where an image is likely to have files of its own. */
+const filledByImage = /^\/(etc|usr|opt|app$|var\/www)(?!.*\/(data|media)$)|node_modules$/;
+
 const isValid = (volume: Volume): boolean =>
   container.shape.volumes.safeParse({ "/": volume }).success;
 
@@ -73,7 +76,8 @@ async function existingFolder(project: Project, context: MountsContext, root: st
     }
   }
   // The options of a share may hold its password.
-  const what = type === "bind" ? root : `the ${kind || textOf(driver)} volume ${root}`;
+  const what =
+    type === "bind" ? root : `the ${device && kind ? kind : textOf(driver)} volume ${root}`;
   const folder = await askForFolder(context, root, `${what} (${target} of ${to.app})`);
   if (folder === undefined) {
     const fix = "to use the folder itself, replace `size` with `nfs` or `hostPath`";
@@ -179,7 +183,7 @@ export async function mountFolder(
     const added = type === "bind" ? addFolder(use, written) : [];
     if (typeof added === "string") {
       to.note(key, `${target}: starts empty, because ${source} ${added}: ${migrateStep(to)}`);
-    } else if (type !== "bind" && /^\/(etc|usr|opt|app$|var\/www)|node_modules$/.test(target)) {
+    } else if (type !== "bind" && filledByImage.test(target)) {
       to.note(key, `${target}: starts empty, while Docker first copies the image's files there`);
     }
   }

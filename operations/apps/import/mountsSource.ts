@@ -115,9 +115,10 @@ export function sourceMounts(
       ...listOf(volumes).map((one) => volumeOf(project, service, fieldsOf(one))),
     ];
     const byTarget = new Map(given.map((one) => [one.target, one]));
-    for (const target of (imageVolumes(service) ?? []).map(cleanPath).sort()) {
+    for (const target of (imageVolumes(service) ?? []).map(cleanPath)) {
       const isPassing = /^(\/var)?\/(tmp|run|cache|log)(\/|$)/.test(target);
-      if (isPassing || pathsTo(target).some((path) => byTarget.has(path))) continue;
+      // Even inside another volume: containerd would put a folder there that it does not keep.
+      if (isPassing || byTarget.has(target)) continue;
       const mount = volumeOf(project, service, { type: "volume", target });
       byTarget.set(target, { ...mount, key: "image" });
     }

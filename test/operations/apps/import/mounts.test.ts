@@ -97,14 +97,14 @@ describe("mounts of an import", () => {
   it("keeps volumes and missing folders, whatever their names", async () => {
     const mounts = ["data:/data", "./flows:/home/.flows", "./conf.d:/etc/conf.d:ro", ":/cache"];
     const { volumes, asked, hasData } = await one(mounts, {
-      imageVolumes: ["/data/a", "/b", "/tmp"],
+      imageVolumes: ["/data/", "/data/a", "/tmp"],
     });
     assert.deepEqual(volumes, {
       "/data": { size },
       "/home/.flows": { size },
       "/etc/conf.d": { size, readOnly: true },
       "/cache": { size },
-      "/b": { size },
+      "/data/a": { size },
     });
     assert.deepEqual([asked, hasData], [[], true]);
   });
