@@ -54,3 +54,14 @@ export function installRestic(): Promise<string> {
     renameSync(join(folder, "all", "bin"), join(folder, "bin"));
   });
 }
+
+export const composeVersion = "5.5.1";
+
+/** Installs Docker Compose, once, and returns the program. */
+export async function installCompose(): Promise<string> {
+  const compose = `docker-compose=${composeVersion}`;
+  const installed = await cached(folderFor("compose", compose), async (folder) => {
+    await condaFolder(join(folder, "all"), "--no-deps", compose);
+  });
+  return join(installed, "all", "bin", "docker-compose");
+}

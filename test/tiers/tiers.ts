@@ -9,7 +9,7 @@ import { platformImages } from "./pods/platform";
 import { debianRoot, suite } from "./scripts/debian";
 import { testedEngine } from "./support/engine";
 import { runsAll } from "./support/slow";
-import { installRestic } from "../../lab/conda";
+import { composeVersion, installCompose, installRestic } from "../../lab/conda";
 import { spawnSync } from "node:child_process";
 
 /** A deeper tier of tests: what it needs, what it runs on, and what it leaves when it is stopped. */
@@ -88,6 +88,11 @@ export const tiers: Readonly<Record<string, Tier>> = {
     },
     prepare: () =>
       installRestic().then(() => "the scripts of the backup jobs, with real restic and BusyBox"),
+    labs: [],
+  },
+  compose: {
+    trouble: () => spawnSync("micromamba", ["--help"]).error && "install micromamba",
+    prepare: () => installCompose().then(() => `Docker Compose ${composeVersion}, without Docker`),
     labs: [],
   },
   scripts: {

@@ -234,6 +234,11 @@ export function load(
       mergeInto(model, own, resets);
     }
   }
+  for (const [name, entry] of model.services) {
+    if (!entry.values["build"]) continue;
+    const build = { context: folder, ...mapping(entry.values["build"]) };
+    model.services.set(name, { ...entry, values: { ...entry.values, build } });
+  }
   takeVariables(model, files.recording(lookup));
   return model;
 }

@@ -3,11 +3,12 @@ import { isFields, lines, list, own } from "./shapes";
 import type { Path } from "./yaml";
 
 const replaced = /^(command|entrypoint|healthcheck\.test|ulimits\.[^.]+)$/;
+const keyed = /^(configs|devices|ports|secrets|volumes)$/;
 const lined = /^(annotations|environment|sysctls|(deploy\.|build\.)?labels|build\.args)$/;
 
 /**
- * Merges a later file's keys of a service or resource into the earlier ones. Lists are joined; what
- * must be unique in them is settled at the end.
+ * Merges a later file's keys of a service or resource into the earlier ones. Lists are joined; which
+ * of two entries with one target stays is settled at the end.
  *
  * @see https://github.com/compose-spec/compose-spec/blob/main/13-merge.md
  */
@@ -16,7 +17,10 @@ export function merge(base: unknown, later: unknown, path = ""): unknown {
   if (later === null) return base;
   if (lined.test(path)) return [...lines(base), ...lines(later)];
   if (path === "extra_hosts") return [...new Set([...lines(base), ...lines(later)])];
-  if (Array.isArray(base) && Array.isArray(later)) return [...list(base), ...list(later)];
+  if (Array.isArray(base) && Array.isArray(later)) {
+    const known = new Set(keyed.test(path) ? [] : base.map((one) => JSON.stringify(one)));
+    return [...list(base), ...list(later).filter((one) => !known.has(JSON.stringify(one)))];
+  }
   if (!isFields(base) || !isFields(later)) return later;
   const drivers = new Set([base["driver"], later["driver"]].filter(Boolean));
   if (path === "logging" && drivers.size > 1) return later;

@@ -196,7 +196,11 @@ export const printedService = record({
   ...all("annotations labels sysctls", labels),
   ...all("command entrypoint", command),
   ...all("post_start pre_stop", hooks),
-  build: record({ args: labels, labels }),
+  build: (value) =>
+    record(
+      { args: labels, labels },
+      "dockerfile_inline" in mapping(value) ? {} : { dockerfile: "Dockerfile" },
+    )(value),
   configs: unique(file, (one) => one["target"] ?? `/${text(one["source"])}`),
   depends_on: filled(eachValue(dependency)),
   deploy: record({

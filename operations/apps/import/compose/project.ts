@@ -88,11 +88,6 @@ function serviceOf(name: string, entry: Entry, context: Context): Service {
     throw new Error(`${at("network_mode")}: does not go with \`networks\`: remove one`);
   }
   if (!("network_mode" in values || "provider" in values)) values["networks"] ??= { default: null };
-  if ("build" in values) {
-    const build = mapping(values["build"]);
-    const file = "dockerfile_inline" in build ? {} : { dockerfile: "Dockerfile" };
-    values["build"] = { context: context.folder, ...file, ...build };
-  }
   const derived = {
     environment: environmentOf(printed, context),
     labels: labelsOf(printed, context),

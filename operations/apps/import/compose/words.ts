@@ -1,7 +1,7 @@
 import { refuse } from "./shapes";
 
 const part =
-  /[ \t\r\n]+|'[^']*'|"[^"\\]*(?:\\.[^"\\]*)*"|`[^`\\]*(?:\\.[^`\\]*)*`|\$\([^)\\]*(?:\\.[^)\\]*)*\)|\\.|./suy;
+  /[ \t\r\n]+|'[^']*'|"[^"\\]*(?:\\.[^"\\]*)*"|`[^`\\]*(?:\\.[^`\\]*)*`|\$\([^()\\]*(?:\\.[^()\\]*)*\)|\\.|./suy;
 
 const unescaped = (text: string) =>
   text.replace(/\\(.)/gs, (_, letter: string) => ({ n: "\n", t: "\t" })[letter] ?? letter);
@@ -24,8 +24,6 @@ export function splitCommand(command: string): { words: string[]; isCut: boolean
     } else if (/^[ \t\r\n]/.test(found)) {
       if (word !== undefined) words.push(word);
       word = undefined;
-    } else if (found === "#" && word === undefined) {
-      index = `${command}\n`.indexOf("\n", index);
     } else if (/^[;&|<>]$/.test(found)) {
       isCut = true;
       if (found === ">" && /^\d+$/.test(word ?? "")) word = undefined;
