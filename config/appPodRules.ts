@@ -189,34 +189,38 @@ function hostNetworkProblems(row: OwnAppConfig, path: string): Problem[] {
   ];
 }
 
-function networkProblems(config: Config, name: string, row: OwnAppConfig): Problem[] {
-  const path = `apps.${name}`;
+function networkProblems(config: Config, row: OwnAppConfig, path: string): Problem[] {
   if (row.networks.length === 0) {
     return (["aliases", "expose"] as const).flatMap((key) =>
       when(row[key].length > 0, `${path}.${key}`, "has no effect without `networks`: name one"),
     );
   }
-  return [
-    ...when(
-      clusterDns(config) === undefined,
-      `${path}.networks`,
-      "needs cluster.dnsAddress: set it to the address that `kubectl -n kube-system get service kube-dns` shows",
+  return when(
+    clusterDns(config) === undefined,
+    `${path}.networks`,
+    "needs cluster.dnsAddress: set it to the address that `kubectl -n kube-system get service kube-dns` shows",
+  );
+}
+
+/** Names that two apps of a network have. */
+export function aliasProblems(apps: Config["apps"]): Problem[] {
+  const rows = Object.entries(apps);
+  const owners = new Map(
+    rows.flatMap(([app, { networks }]) => networks.map((one) => [`${one} ${app}`, app])),
+  );
+  return rows.flatMap(([app, { networks, aliases }]) =>
+    aliases.flatMap((alias) =>
+      networks.flatMap((network) => {
+        const owner = owners.get(`${network} ${alias}`) ?? app;
+        owners.set(`${network} ${alias}`, owner);
+        return when(
+          owner !== app,
+          `apps.${app}.aliases`,
+          `${alias} also leads to the app ${owner} in the network ${network}: remove it here or there`,
+        );
+      }),
     ),
-    ...row.aliases.flatMap((alias) => {
-      const [other] =
-        Object.entries(config.apps).find(
-          ([app, one]) =>
-            (app === alias || one.aliases.includes(alias)) &&
-            one !== row &&
-            one.networks.some((network) => row.networks.includes(network)),
-        ) ?? [];
-      return when(
-        other !== undefined,
-        `${path}.aliases`,
-        `${alias} is also a name of ${other ?? ""} in the same network: remove it here or there`,
-      );
-    }),
-  ];
+  );
 }
 
 function portProblems({ port, ports }: OwnAppConfig, path: string): Problem[] {
@@ -276,7 +280,7 @@ export function podProblems(config: Config, name: string, row: OwnAppConfig): Pr
     ...portProblems(row, path),
     ...nodeProblems(config, row, path),
     ...hostNetworkProblems(row, path),
-    ...networkProblems(config, name, row),
+    ...networkProblems(config, row, path),
     ...patchProblems(name, row),
   ];
 }

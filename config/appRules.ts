@@ -2,7 +2,7 @@ import { mediaAppNames } from "../components/media/mediaApps";
 import { routes } from "../components/platform/parts";
 import { serviceNames } from "../catalogue/services";
 import { serverOf } from "./addresses";
-import { podProblems } from "./appPodRules";
+import { aliasProblems, podProblems } from "./appPodRules";
 import { databaseName, formerNames, type OwnAppConfig } from "./apps";
 import { hasCopiedVolume, mountsOf, ownClaims } from "./appVolumes";
 import { hasAppBackups, usedServices } from "./derived";
@@ -12,10 +12,10 @@ import { neverRuns } from "./schedules";
 import type { Config } from "./schema";
 
 /** Names at `https://<name>.<network.domain>` that an app cannot have, and what they belong to. */
-export function takenHosts(config: Config, before?: string): Map<string, string> {
+export function takenHosts(config: Config): Map<string, string> {
   const { media, apps, platform } = config;
   const { type } = platform.ingress.authentication;
-  return new Map([
+  const owners: (readonly [string, string])[] = [
     ...routes.map(({ host }) => [host, "the platform"] as const),
     ["status", "the status page"],
     ...(type === "users" ? [["login", "the login page"] as const] : []),
@@ -24,22 +24,37 @@ export function takenHosts(config: Config, before?: string): Map<string, string>
       return "host" in settings ? [[settings.host, `services.${name}`] as const] : [];
     }),
     ...shippedApps(media).map((name) => [name, `media.apps.${name}`] as const),
-    ...Object.entries(apps)
-      .slice(0, before === undefined ? undefined : Object.keys(apps).indexOf(before))
-      .flatMap(([name, { host }]) => (host === undefined ? [] : [[host, `apps.${name}`] as const])),
-  ]);
+    ...Object.entries(apps).flatMap(([name, { host }]) =>
+      host === undefined ? [] : [[host, `apps.${name}`] as const],
+    ),
+  ];
+  // The first one has it.
+  return new Map(owners.reverse());
 }
 
 export function shippedApps(media: MediaConfig): string[] {
   return media.enabled ? mediaAppNames.filter((name) => media.apps[name].enabled) : [];
 }
 
-/** Settings of one of the user's apps that contradict each other or the rest of the stack. */
-export function appProblems(config: Config, name: string, app: OwnAppConfig): Problem[] {
+/** Settings of the user's apps that contradict each other or the rest of the stack. */
+export function appsProblems(config: Config): Problem[] {
+  const taken = takenHosts(config);
+  return [
+    ...Object.entries(config.apps).flatMap(([name, row]) => appProblems(config, name, row, taken)),
+    ...aliasProblems(config.apps),
+  ];
+}
+
+function appProblems(
+  config: Config,
+  name: string,
+  app: OwnAppConfig,
+  taken: ReadonlyMap<string, string>,
+): Problem[] {
   const { port, host, schedule, replicas, uses, previous, canary } = app;
   const { domain } = config.network;
   const path = `apps.${name}`;
-  const owner = host === undefined ? undefined : takenHosts(config, name).get(host);
+  const owner = host === undefined ? undefined : taken.get(host);
   const isReachable = port !== undefined || Object.keys(app.ports).length > 0;
   const lasting = {
     port,
@@ -133,7 +148,7 @@ export function appProblems(config: Config, name: string, app: OwnAppConfig): Pr
       `${previous?.url ?? ""} leads to this app: name the old system by its IP address`,
     ),
     ...when(
-      owner !== undefined,
+      owner !== undefined && owner !== path,
       `${path}.host`,
       `${host ?? ""} is taken by ${owner ?? ""}: choose another name`,
     ),
@@ -143,12 +158,11 @@ export function appProblems(config: Config, name: string, app: OwnAppConfig): Pr
       "has a `min` above its `max`: swap them",
     ),
     ...uses.flatMap((used, index) => {
+      if (used !== name && Object.hasOwn(config.apps, used)) return [];
+      if (serviceNames.some((service) => service === used)) return [];
       const known = [...serviceNames, ...Object.keys(config.apps).filter((one) => one !== name)];
-      return when(
-        !known.includes(used),
-        `${path}.uses[${String(index)}]`,
-        `${used} is no service and not in bramble:apps${nearest(used, known)}`,
-      );
+      const message = `${used} is no service and not in bramble:apps${nearest(used, known)}`;
+      return { path: `${path}.uses[${String(index)}]`, message };
     }),
     ...podProblems(config, name, app),
   ];

@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { isConfigSecret } from "@pulumi/pulumi/runtime/config";
+import { sizeWarnings } from "./size";
 import { configKeys, parseConfig, readValue, secretsOfApps } from "./parse";
 import { kubeconfigFileProblems, localFileProblems } from "./localFiles";
 import type { Config } from "./schema";
@@ -161,6 +162,7 @@ export function loadSettings(directory: string = process.cwd()): Settings {
     ...typed.warnings,
     ...parsed.warnings,
     ...plexWarnings(prefix, parsed.draft),
+    ...sizeWarnings(file?.values ?? {}),
   ];
   for (const warning of [...warnings, ...(mustBeKept ? [] : passphrase)]) {
     void pulumi.log.warn(linesOf([warning], stack));

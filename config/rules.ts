@@ -1,6 +1,6 @@
 import { secretForm } from "../catalogue/secretForms";
 import { addressFindings } from "./addressRules";
-import { appHostWarnings, appProblems, scheduleWarnings, sharedNameProblems } from "./appRules";
+import { appHostWarnings, appsProblems, scheduleWarnings, sharedNameProblems } from "./appRules";
 import { peopleProblems } from "./cluster";
 import { deliveryProblems } from "./delivery";
 import { backupWarning } from "./derived";
@@ -59,7 +59,7 @@ export function checkRules(config: Config): Findings {
       ...ingressProblems(platform, network.domain),
       ...mediaProblems(config),
       ...mediaNamespaceProblems(config),
-      ...Object.entries(config.apps).flatMap(([name, row]) => appProblems(config, name, row)),
+      ...appsProblems(config),
       ...sharedNameProblems(config),
       ...releasesProblems(config),
     ],
