@@ -100,7 +100,7 @@ const notAnAssignment = (place: string) =>
  * @see https://github.com/compose-spec/compose-go/blob/main/dotenv/parser.go
  */
 export function readEnvFile(file: EnvFile, found: Map<string, string>): void {
-  const text = file.text.replaceAll("\r\n", "\n");
+  const text = file.text.replace(/\r\n?/g, "\n");
   let [index, line] = [0, 1];
   const take = (pattern: RegExp): RegExpExecArray | null => {
     pattern.lastIndex = index;
@@ -145,7 +145,7 @@ export function readEnvFile(file: EnvFile, found: Map<string, string>): void {
 
 /** The same for `format: raw`, where the rest of a line is the value. */
 export function readRawEnvFile(file: EnvFile, found: Map<string, string>): void {
-  for (const [index, line] of file.text.split(/\r?\n/).entries()) {
+  for (const [index, line] of file.text.split(/\r\n?|\n/).entries()) {
     if (/^\s*(#|$)/.test(line)) continue;
     const [, name, given] = /^\s*([^\s=]+)(?:=(.*))?$/s.exec(line) ?? [];
     if (name === undefined) throw notAnAssignment(`${file.name}:${index + 1}`);

@@ -94,9 +94,11 @@ function parsed(given: string, name: string) {
     const before = text.slice(0, text.length - rest.length);
     const isShallow = /sufficiently indented|closing .quote/.test(error.message);
     // The library's message may quote a secret.
-    const fix =
-      error.code === "TAB_AS_INDENT" ? "indent with spaces" : "check indentation and quotes";
     const { line } = lineCounter.linePos(error.pos[0]);
+    const hasOddSpace = /^ *\t|\u00a0/.test(text.split("\n")[line - 1] ?? "");
+    const fix = hasOddSpace
+      ? "write spaces for tabs and no-break spaces"
+      : "check indentation and quotes";
     refusal ??= new Error(`${name}:${line}: is not valid YAML: ${fix}`);
     if (!isShallow || !/\n *$/.test(before) || rest === "" || work > 2_000_000) throw refusal;
     text = before + " ".repeat(40) + rest;

@@ -110,7 +110,7 @@ describe("reading Compose files", () => {
   it("reads files from Windows, and brackets with any indentation", async () => {
     const windows = (text: string) => `\uFEFF${text.replaceAll("\n", "\r\n")}`;
     const { values } = await read(windows(web("env_file: a.env", "command: [", "a,", "b]")), {
-      "a.env": windows('A="1\n2"\nB=3\n'),
+      "a.env": windows('A="1\n2"\rB=3\n'),
     });
     assert.deepEqual(
       [values["environment"], values["command"]],
@@ -141,6 +141,7 @@ describe("reading Compose files", () => {
     ],
     ["a broken variable", web("user: ${a b}"), /:4 web.user: `\$\{` starts no variable/],
     ["broken YAML", web("user: 'hidden", "a: b"), /^compose.yaml:\d: is not valid YAML/],
+    ["a tab", "services:\n\tweb: {}", /:2: is not valid YAML: write spaces for tabs/],
     ["a repeated key", web("image: b"), /:4: repeats a key/],
     [
       "aliases that multiply",
