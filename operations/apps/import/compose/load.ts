@@ -128,7 +128,7 @@ function applyExtends(own: Source, scope: Scope): void {
     if (started.has(entry))
       throw new Error(`${place}: leads back to ${name}: remove one \`extends\``);
     started.add(entry);
-    const [service = "", file = ""] = shaped(place, () => {
+    const [service, file] = shaped(place, () => {
       const reference = orOnly("service", given);
       return [text(reference["service"]), files.absoluteIn(folder)(reference["file"])];
     });
