@@ -1,5 +1,4 @@
-import { basename, relative } from "node:path";
-import { survivesPulumi } from "../../../config/goYaml";
+import { relative } from "node:path";
 import { type Backing, backingOf, isDatabase } from "./backing";
 import type { Image, imagesWith } from "./images";
 import { mentionsOf, type Text, textsOf, withHosts } from "./mentions";
@@ -12,7 +11,7 @@ import { guardsOf } from "./proxy";
 import type { Ask } from "./questions";
 import { type Row, rowOf } from "./row";
 import { hiddenValues, newConfigKey } from "./secret";
-import { hostNames, repositoryOf, type Source, sourceOf, withoutEmpty } from "./source";
+import { hostNames, repositoryOf, type Source, sourceOf } from "./source";
 import { type Stack, type Taken, takenIn } from "./stack";
 
 /** What becomes of some projects. */
@@ -80,22 +79,11 @@ function filesOf(source: Source, storage: Storage | undefined): Text[] {
   });
 }
 
-function replaceInFile(
-  { files, secrets }: Storage,
-  path: string,
-  text: string,
-  newKey: () => string,
-): void {
+function replaceInFile({ files, secrets }: Storage, path: string, text: string): void {
   const file = files[path] ?? "";
-  if (typeof file !== "string" && "secret" in file) secrets.set(file.secret, text);
-  else if (survivesPulumi(text)) files[path] = typeof file === "string" ? text : { ...file, text };
-  else {
-    // Pulumi would drop its first, empty line.
-    const secret = newKey();
-    const { executable, writable } = typeof file === "string" ? {} : file;
-    secrets.set(secret, Buffer.from(text).toString("base64"));
-    files[path] = withoutEmpty({ secret, base64: true, executable, writable });
-  }
+  if (typeof file === "string") files[path] = text;
+  else if ("text" in file) files[path] = { ...file, text };
+  else secrets.set(file.secret, text);
 }
 
 /** The containers that Compose would start. */
@@ -171,9 +159,7 @@ async function translateProject(
   const { memberships, hosts } = networksFor(project, pods, namesOf, mentions, taken.networks);
   for (const file of files) {
     const storage = storages.get(file.source.service);
-    const newKey = () =>
-      newConfigKey(places.get(file.source)?.app ?? "", basename(file.name), taken.keys);
-    if (storage) replaceInFile(storage, file.name, withHosts(file, hosts), newKey);
+    if (storage) replaceInFile(storage, file.name, withHosts(file, hosts));
   }
   for (const { secrets, notes } of storages.values()) {
     for (const [key, value] of secrets) result.secrets.set(key, value);

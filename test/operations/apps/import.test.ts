@@ -405,8 +405,8 @@ describe("bramble apps import", () => {
         }),
         "a.conf": "\nlisten 80\n",
       });
-      has(app("shop"), { files: { "/a.conf": { secret: "shopAConf", base64: true } } });
-      assert.deepEqual(secrets, { shopAConf: btoa("\nlisten 80\n"), shopBanner: "\nhi" });
+      has(app("shop"), { files: { "/a.conf": { secret: "shopAConf" } } });
+      assert.deepEqual(secrets, { shopAConf: "\nlisten 80\n", shopBanner: "\nhi" });
     });
 
     it("needs a secret that the files do not have", async () => {
