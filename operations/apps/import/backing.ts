@@ -25,7 +25,7 @@ const kinds = {
     variables: ["HOST", "PORT", "USER", "PASSWORD", "DATABASE", "URL"].map((one) => `MYSQL_${one}`),
     settings: /^(MYSQL|MARIADB)_/,
     usual: /_(USER|PASSWORD|DATABASE|HOST|AUTO_UPGRADE|DISABLE_UPGRADE_BACKUP)$/,
-    loginOf(given: Source["environment"]) {
+    loginOf: (given: Source["environment"]) => {
       const of = (key: string) => given[`MARIADB_${key}`] ?? given[`MYSQL_${key}`];
       return { user: of("USER"), password: of("PASSWORD"), database: of("DATABASE") };
     },

@@ -62,7 +62,7 @@ export function guardsOf(sources: readonly Source[]) {
       // A route to some paths kept the others closed.
       if (/\.rule$/i.test(key)) return /ClientIP|Header|Path|Method|Query|!/.test(value);
       const isOfRoute = /^traefik\.http\.(routers|services)\.|^org\./.test(key);
-      if (isOfRoute || harmless.test(key)) return /\.tls\.options$/.test(key);
+      if (isOfRoute || harmless.test(key)) return key.endsWith(".tls.options");
       return /auth|allow|whitelist|sso|^caddy.*(_ip|import|handle|route|respond|abort)/i.test(key);
     });
     if (source.environment["NETWORK_ACCESS"] === "internal") return "NETWORK_ACCESS";

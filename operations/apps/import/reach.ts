@@ -139,12 +139,13 @@ export async function reachOf(pod: Pod, around: Surroundings) {
     const isUsable = /^[1-9]\d*$/.test(published) && !(+published === web && protocol === "tcp");
     const outer = isUsable ? Number(published) : target;
     const udp = protocol === "udp" ? "/udp" : "";
-    if (ports.has(outer + udp)) continue;
+    const served = `${outer}${udp}`;
+    if (ports.has(served)) continue;
     const word = nameOf(outer) ?? nameOf(target) ?? "tcp";
     const numbered = `${protocol}-${outer}`;
     const name = claim(word === "tcp" ? [numbered] : [word + (udp && "-udp"), numbered], names);
-    const value = outer === target ? (udp ? target + udp : target) : `${outer}:${target}${udp}`;
-    ports.set(outer + udp, [name, value]);
+    const value = outer === target ? (udp ? served : target) : `${outer}:${target}${udp}`;
+    ports.set(served, [name, value]);
   }
   const address =
     ports.size > 0 ? await around.addressFor([...ports.keys()].join(", ")) : undefined;
