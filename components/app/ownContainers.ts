@@ -30,7 +30,10 @@ function securityOf({ user, capabilities, devices, privileged }: ContainerConfig
   if (privileged || devices.some((device) => deviceOf(device).onHost !== tunDevice)) {
     return { privileged: true, allowPrivilegeEscalation: true, capabilities: {} };
   }
-  const add = [...new Set([...(user === "root" ? dockerCapabilities : []), ...capabilities])];
+  // iptables needs both, and Compose files name only the one that Docker does not give anyway.
+  const raw = capabilities.includes("NET_ADMIN") ? ["NET_RAW"] : [];
+  const usual = user === "root" ? [...dockerCapabilities, ...raw] : [];
+  const add = [...new Set([...usual, ...capabilities])];
   if (add.length === 0) return undefined;
   // Without it, sudo fails and a program does not get the capabilities that its file has.
   return { allowPrivilegeEscalation: true, capabilities: { drop: ["ALL"], add } };

@@ -283,7 +283,10 @@ describe("what an app can say", () => {
       assert.equal(sidecar?.restartPolicy, "Always");
       assert.deepEqual(sidecar.startupProbe?.exec?.command, ["vpn", "check"]);
       assert.equal(sidecar.securityContext?.privileged, undefined);
-      assert.ok(sidecar.securityContext?.capabilities?.add?.includes("NET_ADMIN"));
+      assert.deepEqual(sidecar.securityContext?.capabilities?.add?.slice(-2), [
+        "NET_RAW",
+        "NET_ADMIN",
+      ]);
       const { name: secret = "", key = "" } = sidecar.env?.[0]?.valueFrom?.secretKeyRef ?? {};
       assert.equal(atob(object("Secret", secret, namespace).data?.[key] ?? ""), "of the VPN");
       assert.deepEqual(Object.values(object("ConfigMap", name, namespace).data ?? {}), [

@@ -89,9 +89,10 @@ export async function importApps(options: ImportAppsOptions): Promise<number> {
     const question = `The files do not have the secret ${key}. Type it, or first run \`${setSecretCommand(name, key)}\`.`;
     secrets.set(key, given ?? (await ask(key, question, undefined, { isSecret: true })) ?? "");
   }
-  const unknown = section("No registry told whether the images exist for arm64", [
-    ...images.problems,
-  ]);
+  const unknown = section(
+    "No registry told whether the images exist for arm64, or which folders they declare as VOLUME (each needs a volume at exactly its path)",
+    [...images.problems],
+  );
   if (open.length > 0 && fresh.length > 0) {
     throw new Error(
       refusal("the import has open questions", open).message + `\n${unknown}`.trimEnd(),

@@ -1,6 +1,6 @@
 import type { z } from "zod";
 import { parseAddress } from "../../../config/addresses";
-import { type apps, databaseName } from "../../../config/apps";
+import { type apps, databaseName, portOf } from "../../../config/apps";
 import type { Config } from "../../../config/schema";
 import type { Backing } from "./backing";
 import type { Image } from "./images";
@@ -206,6 +206,36 @@ function noteOldAddresses(pod: Pod, row: Row, domain: string, { config }: Shared
   }
 }
 
+/**
+ * A VPN's firewall trusts the container's own subnet. Under Docker all callers were in that; here they
+ * are on other hosts too.
+ */
+function vpnVariables({ owner }: Pod, { port, ports = {} }: Partial<Row>, { config }: Shared) {
+  if (!owner.image.includes("gluetun")) {
+    owner.note(
+      "image",
+      "if it has a firewall, let that admit the cluster's pods to the app's ports",
+    );
+    return {};
+  }
+  const own = [port ?? [], Object.values(ports).map((one) => portOf(one).number)].flat();
+  const { clusterCidr, serviceCidr } = config.k3s;
+  const wanted = {
+    FIREWALL_INPUT_PORTS: own.map(String),
+    FIREWALL_OUTBOUND_SUBNETS: config.cluster.source === "k3s" ? [clusterCidr, serviceCidr] : [],
+  };
+  owner.note(
+    "environment",
+    "FIREWALL_INPUT_PORTS has to list the app's ports, and FIREWALL_OUTBOUND_SUBNETS the ranges of pods and Services: the known ones are added",
+  );
+  return Object.fromEntries(
+    Object.entries(wanted).flatMap(([name, more]) => {
+      const all = new Set([...(owner.environment[name] ?? "").split(","), ...more].filter(Boolean));
+      return all.size === 0 ? [] : [[name, [...all].join()]];
+    }),
+  );
+}
+
 /** Translates a pod to its row. */
 export async function rowOf(
   pod: Pod,
@@ -236,6 +266,11 @@ export async function rowOf(
     hostFor: (wanted) => claim([...(wanted ? [plainName(wanted)] : []), app], taken.hosts),
     addressFor: (ports) => addressOf(app, ports, shared),
   });
+  const vpn = pod.isBehindVpn ? sidecars[pod.sidecars.indexOf(owner)] : undefined;
+  if (vpn !== undefined) {
+    const environment = { ...vpn.keys.environment, ...vpnVariables(pod, reach, shared) };
+    vpn.keys = withoutEmpty({ ...vpn.keys, environment });
+  }
   const isHostNetwork = owner.network_mode === "host";
   const sysctls = Object.fromEntries(members.flatMap((one) => Object.entries(one.sysctls)));
   if (isHostNetwork && Object.keys(sysctls).length > 0) {

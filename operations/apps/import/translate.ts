@@ -205,7 +205,8 @@ async function translateProject(
   }
   for (const source of [...places.keys()].filter(isDatabase)) {
     const why = reasons.get(source) ?? "it shares a pod";
-    const fix = "it may not start from a backup of its files: add a dump, see docs/apps.md#volumes";
+    const fix =
+      "it may not start from a backup of its files: add a dump, see docs/apps.md#a-database-server-as-an-app";
     source.note("image", `stays a container, because ${why}; ${fix}`);
   }
 }

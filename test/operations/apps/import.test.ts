@@ -322,6 +322,10 @@ describe("bramble apps import", () => {
       assert.deepEqual(Object.keys(apps), ["fetcher", "shop-inner", "shop-camera"]);
       has(app("fetcher"), { port: 8080, internet: ["1637/udp"], lan: undefined });
       has(app("fetcher").sidecars?.["vpn"], { capabilities: ["NET_ADMIN"] });
+      has(app("fetcher").sidecars?.["vpn"]?.environment, {
+        FIREWALL_INPUT_PORTS: "8080",
+        FIREWALL_OUTBOUND_SUBNETS: "10.42.0.0/16,10.43.0.0/16",
+      });
       has(app("shop-inner"), { internet: false, sidecars: undefined });
       has(app("shop-camera"), { lan: true });
       assert.match(printed, /stray\.network_mode: is left out/);
