@@ -88,6 +88,11 @@ export const pods = {
     labels: { "app.kubernetes.io/part-of": "app-backups" },
   },
   mariadb: of({ namespace: "mariadb" }, "mariadb"),
+  mariadbAccounts: {
+    name: "accounts",
+    namespace: "mariadb",
+    labels: { [component]: "account" },
+  },
   mariadbBackups: {
     name: "mariadb-backups",
     namespace: "mariadb",
@@ -120,9 +125,10 @@ export const toIngress = (from: Pods): Flow =>
 /** The connections of the backup jobs in the platform's namespaces. */
 export const backupFlows: readonly Flow[] = [
   flow(pods.databaseBackups, pods.postgres, [5432], "dumps"),
+  flow(pods.mariadbBackups, pods.mariadb, [3306], "dumps"),
   flow(pods.valkeyBackups, pods.valkey, [6379], "to have it write its data"),
   flow(pods.objectBackups, "apiServer", [], "objects of the cluster"),
-  ...[pods.databaseBackups, pods.valkeyBackups, pods.objectBackups].map((from) =>
+  ...[pods.databaseBackups, pods.mariadbBackups, pods.valkeyBackups, pods.objectBackups].map((from) =>
     flow(from, "anywhere", [], "the place of the backups"),
   ),
 ];

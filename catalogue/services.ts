@@ -44,3 +44,8 @@ export type ServiceName = keyof typeof services;
 
 /** The names of all backing services. */
 export const serviceNames = Object.keys(services) as ServiceName[];
+
+/** The services that give each app a database. */
+export const databaseServers = ["postgres", "mariadb"] as const;
+
+export type DatabaseServer = (typeof databaseServers)[number];

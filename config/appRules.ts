@@ -11,6 +11,9 @@ import { nearest, type Problem, when } from "./problems";
 import { neverRuns } from "./schedules";
 import type { Config } from "./schema";
 
+/** Stacks had apps named `mariadb` before there was that service. */
+const reservedNames: string[] = serviceNames.filter((name) => name !== "mariadb");
+
 /** Names at `https://<name>.<network.domain>` that an app cannot have, and what they belong to. */
 export function takenHosts(config: Config): Map<string, string> {
   const { media, apps, platform } = config;
@@ -76,7 +79,7 @@ function appProblems(
     ...formerNames(app).flatMap((former) =>
       when(
         Object.hasOwn(config.apps, former) ||
-          serviceNames.some((service) => service === former) ||
+          reservedNames.includes(former) ||
           Object.values(config.apps).some(
             (other) => other !== app && formerNames(other).includes(former),
           ),
@@ -90,7 +93,7 @@ function appProblems(
       "PostgreSQL has a user of this name already: choose another name",
     ),
     ...when(
-      serviceNames.some((service) => service === name),
+      reservedNames.includes(name),
       path,
       `${name} is the name of a service that apps can use: choose another name`,
     ),

@@ -1,29 +1,34 @@
 import { formatAddress, parseRange } from "./addresses";
-import { dataName } from "./apps";
+import { databaseName } from "./apps";
 import { hasCopiedVolume } from "./appVolumes";
 import { type DestinationConfig, destinationKinds } from "./destination";
 import type { HostConfig } from "./hosts";
 import type { Config } from "./schema";
-import { type ServiceName, serviceNames } from "../catalogue/services";
+import { type DatabaseServer, type ServiceName, serviceNames } from "../catalogue/services";
 
-/** The apps that use a backing service. */
+/** The apps that use a backing service. An app of the user that is named `mariadb` takes its place. */
 export function appsUsing({ apps }: Config, service: ServiceName): string[] {
+  if (Object.hasOwn(apps, service)) return [];
   return Object.keys(apps).filter((name) => apps[name]?.uses.includes(service));
 }
 
-/** Names of the databases in PostgreSQL: one for each app that uses it, and that of Hydra. */
-export function databaseNames(config: Config): string[] {
-  const hydra = appsUsing(config, "hydra").length > 0 ? ["hydra"] : [];
-  return [
-    ...appsUsing(config, "postgres").map((app) => dataName(app, config.apps[app] ?? {})),
-    ...hydra,
-  ];
+/** The databases of a server, each with its apps. Hydra has one in PostgreSQL. */
+export function databasesIn(config: Config, server: DatabaseServer): Map<string, string[]> {
+  const databases = new Map<string, string[]>();
+  for (const app of appsUsing(config, server)) {
+    const row = config.apps[app];
+    const name = row ? databaseName(app, row) : app;
+    databases.set(name, [...(databases.get(name) ?? []), app]);
+  }
+  if (server === "postgres" && appsUsing(config, "hydra").length > 0)
+    databases.set("hydra", ["hydra"]);
+  return databases;
 }
 
 /** The backing services that apps use. */
 export function usedServices(config: Config): ServiceName[] {
-  return serviceNames.filter(
-    (name) => (name === "postgres" ? databaseNames(config) : appsUsing(config, name)).length > 0,
+  return serviceNames.filter((name) =>
+    name === "postgres" ? databasesIn(config, name).size > 0 : appsUsing(config, name).length > 0,
   );
 }
 
@@ -56,7 +61,7 @@ export function wantsAppBackups(config: Config): boolean {
     ops.appBackups.enabled &&
     (hasObjectBackups(config) ||
       media.enabled ||
-      usedServices(config).some((name) => name === "postgres" || name === "valkey") ||
+      usedServices(config).some((name) => ["postgres", "mariadb", "valkey"].includes(name)) ||
       Object.values(config.releases).some(({ backup }) => backup) ||
       hasCopiedVolume(apps))
   );

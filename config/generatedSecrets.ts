@@ -117,6 +117,15 @@ export const generatedSecrets = {
     rotationDays: 365,
     namespace: () => services.postgres.pods.namespace,
   },
+  mariadbPasswords: {
+    kind: "generated",
+    description: "The passwords of the apps' MariaDB users, and that of root.",
+    consumers: ["MariaDB", "apps that use it"],
+    used: (config) => usedServices(config).includes("mariadb"),
+    rotation: { by: "date" },
+    rotationDays: 365,
+    namespace: () => services.mariadb.pods.namespace,
+  },
   valkeyPassword: {
     kind: "generated",
     description: "The password of Valkey.",

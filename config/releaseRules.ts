@@ -5,12 +5,19 @@ import { networkNamespace } from "../components/app/ownAppSpec";
 import { withValue } from "../components/helm/mergeValues";
 import { quotas } from "../components/platform/parts";
 import { shippedApps, takenHosts } from "./appRules";
+import { usedServices } from "./derived";
 import { nearest, type Problem, valueAt, when } from "./problems";
 import { type OwnRelease, ownReleases, stepsOf } from "./releases";
 import type { Config } from "./schema";
 
 /** Also those of parts that are off: turning one off later would delete the namespace. */
-function isReserved({ media }: Config, namespace: string): boolean {
+/** Stacks had releases and namespaces of this name before there was that service. */
+const isFree = (config: Config, name: string): boolean =>
+  name === "mariadb" && !usedServices(config).includes(name);
+
+function isReserved(config: Config, namespace: string): boolean {
+  const { media } = config;
+  if (isFree(config, namespace) && media.namespace !== namespace) return false;
   const own = [...Object.keys(quotas), media.namespace, pods.objectBackups.namespace];
   return own.includes(namespace) || /^(default$|kube-|restorer($|-))/.test(namespace);
 }
@@ -31,7 +38,7 @@ function networkProblems({ apps }: Config, namespace: string, path: string): Pro
 function nameProblems(config: Config, { name, namespace, host }: OwnRelease): Problem[] {
   const path = `releases.${name}`;
   const shipped: string[] = [...Object.values(charts).map(releaseName), ...serviceNames];
-  if (shipped.includes(name)) {
+  if (shipped.includes(name) && !isFree(config, name)) {
     const message = `${name} is a release that Bramble installs: set its version and values in its own section, or choose another name`;
     return [{ path, message }];
   }

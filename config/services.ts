@@ -1,7 +1,11 @@
 import { z } from "zod";
 import { images } from "../catalogue/images";
+import { resources } from "./appContainer";
 import { chartOverrides } from "./charts";
 import { atLeast, dnsLabel, quantity, shown } from "./fields";
+
+const notMariadb = ({ input }: { input?: unknown }) =>
+  `${shown(input)} is not a tag of MariaDB's images (such as ${images.mariadb.tag})`;
 
 /** Backing services of your apps: `bramble:services`. Each is installed if an app `uses` it. */
 export const services = z.strictObject({
@@ -35,6 +39,18 @@ export const services = z.strictObject({
     })
     .prefault({})
     .describe("PostgreSQL, with a database for each app that uses it."),
+  mariadb: z
+    .strictObject({
+      storage: quantity.default("5Gi").describe("Size of its volume. It can only grow."),
+      version: z
+        .string({ error: notMariadb })
+        .regex(/^\d+\.\d+[\w.-]*$/, { error: notMariadb })
+        .default(images.mariadb.tag)
+        .describe("Tag of `docker.io/library/mariadb`, 10.11 or newer. It can only go up."),
+      resources: resources.prefault({}).describe("Default: 256Mi of memory, and up to 768Mi."),
+    })
+    .prefault({})
+    .describe("MariaDB, with a database for each app that uses it."),
   valkey: z
     .strictObject({
       storage: quantity.default("1Gi").describe("Size of its volume."),

@@ -1,5 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { pods } from "../catalogue/network";
+import type { DatabaseServer } from "../catalogue/services";
 import { appsNamespace, podsOf } from "../components/app/ownAppSpec";
 import { claimSpec } from "../components/app/ownVolumes";
 import { nodeLocalClasses } from "../components/k3s/storageClass";
@@ -17,7 +18,6 @@ import type {
 import type { KubectlPlace } from "../components/namespace/keepVolumes";
 import { valkeyVolume } from "../components/platform/valkey/values";
 import { idsOf } from "../config/appContainer";
-import { dataName } from "../config/apps";
 import { ownClaims } from "../config/appVolumes";
 import {
   mediaClaims,
@@ -27,12 +27,13 @@ import {
   mediaLabels,
 } from "../components/media/mediaSettings";
 import { childOptions, type ClusterScope } from "../components/options";
+import { mariadbImage, mariadbName } from "../components/platform/mariadb/renderMariadb";
 import { postgresImage } from "../components/platform/postgres/renderPostgres";
 import {
   usedServices,
   keepers,
   appBackupDestination,
-  databaseNames,
+  databasesIn,
   hasAppBackups,
   hasObjectBackups,
 } from "../config/derived";
@@ -101,16 +102,18 @@ function releaseVolumes({ name: app, namespace, backup }: OwnRelease): CopiedVol
   });
 }
 
-function databases(config: Config): CopiedDatabase[] {
-  const image = postgresImage(config.services.postgres);
-  return databaseNames(config).map((name) => {
-    const [app = name, row] =
-      Object.entries(config.apps).find((entry) => dataName(...entry) === name) ?? [];
-    return { app, name, tag: databaseTag(name), image, schedule: row?.backupSchedule };
+/** The databases of a server. The first of their apps that names a schedule sets it. */
+export function databases(config: Config, server: DatabaseServer): CopiedDatabase[] {
+  const { postgres, mariadb } = config.services;
+  const image = server === "postgres" ? postgresImage(postgres) : mariadbImage(mariadb);
+  return [...databasesIn(config, server)].map(([name, users]) => {
+    const [app = name, ...sharedWith] = users;
+    const schedule = users.map((one) => config.apps[one]?.backupSchedule).find(Boolean);
+    return { app, sharedWith, name, tag: databaseTag(name, server), server, image, schedule };
   });
 }
 
-/** The claims of apps, releases and Valkey, backed up or not. */
+/** The claims of apps, releases, Valkey and MariaDB, backed up or not. */
 export function wantedClaims(config: Config): WantedClaim[] {
   const { apps, media, services } = config;
   const valkey = {
@@ -118,6 +121,12 @@ export function wantedClaims(config: Config): WantedClaim[] {
     name: valkeyVolume.claim,
     size: services.valkey.storage,
     path: "services.valkey.storage",
+  };
+  const mariadb = {
+    namespace: pods.mariadb.namespace,
+    name: mariadbName,
+    size: services.mariadb.storage,
+    path: "services.mariadb.storage",
   };
   return [
     ...[...ownClaims(apps).values()].map((claim) => ({
@@ -131,6 +140,7 @@ export function wantedClaims(config: Config): WantedClaim[] {
       path: `media.storage.${claim.name === mediaClaim ? "media" : "config"}Size`,
     })),
     ...(usedServices(config).includes("valkey") ? [valkey] : []),
+    ...(usedServices(config).includes("mariadb") ? [mariadb] : []),
     // Only a chart knows the names and sizes of its claims.
     ...ownReleases(config).map(({ namespace }) => ({ namespace, name: "", size: "", path: "" })),
   ];
@@ -182,13 +192,14 @@ export function appBackupPlaces(config: Config): AppBackupsArgs["places"] {
   let turn = 0;
   return [
     { prefix: "", namespace: media.namespace, copied: mediaVolumes(config) },
-    { prefix: "databases-", namespace: pods.postgres.namespace, copied: databases(config) },
+    { prefix: "databases-", namespace: pods.postgres.namespace, copied: databases(config, "postgres") },
     { prefix: "apps-", namespace: appsNamespace, copied: ownVolumes(config) },
     {
       prefix: "valkey-",
       namespace: pods.valkey.namespace,
       copied: usedServices(config).includes("valkey") ? [valkeyVolume] : [],
     },
+    { prefix: "mariadb-", namespace: pods.mariadb.namespace, copied: databases(config, "mariadb") },
     {
       prefix: "objects-",
       namespace: pods.objectBackups.namespace,

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
+import { databaseServers } from "../catalogue/services";
 import {
   awaitData,
   compareData,
@@ -9,14 +10,14 @@ import {
 } from "../components/backup/observe";
 import type { Api } from "../components/backup/restorer/api.ts";
 import { runError } from "../components/cluster/runError";
-import { databaseNames } from "../config/derived";
 import type { Config } from "../config/schema";
-import { dataPlaces, restorerNamespace, wantedClaims } from "./appBackups";
+import { databases, dataPlaces, restorerNamespace, wantedClaims } from "./appBackups";
 import type { Connected } from "../components/cluster/ClusterProvider";
 
 /** Compares the cluster's data with the stack file, and refuses what cannot be done. */
 export async function checkData(config: Config, api: Api): Promise<void> {
-  const { errors, warnings } = await compareData(api, wantedClaims(config), databaseNames(config))
+  const tags = databaseServers.flatMap((server) => databases(config, server).map(({ tag }) => tag));
+  const { errors, warnings } = await compareData(api, wantedClaims(config), tags)
     // The cluster may be what this run repairs. If it stays away, the provider says so.
     .catch(() => ({ errors: [], warnings: [] }));
   for (const line of warnings) await pulumi.log.warn(line);
@@ -51,10 +52,10 @@ export function observeData(
   };
   void Promise.all([cluster.api, cluster.provider.rollouts]).then(([api, rollouts]) => {
     if (api === undefined || rollouts === undefined) return;
-    // An app may be queued behind the fill of another.
+    // An app may be queued behind the fill of another. A database of MariaDB has a pod named like its tag.
     rollouts.dataWaits = async (name) =>
       (await unfinished(api, observed)).filter(
-        ({ app, patience }) => app === name || patience === Infinity,
+        ({ app, tag, patience }) => app === name || tag === name || patience === Infinity,
       );
     let isDeployed = false;
     // While Pulumi waits for an app. This must not keep a run that has failed from ending.

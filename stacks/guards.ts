@@ -48,7 +48,7 @@ function exporterFlows({ media }: Config): Flow[] {
 function serviceFlows({ apps }: Config): Flow[] {
   return Object.entries(apps).flatMap(([app, row]) =>
     serviceNames
-      .filter((name) => row.uses.includes(name))
+      .filter((name) => row.uses.includes(name) && !Object.hasOwn(apps, name))
       .flatMap((name) => {
         const { pods: to, ports } = services[name];
         const why = `${app} uses it`;
@@ -201,8 +201,10 @@ function quotaSettings(config: Config): GuardSettings["quotas"] {
   const asked = [...releasesByNamespace(config).keys()].filter((one) =>
     Object.hasOwn(changes, one),
   );
+  // A release may have the namespace of a service that no app uses.
+  const own = Object.entries(quotas).filter(([one]) => !releasesByNamespace(config).has(one));
   const usual: Readonly<Record<string, QuotaRow>> = {
-    ...quotas,
+    ...Object.fromEntries(own),
     [media.namespace]: mediaQuota,
     ...Object.fromEntries(asked.map((namespace) => [namespace, ownQuota])),
   };

@@ -13,9 +13,10 @@ import type { Part } from "../components/platform/part";
 import { postgres as postgresPart } from "../components/platform/postgres/part";
 import { valkey as valkeyPart } from "../components/platform/valkey/part";
 import { hydraSecret, hydraValues, oathkeeperValues } from "../components/platform/ory/values";
+import { Mariadb } from "../components/platform/mariadb/Mariadb";
 import { Postgres } from "../components/platform/postgres/Postgres";
 import { valkeyHost, valkeyUsersSecret, valkeyValues } from "../components/platform/valkey/values";
-import { databaseNames, usedServices } from "../config/derived";
+import { databasesIn, usedServices } from "../config/derived";
 import { localPath } from "../config/localFiles";
 import type { Config } from "../config/schema";
 import { serviceRoute } from "./ingress";
@@ -43,7 +44,7 @@ export function services(
   keyring: Keyring,
 ): ServicesHandle {
   const { services: settings, network } = config;
-  const { postgresPasswords, valkeyPassword, hydraSystemSecret } = config.secrets.rotated;
+  const { postgresPasswords, mariadbPasswords, valkeyPassword, hydraSystemSecret } = config.secrets.rotated;
   const used = usedServices(config);
   const shared = {
     mirror: config.charts.mirror && localPath(config.charts.mirror),
@@ -62,7 +63,7 @@ export function services(
   };
 
   const backings: Partial<Record<ServiceName, BackingServices[string]>> = {};
-  const add = (name: ServiceName, service: Resource, more: (app: string) => Partial<Backing>) => {
+  const add = (name: ServiceName, service: Resource, more: (...user: Parameters<BackingServices[string]>) => Partial<Backing>) => {
     const { pods: to, ports, environment = {} }: ServiceRow = rows[name];
     const route = serviceRoute(config, name);
     const peers = [
@@ -71,7 +72,7 @@ export function services(
       ...(route === undefined ? [] : [{ ...pods.traefik, ports: [{ number: 8443 }] }]),
     ];
     const usual: Backing = { peers, environment, secrets: {}, ready: [service] };
-    backings[name] = (app) => ({ ...usual, ...more(app) });
+    backings[name] = (...user) => ({ ...usual, ...more(...user) });
     if (ingress === undefined || route === undefined) return;
     const needs = { ...scope, dependsOn: [service, ...ingress.ready] };
     createRoute(route, ingress.settings, childOptions(undefined, needs));
@@ -84,7 +85,7 @@ export function services(
         release: { ...chartOf(postgresPart, config), ...shared, needs: largeDefinitions },
         backups,
         settings: settings.postgres,
-        users: databaseNames(config),
+        users: [...databasesIn(config, "postgres").keys()],
         passwordsSince: postgresPasswords,
         keyring,
       },
@@ -118,6 +119,25 @@ export function services(
       const environment = { ...rows.hydra.environment, HYDRA_ISSUER_URL: issuer };
       add("hydra", hydra, () => ({ environment }));
     }
+  }
+  if (used.includes("mariadb")) {
+    const mariadb = new Mariadb(
+      "mariadb",
+      {
+        settings: settings.mariadb,
+        databases: [...databasesIn(config, "mariadb").keys()],
+        passwordsSince: mariadbPasswords,
+        keyring,
+        backups,
+        guards,
+      },
+      childOptions(undefined, { ...scope, dependsOn }),
+    );
+    add("mariadb", mariadb, (database, uses) => {
+      const { secrets, ...access } = mariadb.access(database);
+      const url = uses.includes("postgres") ? undefined : { DATABASE_URL: secrets.MYSQL_URL };
+      return { ...access, secrets: { ...secrets, ...url } };
+    });
   }
   if (used.includes("valkey")) {
     const random = { length: 32, special: false, ...keepersOf(valkeyPassword) };

@@ -135,6 +135,7 @@ export class AppBackups extends pulumi.ComponentResource {
     // The policies of these namespaces include their backups.
     const guarded: readonly string[] = [
       pods.databaseBackups.namespace,
+      pods.mariadbBackups.namespace,
       pods.objectBackups.namespace,
       pods.valkeyBackups.namespace,
     ];

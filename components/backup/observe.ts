@@ -11,6 +11,7 @@ import {
   databaseTag,
   type Ledger,
   ledgerName,
+  missingDatabase,
   pathOf,
   type Pod,
   statusesOf,
@@ -32,12 +33,13 @@ type Claim = Stored & Sparse<Pick<core.v1.PersistentVolumeClaim, "spec">>;
 export async function compareData(
   api: Api,
   wanted: readonly WantedClaim[],
-  databaseNames: readonly string[],
+  databaseTags: readonly string[],
 ) {
-  const [claims, volumes, databases] = await Promise.all([
+  const [claims, volumes, databases, accounts] = await Promise.all([
     list<Claim>(api, "/api/v1/persistentvolumeclaims"),
     list<Sparse<core.v1.PersistentVolume>>(api, "/api/v1/persistentvolumes"),
     list<Database>(api, pathOf("databases", "postgres")),
+    list<Stored>(api, "/apis/apps/v1/namespaces/mariadb/deployments"),
   ]);
   const wish = (one: Sparse<core.v1.ObjectReference>) =>
     wanted.find(({ namespace, name }) => namespace === one.namespace && name === one.name);
@@ -72,9 +74,15 @@ export async function compareData(
     ...databases
       .filter(
         ({ metadata }) =>
-          metadata.annotations?.["pulumi.com/waitFor"] && !databaseNames.includes(metadata.name),
+          metadata.annotations?.["pulumi.com/waitFor"] && !databaseTags.includes(databaseTag(metadata.name)),
       )
       .map(({ metadata: { name } }) => left("database", name, name)),
+    ...accounts.flatMap(({ metadata: { name: tag, labels } }) => {
+      const name = tag.slice(databaseTag("", "mariadb").length);
+      return labels?.["app.kubernetes.io/component"] === "account" && !databaseTags.includes(tag)
+        ? left("database", name, name)
+        : [];
+    }),
   ];
   return { errors: [...new Set(errors)], warnings };
 }
@@ -135,7 +143,7 @@ export async function reportData(api: Api, { restorer, things, since, tell }: Ob
 export async function unfinished(
   api: Api,
   observed: Observed,
-): Promise<(Wait & { readonly app: string })[]> {
+): Promise<(Wait & { readonly app: string; readonly tag: string })[]> {
   const namespaces = [...new Set(observed.things.map(({ namespace }) => namespace))];
   const pods = (
     await Promise.all(namespaces.map((one) => list<Pod>(api, pathOf("pods", one))))
@@ -144,6 +152,7 @@ export async function unfinished(
   const { ledger, restored } = await reportData(api, observed);
   const noLedger = `the ConfigMap ${observed.restorer}/${ledgerName} is missing: run pulumi up --refresh`;
   const gates = pods.flatMap(closedGates);
+  const missing = pods.flatMap(missingDatabase);
   return observed.things.flatMap(({ app, tag, isAwaited }) => {
     const why = ledger ? ledger[`waits.${tag}`] : noLedger;
     const job = pods.find(
@@ -153,10 +162,11 @@ export async function unfinished(
       gates.some(
         (gate) => gate.tag === tag && (isAwaited || !ledger || `saved.${tag}` in ledger),
       ) ||
+      missing.some((one) => one.tag === tag) ||
       databases.some(
         ({ metadata, status }) => databaseTag(metadata.name) === tag && !status?.applied,
       );
-    if (lacks && why) return { app, line: `${app} waits for its data: ${why}`, patience: 240 };
+    if (lacks && why) return { app, tag, line: `${app} waits for its data: ${why}`, patience: 240 };
     const isAtWork = job && statusesOf(job).some(({ state }) => state.running);
     const isStarting = pods.some(
       ({ metadata, status }) =>
@@ -169,6 +179,7 @@ export async function unfinished(
     if (!lacks && !job && !(restored.has(tag) && isStarting)) return [];
     return {
       app,
+      tag,
       line: `${app} has not started with its data: see bramble apps debug ${app}`,
       patience: isAtWork ? Infinity : 900,
     };

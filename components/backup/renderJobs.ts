@@ -4,8 +4,8 @@ import { format } from "../../config/format";
 import { checksum } from "../app/checksum";
 import {
   backupPath,
+  databaseStep,
   fromSecret,
-  postgresStep,
   pythonStep,
   renderPod,
   resticStep,
@@ -112,13 +112,13 @@ function backupOf(settings: AppBackupSettings, copied: AppBackupSettings["copied
     return { what: "files", claims: copied.claim, pod: volumePod(settings, copied) };
   if ("image" in copied) {
     const steps = [
-      postgresStep(copied.image, { ACTION: "save", DATABASE: copied.name }),
+      databaseStep(copied, { ACTION: "save", DATABASE: copied.name }),
       save("database"),
     ];
-    // An instance of PostgreSQL has all databases.
+    // The volume of a server has all databases.
     return {
       what: "database",
-      claims: `${pods.postgres.name}-*`,
+      claims: copied.server === "postgres" ? `${pods.postgres.name}-*` : pods.mariadb.name,
       pod: renderPod(settings, steps, [copiesVolume]),
     };
   }
@@ -157,7 +157,7 @@ export function renderVerify(settings: AppBackupSettings) {
   const KEEP = turn === 0 ? `${keep.daily} ${keep.weekly} ${keep.monthly}` : undefined;
   const steps = [
     resticStep(settings, { ...task, KIND: database ? "database" : "volume", KEEP }),
-    database ? postgresStep(database.image, task) : pythonStep("databases", ["check"]),
+    database ? databaseStep(database, task) : pythonStep("databases", ["check"]),
   ];
   const { minute, hour } = startOf(settings, copied.length + testAfter);
   return cronJob(settings, {

@@ -1,9 +1,10 @@
 import type { core } from "@pulumi/kubernetes/types/input";
 import { type Image, imageReference, images } from "../../catalogue/images";
 import { leastPrivilege } from "../podSecurity";
+import { mariadbAddress, mariadbName } from "../platform/mariadb/renderMariadb";
 import { postgresHost, superuserSecret } from "../platform/postgres/renderPostgres";
 import { exportPath, homePath, passwordKey, secretKeys, secretsPath } from "./repository";
-import { type AppBackupSettings, type CopiedVolume, sharedName } from "./settings";
+import { type AppBackupSettings, type CopiedDatabase, type CopiedVolume, sharedName } from "./settings";
 
 /** Variables of a step: text, or a key of a Secret or ConfigMap. Those without a value are left out. */
 type Variables = Readonly<Record<string, string | core.v1.EnvVarSource | undefined>>;
@@ -67,17 +68,29 @@ export function resticStep(
   };
 }
 
-export function postgresStep(image: Image, variables: Variables): Step {
-  const login = {
-    PGHOST: postgresHost,
-    PGUSER: "postgres",
-    PGPASSWORD: fromSecret(superuserSecret, "password"),
-    PGCONNECT_TIMEOUT: "5",
-  };
+const clients = {
+  postgres: {
+    shell: "sh",
+    login: {
+      PGHOST: postgresHost,
+      PGUSER: "postgres",
+      PGPASSWORD: fromSecret(superuserSecret, "password"),
+      PGCONNECT_TIMEOUT: "5",
+    },
+  },
+  mariadb: {
+    shell: "bash",
+    login: { ...mariadbAddress, MYSQL_PWD: fromSecret(mariadbName, "password") },
+  },
+};
+
+/** The step that talks to the server of a database. */
+export function databaseStep({ server, image }: CopiedDatabase, variables: Variables): Step {
+  const { shell, login } = clients[server];
   return {
-    name: "postgres",
+    name: server,
     image,
-    command: ["sh", `${scriptsPath}/postgres.sh`],
+    command: [shell, `${scriptsPath}/${server}.sh`],
     variables: { ...variables, ...login },
     mounts: [],
   };

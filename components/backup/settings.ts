@@ -1,10 +1,13 @@
 import type { Image } from "../../catalogue/images";
+import type { DatabaseServer } from "../../catalogue/services";
 import { checksum } from "../app/checksum";
 import type { Repository } from "./repository";
 
 /** Something of an app that has a backup job of its own. */
 interface BackedUp {
   readonly app: string;
+  /** Other apps that use it. */
+  readonly sharedWith?: readonly string[];
   /** Its name, unique in its namespace. */
   readonly name: string;
   /** restic's tag for its copies. */
@@ -16,8 +19,6 @@ interface BackedUp {
 /** A volume with files of an app. */
 export interface CopiedVolume extends BackedUp {
   readonly claim: string;
-  /** Other apps that mount it. */
-  readonly sharedWith?: readonly string[];
   /** Directory in the claim. Default: all of it. */
   readonly folder?: string | undefined;
   /** User that owns the files. 0 can read those of any user, but not on an NFS server. */
@@ -34,14 +35,18 @@ export interface CopiedVolume extends BackedUp {
   readonly valkey?: { readonly host: string; readonly secret: string };
 }
 
-/** A database in PostgreSQL. */
+/** A database of an app. */
 export interface CopiedDatabase extends BackedUp {
-  /** Image with a `pg_dump` that is not older than the server. */
+  readonly server: DatabaseServer;
+  /** Image with a client that is not older than the server. */
   readonly image: Image;
 }
 
 /** All objects of the cluster. */
 type CopiedObjects = BackedUp;
+
+/** All apps that use a volume or a database. */
+export const appsOf = ({ app, sharedWith = [] }: BackedUp): string[] => [app, ...sharedWith];
 
 /** Settings for the backups of one namespace. */
 export interface AppBackupSettings {

@@ -9,6 +9,7 @@ import { argoCd } from "./argocd/part";
 import { certManager } from "./cert-manager/part";
 import { csiDriverNfs } from "./csi-driver-nfs/part";
 import { loki } from "./loki/part";
+import { mariadb } from "./mariadb/part";
 import { metallb } from "./metallb/part";
 import { monitoring } from "./monitoring/part";
 import { hydra, oathkeeper } from "./ory/part";
@@ -34,6 +35,7 @@ export const parts: readonly Part[] = [
   oathkeeper,
   tracing,
   ops,
+  mariadb,
 ];
 
 export const installedParts = (config: Config) => parts.filter((part) => part.isInstalled(config));

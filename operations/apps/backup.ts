@@ -1,6 +1,7 @@
 import { outcomeOf, verifyJobName } from "../../components/backup/restorer/jobs.ts";
 import {
   type AppBackupSettings,
+  appsOf,
   backupJobName,
   copySeconds,
 } from "../../components/backup/settings";
@@ -42,9 +43,9 @@ export function chosen(config: Config, app: string | undefined): BackedUp[] {
   const all = requiredSettings(config).flatMap((settings) =>
     settings.copied.map((copied) => ({ settings, copied })),
   );
-  const found = all.filter(({ copied }) => app === undefined || copied.app === app);
+  const found = all.filter(({ copied }) => app === undefined || appsOf(copied).includes(app));
   if (found.length > 0) return found;
-  const names = [...new Set(all.map(({ copied }) => copied.app))].join(", ");
+  const names = [...new Set(all.flatMap(({ copied }) => appsOf(copied)))].join(", ");
   throw new Error(`${app ?? ""} is no app with a backup: choose one of ${names}`);
 }
 

@@ -6,7 +6,7 @@ import {
   outcomeOf,
 } from "../../components/backup/restorer/jobs.ts";
 import { type CronJob, ledgerName } from "../../components/backup/restorer/objects.ts";
-import { backupJobName } from "../../components/backup/settings";
+import { appsOf, backupJobName } from "../../components/backup/settings";
 import { restorerNamespace } from "../../stacks/appBackups";
 import { awaitJob, podOfJob } from "../lib/jobs";
 import type { Kubectl } from "../lib/kubectl";
@@ -133,7 +133,7 @@ async function replace(
   action: Action,
   COPY: string,
 ): Promise<Outcome> {
-  // Where this fails, the database stays in PostgreSQL under another name.
+  // Where this fails, the database stays in its server under another name.
   const safety = "image" in thing.copied ? await act(kubectl, thing, "safety") : undefined;
   const isSafe = safety?.result === "saved";
   const outcome = await act(kubectl, thing, action, {
@@ -166,6 +166,20 @@ function putBack(options: RestoreAppOptions, thing: BackedUp): Promise<Outcome> 
   return empty ? startAfresh(options, thing) : replace(kubectl, thing, "restore", snapshot);
 }
 
+const usersOf = (things: readonly BackedUp[]) => [
+  ...new Set(things.flatMap(({ copied }) => appsOf(copied))),
+];
+
+/** What is restored in one go, so that no app starts with one half of its data from the backup. */
+function groupsOf(things: readonly BackedUp[]): BackedUp[][] {
+  return things.reduce<BackedUp[][]>((groups, thing) => {
+    const joined = groups.filter((group) =>
+      usersOf(group).some((app) => appsOf(thing.copied).includes(app)),
+    );
+    return [...groups.filter((group) => !joined.includes(group)), [...joined.flat(), thing]];
+  }, []);
+}
+
 function refuseUnknownCopy(copy: string): void {
   const isDay = /^\d{4}-\d\d-\d\d(T\d\d:\d\d(:\d\dZ?)?)?$/.test(copy) && !isNaN(Date.parse(copy));
   if (isDay || /^(latest|[0-9a-f]{4,64})$/.test(copy) || archiveName.test(copy)) return;
@@ -187,7 +201,7 @@ export async function restoreAppConfig(options: RestoreAppOptions): Promise<numb
   if (empty && (app === undefined || snapshot !== "latest"))
     throw new Error("--empty needs the name of one app, and no --copy");
   const all = chosen(config, app);
-  const apps = [...new Set(all.map(({ copied }) => copied.app))];
+  const apps = usersOf(all);
   const things = all.map(({ copied }) => copied.name).join(", ");
   const fate = empty
     ? `started again without the data of ${things}`
@@ -204,16 +218,17 @@ export async function restoreAppConfig(options: RestoreAppOptions): Promise<numb
     rows.push([copied.app, `${"image" in copied ? "database" : "volume"} ${copied.name}`, outcome]);
   await recordRun({ ...options, kind: "restore", nodes: [] }, async (recorder) => {
     const started: string[] = [];
-    for (const name of apps) {
+    for (const group of groupsOf(all)) {
       const left: BackedUp[] = [];
-      for (const thing of all.filter(({ copied }) => copied.app === name)) {
+      for (const thing of group) {
         const fill = filled?.get(thing.copied.tag);
         if (fill) add(thing, fill);
         else left.push(thing);
       }
       if (left.length === 0) continue;
-      print(`restoring ${name} …\n`);
-      await whileStopped(options, name, recorder, async () => {
+      const users = usersOf(left);
+      print(`restoring ${users.join(", ")} …\n`);
+      await whileStopped(options, users, recorder, async () => {
         for (const thing of left)
           add(
             thing,
@@ -221,9 +236,9 @@ export async function restoreAppConfig(options: RestoreAppOptions): Promise<numb
               .phase(`put ${thing.copied.name} back`, () => putBack(options, thing))
               .catch(failure),
           );
-      }).catch((error: unknown) => rows.push([name, "-", failure(error)]));
-      if (!rows.some(([of, , { result }]) => of === name && result === "failed"))
-        started.push(name);
+      }).catch((error: unknown) => rows.push([users[0] ?? "", "-", failure(error)]));
+      if (!rows.some(([of, , { result }]) => users.includes(of) && result === "failed"))
+        started.push(...users);
     }
     for (const name of started)
       await awaitStarted(options, name).catch((error: unknown) =>

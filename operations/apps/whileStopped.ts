@@ -97,17 +97,19 @@ async function withoutSelfHeal<T>(
   }
 }
 
-/** Stops an app while its files are in use, and always starts it again. */
+/** Stops apps while their data is in use, and always starts them again. */
 export function whileStopped<T>(
   context: AppConfigsContext,
-  app: string,
+  [app, ...others]: readonly string[],
   recorder: RunRecorder,
   work: () => Promise<T>,
 ): Promise<T> {
+  if (app === undefined) return work();
   const { config } = context;
+  const rest = () => whileStopped(context, others, recorder, work);
   const release = releaseOf(config, app);
-  if (release) return whileReleaseStopped(context.kubectl, release, recorder, work);
-  const stopped = () => scaledDown(context, app, recorder, work);
+  if (release) return whileReleaseStopped(context.kubectl, release, recorder, rest);
+  const stopped = () => scaledDown(context, app, recorder, rest);
   const isDelivered =
     config.delivery.by === "argocd" && homeOf(config, app) === config.media.namespace;
   return isDelivered ? withoutSelfHeal(context, stopped) : stopped();

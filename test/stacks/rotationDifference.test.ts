@@ -85,6 +85,7 @@ const appsAlone: Sections = {
   apps: {
     backend: { image: "acme/backend:1", uses: ["postgres"] },
     web: { image: "acme/web:1", uses: ["valkey"] },
+    blog: { image: "acme/blog:1", uses: ["mariadb"] },
     other: { image: "acme/other:1" },
   },
 };
@@ -248,6 +249,10 @@ const touched: Partial<Record<InventoryName, readonly [Sections, string[] | "eve
   postgresPasswords: [
     appsAlone,
     ["keyring", "postgres-backend", "postgres-backend", "backend", "backend"],
+  ],
+  mariadbPasswords: [
+    appsAlone,
+    ["keyring", "blog", "blog", ...["mariadb", "mariadb-blog"].flatMap((one) => [one, one, one])],
   ],
   valkeyPassword: [
     appsAlone,

@@ -17,7 +17,7 @@ async function deploy(changes: Sections = {}): Promise<readonly Registration[]> 
   return (await runProgram(all, { outputs: plausibleOutputs })).registrations;
 }
 
-const namespaces = ["cnpg-system", "postgres", "valkey"];
+const namespaces = ["cnpg-system", "postgres", "mariadb", "valkey"];
 
 /** Objects of the services' namespaces, and those themselves. */
 function ofServices(registrations: readonly Registration[]): Registration[] {
@@ -88,6 +88,7 @@ describe("backing services of apps", () => {
       );
     assert.deepEqual(Object.fromEntries(serviceNames.map((name) => [name, callers(name)])), {
       postgres: ["backend", "backend-before"],
+      mariadb: ["web"],
       valkey: ["backend", "backend-before"],
       hydra: ["login"],
       oathkeeper: ["login"],
@@ -134,7 +135,7 @@ describe("backing services of apps", () => {
     const kept = registrations.filter(({ retainOnDelete }) => retainOnDelete);
     assert.deepEqual(
       kept.map(({ type, name }) => `${type.split(":").at(-1) ?? ""} ${name}`).sort(),
-      ["ClusterPatch postgres", "NamespacePatch postgres", "NamespacePatch valkey"],
+      ["ClusterPatch postgres", "NamespacePatch mariadb", "NamespacePatch postgres", "NamespacePatch valkey", "PersistentVolumeClaimPatch mariadb"],
     );
   });
 });

@@ -78,7 +78,7 @@ export const tiers: Readonly<Record<string, Tier>> = {
   },
   backups: {
     trouble: () => {
-      const missing = ["busybox", "jq", "python3", "micromamba"].filter(
+      const missing = ["busybox", "jq", "python3", "micromamba", "mariadbd", "mariadb-dump"].filter(
         (name) => spawnSync(name, ["--help"]).error,
       );
       if (missing.length > 0) return `install ${missing.join(", ")}`;

@@ -41,7 +41,7 @@ function stepsFor(action: Action, steps: readonly Container[]): Container[] {
     names.flatMap((name) => steps.filter((one) => one.name === name));
   if (action === "safety") return [...steps];
   if (action === "list" || action === "sync") return named("restic");
-  const both = named("restic", "postgres");
+  const both = named("restic", "postgres", "mariadb");
   return action === "create" || action === "empty" ? both.slice(-1) : both;
 }
 

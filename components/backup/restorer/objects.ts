@@ -29,6 +29,7 @@ export interface PodSpec {
 
 interface ContainerStatus {
   readonly name: string;
+  readonly started?: boolean;
   readonly state: {
     readonly running?: { readonly startedAt: string };
     readonly terminated?: {
@@ -134,9 +135,20 @@ export function closedGates(pod: Pod) {
 }
 
 /**
+ * The database of MariaDB that a pod looks after and has not found yet, and since when it has looked.
+ * See `watch` in container/mariadb.sh.
+ */
+export function missingDatabase({ metadata, spec, status }: Pod) {
+  const tag = spec.containers[0] && variableOf(spec.containers[0], gateVariable);
+  const { started, state } = status.containerStatuses?.[0] ?? {};
+  if (tag === undefined || started || metadata.deletionTimestamp || status.phase === "Failed") return [];
+  return [{ tag, since: Date.parse(state?.running?.startedAt ?? "") }];
+}
+
+/**
  * A locale that PostgreSQL does not have. With it CloudNativePG manages a database but cannot create
  * it empty, and the status of the `Database` tells that it is missing.
  */
 export const withheld = "waits-for-its-data";
 
-export const databaseTag = (database: string): string => `postgres-${database}`;
+export const databaseTag = (database: string, server = "postgres"): string => `${server}-${database}`;

@@ -23,6 +23,7 @@ import {
   type Job,
   type Ledger,
   ledgerName,
+  missingDatabase,
   pathOf,
   type Pod,
   statusesOf,
@@ -216,6 +217,10 @@ export function reconciler(api: Api, home: string): (seen: Seen) => Promise<void
       ({ metadata, status }) =>
         databaseTag(metadata.name) === tag && status?.message?.includes(withheld),
     );
+    // A probe needs a moment to find what is there, and a fill would download it for nothing.
+    const lacksDatabase =
+      database !== undefined ||
+      seen.pods.flatMap(missingDatabase).some((one) => one.tag === tag && seen.now - one.since > 6000);
     const job = jobNamed(namespace, restoreJobName(name));
     const hasRun = cronJob.status?.lastSuccessfulTime !== undefined;
     const lastSuccessfulTime = seen.ledger[`saved.${tag}`];
@@ -230,7 +235,7 @@ export function reconciler(api: Api, home: string): (seen: Seen) => Promise<void
       if (!collected.has(job.metadata.uid)) pause(tag);
       await collect(job, tag, database);
     }
-    if (gates.length === 0 && !database) {
+    if (gates.length === 0 && !lacksDatabase) {
       if (!job) note(`waits.${tag}`, undefined);
       return false;
     }
@@ -246,7 +251,7 @@ export function reconciler(api: Api, home: string): (seen: Seen) => Promise<void
     };
     if (verdict !== "new") await tell(seen.ledger[`waits.${tag}`] ?? "");
     if (verdict === "unknown" || job || isPaused(tag)) return verdict === "unknown";
-    if (verdict === "new" && !database) {
+    if (verdict === "new" && !lacksDatabase) {
       pause(tag);
       await tell(`new ${seen.now}`);
     } else if (running < mostJobs) {

@@ -1,4 +1,5 @@
 import type { Api } from "../../backup/restorer/api.ts";
+import { gateVariable } from "../../backup/restorer/objects.ts";
 import { runError } from "../runError";
 import { type Clock, outwait, realClock, type Wait } from "../waiting";
 import { fixFor } from "./fixes";
@@ -94,7 +95,8 @@ export class Rollouts {
     rollout.isCrashing = culprit?.trouble.ended !== undefined;
     if (hasFailed) return [{ line: culprit?.trouble.line ?? "its Job has failed", patience: 0 }];
     if (culprit === undefined) {
-      const isInitialising = staying.some(({ status }) =>
+      const isInitialising = staying.some(({ spec, status }) =>
+        spec?.containers?.[0]?.env?.some(({ name }) => name === gateVariable) === true ||
         status?.initContainerStatuses?.some(({ state }) => state?.running),
       );
       return isInitialising ? [...waits, ...(await this.dataWaits(rollout.workload.name))] : waits;

@@ -274,7 +274,7 @@ export async function migrateApp(
     const context = { stack, config, kubectl, print, directory };
     let stopped = 0;
     try {
-      await whileStopped(context, name, recorder, async () => {
+      await whileStopped(context, [name], recorder, async () => {
         const hasVolumes = migration.volumes.length > 0;
         const pod = [`pod/${podOf(app)}`, "--namespace", namespace];
         try {

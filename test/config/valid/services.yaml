@@ -15,7 +15,7 @@ apps:
     host: api
     before: [npm, run, migrate]
   login: { image: ghcr.io/acme/login:1.8.0, port: 3000, uses: [hydra, oathkeeper] }
-  web: { image: ghcr.io/acme/web:1.8.0, port: 80, uses: [backend] }
+  web: { image: ghcr.io/acme/web:1.8.0, port: 80, uses: [backend, mariadb] }
 services:
   postgres:
     instances: 3
@@ -23,6 +23,7 @@ services:
     version: 18.4-standard-trixie
     spec: { resources: { limits: { memory: 1Gi } }, postgresql: { parameters: { work_mem: 8MB } } }
     operator: { values: { replicaCount: 2 } }
+  mariadb: { storage: 2Gi, version: 11.4.8, resources: { memory: 512Mi } }
   valkey: { storage: 2Gi, version: 0.11.1 }
   hydra: { host: id }
   oathkeeper:

@@ -11,7 +11,7 @@ import { writeQuickKey } from "./quickKey";
 
 type Variables = Record<string, string>;
 
-const scripts = join(projectDirectory, "components/backup/container");
+export const scripts = join(projectDirectory, "components/backup/container");
 
 /** The archive of a new repository. */
 let blank: string | undefined;
@@ -121,12 +121,11 @@ export class Bench {
     // Debian's BusyBox shell runs its own tools whatever PATH says.
     const shell = killAt === undefined ? "sh" : "dash";
     const restic = `PATH=$PWD/faults:$PWD/tools:$PATH setsid ${shell} ${scripts}/restic.sh`;
-    const steps = [
-      action === "save" && python("copy"),
-      restic,
-      action === "verify" && python("check"),
-      "true",
-    ];
+    const isDatabase = this.environment["KIND"] === "database";
+    const mariadb = `bash ${scripts}/mariadb.sh`;
+    const steps = isDatabase
+      ? [action === "save" && mariadb, action !== "create" && restic, action !== "save" && mariadb]
+      : [action === "save" && python("copy"), restic, action === "verify" && python("check"), "true"];
     const { status, stdout, stderr } = this.spawn(steps.filter(Boolean).join("\n"), {
       ...more,
       ACTION: action,

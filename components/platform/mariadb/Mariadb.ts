@@ -1,0 +1,96 @@
+import { Secret } from "@pulumi/kubernetes/core/v1/secret";
+import * as pulumi from "@pulumi/pulumi";
+import { RandomPassword } from "@pulumi/random/randomPassword";
+import { pods } from "../../../catalogue/network";
+import { App } from "../../app/App";
+import { secretChecksum } from "../../app/secretData";
+import type { Backups } from "../../backup/AppBackups";
+import type { Keyring } from "../../backup/Keyring";
+import { keepersOf } from "../../keepers";
+import { createGuard } from "../../namespace/createGuard";
+import { createNamespace } from "../../namespace/createNamespace";
+import type { GuardSettings } from "../../namespace/renderGuard";
+import { componentOptions, inheritOptions } from "../../options";
+import {
+  accountName,
+  accountSpec,
+  mariadbAddress,
+  mariadbName,
+  type MariadbSettings,
+  serverSpec,
+} from "./renderMariadb";
+
+interface MariadbArgs {
+  readonly settings: MariadbSettings;
+  /** Each gets a user of the same name. */
+  readonly databases: readonly string[];
+  /** Date of the last rotation of the passwords. */
+  readonly passwordsSince: string | undefined;
+  readonly keyring: Keyring;
+  readonly backups: Backups;
+  readonly guards: GuardSettings;
+}
+
+/**
+ * One MariaDB server, with a user and a database for each app.
+ *
+ * Its volume and its namespace stay in Kubernetes when they leave the program. When an app needs them
+ * again, they are taken over with their data.
+ */
+export class Mariadb extends pulumi.ComponentResource {
+  private readonly accounts = new Map<
+    string,
+    { readonly password: pulumi.Output<string>; readonly ready: pulumi.Resource }
+  >();
+
+  constructor(name: string, args: MariadbArgs, opts: pulumi.ResourceOptions) {
+    super("bramble:services:Mariadb", name, {}, componentOptions(opts));
+    const { settings, databases, passwordsSince: since, keyring, backups, guards } = args;
+    const { namespace } = pods.mariadb;
+    const after = (resources: pulumi.Resource[]) => inheritOptions(this, opts, resources);
+    const home = createNamespace(namespace, "restricted", after([]), true);
+    const guard = createGuard(namespace, guards, after([home]));
+    const jobs = backups.protect(namespace, [home, ...guard]);
+    const createLogin = (owner: string) => {
+      const random = { length: 32, special: false, ...keepersOf(since) };
+      const generated = new RandomPassword(owner, random, { parent: this }).result;
+      // Some apps write it into their own files when they are set up.
+      const password = keyring.keep(owner, since, generated).value;
+      const manifest = { metadata: { name: owner, namespace }, stringData: { password } };
+      return { password, secret: new Secret(owner, manifest, after([home])) };
+    };
+    const root = createLogin(mariadbName);
+    const restartedBy = ({ password }: typeof root) => ({
+      secretChecksum: secretChecksum(root.password, { password }),
+    });
+    const server = new App(
+      mariadbName,
+      { ...serverSpec(settings), ...restartedBy(root) },
+      after([root.secret, ...guard]),
+    );
+    for (const database of databases) {
+      const login = createLogin(accountName(database));
+      const { workload } = new App(
+        accountName(database),
+        { ...accountSpec(settings, database, jobs.length > 0), ...restartedBy(login) },
+        after([login.secret, server, ...jobs]),
+      );
+      this.accounts.set(database, { password: login.password, ready: workload });
+    }
+    this.registerOutputs({});
+  }
+
+  /** The variables of a database's apps, and what they wait for. */
+  access(database: string) {
+    const { password = pulumi.secret(""), ready = this } = this.accounts.get(database) ?? {};
+    const { MYSQL_HOST: host, MYSQL_PORT: port } = mariadbAddress;
+    return {
+      ready: [ready],
+      environment: { ...mariadbAddress, MYSQL_USER: database, MYSQL_DATABASE: database },
+      secrets: {
+        MYSQL_PASSWORD: password,
+        MYSQL_URL: pulumi.interpolate`mysql://${database}:${password}@${host}:${port}/${database}`,
+      },
+    };
+  }
+}

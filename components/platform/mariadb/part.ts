@@ -1,0 +1,11 @@
+import { flow, pods } from "../../../catalogue/network";
+import { quota } from "../../../catalogue/quotas";
+import { usedServices } from "../../../config/derived";
+import type { Part } from "../part";
+
+export const mariadb: Part = {
+  isInstalled: (config) => usedServices(config).includes("mariadb"),
+  // Each database has a small pod.
+  quotas: { [pods.mariadb.namespace]: quota(100, "32Gi") },
+  flows: [flow(pods.mariadbAccounts, pods.mariadb, [3306], "users and their passwords")],
+};

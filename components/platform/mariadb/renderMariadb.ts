@@ -1,0 +1,110 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { type Image, imageReference, images } from "../../../catalogue/images";
+import { pods } from "../../../catalogue/network";
+import { resourcesOf } from "../../../config/appContainer";
+import type { Config } from "../../../config/schema";
+import { renderTask } from "../../app/renderPod";
+import type { GivenSpec } from "../../app/spec";
+import { databaseTag, gateVariable } from "../../backup/restorer/objects.ts";
+import { leastPrivilege } from "../../podSecurity";
+import { resources } from "../resources";
+
+export type MariadbSettings = Config["services"]["mariadb"];
+
+/** Also the name of its Service, of its claim, and of the Secret with the password of root. */
+export const mariadbName = pods.mariadb.name;
+
+const { namespace } = pods.mariadb;
+
+/** Where MariaDB listens, by the names that its own clients read. */
+export const mariadbAddress = { MYSQL_HOST: `${mariadbName}.${namespace}.svc`, MYSQL_PORT: "3306" };
+
+export const mariadbImage = ({ version }: MariadbSettings): Image => ({
+  ...images.mariadb,
+  tag: version,
+});
+
+/** Name of the pod that looks after a database, and of the Secret with its user's password. */
+export const accountName = (database: string): string => databaseTag(database, "mariadb");
+
+const scripts = (...names: string[]) =>
+  Object.fromEntries(
+    names.map((name) => [
+      `/scripts/${name}`,
+      readFileSync(join(__dirname, "../../backup/container", name), "utf8"),
+    ]),
+  );
+
+const password = (secret: string) => ({ secret, key: "password" });
+
+const tmp = { volume: { name: "tmp", emptyDir: {} }, mount: { mountPath: "/tmp" } };
+
+const common = (settings: MariadbSettings) => ({
+  namespace,
+  partOf: namespace,
+  image: imageReference(mariadbImage(settings)),
+  // `mysql` in its image.
+  user: 999,
+  security: leastPrivilege,
+});
+
+/** The server. It knows nothing of the apps, so it keeps running when they come and go. */
+export function serverSpec(settings: MariadbSettings): GivenSpec {
+  const volume = { name: "data", persistentVolumeClaim: { claimName: mariadbName } };
+  const login = ["--no-defaults", "--host=127.0.0.1", "--user=root", "--skip-ssl"];
+  return {
+    ...common(settings),
+    component: "server",
+    description: "The databases of the apps that use mariadb",
+    command: ["bash", "/scripts/mariadb-server.sh", "--event-scheduler=ON"],
+    files: scripts("mariadb-server.sh"),
+    environment: { DATA: "/var/lib/mysql/data", MYSQL_PWD: password(mariadbName) },
+    ports: [{ name: "mysql", number: Number(mariadbAddress.MYSQL_PORT) }],
+    // It would log each connection that ends without a login.
+    health: { command: ["mariadb-admin", ...login, "ping"] },
+    keptClaims: [{ name: mariadbName, size: settings.storage, accessMode: "ReadWriteOnce" }],
+    volumes: [{ volume, mount: { mountPath: "/var/lib/mysql" } }, tmp],
+    ...resourcesOf(settings.resources, resources("50m", "256Mi", "768Mi")),
+  };
+}
+
+/**
+ * What CloudNativePG's `Database` is for PostgreSQL: a pod that makes the user, and is ready while the
+ * database has its data. With backups, the restorer creates the database.
+ */
+export function accountSpec(
+  settings: MariadbSettings,
+  database: string,
+  isBackedUp: boolean,
+): GivenSpec {
+  const name = accountName(database);
+  const READY = "/tmp/ready";
+  const shared = {
+    ...common(settings),
+    // `bramble apps migrate` loads its dump there.
+    ...resources("5m", "16Mi", "256Mi"),
+    command: ["bash", "/scripts/mariadb.sh"],
+    files: scripts("common.sh", "mariadb.sh"),
+    volumes: [tmp],
+  };
+  const step = (ACTION: string, more = {}) => {
+    const passwords = { MYSQL_PWD: password(mariadbName), PASSWORD: password(name) };
+    const environment = { ACTION, DATABASE: database, READY, ...mariadbAddress, ...passwords };
+    return renderTask({ ...shared, name: ACTION, environment: { ...environment, ...more } });
+  };
+  const command = ["test", "-e", READY];
+  const watch = {
+    ...step("watch", isBackedUp ? { [gateVariable]: name } : { IS_NOT_BACKED_UP: "yes" }),
+    // A restore may take days.
+    startupProbe: { exec: { command }, periodSeconds: 2, timeoutSeconds: 5, failureThreshold: 1e6 },
+  };
+  return {
+    ...shared,
+    component: "account",
+    description: `Looks after the database ${database} and its user`,
+    health: { command },
+    pod: { initContainers: [step("account")] },
+    containers: [watch],
+  };
+}
