@@ -4,6 +4,7 @@ import { hasCopiedVolume } from "./appVolumes";
 import { type DestinationConfig, destinationKinds } from "./destination";
 import type { HostConfig } from "./hosts";
 import type { Config } from "./schema";
+import { standardExtensions } from "../catalogue/extensions";
 import { type DatabaseServer, type ServiceName, serviceNames } from "../catalogue/services";
 
 /** The apps that use a backing service. An app of the user that is named `mariadb` takes its place. */
@@ -23,6 +24,23 @@ export function databasesIn(config: Config, server: DatabaseServer): Map<string,
   if (server === "postgres" && appsUsing(config, "hydra").length > 0)
     databases.set("hydra", ["hydra"]);
   return databases;
+}
+
+/** The extensions that these apps ask for. CloudNativePG does not add the ones that they need. */
+export function extensionsOf({ apps }: Config, users: readonly string[]): string[] {
+  const asked = users.flatMap((app) => apps[app]?.database.extensions ?? []);
+  return [...new Set(asked.flatMap((one) => (one === "earthdistance" ? ["cube", one] : one)))];
+}
+
+/**
+ * The settings of PostgreSQL, with an image that has the apps' extensions. `standard` is built on
+ * `minimal` of the same version and Debian release, so that text sorts as before.
+ */
+export function postgresSettings(config: Config): Config["services"]["postgres"] {
+  const { postgres } = config.services;
+  const asked = extensionsOf(config, appsUsing(config, "postgres"));
+  if (!asked.some((one) => standardExtensions.includes(one))) return postgres;
+  return { ...postgres, version: postgres.version.replace("-minimal-", "-standard-") };
 }
 
 /** The backing services that apps use. */

@@ -2,6 +2,7 @@ import { secretForm } from "../catalogue/secretForms";
 import { addressFindings } from "./addressRules";
 import { appHostWarnings, appsProblems, scheduleWarnings, sharedNameProblems } from "./appRules";
 import { peopleProblems } from "./cluster";
+import { databaseProblems } from "./databaseRules";
 import { deliveryProblems } from "./delivery";
 import { backupWarning } from "./derived";
 import { gateWarnings } from "./gate";
@@ -61,6 +62,7 @@ export function checkRules(config: Config): Findings {
       ...mediaNamespaceProblems(config),
       ...appsProblems(config),
       ...sharedNameProblems(config),
+      ...databaseProblems(config),
       ...releasesProblems(config),
     ],
     warnings: [

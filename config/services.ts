@@ -27,7 +27,7 @@ export const services = z.strictObject({
         })
         .default(images.postgres.tag)
         .describe(
-          "Tag of `ghcr.io/cloudnative-pg/postgresql`; `standard` instead of `minimal` has pgvector.",
+          "Tag of `ghcr.io/cloudnative-pg/postgresql`; `minimal` becomes `standard` while an app names the extension `vector`.",
         ),
       spec: z
         .record(z.string(), z.unknown())

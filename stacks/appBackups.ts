@@ -1,3 +1,4 @@
+import type { core } from "@pulumi/kubernetes/types/input";
 import type * as pulumi from "@pulumi/pulumi";
 import { pods } from "../catalogue/network";
 import type { DatabaseServer } from "../catalogue/services";
@@ -18,6 +19,7 @@ import type {
 import type { KubectlPlace } from "../components/namespace/keepVolumes";
 import { valkeyVolume } from "../components/platform/valkey/values";
 import { idsOf } from "../config/appContainer";
+import type { OwnAppConfig } from "../config/apps";
 import { ownClaims } from "../config/appVolumes";
 import {
   mediaClaims,
@@ -34,6 +36,8 @@ import {
   keepers,
   appBackupDestination,
   databasesIn,
+  extensionsOf,
+  postgresSettings,
   hasAppBackups,
   hasObjectBackups,
 } from "../config/derived";
@@ -70,25 +74,50 @@ function mediaVolumes({ media }: Config): CopiedVolume[] {
   });
 }
 
+/** Where the pods of all these apps may run. */
+function placementOf(rows: readonly OwnAppConfig[]): CopiedVolume["placement"] {
+  const patches = rows.map(({ patch }) => (patch ?? {}) as PatchedPlacement);
+  const labels = [
+    ...rows.flatMap(({ node }) => (node === undefined ? [] : [["kubernetes.io/hostname", node] as const])),
+    ...patches.flatMap(({ nodeSelector }) => Object.entries(nodeSelector ?? {})),
+  ];
+  const tolerations = patches.flatMap((patch) => patch.tolerations ?? []);
+  return {
+    ...(labels.length > 0 && { nodeSelector: Object.fromEntries(labels) }),
+    ...(tolerations.length > 0 && { tolerations }),
+  };
+}
+
+interface PatchedPlacement {
+  readonly nodeSelector?: Record<string, string> | null;
+  readonly tolerations?: core.v1.Toleration[] | null;
+}
+
 /** Volumes of the user's own apps, unless a row says that it needs no backup. */
 function ownVolumes({ apps }: Config): CopiedVolume[] {
   return [...ownClaims(apps).values()]
     .filter(({ volume }) => volume.backup)
-    .map(({ app, row, claim, volume, users }): CopiedVolume => {
+    .map(({ app, row, sidecar, claim, volume, users }): CopiedVolume => {
       const [owner] = podsOf(app, row);
+      const rows = users.flatMap((one) => apps[one] ?? []);
+      const container = (sidecar === undefined ? undefined : row.sidecars[sidecar]) ?? row;
       // Its own user is only known by the image. An NFS server lets root read no private files.
-      const { user = 0, group = 0 } = volume.shared ? idsOf(row) : {};
+      const { user = 0, group = 0 } = volume.shared ? idsOf(container) : {};
+      const { storageClass } = volume;
+      const canMove =
+        volume.shared || (storageClass !== undefined && !nodeLocalClasses.includes(storageClass));
       return {
         app,
         sharedWith: users.filter((one) => one !== app),
         name: claim,
         tag: `apps.${claim}`,
         claim,
-        schedule: row.backupSchedule,
+        schedule: [row, ...rows].map((one) => one.backupSchedule).find(Boolean),
         user,
         fsGroup: group,
         // A scheduled app has no pod most of the time.
-        users: volume.shared && row.schedule === undefined ? owner?.labels : undefined,
+        users: canMove && row.schedule === undefined ? owner?.labels : undefined,
+        placement: placementOf(volume.shared ? [row] : rows),
       };
     });
 }
@@ -104,12 +133,12 @@ function releaseVolumes({ name: app, namespace, backup }: OwnRelease): CopiedVol
 
 /** The databases of a server. The first of their apps that names a schedule sets it. */
 export function databases(config: Config, server: DatabaseServer): CopiedDatabase[] {
-  const { postgres, mariadb } = config.services;
-  const image = server === "postgres" ? postgresImage(postgres) : mariadbImage(mariadb);
+  const image = server === "postgres" ? postgresImage(postgresSettings(config)) : mariadbImage(config.services.mariadb);
   return [...databasesIn(config, server)].map(([name, users]) => {
     const [app = name, ...sharedWith] = users;
     const schedule = users.map((one) => config.apps[one]?.backupSchedule).find(Boolean);
-    return { app, sharedWith, name, tag: databaseTag(name, server), server, image, schedule };
+    const extensions = server === "postgres" ? extensionsOf(config, users) : [];
+    return { app, sharedWith, name, tag: databaseTag(name, server), server, image, schedule, extensions };
   });
 }
 
@@ -133,6 +162,11 @@ export function wantedClaims(config: Config): WantedClaim[] {
       ...claimSpec(claim),
       namespace: appsNamespace,
       path: `${claim.path}.size`,
+      classPath: `${claim.path}.${claim.volume.shared ? "shared" : "storageClass"}`,
+      node: claim.users.flatMap((app) => {
+        const name = apps[app]?.node;
+        return name === undefined ? [] : { name, path: `apps.${app}.node` };
+      })[0],
     })),
     ...(media.enabled ? mediaClaims(media) : []).map((claim) => ({
       ...claim,

@@ -17,7 +17,9 @@ import type { Connected } from "../components/cluster/ClusterProvider";
 /** Compares the cluster's data with the stack file, and refuses what cannot be done. */
 export async function checkData(config: Config, api: Api): Promise<void> {
   const tags = databaseServers.flatMap((server) => databases(config, server).map(({ tag }) => tag));
-  const { errors, warnings } = await compareData(api, wantedClaims(config), tags)
+  // Their volumes are made anew on another host.
+  const gone = config.hosts.flatMap(({ name, state }) => (state === "gone" ? name : []));
+  const { errors, warnings } = await compareData(api, wantedClaims(config), tags, gone)
     // The cluster may be what this run repairs. If it stays away, the provider says so.
     .catch(() => ({ errors: [], warnings: [] }));
   for (const line of warnings) await pulumi.log.warn(line);
@@ -36,7 +38,7 @@ export function observeData(
 ): void {
   const things = dataPlaces(config).flatMap(({ namespace, copied }) => {
     const isAwaited = namespace !== config.media.namespace || config.media.awaitReady;
-    return copied.map(({ app, tag }) => ({ app, tag, namespace, isAwaited }));
+    return copied.map(({ app, sharedWith, tag }) => ({ app, sharedWith, tag, namespace, isAwaited }));
   });
   if (things.length === 0) return;
   const told = new Set<string>();
@@ -52,11 +54,16 @@ export function observeData(
   };
   void Promise.all([cluster.api, cluster.provider.rollouts]).then(([api, rollouts]) => {
     if (api === undefined || rollouts === undefined) return;
-    // An app may be queued behind the fill of another. A database of MariaDB has a pod named like its tag.
-    rollouts.dataWaits = async (name) =>
-      (await unfinished(api, observed)).filter(
-        ({ app, tag, patience }) => app === name || tag === name || patience === Infinity,
+    rollouts.dataWaits = async (name) => {
+      // A database of MariaDB has a pod that is named like its tag.
+      const owners = things
+        .filter(({ app, sharedWith = [], tag }) => [app, ...sharedWith, tag].includes(name))
+        .map(({ app }) => app);
+      // An app may be queued behind the fill of another.
+      return (await unfinished(api, observed)).filter(
+        ({ app, patience }) => owners.includes(app) || patience === Infinity,
       );
+    };
     let isDeployed = false;
     // While Pulumi waits for an app. This must not keep a run that has failed from ending.
     const follow = async () => {

@@ -16,7 +16,7 @@ import { hydraSecret, hydraValues, oathkeeperValues } from "../components/platfo
 import { Mariadb } from "../components/platform/mariadb/Mariadb";
 import { Postgres } from "../components/platform/postgres/Postgres";
 import { valkeyHost, valkeyUsersSecret, valkeyValues } from "../components/platform/valkey/values";
-import { databasesIn, usedServices } from "../config/derived";
+import { databasesIn, extensionsOf, postgresSettings, usedServices } from "../config/derived";
 import { localPath } from "../config/localFiles";
 import type { Config } from "../config/schema";
 import { serviceRoute } from "./ingress";
@@ -84,8 +84,9 @@ export function services(
       {
         release: { ...chartOf(postgresPart, config), ...shared, needs: largeDefinitions },
         backups,
-        settings: settings.postgres,
-        users: [...databasesIn(config, "postgres").keys()],
+        settings: postgresSettings(config),
+        databases: [...databasesIn(config, "postgres")].map(([name, users]) => ({
+ name, extensions: extensionsOf(config, users) })),
         passwordsSince: postgresPasswords,
         keyring,
       },

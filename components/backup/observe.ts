@@ -27,13 +27,49 @@ export async function readLedger(api: Api, namespace: string): Promise<Ledger | 
   return (JSON.parse(text ?? "{}") as { data?: Ledger }).data;
 }
 
-type Claim = Stored & Sparse<Pick<core.v1.PersistentVolumeClaim, "spec">>;
+type Claim = Stored & Sparse<Pick<core.v1.PersistentVolumeClaim, "metadata" | "spec">>;
+
+const howToMove = "or move its data: see docs/runbooks/restore.md#move-a-volume";
+
+/** Kubernetes cannot change the class of a claim, nor go back to the default one. */
+function classErrors({ metadata, spec }: Claim, wanted: WantedClaim | undefined): string[] {
+  if (wanted?.classPath === undefined) return [];
+  const has = spec?.storageClassName ?? "";
+  const wasNamed = metadata.managedFields?.some(
+    ({ manager = "", fieldsV1 }) =>
+      manager.startsWith("pulumi") && JSON.stringify(fieldsV1 ?? {}).includes("f:storageClassName"),
+  );
+  if (wanted.storageClass === undefined ? !wasNamed : wanted.storageClass === has) return [];
+  return [
+    `bramble:${wanted.classPath}: the volume ${metadata.name} has the class ${has}, which cannot change: set it as it was, ${howToMove}`,
+  ];
+}
+
+/** The app would wait for ever for a volume on the disk of another host. */
+function hostErrors(
+  { spec, status }: Sparse<core.v1.PersistentVolume>,
+  wanted: WantedClaim | undefined,
+  gone: readonly string[],
+): string[] {
+  const hosts = (spec?.nodeAffinity?.required?.nodeSelectorTerms ?? [])
+    .flatMap(({ matchExpressions = [] }) => matchExpressions)
+    .flatMap(({ key, operator, values = [] }) =>
+      key === "kubernetes.io/hostname" && operator === "In" ? values : [],
+    )
+    .filter((host) => !gone.includes(host));
+  const { node, name = "" } = wanted ?? {};
+  if (!node || hosts.length === 0 || hosts.includes(node.name) || status?.phase === "Released") return [];
+  return [
+    `bramble:${node.path}: ${node.name} does not have the volume ${name}, which is on the disk of ${hosts.join(", ")}: name that host, ${howToMove}`,
+  ];
+}
 
 /** Compares the data in the cluster with the stack file: what cannot be done, and what is left behind. */
 export async function compareData(
   api: Api,
   wanted: readonly WantedClaim[],
   databaseTags: readonly string[],
+  goneHosts: readonly string[] = [],
 ) {
   const [claims, volumes, databases, accounts] = await Promise.all([
     list<Claim>(api, "/api/v1/persistentvolumeclaims"),
@@ -43,7 +79,7 @@ export async function compareData(
   ]);
   const wish = (one: Sparse<core.v1.ObjectReference>) =>
     wanted.find(({ namespace, name }) => namespace === one.namespace && name === one.name);
-  const errors = claims.flatMap(({ metadata, spec }) => {
+  const sizeErrors = claims.flatMap(({ metadata, spec }) => {
     const { storage = "0" } = spec?.resources?.requests ?? {};
     const { path = "", size = storage } = wish(metadata) ?? {};
     return mebibytesOf(size) < mebibytesOf(storage)
@@ -52,6 +88,11 @@ export async function compareData(
         ]
       : [];
   });
+  const errors = [
+    ...sizeErrors,
+    ...claims.flatMap((claim) => classErrors(claim, wish(claim.metadata))),
+    ...volumes.flatMap((one) => hostErrors(one, wish(one.spec?.claimRef ?? {}), goneHosts)),
+  ];
   const left = (kind: string, name: string, app?: string) => {
     const first = app !== undefined && name.startsWith(app) ? app : "<its first name>";
     return `The ${kind} ${name} belongs to no app and is not backed up any more. Renamed the app? Add \`formerly: ${first}\` to it.`;
@@ -108,6 +149,7 @@ export interface Observed {
   readonly restorer: string;
   readonly things: readonly {
     readonly app: string;
+    readonly sharedWith?: readonly string[] | undefined;
     readonly tag: string;
     readonly namespace: string;
     readonly isAwaited: boolean;
@@ -143,7 +185,7 @@ export async function reportData(api: Api, { restorer, things, since, tell }: Ob
 export async function unfinished(
   api: Api,
   observed: Observed,
-): Promise<(Wait & { readonly app: string; readonly tag: string })[]> {
+): Promise<(Wait & { readonly app: string })[]> {
   const namespaces = [...new Set(observed.things.map(({ namespace }) => namespace))];
   const pods = (
     await Promise.all(namespaces.map((one) => list<Pod>(api, pathOf("pods", one))))
@@ -153,7 +195,7 @@ export async function unfinished(
   const noLedger = `the ConfigMap ${observed.restorer}/${ledgerName} is missing: run pulumi up --refresh`;
   const gates = pods.flatMap(closedGates);
   const missing = pods.flatMap(missingDatabase);
-  return observed.things.flatMap(({ app, tag, isAwaited }) => {
+  return observed.things.flatMap(({ app, sharedWith = [], tag, isAwaited }) => {
     const why = ledger ? ledger[`waits.${tag}`] : noLedger;
     const job = pods.find(
       ({ metadata, spec }) => metadata.labels?.[actionLabel] && tagOf(spec) === tag,
@@ -166,12 +208,12 @@ export async function unfinished(
       databases.some(
         ({ metadata, status }) => databaseTag(metadata.name) === tag && !status?.applied,
       );
-    if (lacks && why) return { app, tag, line: `${app} waits for its data: ${why}`, patience: 240 };
+    if (lacks && why) return { app, line: `${app} waits for its data: ${why}`, patience: 240 };
     const isAtWork = job && statusesOf(job).some(({ state }) => state.running);
     const isStarting = pods.some(
       ({ metadata, status }) =>
-        metadata.labels?.["app.kubernetes.io/name"] === app &&
-        metadata.labels["pod-template-hash"] &&
+        [app, ...sharedWith].includes(metadata.labels?.["app.kubernetes.io/name"] ?? "") &&
+        metadata.labels?.["pod-template-hash"] &&
         !metadata.deletionTimestamp &&
         !["Failed", "Succeeded"].includes(status.phase ?? "") &&
         !status.conditions?.some(({ type, status: is }) => type === "Ready" && is === "True"),
@@ -179,7 +221,6 @@ export async function unfinished(
     if (!lacks && !job && !(restored.has(tag) && isStarting)) return [];
     return {
       app,
-      tag,
       line: `${app} has not started with its data: see bramble apps debug ${app}`,
       patience: isAtWork ? Infinity : 900,
     };

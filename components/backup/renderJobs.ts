@@ -99,10 +99,10 @@ function volumePod(settings: AppBackupSettings, volume: CopiedVolume): core.v1.P
     [{ name: mount.name, persistentVolumeClaim: { claimName: claim } }, copiesVolume],
     volume,
   );
-  if (users === undefined) return pod;
+  if (users === undefined) return { ...pod, ...volume.placement };
   const beside = { labelSelector: { matchLabels: users }, topologyKey: "kubernetes.io/hostname" };
   const podAffinity = { requiredDuringSchedulingIgnoredDuringExecution: [beside] };
-  return { ...pod, affinity: { podAffinity } };
+  return { ...pod, ...volume.placement, affinity: { podAffinity } };
 }
 
 /** What a backup copies, the claims that it has all data of, and its pod. */
@@ -112,7 +112,7 @@ function backupOf(settings: AppBackupSettings, copied: AppBackupSettings["copied
     return { what: "files", claims: copied.claim, pod: volumePod(settings, copied) };
   if ("image" in copied) {
     const steps = [
-      databaseStep(copied, { ACTION: "save", DATABASE: copied.name }),
+      databaseStep(copied, { ACTION: "save", DATABASE: copied.name, EXTENSIONS: copied.extensions.join(" ") }),
       save("database"),
     ];
     // The volume of a server has all databases.

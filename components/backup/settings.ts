@@ -1,3 +1,4 @@
+import type { core } from "@pulumi/kubernetes/types/input";
 import type { Image } from "../../catalogue/images";
 import type { DatabaseServer } from "../../catalogue/services";
 import { checksum } from "../app/checksum";
@@ -27,6 +28,8 @@ export interface CopiedVolume extends BackedUp {
   readonly fsGroup: number;
   /** Labels of the pods that use it. Unset if it is on one node's disk, where they run anyway. */
   readonly users?: Readonly<Record<string, string>> | undefined;
+  /** Where its apps may run. The first pod that mounts a new volume decides on which host it is. */
+  readonly placement?: Pick<core.v1.PodSpec, "nodeSelector" | "tolerations">;
   /** restic patterns of what is not saved, relative to the volume. */
   readonly excluded?: readonly string[];
   /** Names in the volume that are no data: the app's pod writes them before its gate. */
@@ -40,6 +43,7 @@ export interface CopiedDatabase extends BackedUp {
   readonly server: DatabaseServer;
   /** Image with a client that is not older than the server. */
   readonly image: Image;
+  readonly extensions: readonly string[];
 }
 
 /** All objects of the cluster. */
@@ -100,4 +104,8 @@ export interface WantedClaim {
   readonly storageClass?: string | undefined;
   /** Where the stack file has its size. */
   readonly path: string;
+  /** Where the stack file has its class. Unset: the class is not compared. */
+  readonly classPath?: string;
+  /** The host that one of its apps has to run on, and where the stack file says so. */
+  readonly node?: { readonly name: string; readonly path: string } | undefined;
 }

@@ -77,7 +77,11 @@ load() {
 }
 
 swap() {
-  local replaces=false
+  local replaces=false extension
+  # CloudNativePG makes them only once, and an earlier dump may lack them.
+  for extension in ${EXTENSIONS:-}; do
+    say "SET client_min_messages = warning; CREATE EXTENSION IF NOT EXISTS \"$extension\" CASCADE" | sql "$target"
+  done
   if exists; then replaces=true; fi
   sql >/dev/null <<END
 BEGIN;

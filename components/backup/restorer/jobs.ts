@@ -83,6 +83,7 @@ export function jobFrom(
   const spec = {
     ...pod,
     nodeName,
+    ...(nodeName !== undefined && { nodeSelector: undefined }),
     affinity: undefined,
     volumes: pod.volumes?.filter(isMounted),
     initContainers: steps.slice(0, -1),

@@ -59,6 +59,8 @@ choose_target() {
   wishes=$(kubectl get pods --namespace "${2%/*}" --selector pod-template-hash --output \
     'jsonpath={range .items[*]}{.spec.nodeSelector};{.spec.containers[0].resources.requests}; {.spec.volumes[*].persistentVolumeClaim.claimName} {"\n"}{end}') || return
   IFS=';' read -r selector requests _ <<<"$(awk -v claim=" ${2#*/} " 'index($0, claim)' <<<"$wishes" | sort -r)"
+  # The pods are those of before this run, and may still ask for the host that leaves.
+  [[ $selector != *"\"kubernetes.io/hostname\":\"$1\""* ]] || selector=""
   while target=$(start_helper target "nodeSelector: ${selector:-null}
   affinity: { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [{ matchExpressions: [{ key: kubernetes.io/hostname, operator: NotIn, values: [$refused] }] }] } } }" "$requests"); do
     free=$(on_host target kilobytes_free "$storage_dir") || return
@@ -136,10 +138,19 @@ end_moves() {
   [[ $1 -eq 0 || -e $moving_dir/volumes ]] || end_maintenance "$2"
 }
 
+# One name for an app and all that share volumes with it, also by way of others. Usage: companions_of APP
+companions_of() {
+  kubectl get pods --namespace apps --selector app.kubernetes.io/part-of=apps --output \
+    'jsonpath={range .items[*]}{.metadata.labels.app\.kubernetes\.io/name} {.spec.volumes[*].persistentVolumeClaim.claimName}{"\n"}{end}' |
+    awk -v app="$1" 'function root(name) {while (name in up) name = up[name]; return name}
+      {for (i = 2; i <= NF; i++) {a = root($1); b = root("~" $i); if (a < b) up[b] = a; else if (b < a) up[a] = b}}
+      END {print root(app)}'
+}
+
 # With `copy`, the node is drained and its files move. With `empty` it is dead, and the restorer
 # fills the new folders. Usage: move_volumes NODE copy|empty
 move_volumes() {
-  local rows row group claim lost=()
+  local rows row group claim app lost=()
   local -A groups=()
   replace_volumes
   rows=$(movable_volumes "$1")
@@ -148,8 +159,10 @@ move_volumes() {
     if [[ $2 == empty && $claim == postgres/postgres-* ]]; then
       lost+=("${row##* }")
     elif [[ -n $row ]]; then
-      [[ $group != apps ]] ||
-        group+=/$(kubectl get persistentvolumeclaim --namespace apps "${claim#*/}" --ignore-not-found --output 'jsonpath={.metadata.labels.app\.kubernetes\.io/name}')
+      if [[ $group == apps ]]; then
+        app=$(kubectl get persistentvolumeclaim --namespace apps "${claim#*/}" --ignore-not-found --output 'jsonpath={.metadata.labels.app\.kubernetes\.io/name}')
+        group+=/$(companions_of "$app")
+      fi
       groups[$group]+=$row$'\n'
     fi
   done <<<"$rows"

@@ -24,8 +24,8 @@ interface PostgresArgs {
   /** That of the operator. */
   readonly release: ChartReleaseArgs;
   readonly settings: PostgresSettings;
-  /** The apps that get a database. */
-  readonly users: readonly string[];
+  /** Each gets a role of the same name. */
+  readonly databases: readonly { readonly name: string; readonly extensions: readonly string[] }[];
   /** Date of the last rotation of the passwords. */
   readonly passwordsSince: string | undefined;
   readonly keyring: Keyring;
@@ -46,7 +46,7 @@ export class Postgres extends pulumi.ComponentResource {
 
   constructor(name: string, args: PostgresArgs, opts: pulumi.ResourceOptions) {
     super("bramble:services:Postgres", name, {}, componentOptions(opts));
-    const { settings, users, backups, release } = args;
+    const { settings, databases, backups, release } = args;
     const { guards } = release;
     const operator = new ChartRelease(
       release.chart,
@@ -69,9 +69,9 @@ export class Postgres extends pulumi.ComponentResource {
     // A role that comes after the instance finds it without access to its Secret, and waits 30 s.
     const options = inheritOptions(this, opts, [operator, home]);
     this.passwords = new Map(
-      users.map((app) => [
-        app,
-        this.createAccount(app, args, isBackedUp, [cluster, ...jobs], options),
+      databases.map((database) => [
+        database.name,
+        this.createAccount(database, args, isBackedUp, [cluster, ...jobs], options),
       ]),
     );
     this.registerOutputs({});
@@ -79,7 +79,7 @@ export class Postgres extends pulumi.ComponentResource {
 
   /** Creates the role and the database of an app, and returns the password. */
   private createAccount(
-    app: string,
+    { name: app, extensions }: PostgresArgs["databases"][number],
     { passwordsSince: since, keyring }: PostgresArgs,
     isBackedUp: boolean,
     server: readonly pulumi.Resource[],
@@ -92,7 +92,7 @@ export class Postgres extends pulumi.ComponentResource {
     ).result;
     // Some apps write it into their own files when they are set up.
     const password = keyring.keep(`postgres-${app}`, since, generated).value;
-    const { role, database } = renderAccount(app, isBackedUp);
+    const { role, database } = renderAccount(app, isBackedUp, extensions);
     const secret = new Secret(
       `postgres-${app}`,
       {

@@ -96,7 +96,7 @@ const unicode = {
  * Role and database of an app, both named like it. They stay in PostgreSQL when the objects are
  * deleted, and are taken over when they come back. With backups, the restorer creates the database.
  */
-export function renderAccount(app: string, isBackedUp = false) {
+export function renderAccount(app: string, isBackedUp = false, extensions: readonly string[] = []) {
   const metadata = { name: app, namespace, annotations: untilApplied };
   const cluster = { name: clusterName };
   return {
@@ -122,6 +122,7 @@ export function renderAccount(app: string, isBackedUp = false) {
         owner: app,
         databaseReclaimPolicy: "retain",
         ...unicode,
+        ...(extensions.length > 0 && { extensions: extensions.map((name) => ({ name })) }),
         ...(isBackedUp && { localeCollate: withheld }),
       },
     },
