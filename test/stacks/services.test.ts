@@ -126,6 +126,35 @@ describe("backing services of apps", () => {
     assert.doesNotMatch(waits, /oathkeeper/);
   });
 
+  it("give apps of one database the same login, and PostgreSQL an image with their extensions", async () => {
+    const image = "acme/photos:1";
+    const apps = {
+      photos: { image, uses: ["postgres", "mariadb"], database: { extensions: ["earthdistance"] } },
+      worker: { image, uses: ["postgres"], database: { name: "photos", extensions: ["vector"] } },
+      import: { image, uses: ["mariadb"], database: { name: "photos" } },
+    };
+    const all = await deploy({ apps, services: {} });
+    const of = (kind: string) => all.filter(({ type }) => type.endsWith(`:${kind}`));
+    const url = (app: string) => {
+      const { data } = find(of("Secret"), app).inputs as { data: Record<string, string> };
+      return Buffer.from(data["DATABASE_URL"] ?? "", "base64").toString();
+    };
+    assert.match(url("photos"), /^postgresql:.*\/photos$/);
+    assert.equal(url("worker"), url("photos"));
+    assert.equal(url("import"), `mysql://${["photos", "generated-mariadb-photos"].join(":")}@mariadb.mariadb.svc:3306/photos`);
+    assert.deepEqual(
+      of("Database").map(({ inputs }) => (inputs["spec"] as { extensions: unknown }).extensions),
+      [[{ name: "cube" }, { name: "earthdistance" }, { name: "vector" }]],
+    );
+    assert.match(JSON.stringify(of("ClusterPatch")[0]?.inputs), /-standard-trixie"/);
+  });
+
+  it("leave the name mariadb to an app that has it", async () => {
+    const apps = { mariadb: { image: "mariadb:11.4", port: 3306 }, blog: { image: "acme/blog:1", uses: ["mariadb"] } };
+    const all = await deploy({ apps });
+    assert.deepEqual(all.filter(({ type }) => type.endsWith(":Mariadb")), []);
+  });
+
   it("are not installed when no app uses them", async () => {
     const apps = { web: { image: "acme/web:1", port: 80 } };
     assert.deepEqual(ofServices(await deploy({ apps })), []);

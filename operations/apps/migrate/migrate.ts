@@ -1,188 +1,65 @@
-import { dirname } from "node:path";
-import type { apps, batch, core } from "@pulumi/kubernetes/types/output";
-import { imageReference, images } from "../../../catalogue/images";
-import { pods } from "../../../catalogue/network";
-import { leastPrivilege, runtimeSeccomp } from "../../../components/podSecurity";
+import { databaseServers } from "../../../catalogue/services";
 import { shellQuote } from "../../../components/remote/render";
-import { mediaClaim } from "../../../components/media/mediaSettings";
+import { ownClaims } from "../../../config/appVolumes";
+import { databasesIn } from "../../../config/derived";
+import type { Config } from "../../../config/schema";
 import { recordRun, type RunRecorder } from "../../lib/records";
-import { outputOf } from "../../lib/run";
 import { editStackFile } from "../../lib/stackFileEdit";
 import { typedWord } from "../../lib/terminal";
+import { findWorkload, reference, type RunningApp } from "../findApp";
 import { whileStopped } from "../whileStopped";
-import { reference, type RunningApp } from "../findApp";
-import { findOldApp, type OldApp, onOldHost, sshTo } from "./oldHost";
-import { dataName } from "../../../config/apps";
+import { copyDatabase, type DatabaseMove } from "./databases";
+import { findOldApp, named, oldServerOf, onOldHost } from "./oldHost";
+import { copyFiles, podOf, renderPod, volumesOf } from "./volumes";
 
-interface Migration {
-  readonly app: RunningApp;
-  /** SSH destination of the old host. */
-  readonly from: string;
-  readonly old: OldApp;
-  readonly volumes: ReturnType<typeof volumesOf>;
-  readonly database: OldApp["database"];
-}
-
-function podSpecOf({ workload: { spec } }: RunningApp) {
-  type Spec = Partial<apps.v1.DeploymentSpec & batch.v1.CronJobSpec>;
-  const { template, jobTemplate } = spec as Spec;
-  const pod: Partial<core.v1.PodSpec> = (template ?? jobTemplate?.spec.template)?.spec ?? {};
-  return pod;
-}
-
-/** The app's claims whose path was a volume of the old container. The media library is elsewhere. */
-function volumesOf(app: RunningApp, old: OldApp) {
-  const { containers = [], volumes = [] } = podSpecOf(app);
-  const claims = new Map(
-    (volumes as Partial<core.v1.Volume>[]).map((one) => [one.name, one.persistentVolumeClaim]),
-  );
-  const mounts = (containers as Partial<core.v1.Container>[])[0]?.volumeMounts ?? [];
-  return mounts.flatMap((mount) => {
-    const claim = claims.get(mount.name)?.claimName;
-    const source = old.volumes.get(mount.mountPath);
-    if (claim === undefined || claim === mediaClaim || source === undefined) return [];
-    const folder = `/claims${mount.mountPath}`;
-    return [{ path: mount.mountPath, source, claim, mount: { ...mount, mountPath: folder } }];
-  });
-}
-
-const podOf = ({ app }: RunningApp): string => `migrate-${app}`;
-
-/** A pod with the app's claims that writes as the app's user, or as root for an app that starts so. */
-function renderPod({ app, volumes }: Migration) {
-  const { securityContext: own, volumes: all = [] } = podSpecOf(app);
-  const isRoot = ((own as Partial<core.v1.PodSecurityContext> | undefined)?.runAsUser ?? 0) === 0;
-  const capabilities = { drop: ["ALL"], add: ["CHOWN", "DAC_OVERRIDE", "FOWNER", "FSETID"] };
-  return {
-    apiVersion: "v1",
-    kind: "Pod",
-    metadata: { name: podOf(app), namespace: app.namespace },
-    spec: {
-      automountServiceAccountToken: false,
-      restartPolicy: "Never",
-      terminationGracePeriodSeconds: 1,
-      securityContext: isRoot ? { ...runtimeSeccomp, runAsUser: 0 } : own,
-      containers: [
-        {
-          name: "files",
-          // Has GNU's find and tar.
-          image: imageReference(images.postgres),
-          command: ["sleep", "infinity"],
-          resources: { requests: { cpu: "10m", memory: "64Mi" }, limits: { memory: "512Mi" } },
-          securityContext: isRoot ? { ...leastPrivilege, capabilities } : leastPrivilege,
-          volumeMounts: volumes.map(({ mount }) => mount),
-        },
-      ],
-      volumes: all.filter(({ name }) => volumes.some(({ mount }) => mount.name === name)),
-    },
-  };
-}
-
-const quoted = (words: readonly string[]): string => words.map(shellQuote).join(" ");
-
-/** Sends the output of a command on the old host to a command in the cluster. */
-function stream(
-  { app, from }: Migration,
-  command: string,
-  to: readonly string[],
-  input?: string,
-): Promise<string> {
-  const receive = ["kubectl", ...app.cluster, "exec", "--stdin", ...to];
-  const pipe = `${quoted(sshTo(from, command))} | ${quoted(receive)}`;
-  return outputOf("bash", ["-o", "pipefail", "-c", pipe], { input });
-}
-
-/**
- * Arguments of GNU's find that print each file, and what its copy must have in common with it. Each
- * file system has its own idea of the size of a folder.
- */
-const listing = (owner: string): string[] => [
-  ...["-name", "lost+found", "-prune", "-o", "-type", "s", "-o"],
-  ...["-type", "d", "-printf", `./%P\\0d%m %T@${owner}\\0`, "-o"],
-  ...["-printf", `./%P\\0%y%m %s %T@ %l${owner}\\0`],
-];
-
-function filesIn(list: string): ReadonlyMap<string, string> {
-  const pairs = list.matchAll(/([^\0]+)\0([^\0]*)\0/g);
-  return new Map([...pairs].map(([, path = "", file = ""]) => [path, file]));
-}
-
-/**
- * Makes a claim equal to the old volume. Files that are equal already are not copied again.
- *
- * @returns the number of files that differed.
- */
-async function copyFiles(
-  migration: Migration,
-  volume: Migration["volumes"][number],
-): Promise<number> {
-  const { app, from, old } = migration;
-  const [source, folder] = [shellQuote(volume.source), volume.mount.mountPath];
-  const inPod = ["--namespace", app.namespace, podOf(app), "--"];
-  const onClaim = (command: readonly string[], input?: string) =>
-    app.kubectl(["exec", "--stdin", ...inPod, ...command], input);
-
-  // Only root may give files to other users, and not on every NFS server.
-  const probe = 'user=$(stat -c %u "$0"); chown 1 "$0" && chown "$user" "$0" && echo yes; true';
-  const keepsOwner = (await onClaim(["sh", "-c", probe, folder])) !== "";
-  const list = keepsOwner ? listing(" %U:%G") : ["-mindepth", "1", ...listing("")];
-  const [there, here] = await Promise.all([
-    onOldHost(from, `${old.inside} find -H ${source} ${quoted(list)}`).then(filesIn),
-    onClaim(["find", folder, ...list]).then(filesIn),
-  ]);
-  const typeOf = (file: string | undefined) => file?.charAt(0);
-  const changed = [...there.keys()].filter((path) => here.get(path) !== there.get(path));
-  const gone = [...here.keys()].filter(
-    (path) => typeOf(here.get(path)) !== typeOf(there.get(path)),
-  );
-  if (gone.length > 0) {
-    await onClaim(["sh", "-c", 'cd "$0" && xargs -0 rm -rf', folder], gone.join("\0"));
-  }
-  if (changed.length > 0) {
-    // A file that is replaced changes the time of its folder, which is `./` for the first one.
-    const packed = new Set([...changed, ...changed.map(dirname)]);
-    const names = [...there.keys()].filter((path) => packed.has(path.replace(/\/$/, "")));
-    // 1: a file changed meanwhile. The next copy gets it.
-    const options = "--format=posix --no-recursion --ignore-failed-read --null -T -";
-    const pack = `${old.inside} tar -c -C ${source} ${options} || [ $? = 1 ]`;
-    const owner = keepsOwner ? "--same-owner" : "--no-same-owner";
-    const unpack = ["tar", "-x", "-C", folder, "--same-permissions", owner];
-    await stream(migration, pack, [...inPod, ...unpack], names.join("\0"));
-  }
-  return changed.length + gone.length;
-}
-
-/** Counts the rows of all tables. */
-const countRows = `SELECT format('SELECT %L, count(*) FROM %I.%I', tablename, schemaname, tablename)
-FROM pg_tables WHERE schemaname NOT IN ('pg_catalog', 'information_schema')
-ORDER BY schemaname, tablename \\gexec
-`;
-
-/** Replaces the app's database by the old one, or changes nothing if that fails. */
-async function copyDatabase(migration: Migration): Promise<void> {
-  const { app, from, database } = migration;
-  if (database === undefined) return;
-  const { execute, environment } = database;
-  const own = dataName(app.app, app.config.apps[app.app] ?? {});
-  const user = environment.get("POSTGRES_USER") ?? "postgres";
-  const name = environment.get("POSTGRES_DB") ?? user;
-  const login = `-U ${shellQuote(user)} ${shellQuote(name)}`;
-  const dump = [
-    "echo 'BEGIN; DROP OWNED BY CURRENT_USER CASCADE;'",
-    `${execute} pg_dump --no-owner --no-acl ${login}`,
-    "echo 'COMMIT;'",
-  ].join(" && ");
-  const load = [
-    ...["--namespace", pods.postgres.namespace, `service/${pods.postgres.name}-rw`, "--"],
-    ...["env", `PGOPTIONS=-c role=${own}`, "psql", "--quiet", "--set", "ON_ERROR_STOP=1"],
-    ...["--no-align", "--tuples-only", own],
+/** An app and all that share data with it. Moving them one by one would overwrite newer data. */
+function movingWith(config: Config, app: string): string[] {
+  const groups = [
+    ...databaseServers.flatMap((server) => [...databasesIn(config, server).values()]),
+    ...[...ownClaims(config.apps).values()].map(({ users }) => users),
   ];
-  await stream(migration, dump, load);
-  const rows = await onOldHost(from, `${execute} psql -qAt ${login}`, countRows);
-  if ((await app.kubectl(["exec", "--stdin", ...load], countRows)) !== rows) {
-    throw new Error(`database ${own}: its tables have other numbers of rows than ${name}`);
-  }
+  const all = new Set([app]);
+  for (const one of all) for (const other of groups.filter((users) => users.includes(one)).flat()) all.add(other);
+  return [...all];
 }
+
+/** Finds the apps that move on both sides. Each folder is copied by the first that has it. */
+async function findMoves(first: RunningApp, from: string) {
+  const { config, kubectl } = first;
+  const taken = new Set<string>();
+  const moves = [];
+  for (const name of movingWith(config, first.app)) {
+    const { aliases = [], sidecars = {} } = config.apps[name] ?? {};
+    const app = name === first.app ? first : { ...first, app: name, workload: await findWorkload(kubectl, config, name) };
+    const old = await findOldApp(from, name, aliases);
+    const containers = [
+      [undefined, old] as const,
+      ...Object.keys(sidecars).flatMap((one) => named(old.beside, one, [one]).map((found) => [one, found] as const)),
+    ];
+    const volumes = containers
+      .flatMap(([sidecar, container]) => volumesOf(app, sidecar, container))
+      .filter(({ target }) => !taken.has(target) && taken.add(target));
+    moves.push({ app, from, old, volumes, containers: containers.map(([, one]) => one) });
+  }
+  return moves;
+}
+
+type Moves = Awaited<ReturnType<typeof findMoves>>;
+
+function findDatabases({ config, cluster, kubectl }: RunningApp, from: string, moves: Moves): DatabaseMove[] {
+  return databaseServers.flatMap((server) =>
+    [...databasesIn(config, server)].flatMap(([own, users]) => {
+      const olds = moves.flatMap(({ app, old }) => (users.includes(app.app) ? old : []));
+      if (olds[0] === undefined) return [];
+      const old = olds.map((one) => oldServerOf(one, server)).find(Boolean);
+      if (old !== undefined) return { cluster, kubectl, from, server, own, old };
+      const fix = `add one, such as ${server === "postgres" ? "PGHOST" : "MYSQL_HOST"}`;
+      throw new Error(`${olds[0].name}: no variable names a container of ${serverNames[server]} on ${from}: ${fix}`);
+    }),
+  );
+}
+
+const serverNames = { postgres: "PostgreSQL", mariadb: "MariaDB or MySQL" };
 
 /** The objects that share the requests between an app and the system that it replaces. */
 const sharing = "traefikservices.traefik.io";
@@ -202,19 +79,21 @@ async function shareRequests({ app, namespace, kubectl, ...rest }: RunningApp, p
   editStackFile(rest.stack, { [`apps.${app}.previous.percent`]: percent }, rest.directory);
 }
 
-async function planOf({ app, from, old, volumes, database }: Migration): Promise<string> {
-  const size = async (source: string) =>
-    (await onOldHost(from, `${old.inside} du -sh ${shellQuote(source)}`)).split("\t")[0] ?? "";
-  const lines = await Promise.all(
-    volumes.map(async (one) => `  ${one.path} (${await size(one.source)}) to claim ${one.claim}`),
-  );
-  if (database !== undefined) lines.push(`  PostgreSQL in ${database.name} to database ${app.app}`);
+async function planOf(moves: Moves, databases: readonly DatabaseMove[]): Promise<string> {
+  const lines: string[] = [];
+  for (const { from, old, volumes } of moves) {
+    lines.push(`From container ${old.name} on ${from}:`);
+    for (const { path, source, claim } of volumes) {
+      const [size = ""] = (await onOldHost(from, `${old.inside} du -sh ${shellQuote(source)}`)).split("\t");
+      lines.push(`  ${path} (${size}) to claim ${claim}`);
+    }
+  }
   return [
-    `From container ${old.name} on ${from}:`,
     ...lines,
-    `What ${app.app} has stored there in the cluster is lost. The old app runs during the first copy, and`,
+    ...databases.map(({ server, old, own }) => `  ${serverNames[server]} in ${old.name} to database ${own}`),
+    `What ${moves.map(({ app }) => app.app).join(" and ")} has stored there in the cluster is lost. The old app runs during the first copy, and`,
     "stops for the rest. It starts again if anything fails. After Ctrl+C, repeat the command or add --back.",
-    ...(old.isRunning
+    ...(moves.every(({ old }) => old.isRunning)
       ? []
       : ["The old app is stopped: if it has moved already, its new data is lost."]),
     "",
@@ -241,32 +120,34 @@ export async function migrateApp(
   { from, back, confirm = typedWord }: MigrateOptions,
 ): Promise<number> {
   const { app: name, config, stack, directory, kubectl, namespace, print } = app;
-  const old = await findOldApp(from, name);
-  const start = () => onOldHost(from, old.start);
+  const moves = await findMoves(app, from);
+  const names = moves.map((move) => move.app.app);
+  const olds = moves.flatMap(({ containers }) => containers);
+  // Sidecars first: an app may be in the network of its VPN.
+  const start = () => onOldHost(from, olds.map((one) => one.start).reverse().join(" && "));
+  const share = async (percent: number) => {
+    for (const move of moves) await shareRequests(move.app, percent);
+  };
   if (back) {
-    const lost = `${name} returns to ${from}, without what was stored in the cluster since.`;
+    const lost = `${names.join(" with ")} returns to ${from}, without what was stored in the cluster since.`;
     if (!(await confirm(lost, name))) return 1;
     await start();
-    await shareRequests(app, 100);
+    await share(100);
     print(`${name} runs on ${from} again.\n`);
     return 0;
   }
-  const hasDatabase = config.apps[name]?.uses.includes("postgres") === true;
-  if (hasDatabase && old.database === undefined) {
-    const fix = "add one, such as PGHOST";
-    throw new Error(`${old.name}: no variable names a container of PostgreSQL on ${from}: ${fix}`);
-  }
-  const database = hasDatabase ? old.database : undefined;
-  const migration = { app, from, old, volumes: volumesOf(app, old), database };
-  if (config.apps[name]?.previous !== undefined) {
+  const databases = findDatabases(app, from, moves);
+  for (const one of names.filter((each) => config.apps[each]?.previous !== undefined)) {
     // Fails now rather than after the stop if `pulumi up` has not made it yet.
-    await kubectl(["get", sharing, `${name}-previous`, "--namespace", namespace]);
+    await kubectl(["get", sharing, `${one}-previous`, "--namespace", namespace]);
   }
-  print(await planOf(migration));
+  print(await planOf(moves, databases));
   if (!(await confirm("Move it?", name))) return 1;
+  const withVolumes = moves.filter(({ volumes }) => volumes.length > 0);
+  const all = moves.flatMap(({ volumes }) => volumes);
   const copyAll = async () => {
     let differences = 0;
-    for (const volume of migration.volumes) differences += await copyFiles(migration, volume);
+    for (const move of moves) for (const volume of move.volumes) differences += await copyFiles(move, volume, all);
     return differences;
   };
   const work = async (recorder: RunRecorder) => {
@@ -274,33 +155,29 @@ export async function migrateApp(
     const context = { stack, config, kubectl, print, directory };
     let stopped = 0;
     try {
-      await whileStopped(context, [name], recorder, async () => {
-        const hasVolumes = migration.volumes.length > 0;
-        const pod = [`pod/${podOf(app)}`, "--namespace", namespace];
+      await whileStopped(context, names, recorder, async () => {
+        const pods = [...withVolumes.map((move) => `pod/${podOf(move.app)}`), "--namespace", namespace];
         try {
-          if (hasVolumes) {
-            const rendered = JSON.stringify(renderPod(migration));
-            await kubectl(["replace", "--force", "--filename", "-"], rendered);
-            await kubectl(["wait", ...pod, "--for=condition=Ready", "--timeout=15m"]);
-          }
+          for (const move of withVolumes) await kubectl(["replace", "--force", "--filename", "-"], JSON.stringify(renderPod(move)));
+          if (all.length > 0) await kubectl(["wait", ...pods, "--for=condition=Ready", "--timeout=15m"]);
           await phase("copy while the old app runs", copyAll);
           stopped = Date.now();
-          await phase("stop the old app", () => onOldHost(from, old.stop));
-          await phase("copy the rest", () => Promise.all([copyAll(), copyDatabase(migration)]));
+          await phase("stop the old app", () => onOldHost(from, olds.map(({ stop }) => stop).join(" && ")));
+          await phase("copy the rest", () => Promise.all([copyAll(), ...databases.map(copyDatabase)]));
           await phase("compare", async () => {
             const left = await copyAll();
             const fix = "stop what else writes there";
             if (left > 0) throw new Error(`${from}: ${String(left)} files differ: ${fix}`);
           });
         } finally {
-          if (hasVolumes) await kubectl(["delete", ...pod, "--wait=false"]);
+          if (all.length > 0) await kubectl(["delete", ...pods, "--ignore-not-found", "--wait=false"]);
         }
       });
-      if (app.workload.kind !== "CronJob") {
-        const ready = ["rollout", "status", reference(app), "--namespace", namespace];
+      for (const move of moves.filter((one) => one.app.workload.kind !== "CronJob")) {
+        const ready = ["rollout", "status", reference(move.app), "--namespace", namespace];
         await phase("wait for the new app", () => kubectl([...ready, "--timeout=10m"]));
       }
-      await shareRequests(app, 0);
+      await share(0);
     } catch (error) {
       if (stopped > 0) await phase("start the old app again", start);
       throw error;

@@ -1,8 +1,7 @@
+import type { DatabaseServer } from "../../../catalogue/services";
 import { shellQuote } from "../../../components/remote/render";
 import { outputOf } from "../../lib/run";
-import { backingImages } from "../import/backing";
 import { appNameOf } from "../import/names";
-import { hostPattern, pairsOf } from "../import/service";
 
 /** What Podman and Docker both tell of a container. */
 interface Inspected {
@@ -38,55 +37,97 @@ export function onOldHost(host: string, command: string, input?: string): Promis
   return outputOf(program, args, { input });
 }
 
-/** An app on the host that it leaves, with the PostgreSQL that it uses, if there is one. */
-export type OldApp = Awaited<ReturnType<typeof findOldApp>>;
+export const quoted = (words: readonly string[]): string => words.map(shellQuote).join(" ");
 
 /**
- * Finds the container of an app, by the name that `bramble apps import` gives the app.
+ * Sends the output of a command on the old host to a command in the cluster.
  *
- * @throws Error with one line if there is none.
+ * @param edit a script for sed, for what passes.
  */
-export async function findOldApp(host: string, app: string) {
+export function stream(
+  { cluster, from }: { readonly cluster: readonly string[]; readonly from: string },
+  command: string,
+  to: readonly string[],
+  { input, edit }: { readonly input?: string; readonly edit?: string } = {},
+): Promise<string> {
+  const steps = [
+    sshTo(from, command),
+    ...(edit === undefined ? [] : [["env", "LC_ALL=C", "sed", edit]]),
+    ["kubectl", ...cluster, "exec", "--stdin", ...to],
+  ];
+  return outputOf("bash", ["-o", "pipefail", "-c", steps.map(quoted).join(" | ")], { input });
+}
+
+function containerOf(
+  { Name, State, Config, Mounts }: Inspected,
+  { engine, inside, systemctl }: (typeof engines)[number],
+) {
+  const labels = Config.Labels ?? {};
+  const name = Name.replace(/^\//, "");
+  const unit = labels["PODMAN_SYSTEMD_UNIT"];
+  const pairs = Config.Env.map((one) => one.split(/=(.*)/s));
+  return {
+    name,
+    project: labels["com.docker.compose.project"] ?? "",
+    service: labels["com.docker.compose.service"] ?? unit?.replace(/\.service$/, "") ?? name,
+    isRunning: State.Running,
+    image: Config.Image,
+    execute: `${engine} exec --interactive ${name}`,
+    environment: new Map(pairs.map(([key = "", value = ""]) => [key, value])),
+    /** Folders and files on the host, by their path in the container. */
+    volumes: new Map(Mounts.map((one) => [one.Destination, one.Source])),
+    inside,
+    // systemd would start it again.
+    ...(unit === undefined
+      ? { start: `${engine} start ${name}`, stop: `${engine} stop ${name}` }
+      : { start: `${systemctl} start ${unit}`, stop: `${systemctl} stop ${unit}` }),
+  };
+}
+
+/** A container on the host that an app leaves. */
+export type OldContainer = ReturnType<typeof containerOf>;
+
+/** The container of an app, and the others of its project. */
+export type OldApp = OldContainer & { readonly beside: readonly OldContainer[] };
+
+/** The containers that have a name, by the first rule that finds any. */
+export function named(all: readonly OldContainer[], app: string, aliases: readonly string[] = []) {
+  const plain = (text: string) => text.toLowerCase().replaceAll(/[^a-z0-9]+/g, "-");
+  const rules: ((one: OldContainer) => boolean)[] = [
+    ({ name, project, service }) => [name, `${project}-${service}`].map(plain).includes(app),
+    ({ name, project, service }) =>
+      [name, service].some((one) =>
+        [one, appNameOf(one, project), appNameOf(one, "")].includes(app),
+      ),
+    ({ name, service }) => [name, service].some((one) => aliases.includes(plain(one))),
+  ];
+  return rules.map((rule) => all.filter(rule)).find((found) => found.length > 0) ?? [];
+}
+
+/**
+ * Finds the container of an app, by the names that `bramble apps import` gives the app.
+ *
+ * @throws Error with one line if there is none, or more than one.
+ */
+export async function findOldApp(
+  host: string,
+  app: string,
+  aliases: readonly string[] = [],
+): Promise<OldApp> {
   await onOldHost(host, "true");
   const others: string[] = [];
-  for (const { engine, inside, systemctl } of engines) {
-    const inspect = `names=$(${engine} ps --all --quiet) && ${engine} inspect $names`;
+  for (const one of engines) {
+    const inspect = `names=$(${one.engine} ps --all --quiet) && ${one.engine} inspect $names`;
     const text = await onOldHost(host, inspect).catch(() => "[]");
-    const containers = (JSON.parse(text) as Inspected[]).map(({ Name, State, Config, Mounts }) => {
-      const labels = Config.Labels ?? {};
-      const name = Name.replace(/^\//, "");
-      const unit = labels["PODMAN_SYSTEMD_UNIT"];
-      const project = labels["com.docker.compose.project"] ?? "";
-      const service = labels["com.docker.compose.service"] ?? unit?.replace(/\.service$/, "");
-      return {
-        name,
-        project,
-        isRunning: State.Running,
-        aliases: [name, ...(service === undefined ? [] : [service])],
-        image: Config.Image,
-        execute: `${engine} exec --interactive ${name}`,
-        environment: new Map(pairsOf(Config.Env)),
-        /** Folders on the host, by their path in the container. */
-        volumes: new Map(Mounts.map((one) => [one.Destination, one.Source])),
-        inside,
-        // systemd would start it again.
-        ...(unit === undefined
-          ? { start: `${engine} start ${name}`, stop: `${engine} stop ${name}` }
-          : { start: `${systemctl} start ${unit}`, stop: `${systemctl} stop ${unit}` }),
-      };
-    });
-    const found = containers.find(({ aliases, project }) =>
-      aliases.some((one) => [one, appNameOf(one, project), appNameOf(one, "")].includes(app)),
-    );
+    const containers = (JSON.parse(text) as Inspected[]).map((each) => containerOf(each, one));
+    const [found, ...more] = named(containers, app, aliases);
+    if (found !== undefined && more.length > 0) {
+      const names = [found, ...more].map(({ name }) => name).join(", ");
+      throw new Error(`${host} has several containers of ${app}: rename the right one of these to ${app}: ${names}`);
+    }
     if (found !== undefined) {
-      const values = [...found.environment.values()].join("\n");
-      const database = containers.find(
-        ({ image, project, aliases }) =>
-          backingImages.postgres.test(image) &&
-          project === found.project &&
-          hostPattern(aliases).test(values),
-      );
-      return { ...found, database };
+      const beside = containers.filter((each) => each !== found && each.project === found.project);
+      return { ...found, beside };
     }
     others.push(...containers.map(({ name }) => name));
   }
@@ -95,4 +136,17 @@ export async function findOldApp(host: string, app: string) {
       ? "start it, or let the user run sudo without a password"
       : `start it, or rename the right one of these to ${app}: ${others.join(", ")}`;
   throw new Error(`${host} has no container of ${app}: ${fix}`);
+}
+
+const serverImages = {
+  postgres: /(^|\/)(postgres|pgvector|postgis)([:@]|$)/,
+  mariadb: /(^|\/)(mariadb|mysql|mysql-server)([:@]|$)/,
+};
+
+/** The server that a variable of an app names, or else the only one of its Compose project. */
+export function oldServerOf(old: OldApp, server: DatabaseServer): OldContainer | undefined {
+  const words = [...old.environment.values()].flatMap((value) => value.split(/[^\w.-]+/));
+  const servers = old.beside.filter(({ image }) => serverImages[server].test(image));
+  const isOnly = old.project !== "" && servers.length === 1;
+  return servers.find(({ name, service }) => isOnly || words.includes(name) || words.includes(service));
 }

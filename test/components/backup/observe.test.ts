@@ -89,6 +89,35 @@ describe("what `pulumi up` says of the data", () => {
   });
 });
 
+describe("what `pulumi up` refuses for a volume", () => {
+  const place = { namespace: "apps", name: "notes-data" };
+  const wanted = { ...place, size: "1Gi", path: "size", classPath: "storageClass" };
+
+  it("is another host than the one with its disk, unless that one is gone", async () => {
+    const matchExpressions = [{ key: "kubernetes.io/hostname", operator: "In", values: ["pi-1"] }];
+    const spec = { claimRef: place, nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions }] } } };
+    const api = apiWith({ persistentvolumes: { items: [{ spec, status: { phase: "Bound" } }] } });
+    const errors = async (name: string, ...gone: string[]) =>
+      (await compareData(api, [{ ...wanted, node: { name, path: "node" } }], [], gone)).errors.join();
+    assert.match(await errors("pi-2"), /^bramble:node: pi-2 does not have .* disk of pi-1: .*#move-a-volume$/);
+    assert.deepEqual([await errors("pi-1"), await errors("pi-2", "pi-1")], ["", ""]);
+  });
+
+  it("is another class, or none in place of a named one", async () => {
+    const refuses = async (storageClass: string | undefined, fieldsV1: object = {}) => {
+      const metadata = { ...place, managedFields: [{ manager: "pulumi-kubernetes-1", fieldsV1 }] };
+      const items = [{ metadata, spec: { storageClassName: "local-path" } }];
+      const api = apiWith({ persistentvolumeclaims: { items } });
+      return (await compareData(api, [{ ...wanted, storageClass }], [])).errors.length;
+    };
+    const named = { "f:spec": { "f:storageClassName": {} } };
+    assert.deepEqual(
+      await Promise.all([refuses("fast"), refuses(undefined, named), refuses("local-path"), refuses(undefined)]),
+      [1, 1, 0, 0],
+    );
+  });
+});
+
 describe("moves.sh", () => {
   it("needs no other image than the catalogue's, which an air-gapped registry has", () => {
     assert.ok(scriptText("moves.sh").includes(`helper_image=${imageReference(images.busybox)}\n`));

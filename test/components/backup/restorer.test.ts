@@ -197,4 +197,42 @@ describe("the restorer", () => {
       /release --namespace apps.*apps-app-backups-\w{6}/s,
     );
   });
+
+  const planned = (apps: object) =>
+    JSON.parse(
+      JSON.stringify(dataPlaces(configSchema.parse({ ...sections, apps })).flatMap(renderBackups)),
+    ) as CronJob[];
+
+  it("fills a database of MariaDB whose pod has looked for it in vain", async () => {
+    const blog = planned({ blog: { image: "acme/blog:1", uses: ["mariadb"] } });
+    const started = async (isFound: boolean, now: number) => {
+      const jobs: string[] = [];
+      const state = { running: { startedAt: new Date(0).toISOString() } };
+      const pod: Pod = {
+        metadata: { name: "mariadb-blog-1", namespace: "mariadb" },
+        spec: { containers: [{ name: "watch", env: [{ name: "WAITS_FOR", value: "mariadb-blog" }] }] },
+        status: { containerStatuses: [{ name: "watch", started: isFound, state }] },
+      };
+      const ledger = { "saved.mariadb-blog": "2026" };
+      await reconciler((_path, method, body) => {
+        if (method === "POST") jobs.push(/action":"(\w+)/.exec(JSON.stringify(body))?.[1] ?? "");
+        return Promise.resolve(undefined);
+      }, "restorer")({ pods: [pod], jobs: [], cronJobs: blog, databases: [], roles: [], ledger, now });
+      return jobs;
+    };
+    assert.deepEqual(
+      [await started(false, 2000), await started(true, 60_000), await started(false, 60_000)],
+      [[], [], ["fill"]],
+    );
+  });
+
+  it("runs the jobs of a volume where all its apps may run", () => {
+    const tolerations = [{ key: "slow", operator: "Exists" }];
+    const [backup = assert.fail()] = planned({
+      notes: { image: "acme/notes:1", volumes: { "/data": { size: "1Gi", name: "common" } } },
+      scan: { image: "acme/scan:1", volumes: { "/in": { name: "common" } }, node: "pi-2", patch: { tolerations } },
+    });
+    const pod = JSON.stringify(jobFrom(backup, "restore"));
+    assert.ok(pod.includes(`"nodeSelector":{"kubernetes.io/hostname":"pi-2"},"tolerations":${JSON.stringify(tolerations)}`), pod);
+  });
 });

@@ -198,6 +198,23 @@ describe("restore app-configs", () => {
     });
   }
 
+  it("stops all apps that share a database, for as long as any of their data is replaced", async () => {
+    const { asked, created, kubectl } = cluster();
+    const worker = { image: "acme/backend:1", uses: ["postgres"], database: { name: "backend" } };
+    const shared = configSchema.parse({ ...config, apps: { backend, worker } });
+    await run(kubectl, (context) => restoreAppConfig({ ...context, app: "worker", confirm: agreed }), shared);
+    const steps = asked.flatMap((call) => /^replace|(backend|worker) apps --replicas=\d/.exec(call)?.[0] ?? []);
+    assert.deepEqual(steps, [
+      "backend apps --replicas=0",
+      "worker apps --replicas=0",
+      "replace",
+      "replace",
+      "worker apps --replicas=1",
+      "backend apps --replicas=1",
+    ]);
+    assert.match(created.join(), /"TAG","value":"postgres-backend"/);
+  });
+
   it("pauses Argo CD for as long as the app is stopped (D15)", async () => {
     const { asked, kubectl } = cluster();
     const delivered = { ...config, delivery: { ...config.delivery, by: "argocd" as const } };

@@ -1,10 +1,15 @@
 import assert from "node:assert/strict";
-import { readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { execFileSync } from "node:child_process";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { basename, join } from "node:path";
 import { stringify } from "yaml";
+import { ownAppSpecs } from "../../../components/app/ownAppSpec";
+import { renderDeployment } from "../../../components/app/renderWorkloads";
 import { configSchema } from "../../../config/schema";
+import { findWorkload } from "../../../operations/apps/findApp";
 import { migrateApp } from "../../../operations/apps/migrate/migrate";
-import { findOldApp } from "../../../operations/apps/migrate/oldHost";
+import { findOldApp, oldServerOf } from "../../../operations/apps/migrate/oldHost";
+import { kubectlWith } from "../../../operations/lib/kubectl";
 import { withFolder } from "../../support/folders";
 
 const container = (Name: string, more: object = {}, Labels: object | null = null) => ({
@@ -63,11 +68,14 @@ describe("bramble apps migrate", () => {
     return withHost(all, async () => {
       const notes = await findOldApp("old", "notes");
       assert.equal(notes.name, "notes_web_1");
-      assert.equal(notes.database?.name, "notes_db_1");
+      assert.equal(oldServerOf(notes, "postgres")?.name, "notes_db_1");
       assert.equal((await findOldApp("old", "notes-worker")).name, "notes_worker_1");
+      assert.equal((await findOldApp("old", "wiki-db", ["db"])).name, "wiki_db_1");
+      assert.equal((await findOldApp("old", "renamed", ["worker"])).name, "notes_worker_1");
+      await assert.rejects(findOldApp("old", "other", ["db"]), /several .*wiki_db_1, notes_db_1$/);
       const vault = await findOldApp("old", "vault");
       assert.equal(vault.stop, "sudo -n systemctl stop vault.service");
-      assert.equal(vault.database, undefined);
+      assert.equal(oldServerOf(vault, "postgres"), undefined);
       await assert.rejects(
         findOldApp("old", "blog"),
         /rename the right one of these to blog: wiki/,
@@ -100,5 +108,70 @@ describe("bramble apps migrate", () => {
         /^patch traefikservices\.traefik\.io notes-previous .*"value":100/,
       );
       assert.match(readFileSync(file, "utf8"), /percent: 100/);
+    }));
+
+  it("moves apps that share a volume together, with sidecars and writable files, and no folder of a NAS", () =>
+    withHost([], async (changes, directory) => {
+      const image = "ghcr.io/acme/notes:1";
+      const writable = { text: "first", writable: true };
+      const config = configSchema.parse({
+        apps: {
+          notes: {
+            image,
+            volumes: { "/data": { size: "1Gi", name: "common" }, "/photos": { nfs: "nas:/photos" } },
+            files: { "/data/app.ini": writable, "/etc/loose.ini": writable },
+            sidecars: { vpn: { image, volumes: { "/keys": { size: "1Gi" } } } },
+          },
+          worker: { image, volumes: { "/in": { name: "common", subPath: "queue/in", readOnly: true } } },
+        },
+      });
+      const files = {
+        "data/page": "a page",
+        "data/app.ini": "",
+        "app.ini": "inner",
+        "loose.ini": "loose",
+        "photos/cat": "a cat",
+        "keys/key": "a key",
+        "in/task": "a task",
+      };
+      for (const [path, text] of Object.entries(files)) {
+        mkdirSync(join(directory, "old", path, ".."), { recursive: true });
+        writeFileSync(join(directory, "old", path), text);
+      }
+      const mounting = (name: string, ...paths: string[]) => ({
+        ...container(name),
+        Mounts: paths.map((path) => ({ Source: join(directory, "old", basename(path)), Destination: path })),
+      });
+      const containers = [
+        mounting("notes", "/data", "/photos", "/data/app.ini", "/etc/loose.ini"),
+        mounting("vpn", "/keys"),
+        mounting("worker", "/in"),
+      ];
+      writeFileSync(join(directory, "containers"), JSON.stringify(containers));
+      const items = ownAppSpecs(config.apps).map((spec) => renderDeployment(spec));
+      writeFileSync(join(directory, "workloads"), JSON.stringify({ items }));
+      const kubectl = `#!/usr/bin/env bash
+        case " $* " in
+          *" exec "*) while [ "$1" != -- ]; do shift; done; shift; exec "\${@/#\\/claims/${directory}/claims}" ;;
+          *" --all-namespaces "*) cat ${directory}/workloads ;;
+          *" replace "*) cat >/dev/null ;;
+        esac`;
+      writeFileSync(join(directory, "kubectl"), kubectl, { mode: 0o755 });
+      const running = { stack: "home", directory, app: "notes", namespace: "apps", cluster: [], config };
+      const reach = kubectlWith("/dev/null", undefined);
+      const workload = await findWorkload(reach, config, "notes");
+      await migrateApp(
+        { ...running, workload, kubectl: reach, print: () => undefined, attached: () => Promise.resolve(0) },
+        { from: "old", back: false, confirm: () => Promise.resolve(true) },
+      );
+      const copied = execFileSync("grep", ["-r", "", "."], { cwd: join(directory, "claims"), encoding: "utf8" });
+      assert.deepEqual(copied.trim().split("\n").sort(), [
+        "./common/app.ini:inner",
+        "./common/page:a page",
+        "./common/queue/in/task:a task",
+        "./notes-vpn-keys/key:a key",
+        "./notes-writable-files/etc/loose.ini:loose",
+      ]);
+      assert.equal(changes(), "podman stop notes\npodman stop vpn\npodman stop worker\n");
     }));
 });

@@ -1,9 +1,11 @@
 import assert from "node:assert/strict";
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync } from "node:fs";
+import { existsSync, writeFileSync } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
 import { join } from "node:path";
+import { copyDatabase } from "../../../operations/apps/migrate/databases";
+import { kubectlWith } from "../../../operations/lib/kubectl";
 import { eventually } from "../support/eventually";
 import { inTurn } from "../support/order";
 import { Bench, scripts } from "./bench";
@@ -157,5 +159,35 @@ describe("a database of MariaDB", () => {
     assert.deepEqual([result, notes, sql(contents)], ["restored", [], whole]);
     assert.equal(sql("SHOW TABLES LIKE 'half'"), "");
     await eventually(isReady, Boolean, 30);
+  });
+
+  it("is copied by `bramble apps migrate` from a database with another name and user", async () => {
+    const old = everything.replace("`my-blog`.", "");
+    sql(`CREATE DATABASE wordpress; USE wordpress; ${old}; DELETE FROM \`a\`\`log\``, "root", "ofRoot");
+    const programs = {
+      ssh: 'exec bash -c "${@: -1}"',
+      kubectl: 'while [ "$1" != -- ]; do shift; done; shift; exec "$@"',
+      container: 'MYSQL_TCP_PORT=$MYSQL_PORT MYSQL_DATABASE=wordpress MYSQL_ROOT_PASSWORD=ofRoot exec "$@"',
+      "mariadb-dump": 'PATH=${PATH#*:} exec mariadb-dump --no-defaults --host=127.0.0.1 "$@"',
+      mariadb: 'PATH=${PATH#*:} exec mariadb --no-defaults --host=127.0.0.1 "${@/#--no-defaults/--batch}"',
+    };
+    bench.sh("mkdir bin");
+    for (const [name, text] of Object.entries(programs))
+      writeFileSync(bench.path(`bin/${name}`), `#!/bin/bash\n${text}\n`, { mode: 0o755 });
+    const before = process.env;
+    process.env = { ...bench.environment, PATH: `${bench.path("bin")}:${before["PATH"] ?? ""}` };
+    try {
+      await copyDatabase({
+        cluster: [],
+        kubectl: kubectlWith("/dev/null", undefined),
+        from: "old",
+        server: "mariadb",
+        own: "my-blog",
+        old: { name: "db", execute: "container", environment: new Map() },
+      });
+    } finally {
+      process.env = before;
+    }
+    assert.equal(sql(contents), whole.replace("\n1\n", "\n0\n"));
   });
 });
