@@ -4,6 +4,8 @@
 set -euo pipefail
 umask 077
 run=$(mktemp -d)
+# The user of backup jobs is a setting, and may be root.
+[[ $EUID != 0 ]] || set -- --user=root "$@"
 options=(--no-defaults --skip-name-resolve --character-set-server=utf8mb4 --tmpdir="$run"
   --pid-file="$run/pid" --socket="$run/socket" --max-allowed-packet=1G "$@")
 version=$(mariadbd --no-defaults --version)
@@ -21,7 +23,7 @@ fi
 if [[ $(<"$DATA/bramble-version") != "$version" ]]; then
   mariadbd "${options[@]}" --datadir="$DATA" --skip-networking --skip-grant-tables &
   until [[ -S $run/socket ]]; do kill -0 $! && sleep 0.2 || exit; done
-  mariadb-upgrade --no-defaults --protocol=socket --socket="$run/socket" --user=root --silent
+  mariadb-upgrade --no-defaults --host=localhost --socket="$run/socket" --user=root --upgrade-system-tables
   kill $!
   wait $!
   echo "$version" >"$DATA/bramble-version"

@@ -127,7 +127,7 @@ describe("a database of MariaDB", () => {
   });
 
   it("takes new passwords and a new version with its data", async () => {
-    bench.sh("echo earlier >$DATA/bramble-version");
+    bench.sh("echo earlier >$DATA/bramble-version; rm $DATA/*_upgrade_info");
     await start({ MYSQL_PWD: "newRoot" });
     account({ MYSQL_PWD: "newRoot", PASSWORD: "newApp" });
     assert.equal(sql(contents, "my-blog", "newApp"), whole);
