@@ -128,7 +128,7 @@ export const backupFlows: readonly Flow[] = [
   flow(pods.mariadbBackups, pods.mariadb, [3306], "dumps"),
   flow(pods.valkeyBackups, pods.valkey, [6379], "to have it write its data"),
   flow(pods.objectBackups, "apiServer", [], "objects of the cluster"),
-  ...[pods.databaseBackups, pods.mariadbBackups, pods.valkeyBackups, pods.objectBackups].map((from) =>
-    flow(from, "anywhere", [], "the place of the backups"),
+  ...[pods.databaseBackups, pods.mariadbBackups, pods.valkeyBackups, pods.objectBackups].map(
+    (from) => flow(from, "anywhere", [], "the place of the backups"),
   ),
 ];

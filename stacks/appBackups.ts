@@ -78,7 +78,9 @@ function mediaVolumes({ media }: Config): CopiedVolume[] {
 function placementOf(rows: readonly OwnAppConfig[]): CopiedVolume["placement"] {
   const patches = rows.map(({ patch }) => (patch ?? {}) as PatchedPlacement);
   const labels = [
-    ...rows.flatMap(({ node }) => (node === undefined ? [] : [["kubernetes.io/hostname", node] as const])),
+    ...rows.flatMap(({ node }) =>
+      node === undefined ? [] : [["kubernetes.io/hostname", node] as const],
+    ),
     ...patches.flatMap(({ nodeSelector }) => Object.entries(nodeSelector ?? {})),
   ];
   const tolerations = patches.flatMap((patch) => patch.tolerations ?? []);
@@ -133,12 +135,24 @@ function releaseVolumes({ name: app, namespace, backup }: OwnRelease): CopiedVol
 
 /** The databases of a server. The first of their apps that names a schedule sets it. */
 export function databases(config: Config, server: DatabaseServer): CopiedDatabase[] {
-  const image = server === "postgres" ? postgresImage(postgresSettings(config)) : mariadbImage(config.services.mariadb);
+  const image =
+    server === "postgres"
+      ? postgresImage(postgresSettings(config))
+      : mariadbImage(config.services.mariadb);
   return [...databasesIn(config, server)].map(([name, users]) => {
     const [app = name, ...sharedWith] = users;
     const schedule = users.map((one) => config.apps[one]?.backupSchedule).find(Boolean);
     const extensions = server === "postgres" ? extensionsOf(config, users) : [];
-    return { app, sharedWith, name, tag: databaseTag(name, server), server, image, schedule, extensions };
+    return {
+      app,
+      sharedWith,
+      name,
+      tag: databaseTag(name, server),
+      server,
+      image,
+      schedule,
+      extensions,
+    };
   });
 }
 
@@ -226,7 +240,11 @@ export function appBackupPlaces(config: Config): AppBackupsArgs["places"] {
   let turn = 0;
   return [
     { prefix: "", namespace: media.namespace, copied: mediaVolumes(config) },
-    { prefix: "databases-", namespace: pods.postgres.namespace, copied: databases(config, "postgres") },
+    {
+      prefix: "databases-",
+      namespace: pods.postgres.namespace,
+      copied: databases(config, "postgres"),
+    },
     { prefix: "apps-", namespace: appsNamespace, copied: ownVolumes(config) },
     {
       prefix: "valkey-",

@@ -38,7 +38,13 @@ export function observeData(
 ): void {
   const things = dataPlaces(config).flatMap(({ namespace, copied }) => {
     const isAwaited = namespace !== config.media.namespace || config.media.awaitReady;
-    return copied.map(({ app, sharedWith, tag }) => ({ app, sharedWith, tag, namespace, isAwaited }));
+    return copied.map(({ app, sharedWith, tag }) => ({
+      app,
+      sharedWith,
+      tag,
+      namespace,
+      isAwaited,
+    }));
   });
   if (things.length === 0) return;
   const told = new Set<string>();

@@ -44,7 +44,8 @@ export function services(
   keyring: Keyring,
 ): ServicesHandle {
   const { services: settings, network } = config;
-  const { postgresPasswords, mariadbPasswords, valkeyPassword, hydraSystemSecret } = config.secrets.rotated;
+  const { postgresPasswords, mariadbPasswords, valkeyPassword, hydraSystemSecret } =
+    config.secrets.rotated;
   const used = usedServices(config);
   const shared = {
     mirror: config.charts.mirror && localPath(config.charts.mirror),
@@ -63,7 +64,11 @@ export function services(
   };
 
   const backings: Partial<Record<ServiceName, BackingServices[string]>> = {};
-  const add = (name: ServiceName, service: Resource, more: (...user: Parameters<BackingServices[string]>) => Partial<Backing>) => {
+  const add = (
+    name: ServiceName,
+    service: Resource,
+    more: (...user: Parameters<BackingServices[string]>) => Partial<Backing>,
+  ) => {
     const { pods: to, ports, environment = {} }: ServiceRow = rows[name];
     const route = serviceRoute(config, name);
     const peers = [
@@ -86,7 +91,9 @@ export function services(
         backups,
         settings: postgresSettings(config),
         databases: [...databasesIn(config, "postgres")].map(([name, users]) => ({
- name, extensions: extensionsOf(config, users) })),
+          name,
+          extensions: extensionsOf(config, users),
+        })),
         passwordsSince: postgresPasswords,
         keyring,
       },

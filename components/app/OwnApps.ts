@@ -99,7 +99,9 @@ export class OwnApps extends ComponentResource {
     super("bramble:workload:OwnApps", name, {}, groupOptions(opts));
     const { apps, secrets, services, monitoring, ingress } = args;
     const all = Object.entries(apps).map(([app, row]) => {
-      const backings = row.uses.flatMap((used) => services[used]?.(databaseName(app, row), row.uses) ?? []);
+      const backings = row.uses.flatMap(
+        (used) => services[used]?.(databaseName(app, row), row.uses) ?? [],
+      );
       const own = ownAppSpec(apps, app, row, backings, args.surroundings);
       const spec = {
         ...withGates(own, args.backups.volumesIn(appsNamespace)),

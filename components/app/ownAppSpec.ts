@@ -38,7 +38,9 @@ export interface Backing {
 }
 
 /** Backing services by their name under `uses`. Each gives an app credentials of its own. */
-export type BackingServices = Readonly<Record<string, (database: string, uses: readonly string[]) => Backing>>;
+export type BackingServices = Readonly<
+  Record<string, (database: string, uses: readonly string[]) => Backing>
+>;
 
 /** What apps need to know of the rest of the stack. */
 export interface Surroundings {

@@ -34,7 +34,9 @@ export class FoundVolumes extends pulumi.ComponentResource {
     super("bramble:backup:FoundVolumes", name);
     const namespaces = new Set([
       mediaNamespace,
-      ...[pods.apps, pods.postgres, pods.mariadb, pods.valkey, ...claims].map((one) => one.namespace),
+      ...[pods.apps, pods.postgres, pods.mariadb, pods.valkey, ...claims].map(
+        (one) => one.namespace,
+      ),
     ]);
     const once = (host: PreparedHost) => ({
       host: { ...host, generation: 1 },

@@ -58,7 +58,8 @@ function hostErrors(
     )
     .filter((host) => !gone.includes(host));
   const { node, name = "" } = wanted ?? {};
-  if (!node || hosts.length === 0 || hosts.includes(node.name) || status?.phase === "Released") return [];
+  if (!node || hosts.length === 0 || hosts.includes(node.name) || status?.phase === "Released")
+    return [];
   return [
     `bramble:${node.path}: ${node.name} does not have the volume ${name}, which is on the disk of ${hosts.join(", ")}: name that host, ${howToMove}`,
   ];
@@ -115,7 +116,8 @@ export async function compareData(
     ...databases
       .filter(
         ({ metadata }) =>
-          metadata.annotations?.["pulumi.com/waitFor"] && !databaseTags.includes(databaseTag(metadata.name)),
+          metadata.annotations?.["pulumi.com/waitFor"] &&
+          !databaseTags.includes(databaseTag(metadata.name)),
       )
       .map(({ metadata: { name } }) => left("database", name, name)),
     ...accounts.flatMap(({ metadata: { name: tag, labels } }) => {

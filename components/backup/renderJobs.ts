@@ -112,7 +112,11 @@ function backupOf(settings: AppBackupSettings, copied: AppBackupSettings["copied
     return { what: "files", claims: copied.claim, pod: volumePod(settings, copied) };
   if ("image" in copied) {
     const steps = [
-      databaseStep(copied, { ACTION: "save", DATABASE: copied.name, EXTENSIONS: copied.extensions.join(" ") }),
+      databaseStep(copied, {
+        ACTION: "save",
+        DATABASE: copied.name,
+        EXTENSIONS: copied.extensions.join(" "),
+      }),
       save("database"),
     ];
     // The volume of a server has all databases.

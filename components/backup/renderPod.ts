@@ -4,7 +4,12 @@ import { leastPrivilege } from "../podSecurity";
 import { mariadbAddress, mariadbName } from "../platform/mariadb/renderMariadb";
 import { postgresHost, superuserSecret } from "../platform/postgres/renderPostgres";
 import { exportPath, homePath, passwordKey, secretKeys, secretsPath } from "./repository";
-import { type AppBackupSettings, type CopiedDatabase, type CopiedVolume, sharedName } from "./settings";
+import {
+  type AppBackupSettings,
+  type CopiedDatabase,
+  type CopiedVolume,
+  sharedName,
+} from "./settings";
 
 /** Variables of a step: text, or a key of a Secret or ConfigMap. Those without a value are left out. */
 type Variables = Readonly<Record<string, string | core.v1.EnvVarSource | undefined>>;

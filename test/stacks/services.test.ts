@@ -141,7 +141,10 @@ describe("backing services of apps", () => {
     };
     assert.match(url("photos"), /^postgresql:.*\/photos$/);
     assert.equal(url("worker"), url("photos"));
-    assert.equal(url("import"), `mysql://${["photos", "generated-mariadb-photos"].join(":")}@mariadb.mariadb.svc:3306/photos`);
+    assert.equal(
+      url("import"),
+      `mysql://${["photos", "generated-mariadb-photos"].join(":")}@mariadb.mariadb.svc:3306/photos`,
+    );
     assert.deepEqual(
       of("Database").map(({ inputs }) => (inputs["spec"] as { extensions: unknown }).extensions),
       [[{ name: "cube" }, { name: "earthdistance" }, { name: "vector" }]],
@@ -150,9 +153,15 @@ describe("backing services of apps", () => {
   });
 
   it("leave the name mariadb to an app that has it", async () => {
-    const apps = { mariadb: { image: "mariadb:11.4", port: 3306 }, blog: { image: "acme/blog:1", uses: ["mariadb"] } };
+    const apps = {
+      mariadb: { image: "mariadb:11.4", port: 3306 },
+      blog: { image: "acme/blog:1", uses: ["mariadb"] },
+    };
     const all = await deploy({ apps });
-    assert.deepEqual(all.filter(({ type }) => type.endsWith(":Mariadb")), []);
+    assert.deepEqual(
+      all.filter(({ type }) => type.endsWith(":Mariadb")),
+      [],
+    );
   });
 
   it("are not installed when no app uses them", async () => {
@@ -164,7 +173,13 @@ describe("backing services of apps", () => {
     const kept = registrations.filter(({ retainOnDelete }) => retainOnDelete);
     assert.deepEqual(
       kept.map(({ type, name }) => `${type.split(":").at(-1) ?? ""} ${name}`).sort(),
-      ["ClusterPatch postgres", "NamespacePatch mariadb", "NamespacePatch postgres", "NamespacePatch valkey", "PersistentVolumeClaimPatch mariadb"],
+      [
+        "ClusterPatch postgres",
+        "NamespacePatch mariadb",
+        "NamespacePatch postgres",
+        "NamespacePatch valkey",
+        "PersistentVolumeClaimPatch mariadb",
+      ],
     );
   });
 });

@@ -33,6 +33,7 @@ fi
 cat >"$run/init.sql" <<END
 DELETE FROM mysql.global_priv WHERE user = 'root' AND host <> '%';
 FLUSH PRIVILEGES;
-GRANT ALL ON *.* TO root@'%' IDENTIFIED BY '$MYSQL_PWD' WITH GRANT OPTION;
+CREATE OR REPLACE USER root@'%' IDENTIFIED BY '$MYSQL_PWD';
+GRANT ALL ON *.* TO root@'%' WITH GRANT OPTION;
 END
 exec mariadbd "${options[@]}" --datadir="$DATA" --init-file="$run/init.sql"

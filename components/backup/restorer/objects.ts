@@ -141,7 +141,8 @@ export function closedGates(pod: Pod) {
 export function missingDatabase({ metadata, spec, status }: Pod) {
   const tag = spec.containers[0] && variableOf(spec.containers[0], gateVariable);
   const { started, state } = status.containerStatuses?.[0] ?? {};
-  if (tag === undefined || started || metadata.deletionTimestamp || status.phase === "Failed") return [];
+  if (tag === undefined || started || metadata.deletionTimestamp || status.phase === "Failed")
+    return [];
   return [{ tag, since: Date.parse(state?.running?.startedAt ?? "") }];
 }
 
@@ -151,4 +152,5 @@ export function missingDatabase({ metadata, spec, status }: Pod) {
  */
 export const withheld = "waits-for-its-data";
 
-export const databaseTag = (database: string, server = "postgres"): string => `${server}-${database}`;
+export const databaseTag = (database: string, server = "postgres"): string =>
+  `${server}-${database}`;

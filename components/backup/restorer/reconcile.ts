@@ -220,7 +220,9 @@ export function reconciler(api: Api, home: string): (seen: Seen) => Promise<void
     // A probe needs a moment to find what is there, and a fill would download it for nothing.
     const lacksDatabase =
       database !== undefined ||
-      seen.pods.flatMap(missingDatabase).some((one) => one.tag === tag && seen.now - one.since > 6000);
+      seen.pods
+        .flatMap(missingDatabase)
+        .some((one) => one.tag === tag && seen.now - one.since > 6000);
     const job = jobNamed(namespace, restoreJobName(name));
     const hasRun = cronJob.status?.lastSuccessfulTime !== undefined;
     const lastSuccessfulTime = seen.ledger[`saved.${tag}`];

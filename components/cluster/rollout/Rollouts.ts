@@ -95,9 +95,10 @@ export class Rollouts {
     rollout.isCrashing = culprit?.trouble.ended !== undefined;
     if (hasFailed) return [{ line: culprit?.trouble.line ?? "its Job has failed", patience: 0 }];
     if (culprit === undefined) {
-      const isInitialising = staying.some(({ spec, status }) =>
-        spec?.containers?.[0]?.env?.some(({ name }) => name === gateVariable) === true ||
-        status?.initContainerStatuses?.some(({ state }) => state?.running),
+      const isInitialising = staying.some(
+        ({ spec, status }) =>
+          spec?.containers?.[0]?.env?.some(({ name }) => name === gateVariable) === true ||
+          status?.initContainerStatuses?.some(({ state }) => state?.running),
       );
       return isInitialising ? [...waits, ...(await this.dataWaits(rollout.workload.name))] : waits;
     }

@@ -56,6 +56,7 @@ client=$(command -v "$1" || command -v "$2") user=root MYSQL_PWD=$(value ROOT_PA
 [ -n "$MYSQL_PWD" ] || ! value PASSWORD >/dev/null || user=$(value USER) MYSQL_PWD=$(value PASSWORD)
 database=$(value DATABASE) || { echo "its server names no database: set MYSQL_DATABASE there" >&2; exit 1; }
 shift 2
+case $("$client" --help) in *set-gtid-purged*) set -- "$@" --set-gtid-purged=OFF ;; esac
 export MYSQL_PWD
 exec "$client" --user="$user" --default-character-set=utf8mb4 --max-allowed-packet=1G "$@" "$database"`;
 
@@ -73,9 +74,12 @@ async function copyMariadb(move: DatabaseMove): Promise<string[]> {
     onOldHost(from, `${client} mariadb mysql --batch --raw --skip-column-names`, sql);
   const counts = await ask(listTables);
   // New tables take these from the database.
-  const defaults = await ask("SELECT CONCAT('CHARACTER SET ', @@character_set_database, ' COLLATE ', @@collation_database)");
+  const defaults = await ask(
+    "SELECT CONCAT('CHARACTER SET ', @@character_set_database, ' COLLATE ', @@collation_database)",
+  );
   const afresh = `DROP DATABASE \`${own}\`; CREATE DATABASE \`${own}\` ${defaults.trim()}; USE \`${own}\`;`;
-  const options = "--single-transaction --routines --events --hex-blob --no-tablespaces --loose-set-gtid-purged=OFF";
+  const options =
+    "--single-transaction --routines --events --hex-blob --no-tablespaces";
   const dump = `echo ${shellQuote(afresh)} && ${client} mariadb-dump mysqldump ${options}`;
   const load = [
     ...["--namespace", pods.mariadb.namespace, `deployment/${accountName(own)}`],
@@ -92,5 +96,7 @@ async function copyMariadb(move: DatabaseMove): Promise<string[]> {
 export async function copyDatabase(move: DatabaseMove): Promise<void> {
   const [there, here] = await (move.server === "postgres" ? copyPostgres : copyMariadb)(move);
   if (there === here) return;
-  throw new Error(`database ${move.own}: its tables have other numbers of rows than in ${move.old.name}`);
+  throw new Error(
+    `database ${move.own}: its tables have other numbers of rows than in ${move.old.name}`,
+  );
 }

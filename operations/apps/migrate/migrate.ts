@@ -19,7 +19,8 @@ function movingWith(config: Config, app: string): string[] {
     ...[...ownClaims(config.apps).values()].map(({ users }) => users),
   ];
   const all = new Set([app]);
-  for (const one of all) for (const other of groups.filter((users) => users.includes(one)).flat()) all.add(other);
+  for (const one of all)
+    for (const other of groups.filter((users) => users.includes(one)).flat()) all.add(other);
   return [...all];
 }
 
@@ -30,11 +31,16 @@ async function findMoves(first: RunningApp, from: string) {
   const moves = [];
   for (const name of movingWith(config, first.app)) {
     const { aliases = [], sidecars = {} } = config.apps[name] ?? {};
-    const app = name === first.app ? first : { ...first, app: name, workload: await findWorkload(kubectl, config, name) };
+    const app =
+      name === first.app
+        ? first
+        : { ...first, app: name, workload: await findWorkload(kubectl, config, name) };
     const old = await findOldApp(from, name, aliases);
     const containers = [
       [undefined, old] as const,
-      ...Object.keys(sidecars).flatMap((one) => named(old.beside, one, [one]).map((found) => [one, found] as const)),
+      ...Object.keys(sidecars).flatMap((one) =>
+        named(old.beside, one, [one]).map((found) => [one, found] as const),
+      ),
     ];
     const volumes = containers
       .flatMap(([sidecar, container]) => volumesOf(app, sidecar, container))
@@ -46,7 +52,11 @@ async function findMoves(first: RunningApp, from: string) {
 
 type Moves = Awaited<ReturnType<typeof findMoves>>;
 
-function findDatabases({ config, cluster, kubectl }: RunningApp, from: string, moves: Moves): DatabaseMove[] {
+function findDatabases(
+  { config, cluster, kubectl }: RunningApp,
+  from: string,
+  moves: Moves,
+): DatabaseMove[] {
   return databaseServers.flatMap((server) =>
     [...databasesIn(config, server)].flatMap(([own, users]) => {
       const olds = moves.flatMap(({ app, old }) => (users.includes(app.app) ? old : []));
@@ -54,7 +64,9 @@ function findDatabases({ config, cluster, kubectl }: RunningApp, from: string, m
       const old = olds.map((one) => oldServerOf(one, server)).find(Boolean);
       if (old !== undefined) return { cluster, kubectl, from, server, own, old };
       const fix = `add one, such as ${server === "postgres" ? "PGHOST" : "MYSQL_HOST"}`;
-      throw new Error(`${olds[0].name}: no variable names a container of ${serverNames[server]} on ${from}: ${fix}`);
+      throw new Error(
+        `${olds[0].name}: no variable names a container of ${serverNames[server]} on ${from}: ${fix}`,
+      );
     }),
   );
 }
@@ -84,13 +96,17 @@ async function planOf(moves: Moves, databases: readonly DatabaseMove[]): Promise
   for (const { from, old, volumes } of moves) {
     lines.push(`From container ${old.name} on ${from}:`);
     for (const { path, source, claim } of volumes) {
-      const [size = ""] = (await onOldHost(from, `${old.inside} du -sh ${shellQuote(source)}`)).split("\t");
+      const [size = ""] = (
+        await onOldHost(from, `${old.inside} du -sh ${shellQuote(source)}`)
+      ).split("\t");
       lines.push(`  ${path} (${size}) to claim ${claim}`);
     }
   }
   return [
     ...lines,
-    ...databases.map(({ server, old, own }) => `  ${serverNames[server]} in ${old.name} to database ${own}`),
+    ...databases.map(
+      ({ server, old, own }) => `  ${serverNames[server]} in ${old.name} to database ${own}`,
+    ),
     `What ${moves.map(({ app }) => app.app).join(" and ")} has stored there in the cluster is lost. The old app runs during the first copy, and`,
     "stops for the rest. It starts again if anything fails. After Ctrl+C, repeat the command or add --back.",
     ...(moves.every(({ old }) => old.isRunning)
@@ -124,7 +140,14 @@ export async function migrateApp(
   const names = moves.map((move) => move.app.app);
   const olds = moves.flatMap(({ containers }) => containers);
   // Sidecars first: an app may be in the network of its VPN.
-  const start = () => onOldHost(from, olds.map((one) => one.start).reverse().join(" && "));
+  const start = () =>
+    onOldHost(
+      from,
+      olds
+        .map((one) => one.start)
+        .reverse()
+        .join(" && "),
+    );
   const share = async (percent: number) => {
     for (const move of moves) await shareRequests(move.app, percent);
   };
@@ -147,7 +170,8 @@ export async function migrateApp(
   const all = moves.flatMap(({ volumes }) => volumes);
   const copyAll = async () => {
     let differences = 0;
-    for (const move of moves) for (const volume of move.volumes) differences += await copyFiles(move, volume, all);
+    for (const move of moves)
+      for (const volume of move.volumes) differences += await copyFiles(move, volume, all);
     return differences;
   };
   const work = async (recorder: RunRecorder) => {
@@ -156,21 +180,35 @@ export async function migrateApp(
     let stopped = 0;
     try {
       await whileStopped(context, names, recorder, async () => {
-        const pods = [...withVolumes.map((move) => `pod/${podOf(move.app)}`), "--namespace", namespace];
+        const pods = [
+          ...withVolumes.map((move) => `pod/${podOf(move.app)}`),
+          "--namespace",
+          namespace,
+        ];
         try {
-          for (const move of withVolumes) await kubectl(["replace", "--force", "--filename", "-"], JSON.stringify(renderPod(move)));
-          if (all.length > 0) await kubectl(["wait", ...pods, "--for=condition=Ready", "--timeout=15m"]);
+          for (const move of withVolumes)
+            await kubectl(
+              ["replace", "--force", "--filename", "-"],
+              JSON.stringify(renderPod(move)),
+            );
+          if (all.length > 0)
+            await kubectl(["wait", ...pods, "--for=condition=Ready", "--timeout=15m"]);
           await phase("copy while the old app runs", copyAll);
           stopped = Date.now();
-          await phase("stop the old app", () => onOldHost(from, olds.map(({ stop }) => stop).join(" && ")));
-          await phase("copy the rest", () => Promise.all([copyAll(), ...databases.map(copyDatabase)]));
+          await phase("stop the old app", () =>
+            onOldHost(from, olds.map(({ stop }) => stop).join(" && ")),
+          );
+          await phase("copy the rest", () =>
+            Promise.all([copyAll(), ...databases.map(copyDatabase)]),
+          );
           await phase("compare", async () => {
             const left = await copyAll();
             const fix = "stop what else writes there";
             if (left > 0) throw new Error(`${from}: ${String(left)} files differ: ${fix}`);
           });
         } finally {
-          if (all.length > 0) await kubectl(["delete", ...pods, "--ignore-not-found", "--wait=false"]);
+          if (all.length > 0)
+            await kubectl(["delete", ...pods, "--ignore-not-found", "--wait=false"]);
         }
       });
       for (const move of moves.filter((one) => one.app.workload.kind !== "CronJob")) {

@@ -123,7 +123,9 @@ export async function findOldApp(
     const [found, ...more] = named(containers, app, aliases);
     if (found !== undefined && more.length > 0) {
       const names = [found, ...more].map(({ name }) => name).join(", ");
-      throw new Error(`${host} has several containers of ${app}: rename the right one of these to ${app}: ${names}`);
+      throw new Error(
+        `${host} has several containers of ${app}: rename the right one of these to ${app}: ${names}`,
+      );
     }
     if (found !== undefined) {
       const beside = containers.filter((each) => each !== found && each.project === found.project);
@@ -148,5 +150,7 @@ export function oldServerOf(old: OldApp, server: DatabaseServer): OldContainer |
   const words = [...old.environment.values()].flatMap((value) => value.split(/[^\w.-]+/));
   const servers = old.beside.filter(({ image }) => serverImages[server].test(image));
   const isOnly = old.project !== "" && servers.length === 1;
-  return servers.find(({ name, service }) => isOnly || words.includes(name) || words.includes(service));
+  return servers.find(
+    ({ name, service }) => isOnly || words.includes(name) || words.includes(service),
+  );
 }

@@ -4,7 +4,7 @@ import { imageReference, images } from "../../../catalogue/images";
 import { mediaClaim } from "../../../components/media/mediaSettings";
 import { leastPrivilege, runtimeSeccomp } from "../../../components/podSecurity";
 import { shellQuote } from "../../../components/remote/render";
-import { writableFiles } from "../../../config/appVolumes";
+import { writableFiles } from "../../../config/appContainer";
 import type { RunningApp } from "../findApp";
 import { type OldContainer, onOldHost, quoted, stream } from "./oldHost";
 
@@ -19,7 +19,7 @@ export interface Migration {
 
 function podSpecOf({ workload: { spec } }: RunningApp) {
   type Spec = Partial<apps.v1.DeploymentSpec & batch.v1.CronJobSpec>;
-  const { template, jobTemplate } = spec as Spec;
+  const { template, jobTemplate } = (spec ?? {}) as Spec;
   const pod: Partial<core.v1.PodSpec> = (template ?? jobTemplate?.spec.template)?.spec ?? {};
   return pod;
 }
@@ -53,7 +53,8 @@ export function volumesOf(app: RunningApp, sidecar: string | undefined, old: Old
   });
 }
 
-const isWithin = (folder: string, path: string) => `${path}/`.startsWith(folder.replace(/\/*$/, "/"));
+const isWithin = (folder: string, path: string) =>
+  `${path}/`.startsWith(folder.replace(/\/*$/, "/"));
 
 export const podOf = ({ app }: RunningApp): string => `migrate-${app}`;
 
@@ -82,10 +83,16 @@ export function renderPod({ app, volumes }: Migration) {
           command: ["sleep", "infinity"],
           resources: { requests: { cpu: "10m", memory: "64Mi" }, limits: { memory: "512Mi" } },
           securityContext: isRoot ? { ...leastPrivilege, capabilities } : leastPrivilege,
-          volumeMounts: claims.map((claim, index) => ({ name: `data-${index}`, mountPath: `/claims/${claim}` })),
+          volumeMounts: claims.map((claim, index) => ({
+            name: `data-${index}`,
+            mountPath: `/claims/${claim}`,
+          })),
         },
       ],
-      volumes: claims.map((claimName, index) => ({ name: `data-${index}`, persistentVolumeClaim: { claimName } })),
+      volumes: claims.map((claimName, index) => ({
+        name: `data-${index}`,
+        persistentVolumeClaim: { claimName },
+      })),
     },
   };
 }
@@ -140,7 +147,8 @@ export async function copyFiles(
   const ownFiles = (text: string) =>
     new Map([...filesIn(text)].filter(([path]) => !inner.some((one) => isWithin(one, path))));
   // Only root may give files to other users, and not on every NFS server.
-  const probe = 'mkdir -p "$0"; user=$(stat -c %u "$0"); chown 1 "$0" && chown "$user" "$0" && echo yes; true';
+  const probe =
+    'mkdir -p "$0"; user=$(stat -c %u "$0"); chown 1 "$0" && chown "$user" "$0" && echo yes; true';
   const keepsOwner = (await onClaim(["sh", "-c", probe, folder])) !== "";
   const list = keepsOwner ? listing(" %U:%G") : ["-mindepth", "1", ...listing("")];
   const [there, here] = await Promise.all([
@@ -150,7 +158,9 @@ export async function copyFiles(
   const typeOf = (file: string | undefined) => file?.charAt(0);
   const changed = [...there.keys()].filter((path) => here.get(path) !== there.get(path));
   const gone = [...here.keys()].filter(
-    (path) => typeOf(here.get(path)) !== typeOf(there.get(path)) && !inner.some((one) => isWithin(path, one)),
+    (path) =>
+      typeOf(here.get(path)) !== typeOf(there.get(path)) &&
+      !inner.some((one) => isWithin(path, one)),
   );
   if (gone.length > 0) {
     await onClaim(["sh", "-c", 'cd "$0" && xargs -0 rm -rf', folder], gone.join("\0"));
@@ -168,4 +178,3 @@ export async function copyFiles(
   }
   return changed.length + gone.length;
 }
-

@@ -95,11 +95,19 @@ describe("what `pulumi up` refuses for a volume", () => {
 
   it("is another host than the one with its disk, unless that one is gone", async () => {
     const matchExpressions = [{ key: "kubernetes.io/hostname", operator: "In", values: ["pi-1"] }];
-    const spec = { claimRef: place, nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions }] } } };
+    const spec = {
+      claimRef: place,
+      nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions }] } },
+    };
     const api = apiWith({ persistentvolumes: { items: [{ spec, status: { phase: "Bound" } }] } });
     const errors = async (name: string, ...gone: string[]) =>
-      (await compareData(api, [{ ...wanted, node: { name, path: "node" } }], [], gone)).errors.join();
-    assert.match(await errors("pi-2"), /^bramble:node: pi-2 does not have .* disk of pi-1: .*#move-a-volume$/);
+      (
+        await compareData(api, [{ ...wanted, node: { name, path: "node" } }], [], gone)
+      ).errors.join();
+    assert.match(
+      await errors("pi-2"),
+      /^bramble:node: pi-2 does not have .* disk of pi-1: .*#move-a-volume$/,
+    );
     assert.deepEqual([await errors("pi-1"), await errors("pi-2", "pi-1")], ["", ""]);
   });
 
@@ -112,7 +120,12 @@ describe("what `pulumi up` refuses for a volume", () => {
     };
     const named = { "f:spec": { "f:storageClassName": {} } };
     assert.deepEqual(
-      await Promise.all([refuses("fast"), refuses(undefined, named), refuses("local-path"), refuses(undefined)]),
+      await Promise.all([
+        refuses("fast"),
+        refuses(undefined, named),
+        refuses("local-path"),
+        refuses(undefined),
+      ]),
       [1, 1, 0, 0],
     );
   });

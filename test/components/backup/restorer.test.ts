@@ -210,14 +210,24 @@ describe("the restorer", () => {
       const state = { running: { startedAt: new Date(0).toISOString() } };
       const pod: Pod = {
         metadata: { name: "mariadb-blog-1", namespace: "mariadb" },
-        spec: { containers: [{ name: "watch", env: [{ name: "WAITS_FOR", value: "mariadb-blog" }] }] },
+        spec: {
+          containers: [{ name: "watch", env: [{ name: "WAITS_FOR", value: "mariadb-blog" }] }],
+        },
         status: { containerStatuses: [{ name: "watch", started: isFound, state }] },
       };
       const ledger = { "saved.mariadb-blog": "2026" };
       await reconciler((_path, method, body) => {
         if (method === "POST") jobs.push(/action":"(\w+)/.exec(JSON.stringify(body))?.[1] ?? "");
         return Promise.resolve(undefined);
-      }, "restorer")({ pods: [pod], jobs: [], cronJobs: blog, databases: [], roles: [], ledger, now });
+      }, "restorer")({
+        pods: [pod],
+        jobs: [],
+        cronJobs: blog,
+        databases: [],
+        roles: [],
+        ledger,
+        now,
+      });
       return jobs;
     };
     assert.deepEqual(
@@ -230,9 +240,19 @@ describe("the restorer", () => {
     const tolerations = [{ key: "slow", operator: "Exists" }];
     const [backup = assert.fail()] = planned({
       notes: { image: "acme/notes:1", volumes: { "/data": { size: "1Gi", name: "common" } } },
-      scan: { image: "acme/scan:1", volumes: { "/in": { name: "common" } }, node: "pi-2", patch: { tolerations } },
+      scan: {
+        image: "acme/scan:1",
+        volumes: { "/in": { name: "common" } },
+        node: "pi-2",
+        patch: { tolerations },
+      },
     });
     const pod = JSON.stringify(jobFrom(backup, "restore"));
-    assert.ok(pod.includes(`"nodeSelector":{"kubernetes.io/hostname":"pi-2"},"tolerations":${JSON.stringify(tolerations)}`), pod);
+    assert.ok(
+      pod.includes(
+        `"nodeSelector":{"kubernetes.io/hostname":"pi-2"},"tolerations":${JSON.stringify(tolerations)}`,
+      ),
+      pod,
+    );
   });
 });

@@ -509,6 +509,234 @@
         app.kubernetes.io/version: 0.19.1
         bramble.dev/format: "3"
       name: app-configs-verify
+      namespace: mariadb
+    spec:
+      concurrencyPolicy: Forbid
+      failedJobsHistoryLimit: 2
+      jobTemplate:
+        metadata:
+          labels:
+            app.kubernetes.io/component: backup
+            app.kubernetes.io/managed-by: pulumi
+            app.kubernetes.io/name: app-configs-verify
+            app.kubernetes.io/part-of: app-backups
+            app.kubernetes.io/version: 0.19.1
+        spec:
+          activeDeadlineSeconds: 28800
+          backoffLimit: 2
+          template:
+            metadata:
+              labels:
+                app.kubernetes.io/component: backup
+                app.kubernetes.io/managed-by: pulumi
+                app.kubernetes.io/name: app-configs-verify
+                app.kubernetes.io/part-of: app-backups
+                app.kubernetes.io/version: 0.19.1
+            spec:
+              automountServiceAccountToken: false
+              containers:
+                - command: [ bash, /scripts/mariadb.sh ]
+                  env:
+                    - { name: ACTION, value: verify }
+                    - { name: TAGS, value: mariadb-web }
+                    - { name: MYSQL_HOST, value: mariadb.mariadb.svc }
+                    - { name: MYSQL_PORT, value: "3306" }
+                    - { name: MYSQL_PWD, valueFrom: { secretKeyRef: { key: password, name: mariadb } } }
+                  image: docker.io/library/mariadb:11.4.8
+                  imagePullPolicy: IfNotPresent
+                  name: mariadb
+                  resources: { limits: { cpu: "2", memory: 1536Mi }, requests: { cpu: 10m, memory: 48Mi } }
+                  securityContext:
+                    allowPrivilegeEscalation: false
+                    capabilities: { drop: [ ALL ] }
+                    readOnlyRootFilesystem: true
+                  terminationMessagePolicy: FallbackToLogsOnError
+                  volumeMounts:
+                    - { mountPath: /backup, name: copies }
+                    - { mountPath: /scripts, name: scripts, readOnly: true }
+                    - { mountPath: /tmp, name: tmp }
+              enableServiceLinks: false
+              initContainers:
+                - command: [ sh, /scripts/restic.sh ]
+                  env:
+                    - { name: ACTION, value: verify }
+                    - { name: TAGS, value: mariadb-web }
+                    - { name: KIND, value: database }
+                    - { name: CLUSTER, value: home }
+                    - { name: STACK, valueFrom: { configMapKeyRef: { key: stack, name: app-backups } } }
+                    - { name: RESTIC_REPOSITORY, value: /repository/app-configs/home }
+                    - { name: RESTIC_PASSWORD_FILE, value: /secrets/password }
+                    - { name: RESTIC_CACHE_DIR, value: /tmp/cache }
+                    - { name: GOMEMLIMIT, value: 900MiB }
+                    - { name: GOGC, value: "50" }
+                    - { name: GOMAXPROCS, value: "2" }
+                  image: docker.io/restic/restic:0.19.1
+                  imagePullPolicy: IfNotPresent
+                  name: restic
+                  resources: { limits: { cpu: "2", memory: 1536Mi }, requests: { cpu: 10m, memory: 48Mi } }
+                  securityContext:
+                    allowPrivilegeEscalation: false
+                    capabilities: { drop: [ ALL ] }
+                    readOnlyRootFilesystem: true
+                  terminationMessagePolicy: FallbackToLogsOnError
+                  volumeMounts:
+                    - { mountPath: /backup, name: copies }
+                    - { mountPath: /secrets, name: secrets, readOnly: true }
+                    - { mountPath: /repository, name: repository }
+                    - { mountPath: /scripts, name: scripts, readOnly: true }
+                    - { mountPath: /tmp, name: tmp }
+              restartPolicy: Never
+              securityContext:
+                fsGroup: 1000
+                fsGroupChangePolicy: OnRootMismatch
+                runAsGroup: 1000
+                runAsNonRoot: true
+                runAsUser: 1000
+                seccompProfile: { type: RuntimeDefault }
+              serviceAccountName: app-backups
+              terminationGracePeriodSeconds: 1
+              volumes:
+                - { emptyDir: {}, name: copies }
+                - { configMap: { name: app-backups }, name: scripts }
+                - { emptyDir: {}, name: tmp }
+                - name: secrets
+                  secret:
+                    defaultMode: 288
+                    items: [ { key: password, path: password }, { key: former, path: former } ]
+                    secretName: app-backups
+                - { name: repository, persistentVolumeClaim: { claimName: app-backups } }
+          ttlSecondsAfterFinished: 259200
+      schedule: 20 8 * * 0
+      startingDeadlineSeconds: 43200
+      successfulJobsHistoryLimit: 1
+      timeZone: America/Los_Angeles
+- CronJob:
+    apiVersion: batch/v1
+    kind: CronJob
+    metadata:
+      annotations: { bramble.dev/copies: mariadb, description: Copies the database of web }
+      labels:
+        app.kubernetes.io/component: backup
+        app.kubernetes.io/managed-by: pulumi
+        app.kubernetes.io/name: backup-web
+        app.kubernetes.io/part-of: app-backups
+        app.kubernetes.io/version: 0.19.1
+        bramble.dev/format: "3"
+      name: backup-web
+      namespace: mariadb
+    spec:
+      concurrencyPolicy: Forbid
+      failedJobsHistoryLimit: 2
+      jobTemplate:
+        metadata:
+          labels:
+            app.kubernetes.io/component: backup
+            app.kubernetes.io/managed-by: pulumi
+            app.kubernetes.io/name: backup-web
+            app.kubernetes.io/part-of: app-backups
+            app.kubernetes.io/version: 0.19.1
+        spec:
+          activeDeadlineSeconds: 28800
+          backoffLimit: 2
+          template:
+            metadata:
+              labels:
+                app.kubernetes.io/component: backup
+                app.kubernetes.io/managed-by: pulumi
+                app.kubernetes.io/name: backup-web
+                app.kubernetes.io/part-of: app-backups
+                app.kubernetes.io/version: 0.19.1
+            spec:
+              automountServiceAccountToken: false
+              containers:
+                - command: [ sh, /scripts/restic.sh ]
+                  env:
+                    - { name: ACTION, value: save }
+                    - { name: KIND, value: database }
+                    - { name: TAG, value: mariadb-web }
+                    - { name: CLUSTER, value: home }
+                    - { name: STACK, valueFrom: { configMapKeyRef: { key: stack, name: app-backups } } }
+                    - { name: RESTIC_REPOSITORY, value: /repository/app-configs/home }
+                    - { name: RESTIC_PASSWORD_FILE, value: /secrets/password }
+                    - { name: RESTIC_CACHE_DIR, value: /tmp/cache }
+                    - { name: GOMEMLIMIT, value: 900MiB }
+                    - { name: GOGC, value: "50" }
+                    - { name: GOMAXPROCS, value: "2" }
+                  image: docker.io/restic/restic:0.19.1
+                  imagePullPolicy: IfNotPresent
+                  name: restic
+                  resources: { limits: { cpu: "2", memory: 1536Mi }, requests: { cpu: 10m, memory: 48Mi } }
+                  securityContext:
+                    allowPrivilegeEscalation: false
+                    capabilities: { drop: [ ALL ] }
+                    readOnlyRootFilesystem: true
+                  terminationMessagePolicy: FallbackToLogsOnError
+                  volumeMounts:
+                    - { mountPath: /backup, name: copies }
+                    - { mountPath: /secrets, name: secrets, readOnly: true }
+                    - { mountPath: /repository, name: repository }
+                    - { mountPath: /scripts, name: scripts, readOnly: true }
+                    - { mountPath: /tmp, name: tmp }
+              enableServiceLinks: false
+              initContainers:
+                - command: [ bash, /scripts/mariadb.sh ]
+                  env:
+                    - { name: ACTION, value: save }
+                    - { name: DATABASE, value: web }
+                    - { name: MYSQL_HOST, value: mariadb.mariadb.svc }
+                    - { name: MYSQL_PORT, value: "3306" }
+                    - { name: MYSQL_PWD, valueFrom: { secretKeyRef: { key: password, name: mariadb } } }
+                  image: docker.io/library/mariadb:11.4.8
+                  imagePullPolicy: IfNotPresent
+                  name: mariadb
+                  resources: { limits: { cpu: "2", memory: 1536Mi }, requests: { cpu: 10m, memory: 48Mi } }
+                  securityContext:
+                    allowPrivilegeEscalation: false
+                    capabilities: { drop: [ ALL ] }
+                    readOnlyRootFilesystem: true
+                  terminationMessagePolicy: FallbackToLogsOnError
+                  volumeMounts:
+                    - { mountPath: /backup, name: copies }
+                    - { mountPath: /scripts, name: scripts, readOnly: true }
+                    - { mountPath: /tmp, name: tmp }
+              restartPolicy: Never
+              securityContext:
+                fsGroup: 1000
+                fsGroupChangePolicy: OnRootMismatch
+                runAsGroup: 1000
+                runAsNonRoot: true
+                runAsUser: 1000
+                seccompProfile: { type: RuntimeDefault }
+              serviceAccountName: app-backups
+              terminationGracePeriodSeconds: 1
+              volumes:
+                - { emptyDir: {}, name: copies }
+                - { configMap: { name: app-backups }, name: scripts }
+                - { emptyDir: {}, name: tmp }
+                - name: secrets
+                  secret:
+                    defaultMode: 288
+                    items: [ { key: password, path: password }, { key: former, path: former } ]
+                    secretName: app-backups
+                - { name: repository, persistentVolumeClaim: { claimName: app-backups } }
+          ttlSecondsAfterFinished: 259200
+      schedule: 15 5 * * *
+      startingDeadlineSeconds: 43200
+      successfulJobsHistoryLimit: 1
+      timeZone: America/Los_Angeles
+- CronJob:
+    apiVersion: batch/v1
+    kind: CronJob
+    metadata:
+      annotations: { bramble.dev/destination: a1d61217fc6a, description: Restores the newest backups for a trial }
+      labels:
+        app.kubernetes.io/component: backup
+        app.kubernetes.io/managed-by: pulumi
+        app.kubernetes.io/name: app-configs-verify
+        app.kubernetes.io/part-of: app-backups
+        app.kubernetes.io/version: 0.19.1
+        bramble.dev/format: "3"
+      name: app-configs-verify
       namespace: valkey
     spec:
       concurrencyPolicy: Forbid
@@ -760,6 +988,24 @@
         app.kubernetes.io/part-of: app-backups
         app.kubernetes.io/version: 0.19.1
       name: app-backups
+      namespace: mariadb
+    spec:
+      accessModes: [ ReadWriteMany ]
+      resources: { requests: { storage: 1Gi } }
+      storageClassName: ""
+      volumeName: mariadb-app-backups-b089fb
+- PersistentVolumeClaim:
+    apiVersion: v1
+    kind: PersistentVolumeClaim
+    metadata:
+      annotations: { description: Where the apps' configurations are copied to, pulumi.com/skipAwait: "true" }
+      labels:
+        app.kubernetes.io/component: backup
+        app.kubernetes.io/managed-by: pulumi
+        app.kubernetes.io/name: app-backups
+        app.kubernetes.io/part-of: app-backups
+        app.kubernetes.io/version: 0.19.1
+      name: app-backups
       namespace: valkey
     spec:
       accessModes: [ ReadWriteMany ]
@@ -792,6 +1038,20 @@
         app.kubernetes.io/part-of: app-backups
         app.kubernetes.io/version: 0.19.1
       name: app-backups
+      namespace: mariadb
+    stringData: "[secret]"
+- Secret:
+    apiVersion: v1
+    kind: Secret
+    metadata:
+      annotations: { description: Copies of the apps' configurations }
+      labels:
+        app.kubernetes.io/component: backup
+        app.kubernetes.io/managed-by: pulumi
+        app.kubernetes.io/name: app-backups
+        app.kubernetes.io/part-of: app-backups
+        app.kubernetes.io/version: 0.19.1
+      name: app-backups
       namespace: valkey
     stringData: "[secret]"
 - ServiceAccount:
@@ -821,7 +1081,43 @@
         app.kubernetes.io/part-of: app-backups
         app.kubernetes.io/version: 0.19.1
       name: app-backups
+      namespace: mariadb
+- ServiceAccount:
+    apiVersion: v1
+    automountServiceAccountToken: false
+    kind: ServiceAccount
+    metadata:
+      annotations: { description: Copies of the apps' configurations }
+      labels:
+        app.kubernetes.io/component: backup
+        app.kubernetes.io/managed-by: pulumi
+        app.kubernetes.io/name: app-backups
+        app.kubernetes.io/part-of: app-backups
+        app.kubernetes.io/version: 0.19.1
+      name: app-backups
       namespace: valkey
+- Role:
+    apiVersion: rbac.authorization.k8s.io/v1
+    kind: Role
+    metadata:
+      annotations: { description: Fills volumes and databases that have lost their data }
+      labels:
+        app.kubernetes.io/component: backup
+        app.kubernetes.io/managed-by: pulumi
+        app.kubernetes.io/name: restorer
+        app.kubernetes.io/part-of: restorer
+        app.kubernetes.io/version: 24.16.0-alpine3.23
+      name: restorer
+      namespace: mariadb
+    rules:
+      - { apiGroups: [ "" ], resources: [ pods ], verbs: [ list, watch, patch ] }
+      - { apiGroups: [ "" ], resources: [ pods/log ], verbs: [ get ] }
+      - { apiGroups: [ batch ], resources: [ jobs ], verbs: [ list, watch, create, delete ] }
+      - { apiGroups: [ batch ], resources: [ cronjobs ], verbs: [ list, watch ] }
+      - { apiGroups: [ batch ], resources: [ cronjobs/status ], verbs: [ patch ] }
+      - apiGroups: [ postgresql.cnpg.io ]
+        resources: [ databases, databaseroles ]
+        verbs: [ list, watch, patch ]
 - Role:
     apiVersion: rbac.authorization.k8s.io/v1
     kind: Role
@@ -878,6 +1174,21 @@
         app.kubernetes.io/part-of: restorer
         app.kubernetes.io/version: 24.16.0-alpine3.23
       name: restorer
+      namespace: mariadb
+    roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: restorer }
+    subjects: [ { kind: ServiceAccount, name: restorer, namespace: restorer } ]
+- RoleBinding:
+    apiVersion: rbac.authorization.k8s.io/v1
+    kind: RoleBinding
+    metadata:
+      annotations: { description: Fills volumes and databases that have lost their data }
+      labels:
+        app.kubernetes.io/component: backup
+        app.kubernetes.io/managed-by: pulumi
+        app.kubernetes.io/name: restorer
+        app.kubernetes.io/part-of: restorer
+        app.kubernetes.io/version: 24.16.0-alpine3.23
+      name: restorer
       namespace: postgres
     roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: restorer }
     subjects: [ { kind: ServiceAccount, name: restorer, namespace: restorer } ]
@@ -896,6 +1207,376 @@
       namespace: valkey
     roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: restorer }
     subjects: [ { kind: ServiceAccount, name: restorer, namespace: restorer } ]
+- Deployment:
+    apiVersion: apps/v1
+    kind: Deployment
+    metadata:
+      annotations:
+        description: The databases of the apps that use mariadb
+        pulumi.com/waitFor: jsonpath={.metadata.name}
+      labels:
+        app.kubernetes.io/component: server
+        app.kubernetes.io/managed-by: pulumi
+        app.kubernetes.io/name: mariadb
+        app.kubernetes.io/part-of: mariadb
+        app.kubernetes.io/version: 11.4.8
+      name: mariadb
+      namespace: mariadb
+    spec:
+      replicas: 1
+      revisionHistoryLimit: 3
+      selector: { matchLabels: { app.kubernetes.io/name: mariadb, app.kubernetes.io/part-of: mariadb } }
+      strategy: { type: Recreate }
+      template:
+        metadata:
+          annotations: { checksum/config: e107f2978abac2b3, checksum/secrets: "[secret]" }
+          labels:
+            app.kubernetes.io/component: server
+            app.kubernetes.io/name: mariadb
+            app.kubernetes.io/part-of: mariadb
+            app.kubernetes.io/version: 11.4.8
+        spec:
+          automountServiceAccountToken: false
+          containers:
+            - command: [ bash, /scripts/mariadb-server.sh, --event-scheduler=ON ]
+              env:
+                - { name: DATA, value: /var/lib/mysql/data }
+                - { name: MYSQL_PWD, valueFrom: { secretKeyRef: { key: password, name: mariadb } } }
+              image: docker.io/library/mariadb:11.4.8
+              imagePullPolicy: IfNotPresent
+              livenessProbe:
+                exec:
+                  command: [ mariadb-admin, --no-defaults, --host=127.0.0.1, --user=root, --skip-ssl, ping ]
+                failureThreshold: 5
+                periodSeconds: 30
+                timeoutSeconds: 10
+              name: mariadb
+              ports: [ { containerPort: 3306, name: mysql, protocol: TCP } ]
+              readinessProbe:
+                exec:
+                  command: [ mariadb-admin, --no-defaults, --host=127.0.0.1, --user=root, --skip-ssl, ping ]
+                failureThreshold: 3
+                periodSeconds: 10
+                timeoutSeconds: 5
+              resources: { limits: { memory: 512Mi }, requests: { cpu: 50m, memory: 512Mi } }
+              securityContext:
+                allowPrivilegeEscalation: false
+                capabilities: { drop: [ ALL ] }
+                readOnlyRootFilesystem: true
+              startupProbe:
+                exec:
+                  command: [ mariadb-admin, --no-defaults, --host=127.0.0.1, --user=root, --skip-ssl, ping ]
+                failureThreshold: 120
+                periodSeconds: 5
+                timeoutSeconds: 5
+              terminationMessagePolicy: FallbackToLogsOnError
+              volumeMounts:
+                - { mountPath: /var/lib/mysql, name: data }
+                - { mountPath: /tmp, name: tmp }
+                - mountPath: /scripts/mariadb-server.sh
+                  name: files
+                  readOnly: true
+                  subPath: scripts_mariadb-server.sh
+          enableServiceLinks: false
+          securityContext:
+            fsGroup: 999
+            fsGroupChangePolicy: OnRootMismatch
+            runAsGroup: 999
+            runAsNonRoot: true
+            runAsUser: 999
+            seccompProfile: { type: RuntimeDefault }
+          serviceAccountName: mariadb
+          terminationGracePeriodSeconds: 60
+          tolerations:
+            - effect: NoExecute
+              key: node.kubernetes.io/not-ready
+              operator: Exists
+              tolerationSeconds: 300
+            - effect: NoExecute
+              key: node.kubernetes.io/unreachable
+              operator: Exists
+              tolerationSeconds: 300
+          volumes:
+            - { name: data, persistentVolumeClaim: { claimName: mariadb } }
+            - { emptyDir: {}, name: tmp }
+            - { configMap: { name: mariadb }, name: files }
+- Deployment:
+    apiVersion: apps/v1
+    kind: Deployment
+    metadata:
+      annotations:
+        description: Looks after the database web and its user
+        pulumi.com/waitFor: jsonpath={.metadata.name}
+      labels:
+        app.kubernetes.io/component: account
+        app.kubernetes.io/managed-by: pulumi
+        app.kubernetes.io/name: mariadb-web
+        app.kubernetes.io/part-of: mariadb
+        app.kubernetes.io/version: 11.4.8
+      name: mariadb-web
+      namespace: mariadb
+    spec:
+      replicas: 1
+      revisionHistoryLimit: 3
+      selector: { matchLabels: { app.kubernetes.io/name: mariadb-web, app.kubernetes.io/part-of: mariadb } }
+      strategy: { rollingUpdate: { maxSurge: 1, maxUnavailable: 0 }, type: RollingUpdate }
+      template:
+        metadata:
+          annotations: { checksum/config: 23d34aecc17f5384, checksum/secrets: "[secret]" }
+          labels:
+            app.kubernetes.io/component: account
+            app.kubernetes.io/name: mariadb-web
+            app.kubernetes.io/part-of: mariadb
+            app.kubernetes.io/version: 11.4.8
+        spec:
+          automountServiceAccountToken: false
+          containers:
+            - command: [ bash, /scripts/mariadb.sh ]
+              env:
+                - { name: ACTION, value: watch }
+                - { name: DATABASE, value: web }
+                - { name: READY, value: /tmp/ready }
+                - { name: MYSQL_HOST, value: mariadb.mariadb.svc }
+                - { name: MYSQL_PORT, value: "3306" }
+                - { name: MYSQL_PWD, valueFrom: { secretKeyRef: { key: password, name: mariadb } } }
+                - { name: PASSWORD, valueFrom: { secretKeyRef: { key: password, name: mariadb-web } } }
+                - { name: WAITS_FOR, value: mariadb-web }
+              image: docker.io/library/mariadb:11.4.8
+              imagePullPolicy: IfNotPresent
+              name: watch
+              resources: { limits: { memory: 256Mi }, requests: { cpu: 5m, memory: 16Mi } }
+              securityContext:
+                allowPrivilegeEscalation: false
+                capabilities: { drop: [ ALL ] }
+                readOnlyRootFilesystem: true
+              startupProbe:
+                exec: { command: [ test, -e, /tmp/ready ] }
+                failureThreshold: 1000000
+                periodSeconds: 2
+                timeoutSeconds: 5
+              terminationMessagePolicy: FallbackToLogsOnError
+              volumeMounts:
+                - { mountPath: /tmp, name: tmp }
+                - mountPath: /scripts/common.sh
+                  name: files
+                  readOnly: true
+                  subPath: scripts_common.sh
+                - mountPath: /scripts/mariadb.sh
+                  name: files
+                  readOnly: true
+                  subPath: scripts_mariadb.sh
+          enableServiceLinks: false
+          initContainers:
+            - command: [ bash, /scripts/mariadb.sh ]
+              env:
+                - { name: ACTION, value: account }
+                - { name: DATABASE, value: web }
+                - { name: READY, value: /tmp/ready }
+                - { name: MYSQL_HOST, value: mariadb.mariadb.svc }
+                - { name: MYSQL_PORT, value: "3306" }
+                - { name: MYSQL_PWD, valueFrom: { secretKeyRef: { key: password, name: mariadb } } }
+                - { name: PASSWORD, valueFrom: { secretKeyRef: { key: password, name: mariadb-web } } }
+              image: docker.io/library/mariadb:11.4.8
+              imagePullPolicy: IfNotPresent
+              name: account
+              resources: { limits: { memory: 256Mi }, requests: { cpu: 5m, memory: 16Mi } }
+              securityContext:
+                allowPrivilegeEscalation: false
+                capabilities: { drop: [ ALL ] }
+                readOnlyRootFilesystem: true
+              terminationMessagePolicy: FallbackToLogsOnError
+              volumeMounts:
+                - { mountPath: /tmp, name: tmp }
+                - mountPath: /scripts/common.sh
+                  name: files
+                  readOnly: true
+                  subPath: scripts_common.sh
+                - mountPath: /scripts/mariadb.sh
+                  name: files
+                  readOnly: true
+                  subPath: scripts_mariadb.sh
+          securityContext:
+            fsGroup: 999
+            fsGroupChangePolicy: OnRootMismatch
+            runAsGroup: 999
+            runAsNonRoot: true
+            runAsUser: 999
+            seccompProfile: { type: RuntimeDefault }
+          serviceAccountName: mariadb-web
+          terminationGracePeriodSeconds: 60
+          tolerations:
+            - effect: NoExecute
+              key: node.kubernetes.io/not-ready
+              operator: Exists
+              tolerationSeconds: 30
+            - effect: NoExecute
+              key: node.kubernetes.io/unreachable
+              operator: Exists
+              tolerationSeconds: 30
+          volumes: [ { emptyDir: {}, name: tmp }, { configMap: { name: mariadb-web }, name: files } ]
+- PersistentVolumeClaimPatch:
+    apiVersion: v1
+    kind: PersistentVolumeClaim
+    metadata:
+      annotations: { description: The databases of the apps that use mariadb, pulumi.com/skipAwait: "true" }
+      labels:
+        app.kubernetes.io/component: server
+        app.kubernetes.io/managed-by: pulumi
+        app.kubernetes.io/name: mariadb
+        app.kubernetes.io/part-of: mariadb
+        app.kubernetes.io/version: 11.4.8
+      name: mariadb
+      namespace: mariadb
+    spec: { accessModes: [ ReadWriteOnce ], resources: { requests: { storage: 2Gi } } }
+- Service:
+    apiVersion: v1
+    kind: Service
+    metadata:
+      annotations:
+        description: The databases of the apps that use mariadb
+        pulumi.com/waitFor: jsonpath={.metadata.name}
+      labels:
+        app.kubernetes.io/component: server
+        app.kubernetes.io/managed-by: pulumi
+        app.kubernetes.io/name: mariadb
+        app.kubernetes.io/part-of: mariadb
+        app.kubernetes.io/version: 11.4.8
+      name: mariadb
+      namespace: mariadb
+    spec:
+      ports: [ { name: mysql, port: 3306, protocol: TCP, targetPort: mysql } ]
+      selector:
+        app.kubernetes.io/component: server
+        app.kubernetes.io/name: mariadb
+        app.kubernetes.io/part-of: mariadb
+      type: ClusterIP
+- ServiceAccount:
+    apiVersion: v1
+    automountServiceAccountToken: false
+    kind: ServiceAccount
+    metadata:
+      annotations: { description: The databases of the apps that use mariadb }
+      labels:
+        app.kubernetes.io/component: server
+        app.kubernetes.io/managed-by: pulumi
+        app.kubernetes.io/name: mariadb
+        app.kubernetes.io/part-of: mariadb
+        app.kubernetes.io/version: 11.4.8
+      name: mariadb
+      namespace: mariadb
+- ServiceAccount:
+    apiVersion: v1
+    automountServiceAccountToken: false
+    kind: ServiceAccount
+    metadata:
+      annotations: { description: Looks after the database web and its user }
+      labels:
+        app.kubernetes.io/component: account
+        app.kubernetes.io/managed-by: pulumi
+        app.kubernetes.io/name: mariadb-web
+        app.kubernetes.io/part-of: mariadb
+        app.kubernetes.io/version: 11.4.8
+      name: mariadb-web
+      namespace: mariadb
+- NamespacePatch:
+    apiVersion: v1
+    kind: Namespace
+    metadata:
+      labels:
+        pod-security.kubernetes.io/audit: restricted
+        pod-security.kubernetes.io/enforce: restricted
+        pod-security.kubernetes.io/warn: restricted
+      name: mariadb
+- Secret:
+    apiVersion: v1
+    kind: Secret
+    metadata: { name: mariadb, namespace: mariadb }
+    stringData: "[secret]"
+- Secret:
+    apiVersion: v1
+    kind: Secret
+    metadata: { name: mariadb-web, namespace: mariadb }
+    stringData: "[secret]"
+- NetworkPolicy:
+    apiVersion: networking.k8s.io/v1
+    kind: NetworkPolicy
+    metadata:
+      annotations: { description: The traffic of accounts }
+      labels: { app.kubernetes.io/managed-by: pulumi, app.kubernetes.io/name: accounts }
+      name: accounts
+      namespace: mariadb
+    spec:
+      egress:
+        - ports: [ { port: 3306, protocol: TCP } ]
+          to:
+            - namespaceSelector: { matchLabels: { kubernetes.io/metadata.name: mariadb } }
+              podSelector: { matchLabels: { app.kubernetes.io/name: mariadb } }
+      podSelector: { matchLabels: { app.kubernetes.io/component: account } }
+      policyTypes: [ Egress ]
+- NetworkPolicy:
+    apiVersion: networking.k8s.io/v1
+    kind: NetworkPolicy
+    metadata:
+      annotations: { description: Forbids every flow that no other policy allows }
+      labels: { app.kubernetes.io/managed-by: pulumi, app.kubernetes.io/name: default-deny }
+      name: default-deny
+      namespace: mariadb
+    spec: { podSelector: {}, policyTypes: [ Ingress, Egress ] }
+- NetworkPolicy:
+    apiVersion: networking.k8s.io/v1
+    kind: NetworkPolicy
+    metadata:
+      annotations: { description: The traffic of mariadb }
+      labels: { app.kubernetes.io/managed-by: pulumi, app.kubernetes.io/name: mariadb }
+      name: mariadb
+      namespace: mariadb
+    spec:
+      ingress:
+        - from:
+            - namespaceSelector: { matchLabels: { kubernetes.io/metadata.name: mariadb } }
+              podSelector: { matchLabels: { app.kubernetes.io/component: account } }
+          ports: [ { port: 3306, protocol: TCP } ]
+        - from:
+            - namespaceSelector: { matchLabels: { kubernetes.io/metadata.name: mariadb } }
+              podSelector: { matchLabels: { app.kubernetes.io/part-of: app-backups } }
+          ports: [ { port: 3306, protocol: TCP } ]
+        - from:
+            - namespaceSelector: { matchLabels: { kubernetes.io/metadata.name: apps } }
+              podSelector: { matchLabels: { app.kubernetes.io/name: web, app.kubernetes.io/part-of: apps } }
+          ports: [ { port: 3306, protocol: TCP } ]
+      podSelector: { matchLabels: { app.kubernetes.io/name: mariadb } }
+      policyTypes: [ Ingress ]
+- NetworkPolicy:
+    apiVersion: networking.k8s.io/v1
+    kind: NetworkPolicy
+    metadata:
+      annotations: { description: The traffic of mariadb-backups }
+      labels: { app.kubernetes.io/managed-by: pulumi, app.kubernetes.io/name: mariadb-backups }
+      name: mariadb-backups
+      namespace: mariadb
+    spec:
+      egress:
+        - ports: [ { port: 3306, protocol: TCP } ]
+          to:
+            - namespaceSelector: { matchLabels: { kubernetes.io/metadata.name: mariadb } }
+              podSelector: { matchLabels: { app.kubernetes.io/name: mariadb } }
+        - {}
+      podSelector: { matchLabels: { app.kubernetes.io/part-of: app-backups } }
+      policyTypes: [ Egress ]
+- NetworkPolicy:
+    apiVersion: networking.k8s.io/v1
+    kind: NetworkPolicy
+    metadata:
+      annotations: { description: Lets every pod resolve names }
+      labels: { app.kubernetes.io/managed-by: pulumi, app.kubernetes.io/name: name-resolution }
+      name: name-resolution
+      namespace: mariadb
+    spec:
+      egress:
+        - ports: [ { port: 53, protocol: UDP }, { port: 53, protocol: TCP } ]
+          to: [ { namespaceSelector: { matchLabels: { kubernetes.io/metadata.name: kube-system } } } ]
+      podSelector: {}
+      policyTypes: [ Egress ]
 - Namespace:
     apiVersion: v1
     kind: Namespace

@@ -202,8 +202,14 @@ describe("restore app-configs", () => {
     const { asked, created, kubectl } = cluster();
     const worker = { image: "acme/backend:1", uses: ["postgres"], database: { name: "backend" } };
     const shared = configSchema.parse({ ...config, apps: { backend, worker } });
-    await run(kubectl, (context) => restoreAppConfig({ ...context, app: "worker", confirm: agreed }), shared);
-    const steps = asked.flatMap((call) => /^replace|(backend|worker) apps --replicas=\d/.exec(call)?.[0] ?? []);
+    await run(
+      kubectl,
+      (context) => restoreAppConfig({ ...context, app: "worker", confirm: agreed }),
+      shared,
+    );
+    const steps = asked.flatMap(
+      (call) => /^replace|(backend|worker) apps --replicas=\d/.exec(call)?.[0] ?? [],
+    );
     assert.deepEqual(steps, [
       "backend apps --replicas=0",
       "worker apps --replicas=0",

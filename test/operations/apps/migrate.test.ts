@@ -118,11 +118,17 @@ describe("bramble apps migrate", () => {
         apps: {
           notes: {
             image,
-            volumes: { "/data": { size: "1Gi", name: "common" }, "/photos": { nfs: "nas:/photos" } },
+            volumes: {
+              "/data": { size: "1Gi", name: "common" },
+              "/photos": { nfs: "nas:/photos" },
+            },
             files: { "/data/app.ini": writable, "/etc/loose.ini": writable },
             sidecars: { vpn: { image, volumes: { "/keys": { size: "1Gi" } } } },
           },
-          worker: { image, volumes: { "/in": { name: "common", subPath: "queue/in", readOnly: true } } },
+          worker: {
+            image,
+            volumes: { "/in": { name: "common", subPath: "queue/in", readOnly: true } },
+          },
         },
       });
       const files = {
@@ -140,7 +146,10 @@ describe("bramble apps migrate", () => {
       }
       const mounting = (name: string, ...paths: string[]) => ({
         ...container(name),
-        Mounts: paths.map((path) => ({ Source: join(directory, "old", basename(path)), Destination: path })),
+        Mounts: paths.map((path) => ({
+          Source: join(directory, "old", basename(path)),
+          Destination: path,
+        })),
       });
       const containers = [
         mounting("notes", "/data", "/photos", "/data/app.ini", "/etc/loose.ini"),
@@ -157,14 +166,30 @@ describe("bramble apps migrate", () => {
           *" replace "*) cat >/dev/null ;;
         esac`;
       writeFileSync(join(directory, "kubectl"), kubectl, { mode: 0o755 });
-      const running = { stack: "home", directory, app: "notes", namespace: "apps", cluster: [], config };
+      const running = {
+        stack: "home",
+        directory,
+        app: "notes",
+        namespace: "apps",
+        cluster: [],
+        config,
+      };
       const reach = kubectlWith("/dev/null", undefined);
       const workload = await findWorkload(reach, config, "notes");
       await migrateApp(
-        { ...running, workload, kubectl: reach, print: () => undefined, attached: () => Promise.resolve(0) },
+        {
+          ...running,
+          workload,
+          kubectl: reach,
+          print: () => undefined,
+          attached: () => Promise.resolve(0),
+        },
         { from: "old", back: false, confirm: () => Promise.resolve(true) },
       );
-      const copied = execFileSync("grep", ["-r", "", "."], { cwd: join(directory, "claims"), encoding: "utf8" });
+      const copied = execFileSync("grep", ["-r", "", "."], {
+        cwd: join(directory, "claims"),
+        encoding: "utf8",
+      });
       assert.deepEqual(copied.trim().split("\n").sort(), [
         "./common/app.ini:inner",
         "./common/page:a page",

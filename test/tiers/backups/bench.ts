@@ -125,7 +125,12 @@ export class Bench {
     const mariadb = `bash ${scripts}/mariadb.sh`;
     const steps = isDatabase
       ? [action === "save" && mariadb, action !== "create" && restic, action !== "save" && mariadb]
-      : [action === "save" && python("copy"), restic, action === "verify" && python("check"), "true"];
+      : [
+          action === "save" && python("copy"),
+          restic,
+          action === "verify" && python("check"),
+          "true",
+        ];
     const { status, stdout, stderr } = this.spawn(steps.filter(Boolean).join("\n"), {
       ...more,
       ACTION: action,

@@ -149,10 +149,9 @@ describe("a database of MariaDB", () => {
     assert.throws(() => load("fill", cut), /cannot be loaded/);
     assert.throws(() => sql("DO 1"), /account is locked/);
     // What a power cut leaves.
-    bench.sh(
-      `mariadb --no-defaults --host=127.0.0.1 --port=$MYSQL_PORT --user=root -e "$SQL"`,
-      { SQL: "CREATE DATABASE `my-blog` COMMENT 'being loaded'; CREATE TABLE `my-blog`.half (a INT)" },
-    );
+    bench.sh(`mariadb --no-defaults --host=127.0.0.1 --port=$MYSQL_PORT --user=root -e "$SQL"`, {
+      SQL: "CREATE DATABASE `my-blog` COMMENT 'being loaded'; CREATE TABLE `my-blog`.half (a INT)",
+    });
     bench.fails("save", /waits for its data/);
     assert.equal(isReady(), false);
     const { result, notes } = bench.succeeds("fill");
@@ -163,13 +162,19 @@ describe("a database of MariaDB", () => {
 
   it("is copied by `bramble apps migrate` from a database with another name and user", async () => {
     const old = everything.replace("`my-blog`.", "");
-    sql(`CREATE DATABASE wordpress; USE wordpress; ${old}; DELETE FROM \`a\`\`log\``, "root", "ofRoot");
+    sql(
+      `CREATE DATABASE wordpress; USE wordpress; ${old}; DELETE FROM \`a\`\`log\``,
+      "root",
+      "ofRoot",
+    );
     const programs = {
       ssh: 'exec bash -c "${@: -1}"',
       kubectl: 'while [ "$1" != -- ]; do shift; done; shift; exec "$@"',
-      container: 'MYSQL_TCP_PORT=$MYSQL_PORT MYSQL_DATABASE=wordpress MYSQL_ROOT_PASSWORD=ofRoot exec "$@"',
+      container:
+        'MYSQL_TCP_PORT=$MYSQL_PORT MYSQL_DATABASE=wordpress MYSQL_ROOT_PASSWORD=ofRoot exec "$@"',
       "mariadb-dump": 'PATH=${PATH#*:} exec mariadb-dump --no-defaults --host=127.0.0.1 "$@"',
-      mariadb: 'PATH=${PATH#*:} exec mariadb --no-defaults --host=127.0.0.1 "${@/#--no-defaults/--batch}"',
+      mariadb:
+        'PATH=${PATH#*:} exec mariadb --no-defaults --host=127.0.0.1 "${@/#--no-defaults/--batch}"',
     };
     bench.sh("mkdir bin");
     for (const [name, text] of Object.entries(programs))
