@@ -82,7 +82,7 @@ export function accountSpec(
   const READY = "/tmp/ready";
   const shared = {
     ...common(settings),
-    // `bramble apps migrate` loads its dump there.
+    // A migration loads its dump there.
     ...resources("5m", "16Mi", "256Mi"),
     command: ["bash", "/scripts/mariadb.sh"],
     files: scripts("common.sh", "mariadb.sh"),

@@ -78,8 +78,7 @@ async function copyMariadb(move: DatabaseMove): Promise<string[]> {
     "SELECT CONCAT('CHARACTER SET ', @@character_set_database, ' COLLATE ', @@collation_database)",
   );
   const afresh = `DROP DATABASE \`${own}\`; CREATE DATABASE \`${own}\` ${defaults.trim()}; USE \`${own}\`;`;
-  const options =
-    "--single-transaction --routines --events --hex-blob --no-tablespaces";
+  const options = "--single-transaction --routines --events --hex-blob --no-tablespaces";
   const dump = `echo ${shellQuote(afresh)} && ${client} mariadb-dump mysqldump ${options}`;
   const load = [
     ...["--namespace", pods.mariadb.namespace, `deployment/${accountName(own)}`],

@@ -172,9 +172,8 @@ describe("a database of MariaDB", () => {
       kubectl: 'while [ "$1" != -- ]; do shift; done; shift; exec "$@"',
       container:
         'MYSQL_TCP_PORT=$MYSQL_PORT MYSQL_DATABASE=wordpress MYSQL_ROOT_PASSWORD=ofRoot exec "$@"',
-      "mariadb-dump": 'PATH=${PATH#*:} exec mariadb-dump --no-defaults --host=127.0.0.1 "$@"',
-      mariadb:
-        'PATH=${PATH#*:} exec mariadb --no-defaults --host=127.0.0.1 "${@/#--no-defaults/--batch}"',
+      "mariadb-dump": 'exec /usr/bin/mariadb-dump --no-defaults --host=127.0.0.1 "$@"',
+      mariadb: 'exec /usr/bin/mariadb --no-defaults --host=127.0.0.1 "${@/#--no-defaults/--batch}"',
     };
     bench.sh("mkdir bin");
     for (const [name, text] of Object.entries(programs))
