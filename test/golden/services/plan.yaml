@@ -1229,7 +1229,7 @@
       strategy: { type: Recreate }
       template:
         metadata:
-          annotations: { checksum/config: e107f2978abac2b3, checksum/secrets: "[secret]" }
+          annotations: { checksum/config: e72d417d2389eac7, checksum/secrets: "[secret]" }
           labels:
             app.kubernetes.io/component: server
             app.kubernetes.io/name: mariadb
