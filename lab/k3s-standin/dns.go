@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"net"
 	"os/signal"
 	"strings"
 	"syscall"
@@ -25,6 +26,9 @@ type names struct {
 }
 
 const clusterZone = ".svc.cluster.local."
+
+// mostAliases ends a loop of ExternalName Services.
+const mostAliases = 8
 
 // runDNS stands in for CoreDNS, in its pods.
 func runDNS() error {
@@ -62,39 +66,55 @@ func (n names) ServeDNS(w dns.ResponseWriter, request *dns.Msg) {
 	reply := new(dns.Msg).SetReply(request)
 	reply.Authoritative = true
 	question := request.Question[0]
-	addresses, found := n.lookUp(strings.ToLower(question.Name))
+	records, found := n.records(question.Name, 0)
 	if !found {
 		reply.Rcode = dns.RcodeNameError
 	}
 	if question.Qtype == dns.TypeA {
-		for _, address := range addresses {
-			record, err := dns.NewRR(question.Name + " 5 IN A " + address)
-			if err == nil {
-				reply.Answer = append(reply.Answer, record)
-			}
-		}
+		reply.Answer = records
 	}
 	_ = w.WriteMsg(reply)
 }
 
-func (n names) lookUp(name string) (addresses []string, found bool) {
+// records are the addresses of a name, after the aliases that lead to them. As with CoreDNS, an
+// alias that leads to no address exists, but has no records.
+func (n names) records(name string, aliases int) (records []dns.RR, found bool) {
+	header := func(kind uint16) dns.RR_Header {
+		return dns.RR_Header{Name: name, Rrtype: kind, Class: dns.ClassINET, Ttl: 5}
+	}
+	addresses, target, found := n.lookUp(strings.ToLower(name))
+	if target != "" && aliases < mostAliases {
+		if next, _ := n.records(target, aliases+1); len(next) > 0 {
+			return append([]dns.RR{&dns.CNAME{Hdr: header(dns.TypeCNAME), Target: target}}, next...), true
+		}
+	}
+	for _, address := range addresses {
+		records = append(records, &dns.A{Hdr: header(dns.TypeA), A: net.ParseIP(address)})
+	}
+	return records, found
+}
+
+func (n names) lookUp(name string) (addresses []string, target string, found bool) {
 	path, inside := strings.CutSuffix(name, clusterZone)
 	parts := strings.Split(path, ".")
 	if !inside || len(parts) < 2 || len(parts) > 3 {
-		return nil, false
+		return nil, "", false
 	}
 	service, namespace := parts[len(parts)-2], parts[len(parts)-1]
 	object, err := n.services.Services(namespace).Get(service)
 	if err != nil {
-		return nil, false
+		return nil, "", false
+	}
+	if len(parts) == 2 && object.Spec.Type == corev1.ServiceTypeExternalName {
+		return nil, dns.Fqdn(object.Spec.ExternalName), true
 	}
 	if len(parts) == 2 && object.Spec.ClusterIP != corev1.ClusterIPNone {
-		return []string{object.Spec.ClusterIP}, true
+		return []string{object.Spec.ClusterIP}, "", true
 	}
 	slices, err := n.endpoints.EndpointSlices(namespace).List(
 		labels.SelectorFromSet(labels.Set{discoveryv1.LabelServiceName: service}))
 	if err != nil {
-		return nil, false
+		return nil, "", false
 	}
 	for _, slice := range slices {
 		for _, endpoint := range slice.Endpoints {
@@ -106,5 +126,5 @@ func (n names) lookUp(name string) (addresses []string, found bool) {
 			}
 		}
 	}
-	return addresses, len(parts) == 2 || len(addresses) > 0
+	return addresses, "", len(parts) == 2 || len(addresses) > 0
 }
