@@ -1,6 +1,5 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { usedServices } from "../config/derived";
 import { readStackConfig } from "../operations/lib/stackFile";
 import { refuseWithoutState, choose, keepChoices, type LabOptions } from "./choices";
 import { labFolder } from "./folders";
@@ -114,7 +113,7 @@ export async function labUp(
     return result;
   };
   const { k3sDirectory } = options;
-  const images = imagesFor(usedServices(readStackConfig(labStack)));
+  const images = imagesFor(readStackConfig(labStack));
   const deploymentSeconds = ownImages ? usualSeconds.deployment : usualSeconds.withDownloads;
   progress.expect(deploymentSeconds);
   if (compiles && !existsSync(toolsFolder())) followBuild(progress, deploymentSeconds);

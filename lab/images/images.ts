@@ -1,7 +1,8 @@
 import { type Image, images } from "../../catalogue/images";
 import { seerr } from "../../components/media/apps/overseerr";
 import { type MediaAppRow, mediaApps } from "../../components/media/mediaApps";
-import type { ServiceName } from "../../catalogue/services";
+import { extensionsOf, usedServices } from "../../config/derived";
+import type { Config } from "../../config/schema";
 import { modules, moduleVersion } from "../goPrograms";
 import { condaVersions, type LayerName, ory, scriptsFolder } from "./layers";
 
@@ -97,8 +98,21 @@ function oryImage(name: keyof typeof ory): LabImage {
 /** The images of Ory Hydra and Ory Oathkeeper. */
 export const oryImages = { hydra: oryImage("hydra"), oathkeeper: oryImage("oathkeeper") };
 
-/** The images of a lab. Those of Ory take minutes to build, so only a lab that uses them has them. */
-export function imagesFor(used: readonly ServiceName[]): readonly LabImage[] {
-  const names = (["hydra", "oathkeeper"] as const).filter((name) => used.includes(name));
-  return [...labImages, ...names.map((name) => oryImages[name])];
+/** The images of backing services that a lab has only if its apps need them. */
+export const serviceImages = {
+  ...oryImages,
+  mariadb: { replaces: images.mariadb, layers: ["mariadb"], entrypoint: [] },
+  pgvector: {
+    replaces: { ...images.postgres, tag: images.postgres.tag.replace("minimal", "standard") },
+    layers: [...databases, "pgvector"],
+    entrypoint: [],
+  },
+} satisfies Record<string, LabImage>;
+
+/** The images of a lab. Some take minutes to build, so only a lab that uses them has them. */
+export function imagesFor(config: Config): readonly LabImage[] {
+  const used: string[] = usedServices(config);
+  if (extensionsOf(config, Object.keys(config.apps)).includes("vector")) used.push("pgvector");
+  const wanted = Object.entries(serviceImages).filter(([name]) => used.includes(name));
+  return [...labImages, ...wanted.map(([, image]) => image)];
 }

@@ -3,6 +3,7 @@ import { rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { projectDirectory } from "../../operations/lib/stackFile";
 import { images } from "../../catalogue/images";
+import { shellQuote } from "../../components/remote/render";
 import { cached, digestOf, folderFor } from "../cache";
 import {
   resticFolder,
@@ -72,6 +73,7 @@ export const condaPrefix = "/opt/conda";
 export const condaVersions = {
   traefik: "3.7.1",
   valkey: "9.1.0",
+  pgvector: "0.8.1",
   postgres: images.postgres.tag.replace(/-.*/, ""),
 } as const;
 
@@ -100,6 +102,25 @@ function fromDebian(...packages: readonly string[]): Recipe {
       await debianFolder(root, "--variant=extract", include);
       await fullOutputOf("sh", ["-euc", tidy, "sh", root]);
     },
+  };
+}
+
+/**
+ * A whole Debian with packages that need their users and settings, as the makers' images have it.
+ *
+ * @param script a file of this folder that runs in it afterwards.
+ */
+function installed(script: string, ...packages: readonly string[]): Recipe {
+  const file = join(__dirname, script);
+  const options = [
+    "--variant=essential",
+    `--include=${packages.join(",")}`,
+    ...["doc", "man", "locale"].map((name) => `--dpkgopt=path-exclude=/usr/share/${name}/*`),
+  ];
+  return {
+    inputs: () => [options, digestOf(file)],
+    fill: (root) =>
+      debianFolder(root, ...options, `--customize-hook=chroot "$1" bash <${shellQuote(file)}`),
   };
 }
 
@@ -185,6 +206,14 @@ const recipes = {
     `postgresql=${condaVersions.postgres}`,
     `valkey-server=${condaVersions.valkey}`,
   ),
+  pgvector: fromConda("--no-deps", `pgvector=${condaVersions.pgvector}`),
+  mariadb: installed("mariadb.sh", "mariadb-server", "mariadb-client"),
+  wordpress: installed(
+    "wordpress.sh",
+    ...["apache2", "libapache2-mod-php", "php-mysql", "php-xml", "mariadb-client"],
+    ...["wordpress", "wordpress-theme-twentytwentythree"],
+  ),
+  mosquitto: fromDebian("mosquitto", "mosquitto-clients"),
   traefik: fromConda("--no-deps", `traefik=${condaVersions.traefik}`),
   kubectl: fromCache(kubernetesFolder, installKubernetes, "kubectl", "/usr/local/bin/kubectl"),
   controller: fromCache(toolsFolder, buildTools, "bin/controller", "/controller"),
