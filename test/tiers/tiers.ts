@@ -5,10 +5,8 @@ import { type ChosenK3s, chosenK3s } from "../../lab/k3s";
 import { engineParts, installEngine } from "../../lab/pulumi/engine";
 import { buildStandin, standinRequirements } from "../../lab/standin";
 import { downloadClients, installClients } from "./media/programs";
-import { platformImages } from "./pods/platform";
 import { debianRoot, suite } from "./scripts/debian";
 import { testedEngine } from "./support/engine";
-import { runsAll } from "./support/slow";
 import { composeVersion, installCompose, installRestic } from "../../lab/conda";
 import { spawnSync } from "node:child_process";
 
@@ -44,8 +42,6 @@ function onLabHosts(findK3s: typeof standin, ...labs: string[]): Tier {
   };
 }
 
-const pods = onLabHosts(chosenK3s, "bramble-pods");
-
 /** Every deeper tier by name; its tests are in the folder of that name. */
 export const tiers: Readonly<Record<string, Tier>> = {
   lab: onLabHosts(standin, "bramble-hosts-test", "bramble-standin-test"),
@@ -60,14 +56,7 @@ export const tiers: Readonly<Record<string, Tier>> = {
   ),
   cluster: onLabHosts(standin, "bramble-cluster"),
   engine: onLabHosts(standin, "bramble-engine-tier"),
-  pods: {
-    ...pods,
-    skipsCheckpoints: true,
-    prepare: async (log) => {
-      if (runsAll()) await buildLayers(log, platformImages);
-      return pods.prepare(log);
-    },
-  },
+  pods: { ...onLabHosts(chosenK3s, "bramble-pods"), skipsCheckpoints: true },
   alerts: {
     trouble: alertToolsTrouble,
     prepare: async (log) => {

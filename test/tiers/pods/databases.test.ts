@@ -3,6 +3,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse } from "yaml";
 import { imageReference, images } from "../../../catalogue/images";
+import { chartImages } from "../../../lab/images/images";
 import { stackFilePath } from "../../../operations/lib/stackFile";
 import {
   writeApps,
@@ -63,7 +64,10 @@ services:
     environment: { POSTGRES_USER: ${login[0]}, POSTGRES_PASSWORD: ${login[1]}, POSTGRES_DB: notes }
     volumes: ["data:/var/lib/postgresql"]
   cache:
-    image: redis:8
+    image: ${imageReference(chartImages.valkey)}
+    command: --protected-mode no
+volumes:
+  data:
 `;
 
 const volumes = { "/data": { size: "1Gi" } };
@@ -83,17 +87,12 @@ describe("an app with a database, from a Compose file", () => {
     writeApps({});
     writeFileSync(join(folder(), "notes.js"), script);
     writeFileSync(join(folder(), "compose.yaml"), compose);
-    await command("apps", "import", join(folder(), "compose.yaml"), "--yes");
+    await command("apps", "import", join(folder(), "compose.yaml"), "--offline", "--yes");
     const { config } = parse(readFileSync(stackFilePath(stack, folder()), "utf8")) as {
-      config: { "bramble:apps": { notes: { host?: string } } };
+      config: { "bramble:apps": { notes: object } };
     };
-    const notes = {
-      ...config["bramble:apps"].notes,
-      address,
-      before: migration,
-      volumes,
-    };
-    await deploy({ notes });
+    const apps = config["bramble:apps"];
+    await deploy({ ...apps, notes: { ...apps.notes, address, before: migration, volumes } });
     assert.equal(await sql("SELECT count(*) FROM notes"), "0");
   });
 

@@ -2,6 +2,7 @@ import { strict as assert } from "node:assert";
 import { spawn } from "node:child_process";
 import { existsSync } from "node:fs";
 import { imageReference, images } from "../../../catalogue/images";
+import { secretsOfApps } from "../../../config/parse";
 import { stackFolder } from "../../../lab/folders";
 import { inside } from "../../../lab/hosts";
 import { readLabStack, labStack } from "../../../lab/settings";
@@ -75,12 +76,19 @@ export const stack = labStack;
 /** Folder of that stack's file. */
 export const folder = (): string => stackFolder(lab);
 
-/** Changes a section of the stack file. */
+/** Changes a section of the stack file. The secrets of apps go with them. */
 export function writeSection(name: string, change: (before: Fields) => Fields): void {
   const { config, secretKeys } = readLabStack(lab);
   const key = `bramble:${name}`;
+  const named = () => secretsOfApps(config["bramble:apps"]).map((one) => `bramble:${one}`);
+  const before = named();
   config[key] = JSON.stringify(change(JSON.parse(config[key] ?? "{}") as Fields));
-  writeValues({ folder: folder(), name: stack }, { config, secretKeys });
+  const stays = (one: string) => !before.includes(one) || named().includes(one);
+  const kept = Object.fromEntries(Object.entries(config).filter(([one]) => stays(one)));
+  writeValues(
+    { folder: folder(), name: stack },
+    { config: kept, secretKeys: secretKeys.filter(stays) },
+  );
 }
 
 /** Puts these apps into the stack file, beside the guestbook and in place of all others. */
