@@ -226,12 +226,17 @@ export function ownAppSpec(
   backings: readonly Backing[] = [],
   surroundings: Surroundings = {},
 ): AppSpec {
-  const { replicas, address, scheme, node, schedule, before, canary, metrics, alerts } = row;
+  const { replicas, address, scheme, schedule, before, canary, metrics, alerts } = row;
   const containers = containersWithVolumes(name, row, backings, surroundings);
   const [{ spec: own }, ...others] = containers;
   const sidecars = others.map(({ spec }) => spec);
   const claims = claimsOf(apps, name, row);
   const companions = companionsOf(claims);
+  // The first pod to start decides which host gets a volume.
+  const [node] = [
+    name,
+    ...claims.flatMap(({ users, volume }) => (volume.shared ? [] : users)),
+  ].flatMap((user) => (user === name ? row : apps[user])?.node ?? []);
   const sysctls = sysctlsOf(row);
   const { user, group } = idsOf(row);
   // With two groups, each start of one app would take the files away from the other.

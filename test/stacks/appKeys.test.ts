@@ -176,7 +176,9 @@ describe("what an app can say", () => {
     const isOurs = (name: string) => /uploads|photos/.test(name);
     assert.deepEqual(names("PersistentVolumeClaim").filter(isOurs), ["uploads"]);
     assert.deepEqual(names("CronJob").filter(isOurs), ["backup-uploads"]);
-    for (const { securityContext, initContainers } of [pod("photos"), pod("photos-worker")]) {
+    for (const one of [pod("photos"), pod("photos-worker")]) {
+      const { securityContext, initContainers, nodeSelector } = one;
+      assert.deepEqual(nodeSelector, { "kubernetes.io/hostname": "pi-2" });
       assert.equal(securityContext?.fsGroup, 100);
       assert.deepEqual(
         initContainers?.map(({ env }) => env?.[0]?.value),

@@ -22,7 +22,7 @@ export interface Storage {
   readonly secrets: Map<string, string | undefined>;
   /** Whether the app has to name its host. */
   needsNode: boolean;
-  /** Whether `bramble apps migrate` has something to copy. */
+  /** Whether there is something to copy from the old host. */
   hasData: boolean;
   readonly notes: string[];
 }

@@ -1,6 +1,6 @@
 import { posix } from "node:path";
 import { container } from "../../../config/appContainer";
-import { claimName, mediaLibrary, ownClaims } from "../../../config/appVolumes";
+import { claimName, mediaLibrary, mountsOf, ownClaims } from "../../../config/appVolumes";
 import type { Config } from "../../../config/schema";
 import type { Project, Service } from "./model";
 import { bytesOfFiles, type Content, readFolder, tooLarge } from "./mountsDisk";
@@ -103,6 +103,25 @@ function keptVolume(
     return users.includes(app) ? [] : users;
   };
   const isFree = (claim: string) => !taken.has(`claim ${claim}`) && others(claim).length === 0;
+  const usual = claimName([app, sidecar ?? []].flat().join("-"), use.target);
+  // An app that is imported again keeps the volume that has its data, as large as it is by now.
+  const row = config.apps[app];
+  const { claim: former = "" } =
+    (row &&
+      mountsOf(app, row).find((one) => one.sidecar === sidecar && one.mountPath === use.target)) ??
+    {};
+  const kept = ownClaims(config.apps).get(former);
+  if (kept !== undefined && !taken.has(`claim ${former}`)) {
+    taken.add(`claim ${former}`);
+    const { shared, storageClass, backup } = kept.volume;
+    return {
+      ...((uses > 1 || former !== usual) && { name: former }),
+      size: kept.size,
+      ...(shared && { shared }),
+      ...(storageClass && { storageClass }),
+      ...(!backup && { backup }),
+    };
+  }
   const { name: given, external } = project.volumes[root] ?? {};
   // Other projects find a volume by a name that is not this project's.
   const known = given === `${project.name}_${root}` ? "" : labelOf(textOf(given));
@@ -113,7 +132,6 @@ function keptVolume(
     taken.add(`claim ${known}`);
     return others(known).length > 0 ? { name: known } : { name: known, size };
   }
-  const usual = claimName([app, sidecar ?? []].flat().join("-"), use.target);
   const isNamed = uses > 1 || usual.length > 45 || !isFree(usual);
   const first = isNamed ? labelOf(`${app}-${posix.basename(root)}`) : usual;
   let name = first;

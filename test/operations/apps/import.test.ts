@@ -152,6 +152,18 @@ describe("bramble apps import", () => {
         assert.deepEqual(secrets, { siteToken: "made-up-1", dockerSiteToken: "made-up-2" });
       }));
 
+    it("leaves a replaced app the volume that has its data", () =>
+      withStack(async (fake) => {
+        const shop = (name: string) =>
+          compose(
+            { shop: { image: "shop:1", volumes: ["data:/data"] } },
+            { volumes: { data: { name } } },
+          );
+        await imported(shop("first"), fake);
+        const { app } = await imported(shop("second"), fake, { replace: true });
+        assert.deepEqual(app("shop").volumes, { "/data": { name: "first", size: "5Gi" } });
+      }));
+
     it("keeps what is there, unless it is told to replace it", () =>
       withStack(async (fake) => {
         const shop = (tag: string, environment: object) =>
