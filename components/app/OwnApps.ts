@@ -29,7 +29,7 @@ import {
   ownRoute,
   type Surroundings,
 } from "./ownAppSpec";
-import { createNetworks } from "./createNetworks";
+import { createNetworks } from "../namespace/createNetworks";
 import { claimSpec } from "./ownVolumes";
 import { podSpecsOf } from "./renderApp";
 import { renderClaim } from "./renderPod";

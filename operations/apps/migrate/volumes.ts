@@ -47,7 +47,7 @@ export function volumesOf(app: RunningApp, sidecar: string | undefined, old: Old
     const claim = mount && claims.get(mount.name)?.claimName;
     const source = old.volumes.get(posix.resolve(path));
     if (!mount || claim === undefined || claim === mediaClaim || source === undefined) return [];
-    const { subPath = "" } = mount as Partial<core.v1.VolumeMount>;
+    const subPath = (mount as Partial<core.v1.VolumeMount>).subPath ?? "";
     const target = posix.join("/claims", claim, subPath, posix.relative(mount.mountPath, path));
     return { path, source, claim, target, isFile: files.includes(path) };
   });

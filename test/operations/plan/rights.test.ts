@@ -20,6 +20,7 @@ describe("the rights of apps in a plan", () => {
     assert.deepEqual(rightsIn(plan).map(rightLine).sort(), [
       "fetcher: its container sysctls sets net.ipv4.conf.all.src_valid_mark=1 as a privileged container",
       "fetcher: its container vpn has the capability NET_ADMIN",
+      "fetcher: its container vpn has the capability NET_RAW",
       "fetcher: its container vpn may run as root",
       "fetcher: sets net.ipv4.tcp_syncookies=1",
       "fetcher: uses the device /dev/net/tun of its host",

@@ -1,12 +1,12 @@
 import { Service } from "@pulumi/kubernetes/core/v1/service";
 import { mergeOptions, type Resource, type ResourceOptions } from "@pulumi/pulumi";
-import { createPolicies } from "../namespace/createGuard";
-import { createNamespace } from "../namespace/createNamespace";
-import { renderDefaultDeny } from "../namespace/renderGuard";
-import { networkNamespace } from "./ownAppSpec";
-import { appMetadata, unawaited } from "./renderMetadata";
-import { networkServiceName } from "./renderNetwork";
-import type { AppSpec } from "./spec";
+import { createPolicies } from "./createGuard";
+import { createNamespace } from "./createNamespace";
+import { renderDefaultDeny } from "./renderGuard";
+import { networkNamespace } from "../app/ownAppSpec";
+import { appMetadata, unawaited } from "../app/renderMetadata";
+import { networkServiceName } from "../app/renderNetwork";
+import type { AppSpec } from "../app/spec";
 
 /**
  * Creates the names that apps have in their networks. Each network has a namespace for them, so that
