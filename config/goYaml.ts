@@ -120,6 +120,9 @@ function parsed(given: string) {
   return first;
 }
 
+/** The same YAML, as a strict parser takes it. The CLI itself writes a closing quote unindented. */
+export const strictlyIndented = (text: string): string => parsed(text).text;
+
 /**
  * Parses YAML as the Pulumi CLI does, whose library mixes YAML 1.1 and 1.2: `022` is 18, `yes` is
  * text, and `<<` merges. Values whose text it would change are {@link Changed}.

@@ -2,6 +2,7 @@ import { randomBytes } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse, stringify } from "yaml";
+import { strictlyIndented } from "../../config/goYaml";
 import { readValue } from "../../config/parse";
 import type { RunOptions } from "../../operations/lib/run";
 import {
@@ -61,7 +62,9 @@ interface StackFile {
 /** Reads a stack's file as it is; empty if there is none yet. */
 export function stackFileOf({ folder, name }: Omit<LabStack, "engine">): StackFile {
   const file = stackFilePath(name, folder);
-  return existsSync(file) ? ((parse(readFileSync(file, "utf8")) as StackFile | null) ?? {}) : {};
+  return existsSync(file)
+    ? ((parse(strictlyIndented(readFileSync(file, "utf8"))) as StackFile | null) ?? {})
+    : {};
 }
 
 const keptKeys = inventoryNames

@@ -21,7 +21,7 @@ import {
   type Tags,
   visit,
 } from "yaml";
-import { decoded, parseGoYaml, quotedForGo } from "../../config/goYaml";
+import { decoded, parseGoYaml, quotedForGo, strictlyIndented } from "../../config/goYaml";
 import { valueAt } from "../../config/problems";
 import { readPulumiConfig } from "../../config/pulumiConfig";
 import { projectDirectory, projectName, stackFilePath } from "./stackFile";
@@ -64,21 +64,24 @@ const customTags = (tags: Tags): Tags =>
 
 const options = { compat: "yaml-1.1", merge: true, customTags, lineWidth: 0 } as const;
 
-function parsed(text: string): Document {
-  const document = parseDocument(text, options);
+/** A document, and the text to which its ranges refer. */
+function parsed(given: string): { readonly text: string; readonly document: Document } {
+  const first = parseDocument(given, options);
+  const text = first.errors.length === 0 ? given : strictlyIndented(given);
+  const document = text === given ? first : parseDocument(text, options);
   const [mistake] = document.errors;
   if (mistake !== undefined) {
     throw new Error(`the stack's file is no YAML: ${mistake.message.split("\n")[0] ?? ""}`);
   }
-  return document;
+  return { text, document };
 }
 
-let lastRead: { text: string; document: Document } | undefined;
+let lastRead: { given: string; read: ReturnType<typeof parsed> } | undefined;
 
 /** For reading only: a caller may ask for hundreds of values of one text. */
-function parsedOnce(text: string): Document {
-  if (lastRead?.text !== text) lastRead = { text, document: parsed(text) };
-  return lastRead.document;
+function parsedOnce(given: string): ReturnType<typeof parsed> {
+  if (lastRead?.given !== given) lastRead = { given, read: parsed(given) };
+  return lastRead.read;
 }
 
 /** Removes a value and all maps that become empty, except the top-level `config`. */
@@ -130,7 +133,7 @@ type Patch = readonly [Range, string];
  * unchanged.
  */
 function patchesFrom(anew: string, text: string, keys: ReadonlySet<string>): Patch[] {
-  const [before, after] = [parsedOnce(text), parsed(anew)];
+  const [before, after] = [parsedOnce(text).document, parsed(anew).document];
   return [["config"], []].flatMap((path) => {
     const [old, now] = [linesOf(text, before.getIn(path)), linesOf(anew, after.getIn(path))];
     const end = [...old.values()].at(-1)?.[1] ?? text.length;
@@ -183,11 +186,11 @@ function editOne(document: Document, path: string, value: StackValue): Patch | u
  *
  * @throws Error with one line if a path leads through a value that is not a map.
  */
-export function editStackText(text: string, edits: StackEdits): string {
-  if (text.includes("\r\n") && !/(?<!\r)\n/.test(text)) {
-    return editStackText(text.replaceAll("\r\n", "\n"), edits).replaceAll("\n", "\r\n");
+export function editStackText(given: string, edits: StackEdits): string {
+  if (given.includes("\r\n") && !/(?<!\r)\n/.test(given)) {
+    return editStackText(given.replaceAll("\r\n", "\n"), edits).replaceAll("\n", "\r\n");
   }
-  const document = parsed(text);
+  const { text, document } = parsed(given);
   const indent = indentOf(text, document);
   const hasBlock = linesOf(text, document.get("config")).size > 0;
   const changes = Object.entries(edits).map(([path, value]) => {
@@ -206,7 +209,8 @@ export function inShortLines(value: object): Node {
   const written = new Document().createNode(value, { aliasDuplicateObjects: false });
   visit(written, {
     Collection: (_key, node, path) => {
-      const isShort = JSON.stringify(node).length < 70;
+      const json = JSON.stringify(node);
+      const isShort = json.length < 70 && !json.includes("\\n");
       node.flow = path.length > 0 && isShort && !isCollection(node.items[0]);
     },
   });
@@ -215,13 +219,13 @@ export function inShortLines(value: object): Node {
 
 /** Reads a value from the text of a stack file; `undefined` if it is not set. */
 export function stackTextValue(text: string, path: string): unknown {
-  const document = parsedOnce(text);
+  const { document } = parsedOnce(text);
   return document.getIn(keysOf(document, path));
 }
 
 /** Returns the line of a value in the text of a stack file; 1 if it is not set. */
-export function stackTextLine(text: string, path: string): number {
-  const document = parsedOnce(text);
+export function stackTextLine(given: string, path: string): number {
+  const { text, document } = parsedOnce(given);
   const node = document.getIn(keysOf(document, path), true);
   return text.slice(0, isNode(node) ? (node.range?.[0] ?? 0) : 0).split("\n").length;
 }

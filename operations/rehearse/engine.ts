@@ -2,6 +2,7 @@ import { randomBytes } from "node:crypto";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { parse, stringify } from "yaml";
+import { strictlyIndented } from "../../config/goYaml";
 import { withPrivateFolder } from "../../components/remote/privateFolder";
 import { pulumiCli, runPulumi, takeOver } from "../lib/pulumi";
 import { projectDirectory, projectName, stackFilePath } from "../lib/stackFile";
@@ -56,7 +57,7 @@ export function withPulumiRehearsal<T>(
     const cli = (...args: string[]) => runPulumi(args, folder, environment);
     return work({
       up: (sections) => {
-        const base = parse(before) as { config?: object };
+        const base = parse(strictlyIndented(before)) as { config?: object };
         const values = Object.entries(sections).map(([key, value]) => [
           `${projectName}:${key}`,
           value,

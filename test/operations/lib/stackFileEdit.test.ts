@@ -197,4 +197,22 @@ describe("operations/stackFileEdit", () => {
       assert.equal(readFileSync(real, "utf8"), text);
       assert.deepEqual(readdirSync(folder).sort(), ["Pulumi.home.yaml", "kept.yaml"]);
     }));
+
+  it("edits a file in which the Pulumi CLI has put a closing quote at the start of a line", () => {
+    const rewritten =
+      "config:\n  bramble:apps:\n    web: {args: ['one\n\n        two\n\n'], port: 80}\n";
+    assert.equal(stackTextValue(rewritten, "apps.web.port"), 80);
+    const edited = editStackText(rewritten, { "apps.web.port": 81, "apps.db.port": 82 });
+    assert.deepEqual(parseGoYaml(Buffer.from(edited), "it")[0]?.value, {
+      config: { "bramble:apps": { web: { args: ["one\ntwo\n"], port: 81 }, db: { port: 82 } } },
+    });
+  });
+
+  it("writes a short text of several lines as a block", () => {
+    const row = inShortLines({ greet: { text: "one\ntwo\n" } });
+    assert.equal(
+      editStackText("config:\n  bramble:ssh: {}\n", { "apps.web": row }),
+      "config:\n  bramble:ssh: {}\n  bramble:apps:\n    web:\n      greet:\n        text: |\n          one\n          two\n",
+    );
+  });
 });
