@@ -7,13 +7,10 @@ import { inside, sshKeyPath } from "../../../lab/hosts";
 import { projectDirectory } from "../../../operations/lib/stackFile";
 import { runbookBlocks } from "../../support/runbooks";
 import { finish, succeeded } from "../support/finish";
-import { runsAll, skipBecause } from "../support/slow";
+import { runsAll, skipBecause, slowSuite } from "../support/slow";
 import { folder, kubectl, lab, labIsUp, stack } from "./lab";
 
-/** Blocks that take a node away, or back up all apps. */
-const long = /kubectl taint|cluster drill|apps backup/;
-
-describe("the runbooks", () => {
+slowSuite("the runbooks", () => {
   const home = join(labFolder(lab), "home");
   let environment: NodeJS.ProcessEnv;
 
@@ -29,7 +26,10 @@ describe("the runbooks", () => {
       BRAMBLE: join(projectDirectory, "bramble"),
     };
   });
-  after(() => kubectl("wait deployments --all -A --for condition=Available --timeout 300s"));
+  after(async () => {
+    if (!runsAll()) return;
+    await kubectl("wait deployments --all -A --for condition=Available --timeout 300s");
+  });
 
   // Last, because the pods of a host have to start anew.
   const evicts = ({ block }: { block: string }) => Number(block.startsWith("kubectl taint"));
@@ -37,7 +37,6 @@ describe("the runbooks", () => {
     const [first = ""] = block.split("\n");
     it(`${page}: ${first}`, async function () {
       if (reason !== undefined) skipBecause(this, reason);
-      if (long.test(block) && !runsAll()) skipBecause(this, "slow, run with --all");
       const script = block
         .replaceAll("npx bramble ", '"$BRAMBLE" ')
         .replace("drill failover", "$& --yes --watch 15")

@@ -5,7 +5,7 @@ import { imageReference, images } from "../../../catalogue/images";
 import { chartImages } from "../../../lab/images/images";
 import { eventually } from "../support/eventually";
 import { inTurn } from "../support/order";
-import { slow } from "../support/slow";
+import { slowSuite } from "../support/slow";
 import { guestbookPage } from "./diary";
 import { interruptUp } from "./interrupt";
 import {
@@ -28,7 +28,7 @@ const isSettled = () => pulumi(["preview", "--expect-no-changes"]);
 
 const crashing = ["node", "--eval", "console.error('no such table: notes'); process.exit(3)"];
 
-describe("an app that cannot start", () => {
+slowSuite("an app that cannot start", () => {
   // Its old pod ends before the new one starts.
   const volumes = { "/data": { size: "1Gi", backup: false } };
 
@@ -45,7 +45,7 @@ describe("an app that cannot start", () => {
     );
   });
 
-  slow("fails an unchanged `up` too", async () => {
+  it("fails an unchanged `up` too", async () => {
     await assert.rejects(up(), /apps\/notes does not start: notes ended with exit code 3/);
   });
 
@@ -75,7 +75,7 @@ describe("an app that cannot start", () => {
   });
 });
 
-describe("`up` after an interrupted one", () => {
+slowSuite("`up` after an interrupted one", () => {
   const valkey = () => kubectl("get deployment --namespace valkey valkey --output yaml");
   const setValkey = (more: object = {}) => {
     const values = { image: { tag: chartImages.valkey.tag }, ...more };
@@ -121,9 +121,9 @@ describe("`up` after an interrupted one", () => {
   });
 
   it("takes a bad version of an app back after Ctrl+C", takesVersionBack("SIGINT"));
-  slow("takes a bad version of an app back after kill -9", takesVersionBack("SIGKILL"));
+  it("takes a bad version of an app back after kill -9", takesVersionBack("SIGKILL"));
   it("takes an upgrade of a release back after kill -9", takesUpgradeBack("SIGKILL"));
-  slow("takes an upgrade of a release back after Ctrl+C", takesUpgradeBack("SIGINT"));
+  it("takes an upgrade of a release back after Ctrl+C", takesUpgradeBack("SIGINT"));
 
   it("takes back what reached the cluster but not the state, and is quiet afterwards", async () => {
     // The moment between the two is too short for a signal, so the state is set back to it.
@@ -158,7 +158,7 @@ describe("`up` after an interrupted one", () => {
     await isSettled();
   });
 
-  slow("brings an app back whose removal was killed and taken back", async () => {
+  it("brings an app back whose removal was killed and taken back", async () => {
     writeApps({});
     await interruptUp(
       "SIGKILL",
@@ -180,8 +180,8 @@ describe("`up` after an interrupted one", () => {
     assert.doesNotMatch(await valkey(), /stuck/);
     assert.match(await guestbookPage(), /counts visit/);
   };
-  slow("installs a release whose first install was killed", installsAgain("SIGKILL"));
-  slow("installs a release whose first install was cancelled", installsAgain("SIGINT"));
+  it("installs a release whose first install was killed", installsAgain("SIGKILL"));
+  it("installs a release whose first install was cancelled", installsAgain("SIGINT"));
 
   it("renames an address pool, and keeps the addresses", async () => {
     writeSection("network", ({ pools, ...rest }) => ({

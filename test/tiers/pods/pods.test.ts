@@ -1,6 +1,6 @@
 import { strict as assert } from "node:assert";
 import { boot, powerCut } from "../../../lab/hosts";
-import { slow } from "../support/slow";
+import { slowSuite } from "../support/slow";
 import { labIsUp, answer, ask, callWhile, deploy, kubectl, lab, server } from "./lab";
 import { eventually } from "../support/eventually";
 
@@ -22,7 +22,7 @@ const podsOf = async (app: string): Promise<string[]> =>
     .split("\n")
     .filter((line) => line !== "");
 
-describe("a lab with pods that run", () => {
+slowSuite("a lab with pods that run", () => {
   before(async () => {
     await labIsUp();
   });
@@ -107,7 +107,7 @@ describe("a lab with pods that run", () => {
       assert.match(restarted.join(), / [1-9]\d*\b/);
     });
 
-    slow("brings apps back on other nodes when a node dies", async () => {
+    it("brings apps back on other nodes when a node dies", async () => {
       const [, node = ""] = (await podsOf("backend"))[0]?.split(" ") ?? [];
       let called = "";
       const calls = await callWhile(
