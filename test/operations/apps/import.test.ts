@@ -200,7 +200,8 @@ describe("bramble apps import", () => {
       image: "postgres:17",
       environment: { POSTGRES_USER: "clerk", POSTGRES_PASSWORD: "made-up-4" },
     };
-    const url = { DATABASE_URL: "postgres://clerk:made-up-4@postgres/clerk?sslmode=disable" };
+    const login = Object.values(db.environment).join(":");
+    const url = { DATABASE_URL: `postgres://${login}@postgres/clerk?sslmode=disable` };
 
     it("changes only host and login, and gives an app and its worker one database", async () => {
       const { app, apps, visible } = await importing(
