@@ -209,7 +209,7 @@ describe("snapshots leave the hosts and bring a cluster back", () => {
     assert.match(await asRoot(second, "ls /var/lib/bramble/kept"), /^db-/m);
   });
 
-  it("restores a snapshot from before the tokens were rotated", async () => {
+  slow("restores a snapshot from before the tokens were rotated", async () => {
     await asRoot(first, note("before"));
     // The last server: not the one that makes the cluster know its new tokens.
     const save = "/usr/local/lib/bramble/k3s-snapshot.sh save";
@@ -241,7 +241,7 @@ describe("snapshots leave the hosts and bring a cluster back", () => {
     await asRoot(second, "test ! -e /var/lib/bramble/restore");
   });
 
-  it("brings the cluster back as it was when k3s fails to reset", async () => {
+  slow("brings the cluster back as it was when k3s fails to reset", async () => {
     await asRoot(first, note("present"));
     const name = (await asRoot(second, "/usr/local/lib/bramble/k3s-snapshot.sh save")).trim();
     // k3s alone notices: what it keeps in there no longer decrypts.
@@ -263,7 +263,7 @@ describe("snapshots leave the hosts and bring a cluster back", () => {
     await asRoot(first, note("before"));
   });
 
-  it("goes on where it was cut off", async () => {
+  slow("goes on where it was cut off", async () => {
     const local = succeeded(await operator("restore"))
       .split("\n")
       .find((row) => row.startsWith(`bramble-copy-${first}-`));
@@ -281,7 +281,7 @@ describe("snapshots leave the hosts and bring a cluster back", () => {
     assert.deepEqual(await members(third), [...servers]);
   });
 
-  it("restores onto one server when two are lost, and lets the two join blank", async () => {
+  slow("restores onto one server when two are lost, and lets the two join blank", async () => {
     succeeded(await operator("backup", "--host", first));
     const name = await newestCopy(first);
     await powerCut(vaultLab, second);
@@ -301,7 +301,7 @@ describe("snapshots leave the hosts and bring a cluster back", () => {
     assert.equal(await noted(second), "before");
   });
 
-  it("restores onto blank servers, from an S3 store", async () => {
+  slow("restores onto blank servers, from an S3 store", async () => {
     await asRoot(first, note("before"));
     let stackThen = { ...wanted, ...(await s3Destination()) };
     up = await converge(stackThen);

@@ -195,23 +195,26 @@ describe("the engine runs the program on lab hosts", () => {
     values["bramble:hosts"] = readStackFile(stack, {}, workspace.folder).config["bramble:hosts"];
   });
 
-  it("adopts the running cluster into an empty state, with its keys and without a restart", async () => {
-    const recoveryKey = async () => succeeded(await command("secrets", "show", "recoveryKey"));
-    const look = () =>
-      Promise.all([
-        recoveryKey(),
-        asRoot("bramble-1", "cat /etc/bramble/k3s/*-token"),
-        ...[...servers, agent].map(restartOf),
-      ]);
-    const before = await look();
-    const file = join(workspace.folder, "recovery-key.txt");
-    writeFileSync(file, before[0], { mode: 0o600 });
-    await workspace.run(["stack", "rm", "--yes", "--force", "--preserve-config"]);
-    await workspace.run(["stack", "init"]);
-    succeeded(await command("cluster", "adopt", "--recovery-key", file));
-    assert.deepEqual(await look(), before);
-    await workspace.run(["preview", "--expect-no-changes"]);
-  });
+  slow(
+    "adopts the running cluster into an empty state, with its keys and without a restart",
+    async () => {
+      const recoveryKey = async () => succeeded(await command("secrets", "show", "recoveryKey"));
+      const look = () =>
+        Promise.all([
+          recoveryKey(),
+          asRoot("bramble-1", "cat /etc/bramble/k3s/*-token"),
+          ...[...servers, agent].map(restartOf),
+        ]);
+      const before = await look();
+      const file = join(workspace.folder, "recovery-key.txt");
+      writeFileSync(file, before[0], { mode: 0o600 });
+      await workspace.run(["stack", "rm", "--yes", "--force", "--preserve-config"]);
+      await workspace.run(["stack", "init"]);
+      succeeded(await command("cluster", "adopt", "--recovery-key", file));
+      assert.deepEqual(await look(), before);
+      await workspace.run(["preview", "--expect-no-changes"]);
+    },
+  );
 
   it("takes a removed server out of the cluster, then k3s off its host, and leaves the others", async () => {
     const kept = ["bramble-1", "bramble-3", agent];

@@ -117,18 +117,21 @@ describe("data that comes back by itself", () => {
     assert.deepEqual(await read(), before);
   });
 
-  it("says in a preview what a rename leaves behind, and that a volume cannot shrink", async () => {
-    writeApps({ journal: diary });
-    const said = await preview();
-    assert.match(said, /The volume diary-data belongs to no app.*`formerly: diary`/);
-    assert.match(said, /The database diary belongs to no app/);
-    writeApps({ diary: { ...diary, volumes: { "/data": { size: "1Gi" } } } });
-    await assert.rejects(
-      preview(),
-      /bramble:apps\.diary\.volumes\.\/data\.size: 1Gi is less than the 2Gi/,
-    );
-    writeApps({ diary });
-  });
+  slow(
+    "says in a preview what a rename leaves behind, and that a volume cannot shrink",
+    async () => {
+      writeApps({ journal: diary });
+      const said = await preview();
+      assert.match(said, /The volume diary-data belongs to no app.*`formerly: diary`/);
+      assert.match(said, /The database diary belongs to no app/);
+      writeApps({ diary: { ...diary, volumes: { "/data": { size: "1Gi" } } } });
+      await assert.rejects(
+        preview(),
+        /bramble:apps\.diary\.volumes\.\/data\.size: 1Gi is less than the 2Gi/,
+      );
+      writeApps({ diary });
+    },
+  );
 
   it("drill: destroy and up bring back every write, under the same keys", async () => {
     await write("unsaved");
