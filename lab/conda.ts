@@ -65,3 +65,15 @@ export async function installCompose(): Promise<string> {
   });
   return join(installed, "all", "bin", "docker-compose");
 }
+
+export const argoCdVersion = "3.4.3";
+
+/** Installs Argo CD with what it starts and needs, once, and returns the folder of the programs. */
+export async function installArgoCd(): Promise<string> {
+  // Its CLI is also each of its controllers and servers.
+  const packages = [`argocd-cli=${argoCdVersion}`, "kustomize=5", "redis-server"];
+  const installed = await cached(folderFor("argocd", packages), (folder) =>
+    condaFolder(join(folder, "all"), ...packages),
+  );
+  return join(installed, "all", "bin");
+}

@@ -14,7 +14,7 @@ import { fullOutputOf } from "./programs";
 export interface LabHostSpec {
   /** Host name: lower case letters, digits and dashes, at most 13 characters. */
   name: string;
-  /** IPv4 address in 10.77.0.0/24. 10.77.0.1 is reserved for the lab. */
+  /** IPv4 address in 10.77.0.0/24, or at another site in 10.77.1.0/24. The lab has .1 of each. */
   address: string;
   /**
    * Simulates a Raspberry Pi: `/boot/firmware/cmdline.txt`, `/sys/firmware/devicetree/base/model`,
@@ -200,8 +200,10 @@ function saveSpec(lab: string, spec: LabHostSpec): void {
   if (!/^[a-z][a-z0-9-]{0,12}$/.test(spec.name)) {
     throw new Error(`${spec.name} is not a lab host's name: a-z, 0-9 and -, at most 13 characters`);
   }
-  if (!/^10\.77\.0\.([2-9]|[1-9]\d|1\d\d|2[0-4]\d|25[0-4])$/.test(spec.address)) {
-    throw new Error(`${spec.name}: ${spec.address} is not in 10.77.0.2 to 10.77.0.254`);
+  if (!/^10\.77\.[01]\.([2-9]|[1-9]\d|1\d\d|2[0-4]\d|25[0-4])$/.test(spec.address)) {
+    throw new Error(
+      `${spec.name}: ${spec.address} is not .2 to .254 of 10.77.0.0/24 or 10.77.1.0/24`,
+    );
   }
   const folder = hostFolder(lab, spec.name);
   const file = join(folder, "spec.json");

@@ -183,7 +183,7 @@ join_network() {
   fi
   ip address add "$address/24" dev eth0
   ip link set eth0 up
-  ip route add default via 10.77.0.1
+  ip route add default via "${address%.*}.1"
 }
 
 rm -rf "$run"

@@ -3,7 +3,9 @@
 # Usage: network.sh up LAB                    makes the namespace /run/netns/LAB and the bridge in it
 #        network.sh down LAB                  removes it
 #        network.sh check LAB                 exit 0 when it is there, 1 when not
-#        network.sh plug LAB HOST PID MAC     gives the namespace of process PID an eth0 on the bridge
+#        network.sh plug LAB HOST PID MAC ADDRESS
+#                                             gives the namespace of process PID an eth0 on the bridge; for
+#                                             10.77.1.0/24 on a second one, which is routed to the first
 #        network.sh cable LAB HOST on|off     connects or disconnects that eth0
 set -euo pipefail
 
@@ -15,6 +17,8 @@ gateway=10.77.0.1
 present() {
   nsenter --net="$namespace" true 2>/dev/null
 }
+
+has_site() { ip -n "$lab" link show br1 >/dev/null 2>&1; }
 
 case $verb in
   up)
@@ -31,7 +35,7 @@ case $verb in
     ranges=(10.42.0.0/16 10.43.0.0/16)
     if ! ip -n "$lab" link show tap0 >/dev/null 2>&1; then
       ranges+=(default)
-      nsenter --net="$namespace" sh -c 'echo 0 >/proc/sys/net/ipv4/ip_forward'
+      has_site || nsenter --net="$namespace" sh -c 'echo 0 >/proc/sys/net/ipv4/ip_forward'
     fi
     ip -n "$lab" link set lo up
     ip -n "$lab" link show br0 >/dev/null 2>&1 || ip -n "$lab" link add br0 type bridge
@@ -58,7 +62,16 @@ case $verb in
     port=v-${3:?host}
     ip -n "$lab" link delete "$port" 2>/dev/null || true
     ip -n "$lab" link add "$port" type veth peer name eth0 address "${5:?mac}" netns "${4:?pid}"
-    ip -n "$lab" link set "$port" master br0 up
+    bridge=br0
+    if [[ ${6:?address} == 10.77.1.* ]]; then
+      bridge=br1
+      # Another host may be plugged in at the same moment.
+      ip -n "$lab" link add br1 type bridge 2>/dev/null || has_site
+      ip -n "$lab" address replace 10.77.1.1/24 dev br1
+      ip -n "$lab" link set br1 up
+      nsenter --net="$namespace" sh -c 'echo 1 >/proc/sys/net/ipv4/ip_forward'
+    fi
+    ip -n "$lab" link set "$port" master "$bridge" up
     ;;
   cable)
     case ${4:?on or off} in

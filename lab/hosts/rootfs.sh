@@ -22,6 +22,8 @@ packages=(
   iptables nftables iproute2 iputils-ping procps kmod e2fsprogs nfs-common
   podman netavark aardvark-dns apache2-utils busybox-static age rclone docker-registry
   nut-client nut-server
+  # What edge hosts may have; all are off.
+  ufw firewalld tinyproxy-bin
   # A real k3s brings its own; the stand-in uses Debian's.
   containerd runc containernetworking-plugins ipset
   # For hosts that boot from a card. Scripts must not need the Python that comes with them.
@@ -87,6 +89,7 @@ for unit in \
   ln -sf /dev/null "$root/etc/systemd/system/$unit"
 done
 ln -sf /lib/systemd/system/multi-user.target "$root/etc/systemd/system/default.target"
+chroot "$root" systemctl --quiet disable firewalld.service ufw.service
 touch "$root/etc/cloud/cloud-init.disabled"
 
 # Scheduled backups would come in the midst of whatever is tried at half past.

@@ -36,7 +36,7 @@ while :; do
   # On cgroup v2 the host's systemd needs the top of its tree free of other processes.
   "$here/cgroups.sh" enter "$lab" _supervisors "$launcher" || true
   if [[ -f $folder/init.pid ]]; then
-    "$here/network.sh" plug "$lab" "$name" "$(<"$folder/init.pid")" "$mac"
+    "$here/network.sh" plug "$lab" "$name" "$(<"$folder/init.pid")" "$mac" "$address"
     if [[ -f $folder/cable.off ]]; then
       "$here/network.sh" cable "$lab" "$name" off
     fi

@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"sync"
 	"time"
 
@@ -159,15 +160,22 @@ func (v clusterView) prepare() func(context.Context) {
 	}
 }
 
-// routeTo sends packets for other nodes' pods to their hosts, which share one network.
+// routeTo sends packets for other nodes' pods to their hosts: directly in the same network, and
+// through a tunnel where a router is between them.
 func (v clusterView) routeTo(nodes []*corev1.Node) {
+	own := slices.IndexFunc(nodes, func(node *corev1.Node) bool { return node.Name == v.agent.name })
 	for _, node := range nodes {
 		_, pods, err := net.ParseCIDR(node.Spec.PodCIDR)
 		host := addressOf(node)
 		if err != nil || node.Name == v.agent.name || host == nil {
 			continue
 		}
-		if err := netlink.RouteReplace(&netlink.Route{Dst: pods, Gw: host}); err != nil {
+		if ways, _ := netlink.RouteGet(host); own >= 0 && len(ways) > 0 && ways[0].Gw != nil {
+			err = tunnelTo(nodes[own], host, pods)
+		} else {
+			err = netlink.RouteReplace(&netlink.Route{Dst: pods, Gw: host})
+		}
+		if err != nil {
 			logf("warning", "route to the pods of %s: %v", node.Name, err)
 		}
 	}
