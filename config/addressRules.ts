@@ -311,6 +311,8 @@ function subnetFindings(layout: Layout, { hosts, k3s, platform, network }: Confi
   const isServer = ({ address }: Claim) =>
     hosts.some((host) => host.address === address && host.role === "server");
   const electors = virtualIp.length > 0 ? layout.hosts.filter(isServer) : [];
+  const announces = (one: Claim) =>
+    !electors.includes(one) && !hosts.some(({ address, site }) => address === one.address && site);
   const ends = range.last - range.first > 1 ? [range.first, range.last].map(formatAddress) : [];
   const endName = (address: string) =>
     `the ${address === ends[0] ? "network" : "broadcast"} address of ${name}`;
@@ -340,8 +342,8 @@ function subnetFindings(layout: Layout, { hosts, k3s, platform, network }: Confi
       ...(isKnown ? [] : unusable),
       ...(isSure ? [] : unheard),
       ...outside(
-        pools.length > 0 ? layout.hosts.filter((host) => !electors.includes(host)) : [],
-        "it needs a route to the other hosts, and MetalLB may announce addresses from it where nobody asks for them",
+        pools.length > 0 ? layout.hosts.filter(announces) : [],
+        "it needs a route to the other hosts, and MetalLB may announce addresses from it where nobody asks for them; for an agent elsewhere, set its `site`",
       ),
       ...outside(
         routers.filter(({ path }) => path === "network.gateway"),

@@ -23,13 +23,19 @@ export const delivery = z.strictObject({
     .enum(["pulumi", "argocd"])
     .default("pulumi")
     .describe(
-      "`pulumi`: `up` applies them. `argocd`: Argo CD takes them from Git. Changed by `bramble gitops handover`.",
+      "Who delivers the media stack. `pulumi`: `up` applies it. `argocd`: Argo CD takes it from Git. Changed by `bramble gitops handover`.",
     ),
+  apps: z
+    .enum(["pulumi", "argocd"])
+    .default("pulumi")
+    .describe("The same for your own apps. Changed by `bramble gitops handover --apps`."),
   repository: gitRepository.optional().describe("Git repository that holds the rendered files."),
   revision: z.string().min(1).default("main").describe("Branch or tag that Argo CD follows."),
   path: relativePath
     .optional()
-    .describe("Folder of the rendered files. Default: `gitops/<cluster.name>`."),
+    .describe(
+      "Folder of the media stack's files; with `-apps` added, that of your own apps. Default: `gitops/<cluster.name>`.",
+    ),
   username: z
     .string()
     .min(1)
@@ -60,20 +66,25 @@ interface Sections {
   readonly media: MediaConfig;
 }
 
+/** Whether Argo CD delivers anything. */
+export const usesArgoCd = ({ delivery: { by, apps } }: Pick<Sections, "delivery">): boolean =>
+  by === "argocd" || apps === "argocd";
+
 /** Settings that Argo CD needs to deploy the workloads. */
 export function deliveryProblems({ delivery, platform, cluster, media }: Sections): Problem[] {
-  if (delivery.by === "pulumi") return [];
+  if (!usesArgoCd({ delivery })) return [];
+  const setting = delivery.by === "argocd" ? "delivery.by" : "delivery.apps";
   const installed = platform.argocd.enabled;
   return [
     ...when(
       delivery.repository === undefined,
       "delivery.repository",
-      "is missing: name the Git repository that holds the rendered files, or set delivery.by to pulumi",
+      `is missing: name the Git repository that holds the rendered files, or set ${setting} to pulumi`,
     ),
     ...when(
       !installed && cluster.source === "k3s",
       "platform.argocd.enabled",
-      "is false, but Argo CD is to deliver: set it to true, or delivery.by to pulumi",
+      `is false, but Argo CD is to deliver: set it to true, or ${setting} to pulumi`,
     ),
     ...when(
       !installed && delivery.notifications !== "none",
@@ -81,7 +92,7 @@ export function deliveryProblems({ delivery, platform, cluster, media }: Section
       "can be set up in Bramble's own Argo CD only: set it to none, or platform.argocd.enabled to true",
     ),
     ...when(
-      Object.keys(media.adopted).length > 0,
+      delivery.by === "argocd" && Object.keys(media.adopted).length > 0,
       "media.adopted",
       "Argo CD delivers whole objects only: remove these lines and run `pulumi up`, before delivery.by is argocd",
     ),

@@ -57,10 +57,19 @@ export function clusterDns({ cluster, k3s }: Config): string | undefined {
   return range && formatAddress(range.first + 10);
 }
 
+/** The URL of a host's proxy; undefined if it has none. */
+export function proxyOf({ network }: Config, host: HostConfig): string | undefined {
+  const url = host.proxy ?? network.proxy?.url;
+  return url === "none" ? undefined : url;
+}
+
 /** Directory of a stack's rendered manifests, relative to the repository. */
 export function deliveryPath({ delivery: { path }, cluster }: Config): string {
   return path ?? `gitops/${cluster.name}`;
 }
+
+/** The same for the user's own apps. Beside it, because rendering empties a folder. */
+export const appsDeliveryPath = (config: Config): string => `${deliveryPath(config)}-apps`;
 
 /** Whether the repository URL uses SSH. */
 export function isSshRepository(repository: string): boolean {
@@ -99,9 +108,10 @@ export function appBackupDestination(config: Config): DestinationConfig | undefi
  */
 export function keepers({ cluster, hosts, k3s }: Config): HostConfig[] {
   if (cluster.source !== "k3s" || k3s.snapshots.offHost !== undefined) return [];
-  const able = hosts.filter(({ state, hostKey }) => state === "present" && hostKey !== undefined);
+  const near = hosts.filter(({ site }) => site === undefined);
+  const able = near.filter(({ state, hostKey }) => state === "present" && hostKey !== undefined);
   // The survivor of two hosts has the backups of the dead one.
-  return able.length < 2 && !hosts.some(({ state }) => state === "gone") ? [] : able.slice(0, 2);
+  return able.length < 2 && !near.some(({ state }) => state === "gone") ? [] : able.slice(0, 2);
 }
 
 /** Whether snapshots leave their host. */
@@ -132,7 +142,7 @@ export function backupWarning(config: Config): string | undefined {
   const lacking = hasAppBackups(config) ? "only the apps' data is" : "nothing is";
   const found =
     names.length === 0
-      ? `${lacking} backed up, because there is no second host with a pinned key to copy to`
+      ? `${lacking} backed up, because there is no second host with a pinned key${config.hosts.some(({ site }) => site) ? " at the servers' site" : ""} to copy to`
       : `all backups are in the same building, on ${names.join(" and ")}`;
   return `${found}: set k3s.snapshots.offHost to a place outside, see docs/runbooks/backup.md`;
 }

@@ -1,3 +1,4 @@
+import { isIPv6 } from "node:net";
 import { z } from "zod";
 import { parseAddress, parseRange } from "./addresses";
 
@@ -22,20 +23,31 @@ export function checkedString(test: (text: string) => boolean, expected: string)
     .meta({ expected });
 }
 
+/** Like {@link checkedString}, and says so if the value is IPv6. */
+function ipv4String(test: (text: string) => boolean, expected: string) {
+  const error = ({ input }: { readonly input?: unknown }) =>
+    shown(input)
+      .split(/[-/,[\] ]/)
+      .some((part) => isIPv6(part))
+      ? `${shown(input)} is IPv6, which is not supported: it must be ${expected}`
+      : `${shown(input)} is not ${expected}`;
+  return z.string().refine(test, { error }).meta({ expected });
+}
+
 /** An IPv4 address such as `192.168.1.20`. */
-export const address = checkedString(
+export const address = ipv4String(
   (text) => parseAddress(text) !== undefined,
   "an IPv4 address (four numbers from 0 to 255, such as 192.168.1.20)",
 );
 
 /** A CIDR block or a range of IPv4 addresses. */
-export const addressRange = checkedString(
+export const addressRange = ipv4String(
   (text) => parseRange(text) !== undefined,
   "an address range (write 192.168.1.150-192.168.1.180 or 192.168.1.160/28)",
 );
 
 /** A CIDR block such as `10.42.0.0/16`. */
-export const cidr = checkedString(
+export const cidr = ipv4String(
   (text) => text.includes("/") && parseRange(text) !== undefined,
   "a CIDR block (such as 10.42.0.0/16)",
 );
@@ -52,14 +64,22 @@ export const dnsName = checkedString(
   "a DNS name (such as home.example.org)",
 );
 
+const isMachine = (text: string) =>
+  /^[0-9.]+$/.test(text)
+    ? parseAddress(text) !== undefined
+    : dnsLabelPattern.test(text) || dnsNamePattern.test(text);
+
 /** An IPv4 address or a host name, with or without a domain. */
-export const machine = checkedString(
-  (text) =>
-    /^[0-9.]+$/.test(text)
-      ? parseAddress(text) !== undefined
-      : dnsLabelPattern.test(text) || dnsNamePattern.test(text),
+export const machine = ipv4String(
+  isMachine,
   "an address or name of a machine (such as 192.168.1.20 or gate.example.org)",
 );
+
+/** A machine, and perhaps a port. */
+export const machineWithPort = ipv4String((text) => {
+  const [, name = "", number = "22"] = /^([^:]*)(?::([1-9]\d{0,4}))?$/.exec(text) ?? [];
+  return isMachine(name) && Number(number) <= 65535;
+}, "an address or name, perhaps with a port (such as pi-1.example.org or 203.0.113.7:2201)");
 
 /** An email address. */
 export const email = checkedString(

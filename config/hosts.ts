@@ -1,7 +1,19 @@
 import { z } from "zod";
 import type { ClusterConfig } from "./cluster";
-import { address, atLeast, dnsLabel, hostKey, labelKey, labelValue, port } from "./fields";
+import {
+  address,
+  atLeast,
+  checkedString,
+  dnsLabel,
+  hostKey,
+  labelKey,
+  labelValue,
+  machineWithPort,
+  port,
+} from "./fields";
+import { k3sKeys } from "./k3sKeys";
 import { type Problem, when } from "./problems";
+import { hostProxy } from "./proxy";
 import type { SshConfig } from "./ssh";
 
 /** A Kubernetes node taint. */
@@ -13,10 +25,28 @@ const taint = z.strictObject({
     .describe("What the taint does to pods that do not tolerate it."),
 });
 
+/** It goes into a systemd unit, and must not be in the folder that it is mounted on. */
+const mountPoint = checkedString(
+  (text) => /^(\/[\w@+-][\w.@+-]*)+\/?$/.test(text) && !/^\/var\/lib\/rancher(\/|$)/.test(text),
+  "a mount point (such as /mnt/ssd: without spaces, and outside /var/lib/rancher)",
+);
+
+const debianPackage = checkedString(
+  (text) => /^[a-z0-9][a-z0-9+.-]*[a-z0-9+]$/.test(text),
+  "a package name (such as open-iscsi)",
+);
+
 /** One entry of `bramble:hosts`. */
 export const host = z.strictObject({
   name: dnsLabel.describe("Host name; also the name of its Kubernetes node."),
-  address: address.describe("Address of the host on your network, outside the DHCP range."),
+  address: address.describe(
+    "Address at which the other hosts reach it, outside the DHCP range. Pod traffic uses its interface.",
+  ),
+  sshAddress: machineWithPort
+    .optional()
+    .describe(
+      "Where your machine reaches it, if not at `address`. Add `:<port>` for a port that a router forwards.",
+    ),
   role: z
     .enum(["server", "agent"])
     .describe("`server`: control plane, etcd and workloads. `agent`: workloads only."),
@@ -35,6 +65,22 @@ export const host = z.strictObject({
     .array(taint)
     .default([])
     .describe("Taints of the node. Those set by others stay; k3s is not restarted for a change."),
+  site: dnsLabel
+    .optional()
+    .describe(
+      "Name of its site, for an agent that is [away from the servers](edge-hosts.md#an-agent-at-another-site).",
+    ),
+  dataDisk: mountPoint
+    .optional()
+    .describe(
+      "Where a disk is mounted that gets [k3s's data and the volumes](edge-hosts.md#data-on-another-disk).",
+    ),
+  packages: z
+    .array(debianPackage)
+    .optional()
+    .describe("More packages to install. One that leaves the list stays installed."),
+  proxy: hostProxy.optional().describe("Its HTTP proxy. Default: `network.proxy.url`."),
+  k3sConfig: k3sKeys.optional().describe("Like `k3s.config`, for this host only, and after it."),
   generation: atLeast(1)
     .default(1)
     .describe("Raise it by one to converge the host again: a wiped disk, healed drift."),
@@ -54,6 +100,18 @@ export const host = z.strictObject({
 
 /** One host. */
 export type HostConfig = z.output<typeof host>;
+
+/** Where SSH from this machine goes. */
+export function sshEndpoint(host: Pick<HostConfig, "address" | "sshAddress"> & { port: number }) {
+  const [name = host.address, forwarded] = host.sshAddress?.split(":") ?? [];
+  return { address: name, port: forwarded === undefined ? host.port : Number(forwarded) };
+}
+
+/** Whether a host is the bastion itself, and so is reached directly. */
+export function isBastion({ bastion }: SshConfig, host: HostConfig): boolean {
+  const { address: name, port: number } = sshEndpoint({ ...host, port: bastion?.port ?? 22 });
+  return bastion?.address === name && bastion.port === number;
+}
 
 /** What the rules of this section read. */
 interface Sections {
@@ -115,6 +173,21 @@ export function sudoProblems({ ssh, hosts }: Sections): Problem[] {
       "root needs no sudo, so ssh.sudo: scripts would limit nothing: log in as another user, or set it to all",
     ),
   );
+}
+
+/** Two rows for one machine would each take it over. */
+export function sshAddressProblems({ ssh, hosts }: Sections): Problem[] {
+  const present = hosts.filter(({ state }) => state === "present");
+  const endOf = (row: HostConfig) =>
+    Object.values(sshEndpoint({ ...row, port: row.port ?? ssh.port })).join(":");
+  return present.flatMap((row) => {
+    const other = present.find((one) => one !== row && endOf(one) === endOf(row));
+    return when(
+      row.sshAddress !== undefined && other !== undefined,
+      `hosts[${String(hosts.indexOf(row))}].sshAddress`,
+      `${endOf(row)} also leads to ${other?.name ?? ""}: give each host its own address or port`,
+    );
+  });
 }
 
 export function hostKeyProblems({ ssh, hosts }: Sections): Problem[] {

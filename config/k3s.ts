@@ -14,6 +14,7 @@ import {
   shown,
   url,
 } from "./fields";
+import { k3sKeys } from "./k3sKeys";
 import { type Problem, when } from "./problems";
 import { calendar, snapshotCron } from "./schedules";
 
@@ -245,6 +246,11 @@ export const k3s = z.strictObject({
       "Seconds that pods are given to leave a node before its k3s is changed, their PodDisruptionBudgets respected. `0`: they stay, and k3s restarts under them.",
     ),
   kubeletArgs: z.array(z.string()).default([]).describe("Arguments for kubelet, `name=value`."),
+  config: k3sKeys
+    .optional()
+    .describe(
+      "[Other keys](edge-hosts.md#any-k3s-setting) of k3s's config.yaml. Lists add to Bramble's; server keys reach servers only.",
+    ),
   audit: audit
     .prefault({})
     .describe("The API's audit log, in `/var/lib/rancher/k3s/server/logs` on each server."),

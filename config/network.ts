@@ -2,6 +2,7 @@ import { z } from "zod";
 import { address, addressRange, cidr, dnsLabel, dnsName } from "./fields";
 import type { PlatformConfig } from "./platform";
 import { type Problem, when } from "./problems";
+import { proxy } from "./proxy";
 
 export const network = z.strictObject({
   domain: dnsName.default("bramble.home.arpa").describe("DNS zone of the apps' names."),
@@ -23,6 +24,9 @@ export const network = z.strictObject({
     .min(1)
     .optional()
     .describe("DNS servers, for `bramble hosts card`. Default: `gateway`."),
+  proxy: proxy
+    .optional()
+    .describe("HTTP proxy through which hosts get packages, k3s and images, and reach S3."),
   pools: z
     .array(
       z.strictObject({

@@ -7,7 +7,13 @@ import { deliveryProblems } from "./delivery";
 import { backupWarning } from "./derived";
 import { gateWarnings } from "./gate";
 import { secretsProblems } from "./inventory";
-import { clusterProblems, hostKeyProblems, serverCountWarnings, sudoProblems } from "./hosts";
+import {
+  clusterProblems,
+  hostKeyProblems,
+  serverCountWarnings,
+  sshAddressProblems,
+  sudoProblems,
+} from "./hosts";
 import {
   registryProblems,
   registryWarnings,
@@ -15,6 +21,7 @@ import {
   signatureProblems,
   snapshotProblems,
 } from "./k3s";
+import { k3sKeyFindings } from "./k3sKeys";
 import { mediaProblems } from "./media";
 import { ingressAddressWarnings, nameProblems, poolProblems } from "./network";
 import { appBackupProblems } from "./ops";
@@ -24,16 +31,18 @@ import {
   monitoringWarnings,
   receiverProblems,
 } from "./platform";
-import { type Findings, formatPath, type Problem, repeatedNames } from "./problems";
+import { type Findings, formatPath, type Problem, repeatedNames, when } from "./problems";
 import { mediaNamespaceProblems, releaseWarnings, releasesProblems } from "./releaseRules";
 import type { Config } from "./schema";
-import { storageProblems } from "./storage";
+import { siteProblems } from "./sites";
+import { exportProblems, storageProblems } from "./storage";
 import { upsProblems } from "./ups";
 
 /** Checks all rules that involve more than one field, in the order in which they are reported. */
 export function checkRules(config: Config): Findings {
   const { k3s, platform, network } = config;
   const addresses = addressFindings(config);
+  const keys = k3sKeyFindings(config);
   return {
     problems: [
       ...clusterProblems(config),
@@ -42,7 +51,10 @@ export function checkRules(config: Config): Findings {
       ...repeatedNames(config.hosts, "hosts"),
       ...repeatedNames(network.pools, "network.pools"),
       ...addresses.problems,
+      ...sshAddressProblems(config),
       ...hostKeyProblems(config),
+      ...siteProblems(config),
+      ...keys.problems,
       ...registryProblems(k3s),
       ...signatureProblems(k3s),
       ...snapshotProblems(k3s),
@@ -51,6 +63,7 @@ export function checkRules(config: Config): Findings {
       ...secretsProblems(config.secrets),
       ...clearSecretProblems(config),
       ...storageProblems(config),
+      ...exportProblems(config),
       ...upsProblems(config),
       ...poolProblems(config),
       ...deliveryProblems(config),
@@ -68,6 +81,8 @@ export function checkRules(config: Config): Findings {
     warnings: [
       ...serverCountWarnings(config),
       ...addresses.warnings,
+      ...keys.warnings,
+      ...proxyWarnings(config),
       ...scheduleWarnings(config),
       ...ingressAddressWarnings(config),
       ...registryWarnings(k3s),
@@ -84,6 +99,23 @@ function placeWarnings(config: Config): Problem[] {
   const message = backupWarning(config);
   const path = config.cluster.source === "existing" ? "ops.appBackups" : "k3s.snapshots.offHost";
   return message === undefined ? [] : [{ path, message }];
+}
+
+/** Pods do not get the proxy, and these need the internet. */
+function proxyWarnings({ network, cluster, platform, k3s, ops }: Config): Problem[] {
+  if (network.proxy === undefined) return [];
+  if (cluster.source === "existing")
+    return [{ path: "network.proxy", message: "has no effect without hosts: remove it" }];
+  const { enabled, issuer } = platform.certManager;
+  const needs = [
+    ...(enabled && issuer !== "bramble-ca" ? ["Let's Encrypt"] : []),
+    ...((ops.appBackups.s3 ?? k3s.snapshots.offHost?.s3) ? ["the apps' backups to S3"] : []),
+  ];
+  return when(
+    needs.length > 0,
+    "network.proxy",
+    `is for hosts, not for pods: ${needs.join(" and ")} must work without it`,
+  );
 }
 
 function texts(value: unknown, path: readonly PropertyKey[]): [readonly PropertyKey[], string][] {

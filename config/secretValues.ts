@@ -113,6 +113,24 @@ export function registryCredentialMistakes(text: string, wanted: readonly string
     .map((registry) => `has no entry "${registry}", as k3s.registries.configs wants it`);
 }
 
+/** The secret `sudoPassword` by host; undefined if it is one password for all. */
+const sudoPasswords = (text: string) =>
+  z.record(z.string(), z.string()).safeParse(parsed(text)).data;
+
+/** A host's line of the secret `sudoPassword`. One that the secret leaves out needs none. */
+export function sudoPasswordOf(text: string, host: string): string {
+  const byHost = sudoPasswords(text);
+  const own = byHost === undefined ? text : (new Map(Object.entries(byHost)).get(host) ?? "");
+  return own.replace(/\r?\n$/, "") || "none";
+}
+
+export function sudoPasswordMistakes(text: string, hosts: readonly string[]): string[] {
+  if (/^\s*\{\s*"/.test(text) && sudoPasswords(text) === undefined)
+    return ['is not JSON of the form {"<host>": "…"}'];
+  const isBroken = hosts.some((host) => /[\r\n]/.test(sudoPasswordOf(text, host)));
+  return isBroken ? ["has more than one line"] : [];
+}
+
 const entries = z.record(z.string(), z.record(z.string(), z.string().min(1)));
 
 /** URLs, tokens and passwords by receiver. */

@@ -5,8 +5,10 @@ import {
   receiverSecretMistakes,
   registryCredentialMistakes,
   sshKeyMistakes,
+  sudoPasswordMistakes,
 } from "./secretValues";
 import { receiverSecretKeys } from "./receivers";
+import { usesArgoCd } from "./delivery";
 import { wantsAppBackups, copiesGoTo, isSshRepository } from "./derived";
 import type { Config } from "./schema";
 import { mediaSecretRows } from "./mediaSecretRows";
@@ -30,6 +32,9 @@ const kept = { kind: "generated", isKept: true, required: never } as const;
 
 const onOwnHosts = ({ cluster }: Config): boolean => cluster.source === "k3s";
 
+const needsSudoPassword = (config: Config): boolean =>
+  onOwnHosts(config) && config.ssh.sudo === "password";
+
 /** Consumers of the credentials for backup destinations. */
 const copiers = ["backups of etcd", "backups of the apps"];
 
@@ -44,11 +49,11 @@ const hasSecretReceivers = ({ platform: { monitoring } }: Config): boolean =>
 const hasHeartbeat = ({ platform: { monitoring } }: Config): boolean =>
   monitoring.enabled && monitoring.heartbeat;
 
-const readsBySsh = ({ delivery: { by, repository } }: Config): boolean =>
-  by === "argocd" && repository !== undefined && isSshRepository(repository);
+const readsBySsh = ({ delivery }: Config): boolean =>
+  usesArgoCd({ delivery }) && isSshRepository(delivery.repository ?? "https:");
 
-const notifies = ({ delivery: { by, notifications } }: Config): boolean =>
-  by === "argocd" && notifications !== "none";
+const notifies = ({ delivery }: Config): boolean =>
+  usesArgoCd({ delivery }) && delivery.notifications !== "none";
 
 const inMonitoring = { namespace: () => charts.kubePrometheusStack.namespace } as const;
 const inArgoCd = { namespace: () => charts.argoCd.namespace } as const;
@@ -66,6 +71,30 @@ export const secretRows = {
     source: "< ~/.ssh/id_ed25519",
     mistakes: sshKeyMistakes,
     required: (config) => onOwnHosts(config) && config.ssh.auth === "key",
+  },
+  sudoPassword: {
+    ...given,
+    consumers: ["every command on a host"],
+    used: needsSudoPassword,
+    description:
+      'Password of the SSH user, for `ssh.sudo: password`. If it differs between hosts, as JSON: `{"<host>": "…"}`.',
+    source: "the password",
+    mistakes: (text, { hosts }) =>
+      sudoPasswordMistakes(
+        text,
+        hosts.map(({ name }) => name),
+      ),
+    required: needsSudoPassword,
+  },
+  proxyLogin: {
+    ...given,
+    consumers: ["apt, downloads and k3s on every host"],
+    used: ({ network }) => network.proxy !== undefined,
+    description: "`<user>:<password>`, if `network.proxy.url` asks for a login.",
+    source: "user and password, with a colon between them",
+    mistakes: (text) =>
+      text === closedSecret || /^[^:\n]+:.*\s*$/.test(text) ? [] : ["is not <user>:<password>"],
+    required: never,
   },
   kubeconfig: {
     ...given,
@@ -173,8 +202,7 @@ export const secretRows = {
     ...given,
     ...inArgoCd,
     consumers: ["Argo CD"],
-    used: ({ delivery: { by, repository } }) =>
-      by === "argocd" && repository !== undefined && !isSshRepository(repository),
+    used: ({ delivery }) => usesArgoCd({ delivery }) && !isSshRepository(delivery.repository ?? ""),
     description: "Access token with which Argo CD reads `delivery.repository` over HTTPS.",
     source: "a token that may read this repository and nothing else",
     required: never,

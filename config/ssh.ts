@@ -45,7 +45,7 @@ const userCa = z.strictObject({
 
 /** SSH connection settings: `bramble:ssh`. */
 export const ssh = z.strictObject({
-  user: z.string().min(1).default("pi").describe("SSH user; needs passwordless sudo unless root."),
+  user: z.string().min(1).default("pi").describe("SSH user: root, or one who may use sudo."),
   port: port.default(22).describe("SSH port."),
   auth: z
     .enum(["key", "agent"])
@@ -53,10 +53,10 @@ export const ssh = z.strictObject({
     .describe("`key`: the secret `sshPrivateKey`. `agent`: the running ssh-agent (SSH_AUTH_SOCK)."),
   bastion: bastion.optional().describe("Machine through which the hosts are reached."),
   sudo: z
-    .enum(["all", "scripts"])
+    .enum(["all", "scripts", "password"])
     .default("all")
     .describe(
-      "What the SSH user may do on hosts without a password. `scripts`: run Bramble's own scripts, nothing else. Needs sudo 1.9.10.",
+      "What the SSH user may do on hosts without a password. `scripts`: run Bramble's own scripts, nothing else; needs sudo 1.9.10. `password`: nothing; sudo gets the secret `sudoPassword`.",
     ),
   userCa: userCa.prefault({}).describe("Short-lived certificates for whoever logs in to hosts."),
   requireHostKeys: z

@@ -1,3 +1,4 @@
+import { join } from "node:path/posix";
 import { z } from "zod";
 import { chartOverrides } from "./charts";
 import type { ClusterConfig } from "./cluster";
@@ -52,5 +53,16 @@ export function storageProblems({ storage: { nfs }, media, cluster, hosts }: Sec
     nfs.host !== undefined && !hosts.some(({ name }) => name === nfs.host),
     "storage.nfs.host",
     `${nfs.host ?? ""} is not the name of a host in \`hosts\``,
+  );
+}
+
+/** The folder for k3s is directly on the data disk, and holds the cluster's keys. */
+export function exportProblems({ storage: { nfs }, hosts }: Sections): Problem[] {
+  const disk = hosts.find(({ name }) => name === nfs?.host)?.dataDisk;
+  if (nfs === undefined || disk === undefined) return [];
+  return when(
+    join(disk, "/").startsWith(join(nfs.path, "/")),
+    "storage.nfs.path",
+    `${nfs.path} would export k3s's data on ${disk} too: name a folder on that disk, such as ${join(disk, "nfs")}`,
   );
 }

@@ -81,6 +81,7 @@ function secretsOf({
     alertReceivers: JSON.stringify(Object.fromEntries(receivers)),
     recoveryKey: undefined,
     keyring: undefined,
+    proxyLogin: "me:canary",
     heartbeatUrl: "https://check.lan/canary",
   };
 }

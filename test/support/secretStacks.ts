@@ -27,6 +27,7 @@ export const givenSecrets = {
   keyring: writeKeyring({
     valkeyPassword: { revision: "", value: canary("keyring"), former: [canary("recoveryKey")] },
   }),
+  proxyLogin: `me:${canary("proxyLogin")}`,
   heartbeatUrl: `https://hc.example.org/${canary("heartbeatUrl")}`,
 };
 
@@ -58,6 +59,11 @@ const fromGit = {
 export const secretStacks: Readonly<Record<string, Sections>> = {
   "our own cluster": withAll(copiesToS3),
   "our own cluster that sends copies by SSH": withAll(copiesBySsh),
+  "our own cluster with a sudo password and a proxy": {
+    ...ownCluster,
+    ssh: { sudo: "password" },
+    network: { ...ownCluster.network, proxy: { url: "http://proxy.lan:3128" } },
+  },
   "an existing cluster": existingCluster,
   "a cluster that Argo CD delivers to by HTTPS": { ...existingCluster, delivery: fromGit.https },
   "a cluster that Argo CD delivers to by SSH": { ...existingCluster, delivery: fromGit.ssh },
