@@ -67,7 +67,7 @@ export async function hostsOf({
   return {
     ...target,
     config,
-    access: { stack: target.stack, config, identity },
+    access: { stack: target.stack, directory: target.directory, config, identity },
     /** Asks the user to type a word before a destructive action, unless `--yes` is set. */
     confirmUnless: (yes: boolean) => (yes ? () => Promise.resolve(true) : typedWord),
   };

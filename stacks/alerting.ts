@@ -1,3 +1,4 @@
+import { awayFromSites } from "../components/app/sitePlacement";
 import { type AlertGroup, alertGroups } from "../components/platform/monitoring/alerts/all";
 import { dashboards } from "../components/platform/monitoring/dashboards/all";
 import type { Dashboard } from "../components/platform/monitoring/dashboards/types";
@@ -106,6 +107,7 @@ export function monitoringSettings(
         }
       : undefined,
     ownHosts: config.cluster.source === "k3s",
+    exporterPlacement: awayFromSites(config),
     cluster: config.cluster.name,
     alerts: stackAlerts(config),
     alerting: alertingSettings(config),

@@ -4,6 +4,7 @@ import { pods } from "../catalogue/network";
 import type { DatabaseServer } from "../catalogue/services";
 import { appsNamespace, podsOf } from "../components/app/ownAppSpec";
 import { claimSpec } from "../components/app/ownVolumes";
+import { siteTolerations } from "../components/app/sitePlacement";
 import { nodeLocalClasses } from "../components/k3s/storageClass";
 import { AppBackups, type AppBackupsArgs } from "../components/backup/AppBackups";
 import type { Keyring } from "../components/backup/Keyring";
@@ -43,6 +44,7 @@ import {
 } from "../config/derived";
 import { type OwnRelease, ownReleases, releasesByNamespace } from "../config/releases";
 import type { Config } from "../config/schema";
+import { siteOf } from "../config/sites";
 import type { GuardSettings } from "../components/namespace/renderGuard";
 import type { Secrets } from "../config/load";
 import { type CopyKeys, destinationOf, keptByHosts } from "./snapshots";
@@ -75,7 +77,7 @@ function mediaVolumes({ media }: Config): CopiedVolume[] {
 }
 
 /** Where the pods of all these apps may run. */
-function placementOf(rows: readonly OwnAppConfig[]): CopiedVolume["placement"] {
+function placementOf(rows: readonly OwnAppConfig[], { hosts }: Config): CopiedVolume["placement"] {
   const patches = rows.map(({ patch }) => (patch ?? {}) as PatchedPlacement);
   const labels = [
     ...rows.flatMap(({ node }) =>
@@ -83,7 +85,10 @@ function placementOf(rows: readonly OwnAppConfig[]): CopiedVolume["placement"] {
     ),
     ...patches.flatMap(({ nodeSelector }) => Object.entries(nodeSelector ?? {})),
   ];
-  const tolerations = patches.flatMap((patch) => patch.tolerations ?? []);
+  const tolerations = [
+    ...(rows.some(({ node }) => siteOf(hosts, node) !== undefined) ? siteTolerations : []),
+    ...patches.flatMap((patch) => patch.tolerations ?? []),
+  ];
   return {
     ...(labels.length > 0 && { nodeSelector: Object.fromEntries(labels) }),
     ...(tolerations.length > 0 && { tolerations }),
@@ -96,7 +101,8 @@ interface PatchedPlacement {
 }
 
 /** Volumes of the user's own apps, unless a row says that it needs no backup. */
-function ownVolumes({ apps }: Config): CopiedVolume[] {
+function ownVolumes(config: Config): CopiedVolume[] {
+  const { apps } = config;
   return [...ownClaims(apps).values()]
     .filter(({ volume }) => volume.backup)
     .map(({ app, row, sidecar, claim, volume, users }): CopiedVolume => {
@@ -119,7 +125,7 @@ function ownVolumes({ apps }: Config): CopiedVolume[] {
         fsGroup: group,
         // A scheduled app has no pod most of the time.
         users: canMove && row.schedule === undefined ? owner?.labels : undefined,
-        placement: placementOf(volume.shared ? [row] : rows),
+        placement: placementOf(volume.shared ? [row] : rows, config),
       };
     });
 }

@@ -28,6 +28,8 @@ interface ClusterHandle extends Omit<ClusterScope, "provider">, Connected {
   readonly kubectl: KubectlPlace;
   /** Resources that must be ready before anything is installed. */
   readonly ready: readonly pulumi.Resource[];
+  /** What the apps on an agent at another site need first, by its name. */
+  readonly elsewhere: ReadonlyMap<string, pulumi.Resource>;
   /**
    * Logins of private registries as Docker's config.json, for pods; secret. Unset on Bramble's own
    * cluster, whose hosts log in.
@@ -61,6 +63,7 @@ function existingCluster(config: Config, secrets: Secrets, resumption?: Resumpti
     anchor: undefined,
     kubectl: { kubeconfig, context },
     ready: [],
+    elsewhere: new Map(),
     registryLogins: secrets.registryCredentials?.apply((text) =>
       renderDockerLogins(readRegistryCredentials(text)),
     ),
@@ -81,7 +84,7 @@ function ownCluster(
   resumption?: Resumption,
 ): ClusterHandle {
   const identity = new K3sIdentity(config.cluster.name, config.k3s.rotation);
-  const { prepared, exported } = prepareHosts(config, secrets.sshPrivateKey, identity.clusterId);
+  const { prepared, exported } = prepareHosts(config, secrets, identity.clusterId);
   const cluster = new K3sCluster(config.cluster.name, {
     identity,
     hosts: prepared,
@@ -109,6 +112,7 @@ function ownCluster(
     api,
     kubectl: { server: cluster.first },
     ready: [cluster.ready, localStorage, found.bound, ...exported],
+    elsewhere: found.elsewhere,
     registryLogins: undefined,
     serverAddresses: prepared.filter(({ role }) => role === "server").map(({ address }) => address),
     nfsServer: config.hosts.find(({ name }) => name === config.storage.nfs?.host)?.address,

@@ -99,7 +99,7 @@ export function snapshots(
       .apply(([secret, id]) => sealRecovery(recoveryContents(stack), secret, id)),
     schedule,
     gone,
-    survivor: hosts[0],
+    survivor: hosts.find(({ site }) => site === undefined),
     servers: isCopied ? hosts.filter(({ role }) => role === "server") : [],
   });
   return { recoveryKey, keepersKey };

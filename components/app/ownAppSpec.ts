@@ -9,7 +9,8 @@ import {
   portOf,
 } from "../../config/apps";
 import { claimsOf, filesFolder, mountsOf, type OwnClaim } from "../../config/appVolumes";
-import type { Config } from "../../config/schema";
+import type { Config, HostConfig } from "../../config/schema";
+import { nodeOf, siteOf } from "../../config/sites";
 import type { Route } from "../ingress/renderIngress";
 import { fileWriter, ownContainer, renderSidecar, sysctlsOf } from "./ownContainers";
 import { ownFiles, plainFiles } from "./ownFiles";
@@ -18,6 +19,7 @@ import { checksum } from "./checksum";
 import { listed, selectorLabels } from "./renderMetadata";
 import { internetOf, networkLabel, routeOf } from "./renderNetwork";
 import { containerPorts } from "./renderPod";
+import { siteTolerations } from "./sitePlacement";
 import type { AppPort, AppSpec, Destination, Peer } from "./spec";
 
 /** Namespace of the user's own apps. */
@@ -48,7 +50,7 @@ export interface Surroundings {
   readonly library?: string | undefined;
   /** Address of the cluster's DNS server. */
   readonly dns?: string | undefined;
-  readonly hosts?: readonly { readonly name: string; readonly address: string }[];
+  readonly hosts?: readonly Pick<HostConfig, "name" | "address" | "site">[];
 }
 
 function portsOf({ port, ports }: OwnAppConfig): AppPort[] {
@@ -232,11 +234,8 @@ export function ownAppSpec(
   const sidecars = others.map(({ spec }) => spec);
   const claims = claimsOf(apps, name, row);
   const companions = companionsOf(claims);
-  // The first pod to start decides which host gets a volume.
-  const [node] = [
-    name,
-    ...claims.flatMap(({ users, volume }) => (volume.shared ? [] : users)),
-  ].flatMap((user) => (user === name ? row : apps[user])?.node ?? []);
+  const node = nodeOf(apps, name, row);
+  const isAway = siteOf(surroundings.hosts ?? [], node) !== undefined;
   const sysctls = sysctlsOf(row);
   const { user, group } = idsOf(row);
   // With two groups, each start of one app would take the files away from the other.
@@ -275,6 +274,7 @@ export function ownAppSpec(
     pod: {
       ...resolverOf(row, surroundings),
       ...(node !== undefined && { nodeSelector: { "kubernetes.io/hostname": node } }),
+      ...(isAway && { tolerations: [...siteTolerations] }),
       ...(companions.affinity && { affinity: companions.affinity }),
       initContainers: [
         ...sysctls.containers,

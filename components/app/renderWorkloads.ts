@@ -25,13 +25,15 @@ function placement(app: AppSpec): Partial<core.v1.PodSpec> {
           },
         ]
       : undefined,
-    tolerations: ["not-ready", "unreachable"].map((state) => ({
-      key: `node.kubernetes.io/${state}`,
-      operator: "Exists",
-      effect: "NoExecute",
-      // A node that is only cut off still runs the app, and two processes would damage its files.
-      tolerationSeconds: exclusive ? 300 : 30,
-    })),
+    tolerations:
+      app.pod?.tolerations ??
+      ["not-ready", "unreachable"].map((state) => ({
+        key: `node.kubernetes.io/${state}`,
+        operator: "Exists",
+        effect: "NoExecute",
+        // A node that is only cut off still runs the app, and two processes would damage its files.
+        tolerationSeconds: exclusive ? 300 : 30,
+      })),
   };
 }
 

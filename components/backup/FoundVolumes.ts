@@ -27,11 +27,30 @@ export class FoundVolumes extends pulumi.ComponentResource {
   /** Claims may be created after it. */
   readonly bound: pulumi.Resource;
 
-  constructor(
-    name: string,
-    { hosts, cluster, claims, mediaNamespace, postgresSize }: FoundVolumesArgs,
-  ) {
+  /** The same for the claims on an agent at another site, by its name. */
+  readonly elsewhere = new Map<string, pulumi.Resource>();
+
+  constructor(name: string, args: FoundVolumesArgs) {
     super("bramble:backup:FoundVolumes", name);
+    const { hosts, cluster } = args;
+    const near = hosts.filter(({ site }) => site === undefined);
+    this.bound = this.bind("found-volumes", near, [cluster.ready], args);
+    for (const host of hosts) {
+      const ready = cluster.elsewhere.get(host.name);
+      if (ready === undefined) continue;
+      const bound = this.bind(`${host.name}-found-volumes`, [host], [ready, this.bound], args);
+      this.elsewhere.set(host.name, bound);
+    }
+    this.registerOutputs();
+  }
+
+  /** @param dependsOn their nodes, so that an interrupted destroy leaves no outdated list in the state. */
+  private bind(
+    name: string,
+    hosts: readonly PreparedHost[],
+    dependsOn: pulumi.Resource[],
+    { cluster, claims, mediaNamespace, postgresSize }: FoundVolumesArgs,
+  ): pulumi.Resource {
     const namespaces = new Set([
       mediaNamespace,
       ...[pods.apps, pods.postgres, pods.mariadb, pods.valkey, ...claims].map(
@@ -43,41 +62,36 @@ export class FoundVolumes extends pulumi.ComponentResource {
       update: nothing,
       constant: true,
     });
+    const options = { parent: this, dependsOn, ignoreChanges: ["create"] };
     const found = hosts.map((host) => {
       const create = run("list", "--namespaces", [...namespaces].join(" "));
-      // After the cluster, so that an interrupted destroy leaves no outdated list in the state.
-      const options = { parent: this, dependsOn: [cluster.ready], ignoreChanges: ["create"] };
-      return {
-        host,
-        list: remoteScript(
-          `${host.name}-folders`,
-          { ...once(host), create, update: undefined },
-          options,
-        ).stdout,
-      };
+      // The `create` in the state may be from before the host had a sudo password.
+      const update = host.sudoPassword && create;
+      const args = { ...once(host), create, update };
+      return { host, list: remoteScript(`${host.name}-folders`, args, options).stdout };
     });
     const sizes = claims.map(
       (one) => `${one.namespace}/${one.name}=${one.size}=${one.storageClass ?? ""}`,
     );
     const bound = remoteScript(
-      "found-volumes",
+      name,
       {
         ...once(cluster.first),
         create: run("bind", "--claims", [...sizes, `postgres/postgres=${postgresSize}=`].join(" ")),
         update: run("used"),
         stdin: pulumi.all(found.map(({ list }) => list)).apply((lists) => `${lists.join("\n")}\n`),
       },
-      { parent: this, dependsOn: [cluster.ready], ignoreChanges: ["create"] },
+      options,
     );
     for (const { host, list } of found) {
       const stdin = pulumi.interpolate`${list}\n${bound.stdout}\n`;
       remoteScript(
         `${host.name}-unused-folders`,
         { ...once(host), create: run("retire"), stdin },
-        { parent: this, ignoreChanges: ["stdin"] },
+        // A sudo password is part of the input.
+        { parent: this, ignoreChanges: host.sudoPassword ? [] : ["stdin"] },
       );
     }
-    this.bound = bound;
-    this.registerOutputs();
+    return bound;
   }
 }

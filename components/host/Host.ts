@@ -5,10 +5,11 @@ import { type HostRequirements, preflightArgs, prepareArgs } from "./requirement
 import type { HostConfig } from "../../config/schema";
 import { type HostTarget, patience } from "../remote/connection";
 import { installScripts, remoteScript } from "../remote/remoteScript";
+import type { StagedFile } from "../k3s/registryFiles";
 import type { NodeProfile } from "./nodeProfile";
 
 interface HostArgs extends HostRequirements {
-  readonly host: HostTarget;
+  readonly host: HostTarget & Pick<HostConfig, "site" | "dataDisk">;
   /**
    * ID of the cluster this host belongs to. The preflight fails if the host runs k3s of another
    * cluster.
@@ -21,7 +22,8 @@ interface HostArgs extends HostRequirements {
 }
 
 /** A host with a prepared operating system: its configuration and its connection settings. */
-export interface PreparedHost extends HostTarget {
+export interface PreparedHost
+  extends HostTarget, Pick<HostConfig, "site" | "dataDisk" | "k3sConfig"> {
   readonly role: HostConfig["role"];
   readonly labels: HostConfig["labels"];
   readonly taints: HostConfig["taints"];
@@ -29,6 +31,10 @@ export interface PreparedHost extends HostTarget {
   readonly component: Host;
   /** Ready when the operating system is prepared. */
   readonly prepared: pulumi.Resource;
+  /** Ready when the ports between it and the other hosts are open. */
+  readonly reachable: readonly pulumi.Resource[];
+  /** The variables that give k3s its HTTP proxy, if it has one. */
+  readonly proxyFile?: Omit<StagedFile, "name"> | undefined;
 }
 
 /**
@@ -70,7 +76,7 @@ export class Host extends pulumi.ComponentResource {
   /**
    * Prepares the operating system. It neither disrupts running services nor reboots the host.
    *
-   * @param fit the preflight checks of all hosts, which must pass first.
+   * @param fit the preflight checks of all hosts, and all else that must come first.
    */
   prepare(fit: readonly pulumi.Resource[]): remote.Command {
     const { host, packages, upkeep } = this.args;

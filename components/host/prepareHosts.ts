@@ -1,95 +1,109 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { forgetHost, Host, limitSudo, nfsExport, type PreparedHost } from "./Host";
-import {
-  backupPackages,
-  hasUps,
-  hostPackages,
-  nfsServerPackages,
-  upkeepArgs,
-  upkeepPackages,
-} from "./requirements";
-import type { Bastion, HostTarget } from "../remote/connection";
-import { hasSnapshotCopies } from "../../config/derived";
-import { airGapArchitectures } from "../../config/localFiles";
+import { isBastion } from "../../config/hosts";
 import type { Config, HostConfig } from "../../config/schema";
+import { sudoPasswordOf } from "../../config/secretValues";
+import { siteKey } from "../../config/sites";
+import type { Bastion } from "../remote/connection";
+import { forgetHost, Host, limitSudo, nfsExport, type PreparedHost } from "./Host";
+import { openPorts, renderTrials, tryPorts } from "./ports";
+import { setProxy } from "./proxy";
+import { packagesOf, requirementsOf, upkeepArgs } from "./requirements";
+
+type HostSecrets = Partial<
+  Record<"sshPrivateKey" | "sudoPassword" | "proxyLogin", pulumi.Output<string>>
+>;
 
 /** The bastion for a host. A host that is itself the bastion is reached directly. */
-function bastionOf({ bastion, user }: Config["ssh"], host: HostConfig): Bastion | undefined {
-  if (bastion === undefined || bastion.address === host.address) return undefined;
-  const { address, port, hostKey } = bastion;
-  return { address, port, user: bastion.user ?? user, hostKey: hostKey?.trim() };
+function bastionOf(ssh: Config["ssh"], host: HostConfig): Bastion | undefined {
+  if (ssh.bastion === undefined || isBastion(ssh, host)) return undefined;
+  const { address, port, hostKey, user = ssh.user } = ssh.bastion;
+  return { address, port, user, hostKey: hostKey?.trim() };
+}
+
+/**
+ * Keeps all pods from a node at another site that are not sent there, and MetalLB from announcing
+ * there. Not `NoExecute`: the pod that makes a volume's folder does not tolerate that.
+ */
+function siteMarks({ site, labels, taints }: HostConfig): Pick<HostConfig, "labels" | "taints"> {
+  if (site === undefined) return { labels, taints };
+  const excluded = "node.kubernetes.io/exclude-from-external-load-balancers";
+  return {
+    labels: { ...labels, [siteKey]: site, [excluded]: "true" },
+    taints: [...taints, { key: siteKey, value: site, effect: "NoSchedule" }],
+  };
 }
 
 /** A host's configuration with the stack's defaults and its connection settings. */
-function hostTarget({ ssh }: Config, host: HostConfig, privateKey: HostTarget["privateKey"]) {
+function hostTarget({ ssh }: Config, host: HostConfig, secrets: HostSecrets) {
+  const user = host.user ?? ssh.user;
+  const password = ssh.sudo === "password" && user !== "root" ? secrets.sudoPassword : undefined;
   return {
     ...host,
-    user: host.user ?? ssh.user,
+    ...siteMarks(host),
+    user,
     port: host.port ?? ssh.port,
     hostKey: host.hostKey?.trim(),
     bastion: bastionOf(ssh, host),
-    privateKey: ssh.auth === "agent" ? undefined : privateKey,
+    privateKey: ssh.auth === "agent" ? undefined : secrets.sshPrivateKey,
+    sudoPassword: password?.apply((text) => sudoPasswordOf(text, host.name)),
   };
 }
 
 /**
- * Prepares the hosts for k3s. No host is changed until the preflight checks of all hosts pass.
+ * Prepares the hosts for k3s. No host is changed until the preflight checks of all hosts at the
+ * servers' site pass. Nothing there waits for a host at another site, whose link may be down.
  *
  * @returns the hosts, and the NFS export of `storage.nfs.path` if one of them serves it.
  */
 export function prepareHosts(
   config: Config,
-  privateKey: pulumi.Output<string> | undefined,
+  secrets: HostSecrets,
   clusterId: pulumi.Output<string>,
   opts?: pulumi.ComponentResourceOptions,
 ): { readonly prepared: PreparedHost[]; readonly exported: pulumi.Resource[] } {
-  const { k3s, ssh, storage, ups, updates } = config;
-  const exports = (name: string) => storage.nfs?.host === name;
+  const { ssh, storage } = config;
   const checked = config.hosts
     .filter(({ state }) => state === "present")
     .map((row) => {
-      const host = hostTarget(config, row, privateKey);
-      const component = new Host(
-        row.name,
-        {
-          host,
-          role: row.role,
-          k3sVersion: k3s.version,
-          kubeletArgs: k3s.kubeletArgs,
-          embeddedRegistry: k3s.embeddedRegistry,
-          architectures:
-            k3s.airGapDirectory === undefined
-              ? undefined
-              : airGapArchitectures(k3s.airGapDirectory),
-          clusterId,
-          packages: [
-            ...hostPackages,
-            ...(exports(row.name) ? nfsServerPackages : []),
-            ...(hasSnapshotCopies(config) ? backupPackages.seal : []),
-            ...(k3s.snapshots.offHost?.s3 === undefined ? [] : backupPackages.s3),
-            ...(hasUps(ups) ? upkeepPackages.ups : []),
-            ...(ups.host === row.name ? upkeepPackages.cable : []),
-            ...(updates.window === undefined ? [] : upkeepPackages.updates),
-          ],
-          upkeep: upkeepArgs(config, row.name),
-        },
-        opts,
-      );
-      return { ...host, component };
+      const host = hostTarget(config, row, secrets);
+      const needs = { packages: packagesOf(config, row), upkeep: upkeepArgs(config, row.name) };
+      const args = { host, clusterId, ...needs, ...requirementsOf(config, row) };
+      return { ...host, row, component: new Host(row.name, args, opts) };
     });
-  const fit = checked.map(({ component }) => component.preflight);
   const exported: pulumi.Resource[] = [];
-  const prepared = checked.map((host): PreparedHost => {
-    const done = host.component.prepare(fit);
-    const options = { parent: host.component, dependsOn: [done] };
+  const opened = checked.map((host) => {
+    const parent = host.component;
+    const fit = checked
+      .filter((one) => one === host || one.site === undefined)
+      .map(({ component }) => component.preflight);
+    const proxy = setProxy(config, host, secrets.proxyLogin, { parent, dependsOn: fit });
+    const prepared = parent.prepare([...fit, ...proxy.written]);
+    const options = { parent, dependsOn: [prepared] };
     if (ssh.sudo === "scripts") limitSudo(host, options);
-    if (storage.nfs !== undefined && exports(host.name)) {
+    if (storage.nfs?.host === host.name) {
       const clients = checked.map(({ address }) => address);
       exported.push(nfsExport({ host, path: storage.nfs.path, clients }, options));
     }
-    return { ...host, prepared: done };
+    const firewall = openPorts(config, host.row, host, options);
+    return { ...host, prepared, firewall, proxyFile: proxy.proxyFile };
   });
-  const [survivor] = prepared;
+  const near = opened.filter(({ site }) => site === undefined);
+  const server = near.find(({ role }) => role === "server");
+  const prepared = opened.map((host): PreparedHost => {
+    const peers = near.filter((one) => one !== host);
+    const dependsOn = [host, ...peers].map(({ firewall }) => firewall);
+    const trial = (name: string, from: typeof host, to: readonly (typeof host)[]) => {
+      const rows = to.map(({ row }) => row);
+      const trials = renderTrials(config, from.row, rows);
+      return tryPorts(`${host.name}-${name}`, from, trials, { parent: host.component, dependsOn });
+    };
+    const reachable = [
+      ...(peers.length === 0 ? [] : [trial("ports", host, peers)]),
+      ...(host.site === undefined || !server ? [] : [trial("ports-back", server, [host])]),
+    ];
+    return { ...host, reachable: reachable.length === 0 ? dependsOn : reachable };
+  });
+  const survivor = prepared.find(({ site }) => site === undefined);
   const parts = [
     ...(ssh.sudo === "scripts" ? (["sudo"] as const) : []),
     ...(ssh.userCa.enabled ? (["ssh-ca"] as const) : []),

@@ -1,4 +1,7 @@
+import { hasSnapshotCopies, proxyOf } from "../../config/derived";
+import { airGapArchitectures } from "../../config/localFiles";
 import type { Config, HostConfig } from "../../config/schema";
+import { k3sKeysOf } from "../k3s/k3sConfig";
 
 /** Settings that the preflight checks of a host depend on. */
 export interface HostRequirements {
@@ -11,6 +14,23 @@ export interface HostRequirements {
   readonly architectures?: readonly string[];
   /** Whether nodes share images through the embedded registry mirror. */
   readonly embeddedRegistry: boolean;
+  /** The user's `flannel-iface`. Default: the interface that has the host's address. */
+  readonly flannelInterface?: string | undefined;
+}
+
+export function requirementsOf({ k3s }: Config, host: HostConfig): HostRequirements {
+  const { "flannel-iface": named, "kubelet-arg": all = [] } = k3sKeysOf({ ...k3s, ...host });
+  const own = k3sKeysOf({ ...k3s, ...host, kubeletArgs: [], config: {}, k3sConfig: {} });
+  const usual = [own["kubelet-arg"]].flat();
+  return {
+    role: host.role,
+    k3sVersion: k3s.version,
+    kubeletArgs: [all].flat().flatMap((one) => (usual.includes(one) ? [] : String(one))),
+    embeddedRegistry: k3s.embeddedRegistry,
+    architectures:
+      k3s.airGapDirectory === undefined ? undefined : airGapArchitectures(k3s.airGapDirectory),
+    flannelInterface: named === undefined ? undefined : String(named),
+  };
 }
 
 /**
@@ -29,17 +49,32 @@ const embeddedRegistryPort = "5001";
 export const hostPackages = ["ca-certificates", "curl", "iptables", "nfs-common"] as const;
 
 /** Packages that encrypt the off-host copies (`seal`) and upload them to S3 (`s3`). */
-export const backupPackages = { seal: ["age"], s3: ["rclone"] } as const;
+const backupPackages = { seal: ["age"], s3: ["rclone"] } as const;
 
 /** Debian packages for an NFS server. */
-export const nfsServerPackages = ["nfs-kernel-server"] as const;
+const nfsServerPackages = ["nfs-kernel-server"] as const;
 
 /** Packages for a UPS, for the host that has its cable, and for security updates. */
-export const upkeepPackages = {
+const upkeepPackages = {
   ups: ["nut-client"],
   cable: ["nut-server"],
   updates: ["unattended-upgrades"],
 } as const;
+
+/** The packages that a host needs, and those that its row asks for. */
+export function packagesOf(config: Config, { name, site, packages = [] }: HostConfig): string[] {
+  const { k3s, storage, ups, updates } = config;
+  return [
+    ...hostPackages,
+    ...(storage.nfs?.host === name ? nfsServerPackages : []),
+    ...(hasSnapshotCopies(config) ? backupPackages.seal : []),
+    ...(k3s.snapshots.offHost?.s3 === undefined ? [] : backupPackages.s3),
+    ...(hasUps(ups) && site === undefined ? upkeepPackages.ups : []),
+    ...(ups.host === name ? upkeepPackages.cable : []),
+    ...(updates.window === undefined ? [] : upkeepPackages.updates),
+    ...packages,
+  ];
+}
 
 /**
  * Seconds by which a host outlives the others when the UPS runs low: the one that exports the NFS
@@ -59,19 +94,24 @@ export function hasUps({ host, server }: Config["ups"]): boolean {
   return (host ?? server) !== undefined;
 }
 
-/** Arguments of prepare.sh about kernel modules, the UPS and security updates of a host. */
-export function upkeepArgs(
-  { ups, updates, hosts, storage, media, k3s }: Config,
-  name: string,
-): string[] {
+const diskArgs = ({ dataDisk }: Partial<HostConfig>) =>
+  dataDisk === undefined ? [] : ["--data-disk", dataDisk.replace(/\/$/, "")];
+
+/** Arguments of prepare.sh about kernel modules, disk, proxy, UPS and security updates of a host. */
+export function upkeepArgs(config: Config, name: string): string[] {
+  const { ups, updates, hosts, storage, media, k3s } = config;
+  const row = hosts.find((host) => host.name === name);
   const address = hosts.find((host) => host.name === ups.host)?.address ?? "";
   const hasCable = ups.host === name;
   const source = ups.server ?? `ups@${hasCable ? "localhost" : address}`;
   const wait = hasCable ? outlives.cable : storage.nfs?.host === name ? outlives.export : 0;
   return [
     ...(k3s.flannelBackend === "vxlan" ? ["--modules", "vxlan"] : []),
+    ...diskArgs(row ?? {}),
+    ...(row && proxyOf(config, row) !== undefined ? ["--proxy", "yes"] : []),
     ...(hasCable ? ["--ups-driver", ups.driver] : []),
-    ...(hasUps(ups)
+    // Another site has its own power.
+    ...(hasUps(ups) && row?.site === undefined
       ? ["--ups", `--ups ${source} --at ${String(ups.shutdownAt ?? 30)} --wait ${String(wait)}`]
       : []),
     ...(updates.window === undefined
@@ -85,9 +125,11 @@ export function upkeepArgs(
 
 /** Arguments of preflight.sh. */
 export function preflightArgs(
-  { name, address }: Pick<HostConfig, "name" | "address">,
+  host: Pick<HostConfig, "name" | "address" | "site" | "dataDisk">,
   requirements: HostRequirements,
 ): string[] {
+  const { name, address, site } = host;
+  const { flannelInterface } = requirements;
   const { role, k3sVersion, kubeletArgs, architectures, embeddedRegistry } = requirements;
   const wantedPorts = [...ports[role], ...(embeddedRegistry ? [embeddedRegistryPort] : [])];
   return [
@@ -96,6 +138,9 @@ export function preflightArgs(
     ...["--kubelet-args", kubeletArgs.join(" ")],
     ...["--ports", wantedPorts.join(" ")],
     ...(architectures === undefined ? [] : ["--architectures", architectures.join(" ")]),
+    ...(flannelInterface === undefined ? [] : ["--interface", flannelInterface]),
+    ...(site === undefined ? [] : ["--site", site]),
+    ...diskArgs(host),
   ];
 }
 

@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { sshEndpoint } from "../../config/hosts";
 import type { K3sConfig, RotationConfig } from "../../config/k3s";
 import type { Config, HostConfig } from "../../config/schema";
 import type { PreparedHost } from "../host/Host";
@@ -33,7 +34,8 @@ interface PreparedCluster {
  *
  * The nodes depend on each other in a chain, servers first. A node is only created or changed once
  * the previous one is Ready and, on servers, a voting etcd member. So no two nodes are ever down at
- * the same time, and a failure leaves the remaining nodes untouched.
+ * the same time, and a failure leaves the remaining nodes untouched. Agents at other sites come after
+ * the chain, and the cluster is ready without them.
  */
 export class K3sCluster extends pulumi.ComponentResource {
   /** The server that runs cluster-wide commands. */
@@ -42,6 +44,8 @@ export class K3sCluster extends pulumi.ComponentResource {
   readonly kubeconfig: pulumi.Output<string>;
   /** Ready when every node is Ready and every rotation is complete. */
   readonly ready: pulumi.Resource;
+  /** Ready when an agent at another site is, by its name. */
+  readonly elsewhere = new Map<string, pulumi.Resource>();
   /** Of the names of its children, so that a program can have several clusters. */
   private readonly prefix: string;
 
@@ -58,7 +62,7 @@ export class K3sCluster extends pulumi.ComponentResource {
     const { identity, k3s } = args;
     const { virtualIp, rotation, drainTimeout } = k3s;
     const servers = args.hosts.filter(({ role }) => role === "server");
-    const hosts = [...servers, ...args.hosts.filter(({ role }) => role === "agent")];
+    const hosts = [...servers, ...args.hosts.filter(({ role, site }) => role === "agent" && !site)];
     const [first] = servers;
     if (first === undefined) throw new Error(`cluster ${name} has no server`);
     this.first = first;
@@ -79,6 +83,7 @@ export class K3sCluster extends pulumi.ComponentResource {
       (host) => new GoneNode({ host, survivor: first, permit }, { parent: this }),
     );
     const forgotten = gone.map((node) => node.forgotten);
+    const reachable = hosts.flatMap((host) => host.reachable);
     const nodes: K3sNode[] = [];
     // Once one server has changed the token, no other starts with the old one: all must have the new
     // one at hand. A promise, because the later nodes are made after the first.
@@ -89,7 +94,7 @@ export class K3sCluster extends pulumi.ComponentResource {
     );
     for (const host of hosts) {
       const before = nodes.at(-1);
-      const turn = before === undefined ? [permit, ...forgotten] : [before.last];
+      const turn = before === undefined ? [permit, ...forgotten, ...reachable] : [before.last];
       nodes.push(this.node(host, shared, turn, tokens));
     }
 
@@ -124,12 +129,24 @@ export class K3sCluster extends pulumi.ComponentResource {
       (before, node) => node.moveVolumes(before),
       labelled,
     );
+    const elsewhere = args.hosts
+      .filter(({ site }) => site !== undefined)
+      .map((host) => [host, this.nodeElsewhere(host, shared, moved)] as const);
+    for (const [host, ready] of elsewhere) this.elsewhere.set(host.name, ready);
     this.ready =
       baselineOf(rotation) === undefined
         ? moved
         : new K3sRotation(
             `${name}-rotation`,
-            { counters: rotation, prefix: this.prefix, first, hosts, drainTimeout, whole: moved },
+            {
+              counters: rotation,
+              prefix: this.prefix,
+              first,
+              hosts,
+              drainTimeout,
+              whole: moved,
+              elsewhere,
+            },
             { parent: this },
           ).done;
     this.kubeconfig = this.readKubeconfig(name, k3s, nodes.slice(0, 1));
@@ -146,7 +163,7 @@ export class K3sCluster extends pulumi.ComponentResource {
     const key = privateKey === undefined ? undefined : pulumi.secret(privateKey);
     return {
       identity,
-      hosts: prepareHosts(config, key, identity.clusterId, options).prepared,
+      hosts: prepareHosts(config, { sshPrivateKey: key }, identity.clusterId, options).prepared,
       gone: config.hosts.filter(({ state }) => state === "gone"),
       k3s: config.k3s,
       registries: registriesOf(config),
@@ -179,6 +196,34 @@ export class K3sCluster extends pulumi.ComponentResource {
         stagedElsewhere,
       },
       { parent: this },
+    );
+  }
+
+  /** An agent at another site. Its link may be down, so nothing else may depend on it. */
+  private nodeElsewhere(host: PreparedHost, shared: K3sShared, whole: pulumi.Resource) {
+    const { last } = this.node(host, shared, [whole, ...host.reachable], Promise.resolve([]));
+    const joined = remoteScript(
+      `${host.name}-ready`,
+      {
+        host: this.first,
+        create: {
+          script: "k3s-node.sh",
+          args: ["await-ready", "--nodes", host.name],
+          timeoutSeconds: 900,
+        },
+        update: { script: "k3s-node.sh", args: ["none"], timeoutSeconds: 60 },
+      },
+      { parent: this, dependsOn: [last] },
+    );
+    return remoteScript(
+      `${host.name}-labels`,
+      {
+        host: this.first,
+        create: { script: "k3s-labels.sh", args: ["converge"], timeoutSeconds: 300 },
+        stdin: renderNodeMarks([host]),
+        revision: String(host.generation),
+      },
+      { parent: this, dependsOn: [joined] },
     );
   }
 
@@ -244,7 +289,7 @@ export class K3sCluster extends pulumi.ComponentResource {
         dependsOn: rotated.length === 0 ? begun.map(({ serving }) => serving) : [this.ready],
       },
     );
-    const address = virtualIp ?? this.first.address;
+    const address = virtualIp ?? sshEndpoint(this.first).address;
     return pulumi.secret(command.stdout.apply((text) => renderKubeconfig(text, name, address)));
   }
 }

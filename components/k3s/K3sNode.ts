@@ -50,7 +50,7 @@ const stagingDirectory = "/etc/bramble/k3s";
 /** All files staged for k3s, by path below /etc/bramble/k3s. k3s.sh deletes any others. */
 function stagedFiles(
   settings: K3sNodeSettings,
-  { shared: { identity, registries, k3s }, kubeVipManifest }: K3sNodeArgs,
+  { shared: { identity, registries, k3s }, kubeVipManifest, host }: K3sNodeArgs,
 ): StagedFile[] {
   const plain = (name: string, content: string) => ({ name, content, secret: false });
   const token = (name: string, content: pulumi.Output<string>) => ({ name, content, secret: true });
@@ -58,6 +58,8 @@ function stagedFiles(
   return [
     plain("config.yaml", renderK3sConfig(settings)),
     ...registries,
+    ...(host.dataDisk === undefined ? [] : [plain("data-disk", host.dataDisk.replace(/\/$/, ""))]),
+    ...(host.proxyFile === undefined ? [] : [{ name: "proxy.env", ...host.proxyFile }]),
     ...Object.entries(files).map(([name, content]) => plain(name, content)),
     ...(settings.role === "server" ? [token("server-token", identity.serverToken)] : []),
     token("agent-token", identity.agentToken),
@@ -146,7 +148,8 @@ export class K3sNode extends pulumi.ComponentResource {
             ...["--drain-timeout", String(drainTimeout)],
             ...["--files", staged.map((file) => file.name).join(" ")],
           ],
-          timeoutSeconds: 1200 + drainTimeout,
+          // It may move all volumes to or from the data disk.
+          timeoutSeconds: (host.dataDisk === undefined ? 3600 : 86_400) + drainTimeout,
         },
         // k3s.sh only reads the first line. The second is the time of the last change: Pulumi forgets
         // the inputs of a command that failed, so changing them back would run nothing.
@@ -260,8 +263,11 @@ export class K3sNode extends pulumi.ComponentResource {
     stdin?: pulumi.Output<string>,
   ): remote.Command[] {
     if (host.role === "server" || this.remover === undefined) return [];
-    const { version, drainTimeout } = shared.k3s;
-    const revision = revisionOf(renderK3sConfig(this.settings), version, String(host.generation));
+    const { version } = shared.k3s;
+    // The apps at another site can run nowhere else.
+    const drainTimeout = host.site === undefined ? shared.k3s.drainTimeout : 0;
+    const config = renderK3sConfig(this.settings) + (host.dataDisk ?? "");
+    const revision = revisionOf(config, version, String(host.generation));
     const command = remoteScript(
       `${host.name}-${verb}`,
       {

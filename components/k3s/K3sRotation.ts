@@ -16,6 +16,8 @@ interface K3sRotationArgs {
   readonly drainTimeout: number;
   /** Ready when the cluster is healthy. */
   readonly whole: pulumi.Resource;
+  /** Agents at other sites, each with its last resource. They follow last, and hold up nobody. */
+  readonly elsewhere: readonly (readonly [PreparedHost, pulumi.Resource])[];
 }
 
 /**
@@ -61,9 +63,11 @@ export function baselineOf(counters: RotationConfig): string | undefined {
 export class K3sRotation extends pulumi.ComponentResource {
   /** Ready when every node has completed every rotation. */
   readonly done: pulumi.Resource;
+  private readonly turns: Map<PreparedHost, pulumi.Resource>;
 
   constructor(name: string, args: K3sRotationArgs, opts: pulumi.ComponentResourceOptions) {
     super("bramble:k3s:K3sRotation", name, {}, opts);
+    this.turns = new Map(args.elsewhere);
     this.done = rows
       .filter(({ counter }) => args.counters[counter] > 1)
       .reduce((before, row) => this.rotate(row, args, before), args.whole);
@@ -80,7 +84,7 @@ export class K3sRotation extends pulumi.ComponentResource {
       name: string,
       host: HostTarget,
       args: readonly string[],
-      turn: pulumi.Resource,
+      dependsOn: pulumi.Resource[],
       mark?: pulumi.Output<string>,
     ) =>
       remoteScript(
@@ -94,16 +98,20 @@ export class K3sRotation extends pulumi.ComponentResource {
           },
           stdin: mark,
         },
-        { parent: this, dependsOn: [turn] },
+        { parent: this, dependsOn },
       );
     const begin = ["begin", "--counter", String(counters[counter])];
-    const begun = run(`rotation-${generation}`, first, begin, before);
+    const begun = run(`rotation-${generation}`, first, begin, [before]);
+    const follow = (host: PreparedHost, ...turn: pulumi.Resource[]) => {
+      const args = ["follow", "--role", host.role, "--drain-timeout", String(drainTimeout)];
+      return run(`${host.name}-${generation}`, host, args, turn, begun.stdout);
+    };
     const last = hosts
       .filter(({ role }) => agentsFollow || role === "server")
-      .reduce((turn, host) => {
-        const follow = ["follow", "--role", host.role, "--drain-timeout", String(drainTimeout)];
-        return run(`${host.name}-${generation}`, host, follow, turn, begun.stdout);
-      }, begun);
-    return run(`rotation-${generation}-verified`, first, ["verify"], last);
+      .reduce((turn, host) => follow(host, turn), begun);
+    const verified = run(`rotation-${generation}-verified`, first, ["verify"], [last]);
+    if (agentsFollow)
+      for (const [host, turn] of this.turns) this.turns.set(host, follow(host, turn, verified));
+    return verified;
   }
 }

@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import { stringify } from "yaml";
 import type { K3sConfig } from "../../config/k3s";
+import { isAgentKey, isListKey, type K3sKeys, type K3sValue, plainKey } from "../../config/k3sKeys";
 import type { HostConfig } from "../../config/schema";
 import { k3sConfigDirectory, minorOf } from "./installation";
 import { hardenedArguments } from "./renderHardening";
@@ -50,10 +51,11 @@ export function renderNodeMarks(nodes: readonly NodeMarks[]): string {
 
 /** Input of a node's k3s configuration: its entry in `hosts` and the settings of k3s. */
 export type K3sNodeSettings = NodeMarks &
-  Pick<HostConfig, "address" | "role"> &
+  Pick<HostConfig, "address" | "role" | "sshAddress" | "k3sConfig"> &
   Pick<
     K3sConfig,
     | "version"
+    | "config"
     | "virtualIp"
     | "tlsSans"
     | "kubeletArgs"
@@ -67,14 +69,12 @@ export type K3sNodeSettings = NodeMarks &
     | "podSecurity"
   >;
 
-type Value = string | number | boolean | readonly string[];
-
 /**
  * One key of config.yaml: its value, and the first Kubernetes 1.x minor version that supports it.
  */
 interface Setting {
   readonly key: string;
-  readonly value: Value | undefined;
+  readonly value: K3sValue | undefined;
   readonly since?: number;
 }
 
@@ -96,7 +96,10 @@ const quickEviction = ["not-ready", "unreachable"].map(
 );
 
 function serverOnly(settings: K3sNodeSettings): Setting[] {
-  const sans = [settings.virtualIp, ...settings.tlsSans].filter((san) => san !== undefined);
+  const { virtualIp, tlsSans, sshAddress } = settings;
+  const sans = [virtualIp, ...tlsSans, sshAddress?.split(":")[0]].filter(
+    (san) => san !== undefined,
+  );
   return [
     { key: "token-file", value: `${k3sConfigDirectory}/server-token` },
     { key: "agent-token-file", value: `${k3sConfigDirectory}/agent-token` },
@@ -124,6 +127,60 @@ function serverOnly(settings: K3sNodeSettings): Setting[] {
   ];
 }
 
+const nameOf = (argument: string) => argument.replace(/^--/, "").replace(/=.*/s, "");
+
+/** An argument takes the place of an earlier one of its name, but no admission plugin is lost. */
+function withArguments(earlier: readonly string[], later: readonly string[]): string[] {
+  const plugins = "enable-admission-plugins";
+  const all = [...earlier, ...later].filter((one) => nameOf(one) === plugins);
+  const names = new Set(all.flatMap((one) => one.replace(/^[^=]*=/, "").split(",")));
+  return [
+    ...earlier.filter((one) => !later.some((other) => nameOf(other) === nameOf(one))),
+    ...later.map((one) => (nameOf(one) === plugins ? `${plugins}=${[...names].join()}` : one)),
+  ];
+}
+
+/** Lays the user's keys over others. Lists add to those that are there. */
+function withKeys(base: K3sKeys, added: K3sKeys): K3sKeys {
+  const merged = new Map(Object.entries(base));
+  for (const [written, value] of Object.entries(added)) {
+    const key = plainKey(written);
+    const listOf = (given: K3sValue = []) => [given].flat().map(String);
+    const [earlier, later] = [listOf(merged.get(key)), listOf(value)];
+    if (key.endsWith("-arg")) merged.set(key, withArguments(earlier, later));
+    else if (isListKey(key) || Array.isArray(value))
+      merged.set(key, [...new Set([...earlier, ...later])]);
+    else merged.set(key, value);
+  }
+  return Object.fromEntries(merged);
+}
+
+/** The keys of a node's config.yaml: Bramble's own, then `k3s.config`, then those of its row. */
+export function k3sKeysOf(settings: K3sNodeSettings): K3sKeys {
+  const { role, config = {}, k3sConfig = {} } = settings;
+  const minor = minorOf(settings.version);
+  const roleOnly =
+    role === "server"
+      ? serverOnly(settings)
+      : [{ key: "token-file", value: `${k3sConfigDirectory}/agent-token` }];
+  const own = [...common(settings), ...roleOnly].flatMap(({ key, value, since = 0 }: Setting) =>
+    value !== undefined && minor >= since ? [[key, value] as const] : [],
+  );
+  const shared = Object.entries(config).filter(
+    ([key]) => role === "server" || isAgentKey(plainKey(key)),
+  );
+  const all = [Object.fromEntries(shared), k3sConfig].reduce(withKeys, Object.fromEntries(own));
+  return Object.fromEntries(Object.entries(all).filter(([, value]) => [value].flat().length > 0));
+}
+
+const toldToAgents = [
+  "disable-kube-proxy",
+  "egress-selector-mode",
+  "flannel-external-ip",
+  "supervisor-metrics",
+  "system-default-registry",
+];
+
 /**
  * Renders /etc/rancher/k3s/config.yaml. It contains no secrets, so that a preview can show every
  * change; tokens are in separate files.
@@ -137,21 +194,17 @@ function serverOnly(settings: K3sNodeSettings): Setting[] {
  * @see https://docs.k3s.io/cli/agent
  */
 export function renderK3sConfig(settings: K3sNodeSettings): string {
-  const minor = minorOf(settings.version);
-  const roleOnly =
-    settings.role === "server"
-      ? serverOnly(settings)
-      : [{ key: "token-file", value: `${k3sConfigDirectory}/agent-token` }];
-  const entries = [...common(settings), ...roleOnly].filter(
-    ({ value, since = 0 }: Setting) =>
-      value !== undefined && minor >= since && !(Array.isArray(value) && value.length === 0),
-  );
-  // Agents ask a server for the backend when they start, so they have to restart for another one.
-  const backend =
-    settings.role === "agent" && settings.flannelBackend !== "vxlan"
-      ? `# flannel-backend: ${settings.flannelBackend}\n`
-      : "";
-  return backend + stringify(Object.fromEntries(entries.map(({ key, value }) => [key, value])));
+  const { role, flannelBackend, config = {} } = settings;
+  // Agents ask a server for these when they start, so they have to restart for a change.
+  const told = [
+    ...(flannelBackend === "vxlan" ? [] : [`flannel-backend: ${flannelBackend}`]),
+    ...toldToAgents.flatMap((key) =>
+      key in config ? `${key}: ${JSON.stringify(config[key])}` : [],
+    ),
+  ];
+  const notes = role === "agent" ? told.map((line) => `# ${line}\n`).join("") : "";
+  // k3s reads YAML 1.1, in which `on` and `no` are no texts.
+  return notes + stringify(k3sKeysOf(settings), { compat: "yaml-1.1" });
 }
 
 /** A short digest of texts, which must not be secret. */

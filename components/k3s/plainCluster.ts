@@ -30,6 +30,7 @@ function unmetSettings({ k3s, ssh }: Config, hasLogins: boolean): Problem[] {
   const needsLogins = Object.values(k3s.registries.configs).some(({ auth }) => auth);
   return [
     ...(k3s.snapshots.offHost ? [{ path: "k3s.snapshots.offHost", message: whole }] : []),
+    ...(ssh.sudo === "password" ? [{ path: "ssh.sudo", message: whole }] : []),
     ...(ssh.userCa.enabled ? [{ path: "ssh.userCa", message: whole }] : []),
     ...(needsLogins && !hasLogins
       ? [{ path: "registryLogins", message: "is missing: set it for each registry with `auth`" }]

@@ -1,5 +1,6 @@
 import type { types } from "@pulumi/command";
 import type * as pulumi from "@pulumi/pulumi";
+import { sshEndpoint } from "../../config/hosts";
 
 /** A jump host. */
 export interface Bastion {
@@ -15,6 +16,8 @@ export interface HostTarget {
   /** Host name, also used in the names of its resources. */
   readonly name: string;
   readonly address: string;
+  /** Where SSH goes, with a port or without. Default: `address`. */
+  readonly sshAddress?: string | undefined;
   readonly user: string;
   readonly port: number;
   /** Pinned host key, `<type> <base64>`. Without one any host key is accepted. */
@@ -23,6 +26,8 @@ export interface HostTarget {
   readonly bastion?: Bastion;
   /** SSH private key. Default: the running ssh-agent. */
   readonly privateKey?: pulumi.Output<string>;
+  /** What sudo asks for; secret. Default: sudo asks for nothing. */
+  readonly sudoPassword?: pulumi.Output<string> | undefined;
   /** Increase to converge the host again even though nothing else has changed. */
   readonly generation: number;
 }
@@ -59,5 +64,5 @@ export function connectionOf(
     hostKey,
     privateKey: host.privateKey,
   });
-  return { ...end(host), proxy: host.bastion && end(host.bastion) };
+  return { ...end({ ...host, ...sshEndpoint(host) }), proxy: host.bastion && end(host.bastion) };
 }

@@ -3,7 +3,13 @@ import { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import { scriptBundle, type ScriptName, scriptRevision } from "./scripts";
 import { connectionOf, type HostTarget } from "./connection";
-import { renderCall, renderCleanup, renderInstall, renderInstalled } from "./render";
+import {
+  renderCall,
+  renderCleanup,
+  renderInstall,
+  renderInstalled,
+  withSudoPassword,
+} from "./render";
 import { isSending, send } from "./send";
 
 interface ScriptRun {
@@ -52,6 +58,25 @@ function common(host: HostTarget, secret: boolean, dialErrorLimit?: number) {
   };
 }
 
+interface Commands {
+  readonly create: string;
+  readonly update?: string;
+  readonly delete?: string;
+  readonly stdin?: pulumi.Input<string>;
+}
+
+/** The commands with the host's sudo password, if it has one. Their input is then a secret. */
+function withPassword(host: HostTarget, commands: Commands): Commands {
+  if (host.sudoPassword === undefined) return commands;
+  const { create, update, delete: removal, stdin = "" } = commands;
+  return {
+    create: withSudoPassword(create, host),
+    ...(update !== undefined && { update: withSudoPassword(update, host) }),
+    ...(removal !== undefined && { delete: withSudoPassword(removal, host) }),
+    stdin: pulumi.secret(pulumi.interpolate`${host.sudoPassword}\n${stdin}`),
+  };
+}
+
 /**
  * Runs one idempotent script on a host.
  *
@@ -81,14 +106,18 @@ export function remoteScript(
     name,
     {
       ...common(host, secret, args.dialErrorLimit),
-      create: renderCall(call(args.create), reasons(args.create)),
-      ...(args.update === undefined
-        ? {}
-        : { update: renderCall(call(args.update), reasons(args.update)) }),
-      ...(args.delete === undefined ? {} : { delete: renderCleanup(call(args.delete), host.name) }),
-      ...(args.stdin === undefined
-        ? {}
-        : { stdin: secret ? pulumi.secret(args.stdin) : args.stdin }),
+      ...withPassword(host, {
+        create: renderCall(call(args.create), reasons(args.create)),
+        ...(args.update === undefined
+          ? {}
+          : { update: renderCall(call(args.update), reasons(args.update)) }),
+        ...(args.delete === undefined
+          ? {}
+          : { delete: renderCleanup(call(args.delete), host.name) }),
+        ...(args.stdin === undefined
+          ? {}
+          : { stdin: secret ? pulumi.secret(args.stdin) : args.stdin }),
+      }),
     },
     { ...opts, ...(secret ? { additionalSecretOutputs: ["stdout", "stderr"] } : {}) },
   );
@@ -114,7 +143,9 @@ export function installScripts(
     name,
     {
       ...common(host, false),
-      create: host.generation > 1 ? `${check}\n# generation-${String(host.generation)}` : check,
+      ...withPassword(host, {
+        create: host.generation > 1 ? `${check}\n# generation-${String(host.generation)}` : check,
+      }),
     },
     { ...opts, hooks: isSending() ? { beforeCreate: [hook], beforeUpdate: [hook] } : undefined },
   );

@@ -21,6 +21,34 @@ function asRoot(user: string): string {
   return user === "root" ? "" : "sudo -n ";
 }
 
+/** The first line of a command whose input begins with the sudo password. */
+export const readsPassword = "IFS= read -r password";
+
+/**
+ * Makes a command take the password for its `sudo -n` from the first line of standard input.
+ *
+ * The rest of the input goes past sudo, through a named pipe. sudo-rs would swallow it with the
+ * password, and a rule without a password would hand the password to the script.
+ */
+export function withSudoPassword(
+  command: string,
+  { name, user }: { readonly name: string; readonly user: string },
+): string {
+  const refused = `bramble: ${name}: sudo refuses the password of ${user}: correct the secret sudoPassword`;
+  const given = `printf '%s\\n' "$password" | command sudo -k -S -p ''`;
+  const piped = 'exec <"$0" && rm -r "${0%/*}" && exec "$@"';
+  return [
+    readsPassword,
+    `${given} true 2>/dev/null || { echo ${shellQuote(refused)} >&2; exit 1; }`,
+    "sudo() {",
+    '  shift; pipe=$(mktemp -d)/in && mkfifo "$pipe" || return',
+    '  { cat <&3 >"$pipe" & } 3<&0 >/dev/null 2>&1',
+    `  ${given} sh -c '${piped}' "$pipe" "$@"`,
+    "}",
+    command,
+  ].join("\n");
+}
+
 function commandLine({ script, args, timeoutSeconds, user }: ScriptCall): string {
   const words = [
     "timeout",
@@ -139,7 +167,7 @@ export function renderInstalled(user: string, host: string): string {
 }
 
 function requireSudo(user: string, host: string): string {
-  const refused = `bramble: ${host}: user ${user} needs passwordless sudo. Run on the host: echo '${user} ALL=(ALL) NOPASSWD: ALL' | sudo tee /etc/sudoers.d/${user}`;
+  const refused = `bramble: ${host}: user ${user} needs passwordless sudo. Run on the host: echo '${user} ALL=(ALL) NOPASSWD: ALL' | sudo tee /etc/sudoers.d/${user}; or set ssh.sudo to password`;
   return [
     "if ! sudo -n true </dev/null 2>/dev/null; then",
     `  echo ${shellQuote(refused)} >&2`,

@@ -5,9 +5,11 @@ import { promisify } from "node:util";
 import * as pulumi from "@pulumi/pulumi";
 import { MockMonitor } from "@pulumi/pulumi/runtime/mocks";
 import { getMonitor } from "@pulumi/pulumi/runtime/settings";
+import { sshEndpoint } from "../../config/hosts";
 import type { HostTarget } from "./connection";
 import { endOptions, knownHostLine, proxyOptions } from "./openSsh";
 import { withPrivateFolder } from "./privateFolder";
+import { withSudoPassword } from "./render";
 
 /** Text for a host that is no input of a resource, and the command that takes it there. */
 export interface Parcel {
@@ -24,10 +26,11 @@ export interface Parcel {
  * @returns why that has failed; undefined if it has not.
  */
 export function deliver(
-  host: HostTarget,
+  target: HostTarget,
   { command, stdin }: Omit<Parcel, "what">,
   key?: string,
 ): Promise<string | undefined> {
+  const host = { ...target, ...sshEndpoint(target) };
   const { address, port, user, bastion } = host;
   return withPrivateFolder(async (folder) => {
     const knownHosts = join(folder, "known_hosts");
@@ -63,10 +66,14 @@ export const isSending = (): boolean =>
 
 /** Sends a parcel. A failure is only a warning: a command checks that all it needs has arrived. */
 export async function send(host: HostTarget, parcel: Parcel): Promise<void> {
-  const key = await new Promise<string | undefined>((resolve) =>
-    pulumi.output(host.privateKey).apply(resolve),
+  const [key, password] = await new Promise<(string | undefined)[]>((resolve) =>
+    pulumi.all([host.privateKey, host.sudoPassword]).apply(resolve),
   );
-  const problem = await deliver(host, parcel, key);
+  const sent =
+    password === undefined
+      ? parcel
+      : { command: withSudoPassword(parcel.command, host), stdin: `${password}\n${parcel.stdin}` };
+  const problem = await deliver(host, sent, key);
   if (problem === undefined) return;
   await pulumi.log.warn(
     `${host.name} has not got ${parcel.what} (ssh: ${problem}): the next pulumi up tries again`,

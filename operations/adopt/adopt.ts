@@ -71,6 +71,7 @@ async function askOverSsh(
   const answers = await runOnHosts(
     {
       stack,
+      directory,
       config,
       identity,
       scripts: { [script]: readFileSync(join(__dirname, script), "utf8") },

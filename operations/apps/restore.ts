@@ -122,7 +122,10 @@ async function putArchiveBack(
     timeoutSeconds: 86_400,
   };
   const input = await recoveryKey(stack, undefined, directory);
-  await runOnHost({ stack, config, identity: process.env["BRAMBLE_IDENTITY"] }, { ...call, input });
+  await runOnHost(
+    { stack, directory, config, identity: process.env["BRAMBLE_IDENTITY"] },
+    { ...call, input },
+  );
   const outcome = await act(kubectl, thing, "settle");
   return { ...outcome, time: name.replace(archiveName, "$3-$4-$5T$6:$7:$8Z") };
 }

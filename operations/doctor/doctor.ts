@@ -71,7 +71,7 @@ export function examine(inspection: Inspection, config: Config, now: number): Ex
 export async function doctor(options: DoctorOptions): Promise<number> {
   const { stack, directory, identity, json, all, print } = options;
   const config = readStackConfig(stack, directory);
-  const access = { stack, config, identity };
+  const access = { stack, directory, config, identity };
   const objects = "nodes,pods,cronjobs";
   const inspection =
     config.cluster.source === "existing"

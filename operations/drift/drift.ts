@@ -8,6 +8,8 @@ import type { Registration } from "../lib/program";
 import { pulumiEngine } from "../lib/pulumi";
 import { addRecord, operatorName, recordRun, recordsOf } from "../lib/records";
 import { run } from "../lib/run";
+import type { HostConfig } from "../../config/schema";
+import { sshAddress } from "../lib/hostKeys";
 import { type HostAccess, presentHosts } from "../lib/ssh";
 import { readStackConfig } from "../lib/stackFile";
 import { renderTable } from "../lib/table";
@@ -61,10 +63,11 @@ async function compareOwn(
   const { config } = access;
   const { checks, uncompared } = hostChecks(registrations);
   const wanted = wantedCluster(registrations);
-  const checksOf = (address: string, name: string) => [
-    ...checks.filter((check) => check.address === address),
-    rebootCheck(address, name),
-  ];
+  const checksOf = (host: HostConfig) => {
+    const { address, port } = sshAddress(config, host);
+    const own = checks.filter((check) => check.address === address && check.port === port);
+    return [...own, rebootCheck(address, host.name)];
+  };
   const servers = presentHosts(config).filter(({ role }) => role === "server");
   const scripts = { ...access.scripts, [clusterScript]: readFileSync(scriptPath, "utf8") };
   const { hosts, objects, nodes } = await inspect(
@@ -72,7 +75,7 @@ async function compareOwn(
     {
       objects: "nodes",
       checks: (host) =>
-        checksOf(host.address, host.name)
+        checksOf(host)
           .map(({ check }) => check)
           .join("") + (host === servers[0] ? clusterInput(wanted) : ""),
     },
@@ -86,9 +89,7 @@ async function compareOwn(
     compared = (await inspect({ ...access, scripts }, question)).hosts[0]?.facts?.compared;
   }
   const parts = readClusterParts(compared);
-  const comparisons = hosts.map((one) =>
-    compareHost(one, checksOf(one.host.address, one.host.name)),
-  );
+  const comparisons = hosts.map((one) => compareHost(one, checksOf(one.host)));
   if (parts === undefined || objects === undefined) {
     const failure = "the cluster was not checked: no server's API answers";
     comparisons.push({ findings: [], failures: [failure] });
@@ -258,7 +259,7 @@ export async function drift(options: DriftOptions): Promise<number> {
   const { stack, directory, identity, heal, print } = options;
   const config = readStackConfig(stack, directory);
   const registrations = await stackRegistrations(stack, directory);
-  const access = { stack, config, identity };
+  const access = { stack, directory, config, identity };
   const before = await compareAndPrint(options, access, registrations);
   if (!heal || before.findings.length === 0) return exitCodeOf(before);
   const targets = healTargets(before.findings);

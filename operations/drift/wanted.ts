@@ -5,8 +5,10 @@ import { type Fields, isFields, isUnknown, shownAs } from "../lib/programValues"
 
 /** One check of a host, derived from a resource of the program. */
 export interface HostCheck {
-  /** Address of the host. */
+  /** SSH address of the host. */
   readonly address: string;
+  /** Set where the program has it: hosts behind one router differ only in it. */
+  readonly port?: number | undefined;
   /** Name of the resource that manages it. */
   readonly name: string;
   /** URN of the resource that fixes it; undefined if none can. */
@@ -18,7 +20,7 @@ export interface HostCheck {
 }
 
 interface CommandInputs {
-  readonly connection?: { readonly host?: string };
+  readonly connection?: { readonly host?: string; readonly port?: number };
   readonly create?: string;
   readonly delete?: string;
   readonly stdin?: string;
@@ -71,6 +73,7 @@ export function hostChecks(registrations: readonly Registration[]): {
     }
     checks.push({
       address: inputs.connection?.host ?? "",
+      port: inputs.connection?.port,
       name,
       // Pulumi runs a command again by replacing it, which would also run its `delete`.
       urn: inputs.delete === undefined ? urn : undefined,

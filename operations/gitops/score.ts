@@ -232,7 +232,7 @@ export async function score(options: {
   const { stack, directory, identity, json, print } = options;
   const config = readStackConfig(stack, directory);
   const registrations = await stackRegistrations(stack, directory);
-  const found = await findDrift({ stack, config, identity }, registrations, directory);
+  const found = await findDrift({ stack, directory, config, identity }, registrations, directory);
   if (found.failures.length > 0) throw new Error(found.failures.join("\n"));
   const result = scoreOf(config, registrations, found);
   print(json ? `${JSON.stringify({ stack, ...result }, null, 2)}\n` : renderScore(stack, result));

@@ -88,7 +88,9 @@ function findCard(volumes: readonly string[]): { volume: string; system: CardSys
 }
 
 /** The host's network: that of the stack file, else that of this machine if the host is on it. */
-function networkOf({ network }: Config, host: HostConfig, own: OwnNetwork | undefined) {
+function networkOf(config: Config, host: HostConfig, own: OwnNetwork | undefined) {
+  // The stack file describes the servers' site only.
+  const network: Partial<Config["network"]> = host.site === undefined ? config.network : {};
   const shared = own && isIn(own.subnet, host.address) ? own : undefined;
   const { subnet = shared?.subnet ?? `${host.address}/24` } = network;
   const seen = shared && isIn(subnet, shared.gateway) ? shared.gateway : undefined;
@@ -99,8 +101,8 @@ function networkOf({ network }: Config, host: HostConfig, own: OwnNetwork | unde
     throw new Error(`${projectName}:network.subnet: ${address} is not in ${subnet}: correct one`);
   }
   const source = seen === undefined ? "assumed" : "as on this machine";
-  const note =
-    network.gateway === undefined ? ` (${source}; another one: set network.gateway)` : "";
+  const fix = host.site === undefined ? "set network.gateway" : "write the card at its site";
+  const note = network.gateway === undefined ? ` (${source}; another one: ${fix})` : "";
   return { address: `${host.address}/${subnet.split("/")[1] ?? ""}`, gateway, nameservers, note };
 }
 

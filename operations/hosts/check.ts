@@ -1,11 +1,11 @@
 import {
-  hostPackages,
+  packagesOf,
   preflightArgs,
   prepareArgs,
+  requirementsOf,
   upkeepArgs,
 } from "../../components/host/requirements";
 import { shellQuote } from "../../components/remote/render";
-import { airGapArchitectures } from "../../config/localFiles";
 import type { Config, HostConfig } from "../../config/schema";
 import { inspect, type InspectedHost, runCheck } from "../lib/inspect";
 import { readHostConfig } from "../lib/stackFile";
@@ -21,14 +21,12 @@ export interface CheckOptions extends StackTarget {
 /** Runs each script in check mode, in the order of the table columns. */
 function checksOf(config: Config, host: HostConfig): string {
   const { name, role } = host;
-  const { version: k3sVersion, kubeletArgs, embeddedRegistry, airGapDirectory } = config.k3s;
-  const architectures =
-    airGapDirectory === undefined ? undefined : airGapArchitectures(airGapDirectory);
-  const requirements = { role, k3sVersion, kubeletArgs, embeddedRegistry, architectures };
+  const requirements = requirementsOf(config, host);
+  const upkeep = upkeepArgs(config, name);
   return [
     ["preflight.sh", ...preflightArgs(host, requirements)],
-    ["prepare.sh", ...prepareArgs("check", name, hostPackages, upkeepArgs(config, name))],
-    ["k3s.sh", "check", "--role", role, "--version", k3sVersion],
+    ["prepare.sh", ...prepareArgs("check", name, packagesOf(config, host), upkeep)],
+    ["k3s.sh", "check", "--role", role, "--version", config.k3s.version],
   ]
     .map((words) => runCheck(words.map(shellQuote).join(" ")))
     .join("");
@@ -73,7 +71,7 @@ export const hasProblem = ({ facts }: Pick<InspectedHost, "facts">): boolean =>
  */
 export async function check({ stack, directory, identity, print }: CheckOptions): Promise<number> {
   const config = readHostConfig(stack, directory);
-  const access = { stack, config, identity };
+  const access = { stack, directory, config, identity };
   const { hosts } = await inspect(access, { checks: (host) => checksOf(config, host) });
   print(renderChecks(hosts));
   return hosts.some(hasProblem) ? 1 : 0;

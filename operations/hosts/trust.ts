@@ -1,3 +1,4 @@
+import { isBastion } from "../../config/hosts";
 import type { Config, HostConfig } from "../../config/schema";
 import { silenceHint } from "../lib/connectionProblem";
 import { readHostConfig } from "../lib/stackFile";
@@ -146,12 +147,12 @@ export async function trust(options: TrustOptions): Promise<number> {
   const { bastion, code } = await trustBastion(options, config);
   if (code !== undefined) return code;
   const keysOf = (host: HostConfig): Promise<HostKey[]> =>
-    bastion === undefined || bastion.address === host.address
+    bastion === undefined || isBastion(config.ssh, host)
       ? scan(sshAddress(config, host))
       : scanBehind(bastion, sshAddress(config, host), identity);
   const judged = await Promise.all(
     present.map(async (host) => ({
-      host,
+      host: { ...host, address: sshAddress(config, host).address },
       port: sshAddress(config, host).port,
       verdict: judge(host, await keysOf(host), replace.includes(host.name)),
     })),

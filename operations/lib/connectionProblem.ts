@@ -35,7 +35,7 @@ function meanings({ address, user }: { address: string; user: string }) {
     ],
     [
       /password is required|not in the sudoers|not allowed to|interactive authentication is required|afraid I can't do that/i,
-      `user ${user} needs passwordless sudo: on the host run \`echo '${user} ALL=(ALL) NOPASSWD: ALL' | sudo tee /etc/sudoers.d/${user}\``,
+      `user ${user} needs passwordless sudo: on the host run \`echo '${user} ALL=(ALL) NOPASSWD: ALL' | sudo tee /etc/sudoers.d/${user}\`, or set ssh.sudo to password`,
     ],
   ] as const;
 }

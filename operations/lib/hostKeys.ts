@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
 import { run } from "./run";
+import { sshEndpoint } from "../../config/hosts";
 import type { Config, HostConfig } from "../../config/schema";
 
 /** A host key: its type and base64 body, as in `hostKey`. */
@@ -16,7 +17,7 @@ export interface SshAddress {
 
 /** Returns the SSH address of a host, with the stack's defaults applied. */
 export function sshAddress({ ssh }: Config, host: HostConfig): SshAddress {
-  return { address: host.address, port: host.port ?? ssh.port };
+  return sshEndpoint({ ...host, port: host.port ?? ssh.port });
 }
 
 /** Key types, preferred first. RSA keys cannot be pinned (see `config/fields.ts`). */

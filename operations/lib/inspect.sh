@@ -88,7 +88,7 @@ certificates() {
 # Each file system once, under the first of the paths that lies on it.
 filesystems() {
   local path mount seen=" " size free inodes inodes_free options device
-  for path in / /var/lib/rancher /var/lib /var/log /boot/firmware; do
+  for path in / "$data_dir" /var/lib/rancher /var/lib /var/log /boot/firmware; do
     [[ -d $path ]] || continue
     mount=$(df --output=target "$path" | tail -n 1)
     [[ $seen == *" $mount "* ]] && continue

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { z } from "zod";
 import type { HostConfig } from "../../config/schema";
 import { kubectlWith, withKubeconfig } from "./kubectl";
+import { siteKey } from "../../config/sites";
 import { failureOf, type HostAccess, presentHosts, runOnHosts } from "./ssh";
 
 const labels = z.record(z.string(), z.string()).default({});
@@ -194,6 +195,8 @@ export interface ClusterNode {
   readonly cordoned: boolean;
   /** Time at which Bramble cordoned the node. */
   readonly maintenance: string | undefined;
+  /** Set if it is at another site than the servers. */
+  readonly isAway?: true;
 }
 
 /** A Deployment, StatefulSet or DaemonSet and its pods. */
@@ -233,6 +236,7 @@ export function nodesOf(objects: readonly KubernetesObject[] = []): ClusterNode[
         voter: voter === undefined ? undefined : voter === "True",
         cordoned: spec.unschedulable,
         maintenance: metadata.annotations["bramble.dev/maintenance"],
+        ...(siteKey in metadata.labels && { isAway: true as const }),
       };
     });
 }
@@ -372,7 +376,7 @@ export function clusterProblems({ hosts, objects, members, nodes }: Inspection):
       return [`${name} ${voter ? "is not healthy in etcd" : "does not vote in etcd yet"}`];
     }),
     ...nodes
-      .filter(({ ready }) => !ready)
+      .filter(({ ready, isAway }) => !ready && !isAway)
       .map(({ name }) => `${name} is not Ready: see kubectl describe node ${name}`),
   ];
 }

@@ -1,9 +1,11 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { renderTransient, transientInput } from "../../components/remote/render";
+import { renderTransient, transientInput, withSudoPassword } from "../../components/remote/render";
 import { scriptBundle } from "../../components/remote/scripts";
 import type { Config, HostConfig } from "../../config/schema";
+import { sudoPasswordOf } from "../../config/secretValues";
+import { readConfigSecret } from "../secrets/read";
 import { run } from "./run";
 import { connectionProblem } from "./connectionProblem";
 import { bastionOf, knownHostsText, sshOptions } from "./sshOptions";
@@ -13,6 +15,8 @@ import { sshAddress } from "./hostKeys";
 export interface HostAccess {
   readonly stack: string;
   readonly config: Config;
+  /** Folder of the stack file, for the sudo password. Default: the project's. */
+  readonly directory?: string | undefined;
   /** Private key file. Default: the ssh-agent and your default keys. */
   readonly identity?: string | undefined;
   /** Scripts to add to those of `components/remote/scripts.ts`, by file name. */
@@ -48,6 +52,18 @@ export interface HostAnswer {
 /** The exit code of ssh if the connection failed. */
 const noSession = 255;
 
+const decrypted = new Map<string, Promise<string>>();
+
+/** The password for sudo on a host; undefined if it needs none. It is decrypted once per command. */
+async function sudoPassword({ stack, directory, config }: HostAccess, name: string, user: string) {
+  if (config.ssh.sudo !== "password" || user === "root") return undefined;
+  const key = JSON.stringify([directory, stack]);
+  const secret =
+    decrypted.get(key) ?? readConfigSecret("sudoPassword", { stack, directory, reason: "sudo" });
+  decrypted.set(key, secret);
+  return sudoPasswordOf((await secret).replace(/\n$/, ""), name);
+}
+
 async function call(access: HostAccess, folder: string, wanted: HostCall): Promise<HostAnswer> {
   const { config, identity } = access;
   const { host, script, args, input, timeoutSeconds } = wanted;
@@ -62,24 +78,25 @@ async function call(access: HostAccess, folder: string, wanted: HostCall): Promi
   const { address, port } = sshAddress(config, host);
   const knownHosts = join(folder, host.name);
   writeFileSync(knownHosts, knownHostsText(config, host));
+  const { name } = host;
+  const password = await sudoPassword(access, name, user);
+  const command = renderTransient(user, script, args, timeoutSeconds);
+  const bundle = scriptBundle({
+    ...access.scripts,
+    ...(input === undefined ? {} : { [transientInput]: input }),
+  });
   const finished = await run(
     "ssh",
     [
       ...["-p", String(port), ...sshOptions(config, host, knownHosts, identity)],
       `${user}@${address}`,
       "--",
-      renderTransient(user, script, args, timeoutSeconds),
+      password === undefined ? command : withSudoPassword(command, { name, user }),
     ],
-    {
-      input: scriptBundle({
-        ...access.scripts,
-        ...(input === undefined ? {} : { [transientInput]: input }),
-      }),
-    },
+    { input: password === undefined ? bundle : `${password}\n${bundle}` },
   );
   const refused = /^sudo(-rs)?: /m.test(finished.stderr) && finished.stdout === "";
   if (finished.code !== noSession && !refused) return { host, ...finished };
-  const { name } = host;
   const unreachable = connectionProblem(finished.stderr, { name, address, user, bastion });
   return { host, ...finished, unreachable };
 }

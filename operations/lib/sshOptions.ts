@@ -4,6 +4,7 @@ import {
   proxyOptions,
   type SshEnd,
 } from "../../components/remote/openSsh";
+import { isBastion } from "../../config/hosts";
 import type { Config, HostConfig } from "../../config/schema";
 import { sshAddress } from "./hostKeys";
 
@@ -16,7 +17,7 @@ export function sshEnd(config: Config, host: HostConfig): SshEnd {
 /** Returns the bastion for a host; undefined if the host is the bastion itself. */
 export function bastionOf({ ssh }: Config, host?: HostConfig): SshEnd | undefined {
   const { bastion, user } = ssh;
-  if (bastion === undefined || bastion.address === host?.address) return undefined;
+  if (bastion === undefined || (host && isBastion(ssh, host))) return undefined;
   return { ...bastion, user: bastion.user ?? user };
 }
 

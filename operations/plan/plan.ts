@@ -1,3 +1,5 @@
+import { readValue } from "../../config/parse";
+import { isFields } from "../lib/programValues";
 import { loadSettings } from "../../config/load";
 import { ownProgram } from "../../config/ownCode";
 import { closedSecret } from "../../config/secretValues";
@@ -54,6 +56,18 @@ function withHostKeys(config: Record<string, string>): Record<string, string> {
   return { ...config, [key]: JSON.stringify(pinned) };
 }
 
+/**
+ * With a sudo password, the input of every command is a secret. A plan shows what the hosts get, so
+ * it leaves the password out.
+ */
+function withoutSudoPassword(config: Record<string, string>): Record<string, string> {
+  const key = `${projectName}:ssh`;
+  const ssh = readValue(config[key] ?? "");
+  const isGiven = config[`${projectName}:sudoPassword`] !== undefined;
+  if (!isGiven || !isFields(ssh) || ssh["sudo"] !== "password") return config;
+  return { ...config, [key]: JSON.stringify({ ...ssh, sudo: "all" }) };
+}
+
 function planned(registration: Registration): PlannedResource {
   const { urn, aliases, type, name, parent, provider, dependsOn, deletedWith, secretInputs } =
     registration;
@@ -82,7 +96,7 @@ type Change = (config: Record<string, string>) => Record<string, string>;
 
 function inputsOf(stack: string, directory: string, change: Change = (config) => config) {
   const { config, secretKeys } = readStackFile(stack, placeholders, directory);
-  return { stack, config: change(withHostKeys(config)), secretKeys };
+  return { stack, config: change(withoutSudoPassword(withHostKeys(config))), secretKeys };
 }
 
 /** Like {@link stackRegistrations}, without what the folder's own code adds. */

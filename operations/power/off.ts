@@ -2,7 +2,15 @@ import type { HostConfig } from "../../config/schema";
 import { clusterProblems, inspect } from "../lib/inspect";
 import { recordRun, runRows } from "../lib/records";
 import { renderTable } from "../lib/table";
-import { namesOf, type PowerOptions, powerRun, type PowerRun, settled, until } from "./power";
+import {
+  atHome,
+  namesOf,
+  type PowerOptions,
+  powerRun,
+  type PowerRun,
+  settled,
+  until,
+} from "./power";
 
 const stopSeconds = 300;
 const haltPatience = { seconds: 120, everySeconds: 3 };
@@ -86,7 +94,8 @@ export interface PowerOffOptions extends PowerOptions {
  * @returns the exit code.
  * @throws Error with one line per problem, unless `force` is set.
  */
-export async function powerOff(options: PowerOffOptions): Promise<number> {
+export async function powerOff(given: PowerOffOptions): Promise<number> {
+  const options = atHome(given);
   const { access, force, hostsStayOn, confirm, directory, print } = options;
   const { stack } = access;
   const inspection = await (force ? inspect(access, { objects: "nodes" }) : settled(access));

@@ -10,7 +10,15 @@ import { recordRun, runRows } from "../lib/records";
 import { presentHosts, runOnHost } from "../lib/ssh";
 import { renderTable } from "../lib/table";
 import { lookAtHosts } from "../restore/hosts";
-import { namesOf, type PowerOptions, powerRun, type PowerRun, settled, until } from "./power";
+import {
+  atHome,
+  namesOf,
+  type PowerOptions,
+  powerRun,
+  type PowerRun,
+  settled,
+  until,
+} from "./power";
 
 const runbook = "docs/runbooks/cold-start.md";
 const everySeconds = 5;
@@ -166,7 +174,8 @@ async function switchOn(run: PowerOnRun): Promise<Inspection> {
  * @returns the exit code.
  * @throws Error with the problem and the fix.
  */
-export async function powerOn(options: PowerOnOptions): Promise<number> {
+export async function powerOn(given: PowerOnOptions): Promise<number> {
+  const options = atHome(given);
   const { access, directory, print } = options;
   const { stack, config } = access;
   const nodes = presentHosts(config).map(({ name }) => name);
@@ -180,7 +189,7 @@ export async function powerOn(options: PowerOnOptions): Promise<number> {
     const voters = inspection.members.filter(({ voter, healthy }) => healthy && voter);
     print(
       `${stack} is on: ${voters.length} of ${inspection.members.length} servers vote in etcd, ` +
-        `${inspection.nodes.filter(({ ready }) => ready).length} of ${nodes.length} nodes are Ready\n`,
+        `${inspection.nodes.filter(({ ready, isAway }) => ready && !isAway).length} of ${nodes.length} nodes are Ready\n`,
     );
   });
   return 0;

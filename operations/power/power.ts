@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { HostConfig } from "../../config/schema";
+import { withoutSites } from "../../config/sites";
 import { clusterProblems, inspect, type Inspection } from "../lib/inspect";
 import type { RunRecorder } from "../lib/records";
 import { failureOf, type HostAccess, runOnHosts } from "../lib/ssh";
@@ -10,6 +11,11 @@ export interface PowerOptions {
   /** Folder of the stack file. */
   readonly directory: string;
   readonly print: (text: string) => void;
+}
+
+/** Leaves hosts at other sites alone: they have their own power, and nobody there to switch it on. */
+export function atHome<Options extends PowerOptions>(options: Options): Options {
+  return { ...options, access: { ...options.access, config: withoutSites(options.access.config) } };
 }
 
 /** A run in progress. */

@@ -77,7 +77,7 @@ export async function status(options: {
 }): Promise<number> {
   const { stack, directory, identity, json, print } = options;
   const config = readStackConfig(stack, directory);
-  const access = { stack, config, identity };
+  const access = { stack, directory, config, identity };
   const { hosts, objects, nodes } =
     config.cluster.source === "existing"
       ? await inspectExisting(access, directory, kinds)

@@ -108,6 +108,7 @@ const givenValues = (word: string): Record<string, string> => ({
   heartbeatUrl: `https://hc.example.org/${word}`,
   gitopsNotificationUrl: `https://ntfy.example.org/${word}`,
   kubeconfig: kubeconfig(word),
+  proxyLogin: `me:${word}`,
 });
 
 const isGiven = (name: InventoryName): boolean => inventory[name].kind === "given";
@@ -180,6 +181,11 @@ function ofApp(app: string, ...more: string[]): readonly [Sections, string[]] {
 /** What each rotation touches: the value, what holds it, who uses it; and in which stack it is seen. */
 const touched: Partial<Record<InventoryName, readonly [Sections, string[] | "every command"]>> = {
   sshPrivateKey: [own, "every command"],
+  sudoPassword: [{ ...onHostsAlone, ssh: { sudo: "password" } }, "every command"],
+  proxyLogin: [
+    { ...onHostsAlone, network: { ...own.network, proxy: { url: "http://proxy.lan:3128" } } },
+    [...onHosts("proxy", "apt-proxy", "proxy.env", ...restart), "pi-4-home"],
+  ],
   kubeconfig: [existingCluster, ["cluster", "media-volumes"]],
   registryCredentials: [onHostsAlone, [...onHosts("registries", ...restart), "pi-4-home"]],
   snapshotS3AccessKey: [own, ["app-backups", ...onHosts("snapshot-s3-access-key").slice(0, 3)]],

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
-import { type Canaries, leaks } from "../support/canaries";
+import { type Canaries, canary, leaks } from "../support/canaries";
 import { remoteOnes } from "../support/program";
 import { runWithCanaries, secretStacks, type SecretRun } from "../support/secretStacks";
 
@@ -118,7 +118,11 @@ describe("secrets", () => {
           [],
           name,
         );
-        if (secretInputs.includes("stdin")) assert.equal(inputs["logging"], "none", name);
+        // No script gets the sudo password, so none can print it.
+        const [first, ...rest] = String(inputs["stdin"]).split("\n");
+        const isPlain = first === canary("sudoPassword") && !rest.join().includes("c4n4ry");
+        if (secretInputs.includes("stdin") && !isPlain)
+          assert.equal(inputs["logging"], "none", name);
       }
     }
   });

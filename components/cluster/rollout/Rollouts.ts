@@ -1,3 +1,5 @@
+import { log } from "@pulumi/pulumi";
+import { siteKey } from "../../../config/sites";
 import type { Api } from "../../backup/restorer/api.ts";
 import { gateVariable } from "../../backup/restorer/objects.ts";
 import { runError } from "../runError";
@@ -5,6 +7,7 @@ import { type Clock, outwait, realClock, type Wait } from "../waiting";
 import { fixFor } from "./fixes";
 import { hasRestarted, isMounting, mountTrouble, type Pod, type Trouble, troubleOf } from "./pods";
 import { list } from "../api";
+import { cutOffWarning, isCutOff } from "./sites";
 import { progressOf, type Workload, workloadsOf } from "./workloads";
 
 /** One workload that is waited for. */
@@ -30,6 +33,8 @@ const pathOf = ({ metadata }: Pod): string =>
 export class Rollouts {
   /** Why an app waits for its data, which may take longer than any start. */
   dataWaits: (app: string) => Promise<readonly Wait[]> = () => Promise.resolve([]);
+  /** Gets what a run that succeeds has not seen. */
+  warn: (line: string) => void = (line) => void log.warn(line);
   private readonly running = new Set<Rollout>();
   private failure: Error | undefined;
 
@@ -79,6 +84,7 @@ export class Rollouts {
   private async look(rollout: Rollout): Promise<readonly Wait[]> {
     const { waits, pods, hasFailed } = await progressOf(this.api, rollout.workload);
     if (pods === undefined) return waits;
+    if (await this.isOutOfSight(rollout.workload)) return [];
     const all = await pods();
     const staying = all.filter(({ metadata }) => !metadata?.deletionTimestamp);
     const excused = (rollout.excused ??= new Set(
@@ -115,6 +121,16 @@ export class Rollouts {
     return [trouble, ...waits];
   }
 
+  /** A Job has no `wanted`, and is always waited for: what follows it must not start before it. */
+  private async isOutOfSight({ namespace, name, wanted }: Workload): Promise<boolean> {
+    const { tolerations = [], nodeSelector } = wanted?.template?.spec ?? {};
+    const node = nodeSelector?.["kubernetes.io/hostname"];
+    if (!tolerations.some(({ key }) => key === siteKey) || !(await isCutOff(this.api, node)))
+      return false;
+    this.warn(cutOffWarning(`${namespace}/${name}`, node));
+    return true;
+  }
+
   private async unmounted(pod: Pod): Promise<Trouble | undefined> {
     const isForeign = pod.spec?.volumes?.some(({ hostPath, nfs }) => hostPath ?? nfs) === true;
     if (!isForeign || !isMounting(pod)) return undefined;
@@ -133,7 +149,7 @@ export class Rollouts {
   /** Adds the pod's last lines and the fix. */
   private async explain({ culprit, workload }: Rollout, { line }: Wait): Promise<string> {
     const container = culprit?.trouble.ended?.container;
-    const log =
+    const output =
       culprit && container !== undefined
         ? await this.api(
             `${pathOf(culprit.pod)}/log?container=${container}&tailLines=10&limitBytes=4000`,
@@ -142,7 +158,7 @@ export class Rollouts {
             .catch(() => undefined)
         : undefined;
     const said = [...new Set([line, culprit?.trouble.line ?? line])];
-    const lines = [...said, ...(log ?? "").split("\n").filter((one) => one.trim() !== "")];
+    const lines = [...said, ...(output ?? "").split("\n").filter((one) => one.trim() !== "")];
     const more = `see kubectl describe pods --namespace ${workload.namespace} ${culprit?.pod.metadata?.name ?? workload.name}`;
     return `${lines.join("\n  ")}\n→ ${fixFor(lines) ?? more}`;
   }

@@ -3,6 +3,7 @@
 # fix; any problem ends the run with code 1, notes do not.
 # Usage: preflight.sh check --name NAME --address ADDRESS --role server|agent --version VERSION
 #          [--kubelet-args 'a=b c=d'] [--ports '6443 10250'] [--architectures 'amd64 arm64']
+#          [--interface NAME] [--site NAME] [--data-disk PATH]
 #          (cluster id on standard input)
 source "$(dirname "$0")/lib.sh"
 
@@ -43,17 +44,17 @@ check_architecture() {
 }
 
 check_size() {
-  local role=$1 memory minimum free
+  local role=$1 disk=$2 memory minimum free
   memory=$(awk '/^MemTotal:/ {print int($2 / 1024)}' /proc/meminfo)
   minimum=$minimum_memory_agent
   [[ $role == server ]] && minimum=$minimum_memory_server
   [[ $memory -ge $minimum ]] || problem "$memory MB of memory: a $role needs at least $minimum MB"
-  free=$(free_megabytes /var/lib)
+  free=$(free_megabytes "$disk")
   if [[ ! -e /var/lib/rancher/k3s && $free -lt $minimum_disk ]]; then
-    problem "$free MB free under /var/lib: k3s and its images need at least $minimum_disk MB; free some or use a larger disk"
+    problem "$free MB free under $disk: k3s and its images need at least $minimum_disk MB; free some or use a larger disk"
   fi
-  if [[ $role == server && $(disk_kind /var/lib) == sd ]]; then
-    note "/var/lib is on an SD card: etcd may stall under load; an SSD is safer for servers"
+  if [[ $role == server && -e $disk && $(disk_kind "$disk") == sd ]]; then
+    note "$disk is on an SD card: etcd may stall under load; an SSD as dataDisk is safer for servers"
   fi
 }
 
@@ -73,6 +74,32 @@ check_clock() {
 
 check_route() {
   [[ -n $(ip -4 route show default) ]] || problem "no default route: k3s needs one, even without Internet; set the gateway"
+}
+
+# Usage: check_address ADDRESS INTERFACE
+check_address() {
+  local own
+  own=$(ip -o -4 address show scope global | awk '$2 !~ /^(cni|flannel|podman|docker)/ {sub(/\/.*/, "", $4); printf "%s%s on %s", comma, $4, $2; comma = ", "}')
+  [[ -n $(interface_of "$1") ]] ||
+    problem "its address $1 is on none of its interfaces (it has ${own:-none}): set address to the one that the other hosts reach, and sshAddress to $1"
+  [[ -z $2 ]] || ip link show dev "$2" >/dev/null 2>&1 ||
+    problem "flannel-iface $2 is no interface here (it has ${own:-none}): set it in this host's k3sConfig, or remove it"
+}
+
+# Bramble formats and mounts nothing: it could only guess which disk may be used.
+check_data_disk() {
+  local kind options unit
+  if ! read -r kind options < <(findmnt --noheadings --first-only --direction backward --output FSTYPE,OPTIONS --mountpoint "$1") || [[ -L $1 ]]; then
+    problem "dataDisk: nothing is mounted at $1: add the disk to /etc/fstab and run 'sudo mount $1'"
+    return 0
+  fi
+  [[ $kind == @(ext4|xfs|btrfs|f2fs|zfs) ]] ||
+    problem "dataDisk: $1 has the file system $kind, which cannot hold images and volumes: use a disk with ext4, XFS or Btrfs"
+  [[ ,$options, != *,@(ro|noexec),* ]] ||
+    problem "dataDisk: $1 is mounted read-only or with noexec: use the options defaults,nofail in /etc/fstab"
+  unit=/etc/systemd/system/$(systemd-escape --path --suffix mount "$1")
+  [[ $kind == zfs || -e $unit ]] || findmnt --fstab --mountpoint "$1" >/dev/null ||
+    problem "dataDisk: $1 would not be mounted after a reboot: add it to /etc/fstab"
 }
 
 # cgroup v1 is refused by kubelet from 1.35 on unless configured otherwise.
@@ -112,6 +139,9 @@ check_identity() {
   [[ -z $node || $node == "$name" ]] || problem "this is the node $node, which cannot become $name in place: $fix"
   [[ $role == agent ]] && other=server unit=k3s
   [[ ! -e /etc/systemd/system/$unit.service ]] || problem "this $other cannot become a $role in place: $fix"
+  # Its pods and volumes would stay, and never start again.
+  [[ -z $node || -z ${option[site]:-} ]] || grep -qs 'bramble.dev/site=' /etc/rancher/k3s/config.yaml.d/20-registration.yaml ||
+    problem "this node cannot move to another site in place: $fix"
   [[ -d /var/lib/rancher/k3s/server/db/etcd/member ]] || return 0
   address=$(configured node-ip)
   [[ -z $address || $address == "$4" ]] ||
@@ -147,9 +177,11 @@ main() {
   cluster_id=$(first_line)
   check_system
   [[ -z ${option[architectures]:-} ]] || check_architecture "${option[architectures]}"
-  check_size "${option[role]}"
+  [[ -z ${option[data-disk]:-} ]] || check_data_disk "${option[data-disk]}"
+  check_size "${option[role]}" "${option[data-disk]:-/var/lib}"
   check_clock
   check_route
+  check_address "${option[address]}" "${option[interface]:-}"
   check_cgroups "${option[version]}" "${option[kubelet-args]:-}"
   check_other_cluster "$cluster_id"
   check_identity "${option[name]}" "${option[role]}" "$cluster_id" "${option[address]}"

@@ -1,11 +1,12 @@
 #!/usr/bin/env bash
 # Prepares the operating system for k3s: packages, kernel command line, modules, sysctls, swap,
 # journal, hostname. Never reboots; what needs a reboot is noted for reboot.sh.
-# Usage: prepare.sh check|converge --name HOSTNAME [--packages 'a b']
+# Usage: prepare.sh check|converge --name HOSTNAME [--packages 'a b'] [--data-disk PATH] [--proxy yes]
 #          [--ups-driver DRIVER] [--ups 'ARGUMENTS of ups.sh watch']
 #          [--update-hours 'H,H' --time-zone ZONE --drain-timeout SECONDS]
 source "$(dirname "$0")/lib.sh"
 source "$(dirname "$0")/upkeep.sh"
+source "$(dirname "$0")/data-disk.sh"
 
 readonly reboot_note=/run/bramble/reboot-required
 
@@ -180,7 +181,10 @@ main() {
   local -A option=()
   read_options option "${@:2}"
   lock
+  [[ -n ${option[proxy]:-} ]] || forget_proxy
   install_packages "${option[packages]:-}"
+  # The data of a k3s that is installed moves in its turn, in k3s.sh.
+  has_k3s_unit || place_data "${option[data-disk]:-}"
   set_hostname "${option[name]}"
   enable_cgroups
   set_kernel

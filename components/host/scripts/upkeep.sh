@@ -162,3 +162,10 @@ ExecStart=$run}" || true
   # An hour longer, for hosts that come back late.
   keep_unit bramble-updates.timer "${1:+$(schedule "*-*-* $1,$(((${1##*,} + 1) % 24)):0/2 $2" OnBootSec=1min)}"
 }
+
+forget_proxy() {
+  local file
+  for file in "$desired_dir/proxy.env" /etc/apt/apt.conf.d/90bramble-proxy; do
+    if [[ -e $file ]] && change "remove $file" "$file" present removed; then rm "$file"; fi
+  done
+}

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # Sourced by k3s.sh, whose folders it reads: whether what k3s runs with is what is staged. Needs
-# lib.sh and service.sh.
+# lib.sh, service.sh and data-disk.sh.
 # shellcheck disable=SC2154
 
 # Where k3s reads a staged file. Usage: installed_path NAME
@@ -11,6 +11,33 @@ installed_path() {
     kubelet/*) say "/var/lib/$1" ;;
     *) say "$config_dir/$1" ;;
   esac
+}
+
+wanted_disk() { [[ ! -f $wanted_dir/data-disk ]] || cat "$wanted_dir/data-disk"; }
+
+# Flannel takes the interface of the default route, which need not have the node's address. Where it has,
+# nothing is written, so that no k3s restarts for this. Once written it stays: routes come and go.
+interface_config() {
+  local file=$config_dir/config.yaml.d/15-interface.yaml address own
+  [[ -f $wanted_dir/config.yaml ]] && ! grep -q '^flannel-iface:' "$wanted_dir/config.yaml" || return 0
+  address=$(sed -n 's/^node-ip: //p' "$wanted_dir/config.yaml")
+  own=$([[ -z $address ]] || interface_of "$address")
+  if [[ -z $own ]]; then
+    # A VPN may be down for a moment.
+    [[ ! -f $file ]] || cat "$file"
+  elif [[ -f $file || $(ip -4 route show default | head -n 1) != *" dev $own "* ]]; then
+    say "flannel-iface: \"$own\""
+  fi
+}
+
+install_interface() {
+  local file=$config_dir/config.yaml.d/15-interface.yaml text
+  text=$(interface_config)
+  if [[ -n $text ]]; then
+    install_text "$file" 0600 <<<"$text"
+  elif [[ -f $file ]] && change "remove $file" "$file" present removed; then
+    rm "$file"
+  fi
 }
 
 install_staged() {
@@ -28,6 +55,8 @@ check_installed() {
   local mode=check
   local role=$1 version=$2 name unit recorded
   install_staged
+  install_interface
+  place_data "$(wanted_disk)"
   # The digest of what was verified, not the staged file, which may have rotted itself.
   recorded=$(cat "$state_dir/k3s/k3s-$version.sha256" 2>/dev/null) || recorded=""
   if [[ ! -f /usr/local/bin/k3s ]]; then

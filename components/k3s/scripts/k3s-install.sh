@@ -5,6 +5,8 @@
 #          [--images required] [--sha256-amd64 DIGEST] [--sha256-arm64 DIGEST]
 #          [--cosign VERSION --cosign-amd64 DIGEST --cosign-arm64 DIGEST]
 source "$(dirname "$0")/lib.sh"
+# shellcheck source=components/host/scripts/data-disk.sh
+source "$(dirname "$0")/data-disk.sh"
 
 readonly staged_dir=$state_dir/k3s
 readonly images_dir=/var/lib/rancher/k3s/agent/images
@@ -206,6 +208,8 @@ main() {
   local -A option=()
   read_options option "${@:2}"
   lock_staging
+  require_data_disk
+  use_proxy
   local arch sums_read=""
   arch=$(machine_arch)
   # Images first: a tarball that is refused leaves everything as it was.

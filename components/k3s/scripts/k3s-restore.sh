@@ -18,6 +18,8 @@
 #        k3s-restore.sh health --nodes 'A B' --servers 'A B'
 #        k3s-restore.sh finish --id ID
 source "$(dirname "$0")/lib.sh"
+# shellcheck source=components/host/scripts/data-disk.sh
+source "$(dirname "$0")/data-disk.sh"
 source "$(dirname "$0")/etcd.sh"
 source "$(dirname "$0")/service.sh"
 source "$(dirname "$0")/touch.sh"
@@ -129,6 +131,7 @@ stop() {
     return 0
   fi
   note_done stopped
+  stop_answering
   [[ $role != none ]] || { say "nothing runs here"; return 0; }
   # After a power cut a server must not come up with the old data.
   systemctl disable --quiet "$(unit_of "$role")"
@@ -325,6 +328,7 @@ main() {
   shift
   local -A option=()
   read_options option "$@"
+  require_data_disk
   case $verb in
     state) tell_state ;;
     fetch) fetch ;;

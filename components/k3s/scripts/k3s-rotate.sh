@@ -176,7 +176,7 @@ verify() {
   local nodes
   [[ $1 != secrets-key ]] ||
     await "$most_settling" "the servers do not agree on the key of Secrets" secrets_status hashes_match
-  nodes=$(kubectl get nodes --output 'jsonpath={.items[*].metadata.name}')
+  nodes=$(near_nodes --output 'jsonpath={.items[*].metadata.name}')
   await_ready "$most_settling" "$nodes"
   say "every node has followed the rotation of $1"
 }

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Removes k3s from this host: its processes, mounts, links, firewall rules and files, and nothing of
+# Removes k3s from this host: its processes, mounts, links, firewall rules, proxy and files, and nothing of
 # Podman's or of any other service. Volumes of local-path and etcd snapshots are kept.
 # Usage: k3s-teardown.sh check
 #        k3s-teardown.sh mark                 prints the time, once nobody else changes this host
@@ -9,6 +9,10 @@ source "$(dirname "$0")/lib.sh"
 source "$(dirname "$0")/stopping.sh"
 # shellcheck source=components/host/scripts/upkeep.sh
 source "$(dirname "$0")/upkeep.sh"
+# shellcheck source=components/host/scripts/data-disk.sh
+source "$(dirname "$0")/data-disk.sh"
+# shellcheck source=components/host/scripts/firewall.sh
+source "$(dirname "$0")/firewall.sh"
 
 readonly data_dir=/var/lib/rancher/k3s
 readonly kept_dir=$state_dir/kept
@@ -30,29 +34,6 @@ stop_services() {
     rm -f "/etc/systemd/system/$unit"
   done
   systemctl daemon-reload
-}
-
-# The mount points below some folders, which may be links; the deepest first.
-mounts_below() {
-  local folder target
-  for folder in "$@"; do
-    folder=$(realpath -m "$folder")
-    findmnt --raw --noheadings --output TARGET | sort -r | while read -r target; do
-      printf -v target %b "$target"
-      [[ $target != "$folder"/* ]] || say "$target"
-    done
-  done
-}
-
-# Only what k3s has mounted: a disk at one of its folders is the owner's.
-unmount_all() {
-  local target left folders=(/run/k3s /var/lib/kubelet/{pods,plugins} "$data_dir/agent/containerd")
-  mounts_below "${folders[@]}" | while read -r target; do
-    # One mount can take another along; what is left is looked at below.
-    umount --lazy --no-canonicalize "$target" 2>/dev/null || true
-  done
-  left=$(mounts_below "${folders[@]}")
-  [[ -z $left ]] || fail "${left%%$'\n'*} cannot be unmounted, so nothing was deleted: unmount it or reboot, and run again"
 }
 
 # Deletes files and folders, but nothing behind a link, and nothing of what is mounted below them:
@@ -144,7 +125,10 @@ remove_files() {
   # By name, since the data folder may be a link to a disk that holds more; each may be a disk of its own.
   remove_trees "$data_dir"/{server/db/etcd,server/db,server,agent/containerd,agent,data}
   remove_empty "$data_dir/storage" "$data_dir" /var/lib/rancher
-  [[ ! -d $data_dir/storage ]] || say "kept local-path volumes in $data_dir/storage"
+  [[ ! -d $data_dir/storage ]] || say "kept local-path volumes in $(data_folder "$(data_disk)")/storage"
+  unmount_data
+  forget_data_mount
+  remove_empty "$data_dir" /var/lib/rancher
   remove_trees /etc/rancher/k3s /etc/rancher/node /run/k3s /run/flannel /var/lib/kubelet \
     /var/lib/cni/networks/cbr0 /var/lib/cni/flannel "$desired_dir/k3s" "$state_dir/k3s" "$state_dir/moving"
   # Other CNI users keep their results beside ours.
@@ -167,6 +151,7 @@ present() {
 }
 
 teardown() {
+  require_data_disk
   if [[ ${option[another-cluster]:-} != yes ]]; then
     local found="" wanted
     wanted=$(first_line)
@@ -176,16 +161,21 @@ teardown() {
       return 0
     fi
   fi
+  stop_answering
   stop_services
   # Their volumes stay for the next cluster: Valkey, for one, writes its data when it is told to end.
   end_containers 10 /pvc-
-  unmount_all
+  unmount_pods
   remove_links
   remove_rules iptables-save iptables-restore
   remove_rules ip6tables-save ip6tables-restore
   remove_sets
   release_virtual_ip "${option[virtual-ip]:-}"
   remove_files
+  systemctl daemon-reload
+  rm -f "$wanted_rules"
+  close_firewall ""
+  forget_proxy
   keep_figures ""
   rm -f "$state_dir/metrics/bramble-host.prom"
   keep_ups "" ""

@@ -19,6 +19,8 @@ source "$(dirname "$0")/snapshots.sh"
 source "$(dirname "$0")/touch.sh"
 source "$(dirname "$0")/tokens.sh"
 source "$(dirname "$0")/stopping.sh"
+# shellcheck source=components/host/scripts/data-disk.sh
+source "$(dirname "$0")/data-disk.sh"
 
 readonly wanted_dir=$desired_dir/k3s
 readonly config_dir=/etc/rancher/k3s
@@ -63,7 +65,7 @@ join_config() {
   elif [[ -f $config_dir/config.yaml.d/10-join.yaml && $role == agent ]]; then
     cat "$config_dir/config.yaml.d/10-join.yaml"
   else
-    fail "no server of the cluster answers on port 6443 (asked: ${peers:-none}), and Bramble never starts a second cluster: start the other servers, or restore a snapshot (docs/runbooks/restore.md)"
+    fail "no server of the cluster answers on port 6443 (asked: ${peers:-none}), and Bramble never starts a second cluster: start the other servers, open that port in the firewalls between them, or restore a snapshot (docs/runbooks/restore.md)"
   fi
 }
 
@@ -83,6 +85,7 @@ wanted_digest() {
   {
     say "$1"
     unit_text "$1"
+    interface_config
     cat "$state_dir/k3s/k3s-$2.sha256" 2>/dev/null || say none
     { [[ ! -d $wanted_dir ]] || find "$wanted_dir" -type f; } | sort | while read -r file; do
       say "$file"
@@ -154,6 +157,7 @@ install_wanted() {
     [[ -e /usr/local/bin/$name ]] || ln -s k3s "/usr/local/bin/$name"
   done
   unit_text "$role" | install_text "/etc/systemd/system/$(unit_of "$role")" 0644
+  install_interface
 }
 
 # The routes of the other backend would go on carrying pod traffic, encrypted or not.
@@ -202,6 +206,7 @@ converge() {
   refuse_other_range service-cidr k3s.serviceCidr 10.43.0.0/16
   join=$(join_config "$role" "${option[peers]:-}")
   refuse_version_jump "$(installed_version)" "$version"
+  may_move_data "$(wanted_disk)"
   [[ $role == agent ]] || await_present_tokens "${option[peers]:-}"
   local was_active=no
   if [[ $role == server ]] && systemctl is-active --quiet "$unit"; then
@@ -215,6 +220,8 @@ converge() {
   [[ $role == agent ]] || follow_tokens "${option[peers]:-}"
   # Says whose k3s this is before there is any, so that an interrupted run knows its own work.
   printf '%s\n' "$cluster_id" | install_text "$state_dir/cluster-id" 0644
+  place_data "$(wanted_disk)" "$(! has_k3s_unit || say "$unit")"
+  stop_answering
   install_wanted "$role" "$version" "$join"
   systemctl daemon-reload
   systemctl enable --quiet "$unit"
@@ -287,9 +294,13 @@ main() {
     touch-begin) touch_begin "${option[drain-timeout]:-0}" ;;
     touch-end) await_enabled ;;
     ended) [[ $SERVICE_RESULT == success ]] || recover_tokens ;;
-    standing) standing ;;
+    standing)
+      require_data_disk
+      standing
+      ;;
     permit-initialise)
       lock
+      require_data_disk
       permit_initialise "${option[virtual-ip]:-}"
       finish
       ;;
@@ -298,6 +309,7 @@ main() {
       local cluster_id
       cluster_id=$(first_line)
       lock
+      require_data_disk
       forget_unnamed
       "$mode" "${option[role]}" "${option[version]}" "$cluster_id"
       [[ ${option[role]} == agent ]] || delete_removed

@@ -56,6 +56,7 @@ offhost_place() {
 # Usage: s3 COMMAND ARGUMENT...     `s3:` in an argument stands for the bucket's folder
 s3() {
   local folder=store:${off[bucket]}/${off[prefix]:+${off[prefix]%/}/}
+  use_proxy
   RCLONE_CONFIG_STORE_TYPE=s3 RCLONE_CONFIG_STORE_PROVIDER=Other RCLONE_CONFIG_STORE_ENDPOINT=${off[endpoint]} \
     RCLONE_CONFIG_STORE_REGION=${off[region]} RCLONE_CONFIG_STORE_FORCE_PATH_STYLE=${off[pathStyle]} \
     RCLONE_CONFIG_STORE_ACCESS_KEY_ID=$(<"$offhost_dir/s3-access-key") \

@@ -9,6 +9,8 @@ unit_of() { if [[ $1 == server ]]; then say k3s.service; else say k3s-agent.serv
 
 # As k3s's own installer writes it.
 unit_text() {
+  local proxy=""
+  [[ ! -e /etc/bramble/k3s/proxy.env ]] || proxy=$'\nEnvironmentFile=-/etc/rancher/k3s/proxy.env'
   cat <<UNIT
 [Unit]
 Description=Lightweight Kubernetes
@@ -24,7 +26,7 @@ Type=notify
 KillMode=process
 Delegate=yes
 User=root
-EnvironmentFile=-/etc/default/%N
+EnvironmentFile=-/etc/default/%N$proxy
 LimitNOFILE=1048576
 LimitNPROC=infinity
 LimitCORE=infinity

@@ -42,6 +42,29 @@ end_containers() {
   kill_containers
 }
 
+# The mount points below some folders, which may be links; the deepest first.
+mounts_below() {
+  local folder target
+  for folder in "$@"; do
+    folder=$(realpath -m "$folder")
+    findmnt --raw --noheadings --output TARGET | sort -r | while read -r target; do
+      printf -v target %b "$target"
+      [[ $target != "$folder"/* ]] || say "$target"
+    done
+  done
+}
+
+# Only what k3s has mounted: a disk at one of its folders is the owner's.
+unmount_pods() {
+  local target left folders=(/run/k3s /var/lib/kubelet/{pods,plugins} /var/lib/rancher/k3s/agent/containerd)
+  mounts_below "${folders[@]}" | while read -r target; do
+    # One mount can take another along; what is left is looked at below.
+    umount --lazy --no-canonicalize "$target" 2>/dev/null || true
+  done
+  left=$(mounts_below "${folders[@]}")
+  [[ -z $left ]] || fail "${left%%$'\n'*} cannot be unmounted, so nothing was deleted: unmount it or reboot, and run again"
+}
+
 # kube-vip that was killed leaves its address where it was.
 release_virtual_ip() {
   local interface

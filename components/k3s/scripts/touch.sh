@@ -121,9 +121,12 @@ save_snapshot() {
   keep_newest bramble-before-change 4
 }
 
+# Those at other sites take no pods that are not sent there, and their link may be down.
+near_nodes() { kubectl get nodes "$@" --selector '!bramble.dev/site'; }
+
 # True when pods that leave a node could run on another.
 has_other_place() {
-  kubectl get nodes --output 'jsonpath={range .items[*]}{.metadata.name} {.spec.unschedulable} {.status.conditions[?(@.type=="Ready")].status}{"\n"}{end}' 2>/dev/null |
+  near_nodes --output 'jsonpath={range .items[*]}{.metadata.name} {.spec.unschedulable} {.status.conditions[?(@.type=="Ready")].status}{"\n"}{end}' 2>/dev/null |
     awk -v own="$1" '$1 != own && $NF == "True" && $2 != "true" {found = 1} END {exit !found}'
 }
 

@@ -40,7 +40,7 @@ reboot() {
 # One host that does not come back is enough.
 may_begin() {
   local nodes
-  nodes=$(kubectl get nodes --output 'jsonpath={.items[*].metadata.name}') || return 1
+  nodes=$(near_nodes --output 'jsonpath={.items[*].metadata.name}') || return 1
   # shellcheck disable=SC2086 # one word for each node
   in_window && all_ready $nodes && [[ -z $(find "$refused" -mmin -720 2>/dev/null) ]]
 }

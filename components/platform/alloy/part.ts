@@ -1,6 +1,8 @@
 import { charts } from "../../../catalogue/charts";
 import { flow, of, pods } from "../../../catalogue/network";
 import { quota } from "../../../catalogue/quotas";
+import { awayFromSites } from "../../app/sitePlacement";
+import { mergeValues } from "../../helm/mergeValues";
 import type { Part } from "../part";
 import { loki } from "../loki/part";
 import { lokiUrl } from "../loki/values";
@@ -14,7 +16,10 @@ export const alloy: Part = {
   chart: charts.alloy,
   isInstalled: loki.isInstalled,
   section: ({ platform }) => platform.logging.alloy,
-  values: ({ cluster }) => alloyValues({ lokiUrl, ownHosts: cluster.source === "k3s" }),
+  values: (config) =>
+    mergeValues(alloyValues({ lokiUrl, ownHosts: config.cluster.source === "k3s" }), {
+      controller: awayFromSites(config),
+    }),
   after: [loki],
   quotas: { [agent.namespace]: quota(30, "12Gi") },
   apiClients: [agent],

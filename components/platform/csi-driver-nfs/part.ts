@@ -1,5 +1,7 @@
 import { charts } from "../../../catalogue/charts";
 import { quota } from "../../../catalogue/quotas";
+import { awayFromSites } from "../../app/sitePlacement";
+import { mergeValues } from "../../helm/mergeValues";
 import type { Part } from "../part";
 import { csiDriverNfsValues } from "./values";
 
@@ -7,6 +9,6 @@ export const csiDriverNfs: Part = {
   chart: charts.csiDriverNfs,
   isInstalled: ({ storage }) => storage.nfs !== undefined,
   section: ({ storage }) => storage.nfs?.driver,
-  values: csiDriverNfsValues,
+  values: (config) => mergeValues(csiDriverNfsValues(), { node: awayFromSites(config) }),
   quotas: { [charts.csiDriverNfs.namespace]: quota(40, "20Gi") },
 };

@@ -138,6 +138,8 @@ export interface MonitoringSettings {
   readonly urls?: Readonly<Record<"grafana" | "prometheus" | "alertmanager", string>> | undefined;
   /** Whether Bramble manages the hosts, so that its scripts write metrics there. */
   readonly ownHosts: boolean;
+  /** More values for node-exporter that say where it runs. */
+  readonly exporterPlacement?: object;
   /** Name of the cluster, added to every alert as a label. */
   readonly cluster: string;
   /** Bramble's own alerts. */
@@ -157,8 +159,9 @@ const nodeExporterArguments = [
   "--collector.filesystem.fs-types-exclude=^(autofs|binfmt_misc|bpf|cgroup2?|configfs|debugfs|devpts|devtmpfs|fusectl|hugetlbfs|iso9660|mqueue|nsfs|overlay|proc|procfs|pstore|rpc_pipefs|securityfs|selinuxfs|squashfs|sysfs|tracefs|erofs)$",
 ] as const;
 
-function nodeExporter({ ownHosts }: MonitoringSettings) {
+function nodeExporter({ ownHosts, exporterPlacement }: MonitoringSettings) {
   const usual = {
+    ...exporterPlacement,
     resources: resources("10m", "16Mi", "64Mi"),
     securityContext: runtimeSeccomp,
     containerSecurityContext: leastPrivilege,

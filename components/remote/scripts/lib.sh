@@ -234,6 +234,23 @@ in_container() { systemd-detect-virt --container --quiet; }
 
 runs_always() { systemctl is-enabled --quiet "$1" 2>/dev/null && systemctl is-active --quiet "$1"; }
 
+# Gives the host's HTTP proxy to the programs that this script starts from here on; see proxy.ts.
+use_proxy() {
+  local name value
+  [[ -r $desired_dir/proxy.env ]] || return 0
+  while IFS='=' read -r name value; do export "$name=$value"; done <"$desired_dir/proxy.env"
+}
+
+# The interface that has an address; empty if none has.
+interface_of() { ip -o -4 address show to "$1/32" | awk 'NR == 1 {print $2}'; }
+
+# Ends what ports.sh has put at k3s's ports. Mostly there is nothing.
+stop_answering() {
+  [[ -e /run/bramble-ports.pl ]] || return 0
+  systemctl stop bramble-ports.service 2>/dev/null || true
+  rm /run/bramble-ports.pl
+}
+
 memory_controller_active() {
   if [[ -f /sys/fs/cgroup/cgroup.controllers ]]; then
     grep -qw memory /sys/fs/cgroup/cgroup.controllers

@@ -146,7 +146,7 @@ describe("renderInstall", () => {
       assert.equal(status, 1);
       assert.equal(
         stderr,
-        "bramble: pi-1: user pi needs passwordless sudo. Run on the host: echo 'pi ALL=(ALL) NOPASSWD: ALL' | sudo tee /etc/sudoers.d/pi\n",
+        "bramble: pi-1: user pi needs passwordless sudo. Run on the host: echo 'pi ALL=(ALL) NOPASSWD: ALL' | sudo tee /etc/sudoers.d/pi; or set ssh.sudo to password\n",
       );
     });
   });

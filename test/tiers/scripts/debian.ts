@@ -10,7 +10,7 @@ const packages = [
   ...["systemd", "systemd-sysv", "dbus", "udev", "openssh-server", "sudo", "ca-certificates"],
   ...["curl", "openssl", "iptables", "iproute2", "procps", "kmod", "e2fsprogs"],
   ...["nfs-kernel-server", "nut-client", "nut-server", "unattended-upgrades"],
-  ...["age", "rclone", "zstd", "jq", "etcd-server", "etcd-client"],
+  ...["age", "rclone", "zstd", "jq", "etcd-server", "etcd-client", "ufw"],
   // What Ubuntu has in the place of GNU's coreutils and of sudo since 25.10.
   ...(suite === "trixie" ? ["rust-coreutils", "sudo-rs"] : []),
 ];

@@ -1,0 +1,18 @@
+import type { core } from "@pulumi/kubernetes/types/output";
+import { siteKey } from "../../../config/sites";
+import type { Api } from "../../backup/restorer/api.ts";
+import { read } from "../api";
+import type { Sparse } from "./pods";
+
+/** Whether a node is at another site, and the cluster does not hear from it. */
+export async function isCutOff(api: Api, node: string | undefined): Promise<boolean> {
+  if (node === undefined) return false;
+  const { metadata, status } =
+    (await read<Sparse<core.v1.Node>>(api, `/api/v1/nodes/${node}`)) ?? {};
+  const ready = status?.conditions?.find(({ type }) => type === "Ready");
+  return metadata?.labels?.[siteKey] !== undefined && ready?.status === "Unknown";
+}
+
+/** What a run says of an app that it cannot look at. */
+export const cutOffWarning = (app: string, node = ""): string =>
+  `${app} was not checked: ${node} is at another site and does not answer. It gets its changes when the link is back`;

@@ -1,0 +1,146 @@
+import type { remote } from "@pulumi/command";
+import type * as pulumi from "@pulumi/pulumi";
+import { portOf } from "../../config/apps";
+import { keepers } from "../../config/derived";
+import type { Config, HostConfig } from "../../config/schema";
+import type { HostTarget } from "../remote/connection";
+import { remoteScript } from "../remote/remoteScript";
+
+/** A port of a host that other hosts connect to. */
+interface HostPort {
+  readonly number: number;
+  readonly protocol: "tcp" | "udp";
+  readonly what: string;
+  /** Who connects. Default: every other host. */
+  readonly from?: "servers" | "anywhere";
+}
+
+const tcp = (number: number, what: string, from?: HostPort["from"]): HostPort => ({
+  number,
+  protocol: "tcp",
+  what,
+  ...(from && { from }),
+});
+
+const udp = (number: number, what: string): HostPort => ({ number, protocol: "udp", what });
+
+/**
+ * The ports without which a host is no working node.
+ *
+ * @see https://docs.k3s.io/installation/requirements#inbound-rules-for-k3s-nodes
+ */
+function nodePorts({ k3s }: Config, { role }: HostConfig): HostPort[] {
+  return [
+    tcp(10250, "kubelet"),
+    udp(k3s.flannelBackend === "vxlan" ? 8472 : 51820, "pod traffic"),
+    ...(role === "server"
+      ? [
+          tcp(6443, "the API", "anywhere"),
+          tcp(2379, "etcd", "servers"),
+          tcp(2380, "etcd", "servers"),
+        ]
+      : []),
+  ];
+}
+
+const backupPorts = (config: Config, host: HostConfig): HostPort[] =>
+  keepers(config).includes(host) ? [tcp(host.port ?? config.ssh.port, "backups over SSH")] : [];
+
+/** What else listens on a host. A pod on another host comes from that host's address. */
+function servicePorts(config: Config, { name, role, site }: HostConfig): HostPort[] {
+  const { k3s, platform, storage, ups } = config;
+  const only = (isThere: boolean, ...ports: HostPort[]) => (isThere ? ports : []);
+  const isNear = site === undefined;
+  return [
+    ...only(k3s.embeddedRegistry, tcp(5001, "images"), tcp(6443, "images")),
+    ...only(isNear && platform.metallb.enabled, tcp(7946, "MetalLB"), udp(7946, "MetalLB")),
+    ...only(isNear && platform.monitoring.enabled, tcp(9100, "metrics"), tcp(9120, "metrics")),
+    ...only(role === "server" && platform.monitoring.enabled, tcp(2381, "metrics")),
+    ...only(storage.nfs?.host === name, tcp(2049, "NFS")),
+    ...only(ups.host === name, tcp(3493, "the UPS")),
+    ...Object.entries(config.apps)
+      .filter(([, { hostNetwork, node }]) => hostNetwork && node === name)
+      .flatMap(([app, { port, ports }]) =>
+        [...(port === undefined ? [] : [port]), ...Object.values(ports)].map((given) => {
+          const { number, protocol } = portOf(given);
+          return (protocol === "UDP" ? udp : tcp)(Number(number), app);
+        }),
+      ),
+  ];
+}
+
+const isFor = ({ from }: HostPort, peer: HostConfig) =>
+  from !== "servers" || peer.role === "server";
+
+/** Renders the input of `ports.sh converge`: what a host's firewall must let in, one rule a line. */
+export function renderFirewall(config: Config, host: HostConfig): string {
+  const { clusterCidr, serviceCidr } = config.k3s;
+  const all = [nodePorts, backupPorts, servicePorts].flatMap((of) => of(config, host));
+  const rules = (source: string, ports: readonly HostPort[]) =>
+    (["tcp", "udp"] as const).flatMap((protocol) => {
+      const numbers = ports.flatMap((port) => (port.protocol === protocol ? port.number : []));
+      const list = [...new Set(numbers)].sort((a, b) => a - b).join();
+      return list === "" ? [] : `${source} ${protocol} ${list}`;
+    });
+  const open = all.filter(({ from }) => from === "anywhere");
+  const closed = all.filter((port) => !open.includes(port));
+  const peers = config.hosts.filter((one) => one !== host && one.state === "present");
+  return [
+    `${clusterCidr} pods`,
+    `${serviceCidr} services`,
+    ...rules("any", open),
+    ...peers.flatMap((peer) =>
+      rules(
+        peer.address,
+        closed.filter((port) => isFor(port, peer)),
+      ),
+    ),
+    "",
+  ].join("\n");
+}
+
+/** Renders the input of `ports.sh try`: the ports of its peers that a host must reach, one a line. */
+export function renderTrials(config: Config, host: HostConfig, peers: readonly HostConfig[]) {
+  return peers
+    .flatMap((peer) =>
+      [...nodePorts(config, peer), ...backupPorts(config, peer)]
+        .filter((port) => isFor(port, host))
+        .map((port) => [peer.name, peer.address, port.protocol, port.number, port.what].join(" ")),
+    )
+    .map((line) => `${line}\n`)
+    .join("");
+}
+
+/**
+ * Opens ufw or firewalld on a host, if one of them is on. Until k3s first starts there, something
+ * answers at its ports, so that the others can try them. k3s-teardown.sh takes both back.
+ */
+export function openPorts(
+  config: Config,
+  row: HostConfig,
+  host: HostTarget,
+  opts: pulumi.CustomResourceOptions,
+): remote.Command {
+  const own = nodePorts(config, row).map(({ protocol, number }) => `${protocol}:${String(number)}`);
+  const args = ["converge", "--address", row.address, "--listen", own.join(" ")];
+  return remoteScript(
+    `${host.name}-firewall`,
+    {
+      host,
+      create: { script: "ports.sh", args, timeoutSeconds: 600 },
+      stdin: renderFirewall(config, row),
+    },
+    opts,
+  );
+}
+
+/** Fails, and names the port, if a host that is about to join and another cannot reach each other. */
+export function tryPorts(
+  name: string,
+  host: HostTarget,
+  trials: string,
+  opts: pulumi.CustomResourceOptions,
+): remote.Command {
+  const create = { script: "ports.sh", args: ["try", "--address", host.address] } as const;
+  return remoteScript(name, { host, create, stdin: trials }, opts);
+}

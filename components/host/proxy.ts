@@ -1,0 +1,92 @@
+import type * as pulumi from "@pulumi/pulumi";
+import { holds, parseRange } from "../../config/addresses";
+import { proxyOf } from "../../config/derived";
+import type { Config, HostConfig } from "../../config/schema";
+import type { HostTarget } from "../remote/connection";
+import { remoteFile } from "../remote/remoteScript";
+import type { PreparedHost } from "./Host";
+
+/** Whole ranges, so that a new host changes nothing on the others. */
+const privateRanges = [
+  "127.0.0.0/8",
+  "10.0.0.0/8",
+  "172.16.0.0/12",
+  "192.168.0.0/16",
+  "100.64.0.0/10",
+];
+
+/** What hosts reach without the proxy. */
+function withoutProxy({ network, k3s, hosts }: Config): string[] {
+  const isPrivate = (one: string) =>
+    privateRanges
+      .flatMap((text) => parseRange(text) ?? [])
+      .some((range) => holds(range, one.replace(/\/.*/, "")));
+  const own = [k3s.clusterCidr, k3s.serviceCidr, k3s.virtualIp ?? [], hosts.map((h) => h.address)];
+  return [
+    ...["localhost", "127.0.0.1", ".svc", ".cluster.local", `.${network.domain}`],
+    ...privateRanges,
+    ...own.flat().filter((one) => !isPrivate(one)),
+    ...(network.proxy?.noProxy ?? []),
+  ];
+}
+
+/** A proxy's URL with a login. Every sign is escaped, because systemd and apt read it unquoted. */
+export function withLogin(url: string, login: string): string {
+  const escaped = (text: string) =>
+    encodeURIComponent(text).replace(/[!'()*~]/g, (sign) => `%${sign.charCodeAt(0).toString(16)}`);
+  const [user = "", ...password] = login.replace(/\r?\n$/, "").split(":");
+  return url.replace("://", () => `://${escaped(user)}:${escaped(password.join(":"))}@`);
+}
+
+/** Renders the variables of a proxy, in both spellings: curl reads `http_proxy` only. */
+export function renderProxyVariables(config: Config, url: string): string {
+  const values = { HTTP_PROXY: url, HTTPS_PROXY: url, NO_PROXY: withoutProxy(config).join() };
+  return Object.entries(values)
+    .map(([name, value]) => `${name}=${value}\n${name.toLowerCase()}=${value}\n`)
+    .join("");
+}
+
+/** Renders apt's settings. It takes exceptions by the name of a server only. */
+export function renderAptProxy({ network }: Config, url: string): string {
+  const direct = (network.proxy?.noProxy ?? []).filter((one) => !/^\.|\//.test(one));
+  return ["http", "https"]
+    .flatMap((scheme) => [
+      `Acquire::${scheme}::Proxy "${url}";\n`,
+      ...direct.map((name) => `Acquire::${scheme}::Proxy::${name} "DIRECT";\n`),
+    ])
+    .join("");
+}
+
+/**
+ * Writes a host's proxy for apt and for Bramble's scripts; `forget_proxy` in upkeep.sh removes the files.
+ *
+ * @param login the secret `proxyLogin`. Only `network.proxy.url` gets it.
+ * @returns what packages must wait for, and the file for k3s.
+ */
+export function setProxy(
+  config: Config,
+  host: HostConfig & HostTarget,
+  login: pulumi.Output<string> | undefined,
+  opts: pulumi.CustomResourceOptions,
+): Pick<PreparedHost, "proxyFile"> & { readonly written: pulumi.Resource[] } {
+  const url = proxyOf(config, host);
+  if (url === undefined) return { written: [] };
+  const given = url === config.network.proxy?.url ? login : undefined;
+  const fileOf = (render: typeof renderAptProxy) => ({
+    content: given?.apply((text) => render(config, withLogin(url, text))) ?? render(config, url),
+    secret: given !== undefined,
+  });
+  const proxyFile = fileOf(renderProxyVariables);
+  const apt = { path: "/etc/apt/apt.conf.d/90bramble-proxy", mode: given ? "0600" : "0644" };
+  return {
+    proxyFile,
+    written: [
+      remoteFile(
+        `${host.name}-proxy`,
+        { host, path: "/etc/bramble/proxy.env", ...proxyFile },
+        opts,
+      ),
+      remoteFile(`${host.name}-apt-proxy`, { host, ...apt, ...fileOf(renderAptProxy) }, opts),
+    ],
+  };
+}
