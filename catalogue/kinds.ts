@@ -48,3 +48,14 @@ export const deliveredKinds: readonly DeliveredKind[] = [
   { group: "policy", kind: "PodDisruptionBudget" },
   { group: "traefik.io", kind: "Middleware" },
 ];
+
+/** The same for the user's own apps. Without claims, so that Argo CD cannot delete data. */
+export const appKinds: readonly DeliveredKind[] = [
+  ...deliveredKinds.filter(
+    ({ kind }) => !["PersistentVolumeClaim", "LimitRange", "ResourceQuota"].includes(kind),
+  ),
+  { group: "autoscaling", kind: "HorizontalPodAutoscaler" },
+  { group: "traefik.io", kind: "IngressRoute" },
+  { group: "traefik.io", kind: "ServersTransport" },
+  { group: "traefik.io", kind: "TraefikService" },
+];

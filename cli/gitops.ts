@@ -6,30 +6,33 @@ const render = stackCommand(
   "write the files that Argo CD delivers",
   "gitops render --stack production",
 )
+  .option("--apps", "the files of your own apps; later renders include them by themselves")
   .option("--check", "write nothing, only list the files that differ")
   .addHelpText("after", "\nExit code: 0, or 2 when --check finds a difference.")
   .action(
-    action(async ({ check = false, ...options }) => {
+    action(async ({ check = false, apps = false, ...options }) => {
       const { render: run } = await import("../operations/gitops/render.ts");
-      return run({ ...(await targetOf(options)), check });
+      return run({ ...(await targetOf(options)), check, apps });
     }),
   );
 
 const handover = stackCommand(
   "handover",
-  "let Argo CD deliver the media stack, or Pulumi again; nothing is restarted",
+  "let Argo CD deliver the media stack or your apps, or Pulumi again; nothing is restarted",
   "gitops handover --stack production",
+  "gitops handover --stack production --apps",
   "gitops handover --stack production --to pulumi",
 )
+  .option("--apps", "your own apps, not the media stack; also resumes those that are paused")
   .addOption(
     new Option("--to <who>", "who delivers from now on")
       .choices(["argocd", "pulumi"] as const)
       .default("argocd" as const),
   )
   .action(
-    action(async ({ to, ...options }) => {
+    action(async ({ to, apps = false, ...options }) => {
       const { handover: run } = await import("../operations/gitops/handover.ts");
-      return run({ ...(await targetOf(options)), to });
+      return run({ ...(await targetOf(options)), to, apps });
     }),
   );
 

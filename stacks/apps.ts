@@ -10,7 +10,7 @@ import type { PlatformHandle } from "./platform";
 import type { Backups } from "../components/backup/AppBackups";
 
 /**
- * Deploys the user's own apps. Pulumi always deploys them, also if Argo CD deploys the media stack.
+ * Deploys the user's own apps. If Argo CD delivers them, only what Git must not have.
  *
  * @param secrets values of the encrypted config that the apps name, by key.
  * @param dependsOn what the apps need first: load balancer, storage class.
@@ -22,14 +22,15 @@ export function apps(
   cluster: ClusterScope & {
     readonly kubectl: KubectlPlace;
     readonly registryLogins: Output<string> | undefined;
+    readonly elsewhere: ReadonlyMap<string, Resource>;
   },
   dependsOn: readonly Resource[],
   { monitoring, ingress, guards }: Pick<PlatformHandle, "monitoring" | "ingress" | "guards">,
   services: BackingServices,
   backups: Backups,
-): readonly Resource[] {
-  if (Object.keys(config.apps).length === 0) return [];
-  const { provider, anchor, kubectl, registryLogins } = cluster;
+): OwnApps | undefined {
+  if (Object.keys(config.apps).length === 0) return undefined;
+  const { provider, anchor, kubectl, registryLogins, elsewhere } = cluster;
   return new OwnApps(
     "apps",
     {
@@ -44,7 +45,9 @@ export function apps(
       ingress,
       guards,
       backups,
+      delivery: config.delivery.apps,
+      elsewhere,
     },
     { provider, deletedWith: anchor, dependsOn: [...dependsOn] },
-  ).workloads;
+  );
 }

@@ -6,7 +6,7 @@ import type { Config } from "../config/schema";
 import { appBackups } from "./appBackups";
 import { apps } from "./apps";
 import { cluster } from "./cluster";
-import { delivery } from "./delivery";
+import { appsDelivery, delivery } from "./delivery";
 import { media } from "./media";
 import { ops } from "./ops";
 import { people } from "./people";
@@ -85,9 +85,12 @@ export function deploy({ config, secrets, appSecrets }: Settings): {
   releases(config, appSecrets, target, needs, base, backups);
   const watch = ops(config, target, base, secrets);
   delivery(config, secrets, target, base.argoCd, mediaStack);
+  const running = own
+    ? [...own.workloads, ...appsDelivery(config, secrets, target, base, own)]
+    : [];
   people(config, target, [...needs, ...(mediaStack?.ready ?? [])]);
   keyring.store();
-  observeData(config, target, [...backups.ready, ...own, ...(mediaStack?.ready ?? [])]);
+  observeData(config, target, [...backups.ready, ...running, ...(mediaStack?.ready ?? [])]);
   const outputs = {
     nodes: target.nodes,
     kubeconfig: target.kubeconfig,

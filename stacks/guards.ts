@@ -1,5 +1,5 @@
 import { serviceNames, services } from "../catalogue/services";
-import { podsOf } from "../components/app/ownAppSpec";
+import { appsNamespace, podsOf } from "../components/app/ownAppSpec";
 import { type Flow, type Party, pods, type Pods } from "../catalogue/network";
 import type { GateSettings, IngressSettings, Route } from "../components/ingress/renderIngress";
 import { loginGateUrl, loginRoute } from "../components/ingress/renderLogin";
@@ -15,6 +15,7 @@ import { statusPageRoute } from "../components/ops/statusPage";
 import { enabledExporters } from "../components/media/renderExporters";
 import { formatAddress, parseRange, serverOf } from "../config/addresses";
 import { releaseFlows } from "../components/helm/renderOwnRelease";
+import type { OwnAppConfig } from "../config/apps";
 import { releasesByNamespace } from "../config/releases";
 import type { Config } from "../config/schema";
 
@@ -44,15 +45,33 @@ function exporterFlows({ media }: Config): Flow[] {
   return ports.length === 0 ? [] : [{ from: pods.prometheus, to, ports, why: "metrics" }];
 }
 
+/** Where Argo CD delivers, a canary and `before` come by a merge, so policies expect them already. */
+function anyVersion({ image }: OwnAppConfig): Pick<OwnAppConfig, "before" | "canary"> {
+  return { before: [], canary: { image, percent: 0 } };
+}
+
+/** The same for a route. */
+function withCanary({ delivery }: Config, route: Route): Route {
+  if (delivery.apps === "pulumi" || route.namespace !== appsNamespace) return route;
+  const app = `${route.pods.labels["app.kubernetes.io/name"] ?? ""}-canary`;
+  return { ...route, canary: { app, percent: 0 } };
+}
+
 /** The user's apps to the services that they use. */
-function serviceFlows({ apps }: Config): Flow[] {
+function serviceFlows({ apps, delivery }: Config): Flow[] {
+  const isMerged = delivery.apps === "argocd";
   return Object.entries(apps).flatMap(([app, row]) =>
     serviceNames
       .filter((name) => row.uses.includes(name) && !Object.hasOwn(apps, name))
       .flatMap((name) => {
         const { pods: to, ports } = services[name];
         const why = `${app} uses it`;
-        return podsOf(app, row).map((from) => ({ from: { name: app, ...from }, to, ports, why }));
+        return podsOf(app, isMerged ? anyVersion(row) : row).map((from) => ({
+          from: { name: app, ...from },
+          to,
+          ports,
+          why,
+        }));
       }),
   );
 }
@@ -176,7 +195,11 @@ function networkSettings(config: Config, traffic: Traffic): NetworkSettings {
     flows: [
       ...[...flows, ...ofReleases].filter(({ from, to }) => installed(from) && installed(to)),
       ...routes.filter((route) => route === loginRoute).flatMap(loginFlows),
-      ...routeFlows(routes.filter(({ namespace }) => !releases.has(namespace))),
+      ...routeFlows(
+        routes
+          .filter(({ namespace }) => !releases.has(namespace))
+          .map((route) => withCanary(config, route)),
+      ),
       ...previousFlows(routes),
       ...(installed(pods.argoServer) ? clusterFlows(config) : []),
       ...solverFlows(config, routes),

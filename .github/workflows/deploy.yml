@@ -74,6 +74,8 @@ jobs:
           GH_TOKEN: ${{ github.token }}
         run: |
           if git diff --quiet; then exit 0; fi
+          # Only a stack that Argo CD delivers has files that can be out of date.
+          npx bramble gitops render --stack "$NEXT" --check || npx bramble gitops render --stack "$NEXT"
           # In its text, because GitHub starts no other workflow for a pull request of this token.
           code=0
           npx bramble plan --stack "$NEXT" --against HEAD --markdown >"$RUNNER_TEMP/plan" || code=$?

@@ -8,6 +8,7 @@ import { PersistentVolumeClaim } from "@pulumi/kubernetes/core/v1/persistentVolu
 import { PersistentVolumeClaimPatch } from "@pulumi/kubernetes/core/v1/persistentVolumeClaimPatch";
 import { Service } from "@pulumi/kubernetes/core/v1/service";
 import { ServiceAccount } from "@pulumi/kubernetes/core/v1/serviceAccount";
+import { EndpointSlice } from "@pulumi/kubernetes/discovery/v1/endpointSlice";
 import { NetworkPolicy } from "@pulumi/kubernetes/networking/v1/networkPolicy";
 import { PodDisruptionBudget } from "@pulumi/kubernetes/policy/v1/podDisruptionBudget";
 import {
@@ -16,10 +17,16 @@ import {
   type Input,
   mergeOptions,
   type Resource,
+  type ResourceOptions,
 } from "@pulumi/pulumi";
 import { awaitRollout, leftToBramble } from "../cluster/ClusterProvider";
 import { createRoute } from "../ingress/Routes";
-import { type IngressSettings, type Route, serviceAnnotations } from "../ingress/renderIngress";
+import {
+  type IngressSettings,
+  renderSplit,
+  type Route,
+  serviceAnnotations,
+} from "../ingress/renderIngress";
 import { inheritOptions } from "../options";
 import { groupOptions } from "./groupOptions";
 import { canaryOf, renderApp } from "./renderApp";
@@ -47,6 +54,26 @@ export interface AppArgs extends GivenSpec {
     | undefined;
 }
 
+export const appType = "bramble:workload:App";
+
+/** A claim that stayed in the cluster is taken over; a plain resource would fail to create it. */
+function createKeptClaims({ keptClaims }: ReturnType<typeof renderApp>, options: ResourceOptions) {
+  const kept = { ...options, retainOnDelete: true };
+  return keptClaims.map((one) => new PersistentVolumeClaimPatch(one.metadata.name, one, kept));
+}
+
+/**
+ * What Pulumi keeps of an app that Argo CD delivers, under the names that {@link App} gives it: the
+ * claims, and the address of the system that it replaces, a kind that Argo CD ignores.
+ */
+export function keepOfApp(name: string, args: AppArgs, opts: ComponentResourceOptions): void {
+  const parent = new ComponentResource(appType, name, {}, groupOptions(opts));
+  const options = inheritOptions(parent, opts);
+  createKeptClaims(renderApp(withDefaults(name, args)), options);
+  const split = args.ingress && renderSplit(args.ingress.route, args.ingress.settings);
+  if (split?.endpoints) new EndpointSlice(split.name, split.endpoints, options);
+}
+
 /** An app with all its objects except its Secret. They are named like the component. */
 export class App extends ComponentResource {
   /** Its Deployment, ready when the app passes its health check, or its CronJob. */
@@ -57,7 +84,7 @@ export class App extends ComponentResource {
   constructor(name: string, args: AppArgs, opts: ComponentResourceOptions = {}) {
     // The platform's small services had a type of their own.
     const aliases = [{ type: "bramble:service:SmallService" }];
-    super("bramble:workload:App", name, {}, mergeOptions(groupOptions(opts), { aliases }));
+    super(appType, name, {}, mergeOptions(groupOptions(opts), { aliases }));
     const { secretChecksum, monitoring, ingress, ...given } = args;
     const spec = withDefaults(name, given);
     // The provider may also come from `providers` or from a parent, and it decides who waits.
@@ -75,14 +102,7 @@ export class App extends ComponentResource {
       ...(objects.configMap ? [new ConfigMap(name, objects.configMap, options)] : []),
       ...objects.networkPolicies.map((one) => new NetworkPolicy(one.metadata.name, one, options)),
       ...objects.claims.map((one) => new PersistentVolumeClaim(one.metadata.name, one, options)),
-      // A claim that stayed in the cluster is taken over; a plain resource would fail to create it.
-      ...objects.keptClaims.map(
-        (one) =>
-          new PersistentVolumeClaimPatch(one.metadata.name, one, {
-            ...options,
-            retainOnDelete: true,
-          }),
-      ),
+      ...createKeptClaims(objects, options),
     ];
     const beside = canaryOf(spec);
     const canary =

@@ -21,7 +21,9 @@ import { groupOptions } from "./groupOptions";
 import { createNamespaceFor } from "../namespace/createNamespace";
 import { accountOf } from "../namespace/renderAdmission";
 import { rightsOf } from "../namespace/rights";
-import { App } from "./App";
+import { App, keepOfApp } from "./App";
+import { DeliveredByPulumi } from "../gitops/DeliveredByPulumi";
+import { nodeOf } from "../../config/sites";
 import {
   appsNamespace,
   type BackingServices,
@@ -57,14 +59,24 @@ export interface OwnAppsArgs {
   readonly ingress: StackIngress | undefined;
   readonly guards: GuardSettings;
   readonly backups: Backups;
+  /** With `argocd`, only what Git must not have is made: namespace, Secrets and volumes. */
+  readonly delivery: Config["delivery"]["apps"];
+  /** What the apps on an agent at another site need first, by its name. */
+  readonly elsewhere: ReadonlyMap<string, Resource>;
 }
 
 /** Name of the Secret with the logins of private registries. */
 const pullSecret = "registry-logins";
 
+/** The agent at another site that an app is sent to, if any. */
+function siteOf({ apps, elsewhere }: OwnAppsArgs, app: string): Resource[] {
+  const ready = elsewhere.get(nodeOf(apps, app) ?? "");
+  return ready === undefined ? [] : [ready];
+}
+
 /** Creates the claims that several apps may mount, so that none has to wait for another app. */
-function createNamedClaims(apps: Config["apps"], options: ComponentResourceOptions) {
-  const named = [...ownClaims(apps).values()].filter(({ isNamed }) => isNamed);
+function createNamedClaims(args: OwnAppsArgs, options: ComponentResourceOptions) {
+  const named = [...ownClaims(args.apps).values()].filter(({ isNamed }) => isNamed);
   return new Map(
     named.map((one) => {
       const metadata = {
@@ -74,7 +86,10 @@ function createNamedClaims(apps: Config["apps"], options: ComponentResourceOptio
         annotations: {},
       };
       const claim = renderClaim(metadata, claimSpec(one));
-      const kept = { ...options, retainOnDelete: true };
+      const kept = mergeOptions(options, {
+        retainOnDelete: true,
+        dependsOn: siteOf(args, one.app),
+      });
       return [one.claim, new PersistentVolumeClaimPatch(one.claim, claim, kept)];
     }),
   );
@@ -93,7 +108,12 @@ function podsToAdmit(apps: Config["apps"], spec: AppSpec) {
 
 /** The user's own apps and their namespace. */
 export class OwnApps extends ComponentResource {
+  /** Empty if Argo CD delivers them. */
   readonly workloads: Resource[] = [];
+  /** What they need before Argo CD may start them. */
+  readonly ready: Resource[];
+  /** Checksum of the secrets of each app that has any. */
+  readonly secretChecksums = new Map<string, Output<string>>();
 
   constructor(name: string, args: OwnAppsArgs, opts: ComponentResourceOptions = {}) {
     super("bramble:workload:OwnApps", name, {}, groupOptions(opts));
@@ -118,11 +138,13 @@ export class OwnApps extends ComponentResource {
       { parent: this },
     ).result;
     const options = inheritOptions(this, opts, ready);
+    this.ready = [...ready];
+    const marker = args.delivery === "pulumi" && new DeliveredByPulumi(`${name}-delivery`, this);
     // Kept in the cluster, so that it can be adopted without restarting its apps.
     const metadata = { name: "checksum-salt", namespace: appsNamespace };
     new Secret(`${name}-salt`, { metadata, data: { salt: encoded(salt) } }, options);
     const names = createNetworks(all, options);
-    const claims = createNamedClaims(apps, options);
+    const claims = createNamedClaims(args, options);
     for (const { app, row, backings, spec } of all) {
       const told = backings.flatMap((backing) => Object.entries(backing.secrets));
       const { values, data } = secretOf(containersOf(row), secrets, Object.fromEntries(told));
@@ -131,25 +153,28 @@ export class OwnApps extends ComponentResource {
           ? []
           : [new Secret(app, { metadata: appMetadata(spec), data }, options)];
       const route = ownRoute(spec, row);
-      const { workload } = new App(
-        app,
-        {
-          ...spec,
-          secretChecksum: secretChecksum(salt, values),
-          monitoring,
-          ingress: ingress && route && { ...ingress, route },
-        },
-        mergeOptions(options, {
-          dependsOn: [
-            ...needs,
-            ...backings.flatMap((backing) => backing.ready),
-            ...claimsOf(apps, app, row).flatMap(({ claim }) => claims.get(claim) ?? []),
-            // Its own names only: with those of all members, the state would grow with their square.
-            ...(names.get(app) ?? []),
-          ],
-        }),
-      );
-      this.workloads.push(workload);
+      const checksum = secretChecksum(salt, values);
+      if (checksum !== undefined) this.secretChecksums.set(app, checksum);
+      const whole = {
+        ...spec,
+        secretChecksum: checksum,
+        monitoring,
+        ingress: ingress && route && { ...ingress, route },
+      };
+      const first = [...needs, ...backings.flatMap((backing) => backing.ready)];
+      this.ready.push(...first);
+      const after = mergeOptions(options, {
+        dependsOn: [
+          ...first,
+          ...siteOf(args, app),
+          ...claimsOf(apps, app, row).flatMap(({ claim }) => claims.get(claim) ?? []),
+          // Its own names only: with those of all members, the state would grow with their square.
+          ...(names.get(app) ?? []),
+        ],
+      });
+      if (marker)
+        this.workloads.push(new App(app, whole, { ...after, deletedWith: marker }).workload);
+      else keepOfApp(app, whole, after);
     }
     this.registerOutputs();
   }

@@ -7,7 +7,7 @@ import {
   checksumPatch,
   type DeliverySettings,
   type KustomizePatch,
-  projectName,
+  mediaSubject,
   renderApplication,
   renderApplicationSet,
   renderDeliverRights,
@@ -17,14 +17,36 @@ import {
   type Resumed,
 } from "./renderApplication";
 
-interface DeliveryArgs {
+/** How Argo CD gets at the repository and at the namespace of the workloads. */
+export interface AccessArgs {
   readonly settings: DeliverySettings;
   readonly login: RepositoryLogin<Output<string>>;
+  /** `dependsOn`: the Argo CD release and the resources that the workloads need first. */
+  readonly scope: ChildScope;
+}
+
+interface DeliveryArgs extends AccessArgs {
   /** Checksum of the secrets that each Deployment uses, by Deployment name. */
   readonly secretChecksums: ReadonlyMap<string, Output<string>>;
   readonly resumed: Output<Resumed>;
-  /** `dependsOn`: the Argo CD release and the resources that the workloads need first. */
-  readonly scope: ChildScope;
+}
+
+/** Creates what an Application needs first: the repository's Secret, RBAC rules and the project. */
+export function createAccess(name: string, args: AccessArgs, parent: Resource) {
+  const { settings, scope } = args;
+  const { argoCdNamespace, namespace, subject } = settings;
+  const after = (...needs: readonly Resource[]) =>
+    childOptions(parent, { ...scope, dependsOn: [...(scope.dependsOn ?? []), ...needs] });
+  const repository = new Secret(
+    `${name}-repository`,
+    { ...renderRepositoryShell(settings), data: repositoryData(args) },
+    after(),
+  );
+  const rights = renderDeliverRights(argoCdNamespace, namespace, subject?.kinds);
+  const role = new Role(`${name}-deliver`, rights.role, after());
+  const binding = new RoleBinding(`${name}-deliver`, rights.binding, after(role));
+  const project = new CustomResource(`${name}-project`, renderProject(settings), after());
+  return { repository, binding, project };
 }
 
 /**
@@ -37,15 +59,7 @@ export class Delivery extends ComponentResource {
     const after = (...needs: readonly Resource[]) =>
       childOptions(this, { ...scope, dependsOn: [...(scope.dependsOn ?? []), ...needs] });
 
-    const repository = new Secret(
-      `${name}-repository`,
-      { ...renderRepositoryShell(settings), data: repositoryData(args) },
-      after(),
-    );
-    const rights = renderDeliverRights(settings.argoCdNamespace, settings.namespace);
-    const role = new Role(`${name}-deliver`, rights.role, after());
-    const binding = new RoleBinding(`${name}-deliver`, rights.binding, after(role));
-    const project = new CustomResource(`${name}-project`, renderProject(settings), after());
+    const { repository, binding, project } = createAccess(name, args, this);
     const patches = [...secretChecksums]
       .sort(([left], [right]) => (left < right ? -1 : 1))
       .map(([deployment, digest]): KustomizePatch<Output<string>> => ({
@@ -78,13 +92,13 @@ export class Delivery extends ComponentResource {
  * Data of the repository's Secret. All values are base64-encoded, including those that are not
  * secret.
  */
-function repositoryData({ settings, login }: DeliveryArgs) {
+function repositoryData({ settings, login }: AccessArgs) {
   const encode = (text: string) => Buffer.from(text).toString("base64");
   const { username, token, sshKey } = login;
   return {
     type: encode("git"),
     url: encode(settings.repository),
-    project: encode(projectName),
+    project: encode((settings.subject ?? mediaSubject).project),
     ...(token && { username: encode(username), password: token.apply(encode) }),
     ...(sshKey && { sshPrivateKey: sshKey.apply(encode) }),
   };

@@ -1,7 +1,26 @@
-import { type DeliveredKind, deliveredKinds, resourceOf } from "../../catalogue/kinds";
+import { charts } from "../../catalogue/charts";
+import { appKinds, type DeliveredKind, deliveredKinds, resourceOf } from "../../catalogue/kinds";
+import type { Config } from "../../config/schema";
+
+/** The namespace in which Argo CD looks for Applications. */
+export const argoCdNamespace = ({ platform, delivery }: Config): string =>
+  platform.argocd.enabled ? charts.argoCd.namespace : delivery.namespace;
+
+/** What is delivered: the media stack, or the user's own apps. */
+interface Subject {
+  /** Name of its AppProject. */
+  readonly project: string;
+  readonly partOf: string;
+  readonly title: string;
+  readonly kinds: readonly DeliveredKind[];
+  /** Whether Argo CD may create and label its namespace. */
+  readonly hasNamespace: boolean;
+}
 
 /** Source and destination of the stack's Application. */
 export interface DeliverySettings {
+  /** Default: the media stack. */
+  readonly subject?: Subject;
   /** Namespace in which Argo CD looks for Applications. */
   readonly argoCdNamespace: string;
   readonly repository: string;
@@ -39,6 +58,25 @@ export const projectName = "media";
 
 export const applicationName = "media-stack";
 
+export const mediaSubject: Subject = {
+  project: projectName,
+  partOf: applicationName,
+  title: "the media stack",
+  kinds: deliveredKinds,
+  hasNamespace: true,
+};
+
+export const appsSubject: Subject = {
+  project: "apps",
+  partOf: "apps",
+  title: "the set of your own apps",
+  kinds: appKinds,
+  hasNamespace: false,
+};
+
+/** Annotation of an Application that a restore has paused: what it declared before. */
+export const automatedNote = "bramble.dev/automated-before-copy";
+
 /** Annotation of the Application: the generation in which Pulumi last found it paused. */
 export const resumedAt = "bramble.dev/resumed-at";
 
@@ -51,21 +89,21 @@ export interface Resumed {
 }
 
 /** URL of the cluster that Argo CD itself runs on. */
-const ownServer = "https://kubernetes.default.svc";
+export const ownServer = "https://kubernetes.default.svc";
 
 /** A Kustomize patch that Argo CD applies to the manifests from Git. */
 export interface KustomizePatch<Text> {
-  readonly target: { readonly kind: "Deployment"; readonly name: string };
+  readonly target: { readonly kind: string; readonly name: string };
   readonly patch: Text;
 }
 
-function metadata(settings: DeliverySettings, name: string, description: string) {
+export function metadata(settings: DeliverySettings, name: string, description: string) {
   return {
     name,
     namespace: settings.argoCdNamespace,
     labels: {
       "app.kubernetes.io/name": name,
-      "app.kubernetes.io/part-of": applicationName,
+      "app.kubernetes.io/part-of": (settings.subject ?? mediaSubject).partOf,
       "app.kubernetes.io/managed-by": "pulumi",
     },
     annotations: { description },
@@ -95,14 +133,14 @@ export function checksumPatch(deployment: string, digest: string): string {
  * @see https://argo-cd.readthedocs.io/en/stable/operator-manual/project-specification/
  */
 export function renderProject(settings: DeliverySettings) {
-  const { environments, namespace, repository } = settings;
+  const { environments, namespace, repository, subject = mediaSubject } = settings;
   const own = { server: ownServer, namespace };
   const others = environments.map(({ server, namespace: name }) => ({ server, namespace: name }));
   const names = [...new Set([own, ...others].map((destination) => destination.namespace))];
   return {
     apiVersion: "argoproj.io/v1alpha1",
     kind: "AppProject",
-    metadata: metadata(settings, projectName, "What may be delivered to the media stack"),
+    metadata: metadata(settings, subject.project, `What may be delivered to ${subject.title}`),
     spec: {
       sourceRepos: [repository],
       destinations: [own, ...others].filter(
@@ -111,8 +149,10 @@ export function renderProject(settings: DeliverySettings) {
             (other) => other.server === one.server && other.namespace === one.namespace,
           ) === index,
       ),
-      clusterResourceWhitelist: names.map((name) => ({ group: "", kind: "Namespace", name })),
-      namespaceResourceWhitelist: deliveredKinds.map(({ group, kind }) => ({ group, kind })),
+      ...(subject.hasNamespace && {
+        clusterResourceWhitelist: names.map((name) => ({ group: "", kind: "Namespace", name })),
+      }),
+      namespaceResourceWhitelist: subject.kinds.map(({ group, kind }) => ({ group, kind })),
     },
   };
 }
@@ -121,7 +161,7 @@ export function renderProject(settings: DeliverySettings) {
  * Automated sync with pruning, self-healing and retries with backoff. An empty directory is never
  * synced.
  */
-function syncPolicy(namespaceLabels: Readonly<Record<string, string>>, hasSwitch = false) {
+export function syncPolicy(namespaceLabels: Readonly<Record<string, string>>, hasSwitch = false) {
   return {
     automated: {
       ...(hasSwitch && { enabled: true }),
@@ -207,10 +247,11 @@ export function renderApplicationSet(settings: DeliverySettings) {
 
 /** The Secret with the repository's credentials, without its data. */
 export function renderRepositoryShell(settings: DeliverySettings) {
+  const { project, title } = settings.subject ?? mediaSubject;
   const { labels, ...rest } = metadata(
     settings,
-    `${projectName}-repository`,
-    "Opens the repository that the media stack is delivered from",
+    `${project}-repository`,
+    `Opens the repository that ${title} is delivered from`,
   );
   return {
     apiVersion: "v1" as const,
@@ -260,9 +301,10 @@ function binding(kind: "ClusterRole" | "Role", name: string, namespace: string) 
  * release.
  *
  * @param delivered namespace that Argo CD may create and label.
+ * @param hasApps whether it delivers the user's own apps, which have more kinds.
  * @see https://argo-cd.readthedocs.io/en/stable/operator-manual/security/#cluster-rbac
  */
-export function renderWatchRights(argoCdNamespace: string, delivered: string | undefined) {
+export function renderWatchRights(home: string, delivered: string | undefined, hasApps = false) {
   const name = "argocd-watch";
   const common = { apiVersion: `${rbacGroup}/v1`, metadata: { name } };
   const namespaceRule = {
@@ -274,16 +316,19 @@ export function renderWatchRights(argoCdNamespace: string, delivered: string | u
       ...common,
       kind: "ClusterRole",
       rules: [
-        rule([...deliveredKinds, ...watchedKinds], look),
+        rule(
+          [...new Set([...deliveredKinds, ...(hasApps ? appKinds : [])]), ...watchedKinds],
+          look,
+        ),
         ...(delivered === undefined ? [] : [namespaceRule]),
       ],
     },
-    { ...common, kind: "ClusterRoleBinding", ...binding("ClusterRole", name, argoCdNamespace) },
+    { ...common, kind: "ClusterRoleBinding", ...binding("ClusterRole", name, home) },
   ];
 }
 
 /** Gives Argo CD write access to the deployed kinds in the stack's namespace. */
-export function renderDeliverRights(argoCdNamespace: string, namespace: string) {
+export function renderDeliverRights(home: string, namespace: string, kinds = deliveredKinds) {
   const name = "argocd-deliver";
   const metadata = {
     name,
@@ -294,11 +339,11 @@ export function renderDeliverRights(argoCdNamespace: string, namespace: string) 
     role: {
       metadata,
       rules: [
-        rule(deliveredKinds, change),
+        rule(kinds, change),
         // For the events and logs in its web interface.
         { apiGroups: [""], resources: ["events", "pods/log"], verbs: ["get", "list"] },
       ],
     },
-    binding: { metadata, ...binding("Role", name, argoCdNamespace) },
+    binding: { metadata, ...binding("Role", name, home) },
   };
 }

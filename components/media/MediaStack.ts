@@ -46,25 +46,11 @@ import { appMetadata } from "../app/renderMetadata";
 import { secretOf } from "../app/secretData";
 import { createStackGuard } from "../namespace/createGuard";
 import { placeOf, renderCommonConfig, renderMediaClaim, renderNamespace } from "./renderShared";
+import { DeliveredByPulumi } from "../gitops/DeliveredByPulumi";
 import { createGate, createGateUsers, type StackIngress } from "../ingress/Routes";
 import { mediaExporters } from "./mediaApps";
 import type { Backups } from "../backup/AppBackups";
 import { withGates } from "../backup/gate";
-
-/**
- * Marks workloads that Pulumi deploys: each has this resource as `deletedWith`.
- *
- * When the configuration switches to Argo CD, this resource and the workloads are removed from the
- * program together. Pulumi then drops them from its state without deleting them in the cluster. If
- * only one app is turned off, this resource stays and the app is really deleted. Deleting the
- * namespace deletes everything.
- */
-class DeliveredByPulumi extends ComponentResource {
-  constructor(name: string, parent: Resource) {
-    super("bramble:workload:DeliveredByPulumi", name, {}, { parent });
-    this.registerOutputs();
-  }
-}
 
 interface MediaToolsArgs {
   readonly media: MediaConfig;

@@ -113,9 +113,13 @@ export async function judgeCanary(app: RunningApp): Promise<number> {
   if (canary === undefined) {
     throw new Error(`${name} has no new version to judge: set \`canary\` in the stack file`);
   }
+  const deploy =
+    config.delivery.apps === "argocd"
+      ? "Run bramble gitops render, then commit and push"
+      : "Run pulumi up";
   const seconds = await secondsDeployed(app, `${name}-canary`, canary);
   if (seconds === undefined) {
-    print("No changes: the cluster does not have this version and share yet. Run pulumi up.\n");
+    print(`No changes: the cluster does not have this version and share yet. ${deploy}.\n`);
     return 0;
   }
   const { old, next } = await measure(app, seconds);
@@ -124,7 +128,7 @@ export async function judgeCanary(app: RunningApp): Promise<number> {
   const write = (what: string, edits: StackEdits) => {
     editStackFile(stack, edits, directory);
     const file = basename(stackFilePath(stack, directory));
-    print(`The new version ${what} now, in ${file}. Run pulumi up.\n`);
+    print(`The new version ${what} now, in ${file}. ${deploy}.\n`);
     return 0;
   };
   const row = `apps.${name}`;

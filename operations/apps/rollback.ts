@@ -2,6 +2,8 @@ import { readFileSync } from "node:fs";
 import { basename } from "node:path";
 import type { apps } from "@pulumi/kubernetes/types/output";
 import type { Sparse } from "../../components/cluster/rollout/pods";
+import { applicationOf } from "../../components/gitops/renderAppsDelivery";
+import { pause } from "../gitops/applications";
 import { listObjects } from "../lib/kubectl";
 import { stackFilePath } from "../lib/stackFile";
 import { editStackFile, stackTextLine } from "../lib/stackFileEdit";
@@ -49,6 +51,8 @@ export async function rollBack(
     const fix = "change its settings back and run pulumi up";
     throw new Error(`its files changed too, and the cluster has only the new ones: ${fix}`);
   }
+  const isPaused = isOwn && config.delivery.apps === "argocd";
+  if (isPaused) await pause(app, applicationOf(name));
   const to = `--to-revision=${String(previous.revision)}`;
   await kubectl(["rollout", "undo", reference(app), "--namespace", namespace, to]);
   print(`${name} returns to ${previous.image}. Its data stays as it is.\n`);
@@ -68,6 +72,10 @@ export async function rollBack(
     if (await confirm(question, "yes")) {
       editStackFile(stack, { [key]: previous.image }, directory);
     }
+  }
+  if (isPaused) {
+    const steps = "bramble gitops render, commit and push, then bramble gitops handover --apps";
+    print(`Argo CD is paused for ${name}. When the stack file is right: ${steps}\n`);
   }
   return 0;
 }

@@ -1,10 +1,11 @@
 import type { apps } from "@pulumi/kubernetes/types/output";
-import { charts } from "../../catalogue/charts";
 import { services } from "../../catalogue/services";
 import { appsNamespace } from "../../components/app/ownAppSpec";
 import { applicationName } from "../../components/gitops/renderApplication";
+import { applicationOf } from "../../components/gitops/renderAppsDelivery";
 import { ownReleases } from "../../config/releases";
 import type { Config } from "../../config/schema";
+import { whilePaused } from "../gitops/applications";
 import { awaitPodsGone } from "../lib/jobs";
 import type { StoredObject } from "../lib/kubectl";
 import type { RunRecorder } from "../lib/records";
@@ -66,37 +67,6 @@ async function scaledDown<T>(
   }
 }
 
-/** Argo CD's self-heal would start a media app again while its files are replaced. */
-async function withoutSelfHeal<T>(
-  { config, kubectl }: AppConfigsContext,
-  work: () => Promise<T>,
-): Promise<T> {
-  const namespace = config.platform.argocd.enabled
-    ? charts.argoCd.namespace
-    : config.delivery.namespace;
-  const application = ["applications.argoproj.io", applicationName, "--namespace", namespace];
-  const { metadata, spec } = JSON.parse(
-    await kubectl(["get", ...application, "--output", "json"]),
-  ) as StoredObject;
-  const { automated } = (spec?.["syncPolicy"] ?? {}) as { automated?: object };
-  // An interrupted run leaves it paused, with the original setting in an annotation.
-  const note = "bramble.dev/automated-before-copy";
-  const before = metadata.annotations?.[note] ?? JSON.stringify(automated ?? null);
-  const set = (noted: string | null, value: unknown) => {
-    const patch = {
-      metadata: { annotations: { [note]: noted } },
-      spec: { syncPolicy: { automated: value } },
-    };
-    return kubectl(["patch", ...application, "--type", "merge", "--patch", JSON.stringify(patch)]);
-  };
-  await set(before, null);
-  try {
-    return await work();
-  } finally {
-    await set(null, JSON.parse(before));
-  }
-}
-
 /** Stops apps while their data is in use, and always starts them again. */
 export function whileStopped<T>(
   context: AppConfigsContext,
@@ -110,9 +80,11 @@ export function whileStopped<T>(
   const release = releaseOf(config, app);
   if (release) return whileReleaseStopped(context.kubectl, release, recorder, rest);
   const stopped = () => scaledDown(context, app, recorder, rest);
-  const isDelivered =
-    config.delivery.by === "argocd" && homeOf(config, app) === config.media.namespace;
-  return isDelivered ? withoutSelfHeal(context, stopped) : stopped();
+  const { by, apps } = config.delivery;
+  if (Object.hasOwn(config.apps, app))
+    return apps === "argocd" ? whilePaused(context, applicationOf(app), stopped) : stopped();
+  const isDelivered = by === "argocd" && homeOf(config, app) === config.media.namespace;
+  return isDelivered ? whilePaused(context, applicationName, stopped) : stopped();
 }
 
 export async function awaitStarted(

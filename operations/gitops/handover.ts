@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { z } from "zod";
-import { deliveryPath } from "../../config/derived";
+import { appsNamespace } from "../../components/app/ownAppSpec";
 import { deliveryProblems } from "../../config/delivery";
 import type { Config } from "../../config/schema";
 import { problemLine } from "../../config/problems";
@@ -15,15 +15,31 @@ import { pulumiCli, runPulumi, takeOver } from "../lib/pulumi";
 import { recordRun, type RunRecorder } from "../lib/records";
 import { readStackConfig } from "../lib/stackFile";
 import { editStackFile } from "../lib/stackFileEdit";
+import { dismissApps, resumeApps } from "./applications";
+import { isKeptByPulumi } from "./appObjects";
 import { git, repositoryOf } from "./git";
 import type { GitObject } from "./objects";
-import { changes, readFiles, renderStack } from "./render";
+import { changes, readFiles, renderApps, renderStack } from "./render";
 import type { StackTarget } from "../lib/stackTarget";
 
 /** Options of a handover. */
 export interface HandoverOptions extends StackTarget {
   /** The tool that deploys the workloads after the handover. */
   readonly to: "pulumi" | "argocd";
+  /** Whether the workloads are the user's own apps. Default: the media stack. */
+  readonly apps?: boolean;
+}
+
+/** What differs between the media stack and the user's own apps. */
+function partOf({ apps }: HandoverOptions) {
+  return apps === true
+    ? ({
+        key: "apps",
+        flag: " --apps",
+        owner: "OwnApps$bramble:workload:App",
+        render: renderApps,
+      } as const)
+    : ({ key: "by", flag: "", owner: "MediaStack", render: renderStack } as const);
 }
 
 /** Tools that a handover uses; tests replace them. */
@@ -65,9 +81,11 @@ const staying = ["kubernetes:core/v1:Namespace", "kubernetes:core/v1:Secret"];
  * Returns the workload objects that Pulumi would delete from the cluster if they were removed from
  * the program.
  */
-function unguarded(held: NonNullable<Held>): string[] {
+function unguarded(held: NonNullable<Held>, options: HandoverOptions): string[] {
+  const owner = `bramble:workload:${partOf(options).owner}$`;
   return held
-    .filter(({ urn, type }) => urn.includes("bramble:workload:MediaStack$") && isObject(type))
+    .filter(({ urn, type }) => urn.includes(owner) && isObject(type))
+    .filter(({ type }) => options.apps !== true || !isKeptByPulumi(type))
     .filter(({ deletedWith = "" }) => !deletedWith.includes("bramble:workload:DeliveredByPulumi"))
     .map(({ urn }) => urn.split("::").at(-1) ?? urn);
 }
@@ -83,20 +101,21 @@ async function obstacles(
   config: Config,
 ): Promise<string[]> {
   const { stack, directory } = options;
-  const wanted: Config = { ...config, delivery: { ...config.delivery, by: "argocd" } };
+  const { key, flag, render } = partOf(options);
+  const wanted: Config = { ...config, delivery: { ...config.delivery, [key]: "argocd" } };
   const problems = deliveryProblems(wanted).map(problemLine);
   if (problems.length > 0) return problems;
-  const folder = deliveryPath(config);
   const root = await repositoryOf(directory);
-  const { files } = await renderStack(stack, directory);
+  const { folder, files } = await render(stack, directory);
+  if (files.size === 0) return [`Pulumi.${stack}.yaml has no apps of your own`];
   if (changes(files, readFiles(join(root, folder))).length > 0) {
     return [
-      `${folder} is out of date: run bramble gitops render --stack ${stack}, then commit and push it`,
+      `${folder} is out of date: run bramble gitops render --stack ${stack}${flag}, then commit and push it`,
     ];
   }
   const unpublished = await publicationProblem(root, folder, config);
   if (unpublished !== undefined) return [unpublished];
-  const loose = unguarded(await heldBy(options, tools));
+  const loose = unguarded(await heldBy(options, tools), options);
   return loose.length === 0
     ? []
     : [
@@ -130,44 +149,66 @@ async function publicationProblem(
 
 const up = (stack: string) => ["up", "--stack", stack, "--yes", "--skip-preview"];
 
+/** Runs work with kubectl for the stack's cluster. */
+function inCluster(
+  { stack, directory }: HandoverOptions,
+  { kubectl }: HandoverTools,
+  work: (argo: { config: Config; kubectl: Kubectl }) => Promise<void>,
+): Promise<void> {
+  const config = readStackConfig(stack, directory);
+  if (kubectl !== undefined) return work({ config, kubectl });
+  return withKubeconfig(stack, config, directory, (path, context) =>
+    work({ config, kubectl: kubectlWith(path, context) }),
+  );
+}
+
 async function toArgoCd(
   options: HandoverOptions,
-  { engine }: HandoverTools,
+  tools: HandoverTools,
   recorder: RunRecorder,
 ): Promise<void> {
   const { stack, directory, print } = options;
-  editStackFile(stack, { "delivery.by": "argocd" }, directory);
-  print("the engine lists the workloads as deleted: it forgets them, and deletes none\n");
-  await recorder.phase("hand over", () => engine(up(stack), directory));
+  const { key } = partOf(options);
+  if (key === "apps" && readStackConfig(stack, directory).delivery.apps === "argocd") {
+    // An interrupted handover may not have installed Argo CD yet.
+    const hasSet = (await heldBy(options, tools)).some(({ type }) =>
+      type.endsWith("ApplicationSet"),
+    );
+    if (hasSet) await recorder.phase("resume", () => inCluster(options, tools, resumeApps));
+  } else {
+    editStackFile(stack, { [`delivery.${key}`]: "argocd" }, directory);
+    print("the engine lists the workloads as deleted: it forgets them, and deletes none\n");
+  }
+  await recorder.phase("hand over", () => tools.engine(up(stack), directory));
 }
 
-/** Removes the Application first: otherwise Argo CD would revert the changes that Pulumi makes. */
+/** Removes the Applications first: otherwise Argo CD would revert the changes that Pulumi makes. */
 async function toPulumi(
   options: HandoverOptions,
   tools: HandoverTools,
   recorder: RunRecorder,
 ): Promise<void> {
-  const { stack, directory } = options;
-  const { engine, kubectl } = tools;
-  const config = readStackConfig(stack, directory);
+  const { stack, directory, apps = false } = options;
+  const { engine } = tools;
+  const { key, render } = partOf(options);
+  const kind = apps ? "ApplicationSet::apps" : "Application::";
   const applications = (await heldBy(options, tools))
     .map(({ urn }) => urn)
-    .filter((urn) => urn.includes("kubernetes:argoproj.io/v1alpha1:Application::"));
+    .filter((urn) => urn.includes(`kubernetes:argoproj.io/v1alpha1:${kind}`));
   if (applications.length > 0) {
     const targets = applications.flatMap((urn) => ["--target", urn]);
-    await recorder.phase("remove the Application", () =>
-      engine(["destroy", "--stack", stack, "--yes", "--skip-preview", ...targets], directory),
-    );
+    await recorder.phase("remove the Application", async () => {
+      if (apps) await inCluster(options, tools, dismissApps);
+      await engine(["destroy", "--stack", stack, "--yes", "--skip-preview", ...targets], directory);
+    });
   }
   await recorder.phase("release fields", async () => {
-    const { objects } = await renderStack(stack, directory);
-    const release = (client: Kubectl) => releaseFields(client, config.media.namespace, objects);
-    if (kubectl !== undefined) return release(kubectl);
-    return withKubeconfig(stack, config, directory, (path, context) =>
-      release(kubectlWith(path, context)),
+    const { objects } = await render(stack, directory);
+    await inCluster(options, tools, ({ config, kubectl }) =>
+      releaseFields(kubectl, apps ? appsNamespace : config.media.namespace, objects),
     );
   });
-  editStackFile(stack, { "delivery.by": "pulumi" }, directory);
+  editStackFile(stack, { [`delivery.${key}`]: "pulumi" }, directory);
   await recorder.phase("take over", () => engine(up(stack), directory, takeOver));
   // The provider stores this setting in its state. Without another run, the next preview would show
   // a change.
@@ -236,10 +277,12 @@ export async function handover(
   await recordRun({ stack, kind: "handover", nodes: [], directory }, (recorder) =>
     (to === "argocd" ? toArgoCd : toPulumi)(options, tools, recorder),
   );
+  const what = options.apps === true ? `the apps of ${stack}` : stack;
+  const watch = options.apps === true ? "" : ", and watch the Application media-stack";
   print(
     to === "argocd"
-      ? `Argo CD delivers ${stack} now: commit and push Pulumi.${stack}.yaml, and watch the Application media-stack\n`
-      : `Pulumi delivers ${stack} again: commit Pulumi.${stack}.yaml\n`,
+      ? `Argo CD delivers ${what} now: commit and push Pulumi.${stack}.yaml${watch}\n`
+      : `Pulumi delivers ${what} again: commit Pulumi.${stack}.yaml\n`,
   );
   return 0;
 }

@@ -1,4 +1,5 @@
-import { deliveredKinds } from "../../catalogue/kinds";
+import { type DeliveredKind, deliveredKinds } from "../../catalogue/kinds";
+import { markerType } from "../../components/gitops/DeliveredByPulumi";
 import { compare } from "../lib/compare";
 import type { Registration } from "../lib/program";
 import { type Fields, isFields, shownAs } from "../lib/programValues";
@@ -15,7 +16,6 @@ export interface GitObject extends Fields {
   };
 }
 
-const markerType = "bramble:workload:DeliveredByPulumi";
 const managedBy = "app.kubernetes.io/managed-by";
 /** Pod annotation that the Argo CD Application sets instead. */
 const secretsChecksum = "checksum/secrets";
@@ -58,7 +58,18 @@ function texts(value: unknown): Record<string, string> {
   return isFields(value) ? (value as Record<string, string>) : {};
 }
 
-function gitObject({ name, shown }: Registration, namespace: string): GitObject {
+/**
+ * An object as it stands in Git: without Pulumi's annotations, and without anything computed from secrets.
+ *
+ * @param added annotations for Argo CD.
+ * @throws Error if Argo CD may not manage it, or its manifest cannot be written.
+ */
+export function gitObject(
+  { name, shown }: Registration,
+  namespace: string,
+  kinds: readonly DeliveredKind[],
+  added: Readonly<Record<string, string>> = {},
+): GitObject {
   const { apiVersion, kind, metadata, ...rest } = withoutChecksums(shown) as Fields & {
     apiVersion: string;
     kind: string;
@@ -66,7 +77,7 @@ function gitObject({ name, shown }: Registration, namespace: string): GitObject 
   };
   const what = `${kind} ${name}`;
   const group = apiVersion.includes("/") ? (apiVersion.split("/")[0] ?? "") : "";
-  if (!deliveredKinds.some((row) => row.group === group && row.kind === kind)) {
+  if (!kinds.some((row) => row.group === group && row.kind === kind)) {
     throw new Error(
       `${what} (${apiVersion}) may not be delivered: keep it with Pulumi, or add its kind to catalogue/kinds.ts`,
     );
@@ -88,7 +99,7 @@ function gitObject({ name, shown }: Registration, namespace: string): GitObject 
       labels: sorted({ ...texts(metadata["labels"]), [managedBy]: "argocd" }) as never,
       annotations: sorted({
         ...Object.fromEntries(ours),
-        ...annotationsByKind[kind],
+        ...added,
       }) as never,
     },
     ...(sorted(rest) as Fields),
@@ -100,19 +111,24 @@ function gitObject({ name, shown }: Registration, namespace: string): GitObject 
   return object;
 }
 
+/** The resources that are `deletedWith` the marker of a component, and so can go to Argo CD. */
+export function markedBy(owner: "MediaStack" | "OwnApps", registrations: readonly Registration[]) {
+  const marker = registrations.find(({ urn }) => urn.includes(`:${owner}$${markerType}::`));
+  return registrations.filter(
+    ({ deletedWith, custom }) => custom && marker && deletedWith === marker.urn,
+  );
+}
+
 /**
- * Returns the objects that Argo CD takes over: all that are `deletedWith` the `DeliveredByPulumi`
- * marker, without Pulumi-specific annotations and without anything computed from secrets.
+ * Returns the objects of the media stack that Argo CD takes over.
  *
  * @param registrations resources of a program in which Pulumi deploys the workloads.
- * @throws Error if Argo CD may not manage an object or its manifest cannot be written.
  */
 export function gitObjects(registrations: readonly Registration[], namespace: string): GitObject[] {
-  const marker = registrations.find(({ type }) => type === markerType);
-  if (marker === undefined) return [];
-  return registrations
-    .filter(({ deletedWith, custom }) => custom && deletedWith === marker.urn)
-    .map((registration) => gitObject(registration, namespace))
+  return markedBy("MediaStack", registrations)
+    .map((one) =>
+      gitObject(one, namespace, deliveredKinds, annotationsByKind[String(one.shown["kind"])]),
+    )
     .sort((left, right) => compare(keyOf(left), keyOf(right)));
 }
 

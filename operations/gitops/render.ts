@@ -1,10 +1,13 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { stringify } from "yaml";
-import { deliveryPath } from "../../config/derived";
+import { formerNames } from "../../config/apps";
+import { appsDeliveryPath, deliveryPath } from "../../config/derived";
+import type { Config } from "../../config/schema";
 import { stackRegistrations } from "../plan/plan";
 import { projectName, readStackConfig } from "../lib/stackFile";
 import { renderTable } from "../lib/table";
+import { appObjects } from "./appObjects";
 import { repositoryOf } from "./git";
 import { type GitObject, gitObjects } from "./objects";
 
@@ -34,7 +37,25 @@ function fileOf({ kind, metadata }: GitObject, apps: ReadonlySet<string>): strin
 export function gitFiles(stack: string, objects: readonly GitObject[]): Map<string, string> {
   const deployments = objects.filter(({ kind }) => kind === "Deployment");
   const apps = new Set(deployments.map(({ metadata }) => metadata.name));
-  const named = objects.map((object) => [fileOf(object, apps), object] as const);
+  return filesWithList(stack, objects, (object) => fileOf(object, apps));
+}
+
+/** Renders the files of the user's apps: a folder for each, with a kustomization of its own. */
+function appFiles(stack: string, byApp: ReadonlyMap<string, readonly GitObject[]>) {
+  const nameOf = ({ kind, metadata }: GitObject) => `${kind.toLowerCase()}-${metadata.name}.yaml`;
+  return new Map(
+    [...byApp].flatMap(([app, objects]) =>
+      [...filesWithList(stack, objects, nameOf)].map(([file, text]) => [`${app}/${file}`, text]),
+    ),
+  );
+}
+
+function filesWithList(
+  stack: string,
+  objects: readonly GitObject[],
+  pathOf: (object: GitObject) => string,
+): Map<string, string> {
+  const named = objects.map((object) => [pathOf(object), object] as const);
   const files = new Map<string, string>();
   for (const [path, object] of named.sort(([left], [right]) => (left < right ? -1 : 1))) {
     if (files.has(path)) throw new Error(`two objects would be ${path}`);
@@ -76,9 +97,34 @@ export async function renderStack(stack: string, directory: string): Promise<Ren
   const registrations = await stackRegistrations(stack, directory, undefined, deliveredByPulumi);
   const objects = gitObjects(registrations, config.media.namespace);
   if (objects.length === 0) {
-    throw new Error(`Pulumi.${stack}.yaml asks for no workloads: there is nothing to deliver`);
+    throw new Error(
+      `Pulumi.${stack}.yaml asks for no workloads: there is nothing to deliver${Object.keys(config.apps).length > 0 ? "; for your own apps, add --apps" : ""}`,
+    );
   }
   return { folder: deliveryPath(config), files: gitFiles(stack, objects), objects };
+}
+
+/** Like {@link renderStack}, for the user's own apps. */
+export async function renderApps(stack: string, directory: string): Promise<Rendered> {
+  const config = readStackConfig(stack, directory);
+  const byApp = appObjects(
+    await stackRegistrations(stack, directory, undefined, deliveredByPulumi),
+  );
+  const objects = [...byApp.values()].flat();
+  return { folder: appsDeliveryPath(config), files: appFiles(stack, byApp), objects };
+}
+
+/** Argo CD would start a renamed app beside its former self, and two processes damage their files. */
+function refuseRenames({ apps, delivery }: Config, place: string): void {
+  if (delivery.apps === "pulumi") return;
+  const has = (app: string) => existsSync(join(place, app, "kustomization.yaml"));
+  for (const [app, row] of Object.entries(apps)) {
+    const former = formerNames(row).find((name) => !Object.hasOwn(apps, name) && has(name));
+    if (former === undefined) continue;
+    throw new Error(
+      `bramble:apps.${app}.formerly: ${former} must stop before ${app} starts: delete ${join(place, former)}, commit and push, wait until its pods are gone, then render again; its data stays`,
+    );
+  }
 }
 
 /** Reads the existing files, in the format of {@link Rendered.files}. */
@@ -136,24 +182,33 @@ export async function render(options: {
   readonly stack: string;
   readonly directory: string;
   readonly check: boolean;
+  /** Renders the user's own apps, also if they have no files yet. */
+  readonly apps?: boolean;
   readonly print: (text: string) => void;
 }): Promise<number> {
   const { stack, directory, check, print } = options;
   const config = readStackConfig(stack, directory);
-  const place = join(await repositoryOf(directory), deliveryPath(config));
-  if (check && config.delivery.by === "pulumi" && !existsSync(place)) {
+  const root = await repositoryOf(directory);
+  const isInGit = (by: string, folder: string) => by === "argocd" || existsSync(join(root, folder));
+  const hasApps = options.apps === true || isInGit(config.delivery.apps, appsDeliveryPath(config));
+  const hasMedia = isInGit(config.delivery.by, deliveryPath(config)) || (!hasApps && !check);
+  if (!hasApps && !hasMedia) {
     print(`Pulumi delivers ${stack}: there are no rendered files\n`);
     return 0;
   }
-  const { folder, files } = await renderStack(stack, directory);
-  const found = check ? changes(files, readFiles(place)) : writeFiles(place, files);
-  if (found.length === 0) {
-    print(`${folder}: ${String(files.size)} files are up to date\n`);
-    return 0;
-  }
-  print(
-    renderTable([["CHANGE", "FILE"], ...found.map((one) => [one.change, join(folder, one.path)])]),
-  );
+  if (hasApps) refuseRenames(config, join(root, appsDeliveryPath(config)));
+  const parts = [
+    ...(hasMedia ? [await renderStack(stack, directory)] : []),
+    ...(hasApps ? [await renderApps(stack, directory)] : []),
+  ];
+  const rows = parts.flatMap(({ folder, files }) => {
+    const place = join(root, folder);
+    const found = check ? changes(files, readFiles(place)) : writeFiles(place, files);
+    if (found.length === 0) print(`${folder}: ${String(files.size)} files are up to date\n`);
+    return found.map((one) => [one.change, join(folder, one.path)]);
+  });
+  if (rows.length === 0) return 0;
+  print(renderTable([["CHANGE", "FILE"], ...rows]));
   if (!check) return 0;
   print(`run bramble gitops render --stack ${stack} to write them\n`);
   return 2;

@@ -1,5 +1,6 @@
 import { stringify } from "yaml";
 import { charts } from "../../../catalogue/charts";
+import { usesArgoCd } from "../../../config/delivery";
 import type { Config } from "../../../config/schema";
 import { renderWatchRights } from "../../gitops/renderApplication";
 import { argoCdLogin, type LoginSettings, loginSettings } from "../../ingress/renderLogin";
@@ -17,20 +18,23 @@ export interface ArgoCdSettings {
   readonly knownHosts?: readonly string[];
   /** Namespace that Argo CD deploys to. Unset: none. */
   readonly delivered?: string | undefined;
+  /** Whether it delivers the user's own apps. */
+  readonly hasApps?: boolean;
   /** Receiver of notifications about failed syncs. Unset: no notifications. */
   readonly notify?: ArgoCdNotifySettings | undefined;
 }
 
 /** @param token whether the stack has a token for notifications. */
 export function argoCdSettings(config: Config, token: boolean): ArgoCdSettings {
-  const { by, knownHosts, notifications: kind } = config.delivery;
+  const { by, apps, knownHosts, notifications: kind } = config.delivery;
   return {
     domain: `argocd.${config.network.domain}`,
     passwordSince: config.secrets.rotated.argoCdPassword,
     login: loginSettings(config),
     knownHosts,
     delivered: by === "argocd" ? config.media.namespace : undefined,
-    notify: by === "argocd" && kind !== "none" ? { kind, token } : undefined,
+    hasApps: apps === "argocd",
+    notify: usesArgoCd(config) && kind !== "none" ? { kind, token } : undefined,
   };
 }
 
@@ -108,7 +112,7 @@ function notificationValues({ kind, token }: ArgoCdNotifySettings) {
  * @see https://github.com/argoproj/argo-helm/tree/main/charts/argo-cd
  */
 export function argoCdValues(settings: ArgoCdSettings) {
-  const { domain, knownHosts = [], delivered, notify } = settings;
+  const { domain, knownHosts = [], delivered, hasApps, notify } = settings;
   const login = settings.login && argoCdLogin(settings.login);
   const probes = { livenessProbe: { enabled: true }, readinessProbe: { enabled: true } };
   return {
@@ -116,7 +120,7 @@ export function argoCdValues(settings: ArgoCdSettings) {
     global: { domain, networkPolicy: { create: false } },
     // The chart's cluster roles allow everything in the whole cluster.
     createClusterRoles: false,
-    extraObjects: renderWatchRights(charts.argoCd.namespace, delivered),
+    extraObjects: renderWatchRights(charts.argoCd.namespace, delivered, hasApps),
     configs: {
       params: {
         "server.insecure": true,
@@ -136,7 +140,12 @@ export function argoCdValues(settings: ArgoCdSettings) {
       ...(knownHosts.length > 0 && { ssh: { extraHosts: knownHosts.join("\n") } }),
       secret: { createSecret: false },
     },
-    controller: { replicas: 1, resources: resources("50m", "160Mi", "768Mi") },
+    controller: {
+      replicas: 1,
+      resources: resources("50m", "160Mi", "768Mi"),
+      // It finds out which kinds it may watch when it starts.
+      ...(hasApps && { podAnnotations: { "bramble.dev/delivers": "apps" } }),
+    },
     server: { replicas: 1, resources: resources("10m", "64Mi", "256Mi") },
     repoServer: {
       replicas: 1,

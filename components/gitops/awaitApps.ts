@@ -1,0 +1,98 @@
+import { isDeepStrictEqual } from "node:util";
+import type { Api } from "../backup/restorer/api.ts";
+import { list, read } from "../cluster/api";
+import { patience } from "../cluster/rollout/pods";
+import { cutOffWarning, isCutOff } from "../cluster/rollout/sites";
+import type { Wait } from "../cluster/waiting";
+import { appLabel } from "./renderAppsDelivery";
+
+interface Condition {
+  readonly type: string;
+  readonly status?: string;
+  readonly message?: string;
+}
+
+interface Source {
+  readonly source?: { readonly kustomize?: unknown };
+}
+
+/** What Bramble reads of an Application. */
+export interface LiveApplication {
+  readonly metadata: { readonly name: string; readonly labels: Readonly<Record<string, string>> };
+  readonly spec: Source & {
+    readonly syncPolicy?: { readonly automated?: { readonly enabled?: boolean } };
+  };
+  readonly status?: {
+    readonly conditions?: readonly Condition[];
+    readonly sync?: { readonly status?: string; readonly comparedTo?: Source };
+    readonly health?: { readonly status?: string };
+    readonly operationState?: { readonly phase?: string; readonly message?: string };
+  };
+}
+
+interface LiveSet {
+  readonly spec: { readonly template: { readonly spec: Source } };
+  readonly status?: { readonly conditions?: readonly Condition[] };
+}
+
+/** The apps that an ApplicationSet should deliver. */
+export interface DeliveredApps {
+  readonly api: Api;
+  /** Argo CD's namespace. */
+  readonly namespace: string;
+  readonly set: string;
+  /** The host that each is bound to, and whether it runs at given times only. */
+  readonly apps: ReadonlyMap<string, { node: string | undefined; isScheduled: boolean }>;
+  /** Gets each line more than once. */
+  readonly warn: (line: string) => void;
+  /** Why an app waits for its data. */
+  readonly dataWaits: (app: string) => Promise<readonly Wait[]>;
+}
+
+export const isPaused = ({ spec: { syncPolicy } }: LiveApplication): boolean =>
+  syncPolicy?.automated === undefined || syncPolicy.automated.enabled === false;
+
+/** What keeps an app from running as Git and its secrets say; undefined if nothing does. */
+function troubleOf({ status = {} }: LiveApplication, set: LiveSet, isScheduled: boolean) {
+  const { conditions = [], sync, health, operationState: { phase, message = "" } = {} } = status;
+  const error = conditions.find(({ type }) => type.endsWith("Error"));
+  const { kustomize } = set.spec.template.spec.source ?? {};
+  if (!isDeepStrictEqual(sync?.comparedTo?.source?.kustomize, kustomize) || !sync?.status)
+    return { line: "Argo CD has not looked at it yet", patience: patience.slow };
+  if (error) return { line: error.message ?? error.type, patience: patience.settling };
+  if (sync.status !== "Synced" || phase === "Running")
+    return { line: `it is not synced: ${message}`, patience: patience.slow };
+  // A CronJob counts as degraded when its last run has failed.
+  if (health?.status === "Healthy" || isScheduled) return undefined;
+  return { line: `it is ${health?.status ?? "unknown"}`, patience: patience.slow };
+}
+
+/** What Argo CD has still to do for the user's apps. */
+export async function undelivered(delivered: DeliveredApps): Promise<Wait[]> {
+  const { api, namespace, apps, warn, dataWaits } = delivered;
+  const base = `/apis/argoproj.io/v1alpha1/namespaces/${namespace}`;
+  const set = await read<LiveSet>(api, `${base}/applicationsets/${delivered.set}`);
+  const { status, message } =
+    set?.status?.conditions?.find(({ type }) => type === "ResourcesUpToDate") ?? {};
+  if (set === undefined || status !== "True") {
+    const why = message ?? "does its ApplicationSet controller run?";
+    return [{ line: `Argo CD has not read your apps from Git: ${why}`, patience: patience.away }];
+  }
+  const all = await list<LiveApplication>(api, `${base}/applications?labelSelector=${appLabel}`);
+  const waits: Wait[] = [];
+  for (const [app, { node, isScheduled }] of apps) {
+    const live = all.find(({ metadata }) => metadata.labels[appLabel] === app);
+    const trouble = live && troubleOf(live, set, isScheduled);
+    if (live === undefined) {
+      warn(`${app} is not in Git yet: run bramble gitops render, then commit and push`);
+    } else if (isPaused(live)) {
+      warn(`Argo CD is paused for ${app}: resume it with bramble gitops handover --apps`);
+    } else if (trouble && (await isCutOff(api, node))) {
+      warn(cutOffWarning(app, node));
+    } else if (trouble) {
+      const line = `Argo CD has not delivered ${app}: ${trouble.line}; see bramble apps debug ${app}`;
+      waits.push({ ...trouble, line }, ...(await dataWaits(app)));
+    }
+  }
+  return waits;
+}

@@ -1,0 +1,98 @@
+import { stringify } from "yaml";
+import {
+  automatedNote,
+  type DeliverySettings,
+  type KustomizePatch,
+  metadata,
+  ownServer,
+  syncPolicy,
+} from "./renderApplication";
+
+/** Label of the Applications of the user's apps; the value is the app's name. */
+export const appLabel = "bramble.dev/app";
+
+/** Name of the Application of one of the user's apps. */
+export const applicationOf = (app: string): string => `apps-${app}`;
+
+/** Name of the ApplicationSet of an environment. */
+export const applicationSetOf = (environment: string): string => `apps-${environment}`;
+
+/** What an Application declares while it is not paused. */
+export const { automated } = syncPolicy({});
+
+/**
+ * Gives all pods of an app the checksum of its secrets, which Git must not have. Kustomize takes kind
+ * and name as patterns, and skips a patch that fits nothing.
+ */
+export function appChecksumPatches<Text>(
+  app: string,
+  isScheduled: boolean,
+  withDigest: (render: (digest: string) => string) => Text,
+): KustomizePatch<Text>[] {
+  const patch = (kind: string, name: string, nest: (spec: object) => object) => ({
+    target: { kind, name },
+    patch: withDigest((digest) => {
+      const spec = { template: { metadata: { annotations: { "checksum/secrets": digest } } } };
+      return stringify(
+        { kind: "any", metadata: { name: app }, spec: nest(spec) },
+        { compat: "yaml-1.1" },
+      );
+    }),
+  });
+  return [
+    patch("(Deployment|Job)", `${app}(-canary)?(-before)?`, (spec) => spec),
+    ...(isScheduled ? [patch("CronJob", app, (spec) => ({ jobTemplate: { spec } }))] : []),
+  ];
+}
+
+/**
+ * The ApplicationSet of an environment's own apps: an Application for each folder in Git. So an app
+ * that fails holds up no other, and its `before` runs only for its own changes. When a folder goes,
+ * its app is deleted; volumes and databases are Pulumi's, and stay.
+ *
+ * @see https://argo-cd.readthedocs.io/en/stable/operator-manual/applicationset/Generators-Git/
+ */
+export function renderAppsSet<Text>(
+  settings: DeliverySettings & Required<Pick<DeliverySettings, "subject">>,
+  environment: string,
+  patches: readonly KustomizePatch<Text>[],
+  isOwnArgoCd: boolean,
+) {
+  const { repository: repoURL, revision, path, namespace, subject } = settings;
+  const { retry, syncOptions } = syncPolicy({});
+  const app = "{{.path.basename}}";
+  return {
+    apiVersion: "argoproj.io/v1alpha1",
+    kind: "ApplicationSet",
+    metadata: metadata(settings, applicationSetOf(environment), "Delivers your own apps from Git"),
+    spec: {
+      goTemplate: true,
+      goTemplateOptions: ["missingkey=error"],
+      generators: [{ git: { repoURL, revision, directories: [{ path: `${path}/*` }] } }],
+      // A restore and a rollback pause one Application.
+      ignoreApplicationDifferences: [{ jsonPointers: ["/spec/syncPolicy/automated"] }],
+      preservedFields: { annotations: [automatedNote] },
+      template: {
+        metadata: { name: applicationOf(app), labels: { [appLabel]: app } },
+        spec: {
+          project: subject.project,
+          source: {
+            repoURL,
+            targetRevision: revision,
+            path: "{{.path.path}}",
+            ...(patches.length > 0 && { kustomize: { patches: [...patches] } }),
+          },
+          destination: { server: ownServer, namespace },
+          syncPolicy: {
+            automated,
+            syncOptions: syncOptions.filter((one) => !one.startsWith("CreateNamespace")),
+            // Each attempt runs `before` again. With `refresh`, which an Argo CD before 3.2 would
+            // refuse, a fix need not wait for the last attempt at what it fixes.
+            retry: { ...retry, limit: 2, ...(isOwnArgoCd && { refresh: true }) },
+          },
+          revisionHistoryLimit: 10,
+        },
+      },
+    },
+  };
+}

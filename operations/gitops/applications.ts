@@ -1,0 +1,74 @@
+import { isPaused, type LiveApplication } from "../../components/gitops/awaitApps";
+import { appLabel, applicationSetOf, automated } from "../../components/gitops/renderAppsDelivery";
+import { argoCdNamespace, automatedNote } from "../../components/gitops/renderApplication";
+import type { Config } from "../../config/schema";
+import { type Kubectl, listObjects, type StoredObject } from "../lib/kubectl";
+
+const kind = "applications.argoproj.io";
+
+/** The cluster in which Argo CD runs. */
+export interface ArgoCd {
+  readonly config: Config;
+  readonly kubectl: Kubectl;
+}
+
+const here = ({ config }: ArgoCd) => ["--namespace", argoCdNamespace(config)];
+
+function patch(argo: ArgoCd, name: string, changes: object): Promise<string> {
+  const text = JSON.stringify(changes);
+  return argo.kubectl(["patch", kind, name, ...here(argo), "--type", "merge", "--patch", text]);
+}
+
+const syncing = (value: unknown, annotations: object) => ({
+  metadata: { annotations },
+  spec: { syncPolicy: { automated: value } },
+});
+
+/** Argo CD's self-heal would start an app again while its files are replaced. */
+export async function whilePaused<T>(argo: ArgoCd, name: string, work: () => Promise<T>) {
+  const get = ["get", kind, name, ...here(argo), "--ignore-not-found", "--output", "json"];
+  const text = await argo.kubectl(get);
+  if (text.trim() === "") return work();
+  const { metadata, spec } = JSON.parse(text) as StoredObject;
+  const policy = (spec?.["syncPolicy"] ?? {}) as { automated?: object };
+  // An interrupted run leaves it paused, with the original setting in an annotation.
+  const before = metadata.annotations?.[automatedNote] ?? JSON.stringify(policy.automated ?? null);
+  await patch(argo, name, syncing(null, { [automatedNote]: before }));
+  try {
+    return await work();
+  } finally {
+    await patch(argo, name, syncing(JSON.parse(before), { [automatedNote]: null }));
+  }
+}
+
+/** Pauses an Application until {@link resumeApps}. A sync that is under way ends as well. */
+export async function pause(argo: ArgoCd, name: string): Promise<void> {
+  const get = ["get", kind, name, ...here(argo), "--output", "json"];
+  await patch(argo, name, syncing(null, { [automatedNote]: null }));
+  const { status } = JSON.parse(await argo.kubectl(get)) as LiveApplication;
+  if (status?.operationState?.phase !== "Running") return;
+  await patch(argo, name, { status: { operationState: { phase: "Terminating" } } });
+}
+
+async function ownApplications({ config, kubectl }: ArgoCd): Promise<LiveApplication[]> {
+  const all = await listObjects<LiveApplication>(kubectl, kind, argoCdNamespace(config));
+  return all.filter(({ metadata }) => Object.hasOwn({ ...metadata.labels }, appLabel));
+}
+
+/** Resumes the user's apps. Argo CD reads Git first, or it would bring back what was rolled back. */
+export async function resumeApps(argo: ArgoCd): Promise<void> {
+  const notes = { [automatedNote]: null, "argocd.argoproj.io/refresh": "normal" };
+  for (const { metadata } of (await ownApplications(argo)).filter(isPaused))
+    await patch(argo, metadata.name, syncing({ ...automated, enabled: null }, notes));
+}
+
+/** Deletes the ApplicationSet and its Applications, and nothing that they have deployed. */
+export async function dismissApps(argo: ArgoCd): Promise<void> {
+  const { config, kubectl } = argo;
+  const set = ["applicationsets.argoproj.io", applicationSetOf(config.cluster.name)];
+  await kubectl(["delete", ...set, ...here(argo), "--cascade=orphan", "--ignore-not-found"]);
+  for (const { metadata } of await ownApplications(argo)) {
+    await patch(argo, metadata.name, { metadata: { finalizers: null } });
+    await kubectl(["delete", kind, metadata.name, ...here(argo), "--ignore-not-found"]);
+  }
+}
