@@ -56,6 +56,7 @@ export const tiers: Readonly<Record<string, Tier>> = {
   ),
   cluster: onLabHosts(standin, "bramble-cluster"),
   engine: onLabHosts(standin, "bramble-engine-tier"),
+  edge: { ...onLabHosts(standin, "bramble-edge"), skipsCheckpoints: true },
   pods: { ...onLabHosts(chosenK3s, "bramble-pods"), skipsCheckpoints: true },
   alerts: {
     trouble: alertToolsTrouble,

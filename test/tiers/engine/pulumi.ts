@@ -67,7 +67,10 @@ function processList(): string[] {
 }
 
 /** Makes a workspace whose stack has this configuration. */
-export async function createWorkspace(settings: InProcessConfig): Promise<Workspace> {
+export async function createWorkspace(
+  settings: InProcessConfig,
+  network = lab,
+): Promise<Workspace> {
   const folder = mkdtempSync(join(tmpdir(), "bramble-engine-"));
   const own = await stackIn(folder, stack);
   await configureStack(own, settings);
@@ -91,7 +94,7 @@ export async function createWorkspace(settings: InProcessConfig): Promise<Worksp
     },
     tryRun(args, { input = "", outside, killAt, signal = "SIGKILL", variables = {} } = {}) {
       const argv = ["pulumi", ...args, "--stack", stack, "--non-interactive", "--color", "never"];
-      const [file = "", ...rest] = outside === true ? argv : inside(lab, argv);
+      const [file = "", ...rest] = outside === true ? argv : inside(network, argv);
       const child = spawn(file, rest, {
         cwd: folder,
         env: {

@@ -1,0 +1,117 @@
+import { cpSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { stringify } from "yaml";
+import { charts } from "../../../catalogue/charts";
+import { openDefinitions, writeChart } from "../../../lab/charts/archive";
+import { installArgoCd } from "../../../lab/conda";
+import { labFolder } from "../../../lab/folders";
+import { startService } from "../../../lab/services";
+import { kubectl, lab } from "./stack";
+
+const namespace = "argocd";
+const accounts = ["application-controller", "applicationset-controller"].map(
+  (one) => `argocd-${one}`,
+);
+const labels = { "app.kubernetes.io/part-of": "argocd" };
+const rbac = "rbac.authorization.k8s.io";
+
+/**
+ * Adds a STAND-IN for Argo CD's chart, which is in no package, to a copy of the lab's charts. It has the
+ * kinds, the settings, the rights in its own namespace and Bramble's `extraObjects`, and starts nothing.
+ */
+export async function withArgoCdChart(mirror: string): Promise<string> {
+  const folder = join(labFolder(lab), "charts");
+  cpSync(mirror, folder, { recursive: true });
+  const definitions = {
+    ...openDefinitions("argoproj.io/v1alpha1", ["Application", "AppProject", "ApplicationSet"]),
+  };
+  const sets = "crds/applicationsets.yaml";
+  definitions[sets] = (definitions[sets] ?? "").replace(
+    "served:",
+    "subresources: { status: {} }\n      served:",
+  );
+  const objects = [
+    ...accounts.map((name) => ({ apiVersion: "v1", kind: "ServiceAccount", metadata: { name } })),
+    {
+      apiVersion: `${rbac}/v1`,
+      kind: "RoleBinding",
+      metadata: { name: "own" },
+      roleRef: { apiGroup: rbac, kind: "ClusterRole", name: "cluster-admin" },
+      subjects: accounts.map((name) => ({ kind: "ServiceAccount", name, namespace })),
+    },
+  ];
+  const settings = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "argocd-cm", labels } };
+  await writeChart(folder, charts.argoCd, {
+    ...definitions,
+    "templates/own.yaml": objects.map((one) => stringify(one)).join("---\n"),
+    "templates/settings.yaml": `${stringify(settings)}data: {{ toJson .Values.configs.cm }}\n`,
+    "templates/extra.yaml": "{{ range .Values.extraObjects }}\n---\n{{ toJson . }}\n{{ end }}\n",
+  });
+  return folder;
+}
+
+/** Serves the repository in a folder by Git's own HTTP backend. */
+const gitServer = `
+require("node:http").createServer((request, answer) => {
+  const [PATH_INFO, QUERY_STRING = ""] = request.url.replace("/home.git", "/.git").split("?");
+  const { method: REQUEST_METHOD, headers } = request;
+  const env = { ...process.env, PATH_INFO, QUERY_STRING, REQUEST_METHOD, GIT_HTTP_EXPORT_ALL: "1", GIT_PROJECT_ROOT: process.argv[1],
+    CONTENT_TYPE: headers["content-type"] ?? "", HTTP_CONTENT_ENCODING: headers["content-encoding"] ?? "" };
+  const git = require("node:child_process").execFile("git", ["http-backend"], { env, encoding: "buffer", maxBuffer: 1e8 }, (_, said) => {
+    const end = said.indexOf("\\r\\n\\r\\n");
+    answer.writeHead(200, said.subarray(0, end).toString().split("\\r\\n").flatMap((line) => line.split(": ")));
+    answer.end(said.subarray(end + 4));
+  });
+  request.pipe(git.stdin.on("error", () => undefined));
+}).listen(8098, "127.0.0.1");`;
+
+export const repository = "http://127.0.0.1:8098/home.git";
+
+export const serveRepository = (folder: string) =>
+  startService(lab, "git", [process.execPath, "--eval", gitServer, folder]);
+
+async function kubeconfigOf(account: string): Promise<string> {
+  const token = await kubectl(`create token --namespace ${namespace} ${account} --duration 2h`);
+  const cluster = { server: "https://10.77.0.11:6443", "insecure-skip-tls-verify": true };
+  const file = join(labFolder(lab), `${account}.yaml`);
+  const context = { cluster: "lab", user: "lab", namespace };
+  const content = {
+    clusters: [{ name: "lab", cluster }],
+    users: [{ name: "lab", user: { token } }],
+    contexts: [{ name: "lab", context }],
+    "current-context": "lab",
+  };
+  writeFileSync(file, stringify(content), { mode: 0o600 });
+  return file;
+}
+
+/** Starts the real Argo CD beside the cluster, with the rights of its ServiceAccounts. */
+export async function startArgoCd(): Promise<void> {
+  const programs = await installArgoCd();
+  const redis = [join(programs, "redis-server"), "--bind", "127.0.0.1", "--save", ""];
+  await startService(lab, "redis", redis);
+  const start = async (name: string, ...args: string[]) => {
+    const variables = {
+      PATH: `${programs}:${process.env["PATH"] ?? ""}`,
+      TMPDIR: labFolder(lab),
+      ARGOCD_BINARY_NAME: name,
+      ARGOCD_FAKE_IN_CLUSTER: "true",
+      ARGOCD_GPG_ENABLED: "false",
+      ARGOCD_APPLICATIONSET_CONTROLLER_REQUEUE_AFTER: "5s",
+      ...(accounts.includes(name) && { KUBECONFIG: await kubeconfigOf(name) }),
+    };
+    const set = Object.entries(variables).map((pair) => pair.join("="));
+    await startService(lab, name, ["env", "-i", ...set, "argocd", ...args]);
+  };
+  const [cache, repo] = [["--redis", "127.0.0.1:6379"], "127.0.0.1:8081"] as const;
+  await start("argocd-repo-server", ...cache, "--disable-tls", "--revision-cache-expiration", "3s");
+  await start(
+    "argocd-application-controller",
+    ...[...cache, "--repo-server", repo, "--repo-server-plaintext"],
+    ...["--app-resync", "10", "--app-resync-jitter", "0"],
+  );
+  await start(
+    "argocd-applicationset-controller",
+    ...["--argocd-repo-server", repo, "--repo-server-plaintext", "--probe-addr", "127.0.0.1:8091"],
+  );
+}
