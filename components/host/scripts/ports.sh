@@ -93,6 +93,14 @@ is_new_to_us() {
   found=$(/usr/local/bin/k3s kubectl get node "$1" --ignore-not-found --output name --request-timeout 10s 2>/dev/null) && [[ -z $found ]]
 }
 
+# Its k3s may have taken the ports over between two knocks. Usage: still_joining RESULTS
+still_joining() {
+  local address protocol port knocking=knock
+  read -r _ address protocol port _ <<<"$(grep ' joining ' <<<"$1")"
+  [[ $protocol == tcp ]] || knocking=knock_udp
+  [[ $("$knocking" "$address" "$port") == joining ]]
+}
+
 # Nodes that work together already get a note only: a closed port there is no reason to stop a run.
 try() {
   local name address protocol port purpose found results own words line has_member=no problems=0
@@ -116,6 +124,7 @@ try() {
     own=$(grep "^$name " <<<"$results")
     line="${protocol^^} port $port ($purpose) of $name is blocked: allow it from ${option[address]} to $address in the firewalls of both hosts and between them"
     if [[ $own == *" joining "* ]]; then
+      still_joining "$own" || continue
       words=problem
     elif [[ $found == refused || $protocol == udp ]]; then
       # A firewall that rejects looks like a k3s that is off.

@@ -139,7 +139,8 @@ describe("the engine runs the program on lab hosts", () => {
 
   it("shows a changed setting before", async () => {
     const k3s = JSON.parse(String(values["bramble:k3s"])) as object;
-    change("bramble:k3s", { ...k3s, snapshots: { retention: 20 } });
+    const config = { "kube-apiserver-arg": ["event-ttl=2h"] };
+    change("bramble:k3s", { ...k3s, snapshots: { retention: 20 }, config });
     const shown = await workspace.run(["preview", "--diff"]);
     assert.match(shown, /~ etcd-snapshot-retention *: 12 => 20\n/);
   });
@@ -173,6 +174,7 @@ describe("the engine runs the program on lab hosts", () => {
     assert.deepEqual(await restartOf(agent), agentBefore);
     const config = await onHost(lab, "bramble-3", "sudo cat /etc/rancher/k3s/config.yaml");
     assert.match(config, /^etcd-snapshot-retention: 20$/m);
+    assert.match(await asRoot("bramble-3", "pgrep -a kube-apiserver"), / --event-ttl=2h/);
   });
 
   it("has sent the edited stack file in the recovery file all the same", async () => {
@@ -259,6 +261,11 @@ describe("the engine runs the program on lab hosts", () => {
     );
     assertNoLeaks(places, canaries);
     assertFindsPlants(places, canaries);
+  });
+
+  it("has taken back the key of k3s that these runs no longer had", async () => {
+    for (const name of ["bramble-1", "bramble-3"])
+      assert.doesNotMatch(await asRoot(name, "pgrep -a kube-apiserver"), /event-ttl/);
   });
 
   slow("leaves no vote in etcd of a server whose first start was interrupted", async () => {
