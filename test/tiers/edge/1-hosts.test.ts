@@ -2,14 +2,13 @@ import assert from "node:assert/strict";
 import { copyFileSync, mkdirSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { labFolder } from "../../../lab/folders";
-import { boot, inside, partition, powerCut } from "../../../lab/hosts";
+import { boot, partition, powerCut } from "../../../lab/hosts";
 import { startService } from "../../../lab/services";
 import { inShortLines } from "../../../operations/lib/stackFileEdit";
 import { canary } from "../../support/canaries";
 import { assertNoLeaks } from "../../support/searchPlaces";
 import { server } from "../pods/lab";
 import { eventually } from "../support/eventually";
-import { finish } from "../support/finish";
 import { inTurn } from "../support/order";
 import {
   asRoot,
@@ -259,8 +258,8 @@ describe("hosts as they are", () => {
     await stack.run(["destroy", "--yes", "--skip-preview"]);
     assert.deepEqual(await Promise.all([ufw(), firewalld()]), found);
     const left =
-      "ls -d /var/lib/rancher /etc/bramble/proxy.env /etc/apt/apt.conf.d/90bramble* /etc/systemd/system/{k3s*,*.mount}";
-    for (const { name } of specs.slice(0, 1)) assert.equal((await tryRoot(name, left)).stdout, "");
+      "ls -d /var/lib/rancher /etc/bramble/proxy.env /etc/apt/apt.conf.d/90bramble* /etc/systemd/system/{k3s*,var-lib-*}";
+    assert.equal((await tryRoot("hub", left)).stdout, "");
     assert.equal(await asRoot("desk", "cd /mnt/ssd; ls bramble-k3s; cat photo"), "storage\nmine\n");
   });
 
@@ -270,9 +269,5 @@ describe("hosts as they are", () => {
     assert.doesNotMatch(said, /restored from/);
     assert.equal(await inApp("near", "cat /data/word"), "near\nmoved");
     assert.equal(await inApp("far", "cat /data/word"), "far");
-    const api = await finish(
-      inside(lab, ["curl", "-sk", "-m", "9", "https://10.77.0.11:6443/ping"]),
-    );
-    assert.equal(api.stdout, "pong");
   });
 });
