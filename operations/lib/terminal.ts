@@ -1,6 +1,18 @@
 import { createInterface } from "node:readline/promises";
 import { PassThrough } from "node:stream";
 
+let pipedLines: AsyncIterator<string, undefined> | undefined;
+
+/** The next line of a pipe or file. All questions share a reader: it reads more than one line. */
+async function pipedLine(): Promise<string> {
+  pipedLines ??= createInterface({ input: process.stdin })[Symbol.asyncIterator]();
+  process.stdin.resume();
+  const { value = "" } = await pipedLines.next();
+  // Or a pipe that stays open would keep the command from ending.
+  process.stdin.pause();
+  return value;
+}
+
 /**
  * Asks on the terminal. The answer has no spaces around it; end of input counts as empty.
  *
@@ -8,6 +20,12 @@ import { PassThrough } from "node:stream";
  * @throws Error if the user presses Ctrl-C.
  */
 export async function answerTo(question: string, isSecret = false): Promise<string> {
+  if (!process.stdin.isTTY) {
+    process.stdout.write(question);
+    const line = await pipedLine();
+    if (isSecret) process.stdout.write("\n");
+    return isSecret ? line : line.trim();
+  }
   const unseen = { output: new PassThrough().resume(), terminal: true };
   const terminal = createInterface({
     input: process.stdin,
