@@ -6,7 +6,10 @@ const render = stackCommand(
   "write the files that Argo CD delivers",
   "gitops render --stack production",
 )
-  .option("--apps", "the files of your own apps; later renders include them by themselves")
+  .option(
+    "--apps",
+    "those of your own apps, not of the media stack; files that exist are always renewed",
+  )
   .option("--check", "write nothing, only list the files that differ")
   .addHelpText("after", "\nExit code: 0, or 2 when --check finds a difference.")
   .action(

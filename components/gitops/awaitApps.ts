@@ -84,7 +84,7 @@ export async function undelivered(delivered: DeliveredApps): Promise<Wait[]> {
     const live = all.find(({ metadata }) => metadata.labels[appLabel] === app);
     const trouble = live && troubleOf(live, set, isScheduled);
     if (live === undefined) {
-      warn(`${app} is not in Git yet: run bramble gitops render, then commit and push`);
+      warn(`${app} is not in Git yet: run bramble gitops render --apps, then commit and push`);
     } else if (isPaused(live)) {
       warn(`Argo CD is paused for ${app}: resume it with bramble gitops handover --apps`);
     } else if (trouble && (await isCutOff(api, node))) {

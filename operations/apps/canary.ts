@@ -115,7 +115,7 @@ export async function judgeCanary(app: RunningApp): Promise<number> {
   }
   const deploy =
     config.delivery.apps === "argocd"
-      ? "Run bramble gitops render, then commit and push"
+      ? "Run bramble gitops render --apps, then commit and push"
       : "Run pulumi up";
   const seconds = await secondsDeployed(app, `${name}-canary`, canary);
   if (seconds === undefined) {

@@ -74,7 +74,8 @@ export async function rollBack(
     }
   }
   if (isPaused) {
-    const steps = "bramble gitops render, commit and push, then bramble gitops handover --apps";
+    const steps =
+      "bramble gitops render --apps, commit and push, then bramble gitops handover --apps";
     print(`Argo CD is paused for ${name}. When the stack file is right: ${steps}\n`);
   }
   return 0;

@@ -182,7 +182,7 @@ export async function render(options: {
   readonly stack: string;
   readonly directory: string;
   readonly check: boolean;
-  /** Renders the user's own apps, also if they have no files yet. */
+  /** Whether it begins the files of the user's own apps, and not those of the media stack. */
   readonly apps?: boolean;
   readonly print: (text: string) => void;
 }): Promise<number> {
@@ -191,7 +191,8 @@ export async function render(options: {
   const root = await repositoryOf(directory);
   const isInGit = (by: string, folder: string) => by === "argocd" || existsSync(join(root, folder));
   const hasApps = options.apps === true || isInGit(config.delivery.apps, appsDeliveryPath(config));
-  const hasMedia = isInGit(config.delivery.by, deliveryPath(config)) || (!hasApps && !check);
+  const isAsked = options.apps !== true && !check && (config.media.enabled || !hasApps);
+  const hasMedia = isAsked || isInGit(config.delivery.by, deliveryPath(config));
   if (!hasApps && !hasMedia) {
     print(`Pulumi delivers ${stack}: there are no rendered files\n`);
     return 0;

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { mkdirSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { stringify } from "yaml";
 import { undelivered } from "../../../components/gitops/awaitApps";
@@ -7,7 +7,7 @@ import { appObjects } from "../../../operations/gitops/appObjects";
 import { render } from "../../../operations/gitops/render";
 import type { Registration } from "../../../operations/lib/program";
 import { withFolder } from "../../support/folders";
-import { ownCluster, plausibleOutputs, runProgram } from "../../support/program";
+import { existingCluster, ownCluster, plausibleOutputs, runProgram } from "../../support/program";
 
 const image = "ghcr.io/me/app:1";
 const apps = {
@@ -45,6 +45,14 @@ async function resourcesWith(web: object) {
     JSON.stringify([urn, shown], (key, value: unknown) =>
       key === "app.kubernetes.io/version" ? "" : value,
     ),
+  );
+}
+
+function writeStack(directory: string, all: object): void {
+  const keys = Object.entries(all).map(([key, value]) => [`bramble:${key}`, value] as const);
+  writeFileSync(
+    join(directory, "Pulumi.home.yaml"),
+    stringify({ config: Object.fromEntries(keys) }),
   );
 }
 
@@ -139,14 +147,21 @@ describe("own apps by Argo CD", () => {
     assert.equal(after.length, before.length);
   });
 
+  it("get their files without the media stack, which can follow later", () =>
+    withFolder(async (directory) => {
+      writeStack(directory, { ...existingCluster, apps: { web: { image } } });
+      const options = { stack: "home", directory, check: false, print: () => undefined };
+      await render({ ...options, apps: true });
+      assert.equal(await render({ ...options, check: true }), 0);
+      assert.deepEqual(readdirSync(join(directory, "gitops")), ["talos-apps"]);
+      await render(options);
+      assert.deepEqual(readdirSync(join(directory, "gitops")), ["talos", "talos-apps"]);
+    }));
+
   it("are not rendered while a renamed app would start beside its former self", () =>
     withFolder(async (directory) => {
       const renamed = { ...sections, apps: { diary: { ...apps.notes, formerly: "notes" } } };
-      const all = { ...renamed, delivery: { apps: "argocd", repository } };
-      const config = Object.fromEntries(
-        Object.entries(all).map(([key, value]) => [`bramble:${key}`, value]),
-      );
-      writeFileSync(join(directory, "Pulumi.home.yaml"), stringify({ config }));
+      writeStack(directory, { ...renamed, delivery: { apps: "argocd", repository } });
       mkdirSync(join(directory, "gitops/home-apps/notes"), { recursive: true });
       writeFileSync(join(directory, "gitops/home-apps/notes/kustomization.yaml"), "");
       await assert.rejects(
