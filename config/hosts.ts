@@ -29,7 +29,7 @@ const taint = z.strictObject({
 const mountPoint = checkedString(
   (text) => /^(\/[\w@+-][\w.@+-]*)+\/?$/.test(text) && !/^\/var\/lib\/rancher(\/|$)/.test(text),
   "a mount point (such as /mnt/ssd: without spaces, and outside /var/lib/rancher)",
-);
+).overwrite((text) => text.replace(/\/$/, ""));
 
 const debianPackage = checkedString(
   (text) => /^[a-z0-9][a-z0-9+.-]*[a-z0-9+]$/.test(text),

@@ -95,7 +95,7 @@ export function hasUps({ host, server }: Config["ups"]): boolean {
 }
 
 const diskArgs = ({ dataDisk }: Partial<HostConfig>) =>
-  dataDisk === undefined ? [] : ["--data-disk", dataDisk.replace(/\/$/, "")];
+  dataDisk === undefined ? [] : ["--data-disk", dataDisk];
 
 /** Arguments of prepare.sh about kernel modules, disk, proxy, UPS and security updates of a host. */
 export function upkeepArgs(config: Config, name: string): string[] {

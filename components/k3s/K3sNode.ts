@@ -58,7 +58,7 @@ function stagedFiles(
   return [
     plain("config.yaml", renderK3sConfig(settings)),
     ...registries,
-    ...(host.dataDisk === undefined ? [] : [plain("data-disk", host.dataDisk.replace(/\/$/, ""))]),
+    ...(host.dataDisk === undefined ? [] : [plain("data-disk", host.dataDisk)]),
     ...(host.proxyFile === undefined ? [] : [{ name: "proxy.env", ...host.proxyFile }]),
     ...Object.entries(files).map(([name, content]) => plain(name, content)),
     ...(settings.role === "server" ? [token("server-token", identity.serverToken)] : []),

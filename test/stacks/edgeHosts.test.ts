@@ -94,6 +94,18 @@ describe("hosts as they are", () => {
     assert.ok(!all.some(({ name }) => /^pi-2-.*proxy/.test(name)));
   });
 
+  it("get the same commands whether or not dataDisk ends in a slash", async () => {
+    const commandsWith = async (dataDisk: string) => {
+      const hosts = [hostRow(1, "server"), hostRow(2, "agent", { dataDisk })];
+      const run = await runProgram({ ...ownCluster, hosts }, { outputs: plausibleOutputs });
+      const own = run.registrations.filter(({ name }) => name.startsWith("pi-2-"));
+      return Object.fromEntries(own.map(({ name, inputs }) => [name, inputs["create"]]));
+    };
+    const plain = await commandsWith("/mnt/ssd");
+    assert.match(String(plain["pi-2-prepare"]), /--data-disk \/mnt\/ssd\b/);
+    assert.deepEqual(await commandsWith("/mnt/ssd/"), plain);
+  });
+
   it("let nothing wait for another site but what is sent there", () => {
     const isThere = new Map<string, boolean>();
     const byUrn = new Map(all.map((one) => [one.urn, one]));
