@@ -6,10 +6,7 @@ const render = stackCommand(
   "write the files that Argo CD delivers",
   "gitops render --stack production",
 )
-  .option(
-    "--apps",
-    "those of your own apps, not of the media stack; files that exist are always renewed",
-  )
+  .option("--apps", "render your own apps; the media stack is rendered too if it is already in Git")
   .option("--check", "write nothing, only list the files that differ")
   .addHelpText("after", "\nExit code: 0, or 2 when --check finds a difference.")
   .action(

@@ -43,7 +43,7 @@ export interface DeliveredApps {
   readonly set: string;
   /** The host that each is bound to, and whether it runs at given times only. */
   readonly apps: ReadonlyMap<string, { node: string | undefined; isScheduled: boolean }>;
-  /** Gets each line more than once. */
+  /** Called on every poll, so the same line may come more than once. */
   readonly warn: (line: string) => void;
   /** Why an app waits for its data. */
   readonly dataWaits: (app: string) => Promise<readonly Wait[]>;

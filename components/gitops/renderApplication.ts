@@ -69,7 +69,7 @@ export const mediaSubject: Subject = {
 export const appsSubject: Subject = {
   project: "apps",
   partOf: "apps",
-  title: "the set of your own apps",
+  title: "the namespace apps",
   kinds: appKinds,
   hasNamespace: false,
 };

@@ -30,7 +30,7 @@ function withoutProxy({ network, k3s, hosts }: Config): string[] {
   ];
 }
 
-/** A proxy's URL with a login. Every sign is escaped, because systemd and apt read it unquoted. */
+/** A proxy's URL with a login. Quotes are escaped too, because systemd and apt read it as it is. */
 export function withLogin(url: string, login: string): string {
   const escaped = (text: string) =>
     encodeURIComponent(text).replace(/[!'()*~]/g, (sign) => `%${sign.charCodeAt(0).toString(16)}`);

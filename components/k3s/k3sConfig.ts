@@ -203,7 +203,7 @@ export function renderK3sConfig(settings: K3sNodeSettings): string {
     ),
   ];
   const notes = role === "agent" ? told.map((line) => `# ${line}\n`).join("") : "";
-  // k3s reads YAML 1.1, in which `on` and `no` are no texts.
+  // k3s reads YAML 1.1, in which an unquoted `on` or `no` is a boolean.
   return notes + stringify(k3sKeysOf(settings), { compat: "yaml-1.1" });
 }
 

@@ -182,7 +182,7 @@ export async function render(options: {
   readonly stack: string;
   readonly directory: string;
   readonly check: boolean;
-  /** Whether it begins the files of the user's own apps, and not those of the media stack. */
+  /** Renders the user's own apps, and the media stack only if it is already in Git. */
   readonly apps?: boolean;
   readonly print: (text: string) => void;
 }): Promise<number> {

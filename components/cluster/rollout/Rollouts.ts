@@ -33,7 +33,7 @@ const pathOf = ({ metadata }: Pod): string =>
 export class Rollouts {
   /** Why an app waits for its data, which may take longer than any start. */
   dataWaits: (app: string) => Promise<readonly Wait[]> = () => Promise.resolve([]);
-  /** Gets what a run that succeeds has not seen. */
+  /** Reports an app that could not be checked. */
   warn: (line: string) => void = (line) => void log.warn(line);
   private readonly running = new Set<Rollout>();
   private failure: Error | undefined;

@@ -95,7 +95,7 @@ forget_data_mount() {
   rmdir /etc/systemd/system/k3s{,-agent}.service.d 2>/dev/null || true
 }
 
-# The dependency comes first: it has no effect without the mount, but the mount none without it.
+# The drop-ins come first: alone they do no harm, but without them k3s would start before the mount.
 write_data_mount() {
   local unit
   for unit in k3s k3s-agent; do

@@ -244,7 +244,7 @@ use_proxy() {
 # The interface that has an address; empty if none has.
 interface_of() { ip -o -4 address show to "$1/32" | awk 'NR == 1 {print $2}'; }
 
-# Ends what ports.sh has put at k3s's ports. Mostly there is nothing.
+# Stops the listener that ports.sh runs on k3s's ports before a host joins, if there is one.
 stop_answering() {
   [[ -e /run/bramble-ports.pl ]] || return 0
   systemctl stop bramble-ports.service 2>/dev/null || true
