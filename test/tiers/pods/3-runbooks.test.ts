@@ -7,7 +7,7 @@ import { inside, sshKeyPath } from "../../../lab/hosts";
 import { projectDirectory } from "../../../operations/lib/stackFile";
 import { runbookBlocks } from "../../support/runbooks";
 import { finish, succeeded } from "../support/finish";
-import { runsAll, skipBecause, slowSuite } from "../support/slow";
+import { skipBecause, slowSuite } from "../support/slow";
 import { folder, kubectl, lab, labIsUp, stack } from "./lab";
 
 slowSuite("the runbooks", () => {
@@ -27,7 +27,6 @@ slowSuite("the runbooks", () => {
     };
   });
   after(async () => {
-    if (!runsAll()) return;
     await kubectl("wait deployments --all -A --for condition=Available --timeout 300s");
   });
 

@@ -7,6 +7,7 @@ export const slowSwitch = "BRAMBLE_TEST_ALL";
 export const runsAll = (): boolean => process.env[slowSwitch] === "1";
 
 const reasons = new Map<string, string>();
+const tooSlow = "slow, run with --all";
 
 /** Skips a test and says why, there and then and in the tier's closing table. */
 export function skipBecause(context: Context, reason: string): void {
@@ -24,7 +25,7 @@ export function skipReason(title: string): string {
 /** A long test, or one whose like runs anyway: it runs with `--all` only, and says so otherwise. */
 export function slow(name: string, test: (this: Context) => Promise<void>): void {
   it(name, async function () {
-    if (!runsAll()) skipBecause(this, "slow, run with --all");
+    if (!runsAll()) skipBecause(this, tooSlow);
     await test.call(this);
   });
 }
@@ -33,8 +34,10 @@ export function slow(name: string, test: (this: Context) => Promise<void>): void
 export function slowSuite(name: string, tests: () => void): void {
   describe(name, () => {
     before(function () {
-      if (!runsAll()) skipBecause(this, "slow, run with --all");
+      if (!runsAll()) skipBecause(this, tooSlow);
     });
-    tests();
+    // After a skip in a hook, Mocha would still run the hooks that clean up what was never made.
+    if (runsAll()) tests();
+    else describe.skip("", tests);
   });
 }
