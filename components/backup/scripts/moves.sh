@@ -40,17 +40,28 @@ END
 
 # Runs one of the functions below on a helper's host. Usage: on_host HELPER FUNCTION ARGUMENT...
 on_host() {
-  kubectl exec --namespace kube-system "bramble-$1" --stdin="$(yes_if test "$2" = unpack)" -- chroot /host /bin/bash -euo pipefail -c \
+  kubectl exec --namespace kube-system "bramble-$1" --stdin="$(yes_if test "${2#un}" = pack)" -- chroot /host /bin/bash -euo pipefail -c \
     "export PATH=$PATH LC_ALL=C; $(declare -f "$2" put_aside); \"\$@\"" bash "${@:2}"
 }
 
 kilobytes_of() { du -sck "$@" | awk 'END {print $1}'; }
 # A tenth of the disk stays free.
 kilobytes_free() { mkdir -p "$1" && df --output=used,avail -k "$1" | awk 'END {printf "%.0f\n", $2 - ($1 + $2) / 10}'; }
-pack() { tar --create --numeric-owner --xattrs --sparse --warning=no-file-ignored --directory "$1" .; }
+pack() { tar --create --numeric-owner --xattrs --sparse --warning=no-file-ignored --directory "$1" . && cat >/dev/null; }
 unpack() { rm -rf "$1" && mkdir -p "$1" && tar --extract --numeric-owner --xattrs --xattrs-include '*' --directory "$1" && sync -f "$1"; }
 contents_of() { cd "$1" && { find . ! -type s -printf '%p %y %m %U %G %l\0' && find . -type f -exec sha256sum --zero {} +; } | sort -z | sha256sum; }
 put_in_place() { put_aside "$1" && if [[ $2 == copy ]]; then mv "$1.incoming" "$1"; else install -d -m 0777 "$1"; fi && sync -f "$1"; }
+
+# When a command ends, `kubectl exec` can lose the output that is still on its way, even with exit
+# code 0 (kubernetes/kubernetes#60140). So `pack` stays until its input ends, which is when `unpack` has.
+send_folder() {
+  local unpacking=$moving_dir/unpacking
+  rm -f "$unpacking"
+  mkfifo "$unpacking"
+  # shellcheck disable=SC2094 # a pipe, not a file
+  on_host source pack "$1" <"$unpacking" | on_host target unpack "$1.incoming" >"$unpacking"
+  rm "$unpacking"
+}
 
 # Has the scheduler choose a node for the app of a claim, with room for its data.
 # Usage: choose_target NODE NAMESPACE/CLAIM KILOBYTES
@@ -99,7 +110,7 @@ move_group() {
   mkdir -p "$moving_dir/next"
   while read -r claim path volume; do
     if [[ $how == copy ]]; then
-      on_host source pack "$path" | on_host target unpack "$path.incoming"
+      send_folder "$path"
       sent=$(on_host source contents_of "$path")
       came=$(on_host target contents_of "$path.incoming")
       [[ -n $sent && $sent == "$came" ]] || fail "$claim differs on $target from what $node has, and stays on $node: run again"

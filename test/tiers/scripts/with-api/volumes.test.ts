@@ -73,10 +73,21 @@ describe("moves.sh", () => {
   );
 
   it(
+    "moves all of a volume, although kubectl exec drops what is on its way when a command ends",
+    withApi((host) => {
+      plant(host);
+      const lossy = 'exec > >(sleep 2; exec cat); IS_LATE=1 "$0" "$@"; kill $!; exit 0';
+      k3sAnswers(host, `*" bash pack "*) [ -n "$IS_LATE" ] || { ${lossy}; } ;;`);
+      succeeded(remove(host));
+      assert.equal(host.read(`${to}/data`), "precious");
+    }),
+  );
+
+  it(
     "leaves the volume and its app where they are when the copy differs",
     withApi((host) => {
       plant(host);
-      k3sAnswers(host, '*" --stdin=true "*) exec < <(sed s/precious/precioux/) ;;');
+      k3sAnswers(host, '*" bash unpack "*) exec < <(stdbuf -o0 tr o x) ;;');
       const { code, stderr } = remove(host);
       assert.equal(code, 1);
       assert.match(stderr, /apps\/notes differs on pi-1 from what pi-2 has/);
