@@ -8,7 +8,13 @@ import {
 import { renderAction } from "../apps/restore";
 import { appBackupPlaces } from "../../stacks/appBackups";
 import { awaitJob, freshName, runNow, withJob } from "../lib/jobs";
-import { type Kubectl, kubectlWith, listObjects, withKubeconfig } from "../lib/kubectl";
+import {
+  type Kubectl,
+  kubectlWith,
+  listObjects,
+  wholeOutput,
+  withKubeconfig,
+} from "../lib/kubectl";
 import { recordRun } from "../lib/records";
 import { readStackConfig } from "../lib/stackFile";
 import { typedWord } from "../lib/terminal";
@@ -154,8 +160,11 @@ async function fetchObjects(
   }));
   return withJob(kubectl, job, async () => {
     await awaitJob(kubectl, namespace, name, 600, ({ status }) => status?.["ready"] === 1);
-    const read = ["exec", `job/${name}`, "--namespace", namespace, "--container", "keep"];
-    const text = await kubectl([...read, "--", "cat", `${backupPath}/fetched/config/objects.json`]);
+    const keeper = [`job/${name}`, "--namespace", namespace, "--container", "keep"];
+    const text = await wholeOutput(kubectl, keeper, [
+      "cat",
+      `${backupPath}/fetched/config/objects.json`,
+    ]);
     return JSON.parse(text) as SavedObjects;
   });
 }

@@ -1,13 +1,19 @@
+import { randomUUID } from "node:crypto";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { run } from "./run";
+import { PassThrough } from "node:stream";
+import { run, type RunOptions } from "./run";
 import { localPath } from "../../config/localFiles";
 import type { Config } from "../../config/schema";
 import { withPrivateFolder } from "../../components/remote/privateFolder";
 import { readProviderKubeconfig, readConfigSecret, readSecretOutput } from "../secrets/read";
 
 /** Runs kubectl against one cluster; rejects with kubectl's error message if it fails. */
-export type Kubectl = (args: readonly string[], input?: string) => Promise<string>;
+export type Kubectl = (
+  args: readonly string[],
+  input?: string,
+  streams?: Pick<RunOptions, "input" | "onOutput">,
+) => Promise<string>;
 
 /** The fields of a stored object that commands read. */
 export interface StoredObject {
@@ -33,8 +39,9 @@ export const clusterOptions = (kubeconfig: string, context?: string): string[] =
 /** Returns a kubectl that uses the given kubeconfig file. */
 export function kubectlWith(kubeconfig: string, context?: string): Kubectl {
   const common = clusterOptions(kubeconfig, context);
-  return async (args, input) => {
-    const { code, stdout, stderr } = await run("kubectl", [...common, ...args], { input });
+  return async (args, input, streams) => {
+    const options = { input, ...streams };
+    const { code, stdout, stderr } = await run("kubectl", [...common, ...args], options);
     if (code === 0) return stdout;
     // Without a connection, kubectl logs each attempt, and may say several times why it failed.
     const lines = stderr
@@ -44,6 +51,34 @@ export function kubectlWith(kubeconfig: string, context?: string): Kubectl {
     const reason = [...new Set(lines)].join("\n");
     throw new Error(`kubectl ${args.slice(0, 3).join(" ")}: ${reason}`);
   };
+}
+
+/**
+ * Returns the long output of a command in a pod with a shell. When a command ends, `kubectl exec`
+ * can lose the output that is still on its way, even with exit code 0 (kubernetes/kubernetes#60140).
+ * So the shell marks the end, and stays until that mark has arrived.
+ *
+ * @param pod the pod and its options, as `kubectl exec` takes them.
+ */
+export async function wholeOutput(
+  kubectl: Kubectl,
+  pod: readonly string[],
+  command: readonly string[],
+): Promise<string> {
+  const mark = randomUUID();
+  const shell = ["sh", "-c", '"$@" && printf %s "$0" && cat >/dev/null', mark];
+  const input = new PassThrough();
+  let end = "";
+  const onOutput = (part: string) => {
+    end = (end + part).slice(-mark.length);
+    if (end === mark) input.end();
+  };
+  const args = ["exec", "--stdin", ...pod, "--", ...shell, ...command];
+  const text = await kubectl(args, undefined, { input, onOutput }).finally(() => input.end());
+  if (!text.endsWith(mark)) {
+    throw new Error(`kubectl exec ${pod.join(" ")}: the connection broke off: run again`);
+  }
+  return text.slice(0, -mark.length);
 }
 
 /** Runs kubectl attached to the terminal and returns its exit code. */

@@ -5,6 +5,7 @@ import { mediaClaim } from "../../../components/media/mediaSettings";
 import { leastPrivilege, runtimeSeccomp } from "../../../components/podSecurity";
 import { shellQuote } from "../../../components/remote/render";
 import { writableFiles } from "../../../config/appContainer";
+import { wholeOutput } from "../../lib/kubectl";
 import type { RunningApp } from "../findApp";
 import { type OldContainer, onOldHost, quoted, stream } from "./oldHost";
 
@@ -125,7 +126,8 @@ export async function copyFiles(
 ): Promise<number> {
   const { app, from, old } = migration;
   const [source, folder] = [shellQuote(volume.source), volume.target];
-  const inPod = ["--namespace", app.namespace, podOf(app), "--"];
+  const pod = ["--namespace", app.namespace, podOf(app)];
+  const inPod = [...pod, "--"];
   const onClaim = (command: readonly string[], input?: string) =>
     app.kubectl(["exec", "--stdin", ...inPod, ...command], input);
   const route = { cluster: app.cluster, from };
@@ -153,7 +155,7 @@ export async function copyFiles(
   const list = keepsOwner ? listing(" %U:%G") : ["-mindepth", "1", ...listing("")];
   const [there, here] = await Promise.all([
     onOldHost(from, `${old.inside} find -H ${source} ${quoted(list)}`).then(ownFiles),
-    onClaim(["find", folder, ...list]).then(ownFiles),
+    wholeOutput(app.kubectl, pod, ["find", folder, ...list]).then(ownFiles),
   ]);
   const typeOf = (file: string | undefined) => file?.charAt(0);
   const changed = [...there.keys()].filter((path) => here.get(path) !== there.get(path));
