@@ -155,7 +155,8 @@ export async function copyFiles(
   const list = keepsOwner ? listing(" %U:%G") : ["-mindepth", "1", ...listing("")];
   const [there, here] = await Promise.all([
     onOldHost(from, `${old.inside} find -H ${source} ${quoted(list)}`).then(ownFiles),
-    wholeOutput(app.kubectl, pod, ["find", folder, ...list]).then(ownFiles),
+    // By its path: a shell of BusyBox would take its own, which lacks -printf.
+    wholeOutput(app.kubectl, pod, ["/usr/bin/find", folder, ...list]).then(ownFiles),
   ]);
   const typeOf = (file: string | undefined) => file?.charAt(0);
   const changed = [...there.keys()].filter((path) => here.get(path) !== there.get(path));
