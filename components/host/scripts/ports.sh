@@ -145,7 +145,7 @@ try() {
     fi
   done < <(sort <<<"$results")
   [[ $problems -eq 0 ]] || exit 1
-  say "tried $(grep -c . <<<"$results") ports"
+  say "note: tried $(grep -c . <<<"$results") ports"
 }
 
 main() {

@@ -105,7 +105,8 @@ describe("first contact with blank hosts", () => {
       const lines = message.split("\n").filter((line) => line.startsWith("bramble: "));
       assert.deepEqual(lines, [
         "bramble: bramble-2: user nosudo needs passwordless sudo. Run on the host: " +
-          "echo 'nosudo ALL=(ALL) NOPASSWD: ALL' | sudo tee /etc/sudoers.d/nosudo",
+          "echo 'nosudo ALL=(ALL) NOPASSWD: ALL' | sudo tee /etc/sudoers.d/nosudo; " +
+          "or set ssh.sudo to password",
       ]);
     });
     assert.equal(await hasScripts(victim), false);

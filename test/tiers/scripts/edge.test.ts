@@ -280,7 +280,7 @@ describe("ports.sh and firewall.sh", () => {
       const trials = ["tcp 10250 kubelet", "tcp 2380 etcd", "udp 8472 pod traffic"]
         .map((one) => `pi-2 192.0.2.12 ${one}\n`)
         .join("");
-      assert.equal(succeeded(ports(host, "try", trials)), "tried 3 ports\n");
+      assert.equal(succeeded(ports(host, "try", trials)), "note: tried 3 ports\n");
       host.sh(
         "iptables -A INPUT -p tcp --dport 2380 -j REJECT; iptables -A INPUT -p udp -j REJECT",
       );
