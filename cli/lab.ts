@@ -34,10 +34,16 @@ const up = labCommand(
     ).env("BRAMBLE_K3S_DIRECTORY"),
   )
   .option("--charts <source>", "a folder of real Helm charts, or the URL of a mirror")
+  .addOption(
+    new Option(
+      "--plugins <directory>",
+      "use the Pulumi plugins in this directory, such as pulumi-resource-command",
+    ).env("BRAMBLE_LAB_PLUGINS"),
+  )
   .action(
-    action(async ({ name, engine, k3s, k3sDirectory, charts }) => {
+    action(async ({ name, engine, k3s, k3sDirectory, charts, plugins }) => {
       const { labUp } = await import("../lab/lab.ts");
-      return labUp({ name, engine, k3s, k3sDirectory, mirror: charts });
+      return labUp({ name, engine, k3s, k3sDirectory, mirror: charts, plugins });
     }),
   );
 

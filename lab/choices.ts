@@ -8,7 +8,7 @@ import { modules, moduleVersion } from "./goPrograms";
 import { onPath } from "./hosts";
 import { condaVersions } from "./images/layers";
 import { canReachRelease } from "./k3s";
-import { engineParts, type EngineSource } from "./pulumi/engine";
+import { engineParts, type EngineSource, pluginsFolder } from "./pulumi/engine";
 
 /** Options of `bramble lab up`. */
 export interface LabOptions {
@@ -18,11 +18,17 @@ export interface LabOptions {
   readonly k3sDirectory?: string | undefined;
   /** A mirror of the Helm charts, or a folder with some. Default: the upstream repositories. */
   readonly mirror?: string | undefined;
+  /** A folder of Pulumi plugins, which take the place of the lab's. */
+  readonly plugins?: string | undefined;
+  /** Uses the lab's own images, also with a k3s release and internet access. */
+  readonly ownImages?: true;
 }
 
 /** Which parts of a lab are real and which are replaced by stand-ins. */
 export interface Choices {
   readonly engine: EngineSource;
+  /** A folder of Pulumi plugins, which take the place of the lab's. */
+  readonly plugins?: string | undefined;
   readonly k3s: "release" | "stand-in";
   /** Whether the lab can reach the internet. */
   readonly uplink: boolean;
@@ -75,6 +81,7 @@ const asked = "as asked for";
 /** Detects which parts can be real on this machine. */
 export async function choose(options: LabOptions): Promise<Choices> {
   const chartsFolder = chartsFolderOf(options.mirror);
+  const plugins = pluginsFolder(options.plugins);
   const offline = !(await canReachRelease())
     ? "no release of k3s can be reached from here"
     : onPath("slirp4netns")
@@ -89,13 +96,14 @@ export async function choose(options: LabOptions): Promise<Choices> {
   // `in-process` has always meant an engine that needs no download.
   const own = uplink && options.engine !== "in-process" ? "official" : "built";
   const engine = options.engine === "pulumi" && onPath("pulumi") ? "path" : own;
-  const ownImages = !isRelease || !uplink;
+  const ownImages = options.ownImages ?? (!isRelease || !uplink);
   const upstream = [
     ["images", "real: from their own registries"],
     ["charts", `real: from ${options.mirror ?? "their own repositories"}`],
   ] as const;
   return {
     engine,
+    plugins,
     k3s: isRelease ? "release" : "stand-in",
     uplink,
     ownImages,
@@ -109,7 +117,7 @@ export async function choose(options: LabOptions): Promise<Choices> {
           : `STAND-IN: starts real Kubernetes ${kubernetesVersion} and etcd (${noRelease})`,
       ],
       ["nodes", "real: kubelet and containerd; pods run"],
-      ...engineParts(engine),
+      ...engineParts(engine, plugins),
       ...(ownImages ? packagedParts(chartsFolder) : upstream),
     ],
   };

@@ -5,7 +5,42 @@ interface Patch {
   readonly to: string;
 }
 
-/** What it takes to build all programs against one set of libraries, by module. */
+/**
+ * The provider's module is older than 4.29. Since that release it creates by POST, under a manager
+ * that is not the one of its updates, and so refuses what exists; two options choose otherwise.
+ *
+ * @see https://github.com/pulumi/pulumi-kubernetes/blob/v4.29.0/provider/pkg/await/await.go
+ */
+const asReleased: readonly Patch[] = [
+  {
+    file: "pkg/await/await.go",
+    from: /if c\.ServerSideApply \{(?=\s+force := patchForce\(c\.Inputs, nil)/,
+    to: "if c.ServerSideApply && (Upsert || kinds.IsPatchResource(c.URN, c.Inputs.GetKind())) {",
+  },
+  {
+    file: "pkg/await/await.go",
+    from: /(metav1\.CreateOptions\{\s+FieldManager:) c\.FieldManager/,
+    to: '$1 "pulumi-kubernetes"',
+  },
+  {
+    file: "pkg/await/await.go",
+    from: /func patchForce\(.*/,
+    to: "var Upsert, Force bool\n$&\nif Force { return true }",
+  },
+  // Each provider resource has a process of its own.
+  {
+    file: "pkg/provider/provider.go",
+    from: /\tenableServerSideApply := func/,
+    to: `isOn := func(option, variable string) bool {
+      value, isSet := vars["kubernetes:config:"+option]
+      return value == trueStr || (!isSet && os.Getenv(variable) == trueStr)
+    }
+    await.Upsert = isOn("upsertExistingObjects", "PULUMI_K8S_UPSERT_EXISTING_OBJECTS")
+    await.Force = isOn("enablePatchForce", "PULUMI_K8S_ENABLE_PATCH_FORCE")\n$&`,
+  },
+];
+
+/** Changes by module. Most let all programs build against one set of libraries. */
 export const goPatches: Readonly<Record<string, readonly Patch[]>> = {
   "go.universe.tf/metallb": [
     // CloudNativePG's newer controller-runtime has one more parameter here.
@@ -16,6 +51,7 @@ export const goPatches: Readonly<Record<string, readonly Patch[]>> = {
     },
   ],
   "github.com/pulumi/pulumi-kubernetes/provider/v4": [
+    ...asReleased,
     // The major version that newer Kubernetes libraries use.
     {
       file: "pkg/await/await.go",

@@ -142,11 +142,8 @@ export function labConfig(overrides: LabOverrides, sshKeyFile: string): InProces
 
 /** The stack of a running lab. */
 export async function stackOf(lab: string): Promise<LabStack> {
-  return {
-    folder: stackFolder(lab),
-    name: labStack,
-    engine: await installEngine(keptChoices(lab).engine),
-  };
+  const { engine, plugins } = keptChoices(lab);
+  return { folder: stackFolder(lab), name: labStack, engine: await installEngine(engine, plugins) };
 }
 
 /** Reads the config of the lab's own stack file and adds the SSH key. */

@@ -1,4 +1,5 @@
-import { join } from "node:path";
+import { accessSync, constants, readdirSync, statSync } from "node:fs";
+import { join, resolve } from "node:path";
 import { dependencies } from "../../package.json";
 import { cached, folderFor } from "../cache";
 import { cacheFolder } from "../folders";
@@ -39,33 +40,67 @@ async function built(): Promise<Variables> {
     PULUMI_HOME: join(cacheFolder(), "pulumi-home"),
     PULUMI_DISABLE_AUTOMATIC_PLUGIN_ACQUISITION: "true",
     PULUMI_DISABLE_REGISTRY_RESOLVE: "true",
-    // The provider's Go module is older than the option `enablePatchForce`, which the program sets.
-    PULUMI_K8S_ENABLE_PATCH_FORCE: "true",
   };
 }
 
-/** Downloads or builds the CLI and its plugins, once. Returns the environment that selects them. */
-export async function installEngine(source: EngineSource): Promise<Variables> {
-  if (source === "path") return {};
-  return source === "official" ? official() : built();
+const pluginsIn = (folder: string): string[] =>
+  readdirSync(folder).filter((name) => /^pulumi-(resource|language)-[a-z]+$/.test(name));
+
+/** @throws Error with one line unless the folder has plugins, and all of them can be run. */
+export function pluginsFolder(given: string | undefined): string | undefined {
+  if (given === undefined || given === "") return undefined;
+  const names = statSync(given, { throwIfNoEntry: false })?.isDirectory() ? pluginsIn(given) : [];
+  if (names.length === 0) {
+    throw new Error(
+      `--plugins: ${given} has no plugin: name a folder with programs such as pulumi-resource-command`,
+    );
+  }
+  for (const file of names.map((name) => join(given, name))) {
+    try {
+      accessSync(file, constants.X_OK);
+    } catch {
+      // The CLI would pass over it, and run the lab's own.
+      throw new Error(`--plugins: ${file} cannot be run: chmod +x ${file}`);
+    }
+  }
+  return resolve(given);
 }
 
+/**
+ * Downloads or builds the CLI and its plugins, once. Returns the environment that selects them.
+ *
+ * @param plugins a folder of plugins. The CLI prefers those on PATH to those that are installed.
+ */
+export async function installEngine(source: EngineSource, plugins?: string): Promise<Variables> {
+  const own = source === "path" ? {} : await (source === "official" ? official() : built());
+  if (plugins === undefined) return own;
+  return { ...own, PATH: `${plugins}:${own["PATH"] ?? first()}` };
+}
+
+type Part = [part: string, description: string];
+
 /** The engine's parts, each with a description that begins with `real` or `STAND-IN`. */
-export function engineParts(source: EngineSource): [part: string, description: string][] {
-  if (source === "path") return [["engine", "real: the Pulumi CLI on PATH, with its own plugins"]];
+export function engineParts(source: EngineSource, plugins?: string): Part[] {
+  const given = plugins === undefined ? [] : pluginsIn(plugins);
+  const own: Part[] = given.map((name) => [
+    name.replace(/.*-/, ""),
+    `real: ${name} in ${plugins ?? ""}`,
+  ]);
+  if (source === "path")
+    return [["engine", "real: the Pulumi CLI on PATH, with its own plugins"], ...own];
   if (source === "official") {
-    return [
-      ["engine", `real: the official Pulumi CLI ${dependencies["@pulumi/pulumi"]} and providers`],
-    ];
+    const version = dependencies["@pulumi/pulumi"];
+    return [["engine", `real: the official Pulumi CLI ${version} and providers`], ...own];
   }
-  return [
+  const isLeft = (name: string) => !own.some(([part]) => part === name);
+  const standIns = ["command", "random", "tls", "nodejs"].filter(isLeft).join(", ");
+  const parts: Part[] = [
+    ["engine", `real: Pulumi CLI ${moduleVersion(modules.pulumi)}, from its Go module`],
     [
-      "engine",
-      `real: Pulumi CLI ${moduleVersion(modules.pulumi)} and its kubernetes provider, from their Go modules`,
+      "kubernetes",
+      "real: an older provider from its Go module, patched to create and refuse as 4.29",
     ],
-    [
-      "plugins",
-      "STAND-IN: the providers command, random and tls; the host that starts the npm SDK",
-    ],
+    ["plugins", `STAND-IN: ${standIns || "none"}`],
   ];
+  return [...parts.filter(([part]) => isLeft(part)), ...own];
 }

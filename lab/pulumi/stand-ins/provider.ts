@@ -14,6 +14,8 @@ export type Log = (line: string) => void;
 
 /** A type of resource. Values are as the engine sends them, with their secrets marked. */
 export interface ResourceType {
+  /** @throws Error if an input has the wrong type. */
+  readonly check?: (inputs: Fields) => void;
   /** Whether a change of this input replaces the resource. */
   readonly replaces: (input: string) => boolean;
   /** Returns the outputs beside the inputs. */
@@ -71,7 +73,7 @@ export function providerService(
       new rpc.ConfigureResponse().setAcceptsecrets(true).setSupportspreview(true),
     ),
     check: unary((request: rpc.CheckRequest) => {
-      typeOf(request);
+      typeOf(request).check?.(read(request.getNews()));
       return new rpc.CheckResponse().setInputs(request.getNews());
     }),
     diff: unary((request: rpc.DiffRequest) => {

@@ -35,16 +35,14 @@ async function dialAgent(path = process.env["SSH_AUTH_SOCK"]): Promise<void> {
 }
 
 /**
- * Runs one command on a host with the OpenSSH client. Only the connection is retried, never a
- * command that has started.
+ * Runs one command, or one batch of SFTP, on a host with the OpenSSH client. Only the connection is
+ * retried, never a command that has started.
  *
- * @param stdin text, or the path of a file.
  * @throws Error with the last message of ssh if the host is unreachable.
  */
 export function runOnHost(
   connection: Connection,
-  command: string,
-  stdin: string | { readonly path: string },
+  task: { readonly command: string; readonly stdin: string } | { readonly batch: string },
   onOutput?: (text: string) => void,
 ): Promise<Finished> {
   const { host, port, user, privateKey, dialErrorLimit } = connection;
@@ -57,21 +55,29 @@ export function runOnHost(
       writeFileSync(identity, `${privateKey?.trimEnd() ?? ""}\n`, { mode: 0o600 });
     }
     writeFileSync(knownHosts, (proxy ? [target, proxy] : [target]).map(knownHostLine).join(""));
-    const args = [
+    const { command, stdin: input } = "batch" in task ? { command: "true", stdin: "" } : task;
+    const options = [
       ...["-F", "/dev/null", ...endOptions(target, knownHosts, identity)],
       ...proxyOptions(proxy, knownHosts, identity),
       // What the real provider agrees on with Debian 12; OpenSSH's own choice costs far more CPU.
       ...["-o", "KexAlgorithms=curve25519-sha256"],
+      ...["-o", `Port=${port}`],
+    ];
+    const sftp = (batch: string) =>
+      run("sftp", [...options, "-b", "-", `${user}@${host}`], { input: batch });
+    const session = [
       // LocalCommand runs after the login, which tells a failed connection from a failed command.
       ...["-o", "PermitLocalCommand=yes", "-o", `LocalCommand=: >${shellQuote(connected)}`],
-      ...["-p", String(port), `${user}@${host}`, "--", command],
+      ...[`${user}@${host}`, "--", command],
     ];
     for (let retries = 0, delay = pause.first; ; retries += 1) {
-      const result =
-        typeof stdin === "string"
-          ? await run("ssh", args, { input: stdin, onOutput })
-          : await run("sh", ["-c", 'exec ssh "$@" <"$0"', stdin.path, ...args]);
-      if (existsSync(connected)) return result;
+      const attempt = (...first: string[]) =>
+        run("ssh", [...first, ...options, ...session], { input, onOutput });
+      let result = await attempt();
+      // The real provider limits the time of the TCP connection, and waits for the handshake for ever.
+      if (!existsSync(connected) && result.stderr.includes("during banner exchange"))
+        result = await attempt("-o", "ConnectTimeout=0", "-o", "ServerAliveInterval=0");
+      if (existsSync(connected)) return "batch" in task ? sftp(task.batch) : result;
       if (retries === dialErrorLimit)
         throw new Error(`after ${retries} failed attempts: ${result.stderr.trim()}`);
       await sleep(delay);

@@ -17,10 +17,20 @@ if [[ -s $folder/refusals ]]; then
   echo 'ssh: connect to host: Connection refused' >&2
   exit 255
 fi
+if [[ -e $folder/silent && $* != *ConnectTimeout=0* ]]; then
+  echo 'Connection timed out during banner exchange' >&2
+  exit 255
+fi
 for argument in "$@"; do
   [[ $argument == LocalCommand=* ]] && bash -c "\${argument#LocalCommand=}"
 done
 exec bash -c "\${@: -1}"
+`;
+
+/** In sftp's place: runs the batch here. */
+const sftp = `#!/usr/bin/env bash
+put() { cp "$@"; }
+eval "$(sed 's/^-//')"
 `;
 
 const connection = markSecret({
@@ -44,6 +54,7 @@ describe("the stand-in for the provider command", () => {
   beforeEach(() => {
     folder = mkdtempSync(join(tmpdir(), "bramble-remote-"));
     writeFileSync(join(folder, "ssh"), client, { mode: 0o755 });
+    writeFileSync(join(folder, "sftp"), sftp, { mode: 0o755 });
     process.env.PATH = `${folder}:${path ?? ""}`;
     notes = [];
   });
@@ -90,6 +101,27 @@ describe("the stand-in for the provider command", () => {
     assert.equal((await run(command("echo unchanged"))).outputs["stdout"], "unchanged");
     writeFileSync(join(folder, "refusals"), "1\n2\n3\n");
     await assert.rejects(run(command("true")), /after 2 failed attempts: .*Connection refused/);
+  });
+
+  it("waits without a limit for a host that has accepted the connection, as the real one does", async () => {
+    writeFileSync(join(folder, "silent"), "");
+    assert.equal((await run(command("echo late"))).outputs["stdout"], "late");
+  });
+
+  it("refuses to log a line on which the real one hangs", async () => {
+    const long = "printf %065536d 0";
+    await assert.rejects(run(command(long)), /would hang/);
+    assert.equal(
+      String((await run(command(long, { logging: "none" }))).outputs["stdout"]).length,
+      65_536,
+    );
+  });
+
+  it("refuses inputs of the wrong type, but not unknown ones", () => {
+    const check = (inputs: Fields) => () => remote.check?.(command("true", inputs));
+    assert.throws(check({ stdin: 1 }), /^Error: stdin: /);
+    assert.throws(check({ connection: { host: "a", port: "22" } }), /connection\.port: /);
+    assert.doesNotThrow(check({ connection: "04da6b54-80e4-46f7-96ec-b56ff0331ba9" }));
   });
 
   it("never runs a command twice, though it ends as a failed dial does", async () => {
