@@ -164,6 +164,7 @@ func (v clusterView) prepare() func(context.Context) {
 // through a tunnel where a router is between them.
 func (v clusterView) routeTo(nodes []*corev1.Node) {
 	own := slices.IndexFunc(nodes, func(node *corev1.Node) bool { return node.Name == v.agent.name })
+	v.dropFormerRoutes(nodes)
 	for _, node := range nodes {
 		_, pods, err := net.ParseCIDR(node.Spec.PodCIDR)
 		host := addressOf(node)
@@ -177,6 +178,28 @@ func (v clusterView) routeTo(nodes []*corev1.Node) {
 		}
 		if err != nil {
 			logf("warning", "route to the pods of %s: %v", node.Name, err)
+		}
+	}
+}
+
+// dropFormerRoutes removes routes to pods that no other node has. Flannel's routes end with its
+// device; these outlive a cluster, and the next one may give the range to this very host.
+func (v clusterView) dropFormerRoutes(nodes []*corev1.Node) {
+	_, pods, err := net.ParseCIDR(v.agent.config.text("cluster-cidr", defaultPodRange))
+	if err != nil {
+		return
+	}
+	routes, _ := netlink.RouteList(nil, netlink.FAMILY_V4)
+	for _, route := range routes {
+		if route.Gw == nil || route.Dst == nil || !pods.Contains(route.Dst.IP) {
+			continue
+		}
+		if !slices.ContainsFunc(nodes, func(node *corev1.Node) bool {
+			return node.Name != v.agent.name && node.Spec.PodCIDR == route.Dst.String()
+		}) {
+			if err := netlink.RouteDel(&route); err != nil {
+				logf("warning", "former route to %s: %v", route.Dst, err)
+			}
 		}
 	}
 }
