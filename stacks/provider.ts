@@ -1,16 +1,12 @@
 import * as pulumi from "@pulumi/pulumi";
-import { MockMonitor } from "@pulumi/pulumi/runtime/mocks";
-import { getMonitor } from "@pulumi/pulumi/runtime/settings";
 import { foreignApi, ownApi } from "../components/cluster/api";
 import { ClusterProvider, type Connected, valueOf } from "../components/cluster/ClusterProvider";
 import { Resumption } from "../components/cluster/resume/Resumption";
 import { providerName, readPast } from "../components/cluster/resume/state";
 import { Rollouts } from "../components/cluster/rollout/Rollouts";
+import { isMocked } from "../components/isMocked";
 import type { Config } from "../config/schema";
 import { checkData } from "./data";
-
-/** `bramble plan` and unit tests never talk to a cluster or to the CLI. */
-const isMocked = (): boolean => getMonitor() instanceof MockMonitor;
 
 const isSet = (variable: string): boolean => process.env[variable] === "true";
 
@@ -39,7 +35,8 @@ export function resume(): Resumption | undefined {
  * Its cluster identifier is fixed: an unknown kubeconfig would otherwise replace the provider and
  * everything on it. ConfigMaps and Secrets are updated in place, so that pods never miss one.
  * Patches are forced: otherwise a manually edited field would keep its field manager, and every
- * later update would fail with a conflict.
+ * later update would fail with a conflict. Objects are created by server-side apply, so that
+ * previews of their edits pass; {@link Resumption} refuses to overwrite what others have made.
  *
  * @see https://www.pulumi.com/registry/packages/kubernetes/api-docs/provider/#inputs
  */
@@ -56,12 +53,11 @@ export function connect(
     return source === "k3s" ? ownApi(text) : foreignApi(text, context);
   });
   // The provider waits for this, so a refusal comes before any change in the cluster.
-  const takesOver = api.then(async (found) => {
+  const upserts = api.then(async (found) => {
     if (found) await checkData(config, found);
     if (resumption) await Promise.all(dependsOn.map(({ urn }) => valueOf(urn)));
-    return (
-      (await resumption?.settle(found)) === true || isSet("PULUMI_K8S_UPSERT_EXISTING_OBJECTS")
-    );
+    await resumption?.settle(found);
+    return isMocked() || resumption !== undefined;
   });
   const tell = (line: string) => void pulumi.log.info(line, undefined, undefined, true);
   const isAwaited = !pulumi.runtime.isDryRun() && !isSet("BRAMBLE_SKIP_AWAIT");
@@ -73,8 +69,8 @@ export function connect(
       enableConfigMapMutable: true,
       enableSecretMutable: true,
       enablePatchForce: true,
-      // Otherwise unset, since it switches off the refusal to overwrite what others have made.
-      upsertExistingObjects: takesOver.then((is) => is || undefined),
+      // Without the state, Bramble cannot tell its own objects from others: the provider refuses both.
+      upsertExistingObjects: upserts.then((is) => is || undefined),
       context,
     },
     { dependsOn: [...dependsOn] },

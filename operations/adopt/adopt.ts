@@ -229,9 +229,6 @@ export async function adopt(options: AdoptOptions): Promise<number> {
       );
     }
     await recorder.phase("everything", () => watch(["up", ...common], takeOver));
-    // The provider stores this setting in its state. Without another run, the next preview would
-    // show a change.
-    await recorder.phase("settle", () => watch(["up", ...common]));
     const after = await recorder.phase("compare", () => askHosts([]));
     const restarted = hosts.filter(
       ({ name, since }) => after.find((host) => host.name === name)?.since !== since,

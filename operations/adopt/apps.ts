@@ -312,8 +312,6 @@ export async function adoptApps(options: AdoptAppsOptions): Promise<number> {
     const run = { stack, kind: "adopt", nodes: [], directory } as const;
     await recordRun(run, async ({ phase }) => {
       await phase("take over", () => runPulumi(up, directory, takeOver));
-      // The provider keeps this setting in its state. The next preview would show a change.
-      await phase("settle", () => runPulumi(up, directory));
     });
     const after = await podsIn(kubectl, namespace);
     const gone = [...before].filter(([uid]) => !after.has(uid)).map(([, name]) => name);

@@ -210,9 +210,6 @@ async function toPulumi(
   });
   editStackFile(stack, { [`delivery.${key}`]: "pulumi" }, directory);
   await recorder.phase("take over", () => engine(up(stack), directory, takeOver));
-  // The provider stores this setting in its state. Without another run, the next preview would show
-  // a change.
-  await recorder.phase("settle", () => engine(up(stack), directory));
 }
 
 const tracking = "argocd.argoproj.io/tracking-id";

@@ -6,7 +6,7 @@ export function engineProgram(): string {
   return named === "" ? "pulumi" : named;
 }
 
-/** Lets the Kubernetes provider update existing objects. Otherwise it fails to create them. */
+/** Lets a run take over existing objects. Otherwise it refuses to create them. */
 export const takeOver = { PULUMI_K8S_UPSERT_EXISTING_OBJECTS: "true" } as const;
 
 const quiet = { PULUMI_SKIP_UPDATE_CHECK: "1" };

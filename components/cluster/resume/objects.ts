@@ -10,19 +10,24 @@ interface Served {
 
 /** Objects of any kind in a cluster. */
 export class Objects {
-  private readonly served = new Map<string, readonly Served[]>();
+  private readonly served = new Map<string, Promise<readonly Served[]>>();
 
   constructor(readonly api: Api) {}
 
   /** The path of an object's list; undefined if the cluster does not know its kind. */
   private async listOf({ apiVersion = "", kind, metadata }: Inputs): Promise<string | undefined> {
     const group = `/${apiVersion.includes("/") ? "apis" : "api"}/${apiVersion}`;
-    const kinds =
-      this.served.get(group) ??
-      (await read<{ resources: Served[] }>(this.api, group))?.resources ??
-      [];
-    this.served.set(group, kinds);
-    const found = kinds.find((one) => one.kind === kind && !one.name.includes("/"));
+    const among = async (kinds: Promise<readonly Served[]> | undefined) =>
+      (await kinds)?.find((one) => one.kind === kind && !one.name.includes("/"));
+    let found = await among(this.served.get(group)?.catch(() => []));
+    // A chart of this run may have defined the kind since.
+    if (found === undefined) {
+      const kinds = read<{ resources: Served[] }>(this.api, group).then(
+        (all) => all?.resources ?? [],
+      );
+      this.served.set(group, kinds);
+      found = await among(kinds);
+    }
     const place = found?.namespaced ? `/namespaces/${metadata?.namespace ?? "default"}` : "";
     return found && `${group}${place}/${found.name}`;
   }
@@ -34,7 +39,25 @@ export class Objects {
     return (await read<{ metadata: Metadata }>(this.api, path))?.metadata;
   }
 
-  /** Creates it as the provider does, which takes the fields over at its next update. */
+  /**
+   * Lets the provider take over what it has applied under a name that the state lacks. Otherwise
+   * those fields would stay after they are removed from the program.
+   */
+  async releaseFields(object: Inputs): Promise<void> {
+    const path = `${(await this.listOf(object)) ?? ""}/${object.metadata?.name ?? ""}`;
+    const live = await read<{ metadata: Metadata }>(this.api, path);
+    const isApplied = (one: { manager?: string; operation?: string }) =>
+      one.operation === "Apply" && one.manager?.startsWith(manager) === true;
+    if (!live?.metadata.managedFields?.some(isApplied)) return;
+    const managedFields = live.metadata.managedFields.map((one) =>
+      isApplied(one) ? { ...one, operation: "Update" } : one,
+    );
+    const released = { ...live, metadata: { ...live.metadata, managedFields } };
+    if ((await this.api(path, "PUT", released)) === undefined)
+      throw new Error(`${path} has just changed: run pulumi up again`);
+  }
+
+  /** Creates it by POST. The provider takes the fields over at its next update. */
   async create(object: Inputs): Promise<void> {
     const list = await this.listOf(object);
     const made = list && (await this.api(`${list}?fieldManager=${manager}`, "POST", object));
@@ -63,6 +86,18 @@ export function writtenAt(metadata: Metadata = {}): string | undefined {
     .sort()
     .at(-1);
 }
+
+/**
+ * Whether fields that Pulumi is to own still belong to a POST, or to an earlier owner. The provider
+ * takes them over in an update, but not in its preview.
+ *
+ * @see https://github.com/pulumi/pulumi-kubernetes/blob/v4.29.0/provider/pkg/await/await.go (fixCSAFieldManagers)
+ */
+export const awaitsHandOver = (metadata: Metadata = {}): boolean =>
+  writersOf(metadata).some(
+    ({ manager: name = "", operation }) =>
+      operation === "Update" && (name.startsWith(manager) || name === "before-first-apply"),
+  );
 
 export const isOnlyOfPulumi = (metadata: Metadata): boolean =>
   writersOf(metadata).every((one) => one.manager?.startsWith(manager));

@@ -21,8 +21,8 @@ export interface Run {
 
 /** The result of one pass. */
 interface Repairs {
-  /** The provider must take over objects that it wants to create. */
-  takesOver: boolean;
+  /** Keys of objects that exist, and that the provider may create all the same. */
+  readonly leftovers: string[];
   /** What keeps Pulumi from going on. */
   readonly waits: Wait[];
 }
@@ -46,12 +46,13 @@ async function undoCreation(run: Run, repairs: Repairs, key: string, resource: R
     run.tell(
       `${key} is left from an interrupted run: ${run.wanted.has(key) ? "creating it anew" : "deleting it"}`,
     );
+    repairs.leftovers.push(key);
     if (run.isPreview) return;
     await run.objects.remove(inputs);
     repairs.waits.push(leaving(key));
   } else if (run.wanted.has(key)) {
     run.tell(`${key} is left from an interrupted run: taking it over`);
-    repairs.takesOver = true;
+    repairs.leftovers.push(key);
   }
 }
 
@@ -119,7 +120,7 @@ async function settleObject(run: Run, repairs: Repairs, key: string, recorded: R
 /** One pass over all that earlier runs may have left. It can be repeated at any point. */
 export async function repair(run: Run): Promise<Repairs> {
   const { past, wanted } = run;
-  const repairs: Repairs = { takesOver: false, waits: [] };
+  const repairs: Repairs = { leftovers: [], waits: [] };
   const recorded = new Map(past.resources.map((one) => [keyOf(one), one]));
   const begun = new Map<string, Inputs | undefined>();
   for (const { type, resource } of past.pending) {
@@ -145,10 +146,14 @@ export async function repair(run: Run): Promise<Repairs> {
   }
   if (!run.isPreview) await removeFormerPools(run);
   if (run.isPreview || missing.size === 0 || repairs.waits.length > 0) return repairs;
-  // After the refresh of `up --refresh`, which the state does not show yet, Pulumi creates them too.
-  repairs.takesOver = true;
   for (const one of past.revealed()) {
-    if (missing.delete(keyOf(one))) await run.objects.create(one.inputs ?? {});
+    const key = keyOf(one) ?? "";
+    if (!missing.delete(key)) continue;
+    await run.objects.create(one.inputs ?? {});
+    // With the update, the provider takes the fields over.
+    if (one.inputs?.spec) run.marks.set(key, `created again ${new Date().toISOString()}`);
+    // After the refresh of `up --refresh`, which the state does not show yet, Pulumi creates it too.
+    repairs.leftovers.push(key);
   }
   return repairs;
 }

@@ -68,6 +68,18 @@ export function keyOf({ type, provider, inputs = {} }: Omit<Recorded, "urn">): s
   return namespace === undefined && type !== releaseType ? `${kind} ${name}` : undefined;
 }
 
+const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
+  typeof value === "object" && value !== null;
+
+/** Whether the state has an input as it is wanted. An encrypted word counts as the same. */
+export function isRecordedAs(recorded: unknown, wanted: unknown): boolean {
+  if (isObject(recorded) && "ciphertext" in recorded) return !isObject(wanted);
+  if (!isObject(recorded) || !isObject(wanted)) return (recorded ?? null) === (wanted ?? null);
+  return Object.keys({ ...recorded, ...wanted }).every((key) =>
+    isRecordedAs(recorded[key], wanted[key]),
+  );
+}
+
 /** Runs a script in which `ask` is `pulumi stack`. Returns what it writes to descriptors 1 and 3. */
 function asking(stack: string, script: string): [string, string] {
   const ask = 'ask() { pulumi stack "$@" --stack "$STACK" --non-interactive; }';

@@ -125,8 +125,17 @@ describe("objects after an interrupted run", () => {
 
   it("lets Pulumi create it once more, as it does after `up --refresh` has found it missing", async () => {
     const scene = { ...recorded, hasFailed: true };
-    assert.equal((await repaired({ ...scene, live: {} })).takesOver, true);
-    assert.equal((await repaired({ ...scene, live: { "services/notes": ours } })).takesOver, false);
+    assert.deepEqual((await repaired({ ...scene, live: {} })).leftovers, ["Service apps/notes"]);
+    assert.deepEqual(
+      (await repaired({ ...scene, live: { "services/notes": ours } })).leftovers,
+      [],
+    );
+  });
+
+  it("has the provider update what was created again, so that it owns the fields", async () => {
+    const withSpec = { ...service, inputs: { ...service.inputs, spec: {} } };
+    const scene = { resources: [withSpec], wanted: [withSpec], hasFailed: true, live: {} };
+    assert.deepEqual(Object.keys((await repaired(scene)).marks), ["Service apps/notes"]);
   });
 
   it("deletes what was created without a record, but never in a preview", async () => {
@@ -140,9 +149,12 @@ describe("objects after an interrupted run", () => {
   it("takes over what may hold data, and never deletes it", async () => {
     const scene = { pending: creating(claim), live: { "persistentvolumeclaims/notes": ours } };
     const wanted = await repaired({ ...scene, wanted: [claim] });
-    assert.deepEqual([wanted.changes, wanted.takesOver], [[], true]);
+    assert.deepEqual(
+      [wanted.changes, wanted.leftovers],
+      [[], ["PersistentVolumeClaim apps/notes"]],
+    );
     const unwanted = await repaired(scene);
-    assert.deepEqual([unwanted.changes, unwanted.takesOver], [[], false]);
+    assert.deepEqual([unwanted.changes, unwanted.leftovers], [[], []]);
   });
 
   it("counts as data what takes volumes with it, and what an unknown operator runs", () => {
@@ -170,12 +182,12 @@ describe("objects after an interrupted run", () => {
 
   it("neither deletes nor takes over what somebody else has made", async () => {
     const live = { "services/notes": writtenBy("kubectl") };
-    const { changes, takesOver } = await repaired({
+    const { changes, leftovers } = await repaired({
       pending: creating(service),
       wanted: [service],
       live,
     });
-    assert.deepEqual([changes, takesOver], [[], false]);
+    assert.deepEqual([changes, leftovers], [[], []]);
   });
 });
 

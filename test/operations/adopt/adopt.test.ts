@@ -418,7 +418,7 @@ describe("adopt", () => {
         },
       });
       const jobs = ["traefik/traefik-definitions", "media/media-wiring"];
-      assert.deepEqual(steps, [...jobs, "up", "up"]);
+      assert.deepEqual(steps, [...jobs, "up"]);
     }));
 
   it("fails when a k3s was restarted on the way", () =>

@@ -162,7 +162,6 @@ describe("operations/gitops/handover", () => {
       "kubectl get",
       "kubectl patch",
       "pulumi up PULUMI_K8S_UPSERT_EXISTING_OBJECTS",
-      "pulumi up",
     ]);
     assert.equal(readFileSync(stackFile(), "utf8"), text);
   });
