@@ -70,7 +70,7 @@ export class ArgoCd extends pulumi.ComponentResource {
               ...args.clientSecret,
             },
           },
-          ...notificationSecrets(args),
+          notificationSecret(args),
         ],
       },
       inheritOptions(this, opts),
@@ -98,8 +98,12 @@ export class ArgoCd extends pulumi.ComponentResource {
   }
 }
 
-function notificationSecrets({ settings, notifications }: ArgoCdArgs): ReleaseSecret[] {
-  const { url, token } = notifications ?? {};
-  if (settings.notify === undefined || url === undefined) return [];
-  return [{ name: notificationsSecret, stringData: { url, ...(token && { token }) } }];
+/** Empty while they are off: a removed resource would keep the former name until Helm has failed on it. */
+function notificationSecret({ settings, notifications }: ArgoCdArgs): ReleaseSecret {
+  const { url, token } = (settings.notify && notifications) ?? {};
+  return {
+    name: notificationsSecret,
+    formerly: "argocd-notifications-secret",
+    stringData: { ...(url && { url }), ...(token && { token }) },
+  };
 }

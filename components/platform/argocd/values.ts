@@ -45,11 +45,8 @@ interface ArgoCdNotifySettings {
   readonly token: boolean;
 }
 
-/**
- * Secret with the URL and the token for notifications. The notifications controller requires this
- * name.
- */
-export const notificationsSecret = "argocd-notifications-secret";
+/** Secret with the URL and the token. While notifications are off, the chart has one of its own. */
+export const notificationsSecret = "bramble-notifications";
 
 /**
  * Health check that treats a pending claim as healthy. By default Argo CD considers it

@@ -84,7 +84,7 @@ notifications:
   livenessProbe: { enabled: true }
   readinessProbe: { enabled: true }
   resources: { requests: { cpu: 10m, memory: 40Mi }, limits: { memory: 192Mi } }
-  secret: { create: false, name: argocd-notifications-secret }
+  secret: { create: false, name: bramble-notifications }
   notifiers:
     service.webhook.bramble: |
       url: $url
