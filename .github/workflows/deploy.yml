@@ -31,6 +31,8 @@ jobs:
         with:
           persist-credentials: false
       - run: npm ci --no-audit --no-fund
+      - name: Keep downloaded charts outside the checkout
+        run: mkdir -p ~/.cache/bramble/kept-charts .bramble && ln -sfn ~/.cache/bramble/kept-charts .bramble/charts
       # Ends when every app is ready, or fails with the reason.
       - name: pulumi up
         env:

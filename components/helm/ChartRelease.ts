@@ -1,15 +1,18 @@
+import { statSync } from "node:fs";
 import { Job } from "@pulumi/kubernetes/batch/v1";
 import { ConfigMap, Secret, ServiceAccount } from "@pulumi/kubernetes/core/v1";
 import { Release } from "@pulumi/kubernetes/helm/v3/release";
 import { ClusterRole, ClusterRoleBinding } from "@pulumi/kubernetes/rbac/v1";
 import * as pulumi from "@pulumi/pulumi";
-import type { ChartRow } from "../../catalogue/charts";
+import { type ChartRow, isChartDirectory } from "../../catalogue/charts";
 import type { GuardSettings } from "../namespace/renderGuard";
 import { createNamespace } from "../namespace/createNamespace";
 import { inheritOptions } from "../options";
 import { createGuard } from "../namespace/createGuard";
 import { awaitRelease } from "../cluster/ClusterProvider";
+import { isMocked } from "../isMocked";
 import { chartReference } from "./chartReference";
+import { keptChart } from "./keptChart";
 import { mergeValues } from "./mergeValues";
 import {
   type DefinitionsSettings,
@@ -24,6 +27,8 @@ import type { Backups } from "../backup/AppBackups";
 /** A Secret that a chart refers to by name. */
 export interface ReleaseSecret {
   readonly name: string;
+  /** Its name in earlier releases, which stays that of the Pulumi resource. */
+  readonly formerly?: string;
   readonly labels?: Readonly<Record<string, string>>;
   readonly stringData: Readonly<Record<string, pulumi.Input<string>>>;
 }
@@ -51,6 +56,27 @@ export interface ChartReleaseArgs extends Partial<ChartRow> {
   readonly timeoutSeconds?: number;
 }
 
+/** A directory with the chart. If Bramble cannot download it, Helm may: it has logins of its own. */
+function mirrorOf({ chart, repository, version, mirror }: ChartReleaseArgs): string | undefined {
+  const source = mirror ?? repository;
+  if (isMocked() || isChartDirectory(source)) return mirror;
+  try {
+    return keptChart({ chart, repository: source, version });
+  } catch (error) {
+    const reason = error instanceof Error ? error.message.split("\n", 1).join("") : String(error);
+    const place = source.replace(/\/\/[^/]*@/, "//");
+    void pulumi.log.warn(
+      `chart ${chart} ${version} of ${place} is not kept on this machine, so every run needs its repository: ${reason}`,
+    );
+    return mirror;
+  }
+}
+
+/** The Job for CRDs gets an archive in a ConfigMap. One that is too large, it downloads itself. */
+const fitsConfigMap = (row: ChartRow, mirror: string | undefined): boolean =>
+  mirror !== undefined &&
+  (statSync(chartReference(row, mirror).chart, { throwIfNoEntry: false })?.size ?? 0) < 1_000_000;
+
 /**
  * A Helm chart in its own namespace. All Helm releases are created here.
  *
@@ -66,7 +92,8 @@ export class ChartRelease extends pulumi.ComponentResource {
 
   constructor(name: string, args: ChartReleaseArgs, opts: pulumi.ComponentResourceOptions = {}) {
     super("bramble:helm:ChartRelease", name, {}, opts);
-    const { namespace = name, podSecurity = "baseline", crds = { from: "chart" }, mirror } = args;
+    const { namespace = name, podSecurity = "baseline", crds = { from: "chart" } } = args;
+    const mirror = mirrorOf(args);
     const { release = name } = args;
     const row = { ...args, namespace, release, podSecurity, crds };
 
@@ -81,9 +108,11 @@ export class ChartRelease extends pulumi.ComponentResource {
         dependsOn: this.namespace ? [] : (opts.dependsOn ?? []),
       });
     const guard = args.guards ? createGuard(namespace, args.guards, after(home)) : [];
-    const secrets = (args.secrets ?? []).map(({ name: secret, labels, stringData }) => {
+    const secrets = (args.secrets ?? []).map(({ name: secret, formerly, labels, stringData }) => {
       const metadata = { name: secret, namespace, ...(labels && { labels }) };
-      return new Secret(secret, { metadata, stringData }, after(home));
+      // The chart may be about to make a Secret of the former name.
+      const options = { ...after(home), ...(formerly && { deleteBeforeReplace: true }) };
+      return new Secret(formerly ?? secret, { metadata, stringData }, options);
     });
     const guarded = [...home, ...guard];
     const backups = args.backups?.protect(namespace, guarded) ?? [];
@@ -92,7 +121,11 @@ export class ChartRelease extends pulumi.ComponentResource {
         ? [
             new DefinitionsJob(
               `${name}-definitions`,
-              { row, definitions: crds.definitions, mirror },
+              {
+                row,
+                definitions: crds.definitions,
+                mirror: fitsConfigMap(row, mirror) ? mirror : args.mirror,
+              },
               after(guarded),
             ),
           ]
