@@ -271,12 +271,14 @@ export const rules = {
       );
       const problems = shown.map((name) => `${name} holds a secret, which the process list shows`);
       const plain = ["stdout", "stderr"].filter((name) => !additionalSecretOutputs.includes(name));
+      const hasSecretBeside = (...names: string[]) =>
+        plain.length < 2 || secretInputs.some((path) => !isUnder(path, names));
+      if (hasSecretBeside("connection") && inputs["logging"] !== "none")
+        problems.push("logs its output");
       // A sudo password makes the input a secret, but reaches no script that could print it.
       const { create } = inputs;
       const hasPassword = typeof create === "string" && create.startsWith(`${readsPassword}\n`);
-      const unprinted = hasPassword ? ["connection", "stdin"] : ["connection"];
-      const hasSecret = plain.length < 2 || secretInputs.some((path) => !isUnder(path, unprinted));
-      if (hasSecret && inputs["logging"] !== "none") problems.push("logs its output");
+      const hasSecret = hasSecretBeside("connection", ...(hasPassword ? ["stdin"] : []));
       if (hasSecret) problems.push(...plain.map((name) => `${name} is plain text in the state`));
       return problems;
     },

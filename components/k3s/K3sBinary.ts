@@ -8,6 +8,7 @@ import type { K3sConfig } from "../../config/k3s";
 import type { PreparedHost } from "../host/Host";
 import { connectionOf } from "../remote/connection";
 import { remoteScript } from "../remote/remoteScript";
+import { unlessSilent } from "../remote/silence";
 
 /** Arguments of {@link K3sBinary}. */
 interface K3sBinaryArgs {
@@ -106,7 +107,7 @@ export class K3sBinary extends pulumi.ComponentResource {
         // The provider copies nothing when only the connection changes, but a new key is a new disk.
         triggers: [host.generation, host.hostKey ?? ""],
       },
-      { parent: this, dependsOn: [host.prepared] },
+      unlessSilent(host, { parent: this, dependsOn: [host.prepared] }),
     );
   }
 }

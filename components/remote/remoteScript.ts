@@ -11,6 +11,7 @@ import {
   withSudoPassword,
 } from "./render";
 import { isSending, send } from "./send";
+import { unlessSilent } from "./silence";
 
 interface ScriptRun {
   readonly script: ScriptName;
@@ -53,7 +54,8 @@ interface RemoteScriptArgs {
 function common(host: HostTarget, secret: boolean, dialErrorLimit?: number) {
   return {
     connection: connectionOf(host, dialErrorLimit),
-    logging: secret ? remote.Logging.None : remote.Logging.StdoutAndStderr,
+    // A sudo password is on the input of every command.
+    logging: secret || host.sudoPassword ? remote.Logging.None : remote.Logging.StdoutAndStderr,
     addPreviousOutputInEnv: false,
   };
 }
@@ -119,7 +121,10 @@ export function remoteScript(
           : { stdin: secret ? pulumi.secret(args.stdin) : args.stdin }),
       }),
     },
-    { ...opts, ...(secret ? { additionalSecretOutputs: ["stdout", "stderr"] } : {}) },
+    {
+      ...unlessSilent(host, opts, args.dialErrorLimit),
+      ...(secret ? { additionalSecretOutputs: ["stdout", "stderr"] } : {}),
+    },
   );
 }
 
@@ -147,7 +152,10 @@ export function installScripts(
         create: host.generation > 1 ? `${check}\n# generation-${String(host.generation)}` : check,
       }),
     },
-    { ...opts, hooks: isSending() ? { beforeCreate: [hook], beforeUpdate: [hook] } : undefined },
+    unlessSilent(host, {
+      ...opts,
+      hooks: isSending() ? { beforeCreate: [hook], beforeUpdate: [hook] } : undefined,
+    }),
   );
 }
 

@@ -3,9 +3,8 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import * as pulumi from "@pulumi/pulumi";
-import { MockMonitor } from "@pulumi/pulumi/runtime/mocks";
-import { getMonitor } from "@pulumi/pulumi/runtime/settings";
 import { sshEndpoint } from "../../config/hosts";
+import { isMocked } from "../isMocked";
 import type { HostTarget } from "./connection";
 import { endOptions, knownHostLine, proxyOptions } from "./openSsh";
 import { withPrivateFolder } from "./privateFolder";
@@ -29,6 +28,7 @@ export function deliver(
   target: HostTarget,
   { command, stdin }: Omit<Parcel, "what">,
   key?: string,
+  { attempts = 3, seconds = 300 } = {},
 ): Promise<string | undefined> {
   const host = { ...target, ...sshEndpoint(target) };
   const { address, port, user, bastion } = host;
@@ -39,14 +39,15 @@ export function deliver(
     // OpenSSH refuses a key with other line ends, or without the last one.
     if (identity) writeFileSync(identity, `${key.trim().replaceAll("\r", "")}\n`, { mode: 0o600 });
     const args = [
-      ...["-F", "/dev/null", "-o", "ConnectionAttempts=3", "-p", String(port), "-l", user],
+      ...["-F", "/dev/null", "-o", `ConnectionAttempts=${attempts}`],
+      ...["-p", String(port), "-l", user],
       ...endOptions(host, knownHosts, identity),
       ...proxyOptions(bastion, knownHosts, identity),
       ...["--", address, command],
     ];
     // Without the passphrase of the stack.
     const env = { PATH: process.env["PATH"], SSH_AUTH_SOCK: process.env["SSH_AUTH_SOCK"] };
-    const running = promisify(execFile)("ssh", args, { env, timeout: 300_000 });
+    const running = promisify(execFile)("ssh", args, { env, timeout: seconds * 1000 });
     // An ssh that ends early reads no more; its own words say why.
     running.child.stdin?.on("error", () => undefined).end(stdin);
     try {
@@ -61,8 +62,7 @@ export function deliver(
 }
 
 /** Nothing is sent in a preview or under mocks. */
-export const isSending = (): boolean =>
-  !pulumi.runtime.isDryRun() && !(getMonitor() instanceof MockMonitor);
+export const isSending = (): boolean => !pulumi.runtime.isDryRun() && !isMocked();
 
 /** Sends a parcel. A failure is only a warning: a command checks that all it needs has arrived. */
 export async function send(host: HostTarget, parcel: Parcel): Promise<void> {

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { Secret } from "@pulumi/policy";
+import { readsPassword } from "../../components/remote/render";
 import { violationsOf } from "../../policy/check";
 import { isAbout, exemptions } from "../../policy/exemptions";
 import { readInputs } from "../../policy/inputs";
@@ -21,6 +22,12 @@ const container = "spec.template.spec.containers[0]";
 const token = "Command/pi-1-server-token";
 
 const mutations: readonly Mutation[] = [
+  [
+    "command-secrets",
+    token,
+    { create: `${readsPassword}\nrun.sh`, logging: "stdoutAndStderr" },
+    { additionalSecretOutputs: [] },
+  ],
   ["image-tag", page, { [`${container}.image`]: "ghcr.io/twin/gatus:latest" }],
   ["image-tag", page, { [`${container}.image`]: "registry.lan:5000/gatus" }],
   ["resources", page, { [`${container}.resources.limits`]: undefined }],

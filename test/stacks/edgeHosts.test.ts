@@ -66,6 +66,7 @@ describe("hosts as they are", () => {
       const { stdin, ...others } = inputs;
       assert.ok(String(stdin).startsWith(`${password}\n`), name);
       assert.ok(secretInputs.includes("stdin"), name);
+      assert.equal(inputs["logging"], "none", name);
       assert.doesNotMatch(JSON.stringify(others), /c4n4ry/, name);
     }
     const byHost = JSON.stringify({ "pi-1": "a b" });
