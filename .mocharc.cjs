@@ -4,13 +4,9 @@ const { availableParallelism } = require("node:os");
 const named = process.argv.slice(2).some((word) => word.endsWith(".test.ts"));
 
 module.exports = {
-  spec: named
-    ? []
-    : [
-        "test/{cli,config,catalogue,components,stacks,operations,policy,docs}/**/*.test.ts",
-        "test/lab/**/*.test.ts",
-        "test/imports.test.ts",
-      ],
+  spec: named ? [] : ["test/**/*.test.ts"],
+  // Each of those is in a slot, see test/tiers/slots.ts.
+  ignore: ["test/tiers/**"],
   require: ["./test/support/quiet.ts"],
   // Files share nothing, and most of their time goes into planning whole stacks.
   parallel: !named,

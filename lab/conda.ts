@@ -26,16 +26,14 @@ const programs = [
 ];
 
 /** Lab hosts have the cache's folder `hosts` at /usr/lib/lab, and share these programs in memory. */
-export const kubernetesFolder = (): string =>
-  folderFor("hosts/kubernetes", [kubernetesVersion, programs]);
+export const kubernetesFolder = (version = kubernetesVersion): string =>
+  folderFor("hosts/kubernetes", [version, programs]);
 
 /** Installs the programs of Kubernetes, once, and returns their folder. */
-export function installKubernetes(): Promise<string> {
-  return cached(kubernetesFolder(), async (folder) => {
+export function installKubernetes(version = kubernetesVersion): Promise<string> {
+  return cached(kubernetesFolder(version), async (folder) => {
     const all = join(folder, "all");
-    const packages = ["server", "node", "client"].map(
-      (part) => `kubernetes-${part}=${kubernetesVersion}`,
-    );
+    const packages = ["server", "node", "client"].map((part) => `kubernetes-${part}=${version}`);
     await condaFolder(all, "--no-deps", ...packages);
     for (const name of programs) renameSync(join(all, "bin", name), join(folder, name));
     rmSync(all, { recursive: true });

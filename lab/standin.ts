@@ -33,11 +33,11 @@ export function standinRequirements(): string | undefined {
  *
  * @throws Error with the end of the Go output if the build fails.
  */
-export async function buildStandin(): Promise<Standin> {
-  const version = `v${kubernetesVersion}+k3s0`;
+export async function buildStandin(kubernetes = kubernetesVersion): Promise<Standin> {
+  const version = `v${kubernetes}+k3s0`;
   const variables = {
     "main.version": version,
-    "main.programs": `/usr/lib/lab/${basename(kubernetesFolder())}`,
+    "main.programs": `/usr/lib/lab/${basename(kubernetesFolder(kubernetes))}`,
   };
   const files = readdirSync(sources)
     .filter((name) => !name.endsWith(".md"))
@@ -47,7 +47,7 @@ export async function buildStandin(): Promise<Standin> {
     variables,
     files.map((name) => digestOf(join(sources, name))),
   ]);
-  await installKubernetes();
+  await installKubernetes(kubernetes);
   await cached(directory, async (partial) => {
     await goBuild(join(partial, binary), [sources], variables);
     writeChecksums(partial);

@@ -27,7 +27,7 @@ jobs:
   ci:
     name: Node ${{ matrix.node }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 30
     strategy:
       fail-fast: false
       matrix:
@@ -35,13 +35,66 @@ jobs:
     steps:
       - uses: actions/checkout@v5
         with:
-          # A test updates from an earlier release.
           fetch-depth: 0
           persist-credentials: false
       - uses: mamba-org/setup-micromamba@v2
       - uses: actions/setup-node@v5
         with:
           node-version: ${{ matrix.node }}
-      # As root: it installs system packages, and the lab's hosts are made of namespaces.
-      - name: Checks and tiers
-        run: sudo env "PATH=$PATH" bash .ci/run
+      # As root: it installs system packages.
+      - name: Checks and unit tests
+        run: sudo env "PATH=$PATH" bash .ci/run --checks
+
+  slots:
+    name: List the slots
+    runs-on: ubuntu-24.04
+    timeout-minutes: 10
+    outputs:
+      names: ${{ steps.list.outputs.names }}
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 22
+      - id: list
+        shell: bash
+        run: |
+          node cli/ensureDependencies.cjs
+          names=$(npm run --silent tier -- all --list | jq --raw-input --compact-output 'split(" ")')
+          echo "names=$names" >>"$GITHUB_OUTPUT"
+
+  slot:
+    name: ${{ matrix.slot }}
+    needs: slots
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        slot: ${{ fromJSON(needs.slots.outputs.names) }}
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          # Two slots update from earlier releases.
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: mamba-org/setup-micromamba@v2
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 22
+      - if: matrix.slot == 'signatures'
+        uses: sigstore/cosign-installer@6f9f17788090df1f26f669e9d70d6ae9567deba6 # v4.1.2
+      - name: Load the kernel modules that lab hosts cannot load
+        run: sudo modprobe --all overlay br_netfilter vxlan
+      - name: Download the pinned k3s release
+        run: |
+          node cli/ensureDependencies.cjs
+          node --import tsx --eval 'require("./lab/k3s.ts").downloadRelease(console.error)
+            .then(({ directory }) => console.log("BRAMBLE_K3S_DIRECTORY=" + directory))' >>"$GITHUB_ENV"
+      # As root: the lab's hosts are made of namespaces.
+      - name: Run it with real k3s and the official providers
+        env:
+          SLOT: ${{ matrix.slot }}
+        run: sudo --preserve-env=BRAMBLE_K3S_DIRECTORY env "PATH=$PATH" bash .ci/run --slot "$SLOT"

@@ -41,12 +41,8 @@ describe("the three stacks", () => {
     });
   }
 
-  it("production asks for the addresses that are promised", function () {
-    const { hosts, media } = readStackConfig("production");
-    if (!hosts.some(({ address }) => address.startsWith("10.69.1."))) {
-      process.stdout.write("skipped: production was moved to a network of its own\n");
-      this.skip();
-    }
+  it("production asks for the addresses that are promised", () => {
+    const { media } = readStackConfig("production");
     const addresses = Object.entries(media.apps).map(([name, app]) => [name, app.address]);
     assert.deepEqual(Object.fromEntries(addresses), requiredAddresses);
   });

@@ -11,7 +11,7 @@ export const reasons: readonly (readonly [pattern: RegExp, reason: string])[] = 
     /pulumi stack init|cluster adopt --recovery-key/,
     "is for a lost state, which the tier `engine` adopts",
   ],
-  [/pulumi destroy/, "ends the cluster, which the tier `engine` does"],
+  [/pulumi destroy/, "ends the cluster, which the slot `core` does"],
   [/^git /, "needs a Git repository"],
   [/grafana|kube-prometheus-stack/, "needs monitoring, whose images the lab lacks"],
   [/^sudo /, "is for this machine, or typed on a host"],
@@ -20,7 +20,7 @@ export const reasons: readonly (readonly [pattern: RegExp, reason: string])[] = 
   [/hosts certificate/, "needs `ssh.userCa`"],
   [/hosts card/, "needs an SD card; the tier `hosts` writes to an image of one"],
   [/cluster (on|off)/, "switches hosts off, which the tier `care` does"],
-  [/cluster drill rebuild/, "wipes a host, which the tier `engine` does"],
+  [/cluster drill rebuild/, "wipes a host, which the slot `replica` does"],
   [
     /cluster restore [\w-]|apps restore/,
     "replaces data, which the tiers `care` and `pods` do elsewhere",

@@ -1,106 +1,152 @@
-import Mocha from "mocha";
-import { existsSync, readdirSync } from "node:fs";
+import { execFileSync } from "node:child_process";
+import { once } from "node:events";
 import { join } from "node:path";
-import { down } from "../../lab/hosts";
 import { parseArgs } from "node:util";
+import { down } from "../../lab/hosts";
+import { renderTable } from "../../operations/lib/table";
 import { runMain } from "../../operations/lib/terminal";
-import { collectFaults } from "./support/faults";
-import { slowSwitch } from "./support/slow";
-import { type Tier, tiers } from "./tiers";
+import { type Outcome, runFiles } from "./runFiles";
+import { chosenSlots, type Slot, slots } from "./slots";
+import { tiers } from "./tiers";
 
-const tierNames = Object.keys(tiers).join("|");
+const usage = `usage: npm run tier -- <tier or slot>... [--grep TEXT] [--keep]
+  all        every slot
+  chosen     the slots of this commit
+  --list     prints their names, and runs nothing
+  --prepare  builds the programs that they need, and runs nothing
+  --grep     only tests whose name holds TEXT; may be repeated
+  --keep     leaves the last lab as the tests left it
+tiers: ${Object.keys(tiers).join(" ")}
+slots: ${slots.map(({ name }) => name).join(" ")}`;
 
-const usage = `usage: npm run test:<${tierNames}> [-- --all] [--grep TEXT] [--keep]
-  --all    also the slow tests
-  --grep   only tests whose name holds TEXT; may be repeated
-  --keep   leaves the lab as the tests left it`;
+/** Minutes after which a step counts as hung. Far more than it takes: this is no test of speed. */
+const limits = { prepare: 45, slot: 20, core: 35 };
 
-interface Counts {
-  readonly passed: number;
-  readonly failed: number;
-  readonly skipped: number;
-}
-
-/** The last line, for whoever adds the tiers up. */
-function closingLine({ passed, failed, skipped }: Counts): string {
-  return `${passed} passed, ${failed} failed, ${skipped} skipped\n`;
-}
-
-function testFiles(folder: string): string[] {
-  if (!existsSync(folder)) return [];
-  return readdirSync(folder, { withFileTypes: true, recursive: true })
-    .filter((entry) => entry.isFile() && entry.name.endsWith(".test.ts"))
-    .map((entry) => join(entry.parentPath, entry.name))
-    .sort();
-}
-
-async function runMocha(files: readonly string[], texts: readonly string[] = []): Promise<Counts> {
-  const mocha = new Mocha({
-    reporter: "spec",
-    // Ends what hangs, and nothing that is merely slow: scripts and runs have limits of their own.
-    timeout: 1_800_000,
-    // Every test tells how long it took.
-    slow: 1,
-    grep: new RegExp(texts.map((text) => text.replace(/\W/g, "\\$&")).join("|")),
-  });
-  for (const file of files) mocha.addFile(file);
-  await mocha.loadFilesAsync();
-  return new Promise((resolve) => {
-    const runner = mocha.run(() => {
-      const { passes = 0, failures = 0, pending = 0 } = runner.stats ?? {};
-      process.stdout.write(showFaults());
-      resolve({ passed: passes, failed: failures, skipped: pending });
-    });
-    // Mocha lists the reasons only at the end, which may be many minutes away.
-    runner.on("fail", (_test, error: Error) => {
-      console.log(error.message.slice(-3000).replace(/^/gm, "      "));
-    });
-    const showFaults = collectFaults(runner);
-  });
-}
-
-async function takeDown({ labs }: Tier): Promise<void> {
-  for (const lab of labs) await down(lab);
-}
-
-/** Ctrl-C ends the tests, but not before the lab's processes and mounts are gone. */
-function takeDownWhenStopped(tier: Tier): void {
-  for (const signal of ["SIGINT", "SIGTERM"] as const) {
-    process.once(signal, () => {
-      process.stderr.write(`${signal}: taking the lab down\n`);
-      void takeDown(tier).finally(() => process.exit(130));
-    });
+function named(word: string): readonly Slot[] {
+  if (word === "all") return slots;
+  if (word === "chosen") {
+    const commits = execFileSync("git", ["rev-list", "--count", "HEAD"], { encoding: "utf8" });
+    return chosenSlots(Number(commits));
   }
+  const found = slots.filter(({ name, tier }) => name === word || tier === word);
+  if (found.length === 0) throw new Error(usage);
+  return found;
+}
+
+const stopped = new AbortController();
+
+/** Runs work with a signal that comes with Ctrl+C, or when the time is up. */
+async function within<T>(minutes: number, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
+  const own = new AbortController();
+  const end = (reason: string) => () => {
+    own.abort(reason);
+  };
+  const timer = setTimeout(end(`it did not end within ${minutes} minutes`), minutes * 60_000);
+  const stop = end("it was stopped");
+  stopped.signal.addEventListener("abort", stop);
+  return work(own.signal).finally(() => {
+    clearTimeout(timer);
+    stopped.signal.removeEventListener("abort", stop);
+  });
+}
+
+/** Builds what a slot needs. Returns what it runs on. */
+function prepare(slot: Slot, withCluster: boolean): Promise<string> {
+  const tier = tiers[slot.tier];
+  const build = async () => {
+    const trouble = tier.trouble();
+    if (trouble !== undefined) throw new Error(`skipped: ${trouble}`);
+    const madeOf = await tier.prepare(console.log);
+    await slot.builds?.();
+    if (withCluster) await slot.saved?.();
+    return madeOf;
+  };
+  return within(limits.prepare, (signal) =>
+    Promise.race([
+      build(),
+      once(signal, "abort").then(() => Promise.reject(new Error(String(signal.reason)))),
+    ]),
+  );
+}
+
+async function takeDown({ tier }: Slot): Promise<void> {
+  if (tiers[tier].trouble() === undefined) for (const lab of tiers[tier].labs) await down(lab);
+}
+
+type Row = Outcome & { readonly name: string; readonly minutes: number };
+
+async function runSlot(slot: Slot, texts: readonly string[]): Promise<Row> {
+  const { name, tier, maySkip = [] } = slot;
+  console.log(`\n=== slot ${name}`);
+  // Pulumi then writes its state once per run, not after each step.
+  process.env["PULUMI_SKIP_CHECKPOINTS"] = String(slot.killsPulumi !== true);
+  try {
+    await takeDown(slot);
+    // With --grep, a saved cluster is built only if a test asks for it.
+    console.log(`${name}: ${await prepare(slot, texts.length === 0)}`);
+  } catch (error) {
+    const reason = error instanceof Error ? error.message : String(error);
+    console.log(reason);
+    return { name, minutes: 0, passed: 0, skipped: 0, failures: [reason.split("\n", 1).join("")] };
+  }
+  const began = Date.now();
+  const files = slot.files.map((file) => join(__dirname, tier, `${file}.test.ts`));
+  const outcome = await within(name === "core" ? limits.core : limits.slot, (signal) =>
+    runFiles({ files, texts }, { signal, maySkip }),
+  );
+  return { name, minutes: (Date.now() - began) / 60_000, ...outcome };
+}
+
+/** Prints each slot's result and the closing line, and returns the exit code. */
+function report(rows: readonly Row[]): number {
+  const table = rows.map(({ name, minutes, passed, failures, skipped }) =>
+    [name, minutes.toFixed(1), passed, failures.length, skipped].map(String),
+  );
+  console.log(`\n${renderTable([["SLOT", "MINUTES", "PASSED", "FAILED", "SKIPPED"], ...table])}`);
+  const failures = rows.flatMap(({ name, failures: own }) => own.map((one) => `${name}: ${one}`));
+  const sum = (key: "passed" | "skipped") => rows.reduce((count, row) => count + row[key], 0);
+  if (failures.length + sum("passed") + sum("skipped") === 0) failures.push("no test ran");
+  for (const line of failures) console.log(`FAILED: ${line}`);
+  console.log(`${sum("passed")} passed, ${failures.length} failed, ${sum("skipped")} skipped`);
+  return failures.length > 0 ? 1 : 0;
 }
 
 runMain(async (argv) => {
+  const flag = { type: "boolean" } as const;
   const { positionals: words, values: options } = parseArgs({
     args: [...argv],
     allowPositionals: true,
+    // A tier runs all of its tests, with `--all` or without.
     options: {
-      all: { type: "boolean" },
+      all: flag,
+      list: flag,
+      prepare: flag,
+      keep: flag,
       grep: { type: "string", multiple: true },
-      keep: { type: "boolean" },
     },
   });
-  const [name = ""] = words;
-  const tier = Object.hasOwn(tiers, name) ? tiers[name] : undefined;
-  if (tier === undefined || words.length !== 1) throw new Error(usage);
-  const files = testFiles(join(__dirname, name));
-  const trouble = tier.trouble() ?? (files.length === 0 ? "this tier has no tests yet" : undefined);
-  if (trouble !== undefined) {
-    process.stdout.write(`skipped: ${trouble}\n`);
-    process.stdout.write(closingLine({ passed: 0, failed: 0, skipped: 1 }));
+  if (words.length === 0) throw new Error(usage);
+  const chosen = [...new Set(words.flatMap(named))];
+  console.log(`${options.list ? "" : "slots: "}${chosen.map(({ name }) => name).join(" ")}`);
+  if (options.list) return 0;
+  if (options.prepare) {
+    for (const slot of chosen) await prepare(slot, false);
     return 0;
   }
-  if (options.all) process.env[slowSwitch] = "1";
-  if (tier.skipsCheckpoints) process.env["PULUMI_SKIP_CHECKPOINTS"] = "true";
-  const madeOf = await tier.prepare((line) => process.stdout.write(`${line}\n`));
-  process.stdout.write(`${name}: ${madeOf}\n`);
-  takeDownWhenStopped(tier);
-  const counts = await runMocha(files, options.grep);
-  if (!options.keep) await takeDown(tier);
-  process.stdout.write(closingLine(counts));
-  // Whatever a failed test left open must not keep the process.
-  process.exit(counts.failed > 0 || counts.passed + counts.skipped === 0 ? 1 : 0);
+  for (const signal of ["SIGINT", "SIGTERM"]) {
+    process.once(signal, () => {
+      stopped.abort();
+    });
+  }
+  const rows: Row[] = [];
+  for (const slot of chosen) {
+    if (stopped.signal.aborted) {
+      rows.push({ name: slot.name, minutes: 0, passed: 0, skipped: 0, failures: ["not run"] });
+      continue;
+    }
+    rows.push(await runSlot(slot, options.grep ?? []));
+    if (!options.keep || slot !== chosen.at(-1)) await takeDown(slot);
+  }
+  // A build that was given up must not keep the process.
+  process.exit(report(rows));
 });

@@ -6,7 +6,7 @@ import { engineParts, installEngine } from "../../lab/pulumi/engine";
 import { buildStandin, standinRequirements } from "../../lab/standin";
 import { downloadClients, installClients } from "./media/programs";
 import { debianRoot, suite } from "./scripts/debian";
-import { testedEngine } from "./support/engine";
+import { testedEngine, testedPlugins } from "./support/engine";
 import { composeVersion, installCompose, installRestic } from "../../lab/conda";
 import { spawnSync } from "node:child_process";
 
@@ -18,8 +18,6 @@ export interface Tier {
   readonly prepare: (log: (line: string) => void) => Promise<string>;
   /** Labs that its tests bring up. */
   readonly labs: readonly string[];
-  /** Pulumi writes its state once per run, not after each step. A test that kills the CLI turns this off. */
-  readonly skipsCheckpoints?: true;
 }
 
 const standin = async (): Promise<ChosenK3s> => ({ ...(await buildStandin()), real: false });
@@ -33,7 +31,7 @@ function onLabHosts(findK3s: typeof standin, ...labs: string[]): Tier {
       await Promise.all([installEngine(source), rootFileSystem(), buildLayers(() => undefined)]);
       const { real, version } = await findK3s();
       clearTimeout(building);
-      const engine = engineParts(source).map((part) => part.join(" "));
+      const engine = engineParts(source, testedPlugins()).map((part) => part.join(" "));
       return ["lab hosts over SSH", `k3s ${real ? "" : "STAND-IN "}${version}`, ...engine].join(
         "; ",
       );
@@ -43,7 +41,7 @@ function onLabHosts(findK3s: typeof standin, ...labs: string[]): Tier {
 }
 
 /** Every deeper tier by name; its tests are in the folder of that name. */
-export const tiers: Readonly<Record<string, Tier>> = {
+export const tiers = {
   lab: onLabHosts(standin, "bramble-hosts-test", "bramble-standin-test"),
   hosts: onLabHosts(chosenK3s, "bramble-test"),
   care: onLabHosts(
@@ -56,8 +54,8 @@ export const tiers: Readonly<Record<string, Tier>> = {
   ),
   cluster: onLabHosts(standin, "bramble-cluster"),
   engine: onLabHosts(standin, "bramble-engine-tier"),
-  edge: { ...onLabHosts(standin, "bramble-edge"), skipsCheckpoints: true },
-  pods: { ...onLabHosts(chosenK3s, "bramble-pods"), skipsCheckpoints: true },
+  edge: onLabHosts(standin, "bramble-edge"),
+  pods: onLabHosts(chosenK3s, "bramble-pods"),
   alerts: {
     trouble: alertToolsTrouble,
     prepare: async (log) => {
@@ -97,4 +95,4 @@ export const tiers: Readonly<Record<string, Tier>> = {
     prepare: () => Promise.resolve("the packed tarball, installed by npm"),
     labs: [],
   },
-};
+} satisfies Record<string, Tier>;

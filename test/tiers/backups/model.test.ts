@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import fc from "fast-check";
-import { runsAll } from "../support/slow";
 import { type Bench, on } from "./bench";
 
 const keeper = fc.constantFrom("a", "b");
@@ -58,7 +57,7 @@ function loseAndFill(bench: Bench, { loss, absent, killAt }: Day): void {
 
 describe("a model of writes, backups, lost volumes, absent keepers, full disks and kills", () => {
   const given = process.env["BRAMBLE_SEED"];
-  for (const seed of given ? [Number(given)] : runsAll() ? [1, 2, 3] : [1]) {
+  for (const seed of given ? [Number(given)] : [1, 2, 3]) {
     it(
       `always gets the last acknowledged backup back, seed ${seed}`,
       on((bench) => {

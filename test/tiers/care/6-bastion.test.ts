@@ -21,7 +21,6 @@ import {
   runThroughGate,
   serve,
 } from "./bastionLab";
-import { slowSuite, slow } from "../support/slow";
 
 const password = "c4nary-of-the-registry";
 
@@ -64,7 +63,7 @@ async function mirrorFolder(images: string, listed = images): Promise<string> {
   return root;
 }
 
-slowSuite("a host behind a bastion", () => {
+describe("a host behind a bastion", () => {
   before(gateUp);
   after(gateDown);
 
@@ -135,61 +134,55 @@ slowSuite("a host behind a bastion", () => {
     await onInner("grep -q rack=a /etc/rancher/k3s/config.yaml.d/20-registration.yaml");
   });
 
-  slow(
-    "gives its virtual address back with all that was made for it, and nothing else",
-    async () => {
-      const address = "10.77.0.20";
-      const kubeVip = "k3s kubectl --namespace kube-system get daemonset,serviceaccount,lease,role";
-      const manifests = "/var/lib/rancher/k3s/server/manifests";
-      // This lab has no images: what kube-vip does is done here.
-      await onInner(
-        `ip address add ${address}/32 dev "$(ip -4 route show default | sed 's/.* dev \\([^ ]*\\).*/\\1/')"
+  it("gives its virtual address back with all that was made for it, and nothing else", async () => {
+    const address = "10.77.0.20";
+    const kubeVip = "k3s kubectl --namespace kube-system get daemonset,serviceaccount,lease,role";
+    const manifests = "/var/lib/rancher/k3s/server/manifests";
+    // This lab has no images: what kube-vip does is done here.
+    await onInner(
+      `ip address add ${address}/32 dev "$(ip -4 route show default | sed 's/.* dev \\([^ ]*\\).*/\\1/')"
        echo '{apiVersion: v1, kind: ConfigMap, metadata: {name: own, namespace: kube-system}}' >${manifests}/own.yaml`,
-      );
-      await runThroughGate({ k3s: { virtualIp: address } });
-      await onInner(
-        `until [ "$(${kubeVip} --output name | grep -c kube-vip)" -eq 3 ]; do [ $SECONDS -lt 120 ]; sleep 1; done
+    );
+    await runThroughGate({ k3s: { virtualIp: address } });
+    await onInner(
+      `until [ "$(${kubeVip} --output name | grep -c kube-vip)" -eq 3 ]; do [ $SECONDS -lt 120 ]; sleep 1; done
        echo '{apiVersion: coordination.k8s.io/v1, kind: Lease, metadata: {name: plndr-cp-lock, namespace: kube-system}}' |
          k3s kubectl apply --filename -`,
-      );
-      await runThroughGate();
-      const left = `${kubeVip},configmap --output name | grep -E 'kube-vip|plndr|/own' || true
+    );
+    await runThroughGate();
+    const left = `${kubeVip},configmap --output name | grep -E 'kube-vip|plndr|/own' || true
       ls ${manifests} /etc/bramble/k3s/manifests /var/lib/bramble/removed-manifests | grep -E 'vip|own'
       ip address show to ${address}`;
-      assert.equal(await onInner(left), "configmap/own\nown.yaml\n");
-    },
-  );
+    assert.equal(await onInner(left), "configmap/own\nown.yaml\n");
+  });
 
-  slow(
-    "takes registries with a secret log-in in its turn, and forgets them when they go",
-    async () => {
-      const since = await innerRunsSince();
-      const registries = {
-        mirrors: { "docker.io": { endpoints: ["https://registry.lan:5000"] } },
-        configs: { "registry.lan:5000": { auth: true } },
-      };
-      const login = (secret: string) => ({
-        "registry.lan:5000": { username: "puller", password: secret },
-      });
-      const file = "/etc/rancher/k3s/registries.yaml";
-      const first = await runThroughGate({ k3s: { registries }, logins: login(password) });
-      assert.ok(!first.log.join("\n").includes(password));
-      assert.match(await onInner(`cat ${file}`), new RegExp(password));
-      assert.equal((await onInner(`stat -c '%a %U' ${file}`)).trim(), "600 root");
-      const restarted = await innerRunsSince();
-      assert.notEqual(restarted, since);
+  it("takes registries with a secret log-in in its turn, and forgets them when they go", async () => {
+    const since = await innerRunsSince();
+    const registries = {
+      mirrors: { "docker.io": { endpoints: ["https://registry.lan:5000"] } },
+      configs: { "registry.lan:5000": { auth: true } },
+    };
+    const login = (secret: string) => ({
+      "registry.lan:5000": { username: "puller", password: secret },
+    });
+    const file = "/etc/rancher/k3s/registries.yaml";
+    const first = await runThroughGate({ k3s: { registries }, logins: login(password) });
+    assert.ok(!first.log.join("\n").includes(password));
+    assert.match(await onInner(`cat ${file}`), new RegExp(password));
+    assert.equal((await onInner(`stat -c '%a %U' ${file}`)).trim(), "600 root");
+    const restarted = await innerRunsSince();
+    assert.notEqual(restarted, since);
 
-      const second = await runThroughGate({ k3s: { registries }, logins: login("an0ther") });
-      const stdin = (result: typeof first) =>
-        result.registrations.find(({ name }) => name === `${inner}-k3s`)?.inputs["stdin"];
-      assert.notEqual(stdin(second), stdin(first), "the engine would not have run k3s's command");
-      assert.notEqual(await innerRunsSince(), restarted);
-      assert.match(await onInner(`cat ${file}`), /an0ther/);
+    const second = await runThroughGate({ k3s: { registries }, logins: login("an0ther") });
+    const stdin = (result: typeof first) =>
+      result.registrations.find(({ name }) => name === `${inner}-k3s`)?.inputs["stdin"];
+    assert.notEqual(stdin(second), stdin(first), "the engine would not have run k3s's command");
+    assert.notEqual(await innerRunsSince(), restarted);
+    assert.match(await onInner(`cat ${file}`), /an0ther/);
 
-      await runThroughGate();
-      await onInner(`test ! -e ${file} && test ! -e /etc/bramble/k3s/registries.yaml`);
-    },
-  );
+    await runThroughGate();
+    await onInner(`test ! -e ${file} && test ! -e /etc/bramble/k3s/registries.yaml`);
+  });
 
   describe("with a mirror of releases", () => {
     let stop: (() => void) | undefined;

@@ -5,7 +5,6 @@ import { compareCluster, readClusterParts } from "../../../operations/drift/clus
 import { projectDirectory } from "../../../operations/lib/stackFile";
 import { asRoot, drift, recordedChecks, labDown, labUp, names } from "./driftLab";
 import { differences } from "../hosts/observe";
-import { slowSuite } from "../support/slow";
 
 interface Document {
   readonly clean: boolean;
@@ -133,7 +132,7 @@ const manifests = ["old", "own"].map(
     until ${k} get configmap ${name} >/dev/null 2>&1; do [ $SECONDS -lt 120 ]; sleep 1; done`,
 );
 
-slowSuite("what is no longer as the program has it", () => {
+describe("what is no longer as the program has it", () => {
   before(labUp);
   after(labDown);
 

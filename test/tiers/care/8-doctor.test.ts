@@ -11,7 +11,6 @@ import {
   server,
 } from "./doctorLab";
 import { eventually } from "../support/eventually";
-import { slowSuite } from "../support/slow";
 
 const auditLog = "/var/lib/rancher/k3s/server/logs/audit.log";
 
@@ -28,7 +27,7 @@ function privilegedPod(namespace: string): Promise<string> {
   );
 }
 
-slowSuite("a hardened cluster and its doctor", () => {
+describe("a hardened cluster and its doctor", () => {
   before(clinicUp);
   after(clinicDown);
 

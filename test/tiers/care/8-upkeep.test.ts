@@ -3,7 +3,6 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { boot, running } from "../../../lab/hosts";
 import { agent, asRoot, converge, powerLab, powerLabDown, powerLabUp, servers } from "./powerLab";
 import { eventually } from "../support/eventually";
-import { slowSuite } from "../support/slow";
 
 const hosts = [...servers, agent];
 const [first, second] = servers;
@@ -26,7 +25,7 @@ const bootId = (name: string) =>
 
 const isSettled = async () => (await asRoot(second, nodes).catch(() => "")) === settled;
 
-slowSuite("hosts that look after themselves", () => {
+describe("hosts that look after themselves", () => {
   before(async () => {
     await powerLabUp(hosts);
     await Promise.all(hosts.map((name) => asRoot(name, fakeUpgrades)));

@@ -1,7 +1,15 @@
 import assert from "node:assert/strict";
 import { boot, powerCut, running } from "../../../lab/hosts";
-import { asRoot, clusterUp, operator, runs, servers, vault, vaultLab } from "./restoreLab";
-import { slow } from "../support/slow";
+import {
+  asRoot,
+  clusterUp,
+  operator,
+  runs,
+  servers,
+  vault,
+  vaultDown,
+  vaultLab,
+} from "./restoreLab";
 import { succeeded } from "../support/finish";
 import { eventually } from "../support/eventually";
 import { inTurn } from "../support/order";
@@ -35,10 +43,7 @@ describe("the whole cluster is switched off and on", () => {
       "k3s kubectl rollout status deployment coredns --namespace kube-system --timeout 300s",
     );
   });
-  after(async () => {
-    await Promise.all(servers.map((name) => boot(vaultLab, name)));
-    assert.match(succeeded(await operator("on")), votes);
-  });
+  after(vaultDown);
 
   it("saves a snapshot, stops the servers in reverse and switches the hosts off", async () => {
     const said = succeeded(await operator("off", "--yes"));
@@ -61,29 +66,26 @@ describe("the whole cluster is switched off and on", () => {
     assert.match(await asRoot(first, "k3s etcd-snapshot ls"), /bramble-before-change/);
   });
 
-  slow(
-    "stops just k3s where the hosts stay on, and keeps a person's cordon when it comes back",
-    async () => {
-      await asRoot(first, `k3s kubectl cordon ${third} >/dev/null`);
-      await asRoot(
-        first,
-        `k3s kubectl cordon ${second} >/dev/null
+  it("stops just k3s where the hosts stay on, and keeps a person's cordon when it comes back", async () => {
+    await asRoot(first, `k3s kubectl cordon ${third} >/dev/null`);
+    await asRoot(
+      first,
+      `k3s kubectl cordon ${second} >/dev/null
        k3s kubectl annotate node ${second} bramble.dev/maintenance=2026-01-01T00:00:00Z >/dev/null`,
-      );
-      succeeded(await operator("off", "--yes", "--hosts-stay-on"));
-      assert.deepEqual(switchedOn(), [...servers]);
-      const unit = "systemctl is-enabled k3s; systemctl is-active k3s || true";
-      for (const name of servers) assert.equal(await asRoot(name, unit), "enabled\ninactive\n");
-      succeeded(await operator("on"));
-      const cordoned = await asRoot(
-        first,
-        `k3s kubectl get nodes --output 'jsonpath={range .items[*]}{.metadata.name} {.spec.unschedulable}{"\\n"}{end}'`,
-      );
-      assert.match(cordoned, /^bramble-2 $/m);
-      assert.match(cordoned, /^bramble-3 true$/m);
-      await asRoot(first, `k3s kubectl uncordon ${third} >/dev/null`);
-    },
-  );
+    );
+    succeeded(await operator("off", "--yes", "--hosts-stay-on"));
+    assert.deepEqual(switchedOn(), [...servers]);
+    const unit = "systemctl is-enabled k3s; systemctl is-active k3s || true";
+    for (const name of servers) assert.equal(await asRoot(name, unit), "enabled\ninactive\n");
+    succeeded(await operator("on"));
+    const cordoned = await asRoot(
+      first,
+      `k3s kubectl get nodes --output 'jsonpath={range .items[*]}{.metadata.name} {.spec.unschedulable}{"\\n"}{end}'`,
+    );
+    assert.match(cordoned, /^bramble-2 $/m);
+    assert.match(cordoned, /^bramble-3 true$/m);
+    await asRoot(first, `k3s kubectl uncordon ${third} >/dev/null`);
+  });
 
   it("comes back after a power cut of everything", async () => {
     await noted("two");
@@ -93,7 +95,7 @@ describe("the whole cluster is switched off and on", () => {
     assert.equal(await canary(third), "two");
   });
 
-  slow("refuses to switch off while a server is away, and goes on with two of three", async () => {
+  it("refuses to switch off while a server is away, and goes on with two of three", async () => {
     await powerCut(vaultLab, third);
     const refused = await operator("off", "--yes");
     assert.equal(refused.code, 1);
@@ -108,11 +110,13 @@ describe("the whole cluster is switched off and on", () => {
     assert.equal(await canary(first), "two");
   });
 
-  slow("names what is missing where too few servers come back", async () => {
+  it("names what is missing where too few servers come back", async () => {
     for (const name of [second, third]) await powerCut(vaultLab, name);
     const { code, stderr } = await operator("on", "--patience", "20", "--grace", "5");
     assert.equal(code, 1);
     assert.match(stderr, /too few servers answer after 20 s, .*docs\/runbooks\/cold-start\.md/);
     assert.match(stderr, /bramble-2/);
+    await Promise.all(servers.map((name) => boot(vaultLab, name)));
+    assert.match(succeeded(await operator("on")), votes);
   });
 });

@@ -1,22 +1,15 @@
 import { strict as assert } from "node:assert";
-import { readdirSync } from "node:fs";
-import { boot, powerCut, sshKeyPath } from "../../../lab/hosts";
+import { sshKeyPath } from "../../../lab/hosts";
 import type { ProgramResult } from "../support/run";
 import {
   clusterUp,
-  when,
-  command,
   asRoot,
-  blank,
   converge,
   operator,
-  runs,
   recoveryKeyFile,
-  s3Destination,
   secretsOf,
   servers,
   type Stack,
-  storeFolder,
   tryRoot,
   vault,
   vaultDown,
@@ -24,45 +17,7 @@ import {
 } from "./restoreLab";
 import { succeeded } from "../support/finish";
 import { inTurn } from "../support/order";
-import { slow } from "../support/slow";
-
-const [first, second, third] = servers;
-
-const note = (value: string) =>
-  `k3s kubectl create configmap canary --from-literal=value=${value} --dry-run=client -o yaml |
-     k3s kubectl apply -f - >/dev/null`;
-
-async function noted(through: string): Promise<string> {
-  const path = "jsonpath={.data.value}";
-  return asRoot(through, `k3s kubectl get configmap canary --output '${path}'`);
-}
-
-/** Ready nodes by name; those whose etcd votes end in `*`, by their own word. */
-async function members(through: string): Promise<string[]> {
-  const text = await asRoot(
-    through,
-    `k3s kubectl get nodes --output 'jsonpath={range .items[*]}{.metadata.name} {.status.conditions[?(@.type=="Ready")].status}{"\\n"}{end}'`,
-  );
-  return text
-    .split("\n")
-    .flatMap((line) => (line.endsWith(" True") ? [line.split(" ")[0]] : []))
-    .filter((name) => name !== undefined)
-    .sort();
-}
-
-/** The newest copy off the hosts that one server made. */
-async function newestCopy(of: string): Promise<string> {
-  const listed = succeeded(await operator("restore"));
-  const line = listed.split("\n").find((row) => row.startsWith(`home.etcd.${of}.`));
-  assert.ok(line, listed);
-  assert.match(line, /off the hosts +0 h \d+ min +\d+ +sealed$/);
-  return line.split(" ")[0] ?? "";
-}
-
-function lastRun(kind: string) {
-  const run = runs().findLast((candidate) => candidate.kind === kind);
-  return run ?? assert.fail(`no ${kind} on record`);
-}
+import { first, lastRun, members, newestCopy, note, noted, second, third } from "./snapshots";
 
 /** Whether k3s runs on each server, and would after a power cut. */
 async function units(): Promise<string[]> {
@@ -209,7 +164,7 @@ describe("snapshots leave the hosts and bring a cluster back", () => {
     assert.match(await asRoot(second, "ls /var/lib/bramble/kept"), /^db-/m);
   });
 
-  slow("restores a snapshot from before the tokens were rotated", async () => {
+  it("restores a snapshot from before the tokens were rotated", async () => {
     await asRoot(first, note("before"));
     // The last server: not the one that makes the cluster know its new tokens.
     const save = "/usr/local/lib/bramble/k3s-snapshot.sh save";
@@ -241,7 +196,7 @@ describe("snapshots leave the hosts and bring a cluster back", () => {
     await asRoot(second, "test ! -e /var/lib/bramble/restore");
   });
 
-  slow("brings the cluster back as it was when k3s fails to reset", async () => {
+  it("brings the cluster back as it was when k3s fails to reset", async () => {
     await asRoot(first, note("present"));
     const name = (await asRoot(second, "/usr/local/lib/bramble/k3s-snapshot.sh save")).trim();
     // k3s alone notices: what it keeps in there no longer decrypts.
@@ -262,87 +217,4 @@ describe("snapshots leave the hosts and bring a cluster back", () => {
     assert.deepEqual(await members(second), [...servers]);
     await asRoot(first, note("before"));
   });
-
-  slow("goes on where it was cut off", async () => {
-    const local = succeeded(await operator("restore"))
-      .split("\n")
-      .find((row) => row.startsWith(`bramble-copy-${first}-`));
-    const name = local?.split(" ")[0] ?? "";
-    await asRoot(first, note("later"));
-    const restoring = operator("restore", name, "--yes");
-    // The first server is back and the second is about to join when its power goes.
-    await when(second, "test -e /var/lib/bramble/restore/joined");
-    await powerCut(vaultLab, second);
-    assert.equal((await restoring).code, 1);
-    await boot(vaultLab, second);
-    succeeded(await operator("restore", name, "--yes"));
-    assert.equal(lastRun("restore").phases[0]?.outcome, "skipped");
-    assert.equal(await noted(third), "before");
-    assert.deepEqual(await members(third), [...servers]);
-  });
-
-  slow("restores onto one server when two are lost, and lets the two join blank", async () => {
-    succeeded(await operator("backup", "--host", first));
-    const name = await newestCopy(first);
-    await powerCut(vaultLab, second);
-    await powerCut(vaultLab, third);
-    const refused = await operator("restore", name, "--yes", "--recovery-key", key);
-    assert.equal(refused.code, 1);
-    assert.match(refused.stderr, /bramble-2: does not answer SSH .*--without bramble-2/);
-    const lost = ["--without", second, third];
-    succeeded(await operator("restore", "--reset-only", "--on", first, "--yes", ...lost));
-    assert.equal(await noted(first), "before");
-    assert.deepEqual(lastRun("restore").nodes, [first]);
-    await blank(second);
-    await blank(third);
-    wanted = { ...wanted, generations: { [second]: 2, [third]: 2 } };
-    up = await converge(wanted);
-    assert.deepEqual(await members(second), [...servers]);
-    assert.equal(await noted(second), "before");
-  });
-
-  slow("restores onto blank servers, from an S3 store", async () => {
-    await asRoot(first, note("before"));
-    let stackThen = { ...wanted, ...(await s3Destination()) };
-    up = await converge(stackThen);
-    for (let turn = 0; turn < 4; turn += 1) succeeded(await operator("backup", "--host", first));
-    const stored = readdirSync(storeFolder()).filter((name) => name.includes(`.${first}.`));
-    assert.equal(stored.length, 3);
-    const name = await newestCopy(first);
-    await Promise.all(servers.map(blank));
-    // The copy opens with a token that the blank servers have never had.
-    stackThen = {
-      ...stackThen,
-      rotation: { serverToken: 3, agentToken: 3 },
-    };
-    const stopped = await converge(stackThen).then(
-      () => "",
-      (error: unknown) => String(error),
-    );
-    assert.match(stopped, /restore a snapshot/);
-    succeeded(await operator("restore", name, "--yes", "--recovery-key", key));
-    assert.equal(await noted(first), "before");
-    await converge(stackThen);
-    assert.deepEqual(await members(third), [...servers]);
-    assert.equal(await noted(third), "before");
-  });
-
-  // The tier `pods` does this in every run, with apps.
-  slow(
-    "brings everything back on new disks in one command, with the API under the old CA",
-    async () => {
-      await asRoot(first, note("everything"));
-      const authority = "cat /var/lib/rancher/k3s/server/tls/server-ca.crt";
-      const before = await asRoot(first, authority);
-      succeeded(await operator("backup"));
-      await Promise.all(servers.map(blank));
-      succeeded(await command("hosts", "trust", "--yes", "--replace", ...servers));
-      succeeded(await operator("restore", "--everything", "--yes", "--recovery-key", key));
-      for (const server of servers) {
-        assert.equal(await asRoot(server, authority), before);
-        assert.equal(await noted(server), "everything");
-      }
-      assert.deepEqual(await members(first), [...servers]);
-    },
-  );
 });

@@ -11,6 +11,7 @@ import { passwordsOf, program, type ProgramResult } from "../support/run";
 import { type Finished } from "../support/finish";
 import { type ProvisioningRun, recordsOf } from "../../../operations/lib/records";
 import { startRegistry } from "../../../lab/images/registry";
+import { cameBack, savedCluster } from "../support/saved";
 import { hostsOf } from "../support/hosts";
 
 /** A lab of its own: three servers, and a machine that takes their copies. */
@@ -29,18 +30,20 @@ const specs = [...servers, vault].map((name, index) => ({
 
 const found = new Map<string, LabHost>();
 
-let shared: Promise<{ wanted: Stack; up: ProgramResult }> | undefined;
+export const saved = savedCluster(vaultLab, __filename, async () => {
+  for (const host of await up(vaultLab, specs)) found.set(host.name, host);
+  await startRegistry(vaultLab);
+  const wanted = await sshDestination();
+  return { wanted, up: await converge(wanted) };
+});
 
-/** The cluster that the tests of power and of restores share. The first call brings it up. */
-export function clusterUp() {
-  const start = async () => {
-    await down(vaultLab);
-    for (const host of await up(vaultLab, specs)) found.set(host.name, host);
-    await startRegistry(vaultLab);
-    const wanted = await sshDestination();
-    return { wanted, up: await converge(wanted) };
-  };
-  return (shared ??= start());
+/** Starts the saved cluster of the tests of power and of restores. */
+export async function clusterUp() {
+  const { built, hosts } = await saved.start();
+  for (const host of hosts) found.set(host.name, host);
+  await startRegistry(vaultLab);
+  await asRoot(servers[0], cameBack);
+  return built;
 }
 
 /** Gives a server a blank disk. */

@@ -16,6 +16,7 @@ import { repository, serveRepository, startArgoCd, withArgoCdChart } from "./arg
 import { asRoot, blankHosts, inApp, kubectl, lab, podsOf, type Stack, update } from "./stack";
 
 const token = plainCanary("webToken");
+const receiver = "http://127.0.0.1:9/notify";
 const secrets = { TOKEN: "webToken" };
 
 /** Both have Node.js. */
@@ -99,7 +100,7 @@ describe("own apps, delivered by the real Argo CD", () => {
         delivery: { repository },
         apps,
       },
-      { webToken: token },
+      { webToken: token, gitopsNotificationUrl: receiver },
     );
     await git("init", "--quiet", "--initial-branch", "main");
     await serveRepository(stack.folder);
@@ -217,6 +218,16 @@ describe("own apps, delivered by the real Argo CD", () => {
     assert.equal(await inApp("notes", "cat /data/word"), "unsaved");
   });
 
+  it("switches notifications on and off, and Helm leaves their Secret alone", async () => {
+    const url = () => fieldOf("--namespace argocd secret bramble-notifications", ".data.url");
+    stack.edit({ "delivery.notifications": "webhook" });
+    await stack.run(update);
+    assert.equal(atob(await url()), receiver);
+    stack.edit({ "delivery.notifications": undefined });
+    await stack.run(update);
+    assert.equal(await url(), "");
+  });
+
   it("hands back to Pulumi without a restart", async () => {
     const [before, found] = [await running(), await objects()];
     succeeded(await stack.tryCommand("gitops", "handover", "--apps", "--to", "pulumi"));
@@ -224,5 +235,7 @@ describe("own apps, delivered by the real Argo CD", () => {
     assert.deepEqual(await running(), before);
     assert.deepEqual(await objects(), found);
     await stack.run([...update, "--expect-no-changes"]);
+    stack.edit({ "apps.notes.port": 8090 });
+    assert.match(await stack.run(["preview"]), /Deployment notes update/);
   });
 });

@@ -45,6 +45,14 @@ export async function withArgoCdChart(mirror: string): Promise<string> {
     ...definitions,
     "templates/own.yaml": objects.map((one) => stringify(one)).join("---\n"),
     "templates/settings.yaml": `${stringify(settings)}data: {{ toJson .Values.configs.cm }}\n`,
+    // As the real chart's argocd-notifications-secret.yaml, with its defaults.
+    "values.yaml": "notifications: { secret: { create: true, name: argocd-notifications-secret } }",
+    "templates/notifications.yaml": `{{ with .Values.notifications.secret }}{{ if .create }}
+apiVersion: v1
+kind: Secret
+metadata:
+  name: {{ .name }}
+{{ end }}{{ end }}`,
     "templates/extra.yaml": "{{ range .Values.extraObjects }}\n---\n{{ toJson . }}\n{{ end }}\n",
   });
   return folder;

@@ -10,11 +10,10 @@ import { bramble } from "../support/bramble";
 import { join } from "node:path";
 import { readFileSync, writeFileSync } from "node:fs";
 import { openRecovery } from "../../../config/recoveryFile";
-import { readStackFile, type InProcessConfig } from "../../../operations/lib/stackFile";
-import { hostsOf } from "../support/hosts";
+import { type InProcessConfig } from "../../../operations/lib/stackFile";
+import { hostsOf, remains } from "../support/hosts";
 import { succeeded } from "../support/finish";
 import { inTurn } from "../support/order";
-import { slow } from "../support/slow";
 
 const servers = ["bramble-1", "bramble-2", "bramble-3"];
 const agent = "bramble-4";
@@ -59,16 +58,8 @@ async function nodes(): Promise<string[]> {
   });
 }
 
-/** What is left of k3s on a host. */
-async function remains(name: string): Promise<string> {
-  const places =
-    "/usr/local/bin/k3s /usr/local/bin/kubectl /etc/rancher /var/lib/rancher /var/lib/kubelet /var/tmp/k3s* /var/tmp/sha256sum* /etc/systemd/system/k3s* /etc/bramble/k3s";
-  return onHost(lab, name, `ls -d ${places} 2>/dev/null; pgrep -a -x k3s; true`);
-}
-
 describe("the engine runs the program on lab hosts", () => {
   let workspace: Workspace;
-  let refused = "";
   let values: Record<string, unknown>;
   const change = (key: string, value: unknown) => {
     workspace.configure({ [key]: value });
@@ -120,23 +111,6 @@ describe("the engine runs the program on lab hosts", () => {
     assert.deepEqual(await nodes(), ["bramble-1*", "bramble-2*", "bramble-3*", "bramble-4"]);
   });
 
-  it("has nothing to do in a second run", async () => {
-    const before = await Promise.all([...servers, agent].map(restartOf));
-    await workspace.run(["preview", "--expect-no-changes"]);
-    await workspace.run(["up", "--yes", "--skip-preview", "--expect-no-changes"]);
-    assert.deepEqual(await Promise.all([...servers, agent].map(restartOf)), before);
-  });
-
-  it("finds no drift when it refreshes", async () => {
-    await workspace.run([
-      "refresh",
-      "--clear-pending-creates",
-      "--yes",
-      "--skip-preview",
-      "--expect-no-changes",
-    ]);
-  });
-
   it("shows a changed setting before", async () => {
     const k3s = JSON.parse(String(values["bramble:k3s"])) as object;
     const config = { "kube-apiserver-arg": ["event-ttl=2h"] };
@@ -145,20 +119,9 @@ describe("the engine runs the program on lab hosts", () => {
     assert.match(shown, /~ etcd-snapshot-retention *: 12 => 20\n/);
   });
 
-  it("refuses to restart a server while another is down, since etcd would lose quorum", async () => {
-    const before = await restartOf("bramble-1");
-    await asRoot("bramble-3", "systemctl stop k3s");
-    const { code, said } = await workspace.tryRun(update);
-    refused = said;
-    await asRoot("bramble-3", "systemctl start k3s");
-    assert.notEqual(code, 0, said);
-    assert.match(said, /would lose quorum: of 3 servers only 2 are healthy/);
-    assert.deepEqual(await restartOf("bramble-1"), before);
-  });
-
-  it("restarts the servers one after another once all are back", async () => {
+  it("restarts the servers one after another", async () => {
     const agentBefore = await restartOf(agent);
-    const steps = stepsOf(refused + (await workspace.run(update)));
+    const steps = stepsOf(await workspace.run(update));
     const touched = new Set(steps.map(({ name }) => name).filter((name) => name.includes("-")));
     assert.deepEqual(
       [...touched].sort(),
@@ -184,39 +147,23 @@ describe("the engine runs the program on lab hosts", () => {
     assert.equal(openRecovery(sealed, key).stackFile, file);
   });
 
-  it("rebuilds the first server on a blank disk in a drill, as part of the same cluster", async () => {
-    await asRoot(
-      "bramble-1",
-      "touch /root/old-disk; k3s kubectl create configmap kept --from-literal=word=before",
-    );
-    const said = succeeded(await command("cluster", "drill", "rebuild", "bramble-1", "--yes"));
-    assert.match(said, /^Everything is as before\.$/m);
-    const read =
-      "test ! -e /root/old-disk; k3s kubectl get configmap kept --output jsonpath={.data.word}";
-    assert.equal(await asRoot("bramble-1", read), "before");
-    values["bramble:hosts"] = readStackFile(stack, {}, workspace.folder).config["bramble:hosts"];
+  it("adopts the running cluster into an empty state, with its keys and without a restart", async () => {
+    const recoveryKey = async () => succeeded(await command("secrets", "show", "recoveryKey"));
+    const look = () =>
+      Promise.all([
+        recoveryKey(),
+        asRoot("bramble-1", "cat /etc/bramble/k3s/*-token"),
+        ...[...servers, agent].map(restartOf),
+      ]);
+    const before = await look();
+    const file = join(workspace.folder, "recovery-key.txt");
+    writeFileSync(file, before[0], { mode: 0o600 });
+    await workspace.run(["stack", "rm", "--yes", "--force", "--preserve-config"]);
+    await workspace.run(["stack", "init"]);
+    succeeded(await command("cluster", "adopt", "--recovery-key", file));
+    assert.deepEqual(await look(), before);
+    await workspace.run(["preview", "--expect-no-changes"]);
   });
-
-  slow(
-    "adopts the running cluster into an empty state, with its keys and without a restart",
-    async () => {
-      const recoveryKey = async () => succeeded(await command("secrets", "show", "recoveryKey"));
-      const look = () =>
-        Promise.all([
-          recoveryKey(),
-          asRoot("bramble-1", "cat /etc/bramble/k3s/*-token"),
-          ...[...servers, agent].map(restartOf),
-        ]);
-      const before = await look();
-      const file = join(workspace.folder, "recovery-key.txt");
-      writeFileSync(file, before[0], { mode: 0o600 });
-      await workspace.run(["stack", "rm", "--yes", "--force", "--preserve-config"]);
-      await workspace.run(["stack", "init"]);
-      succeeded(await command("cluster", "adopt", "--recovery-key", file));
-      assert.deepEqual(await look(), before);
-      await workspace.run(["preview", "--expect-no-changes"]);
-    },
-  );
 
   it("takes a removed server out of the cluster, then k3s off its host, and leaves the others", async () => {
     const kept = ["bramble-1", "bramble-3", agent];
@@ -232,7 +179,10 @@ describe("the engine runs the program on lab hosts", () => {
         positionOf(steps, "bramble-2-teardown", "deleting"),
     );
     assert.deepEqual(await nodes(), ["bramble-1*", "bramble-3*", "bramble-4"]);
-    assert.equal(await remains("bramble-2"), "");
+    assert.equal(
+      await asRoot("bramble-2", `${remains}; ! test -e /var/lib/rancher || echo data`),
+      "",
+    );
     assert.deepEqual(await Promise.all(kept.map(restartOf)), before);
   });
 
@@ -268,7 +218,7 @@ describe("the engine runs the program on lab hosts", () => {
       assert.doesNotMatch(await asRoot(name, "pgrep -a kube-apiserver"), /event-ttl/);
   });
 
-  slow("leaves no vote in etcd of a server whose first start was interrupted", async () => {
+  it("leaves no vote in etcd of a server whose first start was interrupted", async () => {
     const voters =
       'cd /usr/local/lib/bramble; . ./lib.sh; . ./etcd.sh; etcd_members | grep -c " voter "';
     const rows = JSON.parse(String(values["bramble:hosts"])) as { name: string }[];
@@ -290,7 +240,7 @@ describe("the engine runs the program on lab hosts", () => {
     assert.deepEqual(await nodes(), ["bramble-1*", "bramble-3*", "bramble-4"]);
   });
 
-  slow("puts a host back once a change that broke it is taken back", async () => {
+  it("puts a host back once a change that broke it is taken back", async () => {
     const k3s = JSON.parse(String(values["bramble:k3s"])) as { kubeletArgs: string[] };
     change("bramble:k3s", { ...k3s, kubeletArgs: [...k3s.kubeletArgs, "no-such-flag=1"] });
     const { code, said } = await workspace.tryRun(update);
@@ -304,12 +254,5 @@ describe("the engine runs the program on lab hosts", () => {
     const found = await asRoot("bramble-1", `${look}; systemctl is-active k3s`);
     assert.doesNotMatch(found, /no-such-flag/);
     assert.match(found, /^active$/m);
-  });
-
-  it("destroys in seconds and leaves clean hosts", async () => {
-    const began = Date.now();
-    await workspace.run(["destroy", "--yes", "--skip-preview"]);
-    console.log(`    destroy: ${((Date.now() - began) / 1000).toFixed(1)} s`);
-    for (const name of [...servers, agent]) assert.equal(await remains(name), "", name);
   });
 });

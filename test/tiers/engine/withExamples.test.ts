@@ -12,12 +12,11 @@ import { bramble } from "../support/bramble";
 import { stackIn } from "../support/engine";
 import { finish, succeeded } from "../support/finish";
 import { hostsOf } from "../support/hosts";
-import { slowSuite } from "../support/slow";
 import { lab, stack } from "./pulumi";
 
 const { asRoot } = hostsOf(lab);
 
-slowSuite("the examples, each on a host of its own", () => {
+describe("the examples, each on a host of its own", () => {
   let hosts: readonly LabHost[];
   let root: string;
 

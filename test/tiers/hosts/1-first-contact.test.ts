@@ -4,12 +4,14 @@ import { join } from "node:path";
 import { parse } from "yaml";
 import { renderInstall } from "../../../components/remote/render";
 import { scriptBundle } from "../../../components/remote/scripts";
+import { boot, powerCut } from "../../../lab/hosts";
 import { fault } from "../support/faults";
 import { succeeded } from "../support/finish";
 import { setUp } from "../support/order";
 import type { ProgramFailure } from "../support/run";
 import {
   forget,
+  lab,
   asRoot,
   blank,
   clusterNames,
@@ -89,6 +91,19 @@ describe("first contact with blank hosts", () => {
       const { message } = await mistaken({ address: "10.77.0.99" });
       assert.match(message, /^bramble-2-scripts: .*failed attempts: .*10\.77\.0\.99/m);
     });
+  });
+
+  it("names a host that accepts the connection and says nothing, and does not wait for ever", async () => {
+    // The kernel still accepts connections for a process that is stopped.
+    await asRoot(victim, 'kill -STOP "$(systemctl show ssh --value --property MainPID)"');
+    const { message } = await mistaken({});
+    assert.match(
+      message,
+      /^bramble-2-scripts: .*bramble-2 accepts the connection, but SSH does not answer/m,
+    );
+    await powerCut(lab, victim);
+    await boot(lab, victim);
+    assert.equal(await hasScripts(victim), false);
   });
 
   it("names a host that does not know the user", async () => {

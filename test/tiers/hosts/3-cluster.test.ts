@@ -6,7 +6,7 @@ import { assertFindsPlants, assertNoLeaks, type Place } from "../../support/sear
 import {
   type BringUp,
   clusterRows,
-  clusterUp,
+  firstCluster,
   container,
   podmanHost,
   settledNodes,
@@ -26,8 +26,8 @@ async function onAll<T>(look: (name: string) => Promise<T>): Promise<Record<stri
 describe("four hosts become a cluster", () => {
   let first: BringUp;
 
-  before(async function () {
-    first = await clusterUp(this);
+  before(async () => {
+    first = await firstCluster();
   });
 
   it("brings four hosts to a cluster with three voters", async () => {
@@ -44,7 +44,7 @@ describe("four hosts become a cluster", () => {
     );
     const rebooted = [];
     for (const name of clusterNames) {
-      if ((await bootId(name)) !== first.bootIds.get(name)) rebooted.push(name);
+      if ((await bootId(name)) !== first.bootIds[name]) rebooted.push(name);
     }
     assert.deepEqual(rebooted, ["bramble-4"]);
     assert.equal(first.log.filter((line) => line.includes("rebooted")).length > 0, true);
@@ -136,8 +136,8 @@ describe("secrets of a cluster", () => {
   let first: BringUp;
   let secrets: string[];
 
-  before(async function () {
-    first = await clusterUp(this);
+  before(async () => {
+    first = await firstCluster();
     const clientKey =
       /client-key-data: (\S+)/.exec(
         await asRoot("bramble-1", "cat /etc/rancher/k3s/k3s.yaml"),

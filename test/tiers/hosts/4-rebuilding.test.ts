@@ -1,7 +1,6 @@
 import { strict as assert } from "node:assert";
 import { boot, powerCut } from "../../../lab/hosts";
 import { fault } from "../support/faults";
-import { slow } from "../support/slow";
 import {
   clusterRows,
   clusterUp,
@@ -56,8 +55,8 @@ async function makeVolume(): Promise<void> {
 }
 
 describe("rebuilding hosts of a cluster", () => {
-  beforeEach(async function () {
-    await clusterUp(this);
+  beforeEach(async () => {
+    await clusterUp();
   });
 
   it("joins the survivors with the first server's fresh disk, and begins no second cluster", async () => {
@@ -80,7 +79,7 @@ describe("rebuilding hosts of a cluster", () => {
     assert.equal((await asRoot("bramble-1", `stat --format %a ${volume}`)).trim(), "777");
   });
 
-  slow(fault("power cut while a server joins", "the next run heals it"), async () => {
+  it(fault("power cut while a server joins", "the next run heals it"), async () => {
     await replaceDisk("bramble-3");
     const cut = async () => {
       await when("bramble-3", "test -d /var/lib/rancher/k3s/server/db/etcd/member");
@@ -101,7 +100,7 @@ describe("rebuilding hosts of a cluster", () => {
     assert.deepEqual(await settledNodes(), whole);
   });
 
-  slow("restarts no node when a host's labels change", async () => {
+  it("restarts no node when a host's labels change", async () => {
     const since = await sinceOf(clusterNames);
     const changed = { "bramble-2": { labels: { "bramble.test/changed": "yes" } } };
     await converge({ stack, hosts: clusterRows(changed) });

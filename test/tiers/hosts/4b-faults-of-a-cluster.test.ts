@@ -1,7 +1,7 @@
 import { strict as assert } from "node:assert";
 import { boot, partition, powerCut } from "../../../lab/hosts";
 import { fault } from "../support/faults";
-import { skipBecause, slow } from "../support/slow";
+import { skipBecause } from "../support/skip";
 import {
   type BringUp,
   clusterRows,
@@ -32,8 +32,8 @@ describe("faults of a cluster", () => {
   /** The release the cluster runs, once it was upgraded. */
   let k3s: Readonly<Record<string, unknown>> = {};
 
-  beforeEach(async function () {
-    up = await clusterUp(this);
+  beforeEach(async () => {
+    up = await clusterUp();
   });
 
   it(
@@ -51,7 +51,7 @@ describe("faults of a cluster", () => {
     },
   );
 
-  slow(
+  it(
     fault("partition of the server one talks to", "another takes changes, and a run names it"),
     async () => {
       await partition(lab, "bramble-1", "on");
@@ -99,7 +99,7 @@ describe("faults of a cluster", () => {
     },
   );
 
-  slow(
+  it(
     fault("wrong token", "a host with it is told so, joins nothing, and its token is in no word"),
     async () => {
       const wrong = "wrong-token-of-a-test-0123456789-abcdefghijklmno";
@@ -123,14 +123,11 @@ describe("faults of a cluster", () => {
     },
   );
 
-  slow(
+  it(
     fault("power cut during an upgrade", "the next run goes on, one server after the other"),
     async function () {
       const release = await laterRelease();
-      if (typeof release === "string") {
-        skipBecause(this, release);
-        return;
-      }
+      if (typeof release === "string") skipBecause(this, release);
       let cutting: Promise<void> | undefined;
       const cut = async () => {
         await when("bramble-2", `k3s --version | grep -qF ${release.version}`);
@@ -158,7 +155,7 @@ describe("faults of a cluster", () => {
     },
   );
 
-  slow(
+  it(
     fault("power cut during a removal", "the others lose nothing, and it joins anew"),
     async () => {
       const remove = commandOf(up.registrations, "bramble-3-membership");

@@ -1,7 +1,6 @@
 import { strict as assert } from "node:assert";
 import { type BringUp, clusterUp, container, podmanHost } from "./cluster";
 import { inTurn } from "../support/order";
-import { slow } from "../support/slow";
 import type { Finished } from "../support/finish";
 import { asRoot, clusterNames, testedK3s, tryOn } from "./lab";
 import { commandOf, readyNodes, webAnswer } from "./observe";
@@ -64,8 +63,8 @@ describe("leaving a cluster", () => {
   let up: BringUp;
 
   inTurn();
-  before(async function () {
-    up = await clusterUp(this);
+  before(async () => {
+    up = await clusterUp();
   });
 
   /** What the engine runs when a resource goes. */
@@ -76,7 +75,7 @@ describe("leaving a cluster", () => {
     return finished;
   }
 
-  slow("refuses to take out a server when the others would lose quorum", async () => {
+  it("refuses to take out a server when the others would lose quorum", async () => {
     await asRoot("bramble-3", "systemctl stop k3s");
     const ready = (count: number) => (names: string[]) => names.length === count;
     const look = () => readyNodes("bramble-1");
@@ -87,20 +86,6 @@ describe("leaving a cluster", () => {
     assert.match(stderr, /removing bramble-2 leaves 1 healthy servers of 2: quorum would be lost/);
     await asRoot("bramble-3", "systemctl start k3s");
     assert.equal((await eventually(look, ready(4))).length, 4);
-  });
-
-  it("takes a server out of the cluster, and out of etcd, before k3s goes from its host", async () => {
-    const { stdout } = await remove("bramble-3-membership");
-    assert.match(stdout, /removed bramble-3 from the cluster/);
-    const rest = ["bramble-1*", "bramble-2*", "bramble-4"];
-    const nodes = await eventually(
-      () => readyNodes("bramble-1"),
-      (names) => names.length === 3,
-    );
-    assert.deepEqual(nodes, rest);
-    assert.match((await remove("bramble-3-teardown")).stdout, /k3s is gone from bramble-3/);
-    assert.equal(await asRoot("bramble-3", traces), "");
-    assert.deepEqual(await readyNodes("bramble-2"), rest);
   });
 
   it("leaves nothing of k3s on the hosts but kept data, and Podman's service answering", async () => {

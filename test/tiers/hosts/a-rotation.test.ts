@@ -1,7 +1,7 @@
 import { strict as assert } from "node:assert";
 import { boot, powerCut } from "../../../lab/hosts";
 import { fault } from "../support/faults";
-import { skipBecause } from "../support/slow";
+import { skipBecause } from "../support/skip";
 import { inTurn } from "../support/order";
 import {
   asRoot,
@@ -16,7 +16,7 @@ import {
   when,
 } from "./lab";
 import { readyNodes, runningSince } from "./observe";
-import { settledNodes, whole } from "./cluster";
+import { clusterRows, clusterUp, settledNodes, stack as shared, whole } from "./cluster";
 import { failure, passwordsOf, type ProgramResult } from "../support/run";
 
 const stack = "rotation";
@@ -52,6 +52,7 @@ describe("rotation of k3s's credentials", () => {
         "the stand-in has none of k3s's commands for it: set BRAMBLE_K3S_DIRECTORY to the air-gap directory of a real k3s",
       );
     }
+    await clusterUp();
     await blank(spare);
     result = await converge({ stack, hosts: [row(spare)] });
     await asRoot(spare, "k3s kubectl create secret generic probe --from-literal=word=kept");
@@ -122,8 +123,8 @@ describe("a rotation of the tokens", () => {
   const rotate = (counter: number, hooks = {}) =>
     converge(
       {
-        stack: "tokens",
-        hosts: clusterNames.map((name) => row(name)),
+        stack: shared,
+        hosts: clusterRows(),
         k3s: { rotation: { serverToken: counter, agentToken: counter } },
       },
       hooks,
@@ -154,8 +155,7 @@ chmod 755 /usr/local/sbin/systemctl`;
 
   inTurn();
   before(async () => {
-    await blank(...clusterNames);
-    await rotate(1);
+    await clusterUp();
     await asRoot("bramble-1", "k3s kubectl create secret generic probe --from-literal=word=kept");
   });
 

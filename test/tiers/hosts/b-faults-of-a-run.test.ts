@@ -7,7 +7,7 @@ import { slowDisk } from "./slowDisk";
 import { fault } from "../support/faults";
 import { setUp } from "../support/order";
 import type { Hooks } from "../support/run";
-import { skipBecause, slow } from "../support/slow";
+import { skipBecause } from "../support/skip";
 import {
   when,
   forget,
@@ -22,7 +22,7 @@ import {
   tryOn,
 } from "./lab";
 import { readyNodes, runningSince } from "./observe";
-import { laterRelease, standinRelease } from "./releases";
+import { earlierStandin, laterRelease, standinRelease } from "./releases";
 import { failure } from "../support/run";
 
 const stack = "faults";
@@ -170,25 +170,19 @@ describe("faults of a run", () => {
     },
   );
 
-  slow(
-    fault("SSH dropping mid-script", "k3s restarts under it, and no token is told"),
-    async () => {
-      await clusterUp();
-      const changed = { tlsSans: ["dropped.bramble.test"] };
-      const restarting = await failure(
-        run({ [`${spare}-k3s`]: () => dropSessionsIn("k3s.sh") }, changed),
-      );
-      assert.match(restarting.message, /^bramble-5-k3s: .*exited/m);
-      await run({}, changed);
-      assert.deepEqual(await readyNodes(spare), [`${spare}*`]);
-      assert.match(
-        await asRoot(spare, "cat /etc/rancher/k3s/config.yaml"),
-        /dropped\.bramble\.test/,
-      );
-      const told = [restarting.message, ...restarting.log].join("\n");
-      for (const secret of restarting.passwords) assert.ok(!told.includes(secret));
-    },
-  );
+  it(fault("SSH dropping mid-script", "k3s restarts under it, and no token is told"), async () => {
+    await clusterUp();
+    const changed = { tlsSans: ["dropped.bramble.test"] };
+    const restarting = await failure(
+      run({ [`${spare}-k3s`]: () => dropSessionsIn("k3s.sh") }, changed),
+    );
+    assert.match(restarting.message, /^bramble-5-k3s: .*exited/m);
+    await run({}, changed);
+    assert.deepEqual(await readyNodes(spare), [`${spare}*`]);
+    assert.match(await asRoot(spare, "cat /etc/rancher/k3s/config.yaml"), /dropped\.bramble\.test/);
+    const told = [restarting.message, ...restarting.log].join("\n");
+    for (const secret of restarting.passwords) assert.ok(!told.includes(secret));
+  });
 
   it(fault("second operator", "two runs at once end as one: a single restart"), async () => {
     await clusterUp();
@@ -202,7 +196,7 @@ describe("faults of a run", () => {
     assert.deepEqual(await readyNodes(spare), [`${spare}*`]);
   });
 
-  slow(
+  it(
     fault("corrupted binary", "a staged binary that rotted is brought anew before it is used"),
     async () => {
       await run();
@@ -219,7 +213,7 @@ describe("faults of a run", () => {
     },
   );
 
-  slow(
+  it(
     fault("clock two days off", "a host whose clock nothing keeps is refused, with the fix"),
     async () => {
       // All hosts share the machine's clock, and no namespace shifts it: what is shown is the guard
@@ -256,7 +250,7 @@ describe("faults of a run", () => {
     assert.equal(await runningSince(spare), since);
   });
 
-  slow(
+  it(
     fault("slow disk", "twenty writes a second: k3s restarts late, and serves"),
     async function () {
       const trouble = await slowDisk(lab, spare, 20);
@@ -270,20 +264,26 @@ describe("faults of a run", () => {
     },
   );
 
-  it("upgrades to a later release, with a snapshot from before", async function () {
-    const release = await laterRelease();
-    if (typeof release === "string") skipBecause(this, release);
-    else {
-      await clusterUp();
-      await run({}, { ...release });
-      const version =
-        "k3s kubectl get nodes --output 'jsonpath={.items[*].status.nodeInfo.kubeletVersion}'";
-      assert.equal(await asRoot(spare, version), release.version);
-      assert.deepEqual(await readyNodes(spare), [`${spare}*`]);
-      assert.match(
-        await asRoot(spare, "ls /var/lib/rancher/k3s/server/db/snapshots"),
-        /^bramble-before-change/m,
-      );
-    }
+  it("upgrades to a later release of Kubernetes, with a snapshot from before", async function () {
+    const { real, version } = await testedK3s();
+    const later = real ? await laterRelease() : { version };
+    if (typeof later === "string") skipBecause(this, later);
+    const build = () => asRoot(spare, "k3s kubectl get --raw /version | grep gitCommit");
+    forget(stack);
+    await blank(spare);
+    await run({}, real ? {} : { ...(await earlierStandin()) });
+    await asRoot(spare, "k3s kubectl create configmap kept");
+    const before = await build();
+    await run({}, { ...later });
+    const nodes =
+      "k3s kubectl get nodes --output 'jsonpath={.items[*].status.nodeInfo.kubeletVersion}'";
+    assert.equal(await asRoot(spare, nodes), later.version);
+    assert.notEqual(await build(), before);
+    assert.deepEqual(await readyNodes(spare), [`${spare}*`]);
+    await asRoot(spare, "k3s kubectl get configmap kept");
+    assert.match(
+      await asRoot(spare, "ls /var/lib/rancher/k3s/server/db/snapshots"),
+      /^bramble-before-change/m,
+    );
   });
 });

@@ -1,7 +1,16 @@
-import type { Context } from "mocha";
-import { skipBecause } from "../support/slow";
+import { cameBack, savedCluster } from "../support/saved";
 import type { ProgramResult } from "../support/run";
-import { forget, asRoot, blank, clusterNames, converge, type HostRow, row } from "./lab";
+import {
+  forget,
+  asRoot,
+  blank,
+  clusterNames,
+  converge,
+  type HostRow,
+  lab,
+  row,
+  useHosts,
+} from "./lab";
 import { bootId, readyNodes, webAnswer } from "./observe";
 import { eventually } from "../support/eventually";
 
@@ -43,7 +52,7 @@ export function settledNodes(through = "bramble-1"): Promise<string[]> {
 /** What was seen while the cluster came up. */
 export interface BringUp extends ProgramResult {
   /** Boot ids from before, by host. */
-  readonly bootIds: ReadonlyMap<string, string>;
+  readonly bootIds: Readonly<Record<string, string>>;
   /** Answers of the published port, one a second. */
   readonly answers: readonly string[];
   /** Arguments of every process that was seen on the sampled host. */
@@ -72,13 +81,13 @@ async function startPodmanService(): Promise<string> {
 
 const sampler = `while :; do cat /proc/[0-9]*/cmdline 2>/dev/null; sleep 0.02; done >/run/sampled`;
 
-async function bringUpOnce(): Promise<BringUp> {
+async function bringUp(): Promise<BringUp> {
   forget(stack);
   generations.clear();
   await blank(...clusterNames);
   const containerBefore = await startPodmanService();
-  const bootIds = new Map<string, string>();
-  for (const name of clusterNames) bootIds.set(name, await bootId(name));
+  const bootIds: Record<string, string> = {};
+  for (const name of clusterNames) bootIds[name] = await bootId(name);
   await asRoot(sampledHost, `systemd-run --quiet --unit=sampler /bin/sh -c '${sampler}'`);
   const answers: string[] = [];
   const asking = setInterval(() => answers.push(webAnswer(podmanHost)), 1000);
@@ -92,20 +101,24 @@ async function bringUpOnce(): Promise<BringUp> {
   }
 }
 
-let bringUp: BringUp | undefined;
-let failed = false;
+let first: Promise<BringUp> | undefined;
 
-/**
- * The shared cluster, whole: brought up on blank hosts for the first test that asks, and anew where a
- * test has left it in pieces. Where it does not come up, that test fails and the others are skipped.
- */
-export async function clusterUp(context: Context): Promise<BringUp> {
-  if (failed) skipBecause(context, "the shared cluster did not come up, see above");
-  const nodes = bringUp && (await settledNodes().catch(() => []));
-  if (bringUp === undefined || nodes?.join() !== whole.join()) {
-    failed = true;
-    bringUp = await bringUpOnce();
-    failed = false;
-  }
-  return bringUp;
+/** Brings the cluster up on blank hosts, once: for the tests of how it comes up. */
+export const firstCluster = (): Promise<BringUp> => (first ??= bringUp());
+
+export const saved = savedCluster(lab, __filename, bringUp);
+
+let current: BringUp | undefined;
+
+/** The shared cluster, whole: the saved one, started anew where a test has left it in pieces. */
+export async function clusterUp(): Promise<BringUp> {
+  current ??= await first;
+  const nodes = current && (await settledNodes().catch(() => []));
+  if (current !== undefined && nodes?.join() === whole.join()) return current;
+  const { built, hosts } = await saved.start();
+  generations.clear();
+  useHosts(hosts);
+  await Promise.all([asRoot(podmanHost, "podman start web"), asRoot("bramble-1", cameBack)]);
+  await settledNodes();
+  return (current = built);
 }

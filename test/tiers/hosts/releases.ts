@@ -1,5 +1,5 @@
 import { k3sIn } from "../../../lab/k3s";
-import { buildStandin, standinAs } from "../../../lab/standin";
+import { buildStandin, type Standin, standinAs } from "../../../lab/standin";
 import { testedK3s } from "./lab";
 
 /** Environment variable that names the air-gap directory of a second real k3s, a later one. */
@@ -12,12 +12,17 @@ export interface Release {
   readonly checksums: Readonly<Record<string, string>>;
 }
 
-/** The stand-in by the name of another release, as values of `bramble:k3s`. */
-export async function standinRelease(version: string): Promise<Release> {
-  const built = standinAs(await buildStandin(), version);
+function releaseOf({ version, directory, sha256 }: Standin): Release {
   const arch = process.arch === "arm64" ? "arm64" : "amd64";
-  return { version, airGapDirectory: built.directory, checksums: { [arch]: built.sha256 } };
+  return { version, airGapDirectory: directory, checksums: { [arch]: sha256 } };
 }
+
+/** The stand-in by the name of another release, as values of `bramble:k3s`. */
+export const standinRelease = async (version: string): Promise<Release> =>
+  releaseOf(standinAs(await buildStandin(), version));
+
+/** The stand-in with the programs of the minor release before its own. */
+export const earlierStandin = async (): Promise<Release> => releaseOf(await buildStandin("1.33.4"));
 
 /** A release later than the one under test; a text that says why where there is none. */
 export async function laterRelease(): Promise<Release | string> {

@@ -92,12 +92,7 @@ describe("lab hosts", () => {
   let untouched: Record<string, string>;
   let hosts: LabHost[];
 
-  before(async function () {
-    const reason = requirements();
-    if (reason !== undefined) {
-      console.log(`skipped: ${reason}`);
-      this.skip();
-    }
+  before(async () => {
     await down(lab);
     untouched = machine();
     hosts = await up(lab, specs);

@@ -11,7 +11,6 @@ import { stackFilePath } from "../../../operations/lib/stackFile";
 import { eventually } from "../support/eventually";
 import { finish, succeeded } from "../support/finish";
 import { inTurn } from "../support/order";
-import { slowSuite } from "../support/slow";
 import { openBrowser } from "./browser";
 import { composeImages, projectNames, writeProjects } from "./composeProjects";
 import { inApp, placeOf } from "./diary";
@@ -155,7 +154,7 @@ async function loseVolume(claim: string, namespace: string, app: string): Promis
   await kubectl(`delete pods --namespace ${namespace} --selector app.kubernetes.io/name=${app}`);
 }
 
-slowSuite("imported Compose projects", () => {
+describe("imported Compose projects", () => {
   let foldersBefore = "";
 
   before(async () => {

@@ -19,7 +19,6 @@ import {
 } from "./lab";
 import { eventually } from "../support/eventually";
 import { inTurn } from "../support/order";
-import { slowSuite } from "../support/slow";
 
 const address = "10.77.0.172";
 const url = `http://${address}:8080`;
@@ -78,7 +77,7 @@ const migration = ["psql", "-c", "CREATE TABLE IF NOT EXISTS notes (text text)"]
 const sql = (text: string) =>
   kubectl(`exec --namespace postgres svc/postgres-rw -- psql notes -qtAc "${text}"`);
 
-slowSuite("an app with a database, from a Compose file", () => {
+describe("an app with a database, from a Compose file", () => {
   inTurn();
   before(async () => {
     await labIsUp();

@@ -9,7 +9,7 @@ import { inside, onPath } from "../../../lab/hosts";
 import { readLabStack } from "../../../lab/settings";
 import { editStackFile } from "../../../operations/lib/stackFileEdit";
 import { finish } from "../support/finish";
-import { runsAll, skipBecause } from "../support/slow";
+import { skipBecause } from "../support/skip";
 import {
   writeSection,
   writeApps,
@@ -93,7 +93,6 @@ describe("an app from its repository to the cluster", () => {
   const signed: string[] = [];
 
   before(async function () {
-    if (!runsAll()) skipBecause(this, "slow, run with --all");
     if (!(await chosenK3s()).real)
       skipBecause(this, "signatures need k3s 1.35.3 or newer: set BRAMBLE_K3S_DIRECTORY");
     const missing = ["buildah", "skopeo", "jq", "cosign"].filter((name) => !onPath(name));

@@ -7,7 +7,6 @@ import { projectDirectory } from "../../../operations/lib/stackFile";
 import { labIsUp, answer, ask, deploy, folder, kubectl, lab, server } from "./lab";
 import { labEnvironment } from "../../../lab/command";
 import { eventually } from "../support/eventually";
-import { slowSuite } from "../support/slow";
 
 const address = "10.77.0.173";
 
@@ -23,7 +22,7 @@ const app = server("", {
   address,
 });
 
-slowSuite("bramble apps dev", () => {
+describe("bramble apps dev", () => {
   const source = () => join(folder(), "source");
   const save = (text: string) => {
     writeFileSync(join(source(), "server.js"), answering(text));

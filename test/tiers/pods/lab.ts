@@ -7,32 +7,55 @@ import { stackFolder } from "../../../lab/folders";
 import { inside } from "../../../lab/hosts";
 import { readLabStack, labStack } from "../../../lab/settings";
 import { bramble } from "../support/bramble";
-import { succeeded, type Finished, finish } from "../support/finish";
+import { succeeded, finish } from "../support/finish";
 import { kubeconfigFile } from "../../../lab/cluster";
 import { guestbook } from "../../../lab/guestbook/app";
 import { eventually } from "../support/eventually";
 import { hostsOf } from "../support/hosts";
+import { mediaAppNames } from "../../../components/media/mediaApps";
+import { startRegistry } from "../../../lab/images/registry";
+import { labUp } from "../../../lab/lab";
+import { editStackFile, type StackEdits } from "../../../operations/lib/stackFileEdit";
+import { cameBack, savedCluster } from "../support/saved";
 import { writeValues } from "../../../lab/pulumi/stack";
 import type { Fields } from "../../../operations/lib/programValues";
 
 /** The lab of this tier, brought up as users do. */
 export const lab = "bramble-pods";
 
-/** Runs a `bramble lab` command for the lab. */
-export function labCommand(...words: readonly string[]): Promise<Finished> {
-  return finish(["./bramble", "lab", ...words, "--name", lab]);
-}
-
 const k3sDirectory = process.env["BRAMBLE_K3S_DIRECTORY"];
 
 /** The tests' apps need the lab's own images, also where there is internet. */
-const k3s = k3sDirectory ? "auto" : "stand-in";
+export const labOptions = {
+  name: lab,
+  engine: "auto",
+  k3s: k3sDirectory ? "auto" : "stand-in",
+  k3sDirectory,
+  plugins: process.env["BRAMBLE_LAB_PLUGINS"],
+  ownImages: true,
+} as const;
 
-export const labOptions = { name: lab, engine: "auto", k3s, k3sDirectory } as const;
+/** Changes keys of the stack file, as a person does. */
+export const edit = (edits: StackEdits) => editStackFile(stack, edits, folder());
 
-/** Brings the lab up, unless a test before has. */
+/** One media app is enough for most tests, and each run of Pulumi is a third shorter. */
+export const onlyRadarr = Object.fromEntries(
+  mediaAppNames.map((name) => [`media.apps.${name}.enabled`, name === "radarr"]),
+);
+
+/** The lab as `bramble lab up` leaves it, with one media app. */
+export const saved = savedCluster(lab, __filename, async () => {
+  assert.equal(await labUp(labOptions), 0);
+  edit(onlyRadarr);
+  await up();
+});
+
+/** Starts the saved cluster, unless a test before has. */
 export async function labIsUp(): Promise<void> {
-  if (!existsSync(kubeconfigFile(lab))) succeeded(await labCommand("up", "--k3s", k3s));
+  if (existsSync(kubeconfigFile(lab))) return;
+  await saved.start();
+  await startRegistry(lab);
+  await asRoot("bramble-1", cameBack);
 }
 
 export const { asRoot } = hostsOf(lab);
@@ -77,7 +100,7 @@ export const stack = labStack;
 export const folder = (): string => stackFolder(lab);
 
 /** Changes a section of the stack file. The secrets of apps go with them. */
-export function writeSection(name: string, change: (before: Fields) => Fields): void {
+export function writeSection(name: string, change: (before: Fields) => object): void {
   const { config, secretKeys } = readLabStack(lab);
   const key = `bramble:${name}`;
   const named = () => secretsOfApps(config["bramble:apps"]).map((one) => `bramble:${one}`);
@@ -104,6 +127,9 @@ export async function pulumi(words: readonly string[], input = ""): Promise<stri
 }
 
 export const up = () => pulumi(["up", "--yes", "--skip-preview"]);
+
+/** As people run it: with its preview, whose dry runs the API server checks. */
+export const upWithPreview = (...options: string[]) => pulumi(["up", "--yes", ...options]);
 
 /** Deploys these apps in place of those of other tests. */
 export async function deploy(apps: Readonly<Record<string, unknown>>): Promise<void> {

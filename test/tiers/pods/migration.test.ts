@@ -11,7 +11,6 @@ import { bramble } from "../support/bramble";
 import { labIsUp, stack, ask, deploy, folder, lab } from "./lab";
 import { labEnvironment } from "../../../lab/command";
 import { eventually } from "../support/eventually";
-import { slowSuite } from "../support/slow";
 
 const oldAddress = "10.77.0.20";
 const address = "10.77.0.174";
@@ -90,7 +89,7 @@ async function migrate(...words: readonly string[]): Promise<string> {
   return stdout;
 }
 
-slowSuite("bramble apps migrate, from a host with Podman", () => {
+describe("bramble apps migrate, from a host with Podman", () => {
   const oldUrl = `http://${oldAddress}:8080`;
   const url = `http://${address}:8080`;
 

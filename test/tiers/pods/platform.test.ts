@@ -2,7 +2,6 @@ import { strict as assert } from "node:assert";
 import { randomUUID } from "node:crypto";
 import type { Page } from "playwright-core";
 import { storeImages } from "../../../lab/images/registry";
-import { runsAll, skipBecause } from "../support/slow";
 import { openBrowser } from "./browser";
 import { writeSection, deploy, pulumi, labIsUp, kubectl, lab } from "./lab";
 import { platform, platformImages } from "./platform";
@@ -16,7 +15,6 @@ describe("the reference platform", () => {
   let page: Page;
 
   before(async function () {
-    if (!runsAll()) skipBecause(this, "Hydra and Oathkeeper build slowly, run with --all");
     await labIsUp();
     await storeImages(lab, platformImages);
     writeSection("services", (before) => mergeValues(before, { ...platform.services }));

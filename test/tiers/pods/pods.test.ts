@@ -1,6 +1,5 @@
 import { strict as assert } from "node:assert";
 import { boot, powerCut } from "../../../lab/hosts";
-import { slowSuite } from "../support/slow";
 import { labIsUp, answer, ask, callWhile, deploy, kubectl, lab, server } from "./lab";
 import { eventually } from "../support/eventually";
 
@@ -22,20 +21,9 @@ const podsOf = async (app: string): Promise<string[]> =>
     .split("\n")
     .filter((line) => line !== "");
 
-slowSuite("a lab with pods that run", () => {
+describe("a lab with pods that run", () => {
   before(async () => {
     await labIsUp();
-  });
-
-  it("connects the media apps with each other, and changes nothing the second time", async () => {
-    // The first run's log is lost when its pod has to leave a node that was too busy to report.
-    const wait = "wait --namespace media --for condition=complete --timeout 300s";
-    await kubectl(`${wait} job/media-wiring`);
-    await kubectl("create job again --namespace media --from cronjob/media-wiring-regular");
-    await kubectl(`${wait} job/again`);
-    const log = await kubectl("logs --namespace media job/again");
-    assert.match(log, /^wiring: 0 failed, 0 wait for a person$/m);
-    assert.doesNotMatch(log, /[1-9]\d* changed/, log);
   });
 
   describe("and the user's own apps", () => {

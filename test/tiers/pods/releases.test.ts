@@ -7,7 +7,6 @@ import { writeChart } from "../../../lab/charts/archive";
 import { inside } from "../../../lab/hosts";
 import { eventually } from "../support/eventually";
 import { finish } from "../support/finish";
-import { slowSuite } from "../support/slow";
 import { gatePassword, kubectl, lab, labIsUp, pulumi, up, writeSection } from "./lab";
 
 const source = { chart: "hello", repository: "https://charts.invalid", version: "1.0.0" };
@@ -67,7 +66,7 @@ async function askHello(password?: string): Promise<string> {
   return (await finish(inside(lab, [...curl, ...address]), login)).stdout;
 }
 
-slowSuite("a chart of the user", () => {
+describe("a chart of the user", () => {
   const greeting = "good-morning-7c1f";
   let mirror = "";
 

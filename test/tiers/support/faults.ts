@@ -1,6 +1,6 @@
 import type { Runner, Test } from "mocha";
 import { renderTable } from "../../../operations/lib/table";
-import { skipReason } from "./slow";
+import { skipReason } from "./skip";
 
 /** Every fault the hosts are tested with. A test of one is named `fault: <fault>: <what holds>`. */
 export const faults = [
@@ -50,7 +50,7 @@ export function collectFaults(runner: Runner): () => string {
     note(test, "FAILED");
   });
   runner.on("pending", (test) => {
-    note(test, `skipped: ${skipReason(test.title)}`);
+    note(test, `skipped: ${skipReason(test)}`);
   });
   return () => faultsTable(results);
 }
@@ -62,7 +62,8 @@ function faultsTable(results: readonly Result[]): string {
     const own = results.filter((row) => row.fault === name).map(({ result }) => result);
     const passed = own.filter((result) => result === "passed").length;
     if (own.includes("FAILED")) return "FAILED";
-    return passed > 0 ? `passed (${passed} of ${own.length} tests)` : (own[0] ?? "not run");
+    return passed > 0 ? `passed (${passed} of ${own.length} tests)` : own.join();
   };
-  return `\n${renderTable([["FAULT", "RESULT"], ...faults.map((name) => [name, verdict(name)])])}\n`;
+  const tried = faults.filter((name) => results.some((row) => row.fault === name));
+  return `\n${renderTable([["FAULT", "RESULT"], ...tried.map((name) => [name, verdict(name)])])}\n`;
 }

@@ -1,4 +1,4 @@
-import { skipBecause } from "./slow";
+import { skipBecause } from "./skip";
 
 /**
  * Sets up before the first test of a describe, and again after each that fails: no test begins with
@@ -11,11 +11,13 @@ export function setUp(work: () => Promise<unknown>): void {
   });
 }
 
+export const afterFailure = "it goes on from a test that failed";
+
 /** For tests that go on from where the last one ended: after a failure the others are skipped. */
 export function inTurn(): void {
   let failed: string | undefined;
   beforeEach(function () {
-    if (failed !== undefined) skipBecause(this, `it goes on from a test that failed: ${failed}`);
+    if (failed !== undefined) skipBecause(this, `${afterFailure}: ${failed}`);
   });
   afterEach(function () {
     if (this.currentTest?.state === "failed") failed = this.currentTest.title;

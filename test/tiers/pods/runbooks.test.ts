@@ -7,10 +7,10 @@ import { inside, sshKeyPath } from "../../../lab/hosts";
 import { projectDirectory } from "../../../operations/lib/stackFile";
 import { runbookBlocks } from "../../support/runbooks";
 import { finish, succeeded } from "../support/finish";
-import { skipBecause, slowSuite } from "../support/slow";
+import { skipBecause } from "../support/skip";
 import { folder, kubectl, lab, labIsUp, stack } from "./lab";
 
-slowSuite("the runbooks", () => {
+describe("the runbooks", () => {
   const home = join(labFolder(lab), "home");
   let environment: NodeJS.ProcessEnv;
 

@@ -1,12 +1,8 @@
 import assert from "node:assert/strict";
-import { mkdirSync, symlinkSync } from "node:fs";
-import { join } from "node:path";
-import { labFolder } from "../../../lab/folders";
 import { down } from "../../../lab/hosts";
 import { labUp } from "../../../lab/lab";
 import { outputOf } from "../../../operations/lib/run";
 import { projectDirectory } from "../../../operations/lib/stackFile";
-import { succeeded } from "../support/finish";
 import { inTurn } from "../support/order";
 import {
   asRoot,
@@ -15,58 +11,21 @@ import {
   gatePassword,
   kubectl,
   lab,
-  labCommand,
+  upWithPreview,
   labOptions,
-  pulumi,
 } from "./lab";
 import { guestbookPage } from "./diary";
+import { holders, keys, releasedProgram, useThisCheckout } from "./release";
 
 const release = "3d67fa1";
-
-/** Unpacks the release's program. It runs with the packages of this checkout. */
-async function releasedProgram(): Promise<string> {
-  const folder = join(labFolder(lab), "release");
-  mkdirSync(folder, { recursive: true, mode: 0o700 });
-  await outputOf("git", ["archive", `--output=${folder}.tar`, release], { cwd: projectDirectory });
-  await outputOf("tar", ["-xf", `${folder}.tar`, "-C", folder]);
-  symlinkSync(join(projectDirectory, "node_modules"), join(folder, "node_modules"));
-  return join(folder, "index.ts");
-}
-
-const precious =
-  /^(random|tls):|:(Namespace|PersistentVolumeClaim|Secret|Release|Cluster|Database|DatabaseRole)(Patch)?$/;
-
-/** All that holds data or a key, or whose deletion would wipe a host, with what a replacement changes. */
-async function holders(): Promise<string[]> {
-  const { deployment } = JSON.parse(await pulumi(["stack", "export"])) as {
-    deployment: { resources: { urn: string; type: string; id?: string; created: string }[] };
-  };
-  const kept = deployment.resources.filter(
-    ({ type, urn }) => precious.test(type) || urn.endsWith("-teardown"),
-  );
-  const kinds = "namespaces,persistentvolumes,persistentvolumeclaims,clusters.postgresql.cnpg.io";
-  const objects = await kubectl(
-    `get ${kinds} -A --output 'jsonpath={range .items[*]}{.kind} {.metadata.name} {.metadata.uid}{"\\n"}{end}'`,
-  );
-  return [
-    ...kept.map(({ type, id = "", created }) => `${type} ${id} ${created}`),
-    ...objects.split("\n"),
-  ];
-}
-
-async function keys(): Promise<unknown[]> {
-  const outputs = JSON.parse(
-    await pulumi(["stack", "output", "--json", "--show-secrets"]),
-  ) as Record<string, unknown>;
-  return ["recoveryKey", "appBackupPassword", "ingressPassword", "mediaPassword"].map(
-    (name) => outputs[name] ?? assert.fail(name),
-  );
-}
 
 const inRadarr = (script: string) =>
   kubectl(`exec --namespace media deployment/radarr -- sh -c '${script}'`);
 const visits = (page: string) => Number(/counts visit (\d+)/.exec(page)?.[1]);
-const update = async () => succeeded(await labCommand("up", "--k3s", labOptions.k3s));
+async function update(): Promise<string> {
+  await useThisCheckout();
+  return upWithPreview();
+}
 
 async function exportSnapshot(host: string, scripts: string): Promise<string> {
   const said = await asRoot(host, `bash ${scripts}/k3s-snapshot.sh export --fresh yes`);
@@ -91,7 +50,7 @@ describe(`an update from commit ${release}`, () => {
   inTurn();
   before(async () => {
     await down(lab);
-    assert.equal(await labUp(labOptions, await releasedProgram()), 0);
+    assert.equal(await labUp(labOptions, await releasedProgram(release)), 0);
     password = await gatePassword();
     const page = await askGuestbook(password, "--data", "text=before+the+update");
     await inRadarr("echo films >/config/precious");
@@ -112,10 +71,7 @@ describe(`an update from commit ${release}`, () => {
   });
 
   it("replaces nothing that holds data or a key", async () => {
-    assert.match(
-      await update(),
-      /4 nodes Ready, 3 voting etcd members, 8 media apps running\.\nChanged: /,
-    );
+    await update();
     for (const kind of [
       "PrivateKey",
       "RandomPassword",
@@ -173,7 +129,7 @@ describe(`an update from commit ${release}`, () => {
     await inStore("rm *.00000000.*");
   });
 
-  it("leaves nothing to do for the next `lab up`", async () => {
-    assert.match(await update(), /^Nothing changed\.$/m);
+  it("leaves nothing to do for the next run", async () => {
+    await upWithPreview("--expect-no-changes");
   });
 });

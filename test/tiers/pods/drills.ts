@@ -1,0 +1,41 @@
+import assert from "node:assert/strict";
+import { diary, placeOf } from "./diary";
+import { asRoot, deploy, kubectl } from "./lab";
+
+/** Prints the lines of a drill that are about data. */
+export function show(output: string): void {
+  const lines = output
+    .split("\n")
+    .filter((line) =>
+      /restored( from|$|:)|found the data|moving |^APP |^Duration|All apps/.test(line),
+    );
+  for (const line of new Set(lines.map((one) => one.replace(/.*(warning: |s\) )/, "").trim())))
+    console.log(`      | ${line}`);
+}
+
+/** Lets new pods run on one node only. */
+export async function onlyOn<T>(node: string, work: () => Promise<T>): Promise<T> {
+  const others = `--selector 'kubernetes.io/hostname!=${node}'`;
+  await kubectl(`cordon ${others}`);
+  return work().finally(() => kubectl(`uncordon ${others}`));
+}
+
+export const deployDiary = () => onlyOn("bramble-4", () => deploy({ diary }));
+
+/** Deletes the files of the diary and restarts it. */
+export async function loseVolume(): Promise<void> {
+  const { node, folder: path } = await placeOf("diary-data");
+  assert.match(path, /_apps_diary-data$/);
+  await asRoot(node, `find ${path} -mindepth 1 -delete`);
+  await kubectl("delete pods --namespace apps --selector app.kubernetes.io/name=diary");
+}
+
+export const awaitDiary = () =>
+  kubectl(
+    "wait pods --namespace apps --selector app.kubernetes.io/name=diary --for condition=Ready --timeout 300s",
+  );
+
+export const keepersAnswer = async (mode: "644" | "000") => {
+  for (const host of ["bramble-1", "bramble-2"])
+    await asRoot(host, `chmod ${mode} /var/lib/bramble-copies/.ssh/authorized_keys`);
+};

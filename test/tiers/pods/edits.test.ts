@@ -1,0 +1,76 @@
+import assert from "node:assert/strict";
+import { cpSync, readdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { stringify } from "yaml";
+import { labFolder } from "../../../lab/folders";
+import { startService } from "../../../lab/services";
+import { eventually } from "../support/eventually";
+import { finish, succeeded } from "../support/finish";
+import { inTurn } from "../support/order";
+import { inApp } from "./diary";
+import {
+  ask,
+  edit,
+  kubectl,
+  lab,
+  labIsUp,
+  pulumi,
+  server,
+  up,
+  upWithPreview,
+  writeApps,
+  writeSection,
+} from "./lab";
+
+describe("edits of a stack", () => {
+  inTurn();
+  before(labIsUp);
+
+  it("overwrite nothing that somebody else has made, with a preview or without", async () => {
+    await kubectl("create service clusterip --namespace apps notes --tcp 99");
+    const theirs = () => kubectl("get service --namespace apps notes --output yaml");
+    const before = await theirs();
+    writeApps({ notes: server("1") });
+    const refusal = /Service apps\/notes exists, and is not of this stack/;
+    await assert.rejects(pulumi(["preview"]), refusal);
+    await assert.rejects(up(), refusal);
+    assert.equal(await theirs(), before);
+    await kubectl("delete service --namespace apps notes");
+    await up();
+  });
+
+  it("include those by hand, which a refresh finds and the next run takes back", async () => {
+    await kubectl("set env deployment --namespace apps notes VERSION=by-hand");
+    const said = await pulumi(["refresh", "--yes", "--skip-preview"]);
+    assert.match(said, /Deployment notes updated/);
+    await up();
+    assert.equal(await inApp("notes", "echo $VERSION"), "1");
+  });
+
+  it("need no repository of a chart that was downloaded once", async () => {
+    const [repository, url] = [join(labFolder(lab), "repository"), "http://10.77.0.1:8097"];
+    let mirror = "";
+    writeSection("charts", (before) => {
+      mirror = String(before["mirror"]);
+      return { mirror: url };
+    });
+    cpSync(mirror, repository, { recursive: true });
+    const entries = readdirSync(repository).map((file) => {
+      const [, name = "", version] = /^(.+)-(v?\d.+)\.tgz$/.exec(file) ?? [];
+      return [name, [{ apiVersion: "v2", name, version, urls: [file] }]] as const;
+    });
+    const index = { apiVersion: "v1", entries: Object.fromEntries(entries) };
+    writeFileSync(join(repository, "index.yaml"), stringify(index));
+    const serve = ["-m", "http.server", "--bind", "10.77.0.1", "--directory", repository, "8097"];
+    await startService(lab, "repository", ["python3", ...serve]);
+    await eventually(() => ask(`${url}/index.yaml`));
+    await pulumi(["preview"]);
+    succeeded(await finish(["pkill", "--full", `http.server .* ${repository} `]));
+    assert.equal(await ask(`${url}/index.yaml`), "");
+
+    edit({ "services.valkey.values.podAnnotations.edited": "meanwhile" });
+    assert.match(await upWithPreview(), /Release traefik updated/);
+    assert.match(await kubectl("get deployment --namespace valkey --output yaml"), /meanwhile/);
+    await pulumi(["preview", "--expect-no-changes"]);
+  });
+});

@@ -1,0 +1,69 @@
+import assert from "node:assert/strict";
+import { powerCut } from "../../../lab/hosts";
+import { eventually } from "../support/eventually";
+import { inTurn } from "../support/order";
+import { asSuperuser, placeOf, read, write } from "./diary";
+import { command, edit, kubectl, lab, labIsUp, pulumi, up } from "./lab";
+import { deployDiary, onlyOn, show } from "./drills";
+
+describe("data on a host that is rebuilt, and in a PostgreSQL with a replica", () => {
+  const postgres = "--namespace postgres clusters.postgresql.cnpg.io/postgres";
+  const awaitStatus = (field: string, value: string) =>
+    kubectl(`wait ${postgres} --for 'jsonpath={.status.${field}}=${value}' --timeout 300s`).catch(
+      async (error: unknown) => {
+        for (const question of [
+          "get --namespace postgres clusters.postgresql.cnpg.io,pods,jobs,pvc --output wide",
+          "logs --namespace postgres --selector cnpg.io/cluster --all-containers --tail 20",
+          "logs --namespace cnpg-system --selector app.kubernetes.io/name=cloudnative-pg --tail 40",
+        ])
+          console.log(await kubectl(question).catch(String));
+        throw error;
+      },
+    );
+
+  inTurn();
+  before(async () => {
+    await labIsUp();
+    await deployDiary();
+    await write("saved");
+    for (const app of ["diary", "guestbook"]) await command("apps", "backup", app);
+  });
+
+  it("moves the volumes of a live host before it is rebuilt, with every write", async () => {
+    await write("rebuilt");
+    const before = await read();
+    show(await command("cluster", "drill", "rebuild", "bramble-4", "--yes"));
+    assert.notEqual((await placeOf("diary-data")).node, "bramble-4");
+    assert.deepEqual(await read(), before);
+  });
+
+  it("takes the replica's data, not the backup, when the primary's host is dead", async () => {
+    edit({ "services.postgres.instances": 2 });
+    await onlyOn("bramble-4", () => up().then(() => awaitStatus("readyInstances", "2")));
+    await kubectl(
+      `patch ${postgres} --subresource status --type merge --patch '{"status":{"targetPrimary":"postgres-2"}}'`,
+    );
+    await awaitStatus("currentPrimary", "postgres-2");
+    const streams = () =>
+      asSuperuser("SELECT replay_lsn = pg_current_wal_lsn() FROM pg_stat_replication");
+    await eventually(streams, (isEqual) => isEqual === "t");
+    await write("replicated");
+    await eventually(streams, (isEqual) => isEqual === "t");
+    const before = await read();
+    await powerCut(lab, "bramble-4");
+    edit({ "hosts.3.state": "gone" });
+    assert.doesNotMatch(await up(), /restored from/);
+    assert.deepEqual(await read(), before);
+    await awaitStatus("readyInstances", "2");
+  });
+
+  it("has every write after destroy and up, with the rows of a dead and of a rebuilt host", async () => {
+    await write("destroyed");
+    const before = await read();
+    await pulumi(["destroy", "--yes", "--skip-preview"]);
+    edit({ "hosts.0.generation": 2 });
+    show(await up());
+    assert.deepEqual(await read(), before);
+    await awaitStatus("readyInstances", "2");
+  });
+});

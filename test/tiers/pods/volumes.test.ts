@@ -1,0 +1,91 @@
+import assert from "node:assert/strict";
+import { inTurn } from "../support/order";
+import { diary, inApp, read, write } from "./diary";
+import { asRoot, command, deploy, labIsUp, pulumi, up, writeApps } from "./lab";
+import { deployDiary, keepersAnswer, loseVolume, show } from "./drills";
+
+const keys = () =>
+  Promise.all(
+    ["recoveryKey", "appBackupPassword"].map((name) =>
+      pulumi(["stack", "output", name, "--show-secrets"]),
+    ),
+  );
+describe("the data of an app that is renamed, emptied or lost", () => {
+  inTurn();
+  before(async () => {
+    await labIsUp();
+    await deployDiary();
+    await write("saved");
+    await command("apps", "backup", "diary");
+  });
+
+  it("fails an unchanged `up` while an app cannot get its data", async () => {
+    await keepersAnswer("000");
+    await loseVolume();
+    await assert.rejects(up(), /error: .*diary waits for its data: sftp:.*Permission denied/);
+    await keepersAnswer("644");
+    await up();
+    assert.equal(await inApp("diary", "cat /data/entries"), "saved");
+  });
+
+  it("says in a preview what a rename leaves behind, and that a volume cannot shrink", async () => {
+    writeApps({ journal: diary });
+    const said = await pulumi(["preview"]);
+    assert.match(said, /The volume diary-data belongs to no app.*`formerly: diary`/);
+    assert.match(said, /The database diary belongs to no app/);
+    writeApps({ diary: { ...diary, volumes: { "/data": { size: "1Gi" } } } });
+    await assert.rejects(
+      pulumi(["preview"]),
+      /bramble:apps\.diary\.volumes\.\/data\.size: 1Gi is less than the 2Gi/,
+    );
+    writeApps({ diary });
+  });
+
+  it("keeps the data of an app that names its former name", async () => {
+    const before = await read();
+    await deploy({ journal: { ...diary, formerly: "diary" } });
+    assert.deepEqual(await read("journal"), before);
+  });
+
+  it("starts an app afresh when it is told to, and can take that back", async () => {
+    const before = await read("journal");
+    await command("apps", "restore", "journal", "--empty", "--yes");
+    const { installation, volume, database } = await read("journal");
+    assert.deepEqual([volume, database], ["", ""]);
+    assert.notEqual(installation, before.installation);
+    show(await command("apps", "restore", "journal", "--yes"));
+    assert.deepEqual(await read("journal"), before);
+  });
+
+  it("restores an archive of a volume of format 1, also after the keys were rotated", async () => {
+    const name = "local.volume.bramble-2.apps.diary-data.20260102T030000Z.age";
+    // As k3s-volumes.sh of commit 2ccd8a2 made it.
+    const archive = await asRoot(
+      "bramble-1",
+      `cd "$(mktemp -d)"; chmod 777 .; echo archived >entries
+      tar -C . --numeric-owner --xattrs --sparse -cf - . | age --encrypt --recipients-file /etc/bramble/snapshots/recipient | base64 -w 0`,
+    );
+    await asRoot(
+      "bramble-2",
+      `cd /var/lib/bramble-copies/store; echo ${archive} | base64 -d >${name}`,
+    );
+    const before = await keys();
+    await command(
+      "secrets",
+      "rotate",
+      "recoveryKey",
+      "appBackupPassword",
+      "--yes",
+      "--reason",
+      "a test",
+    );
+    assert.equal(new Set([...before, ...(await keys())]).size, 4);
+    assert.match(
+      await command("apps", "restore", "journal", "--copy", name, "--yes"),
+      /2026-01-02T03:00:00Z +restored/,
+    );
+    assert.equal(await inApp("journal", "cat /data/entries"), "archived");
+    await command("apps", "restore", "journal", "--yes");
+    assert.match(await inApp("journal", "cat /data/entries"), /saved$/);
+  });
+});

@@ -1,0 +1,63 @@
+import { fork } from "node:child_process";
+import { once } from "node:events";
+import { join } from "node:path";
+import type { Request, Result } from "./mocha";
+import { afterFailure } from "./support/order";
+
+export interface Outcome {
+  passed: number;
+  skipped: number;
+  /** One line for each. */
+  readonly failures: string[];
+}
+
+interface Rules {
+  /** Ends the tests, with a reason that counts as a failure. */
+  readonly signal: AbortSignal;
+  /** The reasons for which a test may be skipped. */
+  readonly maySkip: readonly RegExp[];
+  readonly silent?: boolean;
+}
+
+/** Runs test files. A hang, an early end and a skip that was not planned are failures. */
+export async function runFiles(
+  request: Request,
+  { signal, maySkip, silent = false }: Rules,
+): Promise<Outcome> {
+  const outcome: Outcome = { passed: 0, skipped: 0, failures: [] };
+  const output = silent ? "ignore" : "inherit";
+  // In a process group of its own, so that all that it has started ends with it.
+  const child = fork(join(__dirname, "mocha.ts"), [JSON.stringify(request)], {
+    detached: true,
+    execArgv: ["--import", "tsx"],
+    stdio: ["ignore", output, output, "ipc"],
+  });
+  const kill = () => {
+    try {
+      process.kill(-(child.pid ?? NaN), "SIGKILL");
+    } catch {
+      // Nothing of it is left.
+    }
+  };
+  signal.addEventListener("abort", kill);
+  const seen = { end: false };
+  child.on("message", (message: Result | "end") => {
+    if (message === "end") {
+      seen.end = true;
+      return;
+    }
+    const { state, title, reason = "" } = message;
+    if (state === "passed") outcome.passed++;
+    else if (state === "failed") outcome.failures.push(title);
+    // What goes on from a test that failed is no further failure.
+    else if (maySkip.some((planned) => planned.test(reason)) || reason.startsWith(afterFailure))
+      outcome.skipped++;
+    else outcome.failures.push(`${title} (skipped: ${reason})`);
+  });
+  await once(child, "close");
+  signal.removeEventListener("abort", kill);
+  kill();
+  if (!seen.end)
+    outcome.failures.push(signal.aborted ? String(signal.reason) : "its process ended early");
+  return outcome;
+}

@@ -1,0 +1,130 @@
+import { reasons } from "../support/runbooks";
+import type { tiers } from "./tiers";
+
+/** Test files of one tier that run together, in one process. */
+export interface Slot {
+  readonly name: string;
+  readonly tier: keyof typeof tiers;
+  /** In the tier's folder, without `.test.ts`, in the order in which they run. */
+  readonly files: readonly string[];
+  /** About what it takes on two cores, without what is built once. */
+  readonly minutes: number;
+  /** A fault in what it tests loses data. */
+  readonly guardsData?: true;
+  /** Builds programs or images that only this slot needs. */
+  readonly builds?: () => Promise<unknown>;
+  /** Builds the saved cluster that it starts from. Without one, it tests blank hosts or none. */
+  readonly saved?: () => Promise<unknown>;
+  /** The reasons for which a test may be skipped. Any other skip is a failure. */
+  readonly maySkip?: readonly RegExp[];
+  /** It kills the CLI, which therefore writes its state after each step. */
+  readonly killsPulumi?: true;
+}
+
+const saved = {
+  pods: () => import("./pods/lab.ts").then((lab) => lab.saved.save()),
+  hosts: () => import("./hosts/cluster.ts").then((lab) => lab.saved.save()),
+  care: () => import("./care/restoreLab.ts").then((lab) => lab.saved.save()),
+};
+
+type More = Omit<Slot, "name" | "tier" | "files" | "minutes">;
+
+const of =
+  (tier: Slot["tier"], common: More = {}) =>
+  (name: string, minutes: number, files: string, more: More = {}): Slot => ({
+    name,
+    tier,
+    minutes,
+    files: files.trim().split(/\s+/),
+    ...common,
+    ...more,
+  });
+
+const [pods, hosts, care] = (["pods", "hosts", "care"] as const).map((tier) =>
+  of(tier, { saved: saved[tier] }),
+) as [ReturnType<typeof of>, ReturnType<typeof of>, ReturnType<typeof of>];
+
+const data = { guardsData: true } as const;
+const needsRealK3s = /set BRAMBLE_K3S_DIRECTORY/;
+
+/** Runs on every change. */
+const core = of("pods")("core", 13, "core");
+
+/** Every test of the deeper tiers is in exactly one of these. */
+export const slots: readonly Slot[] = [
+  core,
+  of("pods")("older-release", 6, "older-release", data),
+  pods("dead-host", 7, "dead-host", data),
+  pods("everything", 7, "everything", data),
+  pods("volumes", 6, "volumes", data),
+  pods("replica", 8, "replica", data),
+  pods("edits", 6, "failures releases edits"),
+  pods("interruptions", 8, "interruptions"),
+  pods("traffic", 8, "ingress develop pods"),
+  pods("imports", 8, "compose"),
+  pods("migration", 6, "databases migration"),
+  pods("platform", 6, "platform runbooks", {
+    maySkip: reasons.map(([, reason]) => new RegExp(reason)),
+  }),
+  of("pods")("signatures", 0, "delivery", { maySkip: [needsRealK3s] }),
+  of("engine")("servers", 7, "engine", { killsPulumi: true }),
+  of("engine")("programs", 3, "stackFile policy withExamples"),
+  of("hosts")("first-contact", 6, "1-first-contact 1a-sudo 1b-card 2-one-host"),
+  of("hosts")("first-cluster", 6, "3-cluster 5-leaving"),
+  hosts("rebuilding", 6, "4-rebuilding a-rotation", { maySkip: [needsRealK3s] }),
+  hosts("cluster-faults", 7, "4b-faults-of-a-cluster", {
+    maySkip: [/BRAMBLE_K3S_LATER_DIRECTORY/],
+  }),
+  of("hosts")("run-faults", 7, "b-faults-of-a-run", {
+    builds: () => import("./hosts/releases.ts").then(({ earlierStandin }) => earlierStandin()),
+    killsPulumi: true,
+    maySkip: [/only the stand-in takes/, /BRAMBLE_K3S_LATER_DIRECTORY/],
+  }),
+  care("snapshots", 6, "9-restore", data),
+  care("lost-servers", 6, "9-lost-servers", data),
+  care("power", 8, "9-power 8-upkeep"),
+  of("care")("bastion", 4, "6-bastion"),
+  of("care")("doctor", 5, "7-drift 8-doctor"),
+  of("cluster")("existing", 8, "adopt backup existing guards people volumes"),
+  of("edge")("edge-hosts", 8, "1-hosts"),
+  of("edge")("gitops", 8, "2-gitops"),
+  of("lab")("lab", 4, "hosts standin"),
+  of("backups")("backups", 6, "mariadb model repositories volumes", data),
+  of("scripts")(
+    "scripts",
+    4,
+    `edge k3s-copies k3s-install k3s-power k3s-server k3s-teardown nfs-export operations preflight
+    prepare remote send ssh-ca ups with-api/admission with-api/nodes with-api/volumes`,
+  ),
+  of("alerts")("alerts", 5, "1-rules 2-expressions 3-routes 4-delivery 5-limits"),
+  of("media")("media", 3, "downloads"),
+  of("package")("package", 3, "1-own-folder"),
+  of("compose")("compose", 1, "agreement"),
+];
+
+/** Minutes of a run for the slots that guard no data. */
+const share = 12;
+
+/** Packs slots into as few rounds as it can, the longest first. */
+function rounds(all: readonly Slot[]): Slot[][] {
+  const packed: Slot[][] = [];
+  for (const slot of [...all].sort((a, b) => b.minutes - a.minutes)) {
+    const fits = (round: Slot[]) =>
+      round.reduce((sum, one) => sum + one.minutes, slot.minutes) <= share;
+    const round = packed.find(fits);
+    if (round) round.push(slot);
+    else packed.push([slot]);
+  }
+  return packed;
+}
+
+/**
+ * The slots of a commit: the core story, one slot that guards data, and a round of the others.
+ *
+ * @param commits how many the history has up to it.
+ */
+export function chosenSlots(commits: number): Slot[] {
+  const guarding = slots.filter(({ guardsData }) => guardsData).map((slot) => [slot]);
+  const others = rounds(slots.filter((slot) => slot !== core && !slot.guardsData));
+  return [core, ...[guarding, others].flatMap((ring) => ring[commits % ring.length] ?? [])];
+}
