@@ -28,22 +28,35 @@ list() {
   done
 }
 
-# CloudNativePG starts a new Cluster from a claim with these marks. Usage: claim_for_postgres CLAIM VOLUME SIZE
-claim_for_postgres() {
+# Usage: make_claim NAMESPACE CLAIM VOLUME SIZE LABELS ANNOTATIONS
+make_claim() {
   kubectl apply --server-side --filename - >/dev/null <<END
 apiVersion: v1
 kind: Namespace
-metadata: { name: postgres }
+metadata: { name: $1 }
 ---
 apiVersion: v1
 kind: PersistentVolumeClaim
-metadata:
-  name: $1
-  namespace: postgres
-  labels: { cnpg.io/cluster: postgres, cnpg.io/instanceName: $1, cnpg.io/instanceRole: primary, cnpg.io/pvcRole: PG_DATA }
-  annotations: { cnpg.io/nodeSerial: "${1##*-}", cnpg.io/pvcStatus: ready }
-spec: { accessModes: [ReadWriteOnce], storageClassName: local-path, volumeName: $2, resources: { requests: { storage: $3 } } }
+metadata: { name: $2, namespace: $1, labels: { $5 }, annotations: { $6 } }
+spec: { accessModes: [ReadWriteOnce], storageClassName: local-path, volumeName: $3, resources: { requests: { storage: $4 } } }
 END
+}
+
+# Makes the claims that must be there before their pods. Usage: claim_early NAMESPACE CLAIM VOLUME SIZE
+claim_early() {
+  case $1/$2 in
+    # CloudNativePG starts a new Cluster from a claim with these marks.
+    postgres/*)
+      make_claim "$@" "cnpg.io/cluster: postgres, cnpg.io/instanceName: $2, cnpg.io/instanceRole: primary, cnpg.io/pvcRole: PG_DATA" \
+        "cnpg.io/nodeSerial: '${2##*-}', cnpg.io/pvcStatus: ready"
+      ;;
+    # Helm would make claim and pod at once. If the claim gets bound while the scheduler places the pod,
+    # the pod can land on another host, and never starts. With these marks, Helm takes the claim over.
+    valkey/valkey)
+      make_claim "$@" "app.kubernetes.io/managed-by: Helm" \
+        "meta.helm.sh/release-name: valkey, meta.helm.sh/release-namespace: valkey"
+      ;;
+  esac
 }
 
 bind_folders() {
@@ -62,7 +75,7 @@ bind_folders() {
     IFS='=' read -r _ size class <<<"$(tr ' ' '\n' <<<"${option[claims]}" | awk -F = -v name="$name" '$1 == name')"
     policy=Delete
     [[ $class != *-retain ]] || policy=Retain
-    [[ $namespace != postgres ]] || claim_for_postgres "$claim" "$volume" "$size"
+    [[ -z $size ]] || claim_early "$namespace" "$claim" "$volume" "$size"
     # A folder has no size. That of an app which comes back later must fit whatever it asks for.
     volumes+=("$(cat <<END
 apiVersion: v1

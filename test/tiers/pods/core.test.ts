@@ -198,7 +198,9 @@ describe(`a stack of the last release, ${release}`, () => {
 
   it("leaves clean hosts at destroy, and has every write and its keys after up", async () => {
     await write("unsaved");
-    const before = await Promise.all([read(), keys()]);
+    // The logins are made anew.
+    const kept = async () => [await read(), (await keys()).slice(0, 2)];
+    const before = await kept();
     show(await pulumi(["destroy", "--yes", "--skip-preview"]));
     for (const number of [1, 2, 3, 4]) assert.equal(await asRoot(`bramble-${number}`, remains), "");
     // In another order, the hosts get each other's ranges of pod addresses.
@@ -208,7 +210,7 @@ describe(`a stack of the last release, ${release}`, () => {
     });
     edit({ ...onlyRadarr, "apps.early": inShortLines(app(addresses.early)) });
     show(await upWithPreview());
-    assert.deepEqual(await Promise.all([read(), keys()]), before);
+    assert.deepEqual(await kept(), before);
     assert.match(await guestbookPage(), /before the update/);
     assert.match(await command("cluster", "status"), /^apps\/diary-data +\d.* ago$/m);
   });
