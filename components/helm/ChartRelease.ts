@@ -30,7 +30,8 @@ export interface ReleaseSecret {
   /** Its name in earlier releases, which stays that of the Pulumi resource. */
   readonly formerly?: string;
   readonly labels?: Readonly<Record<string, string>>;
-  readonly stringData: Readonly<Record<string, pulumi.Input<string>>>;
+  /** Leave an empty one out: every preview would show it as a change. */
+  readonly stringData?: Readonly<Record<string, pulumi.Input<string>>>;
 }
 
 /** By default, its namespace and its release have the resource's name, at the level `baseline`. */

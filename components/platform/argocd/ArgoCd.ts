@@ -104,6 +104,6 @@ function notificationSecret({ settings, notifications }: ArgoCdArgs): ReleaseSec
   return {
     name: notificationsSecret,
     formerly: "argocd-notifications-secret",
-    stringData: { ...(url && { url }), ...(token && { token }) },
+    ...(url && { stringData: { url, ...(token && { token }) } }),
   };
 }
