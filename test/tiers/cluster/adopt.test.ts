@@ -7,8 +7,8 @@ import { labFolder } from "../../../lab/folders";
 import { readStackConfig } from "../../../operations/lib/stackFile";
 import { editStackFile } from "../../../operations/lib/stackFileEdit";
 import { bramble } from "../support/bramble";
-import { kubectl, lab, list, readKubeconfig, type Stored, tryKubectl } from "./server";
-import { clusterUp } from "./stack";
+import { kubectl, lab, list, readKubeconfig, type Stored } from "./server";
+import { ownCluster } from "./stack";
 import { configureStack, pulumi, pulumiEnvironment } from "../../../lab/pulumi/stack";
 import { stackIn } from "../support/engine";
 import { inside } from "../../../lab/hosts";
@@ -123,8 +123,8 @@ describe("media apps that run already", () => {
   const inPod = (command: string) =>
     kubectl(`exec --namespace ${namespace} ${pod()?.metadata.name ?? ""} -- ${command}`);
 
+  ownCluster();
   before(async () => {
-    await clusterUp();
     for (const one of found) kubectl("apply --filename -", one);
     // What the cluster's own load balancer would have written. Pulumi waits for it.
     const patch = JSON.stringify({
@@ -135,9 +135,6 @@ describe("media apps that run already", () => {
     );
     assert.ok(await eventually(pod, (one) => one !== undefined));
     inPod("sh -c 'echo films >/config/precious'");
-  });
-  after(() => {
-    tryKubectl(`delete namespace ${namespace}`);
   });
 
   it("become Bramble's without a restart, and get its settings when the user says so", async () => {

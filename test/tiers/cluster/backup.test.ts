@@ -8,7 +8,7 @@ import { unpackaged } from "../../../lab/settings";
 import { bramble } from "../support/bramble";
 import { program } from "../support/run";
 import { kubectl, lab, readKubeconfig } from "./server";
-import { clusterUp } from "./stack";
+import { ownCluster } from "./stack";
 import { succeeded } from "../support/finish";
 
 const off = { enabled: false };
@@ -18,8 +18,8 @@ describe("backups of an existing cluster's objects", () => {
   const command = async (...words: string[]) =>
     succeeded(await bramble(lab, "test", folder, words));
 
+  ownCluster();
   before(async () => {
-    await clusterUp();
     const [vault] = await up(lab, [{ name: "vault", address: "10.77.0.12" }]);
     const ssh = {
       host: vault?.address,

@@ -55,7 +55,18 @@ function volume(name: string, size: string) {
 
 let kubeconfig: string | undefined;
 
-/** Brings the cluster up, once in a run of this tier. */
+/** For a suite with a stack of its own: Bramble would refuse another stack's objects. */
+export function ownCluster(): void {
+  before(async () => {
+    kubeconfig = undefined;
+    await clusterUp();
+  });
+  after(() => {
+    kubeconfig = undefined;
+  });
+}
+
+/** Brings the cluster up, once for all suites that share the production stack. */
 export async function clusterUp(): Promise<void> {
   if (kubeconfig !== undefined) return;
   kubeconfig = await startCluster();

@@ -1,18 +1,15 @@
 import { strict as assert } from "node:assert";
-import { down, type LabHost, onHost, sshKeyPath, up } from "../../../lab/hosts";
-import { labConfig, labHostSpecs } from "../../../lab/settings";
-import { buildStandin } from "../../../lab/standin";
+import { down, onHost } from "../../../lab/hosts";
 import { assertFindsPlants, assertNoLeaks } from "../../support/searchPlaces";
-import { failedRuns, givenSecrets, hostPlaces, secretsOf } from "./leaks";
-import { stack, createWorkspace, lab, positionOf, stepsOf, type Workspace } from "./pulumi";
-import { startRegistry } from "../../../lab/images/registry";
+import { failedRuns, hostPlaces, secretsOf } from "./leaks";
+import { stack, lab, positionOf, stepsOf, type Workspace } from "./pulumi";
 import { bramble } from "../support/bramble";
 import { join } from "node:path";
 import { readFileSync, writeFileSync } from "node:fs";
 import { openRecovery } from "../../../config/recoveryFile";
-import { type InProcessConfig } from "../../../operations/lib/stackFile";
 import { hostsOf, remains } from "../support/hosts";
 import { succeeded } from "../support/finish";
+import { blankLab } from "./blankLab";
 import { inTurn } from "../support/order";
 
 const servers = ["bramble-1", "bramble-2", "bramble-3"];
@@ -21,19 +18,6 @@ const agent = "bramble-4";
 const { asRoot, when } = hostsOf(lab);
 
 const update = ["up", "--yes", "--skip-preview"];
-
-async function stackConfig(hosts: readonly LabHost[]): Promise<InProcessConfig> {
-  const k3s = await buildStandin();
-  const { config, secretKeys } = labConfig({ hosts, k3s, workloads: "none" }, sshKeyPath(lab));
-  const given = Object.entries(givenSecrets).map(([name, value]) => [`bramble:${name}`, value]);
-  return {
-    config: {
-      ...config,
-      ...(Object.fromEntries(given) as object),
-    },
-    secretKeys: [...secretKeys, ...Object.keys(givenSecrets).map((name) => `bramble:${name}`)],
-  };
-}
 
 /** When a host's k3s was last stopped, and when it served, in microseconds of the machine's clock. */
 async function restartOf(name: string): Promise<{ stopped: number; served: number }> {
@@ -69,14 +53,7 @@ describe("the engine runs the program on lab hosts", () => {
 
   inTurn();
   before(async function () {
-    await down(lab);
-    const hosts = await up(lab, labHostSpecs());
-    await startRegistry(lab);
-    const settings = await stackConfig(hosts);
-    values = Object.fromEntries(
-      Object.entries(settings.config).filter(([key]) => !settings.secretKeys.includes(key)),
-    );
-    workspace = await createWorkspace(settings);
+    ({ workspace, values } = await blankLab());
   });
 
   after(async () => {
@@ -238,21 +215,5 @@ describe("the engine runs the program on lab hosts", () => {
     await workspace.run(update);
     assert.equal(await asRoot("bramble-1", voters), "2\n");
     assert.deepEqual(await nodes(), ["bramble-1*", "bramble-3*", "bramble-4"]);
-  });
-
-  it("puts a host back once a change that broke it is taken back", async () => {
-    const k3s = JSON.parse(String(values["bramble:k3s"])) as { kubeletArgs: string[] };
-    change("bramble:k3s", { ...k3s, kubeletArgs: [...k3s.kubeletArgs, "no-such-flag=1"] });
-    const { code, said } = await workspace.tryRun(update);
-    assert.notEqual(code, 0, said);
-    // Its state tells nothing: after each start it is active until kubelet has read its flags.
-    const look = "cat /etc/rancher/k3s/config.yaml; systemctl show k3s --property NRestarts";
-    assert.match(await asRoot("bramble-1", look), /no-such-flag[^]*^NRestarts=[1-9]/m);
-    assert.doesNotMatch(await asRoot("bramble-3", look), /no-such-flag/, said);
-    change("bramble:k3s", k3s);
-    await workspace.run(update);
-    const found = await asRoot("bramble-1", `${look}; systemctl is-active k3s`);
-    assert.doesNotMatch(found, /no-such-flag/);
-    assert.match(found, /^active$/m);
   });
 });

@@ -27,24 +27,24 @@ describe("edits of a stack", () => {
   before(labIsUp);
 
   it("overwrite nothing that somebody else has made, with a preview or without", async () => {
-    await kubectl("create service clusterip --namespace apps notes --tcp 99");
-    const theirs = () => kubectl("get service --namespace apps notes --output yaml");
+    await kubectl("create service clusterip --namespace apps memo --tcp 99");
+    const theirs = () => kubectl("get service --namespace apps memo --output yaml");
     const before = await theirs();
-    writeApps({ notes: server("1") });
-    const refusal = /Service apps\/notes exists, and is not of this stack/;
+    writeApps({ memo: server("1") });
+    const refusal = /Service apps\/memo exists, and is not of this stack/;
     await assert.rejects(pulumi(["preview"]), refusal);
     await assert.rejects(up(), refusal);
     assert.equal(await theirs(), before);
-    await kubectl("delete service --namespace apps notes");
+    await kubectl("delete service --namespace apps memo");
     await up();
   });
 
   it("include those by hand, which a refresh finds and the next run takes back", async () => {
-    await kubectl("set env deployment --namespace apps notes VERSION=by-hand");
+    await kubectl("set env deployment --namespace apps memo VERSION=by-hand");
     const said = await pulumi(["refresh", "--yes", "--skip-preview"]);
-    assert.match(said, /Deployment notes updated/);
+    assert.match(said, /Deployment memo updated/);
     await up();
-    assert.equal(await inApp("notes", "echo $VERSION"), "1");
+    assert.equal(await inApp("memo", "echo $VERSION"), "1");
   });
 
   it("need no repository of a chart that was downloaded once", async () => {

@@ -1,52 +1,16 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { imageReference, images } from "../../../catalogue/images";
-import { chartImages } from "../../../lab/images/images";
-import { eventually } from "../support/eventually";
 import { inTurn } from "../support/order";
 import { guestbookPage } from "./diary";
 import { interruptUp } from "./interrupt";
-import {
-  answer,
-  deploy,
-  folder,
-  kubectl,
-  labIsUp,
-  pulumi,
-  server,
-  up,
-  writeApps,
-  writeSection,
-} from "./lab";
+import { answer, deploy, folder, kubectl, labIsUp, pulumi, server, up, writeApps } from "./lab";
+import { address, notes, setValkey, stuck, valkey } from "./stuck";
 
-const address = "10.77.0.171";
-const notes = (version: string, more: object = {}) => server(version, { address, ...more });
 const version = async () => (await answer(`http://${address}:8080/`)).split(" ")[0];
 const isSettled = () => pulumi(["preview", "--expect-no-changes"]);
 
 describe("`up` after an interrupted one", () => {
-  const valkey = () => kubectl("get deployment --namespace valkey valkey --output yaml");
-  const setValkey = (more: object = {}) => {
-    const values = { image: { tag: chartImages.valkey.tag }, ...more };
-    writeSection("services", (before) => ({ ...before, valkey: { values } }));
-  };
-  const stuck = {
-    podAnnotations: { stuck: "here" },
-    extraInitContainers: [
-      {
-        name: "stuck",
-        image: imageReference(images.busybox),
-        command: ["sh", "-c", "trap exit TERM; sleep 9999 & wait"],
-        securityContext: {
-          allowPrivilegeEscalation: false,
-          capabilities: { drop: ["ALL"] },
-          runAsNonRoot: true,
-          seccompProfile: { type: "RuntimeDefault" },
-        },
-      },
-    ],
-  };
   const takesUpgradeBack = (signal: "SIGINT" | "SIGKILL") => async () => {
     setValkey(stuck);
     await interruptUp(signal, "get deployment --namespace valkey --output yaml | grep -q stuck");
@@ -116,30 +80,5 @@ describe("`up` after an interrupted one", () => {
     );
     await deploy({ notes: notes("1") });
     assert.equal(await version(), "1");
-  });
-
-  const installsAgain = (signal: "SIGINT" | "SIGKILL") => async () => {
-    // Without the guestbook, nothing uses Valkey.
-    writeSection("apps", () => ({ notes: notes("1", { uses: ["postgres"] }) }));
-    await up();
-    setValkey(stuck);
-    writeApps({ notes: notes("1") });
-    await interruptUp(signal, "get deployment --namespace valkey --output yaml | grep -q stuck");
-    setValkey();
-    await up();
-    assert.doesNotMatch(await valkey(), /stuck/);
-    assert.match(await guestbookPage(), /counts visit/);
-  };
-  it("installs a release whose first install was killed", installsAgain("SIGKILL"));
-  it("installs a release whose first install was cancelled", installsAgain("SIGINT"));
-
-  it("renames an address pool, and keeps the addresses", async () => {
-    writeSection("network", ({ pools, ...rest }) => ({
-      ...rest,
-      pools: (pools as object[]).map((pool) => ({ ...pool, name: "home" })),
-    }));
-    await deploy({});
-    assert.match(await kubectl("get ipaddresspools -A --output name"), /^\S+\/home$/);
-    await eventually(guestbookPage, (page) => page.includes("counts visit"));
   });
 });

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { inTurn } from "../support/order";
 import { diary, inApp, read, write } from "./diary";
-import { asRoot, command, deploy, labIsUp, pulumi, up, writeApps } from "./lab";
-import { deployDiary, keepersAnswer, loseVolume, show } from "./drills";
+import { asRoot, command, deploy, labIsUp, pulumi, writeApps } from "./lab";
+import { deployDiary, show } from "./drills";
 
 const keys = () =>
   Promise.all(
@@ -17,15 +17,6 @@ describe("the data of an app that is renamed, emptied or lost", () => {
     await deployDiary();
     await write("saved");
     await command("apps", "backup", "diary");
-  });
-
-  it("fails an unchanged `up` while an app cannot get its data", async () => {
-    await keepersAnswer("000");
-    await loseVolume();
-    await assert.rejects(up(), /error: .*diary waits for its data: sftp:.*Permission denied/);
-    await keepersAnswer("644");
-    await up();
-    assert.equal(await inApp("diary", "cat /data/entries"), "saved");
   });
 
   it("says in a preview what a rename leaves behind, and that a volume cannot shrink", async () => {

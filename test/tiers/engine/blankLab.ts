@@ -1,0 +1,32 @@
+import { down, type LabHost, sshKeyPath, up } from "../../../lab/hosts";
+import { labConfig, labHostSpecs } from "../../../lab/settings";
+import { buildStandin } from "../../../lab/standin";
+import { givenSecrets } from "./leaks";
+import { createWorkspace, lab } from "./pulumi";
+import { startRegistry } from "../../../lab/images/registry";
+import { type InProcessConfig } from "../../../operations/lib/stackFile";
+
+async function stackConfig(hosts: readonly LabHost[]): Promise<InProcessConfig> {
+  const k3s = await buildStandin();
+  const { config, secretKeys } = labConfig({ hosts, k3s, workloads: "none" }, sshKeyPath(lab));
+  const given = Object.entries(givenSecrets).map(([name, value]) => [`bramble:${name}`, value]);
+  return {
+    config: {
+      ...config,
+      ...(Object.fromEntries(given) as object),
+    },
+    secretKeys: [...secretKeys, ...Object.keys(givenSecrets).map((name) => `bramble:${name}`)],
+  };
+}
+
+/** Starts four blank hosts, and makes a stack for them. `values` are its keys without secrets. */
+export async function blankLab() {
+  await down(lab);
+  const hosts = await up(lab, labHostSpecs());
+  await startRegistry(lab);
+  const settings = await stackConfig(hosts);
+  const values = Object.fromEntries(
+    Object.entries(settings.config).filter(([key]) => !settings.secretKeys.includes(key)),
+  );
+  return { workspace: await createWorkspace(settings), values };
+}
