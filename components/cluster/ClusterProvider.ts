@@ -36,8 +36,10 @@ export async function valueOf<T>(output: pulumi.Output<T>): Promise<T | undefine
  */
 const waitFor = "pulumi.com/waitFor";
 const exists = "jsonpath={.metadata.name}";
+const skipAwait = "pulumi.com/skipAwait";
 
 interface Annotated {
+  readonly kind: string;
   readonly metadata: { readonly annotations: Readonly<Record<string, string>> };
 }
 
@@ -46,12 +48,14 @@ export function leftToBramble<T extends Annotated>(
   object: T,
   { provider }: pulumi.ResourceOptions,
 ): T {
-  const { metadata } = object;
-  if (!(provider instanceof ClusterProvider) || "pulumi.com/skipAwait" in metadata.annotations)
-    return object;
+  const { kind, metadata } = object;
+  if (!(provider instanceof ClusterProvider) || skipAwait in metadata.annotations) return object;
+  // A wait records the object from a cache, and tells old from new by the generation. A Service has
+  // none, so the state could keep it as it was before an update. Its deletion is awaited either way.
+  const mark = kind === "Service" ? { [skipAwait]: "true" } : { [waitFor]: exists };
   return {
     ...object,
-    metadata: { ...metadata, annotations: { ...metadata.annotations, [waitFor]: exists } },
+    metadata: { ...metadata, annotations: { ...metadata.annotations, ...mark } },
   };
 }
 

@@ -73,6 +73,11 @@ const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
 
 /** Whether the state has an input as it is wanted. An encrypted word counts as the same. */
 export function isRecordedAs(recorded: unknown, wanted: unknown): boolean {
+  // The provider records an object as the API would: without what is empty.
+  if (recorded === undefined)
+    return isObject(wanted)
+      ? Object.values(wanted).every((one) => isRecordedAs(undefined, one))
+      : !wanted;
   if (isObject(recorded) && "ciphertext" in recorded) return !isObject(wanted);
   if (!isObject(recorded) || !isObject(wanted)) return (recorded ?? null) === (wanted ?? null);
   return Object.keys({ ...recorded, ...wanted }).every((key) =>

@@ -35,10 +35,13 @@ describe("App in a user's own program", () => {
   });
 
   it("waits itself on Bramble's provider, also one from `providers`", async () => {
-    const { deployment } = await deployed(hello, () => ({
+    const ports = [{ name: "http", number: 8080 }];
+    const { deployment, objects } = await deployed({ ...hello, ports }, () => ({
       providers: [new ClusterProvider("cluster", {}, {}, Promise.resolve(undefined))],
     }));
     assert.match(deployment, /pulumi\.com\/waitFor/);
+    const service = objects.find(({ inputs }) => inputs["kind"] === "Service");
+    assert.match(JSON.stringify(service?.inputs), /"pulumi\.com\/skipAwait":"true"/);
   });
 
   it("passes its options on to every object", async () => {

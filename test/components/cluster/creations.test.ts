@@ -105,6 +105,7 @@ describe("an edit", () => {
 
   it("is not seen in what the state leaves out or has encrypted", () => {
     assert.ok(isRecordedAs(recorded, wanted));
+    assert.ok(isRecordedAs(recorded, { ...wanted, annotations: {}, args: [], readOnly: false }));
   });
 
   it("is seen in what is changed, added or removed, and assumed in an encrypted object", () => {

@@ -1432,9 +1432,7 @@
     apiVersion: v1
     kind: Service
     metadata:
-      annotations:
-        description: The databases of the apps that use mariadb
-        pulumi.com/waitFor: jsonpath={.metadata.name}
+      annotations: { description: The databases of the apps that use mariadb, pulumi.com/skipAwait: "true" }
       labels:
         app.kubernetes.io/component: server
         app.kubernetes.io/managed-by: pulumi
