@@ -48,18 +48,20 @@ const data = { guardsData: true } as const;
 const needsRealK3s = /set BRAMBLE_K3S_DIRECTORY/;
 
 /** Runs on every change. */
-const core = of("pods")("core", 13, "core");
+const core = of("pods")("core", 16, "core");
 
 /** Every test of the deeper tiers is in exactly one of these. */
 export const slots: readonly Slot[] = [
   core,
-  of("pods")("older-release", 6, "older-release", data),
-  pods("dead-host", 7, "dead-host", data),
-  pods("everything", 7, "everything", data),
+  of("pods")("older-release", 9, "older-release", data),
+  pods("dead-host", 8, "dead-host", data),
+  pods("removal", 6, "removal", data),
+  pods("everything", 8, "everything", data),
   pods("volumes", 7, "volumes", data),
   pods("waiting", 8, "waiting"),
   pods("replica", 8, "replica", data),
-  pods("edits", 6, "failures releases edits"),
+  pods("failures", 7, "failures releases"),
+  pods("edits", 5, "edits"),
   pods("interruptions", 7, "interruptions"),
   pods("first-installs", 6, "first-installs"),
   pods("traffic", 8, "ingress develop pods"),
@@ -69,16 +71,16 @@ export const slots: readonly Slot[] = [
     maySkip: reasons.map(([, reason]) => new RegExp(reason)),
   }),
   of("pods")("signatures", 0, "delivery", { maySkip: [needsRealK3s] }),
-  of("engine")("servers", 7, "engine", { killsPulumi: true }),
+  of("engine")("servers", 8, "engine", { killsPulumi: true }),
   of("engine")("broken-change", 7, "brokenChange"),
   of("engine")("programs", 3, "stackFile policy withExamples"),
-  of("hosts")("first-contact", 6, "1-first-contact 1a-sudo 1b-card 2-one-host"),
+  of("hosts")("first-contact", 5, "1-first-contact 1a-sudo 1b-card 2-one-host"),
   of("hosts")("first-cluster", 6, "3-cluster 5-leaving"),
   hosts("rebuilding", 6, "4-rebuilding a-rotation", { maySkip: [needsRealK3s] }),
   hosts("cluster-faults", 7, "4b-faults-of-a-cluster", {
     maySkip: [/BRAMBLE_K3S_LATER_DIRECTORY/],
   }),
-  of("hosts")("run-faults", 7, "b-faults-of-a-run", {
+  of("hosts")("run-faults", 8, "b-faults-of-a-run", {
     builds: () => import("./hosts/releases.ts").then(({ earlierStandin }) => earlierStandin()),
     killsPulumi: true,
     maySkip: [/only the stand-in takes/, /BRAMBLE_K3S_LATER_DIRECTORY/],
@@ -88,9 +90,10 @@ export const slots: readonly Slot[] = [
   care("power", 8, "9-power 8-upkeep"),
   of("care")("bastion", 4, "6-bastion"),
   of("care")("doctor", 5, "7-drift 8-doctor"),
-  of("cluster")("existing", 8, "adopt backup existing guards people volumes"),
+  of("cluster")("adoption", 3, "adopt backup"),
+  of("cluster")("existing", 9, "existing guards people volumes"),
   of("edge")("edge-hosts", 8, "1-hosts"),
-  of("edge")("gitops", 8, "2-gitops"),
+  of("edge")("gitops", 5, "2-gitops"),
   of("edge")("rollouts", 9, "3-rollouts"),
   of("lab")("lab", 4, "hosts standin"),
   of("backups")("backups", 6, "mariadb model repositories volumes", data),
@@ -101,7 +104,7 @@ export const slots: readonly Slot[] = [
     prepare remote send ssh-ca ups with-api/admission with-api/nodes with-api/volumes`,
   ),
   of("alerts")("alerts", 5, "1-rules 2-expressions 3-routes 4-delivery 5-limits"),
-  of("media")("media", 3, "downloads"),
+  of("media")("media", 1, "downloads"),
   of("package")("package", 3, "1-own-folder"),
   of("compose")("compose", 1, "agreement"),
 ];

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { diary, placeOf } from "./diary";
+import { asSuperuser, diary, guestbookPage, placeOf, write } from "./diary";
 import { asRoot, deploy, kubectl } from "./lab";
 
 /** Prints the lines of a drill that are about data. */
@@ -39,3 +39,12 @@ export const keepersAnswer = async (mode: "644" | "000") => {
   for (const host of ["bramble-1", "bramble-2"])
     await asRoot(host, `chmod ${mode} /var/lib/bramble-copies/.ssh/authorized_keys`);
 };
+
+/** Gives the diary and the guestbook data of every kind. */
+export async function fillDiary(): Promise<void> {
+  // Neither could be saved or restored by the app's own role.
+  await asSuperuser(`CREATE EXTENSION pageinspect; CREATE ROLE auditor; CREATE TABLE hidden AS SELECT 7 AS number; ALTER TABLE hidden OWNER TO diary;
+      ALTER TABLE hidden ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY; GRANT SELECT ON hidden TO auditor; ALTER DATABASE diary SET search_path = public, more`);
+  await write("first");
+  await guestbookPage("--data", "text=in+every+drill");
+}
