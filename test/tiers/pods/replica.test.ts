@@ -2,11 +2,11 @@ import assert from "node:assert/strict";
 import { powerCut } from "../../../lab/hosts";
 import { eventually } from "../support/eventually";
 import { inTurn } from "../support/order";
-import { asSuperuser, placeOf, read, write } from "./diary";
-import { command, edit, kubectl, lab, labIsUp, pulumi, up } from "./lab";
-import { deployDiary, onlyOn, show } from "./drills";
+import { asSuperuser, diary, read, write } from "./diary";
+import { command, deploy, edit, kubectl, lab, labIsUp, pulumi, up } from "./lab";
+import { onlyOn, show } from "./drills";
 
-describe("data on a host that is rebuilt, and in a PostgreSQL with a replica", () => {
+describe("data in a PostgreSQL with a replica", () => {
   const postgres = "--namespace postgres clusters.postgresql.cnpg.io/postgres";
   const awaitStatus = (field: string, value: string) =>
     kubectl(`wait ${postgres} --for 'jsonpath={.status.${field}}=${value}' --timeout 300s`).catch(
@@ -24,17 +24,9 @@ describe("data on a host that is rebuilt, and in a PostgreSQL with a replica", (
   inTurn();
   before(async () => {
     await labIsUp();
-    await deployDiary();
+    await onlyOn("bramble-3", () => deploy({ diary }));
     await write("saved");
     for (const app of ["diary", "guestbook"]) await command("apps", "backup", app);
-  });
-
-  it("moves the volumes of a live host before it is rebuilt, with every write", async () => {
-    await write("rebuilt");
-    const before = await read();
-    show(await command("cluster", "drill", "rebuild", "bramble-4", "--yes"));
-    assert.notEqual((await placeOf("diary-data")).node, "bramble-4");
-    assert.deepEqual(await read(), before);
   });
 
   it("takes the replica's data, not the backup, when the primary's host is dead", async () => {

@@ -1,0 +1,21 @@
+import assert from "node:assert/strict";
+import { placeOf, read, write } from "./diary";
+import { command, labIsUp } from "./lab";
+import { deployDiary, show } from "./drills";
+
+describe("data on a host that is rebuilt", () => {
+  before(async () => {
+    await labIsUp();
+    await deployDiary();
+    await write("saved");
+    await command("apps", "backup", "diary");
+  });
+
+  it("moves the volumes of a live host before it is rebuilt, with every write", async () => {
+    await write("rebuilt");
+    const before = await read();
+    show(await command("cluster", "drill", "rebuild", "bramble-4", "--yes"));
+    assert.notEqual((await placeOf("diary-data")).node, "bramble-4");
+    assert.deepEqual(await read(), before);
+  });
+});
