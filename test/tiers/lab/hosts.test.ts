@@ -45,7 +45,10 @@ function traces(): string[] {
   const mounts = readFileSync("/proc/self/mountinfo", "utf8").split("\n");
   const processes = readdirSync("/proc").filter((pid) => {
     try {
-      return /^\d+$/.test(pid) && readFileSync(`/proc/${pid}/cgroup`, "utf8").includes(`/${lab}`);
+      const read = (file: string) => readFileSync(`/proc/${pid}/${file}`, "utf8");
+      // One that has ended stays listed until the machine's init gets round to it.
+      const runs = /^\d+$/.test(pid) && !/^State:\s+Z/m.test(read("status"));
+      return runs && read("cgroup").includes(`/${lab}`);
     } catch {
       return false;
     }
