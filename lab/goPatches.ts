@@ -40,6 +40,25 @@ const asReleased: readonly Patch[] = [
   },
 ];
 
+/**
+ * Since 4.30 the provider passes `null` on, to the API server and to Helm.
+ *
+ * @see https://github.com/pulumi/pulumi-kubernetes/issues/2997
+ */
+const keepingNull: readonly Patch[] = [
+  ...["provider", "helm_release"].map((name) => ({
+    file: `pkg/provider/${name}.go`,
+    from: /SkipNulls: +true/g,
+    to: "SkipNulls: false",
+  })),
+  { file: "pkg/provider/helm_release.go", from: /release\.AllowNullValues\)/g, to: "true)" },
+  {
+    file: "pkg/provider/provider.go",
+    from: /func equalNumbers\(.*/,
+    to: "$&\nif a == nil || b == nil { return false }",
+  },
+];
+
 /** Changes by module. Most let all programs build against one set of libraries. */
 export const goPatches: Readonly<Record<string, readonly Patch[]>> = {
   "go.universe.tf/metallb": [
@@ -52,6 +71,7 @@ export const goPatches: Readonly<Record<string, readonly Patch[]>> = {
   ],
   "github.com/pulumi/pulumi-kubernetes/provider/v4": [
     ...asReleased,
+    ...keepingNull,
     // The major version that newer Kubernetes libraries use.
     {
       file: "pkg/await/await.go",
@@ -61,16 +81,15 @@ export const goPatches: Readonly<Record<string, readonly Patch[]>> = {
     // A pointer in the CLI's newer schema package.
     { file: "pkg/gen/schema.go", from: /Provider: (pschema\.ResourceSpec)/, to: "Provider: &$1" },
     // This call links the whole Go SDK, which takes almost as long to compile as everything else.
-    // It serves only resources that Bramble does not use.
+    // All it adds to a plain registration is a Go type for each kind.
     {
       file: "pkg/provider/yaml/v2/yaml.go",
-      from: /yamlv2\.RegisterResource\(.*/,
-      to: `pulumi.CustomResource(nil), fmt.Errorf("%s %s: the lab's build has no yaml/v2, helm/v4 or kustomize/v2", apiVersion, resourceName)`,
+      from: /res, err := yamlv2\.RegisterResource\(ctx, apiVersion, kind,/,
+      to: `if apiVersion == "v1" { apiVersion = "core/v1" }
+      res := &struct{ pulumi.CustomResourceState }{}
+      err := ctx.RegisterResource("kubernetes:"+apiVersion+":"+kind,`,
     },
-    {
-      file: "pkg/provider/yaml/v2/yaml.go",
-      from: /^.*"github\.com\/pulumi\/pulumi-kubernetes\/sdk\/.*\n/gm,
-      to: "",
-    },
+    { file: "pkg/provider/yaml/v2/yaml.go", from: /UntypedArgs\(obj\.Object\),/, to: "$& res," },
+    { file: "pkg/provider/yaml/v2/yaml.go", from: /^\tyamlv2 ".*\n/m, to: "" },
   ],
 };

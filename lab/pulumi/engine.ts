@@ -98,7 +98,7 @@ export function engineParts(source: EngineSource, plugins?: string): Part[] {
     ["engine", `real: Pulumi CLI ${moduleVersion(modules.pulumi)}, from its Go module`],
     [
       "kubernetes",
-      "real: an older provider from its Go module, patched to create and refuse as 4.29",
+      "real: an older provider from its Go module, patched to create, refuse and keep null as 4.30",
     ],
     ["plugins", `STAND-IN: ${standIns || "none"}`],
   ];
