@@ -102,14 +102,7 @@ function writeProject(folder: string, program: string): void {
   const runtime = { name: "nodejs", options: { typescript: false } };
   write("Pulumi.yaml", stringify({ name: projectName, runtime }));
   write("package.json", '{ "private": true }\n');
-  const sdk = join(projectDirectory, "operations/lib/program.ts");
-  const lines = [
-    'require("tsx/cjs");',
-    "// Each resource's stack trace would be in the state, which is written after every step.",
-    `require(${JSON.stringify(sdk)}).dropDebuggingAids();`,
-    `module.exports = require(${JSON.stringify(program)});`,
-  ];
-  write("index.js", `${lines.join("\n")}\n`);
+  write("index.js", `require("tsx/cjs");\nmodule.exports = require(${JSON.stringify(program)});\n`);
   rmSync(join(folder, "node_modules"), { force: true });
   symlinkSync(join(projectDirectory, "node_modules"), join(folder, "node_modules"));
   if (!existsSync(join(folder, "passphrase")))
