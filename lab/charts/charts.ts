@@ -9,6 +9,7 @@ import {
 } from "../../catalogue/charts";
 import { cached, digestOf, folderFor } from "../cache";
 import { buildTools, toolsFolder } from "../goPrograms";
+import { chartImages } from "../images/images";
 import { type ChartFiles, openDefinitions, packChart, writeChart } from "./archive";
 
 function templates(chart: string): ChartFiles {
@@ -51,7 +52,11 @@ function operatorTemplate(tools: string): ChartFiles {
 
 /** Minimal charts that start the real programs, where the real chart is in no package. */
 const minimal: Partial<Record<ChartName, (tools: string) => ChartFiles>> = {
-  traefik: () => ({ ...templates("traefik"), ...traefikDefinitions }),
+  traefik: () => ({
+    ...templates("traefik"),
+    ...traefikDefinitions,
+    "values.yaml": `image: { tag: ${chartImages.traefik.tag} }\n`,
+  }),
   cloudNativePg: operatorTemplate,
   valkey: () => templates("valkey"),
   hydra: () => templates("hydra"),
@@ -76,6 +81,7 @@ export function buildMirror(folder?: string, own = true): Promise<string> {
   const given = chartNames.map((name) => givenChart(folder, charts[name]));
   const inputs = [
     charts,
+    chartImages,
     digestOf(__dirname),
     own && toolsFolder(),
     given.map((path) => path && digestOf(path)),

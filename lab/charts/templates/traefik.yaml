@@ -78,8 +78,10 @@ spec:
             {{- end }}
             - --entryPoints.websecure.address=:8443
             - --entryPoints.websecure.http.tls=true
-            - --entryPoints.websecure.transport.respondingTimeouts.readTimeout={{ .Values.ports.websecure.transport.respondingTimeouts.readTimeout }}
-            {{- with (.Values.ports.websecure.http).middlewares }}
+            {{- with (((.Values.ports.websecure).transport).respondingTimeouts).readTimeout }}
+            - --entryPoints.websecure.transport.respondingTimeouts.readTimeout={{ . }}
+            {{- end }}
+            {{- with ((.Values.ports.websecure).http).middlewares }}
             - --entryPoints.websecure.http.middlewares={{ join "," . }}
             {{- end }}
             {{- range $name, $port := .Values.ports }}
