@@ -146,6 +146,8 @@ export function sshCommand(lab: string, name: string, command: string, user = "p
     "ConnectTimeout=15",
     "StrictHostKeyChecking=yes",
     "HostKeyAlgorithms=ssh-ed25519",
+    // OpenSSH's own choice takes longer than most commands.
+    "KexAlgorithms=curve25519-sha256",
     "LogLevel=ERROR",
     "IdentitiesOnly=yes",
     `UserKnownHostsFile=${knownHosts}`,

@@ -11,7 +11,8 @@ import { eventually } from "../support/eventually";
 const address = "10.77.0.173";
 
 const answering = (text: string) =>
-  `require("http").createServer((_, answer) => answer.end("${text}")).listen(8080);\n`;
+  `require("http").createServer((_, answer) => answer.end("${text}")).listen(8080);
+process.on("SIGTERM", () => process.exit());\n`;
 
 /** An app whose image has its source code in a directory of its own. */
 const app = server("", {
