@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { asSuperuser, diary, guestbookPage, placeOf, write } from "./diary";
-import { asRoot, deploy, kubectl } from "./lab";
+import { asRoot, command, deploy, kubectl, labIsUp } from "./lab";
 
 /** Prints the lines of a drill that are about data. */
 export function show(output: string): void {
@@ -21,6 +21,14 @@ export async function onlyOn<T>(node: string, work: () => Promise<T>): Promise<T
 }
 
 export const deployDiary = () => onlyOn("bramble-4", () => deploy({ diary }));
+
+/** Starts the lab with a diary whose backup has the word `saved`. */
+export async function diaryIsBackedUp(): Promise<void> {
+  await labIsUp();
+  await deployDiary();
+  await write("saved");
+  await command("apps", "backup", "diary");
+}
 
 /** Deletes the files of the diary and restarts it. */
 export async function loseVolume(): Promise<void> {

@@ -1,15 +1,10 @@
 import assert from "node:assert/strict";
 import { placeOf, read, write } from "./diary";
-import { command, labIsUp } from "./lab";
-import { deployDiary, show } from "./drills";
+import { command } from "./lab";
+import { diaryIsBackedUp, show } from "./drills";
 
 describe("data on a host that is rebuilt", () => {
-  before(async () => {
-    await labIsUp();
-    await deployDiary();
-    await write("saved");
-    await command("apps", "backup", "diary");
-  });
+  before(diaryIsBackedUp);
 
   it("moves the volumes of a live host before it is rebuilt, with every write", async () => {
     await write("rebuilt");

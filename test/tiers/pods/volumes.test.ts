@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { inTurn } from "../support/order";
-import { diary, inApp, read, write } from "./diary";
-import { asRoot, command, deploy, labIsUp, pulumi, writeApps } from "./lab";
-import { deployDiary, show } from "./drills";
+import { diary, inApp, read } from "./diary";
+import { asRoot, command, deploy, pulumi, writeApps } from "./lab";
+import { diaryIsBackedUp, show } from "./drills";
 
 const keys = () =>
   Promise.all(
@@ -12,12 +12,7 @@ const keys = () =>
   );
 describe("the data of an app that is renamed, emptied or lost", () => {
   inTurn();
-  before(async () => {
-    await labIsUp();
-    await deployDiary();
-    await write("saved");
-    await command("apps", "backup", "diary");
-  });
+  before(diaryIsBackedUp);
 
   it("says in a preview what a rename leaves behind, and that a volume cannot shrink", async () => {
     writeApps({ journal: diary });

@@ -1,15 +1,10 @@
 import assert from "node:assert/strict";
-import { inApp, write } from "./diary";
-import { command, labIsUp, up } from "./lab";
-import { deployDiary, keepersAnswer, loseVolume } from "./drills";
+import { inApp } from "./diary";
+import { up } from "./lab";
+import { diaryIsBackedUp, keepersAnswer, loseVolume } from "./drills";
 
 describe("an app whose volume is lost", () => {
-  before(async () => {
-    await labIsUp();
-    await deployDiary();
-    await write("saved");
-    await command("apps", "backup", "diary");
-  });
+  before(diaryIsBackedUp);
 
   it("fails an unchanged `up` while an app cannot get its data", async () => {
     await keepersAnswer("000");
