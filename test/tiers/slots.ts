@@ -1,4 +1,7 @@
+import { buildLayers } from "../../lab/images/registry";
 import { reasons } from "../support/runbooks";
+import { composeImages } from "./pods/composeProjects";
+import { platformImages } from "./pods/platform";
 import type { tiers } from "./tiers";
 
 /** Test files of one tier that run together, in one process. */
@@ -54,6 +57,7 @@ const core = of("pods")("core", 16, "core");
 export const slots: readonly Slot[] = [
   core,
   of("pods")("older-release", 9, "older-release", data),
+  of("pods")("first-release", 7, "first-release", data),
   pods("dead-host", 8, "dead-host", data),
   pods("removal", 6, "removal", data),
   pods("everything", 8, "everything", data),
@@ -62,13 +66,14 @@ export const slots: readonly Slot[] = [
   pods("rebuilt-host", 6, "rebuilt-host", data),
   pods("replica", 10, "replica", data),
   pods("failures", 7, "failures releases"),
-  pods("edits", 5, "edits"),
+  pods("edits", 7, "edits own-code"),
   pods("interruptions", 7, "interruptions"),
   pods("first-installs", 6, "first-installs"),
   pods("traffic", 8, "ingress develop pods"),
-  pods("imports", 8, "compose"),
+  pods("imports", 8, "compose", { builds: () => buildLayers(console.log, composeImages) }),
   pods("migration", 6, "databases migration"),
   pods("platform", 6, "platform runbooks", {
+    builds: () => buildLayers(console.log, platformImages),
     maySkip: reasons.map(([, reason]) => new RegExp(reason)),
   }),
   of("pods")("signatures", 0, "delivery", { maySkip: [needsRealK3s] }),

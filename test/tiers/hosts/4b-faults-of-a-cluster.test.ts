@@ -112,7 +112,7 @@ describe("faults of a cluster", () => {
           },
         }),
       );
-      assert.match(failed.message, /bramble-5: k3s-agent\.service does not serve after \d+ s/);
+      assert.match(failed.message, /bramble-5: k3s-agent\.service does not serve after 15 starts/);
       const told = [failed.message, ...failed.log].join("\n");
       for (const secret of [wrong, ...failed.passwords]) assert.ok(!told.includes(secret));
       assert.deepEqual(await readyNodes("bramble-1"), whole);

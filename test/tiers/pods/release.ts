@@ -29,9 +29,10 @@ export async function holders(): Promise<string[]> {
   const kept = deployment.resources.filter(
     ({ type, urn }) => precious.test(type) || urn.endsWith("-teardown"),
   );
-  const kinds = "namespaces,persistentvolumes,persistentvolumeclaims,clusters.postgresql.cnpg.io";
+  const kinds = ["namespaces", "persistentvolumes", "persistentvolumeclaims"];
+  if (kept.some(({ type }) => type.includes("cnpg.io"))) kinds.push("clusters.postgresql.cnpg.io");
   const objects = await kubectl(
-    `get ${kinds} -A --output 'jsonpath={range .items[*]}{.kind} {.metadata.name} {.metadata.uid}{"\\n"}{end}'`,
+    `get ${kinds.join()} -A --output 'jsonpath={range .items[*]}{.kind} {.metadata.name} {.metadata.uid}{"\\n"}{end}'`,
   );
   return [
     ...kept.map(({ type, id = "", created }) => `${type} ${id} ${created}`),
