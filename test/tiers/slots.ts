@@ -48,6 +48,7 @@ const [pods, hosts, care] = (["pods", "hosts", "care"] as const).map((tier) =>
 ) as [ReturnType<typeof of>, ReturnType<typeof of>, ReturnType<typeof of>];
 
 const data = { guardsData: true } as const;
+const imported = { builds: () => buildLayers(console.log, composeImages) };
 const needsRealK3s = /set BRAMBLE_K3S_DIRECTORY/;
 
 /** Runs on every change. */
@@ -70,7 +71,8 @@ export const slots: readonly Slot[] = [
   pods("interruptions", 7, "interruptions"),
   pods("first-installs", 6, "first-installs"),
   pods("traffic", 8, "ingress develop pods"),
-  pods("imports", 8, "compose", { builds: () => buildLayers(console.log, composeImages) }),
+  pods("imports", 5, "compose", imported),
+  pods("imported-data", 9, "compose-data", { ...data, ...imported }),
   pods("migration", 6, "databases migration"),
   pods("platform", 6, "platform runbooks", {
     builds: () => buildLayers(console.log, platformImages),

@@ -1,39 +1,10 @@
 import { strict as assert } from "node:assert";
 import { randomUUID } from "node:crypto";
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
-import type { Page } from "playwright-core";
-import { labFolder } from "../../../lab/folders";
-import { inside } from "../../../lab/hosts";
-import { buildLayer } from "../../../lab/images/layers";
-import { storeImages } from "../../../lab/images/registry";
-import { stackFilePath } from "../../../operations/lib/stackFile";
 import { eventually } from "../support/eventually";
-import { finish, succeeded } from "../support/finish";
-import { inTurn } from "../support/order";
-import { openBrowser } from "./browser";
-import { composeImages, projectNames, writeProjects } from "./composeProjects";
-import { inApp, placeOf } from "./diary";
-import {
-  answer,
-  asRoot,
-  command,
-  deploy,
-  folder,
-  kubectl,
-  lab,
-  labIsUp,
-  pulumi,
-  stack,
-  up,
-  writeApps,
-} from "./lab";
+import { inApp } from "./diary";
+import { assertNoClearSecret, firstRouted, importProjects, password } from "./imported";
+import { answer, asRoot, command, deploy, kubectl, labIsUp, pulumi } from "./lab";
 
-const password: string = randomUUID();
-const domain = "local.bramble.home.arpa";
-const ingress = "10.77.0.150";
-const broker = "10.77.0.176";
-const blog = `https://wordpress.${domain}/`;
 const hosts = ["bramble-1", "bramble-2", "bramble-3", "bramble-4"];
 
 /** The host of the folders, the device and `beacon`. */
@@ -43,16 +14,12 @@ const host = { name: "bramble-3", address: "10.77.0.13" };
 const [vpnServer, otherServer] = ["203.0.113.5", "203.0.113.6"];
 
 const answers = {
-  "mosquitto.address": broker,
   "meter.node": host.name,
   "/srv/readings": "host",
   "/srv/manuals": "host",
   "beacon.node": host.name,
   "parts-fetcher.internet": `${vpnServer}:8097`,
 };
-
-const stackFile = () => stackFilePath(stack, folder());
-const projects = () => join(labFolder(lab), "projects");
 
 /** What an app gets for a URL. */
 const call = (app: string, url: string) =>
@@ -68,46 +35,6 @@ const reached = (app: string, url: string) =>
     (text) => text !== "no answer",
     120,
   );
-
-/** A page from Traefik. */
-async function routed(name: string, path = ""): Promise<string> {
-  const curl = ["curl", "-skSf", "-m", "60", "--resolve", `${name}.${domain}:443:${ingress}`];
-  return succeeded(await finish(inside(lab, [...curl, `https://${name}.${domain}/${path}`])));
-}
-
-/** Traefik takes a moment to learn of a route. */
-const firstRouted = (name: string, path = "") => eventually(() => routed(name, path), Boolean, 120);
-
-/** Runs one of Debian's clients of Mosquitto in the lab's network. */
-async function mqtt(program: "pub" | "sub", words: readonly string[], given = password) {
-  const root = join(labFolder(lab), "mosquitto");
-  writeFileSync(join(root, `mosquitto_${program}`), `-u sensor\n-P ${given}\n`, { mode: 0o600 });
-  const client = [`mosquitto_${program}`, "-h", broker, "-p", "1884", "-t", "garden", ...words];
-  return finish(inside(lab, ["chroot", root, ...client]), "", { XDG_CONFIG_HOME: "/" });
-}
-
-const publish = async (text: string) => succeeded(await mqtt("pub", ["-r", "-q", "1", "-m", text]));
-
-/** The retained message. It waits only for the broker, never for the right message. */
-async function retained(): Promise<string> {
-  const timedOut = 27;
-  const { stdout } = await eventually(
-    () => mqtt("sub", ["-C", "1", "-W", "10"]),
-    ({ code }) => code === 0 || code === timedOut,
-  );
-  return stdout.trim();
-}
-
-const inMariaDb = (sql: string) =>
-  kubectl(
-    `exec --namespace mariadb svc/mariadb -- mariadb --user=root --host=127.0.0.1 --batch --skip-column-names wordpress --execute "${sql}"`,
-  );
-
-/** The titles of WordPress's posts, as its visitors get them. */
-async function posts(): Promise<string[]> {
-  const listed = await eventually(() => routed("wordpress", "?rest_route=/wp/v2/posts"));
-  return (JSON.parse(listed) as { title: { rendered: string } }[]).map((one) => one.title.rendered);
-}
 
 const hostFolders = () =>
   asRoot(
@@ -127,50 +54,14 @@ async function prepareHosts(): Promise<void> {
     await asRoot(name, `ip route replace 203.0.113.0/24 via ${host.address}`);
 }
 
-async function unpackClients(): Promise<void> {
-  const root = join(labFolder(lab), "mosquitto");
-  const { file } = await buildLayer("mosquitto", () => undefined);
-  mkdirSync(root, { recursive: true });
-  succeeded(await finish(["tar", "--zstd", "-xf", file, "-C", root]));
-}
-
-async function inBrowser(work: (page: Page) => Promise<void>): Promise<void> {
-  const browser = await openBrowser(lab, `MAP *.${domain} ${ingress}, MAP * ~NOTFOUND`);
-  try {
-    const page = await browser.newPage({ ignoreHTTPSErrors: true });
-    page.setDefaultTimeout(120_000);
-    await work(page);
-  } finally {
-    await browser.close();
-  }
-}
-
-/** Deletes the files of a volume, as a new disk would, and then the pods that had it. */
-async function loseVolume(claim: string, namespace: string, app: string): Promise<void> {
-  const { node, folder: path } = await placeOf(claim);
-  assert.ok(path.endsWith(`_${namespace}_${claim}`), path);
-  // A server that ends in order would write its data anew.
-  await asRoot(node, `rm -r ${path}; install -d -m 777 ${path}`);
-  await kubectl(`delete pods --namespace ${namespace} --selector app.kubernetes.io/name=${app}`);
-}
-
 describe("imported Compose projects", () => {
   let foldersBefore = "";
 
   before(async () => {
     await labIsUp();
-    await Promise.all([
-      storeImages(lab, composeImages),
-      writeProjects(projects(), password),
-      prepareHosts(),
-      unpackClients(),
-    ]);
+    await prepareHosts();
     foldersBefore = await hostFolders();
-    writeApps({});
-    const files = projectNames.map((name) => join(projects(), name, "compose.yaml"));
-    const given = Object.entries(answers).map(([id, text]) => `--answer=${id}=${text}`);
-    await command("apps", "import", ...files, "--offline", "--yes", ...given);
-    await up();
+    await importProjects(["meter", "shop", "wiki", "parts"], answers);
   });
 
   after(async () => {
@@ -179,11 +70,7 @@ describe("imported Compose projects", () => {
     for (const name of hosts) await asRoot(name, "ip route flush 203.0.113.0/24");
   });
 
-  it("have no secret in clear in the stack file", () => {
-    const text = readFileSync(stackFile(), "utf8");
-    for (const secret of [password, "sensor:$7$", "PRIVATE KEY"])
-      assert.ok(!text.includes(secret), secret);
-  });
+  it("have no secret in clear in the stack file", assertNoClearSecret);
 
   it("each reach their own db by that name, and not that of the other", async () => {
     assert.equal(await reached("shop", "http://db:8080"), "db of shop");
@@ -274,91 +161,13 @@ describe("imported Compose projects", () => {
     assert.equal(await inApp("parts-fetcher", "ls /sys/class/net | grep -x tun0"), "tun0");
   });
 
-  describe("with data", () => {
-    const title = "Brambles in winter";
-    const sql = (app: string, text: string) => inApp(app, `psql "$DATABASE_URL" -qtAc "${text}"`);
-    const nearest = () =>
-      eventually(() =>
-        sql("search-worker", "SELECT id FROM items ORDER BY place <-> ARRAY[4,4]::vector LIMIT 1"),
-      );
-    inTurn();
+  it("have backups of a shared volume and of a writable file", async () => {
+    for (const app of ["shop-db", "console"])
+      assert.match(await command("apps", "backup", app), /: copied/);
+  });
 
-    it("share a PostgreSQL database that has pgvector", async () => {
-      await eventually(() => sql("search", "SELECT 1"));
-      await sql(
-        "search",
-        "CREATE TABLE items (id int, place vector(2)); INSERT INTO items VALUES (1, ARRAY[0,0]), (2, ARRAY[5,5])",
-      );
-      assert.equal(await nearest(), "2");
-    });
-
-    it("Mosquitto keeps a message, at its own address and port, for those with the password", async () => {
-      assert.equal(await retained(), "");
-      await publish("21 degrees");
-      assert.equal(await retained(), "21 degrees");
-      assert.match((await mqtt("sub", ["-C", "1"], "wrong")).stderr, /not authorised/);
-    });
-
-    it("WordPress is installed on MariaDB and publishes a post, in a browser", async () => {
-      await firstRouted("wordpress", "wp-admin/install.php");
-      await inBrowser(async (page) => {
-        await page.goto(blog);
-        await page.fill("#weblog_title", "The hedge");
-        await page.fill("#user_login", "writer");
-        await page.fill("#pass1", password);
-        await page.fill("#admin_email", "writer@example.org");
-        await page.click("#submit");
-        await page.getByRole("heading", { name: "Success!" }).waitFor();
-        await page.goto(`${blog}wp-admin/post-new.php`);
-        // The page moves the focus after it has loaded.
-        await page.waitForSelector("#user_login:focus");
-        await page.fill("#user_login", "writer");
-        await page.fill("#user_pass", password);
-        await page.click("#wp-submit");
-        await page.getByRole("button", { name: "Close dialog" }).click();
-        await page.getByRole("textbox", { name: "Add title" }).fill(title);
-        await page.getByRole("button", { name: "Publish", exact: true }).click();
-        await page.click(".editor-post-publish-panel .editor-post-publish-button");
-        await page.getByRole("link", { name: "View Post" }).first().waitFor();
-      });
-      await inBrowser(async (visitor) => {
-        await visitor.goto(blog);
-        await visitor.getByRole("link", { name: title }).click();
-        await visitor.getByRole("heading", { name: title, level: 1 }).waitFor();
-      });
-      assert.deepEqual(await posts(), [title, "Hello world!"]);
-      await inApp("wordpress", "echo a picture >/var/www/html/picture.txt");
-    });
-
-    async function assertAllData(): Promise<void> {
-      assert.deepEqual(await posts(), [title, "Hello world!"]);
-      assert.equal(await routed("wordpress", "picture.txt"), "a picture\n");
-      assert.equal(await retained(), "21 degrees");
-      assert.equal(await nearest(), "2");
-    }
-
-    it("have all back after a backup, damage and a restore", async () => {
-      const said = await command("apps", "backup");
-      assert.match(said, /12 table\(s\) loaded into a scratch server/);
-      await inMariaDb("DELETE FROM wp_posts");
-      await inApp("wordpress", "rm /var/www/html/picture.txt");
-      await publish("frost");
-      await sql("search", "DELETE FROM items WHERE id = 2");
-      assert.deepEqual([await posts(), await retained(), await nearest()], [[], "frost", "1"]);
-      for (const app of ["wordpress", "mosquitto", "search-worker"])
-        await command("apps", "restore", app, "--yes");
-      await assertAllData();
-    });
-
-    it("have all back by itself after MariaDB's and Mosquitto's volumes are lost", async () => {
-      await loseVolume("mariadb", "mariadb", "mariadb");
-      await loseVolume("mosquitto-mosquitto-data", "apps", "mosquitto");
-      await assertAllData();
-    });
-
-    it("are not changed by another up", async () => {
-      await pulumi(["up", "--yes", "--skip-preview", "--expect-no-changes"]);
-    });
+  it("are not changed by another up", async () => {
+    await pulumi(["up", "--yes", "--skip-preview", "--expect-no-changes"]);
   });
 
   describe("when they are removed", () => {

@@ -40,8 +40,6 @@ export const composeImages: readonly LabImage[] = [
   },
 ];
 
-export const projectNames = ["blog", "mqtt", "meter", "shop", "wiki", "parts", "search"] as const;
-
 /** A line of Mosquitto's password file. */
 function brokerLogin(user: string, password: string): string {
   const salt = randomBytes(12);
