@@ -5,7 +5,7 @@ import { inShortLines } from "../../../operations/lib/stackFileEdit";
 import { eventually } from "../support/eventually";
 import { diary, asSuperuser, guestbookPage, read, write } from "./diary";
 import { deploy, asRoot, command, edit, lab, labIsUp, up } from "./lab";
-import { fillDiary, onlyOn, show } from "./drills";
+import { evacuate, fillDiary, onlyOn, show } from "./drills";
 
 describe("data that comes back by itself", () => {
   before(async () => {
@@ -13,8 +13,7 @@ describe("data that comes back by itself", () => {
     // So that the drill loses all kinds of data at once.
     await onlyOn("bramble-2", async () => {
       await deploy({ diary });
-      for (const node of ["bramble-1", "bramble-3", "bramble-4"])
-        await asRoot("bramble-1", `/usr/local/lib/bramble/k3s-node.sh evacuate --node ${node}`);
+      for (const node of ["bramble-1", "bramble-3", "bramble-4"]) await evacuate(node);
     });
     await fillDiary();
   });

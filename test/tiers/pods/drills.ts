@@ -20,6 +20,10 @@ export async function onlyOn<T>(node: string, work: () => Promise<T>): Promise<T
   return work().finally(() => kubectl(`uncordon ${others}`));
 }
 
+/** Moves the volumes of a node to those that take pods. */
+export const evacuate = (node: string) =>
+  asRoot("bramble-1", `/usr/local/lib/bramble/k3s-node.sh evacuate --node ${node}`);
+
 export const deployDiary = () => onlyOn("bramble-4", () => deploy({ diary }));
 
 /** Starts the lab with a diary whose backup has the word `saved`. */

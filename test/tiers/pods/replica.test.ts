@@ -4,7 +4,7 @@ import { eventually } from "../support/eventually";
 import { inTurn } from "../support/order";
 import { asSuperuser, diary, read, write } from "./diary";
 import { command, deploy, edit, kubectl, lab, labIsUp, pulumi, up } from "./lab";
-import { onlyOn, show } from "./drills";
+import { evacuate, onlyOn, show } from "./drills";
 
 describe("data in a PostgreSQL with a replica", () => {
   const postgres = "--namespace postgres clusters.postgresql.cnpg.io/postgres";
@@ -24,7 +24,11 @@ describe("data in a PostgreSQL with a replica", () => {
   inTurn();
   before(async () => {
     await labIsUp();
-    await onlyOn("bramble-3", () => deploy({ diary }));
+    await onlyOn("bramble-3", async () => {
+      await deploy({ diary });
+      // The host that dies is to hold the primary and no other volume, wherever the scheduler put them.
+      await evacuate("bramble-4");
+    });
     await write("saved");
     for (const app of ["diary", "guestbook"]) await command("apps", "backup", app);
   });
