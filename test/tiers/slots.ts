@@ -58,7 +58,7 @@ const core = of("pods")("core", 16, "core");
 export const slots: readonly Slot[] = [
   core,
   of("pods")("older-release", 9, "older-release", data),
-  of("pods")("first-release", 7, "first-release", data),
+  of("pods")("first-release", 6, "first-release", data),
   pods("dead-host", 8, "dead-host", data),
   pods("removal", 6, "removal", data),
   pods("everything", 8, "everything", data),
@@ -67,14 +67,14 @@ export const slots: readonly Slot[] = [
   pods("rebuilt-host", 6, "rebuilt-host", data),
   pods("replica", 10, "replica", data),
   pods("failures", 7, "failures releases"),
-  pods("edits", 7, "edits own-code"),
+  pods("edits", 5, "edits own-code"),
   pods("interruptions", 7, "interruptions"),
   pods("first-installs", 6, "first-installs"),
-  pods("traffic", 8, "ingress develop pods"),
+  pods("traffic", 7, "ingress develop pods"),
   pods("imports", 5, "compose", imported),
   pods("imported-data", 9, "compose-data", { ...data, ...imported }),
-  pods("migration", 6, "databases migration"),
-  pods("platform", 6, "platform runbooks", {
+  pods("migration", 5, "databases migration"),
+  pods("platform", 9, "platform runbooks", {
     builds: () => buildLayers(console.log, platformImages),
     maySkip: reasons.map(([, reason]) => new RegExp(reason)),
   }),
@@ -85,7 +85,7 @@ export const slots: readonly Slot[] = [
   of("hosts")("first-contact", 5, "1-first-contact 1a-sudo 1b-card 2-one-host"),
   of("hosts")("first-cluster", 6, "3-cluster 5-leaving"),
   hosts("rebuilding", 8, "4-rebuilding a-rotation", { maySkip: [needsRealK3s] }),
-  hosts("cluster-faults", 7, "4b-faults-of-a-cluster", {
+  hosts("cluster-faults", 9, "4b-faults-of-a-cluster", {
     maySkip: [/BRAMBLE_K3S_LATER_DIRECTORY/],
   }),
   of("hosts")("run-faults", 8, "b-faults-of-a-run", {
@@ -95,7 +95,7 @@ export const slots: readonly Slot[] = [
   }),
   care("snapshots", 5, "9-restore", data),
   care("lost-servers", 7, "9-lost-servers", data),
-  care("power", 8, "9-power 8-upkeep"),
+  care("power", 9, "9-power 8-upkeep"),
   of("care")("bastion", 4, "6-bastion"),
   of("care")("doctor", 5, "7-drift 8-doctor"),
   of("cluster")("adoption", 3, "adopt backup"),
@@ -111,7 +111,7 @@ export const slots: readonly Slot[] = [
     `edge k3s-copies k3s-install k3s-power k3s-server k3s-teardown nfs-export operations preflight
     prepare remote send ssh-ca ups with-api/admission with-api/nodes with-api/volumes`,
   ),
-  of("alerts")("alerts", 5, "1-rules 2-expressions 3-routes 4-delivery 5-limits"),
+  of("alerts")("alerts", 4, "1-rules 2-expressions 3-routes 4-delivery 5-limits"),
   of("media")("media", 1, "downloads"),
   of("package")("package", 3, "1-own-folder"),
   of("compose")("compose", 1, "agreement"),
