@@ -142,9 +142,11 @@ export function renderInstall(user: string, host: string): string {
     `cd ${scriptDirectory}.new`,
     splitBundle,
     "chmod 755 ./*.sh",
-    "sync",
+    // As `commit` of lib.sh, which is not there yet.
+    "sync -f .",
     `mv -f ./*.sh ${scriptDirectory}/`,
     `rmdir ${scriptDirectory}.new`,
+    `sync -f ${scriptDirectory}`,
   ].join("\n");
   if (user === "root") return `sh -c ${shellQuote(install)}`;
   return whereLimited(

@@ -66,12 +66,13 @@ enable_cgroups() {
     return 0
   fi
   line=$(tr -d '\r' <"$file" | tr '\n' ' ' | sed 's/ *$//')
+  [[ -n $line ]] || fail "$file is empty, and this host would not boot: put back $file.before-bramble or the file of its image"
   wanted=$line
   for argument in cgroup_memory=1 cgroup_enable=memory; do
     [[ " $wanted " == *" $argument "* ]] || wanted="$wanted $argument"
   done
   if [[ $wanted != "$line" || $(wc -l <"$file") -gt 1 ]]; then
-    [[ -f $file.before-bramble || $mode == check ]] || cp -p "$file" "$file.before-bramble"
+    keep_original "$file"
     say "$wanted" | install_text "$file" "$(stat -c '0%a' "$file")"
   fi
   if ! memory_controller_active; then
@@ -125,7 +126,11 @@ set_kernel() {
 # A container's swap is its host's.
 disable_swap() {
   in_container && return 0
-  local service
+  local service table
+  # Generators, such as that of zram, have it turn swap on at the boot, and again whenever a service starts.
+  if [[ $(wc -l </proc/swaps) -gt 1 && ! -L /etc/systemd/system/swap.target ]] && change "mask swap.target"; then
+    systemctl mask --now --quiet swap.target
+  fi
   for service in dphys-swapfile.service rpi-swap.service systemd-zram-setup@zram0.service; do
     if systemctl is-active --quiet "$service"; then
       change "disable $service" || continue
@@ -139,8 +144,9 @@ disable_swap() {
   fi
   if grep -Eq '^[^#].*[[:space:]]swap[[:space:]]' /etc/fstab 2>/dev/null; then
     if change "comment swap out of /etc/fstab"; then
-      cp -p /etc/fstab /etc/fstab.before-bramble
-      sed -i -E 's/^([^#].*[[:space:]]swap[[:space:]].*)$/# \1/' /etc/fstab
+      keep_original /etc/fstab
+      table=$(sed -E 's/^([^#].*[[:space:]]swap[[:space:]].*)$/# \1/' /etc/fstab)
+      install_text /etc/fstab 0644 <<<"$table" >/dev/null
     fi
   fi
   if [[ $(wc -l </proc/swaps) -gt 1 ]]; then

@@ -7,6 +7,9 @@
 readonly own_scripts=/usr/local/lib/bramble
 readonly nut=/etc/nut
 
+# Keeps a file of the system as it was before Bramble's first change.
+keep_original() { [[ $mode == check || -s $1.before-bramble ]] || copy_file "$1" "$1.before-bramble"; }
+
 # Installs a file, or removes it where TEXT is empty; true when that has changed something, so
 # `|| true` hides no error. `set -e` is off for such callers.
 # Usage: keep_text PATH TEXT
@@ -87,9 +90,7 @@ serve_ups() {
   if [[ -n $1 ]]; then
     [[ -e $nut/nut.conf.before-bramble ]] || ! grep -Eqs '^MODE=(netserver|standalone|netclient)' "$nut/nut.conf" ||
       fail "NUT is set up here already: set ups.server to <its UPS>@<this host's address> in place of ups.host"
-    for name in nut.conf ups.conf upsd.conf; do
-      [[ $mode == check || -e $nut/$name.before-bramble ]] || cp -p "$nut/$name" "$nut/$name.before-bramble"
-    done
+    for name in nut.conf ups.conf upsd.conf; do keep_original "$nut/$name"; done
     install_text "$nut/nut.conf" 0644 <<<"MODE=netserver"
     install_text "$nut/upsd.conf" 0644 <<<"LISTEN 0.0.0.0"
     install_text "$nut/ups.conf" 0644 <<<"[ups]"$'\n'"driver = $1"$'\n'"port = auto"
@@ -97,7 +98,7 @@ serve_ups() {
   else
     for name in nut.conf ups.conf upsd.conf; do
       [[ -e $nut/$name.before-bramble ]] || continue
-      if change "restore $nut/$name"; then mv -f "$nut/$name.before-bramble" "$nut/$name"; fi
+      if change "restore $nut/$name"; then commit "$nut/$name.before-bramble" "$nut/$name"; fi
     done
     [[ $mode == converge && $changes -gt $before ]] || return 0
     systemctl unmask --quiet nut-monitor

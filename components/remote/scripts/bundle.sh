@@ -50,12 +50,7 @@ main() {
   exec 9<"$installed"
   flock 9
   local file
-  for file in *.sh; do
-    # On the target's own file system first, so that each is there whole or as it was.
-    cp --preserve=mode "$file" "$installed/.$file.new"
-    sync "$installed/.$file.new"
-    mv -f "$installed/.$file.new" "$installed/$file"
-  done
+  for file in *.sh; do same_file "$file" "$installed/$file" || copy_file "$file" "$installed/$file"; done
 }
 
 main "$@"

@@ -21,6 +21,7 @@ readonly exit_would_change=10
 
 mode=converge
 changes=0
+has_locked=no
 
 say() { printf '%s\n' "$*"; }
 
@@ -128,6 +129,8 @@ change() {
 # Ends a script: in check mode the exit code tells whether anything would change.
 finish() {
   if [[ $mode == check && $changes -gt 0 ]]; then exit "$exit_would_change"; fi
+  # Also without a change: a run that was killed may have made it.
+  [[ $has_locked == no ]] || flush
   if [[ $changes -eq 0 ]]; then say "unchanged"; fi
 }
 
@@ -187,7 +190,8 @@ take_lock() {
   local pid group client who
   flock --nonblock 9 && return
   read -r pid group client who <"$lock_file" || return
-  if [[ $client != localhost && /proc/$pid/fd/9 -ef $lock_file ]] && ! ssh_client "$pid" >/dev/null; then
+  # In this order: a holder that ends meanwhile has no session either.
+  if [[ $client != localhost ]] && ! ssh_client "$pid" &>/dev/null && [[ /proc/$pid/fd/9 -ef $lock_file && $pid != "$$" ]]; then
     say "ending what a dead run has left: $who" >&2
     # It may have ended meanwhile.
     kill -TERM -- "-$group" || true
@@ -204,6 +208,7 @@ lock() {
   mkdir -p "$(dirname "$lock_file")"
   exec 9>>"$lock_file"
   await 600 "this host is not free" lock_holder take_lock
+  has_locked=yes
   say "$$ $group $client $(basename "$0"), started by ${SUDO_USER:-root} from $client, is at work since $(date '+%F %T %Z')" >"$lock_file"
 }
 
@@ -263,6 +268,23 @@ memory_controller_active() {
 # shellcheck disable=SC2034
 readonly ups_silence=/run/bramble/ups-silent
 
+# Gives a finished file or folder its name. A power cut leaves the old one or the new one, and after the
+# return the new one. On FAT, syncing a folder writes its entries without their clusters, so there the
+# whole file system is synced; elsewhere that could wait for all that the apps have written.
+# Usage: commit SOURCE TARGET
+commit() {
+  local whole=()
+  [[ -f $1 && $(stat --file-system --format %t "$1") != 4d44 ]] || whole=(--file-system)
+  sync "${whole[@]}" "$1" && mv -fT "$1" "$2" && sync "${whole[@]}" "$(dirname "$2")"
+}
+
+# Waits until all that other programs have written for us is on the disk, and what was deleted is gone. Not
+# by a plain `sync`, which would wait for an NFS server that is away.
+flush() {
+  local path
+  for path in /etc /var/lib /var/lib/rancher/k3s; do [[ ! -e $path ]] || sync --file-system "$path" || return; done
+}
+
 same_file() { [[ -f $2 ]] && cmp -s "$1" "$2"; }
 
 # Installs a prepared file with owner root and a mode, whole or not at all.
@@ -274,13 +296,16 @@ install_file() {
   fi
   [[ ! -e $target ]] || found="differs, mode $(stat -c '%a, %U' "$target")"
   change "write $target" "$target" "$found" "the program's content, mode ${file_mode#0}, root" || return 0
-  # Each step is checked, since `set -e` is off for a caller in a condition. -T fails where a folder has the name.
-  if ! { mkdir -p "$(dirname "$target")" && temporary=$(mktemp "$target.XXXXXX") && cat "$source" >"$temporary" &&
-    chmod "$file_mode" "$temporary" && sync "$temporary" && mv -fT "$temporary" "$target"; }; then
+  # Each step is checked, since `set -e` is off for a caller in a condition. A power cut may have left a part.
+  if ! { mkdir -p "$(dirname "$target")" && rm -f "$target".part?????? && temporary=$(mktemp "$target.partXXXXXX") &&
+    cat "$source" >"$temporary" && chmod "$file_mode" "$temporary" && commit "$temporary" "$target"; }; then
     rm -f "$temporary"
     fail "$target cannot be written, and is as it was: see that its disk has room and is not read-only"
   fi
 }
+
+# Copies a file with its owner and its time, whole or not at all. Usage: copy_file SOURCE TARGET
+copy_file() { cp -p "$1" "$2.part" && commit "$2.part" "$2"; }
 
 # As install_file, with the content on standard input.
 install_text() {
