@@ -41,7 +41,7 @@ END
 # Runs one of the functions below on a helper's host. Usage: on_host HELPER FUNCTION ARGUMENT...
 on_host() {
   kubectl exec --namespace kube-system "bramble-$1" --stdin="$(yes_if test "${2#un}" = pack)" -- chroot /host /bin/bash -euo pipefail -c \
-    "export PATH=$PATH LC_ALL=C; $(declare -f "$2" put_aside); \"\$@\"" bash "${@:2}"
+    "export PATH=$PATH LC_ALL=C; $(declare -f "$2" put_aside commit); \"\$@\"" bash "${@:2}"
 }
 
 kilobytes_of() { du -sck "$@" | awk 'END {print $1}'; }
@@ -50,7 +50,7 @@ kilobytes_free() { mkdir -p "$1" && df --output=used,avail -k "$1" | awk 'END {p
 pack() { tar --create --numeric-owner --xattrs --sparse --warning=no-file-ignored --directory "$1" . && cat >/dev/null; }
 unpack() { rm -rf "$1" && mkdir -p "$1" && tar --extract --numeric-owner --xattrs --xattrs-include '*' --directory "$1" && sync -f "$1"; }
 contents_of() { cd "$1" && { find . ! -type s -printf '%p %y %m %U %G %l\0' && find . -type f -exec sha256sum --zero {} +; } | sort -z | sha256sum; }
-put_in_place() { put_aside "$1" && if [[ $2 == copy ]]; then mv "$1.incoming" "$1"; else install -d -m 0777 "$1"; fi && sync -f "$1"; }
+put_in_place() { put_aside "$1" && if [[ $2 == copy ]]; then commit "$1.incoming" "$1"; else install -d -m 0777 "$1" && sync -f "$1"; fi; }
 
 # When a command ends, `kubectl exec` can lose the output that is still on its way, even with exit
 # code 0 (kubernetes/kubernetes#60140). So `pack` stays until its input ends, which is when `unpack` has.
@@ -121,8 +121,7 @@ move_group() {
 spec: { $(node_affinity "$target") }" >"$moving_dir/next/$volume"
     say "moving $claim from $node to $target"
   done <<<"$rows"
-  sync -f "$moving_dir"
-  mv -T "$moving_dir/next" "$moving_dir/volumes"
+  commit "$moving_dir/next" "$moving_dir/volumes"
   replace_volumes
   [[ $how != copy ]] || for path in "${paths[@]}"; do on_host source put_aside "$path"; done
 }

@@ -13,7 +13,7 @@ kubectl() { /usr/local/bin/k3s kubectl "$@"; }
 
 unfinished_in() { [[ ! -d $1 ]] || find "$1" -maxdepth 1 -name ready -o -name moving; }
 # For the user of the job.
-offer() { mv "$1/fetched" "$1/ready" && chmod 0777 "$1"; }
+offer() { chmod 0777 "$1" && commit "$1/fetched" "$1/ready"; }
 take_back() { rm -rf "$1/fetched" && rmdir "$1"; }
 
 main() {

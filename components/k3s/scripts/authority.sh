@@ -89,8 +89,8 @@ make_authorities() {
   rm -f service.new extensions
   cd /
   # A run cut off from here on goes on with these, not with a second set.
-  say whole >"$authority_new/complete"
-  sync
+  flush
+  install_text "$authority_new/complete" 0600 <<<whole >/dev/null
 }
 
 # Hands new authorities to the cluster, which refuses them unless the old ones vouch for them.
@@ -98,7 +98,7 @@ rotate_authority() {
   local errors
   errors=$(mktemp)
   command -v openssl >/dev/null || fail "openssl is missing: apt-get install openssl"
-  [[ -f $authority_new/complete ]] || make_authorities
+  [[ -s $authority_new/complete ]] || make_authorities
   /usr/local/bin/k3s certificate rotate-ca --path "$authority_new" >/dev/null 2>"$errors" ||
     fail "k3s did not take the new certificate authorities, and goes on with the old: $(tail -n 1 "$errors")"
   rm -f "$errors"
@@ -106,6 +106,9 @@ rotate_authority() {
 
 # The new keys are in the datastore now, encrypted.
 forget_authority_work() {
+  [[ -d $authority_new ]] || return 0
+  rm -f "$authority_new/complete"
   find "$authority_new" -name '*.key' -exec shred -u {} +
   rm -rf "$authority_new"
+  flush
 }

@@ -31,6 +31,7 @@ case ${1:-} in
     rm -rf "$home/.ssh"
     # Its last session may linger.
     if id "$account" >/dev/null 2>&1; then userdel --force "$account"; fi
+    flush
     say "no host keeps copies here any more; those that were made stay in $home/store"
     ;;
   *)

@@ -56,7 +56,6 @@ bring_verified() {
     rm -f "$part"
     fail "checksum mismatch for $file ${option[version]}: wanted $wanted, got $got; nothing was installed"
   fi
-  sync "$part"
 }
 
 # The release's own digests, `<digest>  <file>` a line; read once a run.
@@ -68,7 +67,7 @@ sums_of() {
       rm -f "$sums.part"
       return 1
     }
-    mv -f "$sums.part" "$sums"
+    commit "$sums.part" "$sums"
     sums_read=yes
   fi
 }
@@ -135,9 +134,9 @@ stage_images() {
   require_room "$images_dir" "$needed_megabytes_images" "images need"
   part=$images_dir/.$file.part
   bring_verified "$file" "$part" "$wanted"
-  mv -f "$part" "$images_dir/$file"
-  printf '%s\n' "$wanted" | install_text "$record" 0644 >/dev/null
+  commit "$part" "$images_dir/$file"
   find "$images_dir" -maxdepth 1 -name "k3s-airgap-images-*" ! -name "$file" -delete
+  install_text "$record" 0644 <<<"$wanted" >/dev/null
 }
 
 stage_binary() {
@@ -154,9 +153,9 @@ stage_binary() {
     fail "no checksum for $file: neither k3s.checksums.$arch nor sha256sum-$arch.txt $(origin)"
   bring_verified "$file" "$target.part" "$wanted"
   chmod 755 "$target.part"
-  mv -f "$target.part" "$target"
-  say "$wanted" >"$target.sha256"
+  commit "$target.part" "$target"
   find "$staged_dir" -maxdepth 1 -name 'k3s-v*' ! -name "$(basename "$target")*" -delete
+  install_text "$target.sha256" 0600 <<<"$wanted" >/dev/null
 }
 
 # What containerd checks signatures with: cosign, and a folder that holds its verifier and nothing else.
@@ -175,7 +174,7 @@ stage_cosign() {
     bring_verified "cosign-linux-$arch" "$program.part" "$wanted" \
       "https://github.com/sigstore/cosign/releases/download/${option[cosign]}"
     chmod 755 "$program.part"
-    mv -f "$program.part" "$program"
+    commit "$program.part" "$program"
   fi
   # Without it containerd would allow every image.
   if [[ ! -x $verifier ]] && change "install $verifier"; then
@@ -184,14 +183,15 @@ stage_cosign() {
   fi
 }
 
-# See recover_tokens in tokens.sh. Every server needs it before the first one changes a token, so it cannot
-# wait for this host's turn; and it is no part of the unit, whose change would restart k3s.
-stage_token_recovery() {
-  local before=$changes
-  install_text /etc/systemd/system/k3s.service.d/bramble-tokens.conf 0644 <<'UNIT'
-[Service]
-ExecStopPost=-/usr/local/lib/bramble/k3s.sh ended
-UNIT
+# See drop_empty_files in service.sh and recover_tokens in tokens.sh. Every server needs that before the first
+# one changes a token, so it cannot wait for this host's turn; and it is no part of the unit, whose change
+# would restart k3s.
+stage_recovery() {
+  local before=$changes unit script=-/usr/local/lib/bramble/k3s.sh
+  for unit in k3s k3s-agent; do
+    install_text "/etc/systemd/system/$unit.service.d/bramble-start.conf" 0644 <<<"[Service]"$'\n'"ExecStartPre=$script starting"
+  done
+  install_text /etc/systemd/system/k3s.service.d/bramble-tokens.conf 0644 <<<"[Service]"$'\n'"ExecStopPost=$script ended"
   [[ $mode == check || $changes -eq $before ]] || systemctl daemon-reload
 }
 
@@ -201,6 +201,8 @@ lock_staging() {
   mkdir -p /run/bramble
   exec 8>/run/bramble/staging.lock
   flock 8
+  # shellcheck disable=SC2034 # read by lib.sh
+  has_locked=yes
 }
 
 main() {
@@ -216,7 +218,7 @@ main() {
   stage_images "$arch"
   stage_binary "$arch"
   stage_cosign "$arch"
-  stage_token_recovery
+  stage_recovery
   finish
 }
 

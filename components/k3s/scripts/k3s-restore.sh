@@ -41,11 +41,8 @@ role_here() {
 }
 
 done_for() { [[ $(cat "$work_dir/$1" 2>/dev/null) == "${option[id]}" ]]; }
-note_done() {
-  mkdir -p "$work_dir"
-  say "${option[id]}" >"$work_dir/$1"
-  sync "$work_dir/$1"
-}
+# What the note speaks of is on the disk before it.
+note_done() { flush && install_text "$work_dir/$1" 0600 <<<"${option[id]}" >/dev/null; }
 
 tell_state() {
   local role active=no data=no
@@ -71,22 +68,30 @@ path_of() {
   fi
 }
 
+is_whole_copy() {
+  local path
+  [[ -s $1/manifest && -s $1/server-token ]] && path=$(path_of) && [[ -f $path ]] &&
+    [[ $(sed -n 's/^sha256=//p' "$1/manifest") == "$(digest <"$path")" ]]
+}
+
 fetch_off_host() {
-  local folder=$work_dir/incoming/${option[name]} key sealed
-  [[ -f $folder/verified ]] && return 0
+  local folder=$work_dir/incoming/${option[name]} opened=$work_dir/opening key sealed
+  ! is_whole_copy "$folder" || return 0
   offhost_open
   key=$(cat)
   [[ -n $key ]] ||
     fail "the recovery key is missing: 'bramble secrets show recoveryKey', or --recovery-key with your copy of it"
   sealed=$offhost_work/sealed
   offhost_get "${option[name]}" "$sealed"
-  rm -rf "$folder"
-  mkdir -p "$folder"
-  if ! unseal "$sealed" <(say "$key") | tar -C "$folder" --no-same-owner -xf - 2>/dev/null; then
-    rm -rf "$folder"
+  rm -rf "$folder" "$opened"
+  mkdir -p "$opened" "$work_dir/incoming"
+  if ! unseal "$sealed" <(say "$key") | tar -C "$opened" --no-same-owner -xf - 2>/dev/null; then
+    rm -rf "$opened"
     fail "${option[name]} does not open with this recovery key, or is damaged: the key is that of the stack which made the copy"
   fi
-  refuse_newer_format "${option[name]}" "$(sed -n 's/^format=//p' "$folder/manifest")"
+  refuse_newer_format "${option[name]}" "$(sed -n 's/^format=//p' "$opened/manifest")"
+  commit "$opened" "$folder"
+  is_whole_copy "$folder" || fail "the snapshot in ${option[name]} is damaged: take another one"
 }
 
 # Restored data, and k3s's own copies of it. A restore under way has passed this before.
@@ -105,15 +110,12 @@ fetch() {
     say "bytes $bytes"
     return 0
   fi
-  if [[ ${option[from]} == off-host ]]; then fetch_off_host; fi
-  path=$(path_of)
-  [[ -f $path ]] || fail "no snapshot ${option[name]} here: see bramble cluster restore"
   if [[ ${option[from]} == off-host ]]; then
-    [[ $(sed -n 's/^sha256=//p' "$folder/manifest") == "$(digest <"$path")" ]] ||
-      fail "the snapshot in ${option[name]} is damaged: take another one"
-    : >"$folder/verified"
+    fetch_off_host
     say "k3s $(sed -n 's/^k3s=//p' "$folder/manifest")"
   fi
+  path=$(path_of)
+  [[ -f $path ]] || fail "no snapshot ${option[name]} here: see bramble cluster restore"
   is_good "$path" || fail "snapshot ${option[name]} is damaged: its digest does not match; take another one"
   token_for "$path" >/dev/null
   bytes=$(content_of "$path" | wc --bytes)
@@ -225,9 +227,10 @@ undo() {
   ! done_for served || fail "the restored data is served here already: run the same command again"
   if kept_here; then
     [[ $(role_here) != server ]] || systemctl disable --now --quiet k3s.service
-    rm -rf "$config_dir" "$data_dir"/server/{db/etcd,db/reset-flag,tls,cred,token}
+    rm -rf "$work_dir/reset" "$config_dir" "$data_dir"/server/{db/etcd,db/reset-flag,tls,cred,token}
     [[ ! -d $old_dir/etcd ]] || cp -al "$old_dir/etcd" "$data_dir/server/db/"
     tar -xPf "$old_dir/files.tar"
+    flush
     rm -f "$work_dir/kept"
     rm -rf "$old_dir"
   fi
@@ -283,15 +286,15 @@ start() {
     # A blank host has no id of its own yet; the copy brought one. Either file may be missing.
     cluster_id=$({ cat "$state_dir/cluster-id" "$work_dir"/incoming/*/cluster-id 2>/dev/null || true; } | awk 'NR == 1')
     # Its first start takes the staged token, and the data opens with that of the snapshot.
-    [[ -f $staged ]] || cp /etc/bramble/k3s/server-token "$staged"
-    cp "$config_dir/server-token" /etc/bramble/k3s/server-token
+    [[ -s $staged ]] || copy_file /etc/bramble/k3s/server-token "$staged"
+    copy_file "$config_dir/server-token" /etc/bramble/k3s/server-token
     "$(dirname "$0")/k3s.sh" converge --role server --version "${option[version]}" --peers "" <<<"$cluster_id" || exit
   else
     say "blank: pulumi up makes this host a node again"
   fi
   if done_for reset; then
     lock
-    [[ ! -f $staged ]] || cp "$staged" /etc/bramble/k3s/server-token
+    [[ ! -s $staged ]] || copy_file "$staged" /etc/bramble/k3s/server-token
     renew_tokens
     note_done served
   fi
@@ -307,11 +310,9 @@ join_again() {
   if ! done_for joined; then
     if [[ -d $data_dir/server/db/etcd ]]; then
       kept=$state_dir/kept/db-$(date -u +%Y%m%dT%H%M%SZ)
-      mkdir -p "$state_dir/kept"
-      mv "$data_dir/server/db" "$kept"
-      mkdir -p "$data_dir/server/db"
-      # Still to be listed, and to be restored from.
-      [[ ! -d $kept/snapshots ]] || mv "$kept/snapshots" "$data_dir/server/db/snapshots"
+      mkdir -p "$kept"
+      # Snapshots stay, to be listed and to be restored from.
+      find "$data_dir/server/db" -mindepth 1 -maxdepth 1 ! -name snapshots -exec mv --target-directory "$kept" {} +
       say "kept the old data in $kept: delete it when all is well"
     fi
     # k3s takes them from the restored cluster, and refuses to start with newer ones.
@@ -347,6 +348,8 @@ main() {
       ;;
     *) fail "unknown verb '$verb': use state, fetch, room, stop, reset, undo, start, join, forget-passwords, volumes, make-volumes, health or finish" ;;
   esac
+  # The next step may be another host's, and counts on this one: a k3s that was stopped stays so.
+  [[ $verb == state ]] || flush
 }
 
 main "$@"

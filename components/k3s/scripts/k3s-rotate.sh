@@ -83,6 +83,8 @@ begin() {
   read -r done_counter mark <<<"$row"
   born=$(born_with "$item")
   if [[ ${done_counter:-0} -ge $counter ]]; then
+    # A run may have been cut off right after its record. The next rotation must not take the same keys.
+    [[ $mode == check || $item != certificate-authority ]] || forget_authority_work
     say "$mark"
     return
   fi

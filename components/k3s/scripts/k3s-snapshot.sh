@@ -71,14 +71,14 @@ remove_schedule() {
   rm -f "/etc/systemd/system/$unit.service" "/etc/systemd/system/$unit.timer" "$metrics_dir/$unit.prom" "$status_file"
   rm -rf "$offhost_dir" "$state_dir/offhost"
   systemctl daemon-reload
+  flush
   say "no more copies are made from $(uname -n); those that were made stay where they are"
 }
 
 # Usage: note_status RESULT [NAME COPY BYTES]
 note_status() {
   printf '{"result":"%s","at":"%s","snapshot":"%s","copy":"%s","bytes":%s,"destination":"%s"}\n' \
-    "$1" "$(date -u +%Y-%m-%dT%H:%M:%SZ)" "${2:-}" "${3:-}" "${4:-0}" "${off[kind]:-}" >"$status_file.part"
-  mv -f "$status_file.part" "$status_file"
+    "$1" "$(date -u +%Y-%m-%dT%H:%M:%SZ)" "${2:-}" "${3:-}" "${4:-0}" "${off[kind]:-}" | install_text "$status_file" 0600 >/dev/null
 }
 
 # Usage: write_metric TIME BYTES
@@ -91,9 +91,7 @@ write_metric() {
     say "# HELP bramble_snapshot_bytes Size of that copy."
     say "# TYPE bramble_snapshot_bytes gauge"
     say "bramble_snapshot_bytes{destination=\"${off[kind]}\"} $2"
-  } >"$metrics_dir/.$unit.part"
-  chmod 0644 "$metrics_dir/.$unit.part"
-  mv -f "$metrics_dir/.$unit.part" "$metrics_dir/$unit.prom"
+  } | install_text "$metrics_dir/$unit.prom" 0644 >/dev/null
 }
 
 # What a restore needs beside the snapshot: above all the token of its time, which opens the

@@ -114,7 +114,7 @@ keep_data() {
     cp -a "$data_dir/server/db/snapshots/." "$kept_dir/snapshots/"
     # A snapshot opens only with the token of its time.
     [[ ! -f $data_dir/server/token ]] || cp -a "$data_dir/server/token" "$kept_dir/snapshots/token"
-    sync -f "$kept_dir"
+    flush
     say "kept etcd snapshots in $kept_dir/snapshots"
   fi
 }
@@ -132,8 +132,8 @@ remove_files() {
   remove_trees /etc/rancher/k3s /etc/rancher/node /run/k3s /run/flannel /var/lib/kubelet \
     /var/lib/cni/networks/cbr0 /var/lib/cni/flannel "$desired_dir/k3s" "$state_dir/k3s" "$state_dir/moving"
   # Other CNI users keep their results beside ours.
-  rm -f /var/lib/cni/results/cbr0-* /etc/systemd/system/k3s.service.d/bramble-tokens.conf
-  remove_empty /etc/rancher /var/lib/cni/networks /var/lib/cni/results /var/lib/cni /etc/systemd/system/k3s.service.d
+  rm -f /var/lib/cni/results/cbr0-* /etc/systemd/system/k3s{,-agent}.service.d/bramble-{start,tokens}.conf
+  remove_empty /etc/rancher /var/lib/cni/networks /var/lib/cni/results /var/lib/cni /etc/systemd/system/k3s{,-agent}.service.d
   for name in kubectl crictl ctr; do
     [[ $(readlink "/usr/local/bin/$name") == k3s ]] && rm -f "/usr/local/bin/$name"
   done
@@ -180,6 +180,7 @@ teardown() {
   rm -f "$state_dir/metrics/bramble-host.prom"
   keep_ups "" ""
   keep_updates "" "" ""
+  flush
   say "k3s is gone from $(uname -n)"
 }
 

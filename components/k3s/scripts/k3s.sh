@@ -9,6 +9,7 @@
 #                             is about to begin a cluster, else `fresh`
 #        k3s.sh touch-begin --drain-timeout SECONDS
 #                             before a reboot: refuses when quorum would be lost, saves a snapshot, drains
+#        k3s.sh starting      run by systemd before each start of k3s; see drop_empty_files
 #        k3s.sh ended         run by systemd whenever a server's k3s has ended; see recover_tokens
 #        k3s.sh touch-end     after it: waits until what is enabled here serves, and uncordons
 source "$(dirname "$0")/lib.sh"
@@ -26,6 +27,7 @@ readonly wanted_dir=$desired_dir/k3s
 readonly config_dir=/etc/rancher/k3s
 readonly data_dir=/var/lib/rancher/k3s
 readonly applied_file=$state_dir/k3s-applied
+readonly node_password=/etc/rancher/node/password
 readonly permit_file=$state_dir/may-initialise
 # What k3s was last started with, and by which process; gone with the boot.
 readonly started_file=/run/bramble/k3s-started
@@ -145,17 +147,13 @@ install_wanted() {
   if [[ $role == server ]]; then install -d -m 0700 "$data_dir/server/logs"; fi
   if ! cmp -s "$state_dir/k3s/k3s-$version" /usr/local/bin/k3s; then
     change "install k3s $version" || true
-    cp "$state_dir/k3s/k3s-$version" /usr/local/bin/k3s.bramble || {
-      rm -f /usr/local/bin/k3s.bramble
-      fail "k3s cannot be installed: see that /usr/local/bin has room and is not read-only"
-    }
-    chmod 755 /usr/local/bin/k3s.bramble
-    sync /usr/local/bin/k3s.bramble
-    mv -f /usr/local/bin/k3s.bramble /usr/local/bin/k3s
+    install_file "$state_dir/k3s/k3s-$version" /usr/local/bin/k3s 0755 >/dev/null
   fi
   for name in kubectl crictl ctr; do
     [[ -e /usr/local/bin/$name ]] || ln -s k3s "/usr/local/bin/$name"
   done
+  # k3s would not sync the one that it makes, and the cluster takes no second one from a node.
+  [[ -s $node_password ]] || od -An -N16 -tx1 /dev/urandom | tr -d ' ' | install_text "$node_password" 0600
   unit_text "$role" | install_text "/etc/systemd/system/$(unit_of "$role")" 0644
   install_interface
 }
@@ -225,6 +223,7 @@ converge() {
   install_wanted "$role" "$version" "$join"
   systemctl daemon-reload
   systemctl enable --quiet "$unit"
+  flush
   change "start $unit (${join%%:*})" || true
   remove_other_backend
   systemctl restart --no-block "$unit"
@@ -240,6 +239,7 @@ converge() {
 
 # What k3s serves with, and which generation of the host's row this disk belongs to.
 note_applied() {
+  flush
   rm -f "$permit_file"
   say "${option[generation]:-1}" | install_text "$state_dir/generation" 0644
   say "$1" | install_text "$applied_file" 0600
@@ -267,7 +267,7 @@ permit_initialise() {
 
 # A fresh disk under an old name: the cluster still remembers a node that is no more.
 standing() {
-  if has_etcd_data || [[ -e /etc/rancher/node/password ]]; then
+  if has_etcd_data || [[ -s $node_password ]]; then
     say member
   elif [[ -e $permit_file ]]; then
     say founder
@@ -293,6 +293,7 @@ main() {
   case $verb in
     touch-begin) touch_begin "${option[drain-timeout]:-0}" ;;
     touch-end) await_enabled ;;
+    starting) drop_empty_files ;;
     ended) [[ $SERVICE_RESULT == success ]] || recover_tokens ;;
     standing)
       require_data_disk

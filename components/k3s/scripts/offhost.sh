@@ -11,12 +11,15 @@ digest() { sha256sum | cut -d ' ' -f 1; }
 
 # Reads the settings and opens the destination. Usage: offhost_open
 offhost_open() {
-  local line
+  local line boot
   [[ -f $offhost_dir/destination ]] ||
     fail "this host knows no destination for copies: set k3s.snapshots.offHost and run pulumi up"
   while read -r line; do off[${line%%=*}]=${line#*=}; done <"$offhost_dir/destination"
   mkdir -p "$state_dir/offhost"
-  offhost_work=$(mktemp -d -p "$state_dir/offhost")
+  # A power cut leaves a run's folder behind, with tokens and a snapshot in it.
+  boot=$(</proc/sys/kernel/random/boot_id)
+  find "$state_dir/offhost" -mindepth 1 -maxdepth 1 -type d ! -name "$boot.*" -exec rm -rf --one-file-system {} +
+  offhost_work=$(mktemp -d "$state_dir/offhost/$boot.XXXXXX")
   trap offhost_close EXIT
   case ${off[kind]} in
     nfs)
@@ -78,14 +81,18 @@ sftp_batch() {
 
 # Usage: offhost_put FILE NAME
 offhost_put() {
+  local there=${off[path]:-}/$2
   case ${off[kind]} in
     s3) s3 copyto "$1" "s3:$2" ;;
     nfs)
       cp "$1" "$offhost_work/mounted/$2.part"
-      sync "$offhost_work/mounted/$2.part"
-      mv -f "$offhost_work/mounted/$2.part" "$offhost_work/mounted/$2"
+      commit "$offhost_work/mounted/$2.part" "$offhost_work/mounted/$2"
       ;;
-    ssh) sftp_batch "put \"$1\" \"${off[path]}/$2.part\"" "rename \"${off[path]}/$2.part\" \"${off[path]}/$2\"" >/dev/null ;;
+    ssh)
+      # SFTP can sync a file (-f), and no folder. With a journal, a file that is synced later takes the rename along.
+      sftp_batch "put -f \"$1\" \"$there.part\"" "rename \"$there.part\" \"$there\"" \
+        "put -f \"$offhost_work/known_hosts\" \"$there.part\"" "rm \"$there.part\"" >/dev/null
+      ;;
   esac
 }
 
@@ -138,10 +145,11 @@ offhost_store() {
   rm -f "$came"
 }
 
-# Keeps the newest copies of one beginning. Usage: offhost_prune BEGINNING COUNT
+# Keeps the newest copies of one beginning, and no part of one. Usage: offhost_prune BEGINNING COUNT
 offhost_prune() {
   local rows name
-  rows=$(offhost_list "$1" | head -n "-$2")
+  rows=$(offhost_list "$1" | head -n "-$2"
+    offhost_files | awk -v start="$1" 'index($2, start) == 1 && $2 ~ /\.age\.part$/')
   while read -r _ name; do [[ -z $name ]] || offhost_delete "$name"; done <<<"$rows"
 }
 

@@ -121,6 +121,8 @@ save_now() {
     fail "k3s could not save a snapshot: $(grep -E 'level=(error|fatal)|[Ee]rror' <<<"$said" | tail -n 1 | cut -c 1-300)"
   name=$(local_snapshots | awk -v start="$1-" 'index($0, start) == 1 && !found++')
   [[ -n $name ]] || fail "k3s saved no snapshot under $snapshot_dir: see etcd-snapshot-dir in its configuration"
+  # k3s does not sync a snapshot that it has packed.
+  flush
   say "$name"
 }
 

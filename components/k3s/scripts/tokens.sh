@@ -56,19 +56,16 @@ write_passwords() {
     esac
     printf '%s,%s,%s\n' "$password" "$user" "$rest"
   done <"$tokens_passwords" >"$temporary"
-  sync "$temporary"
-  mv -f "$temporary" "$tokens_passwords"
+  commit "$temporary" "$tokens_passwords"
 }
 
 # A snapshot opens only with the token of its time: every server keeps the old one for its own
 # snapshots, encrypted with the new one.
 keep_old_token() {
-  local target
+  local target sealed
   target=$tokens_kept/$(date -u +%Y%m%dT%H%M%SZ)-server-token.enc
-  mkdir -p "$tokens_kept"
-  printf '%s\n' "$1" | openssl enc -aes-256-cbc -pbkdf2 -iter 200000 -a -salt \
-    -pass "file:$tokens_wanted/server-token" -out "$target"
-  sync "$target"
+  sealed=$(openssl enc -aes-256-cbc -pbkdf2 -iter 200000 -a -salt -pass "file:$tokens_wanted/server-token" <<<"$1")
+  install_text "$target" 0600 <<<"$sealed" >/dev/null
   say "kept the old token for older snapshots: $target (opens with the new token)" >&2
 }
 
@@ -145,12 +142,12 @@ follow_tokens() {
   fi
   change "make the cluster know its new tokens" || return 0
   mkdir -p "$tokens_dir"
-  [[ -e $tokens_unconfirmed ]] || cp -p "$tokens_passwords" "$tokens_unconfirmed"
-  sync -f "$tokens_dir"
+  [[ -e $tokens_unconfirmed ]] || copy_file "$tokens_passwords" "$tokens_unconfirmed"
   write_passwords "$old" "$new_agent"
   status=$(call_supervisor PUT 127.0.0.1 token "$old" "{\"newToken\":\"$new\"}" /dev/null)
   if [[ $status != 200 ]]; then
-    mv -f "$tokens_unconfirmed" "$tokens_passwords"
+    copy_file "$tokens_unconfirmed" "$tokens_passwords"
+    rm "$tokens_unconfirmed"
     tokens_refused "k3s answered $status; see 'sudo journalctl -u k3s' on this server (releases before v1.28 cannot replace a token)"
   fi
   digest_of_text "$new" | install_text "$tokens_dir/server-token" 0600

@@ -117,6 +117,7 @@ save_snapshot() {
   local output
   output=$(timeout 120 /usr/local/bin/k3s etcd-snapshot save --name bramble-before-change 2>&1) ||
     fail "no snapshot could be saved before the change, so nothing was changed: $(grep -E 'level=(error|fatal)|[Ee]rror' <<<"$output" | tail -n 1)"
+  flush
   # Not by k3s's `prune`: its flag for the count differs between releases, and clashes with config.yaml.
   keep_newest bramble-before-change 4
 }
