@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # The first process of a throw-away host, in namespaces of its own. Prints its process id when the host is
 # ready; the host and all that it wrote are gone when standard input ends.
-# Usage: boot.sh DEBIAN_ROOT EMPTY_FOLDER
+# Usage: boot.sh DEBIAN_ROOT EMPTY_FOLDER [IMAGE IMAGE]
+#          with images of ext4, what it wrote stays: on its own disk, and on a second one at /mnt/disk
 set -euo pipefail
 umask 022
 
@@ -10,9 +11,23 @@ lower=$1 memory=$2 root=$2/root
 read -r pid _ </proc/self/stat
 
 mount -t tmpfs -o size=8G,mode=755 tmpfs "$memory"
-mkdir "$memory"/{root,upper,work}
-mount -t overlay -o "lowerdir=$lower,upperdir=$memory/upper,workdir=$memory/work" overlay "$root"
-install -m 755 "$(dirname "$0")"/stand-ins/* "$root/usr/local/sbin"
+mkdir "$memory"/{root,disk}
+# The journal is written when somebody syncs, and not by the clock: each cut has the same result every time.
+[[ $# -eq 2 ]] || mount -o loop,commit=600 "$3" "$memory/disk"
+mkdir -p "$memory"/disk/{upper,work}
+mount -t overlay -o "lowerdir=$lower,upperdir=$memory/disk/upper,workdir=$memory/disk/work" overlay "$root"
+if [[ ! -e $root/usr/local/sbin/systemctl ]]; then
+  install -m 755 "$(dirname "$0")"/stand-ins/* "$root/usr/local/sbin"
+  echo pi-1 >"$root/etc/hostname"
+  printf '127.0.0.1 localhost\n127.0.1.1 pi-1\n' >"$root/etc/hosts"
+  : >"$root/etc/resolv.conf"
+fi
+if [[ $# -gt 2 ]]; then
+  mkdir -p "$root/mnt/disk" "$root/mnt/written"
+  mount -o loop,commit=600 "$4" "$root/mnt/disk"
+  mount --bind "$memory/disk/upper" "$root/mnt/written"
+  mount -t tmpfs tmpfs "$root/tmp"
+fi
 mount -t tmpfs -o mode=755,noexec tmpfs "$root/run"
 mkdir -p "$root"/run/{lock,systemd/system,stand-in/units}
 touch "$root/run/stand-in/calls"
@@ -47,21 +62,20 @@ ln -s fd/0 "$root/dev/stdin"
 ln -s fd/1 "$root/dev/stdout"
 ln -s fd/2 "$root/dev/stderr"
 
-# A cable that leads nowhere.
-ip link set lo up
-ip link add eth0 type veth peer name switch
-ip address add 192.0.2.11/24 dev eth0
-ip link set switch up
-ip link set eth0 up
-ip route add default via 192.0.2.1
+# A cable that leads nowhere, unless the host shares the network of another.
+if ! ip link show eth0 &>/dev/null; then
+  ip link set lo up
+  ip link add eth0 type veth peer name switch
+  ip address add 192.0.2.11/24 dev eth0
+  ip link set switch up
+  ip link set eth0 up
+  ip route add default via 192.0.2.1
+fi
 
 hostname pi-1
-echo pi-1 >"$root/etc/hostname"
-printf '127.0.0.1 localhost\n127.0.1.1 pi-1\n' >"$root/etc/hosts"
-: >"$root/etc/resolv.conf"
 
 cd "$root"
 mkdir .machine
 pivot_root . .machine
 # The shell stays to collect orphans.
-exec /bin/bash -ec "umount -l /.machine; rmdir /.machine; echo $pid; cat >/dev/null; exit"
+exec /bin/bash -ec "umount -l /.machine; rmdir /.machine; echo $pid; until cat >/dev/null; do :; done; exit"

@@ -3,6 +3,7 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { createInterface } from "node:readline";
+import { text } from "node:stream/consumers";
 import {
   renderInstall,
   renderTransient,
@@ -61,8 +62,8 @@ export class Host {
   /** Runs a script of `operations/` as the CLI does, with more files beside it. */
   operate(path: string, args: readonly string[], input = "", files = {}): Finished {
     const name = basename(path);
-    const text = readFileSync(join(projectDirectory, "operations", path), "utf8");
-    const bundle = scriptBundle({ ...files, [name]: text, [transientInput]: input });
+    const script = readFileSync(join(projectDirectory, "operations", path), "utf8");
+    const bundle = scriptBundle({ ...files, [name]: script, [transientInput]: input });
     return this.try(renderTransient("root", name, args), bundle);
   }
 
@@ -92,38 +93,48 @@ export class Host {
   }
 }
 
+/**
+ * Boots a host without Bramble's scripts.
+ *
+ * @param images its two disks. Default: it has only memory.
+ * @param beside a host whose network it shares.
+ */
+export async function bootHost(folder: string, images: readonly string[] = [], beside?: Host) {
+  const namespaces = ["--mount", "--pid", "--uts", "--ipc", "--cgroup", "--fork", "--kill-child"];
+  const unshare = beside
+    ? ["nsenter", "--target", beside.pid, "--net", "unshare"]
+    : ["unshare", "--net"];
+  const boot = [join(__dirname, "boot.sh"), await debianRoot(), folder, ...images];
+  const [file = "", ...args] = [...unshare, ...namespaces, ...boot];
+  const first = spawn(file, args, { stdio: ["pipe", "pipe", "pipe"] });
+  const ended = once(first, "close");
+  const said = text(first.stderr);
+  const pid = await new Promise<string>((resolve, reject) => {
+    createInterface(first.stdout).once("line", resolve);
+    void said.then((reason) => {
+      reject(new Error(`the throw-away host does not start: ${reason}`));
+    });
+  });
+  const end = async () => {
+    first.stdin.end();
+    await ended;
+  };
+  return { host: new Host(pid), end };
+}
+
+export const installScripts = (host: Host) =>
+  host.sh(renderInstall("root", "pi-1"), scriptBundle());
+
 /** A test's body that gets a new host, of which nothing is left afterwards. */
 export function onHost(test: (host: Host) => void | Promise<void>): () => Promise<void> {
   return () =>
     withFolder(async (folder) => {
-      const namespaces = [
-        "--mount",
-        "--pid",
-        "--uts",
-        "--net",
-        "--ipc",
-        "--cgroup",
-        "--fork",
-        "--kill-child",
-      ];
-      const boot = [join(__dirname, "boot.sh"), await debianRoot(), folder];
-      const first = spawn("unshare", [...namespaces, ...boot], {
-        stdio: ["pipe", "pipe", "inherit"],
-      });
-      const ended = once(first, "close");
+      const { host, end } = await bootHost(folder);
       try {
-        const pid = await new Promise<string>((resolve, reject) => {
-          createInterface(first.stdout).once("line", resolve);
-          first.once("close", () => {
-            reject(new Error("the throw-away host does not start"));
-          });
-        });
-        const host = new Host(pid);
-        host.sh(renderInstall("root", "pi-1"), scriptBundle());
+        installScripts(host);
         await test(host);
       } finally {
-        first.stdin.end();
-        await ended;
+        await end();
       }
     });
 }

@@ -78,6 +78,26 @@ describe("k3s.sh, service.sh, installed.sh, etcd.sh and touch.sh", () => {
   );
 });
 
+describe("what a power cut leaves of k3s's own files", () => {
+  it(
+    "is deleted before each start where it is empty, and the rest stays",
+    onHost((host) => {
+      startServer(host);
+      host.sh(`cd ${dataFolder}; mkdir -p server/{tls/etcd,cred} agent data/{old,new}/bin
+        touch server/{token,tls/etcd/peer-ca.key,cred/passwd} agent/client-kubelet.crt data/.lock
+        echo whole | tee server/tls/server-ca.crt data/{old,new}/bin/k3s
+        install /dev/null data/new/bin/containerd; ln -s $PWD/data/new data/current`);
+      for (const unit of ["k3s", "k3s-agent"]) {
+        host.sh(`$(sed -n 's/^ExecStartPre=-//p' /etc/systemd/system/${unit}.service.d/*)`);
+      }
+      assert.equal(
+        host.sh(`cd ${dataFolder}; find . -name db -prune -o -type f -printf '%P\\n' | sort | xargs`),
+        "data/.lock data/old/bin/k3s server/tls/server-ca.crt\n",
+      );
+    }),
+  );
+});
+
 describe("tokens.sh", () => {
   const passwords = `${dataFolder}/server/cred/passwd`;
 

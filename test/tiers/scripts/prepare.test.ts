@@ -23,6 +23,7 @@ describe("prepare.sh", () => {
       );
       assert.equal(host.sh("sysctl -n kernel.panic vm.overcommit_memory"), "10\n1\n");
       assert.equal(host.sh("findmnt --fstab -no FSTYPE; tail -n +2 /proc/swaps"), "ext4\n");
+      assert.equal(host.try("systemctl is-enabled swap.target").stdout, "masked\n");
       assert.equal(host.sh("stat -c %a /var/lib/bramble"), "700\n");
       assert.equal(host.sh("ls /sys/module"), "br_netfilter\nnf_conntrack\noverlay\n");
       assert.match(
@@ -166,6 +167,15 @@ describe("reboot.sh", () => {
       const { code, stderr } = host.script("reboot.sh", ["await"], request);
       assert.equal(code, 1);
       assert.match(stderr, /rebooted, but the memory cgroup is still off/);
+    }),
+  );
+
+  it(
+    "does not make a boot file of the cgroup's words alone",
+    onHost((host) => {
+      host.write(bootFile, "", "755");
+      assert.match(prepare(host).stderr, /cmdline.txt is empty, and this host would not boot/);
+      assert.equal(host.read(bootFile), "");
     }),
   );
 

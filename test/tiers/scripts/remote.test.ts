@@ -4,6 +4,7 @@ import { renderCall, renderInstall, renderTransient } from "../../../components/
 import { scriptBundle, scriptDirectory } from "../../../components/remote/scripts";
 import { succeeded } from "../support/finish";
 import { type Host, onHost } from "./host";
+import { background, until } from "./k3s";
 
 const secret = "c4nary-token";
 
@@ -75,6 +76,45 @@ describe("file.sh and lib.sh", () => {
       }),
     );
   }
+});
+
+describe("the lock of a host", () => {
+  /** A script that has the lock and no SSH session, with another process in its group. */
+  function holder(host: Host): void {
+    host.write(
+      "/run/holder",
+      `sleep 600 & echo $! >/run/next
+       exec 9>>/run/bramble/lock; flock 9; echo "$$ $$ 192.0.2.9 earlier" >/run/bramble/lock
+       until [ -e /run/end ]; do sleep 0.05 9>&-; done`,
+    );
+    host.sh(`mkdir /run/bramble; ${background("setsid bash /run/holder")}
+      ${until("[ -s /run/bramble/lock ]")}`);
+  }
+  const isGroupAlive = (host: Host) => host.try("kill -0 $(cat /run/next)").code === 0;
+
+  it(
+    "ends what a dead run has left",
+    onHost((host) => {
+      holder(host);
+      assert.match(host.script("k3s-teardown.sh", ["mark"]).stderr, /ending what a dead run/);
+      assert.ok(!isGroupAlive(host));
+    }),
+  );
+
+  it(
+    "kills nothing when the holder ends by itself while its session is looked for",
+    onHost((host) => {
+      holder(host);
+      host.standIn(
+        "awk",
+        `read -r pid _ </run/bramble/lock
+         [[ $2 != /proc/$pid/status ]] || { touch /run/end; ${until("[ ! -e /proc/$pid/fd/9 ]")}; }
+         exec /usr/bin/awk "$@"`,
+      );
+      assert.equal(host.script("k3s-teardown.sh", ["mark"]).stderr, "");
+      assert.ok(isGroupAlive(host));
+    }),
+  );
 });
 
 describe("sudoers.sh and bundle.sh", () => {
