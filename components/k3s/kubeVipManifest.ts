@@ -35,9 +35,14 @@ function environment({ address, networkInterface }: KubeVipSettings) {
     svc_enable: "false",
     vip_leaderelection: "true",
     vip_leasename: "plndr-cp-lock",
-    vip_leaseduration: "15",
-    vip_renewdeadline: "10",
-    vip_retryperiod: "2",
+    // Others take over after the lease and at most two tries, which jitter makes 2.2 times as long.
+    vip_leaseduration: "10",
+    vip_renewdeadline: "7",
+    vip_retryperiod: "1",
+    // The pod outlives k3s. Through the Service, it would keep its lease by way of the other servers.
+    // https://github.com/kube-vip/kube-vip/issues/1786
+    KUBERNETES_SERVICE_HOST: "127.0.0.1",
+    KUBERNETES_SERVICE_PORT: "6443",
     prometheus_server: ":2112",
   })
     .filter(([, value]) => value !== undefined)

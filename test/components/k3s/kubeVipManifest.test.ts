@@ -19,6 +19,12 @@ interface KubernetesObject {
 const objects = (text: string) =>
   parseAllDocuments(text).map((document) => document.toJS() as KubernetesObject);
 
+function variables(): Record<string, string> {
+  const daemonSet = objects(renderKubeVip({ address: "10.69.1.10" })).at(-1);
+  const env = daemonSet?.spec?.template.spec.containers[0]?.env ?? [];
+  return Object.fromEntries(env.map(({ name, value }) => [name, value]));
+}
+
 describe("renderKubeVip", () => {
   it("writes the reviewed manifest", () => {
     matchesGoldenYaml("k3s/kube-vip.yaml", objects(renderKubeVip({ address: "10.69.1.10" })));
@@ -29,6 +35,21 @@ describe("renderKubeVip", () => {
   it("gives the access rules before the pods that need them", () => {
     const kinds = objects(renderKubeVip({ address: "10.69.1.10" })).map(({ kind }) => kind);
     assert.deepEqual(kinds, ["ServiceAccount", "Role", "RoleBinding", "DaemonSet"]);
+  });
+
+  it("renews its lease only through the API server of its own host", () => {
+    const { KUBERNETES_SERVICE_HOST: host, KUBERNETES_SERVICE_PORT: port } = variables();
+    assert.deepEqual([host, port], ["127.0.0.1", "6443"]);
+  });
+
+  it("moves the address within 20 seconds, also while etcd elects a leader", () => {
+    const seconds = (name: string) => Number(variables()[`vip_${name}`]);
+    const [longestRetry, election] = [2.2 * seconds("retryperiod"), 5];
+    // Another server sees the last renewal one retry late, and the lease's end another one late.
+    assert.ok(seconds("leaseduration") + 2 * longestRetry + election <= 20);
+    // The holder outlasts an election, and has let go before another takes over.
+    assert.ok(seconds("renewdeadline") > election);
+    assert.ok(seconds("retryperiod") + seconds("renewdeadline") < seconds("leaseduration"));
   });
 
   it("leaves addresses of Services to MetalLB", () => {

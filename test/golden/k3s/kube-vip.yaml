@@ -81,9 +81,11 @@
               - { name: svc_enable, value: "false" }
               - { name: vip_leaderelection, value: "true" }
               - { name: vip_leasename, value: plndr-cp-lock }
-              - { name: vip_leaseduration, value: "15" }
-              - { name: vip_renewdeadline, value: "10" }
-              - { name: vip_retryperiod, value: "2" }
+              - { name: vip_leaseduration, value: "10" }
+              - { name: vip_renewdeadline, value: "7" }
+              - { name: vip_retryperiod, value: "1" }
+              - { name: KUBERNETES_SERVICE_HOST, value: 127.0.0.1 }
+              - { name: KUBERNETES_SERVICE_PORT, value: "6443" }
               - { name: prometheus_server, value: :2112 }
             resources: { requests: { cpu: 10m, memory: 32Mi }, limits: { memory: 96Mi } }
             securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ ALL ], add: [ NET_ADMIN, NET_RAW ] } }
