@@ -45,6 +45,13 @@ export function parseRange(text: string): AddressRange | undefined {
   return { first: from, last: to };
 }
 
+/** A CIDR block without host bits: `10.42.0.0/16` for `10.42.0.1/16`. Any other text stays. */
+export function canonicalCidr(text: string): string {
+  const [, bits] = text.split("/");
+  const range = parseRange(text);
+  return bits && range ? `${formatAddress(range.first)}/${Number(bits)}` : text;
+}
+
 /** Whether the range includes the address. */
 export function contains(range: AddressRange, address: number): boolean {
   return address >= range.first && address <= range.last;

@@ -1,6 +1,6 @@
 import { isIPv6 } from "node:net";
 import { z } from "zod";
-import { parseAddress, parseRange } from "./addresses";
+import { canonicalCidr, parseAddress, parseRange } from "./addresses";
 
 /** Formats a rejected value for an error message: strings as they are, everything else as JSON. */
 export function shown(value: unknown): string {
@@ -55,11 +55,11 @@ export const addressRange = ipv4String(
   "an address range (write 192.168.1.150-192.168.1.180 or 192.168.1.160/28)",
 );
 
-/** A CIDR block such as `10.42.0.0/16`. */
+/** A CIDR block such as `10.42.0.0/16`. Host bits are cleared: k3s ignores them, the API refuses them. */
 export const cidr = ipv4String(
   (text) => text.includes("/") && parseRange(text) !== undefined,
   "a CIDR block (such as 10.42.0.0/16)",
-);
+).overwrite(canonicalCidr);
 
 /** An RFC 1123 label, as required for the names of nodes, namespaces and Services. */
 export const dnsLabel = checkedString(

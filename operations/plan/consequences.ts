@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { textsAt } from "../../components/namespace/rights";
+import { canonicalCidr } from "../../config/addresses";
 import type { Plan, PlannedResource } from "./plan";
 
 // All here is read from the resources of two plans: their types, inputs and options. What a script
@@ -82,7 +83,7 @@ export function refusalsOf(before: Plan, after: Plan): string[] {
           typeof stdin === "string" ? (line.exec(stdin)?.[1] ?? []) : [],
         )[0],
     );
-    if (!from || !to || from === to) return [];
+    if (!from || !to || canonicalCidr(from) === canonicalCidr(to)) return [];
     return `${path}: ${from} becomes ${to}, which a running cluster cannot take: keep the range that it has, or rebuild it (docs/runbooks/rebuild.md)`;
   });
 }

@@ -1,5 +1,7 @@
 import assert from "node:assert/strict";
+import fc from "fast-check";
 import {
+  canonicalCidr,
   contains,
   formatAddress,
   overlaps,
@@ -38,6 +40,20 @@ describe("config/addresses", () => {
     for (const text of ["", "10.0.0.9-10.0.0.1", "10.0.0.0/33", "10.0.0.1", "10.0.0.1-", "a/8"]) {
       assert.equal(parseRange(text), undefined, text);
     }
+  });
+
+  it("clears the host bits of a CIDR block, and keeps its addresses", () => {
+    const block = fc.tuple(fc.nat(2 ** 32 - 1), fc.nat(32), fc.constantFrom(1, 2));
+    fc.assert(
+      fc.property(block, ([address, bits, digits]) => {
+        const text = `${formatAddress(address)}/${String(bits).padStart(digits, "0")}`;
+        const first = address - (address % 2 ** (32 - bits));
+        assert.equal(canonicalCidr(text), `${formatAddress(first)}/${bits}`);
+      }),
+      { seed: 1 },
+    );
+    for (const text of ["", "a/8", "10.0.0.1", "10.0.0.1/33", "10.0.0.1-10.0.0.9"])
+      assert.equal(canonicalCidr(text), text);
   });
 
   it("counts both ends as inside", () => {

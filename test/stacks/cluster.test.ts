@@ -295,6 +295,17 @@ describe("a cluster of our own", () => {
     assert.match(await given({}), /server: https:\/\/10\.69\.1\.11:6443/);
   });
 
+  it("makes the same resources of ranges with host bits, which the API would refuse", async () => {
+    const inputs = async (clusterCidr: string, serviceCidr: string) => {
+      const k3s = { ...ownCluster.k3s, clusterCidr, serviceCidr };
+      const { registrations } = await runProgram({ ...ownCluster, k3s });
+      return Object.fromEntries(registrations.map((one) => [one.urn, one.inputs]));
+    };
+    const sloppy = await inputs("10.52.0.1/16", "10.53.255.255/16");
+    assert.match(JSON.stringify(sloppy), /"except":\[[^\]]*"10\.52\.0\.0\/16"/);
+    assert.deepEqual(sloppy, await inputs("10.52.0.0/16", "10.53.0.0/16"));
+  });
+
   it("says that a server's kubeconfig cannot be read, and does not wait for it for ever", async () => {
     const outputs: FakeOutputs = (one) =>
       one.name === "kubeconfig" ? { stdout: "canary: [" } : plausibleOutputs(one);

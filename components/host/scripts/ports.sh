@@ -80,7 +80,10 @@ keep_firewall() {
   rules=$(firewall_rules "${option[address]}" <<<"$1")
   leaving=$(leaving_rules "$1")
   open_firewall "$rules"
+  local before=$changes
   close_firewall "$rules"$'\n'"$leaving"
+  # To ufw, a range with host bits is the same rule as one without: both have gone.
+  [[ $mode == check || $changes -eq $before ]] || open_firewall "$rules"
   [[ -n $leaving && $mode == converge ]] || return 0
   install_text "$wanted_rules" 0600 <<<"$1" >/dev/null
   systemd-run --quiet --collect --on-active 60 "$0" tidy --address "${option[address]}"

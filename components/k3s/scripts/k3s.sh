@@ -173,6 +173,13 @@ is_restarted() {
   [[ $digest == "$1" ]] && { [[ -e /proc/$pid ]] || systemctl is-active --quiet "$2"; }
 }
 
+# What k3s reads of a CIDR block: host bits, which earlier releases passed on, do not count.
+network_of() {
+  local a b c d bits
+  IFS=./ read -r a b c d bits <<<"$1"
+  say "$(((a << 24 | b << 16 | c << 8 | d) >> (32 - 10#$bits)))/$((10#$bits))"
+}
+
 # Nodes and Services keep the addresses that they have: with other ranges k3s or its network does not start.
 # Usage: refuse_other_range KEY SETTING DEFAULT
 refuse_other_range() {
@@ -180,7 +187,8 @@ refuse_other_range() {
   has_etcd_data && [[ -f $config_dir/config.yaml ]] || return 0
   installed=$(sed -n "s/^$1: //p" "$config_dir/config.yaml")
   wanted=$(sed -n "s/^$1: //p" "$wanted_dir/config.yaml")
-  [[ ${installed:=$3} == "${wanted:=$3}" ]] ||
+  : "${installed:=$3}" "${wanted:=$3}"
+  [[ $installed == "$wanted" || $(network_of "$installed") == "$(network_of "$wanted")" ]] ||
     fail "$2: the cluster has $installed, and $wanted needs a new cluster: set it back, or rebuild (docs/runbooks/rebuild.md)"
 }
 

@@ -113,6 +113,9 @@ describe("operations/plan/difference", () => {
     }
     assert.deepEqual(difference(after, after).refusals, []);
     assert.deepEqual(difference(plan(), after).refusals, []);
+    // Earlier releases passed host bits on to k3s, which ignores them.
+    const sloppy = JSON.stringify(before).replaceAll("10.42.0.0/16", "10.42.0.1/16");
+    assert.deepEqual(difference(JSON.parse(sloppy) as Plan, before).refusals, []);
   });
 
   it("says what is replaced, and what is lost by it", () => {

@@ -256,6 +256,17 @@ describe("ports.sh and firewall.sh", () => {
   );
 
   it(
+    "keep ufw open for a range whose host bits are corrected",
+    onHost((host) => {
+      host.sh("touch /etc/systemd/system/k3s-agent.service; ufw --force enable");
+      succeeded(ports(host, "converge", rules().replace("10.42.0.0", "10.42.0.1")));
+      succeeded(ports(host, "converge", rules()));
+      assert.match(added(host), /^ufw allow from 10\.42\.0\.0\/16 comment 'bramble'$/m);
+      assert.equal(succeeded(ports(host, "check", rules())), "unchanged\n");
+    }),
+  );
+
+  it(
     "keep the rules for a host that leaves until its k3s is gone, also in a ufw that is not loaded",
     onHost((host) => {
       host.sh(`touch /etc/systemd/system/k3s-agent.service; sed -i s/ENABLED=no/ENABLED=yes/ /etc/ufw/ufw.conf

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { canonicalCidr } from "../../../config/addresses";
 import { succeeded } from "../support/finish";
 import { type Host, onHost } from "./host";
 import { dataFolder, k3sAnswers, server, startServer } from "./k3s";
@@ -74,6 +75,30 @@ describe("k3s.sh, service.sh, installed.sh, etcd.sh and touch.sh", () => {
       assert.equal(host.read("/etc/rancher/k3s/config.yaml"), "node-name: pi-1\n");
       host.write("/etc/bramble/k3s/config.yaml", "cluster-cidr: 10.42.0.0/16\n");
       succeeded(server(host));
+    }),
+  );
+
+  it(
+    "goes on with a range that was installed with host bits, and refuses its neighbours",
+    onHost((host) => {
+      startServer(host);
+      const converge = (installed: string, wanted: string) => {
+        const text = (range: string) => `cluster-cidr: ${range}\nservice-cidr: ${range}\n`;
+        host.write("/etc/rancher/k3s/config.yaml", text(installed));
+        host.write("/etc/bramble/k3s/config.yaml", text(wanted));
+        return server(host);
+      };
+      for (const installed of [
+        "10.42.0.1/16",
+        "10.43.255.255/14",
+        "172.31.200.9/09",
+        "10.9.8.7/24",
+      ]) {
+        succeeded(converge(installed, canonicalCidr(installed)), installed);
+      }
+      for (const wanted of ["10.42.0.0/17", "10.43.0.0/16"]) {
+        assert.match(converge("10.42.0.1/16", wanted).stderr, /needs a new cluster/, wanted);
+      }
     }),
   );
 });
