@@ -69,6 +69,8 @@ export const labImages: readonly LabImage[] = [
   // The tier `pods` starts with an earlier release, which asks for this tag.
   mediaApp({ ...mediaApps.lidarr, image: { ...mediaApps.lidarr.image, tag: "3.1.0.4875-ls41" } }),
   { replaces: images.pause, layers: ["base"], entrypoint: pause },
+  // Earlier releases, and their stand-ins for k3s, ask for this tag.
+  { replaces: { ...images.pause, tag: "3.6" }, layers: ["base"], entrypoint: pause },
   { replaces: images.busybox, layers: ["base"], entrypoint: ["sh"] },
   { replaces: images.node, layers: ["base", "node"], entrypoint: ["node"] },
   { replaces: images.restic, layers: ["backup", "restic"], entrypoint: ["restic"] },

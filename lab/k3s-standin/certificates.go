@@ -9,7 +9,7 @@ import (
 	netutils "k8s.io/utils/net"
 )
 
-// issueCertificates renews every leaf at each start, so that changed names and addresses apply.
+// issueCertificates runs only at a start: a server that keeps running lets its certificates expire.
 func issueCertificates(settings settings) error {
 	p := settings.paths
 	_, services, err := net.ParseCIDR(settings.serviceRange)

@@ -29,7 +29,7 @@ const apiAddress = "127.0.0.2"
 func cachedCertificateFile(p paths) string { return p.tls("dynamic-cert.json") }
 
 // servingCertificate follows k3s's dynamiclistener: the cached certificate serves as long as it has
-// all names, whichever authority signed it.
+// all names and is not about to expire, whichever authority signed it.
 func servingCertificate(p paths) (tls.Certificate, error) {
 	certificate, err := os.ReadFile(p.tls("serving-kube-apiserver.crt"))
 	key, second := os.ReadFile(p.tls("serving-kube-apiserver.key"))
@@ -40,7 +40,7 @@ func servingCertificate(p paths) (tls.Certificate, error) {
 	var kept corev1.Secret
 	if text, err := os.ReadFile(cachedCertificateFile(p)); err == nil && json.Unmarshal(text, &kept) == nil {
 		cached, err := tls.X509KeyPair(kept.Data[corev1.TLSCertKey], kept.Data[corev1.TLSPrivateKeyKey])
-		if err == nil && hasNamesOf(cached.Leaf, fresh.Leaf) {
+		if err == nil && !isDue(cached.Leaf) && hasNamesOf(cached.Leaf, fresh.Leaf) {
 			return cached, nil
 		}
 	}

@@ -27,7 +27,7 @@ disabled_plugins = ["io.containerd.internal.v1.opt"]
 [grpc]
 address = %q
 [plugins."io.containerd.grpc.v1.cri"]
-sandbox_image = "docker.io/rancher/mirrored-pause:3.6"
+sandbox_image = "docker.io/rancher/mirrored-pause:3.10.2"
 restrict_oom_score_adj = true
 enable_unprivileged_ports = true
 enable_unprivileged_icmp = true
@@ -58,6 +58,9 @@ tlsPrivateKeyFile: %[5]q
 // start starts containerd and kubelet and returns once the node exists. It is not Ready: its pods have
 // no network.
 func (a *agent) start(ctx context.Context) error {
+	if err := unpackTools(a.paths); err != nil {
+		return err
+	}
 	if err := a.startContainerd(ctx); err != nil {
 		return err
 	}

@@ -13,12 +13,15 @@ import (
 	"math/big"
 	"net"
 	"os"
+	"slices"
 	"time"
 )
 
 const (
 	authorityLife = 10 * 365 * 24 * time.Hour
 	leafLife      = 365 * 24 * time.Hour
+	// k3s's CertificateRenewDays.
+	renewalTime = 120 * 24 * time.Hour
 )
 
 // authority signs the certificates of one circle of trust.
@@ -122,8 +125,23 @@ func (a *authority) issue(request leaf) (certificate, keyPEM []byte, err error) 
 	return encodeCertificate(der), keyPEM, err
 }
 
-// issueFiles signs and writes <base>.crt and <base>.key.
+func isDue(certificate *x509.Certificate) bool {
+	return time.Until(certificate.NotAfter) <= renewalTime
+}
+
+// fits tells whether k3s keeps a certificate at its start (createClientCertKey in deps.go).
+func (a *authority) fits(kept *x509.Certificate, request leaf) bool {
+	lacks := func(host string) bool { return kept.VerifyHostname(host) != nil }
+	return !isDue(kept) && kept.Subject.CommonName == request.name &&
+		slices.Equal(kept.Subject.Organization, request.groups) &&
+		!slices.ContainsFunc(request.hosts, lacks) && kept.CheckSignatureFrom(a.certificate) == nil
+}
+
+// issueFiles signs and writes <base>.crt and <base>.key, unless those that are there still fit.
 func (a *authority) issueFiles(base string, request leaf) error {
+	if kept, err := tls.LoadX509KeyPair(base+".crt", base+".key"); err == nil && a.fits(kept.Leaf, request) {
+		return nil
+	}
 	certificate, key, err := a.issue(request)
 	if err != nil {
 		return err

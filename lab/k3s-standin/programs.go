@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -22,6 +23,18 @@ func kubernetesProgram(name string, arguments []string) *exec.Cmd {
 	command := exec.Command(filepath.Join(programs, name), flags...)
 	command.Stdout, command.Stderr = os.Stdout, os.Stderr
 	return command
+}
+
+// unpackTools puts ipset where k3s unpacks its own, in data/<digest>/bin, and looks there first.
+// Only what a host may override, such as iptables, is in bin/aux (k3s-root, scripts/package).
+func unpackTools(p paths) error {
+	folder := filepath.Join(p.data, "data", hashOf([]byte(version)), "bin")
+	content, err := os.ReadFile("/sbin/ipset")
+	if err != nil {
+		return err
+	}
+	return errors.Join(writeFile(filepath.Join(folder, "ipset"), content, 0o755),
+		os.Setenv("PATH", folder+":"+os.Getenv("PATH")))
 }
 
 // supervise starts a program that lives and dies with this process, as the parts of k3s do.

@@ -1,12 +1,16 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+	storagev1 "k8s.io/api/storage/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
@@ -21,8 +25,8 @@ const (
 	selectedNode     = "volume.kubernetes.io/selected-node"
 )
 
-// localVolumes answers claims of class local-path that the scheduler sent to this node with a
-// folder on its disk. Names and the type of the volume are those of k3s's provisioner.
+// localVolumes answers claims that the scheduler sent to this node with a folder on its disk. Names,
+// type and reclaim policy of the volume follow local-path-provisioner's provisioner.go.
 type localVolumes struct {
 	client  kubernetes.Interface
 	node    string
@@ -52,14 +56,14 @@ func (l localVolumes) reconcile(ctx context.Context) {
 		return
 	}
 	for _, volume := range volumes {
-		if volume.Status.Phase != corev1.VolumeReleased || volume.Spec.Local == nil ||
+		if volume.Status.Phase != corev1.VolumeReleased || folderOf(volume) == "" ||
 			volume.Annotations[provisionedBy] != localProvisioner ||
 			volume.Spec.PersistentVolumeReclaimPolicy != corev1.PersistentVolumeReclaimDelete {
 			continue
 		}
 		var removal error
 		if node := volume.Annotations[volumeNode]; node == l.node {
-			removal = os.RemoveAll(volume.Spec.Local.Path)
+			removal = os.RemoveAll(folderOf(volume))
 		} else if _, err := l.nodes.Get(node); !apierrors.IsNotFound(err) {
 			continue
 		}
@@ -72,20 +76,54 @@ func (l localVolumes) reconcile(ctx context.Context) {
 }
 
 func (l localVolumes) provide(ctx context.Context, claim *corev1.PersistentVolumeClaim) error {
-	volume := localVolume(claim)
-	volume.Spec.Local.Path = filepath.Join(l.folder, volume.Name+"_"+claim.Namespace+"_"+claim.Name)
-	if err := os.MkdirAll(volume.Spec.Local.Path, 0o755); err != nil {
+	class, err := l.client.StorageV1().StorageClasses().Get(ctx, *claim.Spec.StorageClassName, metav1.GetOptions{})
+	if err != nil {
+		return err
+	}
+	volume := localVolume(claim, class)
+	folder := filepath.Join(l.folder, volume.Name+"_"+claim.Namespace+"_"+claim.Name)
+	if volume.Spec.PersistentVolumeSource, err = sourceOf(claim, class, folder); err != nil {
+		return err
+	}
+	if err := os.MkdirAll(folder, 0o755); err != nil {
 		return err
 	}
 	// Any user of a pod may write there, as with k3s's provisioner.
-	if err := os.Chmod(volume.Spec.Local.Path, 0o777); err != nil {
+	if err := os.Chmod(folder, 0o777); err != nil {
 		return err
 	}
-	_, err := l.client.CoreV1().PersistentVolumes().Create(ctx, volume, metav1.CreateOptions{})
+	_, err = l.client.CoreV1().PersistentVolumes().Create(ctx, volume, metav1.CreateOptions{})
 	return err
 }
 
-func localVolume(claim *corev1.PersistentVolumeClaim) *corev1.PersistentVolume {
+// sourceOf makes a hostPath volume, to which kubelet applies no fsGroup, unless class or claim say otherwise.
+func sourceOf(
+	claim *corev1.PersistentVolumeClaim, class *storagev1.StorageClass, folder string,
+) (source corev1.PersistentVolumeSource, err error) {
+	kind := cmp.Or(claim.Annotations["volumeType"], class.Annotations["defaultVolumeType"], "hostPath")
+	switch strings.ToLower(kind) {
+	case "local":
+		source.Local = &corev1.LocalVolumeSource{Path: folder}
+	case "hostpath":
+		made := corev1.HostPathDirectoryOrCreate
+		source.HostPath = &corev1.HostPathVolumeSource{Path: folder, Type: &made}
+	default:
+		err = fmt.Errorf("%q is not a recognised volume type", kind)
+	}
+	return source, err
+}
+
+func folderOf(volume *corev1.PersistentVolume) string {
+	switch {
+	case volume.Spec.Local != nil:
+		return volume.Spec.Local.Path
+	case volume.Spec.HostPath != nil:
+		return volume.Spec.HostPath.Path
+	}
+	return ""
+}
+
+func localVolume(claim *corev1.PersistentVolumeClaim, class *storagev1.StorageClass) *corev1.PersistentVolume {
 	name := "pvc-" + string(claim.UID)
 	host := corev1.NodeSelectorRequirement{
 		Key: "kubernetes.io/hostname", Operator: corev1.NodeSelectorOpIn,
@@ -104,11 +142,8 @@ func localVolume(claim *corev1.PersistentVolumeClaim) *corev1.PersistentVolume {
 				APIVersion: "v1", Kind: "PersistentVolumeClaim", Name: claim.Name,
 				Namespace: claim.Namespace, UID: claim.UID,
 			},
-			PersistentVolumeReclaimPolicy: corev1.PersistentVolumeReclaimDelete,
-			PersistentVolumeSource: corev1.PersistentVolumeSource{
-				Local: &corev1.LocalVolumeSource{},
-			},
-			StorageClassName: *claim.Spec.StorageClassName,
+			PersistentVolumeReclaimPolicy: *class.ReclaimPolicy,
+			StorageClassName:              class.Name,
 			NodeAffinity: &corev1.VolumeNodeAffinity{Required: &corev1.NodeSelector{
 				NodeSelectorTerms: []corev1.NodeSelectorTerm{
 					{MatchExpressions: []corev1.NodeSelectorRequirement{host}},

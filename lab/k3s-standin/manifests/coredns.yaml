@@ -31,7 +31,7 @@ spec:
       tolerations: [{ key: node-role.kubernetes.io/control-plane, operator: Exists }]
       containers:
         - name: coredns
-          image: docker.io/rancher/mirrored-pause:3.6
+          image: docker.io/rancher/mirrored-pause:3.10.2
           command: [/k3s, dns]
           ports:
             [{ name: dns, containerPort: 53, protocol: UDP }, { name: dns-tcp, containerPort: 53 }]
