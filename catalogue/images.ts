@@ -17,7 +17,7 @@ export const images = {
   pause: {
     // renovate: datasource=docker depName=docker.io/rancher/mirrored-pause
     repository: "docker.io/rancher/mirrored-pause",
-    tag: "3.6",
+    tag: "3.10.2",
   },
   // The same as k3s runs for the cluster, so it is already on the servers.
   coreDns: {

@@ -4,7 +4,7 @@ controller:
   securityContext: { seccompProfile: { type: RuntimeDefault } }
   extraContainers:
     - name: webhook-gate
-      image: docker.io/rancher/mirrored-pause:3.6
+      image: docker.io/rancher/mirrored-pause:3.10.2
       readinessProbe: { tcpSocket: { port: 9443 }, periodSeconds: 2, failureThreshold: 1 }
       resources: { requests: { cpu: 1m, memory: 4Mi }, limits: { memory: 16Mi } }
       securityContext: { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: [ ALL ] } }
