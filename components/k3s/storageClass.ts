@@ -27,7 +27,11 @@ export function renderRetainingClass(): storage.v1.StorageClass {
     metadata: {
       name: retainingClass,
       labels: labelsOf(retainingClass),
-      annotations: { description: "Folders on a host's disk that outlive their claims" },
+      annotations: {
+        description: "Folders on a host's disk that outlive their claims",
+        // As in k3s's own class. kubelet applies no `fsGroup` to the default, `hostPath`.
+        defaultVolumeType: "local",
+      },
     },
     provisioner: "rancher.io/local-path",
     reclaimPolicy: "Retain",

@@ -85,7 +85,7 @@ export const slots: readonly Slot[] = [
   of("engine")("broken-change", 7, "brokenChange"),
   of("engine")("programs", 3, "stackFile policy withExamples"),
   of("hosts")("first-contact", 5, "1-first-contact 1a-sudo 1b-card 2-one-host"),
-  of("hosts")("first-cluster", 6, "3-cluster 5-leaving"),
+  of("hosts")("first-cluster", 6, "3-cluster 3a-volumes 5-leaving"),
   hosts("rebuilding", 8, "4-rebuilding a-rotation", { maySkip: [needsRealK3s] }),
   hosts("cluster-faults", 9, "4b-faults-of-a-cluster", {
     maySkip: [/BRAMBLE_K3S_LATER_DIRECTORY/],
