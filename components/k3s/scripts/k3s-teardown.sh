@@ -100,7 +100,7 @@ remove_rules() {
 # Sets of addresses that rules of network policies named. k3s brings the tool, hosts may lack it.
 remove_sets() {
   local tool name
-  tool=$(command -v ipset || find "$data_dir/data/" -path '*/bin/aux/ipset' -print -quit 2>/dev/null) || return 0
+  tool=$(command -v ipset || find "$data_dir/data/" -path '*/bin/ipset' -print -quit 2>/dev/null) || return 0
   [[ -n $tool ]] || return 0
   while read -r name; do
     "$tool" destroy "$name" || say "note: the address set $name is left until the next boot"

@@ -68,6 +68,20 @@ describe("k3s-teardown.sh", () => {
   );
 
   it(
+    "destroys the address sets of k3s with the ipset that k3s has unpacked",
+    onHost((host) => {
+      plant(host);
+      const sets = "KUBE-SRC-A kube-router-local-pods blocklist";
+      host.standIn(`${dataFolder}/data/0123/bin/ipset`, `[ $1 != list ] || printf '%s\\n' ${sets}`);
+      succeeded(teardown(host));
+      assert.deepEqual(
+        host.calls().filter((call) => call.startsWith("ipset destroy")),
+        ["ipset destroy KUBE-SRC-A", "ipset destroy kube-router-local-pods"],
+      );
+    }),
+  );
+
+  it(
     "deletes nothing of what the owner has mounted among k3s's files",
     onHost((host) => {
       plant(host);
