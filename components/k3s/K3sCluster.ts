@@ -246,7 +246,7 @@ interface GoneNodeArgs {
 /**
  * A dead host. It is removed from the cluster through a surviving server and never contacted.
  *
- * Two of the host's resources would connect to it when deleted. They keep their names but now
+ * Some of the host's resources would act on it when deleted. They keep their names but now
  * target the survivor and do nothing. After that, the host can be deleted from the configuration.
  */
 class GoneNode extends pulumi.ComponentResource {
@@ -277,7 +277,7 @@ class GoneNode extends pulumi.ComponentResource {
     this.moveVolumes = (before) =>
       step(this, `${name}-reassigned`, [before], { host: survivor, create, update: nothing });
     // After it: a host that turns out to be alive keeps the commands that remove it.
-    for (const part of ["teardown", "membership"]) {
+    for (const part of ["teardown", "membership", "stopped", "drained"]) {
       step(this, `${name}-${part}`, [this.forgotten], { host: survivor, create: nothing });
     }
     this.registerOutputs({});

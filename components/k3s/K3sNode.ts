@@ -129,7 +129,7 @@ export class K3sNode extends pulumi.ComponentResource {
       stdin: pulumi.interpolate`${identity.clusterId}\n${digest}`,
       revision,
     });
-    const member = this.membership(host, identity.anchor, teardown);
+    const member = this.membership(host, identity, teardown);
     this.staged = this.stage(staged, host, prepared);
     const needs = [member, ...room, ...this.staged, ...prepared];
     const dependsOn = args.stagedElsewhere.then((files) => [...needs, ...files]);
@@ -253,25 +253,29 @@ export class K3sNode extends pulumi.ComponentResource {
   }
 
   /**
-   * Removes the node from the cluster through another server; skipped when the whole cluster is
-   * destroyed. The last server has nothing to remove, but keeps the resource: to drop it would run
-   * its old `delete` on a server that has left.
+   * Takes the node out of the cluster; skipped when the whole cluster is destroyed. Pulumi deletes
+   * from last to first: another server drains the node, its k3s stops, and that server deletes it.
+   * The last server has nothing to remove, but keeps the resources: to drop them would run their
+   * old `delete` on a server that has left.
    */
-  private membership(
-    host: HostTarget,
-    deletedWith: pulumi.Resource,
-    teardown: pulumi.Resource,
-  ): remote.Command {
-    const removal = {
-      script: "k3s-node.sh",
-      args: ["remove", "--node", host.name, ...renewableOption],
-      // It copies the host's volumes.
-      timeoutSeconds: 86_400,
-    } as const;
-    return remoteScript(
-      `${host.name}-membership`,
-      { host: this.remover ?? host, create: nothing, ...(this.remover && { delete: removal }) },
-      { parent: this, dependsOn: [teardown], deletedWith },
-    );
+  private membership(host: HostTarget, identity: K3sIdentity, teardown: pulumi.Resource) {
+    const through = (verb: string) => ({
+      host: this.remover ?? host,
+      args: [verb, "--node", host.name, ...renewableOption],
+    });
+    const steps = Object.entries({
+      membership: through("remove"),
+      stopped: { host, args: ["stop"], stdin: identity.clusterId },
+      drained: through("vacate"),
+    });
+    return steps.reduce((before, [part, { args, ...where }]): pulumi.Resource => {
+      // It may copy the host's volumes.
+      const removal = { script: "k3s-node.sh", args, timeoutSeconds: 86_400 } as const;
+      return remoteScript(
+        `${host.name}-${part}`,
+        { ...where, create: nothing, ...(this.remover && { delete: removal }), constant: true },
+        { parent: this, dependsOn: [before], deletedWith: identity.anchor },
+      );
+    }, teardown);
   }
 }

@@ -118,6 +118,21 @@ describe("a cluster of our own", () => {
     }
   });
 
+  it("stops k3s on a host that leaves after it is drained, and before its node is deleted", () => {
+    for (const host of ["pi-1", "pi-2", "pi-3", "pi-4"]) {
+      const [stopped, drained] = [find(all, `${host}-stopped`), find(all, `${host}-drained`)];
+      assert.ok(needsOf(all, `${host}-k3s`).has(drained.name));
+      assert.ok(needsOf(all, drained.name).has(stopped.name));
+      assert.ok(needsOf(all, stopped.name).has(`${host}-membership`));
+      assert.equal(connection(stopped).host, connection(find(all, `${host}-k3s`)).host);
+      assert.notEqual(connection(drained).host, connection(stopped).host);
+      assert.match(String(drained.inputs["delete"]), new RegExp(`vacate --node ${host} `));
+      assert.match(String(stopped.inputs["delete"]), /k3s-node\.sh stop;/);
+      for (const { deletedWith } of [stopped, drained])
+        assert.equal(deletedWith, find(all, "cluster-id").urn);
+    }
+  });
+
   it("uses no triggers: they replace, and a replacement tears down what it has just set up", () => {
     for (const { name, inputs } of remoteOnes(all)) {
       assert.equal(inputs["triggers"], undefined, name);
@@ -366,7 +381,7 @@ describe("a host that is gone", () => {
       );
       assert.match(String(forgotten.inputs["update"]), /k3s-node.sh none/, "once");
       // The engine runs the old `delete` of what is dropped from the program: these must stay.
-      for (const part of ["membership", "teardown", "sudo", "ssh-ca"]) {
+      for (const part of ["drained", "stopped", "membership", "teardown", "sudo", "ssh-ca"]) {
         const { inputs } = find(registrations, `${gone}-${part}`);
         assert.equal(inputs["delete"], undefined, part);
       }
@@ -383,7 +398,7 @@ describe("a host that is gone", () => {
     const kept = (await urns({ hosts })).filter((urn) =>
       /::pi-2(-(?!forgotten|reassigned)|$)/.test(urn),
     );
-    assert.equal(kept.length, 5);
+    assert.equal(kept.length, 7);
     for (const urn of kept) assert.ok(whole.has(urn), urn);
   });
 });

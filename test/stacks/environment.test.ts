@@ -29,9 +29,9 @@ function expectedOfHosts(config: Config): Record<string, number> {
   const servers = config.hosts.filter(({ role }) => role === "server").length;
   const virtualIp = config.k3s.virtualIp === undefined ? 0 : 1;
   // Scripts, facts, preflight, prepare, binary, config, registration, agent token, reboot, back,
-  // teardown, k3s, membership; its folders, and those that are not used; its firewall, and the ports of
-  // the others.
-  const onEachHost = hosts > 1 ? 17 : 16;
+  // teardown, k3s, membership, stopped, drained; its folders, and those that are not used; its firewall,
+  // and the ports of the others.
+  const onEachHost = hosts > 1 ? 19 : 18;
   // The server's token, audit policy, admission, kube-vip.
   const onServers = servers * (3 + virtualIp);
   // Away before an agent is changed, and home.

@@ -191,7 +191,12 @@ stage_recovery() {
   for unit in k3s k3s-agent; do
     install_text "/etc/systemd/system/$unit.service.d/bramble-start.conf" 0644 <<<"[Service]"$'\n'"ExecStartPre=$script starting"
   done
-  install_text /etc/systemd/system/k3s.service.d/bramble-tokens.conf 0644 <<<"[Service]"$'\n'"ExecStopPost=$script ended"
+  # A server that was removed from etcd stays down: k3s would join again, or begin a second cluster.
+  install_text /etc/systemd/system/k3s.service.d/bramble-tokens.conf 0644 <<UNIT
+[Service]
+ExecCondition=/bin/sh -c 'if test -e /var/lib/rancher/k3s/server/db/etcd/tombstone; then echo "this server was removed from etcd: to let it join again, raise its generation and run pulumi up"; exit 1; fi'
+ExecStopPost=$script ended
+UNIT
   [[ $mode == check || $changes -eq $before ]] || systemctl daemon-reload
 }
 

@@ -9,6 +9,8 @@
 #                                          first join only until it is registered
 #        k3s-node.sh remove --node NAME    drains, moves its volumes, then deletes the node and its etcd member
 #        k3s-node.sh evacuate --node NAME  only drains and moves its volumes
+#        k3s-node.sh vacate --node NAME    as evacuate, if etcd can spare it
+#        k3s-node.sh stop                  on a host that leaves, between vacate and remove; cluster id on standard input
 #        k3s-node.sh lost                  with the folders that new disks lack on standard input
 #        k3s-node.sh make-room --node NAME [--discard 'NAMESPACE/CLAIM ...']
 #                                          forgets a node whose host comes back with a fresh disk, as
@@ -80,18 +82,33 @@ keeps_quorum() {
     fail "removing $node leaves $others healthy servers of $((total - 1)): quorum would be lost; fix the others first"
 }
 
-# A server whose first start was interrupted may vote before it is a node. Usage: remove_voter NODE
-remove_voter() {
-  local id name
-  while read -r id name _; do
-    [[ $name == "$1" ]] || continue
-    keeps_quorum "$1"
-    etcd_member remove "{\"ID\":\"$(printf %u "0x$id")\"}" >/dev/null ||
-      fail "$1 is no node and still a member of etcd: run again"
-  done < <(etcd_members)
+# A k3s that starts after its node is deleted would register again. A server whose vote etcd needs, as
+# one of two, runs until it is removed; its unit does not start after that, see k3s-install.sh.
+stop_k3s() {
+  local unit
+  [[ $(first_line) == "$(cat "$state_dir/cluster-id" 2>/dev/null)" ]] || return 0
+  if [[ -d /var/lib/rancher/k3s/server/db/etcd/member ]] && ! others_are_majority; then return 0; fi
+  for unit in k3s.service k3s-agent.service; do
+    [[ ! -e /etc/systemd/system/$unit ]] || systemctl disable --now --quiet "$unit"
+  done
+  flush
 }
 
-is_no_member() { ! etcd_members | awk -v node="$1" '$2 == node {found = 1} END {exit !found}'; }
+others_are_majority() {
+  known_members | awk -v own="$(uname -n)" '
+    $4 == "voter" { voters++; others += $2 != own && $5 == "healthy" }
+    END { exit others <= voters / 2 }'
+}
+
+# True when a node and its etcd member are gone. k3s removes the member of a node that is deleted, but a
+# server whose first start was interrupted may vote before it is a node. Usage: has_left NODE
+has_left() {
+  local members id field
+  members=$(known_members)
+  id=$(awk -v node="$1" '$2 == node {print $1; exit}' <<<"$members")
+  [[ ${id:--} == - ]] || etcd_member remove "{\"ID\":\"$(printf %u "0x$id")\"}" >/dev/null
+  [[ -n $members && -z $id ]] && read_field "$1" '{.metadata.name}' && [[ -z $field ]]
+}
 
 # Metrics and logs begin anew elsewhere: without these claims, their StatefulSets make others.
 # Usage: release_monitoring NODE
@@ -134,20 +151,18 @@ lose_folders() {
 }
 
 remove_node() {
-  local node=$1 drain=$2
-  if is_known "$node"; then
-    keeps_quorum "$node"
-    [[ $drain != yes ]] || evacuate "$node"
-    kubectl delete node "$node" --timeout=60s >/dev/null
-    # Only saves the minute that Kubernetes would take to start them elsewhere.
-    kubectl delete pods --all-namespaces --field-selector "spec.nodeName=$node" --force --wait=false >/dev/null 2>&1 || true
-    release_monitoring "$node"
-    # k3s removes its etcd member in a moment; one left behind would keep a vote that nobody casts.
-    await 90 "$node is deleted and still a member of etcd" etcd_members is_no_member "$node"
-    say "removed $node from the cluster"
-  else
-    remove_voter "$node"
-  fi
+  local node=$1 drain=$2 known=no
+  # This also waits out the election after etcd's leader has stopped.
+  if is_known "$node"; then known=yes; fi
+  keeps_quorum "$node"
+  [[ $known == no || $drain == no ]] || evacuate "$node"
+  kubectl delete node "$node" --ignore-not-found --wait=false >/dev/null
+  # Only the server with k3s's lease lets a node go. If this one had it, that takes 45 s to run out.
+  await 180 "$node is still a node or a member of etcd" known_members has_left "$node"
+  # Only saves the minute that Kubernetes would take to start them elsewhere.
+  kubectl delete pods --all-namespaces --field-selector "spec.nodeName=$node" --force --wait=false >/dev/null 2>&1 || true
+  release_monitoring "$node"
+  say "removed $node from the cluster"
   # Without this a host of the same name is refused ("Node password rejected").
   kubectl delete secret --namespace kube-system "$node.node-password.k3s" --ignore-not-found >/dev/null
 }
@@ -217,10 +232,9 @@ home() {
 
 # As is_registered, but ends the script where the API does not tell. Usage: is_known NODE
 is_known() {
-  local found
-  found=$(kubectl get node "$1" --ignore-not-found --output name) ||
-    fail "the API does not tell whether $1 is a node, so nothing was changed: run again"
-  [[ -n $found ]]
+  local field
+  await_field "$touch_patience" "$1" '{.metadata.name}'
+  [[ -n $field ]]
 }
 
 is_registered() { [[ -n $(node_field "$1" '{.metadata.name}') ]]; }
@@ -231,9 +245,9 @@ main() {
   local -A option=()
   read_options option "$@"
   renewable=${option[renewable]:-}
-  case $verb in none | forget | make-room | lost) ;; *) require_k3s ;; esac
+  case $verb in none | forget | make-room | lost | stop) ;; *) require_k3s ;; esac
   # The others change nothing that two could not change at once.
-  case $verb in remove | evacuate | reassign | lost | forget | make-room) lock ;; esac
+  case $verb in remove | evacuate | vacate | stop | reassign | lost | forget | make-room) lock ;; esac
   case $verb in
     await-ready)
       await_ready "$ready_patience" "${option[nodes]}"
@@ -247,13 +261,15 @@ main() {
     home) home "${option[node]}" "${option[revision]}" ;;
     remove) remove_node "${option[node]}" yes ;;
     evacuate) evacuate "${option[node]}" ;;
+    vacate) keeps_quorum "${option[node]}" && evacuate "${option[node]}" ;;
+    stop) stop_k3s ;;
     lost) lose_folders ;;
     forget) forget_node "${option[node]}" ;;
     reassign) move_volumes "${option[node]}" empty ;;
     make-room) make_room "${option[node]}" ;;
     may-forget) keeps_quorum "${option[node]}" ;;
     none) say "unchanged" ;;
-    *) fail "unknown verb '$verb': use await-ready, away, home, remove, evacuate, reassign, lost, make-room, may-forget or forget" ;;
+    *) fail "unknown verb '$verb': use await-ready, away, home, remove, evacuate, vacate, stop, reassign, lost, make-room, may-forget or forget" ;;
   esac
 }
 

@@ -82,6 +82,17 @@ refresh_join() {
   printf 'server: "https://%s:6443"\n' "$peer" | install_text "$file" 0600
 }
 
+# A server that was removed from etcd, and is still wanted, joins as a new member.
+rejoin_if_removed() {
+  local etcd=$data_dir/server/db/etcd peer
+  [[ -e $etcd/tombstone ]] || return 0
+  peer=$(first_answering "$1")
+  [[ -n $peer ]] || fail "this server was removed from etcd, and no other answers on port 6443: start them, or $restore_path"
+  printf 'server: "https://%s:6443"\n' "$peer" | install_text "$joined_file" 0600
+  systemctl stop k3s.service
+  commit "$etcd" "$etcd-old-$(date +%s)"
+}
+
 # One digest of all that a running k3s depends on.
 wanted_digest() {
   {
@@ -196,6 +207,7 @@ converge() {
   local role=$1 version=$2 cluster_id=$3 unit digest join
   unit=$(unit_of "$role")
   [[ -f $state_dir/k3s/k3s-$version ]] || fail "k3s $version is not staged: raise this host's generation and run again"
+  rejoin_if_removed "${option[peers]:-}"
   digest=$(wanted_digest "$role" "$version")
   if { [[ $(cat "$applied_file" 2>/dev/null) == "$digest" ]] || is_restarted "$digest" "$unit"; } &&
     as_installed "$role" "$version"; then

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { succeeded } from "../../support/finish";
 import type { Host } from "../host";
+import { dataFolder } from "../k3s";
 import { apiFails, create, fields, withApi } from "./api";
 import { backupJob, lease, node, password, renew, server, volume } from "./objects";
 
@@ -71,8 +72,59 @@ describe("k3s-node.sh and volumes.sh", () => {
       create(host, server("pi-1"), server("pi-2"), server("pi-3", "Unknown"), lease("pi-2"));
       host.standIn("sleep", renew("pi-2"));
       assert.match(run(host, "forget").stderr, /pi-2 is alive and was not forgotten/);
-      assert.match(run(host, "remove").stderr, /leaves 1 healthy servers of 2: quorum would be/);
+      for (const verb of ["vacate", "remove"])
+        assert.match(run(host, verb).stderr, /leaves 1 healthy servers of 2: quorum would be/);
       assert.deepEqual(cordoned(host), ["", "", ""]);
+    }),
+  );
+
+  it(
+    "waits for the server with k3s's lease to let a node go, also in a run after a failed one",
+    withApi((host) => {
+      create(host, server("pi-1"), server("pi-2", "Unknown"), server("pi-3"), password("pi-2"));
+      const finalizers = (list: string) =>
+        `kubectl patch node pi-2 --type merge --patch 'metadata: { finalizers: [${list}] }'`;
+      host.sh(finalizers("wrangler.cattle.io/managed-etcd-controller"));
+      const cut = host.try("timeout 8 /usr/local/lib/bramble/k3s-node.sh remove --node pi-2");
+      assert.match(cut.stderr, /pi-2 is still a node or a member of etcd/);
+      host.standIn("sleep", `${finalizers("")} >/dev/null`);
+      succeeded(run(host, "remove"));
+      assert.deepEqual(fields(host, "nodes,secrets --namespace kube-system"), ["pi-1", "pi-3"]);
+    }),
+  );
+
+  it(
+    "stops a host that leaves, unless it is another cluster's or etcd needs its vote",
+    withApi((host) => {
+      const etcd = `${dataFolder}/server/db/etcd`;
+      const after = (unit: string, cluster = "ours") => {
+        host.write(`/etc/systemd/system/${unit}.service`, "[Install]\nWantedBy=default.target\n");
+        host.sh(`systemctl enable --now --quiet ${unit}`);
+        succeeded(host.script("k3s-node.sh", ["stop"], cluster));
+        const { stdout } = host.try(
+          `systemctl is-active ${unit} || :; systemctl is-enabled ${unit}`,
+        );
+        host.sh(`systemctl disable --now --quiet ${unit}; rm /etc/systemd/system/${unit}.service`);
+        return stdout.trim().split("\n");
+      };
+      const [runs, stopped] = [
+        ["active", "enabled"],
+        ["inactive", "disabled"],
+      ];
+      host.write("/var/lib/bramble/cluster-id", "ours\n");
+      assert.deepEqual(after("k3s-agent", "theirs"), runs);
+      assert.deepEqual(after("k3s-agent"), stopped);
+      host.sh(`mkdir -p ${etcd}/member`);
+      assert.deepEqual(after("k3s"), runs, "nobody lists the servers");
+      for (const [added, state] of [
+        [[server("pi-1"), server("pi-2")], runs],
+        [[server("pi-3")], stopped],
+        [[server("pi-4", "Unknown")], runs],
+      ] as const) {
+        create(host, ...added);
+        assert.deepEqual(after("k3s"), state);
+      }
+      host.sh(`rm -r ${etcd} /var/lib/bramble/cluster-id`);
     }),
   );
 
