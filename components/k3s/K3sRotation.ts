@@ -96,8 +96,10 @@ export class K3sRotation extends pulumi.ComponentResource {
       });
     const begin = ["begin", "--counter", String(counters[counter])];
     const begun = run(`rotation-${generation}`, first, begin, [before]);
+    // Until all have restarted, some servers cannot read Secrets: evicted pods would not start.
+    const drain = counter === "secretsKey" ? 0 : drainTimeout;
     const follow = (host: PreparedHost, ...turn: pulumi.Resource[]) => {
-      const args = ["follow", "--role", host.role, "--drain-timeout", String(drainTimeout)];
+      const args = ["follow", "--role", host.role, "--drain-timeout", String(drain)];
       return run(`${host.name}-${generation}`, host, args, turn, begun.stdout);
     };
     const last = hosts

@@ -19,6 +19,8 @@ source "$(dirname "$0")/authority.sh"
 
 readonly data_dir=/var/lib/rancher/k3s
 readonly work_dir=$state_dir/rotation
+# The name of the key of Secrets that is being replaced; there until all servers have the new one.
+readonly former_key=$work_dir/secrets-key
 readonly baseline_file=$state_dir/k3s/rotation-baseline
 readonly record=bramble-rotation
 readonly most_settling=180
@@ -59,26 +61,36 @@ rotation_settled() {
   grep -Eq '^Current Rotation Stage: (start|reencrypt_finished)$' <<<"$(secrets_status)"
 }
 
+# Fails where waiting does not help: k3s does not answer, or has answered the request with an error.
+encryption_state() {
+  secrets_status | grep 'Rotation Stage' && ! grep -qs 'error ID' "$work_dir/errors" && return
+  say "k3s has ended or given up: keep its encryption-config.json, and see docs/runbooks/secrets-rotation.md#the-key-of-secrets"
+  return 1
+}
+
+# k3s waits up to two minutes for its API server, and then encrypts five Secrets a second.
+await_encryption() { await 900 "Secrets are not encrypted anew" encryption_state rotation_settled; }
+
 rotate_secrets_key() {
-  local before=$work_dir/secrets-key key
+  local key answered=yes
   key=$(active_key) || fail "k3s does not tell the key of Secrets: see 'sudo k3s secrets-encrypt status'"
-  # Cut off between the rotation and its record: the key in use is another one already.
-  if [[ -s $before && $key != "$(cat "$before")" ]] && rotation_settled; then
-    rm -f "$before"
-    return 0
-  fi
+  # Cut off before its record: the key in use is another one already.
+  [[ ! -s $former_key || $key == "$(cat "$former_key")" ]] || return 0
   hashes_match ||
     fail "the servers do not agree on the key of Secrets: restart each of them once, one at a time, until 'sudo k3s secrets-encrypt status' says that all hashes match"
   rotation_settled || fail "an older rotation of the key of Secrets is not finished: see 'sudo k3s secrets-encrypt status'"
-  install_text "$before" 0600 <<<"$key"
-  k3s secrets-encrypt rotate-keys >/dev/null 2>"$work_dir/errors" ||
+  install_text "$former_key" 0600 <<<"$key"
+  # The client gives up after 70 s, while k3s goes on: only the key tells.
+  k3s secrets-encrypt rotate-keys >/dev/null 2>"$work_dir/errors" || answered=no
+  await_encryption
+  [[ $answered == yes || $(active_key || say "$key") != "$key" ]] ||
     fail "the key of Secrets was not rotated: $(tail -n 1 "$work_dir/errors")"
-  await "$most_settling" "Secrets are not encrypted anew" secrets_status rotation_settled
-  rm -f "$before" "$work_dir/errors"
 }
 
 begin() {
   local item=$1 counter=$2 done_counter="" mark="" born row
+  # k3s goes on with a rotation whose run was cut off.
+  [[ $mode == check || ! -s $former_key ]] || await_encryption
   row=$(recorded "$item")
   read -r done_counter mark <<<"$row"
   born=$(born_with "$item")
@@ -176,8 +188,14 @@ follow() {
 
 verify() {
   local nodes
-  [[ $1 != secrets-key ]] ||
+  if [[ $1 == secrets-key ]]; then
     await "$most_settling" "the servers do not agree on the key of Secrets" secrets_status hashes_match
+    # A server that had not restarted yet may have stored one with the old key.
+    kubectl get secrets --all-namespaces >/dev/null ||
+      fail "not every Secret opens with the new key: see docs/runbooks/secrets-rotation.md#the-key-of-secrets"
+    rm -f "$former_key" "$work_dir/errors"
+    flush
+  fi
   nodes=$(near_nodes --output 'jsonpath={.items[*].metadata.name}')
   await_ready "$most_settling" "$nodes"
   say "every node has followed the rotation of $1"
