@@ -72,20 +72,26 @@ async function makePlan(options: RestoreOptions): Promise<RestorePlan> {
   return planRestore({ snapshot, from: row.from, on, states, lost, without });
 }
 
-/** Runs all checks on every server that are possible before anything is stopped. */
+/** Only with a snapshot can hosts go back to an older k3s: their present data is the newer one's. */
+const versionOption = ({ access }: RestoreOptions, { from }: RestorePlan): string[] =>
+  from === "none" ? [] : ["--version", access.config.k3s.version];
+
+/** Runs all checks on every host that are possible before anything is stopped. */
 async function verify(options: RestoreOptions, plan: RestorePlan): Promise<string[]> {
   const { access } = options;
+  const version = versionOption(options, plan);
   const answer = await runOnHost(access, {
     host: plan.first.host,
     script,
-    args: ["fetch", "--name", plan.snapshot, "--from", plan.from],
+    args: ["fetch", "--name", plan.snapshot, "--from", plan.from, ...version],
     input: plan.from === "off-host" ? await options.recoveryKey() : "",
     timeoutSeconds: 1800,
   });
   const { bytes = "", taken, k3s } = readPairs(answer);
+  const args = ["room", "--bytes", bytes, ...version];
   await runOnAll(
     access,
-    plan.servers.map((host) => ({ host, script, args: ["room", "--bytes", bytes] })),
+    [...plan.servers, ...plan.agents].map((host) => ({ host, script, args })),
   );
   if (plan.from === "none") return [];
   return [
@@ -105,7 +111,7 @@ async function carryOut(
   const call = (host: HostConfig, verb: string, ...args: string[]): HostCall => ({
     host,
     script,
-    args: [verb, "--id", id, ...args],
+    args: [verb, "--id", id, ...args, ...versionOption(options, plan)],
     timeoutSeconds: 1200,
   });
   const onEach = (hosts: readonly HostConfig[], verb: string) =>
@@ -133,9 +139,8 @@ async function carryOut(
     await phase("stop", () => onEach(all, "stop"));
     const source = ["--name", snapshot, "--from", from];
     await phase("reset", () => runOnHost(access, call(first.host, "reset", ...source)).then(print));
-    const version = ["--version", access.config.k3s.version];
     await phase(`start ${first.host.name}`, () =>
-      runOnHost(access, call(first.host, "start", ...version)).then(print),
+      runOnHost(access, call(first.host, "start")).then(print),
     );
   } catch (error) {
     const undone = await phase("undo", async () => {

@@ -95,6 +95,12 @@ export const slots: readonly Slot[] = [
     killsPulumi: true,
     maySkip: [/only the stand-in takes/, /BRAMBLE_K3S_LATER_DIRECTORY/],
   }),
+  hosts("leaving-servers", 7, "5a-servers-that-leave"),
+  hosts("secrets-key", 6, "ab-secrets-key"),
+  of("hosts")("going-back", 8, "bb-going-back", {
+    builds: () => import("./hosts/releases.ts").then(({ earlierStandin }) => earlierStandin()),
+    maySkip: [/BRAMBLE_K3S_LATER_DIRECTORY/],
+  }),
   care("snapshots", 5, "9-restore", data),
   care("lost-servers", 7, "9-lost-servers", data),
   care("power", 9, "9-power 8-upkeep"),
@@ -110,7 +116,7 @@ export const slots: readonly Slot[] = [
   of("scripts")(
     "scripts",
     4,
-    `edge k3s-copies k3s-install k3s-power k3s-server k3s-teardown nfs-export operations preflight
+    `edge k3s-copies k3s-install k3s-power k3s-restore k3s-secrets-key k3s-server k3s-teardown nfs-export operations preflight
     prepare remote send ssh-ca ups with-api/admission with-api/drift with-api/nodes with-api/volumes`,
   ),
   of("alerts")("alerts", 4, "1-rules 2-expressions 3-routes 4-delivery 5-limits"),

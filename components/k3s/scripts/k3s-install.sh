@@ -154,7 +154,10 @@ stage_binary() {
   bring_verified "$file" "$target.part" "$wanted"
   chmod 755 "$target.part"
   commit "$target.part" "$target"
-  find "$staged_dir" -maxdepth 1 -name 'k3s-v*' ! -name "$(basename "$target")*" -delete
+  # The one that runs stays: a restore may have to go back to it.
+  for file in "$staged_dir"/k3s-v*; do
+    [[ $file == "$target"* ]] || cmp -s "${file%.sha256}" /usr/local/bin/k3s || rm -f "$file"
+  done
   install_text "$target.sha256" 0600 <<<"$wanted" >/dev/null
 }
 

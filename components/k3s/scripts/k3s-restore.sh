@@ -10,13 +10,14 @@
 #        k3s-restore.sh reset --id ID --name NAME --from local|off-host|none
 #                              makes this server the only member, of the snapshot's data or its own
 #        k3s-restore.sh undo --id ID          starts this host with what it had before
-#        k3s-restore.sh start --id ID [--version VERSION]
+#        k3s-restore.sh start --id ID
 #        k3s-restore.sh join --id ID --server ADDRESS      puts the old data aside, joins that server
 #        k3s-restore.sh forget-passwords --nodes 'A B'     so that hosts rebuilt since may register
 #        k3s-restore.sh volumes --nodes 'A B' [--lost yes] NODE FOLDER of each local-path volume
 #        k3s-restore.sh make-volumes           on a disk that lost them (folders on standard input)
 #        k3s-restore.sh health --nodes 'A B' --servers 'A B'
 #        k3s-restore.sh finish --id ID
+# With a snapshot, all take --version VERSION: a host that has a newer k3s goes back to that one.
 source "$(dirname "$0")/lib.sh"
 # shellcheck source=components/host/scripts/data-disk.sh
 source "$(dirname "$0")/data-disk.sh"
@@ -28,6 +29,7 @@ source "$(dirname "$0")/offhost.sh"
 source "$(dirname "$0")/volumes.sh"
 source "$(dirname "$0")/restored.sh"
 source "$(dirname "$0")/tokens.sh"
+source "$(dirname "$0")/stopping.sh"
 
 readonly data_dir=/var/lib/rancher/k3s
 readonly config_dir=/etc/rancher/k3s
@@ -94,14 +96,32 @@ fetch_off_host() {
   is_whole_copy "$folder" || fail "the snapshot in ${option[name]} is damaged: take another one"
 }
 
-# Restored data, and k3s's own copies of it. A restore under way has passed this before.
+# Whether the k3s here is newer than the stack's, or does not run at all.
+goes_back() {
+  local installed
+  [[ -v option[version] && -e /usr/local/bin/k3s ]] || return 1
+  ! installed=$(k3s_version) || is_older "${option[version]}" "$installed"
+}
+
+# As k3s's docs say for a rollback, the containers end too: a newer kubelet has started them.
+go_back() {
+  goes_back || return 0
+  end_containers 30
+  install_file "$state_dir/k3s/k3s-${option[version]}" /usr/local/bin/k3s 0755
+}
+
+# The k3s to go back to, and room for the restored data and k3s's own copies of it. A restore under way
+# has had that room before.
 room() {
-  [[ -e $work_dir/stopped || $(free_megabytes "$data_dir") -gt $((3 * $1 / 1048576 + 200)) ]] ||
+  local staged=$state_dir/k3s/k3s-${option[version]:-}
+  ! goes_back || [[ -f $staged && $(digest <"$staged") == "$(cat "$staged.sha256")" ]] ||
+    fail "the older k3s.version ${option[version]} is not staged here: set it to the one that runs or, to go back, run pulumi up, which stages it and stops"
+  [[ -e $work_dir/stopped || $(role_here) == agent || $(free_megabytes "$data_dir") -gt $((3 * $1 / 1048576 + 200)) ]] ||
     fail "disk full: $(free_megabytes "$data_dir") MB free under $data_dir, and a restore needs $((3 * $1 / 1048576 + 200)); free some and run again"
 }
 
 fetch() {
-  local path bytes folder=$work_dir/incoming/${option[name]}
+  local path bytes release folder=$work_dir/incoming/${option[name]}
   [[ -n $(program_here) && -f /etc/bramble/k3s/config.yaml ]] ||
     fail "nothing is staged here: run pulumi up once; it stops at this server's k3s, then restore again"
   if [[ ${option[from]} == none ]]; then
@@ -118,6 +138,9 @@ fetch() {
   [[ -f $path ]] || fail "no snapshot ${option[name]} here: see bramble cluster restore"
   is_good "$path" || fail "snapshot ${option[name]} is damaged: its digest does not match; take another one"
   token_for "$path" >/dev/null
+  release=$(release_in "$path")
+  [[ ! -v option[version] ]] || ! is_older "${option[version]}" "$release" ||
+    fail "${option[name]} is of k3s $release, which k3s.version ${option[version]} cannot run: take a snapshot from before the upgrade, or raise k3s.version"
   bytes=$(content_of "$path" | wc --bytes)
   room "$bytes"
   say "bytes $bytes"
@@ -174,29 +197,33 @@ kept_here() { [[ -e $work_dir/kept && ! -e $work_dir/served ]]; }
 # What a failed reset puts back. k3s renames etcd's folder before it restores a snapshot, so links to
 # the files do; without a snapshot it changes the files themselves.
 keep_old_state() {
-  local how=-al
+  local how=-al replaced=("$config_dir" "$data_dir"/server/{tls,cred,token})
   # Another restore may have been cut off: what it kept is the true state, not what it left.
   ! kept_here || return 0
   [[ ${option[from]} != none ]] || how=-a
   rm -rf "$old_dir"
   mkdir -p "$old_dir"
   [[ ! -d $data_dir/server/db/etcd ]] || cp "$how" "$data_dir/server/db/etcd" "$old_dir/"
+  ! goes_back || replaced+=(/usr/local/bin/k3s)
   # A blank host lacks some of them.
-  { find "$config_dir" "$data_dir"/server/{tls,cred,token} -maxdepth 0 2>/dev/null || true; } |
+  { find "${replaced[@]}" -maxdepth 0 2>/dev/null || true; } |
     tar -cPf "$old_dir/files.tar" --files-from -
   rm -f "$work_dir/served"
   note_done kept
 }
 
 reset() {
-  local path token=$work_dir/token words=()
+  local path token=$work_dir/token password="" words=()
   if done_for reset; then say "reset already"; return 0; fi
   [[ $(role_here) == none ]] || ! systemctl is-active --quiet k3s.service || fail "k3s still runs here: stop it first"
   keep_old_state
+  go_back
   prepare_blank
   if [[ ${option[from]} != none ]]; then
     path=$(path_of)
     token_for "$path" >"$token"
+    # Where k3s has never run, it wants the token itself as well as its file.
+    password=$(<"$token")
     # k3s looks for an archive that is named by its whole path in another folder and does not find it.
     if [[ $path == *.zip ]]; then
       open_zip "$path" >"$work_dir/opened"
@@ -207,7 +234,7 @@ reset() {
   # k3s refuses to reset while its configuration has a server to join, and once more after a reset.
   rm -f "$join_file" "$data_dir/server/db/reset-flag"
   # Some releases end a reset that went well with an error's code.
-  timeout 900 "$(program_here)" server --cluster-reset "${words[@]}" >"$work_dir/reset.log" 2>&1 </dev/null || true
+  K3S_TOKEN=$password timeout 900 "$(program_here)" server --cluster-reset "${words[@]}" >"$work_dir/reset.log" 2>&1 </dev/null || true
   if ! grep -q 'membership has been reset' "$work_dir/reset.log"; then
     reset_words >&2
     fail "k3s could not reset to ${option[name]}: $(reset_words | tail -n 1 | cut -c 1-300)"
@@ -280,6 +307,7 @@ start() {
   local role cluster_id staged=$work_dir/staged-token
   role=$(role_here)
   if [[ $role != none ]]; then
+    go_back
     done_for reset || take_staged_tokens
     start_unit "$(unit_of "$role")"
   elif [[ -n ${option[version]:-} ]]; then
@@ -320,6 +348,7 @@ join_again() {
     printf 'server: "https://%s:6443"\n' "${option[server]}" | install_text "$join_file" 0600
     note_done joined
   fi
+  go_back
   take_staged_tokens
   start_unit k3s.service
 }

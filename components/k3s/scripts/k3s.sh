@@ -109,7 +109,7 @@ wanted_digest() {
 
 installed_version() {
   [[ -x /usr/local/bin/k3s && -e $applied_file ]] || return 0
-  /usr/local/bin/k3s --version 2>/dev/null | awk 'NR == 1 && match($0, /v[0-9][^ ]*/) {print substr($0, RSTART, RLENGTH)}'
+  k3s_version
 }
 
 # Removes what the program no longer stages, with k3s's copy: left behind, it would go on to count.

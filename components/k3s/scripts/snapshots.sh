@@ -72,6 +72,10 @@ token_digest() {
     END { print $found }'
 }
 
+# The newest minor release, such as v1.36, among the nodes in a snapshot: in a Node, the kubelet's version
+# follows that of its runtime. Prints nothing for a file without nodes. Usage: release_in FILE
+release_in() { { content_of "$1" | grep -zaoP '://[\w.+~-]+:[\x0b-\x1f]\Kv1\.\d+(?=[.\w-]+\+k3s)' || true; } | tr '\0' '\n' | sort -V | tail -n 1; }
+
 # The password in a token, which has two forms. Usage: password_in FILE
 password_in() { sed -n '1s/.*://; 1p' "$1"; }
 

@@ -97,17 +97,20 @@ await_may_stop() {
   may_stop "$@"
 }
 
+k3s_version() { /usr/local/bin/k3s --version 2>/dev/null | awk 'NR == 1 && match($0, /v[0-9][^ ]*/) {print substr($0, RSTART, RLENGTH)}'; }
+
+# To sort, a release candidate comes before its release. Usage: is_older VERSION THAN
+is_older() { ! sort --version-sort --check=quiet <<<"${2/-/\~}"$'\n'"${1/-/\~}"; }
+
 # Kubernetes supports upgrades by one minor release at a time and no way back.
 # Usage: refuse_version_jump INSTALLED WANTED      INSTALLED is empty on a fresh host
 refuse_version_jump() {
-  local installed=$1 wanted=$2 from to newest
+  local installed=$1 wanted=$2 from to
   [[ -n $installed && $installed != "$wanted" ]] || return 0
   from=$(cut -d . -f 2 <<<"$installed")
   to=$(cut -d . -f 2 <<<"$wanted")
-  # To sort, a release candidate comes before its release.
-  newest=$(printf '%s\n%s\n' "$installed" "$wanted" | sed 's/-/~/' | sort -V | tail -n 1 | sed 's/~/-/')
-  [[ $newest == "$wanted" ]] ||
-    fail "k3s $installed runs here and k3s.version $wanted is older: Kubernetes cannot go back; restore a snapshot from before the upgrade instead ($restore_path)"
+  ! is_older "$wanted" "$installed" ||
+    fail "k3s $installed runs here and k3s.version $wanted is older: Kubernetes cannot go back without a snapshot from before the upgrade; see docs/runbooks/upgrade.md#going-back"
   [[ $to -le $((from + 1)) ]] ||
     fail "k3s $installed runs here and k3s.version $wanted skips a minor release: go to the newest v1.$((from + 1)) first"
 }
