@@ -38,21 +38,7 @@ func newBundle() (bundle, error) {
 		return nil, err
 	}
 	made["tls/service.key"] = serviceKey
-	secret := make([]byte, 32)
-	if _, err := rand.Read(secret); err != nil {
-		return nil, err
-	}
-	key := map[string]any{"name": "aescbckey", "secret": base64.StdEncoding.EncodeToString(secret)}
-	made[encryptionFile], err = json.Marshal(map[string]any{
-		"kind": "EncryptionConfiguration", "apiVersion": "apiserver.config.k8s.io/v1",
-		"resources": []any{map[string]any{
-			"resources": []string{"secrets"},
-			"providers": []any{
-				map[string]any{"aescbc": map[string]any{"keys": []any{key}}},
-				map[string]any{"identity": map[string]any{}},
-			},
-		}},
-	})
+	made[encryptionFile], err = encryptionConfig(newSecretsKey(firstKeyName))
 	return made, err
 }
 

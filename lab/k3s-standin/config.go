@@ -42,14 +42,11 @@ func (c Config) list(key string) []string {
 	return items
 }
 
-// secret is a value given directly or by the file named under key-file.
+// secret is what the file under key-file holds, or else the value given directly.
 func (c Config) secret(key string) (string, error) {
-	if value := c.text(key, ""); value != "" {
-		return value, nil
-	}
 	file := c.text(key+"-file", "")
 	if file == "" {
-		return "", nil
+		return c.text(key, ""), nil
 	}
 	content, err := os.ReadFile(file)
 	return strings.TrimSpace(string(content)), err

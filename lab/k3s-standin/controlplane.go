@@ -45,7 +45,8 @@ func apiserverArguments(settings settings) []string {
 		"tls-private-key-file=" + p.tls("serving-kube-apiserver.key"),
 	}
 	if settings.encryptSecrets {
-		arguments = append(arguments, "encryption-provider-config="+p.server(encryptionFile))
+		arguments = append(arguments, "encryption-provider-config="+p.server(encryptionFile),
+			"encryption-provider-config-automatic-reload=true")
 	}
 	return append(arguments, settings.config.list("kube-apiserver-arg")...)
 }

@@ -166,7 +166,8 @@ func (d *datastore) tlsInfo(certificate, authority string) transport.TLSInfo {
 	}
 }
 
-// watchRemoval leaves the tombstone by which the next start joins as a new member.
+// watchRemoval leaves the tombstone and ends, as k3s does without its etcd. systemd starts it again:
+// it then joins as a new member or, with cluster-init, begins another cluster.
 func (d *datastore) watchRemoval() {
 	<-d.running.Server.StopNotify()
 	if d.closing.Load() {
@@ -175,7 +176,8 @@ func (d *datastore) watchRemoval() {
 	if err := writePrivate(d.paths.etcd("tombstone"), nil); err != nil {
 		logf("error", "writing the tombstone: %v", err)
 	}
-	logf("error", "this node has been removed from the cluster - restart k3s to rejoin the cluster")
+	exitOn("etcd", errors.New("this node has been removed from the cluster - please restart k3s "+
+		"to rejoin the cluster"))
 }
 
 // leave hands leadership on before this process ends; etcd's own Close would wait for clients.

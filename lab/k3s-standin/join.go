@@ -56,7 +56,13 @@ func newRemote(ctx context.Context, address, token, user string) (*remote, error
 }
 
 func (r *remote) get(ctx context.Context, path string, headers map[string]string) ([]byte, error) {
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, r.address+path, nil)
+	return r.call(ctx, http.MethodGet, path, headers)
+}
+
+func (r *remote) call(
+	ctx context.Context, method, path string, headers map[string]string,
+) ([]byte, error) {
+	request, err := http.NewRequestWithContext(ctx, method, r.address+path, nil)
 	if err != nil {
 		return nil, err
 	}

@@ -16,6 +16,7 @@ const usage = `bramble lab stand-in for k3s. Commands:
   dns            answer the names of Services and pods (for the pods of coredns)
   kubectl        kubectl, with /etc/rancher/k3s/k3s.yaml as the default kubeconfig
   etcd-snapshot  save | ls | delete | prune
+  secrets-encrypt  status | rotate-keys
   check-config   say whether this host could run the stand-in
   --version`
 
@@ -52,6 +53,8 @@ func run(args []string) error {
 		return runKubectl(rest)
 	case "etcd-snapshot":
 		return runSnapshot(rest)
+	case "secrets-encrypt":
+		return runSecretsEncrypt(rest)
 	case "dns":
 		return runDNS()
 	case "check-config":

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"time"
 
@@ -11,6 +12,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/kubernetes"
+	"k8s.io/client-go/tools/leaderelection"
+	"k8s.io/client-go/tools/leaderelection/resourcelock"
 	"k8s.io/client-go/util/retry"
 )
 
@@ -133,8 +136,28 @@ func setVoter(
 	return err
 }
 
-// followDeletions removes the etcd member of a server whose node is deleted, then lets the node
-// go. Every server does so: the second finds nothing left to do.
+// leadDeletions follows deletions on the one server that holds the lease, with the times of k3s's
+// library wrangler (pkg/leader). A server that loses the lease ends.
+func (d *datastore) leadDeletions(ctx context.Context, client kubernetes.Interface, name string) {
+	leaderelection.RunOrDie(ctx, leaderelection.LeaderElectionConfig{
+		Lock: &resourcelock.LeaseLock{
+			LeaseMeta:  metav1.ObjectMeta{Namespace: "kube-system", Name: "k3s-etcd"},
+			Client:     client.CoordinationV1(),
+			LockConfig: resourcelock.ResourceLockConfig{Identity: name},
+		},
+		LeaseDuration: 45 * time.Second, RenewDeadline: 30 * time.Second, RetryPeriod: 2 * time.Second,
+		Callbacks: leaderelection.LeaderCallbacks{
+			OnStartedLeading: func(ctx context.Context) { d.followDeletions(ctx, client) },
+			OnStoppedLeading: func() {
+				if ctx.Err() == nil {
+					exitOn("controllers", errors.New("leaderelection lost for k3s-etcd"))
+				}
+			},
+		},
+	})
+}
+
+// followDeletions removes the etcd member of a server whose node is deleted, then lets the node go.
 func (d *datastore) followDeletions(ctx context.Context, client kubernetes.Interface) {
 	for tick(ctx, 2*time.Second) {
 		nodes, err := client.CoreV1().Nodes().List(ctx, metav1.ListOptions{ResourceVersion: "0"})

@@ -34,8 +34,17 @@ func resetCluster(settings settings) error {
 			"cluster-reset flag and start k3s normally. If you need to perform another cluster " +
 			"reset, you must first manually delete the " + resetFlag(p) + " file")
 	}
+	if settings.config.text("server", "") != "" {
+		return errors.New("cannot perform cluster-reset while server URL is set - remove server " +
+			"from configuration before resetting")
+	}
 	file := settings.config.text("cluster-reset-restore-path", "")
 	if file != "" {
+		// As in k3s (pkg/cli/server/server.go), token-file does not count here.
+		if settings.config.text("token", "") == "" && !exists(p.server("token")) {
+			return errors.New(p.server("token") +
+				" does not exist, please pass --token to complete the restoration")
+		}
 		if err := restoreSnapshot(settings, file); err != nil {
 			return fmt.Errorf("restoring %s: %w", file, err)
 		}

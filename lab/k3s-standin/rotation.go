@@ -47,7 +47,7 @@ func (d *datastore) savePasswords(ctx context.Context) error {
 }
 
 // reconcile refuses what k3s refuses at a restart, from this member's own copy and so without
-// quorum (pkg/cluster/bootstrap.go): another token, and passwords that are newer on disk.
+// quorum (pkg/cluster/bootstrap.go): another token, and passwords or keys that are newer on disk.
 func (d *datastore) reconcile(ctx context.Context, token string, onDisk passwords) error {
 	err := d.compare(ctx, token, onDisk)
 	// etcd may still be replaying its log.
@@ -59,12 +59,12 @@ func (d *datastore) reconcile(ctx context.Context, token string, onDisk password
 
 func (d *datastore) compare(ctx context.Context, token string, onDisk passwords) error {
 	values := map[string][]byte{}
-	for _, prefix := range []string{"/bootstrap/", passwordsKey} {
+	for _, prefix := range []string{"/bootstrap/", passwordsKey, keysSavedKey} {
 		found, err := d.running.Server.Range(ctx, &etcdserverpb.RangeRequest{
 			Key: []byte(prefix), RangeEnd: []byte(clientv3.GetPrefixRangeEnd(prefix)),
 			Serializable: true,
 		})
-		if err != nil || len(found.Kvs) == 0 {
+		if err != nil || len(found.Kvs) == 0 && prefix != keysSavedKey {
 			return err
 		}
 		for _, pair := range found.Kvs {
@@ -79,10 +79,18 @@ func (d *datastore) compare(ctx context.Context, token string, onDisk passwords)
 		return err
 	}
 	if onDisk.Digest != stored.Digest && onDisk.Written-stored.Written >= 3 {
-		return fmt.Errorf("%s newer than datastore and could cause a cluster outage",
-			d.paths.server("cred", "passwd"))
+		return newerOnDisk(d.paths.server("cred", "passwd"))
 	}
-	return nil
+	shared, err := openBundle(token, string(values[bootstrapKey(token)]))
+	if err != nil {
+		return err
+	}
+	return takeKeys(d.paths, shared[encryptionFile], string(values[keysSavedKey]))
+}
+
+func newerOnDisk(file string) error {
+	return fmt.Errorf("%s newer than datastore and could cause a cluster outage. Remove the "+
+		"file(s) from disk and restart to be recreated from datastore", file)
 }
 
 var serverPassword = regexp.MustCompile(`(?m)^[^,\n]*,server,`)

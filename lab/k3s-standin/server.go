@@ -154,7 +154,7 @@ func serveCluster(ctx context.Context, settings settings, super *supervisor) err
 	}
 	logf("info", "k3s is up and running")
 	notifyReady(socket)
-	go store.followDeletions(ctx, client)
+	go store.leadDeletions(ctx, client, settings.nodeName)
 	go applyManifests(ctx, settings)
 	go runOwnNode(ctx, settings, client, store)
 	<-ctx.Done()
@@ -180,7 +180,8 @@ func runOwnNode(
 	}
 	// Before it is Ready, as those who wait for that also look at its vote.
 	for {
-		err := store.markNode(ctx, client, settings.nodeName)
+		err := errors.Join(store.markNode(ctx, client, settings.nodeName),
+			noteEncryption(ctx, client, settings.paths, settings.nodeName, ""))
 		if err == nil {
 			break
 		}
@@ -199,7 +200,7 @@ func newSupervisor(settings settings, agentToken string, store *datastore) (*sup
 	return &supervisor{
 		paths: settings.paths, token: settings.token, agentToken: agentToken,
 		config: clusterConfig{Critical: settings.critical()}, datastore: store,
-		clientSigner: signer,
+		clientSigner: signer, nodeName: settings.nodeName,
 	}, err
 }
 

@@ -32,6 +32,7 @@ type clusterConfig struct {
 // supervisor answers k3s's own paths beside the API server, on the same port.
 type supervisor struct {
 	paths        paths
+	nodeName     string
 	token        string
 	agentToken   string
 	config       clusterConfig
@@ -55,6 +56,8 @@ func (s *supervisor) wrap(next http.Handler) http.Handler {
 	own.HandleFunc("GET /v1-k3s/client-kubelet", s.authenticated(true, s.serveNodeCertificate))
 	own.HandleFunc("GET /v1-k3s/server-bootstrap", s.authenticated(false, s.serveBootstrap))
 	own.HandleFunc("PUT /v1-k3s/token", s.authenticated(false, s.rotateToken))
+	own.HandleFunc("GET /v1-k3s/encrypt/status", s.authenticated(false, s.serveEncryption))
+	own.HandleFunc("PUT /v1-k3s/encrypt/config", s.authenticated(false, s.serveKeyRotation))
 	own.HandleFunc("GET /db/info", s.authenticated(false, s.serveMembers))
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		path := r.URL.Path
