@@ -95,8 +95,8 @@ export const slots: readonly Slot[] = [
     killsPulumi: true,
     maySkip: [/only the stand-in takes/, /BRAMBLE_K3S_LATER_DIRECTORY/],
   }),
-  hosts("leaving-servers", 7, "5a-servers-that-leave"),
-  hosts("secrets-key", 6, "ab-secrets-key"),
+  hosts("leaving-servers", 5, "5a-servers-that-leave"),
+  hosts("secrets-key", 4, "ab-secrets-key"),
   of("hosts")("going-back", 8, "bb-going-back", {
     builds: () => import("./hosts/releases.ts").then(({ earlierStandin }) => earlierStandin()),
     maySkip: [/BRAMBLE_K3S_LATER_DIRECTORY/],
