@@ -25,14 +25,17 @@ export interface CardSettings {
 
 const removeHostKey = "/^ssh_keys:/,$d";
 
-/** Commands at the end of the first boot. */
+/**
+ * Commands at the end of the first boot. Against a power cut, the host has its key on disk before
+ * the card loses it, and FAT is synced after the edit: it would be left with an empty file.
+ */
 function lastCommands(system: CardSystem): string[][] {
   if (system === "debian") {
     const file = "/mnt/user-data";
-    const script = `mount LABEL=${debianVolume} /mnt && sed -i '${removeHostKey}' ${file}; umount /mnt`;
+    const script = `sync; mount LABEL=${debianVolume} /mnt && sed -i '${removeHostKey}' ${file}; umount /mnt`;
     return [["sh", "-c", script]];
   }
-  const remove = ["sed", "-i", removeHostKey, "/boot/firmware/user-data"];
+  const remove = ["sh", "-c", `sync; sed -i '${removeHostKey}' /boot/firmware/user-data; sync`];
   if (system === "ubuntu") return [remove];
   return [
     // The first boot of Raspberry Pi OS also generates host keys, before or after cloud-init has
