@@ -67,7 +67,7 @@ check_clock() {
   local waited=0
   while [[ $(timedatectl show --property=NTPSynchronized --value 2>/dev/null) != yes ]]; do
     if [[ $waited -ge 60 ]]; then
-      problem "the clock is not synchronised: enable NTP (sudo timedatectl set-ntp true) and see that UDP 123 is open"
+      problem "the clock is not synchronised: enable NTP (sudo timedatectl set-ntp true) and see that UDP 123 is open; if the network came up late, make it ask again (sudo systemctl restart systemd-timesyncd)"
       return 0
     fi
     sleep 5
