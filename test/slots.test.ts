@@ -30,7 +30,7 @@ describe("the slots", () => {
     const runs = Array.from({ length: 1000 }, (_, commits) => chosenSlots(commits));
     const turns = (guardsData?: true) =>
       slots
-        .filter((slot) => !slot.always && slot.guardsData === guardsData)
+        .filter((slot) => !slot.always && !slot.onRequest && slot.guardsData === guardsData)
         .map((slot) => runs.filter((run) => run.includes(slot)).length);
     for (const run of runs) {
       const names = run.slice(0, 3).map(({ name }) => name);
@@ -38,6 +38,12 @@ describe("the slots", () => {
     }
     assert.ok(Math.min(...turns()) >= 50, String(turns()));
     assert.ok(Math.min(...turns(true)) > Math.max(...turns()), String(turns(true)));
+  });
+
+  it("leave only the emulated host out of the turns", () => {
+    const chosen = Array.from({ length: 1000 }, (_, commits) => chosenSlots(commits)).flat();
+    const never = slots.filter((slot) => !chosen.includes(slot)).map(({ name }) => name);
+    assert.deepEqual(never, ["vm"]);
   });
 });
 

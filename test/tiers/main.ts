@@ -20,7 +20,7 @@ tiers: ${Object.keys(tiers).join(" ")}
 slots: ${slots.map(({ name }) => name).join(" ")}`;
 
 /** Minutes after which a step counts as hung. Far more than it takes: this is no test of speed. */
-const limits = { prepare: 45, slot: 20, core: 35 };
+const limits = { prepare: 45, slot: 20, long: 35 };
 
 function named(word: string): readonly Slot[] {
   if (word === "all") return slots;
@@ -91,8 +91,9 @@ async function runSlot(slot: Slot, texts: readonly string[]): Promise<Row> {
   }
   const began = Date.now();
   const files = slot.files.map((file) => join(__dirname, tier, `${file}.test.ts`));
-  const outcome = await within(name === "core" ? limits.core : limits.slot, (signal) =>
-    runFiles({ files, texts }, { signal, maySkip }),
+  const outcome = await within(
+    name === "core" || name === "vm" ? limits.long : limits.slot,
+    (signal) => runFiles({ files, texts }, { signal, maySkip }),
   );
   return { name, minutes: (Date.now() - began) / 60_000, ...outcome };
 }

@@ -16,6 +16,8 @@ export interface Slot {
   readonly guardsData?: true;
   /** Runs on every change, as the core story does. */
   readonly always?: true;
+  /** Has no turn: it runs with `all`, or by its name. */
+  readonly onRequest?: true;
   /** Builds programs or images that only this slot needs. */
   readonly builds?: () => Promise<unknown>;
   /** Builds the saved cluster that it starts from. Without one, it tests blank hosts or none. */
@@ -111,6 +113,7 @@ export const slots: readonly Slot[] = [
   of("edge")("edge-hosts", 8, "1-hosts"),
   of("edge")("gitops", 5, "2-gitops"),
   of("edge")("rollouts", 9, "3-rollouts"),
+  of("vm")("vm", 10, "host", { onRequest: true }),
   of("lab")("lab", 4, "hosts standin"),
   of("backups")("backups", 6, "mariadb model repositories volumes", data),
   of("scripts")(
@@ -148,7 +151,9 @@ function rounds(all: readonly Slot[]): Slot[][] {
  */
 export function chosenSlots(commits: number): Slot[] {
   const guarding = slots.filter(({ guardsData }) => guardsData).map((slot) => [slot]);
-  const others = rounds(slots.filter((slot) => !slot.always && !slot.guardsData));
+  const others = rounds(
+    slots.filter((slot) => !slot.always && !slot.guardsData && !slot.onRequest),
+  );
   const inTurn = [guarding, others].flatMap((ring) => ring[commits % ring.length] ?? []);
   return [...slots.filter((slot) => slot.always), ...inTurn];
 }

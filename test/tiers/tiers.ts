@@ -4,6 +4,7 @@ import { buildLayers } from "../../lab/images/registry";
 import { type ChosenK3s, chosenK3s } from "../../lab/k3s";
 import { engineParts, installEngine } from "../../lab/pulumi/engine";
 import { buildStandin, standinRequirements } from "../../lab/standin";
+import { chosenMachine, installEmulator, vmImage } from "../../lab/vm/image";
 import { downloadClients, installClients } from "./media/programs";
 import { debianRoot, suite } from "./scripts/debian";
 import { testedEngine, testedPlugins } from "./support/engine";
@@ -56,6 +57,18 @@ export const tiers = {
   engine: onLabHosts(standin, "bramble-engine-tier"),
   edge: onLabHosts(standin, "bramble-edge"),
   pods: onLabHosts(chosenK3s, "bramble-pods"),
+  vm: {
+    trouble: () => requirements() ?? standinRequirements(),
+    prepare: async (log) => {
+      const source = await testedEngine();
+      await installEmulator(log);
+      await Promise.all([installEngine(source), rootFileSystem(), vmImage()]);
+      const engine = engineParts(source, testedPlugins()).map((part) => part.join(" "));
+      const host = `Debian 13 on ${chosenMachine().architecture} under QEMU`;
+      return [host, "firmware STAND-IN", "no k3s", ...engine].join("; ");
+    },
+    labs: ["bramble-vm"],
+  },
   alerts: {
     trouble: alertToolsTrouble,
     prepare: async (log) => {

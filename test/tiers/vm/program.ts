@@ -1,0 +1,11 @@
+// Bramble's program up to where k3s is installed, which takes an emulator too long.
+import * as pulumi from "@pulumi/pulumi";
+import { rebootIfNeeded } from "../../../components/host/Host";
+import { prepareHosts } from "../../../components/host/prepareHosts";
+import { loadSettings } from "../../../config/load";
+
+const { config, secrets } = loadSettings();
+const { prepared, exported } = prepareHosts(config, secrets, pulumi.output("vm"));
+// A test first looks at the host as the preparation has left it.
+for (const host of process.env["BRAMBLE_TEST_REBOOT"] === "true" ? prepared : [])
+  rebootIfNeeded(host, 0, { dependsOn: [host.prepared, ...host.reachable, ...exported] });
