@@ -99,7 +99,7 @@ export const slots: readonly Slot[] = [
   }),
   hosts("leaving-servers", 5, "5a-servers-that-leave"),
   hosts("secrets-key", 4, "ab-secrets-key"),
-  of("hosts")("going-back", 8, "bb-going-back", {
+  of("hosts")("going-back", 6, "bb-going-back", {
     builds: () => import("./hosts/releases.ts").then(({ earlierStandin }) => earlierStandin()),
     maySkip: [/BRAMBLE_K3S_LATER_DIRECTORY/],
   }),
