@@ -5,6 +5,7 @@ import { K3sCluster } from "../components/k3s/K3sCluster";
 import { K3sIdentity } from "../components/k3s/K3sIdentity";
 import { registriesOf } from "../components/k3s/plainCluster";
 import { renderDockerLogins } from "../components/k3s/registries";
+import { renewedKubeconfig } from "../components/k3s/renewedKubeconfig";
 import { renderRetainingClass, retainingClass } from "../components/k3s/storageClass";
 import type { KubectlPlace } from "../components/namespace/keepVolumes";
 import { childOptions, type ClusterScope } from "../components/options";
@@ -100,12 +101,8 @@ function ownCluster(
     registries: registriesOf(config),
     registryLogins: secrets.registryCredentials?.apply(readRegistryCredentials),
   });
-  const { provider, api } = connect(
-    config.cluster,
-    cluster.kubeconfig,
-    [cluster.ready],
-    comparisons,
-  );
+  const kubeconfig = renewedKubeconfig(cluster.kubeconfig, prepared);
+  const { provider, api } = connect(config.cluster, kubeconfig, [cluster.ready], comparisons);
   const scope = { provider, anchor: identity.anchor };
   const localStorage = new StorageClass(
     retainingClass,
@@ -128,7 +125,7 @@ function ownCluster(
     registryLogins: undefined,
     serverAddresses: prepared.filter(({ role }) => role === "server").map(({ address }) => address),
     nfsServer: config.hosts.find(({ name }) => name === config.storage.nfs?.host)?.address,
-    kubeconfig: cluster.kubeconfig,
+    kubeconfig,
     sshAuthority: access(config, prepared),
     ...snapshots(config, secrets, prepared, identity, keyring),
     nodes: prepared.map(({ component }) => component.profile),

@@ -10,6 +10,7 @@ import { K3sIdentity } from "./K3sIdentity";
 import { K3sNode, type K3sShared } from "./K3sNode";
 import { baselineOf, K3sRotation, raisedCounters } from "./K3sRotation";
 import { renderKubeconfig } from "./kubeconfig";
+import { currentKubeconfig } from "./renewedKubeconfig";
 import { nothing, step } from "./step";
 import { lostDiskOptions, renewableOption } from "./volumeOptions";
 import { configOf, type K3sClusterArgs, registriesOf } from "./plainCluster";
@@ -126,7 +127,8 @@ export class K3sCluster extends pulumi.ComponentResource {
       baselineOf(rotation) === undefined
         ? moved
         : new K3sRotation(`${name}-rotation`, rotating, { parent: this }).done;
-    this.kubeconfig = this.readKubeconfig(name, k3s, nodes.slice(0, 1));
+    const stored = this.readKubeconfig(name, k3s, nodes.slice(0, 1));
+    this.kubeconfig = stored.apply((text) => currentKubeconfig(text, servers));
     this.registerOutputs({});
   }
 

@@ -1,3 +1,4 @@
+import { X509Certificate } from "node:crypto";
 import { stringify } from "yaml";
 import { parseQuietly } from "../../config/parseQuietly";
 
@@ -8,6 +9,9 @@ interface Kubeconfig {
   "current-context": string;
 }
 
+const parse = (text: string) =>
+  parseQuietly(text, "the server's kubeconfig") as Partial<Kubeconfig> | null;
+
 /**
  * Converts the kubeconfig that a server wrote for itself into one for other machines: with the API
  * address instead of loopback, and the cluster's name instead of `default`, so that several
@@ -17,7 +21,7 @@ interface Kubeconfig {
  * @throws Error when the text contains no cluster. The message never quotes the text.
  */
 export function renderKubeconfig(text: string, clusterName: string, address: string): string {
-  const config = parseQuietly(text, "the server's kubeconfig") as Partial<Kubeconfig> | null;
+  const config = parse(text);
   const cluster = config?.clusters?.[0];
   const user = config?.users?.[0];
   if (cluster === undefined || user === undefined) {
@@ -37,4 +41,40 @@ export function renderKubeconfig(text: string, clusterName: string, address: str
     users: [{ name: `${clusterName}-admin`, user: user.user }],
     "current-context": clusterName,
   });
+}
+
+/** Days until the client certificate of a kubeconfig expires. */
+function daysLeft(text: string): number {
+  const data = parse(text)?.users?.[0]?.user["client-certificate-data"];
+  if (typeof data !== "string") return Infinity;
+  const { validTo } = new X509Certificate(Buffer.from(data, "base64"));
+  return (Date.parse(validTo) - Date.now()) / 86_400_000;
+}
+
+export const isExpired = (text: string): boolean => daysLeft(text) <= 0;
+
+/** Hosts have renewed their certificates by then; see `keep_certificates` in upkeep.sh. */
+const renewalDays = 60;
+
+/**
+ * Replaces a kubeconfig that nears its end with that of the first server that has a renewed one.
+ *
+ * @param stored as {@link renderKubeconfig} gives it. Returned if no server has a better one.
+ * @param read gives a server's own kubeconfig; undefined if it does not answer.
+ */
+export async function newerKubeconfig<Server>(
+  stored: string,
+  servers: readonly Server[],
+  read: (server: Server) => Promise<string | undefined>,
+): Promise<string> {
+  const [own] = parse(stored)?.clusters ?? [];
+  if (own === undefined || daysLeft(stored) > renewalDays) return stored;
+  let best = stored;
+  for (const server of servers) {
+    const text = await read(server);
+    if (text && daysLeft(text) > Math.max(0, daysLeft(best) + 1))
+      best = renderKubeconfig(text, own.name, new URL(own.cluster.server).hostname);
+    if (daysLeft(best) > renewalDays) break;
+  }
+  return best;
 }

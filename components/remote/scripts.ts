@@ -39,6 +39,7 @@ const scriptPaths = {
   "k3s-teardown.sh": "k3s/scripts/k3s-teardown.sh",
   "k3s-node.sh": "k3s/scripts/k3s-node.sh",
   "k3s-kubeconfig.sh": "k3s/scripts/k3s-kubeconfig.sh",
+  "k3s-certificates.sh": "k3s/scripts/k3s-certificates.sh",
   "k3s-labels.sh": "k3s/scripts/k3s-labels.sh",
   "volumes.sh": "k3s/scripts/volumes.sh",
   "kept-volumes.sh": "k3s/scripts/kept-volumes.sh",

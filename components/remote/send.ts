@@ -13,6 +13,12 @@ export interface Upload {
   readonly stdin: string;
 }
 
+interface Delivery {
+  readonly attempts?: number;
+  readonly seconds?: number;
+  readonly onOutput?: (text: string) => void;
+}
+
 /**
  * Runs a command on a host with OpenSSH, which logs in as Pulumi's command provider does.
  *
@@ -23,7 +29,7 @@ export async function deliver(
   target: HostTarget,
   { command, stdin }: Omit<Upload, "what">,
   key?: string,
-  { attempts = 3, seconds = 300 } = {},
+  { attempts = 3, seconds = 300, onOutput }: Delivery = {},
 ): Promise<string | undefined> {
   try {
     const { code, stderr } = await ssh({ ...target, ...sshEndpoint(target) }, [command], {
@@ -33,6 +39,7 @@ export async function deliver(
       inherited: { PATH: process.env["PATH"], SSH_AUTH_SOCK: process.env["SSH_AUTH_SOCK"] },
       input: stdin,
       timeoutSeconds: seconds,
+      onOutput,
     });
     if (code === 0) return undefined;
     return stderr.trim() === "" ? "it has not finished" : stderr.trim().split("\n").at(-1);
@@ -41,18 +48,30 @@ export async function deliver(
   }
 }
 
+/** Like {@link deliver}, with the host's key and sudo password. */
+async function withSecrets(host: HostTarget, upload: Omit<Upload, "what">, how?: Delivery) {
+  const [key, password] = await Promise.all([valueOf(host.privateKey), valueOf(host.sudoPassword)]);
+  const sent =
+    password === undefined
+      ? upload
+      : { command: withSudoPassword(upload.command, host), stdin: `${password}\n${upload.stdin}` };
+  return deliver(host, sent, key, how);
+}
+
+/** The output of a short command on a host; undefined if it fails. Outside a hook, it may only read. */
+export async function ask(host: HostTarget, command: string): Promise<string | undefined> {
+  let text = "";
+  const how = { attempts: 1, seconds: 60, onOutput: (part: string) => (text += part) };
+  return (await withSecrets(host, { command, stdin: "" }, how)) === undefined ? text : undefined;
+}
+
 /**
  * Sends text to a host. Call it only in a hook.
  *
  * @returns whether it has arrived. A failure is only a warning: a command checks that all it needs is there.
  */
 export async function send(host: HostTarget, upload: Upload): Promise<boolean> {
-  const [key, password] = await Promise.all([valueOf(host.privateKey), valueOf(host.sudoPassword)]);
-  const sent =
-    password === undefined
-      ? upload
-      : { command: withSudoPassword(upload.command, host), stdin: `${password}\n${upload.stdin}` };
-  const problem = await deliver(host, sent, key);
+  const problem = await withSecrets(host, upload);
   if (problem === undefined) return true;
   await pulumi.log.warn(
     `could not send ${upload.what} to ${host.name} (ssh: ${problem}): the next pulumi up tries again`,

@@ -2,7 +2,8 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { compare } from "../lib/compare";
 import { inspect, type Inspection } from "../lib/inspect";
-import { withKubeconfig } from "../lib/kubectl";
+import { isExpired } from "../../components/k3s/kubeconfig";
+import { expiredKubeconfig, toReachCluster, withKubeconfig } from "../lib/kubectl";
 import { withPrivateFolder } from "../../components/remote/privateFolder";
 import type { Registration } from "../lib/program";
 import { pulumiEngine } from "../lib/pulumi";
@@ -14,6 +15,7 @@ import { type HostAccess, presentHosts } from "../lib/ssh";
 import { readStackConfig } from "../lib/stackFile";
 import { renderTable } from "../lib/table";
 import { stackRegistrations } from "../plan/plan";
+import { readProviderKubeconfig } from "../secrets/read";
 import { type ClusterParts, compareCluster, compareNodes } from "./cluster";
 import { type Finding, inCluster } from "./finding";
 import { compareHost } from "./hosts";
@@ -272,6 +274,11 @@ export async function drift(options: DriftOptions): Promise<number> {
   if (count === 0) {
     print("Pulumi cannot heal any of this: see the last column.\n");
     return exitCodeOf(before);
+  }
+  if (targets.refresh.length > 0 && config.cluster.source === "k3s") {
+    // A refresh does not run the program, so it has only the kubeconfig in the state.
+    const stored = await readProviderKubeconfig({ stack, directory, reason: toReachCluster });
+    if (isExpired(stored ?? "")) throw new Error(expiredKubeconfig(stack));
   }
   const engine = pulumiEngine(stack, directory);
   const nodes = config.hosts

@@ -1,6 +1,6 @@
 import { homedir } from "node:os";
 import { join, resolve } from "node:path";
-import { withKubectl } from "../lib/kubectl";
+import { validKubeconfig, withKubectl } from "../lib/kubectl";
 import { addRecord, operatorName } from "../lib/records";
 import { readSecretOutput } from "../secrets/read";
 import { readStackConfig } from "../lib/stackFile";
@@ -26,7 +26,8 @@ function merge(path: string, added: string): void {
 }
 
 async function administrator(stack: string, path: string, directory: string): Promise<number> {
-  if (readStackConfig(stack, directory).cluster.source === "existing") {
+  const config = readStackConfig(stack, directory);
+  if (config.cluster.source === "existing") {
     throw new Error(`${stack} runs on a cluster of yours: use the kubeconfig that you have`);
   }
   const reason = "to keep it in a kubeconfig file";
@@ -34,7 +35,7 @@ async function administrator(stack: string, path: string, directory: string): Pr
   if (currentContext(added) === "") {
     throw new Error(`stack ${stack} has no kubeconfig: run pulumi up first`);
   }
-  merge(path, added);
+  merge(path, await validKubeconfig(added, { stack, directory, config }));
   return 0;
 }
 

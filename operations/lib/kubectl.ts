@@ -7,10 +7,12 @@ import {
   withKubeconfigFile,
 } from "../../components/cluster/kubectl";
 import type { StoredObject } from "../../components/cluster/objects";
+import { isExpired, newerKubeconfig } from "../../components/k3s/kubeconfig";
 import { run } from "../../components/run";
 import { localPath } from "../../config/localFiles";
 import type { Config } from "../../config/schema";
 import { readProviderKubeconfig, readConfigSecret, readSecretOutput } from "../secrets/read";
+import { askHost, type HostAccess, presentHosts } from "./ssh";
 
 export { clusterOptions, type Kubectl, kubectlWith, type StoredObject };
 
@@ -97,8 +99,26 @@ async function kubeconfigText(stack: string, config: Config, directory: string):
           return found;
         });
   if (text.trim() === "") throw new Error(`stack ${stack} has no kubeconfig: run pulumi up first`);
+  return config.cluster.source === "existing"
+    ? text
+    : validKubeconfig(text, { ...reading, config });
+}
+
+/** The admin kubeconfig of a stack, or a server's if no `pulumi up` has renewed it in time. */
+export async function validKubeconfig(stored: string, access: HostAccess): Promise<string> {
+  const identity = process.env["BRAMBLE_IDENTITY"];
+  const servers = presentHosts(access.config).filter(({ role }) => role === "server");
+  const text = await newerKubeconfig(stored, servers, async (host) => {
+    const call = { host, script: "k3s-kubeconfig.sh", args: [], timeoutSeconds: 60 };
+    const { code, stdout } = await askHost({ ...access, identity }, call);
+    return code === 0 ? stdout : undefined;
+  });
+  if (isExpired(text)) throw new Error(expiredKubeconfig(access.stack));
   return text;
 }
+
+export const expiredKubeconfig = (stack: string): string =>
+  `the kubeconfig of stack ${stack} has expired: run pulumi up, which renews it`;
 
 /**
  * Calls a function with the path of the kubeconfig for a stack's cluster. A temporary file has mode

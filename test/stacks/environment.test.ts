@@ -206,6 +206,7 @@ describe("stacks/environment", () => {
       "bramble:platform:Platform",
       "bramble:run:Task",
       "bramble:run:Task",
+      "bramble:run:Task",
       "bramble:workload:MediaStack",
       "pulumi:providers:kubernetes",
     ]);

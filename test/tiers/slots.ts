@@ -85,6 +85,7 @@ export const slots: readonly Slot[] = [
   of("pods")("signatures", 0, "delivery", { maySkip: [needsRealK3s] }),
   of("engine")("servers", 8, "engine", { killsPulumi: true }),
   of("engine")("broken-change", 7, "brokenChange"),
+  of("engine")("expiry", 7, "expiry"),
   of("engine")("programs", 3, "stackFile policy withExamples"),
   of("hosts")("first-contact", 5, "1-first-contact 1a-sudo 1b-card 2-one-host"),
   of("hosts")("first-cluster", 6, "3-cluster 3a-volumes 5-leaving"),
@@ -119,7 +120,7 @@ export const slots: readonly Slot[] = [
   of("scripts")(
     "scripts",
     4,
-    `edge k3s-copies k3s-install k3s-power k3s-restore k3s-secrets-key k3s-server k3s-teardown nfs-export operations preflight
+    `edge k3s-certificates k3s-copies k3s-install k3s-power k3s-restore k3s-secrets-key k3s-server k3s-teardown nfs-export operations preflight
     prepare remote send ssh-ca ups with-api/admission with-api/drift with-api/nodes with-api/volumes`,
   ),
   of("alerts")("alerts", 4, "1-rules 2-expressions 3-routes 4-delivery 5-limits"),

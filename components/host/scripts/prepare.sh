@@ -197,6 +197,7 @@ main() {
   disable_swap
   cap_journal
   keep_figures yes
+  keep_certificates yes
   keep_ups "${option[ups-driver]:-}" "${option[ups]:-}"
   keep_updates "${option[update-hours]:-}" "${option[time-zone]:-}" "${option[drain-timeout]:-}"
   install_text "$state_dir/format" 0644 <<<"$stored_format"

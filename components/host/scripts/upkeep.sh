@@ -64,6 +64,25 @@ WantedBy=timers.target}"
   if [[ $first == yes ]]; then systemctl start --no-block "$unit.service"; fi
 }
 
+# The timer that has k3s renew its certificates. Usage: keep_certificates yes|''
+keep_certificates() {
+  local unit=bramble-certificates renew="$own_scripts/k3s-certificates.sh renew"
+  keep_text "/etc/systemd/system/$unit.service" "${1:+[Service]
+Type=oneshot
+ExecStart=$renew --days 80}" || true
+  # The delay keeps servers apart. A Pi that was off for long starts k3s before it knows the date.
+  keep_unit "$unit.timer" "${1:+[Timer]
+OnActiveSec=1min
+OnUnitActiveSec=1h
+RandomizedDelaySec=1h
+OnClockChange=yes
+
+[Install]
+WantedBy=timers.target}"
+  # With expired certificates, none of the next steps would work.
+  [[ -z $1 || $mode == check ]] || $renew --days 0 || exit
+}
+
 restart_nut() {
   # NUT 2.7 starts all drivers by one unit, which fails while the UPS is unplugged.
   if systemctl cat nut-driver-enumerator.service >/dev/null 2>&1; then

@@ -177,6 +177,7 @@ teardown() {
   close_firewall ""
   forget_proxy
   keep_figures ""
+  keep_certificates ""
   rm -f "$state_dir/metrics/bramble-host.prom"
   keep_ups "" ""
   keep_updates "" "" ""

@@ -1,0 +1,63 @@
+import type * as pulumi from "@pulumi/pulumi";
+import { runError } from "../cluster/runError";
+import { waitUntil } from "../cluster/waiting";
+import type { PreparedHost } from "../host/Host";
+import { outside, valueOf } from "../outside";
+import { renderCall } from "../remote/render";
+import type { ScriptName } from "../remote/scripts";
+import { ask } from "../remote/send";
+import { Task } from "../Task";
+import { isExpired, newerKubeconfig } from "./kubeconfig";
+
+const run = (host: PreparedHost, script: ScriptName, ...args: string[]) =>
+  ask(host, renderCall({ script, args, timeoutSeconds: 50, user: host.user }, []));
+
+/**
+ * The stored admin kubeconfig or, once that nears its end, the one that a server has now. The
+ * program reads it, because the output of a command that runs again is unknown in a preview.
+ */
+export function currentKubeconfig(stored: string, hosts: readonly PreparedHost[]): Promise<string> {
+  const servers = hosts.filter(({ role }) => role === "server" && outside());
+  return newerKubeconfig(stored, servers, (server) => run(server, "k3s-kubeconfig.sh"));
+}
+
+const expired = "the admin kubeconfig has expired, and no server gives a newer one over SSH";
+
+/** Hosts renew their certificates by a timer. If the kubeconfig has expired anyway, a task does it. */
+export function renewedKubeconfig(
+  found: pulumi.Output<string>,
+  hosts: readonly PreparedHost[],
+): pulumi.Output<string> {
+  const world = outside();
+  const near = hosts.filter(({ site }) => site === undefined);
+  const renew = async () => {
+    const text = await valueOf(found);
+    if (text === undefined || !isExpired(text)) return;
+    // All at once: etcd has no quorum until a majority has valid certificates.
+    const restart = (host: PreparedHost) =>
+      run(host, "k3s-certificates.sh", "renew", "--days", "0");
+    const answers = await Promise.all(near.map(restart));
+    // The one that later runs will read. With another's, the next preview would show a change.
+    const first = near.find(({ role }, at) => role === "server" && answers[at] !== undefined);
+    if (first === undefined) return;
+    await waitUntil(expired, async () =>
+      isExpired(await currentKubeconfig(text, [first])) ? [{ line: expired, patience: 300 }] : [],
+    );
+  };
+  const task = new Task(
+    "certificates",
+    { isDue: () => found.apply(isExpired), run: renew },
+    { dependsOn: near.map(({ prepared }) => prepared) },
+  );
+  return found.apply(async (text) => {
+    if (world === undefined || !isExpired(text)) return text;
+    if (world.isPreview) {
+      world.warn(`${expired}: pulumi up restarts k3s, which renews it`);
+      return text;
+    }
+    await valueOf(task.urn);
+    const renewed = await currentKubeconfig(text, hosts);
+    if (!isExpired(renewed)) return renewed;
+    throw runError(`${expired}: run bramble hosts check, then pulumi up without --target`);
+  });
+}
