@@ -116,7 +116,9 @@ describe("what a power cut leaves of k3s's own files", () => {
         host.sh(`$(sed -n 's/^ExecStartPre=-//p' /etc/systemd/system/${unit}.service.d/*)`);
       }
       assert.equal(
-        host.sh(`cd ${dataFolder}; find . -name db -prune -o -type f -printf '%P\\n' | sort | xargs`),
+        host.sh(
+          `cd ${dataFolder}; find . -name db -prune -o -type f -printf '%P\\n' | sort | xargs`,
+        ),
         "data/.lock data/old/bin/k3s server/tls/server-ca.crt\n",
       );
     }),
