@@ -106,16 +106,30 @@ export function appBackupDestination(config: Config): DestinationConfig | undefi
   return own ? ops.appBackups : k3s.snapshots.offHost;
 }
 
+/** The hosts that backup jobs can reach, by name, so that the order of the list decides nothing. */
+function reachableHosts({ hosts, ops }: Config): HostConfig[] {
+  return hosts
+    .filter(({ site, state, hostKey }) => site === undefined && state === "present" && hostKey)
+    .filter(({ name }) => !ops.appBackups.ignoredPlaces.includes(name))
+    .sort((left, right) => (left.name < right.name ? -1 : 1));
+}
+
 /**
- * The two hosts that keep all backups when the configuration names no place for them. What one of
- * them has is on the other as well. Empty: there is a place, or no second host.
+ * The hosts of which two keep all backups when the configuration names no place for them; see
+ * `choose_keepers` in repository.sh. Empty: there is a place, or no second host.
  */
-export function keepers({ cluster, hosts, k3s }: Config): HostConfig[] {
+export function keepers(config: Config): HostConfig[] {
+  const { cluster, hosts, k3s } = config;
   if (cluster.source !== "k3s" || k3s.snapshots.offHost !== undefined) return [];
-  const near = hosts.filter(({ site }) => site === undefined);
-  const able = near.filter(({ state, hostKey }) => state === "present" && hostKey !== undefined);
+  const able = reachableHosts(config);
   // The survivor of two hosts has the backups of the dead one.
-  return able.length < 2 && !near.some(({ state }) => state === "gone") ? [] : able.slice(0, 2);
+  const isSurvivor = hosts.some(({ site, state }) => site === undefined && state === "gone");
+  return able.length < 2 && !isSurvivor ? [] : able;
+}
+
+/** The hosts on which backups are looked for: each may have been a keeper once. */
+export function searchedHosts(config: Config): HostConfig[] {
+  return hasSnapshotCopies(config) || hasAppBackups(config) ? reachableHosts(config) : [];
 }
 
 /** Whether snapshots leave their host. */
@@ -147,7 +161,7 @@ export function backupWarning(config: Config): string | undefined {
   const found =
     names.length === 0
       ? `${lacking} backed up, because there is no second host with a pinned key${config.hosts.some(({ site }) => site) ? " at the servers' site" : ""} to copy to`
-      : `all backups are in the same building, on ${names.join(" and ")}`;
+      : `all backups are in the same building, on ${names.length > 2 ? "two of the hosts" : names.join(" and ")}`;
   return `${found}: set k3s.snapshots.offHost to a place outside, see docs/runbooks/backup.md`;
 }
 

@@ -1,6 +1,6 @@
 import { charts } from "../catalogue/charts";
 import { services } from "../catalogue/services";
-import { keepers, usedServices } from "./derived";
+import { searchedHosts, usedServices } from "./derived";
 import { type InventoryRow, onOwnHosts } from "./secretRow";
 
 const yearly = { kind: "generated", rotation: { by: "date" }, rotationDays: 365 } as const;
@@ -68,9 +68,9 @@ export const generatedSecrets = {
   },
   keepersKey: {
     ...yearly,
-    description: "Lets hosts and backup jobs write to the two hosts that keep the backups.",
+    description: "Lets hosts and backup jobs read and write the backups that hosts keep.",
     consumers: ["backup jobs", "k3s servers"],
-    used: (config) => keepers(config).length > 0,
+    used: (config) => searchedHosts(config).length > 0,
     rotationDays: 1825,
   },
   grafanaPassword: {

@@ -2,6 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { isConfigSecret } from "@pulumi/pulumi/runtime/config";
 import { sizeWarnings } from "./size";
 import { configKeys, parseConfig, readValue, secretsOfApps } from "./parse";
+import { readKeyring } from "./keyring";
 import { kubeconfigFileProblems, localFileProblems } from "./localFiles";
 import type { Config } from "./schema";
 import { asTyped } from "./asTyped";
@@ -41,6 +42,9 @@ const fullKey = (key: string) => `${pulumi.getProject()}:${key}`;
 
 /** The text of a key of the stack's config. */
 const given = (key: string) => pulumi.runtime.allConfig()[fullKey(key)];
+
+/** The keyring as plain data, for what decides which resources exist. */
+export const keptKeys = () => readKeyring(given("keyring"));
 
 const namedByApps = () => secretsOfApps(given("apps"), given("releases"), given("media"));
 

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { destinationFields } from "./destination";
-import { address, atLeast, between, httpUrl } from "./fields";
+import { address, atLeast, between, httpUrl, nonEmpty } from "./fields";
 
 const kept = (usual: number, what: string) =>
   atLeast(0).default(usual).describe(`Backups kept, the newest of each ${what}.`);
@@ -20,6 +20,12 @@ const appBackups = z.strictObject({
       "Also all objects of the cluster, if Bramble did not create it. Turn it off if something else does that, such as Velero.",
     ),
   ...destinationFields,
+  ignoredPlaces: z
+    .array(nonEmpty)
+    .default([])
+    .describe(
+      "Hosts and former destinations that neither get backups nor are asked for any, named as `pulumi up` names them.",
+    ),
   hour: between(0, 23)
     .default(3)
     .describe("Hour of the first backup, in `media.timeZone`; the apps start five minutes apart."),

@@ -1,14 +1,26 @@
-import type { Resource } from "@pulumi/pulumi";
+import { type Resource, secret } from "@pulumi/pulumi";
 import { pods } from "../catalogue/network";
 import { AppBackups, type AppBackupsArgs } from "../components/backup/AppBackups";
+import { type Destination, nameOf } from "../components/backup/destination";
+import {
+  formerDestinations,
+  formerLogins,
+  rememberDestination,
+} from "../components/backup/formerDestinations";
 import type { Keyring } from "../components/backup/Keyring";
 import { createObjectReader } from "../components/backup/objectReader";
-import { repositoryAt } from "../components/backup/repository";
+import { repositoryAt, secretKeys } from "../components/backup/repository";
 import type { AppBackupSettings } from "../components/backup/settings";
 import type { HomeServices } from "../components/namespace/createHome";
 import { childOptions, type ClusterScope } from "../components/options";
-import { appBackupDestination, hasAppBackups, hasObjectBackups, keepers } from "../config/derived";
-import type { Secrets } from "../config/load";
+import { outside } from "../components/outside";
+import {
+  appBackupDestination,
+  hasAppBackups,
+  hasObjectBackups,
+  searchedHosts,
+} from "../config/derived";
+import { keptKeys, type Secrets } from "../config/load";
 import type { Config } from "../config/schema";
 import { type CopyKeys, destinationOf, keptByHosts } from "./snapshots";
 import { stackWorkloads } from "./workloads";
@@ -31,25 +43,29 @@ export function dataPlaces(config: Config): AppBackupSettings[] {
 /**
  * What is backed up, by namespace, with a prefix for the names of resources.
  *
+ * @param former the destinations that the stack has had before.
  * @returns nothing when backups are turned off or no destination is set.
  */
-export function appBackupPlaces(config: Config): AppBackupsArgs["places"] {
+export function appBackupPlaces(
+  config: Config,
+  former: readonly Destination[] = [],
+): AppBackupsArgs["places"] {
   if (!hasAppBackups(config)) return [];
   const place = appBackupDestination(config);
   const { media, ops, cluster } = config;
   const { hour, keep, rotation: generation } = ops.appBackups;
   const shared = {
     cluster: cluster.name,
-    repository: repositoryAt(
-      place === undefined ? keptByHosts(config) : [destinationOf(place)],
-      cluster.name,
-    ),
+    repository:
+      place === undefined
+        ? repositoryAt(keptByHosts(config), cluster.name, former)
+        : repositoryAt([destinationOf(place)], cluster.name, [...former, ...keptByHosts(config)]),
     isOnHost:
       place === undefined ||
       config.hosts.some(({ name, address }) =>
         [name, address].includes(place.ssh?.host ?? place.nfs?.server ?? ""),
       ),
-    disks: keepers(config)
+    disks: searchedHosts(config)
       .map((host) => host.generation)
       .join(),
     generation,
@@ -73,19 +89,6 @@ export function appBackupPlaces(config: Config): AppBackupsArgs["places"] {
   });
 }
 
-function credentialsFor(
-  [first]: AppBackupsArgs["places"],
-  secrets: CopySecrets,
-): AppBackupsArgs["credentials"] {
-  const { secretVariables = {}, ssh } = first?.settings.repository ?? {};
-  const s3 = Object.keys(secretVariables).length > 0;
-  return {
-    s3AccessKey: s3 ? secrets.snapshotS3AccessKey : undefined,
-    s3SecretKey: s3 ? secrets.snapshotS3SecretKey : undefined,
-    sshKey: ssh === undefined ? undefined : secrets.snapshotSshKey,
-  };
-}
-
 /**
  * Backs up the apps' volumes and databases, and the objects of an existing cluster, if the
  * configuration names a destination. Whoever creates a namespace with data calls `protect`.
@@ -99,18 +102,39 @@ export function appBackups(
   keyring: Keyring,
 ): AppBackups {
   const { provider, anchor, keepersKey, kubectl, guards, ready } = base;
-  const places = appBackupPlaces(config);
-  const toHosts = appBackupDestination(config) === undefined;
+  const given = appBackupDestination(config);
+  const [destination, kept] = [given && destinationOf(given), keptKeys()];
+  const unread = [...config.ops.appBackups.ignoredPlaces, destination ? nameOf(destination) : ""];
+  const former = hasAppBackups(config) ? formerDestinations(kept, unread) : [];
+  const places = appBackupPlaces(
+    config,
+    former.map((one) => one.destination),
+  );
+  const own = {
+    s3AccessKey: given?.s3 && secrets.snapshotS3AccessKey,
+    s3SecretKey: given?.s3 && secrets.snapshotS3SecretKey,
+    sshKey: given?.ssh && secrets.snapshotSshKey,
+  };
+  rememberDestination(keyring, kept, destination, Object.values(own));
+  for (const one of former)
+    outside()?.warn(
+      `Backups are still read from ${nameOf(one.destination)}. When it is lost or no longer needed, add it to ops.appBackups.ignoredPlaces: a restore can wait for it.`,
+    );
+  const logins = Object.entries(formerLogins(former, config.cluster.name));
   const options = childOptions(undefined, { provider, anchor, dependsOn: ready });
   const backups = new AppBackups(
     "app-backups",
     {
       places,
       generation: config.ops.appBackups.rotation,
-      credentials: credentialsFor(places, {
-        ...secrets,
-        ...(toHosts && { snapshotSshKey: keepersKey }),
-      }),
+      credentials: {
+        ...own,
+        sshKey: given ? own.sshKey : keepersKey,
+        former: {
+          ...Object.fromEntries(logins.map(([key, text]) => [key, secret(text)])),
+          [secretKeys.hostsKey]: given && keepersKey,
+        },
+      },
       restorer: restorerNamespace(config),
       keyring,
       guards,

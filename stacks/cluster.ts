@@ -14,6 +14,7 @@ import { localPath } from "../config/localFiles";
 import { readRegistryCredentials } from "../config/secretValues";
 import type { Config } from "../config/schema";
 import { access } from "./access";
+import { dataPlaces } from "./appBackups";
 import { checkHosts, reportFit } from "./fit";
 import { quotaFindings } from "./guards";
 import { prepareHosts } from "../components/host/prepareHosts";
@@ -113,6 +114,11 @@ function ownCluster(
     hosts: prepared,
     cluster,
     claims: wantedClaims(stackWorkloads(config)),
+    saved: dataPlaces(config).flatMap(({ namespace, copied }) =>
+      copied.flatMap((one) =>
+        "claim" in one ? `${namespace}/${one.claim}=${one.folder ?? ""}` : [],
+      ),
+    ),
     mediaNamespace: config.media.namespace,
     postgresSize: config.services.postgres.storage,
   });
@@ -120,7 +126,7 @@ function ownCluster(
     ...scope,
     api,
     kubectl: { server: cluster.first },
-    ready: [cluster.ready, localStorage, found.bound, ...exported],
+    ready: [cluster.ready, localStorage, ...found.bound, ...exported],
     elsewhere: found.elsewhere,
     registryLogins: undefined,
     serverAddresses: prepared.filter(({ role }) => role === "server").map(({ address }) => address),

@@ -1,15 +1,23 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type * as pulumi from "@pulumi/pulumi";
-import { compareData, type Observed, reportData, unfinished } from "../components/backup/observe";
+import {
+  compareData,
+  isUncompared,
+  type Observed,
+  readLedger,
+  reportData,
+  strandedBackups,
+  unfinished,
+} from "../components/backup/observe";
 import type { Api } from "../components/cluster/api";
 import { onGoneHosts } from "../components/helm/lostVolumes";
-import { outside } from "../components/outside";
+import { outside, withHook } from "../components/outside";
 import { ownReleases } from "../config/releases";
 import type { Config } from "../config/schema";
 import { dataPlaces, restorerNamespace } from "./appBackups";
 import { checkNodes } from "./fit";
 import { databasesOf, stackWorkloads, wantedClaims } from "./workloads";
-import type { Connected } from "../components/cluster/ClusterProvider";
+import { type Connected, readinessOf } from "../components/cluster/ClusterProvider";
 
 /** Compares the cluster's data and memory with the stack file. Logs the warnings, gives the errors. */
 export async function checkData(config: Config, api: Api): Promise<string[]> {
@@ -25,7 +33,49 @@ export async function checkData(config: Config, api: Api): Promise<string[]> {
     warnings.push(...(await checkNodes(config, api).catch(unknown)));
   }
   for (const line of warnings) outside()?.warn(line);
-  return errors;
+  const saved = thingsOf(config).map(({ tag }) => tag);
+  const hosts = config.hosts.map(({ name }) => name);
+  return [...errors, ...(await strandedBackups(api, restorerNamespace(config), saved, hosts))];
+}
+
+function thingsOf(config: Config): Observed["things"] {
+  return dataPlaces(config).flatMap(({ namespace, copied }) => {
+    const isAwaited = namespace !== config.media.namespace || config.media.awaitReady;
+    return copied.map(({ app, sharedWith, tag }) => ({
+      app,
+      sharedWith,
+      tag,
+      namespace,
+      isAwaited,
+    }));
+  });
+}
+
+/**
+ * Holds back what needs a database until the restorer has compared that with its backups. The resource
+ * that stands for a database is named like its tag.
+ */
+export function afterComparison(config: Config): pulumi.ResourceTransformation {
+  const [all, restorer] = [thingsOf(config), restorerNamespace(config)];
+  return ({ type, name, props, opts }) => {
+    const [things, readiness] = [all.filter(({ tag }) => tag === name), readinessOf(opts)];
+    if (
+      things.length === 0 ||
+      !/:(Database|Deployment)$/.test(type) ||
+      readiness?.isSkipped !== false
+    )
+      return undefined;
+    const hook = readiness.outside.hook(`${name} has its newest data`, async () => {
+      const rollouts = await readiness.rollouts;
+      const observed = { restorer, things, since: Infinity, tell: () => undefined };
+      await rollouts?.until(`whether ${name} has its newest data`, async () =>
+        isUncompared(await readLedger(rollouts.api, restorer), name)
+          ? unfinished(rollouts.api, observed)
+          : [],
+      );
+    });
+    return { props, opts: withHook(opts, "after", hook) };
+  };
 }
 
 /**
@@ -38,16 +88,7 @@ export function observeData(
   cluster: Connected,
   workloads: readonly pulumi.Resource[],
 ): void {
-  const things = dataPlaces(config).flatMap(({ namespace, copied }) => {
-    const isAwaited = namespace !== config.media.namespace || config.media.awaitReady;
-    return copied.map(({ app, sharedWith, tag }) => ({
-      app,
-      sharedWith,
-      tag,
-      namespace,
-      isAwaited,
-    }));
-  });
+  const things = thingsOf(config);
   const { readiness } = cluster.provider;
   if (things.length === 0 || readiness === undefined) return;
   const { isPreview, warn } = readiness.outside;

@@ -18,6 +18,7 @@ import { Postgres } from "../components/platform/postgres/Postgres";
 import { valkeyHost, valkeyUsersSecret, valkeyValues } from "../components/platform/valkey/values";
 import { postgresSettings } from "../config/derived";
 import type { Config } from "../config/schema";
+import { afterComparison } from "./data";
 import type { WorkloadBase } from "./platform";
 import type { Keyring } from "../components/backup/Keyring";
 import { databasesOf, type Workload } from "./workloads";
@@ -44,6 +45,7 @@ export function services(
     childOptions(undefined, { ...base, dependsOn });
   // They have no address of their own, and PostgreSQL takes longest to start.
   const storage = base.dependsOn.filter((need) => need !== base.loadBalancer);
+  const forDatabases = { ...waitingFor(storage), transformations: [afterComparison(config)] };
   const install = (
     part: Part,
     defaults: NonNullable<ChartReleaseArgs["defaults"]>,
@@ -85,7 +87,7 @@ export function services(
         passwordsSince: postgresPasswords,
         keyring,
       },
-      waitingFor(storage),
+      forDatabases,
     );
     add("postgres", postgres, (app) => postgres.variables(app));
     if (used.includes("hydra")) {
@@ -127,7 +129,7 @@ export function services(
         backups,
         guards,
       },
-      waitingFor(storage),
+      forDatabases,
     );
     add("mariadb", mariadb, (database, uses) => {
       const { secrets, ...access } = mariadb.access(database);

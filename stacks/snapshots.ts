@@ -1,8 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { Destination } from "../components/backup/destination";
+import type { Destination, Place } from "../components/backup/destination";
 import { Snapshots } from "../components/k3s/Snapshots";
 import type { Secrets } from "../config/load";
-import { keepers } from "../config/derived";
+import { outside } from "../components/outside";
+import { keepers, searchedHosts } from "../config/derived";
 import { recoveryContents, sealRecovery } from "../config/recoveryFile";
 import type { DestinationConfig } from "../config/destination";
 import { usualCopies } from "../config/k3s";
@@ -22,12 +23,21 @@ export function destinationOf({ s3, nfs, ssh }: DestinationConfig): Destination 
 /** Folder in which hosts of the cluster keep the copies of the others. See copies.sh. */
 const keptAt = { user: "bramble-copies", path: "/var/lib/bramble-copies/store" } as const;
 
-/** The hosts that keep all copies when the configuration names no place, as destinations. */
-export function keptByHosts(config: Config): Extract<Destination, { kind: "ssh" }>[] {
-  return keepers(config).map(({ address, port = config.ssh.port, hostKey = "" }) => ({
-    ...{ kind: "ssh", host: address, port, hostKey },
+/** The hosts that keep copies or may have kept some, as destinations. */
+export function keptByHosts(config: Config): Extract<Place, { kind: "ssh" }>[] {
+  return searchedHosts(config).map(({ name, address, port = config.ssh.port, hostKey = "" }) => ({
+    ...{ kind: "ssh", host: address, port, hostKey, hostName: name },
     ...keptAt,
   }));
+}
+
+/** Where a server copies its snapshots: where it did before, and to itself only if it is the last host. */
+function keeperOf(server: string, kept: ReturnType<typeof keptByHosts>) {
+  const others = kept.filter(({ hostName }) => hostName !== server);
+  const { inputs } =
+    outside()?.recorded("command:remote:Command", `${server}-snapshot-destination`) ?? {};
+  const before = JSON.stringify(inputs ?? {});
+  return others.find(({ host }) => before.includes(`\\nhost=${host}\\n`)) ?? others[0] ?? kept[0];
 }
 
 /** Keys that open the copies off the hosts. */
@@ -69,28 +79,26 @@ export function snapshots(
   const owner = recipient.apply((open) => ownerOf(stack, open));
   const { offHost } = config.k3s.snapshots;
   const kept = keptByHosts(config);
-  const [first, second = first] = kept;
-  const isCopied = offHost !== undefined || first !== undefined;
+  const [first] = kept;
+  const isCopied = offHost !== undefined || keepers(config).length > 0;
   const gone = config.hosts.filter(({ state }) => state === "gone").map(({ name }) => name);
-  if (!isCopied && gone.length === 0) return { recoveryKey, keepersKey: undefined };
+  if (!isCopied && !first && gone.length === 0) return { recoveryKey, keepersKey: undefined };
   const account = first && datedKey("copies-key", keepersSince, parent);
   const keepersKey = account && pulumi.secret(account.privateKeyOpenssh);
   const { retention, schedule } = offHost ?? usualCopies;
-  const addressOf = (name: string) => hosts.find((host) => host.name === name)?.address;
   new Snapshots(`${config.cluster.name}-snapshots`, {
     settings: { cluster: config.cluster.name, retention },
-    // No copy stays on its own host, unless that is the last one.
     destinationOf: (server) =>
-      (addressOf(server) === first?.host ? second : first) ?? destinationOf(offHost ?? {}),
+      (offHost ? undefined : keeperOf(server, kept)) ?? destinationOf(offHost ?? {}),
+    searched: kept,
     keepers: hosts.filter(({ address }) => kept.some(({ host }) => host === address)),
     keepersKey: account?.publicKeyOpenssh,
-    secrets:
-      offHost?.s3 === undefined
-        ? { "ssh-key": keepersKey ?? (offHost?.ssh && secrets.snapshotSshKey) }
-        : {
-            "s3-access-key": secrets.snapshotS3AccessKey,
-            "s3-secret-key": secrets.snapshotS3SecretKey,
-          },
+    secrets: {
+      "ssh-key": offHost ? offHost.ssh && secrets.snapshotSshKey : keepersKey,
+      "hosts-key": offHost && keepersKey,
+      "s3-access-key": offHost?.s3 && secrets.snapshotS3AccessKey,
+      "s3-secret-key": offHost?.s3 && secrets.snapshotS3SecretKey,
+    },
     recipient,
     owner,
     // With the stack file as it is once it has the keys.

@@ -38,6 +38,8 @@ export interface AppBackupsArgs {
     readonly s3AccessKey: pulumi.Output<string> | undefined;
     readonly s3SecretKey: pulumi.Output<string> | undefined;
     readonly sshKey: pulumi.Output<string> | undefined;
+    /** Those for places that are only read, by their key in the Secret. */
+    readonly former?: Readonly<Record<string, pulumi.Output<string> | undefined>>;
   };
 }
 
@@ -157,6 +159,12 @@ export class AppBackups extends pulumi.ComponentResource {
       );
       needs.push(new PersistentVolumeClaim(name, exported.claim, after([volume, released])));
     }
+    for (const [claim, nfs] of Object.entries(settings.repository.formerNfs)) {
+      const former = renderExport(settings, claim, nfs);
+      if (former === undefined) continue;
+      const volume = new PersistentVolume(`${name}-${claim}`, former.volume, options);
+      needs.push(new PersistentVolumeClaim(`${name}-${claim}`, former.claim, after([volume])));
+    }
     const jobs = renderBackups(settings).map(
       (job) => new CronJob(`${prefix}${job.metadata.name}`, job, after(needs)),
     );
@@ -182,8 +190,10 @@ function secretData({
   s3AccessKey,
   s3SecretKey,
   sshKey,
+  former = {},
 }: AppBackupsArgs["credentials"]): Record<string, pulumi.Output<string>> {
   const all = {
+    ...Object.fromEntries(Object.entries(former).map(([key, text]) => [key, text?.apply(asFile)])),
     [secretKeys.s3AccessKey]: s3AccessKey,
     [secretKeys.s3SecretKey]: s3SecretKey,
     [secretKeys.sshKey]: sshKey?.apply(asFile),

@@ -9,6 +9,8 @@ interface FoundVolumesArgs {
   readonly hosts: readonly PreparedHost[];
   readonly cluster: K3sCluster;
   readonly claims: readonly WantedClaim[];
+  /** The volumes with backups, as `NAMESPACE/CLAIM=FOLDER`. */
+  readonly saved: readonly string[];
   readonly mediaNamespace: string;
   readonly postgresSize: string;
 }
@@ -21,11 +23,12 @@ const nothing = { script: "k3s-node.sh", args: ["none"], timeoutSeconds: 60 } as
 
 /**
  * The folders that `pulumi destroy` has left on the hosts become the volumes of the new cluster. They
- * have every write, which a backup has not, and nothing is copied.
+ * have every write, which a backup has not, and nothing is copied. If an app has gone on elsewhere, its
+ * folder is older than its backup, and the restorer replaces the files.
  */
 export class FoundVolumes extends pulumi.ComponentResource {
-  /** Claims may be created after it. */
-  readonly bound: pulumi.Resource;
+  /** Claims may be created after them. */
+  readonly bound: readonly pulumi.Resource[];
 
   /** The same for the claims on an agent at another site, by its name. */
   readonly elsewhere = new Map<string, pulumi.Resource>();
@@ -38,8 +41,8 @@ export class FoundVolumes extends pulumi.ComponentResource {
     for (const host of hosts) {
       const ready = cluster.elsewhere.get(host.name);
       if (ready === undefined) continue;
-      const bound = this.bind(`${host.name}-found-volumes`, [host], [ready, this.bound], args);
-      this.elsewhere.set(host.name, bound);
+      const bound = this.bind(`${host.name}-found-volumes`, [host], [ready, ...this.bound], args);
+      this.elsewhere.set(host.name, bound.at(-1) ?? ready);
     }
     this.registerOutputs();
   }
@@ -49,8 +52,8 @@ export class FoundVolumes extends pulumi.ComponentResource {
     name: string,
     hosts: readonly PreparedHost[],
     dependsOn: pulumi.Resource[],
-    { cluster, claims, mediaNamespace, postgresSize }: FoundVolumesArgs,
-  ): pulumi.Resource {
+    { cluster, claims, saved, mediaNamespace, postgresSize }: FoundVolumesArgs,
+  ): pulumi.Resource[] {
     const namespaces = new Set([
       mediaNamespace,
       ...[pods.apps, pods.postgres, pods.mariadb, pods.valkey, ...claims].map(
@@ -83,15 +86,18 @@ export class FoundVolumes extends pulumi.ComponentResource {
       },
       options,
     );
-    for (const { host, list } of found) {
-      const stdin = pulumi.interpolate`${list}\n${bound.stdout}\n`;
+    const retired = found.map(({ host, list }) =>
       remoteScript(
         `${host.name}-unused-folders`,
-        { ...once(host), create: run("retire"), stdin },
-        // A sudo password is part of the input.
-        { parent: this, ignoreChanges: host.sudoPassword ? [] : ["stdin"] },
-      );
-    }
-    return bound;
+        {
+          ...once(host),
+          create: run("retire", "--saved", saved.join(" ")),
+          update: run("stamp"),
+          stdin: pulumi.interpolate`${list}\n${bound.stdout}\n`,
+        },
+        { parent: this, ignoreChanges: ["create"] },
+      ),
+    );
+    return [bound, ...retired];
   }
 }

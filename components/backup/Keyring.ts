@@ -45,7 +45,7 @@ export class Keyring extends pulumi.ComponentResource {
    */
   keep(
     name: string,
-    revision: string | undefined,
+    revision: pulumi.Input<string | undefined>,
     ...generated: pulumi.Output<string>[]
   ): pulumi.Output<KeptKey> {
     const own = named.find((one) => one === name);
@@ -53,9 +53,10 @@ export class Keyring extends pulumi.ComponentResource {
       this.kept,
       pulumi.output(own && this.given[own]),
       pulumi.all(generated),
+      pulumi.output(revision),
     ]);
-    const key = parts.apply(([kept, given, values]) =>
-      keyInUse(kept[name], given, revision ?? "", values),
+    const key = parts.apply(([kept, given, values, current = ""]) =>
+      keyInUse(kept[name], given, current, values),
     );
     return (this.keys[name] = pulumi.secret(key));
   }

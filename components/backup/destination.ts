@@ -20,9 +20,24 @@ export type Destination =
       readonly hostKey: string;
     };
 
+/** A place that has backups, or may have. */
+export type Place = Destination & {
+  /** Set for a host of the cluster. */
+  readonly hostName?: string;
+};
+
+/** How messages and `ops.appBackups.ignoredPlaces` name a destination. */
+export function nameOf(place: Destination): string {
+  if (place.kind !== "s3")
+    return `${place.kind === "nfs" ? place.server : place.host}:${place.path}`;
+  return [place.endpoint.replace(/\/+$/, ""), place.bucket, place.prefix].filter(Boolean).join("/");
+}
+
 /** Backup settings on a host, without secrets. */
 export interface DestinationSettings {
-  readonly destination: Destination;
+  readonly destination: Place;
+  /** The hosts that may have copies. */
+  readonly searched?: readonly Extract<Place, { kind: "ssh" }>[] | undefined;
   /** Cluster name, used as a prefix for the name of every copy. */
   readonly cluster: string;
   /** Number of copies to keep for each server and each volume. */
@@ -36,14 +51,19 @@ export function renderDestination({
   destination,
   cluster,
   retention,
+  searched = [],
 }: DestinationSettings): string {
   const hostKey = "hostKey" in destination ? pinned(destination.hostKey) : undefined;
-  return Object.entries({ cluster, retention, ...destination, hostKey })
+  const hosts =
+    searched
+      .map((one) => [one.host, one.port, one.user, one.path, pinned(one.hostKey)].join(" "))
+      .join() || undefined;
+  return Object.entries({ cluster, retention, ...destination, hostKey, hostName: undefined, hosts })
     .flatMap(([key, value]) => (value === undefined ? [] : [`${key}=${String(value)}\n`]))
     .join("");
 }
 
 /** A pinned host key without its comment. */
-function pinned(hostKey: string): string {
+export function pinned(hostKey: string): string {
   return hostKey.trim().split(/\s+/).slice(0, 2).join(" ");
 }

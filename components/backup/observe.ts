@@ -8,6 +8,7 @@ import {
   closedGates,
   type Database,
   databaseTag,
+  isDatabaseTag,
   type Ledger,
   ledgerName,
   missingDatabase,
@@ -16,6 +17,7 @@ import {
   statusesOf,
   type Stored,
 } from "./restorer/objects.ts";
+import { hostOf } from "./repository";
 import type { WantedClaim } from "./settings";
 
 // What `pulumi preview` and `pulumi up` read of the data in the cluster.
@@ -43,18 +45,21 @@ function classErrors({ metadata, spec }: Claim, wanted: WantedClaim | undefined)
   ];
 }
 
-/** The app would wait for ever for a volume on the disk of another host. */
-function hostErrors(
-  { spec, status }: Sparse<core.v1.PersistentVolume>,
-  wanted: WantedClaim | undefined,
-  gone: readonly string[],
-): string[] {
-  const hosts = (spec?.nodeAffinity?.required?.nodeSelectorTerms ?? [])
+type Volume = Sparse<Pick<core.v1.PersistentVolume, "spec" | "status">>;
+
+/** The host on whose disk a volume is; none for a volume on the network. */
+export function hostsOf({ spec }: Volume): string[] {
+  return (spec?.nodeAffinity?.required?.nodeSelectorTerms ?? [])
     .flatMap(({ matchExpressions = [] }) => matchExpressions)
     .flatMap(({ key, operator, values = [] }) =>
       key === "kubernetes.io/hostname" && operator === "In" ? values : [],
-    )
-    .filter((host) => !gone.includes(host));
+    );
+}
+
+/** The app would wait for ever for a volume on the disk of another host. */
+function hostErrors(volume: Volume, wanted: WantedClaim | undefined, gone: readonly string[]) {
+  const { status } = volume;
+  const hosts = hostsOf(volume).filter((host) => !gone.includes(host));
   const { node, name = "" } = wanted ?? {};
   if (!node || hosts.length === 0 || hosts.includes(node.name) || status?.phase === "Released")
     return [];
@@ -136,14 +141,47 @@ export async function compareData(
   return { errors: [...new Set(errors)], warnings };
 }
 
-/** The fills that ended after a time, by tag. */
-export function restoredSince(ledger: Ledger, since: number): Map<string, Restored> {
+/** Refuses to remove the last hosts that have the newest backup of one of these tags. */
+export async function strandedBackups(
+  api: Api,
+  restorer: string,
+  tags: readonly string[],
+  hosts: readonly string[],
+) {
+  const ledger = tags.length > 0 ? await readLedger(api, restorer) : undefined;
+  const leaving = tags
+    .map((tag) => ledger?.[`places.${tag}`]?.split(" ").map(hostOf) ?? [undefined])
+    .filter((holders) => holders.every((name) => name !== undefined && !hosts.includes(name)));
+  // One that is no node any more was gone before.
+  const nodes = leaving.length > 0 ? await list<Stored>(api, "/api/v1/nodes") : [];
+  const names = nodes
+    .map(({ metadata }) => metadata.name)
+    .filter((name) => leaving.flat().includes(name));
+  if (names.length === 0) return [];
+  return [
+    `bramble:hosts: the newest backups would leave with ${names.join(" and ")}: remove one host at a time, and run bramble apps backup in between; a dead one gets state: gone`,
+  ];
+}
+
+/**
+ * The fills that ended after a time, by tag.
+ *
+ * @param earlier what it lacks counts too, since the restorer's clock may be behind.
+ */
+export function restoredSince(
+  ledger: Ledger,
+  since: number,
+  earlier = ledger,
+): Map<string, Restored> {
   const all = Object.entries(ledger).flatMap(([key, text = ""]) =>
     key.startsWith("restored.")
       ? [[key.slice("restored.".length), JSON.parse(text) as Restored] as const]
       : [],
   );
-  return new Map(all.filter(([, { at }]) => Date.parse(at) >= since));
+  const isNew = (key: string) => earlier[key] !== ledger[key];
+  return new Map(
+    all.filter(([tag, { at }]) => Date.parse(at) >= since || isNew(`restored.${tag}`)),
+  );
 }
 
 function ageOf({ time, at }: Restored): string {
@@ -163,28 +201,36 @@ export interface Observed {
     readonly isAwaited: boolean;
   }[];
   readonly since: number;
+  /** The ledger at the first look. */
+  earlier?: Ledger;
   /** Gets each line more than once. */
   readonly tell: (line: string) => void;
 }
 
+function fillLine(fill: Restored): string {
+  if (fill.result !== "kept") return `restored from the backup of ${fill.time}, ${ageOf(fill)} old`;
+  const why = fill.time === "" ? "it has no backup" : `the backup of ${fill.time} is not newer`;
+  return `kept the data that was found on the host: ${why}`;
+}
+
+/** Only for the error of a run that fails: a warning outlasts the wait, and the app has its data by then. */
+const waysOut = (app: string) =>
+  `→ A place that is lost for good goes into ops.appBackups.ignoredPlaces. To give the data up: bramble apps restore ${app} --empty`;
+
+/** Whether a database may still turn out to be older than its backup. */
+export const isUncompared = (ledger: Ledger | undefined, tag: string): boolean =>
+  isDatabaseTag(tag) && ledger?.[`compared.${tag}`] !== "true";
+
 /** Says what was restored and what waits. */
-export async function reportData(api: Api, { restorer, things, since, tell }: Observed) {
+export async function reportData(api: Api, observed: Observed) {
+  const { restorer, things, since, tell } = observed;
   const ledger = await readLedger(api, restorer);
-  const restored = restoredSince(ledger ?? {}, since);
+  const restored = restoredSince(ledger ?? {}, since, (observed.earlier ??= ledger ?? {}));
   for (const { app, tag } of things) {
     const [fill, why] = [restored.get(tag), ledger?.[`waits.${tag}`]];
     const name = tag === app ? app : `${app} (${tag})`;
-    if (fill)
-      tell(
-        [
-          `${name}: restored from the backup of ${fill.time}, ${ageOf(fill)} old`,
-          ...fill.notes,
-        ].join("; "),
-      );
-    if (why)
-      tell(
-        `${name} waits for its data: ${why}. To start without it: bramble apps restore ${app} --empty`,
-      );
+    if (fill) tell([`${name}: ${fillLine(fill)}`, ...fill.notes].join("; "));
+    if (why) tell(`${name} has had to wait for its data: ${why}`);
   }
   return { ledger, restored };
 }
@@ -209,6 +255,7 @@ export async function unfinished(
       ({ metadata, spec }) => metadata.labels?.[actionLabel] && tagOf(spec) === tag,
     );
     const lacks =
+      isUncompared(ledger, tag) ||
       gates.some(
         (gate) => gate.tag === tag && (isAwaited || !ledger || `saved.${tag}` in ledger),
       ) ||
@@ -216,7 +263,8 @@ export async function unfinished(
       databases.some(
         ({ metadata, status }) => databaseTag(metadata.name) === tag && !status?.applied,
       );
-    if (lacks && why) return { app, line: `${app} waits for its data: ${why}`, patience: 240 };
+    const line = `${app} waits for its data: ${why ?? ""}${ledger ? `\n${waysOut(app)}` : ""}`;
+    if (lacks && why) return { app, line, patience: 240 };
     const isAtWork = job && statusesOf(job).some(({ state }) => state.running);
     const isStarting = pods.some(
       ({ metadata, status }) =>

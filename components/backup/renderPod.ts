@@ -51,6 +51,7 @@ export function resticStep(
       STACK: { configMapKeyRef: { name: sharedName, key: "stack" } },
       RESTIC_REPOSITORY: repository.location,
       MIRROR: repository.mirror,
+      FORMER: repository.former,
       RESERVE_PERCENT: isOnHost ? String(reservePercent) : undefined,
       RESTIC_PASSWORD_FILE: `${secretsPath}/password`,
       RESTIC_CACHE_DIR: "/tmp/cache",
@@ -162,11 +163,10 @@ function sharedVolumes(settings: AppBackupSettings, isRoot: boolean): core.v1.Vo
     name,
     configMap: { name: sharedName, items: keys.map((key) => ({ key, path: key })) },
   });
-  const { sshKey, formerPasswords } = secretKeys;
+  const { formerPasswords } = secretKeys;
   const opening = [
     { key: passwordKey(settings.generation), path: "password" },
-    { key: formerPasswords, path: formerPasswords },
-    ...(repository.ssh === undefined ? [] : [{ key: sshKey, path: sshKey }]),
+    ...[formerPasswords, ...repository.files].map((key) => ({ key, path: key })),
   ];
   return [
     { name: "scripts", configMap: { name: sharedName } },

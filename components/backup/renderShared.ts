@@ -72,16 +72,19 @@ export function renderNetworkPolicy(settings: AppBackupSettings) {
   } satisfies networking.v1.NetworkPolicy;
 }
 
-/** PersistentVolume and claim for the NFS export; `undefined` for other destinations. */
-export function renderExport(settings: AppBackupSettings) {
-  const { nfs } = settings.repository;
+/** PersistentVolume and claim for an NFS export; `undefined` for other destinations. */
+export function renderExport(
+  settings: AppBackupSettings,
+  claim = sharedName,
+  nfs = settings.repository.nfs,
+) {
   if (nfs === undefined) return undefined;
   // A volume for another place is another volume: a bound one can be neither changed nor deleted.
   const place = checksum({ server: nfs.server, path: nfs.path }).slice(0, 6);
-  const name = `${settings.namespace}-${sharedName}-${place}`;
+  const name = `${settings.namespace}-${claim}-${place}`;
   const size = { storage: "1Gi" };
   const accessModes = ["ReadWriteMany"];
-  const about = metadata(settings, sharedName, "Where the apps' configurations are copied to");
+  const about = metadata(settings, claim, "Where the apps' configurations are copied to");
   const { namespace: _none, ...clusterWide } = { ...about, name };
   return {
     volume: {
@@ -95,7 +98,7 @@ export function renderExport(settings: AppBackupSettings) {
         persistentVolumeReclaimPolicy: "Retain",
         mountOptions: ["nfsvers=4.1", "hard"],
         nfs: { ...nfs },
-        claimRef: { name: sharedName, namespace: settings.namespace },
+        claimRef: { name: claim, namespace: settings.namespace },
       },
     } satisfies core.v1.PersistentVolume,
     claim: {

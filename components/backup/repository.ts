@@ -1,20 +1,33 @@
-import type { Destination } from "./destination";
+import { checksum } from "../app/checksum";
+import { nameOf, pinned, type Place } from "./destination";
+import { formerExports } from "./restorer/jobs.ts";
 
-/** A restic repository, and what a pod needs to access it. */
+export interface Export {
+  readonly server: string;
+  readonly path: string;
+}
+
+/** The restic repositories, and what a pod needs to access them. */
 export interface Repository {
   /** `RESTIC_REPOSITORY`. */
   readonly location: string;
-  /** A second repository that gets the same. */
+  /** The repositories on the other hosts, with spaces between them. Two of all get the backups. */
   readonly mirror?: string | undefined;
+  /** The same for those that are only read. */
+  readonly former?: string | undefined;
+  /** The NFS exports among those, by the name of their claim. */
+  readonly formerNfs: Readonly<Record<string, Export>>;
+  /** Keys of the Secret that the pod needs as files, besides the passwords. */
+  readonly files: readonly string[];
   /** Additional environment variables. */
   readonly environment: Readonly<Record<string, string>>;
   /** Environment variables that are set from keys of the Secret. */
   readonly secretVariables: Readonly<Record<string, string>>;
   /** NFS export to mount into the pod; `location` is then its mount path. */
-  readonly nfs: { readonly server: string; readonly path: string } | undefined;
-  /** ssh configuration with the host aliases `copies` and `copies-2`. */
+  readonly nfs: Export | undefined;
+  /** ssh configuration with an alias for each machine. */
   readonly ssh: { readonly config: string; readonly knownHosts: string } | undefined;
-  /** TCP ports of the destination. None for NFS, because the node mounts it. */
+  /** TCP ports of the places. None for NFS, because the node mounts it. */
   readonly ports: readonly number[];
 }
 
@@ -24,6 +37,10 @@ export const secretKeys = {
   s3AccessKey: "s3-access-key",
   s3SecretKey: "s3-secret-key",
   sshKey: "ssh-key",
+  /** For the hosts, where `sshKey` is that of a destination. */
+  hostsKey: "hosts-key",
+  /** A line for each former bucket; see `log_in` in repository.sh. */
+  buckets: "buckets",
 } as const;
 
 /**
@@ -43,82 +60,99 @@ export const exportPath = "/repository";
 /** Home directory of the pod's user, where ssh looks for its configuration. */
 export const homePath = "/home/backup";
 
-const nothing = { environment: {}, secretVariables: {}, nfs: undefined, ssh: undefined };
+/** Names the claim of a former NFS export, and the key of a former SSH destination. */
+export const formerId = (place: Place): string =>
+  `former-${checksum({ name: nameOf(place) }).slice(0, 6)}`;
 
-/** Each cluster has its own repository below the configured destination. */
-const folderOf = (cluster: string): string => `app-configs/${cluster}`;
+type Bucket = Extract<Place, { kind: "s3" }>;
 
-type SshDestination = Extract<Destination, { kind: "ssh" }>;
+export const lookupOf = ({ pathStyle }: Bucket): string => (pathStyle ? "path" : "dns");
 
-function sshConfig({ host, port, user }: SshDestination, alias: string): string {
-  return [
-    `Host ${alias}`,
-    `  HostName ${host}`,
-    `  Port ${String(port)}`,
-    `  User ${user}`,
-    `  IdentityFile ${secretsPath}/${secretKeys.sshKey}`,
-    "  IdentitiesOnly yes",
-    "  BatchMode yes",
-    "  StrictHostKeyChecking yes",
-    `  UserKnownHostsFile ${homePath}/.ssh/known_hosts`,
-    `  HostKeyAlias ${alias}`,
-    "  ConnectTimeout 15",
-    "  ServerAliveInterval 20",
-    "",
-  ].join("\n");
+const aliasOf = (place: Extract<Place, { kind: "ssh" }>, isFormer: boolean): string => {
+  if (place.hostName !== undefined) return `host.${place.hostName}`;
+  return isFormer ? `${formerId(place)}.${place.host}` : "copies";
+};
+
+/** Each cluster has its own repository at a place. */
+export function locationOf(place: Place, cluster: string, isFormer: boolean): string {
+  const folder = `app-configs/${cluster}`;
+  if (place.kind === "s3") return `s3:${nameOf(place)}/${folder}`;
+  if (place.kind === "ssh") return `sftp:${aliasOf(place, isFormer)}:${place.path}/${folder}`;
+  return `${isFormer ? formerExports + formerId(place) : exportPath}/${folder}`;
+}
+
+/** The host that has the repository at a location; undefined for a destination. */
+export const hostOf = (location: string): string | undefined =>
+  /^sftp:host\.([^:]+):/.exec(location)?.[1];
+
+function portsOf(place: Place): number[] {
+  if (place.kind !== "s3") return place.kind === "ssh" ? [place.port] : [];
+  const { port, protocol } = new URL(place.endpoint);
+  return [port === "" ? (protocol === "http:" ? 80 : 443) : Number(port)];
+}
+
+function sshAccess(place: Place, isFormer: boolean) {
+  if (place.kind !== "ssh") return [];
+  const alias = aliasOf(place, isFormer);
+  const formerKey = place.hostName === undefined ? formerId(place) : secretKeys.hostsKey;
+  const key = isFormer ? formerKey : secretKeys.sshKey;
+  const config = `Host ${alias}
+  HostName ${place.host}
+  Port ${String(place.port)}
+  User ${place.user}
+  IdentityFile ${secretsPath}/${key}
+  IdentitiesOnly yes
+  BatchMode yes
+  StrictHostKeyChecking yes
+  UserKnownHostsFile ${homePath}/.ssh/known_hosts
+  HostKeyAlias ${alias}
+  ConnectTimeout 15
+  ServerAliveInterval 20
+`;
+  return [{ key, config, knownHosts: `${alias} ${pinned(place.hostKey)}\n` }];
 }
 
 /**
- * The restic repository at a destination. Two are for hosts of the cluster: each gets all copies, so
- * that the loss of one never takes an app's data together with its copy.
+ * The restic repositories of a cluster.
  *
+ * @param places the destination, or the hosts. Two of those get all backups, so that the loss of one
+ * never takes an app's data together with its backup.
+ * @param former places that are only read.
  * @see https://restic.readthedocs.io/en/stable/030_preparing_a_new_repo.html
  */
 export function repositoryAt(
-  [destination, ...more]: readonly Destination[],
+  places: readonly Place[],
   cluster: string,
+  former: readonly Place[] = [],
 ): Repository {
-  if (destination === undefined) throw new Error("there is no destination for backups");
-  const folder = folderOf(cluster);
-  switch (destination.kind) {
-    case "s3": {
-      const { endpoint, bucket, prefix, region, pathStyle } = destination;
-      const { port, protocol } = new URL(endpoint);
-      const path = [bucket, ...(prefix === undefined ? [] : [prefix]), folder].join("/");
-      return {
-        ...nothing,
-        location: `s3:${endpoint.replace(/\/+$/, "")}/${path}`,
-        environment: { AWS_DEFAULT_REGION: region, BUCKET_LOOKUP: pathStyle ? "path" : "dns" },
-        secretVariables: {
-          AWS_ACCESS_KEY_ID: secretKeys.s3AccessKey,
-          AWS_SECRET_ACCESS_KEY: secretKeys.s3SecretKey,
-        },
-        ports: [port === "" ? (protocol === "http:" ? 80 : 443) : Number(port)],
-      };
-    }
-    case "nfs": {
-      const { server, path } = destination;
-      const nfs = { server, path };
-      return { ...nothing, location: `${exportPath}/${folder}`, nfs, ports: [] };
-    }
-    case "ssh": {
-      const all = [destination, ...more.filter((one) => one.kind === "ssh")].map((one, index) => {
-        const alias = index === 0 ? "copies" : `copies-${String(index + 1)}`;
-        const key = one.hostKey.trim().split(/\s+/).slice(0, 2).join(" ");
-        return {
-          location: `sftp:${alias}:${one.path}/${folder}`,
-          config: sshConfig(one, alias),
-          knownHosts: `${alias} ${key}\n`,
-        };
-      });
-      const joined = (part: "config" | "knownHosts") => all.map((one) => one[part]).join("");
-      return {
-        ...nothing,
-        location: all[0]?.location ?? "",
-        mirror: all[1]?.location,
-        ssh: { config: joined("config"), knownHosts: joined("knownHosts") },
-        ports: [...new Set([destination, ...more].map((one) => ("port" in one ? one.port : 22)))],
-      };
-    }
-  }
+  const [first, ...more] = places;
+  if (first === undefined) throw new Error("there is no destination for backups");
+  const listed = (all: readonly Place[], isFormer: boolean) =>
+    all.map((one) => locationOf(one, cluster, isFormer)).join(" ") || undefined;
+  const ssh = [...places, ...former].flatMap((one) => sshAccess(one, former.includes(one)));
+  const joined = (part: "config" | "knownHosts") => ssh.map((one) => one[part]).join("");
+  const exportOf = ({ server, path }: Export) => ({ server, path });
+  const isBucket = first.kind === "s3";
+  return {
+    location: locationOf(first, cluster, false),
+    mirror: listed(more, false),
+    former: listed(former, true),
+    formerNfs: Object.fromEntries(
+      former.flatMap((one) => (one.kind === "nfs" ? [[formerId(one), exportOf(one)]] : [])),
+    ),
+    files: [
+      ...new Set(ssh.map(({ key }) => key)),
+      ...(former.some(({ kind }) => kind === "s3") ? [secretKeys.buckets] : []),
+    ],
+    environment: isBucket
+      ? { AWS_DEFAULT_REGION: first.region, BUCKET_LOOKUP: lookupOf(first) }
+      : {},
+    secretVariables: isBucket
+      ? { AWS_ACCESS_KEY_ID: secretKeys.s3AccessKey, AWS_SECRET_ACCESS_KEY: secretKeys.s3SecretKey }
+      : {},
+    nfs: first.kind === "nfs" ? exportOf(first) : undefined,
+    ssh:
+      ssh.length > 0 ? { config: joined("config"), knownHosts: joined("knownHosts") } : undefined,
+    ports: [...new Set([...places, ...former].flatMap(portsOf))],
+  };
 }

@@ -1,7 +1,7 @@
 import type { remote } from "@pulumi/command";
 import type * as pulumi from "@pulumi/pulumi";
 import { portOf } from "../../config/apps";
-import { keepers } from "../../config/derived";
+import { keepers, searchedHosts } from "../../config/derived";
 import type { Config, HostConfig } from "../../config/schema";
 import type { HostTarget } from "../remote/connection";
 import { remoteScript } from "../remote/remoteScript";
@@ -43,8 +43,8 @@ function nodePorts({ k3s }: Config, { role }: HostConfig): HostPort[] {
   ];
 }
 
-const backupPorts = (config: Config, host: HostConfig): HostPort[] =>
-  keepers(config).includes(host) ? [tcp(host.port ?? config.ssh.port, "backups over SSH")] : [];
+const backupPorts = (config: Config, host: HostConfig, among = searchedHosts): HostPort[] =>
+  among(config).includes(host) ? [tcp(host.port ?? config.ssh.port, "backups over SSH")] : [];
 
 /** What else listens on a host. A pod on another host comes from that host's address. */
 function servicePorts(config: Config, { name, role, site }: HostConfig): HostPort[] {
@@ -103,7 +103,7 @@ export function renderFirewall(config: Config, host: HostConfig): string {
 export function renderTrials(config: Config, host: HostConfig, peers: readonly HostConfig[]) {
   return peers
     .flatMap((peer) =>
-      [...nodePorts(config, peer), ...backupPorts(config, peer)]
+      [...nodePorts(config, peer), ...backupPorts(config, peer, keepers)]
         .filter((port) => isFor(port, host))
         .map((port) => [peer.name, peer.address, port.protocol, port.number, port.what].join(" ")),
     )

@@ -12,9 +12,11 @@ import type { StagedFile } from "./registryFiles";
 type DestinationSecrets = Readonly<Record<string, pulumi.Output<string> | undefined>>;
 
 interface SnapshotsArgs {
-  readonly settings: Omit<DestinationSettings, "destination">;
+  readonly settings: Omit<DestinationSettings, "destination" | "searched">;
   /** Where a server copies to. */
   readonly destinationOf: (server: string) => Destination;
+  /** Where a server looks for copies besides. */
+  readonly searched: DestinationSettings["searched"];
   /** Hosts of the cluster that keep copies, and the public key that lets others put them there. */
   readonly keepers: readonly PreparedHost[];
   readonly keepersKey: pulumi.Output<string> | undefined;
@@ -80,6 +82,7 @@ export class Snapshots extends pulumi.ComponentResource {
     const destination = renderDestination({
       ...args.settings,
       destination: args.destinationOf(host.name),
+      searched: args.searched,
     });
     const files: StagedFile[] = [
       { name: "destination", content: destination, secret: false },

@@ -1,14 +1,18 @@
+import type { core } from "@pulumi/kubernetes/types/output";
+import { hostsOf } from "../../components/backup/observe";
 import { outcomeOf, verifyJobName } from "../../components/backup/restorer/jobs.ts";
+import type { Pod } from "../../components/backup/restorer/objects.ts";
 import {
   type AppBackupSettings,
   appsOf,
   backupJobName,
   copySeconds,
 } from "../../components/backup/settings";
+import { hasLabels, isTrue, type StoredObject } from "../../components/cluster/objects";
 import type { Config } from "../../config/schema";
 import { dataPlaces } from "../../stacks/appBackups";
 import { podOfJob, freshName, runNow } from "../lib/jobs";
-import { type Kubectl, kubectlWith, withKubeconfig } from "../lib/kubectl";
+import { getObjects, type Kubectl, kubectlWith, listObjects, withKubeconfig } from "../lib/kubectl";
 import { recordRun, type RunRecorder } from "../lib/records";
 import { readStackConfig } from "../lib/stackFile";
 import type { StackTarget } from "../lib/stackTarget";
@@ -57,6 +61,32 @@ function recorded<T>(
   return recordRun({ stack, kind, nodes: [], directory }, work);
 }
 
+/** Says so if the data is only on hosts that are down: its job would wait for them. */
+async function deadHostOf(kubectl: Kubectl, { copied, settings: { namespace } }: BackedUp) {
+  const nodes = await getObjects(kubectl, "nodes");
+  const dead = nodes.flatMap((node) => (isTrue(node, "Ready") ? [] : node.metadata.name));
+  if (dead.length === 0) return undefined;
+  const volumes = await getObjects<StoredObject<core.v1.PersistentVolume>>(
+    kubectl,
+    "persistentvolumes",
+  );
+  const hosts = volumes.flatMap((volume) => {
+    const { claimRef } = volume.spec ?? {};
+    // All volumes in the namespace of a database are those of its server.
+    const isOwn =
+      claimRef?.namespace === namespace && (!("claim" in copied) || claimRef.name === copied.claim);
+    return isOwn && volume.status?.phase === "Bound" ? hostsOf(volume) : [];
+  });
+  if ("claim" in copied && copied.users) {
+    // The job of a volume on the network runs beside its app.
+    const { users } = copied;
+    const pods = await listObjects<Pod>(kubectl, "pods", namespace);
+    hosts.push(...pods.flatMap((pod) => (hasLabels(pod, users) ? (pod.spec.nodeName ?? []) : [])));
+  }
+  if (hosts.length === 0 || !hosts.every((host) => dead.includes(host))) return undefined;
+  return `${copied.name} is not backed up: its host ${[...new Set(hosts)].join(", ")} is down. Start it, or see docs/runbooks/rebuild.md#the-host-is-dead`;
+}
+
 /**
  * Backs up the volumes and databases of an app or of all now, one after the other.
  *
@@ -74,7 +104,9 @@ export async function backupAppConfigs(
       const job = async () => {
         const [cronJob, { namespace }] = [backupJobName(name), settings];
         const fresh = freshName(cronJob);
-        await runNow(kubectl, namespace, cronJob, copySeconds, fresh);
+        await runNow(kubectl, namespace, cronJob, copySeconds, fresh, () =>
+          deadHostOf(kubectl, { copied, settings }),
+        );
         const pod = await podOfJob(kubectl, namespace, fresh);
         return pod ? outcomeOf(pod).notes : [];
       };

@@ -27,6 +27,7 @@ async function saidBy(kubectl: Kubectl, namespace: string, job: string): Promise
  * Waits for a job to finish.
  *
  * @param isEnough whether to stop waiting earlier.
+ * @param obstacle tells why it cannot succeed, which ends the wait at once.
  * @returns its logs.
  * @throws Error with its logs if it fails or times out, or with the reason why it does not start.
  */
@@ -37,6 +38,7 @@ export async function awaitJob(
   timeoutSeconds: number,
   isEnough: (job: Job) => boolean = () => false,
   clock?: Clock,
+  obstacle?: () => Promise<string | undefined>,
 ): Promise<string> {
   const timeout = { line: `has not ended in ${timeoutSeconds} s`, patience: timeoutSeconds };
   let failure: string | undefined;
@@ -45,6 +47,8 @@ export async function awaitJob(
     if (found === undefined) failure = "was deleted";
     else if (isTrue(found, "Failed")) failure = "failed";
     if (!found || failure || isTrue(found, "Complete") || isEnough(found)) return [];
+    const line = await obstacle?.();
+    if (line !== undefined) return [{ line, patience: 0 }];
     const idle = found.status?.ready ? undefined : await whyIdle(kubectl, namespace, job);
     return idle ? [notStarting(`job ${job}`, idle), timeout] : [timeout];
   };
@@ -151,10 +155,13 @@ export async function runNow(
   cronJob: string,
   timeoutSeconds: number,
   name = freshName(cronJob),
+  obstacle?: () => Promise<string | undefined>,
 ): Promise<string> {
+  const line = await obstacle?.();
+  if (line !== undefined) throw new Error(line);
   const from = `--from=cronjob/${cronJob}`;
   await kubectl(["create", "job", name, from, "--namespace", namespace]);
-  return awaitJob(kubectl, namespace, name, timeoutSeconds);
+  return awaitJob(kubectl, namespace, name, timeoutSeconds, undefined, undefined, obstacle);
 }
 
 /**

@@ -82,7 +82,8 @@ async function restoreRest({ stack, directory, print, access: { config } }: Opti
   const ledger = await withKubectl(stack, config, directory, (kubectl) =>
     readLedger(apiThrough(kubectl), restorerNamespace(config)),
   );
-  const filled = restoredSince(ledger ?? {}, began.getTime());
+  const fills = [...restoredSince(ledger ?? {}, began.getTime())];
+  const filled = new Map(fills.filter(([, { result }]) => result === "restored"));
   return restoreApp({
     stack,
     directory,

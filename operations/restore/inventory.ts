@@ -52,6 +52,8 @@ export async function takeInventory(
       if (trouble === undefined) {
         const seen = readSnapshots(server, answer.stdout);
         rows.push(...seen.filter(({ from }) => from === "off-host"));
+        for (const [, address = ""] of answer.stdout.matchAll(/^silent (\S+)$/gm))
+          problems.push(`copies off the hosts: those on ${address} cannot be listed`);
         break;
       }
       problems.push(`copies off the hosts: ${trouble}`);

@@ -38,9 +38,9 @@ function expectedOfHosts(config: Config): Record<string, number> {
   const onAgents = (hosts - servers) * 2;
   // Permission to initialise, kubeconfig, all nodes Ready, their labels; what finds and keeps volumes.
   const once = 6;
-  // Settings, owner, two keys and a timer on each server; an account on the two hosts that keep the copies;
+  // Settings, owner, two keys and a timer on each server; an account on each host for the copies;
   // the recovery file.
-  const copies = hosts > 1 ? servers * 5 + 3 : 0;
+  const copies = hosts > 1 ? servers * 5 + hosts + 1 : 0;
   return {
     "command:remote:Command": hosts * onEachHost + onServers + onAgents + once + copies,
     "command:local:Command": 1,

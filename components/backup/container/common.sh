@@ -18,4 +18,8 @@ fail() {
   exit 1
 }
 
+# A backup leaves a random mark in the volume or database before it reads it, and has that mark in its
+# name. So data that lacks the mark of the newest backup is older than that backup, whatever the clocks say.
+new_mark() { od -An -N8 -tx1 /dev/urandom | tr -d ' '; }
+
 stamp() { date +%Y%m%dT%H%M%SZ; }

@@ -148,12 +148,19 @@ def copy(folder):
     if "VALKEY_HOST" in os.environ:
         save_valkey(os.environ["VALKEY_HOST"])
     with os.scandir(source) as entries:
-        if all(entry.name in NOT_DATA for entry in entries) or os.path.exists(f"{source}/.restoring"):
+        if all(entry.name in {*NOT_DATA, ".restoring"} for entry in entries):
+            return
+    with suppress(FileNotFoundError):
+        if os.listdir(f"{source}/.restoring") != ["found"]:
             return
     # With this file, a volume that its app empties is not taken for a lost one. It is not there from
     # the start, because some apps set up only an empty folder. A full volume is saved without it.
+    # It has the marks of the volume's backups; see common.sh.
+    mark, flags = os.urandom(8).hex(), os.O_WRONLY | os.O_CREAT | os.O_APPEND | os.O_NOFOLLOW | os.O_SYNC
     with suppress(OSError):
-        os.close(os.open(f"{source}/.bramble", os.O_CREAT | os.O_EXCL, 0o644))
+        with open(os.open(f"{source}/.bramble", flags, 0o644), "w", encoding="utf-8") as marks:
+            marks.write(f"{mark}\n")
+        Path(f"{folder}/mark").write_text(mark, encoding="utf-8")
     os.makedirs(target, exist_ok=True)
     excluded, blocks, count = [], 0, 0
     for file, found in files(source, lambda name: name.startswith(".before-restore-")):

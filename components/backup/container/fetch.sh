@@ -8,15 +8,30 @@ choose() {
       if $copy == "latest" then .tag == $tag
       elif $copy | contains("-") then .tag == $tag and .time[:$copy | length] <= $copy
       else (.tag == $tag or .tag == $tag + "-before-restore") and (.id | startswith($copy)) end)
-    | "\(.id) \(.time) \(.format) \(.whole) \(.kilobytes) \(.password) \(.root) \(.repository)"' "$work/copies" >"$work/chosen" ||
+    | "\(.id) \(.generation) \(.time) \(.format) \(.whole) \(.kilobytes) \(.password) \(.root) \(.repository)"' "$work/copies" >"$work/chosen" ||
     fail "the list of backups cannot be read"
   [ -s "$work/chosen" ]
 }
 
+# Fails if a repository that cannot be read may have a newer backup of TAG than the others. Each backup
+# is at the destination or on two hosts. NEWEST is the highest generation that the cluster has seen.
+require_newest() {
+  [ -s "$work/unread" ] || return 0
+  awk -v candidates=" $candidates " '$1 != "open" && $1 != "missing" && index(candidates, " " $3 " ")' "$work/states" >"$work/silent"
+  jq -e --rawfile keepers "$work/keepers" --argjson silent "$(wc -l <"$work/silent")" 'map(select(.tag == env.TAG)) | .[0].generation as $best
+    | $silent < 2 and $best >= (env.NEWEST // 0 | tonumber)
+    and any(.generation == $best and (.repository as $at | $keepers | contains(" \($at)\n")))' "$work/copies" >/dev/null ||
+    fail "$(problems unread)"
+}
+
+# That of the newest backup of TAG that has one; see common.sh.
+newest_mark() { jq -r 'map(select(.own and .tag == env.TAG and .mark != ""))[0].mark // empty' "$work/copies"; }
+
 # Reads a line of `chosen`, and makes its repository the one in use.
 # shellcheck disable=SC2034 # restic reads them
 next_copy() {
-  read -r id time written whole kilobytes RESTIC_PASSWORD_FILE root RESTIC_REPOSITORY || return
+  read -r id order time written whole kilobytes RESTIC_PASSWORD_FILE root RESTIC_REPOSITORY || return
+  log_in "$RESTIC_REPOSITORY"
   [ "$written" -le "$format" ] ||
     fail "the backup of $time has format $written, and this Bramble reads up to $format: update Bramble"
 }
@@ -77,22 +92,23 @@ assemble() {
 
 # Downloads the first of `chosen` that can be read. Usage: fetch FOLDER WHEN_SHORT_OF_ROOM
 fetch() {
-  local unread="" tried=0
+  local unread="" first="" tried=0
   cp "$work/chosen" "$work/trying"
   # shellcheck disable=SC2094 # it is only read
   while next_copy <&5; do
+    first=${first:-$order}
     remove "$1"
     mkdir -p "$1"
     fits "$(room_in "$1")" || "$2" "$1"
     if download "$1" && assemble "$1"; then
-      [ "${unread:-$time}" = "$time" ] || note "the newer backup of $unread is damaged"
+      [ "$first" = "$order" ] || note "the newer backup of $unread is damaged"
       [ "$whole" = true ] || note "this backup lacks files that could not be read"
-      [ ! -s "$work/problems" ] || note "$(problems)"
+      [ ! -s "$work/unread" ] || note "$(problems unread)"
       return 0
     fi
     [ "$(room_in "$1")" -gt 0 ] || fail "the disk ran full while the backup of $time was downloaded"
     # Only damage is a reason to take an older backup; a lost connection or a local error is none.
-    if [ "$(grep -c " $time " "$work/trying")" -le $((tried += 1)) ]; then
+    if [ "$(grep -c "^[^ ]* $order " "$work/trying")" -le $((tried += 1)) ]; then
       if is_readable || ! read_snapshots "$RESTIC_PASSWORD_FILE"; then fail "the backup of $time could not be downloaded"; fi
       tried=0
     fi

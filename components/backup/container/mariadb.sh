@@ -53,9 +53,25 @@ GRANT ALL ON $database.* TO $user;
 END
 }
 
+# Runs SQL with the table of marks; see common.sh. It is in the server's own database, out of the app's sight.
+marks() { sql mysql <<<"CREATE TABLE IF NOT EXISTS bramble_marks (name text, mark text) ENGINE InnoDB; $1"; }
+
+# Usage: add_mark MARK
+add_mark() { marks "INSERT INTO bramble_marks VALUES ('$name', '$1')"; }
+
+# Whether the database is at least as new as the newest backup.
+is_current() {
+  [[ -s $backup/newest ]] || return 0
+  marks "SELECT mark FROM bramble_marks WHERE name = '$name'" >"$work/marks" || fail "MariaDB does not answer"
+  grep -qFf "$backup/newest" "$work/marks"
+}
+
 dump() {
-  local others consistent=--single-transaction
+  local others mark consistent=--single-transaction
   is_complete || fail "not saved: the database waits for its data"
+  mark=$(new_mark)
+  # A server that cannot write is saved without it.
+  if add_mark "$mark"; then say "$mark" >"$backup/mark"; fi
   # Only InnoDB has a snapshot to read from.
   others=$(sql <<<"SELECT count(*) FROM information_schema.tables WHERE table_schema = '$name' AND engine <> 'InnoDB'")
   [[ $others == 0 ]] || consistent=--lock-tables
@@ -102,6 +118,7 @@ replace() {
     sql <<<"DROP DATABASE $database" 2>/dev/null || true
     fail "the dump cannot be loaded: $(tail -n 1 "$work/error")"
   fi
+  [[ ! -s $backup/newest ]] || add_mark "$(<"$backup/newest")"
   sql <<<"ALTER DATABASE $database COMMENT ''; ALTER USER $user ACCOUNT UNLOCK"
 }
 
@@ -183,14 +200,12 @@ case $ACTION in
     if is_complete; then : >"$READY"; else rm -f "$READY"; fi
     ;;
   save | safety) dump ;;
-  fill | create)
-    [[ $ACTION == fill ]] || fetched=/dev/null
-    if is_complete; then say '{"result":"unchanged"}' >"$result_file"; else replace "$fetched"; fi
-    ;;
+  create) if is_complete; then say '{"result":"unchanged"}' >"$result_file"; else replace /dev/null; fi ;;
   empty) replace /dev/null ;;
-  restore)
+  fill | restore)
     [[ -d $backup/fetched ]] || exit 0
     if is_complete; then
+      if [[ $ACTION == fill ]] && is_current; then say '{"result":"kept"}' >"$result_file" && exit; fi
       try "$fetched"
       [[ ! -e $work/problem ]] || fail "$(tail -n 1 "$work/problem"); no changes made"
     fi

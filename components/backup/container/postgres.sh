@@ -39,8 +39,28 @@ CREATE DATABASE :"target" TEMPLATE template0 ENCODING 'UTF8' LOCALE_PROVIDER icu
 END
 }
 
+# Runs SQL with the table of marks; see common.sh. It is in the server's own database, out of the app's sight.
+marks() {
+  say "SET client_min_messages = warning; SELECT FROM pg_advisory_lock(1) \\g /dev/null
+    CREATE TABLE IF NOT EXISTS bramble_marks (name text, mark text); $1" | sql
+}
+
+# Usage: add_mark MARK
+add_mark() { marks "INSERT INTO bramble_marks VALUES (:'name', '$1')"; }
+
+# Whether the database is at least as new as the newest backup.
+is_current() {
+  [ -s "$backup/newest" ] || return 0
+  marks "SELECT mark FROM bramble_marks WHERE name = :'name'" >"$work/marks" || fail "PostgreSQL does not answer"
+  grep -qFf "$backup/newest" "$work/marks"
+}
+
 dump() {
+  local mark
   exists || fail "not saved: the database waits for its data"
+  mark=$(new_mark)
+  # A server that cannot write is saved without it.
+  if add_mark "$mark"; then say "$mark" >"$backup/mark"; fi
   mkdir -p "$config"
   # Uncompressed, because restic compresses, and only stores what changed.
   pg_dump --format custom --compress 0 --file "$config/database.dump" --dbname "$DATABASE"
@@ -83,8 +103,10 @@ swap() {
     say "SET client_min_messages = warning; CREATE EXTENSION IF NOT EXISTS \"$extension\" CASCADE" | sql "$target"
   done
   if exists; then replaces=true; fi
+  marks ""
   sql >/dev/null <<END
 BEGIN;
+$([ ! -s "$backup/newest" ] || say "INSERT INTO bramble_marks VALUES (:'name', '$(cat "$backup/newest")');")
 \if $replaces
 SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = :'name';
 ALTER DATABASE :"name" RENAME TO :"aside";
@@ -122,7 +144,8 @@ case $ACTION in
     dump
     exit
     ;;
-  fill | create) if exists; then say '{"result":"unchanged"}' >"$result_file" && exit; fi ;;
+  create) if exists; then say '{"result":"unchanged"}' >"$result_file" && exit; fi ;;
+  fill) if exists && is_current; then say '{"result":"kept"}' >"$result_file" && exit; fi ;;
   restore) [ -d "$backup/fetched" ] || exit 0 ;;
 esac
 trap drop_target EXIT

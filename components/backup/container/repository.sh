@@ -1,12 +1,12 @@
 # shellcheck shell=dash
 # shellcheck disable=SC2154 # common.sh and the job assign the rest
-# Sourced: opening, listing and writing the restic repositories, RESTIC_REPOSITORY and MIRROR.
+# Sourced: opening, listing and writing the restic repositories. RESTIC_REPOSITORY and those in MIRROR
+# may get backups, and two of them do: the keepers. Those in FORMER are only read.
 # `set -e` does not act inside a condition, so these functions check each command themselves.
 
-first=$RESTIC_REPOSITORY
-second=${MIRROR:-}
+candidates="$RESTIC_REPOSITORY ${MIRROR:-}"
 present=$RESTIC_PASSWORD_FILE
-lookup=s3.bucket-lookup=${BUCKET_LOOKUP:-auto}
+lookup=s3.bucket-lookup=auto
 # How long to wait for a lock. That of a killed job counts as stale after 30 minutes.
 lock_minutes=120
 
@@ -14,12 +14,28 @@ lock_minutes=120
 awk -v to="$work/former-" 'NR == FNR {own = $0; next} $0 != "" && $0 != own {print >(to FNR)}' \
   "$present" "$(dirname "$present")/former"
 
+# Each bucket has its own keys, and restic takes them from its environment.
+{
+  say "$RESTIC_REPOSITORY ${BUCKET_LOOKUP:-auto} ${AWS_DEFAULT_REGION:--} ${AWS_ACCESS_KEY_ID:-} ${AWS_SECRET_ACCESS_KEY:-}"
+  [ ! -e "${present%/*}/buckets" ] || cat "${present%/*}/buckets"
+} >"$work/buckets"
+
+# Usage: log_in REPOSITORY
+log_in() {
+  case $1 in s3:*) ;; *) return 0 ;; esac
+  awk -v wanted="$1" '$1 == wanted {$1 = ""; print}' "$work/buckets" >"$work/bucket"
+  read -r lookup AWS_DEFAULT_REGION AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY <"$work/bucket"
+  lookup=s3.bucket-lookup=$lookup
+  export AWS_DEFAULT_REGION AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY
+}
+
 run() { restic --option "$lookup" "$@"; }
 
 # Notes what is wrong with the repository in use. Usage: problem TEXT
 problem() { say "$RESTIC_REPOSITORY: $*" >>"$work/problems"; }
 
-problems() { awk '{printf "%s%s", (NR > 1 ? "; " : ""), $0}' "$work/problems"; }
+# Usage: problems [unread]
+problems() { awk '{printf "%s%s", (NR > 1 ? "; " : ""), $0}' "$work/${1:-problems}"; }
 
 # Takes no lock, so that a full disk or a killed job is not in the way. Usage: read_snapshots PASSWORD_FILE
 read_snapshots() {
@@ -33,14 +49,16 @@ read_snapshots() {
   return "$(cat "$work/code")"
 }
 
-# Lists the backups of both repositories in the file `copies`, the newest first, and how each one
-# answered in `states`: open, missing, foreign (no password opens it) or away.
+# Lists the backups of all repositories in the file `copies`, the newest first, and how each one
+# answered in `states`: open, missing, foreign (no password opens it) or away. Why one cannot be read
+# is in `unread`, and for a keeper also in `problems`.
 survey() {
   local code password state
   : >"$work/states"
   : >"$work/problems"
   : >"$work/found"
-  for RESTIC_REPOSITORY in "$first" ${second:+"$second"}; do
+  for RESTIC_REPOSITORY in $candidates ${FORMER:-}; do
+    log_in "$RESTIC_REPOSITORY"
     for password in "$present" "$work"/former-*; do
       [ -e "$password" ] || continue
       read_snapshots "$password" && code=0 || code=$?
@@ -55,22 +73,37 @@ survey() {
     say "$state $password $RESTIC_REPOSITORY" >>"$work/states"
     [ "$state" != open ] || jq --arg password "$password" '.[] | (.tags // []) as $tags | {
       id, $password, repository: env.RESTIC_REPOSITORY, time: (.time[:19] + "Z"), tag: ($tags[0] // ""),
+      generation: (.time[:19] + "Z" | fromdate), mark: "",
       root: (.paths[0] | sub("/[^/]*$"; "")),
       format: ([$tags[] | capture("^format=(?<n>[0-9]+)$").n | tonumber][0] // 2),
       own: all($tags[] | select(startswith("stack=")); . == "stack=" + env.STACK),
       whole: all($tags[]; . != "incomplete"),
       kilobytes: (if .summary then .summary.total_bytes_processed / 1024 + 2 * .summary.total_files_processed | ceil else 0 end)
-    }' "$work/snapshots" >>"$work/found" || fail "$RESTIC_REPOSITORY: its list of backups cannot be read"
+    } + ([.paths[] | capture("/\\.bramble-(?<generation>[0-9]+)-(?<mark>[0-9a-f]*)$") | .generation |= tonumber][0] // {})
+    ' "$work/snapshots" >>"$work/found" || fail "$RESTIC_REPOSITORY: its list of backups cannot be read"
   done
-  jq --slurp 'sort_by(.own, .whole, .time) | reverse' "$work/found" >"$work/copies"
+  jq --slurp 'sort_by(.own, .whole, .generation) | reverse' "$work/found" >"$work/copies"
+  choose_keepers
+  cp "$work/problems" "$work/unread"
+  awk 'NR == FNR {keepers[$3 ":"]; next} $1 in keepers' "$work/keepers" "$work/unread" >"$work/problems"
 }
 
-# Runs a function for each repository that answered, and fails if it did for one. Usage: each FUNCTION ARGUMENT...
+# The keepers are the two that have the newest backups, so nothing has to remember who they are. One
+# that cannot be read may be a keeper, and is not replaced by a host that would start from nothing.
+choose_keepers() {
+  jq -Rnr --slurpfile copies "$work/copies" --arg candidates "$candidates" '
+    [inputs | split(" ") | select(.[2] | IN($candidates | split(" ")[]))]
+    | sort_by(.[0] != "open", .[0] == "missing", (.[2] as $at | [0, ($copies[0][] | select(.own and .repository == $at).generation)] | -max))
+    | .[:2] | sort_by(.[2])[] | join(" ")' "$work/states" >"$work/keepers" || fail "the keepers cannot be told"
+}
+
+# Runs a function for each keeper that answered, and fails if it did for one. Usage: each FUNCTION ARGUMENT...
 each() {
   local failed=0
   while read -r state RESTIC_PASSWORD_FILE RESTIC_REPOSITORY <&3; do
+    log_in "$RESTIC_REPOSITORY"
     case $state in open | missing) "$@" || failed=1 ;; esac
-  done 3<"$work/states"
+  done 3<"$work/keepers"
   return "$failed"
 }
 
@@ -109,7 +142,7 @@ prepare() {
   local twin
   if [ "$state" = missing ]; then
     # With the same chunks as its twin, whose history it gets.
-    twin=$(sed -n 's/^open //p' "$work/states")
+    twin=$(awk '$1 == "open" && $3 !~ /^s3:/ {print $2, $3; exit}' "$work/states")
     set -- init
     [ -z "$twin" ] || set -- init --copy-chunker-params --from-password-file "${twin%% *}" --from-repo "${twin#* }"
     create "$@" || read_snapshots "$present" || { problem "it cannot be made" && return 1; }
@@ -176,16 +209,24 @@ write() {
   return "$code"
 }
 
-# Copies what only the other repository has. Earlier formats wrote a backup to each at another time
-# of the same day. Usage: catch_up TAG|''
+# Copies what the repository in use lacks: all that the other keeper has, and from other places what is
+# newer than its own. They are not pruned, so their older backups would come back after each pruning.
+# Earlier formats wrote a backup to each keeper at another time of the same day. Usage: catch_up TAG|''
 catch_up() {
-  local twin
-  jq -r --arg tag "$1" 'map(select(.own and ($tag == "" or .tag == $tag)))
-    | group_by([.tag, if .format < 3 then .time[:10] else .time end])[]
-    | select(all(.repository != env.RESTIC_REPOSITORY))[].id' "$work/copies" >"$work/lacking" || return
-  [ -s "$work/lacking" ] || return 0
-  twin=$(jq -r 'map(select(.repository != env.RESTIC_REPOSITORY))[0] | "\(.password) \(.repository)"' "$work/copies")
-  # shellcheck disable=SC2046 # one word for each ID
-  write --quiet copy --from-password-file "${twin%% *}" --from-repo "${twin#* }" $(cat "$work/lacking") ||
-    { problem "it did not get the backups that it has missed" && return 1; }
+  local password from ids
+  jq -r --arg tag "$1" --rawfile keepers "$work/keepers" 'env.RESTIC_REPOSITORY as $here
+    | map(select(.own and ($tag == "" or .tag == $tag))) | [group_by(.tag)[]
+      | (map(select(.repository == $here).generation) | max // 0) as $newest
+      | group_by(if .format < 3 then .time[:10] else .generation end)[] | select(all(.repository != $here))
+      | map(select(.generation > $newest or (.repository as $at | $keepers | contains(" \($at)\n"))))
+      # restic has one set of keys for S3.
+      | map(select([.repository, $here] | all(startswith("s3:")) | not))
+      | .[0].repository as $from | .[] | select(.repository == $from)]
+    | group_by(.repository)[] | "\(.[0].password) \(.[0].repository) \(map(.id) | join(" "))"' "$work/copies" >"$work/lacking" || return
+  while read -r password from ids <&7; do
+    log_in "$from"
+    # shellcheck disable=SC2086 # one word for each ID
+    write --quiet copy --from-password-file "$password" --from-repo "$from" $ids ||
+      { problem "it did not get the backups that it has missed" && return 1; }
+  done 7<"$work/lacking"
 }

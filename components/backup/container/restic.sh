@@ -3,13 +3,13 @@
 # The step of a backup job that has the keys. It runs in restic's image. ACTION is one of:
 #   save      saves what the step before has prepared, as TAG
 #   safety    the same before a restore: one repository is enough, and it never counts as the newest
-#   fill      brings the newest backup back, unless the volume has its data
+#   fill      brings the newest backup back, unless the volume has its data, or newer data
 #   restore   brings the backup COPY back: latest, a day, a time or an ID
 #   create    tells whether the volume is empty, without the destination
 #   empty     saves the volume and empties it
 #   settle    puts files in place that volume-archive.sh has unpacked
-#   list      prints the time of the newest backup of each tag
-#   sync      gives each repository the present password, and the backups that only the other has
+#   list      prints the newest backup of each tag
+#   sync      gives each keeper the present password, and the backups that it lacks
 #   verify    restores the newest backup of each of TAGS for a trial; with KEEP, prunes first
 . "$(dirname "$0")/common.sh"
 . "$(dirname "$0")/repository.sh"
@@ -19,13 +19,15 @@
 # An NFS export is shared by jobs of different users with one group.
 umask 007
 : >"$work/notes"
+: >"$work/places"
 
 note() { say "$*" | tee -a "$work/notes"; }
 
 # Usage: finish RESULT [TIME]
 finish() {
-  jq -cn --arg result "$1" --arg time "${2:-}" --rawfile notes "$work/notes" \
-    '{$result, $time, notes: [$notes | split("\n")[:-1][:8][] | .[:400]]}' >"$result_file"
+  jq -cn --arg result "$1" --arg time "${2:-}" --rawfile notes "$work/notes" --rawfile places "$work/places" --arg generation "${generation:-}" \
+    '{$result, $time, notes: [$notes | split("\n")[:-1][:8][] | .[:400]]}
+    + if $time != "" and $places != "" then {generation: ($generation | tonumber), places: ($places | split("\n")[:-1])} else {} end' >"$result_file"
   [ "$1" != failed ] || exit 1
   exit 0
 }
@@ -39,10 +41,11 @@ save_to() {
   shift
   prepare || return
   write --quiet --json backup --host "$CLUSTER" --group-by host,tags --time "$now" \
-    --tag "$tag,format=$format,stack=$STACK" "$@" "$config" "$backup/databases" >"$work/summary" || code=$?
+    --tag "$tag,format=$format,stack=$STACK" "$@" "$config" "$backup/databases" "$label" >"$work/summary" || code=$?
   made=$(jq -Rr 'fromjson? | .snapshot_id // empty' "$work/summary")
   if [ "$code" = 0 ] && [ "$(restores)" = "$before" ]; then
     saved=$made
+    [ "$ACTION" != save ] || say "$RESTIC_REPOSITORY" >>"$work/places"
   elif [ -n "$made" ]; then
     patiently --quiet tag --add incomplete "$made" || problem "the backup $made could not be marked as incomplete"
     problem "the backup is incomplete: files could not be read, or a restore began"
@@ -53,17 +56,26 @@ save_to() {
   fi
 }
 
-# The same time in both repositories tells that two snapshots are one backup. Usage: save_as TAG OPTION...
+# The generation orders the backups, and tells that two snapshots are one backup. It is the time in
+# seconds, as for backups that have none, but always above all earlier ones. It is in the name of a file,
+# because restic groups by tags. Usage: save_as TAG OPTION...
 save_as() {
   saved="" now=$(date '+%F %T')
+  generation=$(jq --argjson now "$(date -d "$now" +%s)" '[$now, .[].generation + 1] | max' "$work/copies") || return
+  label=$backup/.bramble-$generation-$([ ! -e "$backup/mark" ] || cat "$backup/mark")
   mkdir -p "$backup/databases"
+  : >"$label"
   each save_to "$@"
 }
 
 save() {
   before=$(restores)
-  [ ! -e "$stage" ] || fail "not saved: the volume waits for its data"
+  [ ! -e "$stage" ] || [ "$(ls "$stage")" = found ] || fail "not saved: the volume waits for its data"
   survey
+  # Its app has no gate, or has not run yet.
+  if [ -e "$stage" ] && is_outdated; then
+    fail "not saved: the folder that was found on the host is older than the backup of $time: run bramble apps restore"
+  fi
   # The step before writes this file last, and not for an empty volume.
   if [ ! -e "$backup/excluded" ]; then
     ! choose "$TAG" latest || fail "not saved: the volume is empty although it has backups; restart the app to get its data back"
@@ -107,12 +119,35 @@ make_room() {
 
 # Usage: put_back WHEN_SHORT_OF_ROOM
 put_back() {
+  # Also if an older backup is restored, the newest one must not replace it in the next cluster.
+  newest_mark >"$backup/newest"
   if [ "$KIND" = volume ]; then
     trap settle EXIT
     fetch "$stage/fetched" "$1"
+    # The folder may be read-only.
+    [ ! -s "$backup/newest" ] || cat "$backup/newest" >>"$stage/fetched/config/.bramble" || true
     commit
   else
     fetch "$backup/fetched" no_room
+  fi
+}
+
+# Whether the newest backup has newer data than the volume.
+is_outdated() {
+  local mark
+  choose "$TAG" latest || return
+  next_copy <"$work/chosen"
+  # It was emptied on purpose after that backup.
+  [ -e "$config/.bramble" ] || jq -e 'map(select(.tag | IN(env.TAG, env.TAG + "-before-restore")))[0].tag == env.TAG' "$work/copies" >/dev/null || return
+  mark=$(newest_mark)
+  if [ -n "$mark" ]; then
+    if grep -qsF "$mark" "$config/.bramble"; then return 1; fi
+  else
+    # Earlier releases left no marks. Only the clocks can tell whether a backup of another folder is newer.
+    run --no-lock --json ls "$id" "$root" >"$work/top" || fail "the backup of $time cannot be read"
+    touch -d "$(say "$time" | tr TZ '  ' | cut -c -19)" "$work/then"
+    [ "$(jq 'select(.name == "config").inode' "$work/top")" != "$(stat -c %i "$config")" ] &&
+      [ -z "$(find "$config" -mindepth 1 -name '.restoring' -prune -o ! -name .bramble -newer "$work/then" -print | head -n 1)" ]
   fi
 }
 
@@ -122,20 +157,29 @@ recover() {
   settle
   [ -e "$stage/cleared" ] || return 0
   survey
-  choose "$TAG" "$(cat "$stage/cleared")" || fail "an interrupted restore needs the backup that it made first: $(problems)"
+  choose "$TAG" "$(cat "$stage/cleared")" || fail "an interrupted restore needs the backup that it made first: $(problems unread)"
   clear_volume "$(cat "$stage/cleared")"
   put_back no_room
 }
 
 no_backup() {
-  [ ! -s "$work/problems" ] || fail "$(problems)"
+  [ ! -s "$work/unread" ] || fail "$(problems unread)"
   fail "$1"
 }
 
 fill() {
   recover
-  if [ "$KIND" = volume ] && has_files; then finish unchanged; fi
+  if [ "$KIND" = volume ] && has_files && [ ! -e "$stage/found" ]; then finish unchanged; fi
   survey
+  require_newest
+  if [ "$KIND" = volume ] && has_files; then
+    if ! is_outdated; then
+      rm "$stage/found"
+      settle
+      finish kept "${time:-}"
+    fi
+    note "the folder that was found on the host is older"
+  fi
   choose "$TAG" latest || no_backup "it has had backups, but the destination has none"
   put_back no_room
   finish restored "$time"
@@ -144,6 +188,7 @@ fill() {
 restore() {
   recover
   survey
+  [ "$COPY" != latest ] || ! choose "$TAG" latest || require_newest
   if ! choose "$TAG" "$COPY" && ! choose "$TAG-empty" "$COPY"; then
     case $COPY in
       latest) no_backup "it has no backup" ;;
@@ -170,24 +215,31 @@ empty() {
 
 list() {
   survey
-  jq -c --rawfile states "$work/states" --arg problem "$(problems)" '{
+  jq -c --rawfile states "$work/states" --arg problem "$(problems unread)" '{
     newest: (reverse | map({key: .tag, value: .time}) | from_entries),
-    states: [$states | split("\n")[:-1][] | split(" ")[0]], $problem }' "$work/copies"
+    states: [$states | split("\n")[:-1][] | split(" ")[0]], $problem,
+    heads: (reduce .[] as {$tag, $generation, $repository} ({}; .[$tag] //= {$generation, places: []}
+      | if .[$tag].generation == $generation then .[$tag].places += [$repository] else . end)) }' "$work/copies"
 }
 
 sync_one() { prepare && catch_up ""; }
 
 retire() { RESTIC_PASSWORD_FILE=$present && remove_former_passwords; }
 
-# Only what this stack wrote in this format is ever forgotten.
+# Only what this stack wrote in this format is ever forgotten. restic goes by the time, so it would not
+# spare the newest backup if the clock was wrong.
 prune() {
   local daily weekly monthly
   read -r daily weekly monthly <<END
 $KEEP
 END
   RESTIC_PASSWORD_FILE=$present
-  patiently --quiet forget --host "$CLUSTER" --tag "format=$format,stack=$STACK" --group-by host,tags \
-    --keep-within 7d --keep-daily "$daily" --keep-weekly "$weekly" --keep-monthly "$monthly" &&
+  # shellcheck disable=SC2046 # one word for each ID
+  patiently --json forget --dry-run --host "$CLUSTER" --tag "format=$format,stack=$STACK" --group-by host,tags \
+    --keep-within 7d --keep-daily "$daily" --keep-weekly "$weekly" --keep-monthly "$monthly" >"$work/groups" &&
+    jq -r '.[]? | (.keep + .remove | max_by([.paths[] | capture("/\\.bramble-(?<n>[0-9]+)-").n | tonumber], .time).id) as $newest
+      | .remove[]?.id | select(. != $newest)' "$work/groups" >"$work/old" &&
+    { [ ! -s "$work/old" ] || patiently --quiet forget $(cat "$work/old"); } &&
     patiently --quiet prune --max-repack-size 1g && patiently --quiet check --read-data-subset 10% && return
   problem "it cannot be pruned, or is damaged"
   return 1
@@ -241,6 +293,7 @@ verify() {
 case $ACTION in
   save | fill | restore | empty | list | verify) "$ACTION" ;;
   create)
+    rm -f "$stage/found"
     settle
     if has_files || [ -e "$stage" ]; then finish unchanged; else finish empty; fi
     ;;

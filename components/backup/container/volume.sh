@@ -6,6 +6,7 @@
 #   ready     complete and on disk; from here on a restore is finished, never taken back
 #   moving    the same, once the volume's own files are in `old`
 #   cleared   the ID of a safety copy: the volume's own files are deleted to make room
+#   found     the folder is from an earlier cluster, and has not been compared with the backups yet
 
 stage=$config/.restoring
 
@@ -41,7 +42,7 @@ commit() {
 settle() {
   local name kept
   if [ -d "$stage/ready" ]; then
-    rm -f "$stage/cleared"
+    rm -f "$stage/cleared" "$stage/found"
     mkdir -p "$stage/old"
     own_files ! -name '.before-restore-*' -exec sh -c "$move" "$stage/old" {} +
     mv "$stage/ready" "$stage/moving"
@@ -58,7 +59,7 @@ settle() {
     fi
     has_files || : >"$config/.bramble"
   fi
-  if [ -e "$stage/cleared" ]; then
+  if [ -e "$stage/cleared" ] || [ -e "$stage/found" ]; then
     remove "$stage/fetched"
   elif [ -e "$stage" ]; then
     remove "$stage"

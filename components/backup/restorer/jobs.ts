@@ -15,10 +15,13 @@ export type Action =
 /** Name of the job that tries the backups of a namespace. */
 export const verifyJobName = "app-configs-verify";
 
-/** Annotation of that job that changes with the destination, its password, or a keeper's disk. */
+/** Annotation of that job that changes with the places, their password, or a host's disk. */
 export const destinationAnnotation = "bramble.dev/destination";
 
 export const actionLabel = "bramble.dev/action";
+
+/** Former NFS exports are mounted below it, each under the name of its claim. */
+export const formerExports = "/former/";
 
 const stepsOf = ({ initContainers = [], containers }: PodSpec) => [
   ...initContainers,
@@ -70,22 +73,35 @@ export function jobFrom(
     value,
   }));
   const pod = templateOf(cronJob);
+  // Only jobs that read backups mount them, so that no backup hangs when such a server is switched off.
+  const formerClaims = (step: Container) =>
+    (["fill", "restore", "list", "sync"].includes(action) ? (variableOf(step, "FORMER") ?? "") : "")
+      .split(" ")
+      .flatMap((one) => (one.startsWith(formerExports) ? (one.split("/")[2] ?? []) : []));
   const steps = stepsFor(action, stepsOf(pod)).map((step) => ({
     ...step,
     env: [...(step.env ?? []).filter((one) => one.name !== "ACTION"), ...own],
-    volumeMounts: step.volumeMounts
-      ?.filter((one) => action !== "create" || one.name !== "repository")
-      .map((one) => (one.name === "config" ? { ...one, readOnly: false } : one)),
+    volumeMounts: [
+      ...(step.volumeMounts ?? [])
+        .filter((one) => action !== "create" || one.name !== "repository")
+        .map((one) => (one.name === "config" ? { ...one, readOnly: false } : one)),
+      ...formerClaims(step).map((claim) => ({ name: claim, mountPath: formerExports + claim })),
+    ],
   }));
   // Without the others, a step that needs no destination also starts while an NFS server is away.
   const isMounted = ({ name: volume }: { name: string }) =>
-    steps.some(({ volumeMounts = [] }) => volumeMounts.some((one) => one.name === volume));
+    steps.some(({ volumeMounts }) => volumeMounts.some((one) => one.name === volume));
   const spec = {
     ...pod,
     nodeName,
     ...(nodeName !== undefined && { nodeSelector: undefined }),
     affinity: undefined,
-    volumes: pod.volumes?.filter(isMounted),
+    volumes: [
+      ...(pod.volumes ?? []).filter(isMounted),
+      ...steps
+        .flatMap(formerClaims)
+        .map((claimName) => ({ name: claimName, persistentVolumeClaim: { claimName } })),
+    ],
     initContainers: steps.slice(0, -1),
     containers: steps.slice(-1),
   };
@@ -102,9 +118,16 @@ export function jobFrom(
   };
 }
 
-/** How the steps of a job ended. */
-export interface Outcome {
-  readonly result: "saved" | "restored" | "empty" | "unchanged" | "failed";
+/** The newest backup of a tag; see `save_as` in container/restic.sh. */
+export interface Head {
+  readonly generation: number;
+  /** The repositories that have it. */
+  readonly places: readonly string[];
+}
+
+/** How the steps of a job ended. `kept`: the data that was there is not older than the backup. */
+export interface Outcome extends Partial<Head> {
+  readonly result: "saved" | "restored" | "kept" | "empty" | "unchanged" | "failed";
   /** Of the backup; empty if there is none. */
   readonly time: string;
   readonly notes: readonly string[];

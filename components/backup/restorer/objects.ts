@@ -51,8 +51,10 @@ export interface Database extends Stored {
  * What the cluster remembers of its data, in a ConfigMap:
  *
  * - `first`: the keys were made with this cluster, so no earlier one has backups for it.
- * - `listed`: the destination has told its backups once.
- * - `saved.<tag>`, `emptied.<tag>`: the time of the newest backup, and of `apps restore --empty`.
+ * - `listed`: the `destinationAnnotation` with which all places have told their backups.
+ * - `saved.<tag>`, `generation.<tag>`, `places.<tag>`: the newest backup, and the repositories with it.
+ * - `emptied.<tag>`: the time of `apps restore --empty`, until the next backup.
+ * - `compared.<tag>`: whether a database is known not to be older than its newest backup.
  * - `waits.<tag>`: why its data is not back yet. `restored.<tag>`: a `Restored`.
  */
 export type Ledger = Readonly<Record<string, string | undefined>>;
@@ -124,6 +126,8 @@ export function missingDatabase({ metadata, spec, status }: Pod) {
  * it empty, and the status of the `Database` tells that it is missing.
  */
 export const withheld = "waits-for-its-data";
+
+export const isDatabaseTag = (tag: string): boolean => /^(postgres|mariadb)-[^.]+$/.test(tag);
 
 export const databaseTag = (database: string, server = "postgres"): string =>
   `${server}-${database}`;

@@ -5,6 +5,7 @@ import {
   destinationAnnotation,
   endOf,
   failed,
+  type Head,
   jobFrom,
   type Outcome,
   outcomeOf,
@@ -20,6 +21,8 @@ import {
   type Database,
   databaseTag,
   gateAnnotation,
+  gateVariable,
+  isDatabaseTag,
   type Job,
   type Ledger,
   ledgerName,
@@ -27,6 +30,7 @@ import {
   pathOf,
   type Pod,
   statusesOf,
+  variableOf,
   withheld,
 } from "./objects.ts";
 
@@ -42,11 +46,12 @@ export interface Seen {
   readonly now: number;
 }
 
-/** What the destination answered; see `list` in container/restic.sh. */
+/** What the places answered; see `list` in container/restic.sh. */
 export interface Listing {
   readonly newest: Readonly<Record<string, string | undefined>>;
   readonly states: readonly ("open" | "missing" | "foreign" | "away")[];
   readonly problem: string;
+  readonly heads?: Readonly<Record<string, Head | undefined>>;
 }
 
 /**
@@ -61,8 +66,10 @@ export function judge(
   hasRun: boolean,
 ): "lost" | "new" | "unknown" {
   const emptied = ledger[`emptied.${tag}`] ?? "";
-  if ([ledger[`saved.${tag}`], listing?.newest[tag]].some((time = "") => time > emptied))
-    return "lost";
+  // An earlier release left `emptied` in place after a backup.
+  const isStillEmptied = emptied !== "" && ledger[`generation.${tag}`] !== undefined;
+  const times = [ledger[`saved.${tag}`], listing?.newest[tag]];
+  if (!isStillEmptied && times.some((time = "") => time > emptied)) return "lost";
   if (listing === undefined) return "unknown";
   if (listing.problem === "" || emptied !== "") return "new";
   if (listing.states.includes("foreign")) return "unknown";
@@ -83,7 +90,14 @@ export function reconciler(api: Api, home: string): (seen: Seen) => Promise<void
   let changes: Record<string, string | null>;
   let running: number;
   /** Of this process only: the ledger may come from an old snapshot of etcd. */
-  let asked: { destination: string; job?: string; listing?: Listing } = { destination: "" };
+  let asked: {
+    destination: string;
+    job?: string;
+    listing?: Listing;
+    /** When to ask again, although nothing waits. */
+    due?: number;
+    isSynced?: boolean;
+  } = { destination: "" };
   const pauses = new Map<string, { until: number; failures: number }>();
   const collected = new Set<string | undefined>();
 
@@ -96,12 +110,15 @@ export function reconciler(api: Api, home: string): (seen: Seen) => Promise<void
     });
   }
   function note(key: string, value: string | undefined): void {
-    if (seen.ledger[key] !== value) changes[key] = value ?? null;
+    if (seen.ledger[key] === value) return;
+    changes[key] = value ?? null;
+    seen = { ...seen, ledger: { ...seen.ledger, [key]: value } };
   }
   const jobNamed = (namespace: string, name: string) =>
     seen.jobs.find(({ metadata }) => metadata.namespace === namespace && metadata.name === name);
   function start(cronJob: CronJob, action: Action, nodeName?: string) {
-    const job = jobFrom(cronJob, action, { nodeName });
+    const NEWEST = seen.ledger[`generation.${tagOf(templateOf(cronJob)) ?? ""}`] ?? "0";
+    const job = jobFrom(cronJob, action, { nodeName, variables: { NEWEST } });
     const metadata = { ...job.metadata, annotations: { [ownMark]: "true" } };
     return api(pathOf("jobs", metadata.namespace), "POST", { ...job, metadata });
   }
@@ -139,14 +156,15 @@ export function reconciler(api: Api, home: string): (seen: Seen) => Promise<void
     };
   }
 
-  /** Asks the destination once, and again as long as something depends on its answer. */
-  async function ask(isNeeded: boolean): Promise<void> {
-    const verify = seen.cronJobs.find(({ metadata }) => metadata.name === verifyJobName);
-    const destination = verify?.metadata.annotations?.[destinationAnnotation];
-    if (verify === undefined || destination === undefined) return;
-    if (destination !== asked.destination) asked = { destination };
+  /** Asks the places until all have answered, lets the history follow, and asks where it is then. */
+  async function ask(verify: CronJob, isNeeded: boolean): Promise<void> {
     const jobs = seen.jobs.filter(({ metadata }) => metadata.labels?.[actionLabel] === "list");
-    if (jobs.length === 0 && (isNeeded || !asked.listing) && !isPaused("")) {
+    const sync = jobNamed(verify.metadata.namespace, "backups-sync");
+    if (sync && endOf(sync) && !collected.has(sync.metadata.uid)) {
+      asked.due = 0;
+      await remove(sync);
+    }
+    if (jobs.length === 0 && (isNeeded || (asked.due ?? 0) <= seen.now) && !isPaused("")) {
       pause("");
       asked.job =
         (JSON.parse((await start(verify, "list")) ?? "{}") as Partial<Job>).metadata?.uid ?? "";
@@ -157,25 +175,48 @@ export function reconciler(api: Api, home: string): (seen: Seen) => Promise<void
       else if (outcome !== undefined) {
         asked.listing = await listingOf(job, outcome);
         await remove(job);
-        pause("", asked.listing.problem !== "");
-        if (asked.listing.problem !== "" || !asked.listing.states.includes("open")) continue;
-        const earlier = jobNamed(verify.metadata.namespace, "backups-sync");
-        if (earlier) await remove(earlier);
+        const isWhole = asked.listing.problem === "";
+        pause("", !isWhole);
+        asked.due = isWhole ? Infinity : seen.now + 600_000;
+        if (!isWhole || asked.isSynced || !asked.listing.states.includes("open")) continue;
+        if (sync) await remove(sync);
         await start(verify, "sync");
+        asked.isSynced = true;
       }
     }
   }
 
+  function remember(tag: string, time: string, head: Partial<Head>, isListed: boolean): void {
+    if (!/^[\w.-]+$/.test(tag) || time === "") return;
+    const { [`saved.${tag}`]: saved, [`emptied.${tag}`]: emptied = "" } = seen.ledger;
+    const seconds = (text: string) => Math.floor(Date.parse(text) / 1000);
+    const known = Number(seen.ledger[`generation.${tag}`] ?? (saved ? seconds(saved) : 0));
+    const { generation = seconds(time), places } = head;
+    if (generation < known) return;
+    if (saved === undefined && isListed && isDatabaseTag(tag))
+      note(`compared.${tag}`, seen.ledger[`compared.${tag}`] ?? "false");
+    // Only the time tells of a backup that the cluster has not seen being made, or not with a generation.
+    const isOrdered = `generation.${tag}` in seen.ledger || (!isListed && "generation" in head);
+    const isAfter = isOrdered ? generation > known : time > emptied;
+    if (isAfter) note(`emptied.${tag}`, undefined);
+    // A job tells only where its backup went at first.
+    if (places && (isListed ? asked.listing?.problem === "" : generation > known))
+      note(`places.${tag}`, places.join(" "));
+    note(`saved.${tag}`, time);
+    note(`generation.${tag}`, String(generation));
+  }
+
   function rememberBackups(): void {
-    const made = seen.pods
-      .filter(({ metadata, spec }) => metadata.labels?.[actionLabel] === undefined && tagOf(spec))
-      .map((pod) => [tagOf(pod.spec) ?? "", outcomeOf(pod).time] as const);
-    for (const [tag, time = ""] of [...Object.entries(asked.listing?.newest ?? {}), ...made]) {
-      const key = `saved.${tag}`;
-      if (/^[\w.-]+$/.test(tag) && time > (changes[key] ?? seen.ledger[key] ?? ""))
-        changes[key] = time;
+    const { newest = {}, heads = {}, problem } = asked.listing ?? {};
+    for (const pod of seen.pods) {
+      const tag = tagOf(pod.spec);
+      if (tag === undefined || pod.metadata.labels?.[actionLabel] !== undefined) continue;
+      const outcome = outcomeOf(pod);
+      remember(tag, outcome.time, outcome, false);
     }
-    if (asked.listing?.problem === "") note("listed", "true");
+    for (const [tag, time = ""] of Object.entries(newest))
+      remember(tag, time, heads[tag] ?? {}, true);
+    if (problem === "") note("listed", asked.destination);
   }
 
   async function collect(job: Job, tag: string, database: Database | undefined): Promise<void> {
@@ -194,8 +235,9 @@ export function reconciler(api: Api, home: string): (seen: Seen) => Promise<void
     } else if (isOwn(job)) {
       console.log(`${tag}: ${[outcome.result, outcome.time, ...outcome.notes].join(" ")}`);
       const at = new Date(seen.now).toISOString();
-      if (outcome.result === "restored")
+      if (outcome.result === "restored" || outcome.result === "kept")
         note(`restored.${tag}`, JSON.stringify({ ...outcome, at }));
+      if (outcome.result !== "failed" && isDatabaseTag(tag)) note(`compared.${tag}`, "true");
       note(`waits.${tag}`, outcome.result === "failed" ? outcome.notes.join() : undefined);
       pause(tag, outcome.result === "failed");
       // CloudNativePG would look again only after 30 seconds.
@@ -237,12 +279,12 @@ export function reconciler(api: Api, home: string): (seen: Seen) => Promise<void
       if (!collected.has(job.metadata.uid)) pause(tag);
       await collect(job, tag, database);
     }
-    if (gates.length === 0 && !lacksDatabase) {
+    const listed = String(seen.ledger["listed"] === asked.destination);
+    const verdict = judge(tag, { ...seen.ledger, listed }, asked.listing, hasRun);
+    if (gates.length === 0 && !lacksDatabase && !needsComparison(tag, verdict, hasRun)) {
       if (!job) note(`waits.${tag}`, undefined);
       return false;
     }
-    const saved = changes[`saved.${tag}`] ?? lastSuccessfulTime;
-    const verdict = judge(tag, { ...seen.ledger, [`saved.${tag}`]: saved }, asked.listing, hasRun);
     if (verdict === "unknown") note(`waits.${tag}`, asked.listing?.problem);
     const tell = async (word: string) => {
       for (const { pod, name: gate } of gates) {
@@ -253,15 +295,41 @@ export function reconciler(api: Api, home: string): (seen: Seen) => Promise<void
     };
     if (verdict !== "new") await tell(seen.ledger[`waits.${tag}`] ?? "");
     if (verdict === "unknown" || job || isPaused(tag)) return verdict === "unknown";
-    if (verdict === "new" && !lacksDatabase) {
+    // A gate that stays closed at that word is before a folder that was found, which `create` releases.
+    const wasTold = gates.some(({ pod, name: gate }) =>
+      pod.metadata.annotations?.[gateAnnotation(gate)]?.startsWith("new "),
+    );
+    if (verdict === "new") await tell(`new ${seen.now}`);
+    if (verdict === "new" && !lacksDatabase && !wasTold) {
       pause(tag);
-      await tell(`new ${seen.now}`);
     } else if (running < mostJobs) {
       running += 1;
       pause(tag);
       await start(cronJob, verdict === "new" ? "create" : "fill", gates[0]?.pod.spec.nodeName);
     }
     return false;
+  }
+
+  /** Whether a database runs that may come from an outdated folder. A volume has its gate for that. */
+  function needsComparison(tag: string, verdict: ReturnType<typeof judge>, hasRun: boolean) {
+    if (!isDatabaseTag(tag)) return false;
+    const { ledger, databases, pods } = seen;
+    const hasNoBackup = asked.listing?.problem === "" && !asked.listing.newest[tag];
+    const compared = ledger[`compared.${tag}`] ?? String(hasRun || verdict === "lost");
+    if (compared === "true" || verdict === "new" || hasNoBackup) {
+      note(`compared.${tag}`, "true");
+      return false;
+    }
+    return (
+      databases.some(
+        ({ metadata, status }) => databaseTag(metadata.name) === tag && status?.applied,
+      ) ||
+      pods.some(
+        ({ spec: { containers }, status }) =>
+          containers.some((one) => variableOf(one, gateVariable) === tag) &&
+          status.containerStatuses?.[0]?.started,
+      )
+    );
   }
 
   /**
@@ -282,6 +350,9 @@ export function reconciler(api: Api, home: string): (seen: Seen) => Promise<void
     seen = now;
     changes = {};
     running = seen.jobs.filter((job) => isOwn(job) && !endOf(job)).length;
+    const verify = seen.cronJobs.find(({ metadata }) => metadata.name === verifyJobName);
+    const destination = verify?.metadata.annotations?.[destinationAnnotation];
+    if (destination !== undefined && destination !== asked.destination) asked = { destination };
     rememberBackups();
     let isNeeded = false;
     for (const cronJob of seen.cronJobs) {
@@ -290,7 +361,7 @@ export function reconciler(api: Api, home: string): (seen: Seen) => Promise<void
     }
     if (Object.keys(changes).length > 0)
       await api(pathOf("configmaps", home, ledgerName), "PATCH", { data: changes });
-    await ask(isNeeded);
+    if (verify && destination !== undefined) await ask(verify, isNeeded);
     await retryNewRoles();
   };
 }

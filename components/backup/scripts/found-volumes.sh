@@ -1,19 +1,34 @@
 #!/usr/bin/env bash
 # Gives a new cluster the folders that an earlier one has left on the hosts.
-# Usage: found-volumes.sh list --namespaces 'A B'     on each host: RANK CHANGED NODE FOLDER
+# Usage: found-volumes.sh list --namespaces 'A B'     on each host: its epoch, and RANK CHANGED NODE FOLDER
 #        found-volumes.sh bind --claims 'NAMESPACE/CLAIM=SIZE=CLASS ...'
 #                     on a server, with all lists on standard input: a volume for each claim without one
-#        found-volumes.sh used                        on a server: used NODE FOLDER
-#        found-volumes.sh retire                      on each host, with its list and what is used
+#        found-volumes.sh used                        on a server, with all lists: the next epoch, and used NODE FOLDER
+#        found-volumes.sh retire --saved 'NAMESPACE/CLAIM=FOLDER ...'
+#                     on each host, with its list and what `bind` has printed
+#        found-volumes.sh stamp                       on each host, with what `used` has printed
 source "$(dirname "$0")/lib.sh"
 # shellcheck source=components/k3s/scripts/volumes.sh
 source "$(dirname "$0")/volumes.sh"
 
 kubectl() { /usr/local/bin/k3s kubectl "$@"; }
 
+# The epoch rises whenever a cluster is built or its hosts change. A host that was dead by then has a
+# lower one than those on which its apps went on, whatever its clock says.
+readonly epoch_file=$state_dir/epoch
+# What `bind` has found, in case that it runs again after an interruption.
+readonly found_file=$state_dir/moving/found
+
+# The highest of this host and of the input.
+epoch() { { say "$input" && { [[ ! -e $epoch_file ]] || cat "$epoch_file"; }; } | awk '$1 == "epoch" && $2 > most {most = $2} END {print most + 0}'; }
+
+stamp() { say "epoch $(epoch)" | install_text "$epoch_file" 0644 >/dev/null; }
+
 # local-path names a folder VOLUME_NAMESPACE_CLAIM.
 list() {
-  local namespace folder rank
+  local namespace folder rank epoch
+  epoch=$(epoch)
+  say "epoch $epoch"
   for namespace in ${option[namespaces]}; do
     for folder in "$storage_dir"/pvc-*_"$namespace"_*; do
       [[ -d $folder && $folder != *.@(incoming|unused-*) && -n $(ls -A "$folder") ]] || continue
@@ -23,7 +38,7 @@ list() {
         # A replica may lack the last transactions.
         [[ ! -e $folder/pgdata/standby.signal ]] || rank=0
       fi
-      say "$rank $(find "$folder" -ignore_readdir_race -printf '%Cs\n' | awk '$1 > newest {newest = $1} END {print newest}') $(uname -n) $folder"
+      say "$((2 * epoch + rank)) $(find "$folder" -ignore_readdir_race -printf '%Cs\n' | awk '$1 > newest {newest = $1} END {print newest}') $(uname -n) $folder"
     done
   done
 }
@@ -61,7 +76,7 @@ claim_early() {
 
 bind_folders() {
   local rows taken node folder volume namespace claim name size class policy volumes=() found=()
-  rows=$(awk 'NF == 4' | sort -k1,1nr -k2,2nr)
+  rows=$(awk 'NF == 4' <<<"$input" | sort -k1,1nr -k2,2nr)
   [[ -n $rows ]] || return 0
   taken=$(kubectl get persistentvolumes --output 'jsonpath={range .items[*]} {.spec.claimRef.namespace}/{.spec.claimRef.name} {end}' |
     sed -E 's| postgres/postgres-[0-9]+ | postgres/postgres |g')
@@ -94,32 +109,59 @@ spec:
 END
     )")
     found+=("$namespace/$claim on $node")
+    { [[ ! -e $found_file ]] || cat "$found_file"; say "bound $node $folder"; } | install_text "$found_file" 0600 >/dev/null
   done <<<"$rows"
   [[ ${#volumes[@]} -gt 0 ]] || return 0
   printf -- '---\n%s\n' "${volumes[@]}" | kubectl create --filename - >/dev/null
   printf 'found the data of %s\n' "${found[@]}"
 }
 
-used() { local_volumes | awk '{print "used", $1, $3}'; }
+used() {
+  say "epoch $(($(epoch) + 1))"
+  local_volumes | awk '{print "used", $1, $3}'
+}
+
+# Holds back the app of a folder until the restorer has compared it with the backups; see container/volume.sh.
+# Usage: hold FOLDER
+hold() {
+  local namespace claim saved stage
+  IFS=_ read -r _ namespace claim <<<"${1##*/}"
+  for saved in ${option[saved]:-}; do
+    stage=$1/${saved#*=}/.restoring
+    [[ ${saved%%=*} == "$namespace/$claim" && -d ${stage%/*} && ! -L ${stage%/*} && ! -L $stage ]] || continue
+    # For the user of the job.
+    install -d -m 0777 "$stage"
+    install -T -m 0644 /dev/null "$stage/found"
+    sync -f "$stage"
+  done
+}
 
 # A folder that the cluster does not use is outdated from now on, and must not be found again.
 retire() {
   local folders folder
   folders=$(awk -v node="$(uname -n)" '$1 == "used" && $2 == node {used[$3]} NF == 4 {found[$4]}
-    END {for (folder in found) if (!(folder in used)) print folder}')
+    END {for (folder in found) if (!(folder in used)) print folder}' <<<"$input")
   for folder in $folders; do put_aside "$folder"; done
+  folders=$(awk -v node="$(uname -n)" '$1 == "bound" && $2 == node {print $3}' <<<"$input")
+  for folder in $folders; do hold "$folder"; done
+  rm -f "$found_file"
+  # Last, or a folder that is outdated would count as the newest.
+  stamp
 }
 
 main() {
   local -A option=()
+  local input=""
   read_options option "${@:2}"
+  [[ $1 == list ]] || input=$(cat)
   case $1 in
-    list | used | retire) "$1" ;;
+    list | used | retire | stamp) "$1" ;;
     bind)
       bind_folders
+      [[ ! -e $found_file ]] || cat "$found_file"
       used
       ;;
-    *) fail "unknown verb '$1': use list, bind, used or retire" ;;
+    *) fail "unknown verb '$1': use list, bind, used, retire or stamp" ;;
   esac
 }
 

@@ -26,7 +26,7 @@ main() {
   read -r node _ path _ <<<"$row"
   [[ -n $node ]] || fail "${option[claim]} has no volume on a host: run pulumi up first"
   offhost_open
-  offhost_get "${option[name]}" "$offhost_work/sealed"
+  offhost_find "${option[name]}" "$offhost_work/sealed"
   offhost_unfinished=stop_helpers
   start_helper target "nodeName: '$node'" >/dev/null
   earlier=$(on_host target unfinished_in "$path/.restoring")

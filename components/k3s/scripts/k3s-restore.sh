@@ -84,7 +84,7 @@ fetch_off_host() {
   [[ -n $key ]] ||
     fail "the recovery key is missing: 'bramble secrets show recoveryKey', or --recovery-key with your copy of it"
   sealed=$offhost_work/sealed
-  offhost_get "${option[name]}" "$sealed"
+  offhost_find "${option[name]}" "$sealed"
   rm -rf "$folder" "$opened"
   mkdir -p "$opened" "$work_dir/incoming"
   if ! unseal "$sealed" <(say "$key") | tar -C "$opened" --no-same-owner -xf - 2>/dev/null; then

@@ -195,7 +195,11 @@ list() {
   done
   [[ ${option[off-host]:-no} == yes ]] || return 0
   offhost_open
-  rows=$(offhost_list "${off[cluster]}.etcd.")
+  rows=""
+  # A destination outside the cluster has to answer.
+  [[ -n ${off[hosts]:-} && ! -e $offhost_dir/hosts-key ]] || rows=$(offhost_list "${off[cluster]}.etcd.")
+  rows=$({ say "$rows" && offhost_on_hosts offhost_list "${off[cluster]}.etcd."; } | awk '!seen[$2]++')
+  [[ ! -e $offhost_work/silent ]] || sed 's/^/silent /' "$offhost_work/silent"
   while read -r size name; do
     [[ -n $name ]] || continue
     verdict=${name%.age}

@@ -27,12 +27,41 @@ offhost_open() {
       timeout 60 mount -t nfs -o nfsvers=4,soft,timeo=100 "${off[server]}:${off[path]}" "$offhost_work/mounted" ||
         fail "${off[server]}:${off[path]} cannot be mounted: see that it is exported to this host by NFS 4, and k3s.snapshots.offHost.nfs"
       ;;
-    ssh)
-      local name=${off[host]}
-      [[ ${off[port]} == 22 ]] || name="[${off[host]}]:${off[port]}"
-      say "$name ${off[hostKey]}" >"$offhost_work/known_hosts"
-      ;;
+    ssh) pin_host_key ;;
   esac
+}
+
+pin_host_key() {
+  local name=${off[host]}
+  [[ ${off[port]} == 22 ]] || name="[${off[host]}]:${off[port]}"
+  say "$name ${off[hostKey]}" >"$offhost_work/known_hosts"
+}
+
+# Usage: with_host 'HOST PORT USER PATH KEY' COMMAND...
+with_host() {
+  off[kind]=ssh
+  [[ ! -e $offhost_dir/hosts-key ]] || off[key]=hosts-key
+  read -r 'off[host]' 'off[port]' 'off[user]' 'off[path]' 'off[hostKey]' <<<"$1"
+  pin_host_key && "${@:2}"
+}
+
+# Runs a command with each host of the cluster as the destination, since each may have kept copies once.
+# Names those for which it fails in the file `silent`. Usage: offhost_on_hosts COMMAND...
+offhost_on_hosts() {
+  local rows row
+  IFS=, read -r -a rows <<<"${off[hosts]:-}"
+  for row in "${rows[@]}"; do
+    (with_host "$row" "$@") 2>/dev/null || say "${row%% *}" >>"$offhost_work/silent"
+  done
+}
+
+get_once() { [[ -e $2 ]] || { offhost_get "$1" "$2.part" && mv "$2.part" "$2"; }; }
+
+# Gets a copy from a host that has it, or else from the destination. Usage: offhost_find NAME FILE
+offhost_find() {
+  offhost_on_hosts get_once "$@"
+  [[ ${off[kind]} != ssh ]] || pin_host_key
+  [[ -e $2 ]] || offhost_get "$@"
 }
 
 # What to do should the script end before its work is done.
@@ -71,7 +100,7 @@ s3() {
 # Runs sftp commands, one a line: an account that may do nothing else is enough.
 sftp_batch() {
   local said
-  said=$(printf '%s\n' "$@" | sftp -b - -P "${off[port]}" -i "$offhost_dir/ssh-key" -F /dev/null \
+  said=$(printf '%s\n' "$@" | sftp -b - -P "${off[port]}" -i "$offhost_dir/${off[key]:-ssh-key}" -F /dev/null \
     -o BatchMode=yes -o IdentitiesOnly=yes -o StrictHostKeyChecking=yes -o ConnectTimeout=20 \
     -o HostKeyAlgorithms="${off[hostKey]%% *}" -o GlobalKnownHostsFile=/dev/null \
     -o UserKnownHostsFile="$offhost_work/known_hosts" "${off[user]}@${off[host]}" 2>"$offhost_work/sftp-error") ||

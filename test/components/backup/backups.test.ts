@@ -13,7 +13,7 @@ import { backupSchedule } from "../../../config/apps";
 import { configSchema } from "../../../config/schema";
 import { appBackupPlaces } from "../../../stacks/appBackups";
 import { matchesGoldenYaml } from "../../support/golden";
-import { hostRow, ownCluster } from "../../support/program";
+import { existingCluster, hostRow, ownCluster } from "../../support/program";
 
 const s3 = { endpoint: "https://s3.example.org", bucket: "bramble", prefix: "home" };
 const ssh = {
@@ -96,12 +96,12 @@ describe("copies of the apps' configurations", () => {
     assert.match(bySsh.ssh?.knownHosts ?? "", /^copies ssh-ed25519 \S+\n$/);
   });
 
-  it("go to two hosts where no place is named, so that the loss of one takes no copy with its app", () => {
+  it("go to the hosts where no place is named, so that the loss of one takes no copy with its app", () => {
     const { repository } = wanted({});
-    assert.match(repository.location, /^sftp:copies:/);
-    assert.match(repository.mirror ?? "", /^sftp:copies-2:/);
+    assert.match(repository.location, /^sftp:host\.pi-1:/);
+    assert.match(repository.mirror ?? "", /^sftp:host\.pi-2:\S+ sftp:host\.pi-3:/);
     const addresses = [...(repository.ssh?.config ?? "").matchAll(/HostName (\S+)/g)];
-    assert.equal(new Set(addresses.map(([, address]) => address)).size, 2);
+    assert.equal(new Set(addresses.map(([, address]) => address)).size, 4);
   });
 
   it("open with the password of before as well, until a job has replaced it", () => {
@@ -113,6 +113,7 @@ describe("copies of the apps' configurations", () => {
     assert.deepEqual(itemsOf(3), [
       { key: "password-3", path: "password" },
       { key: "former", path: "former" },
+      { key: "hosts-key", path: "hosts-key" },
     ]);
   });
 
@@ -213,11 +214,18 @@ describe("copies of the apps' configurations", () => {
     assert.doesNotMatch(JSON.stringify(renderConfigMap(settings, "home")), /PRIVATE KEY/);
   });
 
-  it("may call the store and nothing else", () => {
+  it("may call the store and the hosts, and nothing else", () => {
     const [dns, store, ...more] = renderNetworkPolicy(wanted({ ssh })).spec.egress;
     assert.ok(dns);
-    assert.deepEqual(store, { ports: [{ port: 2222, protocol: "TCP" }] });
+    const tcp = (...numbers: number[]) => ({
+      ports: numbers.map((port) => ({ port, protocol: "TCP" })),
+    });
+    assert.deepEqual(store, tcp(2222, 22));
     assert.equal(more.length, 0);
-    assert.deepEqual(renderNetworkPolicy(wanted({ nfs })).spec.egress, []);
+    assert.deepEqual(renderNetworkPolicy(wanted({ nfs })).spec.egress, [dns, tcp(22)]);
+    assert.deepEqual(
+      renderNetworkPolicy(wanted({ nfs }, { ...existingCluster, hosts: [] })).spec.egress,
+      [],
+    );
   });
 });

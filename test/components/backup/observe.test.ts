@@ -27,7 +27,7 @@ async function waitFor(
     return answers ? apiWith(answers)(path) : Promise.reject(new Error("connection refused"));
   };
   const clock = { now: () => second * 1000, pause: () => Promise.resolve((second += 10)) };
-  const late = await waitUntil("its data", () => unfinished(api, notes), clock);
+  const late = await waitUntil("its data", () => unfinished(api, { ...notes }), clock);
   return { second, problems: late.map(({ line }) => line).join() };
 }
 
@@ -53,7 +53,8 @@ describe("how long `pulumi up` waits for data", () => {
       pods,
       ledger: second < 300 ? ledger : { data: { "waits.apps.notes-data": `error ${second}` } },
     }));
-    assert.deepEqual(ended, { second: 550, problems: "notes waits for its data: error 550" });
+    assert.equal(ended.second, 550);
+    assert.match(ended.problems, /^notes waits for its data: error 550\n/);
   });
 
   it("fails without the ledger if an app waits, and not after a run that made no app", async () => {
@@ -68,11 +69,38 @@ describe("what `pulumi up` says of the data", () => {
     const ledger = { data: { "waits.apps.notes-data": "no route to host" } };
     const told: string[] = [];
     const observed = { ...notes, tell: (line: string) => told.push(line) };
-    assert.deepEqual(await unfinished(apiWith({ pods, ledger }), observed), [
-      { app: "notes", line: "notes waits for its data: no route to host", patience: 240 },
-    ]);
-    assert.match(told.join(), /bramble apps restore notes --empty$/);
+    const [wait, ...more] = await unfinished(apiWith({ pods, ledger }), observed);
+    assert.deepEqual([wait?.app, wait?.patience, more], ["notes", 240, []]);
+    assert.match(
+      wait?.line ?? "",
+      /^notes waits for its data: no route to host\n.*ignoredPlaces.*bramble apps restore notes --empty$/,
+    );
     assert.deepEqual(await unfinished(apiWith({ ledger }), observed), []);
+    // A run that succeeds shows these at its end.
+    assert.deepEqual(
+      [...new Set(told)],
+      ["notes (apps.notes-data) has had to wait for its data: no route to host"],
+    );
+  });
+
+  it("is which data an app got during the run, also by a clock that is behind", async () => {
+    const told: string[] = [];
+    const observed = { ...notes, since: Date.now(), tell: (line: string) => told.push(line) };
+    for (const result of ["restored", "kept"]) {
+      const fill = JSON.stringify({ result, time: "2001", at: "2002", notes: [] });
+      await unfinished(
+        apiWith({ ledger: { data: { "restored.apps.notes-data": fill } } }),
+        observed,
+      );
+    }
+    assert.match(told.join(), /^notes \S+ kept the data that was found on the host: [^,]*$/);
+  });
+
+  it("is nothing before a database has been compared with its backups", async () => {
+    const observed = { ...notes, things: things.map((one) => ({ ...one, tag: "postgres-notes" })) };
+    const waits = async (data: object) =>
+      (await unfinished(apiWith({ ledger: { data } }), observed)).length;
+    assert.deepEqual([await waits({}), await waits({ "compared.postgres-notes": "true" })], [1, 0]);
   });
 
   it("is that the volumes of media apps that are turned off stay, without backups", async () => {

@@ -70,6 +70,12 @@ describe("the restorer", () => {
       answer("open"),
       "lost",
     ],
+    [
+      "that was emptied after a backup whose clock was ahead",
+      { "saved.t": "2035", "generation.t": "1", "emptied.t": "2026" },
+      answer("open", { t: "2035" }),
+      "new",
+    ],
   ];
   for (const [when, ledger, listing, verdict, hasRun = false] of cases) {
     it(`takes an empty volume ${when} for ${verdict}`, () => {
@@ -127,6 +133,61 @@ describe("the restorer", () => {
     assert.doesNotMatch(calls.join(), /pods\/notes-1/);
   });
 
+  it("takes an emptied volume for lost again after its next backup, whatever the clock said", async () => {
+    const tag = "apps.notes-data";
+    const backup = (generation: number): Pod => {
+      const message = JSON.stringify({ result: "saved", time: "1970-01-02T00:00:00Z", generation });
+      return {
+        metadata: { name: "backup", namespace: "apps" },
+        spec: { containers: [{ name: "restic", env: [{ name: "TAG", value: tag }] }] },
+        status: { containerStatuses: [{ state: { terminated: { exitCode: 0, message } } }] },
+      };
+    };
+    const verdictAfter = async (generation: number) => {
+      const ledger: Record<string, string | undefined> = {
+        [`saved.${tag}`]: "2025",
+        [`generation.${tag}`]: "7",
+        [`emptied.${tag}`]: "2026",
+      };
+      await reconciler((_path, _method, body) => {
+        for (const [key, value] of Object.entries(
+          (body as { data: Record<string, string | null> }).data,
+        ))
+          ledger[key] = value ?? undefined;
+        return Promise.resolve(undefined);
+      }, "restorer")({
+        pods: [backup(generation)],
+        jobs: [],
+        cronJobs: [],
+        databases: [],
+        roles: [],
+        ledger,
+        now: 0,
+      });
+      return judge(tag, ledger, answer("open"), true);
+    };
+    assert.deepEqual([await verdictAfter(7), await verdictAfter(8)], ["new", "lost"]);
+  });
+
+  it("compares a database that runs with its backups only if it may come from an earlier cluster", async () => {
+    const databases = [
+      { metadata: { name: "notes", namespace: "postgres" }, status: { applied: true } },
+    ];
+    const isFilled = async (more: Ledger) => {
+      const calls: string[] = [];
+      const ledger = { "saved.postgres-notes": "2026", ...more };
+      await reconciler((_path, _method, body) => {
+        calls.push(JSON.stringify(body));
+        return Promise.resolve(undefined);
+      }, "restorer")({ pods: [], jobs: [], cronJobs, databases, roles: [], ledger, now: 0 });
+      return calls.join().includes('"value":"fill"');
+    };
+    assert.deepEqual(
+      [await isFilled({}), await isFilled({ "compared.postgres-notes": "false" })],
+      [false, true],
+    );
+  });
+
   it("gives up a fill that never starts, as for an NFS server that was replaced since", async () => {
     const annotations = { "bramble.dev/by-restorer": "true" };
     const jobs = [
@@ -165,7 +226,7 @@ describe("the restorer", () => {
       ["restic", "postgres"],
     );
     assert.deepEqual(
-      pod("create").volumes?.map(({ name }) => name),
+      pod("create").volumes.map(({ name }) => name),
       ["copies", "scripts", "tmp"],
     );
   });

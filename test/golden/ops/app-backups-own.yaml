@@ -73,6 +73,8 @@
                   - { name: CLUSTER, value: home }
                   - { name: STACK, valueFrom: { configMapKeyRef: { name: app-backups, key: stack } } }
                   - { name: RESTIC_REPOSITORY, value: sftp:copies:/copies/app-configs/home }
+                  - name: FORMER
+                    value: sftp:host.pi-1:/var/lib/bramble-copies/store/app-configs/home sftp:host.pi-2:/var/lib/bramble-copies/store/app-configs/home sftp:host.pi-3:/var/lib/bramble-copies/store/app-configs/home sftp:host.pi-4:/var/lib/bramble-copies/store/app-configs/home
                   - { name: RESTIC_PASSWORD_FILE, value: /secrets/password }
                   - { name: RESTIC_CACHE_DIR, value: /tmp/cache }
                   - { name: GOMEMLIMIT, value: 900MiB }
@@ -105,6 +107,7 @@
                     - { key: password, path: password }
                     - { key: former, path: former }
                     - { key: ssh-key, path: ssh-key }
+                    - { key: hosts-key, path: hosts-key }
               - name: ssh
                 configMap:
                   name: app-backups
@@ -198,6 +201,8 @@
                   - { name: CLUSTER, value: home }
                   - { name: STACK, valueFrom: { configMapKeyRef: { name: app-backups, key: stack } } }
                   - { name: RESTIC_REPOSITORY, value: sftp:copies:/copies/app-configs/home }
+                  - name: FORMER
+                    value: sftp:host.pi-1:/var/lib/bramble-copies/store/app-configs/home sftp:host.pi-2:/var/lib/bramble-copies/store/app-configs/home sftp:host.pi-3:/var/lib/bramble-copies/store/app-configs/home sftp:host.pi-4:/var/lib/bramble-copies/store/app-configs/home
                   - { name: RESTIC_PASSWORD_FILE, value: /secrets/password }
                   - { name: RESTIC_CACHE_DIR, value: /tmp/cache }
                   - { name: GOMEMLIMIT, value: 900MiB }
@@ -228,6 +233,7 @@
                     - { key: password, path: password }
                     - { key: former, path: former }
                     - { key: ssh-key, path: ssh-key }
+                    - { key: hosts-key, path: hosts-key }
               - name: ssh
                 configMap:
                   name: app-backups

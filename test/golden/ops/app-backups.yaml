@@ -29,7 +29,7 @@
     egress:
       - to: [ { namespaceSelector: { matchLabels: { kubernetes.io/metadata.name: kube-system } } } ]
         ports: [ { port: 53, protocol: UDP }, { port: 53, protocol: TCP } ]
-      - { ports: [ { port: 2222, protocol: TCP } ] }
+      - { ports: [ { port: 2222, protocol: TCP }, { port: 22, protocol: TCP } ] }
 - apiVersion: batch/v1
   kind: CronJob
   metadata:
@@ -118,6 +118,8 @@
                   - { name: CLUSTER, value: home }
                   - { name: STACK, valueFrom: { configMapKeyRef: { name: app-backups, key: stack } } }
                   - { name: RESTIC_REPOSITORY, value: sftp:copies:/copies/app-configs/home }
+                  - name: FORMER
+                    value: sftp:host.pi-1:/var/lib/bramble-copies/store/app-configs/home sftp:host.pi-2:/var/lib/bramble-copies/store/app-configs/home sftp:host.pi-3:/var/lib/bramble-copies/store/app-configs/home sftp:host.pi-4:/var/lib/bramble-copies/store/app-configs/home
                   - { name: RESTIC_PASSWORD_FILE, value: /secrets/password }
                   - { name: RESTIC_CACHE_DIR, value: /tmp/cache }
                   - { name: GOMEMLIMIT, value: 900MiB }
@@ -150,6 +152,7 @@
                     - { key: password, path: password }
                     - { key: former, path: former }
                     - { key: ssh-key, path: ssh-key }
+                    - { key: hosts-key, path: hosts-key }
               - name: ssh
                 configMap:
                   name: app-backups
@@ -173,7 +176,7 @@
       app.kubernetes.io/version: 0.19.1
       app.kubernetes.io/managed-by: pulumi
       bramble.dev/format: "3"
-    annotations: { description: Restores the newest backups for a trial, bramble.dev/destination: 11a78ff4f653 }
+    annotations: { description: Restores the newest backups for a trial, bramble.dev/destination: 790b68607c45 }
   spec:
     schedule: 40 6 * * 0
     timeZone: America/Los_Angeles
@@ -227,6 +230,8 @@
                   - { name: CLUSTER, value: home }
                   - { name: STACK, valueFrom: { configMapKeyRef: { name: app-backups, key: stack } } }
                   - { name: RESTIC_REPOSITORY, value: sftp:copies:/copies/app-configs/home }
+                  - name: FORMER
+                    value: sftp:host.pi-1:/var/lib/bramble-copies/store/app-configs/home sftp:host.pi-2:/var/lib/bramble-copies/store/app-configs/home sftp:host.pi-3:/var/lib/bramble-copies/store/app-configs/home sftp:host.pi-4:/var/lib/bramble-copies/store/app-configs/home
                   - { name: RESTIC_PASSWORD_FILE, value: /secrets/password }
                   - { name: RESTIC_CACHE_DIR, value: /tmp/cache }
                   - { name: GOMEMLIMIT, value: 900MiB }
@@ -272,6 +277,7 @@
                     - { key: password, path: password }
                     - { key: former, path: former }
                     - { key: ssh-key, path: ssh-key }
+                    - { key: hosts-key, path: hosts-key }
               - name: ssh
                 configMap:
                   name: app-backups

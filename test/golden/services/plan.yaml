@@ -152,7 +152,7 @@
     apiVersion: batch/v1
     kind: CronJob
     metadata:
-      annotations: { bramble.dev/destination: a1d61217fc6a, description: Restores the newest backups for a trial }
+      annotations: { bramble.dev/destination: c20c41853ddb, description: Restores the newest backups for a trial }
       labels:
         app.kubernetes.io/component: backup
         app.kubernetes.io/managed-by: pulumi
@@ -220,6 +220,8 @@
                     - { name: CLUSTER, value: home }
                     - { name: STACK, valueFrom: { configMapKeyRef: { key: stack, name: app-backups } } }
                     - { name: RESTIC_REPOSITORY, value: /repository/app-configs/home }
+                    - name: FORMER
+                      value: sftp:host.pi-1:/var/lib/bramble-copies/store/app-configs/home sftp:host.pi-2:/var/lib/bramble-copies/store/app-configs/home sftp:host.pi-3:/var/lib/bramble-copies/store/app-configs/home sftp:host.pi-4:/var/lib/bramble-copies/store/app-configs/home
                     - { name: RESTIC_PASSWORD_FILE, value: /secrets/password }
                     - { name: RESTIC_CACHE_DIR, value: /tmp/cache }
                     - { name: GOMEMLIMIT, value: 900MiB }
@@ -238,6 +240,8 @@
                     - { mountPath: /backup, name: copies }
                     - { mountPath: /secrets, name: secrets, readOnly: true }
                     - { mountPath: /repository, name: repository }
+                    - { mountPath: /home/backup/.ssh, name: ssh, readOnly: true }
+                    - { mountPath: /etc/passwd, name: users, readOnly: true, subPath: users }
                     - { mountPath: /scripts, name: scripts, readOnly: true }
                     - { mountPath: /tmp, name: tmp }
               restartPolicy: Never
@@ -257,9 +261,17 @@
                 - name: secrets
                   secret:
                     defaultMode: 288
-                    items: [ { key: password, path: password }, { key: former, path: former } ]
+                    items:
+                      - { key: password, path: password }
+                      - { key: former, path: former }
+                      - { key: hosts-key, path: hosts-key }
                     secretName: app-backups
                 - { name: repository, persistentVolumeClaim: { claimName: app-backups } }
+                - configMap:
+                    items: [ { key: config, path: config }, { key: known_hosts, path: known_hosts } ]
+                    name: app-backups
+                  name: ssh
+                - { configMap: { items: [ { key: users, path: users } ], name: app-backups }, name: users }
           ttlSecondsAfterFinished: 259200
       schedule: 10 6 * * 0
       startingDeadlineSeconds: 43200
@@ -312,6 +324,8 @@
                     - { name: CLUSTER, value: home }
                     - { name: STACK, valueFrom: { configMapKeyRef: { key: stack, name: app-backups } } }
                     - { name: RESTIC_REPOSITORY, value: /repository/app-configs/home }
+                    - name: FORMER
+                      value: sftp:host.pi-1:/var/lib/bramble-copies/store/app-configs/home sftp:host.pi-2:/var/lib/bramble-copies/store/app-configs/home sftp:host.pi-3:/var/lib/bramble-copies/store/app-configs/home sftp:host.pi-4:/var/lib/bramble-copies/store/app-configs/home
                     - { name: RESTIC_PASSWORD_FILE, value: /secrets/password }
                     - { name: RESTIC_CACHE_DIR, value: /tmp/cache }
                     - { name: GOMEMLIMIT, value: 900MiB }
@@ -330,6 +344,8 @@
                     - { mountPath: /backup, name: copies }
                     - { mountPath: /secrets, name: secrets, readOnly: true }
                     - { mountPath: /repository, name: repository }
+                    - { mountPath: /home/backup/.ssh, name: ssh, readOnly: true }
+                    - { mountPath: /etc/passwd, name: users, readOnly: true, subPath: users }
                     - { mountPath: /scripts, name: scripts, readOnly: true }
                     - { mountPath: /tmp, name: tmp }
               enableServiceLinks: false
@@ -373,9 +389,17 @@
                 - name: secrets
                   secret:
                     defaultMode: 288
-                    items: [ { key: password, path: password }, { key: former, path: former } ]
+                    items:
+                      - { key: password, path: password }
+                      - { key: former, path: former }
+                      - { key: hosts-key, path: hosts-key }
                     secretName: app-backups
                 - { name: repository, persistentVolumeClaim: { claimName: app-backups } }
+                - configMap:
+                    items: [ { key: config, path: config }, { key: known_hosts, path: known_hosts } ]
+                    name: app-backups
+                  name: ssh
+                - { configMap: { items: [ { key: users, path: users } ], name: app-backups }, name: users }
           ttlSecondsAfterFinished: 259200
       schedule: 0 3 * * *
       startingDeadlineSeconds: 43200
@@ -428,6 +452,8 @@
                     - { name: CLUSTER, value: home }
                     - { name: STACK, valueFrom: { configMapKeyRef: { key: stack, name: app-backups } } }
                     - { name: RESTIC_REPOSITORY, value: /repository/app-configs/home }
+                    - name: FORMER
+                      value: sftp:host.pi-1:/var/lib/bramble-copies/store/app-configs/home sftp:host.pi-2:/var/lib/bramble-copies/store/app-configs/home sftp:host.pi-3:/var/lib/bramble-copies/store/app-configs/home sftp:host.pi-4:/var/lib/bramble-copies/store/app-configs/home
                     - { name: RESTIC_PASSWORD_FILE, value: /secrets/password }
                     - { name: RESTIC_CACHE_DIR, value: /tmp/cache }
                     - { name: GOMEMLIMIT, value: 900MiB }
@@ -446,6 +472,8 @@
                     - { mountPath: /backup, name: copies }
                     - { mountPath: /secrets, name: secrets, readOnly: true }
                     - { mountPath: /repository, name: repository }
+                    - { mountPath: /home/backup/.ssh, name: ssh, readOnly: true }
+                    - { mountPath: /etc/passwd, name: users, readOnly: true, subPath: users }
                     - { mountPath: /scripts, name: scripts, readOnly: true }
                     - { mountPath: /tmp, name: tmp }
               enableServiceLinks: false
@@ -489,9 +517,17 @@
                 - name: secrets
                   secret:
                     defaultMode: 288
-                    items: [ { key: password, path: password }, { key: former, path: former } ]
+                    items:
+                      - { key: password, path: password }
+                      - { key: former, path: former }
+                      - { key: hosts-key, path: hosts-key }
                     secretName: app-backups
                 - { name: repository, persistentVolumeClaim: { claimName: app-backups } }
+                - configMap:
+                    items: [ { key: config, path: config }, { key: known_hosts, path: known_hosts } ]
+                    name: app-backups
+                  name: ssh
+                - { configMap: { items: [ { key: users, path: users } ], name: app-backups }, name: users }
           ttlSecondsAfterFinished: 259200
       schedule: 5 3 * * *
       startingDeadlineSeconds: 43200
@@ -501,7 +537,7 @@
     apiVersion: batch/v1
     kind: CronJob
     metadata:
-      annotations: { bramble.dev/destination: a1d61217fc6a, description: Restores the newest backups for a trial }
+      annotations: { bramble.dev/destination: c20c41853ddb, description: Restores the newest backups for a trial }
       labels:
         app.kubernetes.io/component: backup
         app.kubernetes.io/managed-by: pulumi
@@ -566,6 +602,8 @@
                     - { name: CLUSTER, value: home }
                     - { name: STACK, valueFrom: { configMapKeyRef: { key: stack, name: app-backups } } }
                     - { name: RESTIC_REPOSITORY, value: /repository/app-configs/home }
+                    - name: FORMER
+                      value: sftp:host.pi-1:/var/lib/bramble-copies/store/app-configs/home sftp:host.pi-2:/var/lib/bramble-copies/store/app-configs/home sftp:host.pi-3:/var/lib/bramble-copies/store/app-configs/home sftp:host.pi-4:/var/lib/bramble-copies/store/app-configs/home
                     - { name: RESTIC_PASSWORD_FILE, value: /secrets/password }
                     - { name: RESTIC_CACHE_DIR, value: /tmp/cache }
                     - { name: GOMEMLIMIT, value: 900MiB }
@@ -584,6 +622,8 @@
                     - { mountPath: /backup, name: copies }
                     - { mountPath: /secrets, name: secrets, readOnly: true }
                     - { mountPath: /repository, name: repository }
+                    - { mountPath: /home/backup/.ssh, name: ssh, readOnly: true }
+                    - { mountPath: /etc/passwd, name: users, readOnly: true, subPath: users }
                     - { mountPath: /scripts, name: scripts, readOnly: true }
                     - { mountPath: /tmp, name: tmp }
               restartPolicy: Never
@@ -603,9 +643,17 @@
                 - name: secrets
                   secret:
                     defaultMode: 288
-                    items: [ { key: password, path: password }, { key: former, path: former } ]
+                    items:
+                      - { key: password, path: password }
+                      - { key: former, path: former }
+                      - { key: hosts-key, path: hosts-key }
                     secretName: app-backups
                 - { name: repository, persistentVolumeClaim: { claimName: app-backups } }
+                - configMap:
+                    items: [ { key: config, path: config }, { key: known_hosts, path: known_hosts } ]
+                    name: app-backups
+                  name: ssh
+                - { configMap: { items: [ { key: users, path: users } ], name: app-backups }, name: users }
           ttlSecondsAfterFinished: 259200
       schedule: 20 8 * * 0
       startingDeadlineSeconds: 43200
@@ -658,6 +706,8 @@
                     - { name: CLUSTER, value: home }
                     - { name: STACK, valueFrom: { configMapKeyRef: { key: stack, name: app-backups } } }
                     - { name: RESTIC_REPOSITORY, value: /repository/app-configs/home }
+                    - name: FORMER
+                      value: sftp:host.pi-1:/var/lib/bramble-copies/store/app-configs/home sftp:host.pi-2:/var/lib/bramble-copies/store/app-configs/home sftp:host.pi-3:/var/lib/bramble-copies/store/app-configs/home sftp:host.pi-4:/var/lib/bramble-copies/store/app-configs/home
                     - { name: RESTIC_PASSWORD_FILE, value: /secrets/password }
                     - { name: RESTIC_CACHE_DIR, value: /tmp/cache }
                     - { name: GOMEMLIMIT, value: 900MiB }
@@ -676,6 +726,8 @@
                     - { mountPath: /backup, name: copies }
                     - { mountPath: /secrets, name: secrets, readOnly: true }
                     - { mountPath: /repository, name: repository }
+                    - { mountPath: /home/backup/.ssh, name: ssh, readOnly: true }
+                    - { mountPath: /etc/passwd, name: users, readOnly: true, subPath: users }
                     - { mountPath: /scripts, name: scripts, readOnly: true }
                     - { mountPath: /tmp, name: tmp }
               enableServiceLinks: false
@@ -717,9 +769,17 @@
                 - name: secrets
                   secret:
                     defaultMode: 288
-                    items: [ { key: password, path: password }, { key: former, path: former } ]
+                    items:
+                      - { key: password, path: password }
+                      - { key: former, path: former }
+                      - { key: hosts-key, path: hosts-key }
                     secretName: app-backups
                 - { name: repository, persistentVolumeClaim: { claimName: app-backups } }
+                - configMap:
+                    items: [ { key: config, path: config }, { key: known_hosts, path: known_hosts } ]
+                    name: app-backups
+                  name: ssh
+                - { configMap: { items: [ { key: users, path: users } ], name: app-backups }, name: users }
           ttlSecondsAfterFinished: 259200
       schedule: 15 5 * * *
       startingDeadlineSeconds: 43200
@@ -729,7 +789,7 @@
     apiVersion: batch/v1
     kind: CronJob
     metadata:
-      annotations: { bramble.dev/destination: a1d61217fc6a, description: Restores the newest backups for a trial }
+      annotations: { bramble.dev/destination: c20c41853ddb, description: Restores the newest backups for a trial }
       labels:
         app.kubernetes.io/component: backup
         app.kubernetes.io/managed-by: pulumi
@@ -788,6 +848,8 @@
                     - { name: CLUSTER, value: home }
                     - { name: STACK, valueFrom: { configMapKeyRef: { key: stack, name: app-backups } } }
                     - { name: RESTIC_REPOSITORY, value: /repository/app-configs/home }
+                    - name: FORMER
+                      value: sftp:host.pi-1:/var/lib/bramble-copies/store/app-configs/home sftp:host.pi-2:/var/lib/bramble-copies/store/app-configs/home sftp:host.pi-3:/var/lib/bramble-copies/store/app-configs/home sftp:host.pi-4:/var/lib/bramble-copies/store/app-configs/home
                     - { name: RESTIC_PASSWORD_FILE, value: /secrets/password }
                     - { name: RESTIC_CACHE_DIR, value: /tmp/cache }
                     - { name: GOMEMLIMIT, value: 900MiB }
@@ -806,6 +868,8 @@
                     - { mountPath: /backup, name: copies }
                     - { mountPath: /secrets, name: secrets, readOnly: true }
                     - { mountPath: /repository, name: repository }
+                    - { mountPath: /home/backup/.ssh, name: ssh, readOnly: true }
+                    - { mountPath: /etc/passwd, name: users, readOnly: true, subPath: users }
                     - { mountPath: /scripts, name: scripts, readOnly: true }
                     - { mountPath: /tmp, name: tmp }
               restartPolicy: Never
@@ -825,9 +889,17 @@
                 - name: secrets
                   secret:
                     defaultMode: 288
-                    items: [ { key: password, path: password }, { key: former, path: former } ]
+                    items:
+                      - { key: password, path: password }
+                      - { key: former, path: former }
+                      - { key: hosts-key, path: hosts-key }
                     secretName: app-backups
                 - { name: repository, persistentVolumeClaim: { claimName: app-backups } }
+                - configMap:
+                    items: [ { key: config, path: config }, { key: known_hosts, path: known_hosts } ]
+                    name: app-backups
+                  name: ssh
+                - { configMap: { items: [ { key: users, path: users } ], name: app-backups }, name: users }
           ttlSecondsAfterFinished: 259200
       schedule: 15 7 * * 0
       startingDeadlineSeconds: 43200
@@ -890,6 +962,8 @@
                     - { name: CLUSTER, value: home }
                     - { name: STACK, valueFrom: { configMapKeyRef: { key: stack, name: app-backups } } }
                     - { name: RESTIC_REPOSITORY, value: /repository/app-configs/home }
+                    - name: FORMER
+                      value: sftp:host.pi-1:/var/lib/bramble-copies/store/app-configs/home sftp:host.pi-2:/var/lib/bramble-copies/store/app-configs/home sftp:host.pi-3:/var/lib/bramble-copies/store/app-configs/home sftp:host.pi-4:/var/lib/bramble-copies/store/app-configs/home
                     - { name: RESTIC_PASSWORD_FILE, value: /secrets/password }
                     - { name: RESTIC_CACHE_DIR, value: /tmp/cache }
                     - { name: GOMEMLIMIT, value: 900MiB }
@@ -909,6 +983,8 @@
                     - { mountPath: /backup/config, name: config, readOnly: true }
                     - { mountPath: /secrets, name: secrets, readOnly: true }
                     - { mountPath: /repository, name: repository }
+                    - { mountPath: /home/backup/.ssh, name: ssh, readOnly: true }
+                    - { mountPath: /etc/passwd, name: users, readOnly: true, subPath: users }
                     - { mountPath: /scripts, name: scripts, readOnly: true }
                     - { mountPath: /tmp, name: tmp }
               enableServiceLinks: false
@@ -951,9 +1027,17 @@
                 - name: secrets
                   secret:
                     defaultMode: 288
-                    items: [ { key: password, path: password }, { key: former, path: former } ]
+                    items:
+                      - { key: password, path: password }
+                      - { key: former, path: former }
+                      - { key: hosts-key, path: hosts-key }
                     secretName: app-backups
                 - { name: repository, persistentVolumeClaim: { claimName: app-backups } }
+                - configMap:
+                    items: [ { key: config, path: config }, { key: known_hosts, path: known_hosts } ]
+                    name: app-backups
+                  name: ssh
+                - { configMap: { items: [ { key: users, path: users } ], name: app-backups }, name: users }
           ttlSecondsAfterFinished: 259200
       schedule: 10 4 * * *
       startingDeadlineSeconds: 43200
@@ -1323,7 +1407,7 @@
       strategy: { rollingUpdate: { maxSurge: 1, maxUnavailable: 0 }, type: RollingUpdate }
       template:
         metadata:
-          annotations: { checksum/config: 23d34aecc17f5384, checksum/secrets: "[secret]" }
+          annotations: { checksum/config: 0c9450319162dc3f, checksum/secrets: "[secret]" }
           labels:
             app.kubernetes.io/component: account
             app.kubernetes.io/name: mariadb-web

@@ -34,7 +34,7 @@ const deployment = {
 };
 
 /** A cluster whose jobs end as told; notes what it was asked. */
-function cluster(failing = /^$/) {
+function cluster(failing = /^$/, lists: Record<string, () => object[]> = {}) {
   const asked: string[] = [];
   const created: string[] = [];
   const kubectl: Kubectl = (args, input) => {
@@ -43,6 +43,8 @@ function cluster(failing = /^$/) {
     const [verb, kind] = args;
     const job = created.at(-1) ?? "a backup";
     const outcome = failing.test(job) ? "Failed" : "Complete";
+    if (kind === "nodes" || kind === "persistentvolumes")
+      return Promise.resolve(JSON.stringify({ items: lists[kind]?.() ?? [] }));
     if (kind === "cronjob")
       return Promise.resolve(
         JSON.stringify(cronJobs.find(({ metadata }) => metadata.name === args[2])),
@@ -89,10 +91,52 @@ describe("backup app-configs", () => {
   it("runs each app's own job, or the one that is named", async () => {
     const { asked, kubectl } = cluster();
     await run(kubectl, (context) => backupAppConfigs(context, "radarr"));
-    assert.match(asked[0] ?? "", /^create job backup-radarr-\d{12} --from=cronjob\/backup-radarr$/);
+    assert.match(asked[1] ?? "", /^create job backup-radarr-\d{12} --from=cronjob\/backup-radarr$/);
     const all = cluster();
     await run(all.kubectl, (context) => backupAppConfigs(context, undefined));
     assert.equal(all.asked.filter((call) => call.startsWith("create job")).length, 8);
+  });
+
+  const onHost = (namespace: string, name: string, host: string) => {
+    const matchExpressions = [{ key: "kubernetes.io/hostname", operator: "In", values: [host] }];
+    const nodeAffinity = { required: { nodeSelectorTerms: [{ matchExpressions }] } };
+    return { spec: { claimRef: { namespace, name }, nodeAffinity }, status: { phase: "Bound" } };
+  };
+  const node = (name: string, status: string) => ({
+    metadata: { name },
+    status: { conditions: [{ type: "Ready", status }] },
+  });
+  const persistentvolumes = () => [
+    onHost("apps", "backend-data", "pi-4"),
+    onHost("postgres", "postgres-1", "pi-4"),
+    onHost("postgres", "postgres-2", "pi-1"),
+  ];
+
+  it("makes no job for data that is only on a dead host, and saves the rest", async () => {
+    const nodes = () => [node("pi-1", "True"), node("pi-4", "Unknown")];
+    const { asked, kubectl } = cluster(/^$/, { nodes, persistentvolumes });
+    await assert.rejects(
+      run(kubectl, (context) => backupAppConfigs(context, "backend"), own),
+      /^Error: backend-data is not backed up: its host pi-4 is down\. [^\n]*$/,
+    );
+    assert.deepEqual(
+      asked.flatMap((call) => /cronjob\/(\S+)/.exec(call)?.[1] ?? []),
+      ["backup-backend"],
+    );
+  });
+
+  it("stops waiting for a job when its host turns out to be dead", async () => {
+    const made = () => asked.some((call) => call.includes("cronjob/backup-backend-data"));
+    const nodes = () => [node("pi-4", made() ? "Unknown" : "True")];
+    const { asked, kubectl } = cluster(/^$/, { nodes, persistentvolumes });
+    const pending: Kubectl = (args) =>
+      args[1] === "job" && args[0] === "get" && args[2]?.includes("-data-")
+        ? Promise.resolve("{}")
+        : kubectl(args);
+    await assert.rejects(
+      run(pending, (context) => backupAppConfigs(context, "backend"), own),
+      /backend-data is not backed up: its host pi-4 is down/,
+    );
   });
 
   it("goes on with the others when one fails, tells what the job said, and records both", async () => {

@@ -23,7 +23,6 @@ let blank: string | undefined;
 export class Bench {
   readonly root = mkdtempSync(join(tmpdir(), "bramble-backups-"));
   private readonly disks = ["backup/config", "a", "b"];
-  private lastSave = 0;
   readonly environment: Variables = {
     PATH: `${join(resticFolder(), "bin")}:${process.env["PATH"] ?? ""}`,
     TZ: "UTC",
@@ -97,7 +96,10 @@ export class Bench {
     return this.sh(`python3 -c "${program}" ${file}`, { SQL: statements });
   }
 
-  /** Runs a job. With `killAt`, it loses power after that many of its commands that change something. */
+  /**
+   * Runs a job. With `killAt`, it loses power after that many of its commands that change something.
+   * The variable `CLOCK` is the time that its host believes in.
+   */
   job(
     action: string,
     more: Variables = {},
@@ -106,11 +108,10 @@ export class Bench {
     this.sh(
       "rm -rf tmp/* faults/*; find backup -mindepth 1 -maxdepth 1 ! -name config -exec rm -rf {} +",
     );
-    // Backups are told apart by the second, and no two pods start in the same.
-    if (action === "save")
-      this.sh(
-        `sleep ${Math.max(0, Math.ceil(this.lastSave / 1000) - Date.now() / 1000).toFixed(3)}`,
-      );
+    if ("CLOCK" in more) {
+      const date = '#!/bin/sh\ncase $1 in +*) set -- -d "$CLOCK" "$@" ;; esac\nexec /bin/date "$@"';
+      writeFileSync(this.path("faults/date"), date, { mode: 0o755 });
+    }
     for (const name of killAt === undefined
       ? []
       : ["mv", "rm", "mkdir", "rmdir", "chown", "restic"]) {
@@ -119,7 +120,7 @@ export class Bench {
     }
     const python = (verb: string) => `python3 ${scripts}/databases.py ${verb} $BACKUP`;
     // Debian's BusyBox shell runs its own tools whatever PATH says.
-    const shell = killAt === undefined ? "sh" : "dash";
+    const shell = killAt === undefined && !("CLOCK" in more) ? "sh" : "dash";
     const restic = `PATH=$PWD/faults:$PWD/tools:$PATH setsid ${shell} ${scripts}/restic.sh`;
     const isDatabase = this.environment["KIND"] === "database";
     const mariadb = `bash ${scripts}/mariadb.sh`;
@@ -135,7 +136,6 @@ export class Bench {
       ...more,
       ACTION: action,
     });
-    if (action === "save") this.lastSave = Date.now();
     const file = this.path("tmp/result");
     const told = JSON.parse(
       (existsSync(file) && readFileSync(file, "utf8")) || "{}",

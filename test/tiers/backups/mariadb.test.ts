@@ -126,6 +126,17 @@ describe("a database of MariaDB", () => {
     assert.equal(sql(`SELECT count(*) FROM \`${aside ?? ""}\`.posts`, "root", "ofRoot"), "2");
   });
 
+  it("stays if it has seen the newest backup, and is put aside for that backup otherwise", () => {
+    sql("INSERT INTO posts (title) VALUES ('unsaved')");
+    assert.equal(bench.succeeds("fill").result, "kept");
+    // As in a folder from before that backup.
+    sql("DELETE FROM mysql.bramble_marks; DO SLEEP(1)", "root", "ofRoot");
+    const [aside] = /my-blog_before_\d+/.exec(bench.succeeds("fill").notes.join()) ?? [];
+    assert.equal(sql(contents), whole);
+    assert.equal(sql(`SELECT count(*) FROM \`${aside ?? ""}\`.posts`, "root", "ofRoot"), "2");
+    assert.equal(bench.succeeds("fill").result, "kept");
+  });
+
   it("takes new passwords and a new version with its data", async () => {
     bench.sh("echo earlier >$DATA/bramble-version; rm $DATA/*_upgrade_info");
     await start({ MYSQL_PWD: "newRoot" });

@@ -94,6 +94,43 @@ describe("a repository", () => {
   );
 
   it(
+    "gives the last backup, and does not prune it, when the clock has gone back",
+    on((bench) => {
+      save(bench, "ahead", { CLOCK: "9 years" });
+      for (const word of ["right", "wrong", "last"])
+        save(bench, word, { CLOCK: word === "right" ? "now" : "2001-02-03 04:05:06" });
+      byHand(bench, "notes,format=3,stack=home", "2000-01-01");
+      bench.succeeds("verify", { KEEP });
+      assert.ok(bench.snapshots().length < 5);
+      assert.equal(filled(bench), "last");
+    }),
+  );
+
+  it(
+    "in a former bucket is asked with that bucket's keys",
+    on((bench) => {
+      bench.sh(`echo s3:old dns north old-id old-key >buckets
+        printf '#!/bin/sh\\necho $RESTIC_REPOSITORY $2 $AWS_DEFAULT_REGION $AWS_ACCESS_KEY_ID $AWS_SECRET_ACCESS_KEY >>asked; exit 10' >tools/restic
+        chmod 755 tools/restic`);
+      const keys = {
+        AWS_DEFAULT_REGION: "south",
+        AWS_ACCESS_KEY_ID: "id",
+        AWS_SECRET_ACCESS_KEY: "key",
+      };
+      bench.succeeds("list", {
+        RESTIC_REPOSITORY: "s3:new",
+        BUCKET_LOOKUP: "path",
+        FORMER: "s3:old",
+        ...keys,
+      });
+      assert.equal(
+        bench.sh("cat asked"),
+        "s3:new s3.bucket-lookup=path south id key\ns3:old s3.bucket-lookup=dns north old-id old-key",
+      );
+    }),
+  );
+
+  it(
     "is not touched with another password (D3)",
     on((bench) => {
       save(bench, "data");

@@ -57,6 +57,84 @@ describe("the gate before an app", () => {
   );
 });
 
+describe("a folder that a new cluster has found", () => {
+  const found = (bench: Bench) => {
+    bench.sh("mkdir $V/.restoring; : >$V/.restoring/found");
+    assert.equal(bench.starts(), false);
+  };
+  const compared = (bench: Bench) => {
+    found(bench);
+    const { result } = bench.succeeds("fill");
+    assert.ok(bench.starts());
+    return [result, bench.sh("cat $V/file")];
+  };
+  /** Leaves the volume as it was before its last backup, on a host whose clock is ahead. */
+  const outdated = (bench: Bench) => {
+    saved(bench, "echo old >file");
+    bench.sh("cp -a $V old");
+    saved(bench, "echo new >file");
+    bench.lose();
+    bench.sh("cp -a old/. $V; touch -d '9 years' $V/file");
+  };
+
+  it(
+    "stays after an older backup was restored on purpose, or the app was started afresh",
+    on((bench) => {
+      saved(bench, "echo old >file");
+      const COPY = bench.snapshots()[0]?.id ?? "";
+      saved(bench, "echo spoilt >file");
+      bench.succeeds("restore", { COPY });
+      assert.deepEqual(compared(bench), ["kept", "old"]);
+      bench.succeeds("empty");
+      bench.sh("echo afresh >$V/file");
+      assert.deepEqual(compared(bench), ["kept", "afresh"]);
+    }),
+  );
+
+  it(
+    "is saved before it was compared, unless that would bury a newer backup",
+    on((bench) => {
+      outdated(bench);
+      found(bench);
+      bench.fails("save", /older than the backup of/);
+      bench.succeeds("restore");
+      found(bench);
+      assert.equal(bench.succeeds("save").result, "saved");
+    }),
+  );
+
+  it(
+    "lets no app start with outdated files, after a power cut at any step",
+    on((bench) => {
+      outdated(bench);
+      for (let [step, isKilled] = [1, true]; isKilled; step++) {
+        bench.lose();
+        bench.sh("cp -a old/. $V");
+        found(bench);
+        ({ isKilled } = bench.job("fill", {}, step));
+        if (!bench.starts()) bench.succeeds("fill");
+        assert.equal(bench.sh("cat $V/file $V/.before-restore-*/file"), "new\nold", `step ${step}`);
+      }
+    }),
+  );
+
+  it(
+    "yields to a backup without a mark only if that is of another folder, and later",
+    on((bench) => {
+      bench.sh(`echo saved >$V/file; mkdir backup/databases
+        restic backup --host home --tag notes,format=3,stack=home --time "$(date -d '1 hour' '+%F %T')" $V $BACKUP/databases
+        echo later >$V/file`);
+      assert.deepEqual(compared(bench), ["kept", "later"]);
+      bench.sh(
+        "mkdir a/other; mount --bind a/other $V; echo ahead >$V/file; touch -d '2 hours' $V/file",
+      );
+      assert.deepEqual(compared(bench), ["kept", "ahead"]);
+      bench.sh("echo old >$V/file");
+      assert.deepEqual(compared(bench), ["restored", "saved"]);
+    }),
+  );
+});
+
 describe("a volume", () => {
   it(
     "is filled with its owners, modes, links and odd names (D17)",

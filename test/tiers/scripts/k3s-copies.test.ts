@@ -52,6 +52,26 @@ describe("copies.sh, k3s-snapshot.sh, offhost.sh and k3s-restore.sh", () => {
   );
 
   it(
+    "lists and fetches a copy on a host that is no longer the destination, and names a silent one",
+    onHost((host) => {
+      keeper(host);
+      succeeded(host.script("k3s-snapshot.sh", ["export"]));
+      const name = host.sh(`ls ${store}`).trim();
+      const row = (port: number) =>
+        `127.0.0.1 ${port} bramble-copies ${store} $(cut -d ' ' -f 1,2 /run/host-key.pub)`;
+      host.sh(`install -d -o bramble-copies /elsewhere; cp -p ${settings}/ssh-key ${settings}/hosts-key
+        printf '%s\\n' path=/elsewhere "hosts=${row(23)},${row(22)}" >>${settings}/destination`);
+      const listed = succeeded(host.script("k3s-snapshot.sh", ["list", "--off-host", "yes"]));
+      assert.deepEqual(listed.match(/^(silent|off-host) \S+/gm), [
+        "silent 127.0.0.1",
+        `off-host ${name}`,
+      ]);
+      const fetch = ["fetch", "--name", name, "--from", "off-host", "--id", "1"];
+      succeeded(host.script("k3s-restore.sh", fetch, host.read("/root/recovery")));
+    }),
+  );
+
+  it(
     "says that the keeper refuses its key; a keeper that is removed keeps the copies",
     onHost((host) => {
       keeper(host);
