@@ -62,6 +62,7 @@ export const slots: readonly Slot[] = [
   of("pods")("older-release", 9, "older-release", data),
   of("pods")("first-release", 6, "first-release", data),
   pods("dead-host", 8, "dead-host", data),
+  pods("found-data", 10, "found-data", data),
   pods("removal", 6, "removal", data),
   pods("everything", 8, "everything", data),
   pods("volumes", 7, "volumes", data),
@@ -116,7 +117,7 @@ export const slots: readonly Slot[] = [
   of("edge")("rollouts", 9, "3-rollouts"),
   of("vm")("vm", 10, "host", { onRequest: true }),
   of("lab")("lab", 4, "hosts standin"),
-  of("backups")("backups", 6, "mariadb model repositories volumes", data),
+  of("backups")("backups", 8, "mariadb model places repositories volumes", data),
   of("scripts")(
     "scripts",
     4,

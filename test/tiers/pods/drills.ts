@@ -7,7 +7,9 @@ export function show(output: string): void {
   const lines = output
     .split("\n")
     .filter((line) =>
-      /restored( from|$|:)|found the data|moving |^APP |^Duration|All apps/.test(line),
+      /restored( from|$|:)|found the data|kept the data|had to wait|moving |^APP |^Duration|All apps/.test(
+        line,
+      ),
     );
   for (const line of new Set(lines.map((one) => one.replace(/.*(warning: |s\) )/, "").trim())))
     console.log(`      | ${line}`);
