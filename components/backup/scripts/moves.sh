@@ -97,6 +97,7 @@ replace_volumes() {
     rm "$file"
   done
   rm -rf "$moving_dir/volumes"
+  flush
 }
 
 # Moves volumes that one pod may need together. Usage: move_group NODE copy|empty ROWS
@@ -121,9 +122,21 @@ move_group() {
 spec: { $(node_affinity "$target") }" >"$moving_dir/next/$volume"
     say "moving $claim from $node to $target"
   done <<<"$rows"
+  [[ $how != copy ]] || printf '%s\n' "${paths[@]}" >"$moving_dir/left-on-$node"
   commit "$moving_dir/next" "$moving_dir/volumes"
   replace_volumes
-  [[ $how != copy ]] || for path in "${paths[@]}"; do on_host source put_aside "$path"; done
+  [[ $how != copy ]] || put_aside_moved "$node"
+}
+
+# A later cluster would take the folders that moved volumes leave behind for their data.
+# Usage: put_aside_moved NODE
+put_aside_moved() {
+  local note=$moving_dir/left-on-$1 path staying
+  [[ -e $note ]] || return 0
+  staying=$(volumes_of "$1")
+  while read -r path; do [[ $staying == *" $path "* ]] || on_host source put_aside "$path"; done <"$note"
+  rm "$note"
+  flush
 }
 
 # Those that have to move, as volumes_of prints them. Usage: movable_volumes NODE
@@ -174,11 +187,12 @@ move_volumes() {
       groups[$group]+=$row$'\n'
     fi
   done <<<"$rows"
-  if [[ ${#groups[@]} -gt 0 ]]; then
+  if [[ ${#groups[@]} -gt 0 || ($2 == copy && -e $moving_dir/left-on-$1) ]]; then
     # shellcheck disable=SC2064 # the node is known now, the exit code then
     trap "end_moves \$? $1" EXIT
     [[ $2 != copy ]] || start_helper source "nodeName: '$1'
   tolerations: [{ operator: Exists }]" >/dev/null || fail "no pod starts on $1 to read its volumes: fix the node, or set its state to gone"
+    [[ $2 != copy ]] || put_aside_moved "$1"
     for group in "${groups[@]}"; do move_group "$1" "$2" "${group%$'\n'}"; done
     # The program, which waits for restored apps, has ended by the time Pulumi removes a host.
     [[ $2 != copy ]] || await 900 "the volumes have moved, but not all their apps are ready" unready_users all_users_ready

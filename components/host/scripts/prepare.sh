@@ -16,12 +16,15 @@ readonly apt=(apt-get -q -y -o DPkg::Lock::Timeout=300 -o Acquire::Retries=3)
 # The timeout is for dpkg's locks alone: an update gives up at once where another one is at work.
 update_lists() {
   local said waited=0
+  # apt does not sync its lists, and takes one that a power cut has emptied for current.
+  [[ ! -d /var/lib/apt/lists ]] || find /var/lib/apt/lists -maxdepth 1 -type f -empty ! -name lock -delete
   until said=$("${apt[@]}" update 2>&1 >/dev/null); do
     [[ $said == *"Could not get lock"* && $waited -lt 300 ]] ||
       fail "apt-get update failed: look at /etc/apt/sources.list and the network (${said%%$'\n'*})"
     sleep 5
     waited=$((waited + 5))
   done
+  flush
 }
 
 install_packages() {

@@ -109,14 +109,14 @@ remove_sets() {
 
 # Data of workloads and the way back to the cluster's state stay, for whoever needs them later.
 keep_data() {
-  if [[ -d $data_dir/server/db/snapshots ]] && [[ -n $(ls -A "$data_dir/server/db/snapshots") ]]; then
-    mkdir -p "$kept_dir/snapshots"
-    cp -a "$data_dir/server/db/snapshots/." "$kept_dir/snapshots/"
-    # A snapshot opens only with the token of its time.
-    [[ ! -f $data_dir/server/token ]] || cp -a "$data_dir/server/token" "$kept_dir/snapshots/token"
-    flush
-    say "kept etcd snapshots in $kept_dir/snapshots"
-  fi
+  local file
+  [[ -n $(ls -A "$data_dir/server/db/snapshots" 2>/dev/null) ]] || return 0
+  mkdir -p "$kept_dir/snapshots"
+  # A snapshot opens only with the token of its time.
+  for file in "$data_dir"/server/{token,db/snapshots/*}; do
+    [[ ! -f $file ]] || copy_file "$file" "$kept_dir/snapshots/${file##*/}"
+  done
+  say "kept etcd snapshots in $kept_dir/snapshots"
 }
 
 remove_files() {

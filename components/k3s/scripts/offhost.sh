@@ -73,6 +73,7 @@ offhost_close() {
   # Its mount may have failed.
   if [[ -d $offhost_work/mounted ]]; then umount "$offhost_work/mounted" || umount -l "$offhost_work/mounted" || true; fi
   rm -rf --one-file-system "$offhost_work"
+  flush
   offhost_work=""
 }
 

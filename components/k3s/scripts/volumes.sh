@@ -30,7 +30,7 @@ is_renewable() {
 node_affinity() { say "nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions: [{ key: kubernetes.io/hostname, operator: In, values: ['$1'] }] }] } }"; }
 
 # Keeps an outdated folder for people, under a name that no cluster takes for a volume.
-put_aside() { [[ ! -e $1 ]] || mv --verbose -T "$1" "$1.unused-$(date -u +%Y%m%dT%H%M%SZ)"; }
+put_aside() { [[ ! -e $1 ]] || { mv --verbose -T "$1" "$1.unused-$(date -u +%Y%m%dT%H%M%SZ)" && sync "${1%/*}"; }; }
 
 # The backup jobs of the apps, one per line: NAMESPACE/CLAIMS TIME-OF-THE-LAST-COPY. CLAIMS is a pattern.
 backups() {
