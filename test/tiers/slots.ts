@@ -124,6 +124,11 @@ export const slots: readonly Slot[] = [
     `edge k3s-certificates k3s-copies k3s-install k3s-power k3s-restore k3s-secrets-key k3s-server k3s-teardown nfs-export operations preflight
     prepare remote send ssh-ca ups with-api/admission with-api/drift with-api/nodes with-api/volumes`,
   ),
+  of("scripts")("cuts-hosts", 9, "cuts/host cuts/changes", data),
+  of("scripts")("cuts-install", 7, "cuts/install"),
+  of("scripts")("cuts-rotation", 10, "cuts/rotation cuts/moves", data),
+  of("scripts")("cuts-authorities", 7, "cuts/authorities"),
+  of("scripts")("cuts-restore", 9, "cuts/snapshots", data),
   of("alerts")("alerts", 4, "1-rules 2-expressions 3-routes 4-delivery 5-limits"),
   of("media")("media", 1, "downloads"),
   of("package")("package", 3, "1-own-folder"),

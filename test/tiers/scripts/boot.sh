@@ -13,7 +13,7 @@ read -r pid _ </proc/self/stat
 mount -t tmpfs -o size=8G,mode=755 tmpfs "$memory"
 mkdir "$memory"/{root,disk}
 # The journal is written when somebody syncs, and not by the clock: each cut has the same result every time.
-[[ $# -eq 2 ]] || mount -o loop,commit=600 "$3" "$memory/disk"
+[[ $# -eq 2 ]] || mount -o loop,commit=600,nobarrier "$3" "$memory/disk"
 mkdir -p "$memory"/disk/{upper,work}
 mount -t overlay -o "lowerdir=$lower,upperdir=$memory/disk/upper,workdir=$memory/disk/work" overlay "$root"
 if [[ ! -e $root/usr/local/sbin/systemctl ]]; then
@@ -24,7 +24,7 @@ if [[ ! -e $root/usr/local/sbin/systemctl ]]; then
 fi
 if [[ $# -gt 2 ]]; then
   mkdir -p "$root/mnt/disk" "$root/mnt/written"
-  mount -o loop,commit=600 "$4" "$root/mnt/disk"
+  mount -o loop,commit=600,nobarrier "$4" "$root/mnt/disk"
   mount --bind "$memory/disk/upper" "$root/mnt/written"
   mount -t tmpfs tmpfs "$root/tmp"
 fi

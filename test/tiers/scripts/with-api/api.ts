@@ -37,13 +37,9 @@ const apiServer = [
   "--disable-admission-plugins ServiceAccount,TaintNodesByCondition",
 ].join(" ");
 
-async function startApi(host: Host): Promise<void> {
-  const programs = await installKubernetes();
-  for (const name of ["kube-apiserver", "kubectl"]) {
-    copyFileSync(join(programs, name), `/proc/${host.pid}/root/usr/local/bin/${name}`);
-  }
+/** Lets `k3s kubectl` on a host that has kubectl reach the API on its network. */
+export function useApi(host: Host): void {
   host.write("/usr/local/bin/k3s", k3s, "755");
-  host.write("/run/api/tokens", "test,admin,1,system:masters\n");
   host.write(
     "/root/.kube/config",
     `current-context: test
@@ -51,6 +47,15 @@ contexts: [{ name: test, context: { cluster: test, user: test } }]
 users: [{ name: test, user: { token: test } }]
 clusters: [{ name: test, cluster: { server: "https://127.0.0.1:6443", insecure-skip-tls-verify: true } }]`,
   );
+}
+
+async function startApi(host: Host): Promise<void> {
+  const programs = await installKubernetes();
+  for (const name of ["kube-apiserver", "kubectl"]) {
+    copyFileSync(join(programs, name), `/proc/${host.pid}/root/usr/local/bin/${name}`);
+  }
+  useApi(host);
+  host.write("/run/api/tokens", "test,admin,1,system:masters\n");
   host.sh(`openssl ecparam -genkey -name prime256v1 -noout -out /run/api/key
     ${background("etcd --data-dir /run/api/etcd --heartbeat-interval 20 --election-timeout 100")}
     ${until("curl -sf 127.0.0.1:2379/health")}
@@ -60,7 +65,7 @@ clusters: [{ name: test, cluster: { server: "https://127.0.0.1:6443", insecure-s
 }
 
 /** Takes away all that a test has left; objects in etcd itself, since their finalizers would stay. */
-const clear = `{ echo
+export const clear = `{ echo
     printf 'del --prefix /registry/%s\\n' minions persistentvolume pods secrets cronjobs configmaps/apps configmaps/default leases/kube-node-lease
     echo; echo; } | etcdctl txn
   rm -rf /run/k3s-cases /run/seen /usr/local/sbin/{sleep,mount} /var/lib/bramble/moving /srv/* ${storage}
