@@ -22,7 +22,7 @@ export interface LabHostSpec {
    * false.
    */
   pi?: boolean;
-  /** Disk size in MiB, at least 64. Default: the size of this machine's disk. */
+  /** Disk size in MiB, at least 64. Default: what is free on this machine's disk. */
   diskMb?: number;
 }
 
@@ -288,10 +288,21 @@ export function leftovers(lab: string): string[] {
   return stdout.split("\n").filter(Boolean);
 }
 
-/** Simulates a power failure: kills all processes of a host at once. The disk is kept. */
-export async function powerCut(lab: string, name: string): Promise<void> {
+/** What a power cut loses of all that was not synced; see cut.sh. */
+export const losses = ["data", "journal"] as const;
+
+export type Loss = (typeof losses)[number];
+
+/**
+ * Cuts the power of a host: its processes end at once, and its disk loses what was not synced. On a
+ * machine without loop devices the disk is a folder, and loses nothing.
+ */
+export async function powerCut(lab: string, name: string, loss: Loss = "data"): Promise<void> {
   const pid = firstProcess(lab, name);
-  if (pid !== undefined) {
+  const image = join(hostFolder(lab, name), "disk.img");
+  if (pid !== undefined && existsSync(image)) {
+    await script("cut.sh", String(pid), loss, `/var/lib:${image}`);
+  } else if (pid !== undefined) {
     process.kill(pid, "SIGKILL");
   }
   while (spawnSync(join(scripts, "cgroups.sh"), ["check", lab, name]).status === 0) {
@@ -325,6 +336,7 @@ export async function bootFromCard(
   write: (volume: string) => Promise<string>,
 ): Promise<LabHost> {
   await removeDisk(lab, name);
+  // Its disk is a folder, for `write`.
   await makeDisk(lab, name, "card");
   const folder = hostFolder(lab, name);
   const hostKey = await write(join(folder, "disk", "upper", "boot", "firmware"));

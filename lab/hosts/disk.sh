@@ -6,7 +6,7 @@
 #          KEY        file with the public key that both users accept
 #          PI         1: with the boot files of a Raspberry Pi, 0: without, card: as 1, but all that
 #                     makes it this host is up to cloud-init and what is written to its boot files
-#          MEGABYTES  size of the disk, 0: as large as the machine's
+#          MEGABYTES  size of the disk, 0: as much as the machine has free
 #          LAB        the lab, whose end also ends this script
 #        disk.sh check FOLDER   exit 0 when the disk is there, 1 when it must be made
 set -euo pipefail
@@ -93,9 +93,11 @@ case $verb in
     fi
     rm -rf --one-file-system "$disk" "$disk.img"
     mkdir -p "$disk"
-    if ((megabytes > 0)); then
+    # Only a file system of its own can lose what was not synced; see cut.sh.
+    if ((megabytes > 0)) || { [[ $pi != card ]] && losetup --find &>/dev/null; }; then
+      ((megabytes > 0)) || megabytes=$(($(df --output=avail --block-size=1M "$folder" | tail -n 1)))
       truncate -s "${megabytes}M" "$disk.img"
-      mkfs.ext4 -q -m 0 "$disk.img"
+      mkfs.ext4 -q -m 0 -E lazy_itable_init,lazy_journal_init "$disk.img"
       # In a mount namespace of its own, so that the mount ends with the script.
       unshare --mount --propagation private \
         "$0" fill-image "${@:2}"
@@ -106,7 +108,7 @@ case $verb in
     touch "$folder/disk.complete"
     ;;
   fill-image)
-    mount -o loop "$disk.img" "$disk"
+    mount -o loop,noinit_itable "$disk.img" "$disk"
     fill
     umount "$disk"
     ;;

@@ -24,7 +24,8 @@ bind_read_only() {
 mount_disk() {
   mkdir -p "$root"
   if [[ -f $disk.img ]]; then
-    mount -o loop "$disk.img" "$disk"
+    # The machine itself keeps its power, so a sync need not reach its disk. The image stays sparse.
+    mount -o loop,nobarrier,noinit_itable,discard "$disk.img" "$disk"
   fi
   mount -t overlay overlay \
     -o "lowerdir=$lower,upperdir=$disk/upper,workdir=$disk/work" "$root"

@@ -92,8 +92,6 @@ func (d *datastore) start(cluster []string, exposeMetrics bool) error {
 	config.SnapshotCount = 10000
 	config.WarningUnaryRequestDuration = time.Second
 	config.AutoCompactionMode, config.AutoCompactionRetention = "periodic", "5m"
-	// Hosts of the lab lose power by SIGKILL: the kernel still writes what etcd handed to it.
-	config.UnsafeNoFsync = true
 	config.ZapLoggerBuilder = embed.NewZapLoggerBuilder(quietLogger())
 	config.ListenPeerUrls = urls(d.peerURL())
 	config.AdvertisePeerUrls = urls(d.peerURL())

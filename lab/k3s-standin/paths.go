@@ -39,7 +39,7 @@ func exists(path string) bool {
 	return err == nil
 }
 
-// writePrivate replaces a file whole, so that a power cut leaves the old one or the new one.
+// writePrivate replaces a file. As k3s, it does not sync it: a power cut can leave it empty.
 func writePrivate(path string, content []byte) error {
 	return writeFile(path, content, 0o600)
 }

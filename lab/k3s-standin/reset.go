@@ -100,7 +100,6 @@ func readResetBundle(settings settings) (bundle, error) {
 	config := embed.NewConfig()
 	config.Name, config.Dir = store.name, settings.paths.etcd()
 	config.ForceNewCluster = true
-	config.UnsafeNoFsync = true
 	config.ZapLoggerBuilder = embed.NewZapLoggerBuilder(quietLogger())
 	config.ListenPeerUrls = urls("http://127.0.0.1:2390")
 	config.AdvertisePeerUrls = urls(store.peerURL())

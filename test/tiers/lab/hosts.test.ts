@@ -172,6 +172,25 @@ describe("lab hosts", () => {
     assert.equal(await onHost(lab, "bramble-3", "cat /etc/kept /var/lib/kept"), "kept\nkept\n");
   });
 
+  for (const [loss, left] of [
+    ["journal", "old:4 synced:7"],
+    ["data", "new:0 renamed:4 synced:7"],
+  ] as const) {
+    it(`lose unsynced writes in a power cut: the ${loss}`, async () => {
+      // A sync of anything else on the host would take these along.
+      await onHost(
+        lab,
+        "bramble-1",
+        `sudo sh -ec 'mkdir /srv/${loss}; cd /srv/${loss}; echo old >old; echo synced >synced
+           mount -o remount,commit=600 /var/lib; sync -f .; mv old renamed; echo new >new'`,
+      );
+      await powerCut(lab, "bramble-1", loss);
+      await boot(lab, "bramble-1");
+      const listed = `cd /srv/${loss}; stat -c %n:%s * | xargs`;
+      assert.equal(await onHost(lab, "bramble-1", listed), `${left}\n`);
+    });
+  }
+
   it("stay off after a power off from inside", async () => {
     await onHost(lab, "bramble-2", "sudo systemctl poweroff").catch(() => "ends first");
     for (let attempt = 0; attempt < 300 && running(lab).includes("bramble-2"); attempt++) {

@@ -105,6 +105,8 @@ describe("k3s stand-in on lab hosts", function () {
 
   it("comes back from its own disk after a power cut", async () => {
     const before = await cachedCertificate();
+    // Bramble's scripts would have synced what this test has installed by hand.
+    await onHost(lab, "bramble-1", "sudo sync -f /var/lib");
     await powerCut(lab, "bramble-1");
     await boot(lab, "bramble-1");
     await eventually(async () => (await ready()).length === 3);

@@ -3,7 +3,8 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync
 import { dirname, join } from "node:path";
 import { cached, digestOf, folderFor } from "../../../lab/cache";
 import { labFolder } from "../../../lab/folders";
-import { down, type LabHost, type LabHostSpec, powerCut, running, up } from "../../../lab/hosts";
+import { down, type LabHost, type LabHostSpec, onHost, powerCut } from "../../../lab/hosts";
+import { running, up } from "../../../lab/hosts";
 import { outputOf } from "../../../components/run";
 import { projectDirectory } from "../../../operations/lib/stackFile";
 
@@ -39,6 +40,7 @@ export function savedCluster<T>(lab: string, recipe: string, build: () => Promis
       console.log(`building the saved cluster of ${lab}`);
       await down(lab);
       writeFileSync(join(partial, "built.json"), JSON.stringify([await build()]));
+      await Promise.all(running(lab).map((name) => onHost(lab, name, "sudo sync -f /var/lib")));
       await Promise.all(running(lab).map((name) => powerCut(lab, name)));
       await copy(labFolder(lab), join(partial, "lab"));
       await down(lab);
