@@ -86,7 +86,7 @@ export const slots: readonly Slot[] = [
   of("pods")("signatures", 0, "delivery", { maySkip: [needsRealK3s] }),
   of("engine")("servers", 8, "engine", { killsPulumi: true }),
   of("engine")("broken-change", 7, "brokenChange"),
-  of("engine")("expiry", 7, "expiry"),
+  of("engine")("expiry", 9, "expiry"),
   of("engine")("programs", 3, "stackFile policy withExamples"),
   of("hosts")("first-contact", 5, "1-first-contact 1a-sudo 1b-card 2-one-host"),
   of("hosts")("first-cluster", 6, "3-cluster 3a-volumes 5-leaving"),
