@@ -41,7 +41,8 @@ CONFIG
 printf '[Unit]\nRequiresMountsFor=/boot/firmware\n' | put etc/systemd/system/cloud-init-main.service.d/card.conf
 # A first boot turns on every unit that no preset names.
 echo 'ignore *' | put etc/systemd/system-preset/00-lab.preset
-systemctl --quiet --root "$root" disable ssh.service
+# `systemctl disable` would run a program of that root, whose architecture may be another.
+rm "$root"/etc/systemd/system/{multi-user.target.wants/ssh,sshd}.service
 # The first would ask questions, the others take an emulator's time at any moment.
 systemctl --quiet --root "$root" mask systemd-firstboot.service apt-daily{,-upgrade}.timer
 
