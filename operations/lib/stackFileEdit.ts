@@ -271,6 +271,27 @@ export function stackText(stack: string, directory: string = projectDirectory): 
   return decoded(readFileSync(stackFilePath(stack, directory)), `Pulumi.${stack}.yaml`);
 }
 
+/** The stack file's text with the edits; undefined if it has these values already. */
+function editedText(stack: string, edits: StackEdits, directory: string): string | undefined {
+  const text = stackText(stack, directory);
+  const names = Object.keys(edits);
+  if (names.every((name) => stackTextValue(text, name) === edits[name])) return undefined;
+  const values = readPulumiConfig(stack, directory)?.values;
+  for (const name of names) refuseInherited(text, name, values);
+  const edited = editStackText(text, edits);
+  parseGoYaml(Buffer.from(edited), `Pulumi.${stack}.yaml is left as it is: with the change, it`);
+  return edited;
+}
+
+/** Throws what {@link editStackFile} would throw for these edits, and writes nothing. */
+export function checkStackEdits(
+  stack: string,
+  edits: StackEdits,
+  directory: string = projectDirectory,
+): void {
+  editedText(stack, edits, directory);
+}
+
 /**
  * Changes values in a stack file. The file is not written if nothing changes.
  *
@@ -283,12 +304,7 @@ export function editStackFile(
 ): StackEdits {
   const text = stackText(stack, directory);
   const before = Object.keys(edits).map((name) => [name, stackTextValue(text, name)] as const);
-  if (before.some(([name, value]) => value !== edits[name])) {
-    const values = readPulumiConfig(stack, directory)?.values;
-    for (const name of Object.keys(edits)) refuseInherited(text, name, values);
-    const edited = editStackText(text, edits);
-    parseGoYaml(Buffer.from(edited), `Pulumi.${stack}.yaml is left as it is: with the change, it`);
-    replaceFile(stackFilePath(stack, directory), edited);
-  }
+  const edited = editedText(stack, edits, directory);
+  if (edited !== undefined) replaceFile(stackFilePath(stack, directory), edited);
   return Object.fromEntries(before) as StackEdits;
 }

@@ -14,6 +14,7 @@ import { parseGoYaml } from "../../../config/goYaml";
 import { valueAt } from "../../../config/problems";
 import { stackFilePath } from "../../../operations/lib/stackFile";
 import {
+  checkStackEdits,
   editStackFile,
   editStackText,
   inShortLines,
@@ -174,6 +175,18 @@ describe("operations/stackFileEdit", () => {
       for (const path of ["apps.b.canary.image", "k3s.rotation.serverToken"]) {
         assert.throws(() => editStackFile("home", { [path]: 2 }, folder), /write it out/);
       }
+    }));
+
+  it("checks edits without writing, and refuses them as a real edit does", () =>
+    withFolder((folder) => {
+      writeFileSync(stackFilePath("home", folder), text);
+      checkStackEdits("home", { "k3s.rotation.serverToken": 3 }, folder);
+      for (const edit of [checkStackEdits, editStackFile]) {
+        assert.throws(() => edit("home", { "k3s.virtualIp.deep": 1 }, folder), {
+          message: "k3s.virtualIp.deep: what holds it in the stack's file is no map",
+        });
+      }
+      assert.equal(readFileSync(stackFilePath("home", folder), "utf8"), text);
     }));
 
   it("writes the file whole, keeps its mode and a link to it, and tells what was there", () =>
