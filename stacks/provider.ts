@@ -65,6 +65,13 @@ export async function compare(
   refuse(refused);
 }
 
+/** Throws an error with a fixed message: the SDK prefixes the name of each input that waited for it. */
+function throwVerbatim(error: unknown): never {
+  if (!(error instanceof Error)) throw error;
+  const { message } = error;
+  throw Object.defineProperty(error, "message", { get: () => message, set: () => undefined });
+}
+
 /**
  * The Kubernetes provider of a cluster.
  *
@@ -107,7 +114,7 @@ export function connect(
       enableConfigMapMutable: true,
       enableSecretMutable: true,
       enablePatchForce: true,
-      upsertExistingObjects: upserts,
+      upsertExistingObjects: upserts.catch(throwVerbatim),
       context,
     },
     { dependsOn: [...dependsOn] },
