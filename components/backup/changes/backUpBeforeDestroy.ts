@@ -22,7 +22,10 @@ export function backUpBeforeDestroy(
 ): void {
   // To leave the program, it would have to run its `delete`.
   if (!hasData && !outside()?.recorded("command:local:Command", name)) return;
-  const loader = shellQuote(relative(process.cwd(), join(__dirname, "../../../cli/load.cjs")));
+  // A plan may be made in any folder, so it shows the loader's path inside Bramble.
+  const inside = "cli/load.cjs";
+  const fromProject = relative(process.cwd(), join(__dirname, "../../..", inside));
+  const loader = shellQuote(outside() ? fromProject : inside);
   const backUp = `[ "$${skipVariable}" = true ] || node ${loader} components/backup/changes/beforeDestroy`;
   const warn = hasData
     ? "echo 'warning: this stack has no backups, so none is made now' >&2"

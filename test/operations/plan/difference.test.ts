@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { join } from "node:path";
 import { type Alias, ComponentResource } from "@pulumi/pulumi";
 import { planAt } from "../../../operations/plan/against";
 import { difference, isDifferent } from "../../../operations/plan/difference";
@@ -227,6 +228,23 @@ describe("operations/plan/difference", () => {
 });
 
 describe("operations/plan/against", () => {
+  it("finds no change that comes only from the folder in which a plan is made", async () => {
+    const ops = { appBackups: { nfs: { server: "nas.lan", path: "/copies" } } };
+    const apps = { wiki: { image: "acme/wiki:1", volumes: { "/data": { size: "1Gi" } } } };
+    const planned = async () =>
+      planOf("home", (await runProgram({ ...existingCluster, ops, apps })).registrations);
+    const [here, folder] = [await planned(), process.cwd()];
+    assert.ok(here.resources.some(({ name }) => name === "backup-before-destroy"));
+    process.chdir(join(projectDirectory, "test"));
+    const elsewhere = await planned().finally(() => {
+      process.chdir(folder);
+    });
+    assert.deepEqual(
+      difference(elsewhere, here).changed.map(({ properties }) => properties),
+      [],
+    );
+  });
+
   it("refuses what is no revision", async () => {
     await assert.rejects(
       planAt("local", "--output=x", projectDirectory),
