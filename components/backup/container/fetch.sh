@@ -2,13 +2,12 @@
 # shellcheck disable=SC2154 # common.sh and repository.sh assign the rest
 # Sourced: choosing a backup and downloading it.
 
-# Lists the backups to try in the file `chosen`, the best first. Usage: choose TAG latest|DAY|TIME|ID|@CHECKPOINT
+# Lists the backups to try in the file `chosen`, the best first. Usage: choose TAG latest|DAY|TIME|ID|@GENERATION
 choose() {
-  jq -r --arg tag "$1" --arg copy "$2" '.[] | select(
-      if $copy == "latest" then .tag == $tag
-      elif $copy[:1] == "@" then .tag == $tag + "-before-update" and "@\(.generation)" == $copy
-      elif $copy | contains("-") then .tag == $tag and .time[:$copy | length] <= $copy
-      else (.tag == $tag or .tag == $tag + "-before-restore") and (.id | startswith($copy)) end)
+  jq -r --arg tag "$1" --arg copy "$2" '.[] | IN(.tag, .of; $tag) as $counts | select(
+      if $copy == "latest" then $counts
+      elif $copy | contains("-") then $counts and .time[:$copy | length] <= $copy
+      else ($counts or .tag == $tag + "-before-restore") and ("@\(.generation)" == $copy or (.id | startswith($copy))) end)
     | "\(.id) \(.generation) \(.time) \(.format) \(.whole) \(.kilobytes) \(.password) \(.root) \(.repository)"' "$work/copies" >"$work/chosen" ||
     fail "the list of backups cannot be read"
   [ -s "$work/chosen" ]
@@ -19,14 +18,14 @@ choose() {
 require_newest() {
   [ -s "$work/unread" ] || return 0
   awk -v candidates=" $candidates " '$1 != "open" && $1 != "missing" && index(candidates, " " $3 " ")' "$work/states" >"$work/silent"
-  jq -e --rawfile keepers "$work/keepers" --argjson silent "$(wc -l <"$work/silent")" 'map(select(.tag == env.TAG)) | .[0].generation as $best
+  jq -e --rawfile keepers "$work/keepers" --argjson silent "$(wc -l <"$work/silent")" 'map(select(IN(.tag, .of; env.TAG))) | .[0].generation as $best
     | $silent < 2 and $best >= (env.NEWEST // 0 | tonumber)
     and any(.generation == $best and (.repository as $at | $keepers | contains(" \($at)\n")))' "$work/copies" >/dev/null ||
     fail "$(problems unread)"
 }
 
 # That of the newest backup of TAG that has one; see common.sh.
-newest_mark() { jq -r 'map(select(.own and .tag == env.TAG and .mark != ""))[0].mark // empty' "$work/copies"; }
+newest_mark() { jq -r 'map(select(.own and IN(.tag, .of; env.TAG) and .mark != ""))[0].mark // empty' "$work/copies"; }
 
 # Reads a line of `chosen`, and makes its repository the one in use.
 # shellcheck disable=SC2034 # restic reads them

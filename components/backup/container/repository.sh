@@ -61,6 +61,8 @@ read_snapshots() {
 # Lists the backups of all repositories in the file `copies`, the newest first, and how each one
 # answered in `states`: open, missing, foreign (no password opens it) or away. Why one cannot be read
 # is in `unread`, and for a keeper also in `problems`.
+# `of` is the tag that a backup counts for. Earlier releases saved an empty volume before an update like
+# any other: such a backup has no file but that with its generation.
 survey() {
   local code password state
   : >"$work/states"
@@ -82,7 +84,8 @@ survey() {
     say "$state $password $RESTIC_REPOSITORY" >>"$work/states"
     [ "$state" != open ] || jq --arg password "$password" '.[] | (.tags // []) as $tags | {
       id, $password, repository: env.RESTIC_REPOSITORY, time: (.time[:19] + "Z"), tag: ($tags[0] // ""),
-      generation: (.time[:19] + "Z" | fromdate), mark: "",
+      of: ((if .summary.total_files_processed == 1 then "-empty" else "" end) as $kind | $tags[0] // "" | sub("-before-update$"; $kind)),
+      generation: (.time[:19] + "Z" | fromdate), mark: "", spare: any($tags[]; . == "spare"),
       root: (.paths[0] | sub("/[^/]*$"; "")),
       format: ([$tags[] | capture("^format=(?<n>[0-9]+)$").n | tonumber][0] // 2),
       own: all($tags[] | select(startswith("stack=")); . == "stack=" + env.STACK),

@@ -2,12 +2,13 @@
 # shellcheck shell=dash source-path=SCRIPTDIR
 # The step of a backup job that has the keys. It runs in restic's image. ACTION is one of:
 #   save      saves what the step before has prepared, as TAG
-#   safety    the same before a restore: one repository is enough, and it never counts as the newest
-#   checkpoint  saves the files as they are, for a rollback: first while the app runs, then at rest to KEEPER
+#   safety    saves a dump, or files at rest, before a restore: one keeper is enough, and it never counts as the newest
+#   checkpoint  saves a draft while the app runs; with KEEPER, the places of that draft, it makes the backup before an update
 #   fill      brings the newest backup back, unless the volume has its data, or newer data
-#   restore   brings the backup COPY back: latest, a day, a time, an ID, or @ and a checkpoint's generation
+#   restore   brings the backup COPY back: latest, a day, a time, an ID, or @ and its generation
 #   create    tells whether the volume is empty, without the destination
 #   empty     saves the volume and empties it
+#   emptied   records that a volume which was empty already has been given up
 #   settle    puts files in place that volume-archive.sh has unpacked
 #   list      prints the newest backup of each tag
 #   sync      gives each keeper the present password, and the backups that it lacks
@@ -42,16 +43,19 @@ save_to() {
   shift
   prepare || return
   # restic reads only the files that differ from the parent, and would look for one with the same tags.
-  [ "$ACTION" != checkpoint ] || set -- "$@" --parent "$(jq -r --arg tag "$tag" \
-    'map(select(.repository == env.RESTIC_REPOSITORY and (.tag | IN(env.TAG, $tag))))[0].id // ""' "$work/copies")"
+  case $ACTION in checkpoint | safety)
+    set -- "$@" --parent "$(jq -r --arg tag "$tag" 'map(select(.repository == env.RESTIC_REPOSITORY
+      and IN(.of; env.TAG, env.TAG + "+draft", $tag)))[0].id // ""' "$work/copies")"
+    ;;
+  esac
   write --quiet --json backup --host "$CLUSTER" --group-by host,tags --time "$now" \
     --tag "$tag,format=$format,stack=$STACK" "$@" "$config" "$backup/databases" "$label" >"$work/summary" || code=$?
   made=$(jq -Rr 'fromjson? | .snapshot_id // empty' "$work/summary")
-  # Files vanish while the app runs. Only the second half of a checkpoint is ever restored.
-  [ "$ACTION $code ${KEEPER:-}" != "checkpoint 3 " ] || code=0
+  # Files vanish while the app runs. A draft is never restored.
+  [ "$tag $code" != "$TAG+draft 3" ] || code=0
   if [ "$code" = 0 ] && [ "$(restores)" = "$before" ]; then
     saved=$made
-    case $ACTION in save | checkpoint) say "$RESTIC_REPOSITORY" >>"$work/places" ;; esac
+    case $ACTION in save | checkpoint | safety) say "$RESTIC_REPOSITORY" >>"$work/places" ;; esac
   elif [ -n "$made" ]; then
     patiently --quiet tag --add incomplete "$made" || problem "the backup $made could not be marked as incomplete"
     problem "the backup is incomplete: files could not be read, or a restore began"
@@ -67,6 +71,7 @@ save_to() {
 # because restic groups by tags. Usage: save_as TAG OPTION...
 save_as() {
   saved="" now=$(date '+%F %T')
+  saved_at="${now% *}T${now#* }Z"
   generation=$(jq --argjson now "$(date -d "$now" +%s)" '[$now, .[].generation + 1] | max' "$work/copies") || return
   label=$backup/.bramble-$generation-$([ ! -e "$backup/mark" ] || cat "$backup/mark")
   mkdir -p "$backup/databases"
@@ -85,52 +90,114 @@ lacks_data() {
   finish unchanged
 }
 
+# Whether `apps restore --empty` has given up the volume's data, and no backup or restore has followed.
+# That leaves a safety copy which is not `spare`, or the record of the action `emptied`.
+is_emptied() {
+  [ ! -e "$config/.bramble" ] && jq -e 'map(select(IN(.tag, .of; env.TAG + ("", "-before-restore", "+emptied"))))[0]
+    | . != null and (IN(.tag, .of; env.TAG) or .spare | not)' "$work/copies" >/dev/null
+}
+
+# A backup of a folder that is outdated would bury a newer one. Its app has no gate, or has not run yet.
+refuse_outdated() {
+  if [ -e "$stage" ] && has_files && is_outdated; then
+    "$1" "the folder that was found on the host is older than the backup of $time: run bramble apps restore"
+  fi
+}
+
 save() {
   before=$(restores)
   [ ! -e "$stage" ] || [ "$(ls "$stage")" = found ] || lacks_data "the volume waits for its data"
   survey
-  # Its app has no gate, or has not run yet.
-  if [ -e "$stage" ] && is_outdated; then
-    lacks_data "the folder that was found on the host is older than the backup of $time: run bramble apps restore"
-  fi
   # The step before writes this file last, and not for an empty volume.
   if [ ! -e "$backup/excluded" ]; then
-    ! choose "$TAG" latest || lacks_data "the volume is empty although it has backups; restart the app to get its data back"
+    ! choose "$TAG" latest || is_emptied || lacks_data "the volume is empty although it has backups; restart the app to get its data back"
     # Under a tag of its own: no volume is ever filled from it.
-    if ! save_as "$TAG-empty" || [ -s "$work/problems" ]; then fail "$(problems)"; fi
+    if ! save_as "$TAG-empty" --exclude "$stage" || [ -s "$work/problems" ]; then fail "$(problems)"; fi
     finish empty
   fi
+  refuse_outdated lacks_data
   [ ! -e "$backup/databases/.bramble-damaged" ] ||
     while IFS= read -r name; do note "$name is damaged, and was saved as it is"; done <"$backup/databases/.bramble-damaged"
   write_patterns
   if save_as "$TAG" --exclude-caches --exclude-file "$backup/excluded" --exclude-file "$work/patterns" &&
     each catch_up "$TAG" && each catch_up "$TAG-before-update" && [ ! -s "$work/problems" ]; then
-    finish saved "${now% *}T${now#* }Z"
+    finish saved "$saved_at"
   fi
   [ -n "$saved" ] || fail "$(problems)"
   note "saved, but not everywhere: $(problems)"
-  finish failed "${now% *}T${now#* }Z"
+  finish failed "$saved_at"
 }
 
-# The app is down during the second half. So that asks one keeper only, and waits for no lock; the
-# next regular backup copies it to the other.
+# As save_as, but one keeper is enough.
+save_anywhere() {
+  # Whether one keeper has it is in `saved`.
+  save_as "$@" || true
+  [ -n "$saved" ]
+}
+
+# Saves a dump, or the files without copies of their databases. Usage: save_plain TAG
+save_plain() {
+  write_patterns
+  save_anywhere "$1" --exclude-caches --exclude-file "$work/patterns" || fail "$(problems)"
+}
+
+# Does what databases.py does for a regular backup, so that a restore knows the room that sparse files need.
+measure() { mkdir -p "$backup/databases" && du -sk "$config" 2>/dev/null | cut -f 1 >"$backup/databases/.bramble-kilobytes"; }
+
+# As in databases.py, a volume that is full is saved without a mark.
+leave_mark() {
+  local mark
+  mark=$(new_mark)
+  if [ ! -L "$config/.bramble" ] && (umask 022 && say "$mark" >>"$config/.bramble") && sync "$config/.bramble"; then
+    say "$mark" >"$backup/mark"
+  fi
+}
+
+# The app is down during the second half. So that asks only the keepers that have the draft, and waits
+# for no lock. No name of a volume or a database has a `+`, so no draft is taken for a backup of another.
 checkpoint() {
   before=$(restores)
   [ ! -e "$stage" ] || [ "$(ls "$stage")" = found ] || fail "not saved: the volume waits for its data"
   [ -z "${KEEPER:-}" ] || candidates=$KEEPER lock_minutes=0
   FORMER=""
   survey
-  write_patterns
-  # Whether one keeper has it is in `saved`.
-  save_as "$TAG-before-update" --exclude-caches --exclude-file "$work/patterns" || true
-  [ -n "$saved" ] || fail "$(problems)"
-  finish saved "${now% *}T${now#* }Z"
+  refuse_outdated fail
+  if [ -z "${KEEPER:-}" ]; then
+    save_plain "$TAG+draft"
+  elif has_files; then
+    [ "$KIND" != volume ] || { leave_mark && measure; }
+    save_plain "$TAG-before-update"
+  else
+    save_plain "$TAG-empty"
+    finish empty "$saved_at"
+  fi
+  finish saved "$saved_at"
+}
+
+# Nothing is deleted after this copy, so it is `spare`, and leaves out what a backup leaves out.
+safety() {
+  recover
+  survey
+  before=$(restores) lock_minutes=0
+  measure
+  save_plain "$TAG-before-restore,spare"
+  note "what was there is the backup $(say "$saved" | cut -c 1-8)"
+  finish saved "$saved_at"
+}
+
+# The app runs again, so its job has no mount of the volume.
+emptied() {
+  mkdir -p "$config"
+  survey
+  before=$(restores) lock_minutes=0
+  save_anywhere "$TAG+emptied" --exclude "$config/*" || fail "$(problems)"
+  finish empty
 }
 
 # Saves everything as it is, and leaves the ID in `saved`.
 safety_copy() {
   before=$(restores) lock_minutes=0
-  save_as "$TAG-before-restore" --exclude "$stage" || [ -n "$saved" ] || fail "what is there cannot be saved first: $(problems); no changes made"
+  save_anywhere "$TAG-before-restore" --exclude "$stage" || fail "what is there cannot be saved first: $(problems); no changes made"
   note "what was there is the backup $(say "$saved" | cut -c 1-8)"
 }
 
@@ -169,8 +236,7 @@ is_outdated() {
   local mark
   choose "$TAG" latest || return
   next_copy <"$work/chosen"
-  # It was emptied on purpose after that backup.
-  [ -e "$config/.bramble" ] || jq -e 'map(select(.tag | IN(env.TAG, env.TAG + "-before-restore")))[0].tag == env.TAG' "$work/copies" >/dev/null || return
+  ! is_emptied || return
   mark=$(newest_mark)
   if [ -n "$mark" ]; then
     if grep -qsF "$mark" "$config/.bramble"; then return 1; fi
@@ -247,7 +313,8 @@ empty() {
 
 list() {
   survey
-  jq -c --rawfile states "$work/states" --arg problem "$(problems unread)" '{
+  jq -c --rawfile states "$work/states" --arg problem "$(problems unread)" '
+    map(select(.tag | contains("+") | not) | .tag = ([.tag, .of] | unique[])) | {
     newest: (reverse | map({key: .tag, value: .time}) | from_entries),
     states: [$states | split("\n")[:-1][] | split(" ")[0]], $problem,
     heads: (reduce .[] as {$tag, $generation, $repository} ({}; .[$tag] //= {$generation, places: []}
@@ -259,7 +326,7 @@ sync_one() { prepare && catch_up ""; }
 retire() { RESTIC_PASSWORD_FILE=$present && remove_former_passwords; }
 
 # Only what this stack wrote in this format is ever forgotten. restic goes by the time, so it would not
-# spare the newest backup if the clock was wrong.
+# spare the newest backup if the clock was wrong. Of drafts, only the newest is of use, as a parent.
 prune() {
   local daily weekly monthly
   read -r daily weekly monthly <<END
@@ -270,7 +337,7 @@ END
   patiently --json forget --dry-run --host "$CLUSTER" --tag "format=$format,stack=$STACK" --group-by host,tags \
     --keep-within 7d --keep-daily "$daily" --keep-weekly "$weekly" --keep-monthly "$monthly" >"$work/groups" &&
     jq -r '.[]? | (.keep + .remove | max_by([.paths[] | capture("/\\.bramble-(?<n>[0-9]+)-").n | tonumber], .time).id) as $newest
-      | .remove[]?.id | select(. != $newest)' "$work/groups" >"$work/old" &&
+      | (if any(.tags[]; endswith("+draft")) then .keep + .remove else .remove end)[]?.id | select(. != $newest)' "$work/groups" >"$work/old" &&
     { [ ! -s "$work/old" ] || patiently --quiet forget $(cat "$work/old"); } &&
     patiently --quiet prune --max-repack-size 1g && patiently --quiet check --read-data-subset 10% && return
   problem "it cannot be pruned, or is damaged"
@@ -323,7 +390,7 @@ verify() {
 }
 
 case $ACTION in
-  save | checkpoint | fill | restore | empty | list | verify) "$ACTION" ;;
+  save | checkpoint | safety | fill | restore | empty | emptied | list | verify) "$ACTION" ;;
   create)
     rm -f "$stage/found"
     settle
@@ -332,11 +399,6 @@ case $ACTION in
   settle)
     settle
     finish restored
-    ;;
-  safety)
-    survey
-    safety_copy
-    finish saved
     ;;
   sync)
     survey

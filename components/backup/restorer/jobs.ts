@@ -10,7 +10,16 @@ import {
 
 /** See container/restic.sh. `create` makes an empty database unless there is one. */
 export type Action =
-  "safety" | "checkpoint" | "fill" | "restore" | "empty" | "create" | "settle" | "list" | "sync";
+  | "safety"
+  | "checkpoint"
+  | "fill"
+  | "restore"
+  | "empty"
+  | "emptied"
+  | "create"
+  | "settle"
+  | "list"
+  | "sync";
 
 /** Name of the job that tries the backups of a namespace. */
 export const verifyJobName = "app-configs-verify";
@@ -42,10 +51,9 @@ export const restoreJobName = (backup: string): string => backup.replace("backup
 function stepsFor(action: Action, steps: readonly Container[]): Container[] {
   const named = (...names: string[]) =>
     names.flatMap((name) => steps.filter((one) => one.name === name));
-  if (action === "safety") return [...steps];
   // Files at rest need no step that copies their databases.
-  if (action === "checkpoint") return named("postgres", "mariadb", "restic");
-  if (action === "list" || action === "sync") return named("restic");
+  if (action === "checkpoint" || action === "safety") return named("postgres", "mariadb", "restic");
+  if (action === "list" || action === "sync" || action === "emptied") return named("restic");
   const both = named("restic", "postgres", "mariadb");
   return action === "create" || action === "empty" ? both.slice(-1) : both;
 }
@@ -86,6 +94,7 @@ export function jobFrom(
     volumeMounts: [
       ...(step.volumeMounts ?? [])
         .filter((one) => action !== "create" || one.name !== "repository")
+        .filter((one) => action !== "emptied" || one.name !== "config")
         .map((one) => (one.name === "config" ? { ...one, readOnly: false } : one)),
       ...formerClaims(step).map((claim) => ({ name: claim, mountPath: formerExports + claim })),
     ],
@@ -113,7 +122,7 @@ export function jobFrom(
     metadata: { name, namespace, labels },
     spec: {
       backoffLimit: 0,
-      activeDeadlineSeconds: action === "list" ? 180 : 7 * 24 * 3600,
+      activeDeadlineSeconds: ["list", "emptied"].includes(action) ? 180 : 7 * 24 * 3600,
       ttlSecondsAfterFinished: 3600,
       template: { metadata: { labels }, spec },
     },

@@ -53,9 +53,10 @@ export interface Database extends Stored {
  * - `first`: the keys were made with this cluster, so no earlier one has backups for it.
  * - `listed`: the `destinationAnnotation` with which all places have told their backups.
  * - `saved.<tag>`, `generation.<tag>`, `places.<tag>`: the newest backup, and the repositories with it.
- * - `emptied.<tag>`: the time of `apps restore --empty`, until the next backup.
+ * - `made.<tag>`: the `Outcome` of a backup before an update, until the restorer has moved it into those keys.
+ * - `emptied.<tag>`: the time of `apps restore --empty`, until the next backup or restore.
  * - `compared.<tag>`: whether a database is known not to be older than its newest backup.
- * - `stopped`: see stopped.ts.
+ * - `stopped`, `stopped.<id>`: see stopped.ts.
  * - `waits.<tag>`: why its data is not back yet. `restored.<tag>`: a `Restored`.
  */
 export type Ledger = Readonly<Record<string, string | undefined>>;

@@ -214,6 +214,12 @@ export function reconciler(api: Api, home: string): (seen: Seen) => Promise<void
       const outcome = outcomeOf(pod);
       remember(tag, outcome.time, outcome, false);
     }
+    for (const [key, text] of Object.entries(seen.ledger)) {
+      if (!key.startsWith("made.") || text === undefined) continue;
+      const outcome = JSON.parse(text) as Outcome;
+      remember(key.slice("made.".length), outcome.time, outcome, false);
+      note(key, undefined);
+    }
     for (const [tag, time = ""] of Object.entries(newest))
       remember(tag, time, heads[tag] ?? {}, true);
     if (problem === "") note("listed", asked.destination);

@@ -169,6 +169,39 @@ describe("the restorer", () => {
     assert.deepEqual([await verdictAfter(7), await verdictAfter(8)], ["new", "lost"]);
   });
 
+  it("takes a volume for lost whose only backup is one before an update (U5)", async () => {
+    const tag = "apps.notes-data";
+    const made = {
+      result: "saved",
+      time: "2026-01-31T10:00:00Z",
+      generation: 8,
+      places: ["a", "b"],
+    };
+    const ledger = { [`made.${tag}`]: JSON.stringify(made), [`emptied.${tag}`]: "2025" };
+    const patches: unknown[] = [];
+    await reconciler((_path, _method, body) => {
+      patches.push(body);
+      return Promise.resolve(undefined);
+    }, "restorer")({ pods: [], jobs: [], cronJobs: [], databases: [], roles: [], ledger, now: 0 });
+    const data = {
+      [`made.${tag}`]: null,
+      [`emptied.${tag}`]: null,
+      [`saved.${tag}`]: made.time,
+      [`generation.${tag}`]: "8",
+      [`places.${tag}`]: "a b",
+    };
+    assert.deepEqual(patches, [{ data }]);
+  });
+
+  it("saves a volume at rest with restic alone, and records its emptying without mounting it", () => {
+    const volume =
+      cronJobs.find(({ metadata }) => metadata.name === "backup-notes-data") ?? assert.fail();
+    assert.deepEqual(jobFrom(volume, "safety").spec.template.spec.initContainers, []);
+    const { activeDeadlineSeconds, template } = jobFrom(volume, "emptied").spec;
+    assert.deepEqual([activeDeadlineSeconds, template.spec.initContainers], [180, []]);
+    assert.ok(!template.spec.volumes.some(({ name }) => name === "config"));
+  });
+
   it("compares a database that runs with its backups only if it may come from an earlier cluster", async () => {
     const databases = [
       { metadata: { name: "notes", namespace: "postgres" }, status: { applied: true } },

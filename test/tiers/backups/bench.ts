@@ -233,3 +233,17 @@ export function on(test: (bench: Bench) => unknown) {
     }
   };
 }
+
+/** Changes the volume, backs it up, and returns its files. */
+export function saved(bench: Bench, commands: string): string {
+  bench.sh(`cd $V; ${commands}`);
+  bench.succeeds("save");
+  return bench.files();
+}
+
+/** Both halves of a backup before an update, and what the app does between them. */
+export function checkpoint(bench: Bench, commands = ":", more: Variables = {}) {
+  const { places = [] } = bench.succeeds("checkpoint", more);
+  bench.sh(`cd $V; ${commands}`);
+  return bench.succeeds("checkpoint", { ...more, KEEPER: places.join(" ") });
+}

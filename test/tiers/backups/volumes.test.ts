@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { type Bench, on } from "./bench";
+import { type Bench, checkpoint, on, saved } from "./bench";
 
 /** Adds rows to a database, twenty at a time, until it is killed. */
 const writer = `
@@ -19,12 +19,6 @@ const rows =
   "CREATE TABLE t AS WITH RECURSIVE n(i) AS (SELECT 1 UNION SELECT i + 1 FROM n LIMIT 200) SELECT hex(randomblob(250)) FROM n";
 const damage = (file: string) =>
   `head -c 8192 /dev/urandom | dd of=${file} bs=8192 seek=1 conv=notrunc`;
-
-function saved(bench: Bench, commands: string): string {
-  bench.sh(`cd $V; ${commands}`);
-  bench.succeeds("save");
-  return bench.files();
-}
 
 describe("the gate before an app", () => {
   it(
@@ -58,21 +52,19 @@ describe("the gate before an app", () => {
 });
 
 describe("a checkpoint", () => {
-  const make = (bench: Bench) => {
-    const [KEEPER = ""] = bench.succeeds("checkpoint").places ?? [];
-    bench.sh("echo last >>$V/entries");
-    return { COPY: `@${bench.succeeds("checkpoint", { KEEPER }).generation ?? ""}` };
-  };
+  const make = (bench: Bench) => ({
+    COPY: `@${checkpoint(bench, "echo last >>entries").generation ?? ""}`,
+  });
 
   it(
-    "comes back with the last write, also from the other keeper, and fills no lost volume",
+    "comes back with the last write, also from the other keeper, and fills a lost volume",
     on((bench) => {
       bench.useBoth();
-      const nightly = saved(bench, "echo first >entries");
+      saved(bench, "echo first >entries");
       const [copy, before] = [make(bench), bench.files()];
       bench.lose();
       bench.succeeds("fill");
-      assert.equal(bench.files(), nightly);
+      assert.equal(bench.files(), before);
       saved(bench, "echo damaged >entries");
       bench.away("a");
       bench.succeeds("restore", copy);
