@@ -47,11 +47,26 @@ const backup = stackCommand(
     }),
   );
 
+const backups = stackCommand(
+  "backups",
+  "list the backups of volumes and databases, the newest first",
+  "apps backups",
+  "apps backups notes",
+)
+  .argument("[app]", "only those of this app")
+  .action(
+    action(async (app, options) => {
+      const { showBackups } = await import("../operations/apps/backups.ts");
+      return showBackups({ ...(await targetOf(options)), app });
+    }),
+  );
+
 const restore = stackCommand(
   "restore",
   "put an app's volumes and database back from a backup",
   "apps restore radarr",
   "apps restore notes --copy 2026-01-31",
+  "apps restore notes --to ./notes --path /data/photos",
 )
   .argument("[app]", "only this app")
   .option(
@@ -59,9 +74,18 @@ const restore = stackCommand(
     "which backup: the last one up to this day or time in UTC, or its ID (default: the newest)",
   )
   .option("--empty", "start the app afresh, without its data; the backups stay")
+  .option("--to <folder>", "download the backup to this new or empty folder; the app keeps running")
+  .option(
+    "--path <path>",
+    "with --to: only this file or folder, as the app sees it or in its volume",
+  )
   .option("-y, --yes", "restore without asking")
   .action(
-    action(async (app, { copy, empty, yes = false, ...options }) => {
+    action(async (app, { copy, empty, to, path, yes = false, ...options }) => {
+      if (to !== undefined || path !== undefined) {
+        const { downloadApp } = await import("../operations/apps/download.ts");
+        return downloadApp({ ...(await targetOf(options)), app, copy, empty, to, path });
+      }
       const { restoreApp } = await import("../operations/apps/restore.ts");
       return restoreApp({ ...(await targetOf(options)), app, snapshot: copy, empty, yes });
     }),
@@ -307,5 +331,6 @@ export const apps = command("apps", "list, inspect, import, back up and restore 
   .addCommand(debug)
   .addCommand(check)
   .addCommand(backup)
+  .addCommand(backups)
   .addCommand(restore)
   .addCommand(rehearse);

@@ -8,6 +8,7 @@ import { ServiceAccount } from "@pulumi/kubernetes/core/v1/serviceAccount";
 import { NetworkPolicy } from "@pulumi/kubernetes/networking/v1/networkPolicy";
 import * as pulumi from "@pulumi/pulumi";
 import { RandomPassword } from "@pulumi/random/randomPassword";
+import { appsNamespace } from "../app/ownAppSpec";
 import { type KubectlPlace, volumesCommand } from "../namespace/keepVolumes";
 import type { GuardSettings } from "../namespace/renderGuard";
 import { renderDumpAccess } from "./dump";
@@ -62,6 +63,7 @@ export class AppBackups extends pulumi.ComponentResource {
   readonly ready: pulumi.Resource[] = [];
   private readonly passwords: Readonly<Record<string, pulumi.Output<string>>>;
   private readonly restorer: Restorer | undefined;
+  private readonly served: readonly string[];
 
   constructor(
     name: string,
@@ -95,9 +97,14 @@ export class AppBackups extends pulumi.ComponentResource {
         .all([key.former, pulumi.all(generated.slice(1).map(([, value]) => value))])
         .apply((lists) => asFile([...new Set(lists.flat())].join("\n"))),
     };
-    const served = places
-      .map(({ settings }) => settings.namespace)
-      .filter((one) => one !== pods.objectBackups.namespace);
+    // The restorer also looks after apps whose only data is a database, which is in another namespace.
+    // Each database but that of Hydra belongs to one of the user's apps.
+    const namespaces = places.flatMap(({ settings: { namespace, copied } }) => {
+      const hasOwnApp = copied.some((one) => "server" in one && one.app !== "hydra");
+      return hasOwnApp ? [namespace, appsNamespace] : namespace;
+    });
+    const served = [...new Set(namespaces)].filter((one) => one !== pods.objectBackups.namespace);
+    this.served = served;
     const restorer = { namespace: args.restorer, served, isFirst: keyring.isNew, guards };
     this.restorer =
       served.length > 0 ? new Restorer(restorer, inheritOptions(this, options)) : undefined;
@@ -121,10 +128,13 @@ export class AppBackups extends pulumi.ComponentResource {
    */
   protect(namespace: string, home: readonly pulumi.Resource[]): pulumi.Resource[] {
     const place = this.placeOf(namespace);
-    if (place === undefined) return [];
-    const { prefix, settings } = place;
     const after = (resources: readonly pulumi.Resource[]) =>
       inheritOptions(this, this.options, resources);
+    if (place === undefined)
+      return this.restorer && this.served.includes(namespace)
+        ? [this.restorer.serve(namespace, after(home))]
+        : [];
+    const { prefix, settings } = place;
     const stringData = { ...this.passwords, ...secretData(this.args.credentials) };
     const options = after(home);
     const exported = renderExport(settings);

@@ -57,7 +57,8 @@ export function dumpStep({ name, claim }: CopiedVolume, dump: Dump) {
     mounts,
   };
   const renamed = files.map((one) => ({ ...one, name: `app-${one.name}` }));
-  return { step, volumes: renamed, imagePullSecrets };
+  const hasSubPath = mounts.some((one) => one.name === "config" && one.subPath !== undefined);
+  return { step, volumes: renamed, imagePullSecrets, hasSubPath };
 }
 
 /** The name at which a backup job finds the server, and the policies that let it through. */

@@ -12,7 +12,12 @@ import {
   resticStep,
 } from "./renderPod";
 import { labels, metadata } from "./renderShared";
-import { destinationAnnotation, verifyJobName } from "./restorer/jobs.ts";
+import {
+  appAnnotation,
+  destinationAnnotation,
+  verifyJobName,
+  versionAnnotation,
+} from "./restorer/jobs.ts";
 import { type AppBackupSettings, backupJobName, type CopiedVolume, copySeconds } from "./settings";
 
 interface JobParts<Pod> {
@@ -67,6 +72,10 @@ function startOf({ hour, turn }: AppBackupSettings, index: number) {
   return { minute: minutes % 60, hour: (hour + Math.floor(minutes / 60)) % 24 };
 }
 
+const appVersion = {
+  fieldRef: { apiVersion: "v1", fieldPath: `metadata.annotations['${versionAnnotation}']` },
+};
+
 const copiesVolume = { name: "copies", emptyDir: {} };
 
 /**
@@ -89,16 +98,18 @@ function volumePod(settings: AppBackupSettings, volume: CopiedVolume): core.v1.P
     ACTION: "save",
     KIND: "volume",
     TAG: tag,
+    APP_VERSION: appVersion,
     EXCLUDED: [...excluded, ...ignored].join("\n"),
     IGNORED,
     LOADS_DUMP: volume.dump && "yes",
     UNUSED: volume.isUnused && "yes",
   };
   const dump = volume.dump && dumpStep(volume, volume.dump);
+  const GETS_SUBPATH = dump?.hasSubPath ? "yes" : undefined;
   const steps = renderPod(
     settings,
     [
-      pythonStep("databases", ["copy"], { IGNORED, ...server }, [mount]),
+      pythonStep("databases", ["copy"], { IGNORED, GETS_SUBPATH, ...server }, [mount]),
       ...(dump ? [dump.step] : []),
       resticStep(settings, task, [{ ...mount, readOnly: true }]),
     ],
@@ -118,7 +129,8 @@ function volumePod(settings: AppBackupSettings, volume: CopiedVolume): core.v1.P
 
 /** What a backup copies, the claims that it has all data of, and its pod. */
 function backupOf(settings: AppBackupSettings, copied: AppBackupSettings["copied"][number]) {
-  const save = (KIND: string) => resticStep(settings, { ACTION: "save", KIND, TAG: copied.tag });
+  const save = (KIND: string) =>
+    resticStep(settings, { ACTION: "save", KIND, TAG: copied.tag, APP_VERSION: appVersion });
   if ("claim" in copied)
     return { what: "files", claims: copied.claim, pod: volumePod(settings, copied) };
   if ("image" in copied) {
@@ -152,8 +164,11 @@ export function renderBackups(settings: AppBackupSettings) {
     return cronJob(settings, {
       name: backupJobName(copied.name),
       description: `Copies the ${what} of ${copied.name}`,
-      // Read by volumes.sh, which lets no volume go without a backup.
-      annotations: { "bramble.dev/copies": claims },
+      annotations: {
+        // Read by volumes.sh, which lets no volume go without a backup.
+        "bramble.dev/copies": claims,
+        [appAnnotation]: copied.app,
+      },
       schedule:
         { hourly: `${minute} * * * *`, daily: `${minute} ${hour} * * *` }[schedule] ?? schedule,
       pod,

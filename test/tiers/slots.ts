@@ -136,7 +136,8 @@ export const slots: readonly Slot[] = [
   of("edge")("rollouts", 9, "3-rollouts"),
   of("vm")("vm", 24, "host", { onRequest: true }),
   of("lab")("lab", 4, "hosts standin"),
-  of("backups")("backups", 9, "mariadb model places repositories timeline volumes", data),
+  of("backups")("backups", 9, "mariadb model places repositories volumes", data),
+  of("backups")("timeline", 3, "download timeline", data),
   of("backups")("dump-scripts", 4, "dumps", data),
   of("scripts")(
     "scripts",

@@ -149,6 +149,12 @@ def copy(folder):
         save_valkey(os.environ["VALKEY_HOST"])
     with os.scandir(source) as entries:
         if all(entry.name in {*NOT_DATA, ".restoring"} for entry in entries):
+            # The kubelet is about to create the subPath of the next step, which would look like data.
+            # So the volume has to be compared with the backups before its app starts; see volume.sh.
+            if "GETS_SUBPATH" in os.environ:
+                os.makedirs(f"{source}/.restoring", exist_ok=True)
+                Path(f"{source}/.restoring/found").touch()
+                os.sync()
             return
     with suppress(FileNotFoundError):
         if os.listdir(f"{source}/.restoring") != ["found"]:

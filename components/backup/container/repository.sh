@@ -86,6 +86,7 @@ survey() {
       id, $password, repository: env.RESTIC_REPOSITORY, time: (.time[:19] + "Z"), tag: ($tags[0] // ""),
       of: ((if .summary.total_files_processed == 1 then "-empty" else "" end) as $kind | $tags[0] // "" | sub("-before-update$"; $kind)),
       generation: (.time[:19] + "Z" | fromdate), mark: "", spare: any($tags[]; . == "spare"),
+      version: ([.paths[] | capture("/\\.bramble-version-(?<name>[^/]+)$").name][0] // ""), bytes: .summary.total_bytes_processed,
       root: (.paths[0] | sub("/[^/]*$"; "")),
       format: ([$tags[] | capture("^format=(?<n>[0-9]+)$").n | tonumber][0] // 2),
       own: all($tags[] | select(startswith("stack=")); . == "stack=" + env.STACK),

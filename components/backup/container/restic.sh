@@ -11,6 +11,10 @@
 #   emptied   records that a volume which was empty already has been given up
 #   settle    puts files in place that volume-archive.sh has unpacked
 #   list      prints the newest backup of each tag
+#   backups   prints all backups; see operations/apps/backups.ts
+#   hold      keeps the pod for `kubectl exec` with the next two; see operations/apps/download.ts
+#   inspect   prints which backup COPY is, and what it has at the path ENTRY of the volume
+#   stream    prints the file ENTRY of the backup COPY at KEEPER, or the folder as a tar archive
 #   sync      gives each keeper the present password, and the backups that it lacks
 #   verify    restores the newest backup of each of TAGS for a trial; with KEEP, prunes first
 . "$(dirname "$0")/common.sh"
@@ -48,6 +52,7 @@ save_to() {
       and IN(.of; env.TAG, env.TAG + "+draft", $tag)))[0].id // ""' "$work/copies")"
     ;;
   esac
+  [ -z "${APP_VERSION:-}" ] || set -- "$@" "$backup/.bramble-version-$APP_VERSION"
   write --quiet --json backup --host "$CLUSTER" --group-by host,tags --time "$now" \
     --tag "$tag,format=$format,stack=$STACK" "$@" "$config" "$backup/databases" "$label" >"$work/summary" || code=$?
   made=$(jq -Rr 'fromjson? | .snapshot_id // empty' "$work/summary")
@@ -68,7 +73,7 @@ save_to() {
 
 # The generation orders the backups, and tells that two snapshots are one backup. It is the time in
 # seconds, as for backups that have none, but always above all earlier ones. It is in the name of a file,
-# because restic groups by tags. Usage: save_as TAG OPTION...
+# because restic groups by tags, and so is the app's version. Usage: save_as TAG OPTION...
 save_as() {
   saved="" now=$(date '+%F %T')
   saved_at="${now% *}T${now#* }Z"
@@ -76,6 +81,7 @@ save_as() {
   label=$backup/.bramble-$generation-$([ ! -e "$backup/mark" ] || cat "$backup/mark")
   mkdir -p "$backup/databases"
   : >"$label"
+  [ -z "${APP_VERSION:-}" ] || : >"$backup/.bramble-version-$APP_VERSION"
   each save_to "$@"
 }
 
@@ -283,11 +289,13 @@ fill() {
   finish restored "$time"
 }
 
+choose_copy() { choose "$TAG" "$COPY" || choose "$TAG-empty" "$COPY"; }
+
 restore() {
   recover
   survey
   [ "$COPY" != latest ] || ! choose "$TAG" latest || require_newest
-  if ! choose "$TAG" "$COPY" && ! choose "$TAG-empty" "$COPY"; then
+  if ! choose_copy; then
     case $COPY in
       latest) no_backup "it has no backup" ;;
       *-* | @*) no_backup "it has no backup from then" ;;
@@ -319,6 +327,40 @@ list() {
     states: [$states | split("\n")[:-1][] | split(" ")[0]], $problem,
     heads: (reduce .[] as {$tag, $generation, $repository} ({}; .[$tag] //= {$generation, places: []}
       | if .[$tag].generation == $generation then .[$tag].places += [$repository] else . end)) }' "$work/copies"
+}
+
+backups() {
+  survey
+  jq -c --rawfile unread "$work/unread" '{unread: ($unread | split("\n")[:-1]),
+    snapshots: map({id, tag, of, generation, time, version, bytes, whole, repository})}' "$work/copies"
+}
+
+# Ends five minutes after the last download, since the command that has made the pod may be killed.
+hold() {
+  local seconds=0
+  while [ $((seconds += 1)) -lt 300 ]; do
+    sleep 1
+    ! pidof restic >/dev/null || seconds=0
+  done
+}
+
+inspect() {
+  survey
+  choose_copy || { say '{}' && return; }
+  next_copy <"$work/chosen"
+  run --no-lock --json ls "$id" "$root/config$ENTRY" "$root/databases$ENTRY" >"$work/entries" || fail "the backup of $time cannot be read"
+  jq -cn --arg id "$id" --arg time "$time" --argjson whole "$whole" --arg root "$root" '{
+    $id, $time, $whole, repository: env.RESTIC_REPOSITORY,
+    types: ([inputs | ("config", "databases") as $part | select(.path == "\($root)/\($part)\(env.ENTRY)") | {($part): .type}] | add // {})}' "$work/entries"
+}
+
+stream() {
+  candidates=$KEEPER FORMER=""
+  survey
+  choose_copy || no_backup "the backup is gone"
+  next_copy <"$work/chosen"
+  # The names in the archive are relative to the folder that follows the ID.
+  if [ "$TYPE" = dir ]; then run --no-lock dump "$id:$root$ENTRY" /; else run --no-lock dump "$id" "$root$ENTRY"; fi
 }
 
 sync_one() { prepare && catch_up ""; }
@@ -390,7 +432,7 @@ verify() {
 }
 
 case $ACTION in
-  save | checkpoint | safety | fill | restore | empty | emptied | list | verify) "$ACTION" ;;
+  save | checkpoint | safety | fill | restore | empty | emptied | list | backups | hold | inspect | stream | verify) "$ACTION" ;;
   create)
     rm -f "$stage/found"
     settle

@@ -19,13 +19,21 @@ export type Action =
   | "create"
   | "settle"
   | "list"
-  | "sync";
+  | "sync"
+  | "backups"
+  | "hold";
 
 /** Name of the job that tries the backups of a namespace. */
 export const verifyJobName = "app-configs-verify";
 
 /** Annotation of that job that changes with the places, their password, or a host's disk. */
 export const destinationAnnotation = "bramble.dev/destination";
+
+/** Annotation of a backup's CronJob: the app whose data it saves. */
+export const appAnnotation = "bramble.dev/app";
+
+/** Annotation of its pods, which the restorer sets: the version of that app that ran last. */
+export const versionAnnotation = "bramble.dev/app-version";
 
 export const actionLabel = "bramble.dev/action";
 
@@ -48,12 +56,15 @@ export function tagOf(pod: PodSpec): string | undefined {
 /** One name for all that changes a volume or a database, so that no two do so at once. */
 export const restoreJobName = (backup: string): string => backup.replace("backup-", "restore-");
 
+/** The actions that work on the backups of all apps, and on no volume or database. */
+const overall: readonly Action[] = ["list", "sync", "backups", "hold"];
+
 function stepsFor(action: Action, steps: readonly Container[]): Container[] {
   const named = (...names: string[]) =>
     names.flatMap((name) => steps.filter((one) => one.name === name));
   // Files at rest need no step that copies their databases.
   if (action === "checkpoint" || action === "safety") return named("postgres", "mariadb", "restic");
-  if (action === "list" || action === "sync" || action === "emptied") return named("restic");
+  if (overall.includes(action) || action === "emptied") return named("restic");
   const both = named("restic", "postgres", "mariadb");
   return action === "create" || action === "empty" ? both.slice(-1) : both;
 }
@@ -83,9 +94,10 @@ export function jobFrom(
     value,
   }));
   const pod = templateOf(cronJob);
+  const { annotations } = cronJob.spec.jobTemplate.spec.template.metadata ?? {};
   // Only jobs that read backups mount them, so that no backup hangs when such a server is switched off.
   const formerClaims = (step: Container) =>
-    (["fill", "restore", "list", "sync"].includes(action) ? (variableOf(step, "FORMER") ?? "") : "")
+    (["fill", "restore", ...overall].includes(action) ? (variableOf(step, "FORMER") ?? "") : "")
       .split(" ")
       .flatMap((one) => (one.startsWith(formerExports) ? (one.split("/")[2] ?? []) : []));
   const steps = stepsFor(action, stepsOf(pod)).map((step) => ({
@@ -122,9 +134,9 @@ export function jobFrom(
     metadata: { name, namespace, labels },
     spec: {
       backoffLimit: 0,
-      activeDeadlineSeconds: ["list", "emptied"].includes(action) ? 180 : 7 * 24 * 3600,
+      activeDeadlineSeconds: ["list", "emptied", "backups"].includes(action) ? 180 : 7 * 24 * 3600,
       ttlSecondsAfterFinished: 3600,
-      template: { metadata: { labels }, spec },
+      template: { metadata: { labels, ...(annotations && { annotations }) }, spec },
     },
   };
 }

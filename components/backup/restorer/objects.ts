@@ -37,7 +37,14 @@ export interface Job extends Stored {
 
 export interface CronJob extends Stored {
   readonly spec: {
-    readonly jobTemplate: { readonly spec: { readonly template: { readonly spec: PodSpec } } };
+    readonly jobTemplate: {
+      readonly spec: {
+        readonly template: {
+          readonly metadata?: Pick<Metadata, "annotations">;
+          readonly spec: PodSpec;
+        };
+      };
+    };
   };
   readonly status?: { readonly lastSuccessfulTime?: string };
 }

@@ -2,6 +2,7 @@ import type { Api } from "./api.ts";
 import {
   type Action,
   actionLabel,
+  appAnnotation,
   destinationAnnotation,
   endOf,
   failed,
@@ -14,6 +15,7 @@ import {
   tagOf,
   templateOf,
   verifyJobName,
+  versionAnnotation,
 } from "./jobs.ts";
 import {
   closedGates,
@@ -74,6 +76,20 @@ export function judge(
   if (listing.problem === "" || emptied !== "") return "new";
   if (listing.states.includes("foreign")) return "unknown";
   return ledger["listed"] === "true" || (ledger["first"] === "true" && !hasRun) ? "new" : "unknown";
+}
+
+/** The version of an app's newest pod that is ready, or of its newest scheduled run that succeeded. */
+function versionOf(app: string, pods: readonly Pod[]): string | undefined {
+  const works = ({ metadata: { labels = {} }, status }: Pod) => {
+    const job = labels["batch.kubernetes.io/job-name"];
+    if (labels["app.kubernetes.io/name"] !== app) return false;
+    // Other Jobs, such as that of `before`, may be of a version that has never run.
+    if (job !== undefined) return job.replace(/-\d+$/, "") === app && status.phase === "Succeeded";
+    return status.conditions?.some(({ type, status: is }) => type === "Ready" && is === "True");
+  };
+  const age = ({ metadata }: Pod) => metadata.creationTimestamp ?? "";
+  const [newest] = pods.filter(works).sort((one, other) => age(other).localeCompare(age(one)));
+  return newest?.metadata.labels?.["app.kubernetes.io/version"];
 }
 
 /** More would only share the same disks and cable, and could exceed a namespace's quota. */
@@ -255,6 +271,17 @@ export function reconciler(api: Api, home: string): (seen: Seen) => Promise<void
     }
   }
 
+  /** Pulumi cannot tell the backups which version runs: an update may fail, or be rolled back. */
+  async function tellVersion({ metadata, spec }: CronJob): Promise<void> {
+    const version = versionOf(metadata.annotations?.[appAnnotation] ?? "", seen.pods);
+    const told = spec.jobTemplate.spec.template.metadata?.annotations?.[versionAnnotation];
+    if (version === undefined || version === told) return;
+    const template = { metadata: { annotations: { [versionAnnotation]: version } } };
+    await api(pathOf("cronjobs", metadata.namespace, metadata.name), "PATCH", {
+      spec: { jobTemplate: { spec: { template } } },
+    });
+  }
+
   /** @returns whether it waits for an answer of the destination. */
   async function tend(cronJob: CronJob, tag: string): Promise<boolean> {
     const { name, namespace } = cronJob.metadata;
@@ -364,6 +391,7 @@ export function reconciler(api: Api, home: string): (seen: Seen) => Promise<void
     for (const cronJob of seen.cronJobs) {
       const tag = tagOf(templateOf(cronJob));
       if (tag !== undefined && (await tend(cronJob, tag).catch(console.error))) isNeeded = true;
+      await tellVersion(cronJob).catch(console.error);
     }
     if (Object.keys(changes).length > 0)
       await api(pathOf("configmaps", home, ledgerName), "PATCH", { data: changes });

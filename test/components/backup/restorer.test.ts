@@ -202,6 +202,69 @@ describe("the restorer", () => {
     assert.ok(!template.spec.volumes.some(({ name }) => name === "config"));
   });
 
+  it("tells the backups of an app the version that works, once, and passes it to their Jobs", async () => {
+    const pod = (version: string, status: Pod["status"], job?: string): Pod => ({
+      metadata: {
+        name: version,
+        namespace: "apps",
+        creationTimestamp: version,
+        labels: {
+          "app.kubernetes.io/name": "notes",
+          "app.kubernetes.io/version": version,
+          ...(job && { "batch.kubernetes.io/job-name": job }),
+        },
+      },
+      spec: { containers: [] },
+      status,
+    });
+    const ready = { conditions: [{ type: "Ready", status: "True" }] };
+    const told = async (pods: Pod[], all = cronJobs) => {
+      const patches: string[] = [];
+      await reconciler((path, _method, body) => {
+        const version = /app-version":"(\w+)/.exec(JSON.stringify(body))?.[1];
+        if (version) patches.push(`${path.split("/").at(-1) ?? ""} ${version}`);
+        return Promise.resolve(undefined);
+      }, "restorer")({
+        pods,
+        jobs: [],
+        cronJobs: all,
+        databases: [],
+        roles: [],
+        ledger: {},
+        now: 0,
+      });
+      return patches;
+    };
+    const failing = [pod("3", {}), pod("4", { phase: "Succeeded" }, "notes-before-1a2b")];
+    const both = ["backup-notes 2", "backup-notes-data 2"];
+    assert.deepEqual(await told([pod("1", ready), pod("2", ready), ...failing]), both);
+    assert.deepEqual(await told([pod("2", { phase: "Succeeded" }, "notes-29000000")]), both);
+    assert.deepEqual(await told(failing), []);
+    const [first = assert.fail()] = cronJobs;
+    const annotations = { "bramble.dev/app-version": "2" };
+    const template = { metadata: { annotations }, spec: first.spec.jobTemplate.spec.template.spec };
+    const patched = { ...first, spec: { jobTemplate: { spec: { template } } } };
+    assert.deepEqual(await told([pod("2", ready)], [patched]), []);
+    assert.deepEqual(
+      jobFrom(patched, "checkpoint").spec.template.metadata.annotations,
+      annotations,
+    );
+  });
+
+  it("has a volume compared with its backups only if the step of a dump mounts a subPath (U16)", () => {
+    const warns = (more: object) =>
+      JSON.stringify(
+        planned({
+          db: {
+            image: "postgres:17",
+            dump: "postgres",
+            volumes: { "/var/lib/postgresql/data": { size: "1Gi", ...more } },
+          },
+        }),
+      ).includes("GETS_SUBPATH");
+    assert.deepEqual([warns({}), warns({ subPath: "server" })], [false, true]);
+  });
+
   it("compares a database that runs with its backups only if it may come from an earlier cluster", async () => {
     const databases = [
       { metadata: { name: "notes", namespace: "postgres" }, status: { applied: true } },
@@ -276,6 +339,14 @@ describe("the restorer", () => {
       assert.doesNotMatch(JSON.stringify(inputs), /app-backups/);
     }
     assert.ok(needsOf(registrations, "notes-data").has("apps-backup-notes-data"));
+  });
+
+  it("watches the pods of an app whose only data is a database", async () => {
+    const apps = { notes: { image: "acme/notes:1", uses: ["postgres"] } };
+    const { registrations } = await runProgram({ ...sections, apps });
+    const named = (wanted: string) => registrations.filter(({ name }) => name === wanted);
+    assert.match(JSON.stringify(named("restorer")), /main\.ts","restorer","postgres","apps"\]/);
+    assert.equal(named("apps-restorer").length, 2);
   });
 
   it("lets finished jobs go before the claim of the export can be replaced (C1)", async () => {

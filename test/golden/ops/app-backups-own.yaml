@@ -10,7 +10,10 @@
       app.kubernetes.io/version: 0.19.1
       app.kubernetes.io/managed-by: pulumi
       bramble.dev/format: "3"
-    annotations: { description: Copies the files of notes-data, bramble.dev/copies: notes-data }
+    annotations:
+      description: Copies the files of notes-data
+      bramble.dev/copies: notes-data
+      bramble.dev/app: notes
   spec:
     schedule: 5 4 * * *
     timeZone: America/Los_Angeles
@@ -70,6 +73,9 @@
                   - { name: ACTION, value: save }
                   - { name: KIND, value: volume }
                   - { name: TAG, value: apps.notes-data }
+                  - name: APP_VERSION
+                    valueFrom:
+                      fieldRef: { apiVersion: v1, fieldPath: "metadata.annotations['bramble.dev/app-version']" }
                   - { name: CLUSTER, value: home }
                   - { name: STACK, valueFrom: { configMapKeyRef: { name: app-backups, key: stack } } }
                   - { name: RESTIC_REPOSITORY, value: sftp:copies:/copies/app-configs/home }
@@ -125,7 +131,10 @@
       app.kubernetes.io/version: 0.19.1
       app.kubernetes.io/managed-by: pulumi
       bramble.dev/format: "3"
-    annotations: { description: Copies the database of notes, bramble.dev/copies: postgres-* }
+    annotations:
+      description: Copies the database of notes
+      bramble.dev/copies: postgres-*
+      bramble.dev/app: notes
   spec:
     schedule: 0 3 * * *
     timeZone: America/Los_Angeles
@@ -198,6 +207,9 @@
                   - { name: ACTION, value: save }
                   - { name: KIND, value: database }
                   - { name: TAG, value: postgres-notes }
+                  - name: APP_VERSION
+                    valueFrom:
+                      fieldRef: { apiVersion: v1, fieldPath: "metadata.annotations['bramble.dev/app-version']" }
                   - { name: CLUSTER, value: home }
                   - { name: STACK, valueFrom: { configMapKeyRef: { name: app-backups, key: stack } } }
                   - { name: RESTIC_REPOSITORY, value: sftp:copies:/copies/app-configs/home }

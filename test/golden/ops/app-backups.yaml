@@ -42,7 +42,10 @@
       app.kubernetes.io/version: 0.19.1
       app.kubernetes.io/managed-by: pulumi
       bramble.dev/format: "3"
-    annotations: { description: Copies the files of prowlarr, bramble.dev/copies: media-configs }
+    annotations:
+      description: Copies the files of prowlarr
+      bramble.dev/copies: media-configs
+      bramble.dev/app: prowlarr
   spec:
     schedule: 0 3 * * *
     timeZone: America/Los_Angeles
@@ -108,6 +111,9 @@
                   - { name: ACTION, value: save }
                   - { name: KIND, value: volume }
                   - { name: TAG, value: prowlarr }
+                  - name: APP_VERSION
+                    valueFrom:
+                      fieldRef: { apiVersion: v1, fieldPath: "metadata.annotations['bramble.dev/app-version']" }
                   - name: EXCLUDED
                     value: |-
                       logs

@@ -39,7 +39,7 @@
               volume=$1 word=$2 shown=-
               shift 2
               before=`cat "$word"`
-              for name in lost+found $IGNORED; do set -- "$@" ! -name "$name"; done
+              for name in lost+found .restoring $IGNORED; do set -- "$@" ! -name "$name"; done
               while :; do
                 said=`cat "$word"`
                 found=`find "$volume" -mindepth 1 -maxdepth 1 "$@" | head -n 1`
@@ -281,7 +281,10 @@
     apiVersion: batch/v1
     kind: CronJob
     metadata:
-      annotations: { bramble.dev/copies: postgres-*, description: Copies the database of backend }
+      annotations:
+        bramble.dev/app: backend
+        bramble.dev/copies: postgres-*
+        description: Copies the database of backend
       labels:
         app.kubernetes.io/component: backup
         app.kubernetes.io/managed-by: pulumi
@@ -321,6 +324,9 @@
                     - { name: ACTION, value: save }
                     - { name: KIND, value: database }
                     - { name: TAG, value: postgres-backend }
+                    - name: APP_VERSION
+                      valueFrom:
+                        fieldRef: { apiVersion: v1, fieldPath: "metadata.annotations['bramble.dev/app-version']" }
                     - { name: CLUSTER, value: home }
                     - { name: STACK, valueFrom: { configMapKeyRef: { key: stack, name: app-backups } } }
                     - { name: RESTIC_REPOSITORY, value: /repository/app-configs/home }
@@ -409,7 +415,10 @@
     apiVersion: batch/v1
     kind: CronJob
     metadata:
-      annotations: { bramble.dev/copies: postgres-*, description: Copies the database of hydra }
+      annotations:
+        bramble.dev/app: hydra
+        bramble.dev/copies: postgres-*
+        description: Copies the database of hydra
       labels:
         app.kubernetes.io/component: backup
         app.kubernetes.io/managed-by: pulumi
@@ -449,6 +458,9 @@
                     - { name: ACTION, value: save }
                     - { name: KIND, value: database }
                     - { name: TAG, value: postgres-hydra }
+                    - name: APP_VERSION
+                      valueFrom:
+                        fieldRef: { apiVersion: v1, fieldPath: "metadata.annotations['bramble.dev/app-version']" }
                     - { name: CLUSTER, value: home }
                     - { name: STACK, valueFrom: { configMapKeyRef: { key: stack, name: app-backups } } }
                     - { name: RESTIC_REPOSITORY, value: /repository/app-configs/home }
@@ -663,7 +675,7 @@
     apiVersion: batch/v1
     kind: CronJob
     metadata:
-      annotations: { bramble.dev/copies: mariadb, description: Copies the database of web }
+      annotations: { bramble.dev/app: web, bramble.dev/copies: mariadb, description: Copies the database of web }
       labels:
         app.kubernetes.io/component: backup
         app.kubernetes.io/managed-by: pulumi
@@ -703,6 +715,9 @@
                     - { name: ACTION, value: save }
                     - { name: KIND, value: database }
                     - { name: TAG, value: mariadb-web }
+                    - name: APP_VERSION
+                      valueFrom:
+                        fieldRef: { apiVersion: v1, fieldPath: "metadata.annotations['bramble.dev/app-version']" }
                     - { name: CLUSTER, value: home }
                     - { name: STACK, valueFrom: { configMapKeyRef: { key: stack, name: app-backups } } }
                     - { name: RESTIC_REPOSITORY, value: /repository/app-configs/home }
@@ -909,7 +924,7 @@
     apiVersion: batch/v1
     kind: CronJob
     metadata:
-      annotations: { bramble.dev/copies: valkey, description: Copies the files of valkey }
+      annotations: { bramble.dev/app: valkey, bramble.dev/copies: valkey, description: Copies the files of valkey }
       labels:
         app.kubernetes.io/component: backup
         app.kubernetes.io/managed-by: pulumi
@@ -954,6 +969,9 @@
                     - { name: ACTION, value: save }
                     - { name: KIND, value: volume }
                     - { name: TAG, value: valkey }
+                    - name: APP_VERSION
+                      valueFrom:
+                        fieldRef: { apiVersion: v1, fieldPath: "metadata.annotations['bramble.dev/app-version']" }
                     - name: EXCLUDED
                       value: |-
                         conf

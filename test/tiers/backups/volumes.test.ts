@@ -42,6 +42,28 @@ describe("the gate before an app", () => {
   );
 
   it(
+    "stays closed when a failed restore removes its folder between two looks (U9)",
+    on((bench) => {
+      bench.sh("mkdir $V/.restoring");
+      assert.equal(bench.starts("", "", 'head() { cat; rmdir "$V/.restoring"; }'), false);
+    }),
+  );
+
+  it(
+    "stays closed when the kubelet creates the subPath of a dump in a lost volume (U16)",
+    on((bench) => {
+      saved(bench, "mkdir server; echo rows >server/file");
+      bench.lose();
+      bench.fails("save", /empty although it has backups/, { GETS_SUBPATH: "yes" });
+      bench.sh("mkdir $V/server");
+      assert.equal(bench.starts(), false);
+      bench.fails("save", /older than the backup/, { GETS_SUBPATH: "yes" });
+      assert.equal(bench.succeeds("fill").result, "restored");
+      assert.deepEqual([bench.starts(), bench.sh("cat $V/server/file")], [true, "rows"]);
+    }),
+  );
+
+  it(
     "opens for a volume that its app has emptied",
     on((bench) => {
       saved(bench, "echo scan >inbox");

@@ -1,0 +1,219 @@
+import { randomBytes } from "node:crypto";
+import { nameOf } from "../../components/backup/destination";
+import { hostOf } from "../../components/backup/repository";
+import { type Action, jobFrom, verifyJobName } from "../../components/backup/restorer/jobs.ts";
+import type { CronJob } from "../../components/backup/restorer/objects.ts";
+import type { AppBackupSettings } from "../../components/backup/settings";
+import { appBackupDestination } from "../../config/derived";
+import type { Config } from "../../config/schema";
+import { destinationOf } from "../../stacks/snapshots";
+import { awaitJob, withJob } from "../lib/jobs";
+import { findObject } from "../lib/kubectl";
+import type { StackTarget } from "../lib/stackTarget";
+import { renderTable } from "../lib/table";
+import { type AppConfigsContext, chosen, requiredSettings, withApps } from "./backup";
+
+/** What the places have; see `backups` in components/backup/container/restic.sh. */
+export interface Inventory {
+  /** For each place that cannot be read, its location and the reason. */
+  readonly unread: readonly string[];
+  readonly snapshots: readonly {
+    readonly id: string;
+    readonly tag: string;
+    /** The tag that it counts for. */
+    readonly of: string;
+    readonly generation: number;
+    readonly time: string;
+    readonly version: string;
+    readonly bytes: number | null;
+    readonly whole: boolean;
+    readonly repository: string;
+  }[];
+}
+
+/** A backup of a volume or a database. Each place that has it gives it an ID of its own. */
+export interface Backup {
+  readonly tag: string;
+  readonly ids: readonly string[];
+  readonly generation: number;
+  readonly time: string;
+  readonly reason: "regular" | "before update" | "before restore" | "empty";
+  /** Of the app; empty if it is unknown. */
+  readonly version: string;
+  readonly bytes: number | undefined;
+  /** False if files could not be read. */
+  readonly isWhole: boolean;
+  /** The locations of the repositories. */
+  readonly places: readonly string[];
+}
+
+const reasons = [
+  ["", "regular"],
+  ["-empty", "empty"],
+  ["-before-update", "before update"],
+  ["-before-restore", "before restore"],
+] as const;
+
+/** The backups of these tags, the newest first. */
+export function backupsIn({ snapshots }: Inventory, tags: readonly string[]): Backup[] {
+  const known = new Map(
+    // The name of one volume may be that of another with a suffix: its own tag comes last, and wins.
+    reasons
+      .toReversed()
+      .flatMap(([suffix, reason]) => tags.map((tag) => [tag + suffix, { tag, reason }] as const)),
+  );
+  const backups = new Map<string, Backup>();
+  for (const { id, of, generation, time, version, bytes, whole, repository, ...one } of snapshots) {
+    const kind = known.get(of.endsWith("-empty") ? of : one.tag);
+    if (kind === undefined) continue;
+    const key = `${one.tag} ${generation} ${whole}`;
+    const { ids = [], places = [] } = backups.get(key) ?? {};
+    backups.set(key, {
+      tag: kind.tag,
+      ids: [...ids, id],
+      generation,
+      time,
+      reason: kind.reason,
+      version,
+      bytes: bytes ?? undefined,
+      isWhole: whole,
+      places: [...new Set([...places, repository])],
+    });
+  }
+  return [...backups.values()].sort((one, other) => other.generation - one.generation);
+}
+
+/**
+ * The backup with an ID, and for each other tag the one that is nearest in time, as `COPY` takes them.
+ * A safety copy stands alone, and is no partner of another backup. Empty if none has the ID.
+ *
+ * @throws Error if the ID is the start of several.
+ */
+export function copiesAt(
+  backups: readonly Backup[],
+  id: string,
+  tags: readonly string[],
+): Map<string, string> {
+  const [named, second] = backups.filter(
+    ({ tag, ids }) => tags.includes(tag) && ids.some((one) => one.startsWith(id)),
+  );
+  if (named === undefined) return new Map();
+  if (second !== undefined)
+    throw new Error(`--copy: ${id} names several backups: write more of the ID`);
+  const distance = ({ time }: Backup) => Math.abs(Date.parse(time) - Date.parse(named.time));
+  const partners = backups
+    .filter(({ reason }) => reason !== "before restore" && named.reason !== "before restore")
+    .sort(
+      (one, other) =>
+        Number(other.isWhole) - Number(one.isWhole) || distance(one) - distance(other),
+    );
+  return new Map(
+    tags.flatMap((tag) => {
+      const found = [named, ...partners].find((one) => one.tag === tag);
+      return found ? [[tag, `@${found.generation}`]] : [];
+    }),
+  );
+}
+
+/** A Job that reaches the backups of all apps. It mounts no volume, so any host can run it. */
+export async function readerJob({ config, kubectl }: AppConfigsContext, action: Action) {
+  for (const { namespace } of requiredSettings(config)) {
+    const verify = await findObject<CronJob>(
+      kubectl,
+      "cronjob",
+      verifyJobName,
+      "--namespace",
+      namespace,
+    );
+    if (verify === undefined) continue;
+    const job = jobFrom(verify, action);
+    // Several commands may read at once.
+    const name = `${job.metadata.name}-${randomBytes(3).toString("hex")}`;
+    return { ...job, metadata: { ...job.metadata, name } };
+  }
+  throw new Error("the cluster has no backup jobs yet: run pulumi up");
+}
+
+/** Reads the one line of JSON among the warnings of ssh and restic. */
+export const answerIn = (output: string): unknown =>
+  JSON.parse(output.split("\n").findLast((line) => line.startsWith("{")) ?? output);
+
+async function readInventory(context: AppConfigsContext): Promise<Inventory> {
+  const { kubectl } = context;
+  const job = await readerJob(context, "backups");
+  const { name, namespace } = job.metadata;
+  return withJob(kubectl, job, async () => {
+    await awaitJob(kubectl, namespace, name, job.spec.activeDeadlineSeconds);
+    // awaitJob returns only the end of the log.
+    const log = await kubectl(["logs", `job/${name}`, "--namespace", namespace, "--tail=-1"]);
+    return answerIn(log) as Inventory;
+  });
+}
+
+const tagsOf = (config: Config) => chosen(config, undefined).map(({ copied }) => copied.tag);
+
+/** The name of the host or the destination with a repository. */
+function placeName(config: Config, location: string): string {
+  const destination = appBackupDestination(config);
+  const isPresent = ({ repository }: AppBackupSettings) => repository.location === location;
+  if (destination && requiredSettings(config).some(isPresent))
+    return nameOf(destinationOf(destination));
+  // A former destination is known only to the keyring, which is encrypted.
+  const former = location.replace(/^(s3:|sftp:former-\w+\.)|\/app-configs\/[^/]+$/g, "");
+  return hostOf(location) ?? (former.startsWith("/") ? "a former NFS export" : former);
+}
+
+/** A line for each place that cannot be read. */
+export const unreadLines = (config: Config, unread: Inventory["unread"]): string =>
+  unread
+    .map((line) => `${line.replace(/^\S+(?=: )/, (location) => placeName(config, location))}\n`)
+    .join("");
+
+/** The backups of all apps, the newest first. It prints which places cannot be read. */
+export async function listBackups(context: AppConfigsContext): Promise<Backup[]> {
+  const inventory = await readInventory(context);
+  const backups = backupsIn(inventory, tagsOf(context.config));
+  const unread = unreadLines(context.config, inventory.unread);
+  if (unread !== "" && backups.length === 0) throw new Error(unread.trimEnd());
+  if (unread !== "") context.print(unread);
+  return backups;
+}
+
+function sizeOf(bytes: number | undefined): string {
+  if (bytes === undefined) return "-";
+  const power = Math.min(4, Math.floor(Math.log2(Math.max(bytes, 1)) / 10));
+  return `${(bytes / 1024 ** power).toFixed(power && 1)} ${["B", "KiB", "MiB", "GiB", "TiB"][power] ?? ""}`;
+}
+
+/** Prints the table of an app's backups, or of all. */
+export async function printBackups(context: AppConfigsContext, app: string | undefined) {
+  const { config, print } = context;
+  const things = new Map(chosen(config, app).map(({ copied }) => [copied.tag, copied]));
+  const rows = (await listBackups(context)).flatMap((backup) => {
+    const copied = things.get(backup.tag);
+    if (copied === undefined) return [];
+    const row = [
+      app ?? copied.app,
+      `${"image" in copied ? "database" : "volume"} ${copied.name}`,
+      backup.ids[0]?.slice(0, 8) ?? "",
+      backup.time,
+      backup.isWhole ? backup.reason : `${backup.reason}, incomplete`,
+      backup.version || "-",
+      sizeOf(backup.bytes),
+      backup.places
+        .map((location) => placeName(config, location))
+        .sort()
+        .join(", "),
+    ];
+    return [row];
+  });
+  const header = ["APP", "DATA", "ID", "TIME", "REASON", "VERSION", "SIZE", "PLACES"];
+  const none = `no backups found: make one with bramble apps backup${app ? ` ${app}` : ""}\n`;
+  print(rows.length > 0 ? renderTable([header, ...rows]) : none);
+  return 0;
+}
+
+/** `bramble apps backups`. */
+export function showBackups(options: StackTarget & { readonly app?: string }): Promise<number> {
+  return withApps(options, (context) => printBackups(context, options.app));
+}

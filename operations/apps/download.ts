@@ -1,0 +1,310 @@
+import { spawn } from "node:child_process";
+import { randomUUID } from "node:crypto";
+import { once } from "node:events";
+import { createWriteStream, existsSync, lstatSync, readdirSync, statSync } from "node:fs";
+import { chmod, mkdir, rename, rm } from "node:fs/promises";
+import { dirname, join, posix, resolve } from "node:path";
+import { text } from "node:stream/consumers";
+import { pipeline } from "node:stream/promises";
+import type { core } from "@pulumi/kubernetes/types/output";
+import type { Sparse } from "../../components/cluster/objects";
+import { environmentOf, outputOf } from "../../components/run";
+import { awaitPod, withJob } from "../lib/jobs";
+import {
+  clusterOptions,
+  kubectlWith,
+  listObjects,
+  wholeOutput,
+  withKubeconfig,
+} from "../lib/kubectl";
+import { readStackConfig } from "../lib/stackFile";
+import type { StackTarget } from "../lib/stackTarget";
+import { type AppConfigsContext, chosen } from "./backup";
+import { answerIn, backupsIn, copiesAt, type Inventory, readerJob, unreadLines } from "./backups";
+
+interface Wish {
+  readonly app?: string | undefined;
+  /** A day, a time or an ID. Default: the newest. */
+  readonly copy?: string | undefined;
+  readonly empty?: boolean | undefined;
+  readonly to?: string | undefined;
+  readonly path?: string | undefined;
+}
+
+interface Context extends AppConfigsContext {
+  /** kubectl's options for the cluster. `kubectl` itself returns text, and all of it at once. */
+  readonly cluster: readonly string[];
+}
+
+type Thing = ReturnType<typeof chosen>[number];
+
+/** A backup has the volume's files in `config`, and copies of its databases in `databases`. */
+const parts = ["config", "databases"] as const;
+
+/** See `inspect` in components/backup/container/restic.sh. */
+interface Found {
+  readonly id: string;
+  readonly time: string;
+  readonly whole: boolean;
+  readonly repository: string;
+  readonly types: Partial<Record<(typeof parts)[number], string>>;
+}
+
+const isId = (copy: string) => /^[0-9a-f]{4,64}$/.test(copy);
+
+/** @throws Error with one line if the options do not go together, or the folder is in use. */
+function checked({ app, copy = "latest", empty, to, path }: Wish) {
+  if (to === undefined)
+    throw new Error("--path needs --to: a part of a backup can only be downloaded");
+  if (empty)
+    throw new Error("--to downloads a backup, and --empty gives up an app's data: choose one");
+  if (app === undefined) throw new Error("--to needs the name of one app");
+  const isDay = /^\d{4}-\d\d-\d\d(T\d\d:\d\d(:\d\dZ?)?)?$/.test(copy) && !isNaN(Date.parse(copy));
+  if (!isDay && !isId(copy) && copy !== "latest")
+    throw new Error(
+      `--copy: ${copy} names no backup: write a day (2026-01-31), a time in UTC (2026-01-31T14:00) or its ID`,
+    );
+  if (path?.split("/").includes(".."))
+    throw new Error(`--path: ${path} has .. in it: write the path without`);
+  const folder = resolve(to);
+  if (existsSync(folder) && (!statSync(folder).isDirectory() || readdirSync(folder).length > 0))
+    throw new Error(`--to: ${folder} is not an empty folder: name a new one`);
+  return { app, copy, folder, path };
+}
+
+interface Template {
+  readonly spec?: Sparse<Pick<core.v1.PodSpec, "volumes" | "containers" | "initContainers">>;
+}
+
+interface Controller {
+  readonly metadata: { readonly name: string };
+  readonly spec: { readonly template?: Template; readonly jobTemplate?: Controller };
+}
+
+/** Where an app has a volume, and which folder of its backups is there. */
+async function mountsOf({ kubectl }: Context, app: string, { settings, copied }: Thing) {
+  if (!("claim" in copied)) return [];
+  const all = await listObjects<Controller>(
+    kubectl,
+    "deployments,statefulsets,cronjobs",
+    settings.namespace,
+  );
+  // A chart names its objects as it likes.
+  const own = all.filter(({ metadata }) => metadata.name === app);
+  return (own.length > 0 ? own : all).flatMap(({ spec }) => {
+    const pod = (spec.jobTemplate?.spec ?? spec).template?.spec ?? {};
+    const volume = pod.volumes?.find(
+      (one) => one.persistentVolumeClaim?.claimName === copied.claim,
+    );
+    return [...(pod.containers ?? []), ...(pod.initContainers ?? [])]
+      .flatMap(({ volumeMounts = [] }) => volumeMounts)
+      .filter(({ name }) => name === volume?.name)
+      .map(({ mountPath = "", subPath = "" }) => ({
+        tag: copied.tag,
+        at: posix.resolve(mountPath),
+        folder: posix.relative(`/${copied.folder ?? ""}`, `/${subPath}`),
+      }));
+  });
+}
+
+/** The path in each volume that may have it, by tag: empty for all of it, or with a leading slash. */
+async function entriesOf(context: Context, app: string, things: readonly Thing[], path?: string) {
+  const entry = (...names: string[]) =>
+    posix.resolve("/", posix.join(...names)).replace(/^\/$/, "");
+  if (path === undefined) return new Map(things.map(({ copied }) => [copied.tag, ""]));
+  const mounts = path.startsWith("/")
+    ? await Promise.all(things.map((one) => mountsOf(context, app, one)))
+    : [];
+  const [mount] = mounts
+    .flat()
+    .filter(({ at }) => `${entry(path)}/`.startsWith(`${at}/`))
+    .sort((one, other) => other.at.length - one.at.length);
+  if (mount) return new Map([[mount.tag, entry(mount.folder, entry(path).slice(mount.at.length))]]);
+  return new Map(
+    things.flatMap(({ copied }) => ("claim" in copied ? [[copied.tag, entry(path)]] : [])),
+  );
+}
+
+const script = (variables: Readonly<Record<string, string>>) => [
+  "env",
+  ...Object.entries(variables).map(([name, value]) => `${name}=${value}`),
+  "sh",
+  "/scripts/restic.sh",
+];
+
+/** Writes the output of a command in a pod to a file, or unpacks it in a folder. The end is marked as in `wholeOutput`. */
+async function receive(
+  exec: readonly string[],
+  command: readonly string[],
+  target: string,
+  isFolder: boolean,
+) {
+  const mark = randomUUID();
+  const shell = ["sh", "-c", '"$@" && printf %s "$0" && cat >/dev/null', mark];
+  await mkdir(isFolder ? target : dirname(target), { recursive: true });
+  const kubectl = spawn("kubectl", [...exec, "--", ...shell, ...command], {
+    env: environmentOf("kubectl"),
+  });
+  const errors = text(kubectl.stderr);
+  kubectl.stdin.on("error", () => undefined);
+  const seen = { isWhole: false };
+  async function* untilMark() {
+    let held = Buffer.alloc(0);
+    for await (const chunk of kubectl.stdout) {
+      const all = Buffer.concat([held, chunk as Buffer]);
+      held = all.subarray(-mark.length);
+      seen.isWhole = held.toString() === mark;
+      yield all.subarray(0, all.length - held.length);
+      if (seen.isWhole) return;
+    }
+  }
+  try {
+    await once(kubectl, "spawn");
+    if (isFolder) await unpack(untilMark(), target);
+    else await pipeline(untilMark(), createWriteStream(target));
+    if (!seen.isWhole) throw new Error("the connection broke off");
+  } catch (error) {
+    kubectl.kill();
+    const said = (await errors)
+      .split("\n")
+      .findLast((line) => line && !line.startsWith("command terminated"));
+    throw new Error(
+      `the download failed: ${[(error as Error).message, said].filter(Boolean).join("; ")}`,
+      { cause: error },
+    );
+  } finally {
+    kubectl.stdin.end();
+  }
+}
+
+/** tar stops reading at the end of the archive, which may come before the mark. */
+async function unpack(archive: AsyncIterable<Buffer>, folder: string): Promise<void> {
+  const options = ["-x", "-f", "-", "--no-same-owner", "--no-same-permissions", "-C", folder];
+  const tar = spawn("tar", options, {
+    env: environmentOf("tar"),
+    stdio: ["pipe", "ignore", "pipe"],
+  });
+  await once(tar, "spawn");
+  const [errors, closed] = [text(tar.stderr), once(tar, "close")];
+  tar.stdin.on("error", () => undefined);
+  for await (const chunk of archive) {
+    if (tar.exitCode) break;
+    await new Promise((done) => tar.stdin.write(chunk, done));
+  }
+  tar.stdin.end();
+  await closed;
+  if (tar.exitCode !== 0) throw new Error((await errors).split("\n")[0]);
+}
+
+/** Puts the copies of databases in the places of the originals, as `assemble` in fetch.sh does. */
+async function overlay(from: string, to: string): Promise<void> {
+  const isFolder = (path: string) => lstatSync(path, { throwIfNoEntry: false })?.isDirectory();
+  if (isFolder(from) && isFolder(to)) {
+    await chmod(to, statSync(to).mode | 0o700);
+    for (const name of readdirSync(from)) await overlay(join(from, name), join(to, name));
+    return;
+  }
+  for (const suffix of isFolder(from) ? [] : ["", "-wal", "-shm", "-journal"])
+    await rm(to + suffix, { force: true });
+  await mkdir(dirname(to), { recursive: true });
+  await rename(from, to);
+}
+
+/** Fetches what a backup has at a path, and returns the folder that stands for the volume. */
+async function fetch(
+  exec: readonly string[],
+  TAG: string,
+  entry: string,
+  found: Found,
+  staging: string,
+) {
+  const { id: COPY, repository: KEEPER, types } = found;
+  for (const part of parts) {
+    const [TYPE, ENTRY] = [types[part], `/${part}${entry}`];
+    if (TYPE === undefined) continue;
+    const command = script({ ACTION: "stream", TAG, COPY, KEEPER, ENTRY, TYPE });
+    await receive(exec, command, join(staging, ENTRY), TYPE === "dir");
+  }
+  const [files, copies] = [join(staging, "config"), join(staging, "databases")];
+  if (types.databases) await overlay(copies, files);
+  // They are Bramble's notes, and no files of the app.
+  for (const name of ["", "-kilobytes", "-dump", "-damaged"])
+    await rm(join(files, `.bramble${name}`), { force: true });
+  return files;
+}
+
+/** Downloads a backup of an app into a folder, with a subfolder for each volume and database. */
+export async function download(context: Context, wish: Wish): Promise<number> {
+  const { config, kubectl, print } = context;
+  const { app, copy, folder, path } = checked(wish);
+  const things = chosen(config, app);
+  const entries = await entriesOf(context, app, things, path);
+  const job = await readerJob(context, "hold");
+  const { name, namespace } = job.metadata;
+  const pod = [`job/${name}`, "--namespace", namespace];
+  const ask = async (variables: Record<string, string>) =>
+    answerIn(await wholeOutput(kubectl, pod, script(variables)));
+  return withJob(kubectl, job, async () => {
+    await awaitPod(kubectl, namespace, `--selector=job-name=${name}`);
+    const inventory = (await ask({ ACTION: "backups" })) as Inventory;
+    print(unreadLines(config, inventory.unread));
+    const tags = things.map(({ copied }) => copied.tag);
+    const copies = isId(copy)
+      ? copiesAt(backupsIn(inventory, tags), copy, tags)
+      : new Map(tags.map((tag) => [tag, copy]));
+    const wanted = [];
+    for (const { copied } of things) {
+      const [COPY, ENTRY] = [copies.get(copied.tag), entries.get(copied.tag)];
+      if (COPY === undefined || ENTRY === undefined) continue;
+      const found = (await ask({ ACTION: "inspect", TAG: copied.tag, COPY, ENTRY })) as
+        Found | { id?: never };
+      // A volume and a database may have the same name.
+      const subfolder = "image" in copied ? copied.tag : copied.name;
+      if (found.id !== undefined) wanted.push({ tag: copied.tag, subfolder, entry: ENTRY, found });
+      else print(`${subfolder}: it has no such backup\n`);
+    }
+    if (wanted.length === 0 && entries.size > 0)
+      throw new Error(`${app} has no backup ${copy}: see bramble apps backups ${app}`);
+    const present = wanted.filter(({ found }) =>
+      Object.values(found.types).some((type) => ["dir", "file"].includes(type)),
+    );
+    if (present.length === 0)
+      throw new Error(`--path: the backup of ${app} has no file or folder ${path ?? ""}`);
+    // Its name tells what is left of a download that was killed.
+    const staging = join(folder, "incomplete-download");
+    await mkdir(staging, { recursive: true });
+    await chmod(folder, 0o700);
+    try {
+      const exec = [...context.cluster, "exec", "--stdin", ...pod];
+      const fetched = [];
+      for (const { tag, subfolder, entry, found } of present) {
+        print(
+          `${subfolder}: downloading the backup of ${found.time}${found.whole ? "" : ", which lacks files that could not be read"}\n`,
+        );
+        fetched.push({
+          subfolder,
+          files: await fetch(exec, tag, entry, found, join(staging, subfolder)),
+        });
+      }
+      for (const { subfolder, files } of fetched) await rename(files, join(folder, subfolder));
+    } finally {
+      // A backup may have folders that are read-only.
+      await outputOf("chmod", ["-R", "u+rwX", staging]);
+      await rm(staging, { recursive: true });
+    }
+    for (const { subfolder, entry } of present)
+      print(`downloaded ${join(folder, subfolder, entry)}\n`);
+    return 0;
+  });
+}
+
+/** `bramble apps restore --to`. */
+export function downloadApp(options: StackTarget & Wish): Promise<number> {
+  const { stack, directory, print } = options;
+  checked(options);
+  const config = readStackConfig(stack, directory);
+  return withKubeconfig(stack, config, directory, (path, name) => {
+    const [kubectl, cluster] = [kubectlWith(path, name), clusterOptions(path, name)];
+    return download({ stack, directory, print, config, kubectl, cluster }, options);
+  });
+}
