@@ -9,6 +9,7 @@ import {
   unlinkSync,
   writeFileSync,
 } from "node:fs";
+import { isDeepStrictEqual } from "node:util";
 import {
   Document,
   isCollection,
@@ -25,6 +26,7 @@ import { decoded, parseGoYaml, quotedForGo, strictlyIndented } from "../../confi
 import { valueAt } from "../../config/problems";
 import { readPulumiConfig } from "../../config/pulumiConfig";
 import { projectDirectory, projectName, stackFilePath } from "./stackFile";
+import { copyOf, inheritedBy, nodeAt, release, releaseAll, writeOutMerges } from "./yamlAliases";
 
 /** The new value for a key of a stack file; `undefined` removes the key. */
 type StackValue = string | number | boolean | Node | undefined;
@@ -43,7 +45,7 @@ function keysOf(document: Document, path: string): string[] {
   if (encryptionKeys.includes(path)) return [path];
   const [first = "", ...rest] = path.split(".");
   const prefixed = `${projectName}:${first}`;
-  const plain = document.hasIn(["config", first]) && !document.hasIn(["config", prefixed]);
+  const plain = nodeAt(document, ["config", first]) && !nodeAt(document, ["config", prefixed]);
   return ["config", plain ? first : prefixed, ...rest];
 }
 
@@ -54,10 +56,11 @@ const customTags = (tags: Tags): Tags =>
     const usual = tag.stringify;
     const exact: typeof usual = (node, context, ...rest) => {
       const { type, source = "\n", value } = node;
-      const isTyped = type === "PLAIN" && !(context.inFlow ? /[\n,[\]{}]/ : /\n/).test(source);
+      const isTyped = type === "PLAIN" && !(context.inFlow ? /^:|[\n,?[\]{}]/ : /\n/).test(source);
       if (isTyped) return source;
       const quoted = typeof value === "string" ? quotedForGo(value) : undefined;
-      return quoted ?? usual(node, context, ...rest);
+      const isBlockInFlow = context.inFlow && typeof value === "string" && value.includes("\n");
+      return quoted ?? (isBlockInFlow ? JSON.stringify(value) : usual(node, context, ...rest));
     };
     return { ...tag, stringify: exact };
   });
@@ -84,65 +87,85 @@ function parsedOnce(given: string): ReturnType<typeof parsed> {
   return lastRead.read;
 }
 
-/** Removes a value and all maps that become empty, except the top-level `config`. */
-function take(document: Document, keys: readonly string[]): void {
-  if (!document.hasIn(keys)) return;
-  document.deleteIn(keys);
-  const parent = keys.slice(0, -1);
-  const left = document.getIn(parent);
-  if (parent.length > 1 && isMap(left) && left.items.length === 0) take(document, parent);
-}
-
-/** Removes keys whose value is `{}`, or missing, which YAML parses as `null`. */
+/**
+ * Gives a path maps and lists that no other place shares. Where one is `{}` or `null`, a new map
+ * takes its place, which is not written on one line.
+ */
 function makeRoom(document: Document, keys: readonly string[]): void {
   for (let depth = 1; depth < keys.length; depth += 1) {
     const parent = keys.slice(0, depth);
-    const known = document.getIn(parent);
-    if (known === null || (isMap(known) && known.items.length === 0)) document.deleteIn(parent);
+    const [own, found] = [document.getIn(parent, true), nodeAt(document, parent)];
+    release(document, own);
+    const isEmpty = isMap(found)
+      ? found.items.length === 0
+      : isScalar(found) && found.value === null;
+    if (isEmpty) document.setIn(parent, document.createNode({}));
+    else if (isNode(found) && found !== own) document.setIn(parent, copyOf(document, found, own));
   }
+}
+
+/** Removes a value and all maps that become empty, except the top-level `config`. */
+function take(document: Document, keys: readonly string[], isEmptied = false): void {
+  const parent = keys.slice(0, -1);
+  const holder = document.getIn(parent);
+  if (isMap(holder) && inheritedBy(document, holder).has(keys.at(-1))) {
+    // The empty map hides the one that `<<` would give.
+    if (isEmptied) return;
+    writeOutMerges(document, holder);
+  }
+  releaseAll(document, document.getIn(keys, true));
+  document.deleteIn(keys);
+  if (parent.length > 1 && isMap(holder) && holder.items.length === 0) take(document, parent, true);
 }
 
 type Range = readonly [start: number, end: number];
 
-/** The lines of each key of a block map, to the end of its value's last line. */
-function linesOf(text: string, map: unknown): Map<unknown, Range> {
-  const lines = new Map<unknown, Range>();
+/** A key of a block map. Its lines reach to the end of its value's last line. */
+interface Entry {
+  readonly lines: Range;
+  readonly column: number;
+  readonly value: unknown;
+}
+
+/** The keys of a block map; none for any other node. */
+function entriesOf(text: string, map: unknown): Map<unknown, Entry> {
+  const entries = new Map<unknown, Entry>();
   for (const { key, value } of isMap(map) && map.flow !== true ? map.items : []) {
     if (!isScalar(key) || !key.range) continue;
     const [at] = key.range;
+    const start = text.lastIndexOf("\n", at) + 1;
     const last = isNode(value) ? (value.range?.[1] ?? at) : at;
     // A block ends with its line. Any other value may be followed by a comment.
     const end = text[last - 1] === "\n" ? last : text.indexOf("\n", last) + 1;
-    lines.set(key.value, [text.lastIndexOf("\n", at - 1) + 1, end === 0 ? text.length : end]);
+    entries.set(key.source, { lines: [start, end || text.length], column: at - start, value });
   }
-  return lines;
-}
-
-/** The number of columns by which the file indents its config. */
-function indentOf(text: string, document: Document): number {
-  const config = document.get("config");
-  const first = isMap(config) ? config.items[0]?.key : undefined;
-  const at = isScalar(first) ? (first.range?.[0] ?? 0) : 0;
-  return Math.max(2, at === 0 ? 2 : at - text.lastIndexOf("\n", at - 1) - 1);
+  return entries;
 }
 
 type Patch = readonly [Range, string];
 
 /**
- * Takes only the lines of some keys from the re-rendered text, so that all other lines stay
- * unchanged.
+ * The changes to the lines of a text that make up the difference between two renderings of it.
+ *
+ * @param texts the text, and its document as it is rendered before and after the edits.
+ * @param maps the same map in each of them.
+ * @returns undefined unless that is a block map with the same anchor in all three.
  */
-function patchesFrom(anew: string, text: string, keys: ReadonlySet<string>): Patch[] {
-  const [before, after] = [parsedOnce(text).document, parsed(anew).document];
-  return [["config"], []].flatMap((path) => {
-    const [old, now] = [linesOf(text, before.getIn(path)), linesOf(anew, after.getIn(path))];
-    const end = [...old.values()].at(-1)?.[1] ?? text.length;
-    return [...keys]
-      .filter((key) => encryptionKeys.includes(key) === (path.length === 0))
-      .map((key): Patch => {
-        const lines = now.get(key);
-        return [old.get(key) ?? [end, end], lines ? anew.slice(...lines) : ""];
-      });
+function patchesFrom(texts: readonly string[], maps: readonly unknown[]): Patch[] | undefined {
+  const [given, before, after] = texts.map((text, index) => entriesOf(text, maps[index]));
+  const last = [...(given?.values() ?? [])].at(-1);
+  const anchors = new Set(maps.map((map) => isMap(map) && map.anchor));
+  if (!given || !last || !before || !after?.size || anchors.size > 1) return undefined;
+  const [, old = "", anew = ""] = texts;
+  return [...new Set([...given.keys(), ...after.keys()])].flatMap((key): Patch[] => {
+    const [own, was, now] = [given.get(key), before.get(key), after.get(key)];
+    const place = own?.lines ?? [last.lines[1], last.lines[1]];
+    if (now === undefined) return [[place, ""]];
+    const lines = anew.slice(...now.lines);
+    if (was && old.slice(...was.lines) === lines) return [];
+    const indentation = new RegExp(`(?<=^|\\n) {${String(now.column)}}(?=.)`, "g");
+    const indented = lines.replace(indentation, " ".repeat(last.column));
+    return patchesFrom(texts, [own?.value, was?.value, now.value]) ?? [[place, indented]];
   });
 }
 
@@ -157,32 +180,44 @@ function patched(text: string, patches: readonly Patch[]): string {
   return result + text.slice(done);
 }
 
-/** Changes the document. If one word takes another's place, returns that change to its text too. */
-function editOne(document: Document, path: string, value: StackValue): Patch | undefined {
-  const keys = keysOf(document, path);
-  const known: unknown = document.getIn(keys, true);
-  if (value === undefined) take(document, keys);
-  else if (isScalar(known) && known.value !== null && !isNode(value)) {
-    const { range, type = "" } = known;
-    Object.assign(known, { value, type: undefined, tag: undefined });
+/** The changes to a text where one word takes another's place. Its aliases change with it. */
+function wordPatches(document: Document, edits: StackEdits): Patch[] {
+  const patches = new Map<unknown, Patch>();
+  for (const [path, value] of Object.entries(edits)) {
+    const known = nodeAt(document, keysOf(document, path));
+    if (!isScalar(known) || !known.range || value === undefined || isNode(value)) continue;
     const written = stringify(value, options).slice(0, -1);
-    // The place may be inside brackets.
-    const fits = !type.startsWith("BLOCK") && !/^[^"'].*[\n,[\]{}]/s.test(written);
-    if (range && fits && !written.includes("\n")) return [[range[0], range[1]], written];
-  } else {
-    makeRoom(document, keys);
-    try {
-      document.setIn(keys, isNode(value) ? value : document.createNode(value));
-    } catch {
-      throw new Error(`${path}: what holds it in the stack's file is no map`);
-    }
+    if (known.value !== null && !known.type?.startsWith("BLOCK") && !written.includes("\n"))
+      patches.set(known, [[known.range[0], known.range[1]], written]);
   }
-  return undefined;
+  return [...patches.values()];
 }
 
+function editOne(document: Document, path: string, value: StackValue): void {
+  const keys = keysOf(document, path);
+  if (value === undefined && nodeAt(document, keys) === undefined) return;
+  makeRoom(document, keys);
+  if (value === undefined) {
+    take(document, keys);
+    return;
+  }
+  const known: unknown = document.getIn(keys, true);
+  releaseAll(document, known);
+  const node = isNode(value) ? value : document.createNode(value);
+  if (isNode(known) && !isNode(value))
+    Object.assign(node, { comment: known.comment, commentBefore: known.commentBefore });
+  try {
+    document.setIn(keys, node);
+  } catch {
+    throw new Error(`${path}: what holds it in the stack's file is no map`);
+  }
+}
+
+const valuesOf = (document: Document): unknown => document.toJS({ maxAliasCount: -1 });
+
 /**
- * Changes values in the text of a stack file. Comments, order and the formatting of all other
- * sections are preserved.
+ * Changes values in the text of a stack file, and no others: what shared one by an alias or `<<`
+ * keeps it. Comments, order and the formatting of all other keys are preserved.
  *
  * @throws Error with one line if a path leads through a value that is not a map.
  */
@@ -190,18 +225,23 @@ export function editStackText(given: string, edits: StackEdits): string {
   if (given.includes("\r\n") && !/(?<!\r)\n/.test(given)) {
     return editStackText(given.replaceAll("\r\n", "\n"), edits).replaceAll("\n", "\r\n");
   }
-  const { text, document } = parsed(given);
-  const indent = indentOf(text, document);
-  const hasBlock = linesOf(text, document.get("config")).size > 0;
-  const changes = Object.entries(edits).map(([path, value]) => {
-    const [top = "", key = top] = keysOf(document, path);
-    return { key, patch: editOne(document, path, value) };
-  });
-  const rendered = new Set(changes.flatMap(({ key, patch }) => (patch ? [] : [key])));
-  const words = changes.flatMap(({ key, patch }) => (patch && !rendered.has(key) ? [patch] : []));
-  if (rendered.size === 0) return patched(text, words);
-  const anew = document.toString({ lineWidth: 0, indent, doubleQuotedAsJSON: true });
-  return hasBlock ? patched(text, [...words, ...patchesFrom(anew, text, rendered)]) : anew;
+  const { text, document: original } = parsedOnce(given);
+  const document = original.clone();
+  for (const [path, value] of Object.entries(edits)) editOne(document, path, value);
+  const isRight = (edited: string) => {
+    const read = parseDocument(edited, options);
+    return read.errors.length === 0 && isDeepStrictEqual(valuesOf(read), valuesOf(document));
+  };
+  const words = patched(text, wordPatches(original, edits));
+  if (!Object.values(edits).some(isNode) && isRight(words)) return words;
+  const [first] = entriesOf(text, original.get("config")).values();
+  const style = { lineWidth: 0, indent: Math.max(2, first?.column ?? 0), doubleQuotedAsJSON: true };
+  const anew = document.toString(style);
+  const texts = [text, original.toString(style), anew];
+  const roots = texts.map((one) => parsed(one).document.contents);
+  const lines = patched(text, patchesFrom(texts, roots) ?? []);
+  // New lines can change the meaning of old ones: a block of text takes in an indented comment.
+  return isRight(lines) ? lines : anew;
 }
 
 /** A value as people write it: short lists and maps are on one line. */
@@ -220,7 +260,8 @@ export function inShortLines(value: object): Node {
 /** Reads a value from the text of a stack file; `undefined` if it is not set. */
 export function stackTextValue(text: string, path: string): unknown {
   const { document } = parsedOnce(text);
-  return document.getIn(keysOf(document, path));
+  const node = nodeAt(document, keysOf(document, path));
+  return isScalar(node) ? node.value : node;
 }
 
 /** Returns the line of a value in the text of a stack file; 1 if it is not set. */
@@ -252,7 +293,7 @@ function replaceFile(path: string, text: string): void {
   }
 }
 
-/** Refuses to write into a map that comes from elsewhere: a new one would hide all its other keys. */
+/** Refuses to write into a map that comes from Pulumi.yaml: a new one would hide all its other keys. */
 function refuseInherited(text: string, path: string, values: unknown): void {
   const keys = path.split(".");
   for (let depth = 1; depth < keys.length; depth += 1) {
@@ -260,7 +301,7 @@ function refuseInherited(text: string, path: string, values: unknown): void {
     const inherited = valueAt(values, `${projectName}:${parent}`.split("."));
     if (inherited && stackTextValue(text, parent) === undefined) {
       throw new Error(
-        `${projectName}:${parent} comes from Pulumi.yaml, an alias or \`<<\`: write it out in the stack file, so that ${path} can be changed`,
+        `${projectName}:${parent} comes from Pulumi.yaml: write it out in the stack file, so that ${path} can be changed`,
       );
     }
   }

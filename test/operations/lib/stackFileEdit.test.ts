@@ -9,15 +9,17 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import fc from "fast-check";
-import { Document, parse } from "yaml";
+import { Document, parse, parseDocument } from "yaml";
 import { parseGoYaml } from "../../../config/goYaml";
 import { valueAt } from "../../../config/problems";
+import { isMap, readPulumiConfig } from "../../../config/pulumiConfig";
 import { stackFilePath } from "../../../operations/lib/stackFile";
 import {
   checkStackEdits,
   editStackFile,
   editStackText,
   inShortLines,
+  type StackEdits,
   stackTextValue,
 } from "../../../operations/lib/stackFileEdit";
 import { withFolder } from "../../support/folders";
@@ -146,6 +148,11 @@ describe("operations/stackFileEdit", () => {
     );
   });
 
+  it("quotes a text of several lines between brackets", () => {
+    const edited = editStackText("config:\n  apps: { x: 1 }\n", { "apps.text": ":\nz" });
+    assert.equal(edited, 'config:\n  apps: { x: 1, text: ":\\nz" }\n');
+  });
+
   it("keeps what stands behind the config", () => {
     const salted = `${text.replace("encryptionsalt: v1:abc\n", "")}encryptionsalt: v1:abc\n`;
     const changed = editStackText(salted, { "secrets.rotated.grafanaPassword": "2026-11-21" });
@@ -172,9 +179,13 @@ describe("operations/stackFileEdit", () => {
       writeFileSync(join(folder, "Pulumi.yaml"), "config:\n  k3s: { value: { tlsSans: [a] } }\n");
       editStackFile("home", { "apps.b.image": "j" }, folder);
       assert.match(readFileSync(stackFilePath("home", folder), "utf8"), /{ <<: \*a, image: j }/);
-      for (const path of ["apps.b.canary.image", "k3s.rotation.serverToken"]) {
-        assert.throws(() => editStackFile("home", { [path]: 2 }, folder), /write it out/);
-      }
+      editStackFile("home", { "apps.b.canary.image": "k" }, folder);
+      assert.deepEqual(readPulumiConfig("home", folder)?.values["bramble:apps"], {
+        a: { image: "i", canary: { percent: 5 } },
+        b: { image: "j", canary: { percent: 5, image: "k" } },
+      });
+      const edits = { "k3s.rotation.serverToken": 2 };
+      assert.throws(() => editStackFile("home", edits, folder), /write it out/);
     }));
 
   it("checks edits without writing, and refuses them as a real edit does", () =>
@@ -182,7 +193,7 @@ describe("operations/stackFileEdit", () => {
       writeFileSync(stackFilePath("home", folder), text);
       checkStackEdits("home", { "k3s.rotation.serverToken": 3 }, folder);
       for (const edit of [checkStackEdits, editStackFile]) {
-        assert.throws(() => edit("home", { "k3s.virtualIp.deep": 1 }, folder), {
+        assert.throws(edit.bind(undefined, "home", { "k3s.virtualIp.deep": 1 }, folder), {
           message: "k3s.virtualIp.deep: what holds it in the stack's file is no map",
         });
       }
@@ -226,6 +237,142 @@ describe("operations/stackFileEdit", () => {
     assert.equal(
       editStackText("config:\n  bramble:ssh: {}\n", { "apps.web": row }),
       "config:\n  bramble:ssh: {}\n  bramble:apps:\n    web:\n      greet:\n        text: |\n          one\n          two\n",
+    );
+  });
+});
+
+describe("operations/stackFileEdit with anchors and aliases", () => {
+  const fileOf = (apps: string) => `config:\n  bramble:apps:\n${apps}`;
+  const appsOf = (file: string) =>
+    valueAt(parseGoYaml(Buffer.from(file), "it"), [0, "value", "config", "bramble:apps"]);
+  const shared = fileOf(`    a:
+      image: &image   shop:1
+      environment: &env
+        MODE: new   # why
+        LINK: https://shop/?page=1
+    b:
+      image: *image
+      environment: *env # as a
+    c: {image: *image, environment: *env}
+`);
+
+  it("writes out an alias to change a key below it", () => {
+    const copy = "\n        # as a\n        MODE: old # why\n        LINK: https://shop/?page=1";
+    assert.equal(
+      editStackText(shared, { "apps.b.environment.MODE": "old" }),
+      shared.replace(" *env # as a", copy),
+    );
+  });
+
+  it("moves an anchor to its first alias to change a key below it", () => {
+    const edited = editStackText(shared, { "apps.a.environment.MODE": "old" });
+    for (const [app, mode] of Object.entries({ a: "old", b: "new", c: "new" }))
+      assert.equal(valueAt(appsOf(edited), [app, "environment", "MODE"]), mode);
+    assert.ok(edited.endsWith("    c: {image: *image, environment: *env}\n"), edited);
+  });
+
+  it("keeps the aliases if all of them get the same value", () => {
+    const edits = { "apps.a.image": "shop:2", "apps.b.image": "shop:2", "apps.c.image": "shop:2" };
+    assert.equal(editStackText(shared, edits), shared.replace("shop:1", "shop:2"));
+  });
+
+  it("removes a variable below an alias, and tells its value for an undo", () =>
+    withFolder((folder) => {
+      const path = stackFilePath("home", folder);
+      writeFileSync(path, shared);
+      const before = editStackFile("home", { "apps.c.environment.MODE": undefined }, folder);
+      const left = valueAt(appsOf(readFileSync(path, "utf8")), ["c", "environment"]);
+      assert.deepEqual(left, { LINK: "https://shop/?page=1" });
+      editStackFile("home", before, folder);
+      assert.deepEqual(appsOf(readFileSync(path, "utf8")), appsOf(shared));
+    }));
+
+  it("removes a variable, and adds one, without a change to any other line", () => {
+    const file = fileOf(`    a:
+         args: [one,  two]     # aligned
+         environment:
+            KEPT:   'x'
+            GONE: y
+         ports:
+         - 80
+
+
+    b: {image: shop:1}
+`);
+    const edits = { "apps.a.environment.GONE": undefined, "apps.a.environment.NEW": "z" };
+    assert.equal(editStackText(file, edits), file.replace("GONE: y", "NEW: z"));
+  });
+
+  it("writes a map that differs only in a comment", () => {
+    const file = fileOf("    a:\n      image: i # old\n");
+    const row = parseDocument("image: i # new").contents ?? undefined;
+    assert.equal(editStackText(file, { "apps.a": row }), file.replace("old", "new"));
+  });
+
+  it("does not let a new text of several lines take in the comment after it", () => {
+    const file = fileOf("    a:\n      args: [x]\n          # deep\n    b: { image: i }\n");
+    const edited = editStackText(file, { "apps.a.command": "one\ntwo\n" });
+    assert.equal(valueAt(appsOf(edited), ["a", "command"]), "one\ntwo\n");
+  });
+
+  it("refuses to copy an alias whose name has two anchors", () => {
+    const file = fileOf("    a: &x 1\n    b: &b { one: *x }\n    c: &x 2\n    d: *b\n");
+    assert.throws(() => editStackText(file, { "apps.d.two": 2 }), {
+      message: "the stack file has the anchor &x twice: give each its own name",
+    });
+  });
+
+  it("changes the given keys and no other value, however apps share theirs", () => {
+    const first = `    a: &a
+      image: &image i # why
+      args: &args [*image, x]
+      environment: &env
+        A: &word https://a/?b
+        B: |
+          text
+    b: &b { <<: &base { port: 1, environment: &more { B: *word, C: c } }, image: j }
+`;
+    const untouched = "    e:   {image: e}   # as typed\n";
+    const rows = fc.constantFrom(
+      " *a",
+      " *b",
+      " { <<: *a }",
+      " { <<: [*b, *a], args: *args }",
+      " { image: *image, environment: *env }",
+      "\n      <<: *a\n      environment:\n        A: own",
+      "\n      environment: *more # why\n      <<: *base",
+      "\n      environment:\n        A: *word\n        <<: [*more, *env]\n      # last",
+    );
+    const keys = [
+      "image",
+      "args",
+      "environment",
+      ...["A", "B", "C"].map((one) => `environment.${one}`),
+    ];
+    const paths = ["a", "b", "c", "d"].flatMap((app) => keys.map((key) => `apps.${app}.${key}`));
+    const values = fc.constantFrom(undefined, undefined, "new", "a, b", "one\ntwo\n");
+    const changes = fc.dictionary(fc.constantFrom(...paths), values, { minKeys: 1, maxKeys: 3 });
+    /** All values by path. A map without keys has none. */
+    const flat = (value: unknown, path = "apps"): [string, unknown][] =>
+      isMap(value)
+        ? Object.entries(value).flatMap(([key, one]) => flat(one, `${path}.${key}`))
+        : [[path, value]];
+    fc.assert(
+      fc.property(rows, rows, changes, (c, d, given) => {
+        const file = fileOf(`${first}    c:${c}\n    d:${d}\n${untouched}`);
+        const edits: Record<string, StackEdits[string]> = {};
+        let wanted = flat(appsOf(file));
+        for (const [path, text] of Object.entries(given)) {
+          const value = text && path.endsWith("environment") ? { A: text } : text;
+          edits[path] = typeof value === "object" ? inShortLines(value) : value;
+          wanted = wanted.filter(([one]) => one !== path && !one.startsWith(`${path}.`));
+          if (value !== undefined) wanted.push(...flat(value, path));
+        }
+        const edited = editStackText(file, edits);
+        assert.deepEqual(Object.fromEntries(flat(appsOf(edited))), Object.fromEntries(wanted));
+        assert.ok(edited.endsWith(untouched), edited);
+      }),
+      { seed: 1, numRuns: 200 },
     );
   });
 });

@@ -1,0 +1,106 @@
+// An alias or `<<` lets several places of a YAML document share one node. These functions part them.
+import {
+  type Document,
+  isAlias,
+  isCollection,
+  isMap,
+  isNode,
+  isScalar,
+  isSeq,
+  type Node,
+  type Pair,
+  visit,
+  YAMLMap,
+} from "yaml";
+
+const resolved = (document: Document, node: unknown) =>
+  isAlias(node) ? node.resolve(document) : node;
+
+const isMerge = ({ key }: Pair) => isScalar(key) && typeof key.value === "symbol";
+
+/** The pairs of a map, with those that `<<` gives it in place of that key. */
+function flattened(document: Document, map: YAMLMap): YAMLMap {
+  const flat = new YAMLMap();
+  const inherited = inheritedBy(document, map).items;
+  for (const pair of [...map.items.filter((one) => !isMerge(one)), ...inherited])
+    if (!flat.has(pair.key)) flat.items.push(pair);
+  return flat;
+}
+
+/** What `<<` offers a map. Of two pairs with the same key, the first one counts. */
+export function inheritedBy(document: Document, map: unknown): YAMLMap {
+  const items = (isMap(map) ? map.items : [])
+    .flatMap((pair) => (isMerge(pair) ? [pair.value] : []))
+    .flatMap((value) => (isSeq(value) ? value.items : [value]))
+    .map((source) => resolved(document, source))
+    .flatMap((source) => (isMap(source) ? flattened(document, source).items : []));
+  return Object.assign(new YAMLMap(), { items });
+}
+
+/** The node that gives a path its value, also through aliases and `<<`. */
+export function nodeAt(document: Document, keys: readonly string[]): unknown {
+  return keys.reduce<unknown>((holder, key) => {
+    const own = isCollection(holder) ? holder.get(key, true) : undefined;
+    return resolved(document, own ?? inheritedBy(document, holder).get(key, true));
+  }, document.contents);
+}
+
+function anchorsIn(node: Document | Node): string[] {
+  const names: string[] = [];
+  visit(node, {
+    Value: (_key, { anchor }) => {
+      if (anchor) names.push(anchor);
+    },
+  });
+  return names;
+}
+
+/** A copy without anchors, which has the comment of the alias whose place it takes. */
+export function copyOf<T extends Node>(document: Document, node: T, alias?: unknown): T {
+  const copy = node.clone() as T;
+  visit(copy, {
+    Value: (_key, one) => {
+      delete one.anchor;
+    },
+    // At the place of the copy, such an alias might mean the other anchor.
+    Alias: (_key, { source }) => {
+      if (anchorsIn(document).filter((name) => name === source).length > 1)
+        throw new Error(`the stack file has the anchor &${source} twice: give each its own name`);
+    },
+  });
+  const place = isCollection(copy) && !copy.flow ? "commentBefore" : "comment";
+  if (isAlias(alias) && alias.comment) copy[place] = alias.comment;
+  return copy;
+}
+
+/** Lets a node change alone: its first alias becomes a copy, which takes over the anchor. */
+export function release(document: Document, node: unknown): void {
+  if (!(isScalar(node) || isCollection(node)) || node.anchor === undefined) return;
+  visit(document, {
+    Alias: (_key, alias) => {
+      if (alias.source !== node.anchor || alias.resolve(document) !== node) return undefined;
+      const copy = Object.assign(copyOf(document, node, alias), { anchor: node.anchor });
+      delete node.anchor;
+      return copy;
+    },
+  });
+}
+
+/** Lets a node be removed: no alias refers to it or to one of its parts afterwards. */
+export function releaseAll(document: Document, node: unknown): void {
+  if (!isNode(node)) return;
+  visit(node, {
+    Value: (_key, part) => {
+      release(document, part);
+    },
+  });
+}
+
+/** Replaces the `<<` of a map by the pairs that it gives. */
+export function writeOutMerges(document: Document, map: YAMLMap): void {
+  const inherited = flattened(document, map);
+  inherited.items = inherited.items.filter((pair) => !map.items.includes(pair));
+  map.items.push(...copyOf(document, inherited).items);
+  for (const { value } of map.items.filter(isMerge)) releaseAll(document, value);
+  map.items = map.items.filter((pair) => !isMerge(pair));
+}
