@@ -208,7 +208,7 @@ export async function printBackups(context: AppConfigsContext, app: string | und
     return [row];
   });
   const header = ["APP", "DATA", "ID", "TIME", "REASON", "VERSION", "SIZE", "PLACES"];
-  const none = `no backups found: make one with bramble apps backup${app ? ` ${app}` : ""}\n`;
+  const none = "no backups found: make one with bramble apps backup\n";
   print(rows.length > 0 ? renderTable([header, ...rows]) : none);
   return 0;
 }

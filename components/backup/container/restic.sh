@@ -397,7 +397,7 @@ try() {
   else
     say /databases >"$work/sample"
     run --no-lock --json ls "$id" |
-      jq -r --arg root "$root" 'select(.type == "file") | "\(.size // 0) \(.path | ltrimstr($root) | gsub("[^A-Za-z0-9/._-]"; "?"))"' |
+      jq -r --arg root "$root" 'select(.type == "file" and (.name | startswith(".bramble") | not)) | "\(.size // 0) \(.path | ltrimstr($root) | gsub("[^A-Za-z0-9/._-]"; "?"))"' |
       awk 'BEGIN {srand()} {at = NR <= 100 ? NR : int(rand() * NR) + 1; if (at <= 100) {size[at] = $1; path[at] = $2}}
         END {for (at in path) if (sum < 268435456) {sum += size[at]; print path[at]}}' >>"$work/sample"
     set -- "$@" --include-file "$work/sample"

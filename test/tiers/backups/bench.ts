@@ -128,8 +128,9 @@ export class Bench {
       code=0; wait $! || code=$?; kill -9 -$! 2>/dev/null || true; (exit $code)`;
     const isDatabase = this.environment["KIND"] === "database";
     const mariadb = `bash ${scripts}/mariadb.sh`;
+    const dumps = ["save", "checkpoint", "safety"].includes(action);
     const steps = isDatabase
-      ? [action === "save" && mariadb, action !== "create" && restic, action !== "save" && mariadb]
+      ? [dumps && mariadb, action !== "create" && restic, !dumps && mariadb]
       : [
           action === "save" && python("copy"),
           action === "save" &&

@@ -8,7 +8,7 @@ import { copyDatabase } from "../../../operations/apps/migrate/databases";
 import { kubectlWith } from "../../../operations/lib/kubectl";
 import { eventually } from "../support/eventually";
 import { inTurn } from "../support/order";
-import { Bench, scripts } from "./bench";
+import { Bench, checkpoint, scripts } from "./bench";
 
 const everything = `
 ALTER DATABASE COLLATE utf8mb4_bin;
@@ -96,6 +96,18 @@ describe("a database of MariaDB", () => {
     bench.succeeds("create");
     sql(everything);
     assert.equal(bench.succeeds("create").result, "unchanged");
+    assert.equal(sql(contents), whole);
+  });
+
+  it("comes back from the backup before an update, and from a safety copy only by its generation (U5)", () => {
+    assert.equal(checkpoint(bench).result, "saved");
+    sql("UPDATE posts SET title = 'later'");
+    const { generation } = bench.succeeds("safety");
+    const safe = { HAS_SAFETY_COPY: "yes" };
+    sql("DELETE FROM posts");
+    bench.succeeds("restore", { ...safe, COPY: `@${generation ?? ""}` });
+    assert.equal(sql("SELECT title FROM posts"), "later");
+    bench.succeeds("restore", safe);
     assert.equal(sql(contents), whole);
   });
 

@@ -340,7 +340,7 @@ describe("a volume", () => {
       assert.match(bench.succeeds("verify").log, /notes: 150 file\(s\)/);
       assert.match(
         bench.succeeds("verify", { SAMPLE_ABOVE_KILOBYTES: "1" }).log,
-        /notes: (9[89]|100) file\(s\)/,
+        /notes: 100 file\(s\)/,
       );
     }),
   );
