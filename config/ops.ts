@@ -47,7 +47,7 @@ const appBackups = z.strictObject({
     .describe("Age of an app's newest backup at which an alert fires."),
 });
 
-/** Endpoint probes, status page and app backups: `bramble:ops`. */
+/** Endpoint probes, status page, app backups and updates: `bramble:ops`. */
 export const ops = z.strictObject({
   probes: z
     .strictObject({
@@ -77,4 +77,8 @@ export const ops = z.strictObject({
     .prefault({})
     .describe("The status page."),
   appBackups: appBackups.prefault({}).describe("Backups of the apps' volumes and databases."),
+  undoFailedUpdates: z
+    .boolean()
+    .default(true)
+    .describe("Return an app to its earlier version and data if its new version cannot start."),
 });

@@ -11,6 +11,7 @@ import type { Keyring } from "../components/backup/Keyring";
 import { createObjectReader } from "../components/backup/objectReader";
 import { repositoryAt, secretKeys } from "../components/backup/repository";
 import type { AppBackupSettings } from "../components/backup/settings";
+import { argoCdNamespace } from "../components/gitops/renderApplication";
 import type { HomeServices } from "../components/namespace/createHome";
 import { childOptions, type ClusterScope } from "../components/options";
 import { outside } from "../components/outside";
@@ -98,7 +99,10 @@ export function appBackups(
   secrets: CopySecrets,
   base: ClusterScope &
     Pick<CopyKeys, "keepersKey"> &
-    Pick<HomeServices, "kubectl" | "guards"> & { readonly ready: readonly Resource[] },
+    Pick<HomeServices, "kubectl" | "guards"> & {
+      readonly ready: readonly Resource[];
+      readonly argoCd?: Resource | undefined;
+    },
   keyring: Keyring,
 ): AppBackups {
   const { provider, anchor, keepersKey, kubectl, guards, ready } = base;
@@ -142,6 +146,12 @@ export function appBackups(
     },
     options,
   );
+  const applications = new Set(
+    stackWorkloads(config).flatMap((one) =>
+      one.pods.flatMap(({ application }) => application ?? []),
+    ),
+  );
+  backups.letResume(argoCdNamespace(config), [...applications], [base.argoCd ?? []].flat());
   if (hasObjectBackups(config) && places.length > 0)
     backups.protect(pods.objectBackups.namespace, createObjectReader(guards, options));
   return backups;

@@ -1,8 +1,14 @@
 import * as pulumi from "@pulumi/pulumi";
+import { setTimeout as sleep } from "node:timers/promises";
 import { pods } from "../catalogue/network";
+import { appsNamespace } from "../components/app/ownAppSpec";
 import { backUpBeforeDestroy } from "../components/backup/changes/backUpBeforeDestroy";
 import { ChangeGuard, type GuardedStack } from "../components/backup/changes/ChangeGuard";
-import type { Api } from "../components/cluster/api";
+import type { DeclaredApp } from "../components/backup/changes/deployed";
+import { appsOf } from "../components/backup/settings";
+import type { Readiness } from "../components/cluster/rollout/Readiness";
+import { applicationPath } from "../components/gitops/pause";
+import { argoCdNamespace } from "../components/gitops/renderApplication";
 import { outside, valueOf } from "../components/outside";
 import { Task } from "../components/Task";
 import { secretVariables } from "../config/appContainer";
@@ -40,18 +46,58 @@ export function databaseApps(apps: Config["apps"]): Map<string, string[]> {
   return found;
 }
 
+/** The cluster's own objects are backed up too, and belong to no app. */
+const isData = (copied: object) => "claim" in copied || "server" in copied;
+
+/** What the stack file says of each app that runs or has data. */
+function declaredApps(config: Config): DeclaredApp[] {
+  const workloads = stackWorkloads(config);
+  const copied = workloads.flatMap((one) => one.copied.filter(isData));
+  const running = workloads.flatMap(({ namespace, pods: all }) =>
+    all.map((one) => ({ ...one, namespace })),
+  );
+  const databases = databaseApps(config.apps);
+  const names = [...running.map(({ app }) => app), ...copied.flatMap(appsOf)];
+  return [...new Set(names)].map((name) => {
+    const [own, row] = [running.find(({ app }) => app === name), config.apps[name]];
+    const servers = databases.get(name) ?? [];
+    const isUsed = (user: string) => user === name || servers.includes(user);
+    const peers = Object.entries(config.apps).filter(
+      ([other, { networks }]) =>
+        row?.uses.includes(other) === true || networks.some((one) => row?.networks.includes(one)),
+    );
+    return {
+      name,
+      // An app without pods in the stack file is disabled, or is one of the user's own code.
+      namespace: own?.namespace ?? appsNamespace,
+      tags: copied.flatMap((one) => (appsOf(one).some(isUsed) ? one.tag : [])),
+      servers,
+      calls: peers.map(([other]) => other).filter((other) => other !== name),
+      isRelease: own !== undefined && own.controller === undefined,
+      application: own?.application && applicationPath(argoCdNamespace(config), own.application),
+    };
+  });
+}
+
 export function guardedStack(config: Config): GuardedStack {
-  const ofApps = stackWorkloads(config).filter(
+  const workloads = stackWorkloads(config);
+  const ofApps = workloads.filter(
     (one) => !one.service && one.pods.some(({ controller }) => controller),
   );
   return {
     apps: ofApps.flatMap((one) => one.pods.map(({ app }) => `${one.namespace}/${app}`)),
-    namespaces: [...ofApps, pods.postgres, pods.mariadb].map(({ namespace }) => namespace),
-    databaseApps: databaseApps(config.apps),
+    declared: declaredApps(config),
+    namespaces: [pods.postgres, pods.mariadb, ...workloads]
+      .map(({ namespace }) => namespace)
+      .concat(appsNamespace),
     restorer: restorerNamespace(config),
     hasBackups: hasAppBackups(config),
+    undoes: config.ops.undoFailedUpdates,
   };
 }
+
+/** An app is down while some of an update's waits last. */
+const eager = { now: Date.now, pause: () => sleep(250) };
 
 /** Backs apps up before they are changed, removed or destroyed. Call it before all other transformations. */
 export function guardChanges(config: Config) {
@@ -75,22 +121,26 @@ export function guardChanges(config: Config) {
     { parent },
   );
   return {
+    versions: guard,
     /** Comes before any change in the cluster: a removed app takes the rights of its backup job with it. */
-    beforeChanges: async (api: Api | undefined): Promise<void> => {
-      guard?.connect(api);
-      decide(api !== undefined && guard !== undefined && guard.removed().length > 0);
+    beforeChanges: async (readiness: Readiness): Promise<void> => {
+      const rollouts = await readiness.rollouts;
+      const watch = rollouts && { api: rollouts.api, tell: rollouts.tell, clock: eager };
+      guard?.connect(watch, readiness.isSkipped ? undefined : rollouts);
+      decide(watch !== undefined && guard !== undefined && guard.removed().length > 0);
       await valueOf(removal.urn);
     },
     beforeDestroy: (kubeconfig: pulumi.Input<string> | undefined): void => {
       const [{ source, context }, { restorer }] = [config.cluster, guarded];
-      const namespaces = dataPlaces(config).map(({ namespace }) => namespace);
+      const places = dataPlaces(config).map(({ namespace }) => namespace);
+      // An app whose only data is a database has no backup job in its own namespace.
+      const namespaces =
+        Object.keys(config.apps).length > 0 ? [...new Set([...places, appsNamespace])] : places;
       const stack = pulumi
         .output(kubeconfig ?? "")
         .apply((text) => ({ kubeconfig: text, source, context, restorer, namespaces }));
-      const hasData = stackWorkloads(config).some(({ copied }) =>
-        copied.some((one) => "claim" in one || "server" in one),
-      );
-      backUpBeforeDestroy(namespaces.length > 0 ? stack : undefined, hasData, resources, parent);
+      const hasData = stackWorkloads(config).some(({ copied }) => copied.some(isData));
+      backUpBeforeDestroy(places.length > 0 ? stack : undefined, hasData, resources, parent);
     },
   };
 }

@@ -6,6 +6,7 @@ import {
   type Observed,
   readLedger,
   reportData,
+  stoppedWaits,
   strandedBackups,
   unfinished,
 } from "../components/backup/observe";
@@ -112,6 +113,8 @@ export function observeData(
       ({ app, patience }) => owners.includes(app) || patience === Infinity,
     );
   };
+  readiness.stoppedWaits = async (api, app) =>
+    stoppedWaits(await readLedger(api, observed.restorer), app);
   let isDeployed = false;
   readiness.add(workloads, (rollouts) => {
     isDeployed = true;

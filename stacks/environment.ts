@@ -72,7 +72,7 @@ export function deploy({ config, secrets, appSecrets }: Settings): {
   readonly handles: Handles;
 } {
   const changes = guardChanges(config);
-  const resumption = resume();
+  const resumption = resume(changes.versions);
   const keyring = new Keyring(secrets);
   const target = cluster(config, secrets, keyring, resumption, changes.beforeChanges);
   const installed = { ...target, ...platform(config, target, secrets) };

@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { type Api, foreignApi, ownApi } from "../components/cluster/api";
 import { ClusterProvider, type Connected } from "../components/cluster/ClusterProvider";
-import { Resumption } from "../components/cluster/resume/Resumption";
+import { Resumption, type Versions } from "../components/cluster/resume/Resumption";
 import { providerName } from "../components/cluster/resume/state";
 import { Readiness } from "../components/cluster/rollout/Readiness";
 import { runError } from "../components/cluster/runError";
@@ -13,10 +13,15 @@ import type { Config } from "../config/schema";
 const isSet = (variable: string): boolean => process.env[variable] === "true";
 
 /** Reads what earlier runs have left undone. Call it before the first resource is made. */
-export function resume(): Resumption | undefined {
+export function resume(versions?: Versions): Resumption | undefined {
   const world = outside();
   if (world?.past === undefined) return undefined;
-  const resumption = new Resumption(world, world.past, isSet("PULUMI_K8S_UPSERT_EXISTING_OBJECTS"));
+  const resumption = new Resumption(
+    world,
+    world.past,
+    isSet("PULUMI_K8S_UPSERT_EXISTING_OBJECTS"),
+    versions,
+  );
   pulumi.runtime.registerStackTransformation(resumption.transformation);
   return resumption;
 }
@@ -27,7 +32,7 @@ export interface Comparisons {
   /** Gives the changes of the stack file that the cluster cannot take. */
   readonly refusals: (api: Api) => Promise<readonly string[]>;
   /** Runs if nothing is refused. */
-  readonly beforeChanges?: ((api: Api | undefined) => Promise<void>) | undefined;
+  readonly beforeChanges?: ((readiness: Readiness) => Promise<void>) | undefined;
 }
 
 /**
@@ -65,13 +70,6 @@ export async function compare(
   refuse(refused);
 }
 
-/** Throws an error with a fixed message: the SDK prefixes the name of each input that waited for it. */
-function throwVerbatim(error: unknown): never {
-  if (!(error instanceof Error)) throw error;
-  const { message } = error;
-  throw Object.defineProperty(error, "message", { get: () => message, set: () => undefined });
-}
-
 /**
  * The Kubernetes provider of a cluster.
  *
@@ -102,7 +100,7 @@ export function connect(
   const upserts = api.then(async (found) => {
     if (readiness === undefined) return true;
     await compare(found, valueOf(dependsOn.map(({ urn }) => urn)), comparisons, readiness);
-    await comparisons.beforeChanges?.(found);
+    await comparisons.beforeChanges?.(readiness);
     // Without the state, Bramble cannot tell its own objects from others: the provider refuses both.
     return comparisons.resumption && true;
   });
@@ -114,7 +112,7 @@ export function connect(
       enableConfigMapMutable: true,
       enableSecretMutable: true,
       enablePatchForce: true,
-      upsertExistingObjects: upserts.catch(throwVerbatim),
+      upsertExistingObjects: upserts,
       context,
     },
     { dependsOn: [...dependsOn] },

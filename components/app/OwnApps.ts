@@ -141,11 +141,15 @@ export class OwnApps extends ComponentResource {
     const claims = createNamedClaims(args, options);
     for (const { app, row, backings, spec } of all) {
       const told = backings.flatMap((backing) => Object.entries(backing.secrets));
-      const { values, data } = secretOf(containersOf(row), secrets, Object.fromEntries(told));
+      const { values, data, annotations } = secretOf(
+        containersOf(row),
+        secrets,
+        Object.fromEntries(told),
+      );
       const needs =
         Object.keys(data).length === 0
           ? []
-          : [new Secret(app, { metadata: appMetadata(spec), data }, options)];
+          : [new Secret(app, { metadata: appMetadata(spec, annotations), data }, options)];
       const [route, ...further] = routes?.get(app) ?? [];
       const checksum = secretChecksum(salt, values);
       if (checksum !== undefined) this.secretChecksums.set(app, checksum);

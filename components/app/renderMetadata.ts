@@ -1,4 +1,4 @@
-import type { AppSpec } from "./spec";
+import type { AppSpec, Texts } from "./spec";
 
 /** Labels that select an app's pods. A Deployment's selector is immutable, so they never change. */
 export function selectorLabels({ name, partOf }: Pick<AppSpec, "name" | "partOf">) {
@@ -21,15 +21,18 @@ export function podLabels(app: AppSpec) {
 }
 
 /** Metadata that all objects of an app share. */
-export function appMetadata(app: AppSpec) {
+export function appMetadata(app: AppSpec, more: Texts = {}) {
   const { name, namespace, description, annotations } = app;
   return {
     name,
     namespace,
     labels: { ...podLabels(app), "app.kubernetes.io/managed-by": "pulumi" },
-    annotations: { description, ...annotations },
+    annotations: { description, ...annotations, ...more },
   };
 }
+
+/** Annotation of an app's Secret: JSON that names the stack file's secret for each key. */
+export const sourcesNote = "bramble.dev/sources";
 
 /** Annotation that stops Pulumi from waiting until an object is ready. */
 export const unawaited = { "pulumi.com/skipAwait": "true" };

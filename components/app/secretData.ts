@@ -2,6 +2,8 @@ import { all, type Input, type Output, secret } from "@pulumi/pulumi";
 import type { NamedContainer } from "../../config/apps";
 import { keyedChecksum } from "./checksum";
 import { secretEntries } from "./ownFiles";
+import { sourcesNote } from "./renderMetadata";
+import type { Texts } from "./spec";
 
 /** A value for the field `data` of a Secret. In `stringData`, a removed key would remain. */
 export function encoded(value: Output<string>, isBase64 = false): Output<string> {
@@ -36,11 +38,18 @@ export function secretOf(
   const entries = [
     ...secretEntries(containers).flatMap(({ key, configKey, isBase64 = false }) => {
       const value = given[configKey];
-      return value === undefined ? [] : [{ key, value, isBase64 }];
+      return value === undefined ? [] : [{ key, configKey, value, isBase64 }];
     }),
-    ...Object.entries(more).map(([key, value]) => ({ key, value, isBase64: false })),
+    ...Object.entries(more).map(([key, value]) => ({ key, configKey: "", value, isBase64: false })),
   ];
+  const sources = entries.flatMap(({ key, configKey }) =>
+    configKey ? [[key, configKey] as const] : [],
+  );
   return {
+    /** A rollback finds the present value of a renamed key by them. */
+    annotations: {
+      ...(sources.length > 0 && { [sourcesNote]: JSON.stringify(Object.fromEntries(sources)) }),
+    } satisfies Texts,
     values: Object.fromEntries(entries.map(({ key, value }) => [key, value])),
     data: Object.fromEntries(entries.map((one) => [one.key, encoded(one.value, one.isBase64)])),
   };

@@ -116,6 +116,12 @@ export class AppBackups extends pulumi.ComponentResource {
     return this.placeOf(namespace)?.settings.copied.filter((one) => "claim" in one) ?? [];
   }
 
+  /** Lets the restorer resume Applications of Argo CD that an interrupted run has paused. */
+  letResume(namespace: string, applications: string[], argoCd: readonly pulumi.Resource[]): void {
+    if (applications.length === 0) return;
+    this.restorer?.letResume(namespace, applications, inheritOptions(this, this.options, argoCd));
+  }
+
   private placeOf(namespace: string) {
     return this.args.places.find(({ settings }) => settings.namespace === namespace);
   }

@@ -119,7 +119,11 @@ export class Restorer extends ComponentResource {
       { apiGroups: [""], resources: ["pods/log"], verbs: ["get"] },
       { apiGroups: ["batch"], resources: ["jobs"], verbs: [...read, "create", "delete"] },
       { apiGroups: ["batch"], resources: ["cronjobs"], verbs: [...read, "patch"] },
-      { apiGroups: ["apps"], resources: ["deployments/scale"], verbs: ["patch"] },
+      {
+        apiGroups: ["apps"],
+        resources: ["deployments/scale", "statefulsets/scale"],
+        verbs: ["patch"],
+      },
       { apiGroups: ["batch"], resources: ["cronjobs/status"], verbs: ["patch"] },
       {
         apiGroups: ["postgresql.cnpg.io"],
@@ -129,14 +133,22 @@ export class Restorer extends ComponentResource {
     ]);
   }
 
+  /** Lets it resume these Applications of Argo CD. */
+  letResume(namespace: string, resourceNames: string[], options: ResourceOptions): Resource {
+    const rule = { apiGroups: ["argoproj.io"], resources: ["applications"], verbs: ["patch"] };
+    // Stacks may share an Argo CD.
+    return this.grant(namespace, options, [{ ...rule, resourceNames }], this.app.namespace);
+  }
+
   private grant(
     namespace: string,
     options: ResourceOptions,
     rules: rbac.v1.PolicyRule[],
+    own: string = name,
   ): Resource {
-    const metadata = { ...appMetadata(this.app), namespace };
+    const metadata = { ...appMetadata(this.app), namespace, name: own };
     const role = new Role(`${namespace}-${name}`, { metadata, rules }, options);
-    const roleRef = { apiGroup: "rbac.authorization.k8s.io", kind: "Role", name };
+    const roleRef = { apiGroup: "rbac.authorization.k8s.io", kind: "Role", name: own };
     const subjects = [{ kind: "ServiceAccount", name, namespace: this.app.namespace }];
     return new RoleBinding(
       `${namespace}-${name}`,

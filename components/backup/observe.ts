@@ -1,6 +1,7 @@
 import type { core } from "@pulumi/kubernetes/types/output";
 import { mebibytesOf } from "../../config/quantity";
 import { type Api, list } from "../cluster/api";
+import { hostsOf } from "../cluster/nodes";
 import type { Sparse } from "../cluster/objects";
 import type { Wait } from "../cluster/waiting";
 import { actionLabel, type Restored, tagOf } from "./restorer/jobs.ts";
@@ -18,7 +19,8 @@ import {
   type Stored,
 } from "./restorer/objects.ts";
 import { hostOf } from "./repository";
-import type { WantedClaim } from "./settings";
+import { appsIn, type Stopped, stoppedIn } from "./restorer/stopped.ts";
+import { copySeconds, type WantedClaim } from "./settings";
 
 // What `pulumi preview` and `pulumi up` read of the data in the cluster.
 
@@ -46,15 +48,6 @@ function classErrors({ metadata, spec }: Claim, wanted: WantedClaim | undefined)
 }
 
 type Volume = Sparse<Pick<core.v1.PersistentVolume, "spec" | "status">>;
-
-/** The host on whose disk a volume is; none for a volume on the network. */
-export function hostsOf({ spec }: Volume): string[] {
-  return (spec?.nodeAffinity?.required?.nodeSelectorTerms ?? [])
-    .flatMap(({ matchExpressions = [] }) => matchExpressions)
-    .flatMap(({ key, operator, values = [] }) =>
-      key === "kubernetes.io/hostname" && operator === "In" ? values : [],
-    );
-}
 
 /** The app would wait for ever for a volume on the disk of another host. */
 function hostErrors(volume: Volume, wanted: WantedClaim | undefined, gone: readonly string[]) {
@@ -235,6 +228,23 @@ export async function reportData(api: Api, observed: Observed) {
   return { ledger, restored };
 }
 
+export const unfinishedRestore = (apps: string, problem: string): string =>
+  `${apps} stays stopped, because only a part of its data is restored: ${problem}\n→ the restorer keeps trying, and starts it then. To take another backup: bramble apps restore <app> --copy <ID>`;
+
+/** How long to wait for apps that a run has stopped. */
+export function waitOf({ restoring }: Stopped, apps: string) {
+  const { problem, steps = [] } = restoring ?? {};
+  const isRestoring = steps.length > 0;
+  if (problem) return { line: unfinishedRestore(apps, problem), patience: 240, isRestoring };
+  const line = `${apps} is stopped for a backup or a restore that has not ended: see kubectl get jobs --all-namespaces`;
+  return { line, patience: isRestoring ? copySeconds : 900, isRestoring };
+}
+
+export const stoppedWaits = (ledger: Ledger | undefined, app: string) =>
+  stoppedIn(ledger).flatMap(([, record]) =>
+    appsIn(record).some(({ name }) => name === app) ? waitOf(record, app) : [],
+  );
+
 /** What lacks its data or has not started with it, and how many seconds that may last. */
 export async function unfinished(
   api: Api,
@@ -251,8 +261,10 @@ export async function unfinished(
   const missing = pods.flatMap(missingDatabase);
   return observed.things.flatMap(({ app, sharedWith = [], tag, isAwaited }) => {
     const why = ledger ? ledger[`waits.${tag}`] : noLedger;
+    // After a power cut, a pod can take for ever to be deleted.
     const job = pods.find(
-      ({ metadata, spec }) => metadata.labels?.[actionLabel] && tagOf(spec) === tag,
+      ({ metadata, spec }) =>
+        metadata.labels?.[actionLabel] && !metadata.deletionTimestamp && tagOf(spec) === tag,
     );
     const lacks =
       isUncompared(ledger, tag) ||

@@ -1,6 +1,7 @@
 import { parse } from "yaml";
 import { type Api, apiAt } from "./client.ts";
 import { apiThrough, kubectlWith, withKubeconfigFile } from "./kubectl";
+import { until, type Watch } from "./waiting";
 
 export type { Api };
 
@@ -41,4 +42,27 @@ export async function read<T>(api: Api, path: string): Promise<T | undefined> {
 /** The items of a list; none if the cluster does not know their kind. */
 export async function list<T>(api: Api, path: string): Promise<T[]> {
   return (await read<{ items?: T[] }>(api, path))?.items ?? [];
+}
+
+/** The provider takes over the fields of this manager when it next applies an object. */
+const asKubectl = "?fieldManager=kubectl";
+
+/** @returns false if it exists, or its namespace does not. */
+export const create = async (api: Api, list: string, object: object): Promise<boolean> =>
+  (await api(list + asKubectl, "POST", object)) !== undefined;
+
+/**
+ * Changes an object by PUT: kubectl, which reaches an existing cluster, sends no raw PATCH.
+ *
+ * @returns whether it exists.
+ */
+export async function change<T>(watch: Watch, path: string, edit: (live: T) => T & object) {
+  const seen = { exists: false };
+  await until(watch, `whether ${path} can be changed`, async () => {
+    const live = await read<T>(watch.api, path);
+    seen.exists = live !== undefined;
+    const isDone = !live || (await watch.api(path + asKubectl, "PUT", edit(live)));
+    return isDone ? [] : [{ line: `${path} keeps changing`, patience: 30 }];
+  });
+  return seen.exists;
 }

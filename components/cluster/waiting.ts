@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import type { Api } from "./client.ts";
 
 /** Something that is not as it should be yet. */
 export interface Wait {
@@ -10,6 +11,16 @@ export interface Wait {
 export interface Clock {
   readonly now: () => number;
   readonly pause: () => Promise<unknown>;
+  /** Repeats work until the returned function is called. Default: {@link every}. */
+  readonly every?: typeof every;
+}
+
+/** The timer keeps no process from ending. */
+export function every(seconds: number, work: () => void): () => void {
+  const timer = setInterval(work, seconds * 1000).unref();
+  return () => {
+    clearInterval(timer);
+  };
 }
 
 export const realClock: Clock = { now: Date.now, pause: () => sleep(1000) };
@@ -48,4 +59,31 @@ export async function waitUntil(
     const late = waits.filter(({ patience }) => isOver(timers.get(patience) ?? 0, patience));
     if (late.length > 0) return late.sort((a, b) => a.patience - b.patience);
   }
+}
+
+/** A cluster, and the user who waits for it. */
+export interface Watch {
+  readonly api: Api;
+  readonly clock: Clock;
+  /** Gets what is waited for. */
+  readonly tell: (line: string) => void;
+}
+
+/**
+ * Like {@link waitUntil}, and tells the question unless the first look answers it.
+ *
+ * @throws Error with what has lasted too long.
+ */
+export async function until(
+  { clock, tell }: Omit<Watch, "api">,
+  question: string,
+  look: () => Promise<readonly Wait[]>,
+): Promise<void> {
+  let looks = 0;
+  const telling = () => {
+    if ((looks += 1) === 2) tell(`waiting to see ${question}`);
+    return look();
+  };
+  const [late] = await waitUntil(question, telling, clock);
+  if (late) throw new Error(late.line);
 }

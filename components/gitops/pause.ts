@@ -9,13 +9,15 @@ interface LiveApplication {
   readonly spec: { readonly syncPolicy?: { readonly automated?: { readonly enabled?: boolean } } };
 }
 
+export const applicationPath = (namespace: string, name: string): string =>
+  `/apis/argoproj.io/v1alpha1/namespaces/${namespace}/applications/${name}`;
+
 /**
  * Pulumi applies an object only when its inputs change. So one input changes whenever the
  * Application is found paused, and keeps its value otherwise.
  */
 export async function readPause(api: Api, namespace: string): Promise<Resumed> {
-  const group = "/apis/argoproj.io/v1alpha1";
-  const text = await api(`${group}/namespaces/${namespace}/applications/${applicationName}`);
+  const text = await api(applicationPath(namespace, applicationName));
   if (text === undefined) return {};
   const { metadata, spec } = JSON.parse(text) as LiveApplication;
   const { automated } = spec.syncPolicy ?? {};

@@ -180,9 +180,13 @@ export class MediaStack extends ComponentResource {
       : undefined;
     const tunnels = settings.flatMap(({ row, spec }) => {
       const sidecars = Object.entries(media.apps[row.name].sidecars);
-      const { values, data } = secretOf(sidecars, args.sidecarSecrets);
+      const { values, data, annotations } = secretOf(sidecars, args.sidecarSecrets);
       if (Object.keys(data).length === 0) return [];
-      const object = new Secret(row.name, { metadata: appMetadata(spec), data }, inNamespace);
+      const object = new Secret(
+        row.name,
+        { metadata: appMetadata(spec, annotations), data },
+        inNamespace,
+      );
       return [{ app: row.name, values, object }];
     });
     const needs = [

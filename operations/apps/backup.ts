@@ -1,27 +1,23 @@
-import type { core } from "@pulumi/kubernetes/types/output";
-import { hostsOf } from "../../components/backup/observe";
-import { outcomeOf, verifyJobName } from "../../components/backup/restorer/jobs.ts";
-import type { Pod } from "../../components/backup/restorer/objects.ts";
+import { regularJob } from "../../components/backup/changes/lastBackup";
+import { runJob } from "../../components/backup/changes/runJobs";
+import { verifyJobName } from "../../components/backup/restorer/jobs.ts";
 import {
   type AppBackupSettings,
-  appsOf,
   backupJobName,
   copySeconds,
 } from "../../components/backup/settings";
-import { hasLabels, isTrue, type StoredObject } from "../../components/cluster/objects";
 import type { Config } from "../../config/schema";
 import { dataPlaces } from "../../stacks/appBackups";
-import { podOfJob, freshName, runNow } from "../lib/jobs";
-import { getObjects, type Kubectl, kubectlWith, listObjects, withKubeconfig } from "../lib/kubectl";
+import { guardedStack } from "../../stacks/changes";
+import { freshName, runNow } from "../lib/jobs";
+import { kubectlWith, withKubeconfig } from "../lib/kubectl";
 import { recordRun, type RunRecorder } from "../lib/records";
 import { readStackConfig } from "../lib/stackFile";
 import type { StackTarget } from "../lib/stackTarget";
+import { deployedIn, type Reached } from "./whileStopped";
 
 /** Options shared by the commands that back up and restore apps. */
-export interface AppConfigsContext extends StackTarget {
-  readonly config: Config;
-  readonly kubectl: Kubectl;
-}
+export type AppConfigsContext = StackTarget & Reached;
 
 /** A volume or a database with a backup. */
 export interface BackedUp {
@@ -47,10 +43,14 @@ export function chosen(config: Config, app: string | undefined): BackedUp[] {
   const all = requiredSettings(config).flatMap((settings) =>
     settings.copied.map((copied) => ({ settings, copied })),
   );
-  const found = all.filter(({ copied }) => app === undefined || appsOf(copied).includes(app));
+  const apps = guardedStack(config).declared.filter(({ tags }) => tags.length > 0);
+  const tags = apps.flatMap((one) => (app === undefined || one.name === app ? one.tags : []));
+  const found = all.filter(({ copied }) => tags.includes(copied.tag));
   if (found.length > 0) return found;
-  const names = [...new Set(all.flatMap(({ copied }) => appsOf(copied)))].join(", ");
-  throw new Error(`${app ?? ""} is not an app with backups: choose one of ${names}`);
+  const names = apps.filter((one) => all.some(({ copied }) => one.tags.includes(copied.tag)));
+  throw new Error(
+    `${app ?? ""} is not an app with backups: choose one of ${names.map(({ name }) => name).join(", ")}`,
+  );
 }
 
 function recorded<T>(
@@ -59,32 +59,6 @@ function recorded<T>(
   work: (recorder: RunRecorder) => Promise<T>,
 ): Promise<T> {
   return recordRun({ stack, kind, nodes: [], directory }, work);
-}
-
-/** Says so if the data is only on hosts that are down: its job would wait for them. */
-async function deadHostOf(kubectl: Kubectl, { copied, settings: { namespace } }: BackedUp) {
-  const nodes = await getObjects(kubectl, "nodes");
-  const dead = nodes.flatMap((node) => (isTrue(node, "Ready") ? [] : node.metadata.name));
-  if (dead.length === 0) return undefined;
-  const volumes = await getObjects<StoredObject<core.v1.PersistentVolume>>(
-    kubectl,
-    "persistentvolumes",
-  );
-  const hosts = volumes.flatMap((volume) => {
-    const { claimRef } = volume.spec ?? {};
-    // All volumes in the namespace of a database are those of its server.
-    const isOwn =
-      claimRef?.namespace === namespace && (!("claim" in copied) || claimRef.name === copied.claim);
-    return isOwn && volume.status?.phase === "Bound" ? hostsOf(volume) : [];
-  });
-  if ("claim" in copied && copied.users) {
-    // The job of a volume on the network runs beside its app.
-    const { users } = copied;
-    const pods = await listObjects<Pod>(kubectl, "pods", namespace);
-    hosts.push(...pods.flatMap((pod) => (hasLabels(pod, users) ? (pod.spec.nodeName ?? []) : [])));
-  }
-  if (hosts.length === 0 || !hosts.every((host) => dead.includes(host))) return undefined;
-  return `${copied.name} is not backed up: its host ${[...new Set(hosts)].join(", ")} is down. Start it, or see docs/runbooks/rebuild.md#the-host-is-dead`;
 }
 
 /**
@@ -99,33 +73,38 @@ export async function backupAppConfigs(
   return backUp(context, chosen(context.config, app));
 }
 
+export const lacksJob = (name: string): string =>
+  `${name} has no backup job, or one of an earlier Bramble: run pulumi up first`;
+
 /** The same for some volumes and databases. */
 export async function backUp(
   context: AppConfigsContext,
   things: readonly BackedUp[],
 ): Promise<number> {
-  const { kubectl, print } = context;
+  const { cluster, data } = await deployedIn(context);
   const troubles: string[] = [];
   await recorded(context, "backup", async ({ phase }) => {
-    for (const { copied, settings } of things) {
-      const { name } = copied;
+    for (const { copied } of things) {
+      const { name, tag } = copied;
+      const one = data.find((known) => known.tag === tag);
       const job = async () => {
-        const [cronJob, { namespace }] = [backupJobName(name), settings];
-        const fresh = freshName(cronJob);
-        await runNow(kubectl, namespace, cronJob, copySeconds, fresh, () =>
-          deadHostOf(kubectl, { copied, settings }),
-        );
-        const pod = await podOfJob(kubectl, namespace, fresh);
-        return pod ? outcomeOf(pod).notes : [];
+        if (one === undefined) throw new Error(lacksJob(name));
+        const fresh = regularJob(one, { name: freshName(backupJobName(name)), isRetried: true });
+        const { result, notes } = await runJob(cluster, fresh, one.hosts);
+        if (result === "failed") throw new Error(`${name} is not backed up: ${notes.join("; ")}`);
+        return notes;
       };
       await phase(`back up ${name}`, job).then(
         (notes) => {
-          print(`${name}: ${["backed up", ...notes].join("; ")}\n`);
+          cluster.tell(`${name}: ${["backed up", ...notes].join("; ")}`);
         },
         (error: unknown) => troubles.push(error instanceof Error ? error.message : String(error)),
       );
     }
-    if (troubles.length > 0) throw new Error(troubles.join("\n"));
+    if (troubles.length > 0)
+      throw new Error(
+        [...troubles, `${troubles.length} of ${things.length} backups failed`].join("\n"),
+      );
   });
   return 0;
 }
@@ -135,7 +114,7 @@ export async function verifyAppConfigs(context: AppConfigsContext): Promise<numb
   for (const { namespace } of requiredSettings(context.config)) {
     const said = await recorded(context, "backup", ({ phase }) =>
       phase(`trial restore in ${namespace}`, () =>
-        runNow(context.kubectl, namespace, verifyJobName, copySeconds),
+        runNow(context.kubectl, namespace, verifyJobName, copySeconds, context.clock),
       ),
     );
     context.print(said);

@@ -83,6 +83,17 @@ export function backupsIn({ snapshots }: Inventory, tags: readonly string[]): Ba
   return [...backups.values()].sort((one, other) => other.generation - one.generation);
 }
 
+export const isId = (copy: string): boolean => /^[0-9a-f]{4,64}$/.test(copy);
+
+/** @throws Error with one line unless `--copy` has the form of a day, a time or an ID. */
+export function refuseUnknownCopy(copy: string): void {
+  const isDay = /^\d{4}-\d\d-\d\d(T\d\d:\d\d(:\d\dZ?)?)?$/.test(copy) && !isNaN(Date.parse(copy));
+  if (isDay || isId(copy) || copy === "latest") return;
+  throw new Error(
+    `--copy: ${copy} names no backup: write a day (2026-01-31), a time in UTC (2026-01-31T14:00) or its ID`,
+  );
+}
+
 /**
  * The backup with an ID, and for each other tag the one that is nearest in time, as `COPY` takes them.
  * A safety copy stands alone, and is no partner of another backup. Empty if none has the ID.

@@ -20,7 +20,16 @@ import {
 import { readStackConfig } from "../lib/stackFile";
 import type { StackTarget } from "../lib/stackTarget";
 import { type AppConfigsContext, chosen } from "./backup";
-import { answerIn, backupsIn, copiesAt, type Inventory, readerJob, unreadLines } from "./backups";
+import {
+  answerIn,
+  backupsIn,
+  copiesAt,
+  type Inventory,
+  readerJob,
+  unreadLines,
+  isId,
+  refuseUnknownCopy,
+} from "./backups";
 
 interface Wish {
   readonly app?: string | undefined;
@@ -50,8 +59,6 @@ interface Found {
   readonly types: Partial<Record<(typeof parts)[number], string>>;
 }
 
-const isId = (copy: string) => /^[0-9a-f]{4,64}$/.test(copy);
-
 /** @throws Error with one line if the options do not go together, or the folder is in use. */
 function checked({ app, copy = "latest", empty, to, path }: Wish) {
   if (to === undefined)
@@ -59,11 +66,7 @@ function checked({ app, copy = "latest", empty, to, path }: Wish) {
   if (empty)
     throw new Error("--to downloads a backup, and --empty gives up an app's data: choose one");
   if (app === undefined) throw new Error("--to needs the name of one app");
-  const isDay = /^\d{4}-\d\d-\d\d(T\d\d:\d\d(:\d\dZ?)?)?$/.test(copy) && !isNaN(Date.parse(copy));
-  if (!isDay && !isId(copy) && copy !== "latest")
-    throw new Error(
-      `--copy: ${copy} names no backup: write a day (2026-01-31), a time in UTC (2026-01-31T14:00) or its ID`,
-    );
+  refuseUnknownCopy(copy);
   if (path?.split("/").includes(".."))
     throw new Error(`--path: ${path} has .. in it: write the path without`);
   const folder = resolve(to);

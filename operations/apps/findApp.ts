@@ -1,5 +1,6 @@
 import { charts } from "../../catalogue/charts";
 import { appsNamespace } from "../../components/app/ownAppSpec";
+import type { Clock } from "../../components/cluster/waiting";
 import { nearest } from "../../config/problems";
 import type { Config } from "../../config/schema";
 import { stackWorkloads } from "../../stacks/workloads";
@@ -25,6 +26,7 @@ export interface AppOptions extends StackTarget {
 export interface RunningApp extends AppOptions {
   readonly config: Config;
   readonly kubectl: Kubectl;
+  readonly clock?: Clock;
   readonly attached: AttachedKubectl;
   /** Options with which kubectl reaches the cluster. */
   readonly cluster: readonly string[];

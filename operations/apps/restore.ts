@@ -1,23 +1,41 @@
+import { closed, readHistory, writeHistory } from "../../components/backup/changes/checkpoints";
+import {
+  type App,
+  type Cluster,
+  type Data,
+  dataOf,
+  groupsOf,
+  namesOf,
+  savedFolder,
+} from "../../components/backup/changes/deployed";
+import { type Copies, replaceData } from "../../components/backup/changes/replaceData";
+import { runJob } from "../../components/backup/changes/runJobs";
+import { awaitStarted, Stops } from "../../components/backup/changes/Stops";
 import {
   type Action,
   failed,
   jobFrom,
   type Outcome,
-  outcomeOf,
 } from "../../components/backup/restorer/jobs.ts";
-import { type CronJob, ledgerName } from "../../components/backup/restorer/objects.ts";
-import { appsOf, backupJobName } from "../../components/backup/settings";
-import { restorerNamespace } from "../../stacks/appBackups";
-import { awaitJob, podOfJob } from "../lib/jobs";
-import type { Kubectl } from "../lib/kubectl";
+import { type CronJob, isDatabaseTag } from "../../components/backup/restorer/objects.ts";
+import { backupJobName } from "../../components/backup/settings";
+import { findObject, type Kubectl } from "../lib/kubectl";
 import { recordRun } from "../lib/records";
 import { recoveryKey } from "../lib/recoveryKey";
 import { presentHosts, runOnHost } from "../lib/ssh";
 import type { StackTarget } from "../lib/stackTarget";
 import { renderTable } from "../lib/table";
 import { typedWord } from "../lib/terminal";
-import { type AppConfigsContext, type BackedUp, chosen, withApps } from "./backup";
-import { awaitStarted, whileStopped } from "./whileStopped";
+import {
+  type AppConfigsContext,
+  type BackedUp,
+  backUp,
+  chosen,
+  lacksJob,
+  withApps,
+} from "./backup";
+import { copiesAt, isId, listBackups, refuseUnknownCopy } from "./backups";
+import { deployedIn } from "./whileStopped";
 
 interface Wish {
   /** Default: all apps. */
@@ -46,79 +64,35 @@ export async function renderAction(
   variables: Record<string, string>,
 ) {
   const name = backupJobName(copied.name);
-  const found = await kubectl([
-    "get",
+  const cronJob = await findObject<CronJob>(
+    kubectl,
     "cronjob",
     name,
     "--namespace",
     settings.namespace,
-    "--output",
-    "json",
-  ]);
-  const cronJob = JSON.parse(found) as CronJob;
-  if (cronJob.metadata.labels?.["bramble.dev/format"] === undefined) {
-    throw new Error(`${name} is of an earlier Bramble: run pulumi up first`);
-  }
-  return jobFrom(cronJob, action, { variables });
-}
-
-async function act(
-  kubectl: Kubectl,
-  thing: BackedUp,
-  action: Action,
-  variables: Record<string, string> = {},
-): Promise<Outcome> {
-  const job = await renderAction(kubectl, thing, action, variables);
-  const { name, namespace } = job.metadata;
-  // Takes the place of a job of the restorer, or of an interrupted run, once its pod has ended.
-  await kubectl(
-    ["replace", "--force", "--cascade=foreground", "--filename", "-"],
-    JSON.stringify(job),
   );
-  try {
-    const problem = await awaitJob(kubectl, namespace, name, job.spec.activeDeadlineSeconds).then(
-      () => undefined,
-      failure,
-    );
-    const pod = await podOfJob(kubectl, namespace, name);
-    return pod && pod.status.phase !== "Pending"
-      ? outcomeOf(pod)
-      : (problem ?? failed(`job ${name} has no pod`));
-  } finally {
-    await kubectl([
-      "delete",
-      "job",
-      name,
-      "--namespace",
-      namespace,
-      "--ignore-not-found",
-      "--cascade=foreground",
-    ]);
-  }
+  if (cronJob?.metadata.labels?.["bramble.dev/format"] === undefined)
+    throw new Error(lacksJob(copied.name));
+  return jobFrom(cronJob, action, { variables });
 }
 
 /** `<cluster>.volume.<host>.<namespace>.<claim>.<time>.age` */
 const archiveName =
   /^[\w-]+\.volume\.[\w-]+\.([\w-]+)\.([\w.-]+)\.(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z\.age$/;
 
+/** Unpacks an archive of format 1 into its volume. */
 async function putArchiveBack(
-  { stack, directory, config, kubectl }: AppConfigsContext,
-  thing: BackedUp,
+  { stack, directory, config }: AppConfigsContext,
+  cluster: Cluster,
+  { cronJob, hosts }: Data,
   name: string,
 ): Promise<Outcome> {
-  const claim = name.replace(archiveName, "$1/$2");
   const host = presentHosts(config).find(({ role }) => role === "server");
-  if (
-    !host ||
-    !("claim" in thing.copied) ||
-    claim !== `${thing.settings.namespace}/${thing.copied.claim}`
-  ) {
-    return { result: "unchanged", time: "", notes: [] };
-  }
+  if (host === undefined) return failed("only a server of Bramble's own cluster reads archives");
   const call = {
     host,
     script: "volume-archive.sh",
-    args: ["--name", name, "--claim", claim],
+    args: ["--name", name, "--claim", name.replace(archiveName, "$1/$2")],
     timeoutSeconds: 86_400,
   };
   const input = await recoveryKey(stack, undefined, directory);
@@ -126,142 +100,157 @@ async function putArchiveBack(
     { stack, directory, config, identity: process.env["BRAMBLE_IDENTITY"] },
     { ...call, input },
   );
-  const outcome = await act(kubectl, thing, "settle");
+  const outcome = await runJob(cluster, jobFrom(cronJob, "settle"), hosts);
   return { ...outcome, time: name.replace(archiveName, "$3-$4-$5T$6:$7:$8Z") };
 }
 
-export async function replace(
-  kubectl: Kubectl,
-  thing: BackedUp,
-  action: Action,
-  COPY: string,
-): Promise<Outcome> {
-  // Where this fails, the database stays in its server under another name.
-  const safety = "image" in thing.copied ? await act(kubectl, thing, "safety") : undefined;
-  const isSafe = safety?.result === "saved";
-  const outcome = await act(kubectl, thing, action, {
-    COPY,
-    ...(isSafe && { HAS_SAFETY_COPY: "yes" }),
-  });
-  if (!isSafe || outcome.result === "failed" || outcome.result === "unchanged") return outcome;
-  return { ...outcome, notes: [...outcome.notes, ...safety.notes] };
-}
-
-async function startAfresh(
-  { kubectl, config }: AppConfigsContext,
-  thing: BackedUp,
-): Promise<Outcome> {
-  // What waits for a destination that is gone has nothing to save first.
-  const found = await act(kubectl, thing, "create");
-  const outcome = found.result === "unchanged" ? await replace(kubectl, thing, "empty", "") : found;
-  if (outcome.result === "failed") return outcome;
-  const patch = JSON.stringify({
-    data: { [`emptied.${thing.copied.tag}`]: new Date().toISOString() },
-  });
-  const ledger = ["configmap", ledgerName, "--namespace", restorerNamespace(config)];
-  await kubectl(["patch", ...ledger, "--type", "merge", "--patch", patch]);
-  return outcome;
-}
-
-function putBack(options: RestoreAppOptions, thing: BackedUp): Promise<Outcome> {
-  const { kubectl, snapshot = "latest", empty } = options;
-  if (archiveName.test(snapshot)) return putArchiveBack(options, thing, snapshot);
-  return empty ? startAfresh(options, thing) : replace(kubectl, thing, "restore", snapshot);
-}
-
-export const usersOf = (things: readonly BackedUp[]) => [
-  ...new Set(things.flatMap(({ copied }) => appsOf(copied))),
-];
-
-/** What is restored in one go, so that no app starts with one half of its data from the backup. */
-function groupsOf(things: readonly BackedUp[]): BackedUp[][] {
-  return things.reduce<BackedUp[][]>((groups, thing) => {
-    const joined = groups.filter((group) =>
-      usersOf(group).some((app) => appsOf(thing.copied).includes(app)),
-    );
-    return [...groups.filter((group) => !joined.includes(group)), [...joined.flat(), thing]];
-  }, []);
-}
-
-function refuseUnknownCopy(copy: string): void {
-  const isDay = /^\d{4}-\d\d-\d\d(T\d\d:\d\d(:\d\dZ?)?)?$/.test(copy) && !isNaN(Date.parse(copy));
-  if (isDay || /^(latest|[0-9a-f]{4,64})$/.test(copy) || archiveName.test(copy)) return;
-  throw new Error(
-    `--copy: ${copy} names no backup: write a day (2026-01-31), a time in UTC (2026-01-31T14:00) or its ID`,
+/** The backup that each volume and database of some apps gets. */
+async function copiesFor(options: RestoreAppOptions, apps: readonly App[]): Promise<Copies> {
+  const { app, snapshot = "latest", empty, filled } = options;
+  const all = dataOf(apps).filter(({ tag }) => !filled?.has(tag));
+  if (empty)
+    return new Map(dataOf(apps.filter(({ name }) => name === app)).map((one) => [one, undefined]));
+  if (archiveName.test(snapshot)) {
+    const isIt = ({ cronJob }: Data) =>
+      snapshot.replace(archiveName, "$1/$2") ===
+      `${cronJob.metadata.namespace}/${savedFolder(cronJob)?.claim ?? ""}`;
+    return new Map(all.filter(isIt).map((one) => [one, snapshot]));
+  }
+  if (!isId(snapshot)) return new Map(all.map((one) => [one, snapshot]));
+  const backups = await listBackups(options);
+  // Only the apps that go with the data of that ID.
+  const found = groupsOf(apps, apps).flatMap((group) => [
+    ...copiesAt(
+      backups,
+      snapshot,
+      dataOf(group).map(({ tag }) => tag),
+    ),
+  ]);
+  return new Map(
+    found.flatMap(([tag, copy]) =>
+      all.flatMap((one) => (one.tag === tag ? [[one, copy] as const] : [])),
+    ),
   );
 }
 
+/** Replaces the data of apps that go together, while they are stopped. Gives the outcomes, by tag. */
+async function restoreGroup(
+  options: RestoreAppOptions,
+  cluster: Cluster,
+  group: readonly App[],
+  copies: Copies,
+) {
+  const stops = new Stops(cluster);
+  const work = async (): Promise<ReadonlyMap<string, Outcome>> => {
+    const [[data, copy = ""] = []] = copies;
+    if (data && archiveName.test(copy))
+      return new Map([[data.tag, await putArchiveBack(options, cluster, data, copy)]]);
+    const {
+      outcomes,
+      problem = "",
+      staysStopped,
+    } = await replaceData(cluster, stops, group, copies);
+    if (staysStopped) cluster.tell(problem);
+    return outcomes;
+  };
+  const outcomes = await stops.during(group, work, { isRestore: true });
+  await stops.start();
+  // The next update must keep this data, and not go back to that from before a failed one.
+  for (const { name } of group) {
+    const history = await readHistory(cluster, name);
+    const isReplaced = [...outcomes.values()].every(({ result }) => result !== "failed");
+    if (isReplaced && history.update?.state === "tried")
+      await writeHistory(cluster, name, closed(history));
+  }
+  for (const [{ tag, cronJob }, copy] of copies) {
+    if (copy !== undefined || isDatabaseTag(tag) || outcomes.get(tag)?.result !== "empty") continue;
+    // Without this, its backups fail until the app writes a file. A destination that is gone may refuse it.
+    const { result, notes } = await runJob(cluster, jobFrom(cronJob, "emptied"));
+    if (result === "failed")
+      cluster.tell(`${tag}: its backups do not know that it is empty: ${notes.join("; ")}`);
+  }
+  return outcomes;
+}
+
 /**
- * Restores the volumes and databases of an app, or of all, and ends with a table. One that fails stays
- * as it was, and does not stop the others.
+ * Restores the volumes and databases of an app, or of all, and ends with a table. Apps that share data
+ * are restored together. Those that fail stay as they were, and do not stop the others.
  *
  * @returns the exit code: 1 if the user did not confirm.
  * @throws Error with one line, after the table, if something was not restored or does not start.
  */
 export async function restoreAppConfig(options: RestoreAppOptions): Promise<number> {
   const { config, print, app, snapshot = "latest", empty, filled, confirm } = options;
-  refuseUnknownCopy(snapshot);
+  if (!archiveName.test(snapshot)) refuseUnknownCopy(snapshot);
   if (empty && (app === undefined || snapshot !== "latest"))
     throw new Error("--empty needs the name of one app, and no --copy");
-  const all = chosen(config, app);
-  const apps = usersOf(all);
-  const things = all.map(({ copied }) => copied.name).join(", ");
+  const wanted = chosen(config, app).map(({ copied }) => copied);
+  const known = chosen(config, undefined);
+  const { cluster, apps, data } = await deployedIn(options);
+  const lacking = wanted.find(({ tag }) => !data.some((one) => one.tag === tag));
+  if (lacking) throw new Error(lacksJob(lacking.name));
+  const named = apps.filter((one) => one.tags.length > 0 && (app ?? one.name) === one.name);
+  const copies = await copiesFor(options, groupsOf(named, apps).flat());
+  const things = (some: Copies) =>
+    known.filter(({ copied }) => [...some.keys()].some(({ tag }) => tag === copied.tag));
+  const names = (some: readonly BackedUp["copied"][]) => some.map(({ name }) => name).join(", ");
+  if (copies.size === 0 && !filled?.size)
+    throw new Error(`${snapshot} is no backup of ${names(wanted)}; no changes made`);
+  const groups = groupsOf(named, apps).filter((group) =>
+    dataOf(group).some((one) => copies.has(one)),
+  );
+  const what = names(things(copies).map(({ copied }) => copied));
   const fate = empty
-    ? `started again without the data of ${things}`
-    : `replaced by backup ${snapshot} of ${things}`;
+    ? `started again without the data of ${what}`
+    : `replaced by backup ${snapshot} of ${what}`;
   if (
     !(await confirm(
-      `${apps.join(", ")}: stopped, and ${fate}; what is there now is kept.`,
+      `${namesOf(groups.flat())}: stopped, and ${fate}; what is there now is kept.`,
       app ?? "all",
     ))
   )
     return 1;
   const rows: (readonly [app: string, data: string, Outcome])[] = [];
-  const add = ({ copied }: BackedUp, outcome: Outcome) =>
-    rows.push([copied.app, `${"image" in copied ? "database" : "volume"} ${copied.name}`, outcome]);
-  await recordRun({ ...options, kind: "restore", nodes: [] }, async (recorder) => {
-    const started: string[] = [];
-    for (const group of groupsOf(all)) {
-      const left: BackedUp[] = [];
-      for (const thing of group) {
-        const fill = filled?.get(thing.copied.tag);
-        if (fill) add(thing, fill);
-        else left.push(thing);
-      }
-      if (left.length === 0) continue;
-      const users = usersOf(left);
-      print(`restoring ${users.join(", ")} …\n`);
-      await whileStopped(options, users, recorder, async () => {
-        for (const thing of left)
-          add(
-            thing,
-            await recorder
-              .phase(`put ${thing.copied.name} back`, () => putBack(options, thing))
-              .catch(failure),
-          );
-      }).catch((error: unknown) => rows.push([users[0] ?? "", "-", failure(error)]));
-      if (!rows.some(([of, , { result }]) => users.includes(of) && result === "failed"))
-        started.push(...users);
+  const add = (outcomes: ReadonlyMap<string, Outcome> | undefined) => {
+    for (const { copied } of known) {
+      const outcome = outcomes?.get(copied.tag);
+      if (outcome)
+        rows.push([
+          copied.app,
+          `${"image" in copied ? "database" : "volume"} ${copied.name}`,
+          outcome,
+        ]);
     }
-    for (const name of started)
-      await awaitStarted(options, name).catch((error: unknown) =>
-        rows.push([name, "its start", failure(error)]),
+  };
+  const hasFailed = ([, , { result }]: (typeof rows)[number]) => result === "failed";
+  add(filled);
+  await recordRun({ ...options, kind: "restore", nodes: [] }, async ({ phase }) => {
+    const restored: App[][] = [];
+    for (const group of groups) {
+      const own = new Map([...copies].filter(([one]) => dataOf(group).includes(one)));
+      const first = rows.length;
+      print(`restoring ${namesOf(group)} …\n`);
+      await phase(`restore ${namesOf(group)}`, () =>
+        restoreGroup(options, cluster, group, own),
+      ).then(add, (error: unknown) => rows.push([group[0]?.name ?? "", "-", failure(error)]));
+      if (!rows.slice(first).some(hasFailed)) restored.push(group);
+    }
+    for (const group of restored)
+      await awaitStarted(cluster, group).catch((error: unknown) =>
+        rows.push([group[0]?.name ?? "", "its start", failure(error)]),
       );
-    const lines = rows.map(([name, data, { time, result, notes }]) => [
+    const lines = rows.map(([name, one, { time, result, notes }]) => [
       name,
-      data,
+      one,
       time || "-",
       [result === "failed" ? "FAILED" : result, notes.join("; ")].filter(Boolean).join(": "),
     ]);
     print(renderTable([["APP", "DATA", "BACKUP OF", "RESULT"], ...lines]));
-    const wrong = new Set(
-      rows.flatMap(([name, , { result }]) => (result === "failed" ? name : [])),
-    );
+    const wrong = new Set(rows.filter(hasFailed).map(([name]) => name));
     if (wrong.size > 0) throw new Error(`not restored: ${[...wrong].join(", ")}`);
-    if (rows.every(([, , { result }]) => result === "unchanged"))
-      throw new Error(`${snapshot} is no backup of ${things}; no changes made`);
   });
-  return 0;
+  // Otherwise a dead host would bring back the newest backup, which the user has just rejected.
+  return snapshot === "latest" || filled ? 0 : backUp(options, things(copies));
 }
 
 /** `bramble apps restore`: one app, or all. */

@@ -1,28 +1,27 @@
-import {
-  type Checkpoint,
-  readCheckpoints,
-  writeCheckpoints,
-  writeConfigMap,
-} from "../../components/backup/changes/checkpoints";
+import { readHistory, waysBack, writeHistory } from "../../components/backup/changes/checkpoints";
 import {
   containersIn,
-  type Controller,
+  groupOf,
+  namesOf,
   podTemplate,
+  tagsOf,
   type Template,
-  versionOf,
 } from "../../components/backup/changes/deployed";
-import { apiThrough } from "../../components/cluster/kubectl";
+import { copiesOf, goBack, returningTo } from "../../components/backup/changes/replaceData";
+import { awaitStarted, Stops } from "../../components/backup/changes/Stops";
+import { differs, imageOf, type Version } from "../../components/backup/changes/version";
 import type { Config } from "../../config/schema";
-import { restorerNamespace } from "../../stacks/appBackups";
-import { stackWorkloads } from "../../stacks/workloads";
-import { findObject } from "../lib/kubectl";
 import { recordRun } from "../lib/records";
-import { editStackFile, inShortLines, type StackEdits } from "../lib/stackFileEdit";
+import {
+  checkStackEdits,
+  editStackFile,
+  inShortLines,
+  type StackEdits,
+} from "../lib/stackFileEdit";
 import { typedWord } from "../lib/terminal";
 import { backUp, chosen } from "./backup";
 import type { RunningApp } from "./findApp";
-import { replace, usersOf } from "./restore";
-import { awaitStarted, whileStopped } from "./whileStopped";
+import { deployedIn } from "./whileStopped";
 
 type Container = ReturnType<typeof containersIn>[number];
 
@@ -72,106 +71,94 @@ export function editsBack(
   return Object.fromEntries(edits);
 }
 
-/** The apps of a checkpoint that are still there, with their present version. */
-async function membersOf({ config, kubectl }: RunningApp, { apps }: Checkpoint) {
-  const pods = stackWorkloads(config).flatMap((one) => one.pods);
-  const members = [];
-  for (const then of apps) {
-    const { name, namespace } = then;
-    const { controller, application } = pods.find(({ app }) => app === name) ?? {};
-    if (controller === undefined) continue;
-    if (application)
-      throw new Error(
-        `Argo CD delivers ${name}: roll back without --data, then use bramble apps restore`,
-      );
-    if (config.apps[name]?.canary)
-      throw new Error(
-        `bramble:apps.${name}.canary: it would run with the old data: remove it, and run pulumi up`,
-      );
-    const words = [controller, "--namespace", namespace];
-    const live = await findObject<Controller>(kubectl, ...words);
-    const pointer = `${live?.spec.jobTemplate ? "/spec/jobTemplate" : ""}/spec/template`;
-    if (live) members.push({ ...then, words, pointer, now: podTemplate(live) });
-  }
-  return members;
+/** The edit that gives an app its earlier `before`, if that is known. */
+function beforeBack(config: Config, { name, before }: Version): StackEdits {
+  const row = config.apps[name];
+  const texts = (words: readonly unknown[] = []) => JSON.stringify(words.map(String));
+  if (row === undefined || before === undefined || texts(row.before) === texts(before)) return {};
+  return { [`apps.${name}.before`]: before.length > 0 ? inShortLines(before) : undefined };
 }
 
 /**
  * `bramble apps rollback --data`: returns an app to its last checkpoint, together with the apps that share
- * its data and were updated since. The checkpoint is used up last, so an interrupted run can be repeated.
+ * its data. The checkpoint is used up last, so an interrupted run can be repeated.
  */
 export async function rollBackData(
   app: RunningApp,
   confirm: typeof typedWord = typedWord,
 ): Promise<number> {
-  const { app: name, config, kubectl, print, stack, directory } = app;
-  const [api, restorer] = [apiThrough(kubectl), restorerNamespace(config)];
-  const [checkpoint] = await readCheckpoints(api, restorer, name);
-  if (checkpoint === undefined)
+  const { app: name, config, print, stack, directory } = app;
+  const { cluster, apps, data } = await deployedIn(app);
+  const [checkpoint] = waysBack(await readHistory(cluster, name));
+  const tags = Object.keys(checkpoint?.backups ?? {});
+  if (checkpoint === undefined || tags.length === 0)
     throw new Error(
       `${name} has no backup from before an update: roll back without --data, then use bramble apps restore`,
     );
-  const members = await membersOf(app, checkpoint);
-  const returning = members.filter(
-    (one) => one.name === name || versionOf(one.template) !== versionOf(one.now),
-  );
-  const tags = [...new Set(returning.flatMap((one) => one.tags))];
   const things = chosen(config, undefined).filter(({ copied }) => tags.includes(copied.tag));
-  const lacking = tags.find((tag) => !things.some(({ copied }) => copied.tag === tag));
+  const lacking = tags.find(
+    (tag) =>
+      !things.some(({ copied }) => copied.tag === tag) || !data.some((one) => one.tag === tag),
+  );
   if (lacking)
     throw new Error(`the stack file no longer has ${lacking}: add it again, and run pulumi up`);
-  const users = [
-    ...new Set([
-      ...members.flatMap((one) => (one.tags.some((tag) => tags.includes(tag)) ? one.name : [])),
-      ...usersOf(things),
-    ]),
-  ];
-  const edits = Object.fromEntries(
-    returning.flatMap((one) => Object.entries(editsBack(config, one.name, one.template, one.now))),
+  const users = apps.filter(
+    (one) => one.name === name || one.data.some(({ tag }) => tags.includes(tag)),
   );
-  for (const one of returning)
-    print(`${one.name} returns to ${containersIn(one.template)[0]?.image ?? ""}\n`);
-  print(`${tags.join(", ")}: as of ${checkpoint.time.slice(0, 19)}Z; what is there now is kept\n`);
-  for (const key of Object.keys(edits)) print(`Pulumi.${stack}.yaml: ${key} is set back\n`);
-  if (!(await confirm(`This stops ${users.join(", ")}.`, name))) return 1;
-
-  await recordRun({ stack, directory, kind: "restore", nodes: [] }, (recorder) =>
-    whileStopped(app, users, recorder, async () => {
-      for (const thing of things) {
-        const { tag } = thing.copied;
-        const copy = `@${checkpoint.backups[tag] ?? ""}`;
-        const { result, notes } = await recorder.phase(`put ${tag} back`, () =>
-          replace(kubectl, thing, "restore", copy),
-        );
-        if (result !== "restored")
-          throw new Error(
-            `${tag} is not restored, and ${name} keeps its version: ${notes.join("; ")}`,
-          );
-        print(`${tag}: ${[result, ...notes].join("; ")}\n`);
-      }
-      for (const { name: one, namespace, words, pointer, template, files } of returning) {
-        if (files) await writeConfigMap(api, namespace, one, files);
-        const patch = JSON.stringify([{ op: "replace", path: pointer, value: template }]);
-        await kubectl(["patch", ...words, "--type", "json", "--patch", patch]);
-      }
-    }),
-  );
-  editStackFile(stack, edits, directory);
-  for (const one of returning) {
-    const all = await readCheckpoints(api, restorer, one.name);
-    await writeCheckpoints(
-      api,
-      restorer,
-      one.name,
-      all.filter(({ time }) => time < checkpoint.time),
-    );
-    const differs = (key: string) =>
-      one.template.metadata?.annotations?.[key] !== one.now.metadata?.annotations?.[key];
-    if (differs("checksum/config"))
-      print(`${one.name} has its earlier files: change them back in the stack file too\n`);
-    if (differs("checksum/secrets")) print(`${one.name} keeps its present secrets\n`);
+  const group = groupOf(users, apps);
+  for (const one of group) {
+    if (one.application)
+      throw new Error(
+        `Argo CD delivers ${one.name}: roll back without --data, then use bramble apps restore`,
+      );
+    if (config.apps[one.name]?.canary)
+      throw new Error(
+        `bramble:apps.${one.name}.canary: it would run with the old data: remove it, and run pulumi up`,
+      );
   }
-  for (const one of users) await awaitStarted(app, one);
+  // Each `before` that has run since must run again, also that of an app whose pod is the same.
+  const updated = [];
+  for (const one of group)
+    if (waysBack(await readHistory(cluster, one.name)).some(({ time }) => time >= checkpoint.time))
+      updated.push(one.name);
+  const returning = await returningTo(cluster, checkpoint, group, updated);
+  const copies = copiesOf(checkpoint, group);
+  const edits = Object.fromEntries(
+    returning.flatMap(({ live, version }) =>
+      Object.entries({
+        ...editsBack(config, version.name, version.template, podTemplate(live)),
+        ...beforeBack(config, version),
+      }),
+    ),
+  );
+  checkStackEdits(stack, edits, directory);
+  for (const { version } of returning) print(`${version.name} returns to ${imageOf(version)}\n`);
+  print(
+    `${tagsOf([...copies.keys()])}: as of ${checkpoint.time.slice(0, 19)}Z; what is there now is kept\n`,
+  );
+  for (const key of Object.keys(edits)) print(`Pulumi.${stack}.yaml: ${key} is set back\n`);
+  if (!(await confirm(`This stops ${namesOf(group)}.`, name))) return 1;
+
+  const outcomes = await recordRun({ stack, directory, kind: "restore", nodes: [] }, ({ phase }) =>
+    phase(`roll ${name} back`, () => goBack(cluster, new Stops(cluster), group, returning, copies)),
+  ).catch((error: unknown) => {
+    throw new Error(`${name} is not rolled back: ${(error as Error).message}`);
+  });
+  for (const [tag, { result, notes }] of outcomes)
+    print(`${tag}: ${[result, ...notes].join("; ")}\n`);
+  editStackFile(stack, edits, directory);
+  for (const { live, version } of returning) {
+    const { checkpoints } = await readHistory(cluster, version.name);
+    await writeHistory(cluster, version.name, {
+      checkpoints: checkpoints.filter(({ time }) => time < checkpoint.time),
+    });
+    for (const part of ["files", "secrets"] as const)
+      if (differs(version.template, podTemplate(live), [part]))
+        print(
+          `${version.name} had other ${part}: the next pulumi up gives it those of the stack file\n`,
+        );
+  }
+  await awaitStarted(cluster, group);
   // Otherwise a dead host would bring back what the update has left.
   return backUp(app, things);
 }

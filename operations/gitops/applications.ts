@@ -2,7 +2,7 @@ import { isPaused, type LiveApplication } from "../../components/gitops/awaitApp
 import { appLabel, applicationSetOf, automated } from "../../components/gitops/renderAppsDelivery";
 import { argoCdNamespace, automatedNote } from "../../components/gitops/renderApplication";
 import type { Config } from "../../config/schema";
-import { type Kubectl, listObjects, type StoredObject } from "../lib/kubectl";
+import { type Kubectl, listObjects } from "../lib/kubectl";
 
 const kind = "applications.argoproj.io";
 
@@ -23,23 +23,6 @@ const syncing = (value: unknown, annotations: object) => ({
   metadata: { annotations },
   spec: { syncPolicy: { automated: value } },
 });
-
-/** Argo CD's self-heal would start an app again while its files are replaced. */
-export async function whilePaused<T>(argo: ArgoCd, name: string, work: () => Promise<T>) {
-  const get = ["get", kind, name, ...here(argo), "--ignore-not-found", "--output", "json"];
-  const text = await argo.kubectl(get);
-  if (text.trim() === "") return work();
-  const { metadata, spec } = JSON.parse(text) as StoredObject;
-  const policy = (spec?.["syncPolicy"] ?? {}) as { automated?: object };
-  // An interrupted run leaves it paused, with the original setting in an annotation.
-  const before = metadata.annotations?.[automatedNote] ?? JSON.stringify(policy.automated ?? null);
-  await patch(argo, name, syncing(null, { [automatedNote]: before }));
-  try {
-    return await work();
-  } finally {
-    await patch(argo, name, syncing(JSON.parse(before), { [automatedNote]: null }));
-  }
-}
 
 /** Pauses an Application until {@link resumeApps}. A sync that is under way ends as well. */
 export async function pause(argo: ArgoCd, name: string): Promise<void> {

@@ -1,19 +1,15 @@
-import type { batch } from "@pulumi/kubernetes/types/output";
-import { closedGates, type Pod } from "../../components/backup/restorer/objects.ts";
-import { apiThrough } from "../../components/cluster/kubectl";
-import { hasLabels, isTrue, type StoredObject } from "../../components/cluster/objects";
-import { fixFor } from "../../components/cluster/rollout/fixes";
+import type { Pod } from "../../components/backup/restorer/objects.ts";
 import {
-  containersOf,
-  diagnose,
-  patience,
-  type Pod as AnyPod,
-} from "../../components/cluster/rollout/pods";
-import { type Clock, waitUntil, type Wait } from "../../components/cluster/waiting";
-import { findObject, getObjects, type Kubectl, listObjects } from "./kubectl";
-import { untilSolved } from "./until";
-
-type Job = StoredObject<batch.v1.Job>;
+  awaitJob as awaitEnd,
+  type Job,
+  notStarting,
+  troubleWith,
+} from "../../components/cluster/jobs";
+import { apiThrough } from "../../components/cluster/kubectl";
+import { isTrue } from "../../components/cluster/objects";
+import { patience } from "../../components/cluster/rollout/pods";
+import { type Clock, realClock, waitUntil } from "../../components/cluster/waiting";
+import { getObjects, type Kubectl } from "./kubectl";
 
 /** Returns the logs of a job's containers, as far as they are available. */
 async function saidBy(kubectl: Kubectl, namespace: string, job: string): Promise<string> {
@@ -27,81 +23,24 @@ async function saidBy(kubectl: Kubectl, namespace: string, job: string): Promise
  * Waits for a job to finish.
  *
  * @param isEnough whether to stop waiting earlier.
- * @param obstacle tells why it cannot succeed, which ends the wait at once.
  * @returns its logs.
- * @throws Error with its logs if it fails or times out, or with the reason why it does not start.
+ * @throws Error with its logs if it fails or times out, or with the reason why it cannot end.
  */
 export async function awaitJob(
   kubectl: Kubectl,
   namespace: string,
-  job: string,
-  timeoutSeconds: number,
-  isEnough: (job: Job) => boolean = () => false,
-  clock?: Clock,
-  obstacle?: () => Promise<string | undefined>,
+  name: string,
+  seconds: number,
+  isEnough?: (job: Job) => boolean,
+  clock = realClock,
 ): Promise<string> {
-  const timeout = { line: `has not ended in ${timeoutSeconds} s`, patience: timeoutSeconds };
-  let failure: string | undefined;
-  const look = async () => {
-    const found = await findObject<Job>(kubectl, "job", job, "--namespace", namespace);
-    if (found === undefined) failure = "was deleted";
-    else if (isTrue(found, "Failed")) failure = "failed";
-    if (!found || failure || isTrue(found, "Complete") || isEnough(found)) return [];
-    const line = await obstacle?.();
-    if (line !== undefined) return [{ line, patience: 0 }];
-    const idle = found.status?.ready ? undefined : await whyIdle(kubectl, namespace, job);
-    return idle ? [notStarting(`job ${job}`, idle), timeout] : [timeout];
-  };
-  const [late] = await waitUntil(`the state of job ${job}`, look, clock);
-  if (late && late.line !== timeout.line) throw new Error(late.line);
-  const said = await saidBy(kubectl, namespace, job);
-  const why = failure ?? late?.line;
-  if (why === undefined) return said;
-  const more = `see kubectl describe job/${job} --namespace ${namespace}`;
-  throw new Error(`job ${job} ${why}: ${said.trim() === "" ? more : said.trim()}`);
-}
-
-/** The newest pod of a job. */
-export async function podOfJob(
-  kubectl: Kubectl,
-  namespace: string,
-  job: string,
-): Promise<Pod | undefined> {
-  const which = ["--selector", `job-name=${job}`, "--sort-by", ".metadata.creationTimestamp"];
-  return (await getObjects<Pod>(kubectl, "pods", "--namespace", namespace, ...which)).at(-1);
-}
-
-/** Whether a pod will free its memory: it is on its way out, or belongs to another job. */
-const willEnd = ({ metadata, spec, status }: AnyPod): boolean =>
-  metadata?.deletionTimestamp !== undefined ||
-  (status?.phase === "Running" && spec?.restartPolicy !== "Always");
-
-/** What `pulumi up` would say of a pod that is not ready. */
-async function troubleWith(kubectl: Kubectl, pod: Pod) {
-  const { spec, metadata } = pod;
-  const others = spec.nodeName ? [] : await listObjects<Pod>(kubectl, "pods", metadata.namespace);
-  return diagnose(apiThrough(kubectl), pod, others.some(willEnd));
-}
-
-function notStarting(what: string, { line, patience }: Wait): Wait {
-  const fix = fixFor([line]);
-  return { line: `${what} does not start: ${line}${fix ? `\n→ ${fix}` : ""}`, patience };
-}
-
-/** Why a job has no pod at work, such as a volume on a dead host; undefined if it has one. */
-async function whyIdle(
-  kubectl: Kubectl,
-  namespace: string,
-  job: string,
-): Promise<Wait | undefined> {
-  const pod = await podOfJob(kubectl, namespace, job);
-  const trouble = pod && (await troubleWith(kubectl, pod));
-  // What follows from a container that has ended is for the Job to decide.
-  if (trouble && !trouble.ended) return trouble;
-  if (pod && containersOf(pod).some(({ state }) => state.running ?? state.terminated))
-    return undefined;
-  const said = pod?.status.conditions?.findLast(({ message }) => message)?.message;
-  return { line: said ?? "it has no pod", patience: startSeconds };
+  const watch = { api: apiThrough(kubectl), clock, tell: console.error };
+  const { state, problem } = await awaitEnd(watch, { namespace, name, seconds, isEnough });
+  if (state === "idle") throw new Error(`job ${name} ${problem}`);
+  const said = await saidBy(kubectl, namespace, name);
+  if (state === "complete") return said;
+  const more = `see kubectl describe job/${name} --namespace ${namespace}`;
+  throw new Error(`job ${name} ${problem}: ${said.trim() === "" ? more : said.trim()}`);
 }
 
 /**
@@ -126,18 +65,15 @@ export async function awaitPod(
     if (pod === undefined)
       return [{ line: `no pod matches ${selector}`, patience: patience.settling }];
     if (isTrue(pod, "ContainersReady")) return [];
-    const trouble = await troubleWith(kubectl, pod);
+    const trouble = await troubleWith(apiThrough(kubectl), pod);
     const failed = { line: trouble?.line ?? "it has failed", patience: 0 };
     const waits = pod.status.phase === "Failed" ? [failed] : [trouble ?? slow, slow];
-    return waits.map((wait) => notStarting(`pod ${pod.metadata.name}`, wait));
+    return waits.map((wait) => notStarting(wait, `pod ${pod.metadata.name} `));
   };
   const [late] = await waitUntil("the state of the pod", look, clock);
   if (signal?.aborted) throw new Error("stopped");
   if (late) throw new Error(late.line);
 }
-
-/** Time to pull the images. */
-const startSeconds = 600;
 
 /** Returns a unique job name. */
 export function freshName(base: string, now: Date = new Date()): string {
@@ -154,14 +90,12 @@ export async function runNow(
   namespace: string,
   cronJob: string,
   timeoutSeconds: number,
-  name = freshName(cronJob),
-  obstacle?: () => Promise<string | undefined>,
+  clock?: Clock,
 ): Promise<string> {
-  const line = await obstacle?.();
-  if (line !== undefined) throw new Error(line);
+  const name = freshName(cronJob);
   const from = `--from=cronjob/${cronJob}`;
   await kubectl(["create", "job", name, from, "--namespace", namespace]);
-  return awaitJob(kubectl, namespace, name, timeoutSeconds, undefined, undefined, obstacle);
+  return awaitJob(kubectl, namespace, name, timeoutSeconds, undefined, clock);
 }
 
 /**
@@ -180,29 +114,4 @@ export async function withJob<T>(
   } finally {
     await kubectl(["delete", "job", name, "--namespace", namespace]);
   }
-}
-
-const leavePatienceSeconds = 180;
-
-/**
- * Waits until no pod of an app runs.
- *
- * @throws Error with one line if a pod still exists after 3 minutes.
- */
-export async function awaitPodsGone(
-  kubectl: Kubectl,
-  namespace: string,
-  app: string,
-  labels: Readonly<Record<string, string>> = { "app.kubernetes.io/name": app },
-): Promise<void> {
-  await untilSolved(`whether ${app} has stopped`, leavePatienceSeconds, async () => {
-    const pod = (await listObjects<Pod>(kubectl, "pods", namespace)).find(
-      (one) =>
-        hasLabels(one, labels) &&
-        !["Succeeded", "Failed"].includes(one.status.phase ?? "") &&
-        // The run of a scheduled app that waits for its data would never end, and touches nothing.
-        !closedGates(one).some(({ isRunning }) => isRunning),
-    );
-    return pod && `pod ${pod.metadata.name} has not ended: see why, and repeat`;
-  });
 }

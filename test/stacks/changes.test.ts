@@ -3,10 +3,10 @@ import type { ResourceHook, ResourceHookArgs, ResourceTransformationArgs } from 
 import { ChangeGuard } from "../../components/backup/changes/ChangeGuard";
 import { type Controller, podTemplate } from "../../components/backup/changes/deployed";
 import { starter } from "../../components/backup/restorer/stopped.ts";
-import type { Api } from "../../components/cluster/api";
 import { configSchema } from "../../config/schema";
 import { editsBack } from "../../operations/apps/rollbackData";
 import { databaseApps, guardedStack } from "../../stacks/changes";
+import { FakeApi, pluralOf, type Stored } from "../support/cluster/FakeApi";
 import { existingCluster, runProgram } from "../support/program";
 
 const volumes = { "/data": { size: "1Gi" } };
@@ -37,29 +37,25 @@ async function resourcesOf(sections: object): Promise<Resources> {
 
 type Resources = { urn: string; type: string; inputs: object }[];
 
-/** Stands in for a cluster that has these objects, with bound claims and no pods. It refuses writes. */
-const apiOf =
-  (resources: Resources): Api =>
-  (path, method) => {
-    assert.equal(method, undefined);
-    const [, namespace, plural, name, selector = ""] =
-      /v1(?:\/namespaces\/([^/]+))?\/(\w+)(?:\/([^?]+))?(?:\?labelSelector=(.*))?/.exec(
-        decodeURIComponent(path),
-      ) ?? [];
-    const items = resources
-      .map(({ inputs }) => inputs as Controller & { kind?: string })
-      .filter(({ kind = "" }) => `${kind.toLowerCase()}s` === plural)
-      .filter(
-        ({ metadata }) =>
-          selector === "" ||
-          selector.split(/[=(,)]/).includes(metadata.labels?.["app.kubernetes.io/part-of"] ?? "-"),
-      )
-      .map((one) => ({ ...one, spec: { ...one.spec, volumeName: "bound" } }));
-    const one = items.find(
-      ({ metadata }) => metadata.name === name && metadata.namespace === namespace,
-    );
-    return Promise.resolve(name ? one && JSON.stringify(one) : JSON.stringify({ items }));
-  };
+/** A cluster that has these objects, with bound claims, created databases and no pods. */
+function clusterWith(resources: Resources) {
+  const cluster = new FakeApi();
+  for (const { inputs } of resources) {
+    const { kind, metadata } = inputs as Stored;
+    if (kind === undefined) continue;
+    cluster.put(pluralOf(kind), {
+      ...(inputs as Stored),
+      ...(kind === "Database" && { status: {} }),
+    });
+    if (kind === "PersistentVolumeClaim")
+      cluster.put("persistentvolumes", {
+        metadata: { name: metadata.name },
+        spec: { claimRef: metadata },
+        status: { phase: "Bound" },
+      });
+  }
+  return cluster.process();
+}
 
 describe("the backup before a change", () => {
   let deployed: Resources;
@@ -80,7 +76,8 @@ describe("the backup before a change", () => {
       },
       guardedStack(configSchema.parse({ ...stack, ...sections })),
     );
-    guard.connect(apiOf(deployed));
+    const cluster = clusterWith(deployed);
+    guard.connect(cluster);
     const steps = (await resourcesOf(sections)).map(({ urn, type, inputs }) => ({
       hooks: guard.transformation({ type, props: inputs, opts: {} } as ResourceTransformationArgs)
         ?.opts.hooks,
@@ -91,7 +88,8 @@ describe("the backup before a change", () => {
     for (const { hooks, ...step } of steps)
       for (const hook of hooks?.beforeUpdate ?? [])
         await (hook as ResourceHook).callback(step as ResourceHookArgs);
-    return [...said].sort();
+    assert.deepEqual(cluster.writes, []);
+    return [...said].filter((line) => line.includes("backup ")).sort();
   }
 
   it("is not made for other limits, a new app, or an app without data", async () => {
@@ -216,19 +214,41 @@ describe("the database apps of an app", () => {
 });
 
 describe("apps that a run has stopped", () => {
-  it("are started by the restorer only once the heartbeat has ended", async () => {
-    const patches: unknown[] = [];
-    const start = starter(
-      (_path, _method, body) => Promise.resolve(void patches.push(body)),
-      "restorer",
-    );
-    const ledger = (heartbeat: number) => ({
-      stopped: JSON.stringify({ heartbeat, seconds: 30, apps: { "/scale": { replicas: 2 } } }),
+  it("are started by the restorer only once the heartbeat and their `before` have ended", async () => {
+    const cluster = new FakeApi();
+    const { api, writes } = cluster.process();
+    const start = starter(api, "restorer");
+    const scale = "/apis/apps/v1/namespaces/apps/deployments/shop/scale";
+    const seen = (heartbeat: number) => {
+      // As commit 6031f2a writes it.
+      const stopped = JSON.stringify({
+        heartbeat,
+        seconds: 30,
+        apps: { [scale]: { replicas: 2 } },
+      });
+      const ledger = cluster.put("configmaps", {
+        metadata: { name: "ledger", namespace: "restorer" },
+        data: { stopped },
+      });
+      return { ledger, pods: [], jobs: [], cronJobs: [] };
+    };
+    cluster.put("deployments", {
+      metadata: { name: "shop", namespace: "apps" },
+      spec: { replicas: 0 },
     });
-    for (const second of [100, 120, 140]) await start(ledger(second), second * 1000);
-    await start(ledger(140), 169_000);
-    assert.equal(patches.length, 0);
-    await start(ledger(140), 170_000);
-    assert.deepEqual(patches, [{ spec: { replicas: 2 } }, { data: { stopped: null } }]);
+    const labels = { "job-name": "shop-before" };
+    const migration = cluster.put("pods", {
+      metadata: { name: "one", namespace: "apps", labels },
+      status: { phase: "Succeeded" },
+    });
+    for (const second of [100, 120, 140]) await start(seen(second), second * 1000);
+    await start(seen(140), 169_000);
+    migration.status.phase = "Running";
+    await start(seen(140), 170_000);
+    assert.deepEqual(writes, []);
+    migration.status.phase = "Succeeded";
+    await start(seen(140), 175_000);
+    assert.deepEqual(cluster.get("deployments", "apps", "shop")?.spec, { replicas: 2 });
+    assert.deepEqual(cluster.get("configmaps", "restorer", "ledger")?.data, {});
   });
 });

@@ -10,7 +10,6 @@ import { parseConfig } from "../../config/parse";
 import { problemLine, valueAt } from "../../config/problems";
 import { ownReleases, stepsOf } from "../../config/releases";
 import type { Config } from "../../config/schema";
-import { whileStopped } from "../../operations/apps/whileStopped";
 import type { Registration } from "../../operations/lib/program";
 import { checkRule, violationsOf } from "../../policy/check";
 import { placeOf } from "../../policy/resource";
@@ -173,33 +172,5 @@ describe("bramble:releases", () => {
       "bramble:releases.wiki.backup.claims: wiki-data is not in the namespace wiki: there is none: see the chart's values",
       "bramble:releases.wiki.values: the chart's Ingress own leads past the login: turn it off, or set `login: none`",
     ]);
-  });
-
-  it("restores only while nothing uses the volume, and starts the release again", async () => {
-    const spec = { replicas: 2, selector: { matchLabels: { app: "wiki" } } };
-    const volumes = [{ persistentVolumeClaim: { claimName: "wiki-data" } }];
-    const objects: Record<string, object[]> = {
-      statefulsets: [
-        { metadata: { name: "wiki", annotations }, spec },
-        { metadata: { name: "db" }, spec },
-      ],
-    };
-    const done: string[] = [];
-    const kubectl = ([verb, what = "", ...rest]: readonly string[]) => {
-      if (verb === "scale") done.push(`${what} ${rest.at(-1) ?? ""}`);
-      return Promise.resolve(JSON.stringify({ items: objects[what] ?? [] }));
-    };
-    const recorder = { phase: <T>(_name: string, work: () => Promise<T>) => work() };
-    const restore = () =>
-      whileStopped({ config: configOf(sections), kubectl }, ["wiki"], recorder, () =>
-        Promise.resolve(done.push("restore")),
-      );
-    const [stop, start] = ["statefulsets/wiki --replicas=0", "statefulsets/wiki --replicas=2"];
-    await restore();
-    objects["pods"] = [
-      { metadata: { name: "agent" }, spec: { volumes }, status: { phase: "Running" } },
-    ];
-    await assert.rejects(restore(), /pod agent still uses the volume/);
-    assert.deepEqual(done, [stop, "restore", start, stop, start]);
   });
 });

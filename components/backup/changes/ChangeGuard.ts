@@ -1,60 +1,55 @@
 import * as pulumi from "@pulumi/pulumi";
-import { type Api, read } from "../../cluster/api";
+import { type Api, change, read } from "../../cluster/api";
+import { deadHost } from "../../cluster/nodes";
+import { returnedNote } from "../../cluster/resume/objects";
+import { isRecordedAs, type Recorded } from "../../cluster/resume/state";
+import type { Failure, Rollouts } from "../../cluster/rollout/Rollouts";
+import { runError } from "../../cluster/runError";
+import { until, type Watch } from "../../cluster/waiting";
 import { type Outside, valueOf, withHook } from "../../outside";
+import { readLedger, stoppedWaits } from "../observe";
 import { verifyJobName } from "../restorer/jobs.ts";
+import { pathOf } from "../restorer/objects.ts";
+import { copySeconds } from "../settings";
+import { deleteHistory, savedData, staysUp } from "./checkpoints";
 import {
-  beginCheckpoint,
-  type Checkpoint,
-  deleteCheckpoints,
-  readCheckpoints,
-  staysUp,
-  writeCheckpoints,
-} from "./checkpoints";
-import {
+  type App,
   type Controller,
   controllerPath,
+  controllersOf,
   dataOf,
-  type DeployedApp,
+  type DeclaredStack,
   groupOf,
+  groupsOf,
+  keyOf,
+  nameIn,
   namesOf,
   podTemplate,
   readDeployed,
   storageOf,
   tagsOf,
-  versionOf,
 } from "./deployed";
 import { lastBackup, notBackedUp, skipVariable } from "./lastBackup";
 import { pullImages } from "./pullImages";
-import { runningOf, Stops } from "./Stops";
+import { Stops } from "./Stops";
+import { type Run, type Scope, Update } from "./Update";
+import { differs, type Keys } from "./version";
 
-export interface GuardedStack {
+export interface GuardedStack extends Required<DeclaredStack> {
   /** The user's own apps and the media apps, as `<namespace>/<name>`. */
   readonly apps: readonly string[];
-  /** Where they and their databases are. */
-  readonly namespaces: readonly string[];
-  /** For each app, the apps that are its database. */
-  readonly databaseApps: ReadonlyMap<string, readonly string[]>;
   readonly restorer: string;
   readonly hasBackups: boolean;
-}
-
-/** One checkpoint for apps that share data, however many of them a run changes. */
-interface Round {
-  readonly group: readonly DeployedApp[];
-  readonly begun: Promise<() => Promise<Checkpoint>>;
-  ended?: Promise<Checkpoint>;
-  /** Those whose new version is next. They stay stopped, or the old one would take more writes. */
-  readonly changing: Set<string>;
+  readonly undoes: boolean;
 }
 
 /** What is read here of a resource's inputs. */
-type Inputs = Partial<Controller> & {
-  readonly kind?: string;
-  readonly spec?: { readonly imageName?: string };
-};
+type Inputs = Partial<Controller> & { readonly spec?: { readonly imageName?: string } };
 
-const keyOf = ({ metadata }: Pick<Inputs, "metadata">) =>
-  `${metadata?.namespace ?? ""}/${metadata?.name ?? ""}`;
+type Named = Pick<NonNullable<Recorded["inputs"]>, "kind" | "metadata">;
+
+/** What Pulumi is about to change of an app: its ConfigMap or Secret, its `before`, or its pod. */
+type Part = "keys" | "before" | "pod";
 
 const isController = (type: string) => /^kubernetes:.*:(Deployment|CronJob)$/.test(type);
 
@@ -64,223 +59,340 @@ const ofApp = /:(OwnApps|MediaStack)\$bramble:workload:(?!MediaTools)/;
 const serverImage = ({ spec = {} }: Inputs) =>
   spec.imageName ?? podTemplate({ spec }).spec?.containers?.[0]?.image;
 
-/** Backs up an app's data before a run changes or removes the app. See docs/updates.md. */
+/** The app or canary that an object belongs to. */
+const ownerOf = (object: Named): string =>
+  object.kind === "Job" ? keyOf(object).replace(/-before$/, "") : keyOf(object);
+
+/** Turns the steps of a run into those of an {@link Update}, or of a backup before a removal. */
 export class ChangeGuard {
   private readonly wanted = new Map<string, Controller>();
-  private readonly recorded: readonly Controller[];
+  private readonly secrets = new Map<string, Keys>();
+  private readonly recorded: readonly Recorded[];
   private readonly isNew: boolean;
   private readonly backupJobs: pulumi.Resource[] = [];
-  private readonly rounds = new Map<string, Round>();
+  private readonly updates: Update[] = [];
+  /** By app or canary: its update, and its controller before that. */
+  private readonly begun = new Map<string, { update: Update; live: Controller }>();
+  private readonly pulls = new Map<string, Promise<void>>();
   private readonly isSkipped = process.env[skipVariable] === "true";
   private queue: Promise<unknown> = Promise.resolve();
-  private cluster: { readonly api: Api; readonly stops: Stops } | undefined;
+  private run: Run | undefined;
+  private rollouts: Rollouts | undefined;
 
   constructor(
     private readonly outside: Pick<Outside, "past" | "hook" | "announce" | "isPreview">,
     private readonly stack: GuardedStack,
   ) {
     this.isNew = outside.past?.resources.some(({ type }) => isController(type)) === false;
-    this.recorded = (outside.past?.resources ?? [])
-      .filter(({ urn, type, inputs }) => ofApp.test(urn) && isController(type) && inputs?.spec)
-      .map(({ inputs }) => inputs as Controller);
+    this.recorded = (outside.past?.resources ?? []).filter(
+      ({ urn, inputs }) => ofApp.test(urn) && inputs?.spec,
+    );
   }
 
-  /** Call it before anything in the cluster changes. */
-  connect(api: Api | undefined): void {
-    this.cluster = api && { api, stops: new Stops(api, this.stack.restorer) };
+  /**
+   * Call it before anything in the cluster changes.
+   *
+   * @param rollouts unset if the run waits for no app.
+   */
+  connect(watch: Watch | undefined, rollouts?: Rollouts): void {
+    this.rollouts = rollouts;
+    this.run = watch && {
+      ...watch,
+      restorer: this.stack.restorer,
+      undoes: this.stack.undoes,
+      inTurn: (work) => (this.queue = this.queue.then(work, work)),
+      beforeOf: (key) => {
+        const job = this.recordedAs(`${key}-before`, ":Job")?.inputs as Controller | undefined;
+        return job ? podTemplate(job).spec?.containers?.[0]?.command : this.outside.past && [];
+      },
+    };
   }
 
   /** Adds the hooks. Must come before transformations that turn inputs into promises. */
   readonly transformation: pulumi.ResourceTransformation = ({ type, resource, props, opts }) => {
     const inputs = props as Inputs;
-    const { name, namespace = "" } = inputs.metadata ?? {};
+    const { kind = "", metadata: { name, namespace = "" } = {} } = inputs;
     if (typeof name !== "string" || !this.stack.namespaces.includes(namespace)) return undefined;
-    const key = keyOf(inputs);
+    const [key, owner] = [keyOf(inputs), ownerOf(inputs)];
     if (name === verifyJobName) this.backupJobs.push(resource);
     if (isController(type)) this.wanted.set(key, inputs as Controller);
+    if (kind === "Secret") this.secrets.set(key, inputs as Keys);
     // A new cluster has nothing to lose.
     if (this.isNew) return undefined;
-    const hooked = (given: pulumi.ResourceOptions, work: pulumi.ResourceHookFunction) =>
-      withHook(
-        given,
-        "before",
-        this.outside.hook(`${key} is backed up for its ${type}`, work, { onDryRun: true }),
-      );
-    if (
-      /^(Cluster postgres\/postgres|Deployment mariadb\/mariadb)$/.test(
-        `${inputs.kind ?? ""} ${key}`,
-      )
-    )
-      return {
-        props,
-        opts: hooked(this.afterBackupJobs(opts), (step) => this.beforeServer(namespace, step)),
-      };
-    const changed = inputs.kind === "Job" ? key.replace(/-before$/, "") : key;
-    const app = [changed, changed.replace(/-canary$/, "")].find((one) =>
-      this.stack.apps.includes(one),
-    );
-    if (app === undefined) return undefined;
-    // These change long before the pods do. They wait only for the proof that a backup works.
-    if (inputs.kind === "Secret" || inputs.kind === "ConfigMap")
-      return {
-        props,
-        opts: hooked(this.afterBackupJobs(opts), () => this.beforeUpdate(app, changed, false)),
-      };
-    if (!isController(type) && inputs.kind !== "Job") return undefined;
-    const guarded = hooked(this.afterBackupJobs(opts), () => this.beforeUpdate(app, changed, true));
-    if (inputs.kind === "Job") return { props, opts: guarded };
-    // Pulumi starts neither an app with an autoscaler nor a suspended CronJob.
-    const start = () =>
-      this.cluster?.stops.start(inputs as Controller, runningOf(inputs as Controller));
-    return {
-      props,
-      opts: inputs.spec
-        ? withHook(guarded, "after", this.outside.hook(`${key} starts`, start))
-        : opts,
+    const hooked = (before: pulumi.ResourceHookFunction, after?: () => Promise<unknown>) => {
+      const { outside } = this;
+      const first = outside.hook(`${key} is backed up for its ${type}`, before, { onDryRun: true });
+      const last =
+        after && outside.hook(`${key} goes on after its ${type}`, async () => void (await after()));
+      const guarded = withHook(this.afterBackupJobs(opts), "before", first);
+      return { props, opts: withHook(guarded, "after", last) };
     };
+    if (/^(Cluster postgres\/postgres|Deployment mariadb\/mariadb)$/.test(`${kind} ${key}`))
+      return hooked((step) => this.beforeServer(namespace, step));
+    if (!this.isOfApp(inputs)) return undefined;
+    const before = (part: Part) => () => this.beforeUpdate(owner, part);
+    if (kind === "Secret") return hooked(before("keys"));
+    if (kind === "ConfigMap") {
+      const files = { areOther: false };
+      const first = async () => {
+        await this.beforeUpdate(owner, "keys");
+        files.areOther = !this.begun.has(owner) && (await this.hasOtherFiles(inputs));
+      };
+      return hooked(first, async () => files.areOther && this.restart(owner));
+    }
+    if (kind === "Job") return hooked(before("before"), () => this.afterMigration(owner));
+    // An adopted app has no `spec`, and stays as it is.
+    return inputs.spec && hooked(before("pod"), () => this.afterUpdate(owner));
+  };
+
+  /** Whether an object is part of an app's version. */
+  readonly isOfApp = (object: Named): boolean =>
+    /^(Deployment|CronJob|Job|ConfigMap|Secret)$/.test(object.kind ?? "") &&
+    this.stack.apps.includes(ownerOf(object).replace(/-canary$/, ""));
+
+  /**
+   * Whether the cluster has another version of an object's app than the state, after a rollback or an
+   * edit by hand. Pulumi itself compares only the state with the stack file.
+   */
+  readonly isOutdated = async (api: Api, object: Named): Promise<boolean> => {
+    const known = this.recordedAs(ownerOf(object), ":Deployment", ":CronJob");
+    const recorded = known && ({ ...known.inputs, ...known.outputs } as Controller);
+    const live = recorded && (await read<Controller>(api, controllerPath(recorded)));
+    if (!live) return false;
+    if (live.metadata.annotations?.[returnedNote] !== undefined) return true;
+    if (object.kind === "ConfigMap") {
+      const path = pathOf("configmaps", live.metadata.namespace, live.metadata.name);
+      if (!isRecordedAs((object as Keys).data, (await read<Keys>(api, path))?.data)) return true;
+    }
+    // The state has secrets only encrypted. With the pod's spec among them, the annotation has to do.
+    const template = podTemplate(recorded);
+    if (template.spec === undefined || JSON.stringify(template.spec).includes('"ciphertext"'))
+      return false;
+    return differs(template, podTemplate(live), ["program", "files"]);
   };
 
   /** The apps with data that this run removes or disables, as the state has them. */
   removed(): Controller[] {
-    const staying = this.stack.apps.flatMap((app) => [app, `${app}-canary`]);
-    return this.recorded.filter((app) => !staying.includes(keyOf(app)) && hasStorage(app));
+    return this.recorded
+      .flatMap(({ type, inputs }) => (isController(type) ? (inputs as Controller) : []))
+      .filter((app) => !this.isOfApp({ ...app, kind: "Deployment" }) && hasStorage(app));
   }
 
   async beforeRemoval(): Promise<void> {
     const removed = this.removed();
     if (removed.length === 0) return;
-    await this.guard(`${namesOf(removed)} is not removed`, async (api, stops) => {
-      if (await this.goesWithout(namesOf(removed))) return this.forget(api, removed);
+    const names = namesOf(removed.map(({ metadata }) => metadata));
+    await this.guard(`${names} is not removed`, async (run) => {
       const isRemoved = (app: Controller) => removed.map(keyOf).includes(keyOf(app));
-      const apps = await this.deployed(
-        api,
-        removed.map(({ metadata }) => metadata.namespace),
-      );
-      const data = dataOf(apps.filter(isRemoved));
-      const users = apps.filter((app) => app.data.some((one) => data.includes(one)));
-      if (data.length === 0) return;
-      const tags = tagsOf(data);
-      await this.outside.announce(
-        `backup before the removal: ${tags}; this stops ${namesOf(users)}`,
-      );
-      if (this.outside.isPreview) return;
-      await lastBackup(api, stops, users, data);
-      for (const app of users) if (!isRemoved(app)) await stops.start(app);
-      await this.forget(api, removed);
+      if (!(await this.goesWithout(names))) {
+        const namespaces = [
+          ...this.stack.namespaces,
+          ...removed.map((one) => one.metadata.namespace),
+        ];
+        const { apps } = await readDeployed(run.api, { ...this.stack, namespaces });
+        const data = savedData(apps.filter(({ controllers }) => controllers.some(isRemoved)));
+        const users = apps.filter(
+          (app) => app.controllers.length > 0 && app.data.some((one) => data.includes(one)),
+        );
+        if (data.length === 0) return;
+        await this.outside.announce(
+          `backup before the removal: ${tagsOf(data)}; this stops ${namesOf(users)}`,
+        );
+        if (this.outside.isPreview) return;
+        const stops = new Stops(run);
+        await lastBackup(run, stops, users, data);
+        await stops.start(controllersOf(users).filter((one) => !isRemoved(one)));
+      }
+      for (const { metadata } of this.outside.isPreview ? [] : removed)
+        await deleteHistory(run.api, run.restorer, metadata.name);
     });
   }
 
-  /** @param changed the app itself, or its canary. */
-  private beforeUpdate(app: string, changed: string, isNext: boolean): Promise<void> {
-    const name = app.split("/")[1] ?? "";
-    return this.guard(`${name} is not updated`, async (api, stops) => {
-      const { live, template = {} } = (await this.outdated(api, app, changed)) ?? {};
-      if (live === undefined || !(hasStorage(live) || this.stack.databaseApps.get(name)?.length))
-        return;
-      if (await this.goesWithout(name)) return this.forget(api, [live]);
-      const apps = await this.deployed(api);
-      const group = groupOf(
-        apps.filter((one) => keyOf(one) === app),
-        apps,
-      );
-      if (!this.rounds.has(app) && !(await this.announce(group))) return;
-      if (isNext && !staysUp(group)) await pullImages(api, live, template);
-      const round = this.rounds.get(app) ?? this.begin(api, stops, group);
-      for (const one of round.group) this.rounds.set(keyOf(one), round);
-      if (isNext) round.changing.add(changed);
-      await (isNext ? this.end(api, stops, round, [name]) : round.begun);
-      if (isNext)
-        await this.outside.announce(`to undo this update: bramble apps rollback ${name} --data`);
+  private recordedAs(key: string, ...types: string[]): Recorded | undefined {
+    return this.recorded.find(
+      ({ type, inputs }) =>
+        keyOf(inputs as Inputs) === key && types.some((one) => type.endsWith(one)),
+    );
+  }
+
+  /** @param key the app itself, or its canary. */
+  private beforeUpdate(key: string, part: Part): Promise<void> {
+    const name = nameIn(key);
+    return this.guard(`${name} is not updated`, async (run) => {
+      const wanted = this.wanted.get(key);
+      if (!wanted?.spec) return;
+      if (!this.outside.isPreview) await awaitRestore(run, this.stack, name);
+      const live = await this.liveOf(run.api, wanted);
+      if (live === undefined) return;
+      const template = (await valueOf<object>(podTemplate(wanted))) ?? {};
+      const isNew =
+        part === "before" ||
+        differs(template, podTemplate(live)) ||
+        this.begun.get(key)?.update.isDone === false;
+      if (!isNew && (part === "keys" || this.outside.isPreview)) return;
+      const update = await this.updateFor(run, live, isNew);
+      if (isNew) await this.announce(update, live);
+      if (this.outside.isPreview) return;
+      // Those of the whole group, so that no typo is found while another app is stopped.
+      for (const app of isNew ? update.group : []) await this.pull(run, app, live, wanted);
+      this.begun.set(key, { update, live });
+      await update.prepare(live, await this.secretOf(key));
+      if (part !== "keys") await update.begin(key, live, part === "pod" ? "applying" : "stopped");
     });
+  }
+
+  /** The controller that runs in the place of a wanted one: for a new canary, that of its app. */
+  private async liveOf(api: Api, wanted: Controller): Promise<Controller | undefined> {
+    // An app that gets or loses its schedule changes its kind.
+    const own = keyOf(wanted).replace(/-canary$/, "");
+    const recorded = this.recordedAs(own, ":Deployment", ":CronJob")?.inputs as
+      Controller | undefined;
+    const live = await read<Controller>(api, controllerPath(wanted));
+    return live ?? (recorded && read<Controller>(api, controllerPath(recorded)));
+  }
+
+  /** The Secret that an app is to have. The SDK has made an output of its `data`. */
+  private async secretOf(key: string): Promise<Keys | undefined> {
+    const secret = this.secrets.get(key);
+    const data = await valueOf<Keys["data"]>(secret?.data);
+    return secret && data && { metadata: secret.metadata, data };
+  }
+
+  private async updateFor(run: Run, live: Controller, isNew: boolean): Promise<Update> {
+    const name = nameIn(keyOf(live));
+    const open = () =>
+      this.updates.find((one) => one.scope !== "pod" && !one.isDone && one.has(name));
+    // Pulumi's step would start the app in the middle of a backup.
+    if (!isNew) await open()?.saved();
+    const known = isNew && open();
+    if (known) return known;
+    const { apps } = await readDeployed(run.api, this.stack);
+    const own = apps.filter((app) => app.name === name);
+    const group = groupOf(own, apps);
+    const hasData = hasStorage(live) || own.some(({ servers }) => servers.length > 0);
+    const isUnsaved = isNew && hasData && (await this.goesWithout(name));
+    const scope: Scope = isNew ? (isUnsaved ? "unsaved" : "version") : "pod";
+    const update = (isNew ? open() : undefined) ?? new Update(run, isUnsaved ? own : group, scope);
+    if (!this.updates.includes(update)) this.updates.push(update);
+    return update;
+  }
+
+  /** @param changed the controller that `wanted` takes the place of. */
+  private async pull(run: Run, app: App, changed: Controller, wanted: Controller): Promise<void> {
+    for (const live of app.controllers) {
+      const next = keyOf(live) === keyOf(changed) ? wanted : this.wanted.get(keyOf(live));
+      if (!next?.spec) continue;
+      const key = keyOf(next);
+      if (!this.pulls.has(key)) this.pulls.set(key, pullImages(run, app, live, podTemplate(next)));
+      await this.pulls.get(key);
+    }
+  }
+
+  private async hasOtherFiles(map: Named): Promise<boolean> {
+    const { namespace = "", name } = map.metadata ?? {};
+    const live =
+      this.run && !this.outside.isPreview
+        ? await read<Keys>(this.run.api, pathOf("configmaps", namespace, name))
+        : undefined;
+    return live !== undefined && !isRecordedAs((map as Keys).data, live.data);
+  }
+
+  /** Pods that have started after an interrupted update have its files, although their template is right. */
+  private async restart(key: string): Promise<void> {
+    const wanted = this.wanted.get(key);
+    if (!this.run || !wanted?.spec.template) return;
+    const restartedAt = new Date(this.run.clock.now()).toISOString();
+    await change<Controller>(this.run, controllerPath(wanted), (live) => {
+      const { metadata, spec } = podTemplate(live);
+      const annotations = {
+        ...metadata?.annotations,
+        "kubectl.kubernetes.io/restartedAt": restartedAt,
+      };
+      return {
+        ...live,
+        spec: { ...live.spec, template: { metadata: { ...metadata, annotations }, spec } },
+      };
+    });
+  }
+
+  private async afterMigration(key: string): Promise<void> {
+    const [{ update, live } = {}, wanted] = [this.begun.get(key), this.wanted.get(key)];
+    if (!update || !live || !wanted) return;
+    const [namespace = "", name = ""] = `${key}-before`.split("/");
+    const job = { kind: "Job", namespace, name, timeout: copySeconds } as const;
+    const failure =
+      this.isAwaited(key) && (await this.rollouts?.trial(job, [], () => update.isUndone));
+    if (failure) return this.report(await update.fail(key, failure));
+    const template = (await valueOf<object>(podTemplate(wanted))) ?? {};
+    // If only `before` has changed, Pulumi has no step that would start the app.
+    if (keyOf(live) === key && !differs(template, podTemplate(live))) await this.afterUpdate(key);
+  }
+
+  private async afterUpdate(key: string): Promise<void> {
+    const [update, wanted] = [this.begun.get(key)?.update, this.wanted.get(key)];
+    const { run, rollouts } = this;
+    if (!update || !wanted || !run) return;
+    const { namespace, name } = wanted.metadata;
+    const trial = async (): Promise<Failure | undefined> => {
+      const { spec } = (await read<Controller>(run.api, controllerPath(wanted))) ?? {};
+      const peers = this.stack.declared.find((app) => app.name === name)?.calls ?? [];
+      const workload = { kind: "Deployment", namespace, name, wanted: spec } as const;
+      return rollouts?.trial(workload, peers, () => update.isUndone);
+    };
+    // A canary is judged by its requests, and its app serves beside it.
+    const isTried = this.isAwaited(key) && !wanted.spec.jobTemplate && name === nameIn(key);
+    const secret = await this.secretOf(key);
+    const error = await update.start(wanted, secret, isTried ? trial : undefined);
+    if (error !== undefined) await this.report(error);
+  }
+
+  private isAwaited(key: string): boolean {
+    return this.wanted.get(key)?.metadata.annotations?.["pulumi.com/skipAwait"] === undefined;
+  }
+
+  /** An error of a hook would cancel the updates of other apps. The wait for this one fails instead. */
+  private async report(error: string): Promise<void> {
+    if (this.rollouts?.fail(error) !== true) await this.outside.announce(error, "error");
   }
 
   private async beforeServer(server: string, step: pulumi.ResourceHookArgs): Promise<void> {
     const { oldInputs, newInputs = {} } = step;
     if (oldInputs === undefined || serverImage(oldInputs) === serverImage(newInputs)) return;
-    await this.guard(`${server} is not updated`, async (api, stops) => {
+    await this.guard(`${server} is not updated`, async (run) => {
       if (await this.goesWithout(server)) return;
-      const { apps, data } = await readDeployed(
-        api,
-        this.stack.namespaces,
-        this.stack.databaseApps,
+      const { apps } = await readDeployed(run.api, this.stack);
+      const users = apps.filter((app) =>
+        savedData([app]).some(({ cronJob }) => cronJob.metadata.namespace === server),
       );
-      const databases = data.filter(({ cronJob }) => cronJob.metadata.namespace === server);
-      const left = new Set(apps.filter((app) => app.data.some((one) => databases.includes(one))));
-      for (const app of left) {
-        const group = groupOf([app], apps);
-        for (const one of group) left.delete(one);
-        const names = group.map(({ metadata }) => metadata.name);
-        if (await this.announce(group, server))
-          await this.end(api, stops, this.begin(api, stops, group), names);
+      for (const group of groupsOf(users, apps)) {
+        await this.announceBackup(group, ` of ${server}`);
+        if (!this.outside.isPreview) await new Update(run, group, "version").saveOnly();
       }
-      // Such as that of Hydra, which is no app.
-      const others = databases.filter((one) => !dataOf(apps).includes(one));
-      if (!this.outside.isPreview) await this.inTurn(() => lastBackup(api, stops, [], others));
     });
   }
 
-  /** The app as it runs, if that is another version. Not as the state has it: it may have been rolled back. */
-  private async outdated(api: Api, app: string, changed: string) {
-    const wanted = this.wanted.get(changed);
-    if (!wanted?.spec) return undefined;
-    // An app that gets or loses its schedule changes its kind.
-    for (const one of [wanted, ...this.recorded.filter((known) => keyOf(known) === app)]) {
-      const live = await read<Controller>(api, controllerPath(one));
-      if (live === undefined) continue;
-      const template = (await valueOf<object>(podTemplate(wanted))) ?? {};
-      return versionOf(template) === versionOf(podTemplate(live)) ? undefined : { live, template };
-    }
-    return undefined;
-  }
-
-  private async deployed(api: Api, more: readonly string[] = []): Promise<DeployedApp[]> {
-    const { namespaces, databaseApps } = this.stack;
-    return (await readDeployed(api, [...namespaces, ...more], databaseApps)).apps;
-  }
-
-  private begin(api: Api, stops: Stops, group: readonly DeployedApp[]): Round {
-    return {
-      group,
-      begun: this.inTurn(() => beginCheckpoint(api, stops, group)),
-      changing: new Set(),
-    };
-  }
-
-  /** Ends a checkpoint, and records it for the rollback of some apps. */
-  private async end(api: Api, stops: Stops, round: Round, names: readonly string[]): Promise<void> {
-    const finish = await round.begun;
-    const checkpoint = await (round.ended ??= this.inTurn(async () => {
-      const made = await finish();
-      for (const app of round.group) if (!round.changing.has(keyOf(app))) await stops.start(app);
-      return made;
-    }));
-    for (const name of names) {
-      const earlier = await readCheckpoints(api, this.stack.restorer, name);
-      if (earlier[0]?.time !== checkpoint.time)
-        await writeCheckpoints(api, this.stack.restorer, name, [checkpoint, ...earlier]);
-    }
-  }
-
-  /** For apps whose next version gets no checkpoint: a rollback would take an earlier one for it. */
-  private async forget(api: Api, apps: readonly Controller[]): Promise<void> {
-    for (const { metadata } of this.outside.isPreview ? [] : apps)
-      await deleteCheckpoints(api, this.stack.restorer, metadata.name);
-  }
-
-  /** Side by side, backups would share disks and cable while their apps are down. */
-  private inTurn<T>(work: () => Promise<T>): Promise<T> {
-    return (this.queue = this.queue.then(work, work));
-  }
-
-  /** @returns whether to make the backup now. */
-  private async announce(group: readonly DeployedApp[], server?: string): Promise<boolean> {
-    if (group.length === 0) return false;
-    const tags = tagsOf(dataOf(group));
-    const cost = `${staysUp(group) ? "this does not stop" : "this briefly stops"} ${namesOf(group)}`;
-    await this.outside.announce(
-      `backup before the update${server ? ` of ${server}` : ""}: ${tags}; ${cost}`,
+  private async announce(update: Update, live: Controller): Promise<void> {
+    const { outside, stack } = this;
+    if (update.scope === "unsaved") return;
+    if (dataOf(update.group).length > 0 && (await update.isSpoilt(live))) {
+      const data = stack.undoes ? "starts from the backup before that" : "gets no new backup";
+      await outside.announce(
+        `${live.metadata.name} has not started since its last update, and ${data}`,
+      );
+    } else await this.announceBackup(update.group);
+    await outside.announce(
+      stack.undoes
+        ? "if a new version cannot start, its app goes back to the earlier version and data; see ops.undoFailedUpdates"
+        : "if a new version cannot start, it stays, because ops.undoFailedUpdates is false",
     );
-    return !this.outside.isPreview;
+  }
+
+  private async announceBackup(group: readonly App[], of = ""): Promise<void> {
+    const [data, running] = [savedData(group), group.filter((app) => app.controllers.length > 0)];
+    if (data.length === 0) return;
+    const stop = staysUp(group) ? "this does not stop" : "this briefly stops";
+    const cost = running.length > 0 ? `; ${stop} ${namesOf(running)}` : "";
+    await this.outside.announce(`backup before the update${of}: ${tagsOf(data)}${cost}`);
   }
 
   private async goesWithout(what: string): Promise<boolean> {
@@ -292,9 +404,9 @@ export class ChangeGuard {
     return true;
   }
 
-  private async guard(refusal: string, work: (api: Api, stops: Stops) => Promise<void>) {
-    if (this.cluster === undefined) return;
-    await work(this.cluster.api, this.cluster.stops).catch((error: unknown) => {
+  private async guard(refusal: string, work: (run: Run) => Promise<void>) {
+    if (this.run === undefined) return;
+    await work(this.run).catch((error: unknown) => {
       if (pulumi.RunError.isInstance(error)) throw error;
       if (!this.outside.isPreview) throw new Error(notBackedUp(refusal, error));
       return this.outside.announce(
@@ -313,6 +425,27 @@ export class ChangeGuard {
     const later = Promise.resolve().then(() => valueOf(this.backupJobs.map(({ urn }) => urn)));
     return { ...opts, dependsOn: [first, ...others, later.then(() => first)] };
   }
+}
+
+/** Pulumi's step would start an app whose data is half restored. */
+function awaitRestore(run: Run, stack: DeclaredStack, app: string): Promise<void> {
+  let deployed: ReturnType<typeof readDeployed> | undefined;
+  const look = async () => {
+    const waits = stoppedWaits(await readLedger(run.api, run.restorer), app);
+    if (!waits.some(({ isRestoring }) => isRestoring)) return [];
+    const { apps } = await (deployed ??= readDeployed(run.api, stack));
+    const data = dataOf(
+      groupOf(
+        apps.filter(({ name }) => name === app),
+        apps,
+      ),
+    );
+    const dead = await deadHost(run.api, ...data.map(({ hosts }) => hosts));
+    return dead ? [{ line: `${app} stays stopped for its restore: ${dead}`, patience: 0 }] : waits;
+  };
+  return until(run, `whether the restore of ${app} has ended`, look).catch((error: unknown) => {
+    throw runError((error as Error).message);
+  });
 }
 
 function hasStorage(app: Controller): boolean {

@@ -1,111 +1,295 @@
-import { type Api, read } from "../../cluster/api";
-import { closedGates, type Kinds, ledgerName, pathOf } from "../restorer/objects.ts";
-import type { Running, Stopped } from "../restorer/stopped.ts";
-import { type Controller, controllerPath, livePods, namesOf } from "./deployed";
-import { until } from "./runJobs";
+import { randomBytes } from "node:crypto";
+import { change, list, read } from "../../cluster/api";
+import { deadHost } from "../../cluster/nodes";
+import { patience } from "../../cluster/rollout/pods";
+import { Rollouts } from "../../cluster/rollout/Rollouts";
+import { every, until } from "../../cluster/waiting";
+import { automatedNote } from "../../gitops/renderApplication";
+import { waitOf } from "../observe";
+import {
+  closedGates,
+  type Kinds,
+  ledgerName,
+  pathOf,
+  type Pod,
+  type Stored,
+} from "../restorer/objects.ts";
+import type { Restoring } from "../restorer/restoring.ts";
+import { migrating, type Running, type Stopped, stoppedIn } from "../restorer/stopped.ts";
+import { copySeconds, sharedName } from "../settings";
+import {
+  type App,
+  type Cluster,
+  type Controller,
+  controllerPath,
+  controllersOf,
+  livePods,
+  namesOf,
+  savedFolder,
+  storageOf,
+} from "./deployed";
 
-/** Changes an object, if it exists. kubectl, which reaches an existing cluster, sends no raw PATCH. */
-function update<T>(api: Api, path: string, change: (live: T) => T & object): Promise<void> {
-  return until(`the state of ${path}`, async () => {
-    const live = await read<T>(api, path);
-    const isDone = !live || (await api(`${path}?fieldManager=kubectl`, "PUT", change(live)));
-    return isDone ? [] : [{ line: `${path} keeps changing`, patience: 30 }];
-  });
+/** A scale, a CronJob or an Application. */
+interface Switch extends Stored {
+  readonly spec: Running;
 }
+
+interface Work {
+  /** It replaces the data of the apps, so it need not wait for an unfinished restore. */
+  readonly isRestore?: boolean;
+  /** Runs if it fails, before they start. */
+  readonly onFailure?: (() => Promise<void>) | undefined;
+}
+
+/** Where there is no ledger, a stopped workload has its number of replicas in this annotation. */
+const replicasNote = "bramble.dev/replicas-before-copy";
+
+/** Seconds without a heartbeat after which another run counts as ended. */
+const silentSeconds = 15;
 
 const switchOf = (app: Controller) => controllerPath(app) + (app.spec.jobTemplate ? "" : "/scale");
 
 export const runningOf = ({ spec }: Controller): Running =>
   spec.jobTemplate ? { suspend: spec.suspend ?? false } : { replicas: spec.replicas ?? 1 };
 
-/** Stops apps for as long as this process lives. After that, the restorer starts them again. */
+const isScheduled = ({ spec }: Controller) => spec.jobTemplate !== undefined;
+
+/**
+ * Stops apps, and pauses Argo CD for them, for as long as this process lives. The ledger has a record
+ * of them, by which the restorer starts them again after Ctrl+C or a power cut; see restorer/stopped.ts.
+ */
 export class Stops {
-  private apps: Map<string, Running> | undefined;
+  /** The restore that has to end before the apps start. {@link save} records it. */
+  restoring: Restoring | undefined;
+  private readonly apps = new Map<string, Running>();
+  private readonly key = `stopped.${randomBytes(4).toString("hex")}`;
   private readonly ledger: string;
+  private isRecorded = false;
+  private saving: Promise<unknown> = Promise.resolve();
+  private endHeartbeat: (() => void) | undefined;
 
   /** @param seconds for which they stay stopped after this process. */
   constructor(
-    private readonly api: Api,
-    restorer: string,
+    private readonly cluster: Cluster,
     private readonly seconds = 30,
   ) {
-    this.ledger = pathOf("configmaps", restorer, ledgerName);
+    this.ledger = pathOf("configmaps", cluster.restorer, ledgerName);
   }
 
   /** Does work while no pod of these apps runs. They start again at once only if it fails. */
-  async during<T>(apps: readonly Controller[], work: () => Promise<T>): Promise<T> {
+  async during<T>(
+    apps: readonly App[],
+    work: () => Promise<T>,
+    { isRestore = false, onFailure }: Work = {},
+  ): Promise<T> {
     try {
-      await this.stop(apps);
+      if (apps.length > 0) await this.stop(apps, isRestore);
       const result = await work();
-      const [pod] = await this.pods(apps);
-      if (pod) throw new Error(`pod ${pod} has started during the backup`);
+      const [pod] = await this.pods(controllersOf(apps));
+      if (pod) throw new Error(`pod ${pod.metadata.name} has started meanwhile`);
       return result;
     } catch (error) {
-      for (const app of apps) await this.start(app);
+      await onFailure?.();
+      await this.start();
       throw error;
     }
   }
 
-  /** Starts an app, if it was stopped here. Default: as it ran before. */
-  async start(app: Controller, running?: Running): Promise<void> {
-    const before = this.apps?.get(switchOf(app));
-    if (before === undefined) return;
-    await this.set(switchOf(app), running ?? before);
-    this.apps?.delete(switchOf(app));
-    await this.record();
+  /**
+   * Starts what was stopped here, as it ran before. With an unfinished restore, it leaves all to the
+   * restorer instead.
+   *
+   * @param only default: all, and Argo CD resumes.
+   */
+  async start(only?: readonly Controller[], running?: Running): Promise<void> {
+    const paths = only?.map(switchOf) ?? [...this.apps.keys()];
+    if (this.restoring?.steps.length) {
+      this.abandon();
+      return;
+    }
+    for (const path of paths) {
+      const before = this.apps.get(path);
+      if (before === undefined) continue;
+      await this.set(path, running ?? before);
+      this.apps.delete(path);
+    }
+    await this.save();
   }
 
-  private async stop(apps: readonly Controller[]): Promise<void> {
-    const stopped = (this.apps ??= await this.begin());
-    for (const app of apps) {
-      const live = await read<Controller>(this.api, controllerPath(app));
-      if (live && !stopped.has(switchOf(app))) stopped.set(switchOf(app), runningOf(live));
+  /** Leaves a controller stopped for good. */
+  async leave(app: Controller): Promise<void> {
+    if (this.apps.delete(switchOf(app))) await this.save();
+  }
+
+  /** Ends the heartbeat, so that the restorer takes over. */
+  abandon(): void {
+    this.endHeartbeat?.();
+    this.endHeartbeat = undefined;
+  }
+
+  /**
+   * Writes the record, and other keys of the ledger with it.
+   *
+   * @throws Error if the restorer or another run has taken over.
+   */
+  async save(notes: Readonly<Record<string, string | null>> = {}): Promise<void> {
+    const write = async () => {
+      const { clock } = this.cluster;
+      const [apps, { seconds, restoring }] = [Object.fromEntries(this.apps), this];
+      const record: Stopped = { heartbeat: clock.now(), seconds, apps, restoring };
+      const isNeeded = this.apps.size > 0 || Boolean(restoring?.steps.length);
+      if (!isNeeded && !this.isRecorded && Object.keys(notes).length === 0) return;
+      const seen = { isTaken: false };
+      const hasLedger = await change<Kinds["configmaps"]>(this.cluster, this.ledger, (live) => {
+        seen.isTaken = this.isRecorded && isNeeded && live.data?.[this.key] === undefined;
+        const own = isNeeded && !seen.isTaken ? JSON.stringify(record) : null;
+        const all = Object.entries({ ...live.data, ...notes, [this.key]: own });
+        return {
+          ...live,
+          data: Object.fromEntries(all.map(([key, text]) => [key, text ?? undefined])),
+        };
+      });
+      if (seen.isTaken) throw new Error("the restorer has taken the stopped apps over: repeat");
+      this.isRecorded = hasLedger && isNeeded;
+      if (!this.isRecorded) this.abandon();
+      // If a heartbeat is lost, the next write notices what the restorer has done.
+      else this.endHeartbeat ??= (clock.every ?? every)(5, () => void this.save().catch(String));
+    };
+    await (this.saving = this.saving.then(write, write));
+  }
+
+  /** Scheduled apps come first: the others keep serving until a run that is under way has ended. */
+  private async stop(apps: readonly App[], isRestore: boolean): Promise<void> {
+    const { api } = this.cluster;
+    const all = controllersOf(apps);
+    const applications = apps.flatMap(({ application }) => application ?? []);
+    const taken = await this.takeOver(apps, [...applications, ...all.map(switchOf)], isRestore);
+    const paths = [
+      ...all.map((one) => [controllerPath(one), switchOf(one)] as const),
+      ...applications.map((path) => [path, path] as const),
+    ];
+    for (const [path, own] of paths) {
+      const live = await read<Controller & Switch>(api, path);
+      if (live && !this.apps.has(own)) this.apps.set(own, runningBefore(live, path));
     }
-    await this.record();
-    for (const app of apps)
-      await this.set(switchOf(app), app.spec.jobTemplate ? { suspend: true } : { replicas: 0 });
-    await until(`whether ${namesOf(apps)} has stopped`, async () =>
-      (await this.pods(apps)).map((pod) => ({ line: `pod ${pod} does not end`, patience: 180 })),
+    await this.save(taken);
+    for (const one of all.filter((one) => !isScheduled(one))) await this.note(one);
+    for (const path of applications) await this.set(path, { syncPolicy: { automated: null } });
+    for (const one of all.filter(isScheduled)) await this.set(switchOf(one), { suspend: true });
+    await this.ended(`whether the jobs of ${namesOf(apps)} have ended`, copySeconds, async () => {
+      const migrations = apps.map(({ namespace, name }) => migrating(api, namespace, name));
+      return [
+        ...(await this.pods(all.filter(isScheduled))),
+        ...(await Promise.all(migrations)).flat(),
+      ];
+    });
+    for (const one of all) if (!isScheduled(one)) await this.set(switchOf(one), { replicas: 0 });
+    await this.ended(`whether ${namesOf(apps)} has stopped`, 180, () => this.pods(all));
+    for (const app of apps) if (app.isRelease) await refuseOtherPods(this.cluster, app);
+  }
+
+  /** Adopts the records that name these paths, once their runs have ended. Gives the keys to delete. */
+  private async takeOver(apps: readonly App[], paths: readonly string[], isRestore: boolean) {
+    const { api, clock } = this.cluster;
+    const beats = new Map<string, { heartbeat: number; since: number }>();
+    let others: [string, Stopped][] = [];
+    await until(this.cluster, `whether another run has stopped ${namesOf(apps)}`, async () => {
+      others = stoppedIn((await read<Kinds["configmaps"]>(api, this.ledger))?.data).filter(
+        ([key, record]) => key !== this.key && paths.some((path) => path in record.apps),
+      );
+      return others.flatMap(([key, record]) => {
+        const { heartbeat, restoring } = record;
+        if (restoring?.steps.length && !isRestore) return waitOf(record, namesOf(apps));
+        if (beats.get(key)?.heartbeat !== heartbeat)
+          beats.set(key, { heartbeat, since: clock.now() });
+        if (clock.now() - (beats.get(key)?.since ?? 0) >= silentSeconds * 1000) return [];
+        const line = `another run has stopped ${namesOf(apps)}: repeat when it has ended`;
+        return { line, patience: patience.away };
+      });
+    });
+    for (const [, record] of others) {
+      for (const [path, running] of Object.entries(record.apps)) this.apps.set(path, running);
+      this.restoring ??= record.restoring;
+    }
+    return Object.fromEntries(others.map(([key]) => [key, null]));
+  }
+
+  private ended(question: string, seconds: number, pods: () => Promise<Pod[]>): Promise<void> {
+    return until(this.cluster, question, async () => {
+      const left = await pods();
+      const dead = await deadHost(this.cluster.api, ...left.map(({ spec }) => [spec.nodeName]));
+      return left.map(({ metadata }) => ({
+        line: `pod ${metadata.name} does not end${dead ? `: ${dead}` : ""}`,
+        patience: dead ? 0 : seconds,
+      }));
+    });
+  }
+
+  /** Skips pods that wait for their data: they write nothing, and a Job's pod would never exit. */
+  private async pods(apps: readonly Controller[]): Promise<Pod[]> {
+    const all = await Promise.all(apps.map((app) => livePods(this.cluster.api, app)));
+    return all.flat().filter((pod) => !closedGates(pod).some(({ isRunning }) => isRunning));
+  }
+
+  /** Writes the annotation that stands in for the record, or removes one that the record replaces. */
+  private async note(app: Controller): Promise<void> {
+    const replicas = this.isRecorded ? undefined : this.apps.get(switchOf(app))?.replicas;
+    if (app.metadata.annotations?.[replicasNote] === replicas?.toString()) return;
+    await change<Controller>(this.cluster, controllerPath(app), (live) =>
+      annotated(live, replicasNote, replicas?.toString()),
     );
   }
 
-  /** Starts what an earlier run has left stopped, whose record is about to be replaced. */
-  private async begin(): Promise<Map<string, Running>> {
-    const { stopped = "{}" } = (await read<Kinds["configmaps"]>(this.api, this.ledger))?.data ?? {};
-    for (const [path, running] of Object.entries(
-      (JSON.parse(stopped) as Partial<Stopped>).apps ?? {},
-    ))
-      await this.set(path, running);
-    // If a heartbeat is lost, `during` finds the pod that the restorer has started.
-    setInterval(() => {
-      if (this.apps?.size) this.record().catch(() => undefined);
-    }, 5000).unref();
-    return new Map();
-  }
-
-  /** One that waits for its data touches nothing, and in a Job it would never end. */
-  private async pods(apps: readonly Controller[]): Promise<string[]> {
-    const all = await Promise.all(apps.map((app) => livePods(this.api, app)));
-    return all
-      .flat()
-      .flatMap((pod) =>
-        closedGates(pod).some(({ isRunning }) => isRunning) ? [] : pod.metadata.name,
-      );
-  }
-
-  private set(path: string, running: Running): Promise<void> {
-    return update<Controller>(this.api, path, (live) => ({
-      ...live,
-      spec: { ...live.spec, ...running },
-    }));
-  }
-
-  private record(): Promise<void> {
-    return update<Kinds["configmaps"]>(this.api, this.ledger, (live) => {
-      const apps = Object.fromEntries(this.apps ?? []);
-      const record: Stopped = { heartbeat: Date.now(), seconds: this.seconds, apps };
-      const stopped = this.apps?.size ? JSON.stringify(record) : undefined;
-      return { ...live, data: { ...live.data, stopped } };
+  private async set(path: string, running: Running): Promise<void> {
+    await change<Switch>(this.cluster, path, (live) => {
+      // Pulumi has started it meanwhile, with the number in the stack file.
+      if (running.replicas && live.spec.replicas) return live;
+      if (!running.syncPolicy) return { ...live, spec: { ...live.spec, ...running } };
+      const automated = running.syncPolicy.automated ?? undefined;
+      const spec = { ...live.spec, syncPolicy: { ...live.spec.syncPolicy, automated } };
+      return { ...annotated(live, automatedNote, undefined), spec };
     });
   }
+}
+
+export function annotated<T extends Stored>(object: T, key: string, value: string | undefined): T {
+  const { metadata } = object;
+  const annotations = { ...metadata.annotations, [key]: value };
+  return { ...object, metadata: { ...metadata, annotations } };
+}
+
+/** An interrupted run of an earlier release has left how it ran in an annotation. */
+function runningBefore(live: Controller & Switch, path: string): Running {
+  const { [replicasNote]: replicas, [automatedNote]: noted = "null" } =
+    live.metadata.annotations ?? {};
+  if (path.includes("/applications/")) {
+    const automated = live.spec.syncPolicy?.automated ?? (JSON.parse(noted) as object | null);
+    return { syncPolicy: { automated } };
+  }
+  return replicas && live.spec.replicas === 0 ? { replicas: Number(replicas) } : runningOf(live);
+}
+
+/** A chart may also run pods by other means, such as a DaemonSet or an operator. */
+async function refuseOtherPods({ api }: Cluster, { namespace, data }: App): Promise<void> {
+  const claims = data.map(({ cronJob }) => savedFolder(cronJob)?.claim);
+  const user = (await list<Pod>(api, pathOf("pods", namespace))).find(
+    (pod) =>
+      pod.status.phase === "Running" &&
+      pod.metadata.labels?.["app.kubernetes.io/part-of"] !== sharedName &&
+      storageOf(pod).folders.some(({ claim }) => claims.includes(claim)),
+  );
+  if (user === undefined) return;
+  throw new Error(`pod ${user.metadata.name} still uses the volume: stop what runs it, and repeat`);
+}
+
+/** Waits until apps are ready again. A canary may have been failing before. */
+export async function awaitStarted({ api, tell, clock }: Cluster, apps: readonly App[]) {
+  const rollouts = new Rollouts(api, tell, clock);
+  const awaited = controllersOf(apps).filter(
+    (one) => !isScheduled(one) && !one.metadata.name.endsWith("-canary"),
+  );
+  const peers = awaited.map(({ metadata }) => metadata.name);
+  const ready = ({ kind, metadata: { namespace, name } }: Controller) =>
+    rollouts.ready({ kind: kind === "StatefulSet" ? kind : "Deployment", namespace, name }, peers);
+  await Promise.all(awaited.map(ready));
 }

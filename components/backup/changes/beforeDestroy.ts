@@ -1,6 +1,7 @@
 // What `pulumi destroy` runs first, without the program. States name this file: it cannot move.
 import { text } from "node:stream/consumers";
 import { foreignApi, ownApi } from "../../cluster/api";
+import { realClock } from "../../cluster/waiting";
 import { readDeployed } from "./deployed";
 import { lastBackup, notBackedUp } from "./lastBackup";
 import { Stops } from "./Stops";
@@ -22,8 +23,9 @@ async function main(): Promise<void> {
     await text(process.stdin),
   ) as Destroyed;
   const api = source === "k3s" ? ownApi(kubeconfig) : foreignApi(kubeconfig, context);
-  const { apps, data } = await readDeployed(api, namespaces);
-  await lastBackup(api, new Stops(api, restorer, stoppedSeconds), apps, data);
+  const cluster = { api, restorer, clock: realClock, tell: console.log };
+  const { apps, data } = await readDeployed(api, { namespaces });
+  await lastBackup(cluster, new Stops(cluster, stoppedSeconds), apps, data);
 }
 
 main().catch((error: unknown) => {

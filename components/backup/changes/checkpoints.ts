@@ -1,128 +1,158 @@
 import { type Api, read } from "../../cluster/api";
 import { jobFrom } from "../restorer/jobs.ts";
-import { isDatabaseTag, type Kinds, pathOf } from "../restorer/objects.ts";
+import { isDatabaseTag, pathOf } from "../restorer/objects.ts";
 import {
+  type App,
+  type Cluster,
+  controllersOf,
   type Data,
   dataOf,
-  type DeployedApp,
-  livePods,
-  podTemplate,
-  type Template,
+  runsBesideApp,
 } from "./deployed";
 import { runJobs } from "./runJobs";
 import type { Stops } from "./Stops";
+import { historyName, type Keys, putKeys, savedKey, secretPath, type Version } from "./version";
 
 /** Apps and their data as they were right before an update. Clusters store it: only add to it. */
 export interface Checkpoint {
   readonly time: string;
-  /** The generation of each backup, by tag. */
+  /** The generation of each backup, by tag. None if the apps have no data, or got no backup. */
   readonly backups: Readonly<Record<string, number | undefined>>;
-  readonly apps: readonly {
-    readonly name: string;
-    readonly namespace: string;
-    readonly tags: readonly string[];
-    readonly template: Template;
-    /** The data of its ConfigMap. */
-    readonly files?: Kinds["configmaps"]["data"];
-  }[];
+  readonly apps: readonly (Version & { readonly tags: readonly string[] })[];
+  /**
+   * Unset once the new version has been ready.
+   *
+   * - `prepared`: only the version is recorded, since its files or secrets are about to change.
+   * - `tried`: the backups are made, and the new version or its `before` may have run.
+   */
+  readonly state?: "prepared" | "tried" | undefined;
 }
 
-/** An update that fails is often followed by other tries, before somebody goes back. */
+/** What the cluster remembers of an app's updates. */
+export interface History {
+  /** The update that has begun, and has neither succeeded nor been undone. */
+  readonly update?: Checkpoint | undefined;
+  /** The newest first. */
+  readonly checkpoints: readonly Checkpoint[];
+}
+
 const kept = 5;
 
 /** A ConfigMap holds 1 MiB. */
 const mostBytes = 1_000_000;
 
-const nameOf = (app: string) => `before-update-${app}`;
+const pathFor = (restorer: string, app: string) => pathOf("configmaps", restorer, historyName(app));
 
-/** The newest first. */
-export async function readCheckpoints(api: Api, restorer: string, app: string) {
-  const map = await read<Kinds["configmaps"]>(api, pathOf("configmaps", restorer, nameOf(app)));
-  return JSON.parse(map?.data?.["checkpoints"] ?? "[]") as Checkpoint[];
+export async function readHistory({ api, restorer }: Cluster, app: string): Promise<History> {
+  const { update, checkpoints = "[]" } =
+    (await read<Keys>(api, pathFor(restorer, app)))?.data ?? {};
+  return {
+    update: update === undefined ? undefined : (JSON.parse(update) as Checkpoint),
+    checkpoints: JSON.parse(checkpoints) as Checkpoint[],
+  };
 }
 
-export async function writeCheckpoints(
-  api: Api,
-  restorer: string,
-  app: string,
-  all: readonly Checkpoint[],
-): Promise<void> {
-  const [name, checkpoints] = [nameOf(app), JSON.stringify(all.slice(0, kept))];
-  if (all.length > 1 && Buffer.byteLength(checkpoints) > mostBytes)
-    return writeCheckpoints(api, restorer, app, all.slice(0, -1));
-  return writeConfigMap(api, restorer, name, { checkpoints });
-}
+/** The checkpoints that an app can go back to, the newest first. */
+export const waysBack = ({ update, checkpoints }: History): Checkpoint[] =>
+  update?.state === "tried" ? [update, ...checkpoints] : [...checkpoints];
 
-export const deleteCheckpoints = (api: Api, restorer: string, app: string) =>
-  api(pathOf("configmaps", restorer, nameOf(app)), "DELETE");
-
-/** Replaces the data of a ConfigMap, or creates it. */
-export async function writeConfigMap(api: Api, namespace: string, name: string, data: object) {
-  const live = await read<object>(api, pathOf("configmaps", namespace, name));
-  const map = { apiVersion: "v1", kind: "ConfigMap", metadata: { name }, ...live, data };
-  const written = await api(
-    pathOf("configmaps", namespace, live && name),
-    live ? "PUT" : "POST",
-    map,
-  );
-  if (written === undefined)
-    throw new Error(`the ConfigMap ${namespace}/${name} cannot be written`);
+/**
+ * The history without an open update. Of failed tries in a row only the first is kept, which has the
+ * data from before all of them.
+ */
+export function closed(history: History): History {
+  const { checkpoints } = history;
+  return { checkpoints: checkpoints[0]?.state ? checkpoints : waysBack(history) };
 }
 
 /**
- * Whether these apps stay up: who runs several replicas wants no downtime, and the dump of one
- * database is of one moment anyway.
+ * A stack without backups has no place for it, and then nothing is written.
+ *
+ * @param lostSecrets values that the app's Secret is about to lose, by `savedKey`.
  */
-export function staysUp(group: readonly DeployedApp[]): boolean {
-  const [first, ...more] = dataOf(group);
+export async function writeHistory(
+  cluster: Cluster,
+  app: string,
+  { update, checkpoints: all }: History,
+  lostSecrets: Keys["data"] = {},
+): Promise<void> {
+  const checkpoints = all.slice(0, kept);
+  const data = { checkpoints: JSON.stringify(checkpoints), update: JSON.stringify(update) };
+  if (Buffer.byteLength(Object.values(data).join()) > mostBytes) {
+    const ways = waysBack({ update, checkpoints });
+    const withoutFiles = (one: Checkpoint) => ({
+      ...one,
+      apps: one.apps.map((version) => ({ ...version, files: undefined })),
+    });
+    const smaller =
+      ways.length > 1 || (update && checkpoints.length > 0)
+        ? { update, checkpoints: checkpoints.slice(0, -1) }
+        : { update: update && withoutFiles(update), checkpoints: checkpoints.map(withoutFiles) };
+    if (JSON.stringify(smaller) !== JSON.stringify({ update, checkpoints }))
+      return writeHistory(cluster, app, smaller, lostSecrets);
+  }
+  const needed = [...checkpoints, ...(update ? [update] : [])]
+    .flatMap(({ apps }) => apps.filter(({ name }) => name === app))
+    .flatMap(({ secrets = {} }) => Object.entries(secrets).map((one) => savedKey(...one)));
+  const path = secretPath(cluster.restorer, historyName(app));
+  if (Object.keys(lostSecrets).length > 0 || (await cluster.api(path)) !== undefined) {
+    await putKeys(cluster, path, (live) => {
+      const values = Object.entries({ ...live.data, ...lostSecrets });
+      return { ...live, data: Object.fromEntries(values.filter(([key]) => needed.includes(key))) };
+    });
+  }
+  await putKeys(cluster, pathFor(cluster.restorer, app), (live) => ({ ...live, data }));
+}
+
+export async function deleteHistory(api: Api, restorer: string, app: string): Promise<void> {
+  await api(pathFor(restorer, app), "DELETE");
+  await api(secretPath(restorer, historyName(app)), "DELETE");
+}
+
+/** The data of some apps that can be backed up. */
+export const savedData = (apps: readonly App[]): Data[] =>
+  dataOf(apps).filter(({ exists }) => exists);
+
+/**
+ * Whether these apps stay up for their backup. Several replicas are meant to avoid downtime, and the
+ * dump of one database is of one moment anyway.
+ */
+export function staysUp(group: readonly App[]): boolean {
+  const [first, ...more] = savedData(group);
   return (
     more.length === 0 &&
     isDatabaseTag(first?.tag ?? "") &&
-    group.some(
+    controllersOf(group).some(
       ({ spec, metadata }) => (spec.replicas ?? 1) > 1 || metadata.name.endsWith("-canary"),
     )
   );
 }
 
-/** A volume on the network may attach to one node only. */
-async function nodeOf(api: Api, group: readonly DeployedApp[], one: Data) {
-  const user = group.find(({ data }) => data.includes(one));
-  if (!user || !("affinity" in one.cronJob.spec.jobTemplate.spec.template.spec)) return undefined;
-  return (await livePods(api, user)).find(({ metadata }) => !metadata.deletionTimestamp)?.spec
-    .nodeName;
-}
-
 /**
  * Backs apps up while they run, which takes most of the time.
  *
- * @returns the second half: it stops them, and saves what they have written since.
+ * @returns the second half: it stops them, saves what they have written since, and leaves them stopped.
  */
-export async function beginCheckpoint(api: Api, stops: Stops, group: readonly DeployedApp[]) {
-  const apps = await Promise.all(
-    group.map(async (app) => {
-      const { name, namespace } = app.metadata;
-      const map = await read<Kinds["configmaps"]>(api, pathOf("configmaps", namespace, name));
-      const tags = app.data.map(({ tag }) => tag);
-      return { name, namespace, tags, template: podTemplate(app), files: map?.data };
-    }),
-  );
-  const data = await Promise.all(
-    dataOf(group).map(async (one) => ({ ...one, nodeName: await nodeOf(api, group, one) })),
-  );
-  const save = (keeperOf: (tag: string) => string | undefined) =>
-    runJobs(
-      api,
-      data.map(({ tag, cronJob, nodeName }) => {
-        const variables = { KEEPER: keeperOf(tag) ?? "" };
-        return [tag, jobFrom(cronJob, "checkpoint", { nodeName, variables })];
+export async function beginBackup(cluster: Cluster, group: readonly App[]) {
+  const save = (keepersOf: (tag: string) => readonly string[] | undefined) =>
+    runJobs(cluster, savedData(group), ({ tag, cronJob, hosts }) =>
+      jobFrom(cronJob, "checkpoint", {
+        nodeName: runsBesideApp(cronJob) ? hosts[0] : undefined,
+        variables: { KEEPER: keepersOf(tag)?.join(" ") ?? "" },
       }),
     );
   const first = await save(() => undefined);
-  return async (): Promise<Checkpoint> => {
-    const last = await stops.during(staysUp(group) ? [] : group, () =>
-      save((tag) => first.get(tag)?.places?.[0]),
+  return (stops: Stops, onFailure: () => Promise<void>): Promise<Checkpoint["backups"]> =>
+    stops.during(
+      staysUp(group) ? [] : group,
+      async () => {
+        const last = [...(await save((tag) => first.get(tag)?.places))];
+        const made = last.filter(([, { result }]) => result !== "empty");
+        await stops.save(
+          Object.fromEntries(made.map(([tag, one]) => [`made.${tag}`, JSON.stringify(one)])),
+        );
+        return Object.fromEntries(last.map(([tag, { generation }]) => [tag, generation]));
+      },
+      { onFailure },
     );
-    const backups = Object.fromEntries([...last].map(([tag, one]) => [tag, one.generation]));
-    return { time: new Date().toISOString(), backups, apps };
-  };
 }

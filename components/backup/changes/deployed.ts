@@ -1,44 +1,93 @@
-// The apps in the cluster, and their data. What runs decides what is backed up before a change: the
-// stack file already describes the time after it.
+// Which data and apps belong together. Both the stack file and the cluster have a say: what runs may
+// use data that the file no longer names, and the next version may use data that it does not use yet.
 import type { apps, batch, core } from "@pulumi/kubernetes/types/output";
 import { type Api, list } from "../../cluster/api";
+import { hostsOf } from "../../cluster/nodes";
 import { hasLabels, type Sparse } from "../../cluster/objects";
+import type { Watch } from "../../cluster/waiting";
 import { tagOf, templateOf } from "../restorer/jobs.ts";
 import {
   closedGates,
   type CronJob,
+  type Database,
   databaseTag,
   gateVariable,
   pathOf,
   type Pod,
   type Stored,
+  withheld,
 } from "../restorer/objects.ts";
 import { sharedName } from "../settings";
 
+/** A cluster with apps. */
+export interface Cluster extends Watch {
+  /** The namespace of the restorer, which has the ledger. A stack without backups lacks it. */
+  readonly restorer: string;
+}
+
 export type Template = Sparse<core.v1.PodTemplateSpec>;
 
-/** The Deployment or CronJob of an app. */
+/** A Deployment, StatefulSet or CronJob of an app. */
 export interface Controller extends Stored {
+  readonly kind?: string;
   readonly spec: Sparse<apps.v1.DeploymentSpec & batch.v1.CronJobSpec>;
+  readonly status?: Sparse<apps.v1.DeploymentStatus>;
+}
+
+/** What the stack file says of an app. */
+export interface DeclaredApp {
+  readonly name: string;
+  readonly namespace: string;
+  /** Its volumes and databases that are backed up, also those of its `servers`. */
+  readonly tags: readonly string[];
+  /** The apps that are its database. */
+  readonly servers: readonly string[];
+  /** The apps that it may call. */
+  readonly calls: readonly string[];
+  /** Its pods are those of the Helm release of its name. */
+  readonly isRelease?: boolean;
+  /** API path of the Argo CD Application that delivers it. */
+  readonly application?: string | undefined;
+}
+
+export interface DeclaredStack {
+  /** Where its apps and their data are. */
+  readonly namespaces: readonly string[];
+  readonly declared?: readonly DeclaredApp[];
 }
 
 /** A volume or a database, by its backup job. */
 export interface Data {
   readonly tag: string;
   readonly cronJob: CronJob;
+  /** The hosts that have it, or the one to which a volume on the network is attached. */
+  readonly hosts: readonly string[];
+  /** Nothing can be saved of data that is not created yet, or that waits for its backup. */
+  readonly exists: boolean;
 }
 
-export interface DeployedApp extends Controller {
+export interface App extends DeclaredApp {
+  /** None if it is disabled or not created yet. Its canary is a second one. */
+  readonly controllers: readonly Controller[];
   readonly data: readonly Data[];
 }
+
+export const keyOf = ({
+  metadata,
+}: {
+  readonly metadata?: Partial<Stored["metadata"]> | undefined;
+}): string => `${metadata?.namespace ?? ""}/${metadata?.name ?? ""}`;
+
+/** The app of a key, which may be that of its canary. */
+export const nameIn = (key: string): string => key.split("/")[1]?.replace(/-canary$/, "") ?? "";
 
 export const podTemplate = ({ spec }: Pick<Controller, "spec">): Template =>
   spec.template ?? spec.jobTemplate?.spec?.template ?? {};
 
-export function controllerPath({ metadata: { namespace, name }, spec }: Controller): string {
-  return spec.jobTemplate
-    ? pathOf("cronjobs", namespace, name)
-    : `/apis/apps/v1/namespaces/${namespace}/deployments/${name}`;
+export function controllerPath({ kind, metadata: { namespace, name }, spec }: Controller): string {
+  if (spec.jobTemplate) return pathOf("cronjobs", namespace, name);
+  const plural = kind === "StatefulSet" ? "statefulsets" : "deployments";
+  return `/apis/apps/v1/namespaces/${namespace}/${plural}/${name}`;
 }
 
 /** The app's own container first. Those that only bring lost data back are left out. */
@@ -47,24 +96,6 @@ export const containersIn = ({ spec }: Template) =>
     ({ name: own, env }) =>
       !own?.startsWith("load-dump-") && !env?.some(({ name }) => name === gateVariable),
   );
-
-/** What decides how an app treats its data. It is the same before and after the API adds defaults. */
-export function versionOf(template: Template): string {
-  const containers = containersIn(template).map(({ image, command = [], args = [], env = [] }) => [
-    image,
-    command,
-    args,
-    env
-      .map(({ name, value = "", valueFrom }) => [name, value, valueFrom?.secretKeyRef?.key])
-      .sort(),
-  ]);
-  const { annotations = {} } = template.metadata ?? {};
-  return JSON.stringify([
-    containers,
-    annotations["checksum/config"],
-    annotations["checksum/secrets"],
-  ]);
-}
 
 const servers: Readonly<Record<string, string>> = {
   PGDATABASE: "postgres",
@@ -89,11 +120,14 @@ export function storageOf(template: Template) {
   return { databases, folders };
 }
 
-const savedFolder = (cronJob: CronJob) =>
+export const savedFolder = (cronJob: CronJob) =>
   storageOf({ spec: templateOf(cronJob) }).folders.find(({ name }) => name === "config");
 
-/** Who only reads a volume neither damages it nor has to stop for it. */
-function isUsedBy(app: Controller, { tag, cronJob }: Data): boolean {
+/** A volume on the network may attach to one node only, so its backup job runs beside its app. */
+export const runsBesideApp = (cronJob: CronJob): boolean => "affinity" in templateOf(cronJob);
+
+/** An app that only reads a volume neither damages it nor has to stop for it. */
+function isUsedBy(app: Controller, { tag, cronJob }: Pick<Data, "tag" | "cronJob">): boolean {
   const [{ databases, folders }, saved] = [storageOf(podTemplate(app)), savedFolder(cronJob)];
   if (saved === undefined) return databases.includes(tag);
   return (
@@ -105,79 +139,116 @@ function isUsedBy(app: Controller, { tag, cronJob }: Data): boolean {
   );
 }
 
-/** The pods of an app that have not ended. */
+const runsIn = ({ metadata, spec }: Controller, pod: Pod): boolean =>
+  pod.metadata.namespace === metadata.namespace &&
+  hasLabels(pod, spec.selector?.matchLabels ?? { "app.kubernetes.io/name": metadata.name }) &&
+  !["Succeeded", "Failed"].includes(pod.status.phase ?? "");
+
+/** The pods of a controller that have not ended. */
 export async function livePods(api: Api, app: Controller): Promise<Pod[]> {
-  const { namespace, name } = app.metadata;
-  const labels = app.spec.selector?.matchLabels ?? { "app.kubernetes.io/name": name };
-  return (await list<Pod>(api, pathOf("pods", namespace))).filter(
-    (pod) => hasLabels(pod, labels) && !["Succeeded", "Failed"].includes(pod.status.phase ?? ""),
-  );
+  const all = await list<Pod>(api, pathOf("pods", app.metadata.namespace));
+  return all.filter((pod) => runsIn(app, pod));
 }
 
-/**
- * Reads the data that has backups in some namespaces, and the apps that use it.
- *
- * @param databaseApps for each app, the apps that are its database.
- */
+function isOf({ name, namespace, isRelease }: DeclaredApp, { metadata, spec }: Controller) {
+  if (metadata.namespace !== namespace) return false;
+  if (isRelease)
+    return !spec.jobTemplate && metadata.annotations?.["meta.helm.sh/release-name"] === name;
+  return [name, `${name}-canary`].includes(metadata.name);
+}
+
+/** Reads the data that has backups, and the apps that the stack file or the cluster has. */
 export async function readDeployed(
   api: Api,
-  namespaces: readonly string[],
-  databaseApps: ReadonlyMap<string, readonly string[]> = new Map(),
-): Promise<{ apps: DeployedApp[]; data: Data[] }> {
-  const all = async <T extends Stored>(path: string, selector = "") =>
-    (await list<T>(api, `${path}?labelSelector=${encodeURIComponent(selector)}`)).filter(
-      ({ metadata }) => namespaces.includes(metadata.namespace),
-    );
-  const ofApps = "app.kubernetes.io/part-of in (apps,media-stack)";
-  const [cronJobs, claims, pods, ...controllers] = await Promise.all([
-    all<CronJob>(
-      "/apis/batch/v1/cronjobs",
-      `app.kubernetes.io/part-of=${sharedName},bramble.dev/format`,
-    ),
-    all<Stored & Sparse<core.v1.PersistentVolumeClaim>>("/api/v1/persistentvolumeclaims"),
-    all<Pod>("/api/v1/pods", ofApps),
-    all<Controller>("/apis/apps/v1/deployments", ofApps),
-    all<Controller>("/apis/batch/v1/cronjobs", ofApps),
+  { namespaces, declared = [] }: DeclaredStack,
+): Promise<{ apps: App[]; data: Data[] }> {
+  const all = async <T extends Stored>(path: string) =>
+    (await list<T>(api, path)).filter(({ metadata }) => namespaces.includes(metadata.namespace));
+  const [cronJobs, deployments, sets, pods, databases, volumes] = await Promise.all([
+    all<CronJob & Controller>("/apis/batch/v1/cronjobs"),
+    all<Controller>("/apis/apps/v1/deployments"),
+    all<Controller>("/apis/apps/v1/statefulsets"),
+    all<Pod>("/api/v1/pods"),
+    all<Database>(pathOf("databases", "postgres")),
+    list<Sparse<core.v1.PersistentVolume>>(api, "/api/v1/persistentvolumes"),
   ]);
+  const partOf = ({ metadata }: Stored) => metadata.labels?.["app.kubernetes.io/part-of"] ?? "";
+  // The items of a list have no `kind`.
+  const controllers: Controller[] = [
+    ...deployments,
+    ...sets.map((one) => ({ ...one, kind: "StatefulSet" })),
+    ...cronJobs.filter((one) => partOf(one) !== sharedName),
+  ];
   const awaited = pods.flatMap(closedGates).flatMap(({ tag, isRunning }) => (isRunning ? tag : []));
-  const data = cronJobs.flatMap((cronJob) => {
+  const created = [
+    ...databases.flatMap(({ metadata, status }) =>
+      status && !status.message?.includes(withheld) ? databaseTag(metadata.name) : [],
+    ),
+    // A database of MariaDB has a Deployment that is named like its tag.
+    ...deployments.flatMap(({ metadata }) =>
+      metadata.namespace === "mariadb" ? metadata.name : [],
+    ),
+  ];
+  const data = cronJobs.flatMap((cronJob): Data | [] => {
     const [tag, saved] = [tagOf(templateOf(cronJob)), savedFolder(cronJob)];
-    const claim = claims.find(
-      ({ metadata: { namespace, name } }) =>
-        namespace === cronJob.metadata.namespace && name === saved?.claim,
+    const { namespace, labels } = cronJob.metadata;
+    if (tag === undefined || partOf(cronJob) !== sharedName || !labels?.["bramble.dev/format"])
+      return [];
+    // All volumes in the namespace of a database are those of its server.
+    const own = volumes.filter(
+      ({ spec: { claimRef } = {}, status }) =>
+        status?.phase === "Bound" &&
+        claimRef?.namespace === namespace &&
+        (saved === undefined || claimRef.name === saved.claim),
     );
-    // A volume that no pod has used yet, or that waits for its data, has nothing to save.
-    const isUnused = saved !== undefined && !claim?.spec?.volumeName;
-    return tag === undefined || isUnused || awaited.includes(tag) ? [] : { tag, cronJob };
-  });
-  const apps = controllers.flat().map((app, _index, others) => {
-    const own = others.filter(
-      (one) => one === app || databaseApps.get(app.metadata.name)?.includes(one.metadata.name),
+    const users = controllers.filter((one) => isUsedBy(one, { tag, cronJob }));
+    const beside = (runsBesideApp(cronJob) ? pods : []).flatMap((pod) =>
+      users.some((one) => runsIn(one, pod)) ? (pod.spec.nodeName ?? []) : [],
     );
-    return { ...app, data: data.filter((one) => own.some((user) => isUsedBy(user, one))) };
+    const exists = saved ? own.length > 0 && !awaited.includes(tag) : created.includes(tag);
+    return { tag, cronJob, exists, hosts: [...beside, ...own.flatMap(hostsOf)] };
   });
-  return { apps: apps.filter((app) => app.data.length > 0), data };
+  const others = controllers
+    .filter((one) => ["apps", "media-stack"].includes(partOf(one)))
+    .filter((one) => !declared.some((app) => isOf(app, one)))
+    .map(({ metadata: { name, namespace } }) => ({ name: name.replace(/-canary$/, ""), namespace }))
+    .filter((one, index, list) => list.findIndex(({ name }) => name === one.name) === index)
+    .map((one): DeclaredApp => ({ ...one, tags: [], servers: [], calls: [] }));
+  const apps = [...declared, ...others].map((app) => {
+    const own = controllers.filter((one) => isOf(app, one));
+    const isUsed = (one: Data) => app.tags.includes(one.tag) || own.some((by) => isUsedBy(by, one));
+    return { ...app, controllers: own, data: data.filter(isUsed) };
+  });
+  return { apps, data };
 }
 
-export const dataOf = (apps: readonly DeployedApp[]): Data[] => [
+export const dataOf = (apps: readonly App[]): Data[] => [
   ...new Set(apps.flatMap(({ data }) => data)),
 ];
 
+export const controllersOf = (apps: readonly App[]): Controller[] =>
+  apps.flatMap(({ controllers }) => controllers);
+
 /** These apps, and all that share data with them. Only together do they have one moment. */
-export function groupOf(some: readonly DeployedApp[], all: readonly DeployedApp[]): DeployedApp[] {
+export function groupOf(some: readonly App[], all: readonly App[]): App[] {
   const shared = dataOf(some);
-  const group = all.filter(({ data }) => data.some((one) => shared.includes(one)));
+  const group = all.filter(
+    (app) => some.includes(app) || app.data.some((one) => shared.includes(one)),
+  );
   return group.length > some.length ? groupOf(group, all) : group;
 }
 
-export const namesOf = (apps: readonly Controller[]): string =>
-  apps
-    .map(({ metadata }) => metadata.name)
-    .sort()
-    .join(", ");
+/** The group of each of these apps, once. */
+export function groupsOf(some: readonly App[], all: readonly App[]): App[][] {
+  return some.reduce<App[][]>(
+    (groups, app) => (groups.flat().includes(app) ? groups : [...groups, groupOf([app], all)]),
+    [],
+  );
+}
 
-export const tagsOf = (data: readonly Data[]): string =>
-  data
-    .map(({ tag }) => tag)
-    .sort()
-    .join(", ");
+const sorted = (names: readonly string[]) => names.toSorted().join(", ");
+
+export const namesOf = (apps: readonly Pick<App, "name">[]): string =>
+  sorted(apps.map(({ name }) => name));
+
+export const tagsOf = (data: readonly Data[]): string => sorted(data.map(({ tag }) => tag));

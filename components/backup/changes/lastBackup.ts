@@ -1,7 +1,6 @@
-import type { Api } from "../../cluster/api";
 import { templateOf } from "../restorer/jobs.ts";
 import type { Container } from "../restorer/objects.ts";
-import type { Data, DeployedApp } from "./deployed";
+import type { App, Cluster, Controller, Data } from "./deployed";
 import { runJobs } from "./runJobs";
 import type { Stops } from "./Stops";
 
@@ -11,13 +10,21 @@ export const skipVariable = "BRAMBLE_SKIP_BACKUP";
 export const notBackedUp = (what: string, error: unknown): string =>
   `${what}, because the backup before it has failed: ${(error as Error).message}\n→ fix that, or go on without a backup: ${skipVariable}=true`;
 
-/** Argo CD would start its apps again, and adopted ones outlast the stack. */
-const isPulumis = ({ metadata: { labels, annotations } }: DeployedApp) =>
+/** The apps of Argo CD and adopted ones outlast the stack, so they keep running. */
+const isPulumis = ({ metadata: { labels, annotations } }: Controller) =>
   labels?.["app.kubernetes.io/managed-by"] === "pulumi" &&
   !annotations?.["argocd.argoproj.io/tracking-id"];
 
+interface Kind {
+  readonly name?: string;
+  /** Its apps are stopped, so it finds no pod to run beside, and no server to dump. */
+  readonly isStopped?: boolean;
+  /** It gets as many tries as at night. */
+  readonly isRetried?: boolean;
+}
+
 /** The Job that the CronJob would start, and that goes with it. */
-function regularJob({ cronJob }: Data, isStopped: boolean) {
+export function regularJob({ cronJob }: Data, { name: own, isStopped, isRetried }: Kind = {}) {
   const { name, namespace, uid, labels } = cronJob.metadata;
   const pod = templateOf(cronJob);
   const told = (step: Container) => ({
@@ -32,32 +39,29 @@ function regularJob({ cronJob }: Data, isStopped: boolean) {
   const ownerReferences = [
     { apiVersion: "batch/v1", kind: "CronJob", name, uid, controller: true },
   ];
-  const template = { metadata: { labels }, spec: { ...pod, ...(isStopped && stopped) } };
+  const { spec } = cronJob.spec.jobTemplate;
+  const template = { ...spec.template, spec: { ...pod, ...(isStopped && stopped) } };
   return {
     apiVersion: "batch/v1",
     kind: "Job",
-    metadata: { name: `${name}-last`, namespace, labels, ownerReferences },
-    spec: { ...cronJob.spec.jobTemplate.spec, backoffLimit: 0, template },
+    metadata: { name: own ?? `${name}-last`, namespace, labels, ownerReferences },
+    spec: { ...spec, ...(!isRetried && { backoffLimit: 0 }), template },
   };
 }
 
 /** Stops apps that are about to go, and makes the backups from which they would come back. */
 export async function lastBackup(
-  api: Api,
+  cluster: Cluster,
   stops: Stops,
-  apps: readonly DeployedApp[],
+  apps: readonly App[],
   data: readonly Data[],
 ) {
-  const stopped = apps.filter(isPulumis);
-  const jobs = data.map(
-    (one) =>
-      [
-        one.tag,
-        regularJob(
-          one,
-          stopped.some((app) => app.data.includes(one)),
-        ),
-      ] as const,
+  const saved = data.filter(({ exists }) => exists);
+  const stopped = apps.filter(
+    (app) => app.controllers.every(isPulumis) && app.data.some((one) => saved.includes(one)),
   );
-  await stops.during(stopped, () => runJobs(api, jobs));
+  const isStopped = (one: Data) => stopped.some((app) => app.data.includes(one));
+  await stops.during(stopped, () =>
+    runJobs(cluster, saved, (one) => regularJob(one, { isStopped: isStopped(one) })),
+  );
 }

@@ -1,26 +1,50 @@
-import type { Api } from "../../cluster/api";
+import { deadHost } from "../../cluster/nodes";
 import { runError } from "../../cluster/runError";
 import { leastPrivilege } from "../../podSecurity";
 import { actionLabel } from "../restorer/jobs.ts";
-import { containersIn, type Controller, livePods, podTemplate, type Template } from "./deployed";
+import {
+  type App,
+  type Cluster,
+  type Controller,
+  livePods,
+  podTemplate,
+  runsBesideApp,
+  savedFolder,
+  type Template,
+} from "./deployed";
 import { runJob } from "./runJobs";
 
+const imagesIn = ({ spec }: Template) => [
+  ...new Set(
+    [...(spec?.containers ?? []), ...(spec?.initContainers ?? [])].map((one) => one.image),
+  ),
+];
+
 /**
- * Pulls the new images of an app that gets rolling updates, on its present host. Once it is stopped for
- * its backup, a download would be downtime, and a typo an outage.
+ * Pulls an app's new images while its old version serves. Afterwards a download would be downtime,
+ * and a typo an outage.
+ *
+ * @throws RunError if an image cannot be pulled.
  */
-export async function pullImages(api: Api, live: Controller, wanted: Template): Promise<void> {
-  const imagesIn = (template: Template) => containersIn(template).map(({ image }) => image);
+export async function pullImages(cluster: Cluster, app: App, live: Controller, wanted: Template) {
   const images = imagesIn(wanted).filter((one) => !imagesIn(podTemplate(live)).includes(one));
-  if (images.length === 0 || live.spec.strategy?.type !== "RollingUpdate") return;
-  const pod = (await livePods(api, live)).find(({ metadata }) => !metadata.deletionTimestamp);
-  if (pod?.spec.nodeName === undefined) return;
+  if (images.length === 0) return;
   const { name, namespace } = live.metadata;
+  const { nodeSelector, tolerations, imagePullSecrets } = wanted.spec ?? {};
+  const pods = (await livePods(cluster.api, live)).filter((pod) => !pod.metadata.deletionTimestamp);
+  const volumes = app.data.filter(({ cronJob }) => savedFolder(cronJob) && !runsBesideApp(cronJob));
+  const host =
+    nodeSelector?.["kubernetes.io/hostname"] ?? pods[0]?.spec.nodeName ?? volumes[0]?.hosts[0];
+  const serves = live.spec.jobTemplate !== undefined || pods.some((pod) => pod.spec.nodeName);
+  // Without a pod on a host that is up, there is nothing to protect.
+  if (!serves || (await deadHost(cluster.api, [host]))) return;
   const spec = {
-    nodeName: pod.spec.nodeName,
-    imagePullSecrets: wanted.spec?.imagePullSecrets,
+    ...(host === undefined ? { nodeSelector } : { nodeName: host }),
+    tolerations,
+    imagePullSecrets,
     restartPolicy: "Never",
     automountServiceAccountToken: false,
+    terminationGracePeriodSeconds: 1,
     securityContext: {
       runAsNonRoot: true,
       runAsUser: 65534,
@@ -30,7 +54,6 @@ export async function pullImages(api: Api, live: Controller, wanted: Template): 
       name: `image-${index}`,
       image,
       imagePullPolicy: "IfNotPresent",
-      // It does not matter whether the image has it.
       command: ["true"],
       resources: { requests: { cpu: "1m", memory: "8Mi" }, limits: { memory: "32Mi" } },
       securityContext: leastPrivilege,
@@ -47,7 +70,6 @@ export async function pullImages(api: Api, live: Controller, wanted: Template): 
       template: { spec },
     },
   };
-  await runJob(api, job).catch((error: unknown) => {
-    throw runError(`${name} is not updated, and runs on: ${(error as Error).message}`);
-  });
+  const { result, notes } = await runJob(cluster, job);
+  if (result === "failed") throw runError(`${name} is not updated, and runs on: ${notes.join()}`);
 }

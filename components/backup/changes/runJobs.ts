@@ -1,85 +1,94 @@
-import { setTimeout as sleep } from "node:timers/promises";
-import { type Api, list, read } from "../../cluster/api";
-import { diagnose, patience } from "../../cluster/rollout/pods";
-import { type Wait, waitUntil } from "../../cluster/waiting";
-import { actionLabel, failed, type Outcome, outcomeOf, podOf } from "../restorer/jobs.ts";
+import { read } from "../../cluster/api";
+import { awaitJob } from "../../cluster/jobs";
+import { deadHost } from "../../cluster/nodes";
+import { patience } from "../../cluster/rollout/pods";
+import { until, type Watch } from "../../cluster/waiting";
+import { actionLabel, failed, type Outcome, outcomeOf } from "../restorer/jobs.ts";
 import { type Job, pathOf, type Pod, statusesOf } from "../restorer/objects.ts";
 import { mostJobs } from "../restorer/reconcile.ts";
 import { copySeconds } from "../settings";
+import type { Data } from "./deployed";
 
-/** An app is down while some of these waits last. */
-const eager = { now: Date.now, pause: () => sleep(250) };
+/** `isLost`: the Job was cut off, so nobody knows how far it has come. */
+export type Ended = Outcome & { readonly isLost?: boolean };
 
-/** @throws Error with what has lasted too long. */
-export async function until(question: string, look: () => Promise<readonly Wait[]>): Promise<void> {
-  const [late] = await waitUntil(question, look, eager);
-  if (late) throw new Error(late.line);
-}
+/** All Jobs on an app's data have one name, `restore-<data>`, which says little to a user. */
+const purposes: Readonly<Record<string, string>> = {
+  checkpoint: "the backup",
+  safety: "the safety copy",
+  restore: "the restore",
+  pull: "the image download",
+};
 
-/** @throws Error if it does not start, or does not end. */
-export async function runJob(api: Api, job: Job): Promise<Outcome> {
+/**
+ * Runs a Job, and removes it unless it is a regular backup.
+ *
+ * @param hosts those that have its data.
+ */
+export async function runJob(
+  watch: Watch,
+  job: Job,
+  hosts: readonly string[] = [],
+): Promise<Ended> {
+  const { api } = watch;
   const { namespace, name, labels } = job.metadata;
+  const action = labels?.[actionLabel];
   const path = pathOf("jobs", namespace, name);
-  const remove = () => api(`${path}?propagationPolicy=Background`, "DELETE");
-  const seen: { job?: Job; outcome?: Outcome } = {};
-  await until(`whether job ${name} can start`, async () => {
-    const text = await api(pathOf("jobs", namespace), "POST", job);
-    if (text !== undefined) {
-      seen.job = JSON.parse(text) as Job;
-      return [];
-    }
-    // One of the same kind is left from an interrupted run.
-    const other = await read<Job>(api, path);
-    if (other && other.metadata.labels?.[actionLabel] === labels?.[actionLabel]) await remove();
-    return [{ line: `job ${name} is restoring it`, patience: patience.away }];
-  });
+  const remove = (how = "Background") => api(`${path}?propagationPolicy=${how}`, "DELETE");
   try {
-    await until(`the state of job ${name}`, async () => {
-      const pods = await list<Pod>(
-        api,
-        `${pathOf("pods", namespace)}?labelSelector=job-name%3D${name}`,
-      );
-      const pod = podOf(seen.job ?? job, pods);
-      if (pod === undefined)
-        return [{ line: `job ${name} has no pod`, patience: patience.starting }];
-      const states = statusesOf(pod).map(({ state }) => state);
-      // The pod's phase follows its last container only seconds later.
-      if (pod.status.phase === "Failed" || states.at(-1)?.terminated) {
-        // A pod that its node has refused has no containers.
-        seen.outcome = states.length > 0 ? outcomeOf(pod) : failed(`job ${name} did not start`);
-        return [];
-      }
-      const slow = { line: `job ${name} has not ended`, patience: copySeconds };
-      if (states.some(({ running }) => running)) return [slow];
-      const { line = "its pod is pending", patience: seconds = patience.slow } =
-        (await diagnose(api, pod, false)) ?? {};
-      return [{ line: `job ${name} does not start: ${line}`, patience: seconds }];
+    await until(watch, `whether job ${name} can start`, async () => {
+      const dead = await deadHost(api, hosts);
+      if (dead) return [{ line: dead, patience: -1 }];
+      if ((await api(pathOf("jobs", namespace), "POST", job)) !== undefined) return [];
+      // The other Job is left from an interrupted run, or is a fill. Only a backup waits for a fill.
+      const other = await read<Job>(api, path);
+      const isFill = other?.metadata.labels?.[actionLabel] === "fill";
+      if (other && !(isFill && action === "checkpoint")) await remove("Foreground");
+      return [{ line: `job ${name} is restoring it`, patience: patience.away }];
     });
-  } finally {
-    // The restorer reads the result of a regular backup from its pod.
-    if (labels?.[actionLabel] !== undefined || seen.outcome === undefined) await remove();
+  } catch (error) {
+    return failed((error as Error).message);
   }
-  return seen.outcome ?? failed(`job ${name} has no result`);
+  // A download of images shows no progress.
+  const startSeconds = action === "pull" ? 3600 : patience.slow;
+  const purpose = purposes[action ?? "checkpoint"];
+  const end = await awaitJob(watch, {
+    what: purpose && `${purpose} in job ${name}`,
+    namespace,
+    name,
+    hosts,
+    seconds: copySeconds,
+    podSeconds: patience.starting,
+    startSeconds,
+  });
+  const hasEnded = end.state === "complete" || end.state === "failed";
+  // The restorer reads the result of a regular backup from its pod. A Job that stays expires.
+  if (action !== undefined || !hasEnded) await remove().catch(() => undefined);
+  const pod = end.pod as Pod | undefined;
+  // A pod that its node has refused has no containers.
+  if (!hasEnded || !pod || statusesOf(pod).length === 0)
+    return { ...failed(`job ${name} ${end.problem}`), isLost: end.state === "unknown" };
+  // It does not matter whether a pulled image has the command.
+  const isPulled = action === "pull" && statusesOf(pod).every(({ state }) => state.terminated);
+  return isPulled ? { result: "unchanged", time: "", notes: [] } : outcomeOf(pod);
 }
 
 /**
  * Runs backup jobs, as many at once as the quotas leave room for.
  *
- * @param jobs by tag, as is the result.
+ * @returns their outcomes, by tag.
  * @throws Error with the first failure, once no job runs any more.
  */
-export async function runJobs(api: Api, jobs: readonly (readonly [string, Job])[]) {
+export async function runJobs(watch: Watch, all: readonly Data[], jobOf: (data: Data) => Job) {
   const outcomes = new Map<string, Outcome>();
-  const [queue, failures] = [jobs.values(), new Array<string>()];
+  const [queue, failures] = [all.values(), new Array<string>()];
   const work = async () => {
-    for (const [tag, job] of queue) {
+    for (const data of queue) {
       if (failures.length > 0) return;
-      const outcome = await runJob(api, job).catch((error: unknown) =>
-        failed((error as Error).message),
-      );
+      const outcome = await runJob(watch, jobOf(data), data.hosts);
       // With a time, one of the two keepers has it.
-      if (outcome.result !== "failed" || outcome.time !== "") outcomes.set(tag, outcome);
-      else failures.push(`${tag}: ${outcome.notes.join("; ")}`);
+      if (outcome.result !== "failed" || outcome.time !== "") outcomes.set(data.tag, outcome);
+      else failures.push(`${data.tag}: ${outcome.notes.join("; ")}`);
     }
   };
   await Promise.all(Array.from({ length: mostJobs }, work));

@@ -36,12 +36,15 @@ async function main([home = "", ...namespaces]: readonly string[]): Promise<neve
     await sleep(500);
     const ledger = maps()?.find(({ metadata }) => metadata.name === ledgerName);
     if (ledger === undefined) continue;
-    await startStopped(ledger.data ?? {}, performance.now()).catch(console.error);
     const read = places.filter(({ pods, jobs }) => pods() && jobs());
-    await reconcile({
+    const seen = {
       pods: read.flatMap(({ pods }) => pods() ?? []),
       jobs: read.flatMap(({ jobs }) => jobs() ?? []),
       cronJobs: read.flatMap(({ cronJobs }) => cronJobs() ?? []),
+    };
+    await startStopped({ ...seen, ledger }, performance.now()).catch(console.error);
+    await reconcile({
+      ...seen,
       databases: read.flatMap(({ databases }) => databases() ?? []),
       roles: read.flatMap(({ roles }) => roles() ?? []),
       ledger: ledger.data ?? {},

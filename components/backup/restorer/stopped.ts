@@ -1,13 +1,25 @@
 import type { Api } from "./api.ts";
-import { type Ledger, ledgerName, pathOf } from "./objects.ts";
+import { actionLabel, endOf, failed, outcomeOf, podOf, restoreJobName } from "./jobs.ts";
+import {
+  type CronJob,
+  type Job,
+  type Kinds,
+  type Ledger,
+  ledgerName,
+  pathOf,
+  type Pod,
+  variableOf,
+} from "./objects.ts";
+import { advance, jobOf, notesOf, type Restoring, type Step } from "./restoring.ts";
 
-/** The fields that let a Deployment's scale or a CronJob run. */
+/** The fields that let a scale, a CronJob or an Application of Argo CD run. */
 export interface Running {
   readonly replicas?: number;
   readonly suspend?: boolean;
+  readonly syncPolicy?: { readonly automated?: object | null | undefined };
 }
 
-/** The ledger's `stopped`: apps that a run of Pulumi has stopped for a backup. */
+/** A key `stopped.<id>` of the ledger: apps that a run has stopped. Earlier releases wrote `stopped`. */
 export interface Stopped {
   /** Changes every few seconds while that run lasts. */
   readonly heartbeat: number;
@@ -15,23 +27,110 @@ export interface Stopped {
   readonly seconds: number;
   /** By API path. */
   readonly apps: Readonly<Record<string, Running>>;
+  /** What must be done before they start. */
+  readonly restoring?: Restoring | undefined;
 }
 
-/** Returns the function that starts such apps again once their run has failed or was killed. */
-export function starter(api: Api, home: string): (ledger: Ledger, now: number) => Promise<void> {
-  let last = { text: "", since: 0 };
-  return async ({ stopped: text = "" }, now) => {
-    if (text !== last.text) last = { text, since: now };
-    if (text === "") return;
-    const { seconds, apps } = JSON.parse(text) as Stopped;
-    if (now - last.since < seconds * 1000) return;
-    last.since = now;
-    // It has no rights in a namespace whose last app was removed.
-    const refused = (error: unknown) => {
-      if (!String(error).includes(": 403 ")) throw error;
-    };
-    for (const [path, spec] of Object.entries(apps))
+export const stoppedIn = (ledger: Ledger = {}): [key: string, Stopped][] =>
+  Object.entries(ledger).flatMap(([key, text]) =>
+    /^stopped(\.|$)/.test(key) && text ? [[key, JSON.parse(text) as Stopped]] : [],
+  );
+
+/** The namespace and name of each app of a record. */
+export const appsIn = ({ apps }: Stopped) =>
+  Object.keys(apps).flatMap((path) => {
+    const [, namespace = "", kind, name = ""] =
+      /namespaces\/(.+?)\/(\w+)\/([^/]+)/.exec(path) ?? [];
+    return kind === "applications" ? [] : { namespace, name };
+  });
+
+/** The pods that run the `before` of an app. No version of the app may start beside them. */
+export async function migrating(api: Api, namespace: string, app: string): Promise<Pod[]> {
+  const text = await api(`${pathOf("pods", namespace)}?labelSelector=job-name%3D${app}-before`);
+  const { items = [] } = JSON.parse(text ?? "{}") as { items?: Pod[] };
+  return items.filter((pod) => pod.status.phase === "Running" && !pod.metadata.deletionTimestamp);
+}
+
+/** The restorer has no rights in a namespace whose last app was removed. */
+function refused(error: unknown): undefined {
+  if (!String(error).includes(": 403 ")) throw error;
+  return undefined;
+}
+
+interface Seen {
+  readonly ledger: Kinds["configmaps"];
+  readonly pods: readonly Pod[];
+  readonly jobs: readonly Job[];
+  readonly cronJobs: readonly CronJob[];
+}
+
+/**
+ * Returns the function that takes over from a run that has failed or was killed: it finishes the
+ * restore of that run, and starts its apps again.
+ */
+export function starter(api: Api, home: string): (seen: Seen, now: number) => Promise<void> {
+  /** For each record, its last heartbeat and when to act on it. */
+  const due = new Map<string, { heartbeat: number; at: number }>();
+  const collected = new Set<string | undefined>();
+  const write = ({ ledger }: Seen, data: object) =>
+    api(pathOf("configmaps", home, ledgerName), "PATCH", {
+      // A command may have taken the record over.
+      metadata: { resourceVersion: ledger.metadata.resourceVersion },
+      data,
+    });
+
+  /** @returns whether the step has failed and stays the next one. */
+  async function work(seen: Seen, key: string, record: Stopped, now: Restoring, step: Step) {
+    const { namespace, cronJob: name } = step;
+    const find = <T extends Job | CronJob>(all: readonly T[], wanted: string) =>
+      all.find(({ metadata }) => metadata.namespace === namespace && metadata.name === wanted);
+    const [cronJob, job] = [find(seen.cronJobs, name), find(seen.jobs, restoreJobName(name))];
+    if (job === undefined) {
+      if (cronJob) await api(pathOf("jobs", namespace), "POST", jobOf(cronJob, step, now));
+      return false;
+    }
+    const pod = podOf(job, seen.pods);
+    const isLost =
+      pod === undefined ? endOf(job) !== undefined : "deletionTimestamp" in pod.metadata;
+    const { uid, labels } = job.metadata;
+    if (collected.has(uid) || (!isLost && !endOf(job))) return false;
+    const copy = pod?.spec.containers[0] && variableOf(pod.spec.containers[0], "COPY");
+    const isIt = labels?.[actionLabel] === step.action && (copy ?? "") === (step.copy ?? "");
+    // A fill, which `reconcile` collects.
+    if (labels?.[actionLabel] === "fill") return false;
+    const outcome =
+      pod && !isLost
+        ? outcomeOf(pod)
+        : failed(`job ${job.metadata.name} was cut off on ${pod?.spec.nodeName ?? "its host"}`);
+    const next = isIt ? advance(now, outcome, isLost) : now;
+    const notes = isIt && notesOf(step, outcome, Date.now());
+    const data = { ...notes, [key]: JSON.stringify({ ...record, restoring: next }) };
+    if ((await write(seen, data)) === undefined) return false;
+    collected.add(uid);
+    const options = { propagationPolicy: "Background", preconditions: { uid } };
+    await api(pathOf("jobs", namespace, job.metadata.name), "DELETE", options);
+    return next.problem !== undefined;
+  }
+
+  async function start(seen: Seen, key: string, record: Stopped): Promise<void> {
+    for (const { namespace, name } of appsIn(record))
+      if ((await migrating(api, namespace, name).catch(refused))?.length) return;
+    for (const [path, spec] of Object.entries(record.apps))
       await api(path, "PATCH", { spec }).catch(refused);
-    await api(pathOf("configmaps", home, ledgerName), "PATCH", { data: { stopped: null } });
+    await write(seen, { [key]: null });
+  }
+
+  return async (seen, now) => {
+    for (const [key, record] of stoppedIn(seen.ledger.data)) {
+      const { heartbeat, seconds, restoring } = record;
+      if (due.get(key)?.heartbeat !== heartbeat)
+        due.set(key, { heartbeat, at: now + seconds * 1000 });
+      if (now < (due.get(key)?.at ?? 0)) continue;
+      const [step] = restoring?.steps ?? [];
+      due.set(key, { heartbeat, at: now + 2000 });
+      if (!restoring || !step) await start(seen, key, record);
+      else if (await work(seen, key, record, restoring, step))
+        due.set(key, { heartbeat, at: now + 60_000 });
+    }
   };
 }

@@ -1,5 +1,5 @@
 import type { Outside } from "../../outside";
-import { type Objects, writtenAt } from "./objects";
+import { type Objects, returnedNote, writtenAt } from "./objects";
 import { type Inputs, keyOf, type Metadata } from "./state";
 
 interface Creation {
@@ -45,6 +45,7 @@ export async function checkCreation(
   });
   if (live === undefined) return;
   if (live.deletionTimestamp) throw new Error(`${key} is being deleted: try again when it is gone`);
+  if (live.annotations?.[returnedNote] !== undefined) return;
   if (isLeftover) await objects.releaseFields(inputs);
   else if (!retainOnDelete || !wasRetained(live, inputs))
     throw new Error(`${key} exists, and is not of this stack: delete it, or choose another name`);

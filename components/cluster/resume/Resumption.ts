@@ -15,6 +15,12 @@ const commandMark = / # again (\d+)$/;
 /** Components whose children the provider registers itself, past the program's transformations. */
 const remoteComponent = /^kubernetes:(helm\.sh\/v4|yaml\/v2|kustomize\/v2):/;
 
+/** Compares the apps in the cluster with the state, which every run does. */
+export interface Versions {
+  readonly isOfApp: (object: Inputs) => boolean;
+  readonly isOutdated: (api: Api, recorded: Inputs) => Promise<boolean>;
+}
+
 interface Found {
   /** Unset where there is no cluster, or all of it is to be taken over. */
   readonly objects?: Objects | undefined;
@@ -39,6 +45,7 @@ export class Resumption {
     private readonly outside: Outside,
     private readonly past: Past,
     private readonly takesAll: boolean,
+    private readonly versions?: Versions,
   ) {
     this.recorded = new Map(past.resources.map((one) => [keyOf(one), one]));
   }
@@ -66,9 +73,13 @@ export class Resumption {
    * @param api undefined if there is no cluster yet, or a preview cannot reach it.
    */
   async survey(api: Api | undefined, isDown: Survey["isDown"]): Promise<void> {
-    const { past, wanted } = this;
+    const { past, wanted, versions } = this;
+    const isOutdated = async (object: Inputs) =>
+      api !== undefined && versions?.isOfApp(object) === true && versions.isOutdated(api, object);
     const objects = api && !this.takesAll ? new Objects(api) : undefined;
-    const repairs = objects ? await findRepairs({ past, wanted, objects, isDown }) : new Map();
+    const repairs = objects
+      ? await findRepairs({ past, wanted, objects, isDown, isOutdated })
+      : new Map();
     this.finish({ objects, repairs });
   }
 
@@ -136,12 +147,13 @@ export class Resumption {
       const isEdited = spec !== undefined && !isRecordedAs(before.spec, spec);
       // The dry run of such an edit would keep the former owner's fields, such as a second port of the
       // same name, and fail. With an unknown input, the provider leaves the dry run out.
-      if (this.outside.isPreview && (isEdited || repair?.isMissing))
+      if (this.outside.isPreview && (isEdited || repair?.failsDryRun))
         return pulumi.runtime.unknownValue;
       return isEdited ? "to own its fields" : (repair?.mark ?? kept);
     });
     if (type === releaseType) return { ...inputs, description: inputs.description ?? mark };
-    if (kept === undefined && !hasFormerOwner && !isUnsettled(this.past)) return inputs;
+    const isCompared = isUnsettled(this.past) || this.versions?.isOfApp(inputs) === true;
+    if (kept === undefined && !hasFormerOwner && !isCompared) return inputs;
     const { metadata } = inputs;
     const marked = mark.then((value) =>
       value === undefined

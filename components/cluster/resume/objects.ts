@@ -75,6 +75,9 @@ export class Objects {
 
 const manager = "pulumi-kubernetes";
 
+/** Annotation of what Bramble has given an app's earlier version, behind Pulumi's back. */
+export const returnedNote = "bramble.dev/returned";
+
 const writersOf = ({ managedFields = [] }: Metadata) =>
   managedFields.filter(({ subresource }) => !subresource);
 

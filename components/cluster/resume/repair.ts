@@ -14,8 +14,8 @@ export interface Repair {
   readonly mark?: string;
   /** The state lacks it, so Pulumi may create it although it exists. */
   readonly isLeftover?: boolean;
-  /** The cluster lacks it, so the dry run of an update would fail. */
-  readonly isMissing?: boolean;
+  /** The dry run of an update could fail: the cluster lacks it, or others own some of its fields. */
+  readonly failsDryRun?: boolean;
   /** Writes to the cluster, right before that step. It is repeated until it has nothing to wait for. */
   readonly fix?: (step: Step) => Promise<Wait[]>;
 }
@@ -33,6 +33,8 @@ export interface Survey {
   readonly objects: Objects;
   /** Whether the pods of a workload or a release do not run. */
   readonly isDown: (key: string) => Promise<boolean>;
+  /** Whether an object belongs to an app of which the cluster has another version than the state. */
+  readonly isOutdated?: ((recorded: Inputs) => Promise<boolean>) | undefined;
 }
 
 /** Pods get a minute to end, and a namespace waits for all of its own. */
@@ -119,11 +121,30 @@ async function recordedRelease(
   };
 }
 
+/** A part of an app after a rollback, or after an edit by hand. */
+function outdatedObject(objects: Objects, key: string, object: Inputs): Repair {
+  let isRemoved = object.kind !== "Job";
+  return {
+    line: "is not what runs: applying it again",
+    mark: `outdated ${new Date().toISOString()}`,
+    failsDryRun: true,
+    fix: async ({ inputs = {}, isUpdate }) => {
+      if (!isUpdate) return [];
+      // The data is from before the migration again, and only a new Job runs it.
+      if (!isRemoved && (await objects.remove(object))) return leaving(key);
+      isRemoved = true;
+      if ((await objects.find(object)) === undefined) await objects.create(inputs);
+      return [];
+    },
+  };
+}
+
 async function recordedObject(
-  { past, objects, isDown }: Survey,
+  { past, objects, isDown, isOutdated }: Survey,
   key: string,
   { inputs: object = {}, outputs, retainOnDelete }: Recorded,
 ): Promise<Repair | undefined> {
+  if (await isOutdated?.(object)) return outdatedObject(objects, key, object);
   if (!isUnsettled(past)) return undefined;
   // A Job is never changed in place, and one that is gone has done its work.
   const isJob = object.kind === "Job";
@@ -141,7 +162,7 @@ async function recordedObject(
   return {
     line: "is missing after a run that did not finish: creating it again",
     mark: `created again ${new Date().toISOString()}`,
-    isMissing: true,
+    failsDryRun: true,
     fix: async ({ inputs = {}, isUpdate }) => {
       const now = await objects.find(object);
       if (now?.deletionTimestamp) return leaving(key);

@@ -34,6 +34,8 @@ const impatient: Clock = { now: Date.now, pause: () => Promise.reject(new Error(
 export class Readiness {
   /** Why an app waits for its data, which may take longer than any start. */
   dataWaits: (api: Api, app: string) => Promise<readonly Wait[]> = () => Promise.resolve([]);
+  /** Why an app is stopped, if Bramble has stopped it. */
+  stoppedWaits: (api: Api, app: string) => Promise<readonly Wait[]> = () => Promise.resolve([]);
   readonly rollouts: Promise<Rollouts | undefined>;
   private readonly checks: Check[] = [];
   private readonly byKey = new Map<string, Check["ready"]>();
@@ -147,6 +149,7 @@ export class Readiness {
   private rolloutsOf(api: Api, tell: (line: string) => void, clock: Clock): Rollouts {
     const rollouts = new Rollouts(api, tell, clock);
     rollouts.dataWaits = (app) => this.dataWaits(api, app);
+    rollouts.stoppedWaits = (app) => this.stoppedWaits(api, app);
     rollouts.warn = this.outside.warn;
     if (!this.isSkipped) rollouts.dnsWaits = () => dnsWaits(api, this.outside.warn);
     return rollouts;

@@ -1,10 +1,11 @@
 import { siteKey } from "../../../config/sites";
 import { gateVariable } from "../../backup/restorer/objects.ts";
 import type { Api } from "../api";
+import { deadHost } from "../nodes";
 import { runError } from "../runError";
 import { type Clock, realClock, type Wait, waitUntil } from "../waiting";
 import { fixFor } from "./fixes";
-import { containersOf, diagnose, type Pod, type Trouble } from "./pods";
+import { containersOf, diagnose, patience, type Pod, type Trouble } from "./pods";
 import { cutOffWarning, isCutOff } from "./sites";
 import { progressOf, type Workload, workloadsOf } from "./workloads";
 
@@ -13,10 +14,19 @@ interface Rollout {
   readonly workload: Workload;
   /** Names of the apps that it calls. */
   readonly peers: readonly string[];
+  readonly isTrial?: boolean;
   /** Restarts by pod that may have had another cause: before this run, or before a peer ran. */
   oldRestarts?: Map<string | undefined, number>;
+  host?: { askedAt: number; trouble?: string | undefined };
   /** The pod that the last look found fault with. */
   culprit?: { readonly pod: Pod; readonly trouble: Trouble };
+}
+
+/** Why a workload does not start. */
+export interface Failure {
+  readonly message: string;
+  /** Waiting would not help, as it might for a slow start, or for a host or registry that is away. */
+  readonly isCertain: boolean;
 }
 
 const pathOf = ({ metadata }: Pod): string =>
@@ -36,6 +46,8 @@ const mayNeedPeer = (trouble: Trouble | undefined): boolean =>
 export class Rollouts {
   /** Why an app waits for its data, which may take longer than any start. */
   dataWaits: (app: string) => Promise<readonly Wait[]> = () => Promise.resolve([]);
+  /** Why an app is stopped, if Bramble has stopped it. */
+  stoppedWaits: (app: string) => Promise<readonly Wait[]> = () => Promise.resolve([]);
   /** Why pods cannot look names up. */
   dnsWaits: () => Promise<readonly Wait[]> = () => Promise.resolve([]);
   /** Reports what could not be checked. */
@@ -49,8 +61,8 @@ export class Rollouts {
   /** @param tell gets what is waited for, each time that changes. */
   constructor(
     readonly api: Api,
-    private readonly tell: (line: string) => void,
-    private readonly clock: Clock = realClock,
+    readonly tell: (line: string) => void,
+    readonly clock: Clock = realClock,
   ) {}
 
   /**
@@ -88,21 +100,44 @@ export class Rollouts {
    */
   async ready(workload: Workload, peers: readonly string[] = []): Promise<void> {
     await this.dnsReady();
-    const rollout: Rollout = { workload, peers };
-    const name = `${workload.namespace}/${workload.name}`;
+    const failure = await this.watch({ workload, peers }, () => this.failure !== undefined);
+    if (failure) this.fail(failure.message);
+    if (this.failure) throw this.failure;
+  }
+
+  /** Like {@link ready} for a new version that may be undone, which no other failure cuts short. */
+  async trial(workload: Workload, peers: readonly string[], isOver: () => boolean) {
+    const failure = await this.watch({ workload, peers, isTrial: true }, isOver);
+    const hasDns = async () => (await this.dnsWaits()).length === 0;
+    return (
+      failure && { ...failure, isCertain: failure.isCertain && (await hasDns().catch(() => false)) }
+    );
+  }
+
+  /** Ends all waits with an error. Returns false if another error has done so. */
+  fail(message: string): boolean {
+    const isFirst = this.failure === undefined;
+    this.failure ??= runError(message);
+    return isFirst;
+  }
+
+  private async watch(rollout: Rollout, isOver: () => boolean): Promise<Failure | undefined> {
+    const name = `${rollout.workload.namespace}/${rollout.workload.name}`;
     let told = "";
     const look = async () => {
-      const waits = this.failure ? [] : await this.look(rollout);
-      const said = rollout.culprit?.trouble.line ?? "it starts";
+      const waits = isOver() ? [] : await this.look(rollout);
+      const said = rollout.host?.trouble ?? rollout.culprit?.trouble.line ?? "it starts";
       if (waits.length > 0 && said !== told) this.tell(`waiting for ${name}: ${(told = said)}`);
       return waits;
     };
     this.running.add(rollout);
     const [late] = await waitUntil("its state", look, this.clock);
     this.running.delete(rollout);
-    const words = late && (await this.explain(rollout, late));
-    if (words) this.failure ??= runError(`${name} does not start: ${words}`);
-    if (this.failure) throw this.failure;
+    if (late === undefined) return undefined;
+    return {
+      message: `${name} does not start: ${await this.explain(rollout, late)}`,
+      isCertain: late.patience <= patience.settling && !late.line.endsWith(" outside Pulumi"),
+    };
   }
 
   /** Like {@link ready}, for all that a Helm release runs. */
@@ -118,7 +153,11 @@ export class Rollouts {
 
   private async look(rollout: Rollout): Promise<readonly Wait[]> {
     const { waits, pods, hasFailed } = await progressOf(this.api, rollout.workload);
-    if (pods === undefined) return waits;
+    if (pods === undefined) {
+      const isStopped = waits.some(({ line }) => line.includes(" was scaled to 0 "));
+      const stopped = isStopped ? await this.stoppedWaits(rollout.workload.name) : [];
+      return stopped.length > 0 ? stopped : waits;
+    }
     if (await this.isOutOfSight(rollout.workload)) return [];
     const all = await pods();
     const staying = all.filter(({ metadata }) => !metadata?.deletionTimestamp);
@@ -134,6 +173,9 @@ export class Rollouts {
     const [culprit] = troubles.flat().sort((a, b) => a.trouble.patience - b.trouble.patience);
     rollout.culprit = culprit;
     if (hasFailed) return [{ line: culprit?.trouble.line ?? "its Job has failed", patience: 0 }];
+    const dead = await this.deadHostOf(rollout, staying.length > 0 ? staying : all);
+    // Kubernetes moves the pod after half a minute, if it can move.
+    if (dead && rollout.isTrial) return [{ line: dead, patience: patience.starting }];
     if (culprit === undefined) {
       const isInitialising = staying.some(
         ({ spec, status }) =>
@@ -150,6 +192,14 @@ export class Rollouts {
     // It has not been tried again yet.
     if (trouble.ended && oldRestarts.get(pod.metadata?.uid) === restartsOf(pod)) return waits;
     return [trouble, ...waits];
+  }
+
+  /** Asks only every ten seconds, since a run may wait for dozens of workloads. */
+  private async deadHostOf(rollout: Rollout, pods: readonly Pod[]): Promise<string | undefined> {
+    const host = (rollout.host ??= { askedAt: this.clock.now() });
+    if (this.clock.now() - host.askedAt < 10_000) return host.trouble;
+    host.askedAt = this.clock.now();
+    return (host.trouble = await deadHost(this.api, ...pods.map(({ spec }) => [spec?.nodeName])));
   }
 
   /** A Job has no `wanted`, and is always waited for: what follows it must not start before it. */
@@ -172,7 +222,7 @@ export class Rollouts {
   }
 
   /** Adds the pod's last lines and the fix. */
-  private async explain({ culprit, workload }: Rollout, { line }: Wait): Promise<string> {
+  private async explain({ culprit, workload, host }: Rollout, { line }: Wait): Promise<string> {
     const container = culprit?.trouble.ended?.container;
     const output =
       culprit && container !== undefined
@@ -182,7 +232,7 @@ export class Rollouts {
             // Its host may not answer; the verdict stands without the log.
             .catch(() => undefined)
         : undefined;
-    const said = [...new Set([line, culprit?.trouble.line ?? line])];
+    const said = [...new Set([line, host?.trouble ?? line, culprit?.trouble.line ?? line])];
     const lines = [...said, ...(output ?? "").split("\n").filter((one) => one.trim() !== "")];
     const more = `see kubectl describe pods --namespace ${workload.namespace} ${culprit?.pod.metadata?.name ?? workload.name}`;
     return `${lines.join("\n  ")}\n→ ${fixFor(lines) ?? more}`;

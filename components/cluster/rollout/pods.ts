@@ -79,7 +79,8 @@ function containerTrouble(container: Container): Trouble[] {
  */
 export function troubleOf(pod: Pod, isRoomComing: boolean): Trouble | undefined {
   const unscheduled = pod.status?.conditions?.find(({ reason }) => reason === "Unschedulable");
-  if (unscheduled === undefined) return containersOf(pod).flatMap(containerTrouble)[0];
+  const troubles = containersOf(pod).flatMap(containerTrouble);
+  if (unscheduled === undefined) return troubles.sort((a, b) => a.patience - b.patience)[0];
   const { message: line = "" } = unscheduled;
   const isFull = line.includes("Insufficient") && !line.includes("taint") && !isRoomComing;
   return { line, patience: isFull ? patience.settling : patience.away };

@@ -2,7 +2,7 @@ import type { apps, batch, core, meta } from "@pulumi/kubernetes/types/output";
 import { type Api, list, read } from "../api";
 import { conditionOf, isTrue, type Sparse } from "../objects";
 import type { Wait } from "../waiting";
-import { patience, type Pod, troubleOf } from "./pods";
+import { containersOf, patience, type Pod, troubleOf } from "./pods";
 
 /** An object that runs pods. */
 export interface Workload {
@@ -145,6 +145,29 @@ export async function progressOf(api: Api, workload: Workload): Promise<Progress
     pods: () => currentPods(api, workload, live),
     hasFailed: isTrue(live, "Failed"),
   };
+}
+
+/** A pod without a probe is ready whenever it runs, also between two crashes. */
+function hasBeenReady({ spec, status }: Pod): boolean {
+  const { status: is, lastTransitionTime = "" } = conditionOf({ status }, "Ready") ?? {};
+  // The condition is false from the pod's start, so a later change is one from true.
+  const hasChanged = Date.parse(lastTransitionTime) > Date.parse(status?.startTime ?? "") + 3000;
+  return spec?.containers?.[0]?.readinessProbe !== undefined && (is === "True" || hasChanged);
+}
+
+/** How far the version that a workload has now has ever come. */
+export async function stageOf(
+  api: Api,
+  workload: Workload,
+): Promise<"pending" | "started" | "ready"> {
+  const { waits, pods } = await progressOf(api, workload);
+  if (waits.length === 0) return "ready";
+  const own = ((await pods?.()) ?? []).filter(({ metadata }) => !metadata?.deletionTimestamp);
+  if (own.some(hasBeenReady)) return "ready";
+  const hasRun = own
+    .flatMap(containersOf)
+    .some(({ name, state, last }) => !name.startsWith("await-") && (state.running ?? last));
+  return hasRun ? "started" : "pending";
 }
 
 /** Deletes the pods that keep crashing: Kubernetes would try again only after up to five minutes. */

@@ -6,7 +6,7 @@ import { readRegistryCredentials } from "../../../config/secretValues";
 import { isTainted } from "../../../config/sites";
 import { getObjects, type StoredObject, withKubectl } from "../../lib/kubectl";
 import { readStackConfig } from "../../lib/stackFile";
-import { editStackFile, stackText, stackTextValue } from "../../lib/stackFileEdit";
+import { editStackFile } from "../../lib/stackFileEdit";
 import type { StackTarget } from "../../lib/stackTarget";
 import { renderTable } from "../../lib/table";
 import { answerTo, typedWord } from "../../lib/terminal";
@@ -104,21 +104,6 @@ async function choose(row: Row, options: UpdateAppsOptions): Promise<string | un
   return minor && /^y(es)?$/i.test(await answerTo(`${question(minor)} [y/N] `)) ? minor : undefined;
 }
 
-/** Images that are written out go first. Their YAML aliases then follow, and stay aliases. */
-function write({ stack, directory }: StackTarget, changed: readonly Use[]): void {
-  const edit = (uses: readonly Use[]) =>
-    editStackFile(stack, Object.fromEntries(uses.map((use) => [use.path, use.image])), directory);
-  const text = stackText(stack, directory);
-  const before = edit(changed.filter(({ path }) => typeof stackTextValue(text, path) === "string"));
-  try {
-    const now = usesOf(readStackConfig(stack, directory));
-    edit(changed.filter((use) => now.find(({ path }) => path === use.path)?.image !== use.image));
-  } catch (error) {
-    editStackFile(stack, before, directory);
-    throw error;
-  }
-}
-
 /**
  * Lists newer versions of the apps' images, and writes the chosen ones to the stack file.
  *
@@ -136,7 +121,7 @@ export async function updateApps(options: UpdateAppsOptions): Promise<number> {
     for (const use of row.uses)
       changed.push({ ...use, image: use.image.replace(/(:[\w.-]+)?(@.*)?$/, chosen) });
   }
-  write(options, changed);
+  editStackFile(stack, Object.fromEntries(changed.map((use) => [use.path, use.image])), directory);
   for (const { path, image, isShipped } of changed) {
     const cost = isShipped ? " (Bramble updates it again once you remove that line)" : "";
     print(`Wrote ${path}: ${short(image)}${cost}\n`);

@@ -42,6 +42,16 @@ describe("how long `pulumi up` waits for data", () => {
     assert.deepEqual(ended, { second: 700, problems: "" });
   });
 
+  it("does not take a pod that is being deleted for a restore (U8)", async () => {
+    const containers = [{ name: "restic", env: [{ name: "TAG", value: "apps.notes-data" }] }];
+    const labels = { "bramble.dev/action": "checkpoint" };
+    const ended = await waitFor((second) => {
+      const metadata = { labels, ...(second >= 50 && { deletionTimestamp: "now" }) };
+      return { ledger, pods: { items: [{ metadata, spec: { containers }, status: {} }] } };
+    });
+    assert.deepEqual(ended, { second: 50, problems: "" });
+  });
+
   it("fails two minutes after the API has gone", async () => {
     const ended = await waitFor((second) => (second < 300 ? { pods, ledger } : undefined));
     assert.equal(ended.second, 430);

@@ -1217,7 +1217,7 @@
       - { apiGroups: [ "" ], resources: [ pods/log ], verbs: [ get ] }
       - { apiGroups: [ batch ], resources: [ jobs ], verbs: [ list, watch, create, delete ] }
       - { apiGroups: [ batch ], resources: [ cronjobs ], verbs: [ list, watch, patch ] }
-      - { apiGroups: [ apps ], resources: [ deployments/scale ], verbs: [ patch ] }
+      - { apiGroups: [ apps ], resources: [ deployments/scale, statefulsets/scale ], verbs: [ patch ] }
       - { apiGroups: [ batch ], resources: [ cronjobs/status ], verbs: [ patch ] }
       - apiGroups: [ postgresql.cnpg.io ]
         resources: [ databases, databaseroles ]
@@ -1240,7 +1240,7 @@
       - { apiGroups: [ "" ], resources: [ pods/log ], verbs: [ get ] }
       - { apiGroups: [ batch ], resources: [ jobs ], verbs: [ list, watch, create, delete ] }
       - { apiGroups: [ batch ], resources: [ cronjobs ], verbs: [ list, watch, patch ] }
-      - { apiGroups: [ apps ], resources: [ deployments/scale ], verbs: [ patch ] }
+      - { apiGroups: [ apps ], resources: [ deployments/scale, statefulsets/scale ], verbs: [ patch ] }
       - { apiGroups: [ batch ], resources: [ cronjobs/status ], verbs: [ patch ] }
       - apiGroups: [ postgresql.cnpg.io ]
         resources: [ databases, databaseroles ]
@@ -1263,7 +1263,7 @@
       - { apiGroups: [ "" ], resources: [ pods/log ], verbs: [ get ] }
       - { apiGroups: [ batch ], resources: [ jobs ], verbs: [ list, watch, create, delete ] }
       - { apiGroups: [ batch ], resources: [ cronjobs ], verbs: [ list, watch, patch ] }
-      - { apiGroups: [ apps ], resources: [ deployments/scale ], verbs: [ patch ] }
+      - { apiGroups: [ apps ], resources: [ deployments/scale, statefulsets/scale ], verbs: [ patch ] }
       - { apiGroups: [ batch ], resources: [ cronjobs/status ], verbs: [ patch ] }
       - apiGroups: [ postgresql.cnpg.io ]
         resources: [ databases, databaseroles ]

@@ -1,305 +1,279 @@
 import assert from "node:assert/strict";
 import { configSchema } from "../../../config/schema";
-import {
-  type AppConfigsContext,
-  backupAppConfigs,
-  verifyAppConfigs,
-} from "../../../operations/apps/backup";
-import type { Kubectl } from "../../../operations/lib/kubectl";
-import { withFolder } from "../../support/folders";
-import { ownCluster } from "../../support/program";
-import { recordsOf } from "../../../operations/lib/records";
+import { backupAppConfigs, verifyAppConfigs } from "../../../operations/apps/backup";
+import type { RunningApp } from "../../../operations/apps/findApp";
 import { restoreAppConfig } from "../../../operations/apps/restore";
-import { renderBackups } from "../../../components/backup/renderJobs";
-import { dataPlaces } from "../../../stacks/appBackups";
+import type { Kubectl } from "../../../operations/lib/kubectl";
+import { recordsOf } from "../../../operations/lib/records";
+import {
+  type FakeStack,
+  from,
+  shop,
+  tags,
+  type Trouble,
+  worker,
+} from "../../support/cluster/FakeStack";
+import { ownCluster } from "../../support/program";
 
-const config = configSchema.parse({
-  ...ownCluster,
-  ops: { appBackups: { nfs: { server: "nas.lan", path: "/copies" } } },
-});
-
-const backend = {
-  image: "acme/backend:1",
-  uses: ["postgres"],
-  volumes: { "/data": { size: "1Gi" } },
+const volumes = { "/data": { size: "1Gi" } };
+const store = {
+  image: "mongo:8.0",
+  dump: "mongodb",
+  port: 27017,
+  volumes: { "/data/db": { size: "1Gi" } },
 };
-const own = configSchema.parse({ ...config, apps: { backend } });
-const cronJobs = dataPlaces(own).flatMap(renderBackups);
-
-const deployment = {
-  kind: "Deployment",
-  metadata: { name: "radarr", uid: "1" },
-  spec: { replicas: 1, syncPolicy: { automated: { selfHeal: true } } },
-  status: { replicas: 1, updatedReplicas: 1, availableReplicas: 1 },
+const file = {
+  apps: {
+    shop: shop("1"),
+    worker,
+    wiki: { image: "acme/wiki:1", uses: ["store"], volumes },
+    store,
+  },
 };
-
-/** A cluster whose jobs end as told; notes what it was asked. */
-function cluster(failing = /^$/, lists: Record<string, () => object[]> = {}) {
-  const asked: string[] = [];
-  const created: string[] = [];
-  const kubectl: Kubectl = (args, input) => {
-    asked.push(args.filter((word) => !/^(--namespace|media|--output|json)$/.test(word)).join(" "));
-    if (input !== undefined) created.push(input);
-    const [verb, kind] = args;
-    const job = created.at(-1) ?? "a backup";
-    const outcome = failing.test(job) ? "Failed" : "Complete";
-    if (kind === "nodes" || kind === "persistentvolumes")
-      return Promise.resolve(JSON.stringify({ items: lists[kind]?.() ?? [] }));
-    if (kind === "cronjob")
-      return Promise.resolve(
-        JSON.stringify(cronJobs.find(({ metadata }) => metadata.name === args[2])),
-      );
-    if (kind === "pods" && args.includes("--selector")) {
-      const told = {
-        result: job.includes('"safety"') ? "saved" : "restored",
-        time: "2026-01-31T03:00:00Z",
-      };
-      const terminated =
-        outcome === "Failed"
-          ? { exitCode: 1, reason: "Error", message: "noise\nno backup can be read\n" }
-          : { exitCode: 0, message: JSON.stringify(told) };
-      return Promise.resolve(
-        JSON.stringify({ items: [{ status: { containerStatuses: [{ state: { terminated } }] } }] }),
-      );
-    }
-    if (verb === "get" && kind === "job") {
-      const conditions = [{ type: outcome, status: "True" }];
-      return Promise.resolve(JSON.stringify({ ...deployment, status: { conditions } }));
-    }
-    if (verb === "get" && kind === "pods") return Promise.resolve('{"items":[]}');
-    if (verb === "get") return Promise.resolve(JSON.stringify(deployment));
-    return Promise.resolve(verb === "logs" ? "radarr: 2 file(s) restored\n" : "");
-  };
-  return { asked, created, kubectl };
-}
-
-function run<T>(
-  kubectl: Kubectl,
-  act: (context: AppConfigsContext, said: string[]) => Promise<T>,
-  of = config,
-): Promise<T> {
-  return withFolder((directory) => {
-    const said: string[] = [];
-    const print = (text: string) => said.push(text);
-    return act({ stack: "home", config: of, kubectl, print, directory }, said);
-  });
-}
 
 const agreed = () => Promise.resolve(true);
 
-describe("backup app-configs", () => {
-  it("runs each app's own job, or the one that is named", async () => {
-    const { asked, kubectl } = cluster();
-    await run(kubectl, (context) => backupAppConfigs(context, "radarr"));
-    assert.match(asked[1] ?? "", /^create job backup-radarr-\d{12} --from=cronjob\/backup-radarr$/);
-    const all = cluster();
-    await run(all.kubectl, (context) => backupAppConfigs(context, undefined));
-    assert.equal(all.asked.filter((call) => call.startsWith("create job")).length, 8);
+const backUp = (stack: FakeStack, app?: string, trouble?: Trouble) =>
+  stack.command("shop", (context) => backupAppConfigs(context, app), trouble);
+
+const restore = (stack: FakeStack, wish: object, trouble?: Trouble) =>
+  stack.command(
+    "shop",
+    (context) => restoreAppConfig({ ...context, app: undefined, confirm: agreed, ...wish }),
+    trouble,
+  );
+
+/** A test that begins with a backup of all, and with writes since. */
+const saved = (test: (stack: FakeStack) => Promise<void>) =>
+  from(file, async (stack) => {
+    await backUp(stack);
+    await stack.settle();
+    stack.cluster.isWritten = false;
+    stack.cluster.done.length = 0;
+    await test(stack);
   });
 
-  const onHost = (namespace: string, name: string, host: string) => {
-    const matchExpressions = [{ key: "kubernetes.io/hostname", operator: "In", values: [host] }];
-    const nodeAffinity = { required: { nodeSelectorTerms: [{ matchExpressions }] } };
-    return { spec: { claimRef: { namespace, name }, nodeAffinity }, status: { phase: "Bound" } };
-  };
-  const node = (name: string, status: string) => ({
-    metadata: { name },
-    status: { conditions: [{ type: "Ready", status }] },
-  });
-  const persistentvolumes = () => [
-    onHost("apps", "backend-data", "pi-4"),
-    onHost("postgres", "postgres-1", "pi-4"),
-    onHost("postgres", "postgres-2", "pi-1"),
-  ];
+const contents = ({ cluster }: FakeStack) => tags.map((tag) => cluster.contentOf(tag).writes);
+const newest = ({ cluster }: FakeStack) => tags.map((tag) => cluster.newest(tag)?.writes);
 
-  it("makes no job for data that is only on a dead host, and saves the rest", async () => {
-    const nodes = () => [node("pi-1", "True"), node("pi-4", "Unknown")];
-    const { asked, kubectl } = cluster(/^$/, { nodes, persistentvolumes });
-    await assert.rejects(
-      run(kubectl, (context) => backupAppConfigs(context, "backend"), own),
-      /^Error: backend-data is not backed up: its host pi-4 is down\. [^\n]*$/,
-    );
-    assert.deepEqual(
-      asked.flatMap((call) => /cronjob\/(\S+)/.exec(call)?.[1] ?? []),
-      ["backup-backend"],
-    );
-  });
+/** The apps that a command has stopped or started. */
+const scaled = (writes: readonly string[]) =>
+  [...new Set(writes.flatMap((one) => /deployments\/(\w+)\/scale/.exec(one)?.[1] ?? []))].sort();
 
-  it("stops waiting for a job when its host turns out to be dead", async () => {
-    const made = () => asked.some((call) => call.includes("cronjob/backup-backend-data"));
-    const nodes = () => [node("pi-4", made() ? "Unknown" : "True")];
-    const { asked, kubectl } = cluster(/^$/, { nodes, persistentvolumes });
-    const pending: Kubectl = (args) =>
-      args[1] === "job" && args[0] === "get" && args[2]?.includes("-data-")
-        ? Promise.resolve("{}")
-        : kubectl(args);
-    await assert.rejects(
-      run(pending, (context) => backupAppConfigs(context, "backend"), own),
-      /backend-data is not backed up: its host pi-4 is down/,
-    );
-  });
+describe("bramble apps backup", () => {
+  it(
+    "runs the job of all data, or of one app with its database",
+    from(file, async (stack) => {
+      await backUp(stack, "wiki");
+      assert.deepEqual(stack.cluster.done.splice(0), [
+        "save apps.wiki-data",
+        "save apps.store-data-db",
+      ]);
+      await backUp(stack);
+      assert.equal(stack.cluster.done.length, 4);
+    }),
+  );
 
-  it("goes on with the others when one fails, tells what the job said, and records both", async () => {
-    const { asked, kubectl } = cluster(/^/);
-    await run(kubectl, async (context) => {
-      await assert.rejects(
-        backupAppConfigs(context, undefined),
-        /job backup-prowlarr-.* failed: radarr: 2/,
+  it(
+    "makes no job for data that is only on a dead host, and saves the rest",
+    from(file, async (stack) => {
+      const { cluster } = stack;
+      cluster.diedAt = cluster.second;
+      await cluster.run(() => false, 60);
+      const { error, process } = await backUp(stack, "shop");
+      assert.match(
+        error,
+        /^shop-data is not backed up: its host pi-2 is down\. .*\n1 of 2 backups failed$/,
       );
-      const [record] = recordsOf("run", "home", context.directory);
-      assert.equal(record?.outcome, "failed");
-    });
-    assert.equal(asked.filter((call) => call.startsWith("create job")).length, 8);
-  });
+      assert.deepEqual([cluster.done, process.writes.length], [["save postgres-shop"], 1]);
+    }),
+  );
 
-  it("names the fix where nothing is backed up, and the apps where one is unknown", async () => {
-    const [host] = ownCluster.hosts;
-    const nowhere = configSchema.parse({ ...ownCluster, hosts: [host] });
-    const { kubectl } = cluster();
-    await assert.rejects(
-      run(kubectl, (context) => backupAppConfigs(context, undefined), nowhere),
-      /set a destination at ops\.appBackups/,
-    );
-    await assert.rejects(
-      run(kubectl, (context) => backupAppConfigs(context, "jellyfin")),
-      /jellyfin is not an app with backups: choose one of prowlarr, /,
-    );
-  });
+  it(
+    "stops waiting for a job when its host turns out to be dead",
+    from(file, async (stack) => {
+      const { error, seconds } = await backUp(stack, "store", { hostDiesAfter: 1 });
+      assert.match(error, /store-data-db is not backed up: .*its host pi-2 is down/);
+      assert.ok(seconds < 60);
+    }),
+  );
 
-  it("shows what the trial restore found", async () => {
-    const { asked, kubectl } = cluster();
-    await run(kubectl, async (context, said) => {
-      assert.equal(await verifyAppConfigs(context), 0);
-      assert.match(said.join(""), /2 file\(s\) restored/);
-    });
-    assert.match(asked[0] ?? "", /--from=cronjob\/app-configs-verify$/);
-  });
+  it(
+    "goes on with the others when one fails, tells what the job said, and records both",
+    from(file, async (stack) => {
+      stack.cluster.failing = /postgres/;
+      const { error, said } = await backUp(stack);
+      assert.match(error, /^shop is not backed up: the destination cannot be read/);
+      assert.equal(said.match(/: backed up/g)?.length, 3);
+      assert.equal(recordsOf("run", "home", stack.directory)[0]?.outcome, "failed");
+    }),
+  );
+
+  it(
+    "names the fix where nothing is backed up, and the apps where one is unknown",
+    from(file, async (stack) => {
+      const config = configSchema.parse({ ...ownCluster, hosts: ownCluster.hosts.slice(0, 1) });
+      const nowhere = await stack.command("shop", (app) =>
+        backupAppConfigs({ ...app, config }, undefined),
+      );
+      assert.match(nowhere.error, /set a destination at ops\.appBackups/);
+      assert.match(
+        (await backUp(stack, "jellyfin")).error,
+        /jellyfin is not an app with backups: choose one of shop, worker, wiki, store$/,
+      );
+    }),
+  );
+
+  it(
+    "shows what the trial restore found",
+    from(file, async (stack) => {
+      const asked: string[] = [];
+      const kubectl: Kubectl = (args) => {
+        asked.push(args.join(" "));
+        const job = {
+          metadata: {},
+          status: { conditions: [{ type: "Complete", status: "True" }] },
+        };
+        return Promise.resolve(
+          args[0] === "logs" ? "shop: 2 file(s) restored\n" : JSON.stringify(job),
+        );
+      };
+      const { said } = await stack.command("shop", (app: RunningApp) =>
+        verifyAppConfigs({ ...app, kubectl }),
+      );
+      assert.match(said, /2 file\(s\) restored/);
+      assert.match(asked[0] ?? "", /--from=cronjob\/app-configs-verify /);
+    }),
+  );
 });
 
-describe("restore app-configs", () => {
-  it("stops the app, puts the copy back, and starts the app", async () => {
-    const { asked, created, kubectl } = cluster();
-    await run(kubectl, (context) =>
-      restoreAppConfig({ ...context, app: "radarr", confirm: agreed }),
-    );
-    const scaled = asked.filter((call) => call.startsWith("scale"));
-    assert.deepEqual(scaled, [
-      "scale deployment/radarr --replicas=0",
-      "scale deployment/radarr --replicas=1",
-    ]);
-    const job = asked.findIndex((call) => call.startsWith("replace"));
-    assert.ok(job > asked.indexOf("scale deployment/radarr --replicas=0"));
-    assert.ok(job < asked.indexOf("scale deployment/radarr --replicas=1"));
-    assert.match(
-      created.join(""),
-      /"TAG","value":"radarr".*"COPY","value":"latest".*"ACTION","value":"restore"/,
-    );
-  });
-
-  it("starts the app again when the copy is damaged", async () => {
-    const { asked, kubectl } = cluster(/^/);
-    await assert.rejects(
-      run(kubectl, (context) =>
-        restoreAppConfig({ ...context, app: "radarr", snapshot: "4b1d", confirm: agreed }),
-      ),
-      /not restored: radarr/,
-    );
-    assert.equal(
-      asked.filter((call) => call.startsWith("scale")).at(-1),
-      "scale deployment/radarr --replicas=1",
-    );
-  });
-
-  it("goes on after a failure, and ends with a table (D10)", () =>
-    run(cluster(/restore-prowlarr/).kubectl, async (context, said) => {
-      await assert.rejects(
-        restoreAppConfig({ ...context, confirm: agreed }),
-        /^Error: not restored: prowlarr$/,
-      );
-      assert.match(
-        said.at(-1) ?? "",
-        /^APP +DATA +BACKUP OF +RESULT\nprowlarr +volume prowlarr +- +FAILED: no backup can be read\n(.* 2026-01-31T03:00:00Z +restored\n){7}$/,
-      );
-    }));
-
-  for (const isSaved of [true, false]) {
-    it(`restores a database whose present state ${isSaved ? "is" : "cannot be"} saved first (D12)`, async () => {
-      const { asked, created, kubectl } = cluster(isSaved ? undefined : /"safety"/);
-      await run(
-        kubectl,
-        (context) => restoreAppConfig({ ...context, app: "backend", confirm: agreed }),
-        own,
-      );
+describe("bramble apps restore", () => {
+  it(
+    "stops all apps that share the data, restores all of it, and starts them",
+    saved(async (stack) => {
+      const { error, process } = await restore(stack, { app: "worker" });
+      assert.deepEqual([error, scaled(process.writes)], ["", ["shop", "worker"]]);
+      assert.deepEqual(stack.cluster.done, [
+        "safety postgres-shop",
+        "restore postgres-shop",
+        "restore apps.shop-data",
+      ]);
+      assert.deepEqual(contents(stack), newest(stack));
       assert.equal(
-        asked.filter((call) => call.startsWith("scale deployment/backend apps")).length,
+        stack.cluster.serving("shop").length + stack.cluster.serving("worker").length,
         2,
-        "it stops once",
       );
-      assert.deepEqual(
-        created.map((job) => /action":"(\w+)/.exec(job)?.[1]),
-        ["safety", "restore", "restore"],
-      );
-      assert.equal(created[1]?.includes("HAS_SAFETY_COPY"), isSaved);
-    });
+    }),
+  );
+
+  for (const app of ["wiki", "store"]) {
+    it(
+      `of ${app} takes an app and its database app together (U11)`,
+      saved(async (stack) => {
+        const { process } = await restore(stack, { app });
+        assert.deepEqual(scaled(process.writes), ["store", "wiki"]);
+        assert.deepEqual(stack.cluster.done.filter((one) => one.startsWith("restore")).sort(), [
+          "restore apps.store-data-db",
+          "restore apps.wiki-data",
+        ]);
+      }),
+    );
   }
 
-  it("stops all apps that share a database, for as long as any of their data is replaced", async () => {
-    const { asked, created, kubectl } = cluster();
-    const worker = { image: "acme/backend:1", uses: ["postgres"], database: { name: "backend" } };
-    const shared = configSchema.parse({ ...config, apps: { backend, worker } });
-    await run(
-      kubectl,
-      (context) => restoreAppConfig({ ...context, app: "worker", confirm: agreed }),
-      shared,
-    );
-    const steps = asked.flatMap(
-      (call) => /^replace|(backend|worker) apps --replicas=\d/.exec(call)?.[0] ?? [],
-    );
-    assert.deepEqual(steps, [
-      "backend apps --replicas=0",
-      "worker apps --replicas=0",
-      "replace",
-      "replace",
-      "worker apps --replicas=1",
-      "backend apps --replicas=1",
-    ]);
-    assert.match(created.join(), /"TAG","value":"postgres-backend"/);
-  });
-
-  it("pauses Argo CD for as long as the app is stopped (D15)", async () => {
-    const { asked, kubectl } = cluster();
-    const delivered = { ...config, delivery: { ...config.delivery, by: "argocd" as const } };
-    await run(
-      kubectl,
-      (context) => restoreAppConfig({ ...context, app: "radarr", confirm: agreed }),
-      delivered,
-    );
-    const steps = asked.flatMap((call) => /"automated":[^}]*|--replicas=\d/.exec(call) ?? []);
-    assert.deepEqual(steps, [
-      '"automated":null',
-      "--replicas=0",
-      "--replicas=1",
-      '"automated":{"selfHeal":true',
-    ]);
-  });
-
-  it("stops nothing for a wish that cannot be met", async () => {
-    const { asked, kubectl } = cluster();
-    for (const wish of [{ snapshot: "31-01-2026" }, { snapshot: "yesterday" }, { empty: true }]) {
-      await assert.rejects(
-        run(kubectl, (context) => restoreAppConfig({ ...context, ...wish, confirm: agreed })),
-        /^Error: --(copy|empty)/,
+  it(
+    "takes the first half back if the second fails, goes on, and ends with a table (U12)",
+    saved(async (stack) => {
+      const before = contents(stack);
+      stack.cluster.failing = /^restore apps.shop/;
+      const { error, said } = await restore(stack, {});
+      assert.equal(error, "not restored: shop");
+      assert.match(
+        said,
+        /APP +DATA +BACKUP OF +RESULT\nshop +database shop +- +unchanged: put back as it was\nshop +volume shop-data +- +FAILED: the destination cannot be read\n(.* restored.*\n?){2}$/,
       );
-    }
-    assert.deepEqual(asked, []);
-  });
+      await stack.settle();
+      assert.deepEqual([contents(stack), stack.cluster.serving("shop").length], [before, 1]);
+    }),
+  );
 
-  it("touches nothing without a person's word", async () => {
-    const { asked, kubectl } = cluster();
-    const code = await run(kubectl, (context) =>
-      restoreAppConfig({ ...context, app: "radarr", confirm: () => Promise.resolve(false) }),
+  it(
+    "keeps an app stopped whose first half cannot be taken back, until the restorer has finished (U12)",
+    saved(async (stack) => {
+      stack.cluster.failing = /^safety|^restore apps/;
+      const { said } = await restore(stack, { app: "shop" });
+      assert.match(said, /shop, worker stays stopped, because only a part of its data is restored/);
+      assert.match((await stack.up()).error, /stays stopped, because only a part/);
+      assert.deepEqual(stack.cluster.serving("shop"), []);
+      stack.cluster.failing = /^$/;
+      await stack.settle();
+      assert.deepEqual([contents(stack), stack.cluster.serving("shop").length], [newest(stack), 1]);
+    }),
+  );
+
+  for (const isSaved of [true, false]) {
+    it(
+      `restores a database whose present state ${isSaved ? "is" : "cannot be"} saved first`,
+      saved(async (stack) => {
+        const { cluster } = stack;
+        const jobs = new Set<string>();
+        cluster.failing = isSaved ? /^$/ : /^safety/;
+        cluster.loops.push(() =>
+          jobs.add(JSON.stringify(cluster.get("jobs", "postgres", "restore-shop")?.spec ?? {})),
+        );
+        assert.equal((await restore(stack, { app: "shop" })).error, "");
+        assert.equal([...jobs].join().includes("HAS_SAFETY_COPY"), isSaved);
+      }),
     );
-    assert.equal(code, 1);
-    assert.deepEqual(asked, []);
-  });
+  }
+
+  it(
+    "is finished by the restorer after Ctrl+C at any moment, which also resumes Argo CD",
+    saved(async (stack) => {
+      const syncPolicy = { automated: { selfHeal: true } };
+      const application = stack.deliverByArgoCd("shop", syncPolicy);
+      let error = "killed";
+      for (let killedAt = 0; error === "killed"; killedAt += 1) {
+        for (const tag of tags) stack.cluster.data.set(tag, { writes: [], moment: "" });
+        ({ error } = await restore(stack, { app: "shop" }, { killedAt }));
+        await stack.settle();
+        assert.deepEqual(contents(stack), contents(stack)[0]?.length ? newest(stack) : [[], []]);
+        assert.deepEqual([application(), stack.cluster.serving("shop").length], [syncPolicy, 1]);
+      }
+      assert.deepEqual([error, contents(stack)], ["", newest(stack)]);
+    }),
+  );
+
+  it(
+    "makes a backup after an older one, so that the rejected data does not come back (U16)",
+    saved(async (stack) => {
+      await restore(stack, { app: "shop", snapshot: "2026-01-31" });
+      assert.deepEqual(stack.cluster.done.slice(-2), ["save postgres-shop", "save apps.shop-data"]);
+    }),
+  );
+
+  it(
+    "remembers that data was emptied only until it is restored (U13)",
+    saved(async (stack) => {
+      const emptied = () =>
+        Object.keys(stack.cluster.ledger.data ?? {}).filter((key) => key.startsWith("emptied."));
+      await restore(stack, { app: "shop", empty: true });
+      assert.deepEqual([contents(stack), emptied().length], [[[], []], 2]);
+      assert.equal(stack.cluster.done.at(-1), "emptied apps.shop-data");
+      await restore(stack, { app: "shop" });
+      assert.deepEqual([contents(stack), emptied()], [newest(stack), []]);
+    }),
+  );
+
+  it(
+    "changes nothing for a wish that cannot be met, or without a person's word",
+    saved(async (stack) => {
+      for (const wish of [{ snapshot: "31-01-2026" }, { snapshot: "yesterday" }, { empty: true }]) {
+        const { error, process } = await restore(stack, wish);
+        assert.match(error, /^--(copy|empty)/);
+        assert.deepEqual(process.writes, []);
+      }
+      const { process } = await restore(stack, { confirm: () => Promise.resolve(false) });
+      assert.deepEqual(process.writes, []);
+    }),
+  );
 });

@@ -57,7 +57,7 @@ describe("bramble apps backups", () => {
     });
     const answers: Record<string, unknown> = {
       "get cronjob": dataPlaces(config).map(renderVerify)[0],
-      "get job": { status: { conditions: [{ type: "Complete", status: "True" }] } },
+      "get --raw": { metadata: {}, status: { conditions: [{ type: "Complete", status: "True" }] } },
     };
     const kubectl: Kubectl = (args) =>
       Promise.resolve(

@@ -8,6 +8,7 @@ import { explainApp } from "../../../operations/apps/debug";
 import { rollBack } from "../../../operations/apps/rollback";
 import { findWorkload, type RunningApp } from "../../../operations/apps/findApp";
 import type { Kubectl, StoredObject } from "../../../operations/lib/kubectl";
+import { FakeApi } from "../../support/cluster/FakeApi";
 import { withFolder } from "../../support/folders";
 
 const labels = { "app.kubernetes.io/name": "backend" };
@@ -113,6 +114,8 @@ describe("bramble apps open", () => {
 /** A ReplicaSet of the app. */
 const version = (revision: number, tag: string, restartedAt = "") => ({
   metadata: {
+    name: `backend-${revision}`,
+    namespace: "apps",
     labels,
     annotations: { "deployment.kubernetes.io/revision": String(revision) },
   },
@@ -127,21 +130,38 @@ const version = (revision: number, tag: string, restartedAt = "") => ({
 describe("bramble apps rollback", () => {
   const versions = [version(3, "1.7.2"), version(9, "1.8.0"), version(10, "1.8.0", "today")];
 
+  /** Works with an app that has these ReplicaSets, and runs the last. */
+  function withVersions(
+    sets: typeof versions,
+    work: (...given: [...Parameters<Parameters<typeof withBackend>[1]>, FakeApi]) => Promise<void>,
+  ) {
+    const api = new FakeApi();
+    for (const set of sets) api.put("replicasets", set);
+    const metadata = { name: "backend", namespace: "apps" };
+    const workload = api.put("deployments", {
+      kind: "Deployment",
+      metadata,
+      spec: sets.at(-1)?.spec ?? {},
+    });
+    return withBackend(api.process().kubectl, (app, ...more) =>
+      work({ ...app, workload }, ...more, api),
+    );
+  }
+
+  const deployed = (api: FakeApi) => JSON.stringify(api.get("deployments", "apps", "backend"));
+
   it("returns to the last other version, not to the time before a restart", async () => {
-    const { kubectl, changes } = cluster(versions);
-    await withBackend(kubectl, async (app, said, stackFile) => {
+    await withVersions(versions, async (app, said, stackFile, api) => {
       const asked: string[] = [];
       await rollBack(app, (question) => {
         asked.push(question);
         return Promise.resolve(true);
       });
-      assert.deepEqual(changes, [
-        "rollout undo deployment/backend --namespace apps --to-revision=3",
-      ]);
+      assert.match(deployed(api), /backend:1\.7\.2/);
       assert.match(said(), /backend returns to ghcr\.io\/acme\/backend:1\.7\.2/);
       assert.match(
         asked.join(),
-        /app's next change undoes this\. Write that image to Pulumi\.home\.yaml:4/,
+        /next pulumi up undoes this\. Write that image to Pulumi\.home\.yaml:4/,
       );
       assert.match(stackFile(), /image: ghcr\.io\/acme\/backend:1\.7\.2/);
     });
@@ -152,7 +172,7 @@ describe("bramble apps rollback", () => {
       ...one,
       metadata: { ...one.metadata, labels: { "app.kubernetes.io/name": "radarr" } },
     }));
-    return withBackend(cluster(labelled).kubectl, async (app, _said, stackFile) => {
+    return withVersions(labelled, async (app, _said, stackFile) => {
       await rollBack({ ...app, app: "radarr" }, () => Promise.resolve(true));
       const { config } = parse(stackFile()) as { config: Record<string, unknown> };
       const image = "ghcr.io/acme/backend:1.7.2";
@@ -161,16 +181,16 @@ describe("bramble apps rollback", () => {
   });
 
   it("leaves the stack file alone if the user says so", () =>
-    withBackend(cluster(versions).kubectl, async (app, _said, stackFile) => {
+    withVersions(versions, async (app, _said, stackFile) => {
       await rollBack(app, () => Promise.resolve(false));
       assert.match(stackFile(), /1\.8\.0/);
     }));
 
   it("changes nothing without an earlier version", async () => {
-    const { kubectl, changes } = cluster(versions.slice(1));
-    await withBackend(kubectl, async (app) => {
+    await withVersions(versions.slice(1), async (app, _said, _stackFile, api) => {
+      const before = deployed(api);
       await assert.rejects(rollBack(app), /no earlier version of backend/);
-      assert.deepEqual(changes, []);
+      assert.equal(deployed(api), before);
     });
   });
 });

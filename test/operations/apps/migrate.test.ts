@@ -165,6 +165,7 @@ describe("bramble apps migrate", () => {
           *" --all-namespaces "*) cat ${directory}/workloads ;;
           *" get pods "*) echo '{"items":[{"status":{"conditions":[{"type":"ContainersReady","status":"True"}]}}]}' ;;
           *"/deployments/"*) echo '{"metadata":{},"spec":{},"status":{"replicas":1,"updatedReplicas":1,"availableReplicas":1}}' ;;
+          *" --raw "*) echo '{}' ;;
           *" replace "*) cat >/dev/null ;;
         esac`;
       writeFileSync(join(directory, "kubectl"), kubectl, { mode: 0o755 });

@@ -8,6 +8,7 @@ interface Scene {
   /** Other pods of the namespace. */
   readonly others?: readonly object[];
   readonly events?: readonly object[];
+  readonly nodes?: readonly object[];
   /** The Job at a second; undefined if it is gone. Default: it completes after 20 minutes. */
   readonly job?: (second: number) => object | undefined;
 }
@@ -16,19 +17,24 @@ const ended = (type: string) => ({ status: { conditions: [{ type, status: "True"
 
 /** Waits for a Job with a clock that does not sleep; returns what is said, and after how many seconds. */
 async function wait(
-  { pod, others = [], events = [], job }: Scene,
+  { pod, others = [], events = [], nodes = [], job }: Scene,
   work = (kubectl: Kubectl, clock: Clock): Promise<unknown> =>
     awaitJob(kubectl, "apps", "backup", 3600, undefined, clock),
 ) {
   let second = 0;
   const clock = { now: () => second * 1000, pause: () => Promise.resolve((second += 1)) };
-  const answer = ([verb, kind, ...more]: readonly string[]) => {
+  const answer = ([verb, kind, path = ""]: readonly string[]) => {
     if (verb === "logs") return "its log\n";
-    const found = job ? job(second) : second < 1200 ? {} : ended("Complete");
-    if (kind === "job") return found ? JSON.stringify(found) : "";
-    if (kind === "--raw") return JSON.stringify({ items: events });
     const own = pod ? [pod] : [];
-    return JSON.stringify({ items: more.includes("--selector") ? own : [...own, ...others] });
+    if (path.endsWith("/jobs/backup")) {
+      const found = job ? job(second) : second < 1200 ? {} : ended("Complete");
+      return found ? JSON.stringify({ metadata: {}, ...found }) : assert.fail("(NotFound)");
+    }
+    if (path.includes("/events")) return JSON.stringify({ items: events });
+    if (path.endsWith("/nodes")) return JSON.stringify({ items: nodes });
+    return JSON.stringify({
+      items: kind === "pods" || path.includes("job-name") ? own : [...own, ...others],
+    });
   };
   const kubectl: Kubectl = (args) => Promise.resolve(args).then(answer);
   const said = await work(kubectl, clock).catch(String);
@@ -47,6 +53,14 @@ const unschedulable = (message: string) =>
   podWith({ conditions: [{ type: "PodScheduled", reason: "Unschedulable", message }] }, {});
 
 describe("a Job of a command", () => {
+  const { error } = console;
+  let told: unknown[] = [];
+  beforeEach(() => {
+    told = [];
+    console.error = (line: unknown) => told.push(line);
+  });
+  afterEach(() => (console.error = error));
+
   it("names an image that does not exist within seconds", async () => {
     const pod = inState({ waiting: { reason: "ErrImagePull", message: "restic:9: not found" } });
     const [said, seconds] = await wait({ pod });
@@ -81,9 +95,22 @@ describe("a Job of a command", () => {
       assert.deepEqual(await wait({ pod: inState(state) }), ["its log\n", 1200]);
   });
 
+  it("names the dead host of a pod that still seems to run", async () => {
+    const nodes = [
+      {
+        metadata: { name: "pi-1" },
+        status: { conditions: [{ type: "Ready", status: "Unknown" }] },
+      },
+    ];
+    const [said, seconds] = await wait({ pod: inState({ running: {} }), nodes });
+    assert.match(String(said), /^Error: job backup cannot end: its host pi-1 is down/);
+    assert.equal(seconds, 0);
+  });
+
   it("outlasts a restart of the API", async () => {
     const job = (second: number) => (second < 60 ? assert.fail("refused") : ended("Complete"));
     assert.deepEqual(await wait({ job }), ["its log\n", 60]);
+    assert.deepEqual(told, ["waiting to see whether job backup succeeds"]);
   });
 
   it("fails with the log if the Job fails, is deleted or takes too long", async () => {

@@ -57,7 +57,7 @@ function cluster(bench: Bench) {
   const conditions = ["Complete", "ContainersReady"].map((type) => ({ type, status: "True" }));
   const answers: Record<string, unknown> = {
     cronjob: dataPlaces(config).map(renderVerify)[0],
-    job: { status: { conditions } },
+    "--raw": { metadata: {}, status: { conditions } },
     pods: { items: [{ status: { conditions } }] },
     "deployments,statefulsets,cronjobs": { items: [deployment] },
   };

@@ -1,0 +1,33 @@
+import type { core } from "@pulumi/kubernetes/types/output";
+import { type Api, list } from "./api";
+import { isTrue, type Sparse, type StoredObject } from "./objects";
+
+/** The host on whose disk a volume is; none for a volume on the network. */
+export function hostsOf({ spec }: Sparse<Pick<core.v1.PersistentVolume, "spec">>): string[] {
+  return (spec?.nodeAffinity?.required?.nodeSelectorTerms ?? [])
+    .flatMap(({ matchExpressions = [] }) => matchExpressions)
+    .flatMap(({ key, operator, values = [] }) =>
+      key === "kubernetes.io/hostname" && operator === "In" ? values : [],
+    );
+}
+
+/**
+ * Says so if all hosts of a group are down. Kubernetes keeps reporting the pods of such a host as
+ * running, so only its node tells.
+ *
+ * @param groups for each thing that is needed, the hosts that have it.
+ */
+export async function deadHost(
+  api: Api,
+  ...groups: readonly (readonly (string | undefined)[])[]
+): Promise<string | undefined> {
+  const known = groups.map((hosts) => [...new Set(hosts.flatMap((one) => one ?? []))]);
+  if (known.flat().length === 0) return undefined;
+  const nodes = await list<StoredObject<core.v1.Node>>(api, "/api/v1/nodes");
+  const down = nodes.flatMap((node) => (isTrue(node, "Ready") ? [] : node.metadata.name));
+  const dead = known.find((hosts) => hosts.length > 0 && hosts.every((one) => down.includes(one)));
+  return (
+    dead &&
+    `its host ${dead.join(", ")} is down. Start it, or see docs/runbooks/rebuild.md#the-host-is-dead`
+  );
+}

@@ -1,0 +1,447 @@
+import assert from "node:assert/strict";
+import {
+  backedUp,
+  type FakeStack,
+  from,
+  shop,
+  tags,
+  worker,
+} from "../../../support/cluster/FakeStack";
+import { rollBack } from "../../../../operations/apps/rollback";
+import { rollBackData } from "../../../../operations/apps/rollbackData";
+import type { RunningApp } from "../../../../operations/apps/findApp";
+
+const agreed = () => Promise.resolve(true);
+const withData = (app: RunningApp) => rollBackData(app, agreed);
+const only = (version: string, more?: object) => ({ apps: { shop: shop(version, more) } });
+const noUndo = { ops: { ...backedUp, undoFailedUpdates: false } };
+
+/** Asserts that a version serves with its own file, and has each write that was ever acknowledged. */
+function assertWhole({ cluster }: FakeStack, version: string, of = tags): void {
+  assert.deepEqual([...new Set(cluster.serving("shop"))], [`acme/shop:${version} ${version}`]);
+  const all = cluster.acknowledged.map((_, index) => index + 1);
+  assert.ok(all.length > 0);
+  for (const tag of of) assert.deepEqual(cluster.contentOf(tag).writes, all, tag);
+}
+
+describe("an update whose version cannot start", () => {
+  it(
+    "is undone with all data, and fails with the reason and the log",
+    from(only("1"), async (stack) => {
+      const { error } = await stack.up(only("crash"));
+      assert.match(
+        error,
+        /^apps\/shop does not start: shop ended with exit code 1 .*\n {2}no such table: orders\n/,
+      );
+      assert.match(
+        error,
+        /The update is undone: shop is back at acme\/shop:1, with the data of 2026-/,
+      );
+      assertWhole(stack, "1");
+      assert.equal(stack.secret("KEY_1"), "first");
+      assert.ok(stack.cluster.backups.some(({ reason }) => reason === "safety"));
+    }),
+  );
+
+  it(
+    "is tried and undone again by the next run, and works once it is corrected",
+    from(only("1"), async (stack) => {
+      await stack.up(only("crash"));
+      assert.match((await stack.up()).error, /The update is undone/);
+      assertWhole(stack, "1");
+      assert.equal((await stack.up(only("2"))).error, "");
+      assertWhole(stack, "2");
+      assert.equal(stack.secret("KEY_1"), undefined);
+    }),
+  );
+
+  it(
+    "restarts nothing when the stack file is changed back",
+    from(only("1"), async (stack) => {
+      await stack.up(only("crash"));
+      const pods = () =>
+        stack.cluster.all("pods").filter(({ metadata }) => metadata.labels?.["pod-template-hash"]);
+      const before = pods();
+      assert.equal((await stack.up(only("1"))).error, "");
+      assert.deepEqual(pods(), before);
+    }),
+  );
+
+  it(
+    "is undone when its `before` fails, also if nothing else has changed (U6)",
+    from(only("1"), async (stack) => {
+      const { error } = await stack.up(only("1", { before: ["migrate", "2", "fail"] }));
+      assert.match(
+        error,
+        /shop-before does not start[^]*the migration has failed[^]*The update is undone/,
+      );
+      assertWhole(stack, "1");
+    }),
+  );
+
+  it(
+    "runs `before` again at the next try, since the data is from before it",
+    from(only("1"), async (stack) => {
+      await stack.up(only("crash", { before: ["migrate", "2"] }));
+      await stack.up();
+      assert.equal(stack.cluster.done.filter((one) => one === "before acme/shop:crash").length, 2);
+      assertWhole(stack, "1");
+    }),
+  );
+
+  it(
+    "keeps the apps that share its data stopped, so that none of their writes is lost",
+    from({ apps: { shop: shop("1"), worker } }, async (stack) => {
+      const { cluster } = stack;
+      let wasBeside = false;
+      cluster.loops.push(
+        () =>
+          (wasBeside ||=
+            cluster.contentOf("postgres-shop").writes.length === 0 &&
+            cluster.serving("worker").length > 0),
+      );
+      assert.match((await stack.up({ apps: { shop: shop("crash"), worker } })).error, /is undone/);
+      assertWhole(stack, "1");
+      assert.deepEqual([wasBeside, cluster.serving("worker")], [false, ["acme/worker:1"]]);
+    }),
+  );
+
+  it(
+    "is undone without a restore for an app without data",
+    from(only("1", { uses: [], volumes: {} }), async (stack) => {
+      const { error } = await stack.up(only("crash", { uses: [], volumes: {} }));
+      assert.match(error, /is undone: shop is back at acme\/shop:1\.\n/);
+      assertWhole(stack, "1", []);
+    }),
+  );
+
+  it(
+    "keeps the writes of replicas that have served meanwhile",
+    from(only("1", { volumes: {}, replicas: 2 }), async (stack) => {
+      const { error } = await stack.up(
+        only("2", {
+          volumes: {},
+          replicas: 2,
+          sidecars: {},
+          patch: {
+            containers: [
+              {
+                name: "shop",
+                env: [{ name: "X", valueFrom: { secretKeyRef: { name: "none", key: "x" } } }],
+              },
+            ],
+          },
+        }),
+      );
+      assert.match(
+        error,
+        /is undone[^]*its data stays\. To put that back too: bramble apps rollback shop --data/,
+      );
+      assertWhole(stack, "1", ["postgres-shop"]);
+    }),
+  );
+
+  it(
+    "stays, with its data, if that cannot be restored",
+    from(only("1"), async (stack) => {
+      stack.cluster.failing = /^restore apps/;
+      const { error } = await stack.up(only("crash"));
+      assert.match(error, /could not be undone: apps.shop-data: the destination cannot be read/);
+      stack.cluster.failing = /^$/;
+      await stack.settle();
+      assert.equal((await stack.command("shop", withData)).error, "");
+      assert.deepEqual(stack.cluster.contentOf("postgres-shop").writes.slice(0, 1), [1]);
+    }),
+  );
+
+  it(
+    "is announced by a preview, which writes nothing",
+    from(only("1"), async (stack) => {
+      const { said, process } = await stack.up(only("2"), {}, true);
+      assert.match(
+        said,
+        /if a new version cannot start, its app goes back to the earlier version and data/,
+      );
+      assert.deepEqual(process.writes, []);
+    }),
+  );
+});
+
+describe("an update that is never undone unasked", () => {
+  it(
+    "has a migration of 40 minutes, or a start of five",
+    from(only("1"), async (stack) => {
+      assert.equal((await stack.up(only("slow", { before: ["migrate", "2400"] }))).error, "");
+      assertWhole(stack, "slow");
+    }),
+  );
+
+  it(
+    "is not ready when the wait ends",
+    from(only("1"), async (stack) => {
+      const { error } = await stack.up(only("stuck"));
+      assert.match(
+        error,
+        /not undone, because the new version may still start\. To go back: bramble apps rollback shop --data/,
+      );
+      assert.ok(!stack.cluster.done.some((one) => one.startsWith("restore")));
+    }),
+  );
+
+  it(
+    "has been ready before it crashed",
+    from(only("1"), async (stack) => {
+      assert.match(
+        (await stack.up(only("late"))).error,
+        /not undone, because the new version of shop has been ready/,
+      );
+      assert.match((await stack.up()).error, /^(?![^]*is undone)apps\/shop does not start/);
+      assert.ok(!stack.cluster.done.some((one) => one.startsWith("restore")));
+    }),
+  );
+
+  it(
+    "is in a stack that has turned it off, where failed tries keep the way back (U5)",
+    from(only("1"), async (stack) => {
+      for (const tries of [1, 2, 3, 4, 5, 6, 7]) {
+        const { error } = await stack.up({
+          ...only("crash", { environment: { TRY: tries } }),
+          ...noUndo,
+        });
+        assert.match(error, /not undone, because ops.undoFailedUpdates is false/);
+      }
+      for (const tag of tags)
+        assert.equal(stack.cluster.newest(tag)?.writes.length, stack.cluster.acknowledged.length);
+      assert.equal((await stack.command("shop", withData)).error, "");
+      assertWhole(stack, "1");
+    }),
+  );
+
+  it(
+    "has a failed `before` there, after which the earlier version starts with its files and secrets (U3)",
+    from(only("1"), async (stack) => {
+      await stack.up({ ...only("2", { before: ["migrate", "2", "fail"] }), ...noUndo });
+      await stack.settle();
+      assert.deepEqual(stack.cluster.serving("shop"), ["acme/shop:1 1"]);
+    }),
+  );
+});
+
+describe("the beginning of an update", () => {
+  for (const [what, file] of [
+    ["its image", only("typo")],
+    ["the first of two images", only("typo", { sidecars: { vpn: { image: "acme/vpn:1" } } })],
+    ["the image of a sidecar", only("2", { sidecars: { vpn: { image: "acme/vpn:typo" } } })],
+    [
+      "the image of an app that shares its data",
+      { apps: { shop: shop("2"), worker: { ...worker, image: "acme/worker:typo" } } },
+    ],
+  ] as const) {
+    it(
+      `refuses a typo in ${what}, and stops and changes nothing (U1, U4)`,
+      from({ apps: { shop: shop("1"), worker } }, async (stack) => {
+        const { error, process } = await stack.up({ apps: { worker, ...file.apps } });
+        assert.match(error, /is not updated, and runs on: .*typo: not found\n→ check name and tag/);
+        assert.deepEqual(
+          process.writes.filter((one) => /deployments|configmaps|secrets/.test(one)),
+          [],
+        );
+        assert.equal((await stack.up({ apps: { shop: shop("2"), worker } })).error, "");
+        assert.equal((await stack.command("shop", withData)).error, "");
+        assert.deepEqual(stack.cluster.serving("shop"), ["acme/shop:1 1"]);
+      }),
+    );
+  }
+
+  it(
+    "tells the restorer of its backup, which recovery then takes (U5)",
+    from(only("1"), async (stack) => {
+      await stack.up(only("2"));
+      for (const tag of tags)
+        assert.match(
+          stack.cluster.ledger.data?.[`made.${tag}`] ?? "",
+          new RegExp(`"generation":${stack.cluster.newest(tag)?.generation ?? ""}`),
+        );
+    }),
+  );
+
+  for (const hostDiesAfter of [0, 3, 8]) {
+    it(
+      `names a host that dies after ${hostDiesAfter} s within a minute (U7)`,
+      from(only("1"), async (stack) => {
+        const { error, seconds } = await stack.up(only("2"), { hostDiesAfter });
+        assert.match(error, /its host pi-2 is down\. Start it/);
+        assert.ok(seconds < hostDiesAfter + 60, `${seconds} s`);
+        await stack.settle();
+        assertWhole(stack, "1");
+      }),
+    );
+  }
+
+  it(
+    "names a host that dies while the new version starts, and undoes nothing",
+    from(only("1"), async (stack) => {
+      const { error } = await stack.up(only("slow"), { hostDiesAfter: 30 });
+      assert.match(
+        error,
+        /its host pi-2 is down[^]*not undone, because the new version may still start/,
+      );
+    }),
+  );
+
+  it(
+    "waits for a scheduled job while the other apps serve (U16)",
+    from(
+      { apps: { shop: shop("1"), report: { ...worker, port: undefined, schedule: "0 3 * * *" } } },
+      async (stack) => {
+        const { cluster } = stack;
+        const metadata = {
+          name: "report-1",
+          namespace: "apps",
+          labels: { "app.kubernetes.io/name": "report" },
+        };
+        const pod = cluster.put("pods", {
+          metadata,
+          spec: { containers: [] },
+          status: { phase: "Running" },
+        });
+        const [end, before] = [cluster.second + 1000, cluster.acknowledged.length];
+        cluster.loops.push(
+          () => (pod.status.phase = cluster.second < end ? "Running" : "Succeeded"),
+        );
+        const { error, said } = await stack.up({
+          apps: { ...(stack.file["apps"] as object), shop: shop("2") },
+        });
+        assert.equal(error, "");
+        assert.match(said, /waiting to see whether the jobs of report, shop have ended/);
+        assert.ok(cluster.acknowledged.length >= before + 1000);
+      },
+    ),
+  );
+
+  it(
+    "starts the next version from the backup, if a killed run has left one that never started",
+    from(only("1"), async (stack) => {
+      const { cluster } = stack;
+      const ended = stack.up(only("crash"));
+      cluster.loops.push(() => {
+        if (cluster.contentOf("postgres-shop").writes.length === 0) stack.kill();
+      });
+      assert.equal((await ended).error, "killed");
+      cluster.loops.pop();
+      await stack.settle();
+      assert.equal((await stack.up(only("2"))).error, "");
+      assertWhole(stack, "2");
+    }),
+  );
+});
+
+describe("the image of a database server", () => {
+  const vector = { ...worker, database: { extensions: ["vector"] } };
+
+  it(
+    "needs no backup of a database that does not exist yet (U15)",
+    from(only("1"), async (stack) => {
+      stack.cluster.failing = /postgres-search/;
+      assert.equal((await stack.up({ apps: { shop: shop("1"), search: vector } })).error, "");
+      assert.ok(stack.cluster.done.includes("checkpoint postgres-shop"));
+      assertWhole(stack, "1");
+    }),
+  );
+
+  it(
+    "pauses Argo CD for the backup of its apps (U10)",
+    from(only("1"), async (stack) => {
+      const syncPolicy = { automated: { selfHeal: true } };
+      const application = stack.deliverByArgoCd("shop", syncPolicy);
+      const services = { postgres: { version: "18.99-minimal-trixie" } };
+      assert.equal((await stack.up({ ...stack.file, services })).error, "");
+      assert.ok(stack.cluster.done.includes("checkpoint postgres-shop"));
+      assert.deepEqual(application(), syncPolicy);
+    }),
+  );
+});
+
+describe("a rollback", () => {
+  const same = (version: string) => only("1", { environment: { VERSION: version } });
+
+  it(
+    "is followed by a run that deploys the stack file again (U2)",
+    from(same("1"), async (stack) => {
+      await stack.up(same("2"));
+      await stack.command("shop", withData);
+      assert.deepEqual(stack.file, same("1"));
+      assert.equal((await stack.up(same("2"))).error, "");
+      assert.match(
+        JSON.stringify(stack.cluster.get("deployments", "apps", "shop")?.spec),
+        /"VERSION","value":"2"/,
+      );
+    }),
+  );
+
+  it(
+    "is followed by the new files, also with a third image (U2)",
+    from(only("1"), async (stack) => {
+      await stack.up(only("2"));
+      await stack.command("shop", withData);
+      await stack.up(only("2", { image: "acme/shop:3" }));
+      assert.deepEqual(stack.cluster.serving("shop"), ["acme/shop:3 2"]);
+    }),
+  );
+
+  for (const [how, command] of [
+    ["with", withData],
+    ["without", (app: RunningApp) => rollBack(app, agreed)],
+  ] as const) {
+    it(
+      `${how} data gives a renamed secret its rotated value, and the files back (U3)`,
+      from(only("1"), async (stack) => {
+        stack.password = "rotated";
+        await stack.up(only("2"));
+        assert.equal((await stack.command("shop", command)).error, "");
+        await stack.settle();
+        assert.deepEqual(
+          [stack.cluster.serving("shop"), stack.secret("KEY_1")],
+          [["acme/shop:1 1"], "rotated"],
+        );
+      }),
+    );
+  }
+
+  it(
+    "brings back a secret that the new version has dropped",
+    from(only("1"), async (stack) => {
+      await stack.up(only("2", { secrets: {} }));
+      assert.equal(stack.secret("KEY_1"), undefined);
+      assert.equal((await stack.command("shop", withData)).error, "");
+      assert.equal(stack.secret("KEY_1"), "first");
+    }),
+  );
+
+  it(
+    "of a change of only `before` writes the earlier one to the stack file (U6)",
+    from(only("1", { before: ["migrate", "1"] }), async (stack) => {
+      assert.equal((await stack.up(only("1", { before: ["migrate", "2"] }))).error, "");
+      assertWhole(stack, "1");
+      await stack.command("shop", withData);
+      assert.deepEqual(stack.config.apps["shop"]?.before, ["migrate", "1"]);
+    }),
+  );
+
+  it(
+    "takes a checkpoint as commit 6031f2a has stored it",
+    from(same("1"), async (stack) => {
+      await stack.up(same("2"));
+      const { data = {} } = stack.cluster.get("configmaps", "restorer", "before-update-shop") ?? {};
+      const known = (key: string, value: unknown) =>
+        ["secrets", "before", "state"].includes(key) ? undefined : value;
+      data["checkpoints"] = JSON.stringify(JSON.parse(data["checkpoints"] ?? ""), known);
+      assert.equal((await stack.command("shop", withData)).error, "");
+      assert.deepEqual(stack.file, same("1"));
+      assert.match(
+        (await stack.command("shop", withData)).error,
+        /has no backup from before an update/,
+      );
+    }),
+  );
+});

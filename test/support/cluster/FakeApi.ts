@@ -1,0 +1,226 @@
+import type { Api } from "../../../components/cluster/api";
+import type { Clock } from "../../../components/cluster/waiting";
+import type { Kubectl } from "../../../operations/lib/kubectl";
+
+export interface Stored {
+  apiVersion?: string;
+  kind?: string;
+  metadata: {
+    name: string;
+    namespace?: string;
+    uid?: string;
+    generation?: number;
+    resourceVersion?: string;
+    creationTimestamp?: string;
+    deletionTimestamp?: string;
+    labels?: Record<string, string>;
+    annotations?: Record<string, string>;
+    ownerReferences?: { uid?: string }[];
+    managedFields?: object[];
+  };
+  spec?: object;
+  status?: object;
+  data?: Record<string, string>;
+}
+
+const groups = {
+  "/api/v1": "Pod ConfigMap Secret Node PersistentVolume PersistentVolumeClaim Event",
+  "/apis/apps/v1": "Deployment StatefulSet ReplicaSet",
+  "/apis/batch/v1": "Job CronJob",
+  "/apis/postgresql.cnpg.io/v1": "Database",
+  "/apis/argoproj.io/v1alpha1": "Application",
+};
+
+export const pluralOf = (kind: string) => `${kind.toLowerCase()}s`;
+
+const copy = <T>(value: T) => JSON.parse(JSON.stringify(value)) as T;
+
+const isMap = (value: unknown): value is Record<string, unknown> =>
+  typeof value === "object" && value !== null && !Array.isArray(value);
+
+/** RFC 7386. */
+function merged(target: unknown, patch: unknown): unknown {
+  if (!isMap(patch)) return patch;
+  const all = isMap(target) ? target : {};
+  const changed = Object.entries(patch).map(([key, value]) => [key, merged(all[key], value)]);
+  return Object.fromEntries(
+    [...Object.entries(all), ...changed].filter(([key]) => patch[String(key)] !== null),
+  );
+}
+
+/** A process that talks to the cluster, until it is killed. */
+export interface Process {
+  readonly api: Api;
+  readonly kubectl: Kubectl;
+  readonly clock: Clock;
+  readonly tell: (line: string) => void;
+  /** With the second at which it was said. */
+  readonly said: [number, string][];
+  /** Each request that was no GET. */
+  readonly writes: string[];
+  /** It dies instead of making more writes than this. */
+  lives: number;
+}
+
+/**
+ * Stands in for the API server, with a clock that only {@link run} moves. Like the real one, it refuses
+ * a second object of a name, an outdated resourceVersion and another template for a Job, and lists items
+ * without their kind. It has no admission, defaults or field managers.
+ */
+export class FakeApi {
+  second = 0;
+  /** The controllers: each runs once a second. */
+  readonly loops: (() => unknown)[] = [];
+  readonly logs = new Map<string, string>();
+  private readonly objects = new Map<string, Map<string, Stored>>();
+  private sleepers: (() => void)[] = [];
+  private count = 0;
+
+  get now(): number {
+    return Date.UTC(2026, 0, 1) + this.second * 1000;
+  }
+
+  get time(): string {
+    return new Date(this.now).toISOString();
+  }
+
+  all<T = Stored>(plural: string): NoInfer<T>[] {
+    return [...this.of(plural).values()] as T[];
+  }
+
+  get<T = Stored>(
+    plural: string,
+    namespace: string | undefined,
+    name: string,
+  ): NoInfer<T> | undefined {
+    return this.of(plural).get(`${namespace ?? ""}/${name}`) as T | undefined;
+  }
+
+  /** Creates an object, or replaces all of it but its status. */
+  put<T extends Stored>(plural: string, given: T): T {
+    const object = copy(given);
+    const { namespace, name } = object.metadata;
+    const old = this.get(plural, namespace, name);
+    const isChanged = JSON.stringify(old?.spec) !== JSON.stringify(object.spec);
+    Object.assign(object.metadata, {
+      uid: old?.metadata.uid ?? `uid-${(this.count += 1)}`,
+      creationTimestamp: old?.metadata.creationTimestamp ?? this.time,
+      resourceVersion: String((this.count += 1)),
+      generation: (old?.metadata.generation ?? 0) + Number(isChanged),
+    });
+    if (old?.status) object.status = old.status;
+    this.of(plural).set(`${namespace ?? ""}/${name}`, object);
+    return object;
+  }
+
+  /** A pod goes when its kubelet has ended it. */
+  remove(plural: string, { metadata }: Stored, isForced = plural !== "pods"): void {
+    if (isForced) this.of(plural).delete(`${metadata.namespace ?? ""}/${metadata.name}`);
+    else metadata.deletionTimestamp ??= this.time;
+  }
+
+  process(): Process {
+    const never = new Promise<never>(() => undefined);
+    const api: Api = (path, method = "GET", body) => {
+      if (method !== "GET" && own.lives >= 0) own.lives -= 1;
+      if (own.lives < 0) return never;
+      if (method !== "GET") own.writes.push(`${method} ${path}`);
+      return Promise.resolve().then(() => this.answer(path, method, body && copy(body as Stored)));
+    };
+    const own: Process = {
+      api,
+      said: [],
+      writes: [],
+      lives: Infinity,
+      tell: (line) => void own.said.push([this.second, line]),
+      clock: {
+        now: () => this.now,
+        pause: () =>
+          own.lives < 0 ? never : new Promise<void>((wake) => this.sleepers.push(wake)),
+        every: (seconds, work) => {
+          const loop = () => {
+            if (this.second % seconds === 0 && own.lives >= 0) work();
+          };
+          this.loops.push(loop);
+          return () => void this.loops.splice(this.loops.indexOf(loop), 1);
+        },
+      },
+      kubectl: async ([verb = "", raw, path = ""], input) => {
+        if (verb === "logs") return this.logs.get(raw ?? "") ?? "";
+        const method = { get: "GET", create: "POST", replace: "PUT", delete: "DELETE" }[verb];
+        if (raw !== "--raw" || method === undefined)
+          throw new Error(`kubectl ${verb} ${raw ?? ""} is not faked`);
+        const text = await api(
+          path,
+          method,
+          input === undefined ? undefined : (JSON.parse(input) as object),
+        );
+        if (text === undefined) throw new Error("Error from server (NotFound)");
+        return text;
+      },
+    };
+    return own;
+  }
+
+  /** Lets time pass until something holds. */
+  async run(isOver: () => boolean, seconds: number): Promise<boolean> {
+    const end = this.second + seconds;
+    for (; ; this.second += 1) {
+      await new Promise(setImmediate);
+      if (isOver()) return true;
+      if (this.second >= end) return false;
+      for (const loop of [...this.loops]) await loop();
+      for (const wake of this.sleepers.splice(0)) wake();
+    }
+  }
+
+  private of(plural: string): Map<string, Stored> {
+    if (!this.objects.has(plural)) this.objects.set(plural, new Map());
+    return this.objects.get(plural) ?? new Map<string, Stored>();
+  }
+
+  private answer(url: string, method: string, body: Stored | undefined): string | undefined {
+    const [path = "", query] = url.split("?");
+    const [group, kinds] = Object.entries(groups).find(([one]) => path.startsWith(one)) ?? [];
+    if (group === undefined || kinds === undefined) return undefined;
+    const resources = kinds
+      .split(" ")
+      .map((kind) => ({ kind, name: pluralOf(kind), namespaced: true }));
+    if (path === group) return JSON.stringify({ resources });
+    const [, namespace, plural = "", name, part] =
+      /^(?:\/namespaces\/([^/]+))?\/(\w+)(?:\/([^/]+))?(?:\/(\w+)?)?$/.exec(
+        path.slice(group.length),
+      ) ?? [];
+    if (name === undefined && body !== undefined) {
+      if (this.get(plural, namespace, body.metadata.name)) return undefined;
+      return JSON.stringify(
+        this.put(plural, { ...body, metadata: { ...body.metadata, namespace } }),
+      );
+    }
+    if (name === undefined) {
+      const selector = new URLSearchParams(query).get("labelSelector")?.split(",") ?? [];
+      const items = this.all(plural).filter(
+        ({ metadata: { namespace: own, labels = {} } }) =>
+          (namespace ?? own) === own &&
+          selector.every((one) => labels[one.split("=")[0] ?? ""] === one.split("=")[1]),
+      );
+      return JSON.stringify({ items: items.map((one) => ({ ...one, kind: undefined })) });
+    }
+    const live = this.get(plural, namespace, name);
+    if (live === undefined) return undefined;
+    if (part === "log") return this.logs.get(name) ?? "";
+    const { replicas = 0 } = (live.spec ?? {}) as { replicas?: number };
+    const seen =
+      part === "scale"
+        ? { metadata: live.metadata, spec: { replicas: replicas || undefined } }
+        : live;
+    if (method === "DELETE") this.remove(plural, live);
+    if (method === "DELETE" || body === undefined) return JSON.stringify(seen);
+    const next = (method === "PATCH" ? merged(seen, body) : body) as Stored;
+    if (next.metadata.resourceVersion !== live.metadata.resourceVersion) return undefined;
+    if (plural === "jobs" && JSON.stringify(next.spec) !== JSON.stringify(live.spec))
+      throw new Error(`${path}: 422 field is immutable`);
+    const scaled = { ...live, spec: { ...live.spec, replicas: 0, ...next.spec } };
+    return JSON.stringify(this.put(plural, part === "scale" ? scaled : next));
+  }
+}

@@ -1,0 +1,413 @@
+import assert from "node:assert/strict";
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { type ResourceHook, secret } from "@pulumi/pulumi";
+import { parse, stringify } from "yaml";
+import { ChangeGuard } from "../../../components/backup/changes/ChangeGuard";
+import { readLedger, stoppedWaits } from "../../../components/backup/observe";
+import { Objects } from "../../../components/cluster/resume/objects";
+import { findRepairs } from "../../../components/cluster/resume/repair";
+import { type Inputs, keyOf, type Recorded } from "../../../components/cluster/resume/state";
+import { Rollouts } from "../../../components/cluster/rollout/Rollouts";
+import type { Workload } from "../../../components/cluster/rollout/workloads";
+import { applicationOf } from "../../../components/gitops/renderAppsDelivery";
+import { configSchema } from "../../../config/schema";
+import type { RunningApp } from "../../../operations/apps/findApp";
+import { guardedStack } from "../../../stacks/changes";
+import { withFolder } from "../folders";
+import { ownCluster, plausibleOutputs, runProgram, type Sections } from "../program";
+import { pluralOf, type Process, type Stored } from "./FakeApi";
+import { FakeCluster, restorer } from "./FakeCluster";
+
+const base = {
+  ...ownCluster,
+  media: { enabled: false },
+  platform: Object.fromEntries(
+    ["monitoring", "logging", "argocd"].map((part) => [part, { enabled: false }]),
+  ),
+};
+
+export const backedUp = { appBackups: { nfs: { server: "nas.lan", path: "/copies" } } };
+
+/** An app with a volume, a database, a file and a secret, of which each version has its own name. */
+export const shop = (version: string, more: object = {}) => ({
+  image: `acme/shop:${version}`,
+  port: 80,
+  uses: ["postgres"],
+  volumes: { "/data": { size: "1Gi" } },
+  files: { "/etc/version": version },
+  secrets: { [`KEY_${version.toUpperCase()}`]: "shopPassword" },
+  ...more,
+});
+
+export const worker = {
+  image: "acme/worker:1",
+  port: 80,
+  uses: ["postgres"],
+  database: { name: "shop" },
+};
+
+export const tags = ["apps.shop-data", "postgres-shop"];
+
+type Resource = Recorded & { readonly inputs: Stored };
+
+/** How a run or a command has ended. */
+export interface Ended {
+  /** Empty for exit code 0, and `killed` if it was. */
+  readonly error: string;
+  readonly said: string;
+  readonly seconds: number;
+  readonly process: Process;
+}
+
+/** What goes wrong while a process runs. */
+export interface Trouble {
+  /** It is killed at this write. */
+  readonly killedAt?: number;
+  /** pi-2 dies after so many seconds. */
+  readonly hostDiesAfter?: number;
+}
+
+const phases = [["Secret", "ConfigMap"], ["Job"], ["Deployment", "CronJob"]];
+
+/**
+ * A stack on a {@link FakeCluster}. The resources are those of the real program. This stands in for
+ * Pulumi's engine: it updates what differs from its state or needs a repair, between the real hooks, and
+ * deletes last. Like the engine, it begins no step after one has failed.
+ */
+export class FakeStack {
+  readonly cluster = new FakeCluster();
+  /** The sections of the stack file that tests change. */
+  file: Sections = {};
+  password = "first";
+  private readonly state = new Map<string, Resource>();
+  private isIncomplete = false;
+  private running: Process | undefined;
+
+  constructor(readonly directory: string) {}
+
+  get config() {
+    return configSchema.parse({ ...base, ops: backedUp, ...this.file });
+  }
+
+  /** The value that an app's Secret has for a variable. */
+  secret(key: string): string | undefined {
+    const value = this.cluster.get("secrets", "apps", "shop")?.data?.[key];
+    return value && Buffer.from(value, "base64").toString();
+  }
+
+  async up(file: Sections = this.file, trouble: Trouble = {}, isPreview = false): Promise<Ended> {
+    this.file = file;
+    const secrets = JSON.stringify(file).includes("shopPassword")
+      ? { shopPassword: this.password }
+      : {};
+    const { registrations } = await runProgram(
+      { ...base, ops: backedUp, ...file },
+      { secrets, outputs: plausibleOutputs },
+    );
+    const resources = registrations
+      .filter(({ type }) =>
+        /:(Secret|ConfigMap|Job|Deployment|CronJob|Database|ClusterPatch|PersistentVolumeClaimPatch)$/.test(
+          type,
+        ),
+      )
+      .map(({ urn, type, inputs }) => ({
+        urn,
+        type,
+        inputs: JSON.parse(JSON.stringify(inputs, reveal)) as Stored,
+      }))
+      .filter(({ inputs }) => ["apps", "postgres"].includes(inputs.metadata.namespace ?? ""));
+    return this.during((process) => this.deploy(process, resources, isPreview), trouble);
+  }
+
+  /** Runs a command for an app. The stack file has what the command has written to it afterwards. */
+  async command(
+    app: string,
+    work: (app: RunningApp) => Promise<unknown>,
+    trouble: Trouble = {},
+  ): Promise<Ended> {
+    const { directory, config, cluster } = this;
+    const path = join(directory, "Pulumi.home.yaml");
+    writeFileSync(
+      path,
+      stringify(
+        { config: { "bramble:apps": this.file["apps"] } },
+        { aliasDuplicateObjects: false },
+      ),
+    );
+    const ended = await this.during(({ kubectl, clock, tell }) => {
+      const workload = {
+        ...cluster.get("deployments", "apps", app),
+        kind: "Deployment",
+      } as RunningApp["workload"];
+      const running = {
+        stack: "home",
+        directory,
+        print: tell,
+        app,
+        config,
+        kubectl,
+        clock,
+        workload,
+      };
+      return work({
+        ...running,
+        attached: () => Promise.resolve(0),
+        cluster: [],
+        namespace: "apps",
+      });
+    }, trouble);
+    const written = parse(readFileSync(path, "utf8")) as { config: Sections };
+    this.file = { ...this.file, apps: written.config["bramble:apps"] };
+    return ended;
+  }
+
+  /** Kills the process that runs. */
+  kill(): void {
+    if (this.running) this.running.lives = -1;
+  }
+
+  /** Gives an app to an Argo CD with self-heal. Returns a reader of its sync policy. */
+  deliverByArgoCd(app: string, syncPolicy: object) {
+    const delivery = { apps: "argocd", repository: "https://git.example.org/a.git" };
+    this.file = {
+      ...this.file,
+      delivery,
+      platform: { ...base.platform, argocd: { enabled: true } },
+    };
+    const metadata = { name: applicationOf(app), namespace: "argocd", labels: { app } };
+    this.cluster.put("applications", { metadata, spec: { syncPolicy } });
+    for (const [urn, { inputs }] of this.state)
+      if (inputs.metadata.name === app) this.state.delete(urn);
+    type Application = { spec: { syncPolicy: object } } | undefined;
+    return () =>
+      this.cluster.get<Application>("applications", "argocd", metadata.name)?.spec.syncPolicy;
+  }
+
+  /** Lets the host come back and the restorer finish. */
+  async settle(): Promise<void> {
+    const { cluster } = this;
+    cluster.diedAt = undefined;
+    await cluster.run(
+      () => !Object.keys(cluster.ledger.data ?? {}).some((key) => key.startsWith("stopped")),
+      1500,
+    );
+    await cluster.run(() => false, 8);
+  }
+
+  private async during(
+    work: (process: Process) => Promise<unknown>,
+    trouble: Trouble,
+  ): Promise<Ended> {
+    const { cluster } = this;
+    const [own, began] = [(this.running = cluster.process()), cluster.second];
+    const handlers = (["SIGINT", "SIGTERM"] as const).map(
+      (signal) => [signal, process.listeners(signal)] as const,
+    );
+    own.lives = trouble.killedAt ?? Infinity;
+    let error: string | undefined;
+    work(own).then(
+      () => (error = ""),
+      (thrown: unknown) => (error = (thrown as Error).message),
+    );
+    const isOver = () => {
+      if (cluster.second === began + (trouble.hostDiesAfter ?? -1))
+        cluster.diedAt ??= cluster.second;
+      return error !== undefined || own.lives < 0;
+    };
+    const hasEnded = await cluster.run(isOver, 3600);
+    const said = own.said.map(([, line]) => line.trimEnd()).join("\n");
+    assert.ok(hasEnded, `it does not end:\n${said}`);
+    own.lives = -1;
+    // A killed command has not removed its own.
+    for (const [signal, before] of handlers)
+      for (const one of process.listeners(signal))
+        if (!before.includes(one)) process.off(signal, one);
+    return { error: error ?? "killed", said, seconds: cluster.second - began, process: own };
+  }
+
+  private async deploy(
+    own: Process,
+    resources: readonly Resource[],
+    isPreview: boolean,
+  ): Promise<void> {
+    const { cluster, state } = this;
+    const past = { resources: [...state.values()], pending: [], isIncomplete: this.isIncomplete };
+    const guard = new ChangeGuard(
+      {
+        isPreview,
+        past,
+        hook: (_name, callback, options) =>
+          isPreview && !options?.onDryRun ? undefined : ({ callback } as ResourceHook),
+        announce: (line) =>
+          Promise.resolve(own.said.some(([, said]) => said === line) ? undefined : line).then(
+            (fresh) => {
+              if (fresh) own.tell(fresh);
+            },
+          ),
+      },
+      guardedStack(this.config),
+    );
+    const rollouts = new Rollouts(own.api, own.tell, own.clock);
+    rollouts.stoppedWaits = async (app) => stoppedWaits(await readLedger(own.api, restorer), app);
+    const hooks = new Map(
+      resources.map((one) => [
+        one,
+        guard.transformation({
+          type: one.type,
+          props: propsOf(one.inputs),
+          opts: {},
+        } as never)?.opts.hooks,
+      ]),
+    );
+    const ofApps = resources.filter(({ inputs }) => guard.isOfApp(inputs));
+    const repairs = await findRepairs({
+      past,
+      wanted: new Map(ofApps.map((one) => [keyOf(one) ?? "", one.inputs as Inputs])),
+      objects: new Objects(own.api),
+      isDown: (key) => Promise.resolve(/^(Deployment|Job) /.test(key) && !this.runs(key)),
+      isOutdated: (object) => guard.isOutdated(own.api, object),
+    });
+    this.isIncomplete ||= !isPreview;
+    guard.connect(own, rollouts);
+    await guard.beforeRemoval();
+    const run = { hasFailed: false };
+    const step = async (one: Resource) => {
+      const { inputs, urn } = one;
+      const [old, repair, plural] = [
+        state.get(urn)?.inputs,
+        repairs.get(keyOf(one) ?? ""),
+        pluralOf(inputs.kind ?? ""),
+      ];
+      if (run.hasFailed || (JSON.stringify(old) === JSON.stringify(inputs) && !repair)) return;
+      const live = cluster.get(plural, inputs.metadata.namespace, inputs.metadata.name);
+      const isReplaced =
+        plural === "jobs" &&
+        (JSON.stringify(old?.spec) !== JSON.stringify(inputs.spec) ||
+          JSON.stringify(live?.status ?? {}).includes("Failed"));
+      const call = async (when: "beforeUpdate" | "afterUpdate") => {
+        for (const hook of hooks.get(one)?.[when] ?? [])
+          await (hook as ResourceHook).callback({
+            oldInputs: old,
+            newInputs: inputs,
+          } as never);
+      };
+      if (isReplaced && !isPreview) {
+        await new Objects(own.api).remove(inputs);
+        state.delete(urn);
+      }
+      await call("beforeUpdate");
+      if (isPreview) return;
+      while ((await repair?.fix?.({ inputs, isUpdate: old !== undefined && !isReplaced }))?.length)
+        await own.clock.pause();
+      await own.api("/a-step-of-the-provider", "PATCH");
+      const outputs = this.apply(inputs);
+      await call("afterUpdate");
+      state.set(urn, { ...one, outputs });
+      if (plural === "jobs" || plural === "deployments") await rollouts.ready(workloadOf(inputs));
+    };
+    // The backup jobs of a new database come before its server, and the database after it.
+    const rank = ({ inputs }: Resource) => ["Cluster", "Database"].indexOf(inputs.kind ?? "");
+    for (const one of resources.toSorted((a, b) => rank(a) - rank(b)))
+      if (!ofApps.includes(one)) await step(one);
+    const update = async (app: string) => {
+      const parts = ofApps.filter(
+        ({ inputs }) => inputs.metadata.name.replace(/-before$/, "") === app,
+      );
+      for (const kinds of phases)
+        await Promise.all(
+          parts.filter(({ inputs }) => kinds.includes(inputs.kind ?? "")).map(step),
+        );
+    };
+    const failed = (error: unknown) => {
+      run.hasFailed ||=
+        !String(error).includes(" does not start: ") || String(error).includes("is not updated");
+      throw error;
+    };
+    const ends = await Promise.allSettled(
+      Object.keys(this.config.apps).map((app) => update(app).catch(failed)),
+    );
+    for (const end of ends) if (end.status === "rejected") throw end.reason;
+    if (isPreview) return;
+    for (const { inputs } of ofApps)
+      if (inputs.kind === "Deployment") await rollouts.ready(workloadOf(inputs));
+    const order = ({ inputs }: Resource) =>
+      phases.findIndex((kinds) => kinds.includes(inputs.kind ?? ""));
+    for (const { urn, inputs } of [...state.values()].sort((a, b) => order(b) - order(a))) {
+      if (resources.some((one) => one.urn === urn)) continue;
+      await own.api("/a-step-of-the-provider", "DELETE");
+      if (!/Claim|Database|Cluster/.test(inputs.kind ?? ""))
+        cluster.remove(pluralOf(inputs.kind ?? ""), inputs);
+      state.delete(urn);
+    }
+    this.isIncomplete = false;
+  }
+
+  private runs(key: string): boolean {
+    const [kind = "", name = ""] = key.split(" apps/");
+    const live = this.cluster.get(pluralOf(kind), "apps", name);
+    return kind === "Job"
+      ? !live || JSON.stringify(live.status).includes("Complete")
+      : this.cluster.serving(name).length > 0;
+  }
+
+  /** The provider takes over what kubectl has written, so only the keys of another manager stay. */
+  private apply(inputs: Stored): Stored {
+    const { cluster } = this;
+    const { kind = "", metadata } = inputs;
+    const managedFields = [
+      { manager: "pulumi-kubernetes", operation: "Apply", time: cluster.time },
+    ];
+    const old = cluster.get(pluralOf(kind), metadata.namespace, metadata.name);
+    const others = (old?.metadata.managedFields ?? []).filter((one) =>
+      JSON.stringify(one).includes('"bramble"'),
+    );
+    const kept = Object.entries(old?.data ?? {}).filter(([key]) =>
+      JSON.stringify(others).includes(`"f:${key}"`),
+    );
+    const live = cluster.put(pluralOf(kind), {
+      ...inputs,
+      ...(inputs.data && { data: { ...Object.fromEntries(kept), ...inputs.data } }),
+      metadata: { ...metadata, managedFields: [...managedFields, ...others] },
+    });
+    if (kind === "Database") live.status = { applied: true };
+    if (kind === "PersistentVolumeClaim" || kind === "Cluster") {
+      const values = [kind === "Cluster" ? "pi-1" : "pi-2"];
+      const nodeSelectorTerms = [
+        { matchExpressions: [{ key: "kubernetes.io/hostname", operator: "In", values }] },
+      ];
+      const spec = { claimRef: metadata, nodeAffinity: { required: { nodeSelectorTerms } } };
+      cluster.put("persistentvolumes", {
+        metadata: { name: metadata.name },
+        spec,
+        status: { phase: "Bound" },
+      });
+    }
+    return JSON.parse(JSON.stringify(live)) as Stored;
+  }
+}
+
+/** Like the SDK, which makes a secret output of a Secret's data. */
+const propsOf = (inputs: Stored) =>
+  inputs.kind === "Secret" ? { ...inputs, data: secret(inputs.data) } : inputs;
+
+const workloadOf = ({ kind, metadata: { namespace = "", name }, spec }: Stored) =>
+  ({ kind, namespace, name, wanted: kind === "Job" ? undefined : spec }) as Workload;
+
+function reveal(_key: string, value: unknown): unknown {
+  const isSecret =
+    typeof value === "object" && value !== null && "4dabf18193072939515e22adb298388d" in value;
+  return isSecret ? (value as { value?: unknown }).value : value;
+}
+
+/** A test that begins with a deployed stack, whose app `shop` is written to throughout. */
+export const from =
+  (file: Record<string, unknown>, test: (stack: FakeStack) => Promise<void>) => () =>
+    withFolder(async (folder) => {
+      const stack = new FakeStack(folder);
+      assert.equal((await stack.up(file)).error, "");
+      stack.cluster.isWritten = true;
+      await stack.settle();
+      await test(stack);
+      assert.deepEqual(stack.cluster.faults, []);
+    });
