@@ -1,5 +1,7 @@
-// How much longer an update takes an app down because of its backup, in the lab of the tier `pods`.
+// How much longer an update takes an app down because of its backup, and for how long one that is
+// undone does, in the lab of the tier `pods`.
 // Usage: npm run benchmark:update
+import assert from "node:assert/strict";
 import { down } from "../../lab/hosts";
 import { runMain } from "../../operations/lib/terminal";
 import { counter, counterUrl, withoutBackup } from "../tiers/pods/counter";
@@ -9,10 +11,10 @@ import { answer, callWhile, deploy, edit, lab, labIsUp, up } from "../tiers/pods
 let version = 1;
 
 /** The longest time between two answers during an update, in seconds. */
-async function downtime(): Promise<number> {
-  edit({ "apps.counter.environment.VERSION": String((version += 1)) });
+async function downtime(isUndone = false): Promise<number> {
+  edit({ "apps.counter.environment.VERSION": isUndone ? "crash" : String((version += 1)) });
   const update = async () => {
-    await up();
+    await (isUndone ? assert.rejects(up(), /The update is undone/) : up());
     await answer(counterUrl);
     await inApp("counter", "sleep 2");
   };
@@ -34,6 +36,9 @@ runMain(async () => {
       const [one, other, added] = [saved, plain, saved - plain].map((each) => each.toFixed(1));
       console.log(
         `run ${run}: down for ${one} s with the backup, ${other} s without: ${added} s added`,
+      );
+      console.log(
+        `run ${run}: down for ${(await downtime(true)).toFixed(1)} s with an update that is undone`,
       );
     }
   } finally {

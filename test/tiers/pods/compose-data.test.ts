@@ -9,7 +9,7 @@ import { eventually } from "../support/eventually";
 import { finish, succeeded } from "../support/finish";
 import { inTurn } from "../support/order";
 import { openBrowser } from "./browser";
-import { inApp, placeOf } from "./diary";
+import { inApp, loseVolume } from "./diary";
 import {
   assertNoClearSecret,
   domain,
@@ -19,7 +19,7 @@ import {
   password,
   routed,
 } from "./imported";
-import { asRoot, command, deploy, kubectl, lab, labIsUp, pulumi } from "./lab";
+import { command, deploy, kubectl, lab, labIsUp, pulumi } from "./lab";
 
 const broker = "10.77.0.176";
 const blog = `https://wordpress.${domain}/`;
@@ -71,15 +71,6 @@ async function inBrowser(work: (page: Page) => Promise<void>): Promise<void> {
   } finally {
     await browser.close();
   }
-}
-
-/** Deletes the files of a volume, as a new disk would, and then the pods that had it. */
-async function loseVolume(claim: string, namespace: string, app: string): Promise<void> {
-  const { node, folder: path } = await placeOf(claim);
-  assert.ok(path.endsWith(`_${namespace}_${claim}`), path);
-  // A server that ends in order would write its data anew.
-  await asRoot(node, `rm -r ${path}; install -d -m 777 ${path}`);
-  await kubectl(`delete pods --namespace ${namespace} --selector app.kubernetes.io/name=${app}`);
 }
 
 describe("imported Compose projects with data", () => {

@@ -3,13 +3,14 @@ import { command, kubectl } from "./lab";
 
 const address = "10.77.0.172";
 
-/** Each request writes to its volume and its database before it is answered. Version `bad` empties both. */
+/** Each request writes to its volume and its database before it is answered. Version `bad` empties both, and `crash` then exits. */
 const script = `
 const { execFileSync } = require("child_process"), fs = require("fs");
-const isBad = process.env.VERSION === "bad";
+const isBad = ["bad", "crash"].includes(process.env.VERSION);
 const sql = (text) => process.env.PGHOST && execFileSync("psql", ["-qc", text]);
 for (;;) try { sql("CREATE TABLE IF NOT EXISTS entries ()"); break; } catch {}
 if (isBad) sql("TRUNCATE entries"), fs.writeFileSync("/data/entries", "");
+if (process.env.VERSION === "crash") console.error("the entries cannot be converted"), process.exit(3);
 require("http").createServer(({ url }, answer) => {
   if (isBad) answer.statusCode = 500;
   else if (url === "/write") sql("INSERT INTO entries DEFAULT VALUES"), fs.appendFileSync("/data/entries", "\\n");

@@ -1,6 +1,7 @@
+import assert from "node:assert/strict";
 import { imageReference, images } from "../../../catalogue/images";
 import { eventually } from "../support/eventually";
-import { askGuestbook, gatePassword, kubectl } from "./lab";
+import { askGuestbook, asRoot, gatePassword, kubectl } from "./lab";
 
 /** Sets up an empty volume and an empty database, as real apps do. */
 const script = `
@@ -63,4 +64,13 @@ export async function placeOf(claim: string) {
   );
   const [node = "", folder = ""] = found.split(" ");
   return { node, folder };
+}
+
+/** Deletes the files of a volume, as a new disk would, and then the pods that had it. */
+export async function loseVolume(claim: string, namespace: string, app: string): Promise<void> {
+  const { node, folder: path } = await placeOf(claim);
+  assert.ok(path.endsWith(`_${namespace}_${claim}`), path);
+  // A server that ends in order would write its data anew.
+  await asRoot(node, `rm -r ${path}; install -d -m 777 ${path}`);
+  await kubectl(`delete pods --namespace ${namespace} --selector app.kubernetes.io/name=${app}`);
 }

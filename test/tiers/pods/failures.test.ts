@@ -23,6 +23,7 @@ describe("an app that cannot start", () => {
       deploy({ notes: notes("2", { volumes, command: crashing }) }),
       /error: apps\/notes does not start: notes ended with exit code 3 \(Error\)\s+no such table: notes/,
     );
+    assert.equal(await version(), "1");
   });
 
   it("fails an unchanged `up` too", async () => {
@@ -34,7 +35,7 @@ describe("an app that cannot start", () => {
     const image = "10.77.0.1:5000/library/node:0.0.1";
     await assert.rejects(
       deploy({ notes: notes("3", { volumes, image, before: ["true"] }) }),
-      /apps\/notes-before does not start: \w*ImagePull\w*: .*not found[^]*→ check name and tag of `image`/,
+      /notes is not updated, and runs on: .*ImagePull\w*: .*not found[^]*→ check name and tag of `image`/,
     );
     const running = await kubectl("get deployment --namespace apps notes --output yaml");
     assert.ok(!running.includes(image));

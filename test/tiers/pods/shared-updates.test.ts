@@ -39,13 +39,13 @@ describe("an update of apps that share a database", () => {
     assert.equal(await states(), "2:1 2:1 1:1 2:false");
   });
 
-  it("is rolled back for all that it has changed, and leaves the others their volumes", async () => {
+  it("is rolled back for all that it has changed, to one moment of all their data", async () => {
     await write();
     await command("apps", "rollback", "yearly", "--data", "--yes");
     assert.equal(await states(), "1:1 1:1 1:1 1:false");
     assert.equal(
       await inApp("bystander", 'wc -l </data/entries; psql -tAc "SELECT count(*) FROM entries"'),
-      "2\n1",
+      "1\n1",
     );
   });
 

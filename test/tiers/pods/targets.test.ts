@@ -5,6 +5,7 @@ import { interruptUp } from "./interrupt";
 import {
   asRoot,
   deploy,
+  edit,
   kubectl,
   labIsUp,
   pulumi,
@@ -83,6 +84,8 @@ describe("a run that leaves resources out", () => {
   });
 
   it("waits for its target", async () => {
+    // The tests that follow need an app that keeps crashing.
+    edit({ "ops.undoFailedUpdates": false });
     writeApps({ notes: server("2"), other: server("2", crashing) });
     await assert.rejects(
       upOnly("other"),

@@ -48,6 +48,13 @@ describe("a change of an app with data", () => {
     await assert.rejects(rollBack("counter"), /has no backup from before an update/);
   });
 
+  it("is deployed again if the stack file gets that version back", async () => {
+    edit({ "apps.counter.environment.VERSION": "bad" });
+    assert.match(await upWithPreview(), /Deployment apps\/counter is not what runs/);
+    assert.equal(await answer(counterUrl), "bad");
+    await rollBack("counter");
+  });
+
   it("is rolled back for a media app too, and the next run leaves both alone", async () => {
     await inApp("radarr", "echo damaged >/config/entries", "media");
     await rollBack("radarr");

@@ -66,12 +66,14 @@ describe("the data of an app that is renamed, emptied or lost", () => {
       "a test",
     );
     assert.equal(new Set([...before, ...(await keys())]).size, 4);
+    const moment = new Date().toISOString().slice(0, 19);
     assert.match(
       await command("apps", "restore", "journal", "--copy", name, "--yes"),
       /2026-01-02T03:00:00Z +restored/,
     );
     assert.equal(await inApp("journal", "cat /data/entries"), "archived");
-    await command("apps", "restore", "journal", "--yes");
+    // What was restored is the newest backup now.
+    await command("apps", "restore", "journal", "--copy", moment, "--yes");
     assert.match(await inApp("journal", "cat /data/entries"), /saved$/);
   });
 });
