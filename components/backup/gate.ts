@@ -8,8 +8,7 @@ import type { CopiedVolume } from "./settings";
 /**
  * Ends when the volume has files and no restore is under way, or when the restorer says that it is
  * new. That counts only if it is said after the start: a pod can outlive its volume. A folder that
- * it cannot read belongs to the app, since a new one is open to all. `.restoring` is no file of
- * the app: a restore that fails removes it between the two looks at the volume.
+ * it cannot read belongs to the app, since a new one is open to all.
  *
  * A change of this text restarts every app that has a volume.
  */
@@ -17,7 +16,7 @@ export const gateScript = `trap 'exit 1' TERM
 volume=$1 word=$2 shown=-
 shift 2
 before=\`cat "$word"\`
-for name in lost+found .restoring $IGNORED; do set -- "$@" ! -name "$name"; done
+for name in lost+found $IGNORED; do set -- "$@" ! -name "$name"; done
 while :; do
   said=\`cat "$word"\`
   found=\`find "$volume" -mindepth 1 -maxdepth 1 "$@" | head -n 1\`

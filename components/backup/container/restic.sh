@@ -227,6 +227,9 @@ put_back() {
   # Also if an older backup is restored, the newest one must not replace it in the next cluster.
   newest_mark >"$backup/newest"
   if [ "$KIND" = volume ]; then
+    # With this file, the folder outlasts a failure. The gate of an empty volume takes it for data if
+    # it vanishes between two looks, and another script for the gate would restart every app.
+    has_files || { mkdir -p "$stage" && : >"$stage/found"; }
     trap settle EXIT
     fetch "$stage/fetched" "$1"
     # The folder may be read-only.

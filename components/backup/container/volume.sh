@@ -6,7 +6,7 @@
 #   ready     complete and on disk; from here on a restore is finished, never taken back
 #   moving    the same, once the volume's own files are in `old`
 #   cleared   the ID of a safety copy: the volume's own files are deleted to make room
-#   found     the folder is from an earlier cluster, and has not been compared with the backups yet
+#   found     the folder is empty or from an earlier cluster, and waits to be compared with the backups
 
 stage=$config/.restoring
 

@@ -39,7 +39,7 @@
               volume=$1 word=$2 shown=-
               shift 2
               before=`cat "$word"`
-              for name in lost+found .restoring $IGNORED; do set -- "$@" ! -name "$name"; done
+              for name in lost+found $IGNORED; do set -- "$@" ! -name "$name"; done
               while :; do
                 said=`cat "$word"`
                 found=`find "$volume" -mindepth 1 -maxdepth 1 "$@" | head -n 1`

@@ -171,16 +171,13 @@ export class Bench {
     assert.match(log, reason);
   }
 
-  /**
-   * Whether the app's init container lets it start. `later` is what the restorer says meanwhile, and
-   * `faults` are shell functions in the place of its tools.
-   */
-  starts(said = "", later = said, faults = ""): boolean {
+  /** Whether the app's init container lets it start. `later` is what the restorer says meanwhile. */
+  starts(said = "", later = said): boolean {
     writeFileSync(this.path("word"), said);
     const patience = `sleep() { [ -z "$slept" ] || exit 1; slept=yes; echo "$LATER" >word; }`;
     return (
       this.spawn('busybox sh -c "$GATE" gate $V word', {
-        GATE: `${patience}\n${faults}\n${gateScript}`,
+        GATE: `${patience}\n${gateScript}`,
         LATER: later,
       }).status === 0
     );

@@ -42,10 +42,26 @@ describe("the gate before an app", () => {
   );
 
   it(
-    "stays closed when a failed restore removes its folder between two looks (U9)",
+    "is not opened by a restore that keeps failing, only by one that works or by giving up (U9)",
     on((bench) => {
-      bench.sh("mkdir $V/.restoring");
-      assert.equal(bench.starts("", "", 'head() { cat; rmdir "$V/.restoring"; }'), false);
+      const before = saved(bench, "head -c 8M /dev/urandom >file");
+      const failedTwice = () => {
+        bench.lose();
+        bench.leave("$V", 2000);
+        // The gate would open if this folder vanished between its two looks at the volume.
+        const folders = [1, 2].map(() => {
+          bench.fails("fill", /not enough space/);
+          return bench.sh("stat -c %i:%w $V/.restoring");
+        });
+        assert.deepEqual([new Set(folders).size, bench.starts()], [1, false]);
+        bench.leave("$V");
+      };
+      failedTwice();
+      bench.succeeds("fill");
+      assert.deepEqual([bench.starts(), bench.files()], [true, before]);
+      failedTwice();
+      assert.equal(bench.succeeds("create").result, "empty");
+      assert.equal(bench.starts("", "new 1"), true);
     }),
   );
 
