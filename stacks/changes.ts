@@ -121,13 +121,13 @@ export function guardChanges(config: Config) {
     { parent },
   );
   return {
-    versions: guard,
+    versions: guard?.apps,
     /** Comes before any change in the cluster: a removed app takes the rights of its backup job with it. */
     beforeChanges: async (readiness: Readiness): Promise<void> => {
       const rollouts = await readiness.rollouts;
       const watch = rollouts && { api: rollouts.api, tell: rollouts.tell, clock: eager };
       guard?.connect(watch, readiness.isSkipped ? undefined : rollouts);
-      decide(watch !== undefined && guard !== undefined && guard.removed().length > 0);
+      decide(watch !== undefined && guard !== undefined && guard.apps.removed().length > 0);
       await valueOf(removal.urn);
     },
     beforeDestroy: (kubeconfig: pulumi.Input<string> | undefined): void => {

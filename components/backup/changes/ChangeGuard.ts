@@ -1,15 +1,12 @@
 import * as pulumi from "@pulumi/pulumi";
-import { type Api, change, read } from "../../cluster/api";
+import { change, read } from "../../cluster/api";
 import { deadHost } from "../../cluster/nodes";
-import { returnedNote } from "../../cluster/resume/objects";
-import { isRecordedAs, type Recorded } from "../../cluster/resume/state";
 import type { Failure, Rollouts } from "../../cluster/rollout/Rollouts";
 import { runError } from "../../cluster/runError";
 import { until, type Watch } from "../../cluster/waiting";
 import { type Outside, valueOf, withHook } from "../../outside";
 import { readLedger, stoppedWaits } from "../observe";
 import { verifyJobName } from "../restorer/jobs.ts";
-import { pathOf } from "../restorer/objects.ts";
 import { copySeconds } from "../settings";
 import { deleteHistory, savedData, staysUp } from "./checkpoints";
 import {
@@ -26,14 +23,14 @@ import {
   namesOf,
   podTemplate,
   readDeployed,
-  storageOf,
   tagsOf,
 } from "./deployed";
 import { lastBackup, notBackedUp, skipVariable } from "./lastBackup";
+import { hasStorage, isController, lacksFiles, ownerOf, ProgramApps } from "./ProgramApps";
 import { pullImages } from "./pullImages";
 import { Stops } from "./Stops";
 import { type Run, type Scope, Update } from "./Update";
-import { differs, type Keys } from "./version";
+import { differs } from "./version";
 
 export interface GuardedStack extends Required<DeclaredStack> {
   /** The user's own apps and the media apps, as `<namespace>/<name>`. */
@@ -46,28 +43,15 @@ export interface GuardedStack extends Required<DeclaredStack> {
 /** What is read here of a resource's inputs. */
 type Inputs = Partial<Controller> & { readonly spec?: { readonly imageName?: string } };
 
-type Named = Pick<NonNullable<Recorded["inputs"]>, "kind" | "metadata">;
-
 /** What Pulumi is about to change of an app: its ConfigMap or Secret, its `before`, or its pod. */
 type Part = "keys" | "before" | "pod";
-
-const isController = (type: string) => /^kubernetes:.*:(Deployment|CronJob)$/.test(type);
-
-/** Not the user's own code, whose names may be outputs, nor the media stack's tools. */
-const ofApp = /:(OwnApps|MediaStack)\$bramble:workload:(?!MediaTools)/;
 
 const serverImage = ({ spec = {} }: Inputs) =>
   spec.imageName ?? podTemplate({ spec }).spec?.containers?.[0]?.image;
 
-/** The app or canary that an object belongs to. */
-const ownerOf = (object: Named): string =>
-  object.kind === "Job" ? keyOf(object).replace(/-before$/, "") : keyOf(object);
-
 /** Turns the steps of a run into those of an {@link Update}, or of a backup before a removal. */
 export class ChangeGuard {
-  private readonly wanted = new Map<string, Controller>();
-  private readonly secrets = new Map<string, Keys>();
-  private readonly recorded: readonly Recorded[];
+  readonly apps: ProgramApps;
   private readonly isNew: boolean;
   private readonly backupJobs: pulumi.Resource[] = [];
   private readonly updates: Update[] = [];
@@ -84,9 +68,7 @@ export class ChangeGuard {
     private readonly stack: GuardedStack,
   ) {
     this.isNew = outside.past?.resources.some(({ type }) => isController(type)) === false;
-    this.recorded = (outside.past?.resources ?? []).filter(
-      ({ urn, inputs }) => ofApp.test(urn) && inputs?.spec,
-    );
+    this.apps = new ProgramApps(outside.past, stack.apps);
   }
 
   /**
@@ -101,10 +83,7 @@ export class ChangeGuard {
       restorer: this.stack.restorer,
       undoes: this.stack.undoes,
       inTurn: (work) => (this.queue = this.queue.then(work, work)),
-      beforeOf: (key) => {
-        const job = this.recordedAs(`${key}-before`, ":Job")?.inputs as Controller | undefined;
-        return job ? podTemplate(job).spec?.containers?.[0]?.command : this.outside.past && [];
-      },
+      beforeOf: (key) => this.apps.beforeOf(key),
     };
   }
 
@@ -115,8 +94,7 @@ export class ChangeGuard {
     if (typeof name !== "string" || !this.stack.namespaces.includes(namespace)) return undefined;
     const [key, owner] = [keyOf(inputs), ownerOf(inputs)];
     if (name === verifyJobName) this.backupJobs.push(resource);
-    if (isController(type)) this.wanted.set(key, inputs as Controller);
-    if (kind === "Secret") this.secrets.set(key, inputs as Keys);
+    this.apps.add(type, inputs);
     // A new cluster has nothing to lose.
     if (this.isNew) return undefined;
     const hooked = (before: pulumi.ResourceHookFunction, after?: () => Promise<unknown>) => {
@@ -129,14 +107,15 @@ export class ChangeGuard {
     };
     if (/^(Cluster postgres\/postgres|Deployment mariadb\/mariadb)$/.test(`${kind} ${key}`))
       return hooked((step) => this.beforeServer(namespace, step));
-    if (!this.isOfApp(inputs)) return undefined;
+    if (!this.apps.isOfApp(inputs)) return undefined;
     const before = (part: Part) => () => this.beforeUpdate(owner, part);
     if (kind === "Secret") return hooked(before("keys"));
     if (kind === "ConfigMap") {
       const files = { areOther: false };
       const first = async () => {
         await this.beforeUpdate(owner, "keys");
-        files.areOther = !this.begun.has(owner) && (await this.hasOtherFiles(inputs));
+        const api = this.outside.isPreview || this.begun.has(owner) ? undefined : this.run?.api;
+        files.areOther = api !== undefined && (await lacksFiles(api, inputs));
       };
       return hooked(first, async () => files.areOther && this.restart(owner));
     }
@@ -145,41 +124,8 @@ export class ChangeGuard {
     return inputs.spec && hooked(before("pod"), () => this.afterUpdate(owner));
   };
 
-  /** Whether an object is part of an app's version. */
-  readonly isOfApp = (object: Named): boolean =>
-    /^(Deployment|CronJob|Job|ConfigMap|Secret)$/.test(object.kind ?? "") &&
-    this.stack.apps.includes(ownerOf(object).replace(/-canary$/, ""));
-
-  /**
-   * Whether the cluster has another version of an object's app than the state, after a rollback or an
-   * edit by hand. Pulumi itself compares only the state with the stack file.
-   */
-  readonly isOutdated = async (api: Api, object: Named): Promise<boolean> => {
-    const known = this.recordedAs(ownerOf(object), ":Deployment", ":CronJob");
-    const recorded = known && ({ ...known.inputs, ...known.outputs } as Controller);
-    const live = recorded && (await read<Controller>(api, controllerPath(recorded)));
-    if (!live) return false;
-    if (live.metadata.annotations?.[returnedNote] !== undefined) return true;
-    if (object.kind === "ConfigMap") {
-      const path = pathOf("configmaps", live.metadata.namespace, live.metadata.name);
-      if (!isRecordedAs((object as Keys).data, (await read<Keys>(api, path))?.data)) return true;
-    }
-    // The state has secrets only encrypted. With the pod's spec among them, the annotation has to do.
-    const template = podTemplate(recorded);
-    if (template.spec === undefined || JSON.stringify(template.spec).includes('"ciphertext"'))
-      return false;
-    return differs(template, podTemplate(live), ["program", "files"]);
-  };
-
-  /** The apps with data that this run removes or disables, as the state has them. */
-  removed(): Controller[] {
-    return this.recorded
-      .flatMap(({ type, inputs }) => (isController(type) ? (inputs as Controller) : []))
-      .filter((app) => !this.isOfApp({ ...app, kind: "Deployment" }) && hasStorage(app));
-  }
-
   async beforeRemoval(): Promise<void> {
-    const removed = this.removed();
+    const removed = this.apps.removed();
     if (removed.length === 0) return;
     const names = namesOf(removed.map(({ metadata }) => metadata));
     await this.guard(`${names} is not removed`, async (run) => {
@@ -208,21 +154,14 @@ export class ChangeGuard {
     });
   }
 
-  private recordedAs(key: string, ...types: string[]): Recorded | undefined {
-    return this.recorded.find(
-      ({ type, inputs }) =>
-        keyOf(inputs as Inputs) === key && types.some((one) => type.endsWith(one)),
-    );
-  }
-
   /** @param key the app itself, or its canary. */
   private beforeUpdate(key: string, part: Part): Promise<void> {
     const name = nameIn(key);
     return this.guard(`${name} is not updated`, async (run) => {
-      const wanted = this.wanted.get(key);
+      const wanted = this.apps.wanted.get(key);
       if (!wanted?.spec) return;
       if (!this.outside.isPreview) await awaitRestore(run, this.stack, name);
-      const live = await this.liveOf(run.api, wanted);
+      const live = await this.apps.liveOf(run.api, wanted);
       if (live === undefined) return;
       const template = (await valueOf<object>(podTemplate(wanted))) ?? {};
       const isNew =
@@ -236,26 +175,9 @@ export class ChangeGuard {
       // Those of the whole group, so that no typo is found while another app is stopped.
       for (const app of isNew ? update.group : []) await this.pull(run, app, live, wanted);
       this.begun.set(key, { update, live });
-      await update.prepare(live, await this.secretOf(key));
+      await update.prepare(live, await this.apps.secretOf(key));
       if (part !== "keys") await update.begin(key, live, part === "pod" ? "applying" : "stopped");
     });
-  }
-
-  /** The controller that runs in the place of a wanted one: for a new canary, that of its app. */
-  private async liveOf(api: Api, wanted: Controller): Promise<Controller | undefined> {
-    // An app that gets or loses its schedule changes its kind.
-    const own = keyOf(wanted).replace(/-canary$/, "");
-    const recorded = this.recordedAs(own, ":Deployment", ":CronJob")?.inputs as
-      Controller | undefined;
-    const live = await read<Controller>(api, controllerPath(wanted));
-    return live ?? (recorded && read<Controller>(api, controllerPath(recorded)));
-  }
-
-  /** The Secret that an app is to have. The SDK has made an output of its `data`. */
-  private async secretOf(key: string): Promise<Keys | undefined> {
-    const secret = this.secrets.get(key);
-    const data = await valueOf<Keys["data"]>(secret?.data);
-    return secret && data && { metadata: secret.metadata, data };
   }
 
   private async updateFor(run: Run, live: Controller, isNew: boolean): Promise<Update> {
@@ -280,7 +202,7 @@ export class ChangeGuard {
   /** @param changed the controller that `wanted` takes the place of. */
   private async pull(run: Run, app: App, changed: Controller, wanted: Controller): Promise<void> {
     for (const live of app.controllers) {
-      const next = keyOf(live) === keyOf(changed) ? wanted : this.wanted.get(keyOf(live));
+      const next = keyOf(live) === keyOf(changed) ? wanted : this.apps.wanted.get(keyOf(live));
       if (!next?.spec) continue;
       const key = keyOf(next);
       if (!this.pulls.has(key)) this.pulls.set(key, pullImages(run, app, live, podTemplate(next)));
@@ -288,18 +210,9 @@ export class ChangeGuard {
     }
   }
 
-  private async hasOtherFiles(map: Named): Promise<boolean> {
-    const { namespace = "", name } = map.metadata ?? {};
-    const live =
-      this.run && !this.outside.isPreview
-        ? await read<Keys>(this.run.api, pathOf("configmaps", namespace, name))
-        : undefined;
-    return live !== undefined && !isRecordedAs((map as Keys).data, live.data);
-  }
-
   /** Pods that have started after an interrupted update have its files, although their template is right. */
   private async restart(key: string): Promise<void> {
-    const wanted = this.wanted.get(key);
+    const wanted = this.apps.wanted.get(key);
     if (!this.run || !wanted?.spec.template) return;
     const restartedAt = new Date(this.run.clock.now()).toISOString();
     await change<Controller>(this.run, controllerPath(wanted), (live) => {
@@ -316,7 +229,7 @@ export class ChangeGuard {
   }
 
   private async afterMigration(key: string): Promise<void> {
-    const [{ update, live } = {}, wanted] = [this.begun.get(key), this.wanted.get(key)];
+    const [{ update, live } = {}, wanted] = [this.begun.get(key), this.apps.wanted.get(key)];
     if (!update || !live || !wanted) return;
     const [namespace = "", name = ""] = `${key}-before`.split("/");
     const job = { kind: "Job", namespace, name, timeout: copySeconds } as const;
@@ -329,7 +242,7 @@ export class ChangeGuard {
   }
 
   private async afterUpdate(key: string): Promise<void> {
-    const [update, wanted] = [this.begun.get(key)?.update, this.wanted.get(key)];
+    const [update, wanted] = [this.begun.get(key)?.update, this.apps.wanted.get(key)];
     const { run, rollouts } = this;
     if (!update || !wanted || !run) return;
     const { namespace, name } = wanted.metadata;
@@ -341,13 +254,13 @@ export class ChangeGuard {
     };
     // A canary is judged by its requests, and its app serves beside it.
     const isTried = this.isAwaited(key) && !wanted.spec.jobTemplate && name === nameIn(key);
-    const secret = await this.secretOf(key);
+    const secret = await this.apps.secretOf(key);
     const error = await update.start(wanted, secret, isTried ? trial : undefined);
     if (error !== undefined) await this.report(error);
   }
 
   private isAwaited(key: string): boolean {
-    return this.wanted.get(key)?.metadata.annotations?.["pulumi.com/skipAwait"] === undefined;
+    return this.apps.wanted.get(key)?.metadata.annotations?.["pulumi.com/skipAwait"] === undefined;
   }
 
   /** An error of a hook would cancel the updates of other apps. The wait for this one fails instead. */
@@ -446,9 +359,4 @@ function awaitRestore(run: Run, stack: DeclaredStack, app: string): Promise<void
   return until(run, `whether the restore of ${app} has ended`, look).catch((error: unknown) => {
     throw runError((error as Error).message);
   });
-}
-
-function hasStorage(app: Controller): boolean {
-  const { databases, folders } = storageOf(podTemplate(app));
-  return databases.length + folders.length > 0;
 }

@@ -123,7 +123,8 @@ async function lostKeys({ api, restorer }: Cluster, version: Version): Promise<T
     ([key, source]) => present[key] === undefined || (source && present[key] !== source),
   );
   if (lacking.length === 0) return {};
-  const { items = [] } = (await read<{ items?: Keys[] }>(api, secretPath(namespace, ""))) ?? {};
+  const { items = [] } =
+    (await read<{ items?: Keys[] }>(api, `/api/v1/namespaces/${namespace}/secrets`)) ?? {};
   const saved = await read<Keys>(api, secretPath(restorer, historyName(name)));
   const entries = lacking.map(([key, source]) => {
     const [current] = items.flatMap((one) =>

@@ -139,12 +139,11 @@ function outdatedObject(objects: Objects, key: string, object: Inputs): Repair {
   };
 }
 
-async function recordedObject(
-  { past, objects, isDown, isOutdated }: Survey,
+async function interruptedObject(
+  { past, objects, isDown }: Survey,
   key: string,
   { inputs: object = {}, outputs, retainOnDelete }: Recorded,
 ): Promise<Repair | undefined> {
-  if (await isOutdated?.(object)) return outdatedObject(objects, key, object);
   if (!isUnsettled(past)) return undefined;
   // A Job is never changed in place, and one that is gone has done its work.
   const isJob = object.kind === "Job";
@@ -171,6 +170,17 @@ async function recordedObject(
       return [];
     },
   };
+}
+
+async function recordedObject(
+  survey: Survey,
+  key: string,
+  recorded: Recorded,
+): Promise<Repair | undefined> {
+  const { inputs = {} } = recorded;
+  const repair = await interruptedObject(survey, key, recorded);
+  if (!(await survey.isOutdated?.(inputs))) return repair;
+  return { ...outdatedObject(survey.objects, key, inputs), ...(repair && { line: repair.line }) };
 }
 
 /** Finds what earlier runs have left, by key. It only reads. */

@@ -260,13 +260,13 @@ export class FakeStack {
         } as never)?.opts.hooks,
       ]),
     );
-    const ofApps = resources.filter(({ inputs }) => guard.isOfApp(inputs));
+    const ofApps = resources.filter(({ inputs }) => guard.apps.isOfApp(inputs));
     const repairs = await findRepairs({
       past,
       wanted: new Map(ofApps.map((one) => [keyOf(one) ?? "", one.inputs as Inputs])),
       objects: new Objects(own.api),
       isDown: (key) => Promise.resolve(/^(Deployment|Job) /.test(key) && !this.runs(key)),
-      isOutdated: (object) => guard.isOutdated(own.api, object),
+      isOutdated: (object) => guard.apps.isOutdated(own.api, object),
     });
     this.isIncomplete ||= !isPreview;
     guard.connect(own, rollouts);

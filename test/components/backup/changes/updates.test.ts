@@ -328,7 +328,7 @@ describe("the beginning of an update", () => {
         if (cluster.contentOf("postgres-shop").writes.length === 0) stack.kill();
       });
       assert.equal((await ended).error, "killed");
-      cluster.loops.pop();
+      cluster.loops.splice(1, 1);
       await stack.settle();
       assert.equal((await stack.up(only("2"))).error, "");
       assertWhole(stack, "2");
@@ -358,6 +358,37 @@ describe("the image of a database server", () => {
       assert.equal((await stack.up({ ...stack.file, services })).error, "");
       assert.ok(stack.cluster.done.includes("checkpoint postgres-shop"));
       assert.deepEqual(application(), syncPolicy);
+    }),
+  );
+});
+
+describe("a version that is not that of the stack file", () => {
+  it(
+    "is replaced by the next run after an edit by hand (U2)",
+    from(only("1"), async (stack) => {
+      const live = stack.cluster.get("deployments", "apps", "shop");
+      stack.cluster.put(
+        "deployments",
+        JSON.parse(JSON.stringify(live).replaceAll("acme/shop:1", "acme/shop:9")) as never,
+      );
+      await stack.settle();
+      assert.equal((await stack.up()).error, "");
+      assertWhole(stack, "1");
+    }),
+  );
+
+  it(
+    "keeps no files of a killed run once its change is taken back (U4)",
+    from(only("1"), async (stack) => {
+      const { cluster } = stack;
+      cluster.loops.push(() => {
+        if (cluster.serving("shop").length === 0) stack.kill();
+      });
+      assert.equal((await stack.up(only("2"))).error, "killed");
+      cluster.loops.splice(1, 1);
+      await stack.settle();
+      assert.equal((await stack.up(only("1"))).error, "");
+      assertWhole(stack, "1");
     }),
   );
 });
