@@ -60,6 +60,8 @@ export class ChangeGuard {
   private readonly pulls = new Map<string, Promise<void>>();
   private readonly isSkipped = process.env[skipVariable] === "true";
   private queue: Promise<unknown> = Promise.resolve();
+  /** The controllers that this run has stopped for their removal. */
+  private leaving: readonly string[] = [];
   private run: Run | undefined;
   private rollouts: Rollouts | undefined;
 
@@ -144,6 +146,7 @@ export class ChangeGuard {
         await this.outside.announce(
           `backup before the removal: ${tagsOf(data)}; this stops ${namesOf(users)}`,
         );
+        this.leaving = removed.map(keyOf);
         if (this.outside.isPreview) return;
         const stops = new Stops(run);
         await lastBackup(run, stops, users, data);
@@ -152,6 +155,14 @@ export class ChangeGuard {
       for (const { metadata } of this.outside.isPreview ? [] : removed)
         await deleteHistory(run.api, run.restorer, metadata.name);
     });
+  }
+
+  /** The apps in the cluster, without those that have had their last backup and stay stopped. */
+  private async staying({ api }: Run): Promise<App[]> {
+    const { apps } = await readDeployed(api, this.stack);
+    return apps.filter(
+      ({ controllers }) => !controllers.some((one) => this.leaving.includes(keyOf(one))),
+    );
   }
 
   /** @param key the app itself, or its canary. */
@@ -188,7 +199,7 @@ export class ChangeGuard {
     if (!isNew) await open()?.saved();
     const known = isNew && open();
     if (known) return known;
-    const { apps } = await readDeployed(run.api, this.stack);
+    const apps = await this.staying(run);
     const own = apps.filter((app) => app.name === name);
     const group = groupOf(own, apps);
     const hasData = hasStorage(live) || own.some(({ servers }) => servers.length > 0);
@@ -273,7 +284,7 @@ export class ChangeGuard {
     if (oldInputs === undefined || serverImage(oldInputs) === serverImage(newInputs)) return;
     await this.guard(`${server} is not updated`, async (run) => {
       if (await this.goesWithout(server)) return;
-      const { apps } = await readDeployed(run.api, this.stack);
+      const apps = await this.staying(run);
       const users = apps.filter((app) =>
         savedData([app]).some(({ cronJob }) => cronJob.metadata.namespace === server),
       );

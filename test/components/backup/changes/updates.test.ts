@@ -362,6 +362,27 @@ describe("the image of a database server", () => {
   );
 });
 
+describe("a run that removes an app", () => {
+  const services = { postgres: { version: "18.99-minimal-trixie" } };
+  for (const [what, file] of [
+    ["an app that shares its data", only("2")],
+    ["its database server", { ...only("1"), services }],
+    [
+      "both, while it only disables that app",
+      { services, apps: { shop: shop("2"), worker: { ...worker, enabled: false } } },
+    ],
+  ] as const) {
+    it(
+      `leaves it stopped while it updates ${what}`,
+      from({ apps: { shop: shop("1"), worker } }, async (stack) => {
+        const { error, process } = await stack.up(file);
+        assert.equal(error, "");
+        assert.equal(process.writes.filter((one) => one.includes("/worker/scale")).length, 1);
+      }),
+    );
+  }
+});
+
 describe("a version that is not that of the stack file", () => {
   it(
     "is replaced by the next run after an edit by hand (U2)",
