@@ -99,11 +99,10 @@ export class ChangeGuard {
     this.apps.add(type, inputs);
     // A new cluster has nothing to lose.
     if (this.isNew) return undefined;
-    const hooked = (before: pulumi.ResourceHookFunction, after?: () => Promise<unknown>) => {
+    const hooked = (before: pulumi.ResourceHookFunction, after?: () => Promise<void>) => {
       const { outside } = this;
       const first = outside.hook(`${key} is backed up for its ${type}`, before, { onDryRun: true });
-      const last =
-        after && outside.hook(`${key} goes on after its ${type}`, async () => void (await after()));
+      const last = after && outside.hook(`${key} goes on after its ${type}`, after);
       const guarded = withHook(this.afterBackupJobs(opts), "before", first);
       return { props, opts: withHook(guarded, "after", last) };
     };
@@ -119,7 +118,7 @@ export class ChangeGuard {
         const api = this.outside.isPreview || this.begun.has(owner) ? undefined : this.run?.api;
         files.areOther = api !== undefined && (await lacksFiles(api, inputs));
       };
-      return hooked(first, async () => files.areOther && this.restart(owner));
+      return hooked(first, async () => (files.areOther ? this.restart(owner) : undefined));
     }
     if (kind === "Job") return hooked(before("before"), () => this.afterMigration(owner));
     // An adopted app has no `spec`, and stays as it is.
