@@ -10,45 +10,59 @@ SQLite's own backup takes its locks, so that no page of a copy is older than ano
 to run on the node where the app runs: memory shared between processes is part of those locks.
 """
 
+import errno
+import fcntl
 import os
 import re
 import shutil
 import socket
 import sqlite3
 import stat
+import struct
 import sys
+import tempfile
 import time
 from contextlib import closing, suppress
 from pathlib import Path
 from urllib.parse import quote
 
 MAGIC = b"SQLite format 3\0"
-# Plex sorts and searches by functions that are in its own SQLite alone.
-BEYOND_US = ("no such collation sequence", "unknown tokenizer", "no such module", "no such function")
 PATIENCE_SECONDS = 60
 LOCK_SECONDS = 5
 JOURNALS = ("-wal", "-shm", "-journal")
+# A file that is no complete database; see `find_cut_databases` in save.sh.
+PARTIAL = "it only begins like a database"
 # See volume.sh.
 NOT_DATA = {"lost+found", *os.environ.get("IGNORED", "").split()}
 
 
 def files(folder, left_out=lambda name: False):
     """Path and status of every file under a folder, without holding their names in memory."""
-    # What is gone since it was listed needs no backup, and restic reports what cannot be read.
-    with suppress(FileNotFoundError, PermissionError), os.scandir(folder) as entries:
-        for entry in entries:
-            with suppress(FileNotFoundError, PermissionError):
-                if left_out(entry.name):
-                    continue
-                if entry.is_dir(follow_symlinks=False):
-                    yield from files(entry.path)
-                elif entry.is_file(follow_symlinks=False):
-                    yield entry.path, entry.stat(follow_symlinks=False)
+    folders = [folder]
+    while folders:
+        parent = folders.pop()
+        # What is gone since it was listed needs no backup, and restic reports what cannot be read.
+        with suppress(OSError), os.scandir(parent) as entries:
+            for entry in entries:
+                with suppress(OSError):
+                    if parent == folder and left_out(entry.name):
+                        continue
+                    if entry.is_dir(follow_symlinks=False):
+                        folders.append(entry.path)
+                    elif entry.is_file(follow_symlinks=False):
+                        yield entry.path, entry.stat(follow_symlinks=False)
+
+
+def is_file(path):
+    return os.path.isfile(path) and not os.path.islink(path)
 
 
 def start_of(file, size):
-    with suppress(FileNotFoundError, PermissionError), open(file, "rb") as opened:
-        return opened.read(size)
+    with suppress(OSError):
+        if is_file(file):
+            with open(file, "rb") as opened:
+                return opened.read(size)
+    return None
 
 
 def is_database(file, status):
@@ -56,21 +70,68 @@ def is_database(file, status):
     return status.st_size >= 512 and start_of(file, len(MAGIC)) == MAGIC
 
 
-def trouble(file):
-    """What is wrong with a database; None when nothing is, or nothing that can be seen from here."""
-    connection = sqlite3.connect(file)
+def parts_of(database):
+    """The suffixes of the files that a database has now."""
+    return ["", *(suffix for suffix in JOURNALS if is_file(database + suffix))]
+
+
+def connect(file, mode):
+    name = f"file:{quote(os.fsencode(file))}?{mode}"
+    return closing(sqlite3.connect(name, uri=True, timeout=LOCK_SECONDS))
+
+
+def broken_pages(connection):
+    """What is wrong with the pages of the real tables. The rest may need the app's own SQLite."""
+    connection.text_factory = bytes
+    # With the first, SQLite skips a definition that it does not understand.
+    connection.executescript("PRAGMA writable_schema=ON; PRAGMA ignore_check_constraints=ON")
+    tables = connection.execute("SELECT name FROM sqlite_schema WHERE type = 'table' AND rootpage > 0").fetchall()
+    for table in [("sqlite_schema",), *tables]:
+        # This error is a function or a collation of the app.
+        with suppress(sqlite3.OperationalError):
+            for (line,) in connection.execute("SELECT * FROM pragma_quick_check(?)", table):
+                # The other lines are about values, which are no reason to go back to older data.
+                if line.startswith(b"***"):
+                    return os.fsdecode(line.splitlines()[1])
+    return None
+
+
+def is_cut(file):
+    """Whether a database without journals is shorter than its header says."""
+    size, changes, pages, valid_for = struct.unpack(">16xH6xII60xI4x", start_of(file, 100))
+    return changes == valid_for and pages * (65536 if size == 1 else size) > os.path.getsize(file)
+
+
+def trouble(file, scratch):
+    """What is wrong with a database, or None. Its files stay as they are."""
+    parts = parts_of(file)
     try:
-        rows = connection.execute("PRAGMA quick_check(1)").fetchall()
-        return None if rows == [("ok",)] else str(rows[0][0])
+        if parts == [""]:
+            with connect(file, "immutable=1") as connection:
+                return PARTIAL if is_cut(file) else broken_pages(connection)
+        with tempfile.TemporaryDirectory(dir=scratch) as folder:
+            for suffix in parts:
+                shutil.copyfile(file + suffix, f"{folder}/copy{suffix}")
+            with connect(f"{folder}/copy", "mode=rw") as connection:
+                return broken_pages(connection)
+    except sqlite3.OperationalError:
+        # SQLite cannot look at it, as when its path is too long.
+        return None
     except sqlite3.DatabaseError as error:
-        return None if str(error).startswith(BEYOND_US) else str(error)
-    finally:
-        connection.close()
+        return PARTIAL if error.sqlite_errorcode == sqlite3.SQLITE_NOTADB else str(error)
 
 
 def remove(database):
-    for suffix in ("", *JOURNALS):
+    for suffix in parts_of(database):
         Path(database + suffix).unlink(missing_ok=True)
+
+
+def is_in_use(file):
+    """Whether a process has a lock on it: during a transaction, and with a WAL for as long as it is open."""
+    asked = struct.pack("hhqqi4x", fcntl.F_WRLCK, os.SEEK_SET, 0, 0, 0)
+    with open(file, "rb") as opened, suppress(OSError):
+        return struct.unpack_from("h", fcntl.fcntl(opened, fcntl.F_GETLK, asked))[0] != fcntl.F_UNLCK
+    return True
 
 
 def copy_by_sqlite(source, target):
@@ -78,51 +139,58 @@ def copy_by_sqlite(source, target):
         if status in (sqlite3.SQLITE_BUSY, sqlite3.SQLITE_LOCKED):
             raise TimeoutError
 
-    name = f"file:{quote(os.fsencode(source))}?mode=rw"
-    with closing(sqlite3.connect(name, uri=True, timeout=LOCK_SECONDS)) as reading:
-        with closing(sqlite3.connect(target)) as writing:
-            reading.backup(writing, pages=-1, progress=stop_if_locked)
+    remove(target)
+    with connect(source, "mode=rw") as reading, connect(target, "mode=rwc") as writing:
+        reading.backup(writing, pages=-1, progress=stop_if_locked)
 
 
-def copy_locked(source, target):
-    """Copies a database that its app keeps locked, as a power cut would leave it."""
+def copy_bytes(source, target):
+    """Copies a database as a power cut would leave it, and tells whether it held still meanwhile."""
 
     def version():
         return os.stat(source).st_ctime_ns, start_of(source, 100), start_of(source + "-wal", 32)
 
-    until = time.monotonic() + PATIENCE_SECONDS
-    while time.monotonic() < until:
-        remove(target)
-        before = version()
-        # The times of files advance in steps of some milliseconds.
-        time.sleep(0.02)
-        for suffix in ("", "-wal", "-journal"):
-            with suppress(FileNotFoundError):
-                shutil.copyfile(source + suffix, target + suffix)
-        if version() == before:
-            return True
-    return False
+    remove(target)
+    before = version()
+    # The times of files advance in steps of some milliseconds.
+    time.sleep(0.02)
+    for suffix in parts_of(source):
+        with suppress(FileNotFoundError):
+            shutil.copyfile(source + suffix, target + suffix)
+    return version() == before
 
 
-def copy_one(source, target, found):
-    """Copies one database, or returns what is wrong. The original stays as it is and in use."""
-    os.makedirs(os.path.dirname(target), exist_ok=True)
+def copy_in_use(source, target):
+    """Copies a database to one file, or returns what is wrong."""
     try:
         try:
             copy_by_sqlite(source, target)
         except (TimeoutError, sqlite3.OperationalError):
-            if not copy_locked(source, target):
-                return "it is locked and never at rest"
-        # The copy is one file, whatever the original keeps beside it.
-        with closing(sqlite3.connect(target)) as writing:
-            writing.execute("PRAGMA journal_mode=DELETE")
+            until = time.monotonic() + PATIENCE_SECONDS
+            while not copy_bytes(source, target):
+                if time.monotonic() > until:
+                    return "it is locked and never at rest"
+        # The first read applies the journals, and the last connection removes them.
+        with suppress(sqlite3.OperationalError), connect(target, "mode=rw") as writing:
+            writing.execute("PRAGMA schema_version")
     except sqlite3.DatabaseError as error:
         return str(error)
-    wrong = trouble(target)
-    # As root it copies files of others.
-    os.chmod(target, stat.S_IMODE(found.st_mode))
-    if os.getuid() == 0:
-        os.chown(target, found.st_uid, found.st_gid)
+    return None
+
+
+def copy_one(source, target, scratch):
+    """Copies one database, or returns what is wrong. One at rest keeps its bytes, and is never opened."""
+    os.makedirs(os.path.dirname(target), exist_ok=True)
+    is_copied = not is_in_use(source) and copy_bytes(source, target)
+    wrong = (None if is_copied else copy_in_use(source, target)) or trouble(target, scratch)
+    for suffix in [] if wrong else parts_of(target):
+        # A journal of the original may be gone by now.
+        original = source + suffix if is_file(source + suffix) else source
+        status = os.stat(original)
+        # Only root can give a file away.
+        with suppress(PermissionError):
+            os.chown(target + suffix, status.st_uid if os.getuid() == 0 else -1, status.st_gid)
+        shutil.copystat(original, target + suffix)
     return wrong
 
 
@@ -168,27 +236,35 @@ def copy(folder):
             marks.write(f"{mark}\n")
         Path(f"{folder}/mark").write_text(mark, encoding="utf-8")
     os.makedirs(target, exist_ok=True)
-    excluded, blocks, count = [], 0, 0
+    excluded, blocks, count, linked = [], 0, 0, {}
     for file, found in files(source, lambda name: name.startswith(".before-restore-")):
         blocks += found.st_blocks / max(found.st_nlink, 1)
         if not is_database(file, found):
             continue
         name = os.path.relpath(file, source)
+        copied = f"{target}/{name}"
         try:
-            wrong = copy_one(file, f"{target}/{name}", found)
-        except FileNotFoundError:
-            remove(f"{target}/{name}")
+            wrong = copy_one(file, copied, folder)
+        except OSError as error:
+            # Any other error is about the original, which restic then reports.
+            if error.errno in (errno.ENOSPC, errno.EDQUOT):
+                raise
+            remove(copied)
             continue
         if wrong is not None:
-            print(f"{name} is damaged: {wrong}")
-            remove(f"{target}/{name}")
-            with open(f"{target}/.bramble-damaged", "ab") as damaged:
-                damaged.write(os.fsencode(name) + b"\n")
+            print(f"{name}: {wrong}")
+            remove(copied)
+            with open(f"{folder}/partial" if wrong == PARTIAL else f"{target}/.bramble-damaged", "ab") as names:
+                names.write(os.fsencode(name) + b"\n")
             continue
         count += 1
+        if found.st_nlink > 1 and (first := linked.setdefault(found.st_ino, copied)) != copied:
+            os.unlink(copied)
+            os.link(first, copied)
         # An original whose name is no plain pattern for restic is saved too; its copy replaces it.
         if re.fullmatch(r"[\w/. -]*\w", file):
-            excluded += [f"{file}{suffix}\n" for suffix in ("", *JOURNALS)]
+            paths = [file + suffix for suffix in ("", *JOURNALS)]
+            excluded += [f"{path}\n" for path in paths if is_file(path) or not os.path.lexists(path)]
     Path(f"{target}/.bramble-kilobytes").write_text(str(int(blocks / 2)), encoding="utf-8")
     Path(f"{folder}/excluded").write_text("".join(excluded), encoding="utf-8")
     print(f"found {count} SQLite database(s) to back up")
@@ -198,7 +274,7 @@ def check(folder):
     problems = os.fsdecode(Path(f"{folder}/problems").read_bytes()).splitlines()
     found = [file for file, status in files(folder) if is_database(file, status)]
     for file in found:
-        wrong = trouble(file)
+        wrong = trouble(file, folder)
         if wrong is not None:
             problems.append(f"{os.path.relpath(file, folder)} is damaged: {wrong}")
     if problems:
