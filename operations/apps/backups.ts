@@ -114,10 +114,7 @@ export function copiesAt(
   const distance = ({ time }: Backup) => Math.abs(Date.parse(time) - Date.parse(named.time));
   const partners = backups
     .filter(({ reason }) => reason !== "before restore" && named.reason !== "before restore")
-    .sort(
-      (one, other) =>
-        Number(other.isWhole) - Number(one.isWhole) || distance(one) - distance(other),
-    );
+    .sort((one, other) => distance(one) - distance(other));
   return new Map(
     tags.flatMap((tag) => {
       const found = [named, ...partners].find((one) => one.tag === tag);

@@ -204,7 +204,8 @@ async function overlay(from: string, to: string): Promise<void> {
   const isFolder = (path: string) => lstatSync(path, { throwIfNoEntry: false })?.isDirectory();
   if (isFolder(from) && isFolder(to)) {
     await chmod(to, statSync(to).mode | 0o700);
-    for (const name of readdirSync(from)) await overlay(join(from, name), join(to, name));
+    // A database comes before its own journals, which must outlast the removal below.
+    for (const name of readdirSync(from).sort()) await overlay(join(from, name), join(to, name));
     return;
   }
   for (const suffix of isFolder(from) ? [] : ["", "-wal", "-shm", "-journal"])
@@ -231,7 +232,7 @@ async function fetch(
   const [files, copies] = [join(staging, "config"), join(staging, "databases")];
   if (types.databases) await overlay(copies, files);
   // They are Bramble's notes, and no files of the app.
-  for (const name of ["", "-kilobytes", "-dump", "-damaged"])
+  for (const name of ["", "-kilobytes", "-dump", "-damaged", "-cut", "-missing"])
     await rm(join(files, `.bramble${name}`), { force: true });
   return files;
 }

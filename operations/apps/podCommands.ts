@@ -16,7 +16,8 @@ export function showLogs({ attached, namespace, app }: RunningApp, follow: boole
   ]);
 }
 
-const anyShell = ["sh", "-c", "command -v bash >/dev/null && exec bash; exec sh"];
+/** Without a history file: `HOME` may be in the app's volume, where its backup cannot read root's files. */
+const anyShell = ["sh", "-c", "export HISTFILE=; command -v bash >/dev/null && exec bash; exec sh"];
 
 /**
  * Runs a command in a pod of an app.
@@ -24,7 +25,7 @@ const anyShell = ["sh", "-c", "command -v bash >/dev/null && exec bash; exec sh"
  * @param command default: an interactive shell.
  */
 export function openShell(app: RunningApp, command: readonly string[]) {
-  const terminal = process.stdin.isTTY ? "--tty" : "--quiet";
+  const terminal = process.stdin.isTTY && process.stdout.isTTY ? "--tty" : "--quiet";
   return app.attached([
     ...["exec", "--stdin", terminal, "--namespace", app.namespace, reference(app), "--"],
     ...(command.length === 0 ? anyShell : command),

@@ -53,13 +53,50 @@ fits() {
 
 no_room() { fail "not enough space: the backup of $time needs $((kilobytes / 1024 + 1)) MiB, and $(($(room_in "$1") / 1024)) MiB are free; no changes made"; }
 
-# restic checks each block against its hash. Even with --quiet it prints a summary; errors go to
-# standard error. Usage: download FOLDER OPTION...
+# Usage: some_of FILE
+some_of() { awk 'NR <= 3 {printf "%s%s", (NR > 1 ? ", " : ""), $0} END {if (NR > 3) printf " and %d more", NR - 3}' "$1"; }
+
+# restic checks each block against its hash. A job may make no device files, and a volume may take no
+# extended attributes: neither is a reason to give up the other files. Nor is a link without a target,
+# which restic saves if the link vanishes while it is read. Usage: download FOLDER OPTION...
 download() {
-  remove "$1" && mkdir -p "$1" || return
-  run --quiet --no-lock restore "$id:$root" --sparse --exclude-xattr 'security.*' --exclude-xattr 'trusted.*' --target "$@" >/dev/null &&
-    mkdir -p "$1/config" "$1/databases"
+  if ! run --quiet --json --no-lock restore "$id:$root" --sparse --exclude-xattr 'security.*' --exclude-xattr 'trusted.*' \
+    --target "$@" >/dev/null 2>"$work/errors"; then
+    jq -Rnr '[inputs | fromjson?] | map(select(.item and (.error.message | startswith("symlink  /") | not))) as $errors
+      | if any(.message // "" | test("There were [0-9]+ errors")) and all($errors[]; .error.message | test("^(mknod|xattr).*(not permitted|not supported)$"; "ip"))
+        then $errors[].item | ltrimstr("/config/") else error end' "$work/errors" >"$work/left-out" 2>/dev/null || { show_errors "$work/errors" && return 1; }
+    [ ! -s "$work/left-out" ] || note "device files or extended attributes are not restored: $(some_of "$work/left-out")"
+  fi
+  mkdir -p "$1/config" "$1/databases"
 }
+
+# Prints the names in a file that a download lacks. Usage: lacking FOLDER FILE
+lacking() { while IFS= read -r name; do [ -e "$1/config/$name" ] || [ -e "$1/databases/$name" ] || say "$name"; done <"$2"; }
+
+# Files that a backup could not read come from the last one that could. They are downloaded first, so
+# that their folders get the owners, modes and times of the newer backup. Usage: fetch_missing FOLDER
+fetch_missing() (
+  local newest="$order"
+  run --no-lock dump "$id" "$root/databases/.bramble-missing" >"$work/missing" 2>/dev/null || : >"$work/missing"
+  # A backup of an earlier release has no such list.
+  [ -s "$work/missing" ] || note "this backup lacks files that could not be read: bramble apps backups lists the complete ones"
+  choose "$TAG" latest || : >"$work/chosen"
+  while [ -s "$work/missing" ] && next_copy <&6; do
+    [ "$order" -lt "$newest" ] || continue
+    newest=$order
+    # In restic's patterns, `?` stands for any one character.
+    jq -Rr 'gsub("[\\[\\]*\\\\$\\s\ufffd]"; "?") | "/config/\(.)", "/databases/\(.)"' "$work/missing" >"$work/wanted"
+    download "$1" --include-file "$work/wanted" --overwrite never || continue
+    lacking "$1" "$work/missing" >"$work/rest"
+    grep -vxFf "$work/rest" "$work/missing" >"$work/older" || :
+    [ -s "$work/rest" ] || cp "$work/missing" "$work/older"
+    [ ! -s "$work/older" ] || note "$(some_of "$work/older") could not be read for this backup, and came from that of $time"
+    mv "$work/rest" "$work/missing"
+    [ "$whole" = false ] || break
+  done 6<"$work/chosen"
+  [ ! -s "$work/missing" ] || note "this backup lacks what could not be read: $(some_of "$work/missing")"
+  find "$1" -type d ! -perm -200 -exec chmod u+w {} +
+)
 
 # A database that was damaged when it was saved comes from the newest backup that has it whole.
 replace_damaged() {
@@ -79,17 +116,27 @@ replace_damaged() {
   done <"$1/databases/.bramble-damaged"
 }
 
+# Runs in `databases`, with a scratch file as $0. Each folder keeps its mode and its time.
+# shellcheck disable=SC2016 # the inner shell expands them
+replace_originals='for f; do
+  to=../config/${f%/*} && mkdir -p "$to" && mode=$(stat -c %a "$to") && touch -r "$to" "$0"
+  [ -w "$to" ] || chmod u+w "$to"
+  if [ "$STEP" = move ]; then mv -f "$f" "../config/$f"; else
+    for old in "../config/$f-wal" "../config/$f-shm" "../config/$f-journal"; do [ ! -f "$old" ] || [ -L "$old" ] || rm -f "$old"; done
+  fi
+  chmod "$mode" "$to" && touch -r "$0" "$to"
+done'
+
 # The copies of SQLite databases take the places of the originals.
 assemble() {
+  local step
   [ ! -e "$1/databases/.bramble-dump" ] || [ -n "${LOADS_DUMP:-}" ] ||
     fail "the backup of $time is a dump, which the app would not load: give it the key dump again"
   replace_damaged "$1" && rm -f "$1"/databases/.bramble-* || return
-  # shellcheck disable=SC2016 # the inner shell expands them
-  (cd "$1/databases" && find . -type f -exec sh -ec 'for f; do
-    mkdir -p "../config/${f%/*}"
-    rm -f "../config/$f-wal" "../config/$f-shm" "../config/$f-journal"
-    mv -f "$f" "../config/$f"
-  done' sh {} +)
+  # A copy may have journals of its own, so those of the originals go first.
+  for step in clear move; do
+    (cd "$1/databases" && STEP=$step find . -type f -exec sh -ec "$replace_originals" "$work/time" {} +) || return
+  done
 }
 
 # Downloads the first of `chosen` that can be read. Usage: fetch FOLDER WHEN_SHORT_OF_ROOM
@@ -102,12 +149,13 @@ fetch() {
     remove "$1"
     mkdir -p "$1"
     fits "$(room_in "$1")" || "$2" "$1"
-    if download "$1" && assemble "$1"; then
+    cp "$work/notes" "$work/earlier-notes"
+    if { [ "$whole" = true ] || fetch_missing "$1"; } && download "$1" && assemble "$1"; then
       [ "$first" = "$order" ] || note "the newer backup of $unread is damaged"
-      [ "$whole" = true ] || note "this backup lacks files that could not be read"
       [ ! -s "$work/unread" ] || note "$(problems unread)"
       return 0
     fi
+    cp "$work/earlier-notes" "$work/notes"
     [ "$(room_in "$1")" -gt 0 ] || fail "the disk ran full while the backup of $time was downloaded"
     # Only damage is a reason to take an older backup; a lost connection or a local error is none.
     if [ "$(grep -c "^[^ ]* $order " "$work/trying")" -le $((tried += 1)) ]; then

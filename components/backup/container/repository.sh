@@ -95,7 +95,9 @@ survey() {
     } + ([.paths[] | capture("/\\.bramble-(?<generation>[0-9]+)-(?<mark>[0-9a-f]*)$") | .generation |= tonumber][0] // {})
     ' "$work/snapshots" >>"$work/found" || fail "$RESTIC_REPOSITORY: its list of backups cannot be read"
   done
-  jq --slurp 'sort_by(.own, .whole, .generation) | reverse' "$work/found" >"$work/copies"
+  # An incomplete backup is made twice, and the first snapshot may be left; see `save_to` in save.sh.
+  jq --slurp '[group_by(.repository, .tag, .generation)[] | if all(.whole) then .[] else .[] | select(.whole | not) end]
+    | sort_by(.own, .generation, .whole) | reverse' "$work/found" >"$work/copies"
   choose_keepers
   cp "$work/problems" "$work/unread"
   awk 'NR == FNR {keepers[$3 ":"]; next} $1 in keepers' "$work/keepers" "$work/unread" >"$work/problems"
@@ -120,17 +122,21 @@ each() {
   return "$failed"
 }
 
-# Runs restic once it has its lock.
+# Runs restic once it has its lock. Also a job that must not wait removes stale locks.
 patiently() {
-  local code minutes=0
+  local code minutes=0 patience=1m
+  [ "$lock_minutes" != 0 ] || patience=5s
   run "$@" && return 0 || code=$?
-  while [ "$code" = 11 ] && [ "$minutes" -lt "$lock_minutes" ]; do
+  while [ "$code" = 11 ] && [ "$minutes" -le "$lock_minutes" ]; do
     run --quiet unlock || return
-    run --retry-lock 1m "$@" && return 0 || code=$?
+    run --retry-lock "$patience" "$@" && return 0 || code=$?
     minutes=$((minutes + 1))
   done
   return "$code"
 }
+
+# With --json, restic reports an object for each error. Prints what a file of them says. Usage: show_errors FILE
+show_errors() { jq -Rr '(fromjson? | .error.message? // .message?) // .' "$1" | awk '!seen[$0]++ && ++count <= 20' >&2; }
 
 on_server() {
   local rest="${RESTIC_REPOSITORY#sftp:}"
@@ -150,6 +156,25 @@ create() {
   esac
 }
 
+# Removes what jobs have left that lost the race in `create`, or were killed there. Call it only once
+# the repository exists. A failure is harmless: nothing reads these folders, and the weekly job tries again.
+remove_unfinished() {
+  local path="${RESTIC_REPOSITORY#sftp:*:}" folder
+  case $RESTIC_REPOSITORY in
+    /*) rm -rf "$path".new-* ;;
+    sftp:*)
+      say "ls -1 \"${path%/*}\"" | on_server | while IFS= read -r folder; do
+        case ${folder##*/} in "${path##*/}".new-*) folder=${path%/*}/${folder##*/} ;; *) continue ;; esac
+        # sftp removes no folder with contents, and goes on after a command that begins with `-`.
+        printf -- '-rm "%s"/%s\n' "$folder" 'config*' "$folder" 'keys/*'
+        { seq 0 255 | xargs printf 'data/%02x\n' && printf '%s\n' data index keys locks snapshots ''; } |
+          while read -r part; do say "-rmdir \"$folder/$part\""; done
+      done >"$work/removals"
+      [ ! -s "$work/removals" ] || on_server <"$work/removals"
+      ;;
+  esac >/dev/null 2>&1 || true
+}
+
 # Makes the repository in use, or gives it the present password. Cut off anywhere, the next job goes on.
 prepare() {
   local twin
@@ -159,6 +184,7 @@ prepare() {
     set -- init
     [ -z "$twin" ] || set -- init --copy-chunker-params --from-password-file "${twin%% *}" --from-repo "${twin#* }"
     create "$@" || read_snapshots "$present" || { problem "it cannot be made" && return 1; }
+    remove_unfinished
   elif [ "$RESTIC_PASSWORD_FILE" != "$present" ]; then
     patiently --quiet key add --new-password-file "$present" || { problem "it does not take the new password" && return 1; }
     RESTIC_PASSWORD_FILE=$present

@@ -17,10 +17,13 @@
 #   stream    prints the file ENTRY of the backup COPY at KEEPER, or the folder as a tar archive
 #   sync      gives each keeper the present password, and the backups that it lacks
 #   verify    restores the newest backup of each of TAGS for a trial; with KEEP, prunes first
+#   trial     downloads the newest dump of a database that runs as an app, for the next step to load
 . "$(dirname "$0")/common.sh"
 . "$(dirname "$0")/repository.sh"
 . "$(dirname "$0")/volume.sh"
 . "$(dirname "$0")/fetch.sh"
+. "$(dirname "$0")/save.sh"
+. "$(dirname "$0")/verify.sh"
 
 # An NFS export is shared by jobs of different users with one group.
 umask 007
@@ -32,61 +35,12 @@ note() { say "$*" | tee -a "$work/notes"; }
 # Usage: finish RESULT [TIME]
 finish() {
   jq -cn --arg result "$1" --arg time "${2:-}" --rawfile notes "$work/notes" --rawfile places "$work/places" --arg generation "${generation:-}" \
+    --arg missing "$([ ! -e "$missing" ] || say yes)" \
     '{$result, $time, notes: [$notes | split("\n")[:-1][:8][] | .[:400]]}
-    + if $time != "" and $places != "" then {generation: ($generation | tonumber), places: ($places | split("\n")[:-1])} else {} end' >"$result_file"
+    + if $time != "" and $places != "" then {generation: ($generation | tonumber), places: ($places | split("\n")[:-1])} else {} end
+    + if $missing == "" then {} else {isIncomplete: true} end' >"$result_file"
   [ "$1" != failed ] || exit 1
   exit 0
-}
-
-# What a restore changes first and last.
-restores() { find "$config" -maxdepth 1 \( -name .restoring -o -name '.before-restore-*' \) | sort; }
-
-# Usage: save_to TAG OPTION...
-save_to() {
-  local tag="$1" code=0 made
-  shift
-  prepare || return
-  # restic reads only the files that differ from the parent, and would look for one with the same tags.
-  case $ACTION in checkpoint | safety)
-    set -- "$@" --parent "$(jq -r --arg tag "$tag" 'map(select(.repository == env.RESTIC_REPOSITORY
-      and IN(.of; env.TAG, env.TAG + "+draft", $tag)))[0].id // ""' "$work/copies")"
-    ;;
-  esac
-  [ -z "${APP_VERSION:-}" ] || set -- "$@" "$backup/.bramble-version-$APP_VERSION"
-  write --quiet --json backup --host "$CLUSTER" --group-by host,tags --time "$now" \
-    --tag "$tag,format=$format,stack=$STACK" "$@" "$config" "$backup/databases" "$label" >"$work/summary" || code=$?
-  made=$(jq -Rr 'fromjson? | .snapshot_id // empty' "$work/summary")
-  # Files vanish while the app runs. A draft is never restored.
-  [ "$tag $code" != "$TAG+draft 3" ] || code=0
-  if [ "$code" = 0 ] && [ "$(restores)" = "$before" ]; then
-    saved=$made
-    case $ACTION in save | checkpoint | safety) say "$RESTIC_REPOSITORY" >>"$work/places" ;; esac
-  elif [ -n "$made" ]; then
-    patiently --quiet tag --add incomplete "$made" || problem "the backup $made could not be marked as incomplete"
-    problem "the backup is incomplete: files could not be read, or a restore began"
-    return 1
-  else
-    problem "the backup failed"
-    return 1
-  fi
-}
-
-# The generation orders the backups, and tells that two snapshots are one backup. It is the time in
-# seconds, as for backups that have none, but always above all earlier ones. It is in the name of a file,
-# because restic groups by tags, and so is the app's version. Usage: save_as TAG OPTION...
-save_as() {
-  saved="" now=$(date '+%F %T')
-  saved_at="${now% *}T${now#* }Z"
-  generation=$(jq --argjson now "$(date -d "$now" +%s)" '[$now, .[].generation + 1] | max' "$work/copies") || return
-  label=$backup/.bramble-$generation-$([ ! -e "$backup/mark" ] || cat "$backup/mark")
-  mkdir -p "$backup/databases"
-  : >"$label"
-  [ -z "${APP_VERSION:-}" ] || : >"$backup/.bramble-version-$APP_VERSION"
-  each save_to "$@"
-}
-
-write_patterns() {
-  printf '%s\n' .restoring '.before-restore-*' lost+found "${EXCLUDED:-}" | awk -v root="$config/" 'NF {print root $0}' >"$work/patterns"
 }
 
 # The data of a disabled app comes back when the app does, and is safe in its backups until then.
@@ -122,11 +76,14 @@ save() {
     finish empty
   fi
   refuse_outdated lacks_data
+  find_cut_databases
   [ ! -e "$backup/databases/.bramble-damaged" ] ||
     while IFS= read -r name; do note "$name is damaged, and was saved as it is"; done <"$backup/databases/.bramble-damaged"
   write_patterns
   if save_as "$TAG" --exclude-caches --exclude-file "$backup/excluded" --exclude-file "$work/patterns" &&
     each catch_up "$TAG" && each catch_up "$TAG-before-update" && [ ! -s "$work/problems" ]; then
+    # The backup counts, and the job fails all the same, so that an alert tells of the files.
+    [ ! -e "$missing" ] || finish failed "$saved_at"
     finish saved "$saved_at"
   fi
   [ -n "$saved" ] || fail "$(problems)"
@@ -204,6 +161,7 @@ emptied() {
 safety_copy() {
   before=$(restores) lock_minutes=0
   save_anywhere "$TAG-before-restore" --exclude "$stage" || fail "what is there cannot be saved first: $(problems); no changes made"
+  [ ! -e "$missing" ] || fail "what is there cannot be saved first: user $(id -u) cannot read $(some_of "$missing"); no changes made"
   note "what was there is the backup $(say "$saved" | cut -c 1-8)"
 }
 
@@ -366,76 +324,8 @@ stream() {
   if [ "$TYPE" = dir ]; then run --no-lock dump "$id:$root$ENTRY" /; else run --no-lock dump "$id" "$root$ENTRY"; fi
 }
 
-sync_one() { prepare && catch_up ""; }
-
-retire() { RESTIC_PASSWORD_FILE=$present && remove_former_passwords; }
-
-# Only what this stack wrote in this format is ever forgotten. restic goes by the time, so it would not
-# spare the newest backup if the clock was wrong. Of drafts, only the newest is of use, as a parent.
-prune() {
-  local daily weekly monthly
-  read -r daily weekly monthly <<END
-$KEEP
-END
-  RESTIC_PASSWORD_FILE=$present
-  # shellcheck disable=SC2046 # one word for each ID
-  patiently --json forget --dry-run --host "$CLUSTER" --tag "format=$format,stack=$STACK" --group-by host,tags \
-    --keep-within 7d --keep-daily "$daily" --keep-weekly "$weekly" --keep-monthly "$monthly" >"$work/groups" &&
-    jq -r '.[]? | (.keep + .remove | max_by([.paths[] | capture("/\\.bramble-(?<n>[0-9]+)-").n | tonumber], .time).id) as $newest
-      | (if any(.tags[]; endswith("+draft")) then .keep + .remove else .remove end)[]?.id | select(. != $newest)' "$work/groups" >"$work/old" &&
-    { [ ! -s "$work/old" ] || patiently --quiet forget $(cat "$work/old"); } &&
-    patiently --quiet prune --max-repack-size 1g && patiently --quiet check --read-data-subset 10% && return
-  problem "it cannot be pruned, or is damaged"
-  return 1
-}
-
-# Restores a backup to TAG in the job's folder. Of a large volume: its databases and a sample of files.
-try() {
-  local folder="$backup/$TAG" count
-  choose "$TAG" latest || choose "$TAG-empty" latest || fail "$TAG: it has no backup"
-  next_copy <"$work/chosen"
-  set -- --exclude-xattr '*' --verify
-  if [ "$KIND" = database ] || fits "${SAMPLE_ABOVE_KILOBYTES:-1048576}"; then
-    fits "$(room_in "$backup")" || no_room "$backup"
-  else
-    say /databases >"$work/sample"
-    run --no-lock --json ls "$id" |
-      jq -r --arg root "$root" 'select(.type == "file" and (.name | startswith(".bramble") | not)) | "\(.size // 0) \(.path | ltrimstr($root) | gsub("[^A-Za-z0-9/._-]"; "?"))"' |
-      awk 'BEGIN {srand()} {at = NR <= 100 ? NR : int(rand() * NR) + 1; if (at <= 100) {size[at] = $1; path[at] = $2}}
-        END {for (at in path) if (sum < 268435456) {sum += size[at]; print path[at]}}' >>"$work/sample"
-    set -- "$@" --include-file "$work/sample"
-  fi
-  download "$folder" "$@" || fail "$TAG: the backup of $time cannot be restored"
-  [ ! -e "$folder/databases/.bramble-damaged" ] || fail "$TAG: damaged in the volume itself: $(cat "$folder/databases/.bramble-damaged")"
-  count=$(find "$folder" -type f ! -name '.bramble*' | wc -l)
-  [ "$KIND" = database ] || remove "$folder/config"
-  if [ "$count" -gt 0 ]; then
-    say "$TAG: $count file(s) of $time restored and compared"
-  else
-    [ "$kilobytes" -le 16 ] || fail "$TAG: no file of the backup of $time was restored"
-    say "$TAG: the volume had no files at $time"
-  fi
-}
-
-# Leaves what is wrong to the next step, which checks the rest and then fails.
-verify() {
-  survey
-  : >"$work/upkeep"
-  if [ -n "${KEEP:-}" ]; then
-    # Each notes its own problems.
-    for task in sync_one retire prune; do each "$task" || true; done
-    cp "$work/problems" "$work/upkeep"
-    # The list names the password that opened each backup, and that one may be retired now.
-    survey
-  fi
-  awk '!seen[$0]++' "$work/upkeep" "$work/problems" >"$backup/problems"
-  for TAG in $TAGS; do
-    (try) 2>"$work/error" || { cat "$work/error" && tail -n 1 "$work/error" >>"$backup/problems" && remove "$backup/$TAG"; }
-  done
-}
-
 case $ACTION in
-  save | checkpoint | safety | fill | restore | empty | emptied | list | backups | hold | inspect | stream | verify) "$ACTION" ;;
+  save | checkpoint | safety | fill | restore | empty | emptied | list | backups | hold | inspect | stream | verify | trial) "$ACTION" ;;
   create)
     rm -f "$stage/found"
     settle

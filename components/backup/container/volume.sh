@@ -22,17 +22,18 @@ has_files() { own_files -print >"$work/files" || fail "the volume cannot be read
 # Also what is read-only.
 remove() { rm -rf "$1" 2>/dev/null || { chmod -R u+rwX "$1" && rm -rf "$1"; }; }
 
-# Only root can move a folder that is read-only.
+# Moves files to the folder $0. Only root can move a folder that it may not write to. One of another
+# user can still be renamed where it is. With `+`, find fails when the command does.
 # shellcheck disable=SC2016 # the inner shell expands them
-movable='for f; do [ -L "$f" ] || [ ! -d "$f" ] || [ -w "$f" ] || chmod u+w "$f"; done'
-
-# With `+`, find fails when the command does.
+move_read_only='for f; do
+  if [ -w "$f" ]; then continue; fi
+  if chmod u+w "$f" 2>/dev/null; then mv "$f" "$0/" && chmod u-w "$0/${f##*/}"; else mv "$f" "$(mktemp -u "${f%/*}/.before-restore-XXXXXX")"; fi || exit
+done'
 # shellcheck disable=SC2016 # the inner shell expands them
 move='mv "$@" "$0/"'
 
 commit() {
-  own_files -exec sh -ec "$movable" sh {} +
-  find "$stage/fetched/config" -maxdepth 1 -exec sh -ec "$movable" sh {} +
+  [ -w "$stage/fetched/config" ] || chmod u+w "$stage/fetched/config"
   sync -f "$stage"
   mv "$stage/fetched/config" "$stage/ready"
   settle
@@ -44,11 +45,13 @@ settle() {
   if [ -d "$stage/ready" ]; then
     rm -f "$stage/cleared" "$stage/found"
     mkdir -p "$stage/old"
+    own_files ! -name '.before-restore-*' -type d -exec sh -c "$move_read_only" "$stage/old" {} +
     own_files ! -name '.before-restore-*' -exec sh -c "$move" "$stage/old" {} +
     mv "$stage/ready" "$stage/moving"
   fi
   if [ -d "$stage/moving" ]; then
     for name in lost+found ${IGNORED:-}; do remove "$stage/moving/$name"; done
+    find "$stage/moving" -mindepth 1 -maxdepth 1 -type d -exec sh -c "$move_read_only" "$config" {} +
     find "$stage/moving" -mindepth 1 -maxdepth 1 -exec sh -c "$move" "$config" {} +
     # A new volume is open to all, which some apps refuse. Only its owner and root can change that.
     { chown "$(stat -c %u:%g "$stage/moving")" "$config" && chmod "$(stat -c %a "$stage/moving")" "$config"; } 2>/dev/null || true

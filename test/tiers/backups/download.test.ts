@@ -139,6 +139,7 @@ describe("the commands that read backups", () => {
       await fetch("out", { copy });
       assert.deepEqual(filesIn(bench, "out"), [
         "notes-data/db/app.db",
+        "notes-data/db/app.db-journal",
         "notes-data/link",
         "notes-data/odd [1].db",
         "notes-data/photos/large",
