@@ -33,6 +33,8 @@ def get(path):
         headers = {"Authorization": f"Bearer {file.read()}"}
     url = f"https://{f'[{host}]' if ':' in host else host}:{port}{path}"
     context = ssl.create_default_context(cafile=f"{ACCOUNT}/ca.crt")
+    # Since 3.13, Python refuses an authority without the key usage extension, as MicroK8s and older EKS have.
+    context.verify_flags &= ~ssl.VERIFY_X509_STRICT
     until = time.monotonic() + PATIENCE_SECONDS
     while True:
         try:

@@ -13,5 +13,6 @@ while :; do
   [ "$(wc -l <"$0.waits")" -le 15 ] || break
   sleep 1
 done
-cat "$errors" >&2
+# The reason comes last, after the server's banner and warnings such as that about post-quantum keys.
+[ "$code" = 0 ] || grep -v '^\*\* ' "$errors" | tail -n 1 >&2
 exit "$code"

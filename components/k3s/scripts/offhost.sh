@@ -105,7 +105,7 @@ sftp_batch() {
     -o BatchMode=yes -o IdentitiesOnly=yes -o StrictHostKeyChecking=yes -o ConnectTimeout=20 \
     -o HostKeyAlgorithms="${off[hostKey]%% *}" -o GlobalKnownHostsFile=/dev/null \
     -o UserKnownHostsFile="$offhost_work/known_hosts" "${off[user]}@${off[host]}" 2>"$offhost_work/sftp-error") ||
-    fail "$(offhost_place): $(tail -n 3 "$offhost_work/sftp-error" | tr -d '\r' | paste -sd ' '): see host, hostKey, user and path under k3s.snapshots.offHost.ssh and the secret snapshotSshKey"
+    fail "$(offhost_place): $(sed '/^\*\* /d' "$offhost_work/sftp-error" | tail -n 3 | tr -d '\r' | paste -sd ' '): see host, hostKey, user and path under k3s.snapshots.offHost.ssh and the secret snapshotSshKey"
   printf '%s\n' "$said" | sed '/^sftp> /d'
 }
 
