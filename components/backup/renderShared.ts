@@ -28,7 +28,7 @@ const folder = join(__dirname, "container");
 
 const scripts = () =>
   readdirSync(folder)
-    .filter((name) => /\.(sh|py)$/.test(name))
+    .filter((name) => /\.(sh|py|sed)$/.test(name))
     .map((name) => [name, readFileSync(join(folder, name), "utf8")] as const);
 
 /** The scripts, the ssh configuration, and the name of the stack, with which its backups are tagged. */

@@ -1,10 +1,13 @@
 #!/bin/bash
+# shellcheck source-path=SCRIPTDIR
 # The commands of dump.sh for the official images of PostgreSQL, MariaDB, MySQL and MongoDB.
 #   dump-presets.sh save              prints a dump of the server at DUMP_HOST
 #   dump-presets.sh load OPTION...    reads one into a new server that has no network
+#   dump-presets.sh upgrade OPTION... brings MariaDB's own tables up to the series of the image
 # The images' entrypoints are not used: their scripts for a first start would create what the dump has.
 set -euo pipefail
 shopt -s nullglob
+. "${0%/*}/sql-dumps.sh"
 # Not a hidden folder: MySQL does not find its files in one.
 verb=$1 kind=${DUMP_PRESET/mariadb/mysql} new=$DUMP_FOLDER/loading.tmp as_owner=()
 shift
@@ -42,7 +45,7 @@ load_postgres() {
   local user quoted libraries wrapper options=() known=()
   { read -r _ user && read -r _ quoted && read -r _ libraries; }
   unset PGHOSTADDR
-  export PGHOST=$run PGPORT=5432 PGUSER=$user PGDATABASE=postgres
+  export PGHOST=$run PGPORT=5432 PGUSER=$user
   # initdb refuses a user who has no name.
   echo "postgres:x:$owner::/:/bin/false" >"$run/passwd"
   for wrapper in /usr/lib/libnss_wrapper.s[o] /usr/lib/*/libnss_wrapper.so; do
@@ -55,13 +58,9 @@ load_postgres() {
   echo "host all all all ${POSTGRES_HOST_AUTH_METHOD:-md5}" >>"$new/pg_hba.conf"
   ready=(pg_isready)
   serve postgres -D "$new" -k "$run" -c listen_addresses= -c fsync=off -c "shared_preload_libraries=$libraries"
-  # initdb has made the first role. Functions in indexes and checks often call others without their schema.
-  ROLE="CREATE ROLE $quoted;" awk '
-    /^COPY .* FROM stdin;$/ {rows = 1}
-    rows {rows = $0 != "\\."; print; next}
-    $0 == ENVIRON["ROLE"] && !seen++ {next}
-    /^SELECT pg_catalog.set_config\(.search_path., .., false\);$/ {$0 = "SET search_path = pg_catalog, public;"}
-    {print}' | psql -Xq --set ON_ERROR_STOP=1 --set VERBOSITY=terse >/dev/null
+  # initdb has made the first role.
+  quoted=$(printf %s "$quoted" | sed 's,[][\\.*^$/],\\&,g')
+  LC_ALL=C sed "1,/^\\\\connect /{/^CREATE ROLE $quoted;\$/d}" | load_postgres_dump --dbname postgres
 }
 
 mysql_setting() { setting "${DUMP_PRESET^^}_$1" "MYSQL_$1"; }
@@ -74,7 +73,7 @@ sql() { "$(program mariadb mysql)" "${login[@]}" --connect-timeout=5 --binary-mo
 client=(--no-defaults --default-character-set=utf8mb4 --max-allowed-packet=1G --user=root)
 
 save_mysql() {
-  local answer names folders=() folder user=root options=(--routines --events --hex-blob --no-tablespaces)
+  local answer names folders=() folder user=root options=()
   local system="'information_schema', 'performance_schema', 'sys', 'mysql'"
   login=("${client[@]}" --protocol=tcp --host="$DUMP_HOST" --port="$DUMP_PORT")
   [[ $DUMP_PRESET == mariadb ]] || { login+=(--loose-get-server-public-key) && options+=(--set-gtid-purged=OFF); }
@@ -101,16 +100,15 @@ save_mysql() {
     echo "-- without accounts"
     sql -e 'SHOW GRANTS' | sed 's/$/;/'
   fi
-  # Other engines have no snapshots: their tables are locked instead.
-  answer=$(sql -e "SELECT count(*) FROM information_schema.tables WHERE engine NOT IN ('InnoDB', 'MEMORY') AND table_schema NOT IN ($system)")
-  [[ $answer != 0 ]] || options+=(--single-transaction)
   if [[ $user == root && $DUMP_PRESET == mysql ]]; then
     # Only so does it leave out the system tables that nobody may write.
     options+=(--all-databases)
   else
     options+=(--databases -- "${names[@]}")
   fi
-  "$(program mariadb-dump mysqldump)" "${login[@]}" "${options[@]}"
+  dump_mysql "NOT IN ($system)" "$(program mariadb-dump mysqldump)" "${login[@]}" "${options[@]}" && return
+  ! needs_upgrade || echo "its tables are of an earlier MariaDB: restart the app, which upgrades them" >&2
+  exit 1
 }
 
 # Usage: account USER HOST PASSWORD [RIGHTS]
@@ -135,26 +133,57 @@ first_accounts() {
   for host in localhost 127.0.0.1 ::1; do account healthcheck "$host" "$(sed -n 's/^password=//p' "$health")"; done
 }
 
-load_mysql() {
-  local header word plain=() own=(--datadir="$new" --default-time-zone=SYSTEM --skip-log-bin)
-  read -r header
+# Sets `options` for a private server. Those of the app count, because some decide the format of the files.
+# Usage: mysql_options FOLDER OPTION...
+mysql_options() {
+  local word own
+  options=() own=(--datadir="$1" --default-time-zone=SYSTEM --skip-log-bin)
   [[ $owner != 0:* || $EUID != 0 ]] || own+=(--user=root)
   unset MYSQL_PWD MYSQL_HOST MARIADB_HOST
-  # The app's options count, because some decide the format of the files.
-  for word; do [[ $word == *[[:space:]]* || $word == --init[-_]file=* ]] || plain+=("$word"); done
-  if [[ $DUMP_PRESET == mariadb ]]; then
-    set -- "$(program mariadb-install-db mysql_install_db)" "${plain[@]}" --auth-root-authentication-method=normal --skip-test-db --force
-  else
-    set -- mysqld "${plain[@]}" --initialize-insecure
-  fi
-  "${as_owner[@]}" "$@" "${own[@]}" </dev/null >"$run/log" 2>&1 || { tail -n 40 "$run/log" >&2 && exit 1; }
+  for word in "${@:2}"; do [[ $word == *[[:space:]]* || $word == --init[-_]file=* ]] || options+=("$word"); done
+  options+=("${own[@]}")
+}
+
+serve_mysql() {
   login=("${client[@]}" --protocol=socket --socket="$run/socket") ready=(sql -e 'DO 1')
-  serve "$(program mariadbd mysqld)" "${plain[@]}" "${own[@]}" --skip-networking --loose-mysqlx=OFF --socket="$run/socket" \
-    --pid-file="$run/pid" --event-scheduler=OFF --max-allowed-packet=1G --innodb-flush-log-at-trx-commit=0
+  serve "$(program mariadbd mysqld)" "${options[@]}" --skip-networking --loose-mysqlx=OFF --socket="$run/socket" \
+    --pid-file="$run/pid" --max-allowed-packet=1G "$@"
+}
+
+# Whether the files are of an earlier series than the image. MySQL upgrades its tables by itself.
+needs_upgrade() {
+  local series oldest
+  [[ $DUMP_PRESET == mariadb && -d $DUMP_FOLDER/mysql ]] || return
+  series=$("$(program mariadbd mysqld)" --no-defaults --version | sed -E 's/.* Ver ([0-9]+\.[0-9]+).*/\1/')
+  # The file has had two names, and old servers wrote none.
+  oldest=$(grep -Eoha '^[0-9]+\.[0-9]+' /dev/null "$DUMP_FOLDER"/*_upgrade_info | sort -V | head -n 1) || oldest=0
+  [[ $oldest != "$series" ]] && printf '%s\n' "$oldest" "$series" | sort -VC
+}
+
+# The image does this only with MARIADB_AUTO_UPGRADE. Without it, events and routines cannot be dumped.
+upgrade_mysql() {
+  echo "upgrading the tables of MariaDB in $DUMP_FOLDER"
+  mysql_options "$DUMP_FOLDER" "$@"
+  serve_mysql --skip-grant-tables --loose-skip-slave-start
+  "${as_owner[@]}" "$(program mariadb-upgrade mysql_upgrade)" --no-defaults --user=root --protocol=socket --socket="$run/socket" \
+    --upgrade-system-tables --force --silent
+}
+
+load_mysql() {
+  local header
+  read -r header
+  mysql_options "$new" "$@"
+  if [[ $DUMP_PRESET == mariadb ]]; then
+    set -- "$(program mariadb-install-db mysql_install_db)" "${options[@]}" --auth-root-authentication-method=normal --skip-test-db --force
+  else
+    set -- mysqld "${options[@]}" --initialize-insecure
+  fi
+  "${as_owner[@]}" "$@" </dev/null >"$run/log" 2>&1 || { tail -n 40 "$run/log" >&2 && exit 1; }
+  serve_mysql --event-scheduler=OFF --innodb-flush-log-at-trx-commit=0
   # One session, since root gets its password on the way. MariaDB's client would print a statement that fails.
   {
     [[ $header == "-- with accounts" ]] || first_accounts
-    cat
+    without_locks
   } | sql 2>&1 | sed -n '/^ERROR/p' >&2
 }
 
@@ -180,8 +209,11 @@ if [[ $verb == save ]]; then
   exit
 fi
 
+[[ $verb != upgrade ]] || needs_upgrade || exit 0
+
 # In lower case, as MongoDB's tools read the path of a socket.
 run=/tmp/load-$$-$RANDOM owner=$(id -u):$(id -g) server=""
+rm -rf "$new"
 mkdir -m 700 "$run" "$new"
 trap 'set +e; [[ -z $server ]] || { kill "$server" && wait "$server"; } 2>/dev/null; rm -rf "$run"' EXIT
 if [[ $EUID == 0 ]]; then
@@ -191,7 +223,7 @@ if [[ $EUID == 0 ]]; then
   chown "$owner" "$run" "$new"
   if tool=$(command -v gosu || command -v su-exec); then as_owner=("$tool" "$owner"); else as_owner=(chroot --userspec="$owner" /); fi
 fi
-"load_$kind" "$@"
+"${verb}_$kind" "$@"
 kill "$server"
 wait "$server"
 server=""

@@ -15,12 +15,14 @@ fail() {
   exit 1
 }
 
+preset() { bash "${0%/*}/dump-presets.sh" "$verb" "$@"; }
+
 pending=.dump-to-load
 # What is in the folder and not in a dump.
 kept=".bramble .before-restore-* lost+found $pending"
 if [ -n "${DUMP_PRESET:-}" ]; then
   kept="$kept *.conf conf.d *.cnf *.pem *.crt *.key *keyfile *_upgrade_info"
-  set -- bash "${0%/*}/dump-presets.sh" "$verb" "$@"
+  set -- preset "$@"
   # Only the image knows it.
   [ "$DUMP_PRESET" != postgres ] || DUMP_FOLDER=${PGDATA:-$DUMP_FOLDER}
 fi
@@ -68,19 +70,36 @@ clear_folder() {
   find "$DUMP_FOLDER" -mindepth 1 -maxdepth 1 "$@" -exec rm -rf {} +
 }
 
+# The image's own VOLUME, which is empty at each start, may cover a part of the app's volume.
+refuse_covered() {
+  local point
+  while read -r _ _ _ _ point _; do
+    case $point in "$DUMP_MOUNT"/?*) ;; *) continue ;; esac
+    case $DUMP_FOLDER/ in "$point"/*) fail "the image's own volume at $point hides the volume at $DUMP_MOUNT: mount the volume at $point" ;; esac
+  done </proc/self/mountinfo
+}
+
 load() {
-  [ -e "$DUMP_MOUNT/$pending" ] || return 0
   require_volume
-  echo "loading the dump of the backup into $DUMP_FOLDER"
-  # shellcheck disable=SC2119 # it has no arguments
-  clear_folder
+  refuse_covered
   # As process 1, a shell ends on a signal only by a trap, and only while it waits.
   trap 'exit 1' TERM
-  "$@" <"$DUMP_MOUNT/$pending" &
-  wait $! || fail "the dump cannot be loaded: see the lines above, or restore another backup"
-  sync -f "$DUMP_MOUNT"
-  rm -f "$DUMP_MOUNT/$pending"
-  sync -f "$DUMP_MOUNT"
+  if [ -e "$DUMP_MOUNT/$pending" ]; then
+    echo "loading the dump of the backup into $DUMP_FOLDER"
+    # shellcheck disable=SC2119 # it has no arguments
+    clear_folder
+    "$@" <"$DUMP_MOUNT/$pending" &
+    wait $! || fail "the dump cannot be loaded: see the lines above, or restore another backup"
+    sync -f "$DUMP_MOUNT"
+    rm -f "$DUMP_MOUNT/$pending"
+    sync -f "$DUMP_MOUNT"
+    echo "the dump is loaded"
+  fi
+  [ "${DUMP_PRESET:-}" = mariadb ] || return 0
+  verb=upgrade
+  "$@" &
+  # The server may run without it. Its backups then fail, and say why.
+  wait $! || echo "the tables could not be upgraded: see the lines above" >&2
 }
 
 "$verb" "$@"

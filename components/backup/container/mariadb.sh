@@ -5,6 +5,7 @@
 # MariaDB cannot rename a database. So its user is locked until it has all its data: until then no app
 # gets in, no backup saves it, and the restorer fills it.
 . "$(dirname "$0")/common.sh"
+. "$(dirname "$0")/sql-dumps.sh"
 
 # Without --host, the clients would look for a socket.
 login=(--no-defaults --user=root --skip-ssl --default-character-set=utf8mb4 --max-allowed-packet=1G
@@ -67,18 +68,15 @@ is_current() {
 }
 
 dump() {
-  local others mark consistent=--single-transaction
+  local mark
   is_complete || fail "not saved: the database waits for its data"
   mark=$(new_mark)
   # A server that cannot write is saved without it.
   if add_mark "$mark"; then say "$mark" >"$backup/mark"; fi
-  # Only InnoDB has a snapshot to read from.
-  others=$(sql <<<"SELECT count(*) FROM information_schema.tables WHERE table_schema = '$name' AND engine <> 'InnoDB'")
-  [[ $others == 0 ]] || consistent=--lock-tables
   mkdir -p "$config"
   {
     sql <<<"SELECT CONCAT('ALTER DATABASE COLLATE ', default_collation_name, ';') FROM information_schema.schemata WHERE schema_name = '$name'"
-    mariadb-dump "${login[@]}" "$consistent" --routines --triggers --events --hex-blob --dump-history --skip-dump-date "$name"
+    dump_mysql "= '$name'" mariadb-dump "${login[@]}" "$name"
   } >"$config/database.sql"
   is_complete || fail "not saved: a restore began"
   : >"$backup/excluded"
@@ -113,7 +111,7 @@ replace() {
   lock
   [[ -n ${HAS_SAFETY_COPY:-} ]] || put_aside
   sql <<<"SET foreign_key_checks = 0; DROP DATABASE IF EXISTS $database; CREATE DATABASE $database CHARACTER SET utf8mb4 COMMENT 'being loaded'"
-  if ! sql --skip-print-query-on-error "$name" <"$1" >/dev/null 2>"$work/error"; then
+  if ! (set -o pipefail && without_locks <"$1" | sql --skip-print-query-on-error "$name") >/dev/null 2>"$work/error"; then
     # It may have filled the disk that all databases share.
     sql <<<"DROP DATABASE $database" 2>/dev/null || true
     fail "the dump cannot be loaded: $(tail -n 1 "$work/error")"

@@ -4,6 +4,7 @@
 # an app's role can neither read past forced row-level security nor create most extensions.
 # A dump is loaded under another name and then renamed, so DATABASE exists only with all its data.
 . "$(dirname "$0")/common.sh"
+. "$(dirname "$0")/sql-dumps.sh"
 
 # No app has an underscore in its name.
 target=${DATABASE:-trial}_restoring
@@ -64,7 +65,7 @@ dump() {
   mkdir -p "$config"
   # Uncompressed, because restic compresses, and only stores what changed.
   pg_dump --format custom --compress 0 --file "$config/database.dump" --dbname "$DATABASE"
-  # What a dump lacks on a new server: the roles that it names, and the settings of the database.
+  # What a dump lacks on a new server: the roles that it names, and the settings of the database and its owner.
   sql >"$config/roles.sql" <<'END'
 SELECT DISTINCT format('SELECT %L WHERE NOT EXISTS (SELECT FROM pg_roles WHERE rolname = %L) \gexec',
   format('CREATE ROLE %I', rolname), rolname)
@@ -76,6 +77,12 @@ SELECT format('BEGIN READ WRITE; SELECT set_config(%1$L, %2$L, true); ALTER DATA
   split_part(setting, '=', 1), substr(setting, strpos(setting, '=') + 1))
 FROM pg_db_role_setting JOIN pg_database ON pg_database.oid = setdatabase, unnest(setconfig) AS setting
 WHERE datname = :'name' AND setrole = 0
+END
+  sql >"$config/owner.sql" <<'END'
+SELECT format('BEGIN READ WRITE; SELECT set_config(%1$L, %2$L, true); ALTER ROLE :"name" %3$s SET %1$I FROM CURRENT; COMMIT;',
+  split_part(setting, '=', 1), substr(setting, strpos(setting, '=') + 1), CASE WHEN setdatabase <> 0 THEN 'IN DATABASE :"target"' END)
+FROM pg_db_role_setting JOIN pg_roles ON pg_roles.oid = setrole LEFT JOIN pg_database ON pg_database.oid = setdatabase, unnest(setconfig) AS setting
+WHERE rolname = :'name' AND coalesce(datname, :'name') = :'name'
 END
   : >"$backup/excluded"
 }
@@ -91,8 +98,10 @@ load() {
     fail "not enough space: the database needs $((needed / 1024 + 1)) MiB, and PostgreSQL has $(($free / 1024)) MiB free; no changes made"
   create_target || return
   [ ! -e "$1/roles.sql" ] || sql <"$1/roles.sql" || return
-  pg_restore --exit-on-error --dbname "$target" "$1/database.dump" 2>"$work/error" ||
-    fail "the dump cannot be loaded: $(head -n 1 "$work/error")"
+  # This shell has no pipefail, and psql would take half a dump for a whole one.
+  rm -f "$work/read"
+  { { pg_restore --file - "$1/database.dump" && : >"$work/read"; } | load_postgres_dump --dbname "$target" && [ -e "$work/read" ]; } 2>"$work/error" ||
+    fail "the dump cannot be loaded: $(grep -m 1 -i error "$work/error")"
   [ ! -e "$1/settings.sql" ] || sql "$target" <"$1/settings.sql" >/dev/null
 }
 
@@ -102,6 +111,8 @@ swap() {
   for extension in ${EXTENSIONS:-}; do
     say "SET client_min_messages = warning; CREATE EXTENSION IF NOT EXISTS \"$extension\" CASCADE" | sql "$target"
   done
+  # A trial leaves these out, since the role is that of the running app.
+  [ ! -e "$backup/fetched/config/owner.sql" ] || sql "$target" <"$backup/fetched/config/owner.sql" >/dev/null
   if exists; then replaces=true; fi
   marks ""
   sql >/dev/null <<END

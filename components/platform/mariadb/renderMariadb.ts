@@ -85,7 +85,7 @@ export function accountSpec(
     // A migration loads its dump there.
     ...resources("5m", "16Mi", "256Mi"),
     command: ["bash", "/scripts/mariadb.sh"],
-    files: scripts("common.sh", "mariadb.sh"),
+    files: scripts("common.sh", "sql-dumps.sh", "mariadb.sh"),
     volumes: [tmp],
   };
   const step = (ACTION: string, more = {}) => {

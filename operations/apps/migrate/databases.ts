@@ -1,3 +1,5 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { pods } from "../../../catalogue/network";
 import type { DatabaseServer } from "../../../catalogue/services";
 import { accountName } from "../../../components/platform/mariadb/renderMariadb";
@@ -39,8 +41,10 @@ async function copyPostgres(move: DatabaseMove): Promise<string[]> {
     ...["env", `PGOPTIONS=-c role=${own}`, "psql", "--quiet", "--set", "ON_ERROR_STOP=1"],
     ...["--no-align", "--tuples-only", own],
   ];
+  const searchPath = join(__dirname, "../../../components/backup/container/search-path.sed");
   // The extensions in `database.extensions` belong to the superuser.
-  await stream(move, dump, load, { edit: "1,/^COPY /{/^COMMENT ON EXTENSION /d;}" });
+  const edit = `1,/^COPY /{/^COMMENT ON EXTENSION /d;}\n${readFileSync(searchPath, "utf8")}`;
+  await stream(move, dump, load, { edit });
   return Promise.all([
     onOldHost(from, `${execute} psql -qAt ${login}`, countRows),
     kubectl(["exec", "--stdin", ...load], countRows),
@@ -78,7 +82,8 @@ async function copyMariadb(move: DatabaseMove): Promise<string[]> {
     "SELECT CONCAT('CHARACTER SET ', @@character_set_database, ' COLLATE ', @@collation_database)",
   );
   const afresh = `DROP DATABASE \`${own}\`; CREATE DATABASE \`${own}\` ${defaults.trim()}; USE \`${own}\`;`;
-  const options = "--single-transaction --routines --events --hex-blob --no-tablespaces";
+  const options =
+    "--single-transaction --routines --events --hex-blob --no-tablespaces --skip-add-locks";
   const dump = `echo ${shellQuote(afresh)} && ${client} mariadb-dump mysqldump ${options}`;
   const load = [
     ...["--namespace", pods.mariadb.namespace, `deployment/${accountName(own)}`],

@@ -9,6 +9,7 @@ import {
 import { repositoryAt } from "../../../components/backup/repository";
 import type { AppBackupSettings } from "../../../components/backup/settings";
 import { wiringSpec } from "../../../components/media/renderWiring";
+import { accountSpec } from "../../../components/platform/mariadb/renderMariadb";
 import { backupSchedule } from "../../../config/apps";
 import { configSchema } from "../../../config/schema";
 import { appBackupPlaces } from "../../../stacks/appBackups";
@@ -212,6 +213,28 @@ describe("copies of the apps' configurations", () => {
     assert.match(text, /"RESTIC_PASSWORD_FILE","value":"\/secrets\/password"/);
     assert.doesNotMatch(text, /"(RESTIC_PASSWORD|AWS_[A-Z_]*KEY[A-Z_]*)","value":/);
     assert.doesNotMatch(JSON.stringify(renderConfigMap(settings, "home")), /PRIVATE KEY/);
+  });
+
+  it("have scripts that find each file which they read from beside them", () => {
+    const { mariadb } = configSchema.parse(ownCluster).services;
+    const { files = {} } = accountSpec(mariadb, "shop", true);
+    const { data } = renderConfigMap(wanted({ nfs }), "home");
+    const beside = (text: unknown, what: RegExp) =>
+      [...String(text).matchAll(what)].map(([, name]) => name ?? "");
+    const sourced = beside(files["/scripts/mariadb.sh"], /^\. "\$\(dirname "\$0"\)\/(.+)"$/gm);
+    assert.deepEqual(
+      Object.keys(files),
+      [...sourced, "mariadb.sh"].map((name) => `/scripts/${name}`),
+    );
+    const read = beside(
+      Object.values(data).join(),
+      /(?:\$\(dirname "\$0"\)|\$\{0%\/\*\})\/([\w.-]+)/g,
+    );
+    assert.ok(read.includes("search-path.sed"));
+    assert.deepEqual(
+      read.filter((name) => !(name in data)),
+      [],
+    );
   });
 
   it("may call the store and the hosts, and nothing else", () => {

@@ -1428,7 +1428,7 @@
       strategy: { rollingUpdate: { maxSurge: 1, maxUnavailable: 0 }, type: RollingUpdate }
       template:
         metadata:
-          annotations: { checksum/config: ddcced6a015f834d, checksum/secrets: "[secret]" }
+          annotations: { checksum/config: db2ad152e2b6ec1b, checksum/secrets: "[secret]" }
           labels:
             app.kubernetes.io/component: account
             app.kubernetes.io/name: mariadb-web
@@ -1467,6 +1467,10 @@
                   name: files
                   readOnly: true
                   subPath: scripts_common.sh
+                - mountPath: /scripts/sql-dumps.sh
+                  name: files
+                  readOnly: true
+                  subPath: scripts_sql-dumps.sh
                 - mountPath: /scripts/mariadb.sh
                   name: files
                   readOnly: true
@@ -1497,6 +1501,10 @@
                   name: files
                   readOnly: true
                   subPath: scripts_common.sh
+                - mountPath: /scripts/sql-dumps.sh
+                  name: files
+                  readOnly: true
+                  subPath: scripts_sql-dumps.sh
                 - mountPath: /scripts/mariadb.sh
                   name: files
                   readOnly: true
