@@ -1,7 +1,8 @@
 import { mediaAppNames } from "../components/media/mediaApps";
 import { routes } from "../components/platform/parts";
 import { serviceNames } from "../catalogue/services";
-import { dumpProblems, impliedPorts } from "./appDump";
+import { dumpsOf, impliedPorts } from "./appDump";
+import { serverProblems } from "./appServerRules";
 import { appNameProblems } from "./appNameRules";
 import { namesOf, shortName } from "./appNames";
 import { aliasProblems, podProblems } from "./appPodRules";
@@ -46,7 +47,7 @@ export function shippedApps(media: MediaConfig): string[] {
 export function* appsProblems(config: Config): Problems {
   for (const [name, row] of Object.entries(config.apps)) yield* appProblems(config, name, row);
   yield* aliasProblems(config.apps);
-  yield* dumpProblems(config);
+  yield* serverProblems(config);
 }
 
 function* appProblems(config: Config, name: string, app: OwnAppConfig): Problems {
@@ -198,8 +199,10 @@ export function sharedNameProblems(config: Config): Problem[] {
         // A `name` asks for the volume of another.
         const isNamed = (volume.name ?? owner?.volume.name) !== undefined;
         if (owner === undefined || (isNamed && owner.path !== path)) return [];
-        const job = volume.backup && hasBackups ? [`the CronJob backup-${owner.claim}`] : [];
-        return [`the claim ${owner.claim}`, ...job].map((what) => ({ path, what }));
+        const isTried = dumpsOf(name, row).some(({ mount }) => mount?.claim === claim);
+        const verbs = volume.backup && hasBackups ? ["backup", ...(isTried ? ["verify"] : [])] : [];
+        const jobs = verbs.map((verb) => `the CronJob ${verb}-${owner.claim}`);
+        return [`the claim ${owner.claim}`, ...jobs].map((what) => ({ path, what }));
       }),
     ];
   });

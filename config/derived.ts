@@ -106,6 +106,11 @@ export function appBackupDestination(config: Config): DestinationConfig | undefi
   return own ? ops.appBackups : k3s.snapshots.offHost;
 }
 
+const ignoredHosts = ({ hosts, ops }: Config): string[] =>
+  hosts.flatMap(({ name, site }) =>
+    !site && ops.appBackups.ignoredPlaces.includes(name) ? name : [],
+  );
+
 /** The hosts that backup jobs can reach, by name, so that the order of the list decides nothing. */
 function reachableHosts({ hosts, ops }: Config): HostConfig[] {
   return hosts
@@ -122,9 +127,11 @@ export function keepers(config: Config): HostConfig[] {
   const { cluster, hosts, k3s } = config;
   if (cluster.source !== "k3s" || k3s.snapshots.offHost !== undefined) return [];
   const able = reachableHosts(config);
-  // The survivor of two hosts has the backups of the dead one.
-  const isSurvivor = hosts.some(({ site, state }) => site === undefined && state === "gone");
-  return able.length < 2 && !isSurvivor ? [] : able;
+  // The last host keeps the backups of those that are dead or ignored.
+  const isLast =
+    ignoredHosts(config).length > 0 ||
+    hosts.some(({ site, state }) => site === undefined && state === "gone");
+  return able.length < 2 && !isLast ? [] : able;
 }
 
 /** The hosts on which backups are looked for: each may have been a keeper once. */
@@ -158,6 +165,9 @@ export function backupWarning(config: Config): string | undefined {
   if (config.k3s.snapshots.offHost !== undefined) return undefined;
   const names = keepers(config).map(({ name }) => name);
   const lacking = hasAppBackups(config) ? "only the apps' data is" : "nothing is";
+  const ignored = ignoredHosts(config).join(", ");
+  if (ignored !== "" && names.length < 2)
+    return `${names[0] ? `all backups are on ${names[0]} alone` : `${lacking} backed up`}, because ops.appBackups.ignoredPlaces leaves out ${ignored}: shorten that list, or set k3s.snapshots.offHost to a place outside`;
   const found =
     names.length === 0
       ? `${lacking} backed up, because there is no second host with a pinned key${config.hosts.some(({ site }) => site) ? " at the servers' site" : ""} to copy to`

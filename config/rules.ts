@@ -7,12 +7,14 @@ import {
   sharedNameProblems,
   usesWarnings,
 } from "./appRules";
+import { serverWarnings } from "./appServerRules";
 import { peopleProblems } from "./cluster";
 import { databaseProblems } from "./databaseRules";
 import { deliveryProblems } from "./delivery";
 import { backupWarning } from "./derived";
 import { destinationProblems } from "./destination";
 import { gateWarnings } from "./gate";
+import { ignoredPlaceProblems, ignoredPlaceWarnings } from "./ignoredPlaces";
 import { secretsProblems } from "./inventory";
 import {
   clusterProblems,
@@ -60,6 +62,7 @@ export function checkRules(config: Config): Findings {
       ...destinationProblems("k3s.snapshots.offHost", k3s.snapshots.offHost, "required"),
       // App backups without a destination use that of the snapshots.
       ...destinationProblems("ops.appBackups", config.ops.appBackups, "optional"),
+      ...ignoredPlaceProblems(config),
       ...rotationProblems(k3s),
       ...secretsProblems(config.secrets),
       ...clearSecretProblems(config),
@@ -89,6 +92,8 @@ export function checkRules(config: Config): Findings {
       ...registryWarnings(k3s),
       ...monitoringWarnings(platform.monitoring),
       ...placeWarnings(config),
+      ...ignoredPlaceWarnings(config),
+      ...serverWarnings(config),
       ...appHostWarnings(config),
       ...usesWarnings(config),
       ...releaseWarnings(config),

@@ -22,6 +22,7 @@ import {
   searchedHosts,
 } from "../config/derived";
 import { keptKeys, type Secrets } from "../config/load";
+import { nearest } from "../config/problems";
 import type { Config } from "../config/schema";
 import { type CopyKeys, destinationOf, keptByHosts } from "./snapshots";
 import { stackWorkloads } from "./workloads";
@@ -108,8 +109,9 @@ export function appBackups(
   const { provider, anchor, keepersKey, kubectl, guards, ready } = base;
   const given = appBackupDestination(config);
   const [destination, kept] = [given && destinationOf(given), keptKeys()];
-  const unread = [...config.ops.appBackups.ignoredPlaces, destination ? nameOf(destination) : ""];
-  const former = hasAppBackups(config) ? formerDestinations(kept, unread) : [];
+  const { ignoredPlaces } = config.ops.appBackups;
+  const present = destination ? nameOf(destination) : "";
+  const former = hasAppBackups(config) ? formerDestinations(kept, [...ignoredPlaces, present]) : [];
   const places = appBackupPlaces(
     config,
     former.map((one) => one.destination),
@@ -123,6 +125,11 @@ export function appBackups(
   for (const one of former)
     outside()?.warn(
       `Backups are still read from ${nameOf(one.destination)}. When it is lost or no longer needed, add it to ops.appBackups.ignoredPlaces: a restore can wait for it.`,
+    );
+  const known = formerDestinations(kept, [present]).map((one) => nameOf(one.destination));
+  for (const place of ignoredPlaces.filter((one) => one.includes(":/") && !known.includes(one)))
+    outside()?.warn(
+      `bramble:ops.appBackups.ignoredPlaces: ${place} has no effect, because it is no former destination${nearest(place, known)}`,
     );
   const logins = Object.entries(formerLogins(former, config.cluster.name));
   const options = childOptions(undefined, { provider, anchor, dependsOn: ready });

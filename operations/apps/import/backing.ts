@@ -1,4 +1,10 @@
 import { z } from "zod";
+import {
+  kindOfImage,
+  layoutsOf,
+  type ServerKind,
+  serverKinds,
+} from "../../../config/databaseImages";
 import type { Mention } from "./mentions";
 import { programOf, type Source } from "./source";
 
@@ -174,41 +180,32 @@ export function backingOf(
   return { kind, source, callers, extensions: image.includes("pgvector") ? ["vector"] : [] };
 }
 
-/** Servers by the name of their image; others by their variables and their folder. */
-const servers = [
-  [
-    "postgres",
-    /^(postg(res|resql|is)|pgvect.*|timescaledb.*|pgautoupgrade|paradedb|vchord-.*)$/,
-    /^POSTGRES_PASSWORD/,
-    "/var/lib/postgresql",
-  ],
-  [
-    "mysql",
-    /^(mysql|mysql-server|percona|percona-server)$/,
-    /^MYSQL_(RANDOM_)?ROOT_/,
-    "/var/lib/mysql",
-  ],
-  ["mariadb", /^mariadb(-aria)?$|-mariadb$/, /^MARIADB_ROOT_/, "/var/lib/mysql"],
-  ["mongodb", /^(mongo|mongodb|mongodb-community-server)$/, /^MONGO_INITDB_/, "/data/db"],
+/** For an image of another name: a variable that a server of each kind has. */
+const serverVariables = [
+  ["postgres", /^POSTGRES_PASSWORD/],
+  ["mysql", /^MYSQL_(RANDOM_)?ROOT_/],
+  ["mariadb", /^MARIADB_ROOT_/],
+  ["mongodb", /^MONGO_INITDB_/],
 ] as const;
 
 /** The kind of a database server, as `dump` names it. */
 export function serverKind(source: Source) {
   const { entrypoint, command, environment, service } = source;
   const line = [entrypoint, command].flat().join(" ").trim();
-  const holds = (folder: string) =>
-    mounts.parse(service.values["volumes"]).some(({ target }) => target.startsWith(folder));
-  const [kind, , , folder = ""] =
-    servers.find(([, program]) => program.test(programOf(source))) ??
-    servers.find(
-      ([server, , variable, data]) =>
-        holds(data) &&
+  const holds = (kind: ServerKind) =>
+    mounts
+      .parse(service.values["volumes"])
+      .some(({ target }) => target.startsWith(serverKinds[kind].folder.replace(/\/data$/, "")));
+  const kind =
+    kindOfImage(source.image) ??
+    serverVariables.find(
+      ([server, variable]) =>
+        holds(server) &&
         (Object.keys(environment).some((one) => variable.test(one)) ||
           (server === "mongodb" && /^mongod\b/.test(line))),
-    ) ??
-    [];
+    )?.[0];
   // Its image also has the clients, with which others set it up or dump it.
-  return holds(folder) || /^(-|$|postgres\b)|\b(mysqld|mariadbd|mongod)\b/.test(line)
+  return (kind && holds(kind)) || /^(-|$|postgres\b)|\b(mysqld|mariadbd|mongod)\b/.test(line)
     ? kind
     : undefined;
 }
@@ -218,14 +215,9 @@ export const isDatabase = (source: Source): boolean => serverKind(source) !== un
 
 /** The VOLUME of a server's official image, for when no registry tells it. */
 export function serverVolumes(source: Source): string[] {
-  const [kind, , , folder = ""] = servers.find(([one]) => one === serverKind(source)) ?? [];
-  const isOfficial = /^(docker\.io\/)?((library|arm64v8|amd64)\/)?\w+:|postgis|pgvector/.test(
-    source.image,
-  );
-  if (kind === undefined || !isOfficial || "PGDATA" in source.environment) return [];
-  const major = Number(/(?:pg|:(?!0))(\d+)/.exec(source.image)?.[1] ?? 0);
-  if (kind !== "postgres" || major >= 18) return [folder];
-  return major > 0 ? [`${folder}/data`] : [];
+  const [layout, other] = layoutsOf(source.image);
+  const isKnown = layout && !other && isDatabase(source) && !("PGDATA" in source.environment);
+  return isKnown ? [layout.volume] : [];
 }
 
 /** Takes from a plain server what it has only because it shares an `env_file` with its app. */

@@ -1,6 +1,8 @@
 import type { z } from "zod";
 import { type apps, databaseName, portOf } from "../../../config/apps";
 import type { Config } from "../../../config/schema";
+import { needsRootForFolder } from "../../../config/appServerRules";
+import { serverKinds } from "../../../config/databaseImages";
 import { type Backing, isDatabase, serverKind } from "./backing";
 import type { Image } from "./images";
 import { isPrivateAddress, type Mention, namesLan, type Text, textsOf, wordsIn } from "./mentions";
@@ -77,13 +79,8 @@ function dumpOf(source: Source, storage: Storage | undefined) {
   if (source.command?.join().includes("--replSet")) {
     note("command", "after a restore from its dump, run rs.initiate() again");
   }
-  const { PGDATA = "/var/lib/postgresql/data" } = environment;
-  const folder = {
-    postgres: PGDATA,
-    mysql: "/var/lib/mysql",
-    mariadb: "/var/lib/mysql",
-    mongodb: "/data/db",
-  }[kind];
+  const folder =
+    (kind === "postgres" ? environment["PGDATA"] : undefined) ?? serverKinds[kind].folder;
   const volume = Object.entries(storage?.volumes ?? {}).findLast(
     ([path]) => `${folder}/`.startsWith(`${path}/`) || /^\/var\/lib\/postgresql\/\d/.test(path),
   )?.[1];
@@ -140,6 +137,9 @@ async function containerOf(source: Source, pod: Pod, shared: Shared) {
       dump: isTask ? undefined : dumpOf(source, storage),
       files: storage?.files,
       ...rights.keys,
+      ...(needsRootForFolder(image, source.environment["PGDATA"], storage?.volumes ?? {}) && {
+        user: "root",
+      }),
     }),
     name: sidecar ?? app,
     page: content.page,

@@ -32,6 +32,21 @@ const routed = (rule: string, ...more: string[]) => [
 ];
 
 describe("an import that works without an edit", () => {
+  it("starts PostgreSQL as root where its user could not set up the new volume (B6)", () =>
+    withStack(async (fake) => {
+      const db = {
+        image: "postgres:17.2",
+        user: "1000",
+        environment: { POSTGRES_PASSWORD: "long-enough" },
+        volumes: ["rows:/var/lib/postgresql/data"],
+      };
+      const { app } = await imported(
+        { "compose.yaml": JSON.stringify({ services: { db }, volumes: { rows: {} } }) },
+        fake,
+      );
+      assert.deepEqual([app("shop-db").user, app("shop-db").dump], ["root", "postgres"]);
+    }));
+
   describe("addresses", () => {
     it("gives an app its new URL", async () => {
       const { app } = await fixture("old-address/not-from-labels");

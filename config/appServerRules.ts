@@ -1,0 +1,187 @@
+// Rules for apps that are database servers: their data must be in a volume, and their dump must load.
+import { posix } from "node:path";
+import { type ContainerConfig, idsOf, secretVariables } from "./appContainer";
+import { allDumps, givenFolder, serverOptions, serverProgram } from "./appDump";
+import { containerPath, containersOf } from "./apps";
+import { folderOf, ownClaims } from "./appVolumes";
+import { kindOfImage, type Layout, layoutsOf, type ServerKind } from "./databaseImages";
+import { problem, type Problems } from "./problems";
+import type { Config } from "./schema";
+
+const isWithin = (path: string, folder: string) =>
+  `${posix.resolve(path)}/`.startsWith(posix.join(folder, "/"));
+
+/** The program that a container starts in place of its image's server; `undefined` for the server. */
+function otherProgram({ command = [], args = [] }: ContainerConfig): string | undefined {
+  const [first = "-", ...rest] = [...command, ...args];
+  const program = posix.basename(first);
+  if (first.startsWith("-") || serverProgram.test(first)) return undefined;
+  // Clients have `postgres` among their arguments too, as a user or a database.
+  const isScript = /^((ba)?sh|.*\.sh)$/.test(program);
+  const starts = /(^|[;&\n]|exec|\.sh|gosu \S+)\s*(\S*\/)?(postgres|mariadbd|mysqld|mongod)(\s|$)/;
+  return isScript && rest.some((word) => starts.test(word)) ? undefined : program;
+}
+
+const isClient = (container: ContainerConfig) =>
+  /^(psql|pg_\w+|mariadb(-\w+)?|mysql(dump|admin)?|mongo(sh|dump|restore)?|sleep|tail)$/.test(
+    otherProgram(container) ?? "",
+  );
+
+/** Whether a file or a secret may name the data folder. */
+const hasHiddenFolder = (container: ContainerConfig) =>
+  "PGDATA" in secretVariables(container) ||
+  /(^|\n)(--config|-f|--defaults|-D|(--)?(data.directory|config.file))/.test(
+    serverOptions(container).join("\n"),
+  ) ||
+  /datadir|dbPath|data_directory/.test(JSON.stringify(container.files));
+
+/** The containers that run the server of an official image, with each layout that it may have. */
+function serversIn(apps: Config["apps"]) {
+  return Object.entries(apps).flatMap(([app, row]) =>
+    containersOf(row).flatMap(([sidecar, container]) => {
+      const { image, dump } = container;
+      const kind = kindOfImage(image);
+      const isServer = dump ? !isClient(container) : otherProgram(container) === undefined;
+      if (kind === undefined || !isServer || hasHiddenFolder(container)) return [];
+      const given = givenFolder(container, kind);
+      const layouts = layoutsOf(image).map((one) => ({ ...one, folder: given ?? one.folder }));
+      const path = containerPath(app, sidecar);
+      return layouts.length === 0 ? [] : { app, sidecar, path, container, kind, layouts };
+    }),
+  );
+}
+
+/** The entry of `volumes` that has the data. The image's own `VOLUME` covers one that is further up. */
+function holderOf(container: ContainerConfig, { volume, folder }: Layout): string | undefined {
+  const holder = folderOf(container, `${folder}/`);
+  const isCovered = holder !== undefined && isWithin(folder, volume) && !isWithin(holder, volume);
+  return isCovered ? undefined : holder;
+}
+
+/** The entry of `volumes` that is meant for the data, and does not get it. */
+function misplacedVolume(container: ContainerConfig, layouts: readonly Layout[]) {
+  if (layouts.some((one) => holderOf(container, one) !== undefined)) return undefined;
+  return Object.entries(container.volumes).find(
+    ([at, { tmpfs }]) =>
+      tmpfs === undefined &&
+      layouts.some(
+        ({ volume }) => isWithin(volume, at) || isWithin(at, volume.replace(/\/data$/, "")),
+      ),
+  )?.[0];
+}
+
+/** Whether PostgreSQL could not set up a new volume: it changes the mode of its folder, which root owns. */
+export const needsRootForFolder = (
+  image: string,
+  given: string | undefined,
+  volumes: Readonly<Record<string, { readonly size?: string | undefined }>>,
+): boolean =>
+  kindOfImage(image) === "postgres" &&
+  layoutsOf(image).some(({ folder }) =>
+    Object.entries(volumes).some(
+      ([at, { size }]) => size !== undefined && posix.relative(at, given ?? folder) === "",
+    ),
+  );
+
+/** Commands that print all data of a server. They run in its container; see docs/runbooks/restore.md. */
+export const rescueCommands: Record<ServerKind, string> = {
+  postgres: 'pg_dumpall -U "${POSTGRES_USER:-postgres}"',
+  mariadb: "MYSQL_PWD=${MARIADB_ROOT_PASSWORD:-$MYSQL_ROOT_PASSWORD} mariadb-dump -uroot -ARE",
+  mysql: "MYSQL_PWD=$MYSQL_ROOT_PASSWORD mysqldump -uroot -ARE",
+  mongodb:
+    'echo "$MONGO_INITDB_ROOT_PASSWORD" | mongodump --archive ${MONGO_INITDB_ROOT_USERNAME:+-u $MONGO_INITDB_ROOT_USERNAME}',
+};
+
+function* volumeProblems(apps: Config["apps"]): Problems {
+  for (const { app, sidecar = app, path, container, kind, layouts } of serversIn(apps)) {
+    const { image, volumes } = container;
+    const [{ volume, folder } = { volume: "", folder: "" }] = layouts;
+    const wrong = misplacedVolume(container, layouts);
+    const save = `kubectl -n apps exec deploy/${app} -c ${sidecar} -- sh -c '${rescueCommands[kind]}' >${app}.dump`;
+    if (wrong !== undefined)
+      yield problem(
+        `${path}.volumes.${wrong}`,
+        `${image} keeps its data in ${folder}, outside this volume, and loses it at each restart: change the path to ${isWithin(folder, volume) ? volume : folder}. If the app runs already, first save its data with \`${save}\`, and see docs/runbooks/restore.md#a-database-outside-its-volume`,
+      );
+    else if (
+      idsOf(container).user &&
+      needsRootForFolder(image, givenFolder(container, kind), volumes)
+    )
+      yield problem(
+        `${path}.user`,
+        `${String(container.user)} cannot set up PostgreSQL in a new volume, which belongs to root: write \`user: root\`. The image then changes to its own user, and keeps existing data`,
+      );
+  }
+}
+
+/** Dumps that could not be made, or not be loaded. */
+function* dumpProblems(apps: Config["apps"], reported: readonly string[]): Problems {
+  const firsts = new Map<string, string>();
+  for (const { app, row, sidecar, container, dump, folder, mount } of allDumps(apps)) {
+    if (reported.some((one) => one.startsWith(`${containerPath(app, sidecar)}.volumes.`))) continue;
+    const path = `${containerPath(app, sidecar)}.dump`;
+    const { claim = "", volume } = ownClaims(apps).get(mount?.claim ?? "") ?? {};
+    const first = firsts.get(claim);
+    firsts.set(claim, path);
+    const { image } = container;
+    const kind = kindOfImage(image);
+    const isPreset = typeof dump === "string";
+    const move =
+      "remove `dump`. It belongs to the app that runs the server, and Bramble's own servers need none";
+    if (isPreset && kind !== undefined && kind !== dump)
+      yield problem(path, `${dump} is not the server of ${image}: write \`dump: ${kind}\``);
+    else if (isPreset && isClient(container))
+      yield problem(
+        path,
+        `this container runs ${otherProgram(container) ?? ""}, not a server: ${move}`,
+      );
+    else if (isPreset && kind === undefined && mount === undefined && !givenFolder(container, dump))
+      yield problem(
+        path,
+        `${image} is not known as a server, and has no volume at ${folder}: if it only uses a database, ${move}`,
+      );
+    else if (volume?.backup !== true || mount?.volume.readOnly) {
+      const at =
+        isPreset && givenFolder(container, dump) ? folder : (layoutsOf(image)[0]?.volume ?? folder);
+      yield problem(
+        path,
+        `needs ${at} in a writable volume that is backed up: add { ${at}: { size: 5Gi } } to \`volumes\`, or remove \`dump\``,
+      );
+    } else if (first !== undefined)
+      yield problem(path, `shares the volume ${claim} with ${first}: give each server its own`);
+    else if (row.replicas !== 1 || (row.schedule ?? row.canary) !== undefined)
+      yield problem(
+        path,
+        "is for one server that runs all the time: remove it, or `schedule`, `replicas` and `canary`",
+      );
+  }
+}
+
+/** Settings with which a database server would lose its data, or could not start. */
+export function* serverProblems({ apps }: Config): Problems {
+  const found = [...volumeProblems(apps)];
+  yield* found;
+  yield* dumpProblems(
+    apps,
+    found.map(({ path }) => path),
+  );
+}
+
+/** Servers whose data is not safe, which may be on purpose. */
+export function* serverWarnings({ apps }: Config): Problems {
+  for (const { path, container, kind, layouts } of serversIn(apps)) {
+    if (container.dump !== undefined || misplacedVolume(container, layouts) !== undefined) continue;
+    const holder = layouts.map((one) => holderOf(container, one)).find(Boolean);
+    const { size, backup } = container.volumes[holder ?? ""] ?? {};
+    if (holder === undefined)
+      yield problem(
+        `${path}.volumes`,
+        `none holds ${layouts[0]?.folder ?? ""}, so the database is empty after each restart: add one with a \`size\` to keep it, or with \`tmpfs\``,
+      );
+    else if (size !== undefined && backup)
+      yield problem(
+        `${path}.dump`,
+        `is not set, so the server's files are copied while it writes, and may not restore: write \`dump: ${kind}\``,
+      );
+  }
+}
