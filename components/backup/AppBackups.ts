@@ -13,7 +13,7 @@ import { type KubectlPlace, volumesCommand } from "../namespace/keepVolumes";
 import type { GuardSettings } from "../namespace/renderGuard";
 import { renderDumpAccess } from "./dump";
 import type { Keyring } from "./Keyring";
-import { renderBackups, renderVerify } from "./renderJobs";
+import { renderBackups, renderTrials, renderVerify } from "./renderJobs";
 import {
   renderConfigMap,
   renderExport,
@@ -194,6 +194,10 @@ export class AppBackups extends pulumi.ComponentResource {
     const jobs = renderBackups(settings).map(
       (job) => new CronJob(`${prefix}${job.metadata.name}`, job, after(needs)),
     );
+    // After the backup jobs, which get a new image only once it has been pulled.
+    const trials = renderTrials(settings).map(
+      (job) => new CronJob(`${prefix}${job.metadata.name}`, job, after(jobs)),
+    );
     const restorer =
       this.restorer && namespace !== pods.objectBackups.namespace
         ? [this.restorer.deployment, this.restorer.serve(namespace, options)]
@@ -202,7 +206,7 @@ export class AppBackups extends pulumi.ComponentResource {
     const last = new CronJob(
       `${prefix}${verify.metadata.name}`,
       verify,
-      after([...jobs, ...restorer]),
+      after([...jobs, ...trials, ...restorer]),
     );
     this.ready.push(last);
     return [last];

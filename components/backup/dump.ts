@@ -1,6 +1,8 @@
+import { posix } from "node:path";
 import type { core, networking } from "@pulumi/kubernetes/types/input";
 import type { Unwrap } from "@pulumi/pulumi";
 import { selectorLabels, unawaited } from "../app/renderMetadata";
+import { rootCapabilities } from "../app/renderPod";
 import { renderDeployment } from "../app/renderWorkloads";
 import type { AppSpec, Texts } from "../app/spec";
 import { toClusterDns } from "../namespace/renderGuard";
@@ -27,8 +29,17 @@ function serverIn(app: AppSpec, { container }: Dump) {
 const variablesOf = (texts: Texts) =>
   Object.entries(texts).map(([name, text]) => ({ name, value: text.split("$").join("$$") }));
 
-/** The step of a backup job that makes the dump, with the server's image, variables and files. */
-export function dumpStep({ name, claim }: CopiedVolume, dump: Dump) {
+/**
+ * A step of a job with the server's image, variables and files.
+ *
+ * @param inPlace what it gets where the server has its volume.
+ */
+function serverStep(
+  { claim }: CopiedVolume,
+  dump: Dump,
+  verb: "save" | "load",
+  inPlace: (mount: Unwrap<core.v1.VolumeMount>) => Unwrap<core.v1.VolumeMount>,
+) {
   const { pod, server } = serverIn(dump.spec, dump);
   const { volumes = [], imagePullSecrets } = pod;
   const data = volumes.find((one) => one.persistentVolumeClaim?.claimName === claim);
@@ -37,28 +48,58 @@ export function dumpStep({ name, claim }: CopiedVolume, dump: Dump) {
     // The job has these folders itself.
     .filter(({ mountPath }) => !/^\/(backup|scripts)(\/|$)|^\/tmp\/?$/.test(mountPath))
     .flatMap((mount) => {
-      if (mount.name === data?.name) return { ...mount, name: "config" };
+      if (mount.name === data?.name) return inPlace(mount);
       return files.some((one) => one.name === mount.name)
         ? { ...mount, name: `app-${mount.name}` }
         : [];
     });
-  const step: Step = {
+  const step = {
     name: "dump",
     image: server.image ?? "",
-    command: ["sh", "/scripts/dump.sh", "save", ...dump.save],
+    command: ["sh", "/scripts/dump.sh", verb, ...dump[verb]],
     inherited: {
       env: [...(server.env ?? []), ...variablesOf(dump.variables)],
       envFrom: server.envFrom,
     },
-    variables: {
-      DUMP_HOST: backupJobName(name),
-      DUMP_DISABLED: dump.isDisabled ? "yes" : undefined,
-    },
     mounts,
   };
   const renamed = files.map((one) => ({ ...one, name: `app-${one.name}` }));
-  const hasSubPath = mounts.some((one) => one.name === "config" && one.subPath !== undefined);
-  return { step, volumes: renamed, imagePullSecrets, hasSubPath };
+  return { step, volumes: renamed, imagePullSecrets, pod, server };
+}
+
+/** The step of a backup job that makes the dump. */
+export function dumpStep(volume: CopiedVolume, dump: Dump) {
+  const made = serverStep(volume, dump, "save", (mount) => ({ ...mount, name: "config" }));
+  const step: Step = {
+    ...made.step,
+    variables: {
+      DUMP_HOST: backupJobName(volume.name),
+      DUMP_DISABLED: dump.isDisabled ? "yes" : undefined,
+    },
+  };
+  const hasSubPath = step.mounts.some((one) => one.name === "config" && one.subPath !== undefined);
+  return { ...made, step, hasSubPath };
+}
+
+/** The step of the weekly check that loads the dump into a scratch folder, as the server's user. */
+export function trialStep(volume: CopiedVolume, dump: Dump) {
+  // See `trial` in container/verify.sh.
+  const made = serverStep(volume, dump, "load", ({ mountPath, subPath = "" }) => ({
+    name: "copies",
+    mountPath,
+    subPath: posix.join("trial/databases", subPath),
+  }));
+  const { fsGroup, ...ofPod } = made.pod.securityContext ?? {};
+  const { runAsUser, runAsGroup, runAsNonRoot } = { ...ofPod, ...made.server.securityContext };
+  const isRoot = runAsUser === undefined ? runAsNonRoot !== true : runAsUser === 0;
+  // The job has none of the app's own rights, such as its devices.
+  const securityContext = {
+    allowPrivilegeEscalation: false,
+    capabilities: { drop: ["ALL"], ...(isRoot && { add: [...rootCapabilities, "SYS_CHROOT"] }) },
+    ...(isRoot ? { runAsUser: 0, runAsNonRoot: false } : { runAsUser, runAsGroup }),
+  };
+  const step: Step = { ...made.step, variables: {}, securityContext };
+  return { ...made, step, fsGroup };
 }
 
 /** The name at which a backup job finds the server, and the policies that let it through. */

@@ -2,7 +2,8 @@ import type { batch, core } from "@pulumi/kubernetes/types/input";
 import { pods } from "../../catalogue/network";
 import { format } from "../../config/format";
 import { checksum } from "../app/checksum";
-import { dumpStep } from "./dump";
+import { selectorLabels } from "../app/renderMetadata";
+import { dumpStep, trialStep } from "./dump";
 import {
   backupPath,
   databaseStep,
@@ -18,7 +19,14 @@ import {
   verifyJobName,
   versionAnnotation,
 } from "./restorer/jobs.ts";
-import { type AppBackupSettings, backupJobName, type CopiedVolume, copySeconds } from "./settings";
+import {
+  type AppBackupSettings,
+  backupJobName,
+  type CopiedVolume,
+  copySeconds,
+  trialJobName,
+  triedDumps,
+} from "./settings";
 
 interface JobParts<Pod> {
   readonly name: string;
@@ -78,6 +86,11 @@ const appVersion = {
 
 const copiesVolume = { name: "copies", emptyDir: {} };
 
+const besidePods = (matchLabels: Readonly<Record<string, string>>) => ({
+  labelSelector: { matchLabels },
+  topologyKey: "kubernetes.io/hostname",
+});
+
 /**
  * The pod that backs up a volume while the app runs. SQLite's backup API copies its databases, on the
  * node of the app: SQLite's locks end there.
@@ -122,8 +135,7 @@ function volumePod(settings: AppBackupSettings, volume: CopiedVolume): core.v1.P
   );
   const pod = { ...steps, ...(dump && { imagePullSecrets: dump.imagePullSecrets }) };
   if (users === undefined) return { ...pod, ...volume.placement };
-  const beside = { labelSelector: { matchLabels: users }, topologyKey: "kubernetes.io/hostname" };
-  const podAffinity = { requiredDuringSchedulingIgnoredDuringExecution: [beside] };
+  const podAffinity = { requiredDuringSchedulingIgnoredDuringExecution: [besidePods(users)] };
   return { ...pod, ...volume.placement, affinity: { podAffinity } };
 }
 
@@ -200,5 +212,29 @@ export function renderVerify(settings: AppBackupSettings) {
     },
     schedule: `${minute} ${hour} * * 0`,
     pod: renderPod(settings, steps, [copiesVolume]),
+  });
+}
+
+/** The weekly check of each database that runs as an app: only its own image can load its dump. */
+export function renderTrials(settings: AppBackupSettings) {
+  return triedDumps(settings).map(({ volume, dump }, index) => {
+    const { step, volumes, imagePullSecrets, fsGroup = settings.groupId } = trialStep(volume, dump);
+    const steps = [resticStep(settings, { ACTION: "trial", TAGS: volume.tag }), step];
+    // The host of the app has its image already, and can run it.
+    const podAffinityTerm = besidePods(selectorLabels(dump.spec));
+    const podAffinity = {
+      preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, podAffinityTerm }],
+    };
+    const user = { user: settings.userId, fsGroup };
+    const pod = renderPod(settings, steps, [copiesVolume, ...volumes], user);
+    // Half an hour after the namespace's own check, which may prune.
+    const { minute, hour } = startOf(settings, settings.copied.length + testAfter + 6 + index);
+    return cronJob(settings, {
+      name: trialJobName(volume.name),
+      description: `Loads the newest dump of ${dump.spec.name} for a trial`,
+      annotations: {},
+      schedule: `${minute} ${hour} * * 0`,
+      pod: { ...pod, imagePullSecrets, ...volume.placement, affinity: { podAffinity } },
+    });
   });
 }

@@ -23,6 +23,8 @@ export interface Step {
   readonly command: readonly string[];
   readonly variables: Variables;
   readonly mounts: readonly core.v1.VolumeMount[];
+  /** Default: the least that the pod's user needs. */
+  readonly securityContext?: core.v1.SecurityContext;
 }
 
 const scriptsPath = "/scripts";
@@ -132,7 +134,9 @@ export const stepResources = {
 export const resticLimits = { GOMEMLIMIT: "900MiB", GOGC: "50", GOMAXPROCS: "2" };
 
 /** Reads and restores files whoever owns them. The `baseline` level allows these. */
-const ownerCapabilities = ["CHOWN", "DAC_OVERRIDE", "FOWNER", "FSETID"];
+export const ownerCapabilities = ["CHOWN", "DAC_OVERRIDE", "FOWNER", "FSETID"];
+
+const ofOwner = { ...leastPrivilege, capabilities: { drop: ["ALL"], add: ownerCapabilities } };
 
 function container(step: Step, isRoot: boolean): core.v1.Container {
   const env = Object.entries(step.variables).flatMap(([name, value]): core.v1.EnvVar[] => {
@@ -148,9 +152,7 @@ function container(step: Step, isRoot: boolean): core.v1.Container {
     ...(env.length > 0 && { env: [...(step.inherited?.env ?? []), ...env] }),
     terminationMessagePolicy: "FallbackToLogsOnError",
     resources: stepResources,
-    securityContext: isRoot
-      ? { ...leastPrivilege, capabilities: { drop: ["ALL"], add: [...ownerCapabilities] } }
-      : leastPrivilege,
+    securityContext: step.securityContext ?? (isRoot ? ofOwner : leastPrivilege),
     volumeMounts: [
       { name: "copies", mountPath: backupPath },
       ...step.mounts,

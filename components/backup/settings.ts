@@ -111,6 +111,16 @@ export function backupJobName(thing: string): string {
   return `${name.slice(0, longestName - 9)}-${checksum({ name }).slice(0, 8)}`;
 }
 
+/** Name of the weekly job that loads the dump of a volume. */
+export const trialJobName = (volume: string): string =>
+  backupJobName(volume).replace("backup-", "verify-");
+
+/** The dumps that such a job loads. The backups of a disabled app have its files instead. */
+export const triedDumps = ({ copied }: AppBackupSettings) =>
+  copied.flatMap((volume) =>
+    "claim" in volume && volume.dump?.isDisabled === false ? { volume, dump: volume.dump } : [],
+  );
+
 /** Time for a copy. The first one of many photos takes a night. */
 export const copySeconds = 8 * 3600;
 

@@ -1,10 +1,12 @@
 import { regularJob } from "../../components/backup/changes/lastBackup";
-import { runJob } from "../../components/backup/changes/runJobs";
-import { verifyJobName } from "../../components/backup/restorer/jobs.ts";
+import { mayCreateBucket, runJob, sideBySide } from "../../components/backup/changes/runJobs";
+import { templateOf, verifyJobName } from "../../components/backup/restorer/jobs.ts";
 import {
   type AppBackupSettings,
   backupJobName,
   copySeconds,
+  triedDumps,
+  trialJobName,
 } from "../../components/backup/settings";
 import type { Config } from "../../config/schema";
 import { dataPlaces } from "../../stacks/appBackups";
@@ -62,7 +64,7 @@ function recorded<T>(
 }
 
 /**
- * Backs up the volumes and databases of an app or of all now, one after the other.
+ * Backs up the volumes and databases of an app or of all now.
  *
  * @returns the exit code: 1 if a backup failed.
  */
@@ -76,6 +78,16 @@ export async function backupAppConfigs(
 export const lacksJob = (name: string): string =>
   `${name} has no backup job, or one of an earlier Bramble: run pulumi up first`;
 
+/** Adds the reason of a failure to `troubles`. */
+const hasSucceeded = (work: Promise<void>, troubles: string[]): Promise<boolean> =>
+  work.then(
+    () => true,
+    (error: unknown) => {
+      troubles.push(error instanceof Error ? error.message : String(error));
+      return false;
+    },
+  );
+
 /** The same for some volumes and databases. */
 export async function backUp(
   context: AppConfigsContext,
@@ -84,23 +96,23 @@ export async function backUp(
   const { cluster, data } = await deployedIn(context);
   const troubles: string[] = [];
   await recorded(context, "backup", async ({ phase }) => {
-    for (const { copied } of things) {
-      const { name, tag } = copied;
+    const work = async ({ copied: { name, tag } }: BackedUp) => {
       const one = data.find((known) => known.tag === tag);
       const job = async () => {
         if (one === undefined) throw new Error(lacksJob(name));
         const fresh = regularJob(one, { name: freshName(backupJobName(name)), isRetried: true });
-        const { result, notes } = await runJob(cluster, fresh, one.hosts);
-        if (result === "failed") throw new Error(`${name} is not backed up: ${notes.join("; ")}`);
-        return notes;
+        const { result, notes, time } = await runJob(cluster, fresh, one.hosts);
+        const how = time === "" ? " is not backed up" : "";
+        if (result === "failed") throw new Error(`${name}${how}: ${notes.join("; ")}`);
+        cluster.tell(`${name}: ${["backed up", ...notes].join("; ")}`);
       };
-      await phase(`back up ${name}`, job).then(
-        (notes) => {
-          cluster.tell(`${name}: ${["backed up", ...notes].join("; ")}`);
-        },
-        (error: unknown) => troubles.push(error instanceof Error ? error.message : String(error)),
-      );
-    }
+      return hasSucceeded(phase(`back up ${name}`, job), troubles);
+    };
+    await sideBySide(
+      things,
+      work,
+      data.some(({ cronJob }) => mayCreateBucket(templateOf(cronJob))),
+    );
     if (troubles.length > 0)
       throw new Error(
         [...troubles, `${troubles.length} of ${things.length} backups failed`].join("\n"),
@@ -111,14 +123,22 @@ export async function backUp(
 
 /** Restores the newest backup of every app into a scratch folder or database. */
 export async function verifyAppConfigs(context: AppConfigsContext): Promise<number> {
-  for (const { namespace } of requiredSettings(context.config)) {
-    const said = await recorded(context, "backup", ({ phase }) =>
-      phase(`trial restore in ${namespace}`, () =>
-        runNow(context.kubectl, namespace, verifyJobName, copySeconds, context.clock),
-      ),
-    );
-    context.print(said);
-  }
+  const { kubectl, clock, print } = context;
+  const jobs = requiredSettings(context.config).flatMap((settings) => {
+    const trials = triedDumps(settings).map(({ volume }) => trialJobName(volume.name));
+    return [verifyJobName, ...trials].map((name) => ({ namespace: settings.namespace, name }));
+  });
+  await recorded(context, "backup", async ({ phase }) => {
+    const troubles: string[] = [];
+    const work = async ({ namespace, name }: (typeof jobs)[number]) => {
+      const job = () => runNow(kubectl, namespace, name, copySeconds, clock).then(print);
+      await hasSucceeded(phase(`trial restore by ${namespace}/${name}`, job), troubles);
+      return true;
+    };
+    // The first job prunes, which would take data away under the others.
+    await sideBySide(jobs, work, true);
+    if (troubles.length > 0) throw new Error(troubles.join("\n"));
+  });
   return 0;
 }
 

@@ -153,4 +153,27 @@ describe("a database server as an app", () => {
     assert.match(JSON.stringify(step), /"DUMP_PORT","value":"3307"/);
     assert.doesNotMatch(JSON.stringify(step), /secret|repository/i);
   });
+
+  it("has its dump loaded each week, away from its volume, its server and its devices (B14)", async () => {
+    const rights = { user: "root", node: "pi-2", devices: ["/dev/dri"] };
+    const { all } = await plan({ apps: { db: { ...db, ...rights, dump: "mysql" } } });
+    const trial = all("CronJob").find(
+      (one) => at(one, "metadata.name") === "verify-db-var-lib-mysql",
+    );
+    const pod = at(trial, "spec.jobTemplate.spec.template.spec");
+    assert.match(String(at(trial, "spec.schedule")), / \* \* 0$/);
+    assert.deepEqual(at(pod, "containers.0.command"), ["sh", "/scripts/dump.sh", "load"]);
+    assert.deepEqual(at(pod, "containers.0.volumeMounts.1"), {
+      name: "copies",
+      mountPath: "/var/lib/mysql",
+      subPath: "trial/databases",
+    });
+    assert.equal(at(pod, "containers.0.securityContext.runAsUser"), 0);
+    assert.doesNotMatch(JSON.stringify(pod), /"claimName":"db-|privileged|hostPath/);
+    assert.doesNotMatch(JSON.stringify(at(pod, "containers")), /secret|repository/i);
+    assert.equal(
+      reaches(all("NetworkPolicy"), end("verify-db-var-lib-mysql", "app-backups")),
+      false,
+    );
+  });
 });

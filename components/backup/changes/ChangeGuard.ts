@@ -7,7 +7,7 @@ import { until, type Watch } from "../../cluster/waiting";
 import { type Outside, valueOf, withHook } from "../../outside";
 import { readLedger, stoppedWaits } from "../observe";
 import { verifyJobName } from "../restorer/jobs.ts";
-import { copySeconds } from "../settings";
+import { copySeconds, sharedName } from "../settings";
 import { deleteHistory, savedData, staysUp } from "./checkpoints";
 import {
   type App,
@@ -27,7 +27,7 @@ import {
 } from "./deployed";
 import { lastBackup, notBackedUp, skipVariable } from "./lastBackup";
 import { hasStorage, isController, lacksFiles, ownerOf, ProgramApps } from "./ProgramApps";
-import { pullImages } from "./pullImages";
+import { clientImage, pullClient, pullImages } from "./pullImages";
 import { Stops } from "./Stops";
 import { type Run, type Scope, Update } from "./Update";
 import { differs } from "./version";
@@ -108,6 +108,10 @@ export class ChangeGuard {
     };
     if (/^(Cluster postgres\/postgres|Deployment mariadb\/mariadb)$/.test(`${kind} ${key}`))
       return hooked((step) => this.beforeServer(namespace, step));
+    if (this.isDumpJob(inputs)) {
+      const pull = this.outside.hook(`${key} can pull its image`, (step) => this.beforeJob(step));
+      return { props, opts: withHook(opts, "before", pull) };
+    }
     if (!this.apps.isOfApp(inputs)) return undefined;
     const before = (part: Part) => () => this.beforeUpdate(owner, part);
     if (kind === "Secret") return hooked(before("keys"));
@@ -276,6 +280,21 @@ export class ChangeGuard {
   /** An error of a hook would cancel the updates of other apps. The wait for this one fails instead. */
   private async report(error: string): Promise<void> {
     if (this.rollouts?.fail(error) !== true) await this.outside.announce(error, "error");
+  }
+
+  private isDumpJob(inputs: Inputs): boolean {
+    const partOf = inputs.metadata?.labels?.["app.kubernetes.io/part-of"];
+    const isJob = inputs.kind === "CronJob" && partOf === sharedName;
+    return isJob && clientImage(inputs as Controller) !== undefined;
+  }
+
+  /** The jobs of all databases on a server share one download. */
+  private async beforeJob({ oldInputs, newInputs }: pulumi.ResourceHookArgs): Promise<void> {
+    if (!this.run || !oldInputs || !newInputs) return;
+    const [old, wanted] = [oldInputs as Controller, newInputs as Controller];
+    const key = [old.metadata.namespace, clientImage(old), clientImage(wanted)].join();
+    if (!this.pulls.has(key)) this.pulls.set(key, pullClient(this.run, old, wanted));
+    await this.pulls.get(key);
   }
 
   private async beforeServer(server: string, step: pulumi.ResourceHookArgs): Promise<void> {

@@ -61,7 +61,10 @@ export async function lastBackup(
     (app) => app.controllers.every(isPulumis) && app.data.some((one) => saved.includes(one)),
   );
   const isStopped = (one: Data) => stopped.some((app) => app.data.includes(one));
-  await stops.during(stopped, () =>
-    runJobs(cluster, saved, (one) => regularJob(one, { isStopped: isStopped(one) })),
-  );
+  await stops.during(stopped, async () => {
+    const jobOf = (one: Data) => regularJob(one, { isStopped: isStopped(one) });
+    // An update keeps the files that its backup lacks. Here they may go with their volume.
+    for (const [tag, { isIncomplete, notes }] of await runJobs(cluster, saved, jobOf))
+      if (isIncomplete) throw new Error(`${tag}: ${notes.join("; ")}`);
+  });
 }

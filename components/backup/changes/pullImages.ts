@@ -6,8 +6,10 @@ import {
   type App,
   type Cluster,
   type Controller,
+  keyOf,
   livePods,
   podTemplate,
+  readDeployed,
   runsBesideApp,
   savedFolder,
   type Template,
@@ -29,15 +31,46 @@ const imagesIn = ({ spec }: Template) => [
 export async function pullImages(cluster: Cluster, app: App, live: Controller, wanted: Template) {
   const images = imagesIn(wanted).filter((one) => !imagesIn(podTemplate(live)).includes(one));
   if (images.length === 0) return;
-  const { name, namespace } = live.metadata;
-  const { nodeSelector, tolerations, imagePullSecrets } = wanted.spec ?? {};
+  const { nodeSelector } = wanted.spec ?? {};
   const pods = (await livePods(cluster.api, live)).filter((pod) => !pod.metadata.deletionTimestamp);
   const volumes = app.data.filter(({ cronJob }) => savedFolder(cronJob) && !runsBesideApp(cronJob));
   const host =
     nodeSelector?.["kubernetes.io/hostname"] ?? pods[0]?.spec.nodeName ?? volumes[0]?.hosts[0];
   const serves = live.spec.jobTemplate !== undefined || pods.some((pod) => pod.spec.nodeName);
   // Without a pod on a host that is up, there is nothing to protect.
-  if (!serves || (await deadHost(cluster.api, [host]))) return;
+  if (serves && !(await deadHost(cluster.api, [host])))
+    await pull(cluster, live.metadata, images, wanted, host);
+}
+
+/**
+ * Pulls the image with which a backup job makes its dump, before the job gets it. That is the image of
+ * the server, whose own update comes later: a typo in it would end the backups of a server that runs on.
+ *
+ * @throws RunError if it cannot be pulled.
+ */
+export async function pullClient(cluster: Cluster, old: Controller, wanted: Controller) {
+  const [before, image] = [old, wanted].map(clientImage);
+  if (before === undefined || image === undefined || image === before) return;
+  const { data } = await readDeployed(cluster.api, { namespaces: [old.metadata.namespace] });
+  const host = data.find(({ cronJob }) => keyOf(cronJob) === keyOf(old))?.hosts[0];
+  if (host !== undefined && !(await deadHost(cluster.api, [host])))
+    await pull(cluster, old.metadata, [image], podTemplate(wanted), host);
+}
+
+/** The image of a backup job's step that talks to a database server. */
+export const clientImage = (job: Controller): string | undefined =>
+  podTemplate(job).spec?.initContainers?.find(({ name }) =>
+    ["postgres", "mariadb", "dump"].includes(name ?? ""),
+  )?.image;
+
+async function pull(
+  cluster: Cluster,
+  { name, namespace }: Controller["metadata"],
+  images: readonly (string | undefined)[],
+  wanted: Template,
+  host: string | undefined,
+) {
+  const { nodeSelector, tolerations, imagePullSecrets } = wanted.spec ?? {};
   const spec = {
     ...(host === undefined ? { nodeSelector } : { nodeName: host }),
     tolerations,

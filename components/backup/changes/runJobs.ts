@@ -3,8 +3,15 @@ import { awaitJob } from "../../cluster/jobs";
 import { deadHost } from "../../cluster/nodes";
 import { patience } from "../../cluster/rollout/pods";
 import { until, type Watch } from "../../cluster/waiting";
-import { actionLabel, failed, type Outcome, outcomeOf } from "../restorer/jobs.ts";
-import { type Job, pathOf, type Pod, statusesOf } from "../restorer/objects.ts";
+import { actionLabel, failed, type Outcome, outcomeOf, stepsOf } from "../restorer/jobs.ts";
+import {
+  type Job,
+  pathOf,
+  type Pod,
+  type PodSpec,
+  statusesOf,
+  variableOf,
+} from "../restorer/objects.ts";
 import { mostJobs } from "../restorer/reconcile.ts";
 import { copySeconds } from "../settings";
 import type { Data } from "./deployed";
@@ -74,24 +81,62 @@ export async function runJob(
 }
 
 /**
- * Runs backup jobs, as many at once as the quotas leave room for.
+ * Works on as many items at once as the quotas leave room for jobs.
+ *
+ * @param work tells whether it has succeeded, and must not throw.
+ * @param isFirstAlone until it has succeeded once, it works on one item at a time.
+ */
+export async function sideBySide<T>(
+  items: readonly T[],
+  work: (item: T) => Promise<boolean>,
+  isFirstAlone: boolean,
+): Promise<void> {
+  const queue = items.values();
+  if (isFirstAlone) for (const item of queue) if (await work(item)) break;
+  const worker = async () => {
+    for (const item of queue) await work(item);
+  };
+  await Promise.all(Array.from({ length: mostJobs }, worker));
+}
+
+/**
+ * Whether a job may have to make a repository in a bucket. Two such jobs at once would break it, since
+ * a bucket has no folder to rename; see `create` in container/repository.sh.
+ */
+export function mayCreateBucket(pod: PodSpec): boolean {
+  const restic = stepsOf(pod).find(({ name }) => name === "restic");
+  const place = restic && variableOf(restic, "RESTIC_REPOSITORY");
+  return place?.startsWith("s3:") === true && restic !== undefined && !variableOf(restic, "KEEPER");
+}
+
+/**
+ * Runs backup jobs side by side, and tells which files they could not read.
  *
  * @returns their outcomes, by tag.
  * @throws Error with the first failure, once no job runs any more.
  */
-export async function runJobs(watch: Watch, all: readonly Data[], jobOf: (data: Data) => Job) {
+export async function runJobs(
+  watch: Watch,
+  all: readonly Data[],
+  jobOf: (data: Data) => Job & { readonly spec: { readonly template: { readonly spec: PodSpec } } },
+) {
   const outcomes = new Map<string, Outcome>();
-  const [queue, failures] = [all.values(), new Array<string>()];
-  const work = async () => {
-    for (const data of queue) {
-      if (failures.length > 0) return;
-      const outcome = await runJob(watch, jobOf(data), data.hosts);
-      // With a time, one of the two keepers has it.
-      if (outcome.result !== "failed" || outcome.time !== "") outcomes.set(data.tag, outcome);
-      else failures.push(`${data.tag}: ${outcome.notes.join("; ")}`);
-    }
+  const failures: string[] = [];
+  const work = async (data: Data) => {
+    if (failures.length > 0) return false;
+    const outcome = await runJob(watch, jobOf(data), data.hosts);
+    const line = `${data.tag}: ${outcome.notes.join("; ")}`;
+    // With a time, one of the two keepers has it.
+    if (outcome.result === "failed" && outcome.time === "") failures.push(line);
+    else outcomes.set(data.tag, outcome);
+    if (outcome.isIncomplete) watch.tell(line);
+    return outcomes.has(data.tag);
   };
-  await Promise.all(Array.from({ length: mostJobs }, work));
+  await sideBySide(
+    all,
+    work,
+    all.some((data) => mayCreateBucket(jobOf(data).spec.template.spec)),
+  );
   if (failures.length > 0) throw new Error(failures[0]);
   return outcomes;
 }

@@ -40,7 +40,7 @@ export const actionLabel = "bramble.dev/action";
 /** Former NFS exports are mounted below it, each under the name of its claim. */
 export const formerExports = "/former/";
 
-const stepsOf = ({ initContainers = [], containers }: PodSpec) => [
+export const stepsOf = ({ initContainers = [], containers }: PodSpec) => [
   ...initContainers,
   ...containers,
 ];
@@ -141,7 +141,7 @@ export function jobFrom(
   };
 }
 
-/** The newest backup of a tag; see `save_as` in container/restic.sh. */
+/** The newest backup of a tag; see `save_as` in container/save.sh. */
 export interface Head {
   readonly generation: number;
   /** The repositories that have it. */
@@ -154,6 +154,8 @@ export interface Outcome extends Partial<Head> {
   /** Of the backup; empty if there is none. */
   readonly time: string;
   readonly notes: readonly string[];
+  /** The backup lacks files that could not be read. The notes name them. */
+  readonly isIncomplete?: boolean;
 }
 
 /** A fill, and when it ended. */

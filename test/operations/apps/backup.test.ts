@@ -6,6 +6,7 @@ import { restoreAppConfig } from "../../../operations/apps/restore";
 import type { Kubectl } from "../../../operations/lib/kubectl";
 import { recordsOf } from "../../../operations/lib/records";
 import {
+  backedUp,
   type FakeStack,
   from,
   shop,
@@ -73,6 +74,28 @@ describe("bramble apps backup", () => {
       assert.equal(stack.cluster.done.length, 4);
     }),
   );
+
+  const s3 = { endpoint: "https://s3.lan", bucket: "copies" };
+  for (const [how, ops, wanted] of [
+    ["side by side", backedUp, [4]],
+    [
+      "one first, if that may have to make the repository in a bucket",
+      { appBackups: { s3 } },
+      [1, 3],
+    ],
+  ] as const)
+    it(
+      `runs its jobs ${how}`,
+      from({ ...file, ops }, async (stack) => {
+        const { cluster } = stack;
+        const counts = new Set<number>();
+        const isRunning = (job: { status?: object }) =>
+          !JSON.stringify(job.status ?? {}).includes("Complete");
+        cluster.loops.push(() => counts.add(cluster.all("jobs").filter(isRunning).length));
+        await backUp(stack);
+        assert.deepEqual([...counts].filter(Boolean), wanted);
+      }),
+    );
 
   it(
     "makes no job for data that is only on a dead host, and saves the rest",
@@ -143,6 +166,7 @@ describe("bramble apps backup", () => {
       );
       assert.match(said, /2 file\(s\) restored/);
       assert.match(asked[0] ?? "", /--from=cronjob\/app-configs-verify /);
+      assert.equal(asked.filter((one) => one.includes("=cronjob/verify-store-data-db ")).length, 1);
     }),
   );
 });

@@ -59,6 +59,8 @@ export class FakeCluster extends FakeApi {
   diedAt: number | undefined;
   /** Backup jobs for which `<action> <tag>` matches fail. */
   failing = /^$/;
+  /** The tag of a volume with a file that its jobs cannot read. */
+  unreadable: string | undefined;
   /** `<action> <tag>` of each backup job, and `before <image>`, as they ended. */
   readonly done: string[] = [];
   /** What must never happen, and has. */
@@ -228,7 +230,7 @@ export class FakeCluster extends FakeApi {
     const report = (phase: string, status: object, more: object = {}) => {
       const containerStatuses = containers.map(({ name, image }) => {
         const waiting = { reason: "ErrImagePull", message: `${image ?? ""}: not found` };
-        return { name, ...(image?.endsWith(":typo") ? { state: { waiting } } : status) };
+        return { name, ...(isTypo(image) ? { state: { waiting } } : status) };
       });
       pod.status = { ...pod.status, phase, containerStatuses, ...more };
     };
@@ -244,7 +246,7 @@ export class FakeCluster extends FakeApi {
           this.get("secrets", "apps", name)?.data?.[key] === undefined,
       );
     const age = this.steps.get(pod) ?? 0;
-    if (containers.some(({ image }) => image?.endsWith(":typo"))) {
+    if (containers.some(({ image }) => isTypo(image))) {
       report("Pending", { state: { terminated: { exitCode: 0 } } });
       return;
     }
@@ -340,11 +342,16 @@ export class FakeCluster extends FakeApi {
     this.done.push(name);
     if (this.failing.test(name)) return [1, "noise\nthe destination cannot be read\n"];
     const generation = this.second * 10 + (this.backups.length % 10);
-    const told = { time: this.time, generation, places: ["nas"] };
+    const lacks = this.unreadable === tag && { isIncomplete: true, notes: ["saved without: key"] };
+    const told = { time: this.time, generation, places: ["nas"], ...lacks };
     if (action === "create" || action === "emptied") return [0, '{"result":"unchanged"}'];
     if (action !== "restore" && action !== "empty") {
       if (!isDraft) this.backups.push({ ...this.contentOf(tag), tag, generation, reason: action });
-      return [0, JSON.stringify({ result: "saved", ...told })];
+      const hasFailed = lacks !== false && action === "save";
+      return [
+        Number(hasFailed),
+        JSON.stringify({ result: hasFailed ? "failed" : "saved", ...told }),
+      ];
     }
     const writer = this.all<Pod>("pods").find(
       (one) =>
@@ -368,6 +375,8 @@ export class FakeCluster extends FakeApi {
     ];
   }
 }
+
+const isTypo = (image = "") => image.endsWith("typo");
 
 const isReady = ({ status, metadata }: Pod) =>
   status.conditions?.[0]?.status === "True" && !metadata.deletionTimestamp;

@@ -98,9 +98,11 @@ export class FakeStack {
 
   async up(file: Sections = this.file, trouble: Trouble = {}, isPreview = false): Promise<Ended> {
     this.file = file;
-    const secrets = JSON.stringify(file).includes("shopPassword")
-      ? { shopPassword: this.password }
-      : {};
+    const text = JSON.stringify(file);
+    const secrets = {
+      ...(text.includes("shopPassword") && { shopPassword: this.password }),
+      ...(text.includes('"s3"') && { snapshotS3AccessKey: "id", snapshotS3SecretKey: "key" }),
+    };
     const { registrations } = await runProgram(
       { ...base, ops: backedUp, ...file },
       { secrets, outputs: plausibleOutputs },

@@ -72,9 +72,6 @@ const inBoth = (sql: string) =>
 
 const sums = async () => (await inBoth("SELECT sum(n) FROM entries")).split("\n");
 
-const forBoth = (verb: string, ...options: string[]) =>
-  Promise.all(Object.keys(claims).map((app) => command("apps", verb, app, ...options)));
-
 describe("databases that run as apps", () => {
   inTurn();
   let beforeDumps: string;
@@ -96,8 +93,9 @@ describe("databases that run as apps", () => {
     assert.deepEqual(await sums(), ["3", "3"]);
   });
 
-  it("come back from their dumps by themselves when their volumes are lost", async () => {
-    await forBoth("backup");
+  it("come back from their dumps, which the check has loaded, when their volumes are lost", async () => {
+    const tried = await command("apps", "backup");
+    assert.equal(tried.match(/the dump is loaded/g)?.length, 2, tried);
     await inBoth("INSERT INTO entries VALUES (4)");
     const pods = "pods -n apps -l 'app.kubernetes.io/name in (db, notes)'";
     await kubectl("scale -n apps deployment db notes --replicas 0");

@@ -362,6 +362,47 @@ describe("the image of a database server", () => {
   );
 });
 
+describe("a typo in the image of a database server (B14)", () => {
+  const store = (tag: string) => ({
+    image: `mongo:${tag}`,
+    dump: "mongodb",
+    port: 27017,
+    volumes: { "/data/db": { size: "1Gi" } },
+  });
+  const apps = { shop: shop("1"), store: store("8.0") };
+  for (const [server, file] of [
+    ["Bramble's", { apps, services: { postgres: { version: "18.9-typo" } } }],
+    ["an app's", { apps: { ...apps, store: store("typo") } }],
+  ] as const)
+    it(
+      `leaves the backup jobs of ${server} as they are`,
+      from({ apps }, async (stack) => {
+        const { error } = await stack.up(file);
+        assert.match(error, /is not updated, and runs on: .*typo: not found/);
+        assert.doesNotMatch(JSON.stringify(stack.cluster.all("cronjobs")), /typo/);
+        assertWhole(stack, "1");
+      }),
+    );
+});
+
+describe("a file that the backup cannot read (B2)", () => {
+  it(
+    "is named by an update, which goes on, and stops the removal of its app",
+    from({ apps: { shop: shop("1"), worker } }, async (stack) => {
+      stack.cluster.unreadable = "apps.shop-data";
+      const { error, said } = await stack.up({ apps: { shop: shop("2"), worker } });
+      assert.equal(error, "");
+      assert.match(said, /apps\.shop-data: saved without: key/);
+      assert.match(
+        (await stack.up({ apps: { worker } })).error,
+        /shop is not removed.*saved without: key/,
+      );
+      await stack.settle();
+      assertWhole(stack, "2");
+    }),
+  );
+});
+
 describe("a run that removes an app", () => {
   const services = { postgres: { version: "18.99-minimal-trixie" } };
   for (const [what, file] of [
