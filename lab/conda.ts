@@ -40,37 +40,6 @@ export function installKubernetes(version = kubernetesVersion): Promise<string> 
   });
 }
 
-/** Debian's is too old to tell a missing repository from one that is away. */
-const restic = "restic=0.18.1";
-
-export const resticFolder = (): string => folderFor("restic", restic);
-
-/** Installs restic, once, and returns the folder above `bin`. */
-export function installRestic(): Promise<string> {
-  return cached(resticFolder(), async (folder) => {
-    await condaFolder(join(folder, "all"), "--no-deps", restic);
-    renameSync(join(folder, "all", "bin"), join(folder, "bin"));
-  });
-}
-
-const databaseServers = {
-  postgres: ["postgresql=18"],
-  mysql: ["mysql-server=9", "mysql-client=9"],
-  mongodb: ["mongodb=8", "mongo-tools"],
-};
-
-/** Where a server expects its folder to be mounted: its user cannot enter root's cache. */
-export const databasePrefix = "/tmp/bramble-database";
-
-/** Installs a database server with its clients, once, and returns the folder above `bin`. */
-export async function installDatabase(kind: keyof typeof databaseServers): Promise<string> {
-  const packages = databaseServers[kind];
-  const installed = await cached(folderFor(kind, [packages, databasePrefix]), (folder) =>
-    condaFolder(join(folder, "all"), "--relocate-prefix", databasePrefix, ...packages),
-  );
-  return join(installed, "all");
-}
-
 export const composeVersion = "5.5.1";
 
 /** Installs Docker Compose, once, and returns the program. */

@@ -59,8 +59,14 @@ export async function rootFileSystem(): Promise<string> {
 }
 
 /** Fills a folder from Debian packages, with options of mmdebstrap. */
-export async function debianFolder(folder: string, ...options: readonly string[]): Promise<void> {
-  await script("debian.sh", folder, "http://deb.debian.org", ...options);
+export async function debianFolder(
+  folder: string,
+  options: readonly string[],
+  suite = "bookworm",
+): Promise<void> {
+  await fullOutputOf(join(scripts, "debian.sh"), [folder, "http://deb.debian.org", ...options], {
+    environment: { DEBIAN_SUITE: suite },
+  });
 }
 
 /** Programs that lab hosts need, with their Debian packages. */

@@ -51,6 +51,9 @@ const metallb = (name: "controller" | "speaker"): LabImage => ({
 /** Like Kubernetes' own pause container, it ends when it is told to. */
 const pause = ["sh", "-c", "trap 'exit 0' TERM INT; sleep infinity & wait"];
 
+/** What the images of the backup jobs have of Alpine. */
+const alpine = ["base", "busybox"] as const;
+
 const databases = ["base", "node", "debian", "databases"] as const;
 
 /** All images that the lab has without a registry to pull from. Those that need compiling come last. */
@@ -61,10 +64,10 @@ export const labImages: readonly LabImage[] = [
   { replaces: images.pause, layers: ["base"], entrypoint: pause },
   // Earlier releases, and their stand-ins for k3s, ask for this tag.
   { replaces: { ...images.pause, tag: "3.6" }, layers: ["base"], entrypoint: pause },
-  { replaces: images.busybox, layers: ["base"], entrypoint: ["sh"] },
+  { replaces: images.busybox, layers: alpine, entrypoint: ["sh"] },
   { replaces: images.node, layers: ["base", "node"], entrypoint: ["node"] },
-  { replaces: images.restic, layers: ["backup", "restic"], entrypoint: ["restic"] },
-  { replaces: images.python, layers: ["backup"], entrypoint: ["python3"] },
+  { replaces: images.restic, layers: [...alpine, "backup", "restic"], entrypoint: ["restic"] },
+  { replaces: images.python, layers: [...alpine, "backup"], entrypoint: ["python3"] },
   { replaces: images.postgres, layers: databases, entrypoint: [] },
   { replaces: chartImages.valkey, layers: databases, entrypoint: ["valkey-server"] },
   { replaces: chartImages.traefik, layers: ["base", "traefik"], entrypoint: ["traefik"] },

@@ -5,19 +5,14 @@ import { projectDirectory } from "../../operations/lib/stackFile";
 import { type Image, images } from "../../catalogue/images";
 import { shellQuote } from "../../components/remote/render";
 import { cached, digestOf, folderFor } from "../cache";
-import {
-  argoCdVersion,
-  resticFolder,
-  installRestic,
-  condaFolder,
-  installKubernetes,
-  kubernetesFolder,
-} from "../conda";
+import { argoCdVersion, condaFolder, installKubernetes, kubernetesFolder } from "../conda";
 import { fullPrograms } from "../full/programs";
 import { buildTools, toolsFolder } from "../goPrograms";
 import { buildGoModule, builtPrograms, type GoModule } from "../goModules";
 import { debianFolder } from "../hosts";
 import { fullOutputOf } from "../programs";
+import { jobPackages, jobPrograms, restic, shipped } from "../shipped";
+import { shippedSuite, unpacked, unpackedFolder } from "../shipped";
 
 /** A compressed layer of an image, in the cache. */
 export interface Layer {
@@ -101,7 +96,7 @@ function fromDebian(...packages: readonly string[]): Recipe {
   return {
     inputs: () => [include, tidy],
     fill: async (root) => {
-      await debianFolder(root, "--variant=extract", include);
+      await debianFolder(root, ["--variant=extract", include]);
       await fullOutputOf("sh", ["-euc", tidy, "sh", root]);
     },
   };
@@ -112,7 +107,7 @@ function fromDebian(...packages: readonly string[]): Recipe {
  *
  * @param script a file of this folder that runs in it afterwards.
  */
-function installed(script: string, ...packages: readonly string[]): Recipe {
+function installed(suite: string, script: string, ...packages: readonly string[]): Recipe {
   const file = join(__dirname, script);
   const options = [
     "--variant=essential",
@@ -120,9 +115,13 @@ function installed(script: string, ...packages: readonly string[]): Recipe {
     ...["doc", "man", "locale"].map((name) => `--dpkgopt=path-exclude=/usr/share/${name}/*`),
   ];
   return {
-    inputs: () => [options, digestOf(file)],
+    inputs: () => [suite, options, digestOf(file)],
     fill: (root) =>
-      debianFolder(root, ...options, `--customize-hook=chroot "$1" bash <${shellQuote(file)}`),
+      debianFolder(
+        root,
+        [...options, `--customize-hook=chroot "$1" bash <${shellQuote(file)}`],
+        suite,
+      ),
   };
 }
 
@@ -155,8 +154,9 @@ function fromConda(...packages: readonly string[]): Recipe {
 
 /** Packages of PyPI, in /app. */
 function fromPyPi(...packages: readonly string[]): Recipe {
-  // For the Python of Debian 12, whichever this machine has.
-  const options = ["--quiet", "--no-compile", "--only-binary=:all:", "--python-version=3.11"];
+  // For the Python of the layer `backup`, whichever this machine has.
+  const python = `--python-version=${shipped.python.programs.python}`;
+  const options = ["--quiet", "--no-compile", "--only-binary=:all:", python];
   return {
     inputs: () => [options, packages],
     fill: (root) =>
@@ -223,8 +223,18 @@ const recipes = {
     },
   },
   /** Tools of the apps' backups. */
-  backup: fromDebian("jq", "python3", "openssh-client"),
-  restic: fromCache(resticFolder, installRestic, "bin/restic", "/usr/bin/restic"),
+  backup: {
+    inputs: () => jobPackages,
+    fill: (root) => jobPrograms(join(root, condaPrefix), condaPrefix),
+  },
+  restic: fromGo(restic),
+  /** Takes the place of the older BusyBox of `base`. */
+  busybox: fromCache(
+    () => unpackedFolder(shippedSuite, "busybox-static"),
+    () => unpacked(shippedSuite, "busybox-static"),
+    "usr/bin/busybox",
+    "/bin/busybox",
+  ),
   /** What PostgreSQL's image has of Debian. */
   debian: fromDebian("findutils", "tar", "perl-base", "libc-bin"),
   databases: fromConda(
@@ -232,8 +242,9 @@ const recipes = {
     `valkey-server=${condaVersions.valkey}`,
   ),
   pgvector: fromConda("--no-deps", `pgvector=${condaVersions.pgvector}`),
-  mariadb: installed("mariadb.sh", "mariadb-server", "mariadb-client"),
+  mariadb: installed(shippedSuite, "mariadb.sh", "mariadb-server", "mariadb-client"),
   wordpress: installed(
+    "bookworm",
     "wordpress.sh",
     ...["apache2", "libapache2-mod-php", "php-mysql", "php-xml", "mariadb-client"],
     ...["wordpress", "wordpress-theme-twentytwentythree"],

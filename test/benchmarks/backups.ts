@@ -3,10 +3,10 @@
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { memoryLimit, resticLimits } from "../../components/backup/renderPod";
-import { installRestic } from "../../lab/conda";
 import { projectDirectory } from "../../operations/lib/stackFile";
 import { runMain } from "../../operations/lib/terminal";
 import { withFolder } from "../support/folders";
+import { installJobPrograms, jobsPrefix } from "../tiers/backups/programs";
 
 const scripts = join(projectDirectory, "components/backup/container");
 const save = `python3 ${scripts}/databases.py copy $BACKUP; ACTION=save sh ${scripts}/restic.sh`;
@@ -64,6 +64,7 @@ function many(run: Run): void {
 
 runMain(([only]) =>
   withFolder(async (cwd) => {
+    await installJobPrograms();
     const paths = {
       BACKUP: "backup",
       RESULT_FILE: "result",
@@ -75,7 +76,7 @@ runMain(([only]) =>
     const env = {
       ...Object.fromEntries(Object.entries(paths).map(([name, path]) => [name, join(cwd, path)])),
       ...resticLimits,
-      PATH: `${await installRestic()}/bin:${process.env["PATH"] ?? ""}`,
+      PATH: `${jobsPrefix}/bin:${process.env["PATH"] ?? ""}`,
       CLUSTER: "home",
       STACK: "home",
       KIND: "volume",

@@ -138,6 +138,7 @@ export const slots: readonly Slot[] = [
   of("lab")("lab", 4, "hosts standin"),
   of("backups")("backups", 9, "mariadb model places repositories volumes", data),
   of("backups")("timeline", 3, "download timeline", data),
+  of("backups")("untidy-data", 3, "programs untidy postgres", data),
   of("backups")("dump-scripts", 4, "dumps", data),
   of("scripts")(
     "scripts",

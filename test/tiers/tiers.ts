@@ -9,10 +9,11 @@ import { downloadClients, installClients } from "./media/programs";
 import { installServers } from "./registry/servers";
 import { debianRoot, suite } from "./scripts/debian";
 import { testedEngine, testedPlugins } from "./support/engine";
-import { composeVersion, installCompose, installRestic } from "../../lab/conda";
+import { composeVersion, installCompose } from "../../lab/conda";
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { sftpServer } from "./backups/bench";
+import { installJobPrograms } from "./backups/programs";
 
 /** A deeper tier of tests: what it needs, what it runs on, and what it leaves when it is stopped. */
 export interface Tier {
@@ -82,7 +83,7 @@ export const tiers = {
   },
   backups: {
     trouble: () => {
-      const missing = ["busybox", "jq", "python3", "micromamba", "mariadbd", "mariadb-dump"].filter(
+      const missing = ["go", "micromamba", "mmdebstrap", "setpriv"].filter(
         (name) => spawnSync(name, ["--help"]).error,
       );
       if (!existsSync(sftpServer)) missing.push("openssh-sftp-server");
@@ -92,7 +93,9 @@ export const tiers = {
         : "it mounts small disks: run it as root on Linux";
     },
     prepare: () =>
-      installRestic().then(() => "the scripts of the backup jobs, with real restic and BusyBox"),
+      installJobPrograms().then(
+        () => "the scripts of the backup jobs, with the programs of their images",
+      ),
     labs: [],
   },
   compose: {

@@ -4,9 +4,10 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "no
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gateScript } from "../../../components/backup/gate";
+import { ownerCapabilities } from "../../../components/backup/renderPod";
 import type { Outcome } from "../../../components/backup/restorer/jobs.ts";
-import { resticFolder } from "../../../lab/conda";
 import { projectDirectory } from "../../../operations/lib/stackFile";
+import { databasePrefix, installDatabase, jobsPrefix, type ServerName } from "./programs";
 import { writeQuickKey } from "./quickKey";
 
 type Variables = Record<string, string>;
@@ -20,13 +21,14 @@ let blank: string | undefined;
 
 /**
  * A volume and two keepers, each on a small disk of its own, and the steps of the jobs as their pods
- * run them: with real restic, and BusyBox's tools as in its image.
+ * run them: with the programs of their images, and with no more rights than they have there.
  */
 export class Bench {
   readonly root = mkdtempSync(join(tmpdir(), "bramble-backups-"));
   private readonly disks = ["backup/config", "a", "b"];
+  private readonly mounts = [...this.disks, "programs"];
   readonly environment: Variables = {
-    PATH: `${join(resticFolder(), "bin")}:${process.env["PATH"] ?? ""}`,
+    PATH: `${this.path("programs/bin")}:${process.env["PATH"] ?? ""}`,
     TZ: "UTC",
     TMPDIR: this.path("tmp"),
     BACKUP: this.path("backup"),
@@ -46,9 +48,11 @@ export class Bench {
   constructor() {
     for (const disk of this.disks)
       this.sh(`mkdir -p ${disk} && mount -t tmpfs -o size=32m,mode=777 tmpfs ${disk}`);
-    this.sh(
-      "mkdir tmp tools faults; busybox --install -s tools; echo correct >password; : >former",
-    );
+    // Another user can enter neither root's cache nor, perhaps, the project.
+    this
+      .sh(`mkdir tmp tools faults programs; mount --bind -o ro ${jobsPrefix} programs; cp -r ${scripts} container
+      chmod -R a+rX container; chmod 755 .; chmod 777 tmp backup
+      busybox --install -s tools; echo correct >password; : >former`);
     if (blank === undefined) {
       this.sh("restic init");
       this.quicken("a");
@@ -63,6 +67,20 @@ export class Bench {
 
   repository(keeper: string): string {
     return this.path(`${keeper}/app-configs/home`);
+  }
+
+  /** Lets the jobs run as this user, as for a media app or a volume on NFS. */
+  runAs(user: number): void {
+    this.environment["JOB_USER"] = String(user);
+    this.sh(`chown -R ${user}:${user} a b $V`);
+  }
+
+  /** Puts a database server and its clients on the PATH, in place of any other. */
+  async useServer(name: ServerName): Promise<void> {
+    const folder = await installDatabase(name);
+    this.mounts.push(databasePrefix);
+    this.sh(`mkdir -p ${databasePrefix}; mount --bind -o ro ${folder} ${databasePrefix}`);
+    this.environment["PATH"] = `${databasePrefix}/bin:${this.environment["PATH"] ?? ""}`;
   }
 
   useBoth(): void {
@@ -120,30 +138,44 @@ export class Bench {
       const script = `#!/bin/sh\nPATH=\${PATH#*:} ${name} "$@"; code=$?\necho >>$TMPDIR/count\n[ $(wc -l <$TMPDIR/count) -lt ${killAt} ] || kill -9 0\nexit $code`;
       writeFileSync(this.path(`faults/${name}`), script, { mode: 0o755 });
     }
-    const python = (verb: string) => `python3 ${scripts}/databases.py ${verb} $BACKUP`;
+    const python = (verb: string) => `python3 container/databases.py ${verb} $BACKUP`;
     // Debian's BusyBox shell runs its own tools whatever PATH says.
     const shell = killAt === undefined && !("CLOCK" in more) ? "sh" : "dash";
     // As in a container, nothing outlives the shell.
-    const restic = `PATH=$PWD/faults:$PWD/tools:$PATH setsid ${shell} ${scripts}/restic.sh &
+    const restic = `PATH=$PWD/faults:$PWD/tools:$PATH setsid ${shell} $PWD/container/restic.sh &
       code=0; wait $! || code=$?; kill -9 -$! 2>/dev/null || true; (exit $code)`;
     const isDatabase = this.environment["KIND"] === "database";
-    const mariadb = `bash ${scripts}/mariadb.sh`;
+    const server =
+      "PGHOST" in this.environment ? "sh container/postgres.sh" : "bash container/mariadb.sh";
     const dumps = ["save", "checkpoint", "safety"].includes(action);
     const steps = isDatabase
-      ? [dumps && mariadb, action !== "create" && restic, !dumps && mariadb]
+      ? [dumps && server, action !== "create" && restic, !dumps && server]
       : [
           action === "save" && python("copy"),
           action === "save" &&
             "DUMP_MOUNT" in this.environment &&
-            `sh ${scripts}/dump.sh save $SAVE`,
+            `sh container/dump.sh save $SAVE`,
           restic,
           action === "verify" && python("check"),
           "true",
         ];
-    const { status, stdout, stderr } = this.spawn(steps.filter(Boolean).join("\n"), {
-      ...more,
-      ACTION: action,
-    });
+    const user = this.environment["JOB_USER"];
+    const capabilities = ownerCapabilities.map((one) => `,+${one.toLowerCase()}`).join("");
+    const rights = user
+      ? `--reuid=${user} --regid=${user} --clear-groups`
+      : `--inh-caps=-all --bounding-set=-all${capabilities}`;
+    const { status, stdout, stderr } = this.spawn(
+      `exec setpriv ${rights} bash --norc -ec "$STEPS"`,
+      {
+        // The pod of the weekly check mounts no volume.
+        ...(action === "verify" && {
+          BACKUP: this.sh("mkdir -m 777 backup/weekly; realpath backup/weekly"),
+        }),
+        ...more,
+        STEPS: steps.filter(Boolean).join("\n"),
+        ACTION: action,
+      },
+    );
     const file = this.path("tmp/result");
     const told = JSON.parse(
       (existsSync(file) && readFileSync(file, "utf8")) || "{}",
@@ -217,7 +249,7 @@ export class Bench {
   }
 
   close(): void {
-    for (const disk of this.disks)
+    for (const disk of this.mounts)
       this.sh(`while mountpoint -q ${disk}; do umount --lazy ${disk}; done`);
     rmSync(this.root, { recursive: true });
   }

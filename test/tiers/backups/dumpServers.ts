@@ -1,6 +1,11 @@
+import type { ServerName } from "./programs";
+import { mongoSchema, mysqlSchema, postgresSchema } from "./schemas";
+
 /** A real server, set up as its official image would with these variables. All are lines of bash. */
 export interface Server {
   readonly preset: "postgres" | "mariadb" | "mysql" | "mongodb";
+  /** Default: those of the preset. */
+  readonly programs?: ServerName;
   readonly variables: Record<string, string>;
   readonly options?: string;
   readonly create: string;
@@ -11,11 +16,15 @@ export interface Server {
   /** Prints `whole`, as the app's user and over the network. */
   readonly read: string;
   readonly whole: string;
+  /** Creates the hard schema of its kind, and prints it with its rows. */
+  readonly hard: { readonly create: string; readonly read: string };
   /** One of its files, which a dump makes needless. */
   readonly file: string;
 }
 
 export const password = `it's a "$ecret" \\ &`;
+
+const withInput = (command: string, input: string) => `${command} <<'INPUT'\n${input}\nINPUT`;
 
 const psql = (user: string, database: string) =>
   `PGPASSWORD=$PASSWORD psql -XAtq -v ON_ERROR_STOP=1 -h 127.0.0.1 -p $DUMP_PORT -U '${user}' ${database}`;
@@ -43,6 +52,13 @@ END`,
   change: `${psql("app", "notes")} -c 'DELETE FROM notes'`,
   read: `${psql("app", "notes")} -c 'TABLE notes' -c 'SHOW work_mem'`,
   whole: 'Grüße 🍇\nCREATE ROLE "The Boss";\n7MB',
+  hard: {
+    create: withInput(
+      psql("The Boss", "notes"),
+      `${postgresSchema.extensions} SET ROLE app; SET search_path = "$user", public; ${postgresSchema.create}`,
+    ),
+    read: withInput(psql("app", "notes"), postgresSchema.read),
+  },
   file: "pg_control",
 };
 
@@ -83,12 +99,18 @@ END`,
     read: `${app} -e 'SELECT * FROM Shown; SELECT count(*) FROM log'; ${health} -e 'DO 1'
       for way in "-S run/socket" "-h 127.0.0.1 -P $DUMP_PORT"; do ${client} $way -u root -e 'SELECT "root is open"' || true; done`,
     whole: "Grüße 🍇\t00FF0D0A5C27\t4\n1",
+    hard: {
+      create: withInput(app, mysqlSchema(preset).create),
+      read: withInput(app, mysqlSchema(preset).read),
+    },
     file: "ibdata1",
   };
 }
 
-const mongo = (tool: string) =>
-  `${tool} --quiet -h 127.0.0.1:$DUMP_PORT -u boss -p "$PASSWORD" --authenticationDatabase admin -d notes -c notes`;
+const mongoLogin =
+  '--quiet -h 127.0.0.1:$DUMP_PORT -u boss -p "$PASSWORD" --authenticationDatabase admin';
+
+const mongo = (tool: string) => `${tool} ${mongoLogin} -d notes -c notes`;
 
 /** conda-forge has no shell of MongoDB, so this sends `createUser` as an OP_MSG. */
 const createUser = `python3 - <<'END'
@@ -118,7 +140,13 @@ const mongodb: Server = {
   change: `${mongo("mongoimport")} <<<'{"_id":2}'`,
   read: mongo("mongoexport"),
   whole: '{"_id":"Grüße 🍇"}',
+  hard: mongoSchema(mongoLogin),
   file: "WiredTiger.wt",
+};
+
+export const earlierMariadb: Server = {
+  ...mysql("mariadb", { MYSQL_ROOT_PASSWORD_FILE: "secret" }),
+  programs: "earlierMariadb",
 };
 
 export const servers: Record<string, Server> = {

@@ -1,15 +1,15 @@
 import assert from "node:assert/strict";
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, writeFileSync } from "node:fs";
-import { databasePrefix, installDatabase } from "../../../lab/conda";
+import { existsSync, statSync, writeFileSync } from "node:fs";
+import { rescueCommands } from "../../../config/appServerRules";
 import { freePort } from "../../../operations/apps/podCommands";
 import { eventually } from "../support/eventually";
 import { inTurn } from "../support/order";
-import { Bench, on, scripts } from "./bench";
-import { password, servers } from "./dumpServers";
+import { Bench, on } from "./bench";
+import { earlierMariadb, password, type Server, servers } from "./dumpServers";
 
-const load = `sh ${scripts}/dump.sh load`;
+const load = "sh container/dump.sh load";
 
 function useDump(bench: Bench, folder: string, more: Record<string, string>): void {
   Object.assign(bench.environment, {
@@ -22,46 +22,63 @@ function useDump(bench: Bench, folder: string, more: Record<string, string>): vo
   });
 }
 
+/** A server on the volume of a bench, which loads what a restore has left before it starts. */
+function serverOn(bench: Bench, server: Server) {
+  const { preset, options = "" } = server;
+  let running: ChildProcess | undefined;
+  const stop = async () => {
+    if (running?.kill()) await once(running, "exit");
+  };
+  const start = async () => {
+    const said = bench.sh(`${load} ${options} 2>&1`);
+    const { root: cwd, environment: env } = bench;
+    running = spawn("bash", ["-c", server.start], { cwd, env, stdio: "ignore" });
+    await eventually(() => bench.sh(`${server.isUp}; echo up`), Boolean, 90);
+    return said;
+  };
+  const create = async () => {
+    bench.leave("backup/config", 2_000_000);
+    bench.leave("a", 200_000);
+    useDump(bench, preset === "postgres" ? "/18/docker" : "", {
+      ...server.variables,
+      DUMP_PRESET: preset,
+      DUMP_HOST: "127.0.0.1",
+      DUMP_PORT: String(await freePort()),
+      PASSWORD: password,
+      AS: "chroot --userspec=65534:65534 /",
+    });
+    writeFileSync(bench.path("secret"), `${password}\n`);
+    await bench.useServer(server.programs ?? preset);
+    bench.sh(`mkdir -p run $DUMP_FOLDER; chmod 777 run; chown -R 65534:65534 $V; ${server.create}`);
+    await start();
+    bench.sh(server.fill);
+  };
+  return { create, start, stop };
+}
+
+/** The weekly check: its second step has the downloaded folder where the server has its volume. */
+function trial(bench: Bench, command: string): string {
+  const { log } = bench.succeeds("trial");
+  const step = `mount --bind backup/trial/databases $V; ${command}`;
+  return log + bench.sh('unshare --mount bash -ec "$STEP"', { STEP: step });
+}
+
 for (const [title, server] of Object.entries(servers)) {
   describe(`dump-presets.sh with ${title}`, () => {
     inTurn();
-    const { preset, options = "" } = server;
+    const { options = "" } = server;
     let bench: Bench;
-    let running: ChildProcess | undefined;
-    const stop = async () => {
-      if (running?.kill()) await once(running, "exit");
-    };
-    const start = async () => {
-      bench.sh(`${load} ${options}`);
-      const { root: cwd, environment: env } = bench;
-      running = spawn("bash", ["-c", server.start], { cwd, env, stdio: "ignore" });
-      await eventually(() => bench.sh(`${server.isUp}; echo up`), Boolean, 90);
-    };
+    let start: () => Promise<unknown>, stop: () => Promise<void>;
 
     before(async () => {
       bench = new Bench();
-      bench.leave("backup/config", 2_000_000);
-      bench.leave("a", 200_000);
-      useDump(bench, preset === "postgres" ? "/18/docker" : "", {
-        ...server.variables,
-        DUMP_PRESET: preset,
-        DUMP_HOST: "127.0.0.1",
-        DUMP_PORT: String(await freePort()),
-        PASSWORD: password,
-        AS: "chroot --userspec=65534:65534 /",
-        PATH: `${databasePrefix}/bin:${bench.environment["PATH"] ?? ""}`,
-      });
-      writeFileSync(bench.path("secret"), `${password}\n`);
-      const programs = preset === "mariadb" ? databasePrefix : await installDatabase(preset);
-      bench.sh(`mkdir -p ${databasePrefix} run $DUMP_FOLDER; mount --bind -o ro ${programs} ${databasePrefix}
-        chmod 755 .; chmod 777 tmp run; chown -R 65534:65534 $V; ${server.create}`);
-      await start();
-      bench.sh(server.fill);
+      const own = serverOn(bench, server);
+      ({ start, stop } = own);
+      await own.create();
     });
 
     after(async () => {
       await stop();
-      bench.sh(`umount --lazy ${databasePrefix}`);
       bench.close();
     });
 
@@ -101,6 +118,34 @@ for (const [title, server] of Object.entries(servers)) {
       assert.equal(bench.sh(server.read), server.whole);
     });
 
+    it("brings a hard schema back, which the weekly check has loaded too (B14)", async () => {
+      bench.sh(server.hard.create);
+      const before = bench.sh(server.hard.read);
+      assert.match(before, /Crème/);
+      bench.succeeds("save");
+      const said = trial(bench, `$AS sh -c 'cd $0; exec "$@"' $PWD ${load} ${options}`);
+      assert.match(said, /trying the dump of [^]*the dump is loaded/);
+      await stop();
+      bench.lose();
+      bench.succeeds("fill");
+      await start();
+      assert.equal(bench.sh(server.hard.read), before);
+    });
+
+    if (!title.includes("random"))
+      it("is saved by the command that the refusal of a misplaced volume names (B6)", () => {
+        const network =
+          server.preset === "postgres"
+            ? "-h 127.0.0.1 -p $DUMP_PORT"
+            : "-h 127.0.0.1 --port $DUMP_PORT";
+        const logins = ["PGPASSWORD", "MYSQL_ROOT_PASSWORD", "MONGO_INITDB_ROOT_PASSWORD"];
+        bench.sh(`sh -c "$RESCUE ${network}" >rescued; grep -aq Crème rescued`, {
+          RESCUE: rescueCommands[server.preset],
+          ...Object.fromEntries(logins.map((name) => [name, password])),
+        });
+        assert.ok(statSync(bench.path("rescued")).size > 1000);
+      });
+
     if (title.includes("random"))
       it("fails rather than leave out a database that the app's user cannot read", () => {
         bench.sh("mkdir $V/other");
@@ -108,6 +153,44 @@ for (const [title, server] of Object.entries(servers)) {
       });
   });
 }
+
+describe("dump-presets.sh with a new series of MariaDB (B7)", () => {
+  const { options = "", read, whole, hard } = earlierMariadb;
+  const upgraded = (test: (bench: Bench, own: ReturnType<typeof serverOn>) => Promise<void>) =>
+    on(async (bench) => {
+      const own = serverOn(bench, earlierMariadb);
+      try {
+        await own.create();
+        bench.sh(hard.create);
+        bench.succeeds("save");
+        await own.stop();
+        await bench.useServer("mariadb");
+        await test(bench, own);
+        assert.equal(bench.sh(read), whole);
+        bench.succeeds("save");
+        await own.stop();
+        assert.equal(bench.sh(`${load} ${options} 2>&1`), "");
+      } finally {
+        await own.stop();
+      }
+    });
+
+  it(
+    "upgrades the server's own tables once, so that its backups go on",
+    upgraded(async (_bench, { start }) => {
+      assert.match(await start(), /^upgrading the tables of MariaDB in \S+$/);
+    }),
+  );
+
+  it(
+    "loads a dump of the earlier series, and upgrades that",
+    upgraded(async (bench, { start }) => {
+      bench.lose();
+      bench.succeeds("fill");
+      assert.match(await start(), /the dump is loaded\nupgrading the tables of MariaDB in \S+$/);
+    }),
+  );
+});
 
 describe("dump.sh with commands of the user", () => {
   const fill = `${load} sh -c 'cat >>"$DUMP_FOLDER/rows"'`;
@@ -134,6 +217,32 @@ describe("dump.sh with commands of the user", () => {
       assert.equal(contents(bench), "half\nphoto");
       bench.sh(`${fill}; echo later >>"$DUMP_FOLDER/rows"; ${fill}`);
       assert.equal(contents(bench), "dumped\nlater\nphoto");
+    }),
+  );
+
+  it(
+    "fails the weekly check for a dump that does not load, and leaves the volume alone (B14)",
+    saved((bench) => {
+      assert.match(trial(bench, fill), /the dump is loaded/);
+      assert.throws(() => trial(bench, `${load} false`), /the dump cannot be loaded/);
+      assert.equal(contents(bench), "raw\nphoto");
+      bench.succeeds("save", { STOPPED: "yes" });
+      assert.match(trial(bench, `${load} false`), /files of a stopped server, and no dump to try/);
+    }),
+  );
+
+  it(
+    "keeps the dump, and the server from starting, if the image's own volume hides the folder (B6)",
+    saved((bench) => {
+      bench.lose();
+      bench.succeeds("fill");
+      const covered = { DUMP_FOLDER: bench.path("backup/config/part/data") };
+      const step = `mkdir -p $DUMP_FOLDER; mount -t tmpfs tmpfs $DUMP_FOLDER; ${fill}`;
+      assert.throws(
+        () => bench.sh('unshare --mount bash -ec "$STEP"', { ...covered, STEP: step }),
+        /the image's own volume at \S+data hides the volume at \S+part: mount the volume at/,
+      );
+      assert.equal(bench.sh("cat $V/part/.dump-to-load"), "dumped");
     }),
   );
 

@@ -9,6 +9,8 @@ import { kubectlWith } from "../../../operations/lib/kubectl";
 import { eventually } from "../support/eventually";
 import { inTurn } from "../support/order";
 import { Bench, checkpoint, scripts } from "./bench";
+import { databasePrefix } from "./programs";
+import { mysqlSchema } from "./schemas";
 
 const everything = `
 ALTER DATABASE COLLATE utf8mb4_bin;
@@ -68,6 +70,8 @@ describe("a database of MariaDB", () => {
     const free = createServer().listen(0, "127.0.0.1");
     await once(free, "listening");
     bench.sh("mkdir server");
+    await bench.useServer("mariadb");
+    bench.runAs(1000);
     Object.assign(bench.environment, {
       KIND: "database",
       TAG: "mariadb-my-blog",
@@ -183,6 +187,32 @@ describe("a database of MariaDB", () => {
     await eventually(isReady, Boolean, 30);
   });
 
+  it("brings a hard schema back, which the weekly check has loaded too", () => {
+    const { create, read } = mysqlSchema("mariadb");
+    const shop = { DATABASE: "hard", TAG: "mariadb-hard", TAGS: "mariadb-hard" };
+    const inHard = (SQL: string) =>
+      bench.sh(
+        'mariadb --no-defaults --host=127.0.0.1 --port=$MYSQL_PORT --user=hard --default-character-set=utf8mb4 -NB hard <<<"$SQL"',
+        { SQL, MYSQL_PWD: "ofTheApp" },
+      );
+    account(shop);
+    bench.succeeds("create", shop);
+    inHard(create);
+    const before = inHard(read);
+    assert.match(before, /Crème/);
+    bench.succeeds("save", shop);
+    assert.match(bench.succeeds("verify", shop).log, /hard: \d+ table\(s\) loaded/);
+    inHard("DELETE FROM recipes");
+    bench.succeeds("restore", { ...shop, HAS_SAFETY_COPY: "yes" });
+    assert.equal(inHard(read), before);
+    inHard(`CREATE TABLE exact (a INT, s BIGINT UNSIGNED GENERATED ALWAYS AS ROW START, e BIGINT UNSIGNED GENERATED ALWAYS AS ROW END,
+      PERIOD FOR SYSTEM_TIME (s, e)) WITH SYSTEM VERSIONING; INSERT INTO exact (a) VALUES (1)`);
+    bench.succeeds("save", shop);
+    bench.succeeds("restore", { ...shop, HAS_SAFETY_COPY: "yes" });
+    assert.equal(inHard("SELECT a FROM exact"), "1");
+    sql("DROP DATABASE hard", "root", "ofRoot");
+  });
+
   it("is copied by `bramble apps migrate` from a database with another name and user", async () => {
     const old = everything.replace("`my-blog`.", "");
     sql(
@@ -195,8 +225,8 @@ describe("a database of MariaDB", () => {
       kubectl: 'while [ "$1" != -- ]; do shift; done; shift; exec "$@"',
       container:
         'MYSQL_TCP_PORT=$MYSQL_PORT MYSQL_DATABASE=wordpress MYSQL_ROOT_PASSWORD=ofRoot exec "$@"',
-      "mariadb-dump": 'exec /usr/bin/mariadb-dump --no-defaults --host=127.0.0.1 "$@"',
-      mariadb: 'exec /usr/bin/mariadb --no-defaults --host=127.0.0.1 "${@/#--no-defaults/--batch}"',
+      "mariadb-dump": `exec ${databasePrefix}/bin/mariadb-dump --no-defaults --host=127.0.0.1 "$@"`,
+      mariadb: `exec ${databasePrefix}/bin/mariadb --no-defaults --host=127.0.0.1 "\${@/#--no-defaults/--batch}"`,
     };
     bench.sh("mkdir bin");
     for (const [name, text] of Object.entries(programs))

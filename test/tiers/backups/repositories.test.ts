@@ -1,6 +1,10 @@
 import assert from "node:assert/strict";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
 import { writeFileSync } from "node:fs";
+import { freePort } from "../../../operations/apps/podCommands";
 import { projectDirectory } from "../../../operations/lib/stackFile";
+import { eventually } from "../support/eventually";
 import { type Bench, on, sftpServer } from "./bench";
 
 function save(bench: Bench, word: string, more = {}) {
@@ -160,6 +164,26 @@ describe("a repository", () => {
   );
 
   it(
+    "gets a safety copy past a stale lock, and names a fresh one (B9)",
+    on(async (bench) => {
+      save(bench, "data");
+      const { root: cwd, environment: env } = bench;
+      const check = spawn("restic", ["check"], { cwd, env, stdio: "ignore" });
+      bench.sh(
+        `until ls $RESTIC_REPOSITORY/locks | grep -Eqx "\\w{64}"; do :; done; kill -STOP ${check.pid ?? ""}`,
+      );
+      try {
+        bench.fails("safety", /another job has locked it: try again/);
+      } finally {
+        check.kill("SIGKILL");
+        await once(check, "exit");
+      }
+      assert.equal(bench.succeeds("safety").result, "saved");
+      assert.equal(bench.succeeds("empty").result, "empty");
+    }),
+  );
+
+  it(
     "leaves a share of a host's disk free, also when a backup is under way (D13)",
     on((bench) => {
       const RESERVE_PERCENT = "70";
@@ -265,6 +289,33 @@ exec ${bench.sh("command -v restic")} "$@"`;
   }
 });
 
+describe("a backup of a release with marks or generations", () => {
+  for (const commit of ["16f079b", "6031f2a", "aac42e6"])
+    it(
+      `restores as the scripts of commit ${commit} wrote it, also one that lacks a file (B2)`,
+      on((bench) => {
+        const folder = bench.sh(
+          `git -C ${projectDirectory} ls-tree -r --name-only ${commit} | sed -n 's,/restic.sh$,,p'`,
+        );
+        bench.sql("$V/app.db", "CREATE TABLE t AS SELECT 'row'");
+        bench.sh(
+          `mv container today; mkdir container; git -C ${projectDirectory} archive ${commit}:${folder} | tar -xC container`,
+        );
+        bench.runAs(1000);
+        assert.equal(save(bench, "whole").result, "saved");
+        bench.sh("echo ls >$V/.bash_history; chmod 600 $V/.bash_history; sleep 1");
+        assert.equal(save(bench, "released").result, "failed");
+        bench.sh("rm -r container; mv today container");
+        bench.lose();
+        assert.match(bench.succeeds("fill").notes.join(), /lacks files that could not be read/);
+        assert.deepEqual(
+          [bench.sh("cat $V/file"), bench.sql("$V/app.db", "SELECT * FROM t")],
+          ["released", "row"],
+        );
+      }),
+    );
+});
+
 describe("a keeper behind SSH", () => {
   /** A stand-in for ssh, which fails as OpenSSH does in the calls that match a pattern of the shell. */
   function behindSsh(bench: Bench, calls: string, why = "Connection refused") {
@@ -286,6 +337,62 @@ exec ${sftpServer}`;
       assert.equal(result, "saved", log);
       assert.equal(bench.sh("wc -l <calls"), "7");
       assert.equal(filled(bench), "first");
+    }),
+  );
+
+  for (const way of ["SFTP", "NFS"])
+    it(
+      `has nothing left over ${way} of jobs that raced to make the repository, or were killed at it (B14)`,
+      on((bench) => {
+        const place = way === "SFTP" ? behindSsh(bench, "never") : {};
+        // Another job is through while this one makes its own.
+        const restic = `#!/bin/sh
+${bench.sh("command -v restic")} "$@" || exit
+case "$*" in *" init") mv ${bench.path("a/winner")} ${bench.repository("a")} ;; esac`;
+        bench.sh("mv $RESTIC_REPOSITORY a/winner");
+        writeFileSync(bench.path("tools/restic"), restic, { mode: 0o755 });
+        const { result, log } = save(bench, "first", place);
+        assert.deepEqual([result, bench.sh("ls a/app-configs")], ["saved", "home"], log);
+        bench.sh("restic -r $RESTIC_REPOSITORY.new-killed init; mkdir a/app-configs/other.new-1");
+        bench.succeeds("verify", { ...place, KEEP });
+        assert.equal(bench.sh("ls a/app-configs"), "home\nother.new-1");
+        assert.equal(filled(bench), "first");
+      }),
+    );
+
+  it(
+    "says why a NAS refuses, not what its banner or a warning says (B12)",
+    on(async (bench) => {
+      const [port, programs] = [await freePort(), bench.path("programs")];
+      // As old as a NAS: it has no post-quantum key exchange.
+      bench.sh(`for key in host user; do ssh-keygen -qt ed25519 -N '' -f $key; done
+        echo 'Welcome to the NAS' >banner; : >allowed; mkdir empty
+        printf '%s\\n' "ListenAddress 127.0.0.1:${port}" "HostKey $PWD/host" "Banner $PWD/banner" "PidFile none" \\
+          "KexAlgorithms curve25519-sha256" "AuthorizedKeysFile $PWD/allowed" "StrictModes no" "Subsystem sftp internal-sftp" \\
+          "SshdSessionPath ${programs}/libexec/sshd-session" "SshdAuthPath ${programs}/libexec/sshd-auth" >sshd_config
+        printf '#!/bin/sh\\nexec %s -F none -p ${port} -i %s -o BatchMode=yes -o UserKnownHostsFile=%s "$@"' \\
+          ${programs}/bin/ssh $PWD/user $PWD/known >tools/ssh; chmod +x tools/ssh
+        echo "[127.0.0.1]:${port} $(cat host.pub)" >known
+        sed '/^sshd:/d; $a sshd:x:65534:65534::/:/bin/false' /etc/passwd | sed 's/^root:[^:]*:/root:*:/' >passwd`);
+      // sshd wants a user and an empty folder of its own.
+      const start = `mount --bind passwd /etc/passwd; mount -t tmpfs -o mode=755 tmpfs /var; mkdir /var/empty
+        exec ${programs}/bin/sshd -D -e -f sshd_config`;
+      const sshd = spawn("unshare", ["--mount", "sh", "-ec", start], {
+        cwd: bench.root,
+        stdio: "ignore",
+      });
+      try {
+        await eventually(() => bench.sh(`: </dev/tcp/127.0.0.1/${port}; echo up`), Boolean, 20);
+        assert.match(bench.sh("! tools/ssh 127.0.0.1 true 2>&1"), /post-quantum[^]*Welcome/);
+        const nas = { RESTIC_REPOSITORY: `sftp:127.0.0.1:${bench.repository("a")}` };
+        bench.fails("save", /it cannot be read: [^\n]*Permission denied \(publickey/, nas);
+        bench.sh("cp user.pub allowed");
+        const { result, log } = save(bench, "first", nas);
+        assert.equal(result, "saved", log);
+        assert.doesNotMatch(log, /post-quantum|Welcome/);
+      } finally {
+        sshd.kill();
+      }
     }),
   );
 

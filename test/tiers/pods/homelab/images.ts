@@ -41,8 +41,8 @@ const syncthing = (tag: "1.30.0" | "2.0.15"): LabImage => ({
 
 const radicale = (tag: string, ...entrypoint: string[]): LabImage => ({
   replaces: { repository: "ghcr.io/kozea/radicale", tag },
-  // The first has Python.
-  layers: ["backup", "homelab", "radicale"],
+  // The second has Python.
+  layers: ["base", "backup", "homelab", "radicale"],
   entrypoint,
   config: {
     Cmd: ["--hosts", "0.0.0.0:5232,[::]:5232"],

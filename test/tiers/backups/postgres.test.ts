@@ -1,0 +1,131 @@
+import assert from "node:assert/strict";
+import { type ChildProcess, spawn } from "node:child_process";
+import { once } from "node:events";
+import { writeFileSync } from "node:fs";
+import { projectDirectory } from "../../../operations/lib/stackFile";
+import { copyDatabase } from "../../../operations/apps/migrate/databases";
+import { freePort } from "../../../operations/apps/podCommands";
+import { kubectlWith } from "../../../operations/lib/kubectl";
+import { eventually } from "../support/eventually";
+import { inTurn } from "../support/order";
+import { Bench } from "./bench";
+import { postgresSchema } from "./schemas";
+
+describe("a database of PostgreSQL", () => {
+  inTurn();
+  let bench: Bench;
+  let server: ChildProcess | undefined;
+  let whole: string;
+  const sql = (SQL: string, user = "app", database = "app") =>
+    bench.sh(`psql -XAtq -v ON_ERROR_STOP=1 -U ${user} ${database} <<<"$SQL"`, { SQL });
+  const stop = async () => {
+    if (server?.kill("SIGINT")) await once(server, "exit");
+  };
+  /** As CloudNativePG leaves it: with the app's role, and without its database. */
+  const newServer = async () => {
+    await stop();
+    const user = ["--userspec=65534:65534", "/"];
+    bench.sh(`rm -rf server; install -d -o 65534 server
+      chroot ${user.join(" ")} initdb -N -E UTF8 -U postgres -A trust -D $PWD/server`);
+    const options = ["-D", bench.path("server"), "-h", "127.0.0.1", "-k", "", "-F"];
+    server = spawn("chroot", [...user, "postgres", ...options], {
+      env: bench.environment,
+      stdio: "ignore",
+    });
+    await eventually(() => bench.sh("pg_isready"), Boolean, 60);
+    sql("CREATE USER app", "postgres", "postgres");
+  };
+
+  before(async () => {
+    bench = new Bench();
+    await bench.useServer("postgres");
+    bench.runAs(1000);
+    Object.assign(bench.environment, {
+      KIND: "database",
+      TAG: "postgres-app",
+      TAGS: "postgres-app",
+      DATABASE: "app",
+      PGHOST: "127.0.0.1",
+      PGPORT: String(await freePort()),
+      PGUSER: "postgres",
+    });
+    await newServer();
+    bench.succeeds("create");
+    sql(postgresSchema.extensions, "postgres");
+    sql(postgresSchema.create);
+    whole = sql(postgresSchema.read);
+    assert.match(whole, /Crème\|dessert\|creme!/);
+  });
+  after(async () => {
+    await stop();
+    bench.close();
+  });
+
+  it("is saved with a hard schema, which the weekly check loads beside it (B1)", () => {
+    assert.equal(bench.succeeds("save").result, "saved");
+    sql("ALTER ROLE app SET search_path = later");
+    assert.match(bench.succeeds("verify").log, /postgres-app: \d+ table\(s\) loaded/);
+    assert.equal(sql("SHOW search_path"), "later");
+  });
+
+  it("comes back on a new server, with the settings of its owner (B1)", async () => {
+    await newServer();
+    assert.equal(bench.succeeds("fill").result, "restored");
+    assert.equal(sql(postgresSchema.read), whole);
+  });
+
+  it("comes back from a dump that the scripts of commit 6031f2a made, and could not load (B1)", () => {
+    bench.sh(`mv container today; mkdir container
+      git -C ${projectDirectory} archive 6031f2a:components/backup/container | tar -xC container`);
+    bench.succeeds("save");
+    bench.fails("restore", /the dump cannot be loaded: .* does not exist/);
+    bench.sh("rm -r container; mv today container");
+    sql("DELETE FROM slots");
+    bench.succeeds("restore", { HAS_SAFETY_COPY: "yes" });
+    assert.equal(sql(`SET timezone = 'Asia/Tokyo'; ${postgresSchema.read}`), whole);
+  });
+
+  it("stays as it is when its dump ends early", () => {
+    bench.sh(
+      `mkdir -p backup/fetched/config; pg_dump -Fc -Z0 app >whole; head -c 4000000 whole >backup/fetched/config/database.dump`,
+    );
+    assert.throws(
+      () => bench.sh("ACTION=restore sh container/postgres.sh"),
+      /the dump cannot be loaded: pg_restore: error/,
+    );
+    assert.equal(sql(`SET timezone = 'Asia/Tokyo'; ${postgresSchema.read}`), whole);
+  });
+
+  it("is copied by `bramble apps migrate` with a generated column that calls an extension (B1)", async () => {
+    sql("CREATE USER moved; CREATE DATABASE moved OWNER moved; CREATE DATABASE old", "postgres");
+    sql(
+      `CREATE EXTENSION unaccent; CREATE FUNCTION plain(text) RETURNS text LANGUAGE sql IMMUTABLE AS 'SELECT lower(unaccent($1))';
+      CREATE TABLE notes (title text, search text GENERATED ALWAYS AS (plain(title)) STORED); INSERT INTO notes VALUES ('Crème')`,
+      "postgres",
+      "old",
+    );
+    const programs = {
+      ssh: 'exec bash -c "${@: -1}"',
+      kubectl: 'while [ "$1" != -- ]; do shift; done; shift; exec "$@"',
+    };
+    bench.sh("mkdir bin");
+    for (const [name, text] of Object.entries(programs))
+      writeFileSync(bench.path(`bin/${name}`), `#!/bin/bash\n${text}\n`, { mode: 0o755 });
+    const before = process.env;
+    const PATH = `${bench.path("bin")}:${bench.environment["PATH"] ?? ""}`;
+    process.env = { ...bench.environment, PATH };
+    try {
+      await copyDatabase({
+        cluster: [],
+        kubectl: kubectlWith("/dev/null", undefined),
+        from: "old",
+        server: "postgres",
+        own: "moved",
+        old: { name: "db", execute: "env", environment: new Map([["POSTGRES_DB", "old"]]) },
+      });
+    } finally {
+      process.env = before;
+    }
+    assert.equal(sql("TABLE notes", "moved", "moved"), "Crème|creme");
+  });
+});
