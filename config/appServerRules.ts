@@ -23,7 +23,7 @@ function otherProgram({ command = [], args = [] }: ContainerConfig): string | un
 }
 
 const isClient = (container: ContainerConfig) =>
-  /^(psql|pg_\w+|mariadb(-\w+)?|mysql(dump|admin)?|mongo(sh|dump|restore)?|sleep|tail)$/.test(
+  /^(psql|pg_(dump|dumpall|restore|isready)|mariadb(-\w+)?|mysql(dump|admin)?|mongo(sh|dump|restore)?|sleep|tail)$/.test(
     otherProgram(container) ?? "",
   );
 
@@ -86,7 +86,8 @@ export const needsRootForFolder = (
 /** Commands that print all data of a server. They run in its container; see docs/runbooks/restore.md. */
 export const rescueCommands: Record<ServerKind, string> = {
   postgres: 'pg_dumpall -U "${POSTGRES_USER:-postgres}"',
-  mariadb: "MYSQL_PWD=${MARIADB_ROOT_PASSWORD:-$MYSQL_ROOT_PASSWORD} mariadb-dump -uroot -ARE",
+  mariadb:
+    "MYSQL_PWD=${MARIADB_ROOT_PASSWORD:-$MYSQL_ROOT_PASSWORD} mariadb-dump -uroot -ARE --skip-add-locks",
   mysql: "MYSQL_PWD=$MYSQL_ROOT_PASSWORD mysqldump -uroot -ARE",
   mongodb:
     'echo "$MONGO_INITDB_ROOT_PASSWORD" | mongodump --archive ${MONGO_INITDB_ROOT_USERNAME:+-u $MONGO_INITDB_ROOT_USERNAME}',

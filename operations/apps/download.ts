@@ -282,13 +282,24 @@ export async function download(context: Context, wish: Wish): Promise<number> {
       const exec = [...context.cluster, "exec", "--stdin", ...pod];
       const fetched = [];
       for (const { tag, subfolder, entry, found } of present) {
+        const own = join(staging, subfolder);
         print(
           `${subfolder}: downloading the backup of ${found.time}${found.whole ? "" : ", which lacks files that could not be read"}\n`,
         );
-        fetched.push({
-          subfolder,
-          files: await fetch(exec, tag, entry, found, join(staging, subfolder)),
-        });
+        fetched.push({ subfolder, files: await fetch(exec, tag, entry, found, own) });
+        // An SQLite file that was not in use may have its last changes in a journal.
+        const part = found.types.databases ? "databases" : "config";
+        for (const suffix of found.types[part] === "file" ? ["-wal", "-journal"] : []) {
+          const ENTRY = entry + suffix;
+          const { types } = (await ask({
+            ACTION: "inspect",
+            TAG: tag,
+            COPY: found.id,
+            ENTRY,
+          })) as Found;
+          if (types[part] === "file")
+            await fetch(exec, tag, ENTRY, { ...found, types: { [part]: "file" } }, own);
+        }
       }
       for (const { subfolder, files } of fetched) await rename(files, join(folder, subfolder));
     } finally {

@@ -98,17 +98,25 @@ fetch_missing() (
   find "$1" -type d ! -perm -200 -exec chmod u+w {} +
 )
 
-# A database that was damaged when it was saved comes from the newest backup that has it whole.
+# A database that was damaged when it was saved comes from the newest backup that has it whole. The
+# damaged file stays too: SQLite can recover much of it, and earlier releases took healthy ones for damaged.
 replace_damaged() {
-  local name wanted="$time"
+  local name part wanted="$time" kept
+  kept=.before-restore-$(stamp)-damaged
   [ -e "$1/databases/.bramble-damaged" ] || return 0
   while IFS= read -r name; do
     (
       choose "$TAG" "$wanted"
       while next_copy <&6; do
         run --no-lock dump "$id" "$root/databases/$name" >"$1/whole" 2>/dev/null || continue
-        cat "$1/whole" >"$1/config/$name" && rm -f "$1/config/$name-wal" "$1/config/$name-shm" "$1/config/$name-journal" || exit
-        note "$name was damaged, and comes from the backup of $time"
+        mkdir -p "$(dirname "$1/config/$kept/$name")" && cp -p "$1/config/$name" "$1/config/$kept/$name" || exit
+        cat "$1/whole" >"$1/config/$name" && rm -f "$1/config/$name-shm" || exit
+        for part in "$name-wal" "$name-journal"; do
+          [ ! -e "$1/config/$part" ] || mv "$1/config/$part" "$1/config/$kept/$part" || exit
+          run --no-lock dump "$id" "$root/databases/$part" >"$1/whole" 2>/dev/null || continue
+          cp -p "$1/config/$name" "$1/config/$part" && cat "$1/whole" >"$1/config/$part" || exit
+        done
+        note "$name was damaged, and comes from the backup of $time; the damaged file is in $kept in the volume"
         exit 0
       done 6<"$work/chosen"
       note "$name is damaged in every backup"

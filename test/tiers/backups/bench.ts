@@ -280,3 +280,9 @@ export function checkpoint(bench: Bench, commands = ":", more: Variables = {}) {
   bench.sh(`cd $V; ${commands}`);
   return bench.succeeds("checkpoint", { ...more, KEEPER: places.join(" ") });
 }
+
+/** Leaves the table `last` of app.db only in its WAL. */
+export const killedApp = `python3 -c "import os, sqlite3
+app = sqlite3.connect(os.environ['V'] + '/app.db')
+app.executescript('PRAGMA journal_mode=WAL; CREATE TABLE last AS SELECT 7')
+os._exit(0)"`;

@@ -7,7 +7,7 @@ import { download } from "../../../operations/apps/download";
 import { type Kubectl, kubectlWith } from "../../../operations/lib/kubectl";
 import { dataPlaces } from "../../../stacks/appBackups";
 import { ownCluster } from "../../support/program";
-import { type Bench, checkpoint, on, saved, scripts } from "./bench";
+import { type Bench, checkpoint, killedApp, on, saved, scripts } from "./bench";
 
 const config = configSchema.parse({
   ...ownCluster,
@@ -117,6 +117,16 @@ describe("the commands that read backups", () => {
       bench.away("a");
       assert.equal((await listBackups(context)).length, 4);
       assert.match(printed.join(), /it cannot be read/);
+    }),
+  );
+
+  it(
+    "download an SQLite file with the journal that its killed app has left",
+    on(async (bench) => {
+      const { fetch } = cluster(bench);
+      saved(bench, killedApp);
+      await fetch("out", { path: "/data/app.db" });
+      assert.equal(bench.sql("out/notes-data/app.db", "SELECT * FROM last"), "7");
     }),
   );
 

@@ -4,7 +4,7 @@ import { once } from "node:events";
 import fc from "fast-check";
 import type { RunningApp } from "../../../operations/apps/findApp";
 import { openShell } from "../../../operations/apps/podCommands";
-import { type Bench, checkpoint, on, saved } from "./bench";
+import { type Bench, killedApp, checkpoint, on, saved } from "./bench";
 import { fill, listing, type Untidy, untidyVolume } from "./untidyVolume";
 
 /** An app that writes to two databases, and makes and deletes files and folders, until it is killed. */
@@ -221,9 +221,10 @@ describe("an SQLite database", () => {
     "counts as damaged when it is cut short, unlike an upload that has never been whole (B5)",
     on((bench) => {
       bench.sql("$V/app.db", "CREATE TABLE t AS SELECT randomblob(50000)");
-      const whole = saved(bench, "head -c 8192 app.db >block");
+      bench.sh(killedApp);
+      const whole = saved(bench, "head -c 8192 app.db >block; rm app.db-shm");
       assert.deepEqual(bench.succeeds("save").notes, []);
-      bench.sh("truncate -s 8192 $V/app.db");
+      bench.sh("truncate -s 8192 $V/app.db; rm $V/app.db-wal");
       for (const night of [1, 2])
         assert.deepEqual(
           bench.succeeds("save").notes,
@@ -233,9 +234,10 @@ describe("an SQLite database", () => {
       bench.lose();
       assert.match(
         bench.succeeds("fill").notes.join(),
-        /^app\.db was damaged, and comes from \S+( \S+){3}$/,
+        /^app\.db was damaged, and comes from [^;]*; the damaged file is in \.before-restore-\S+ in the volume$/,
       );
       assert.equal(bench.files(), whole);
+      bench.sh("cmp $V/block $V/.before-restore-*/app.db");
     }),
   );
 });
