@@ -169,6 +169,13 @@ upgrade_mysql() {
     --upgrade-system-tables --force --silent
 }
 
+# A dump has each routine and event twice: as a statement, and as a row of these two tables. With the
+# tables of an earlier series, the new server could run none of those statements.
+without_stored_programs() {
+  # shellcheck disable=SC2016 # these are the quotes of SQL
+  LC_ALL=C sed -E '/^USE `mysql`;$/,/^-- Current Database: /{/^-- Table structure for table `(proc|event)`$/,/^UNLOCK TABLES;$/d}'
+}
+
 load_mysql() {
   local header
   read -r header
@@ -183,7 +190,7 @@ load_mysql() {
   # One session, since root gets its password on the way. MariaDB's client would print a statement that fails.
   {
     [[ $header == "-- with accounts" ]] || first_accounts
-    without_locks
+    without_stored_programs | without_locks
   } | sql 2>&1 | sed -n '/^ERROR/p' >&2
 }
 

@@ -162,11 +162,15 @@ describe("dump-presets.sh with a new series of MariaDB (B7)", () => {
       try {
         await own.create();
         bench.sh(hard.create);
+        const before = bench.sh(hard.read);
         bench.succeeds("save");
+        // This column, like that of the dump below, is as in 10.5, whose Debian is no longer supported.
+        const older = "ALTER TABLE mysql.event MODIFY definer char(141) NOT NULL DEFAULT ''";
+        bench.sh(`MYSQL_PWD=$PASSWORD mariadb --no-defaults -S run/socket -u root -e "${older}"`);
         await own.stop();
         await bench.useServer("mariadb");
         await test(bench, own);
-        assert.equal(bench.sh(read), whole);
+        assert.deepEqual([bench.sh(read), bench.sh(hard.read)], [whole, before]);
         bench.succeeds("save");
         await own.stop();
         assert.equal(bench.sh(`${load} ${options} 2>&1`), "");
@@ -187,6 +191,7 @@ describe("dump-presets.sh with a new series of MariaDB (B7)", () => {
     upgraded(async (bench, { start }) => {
       bench.lose();
       bench.succeeds("fill");
+      bench.sh("sed -i 's/^  .definer. varchar(384)/  definer char(141)/' $V/.dump-to-load");
       assert.match(await start(), /the dump is loaded\nupgrading the tables of MariaDB in \S+$/);
     }),
   );
