@@ -97,7 +97,7 @@ def broken_pages(connection):
 
 
 def is_cut(file):
-    """Whether a database without journals is shorter than its header says."""
+    """Whether a database is shorter than its header says."""
     size, changes, pages, valid_for = struct.unpack(">16xH6xII60xI4x", start_of(file, 100))
     return changes == valid_for and pages * (65536 if size == 1 else size) > os.path.getsize(file)
 
@@ -113,12 +113,14 @@ def trouble(file, scratch):
             for suffix in parts:
                 shutil.copyfile(file + suffix, f"{folder}/copy{suffix}")
             with connect(f"{folder}/copy", "mode=rw") as connection:
-                return broken_pages(connection)
+                wrong = broken_pages(connection)
+        # With a WAL, a healthy file may be shorter than its header says.
+        return PARTIAL if wrong and is_cut(file) else wrong
     except sqlite3.OperationalError:
         # SQLite cannot look at it, as when its path is too long.
         return None
     except sqlite3.DatabaseError as error:
-        return PARTIAL if error.sqlite_errorcode == sqlite3.SQLITE_NOTADB else str(error)
+        return PARTIAL if error.sqlite_errorcode == sqlite3.SQLITE_NOTADB or is_cut(file) else str(error)
 
 
 def remove(database):

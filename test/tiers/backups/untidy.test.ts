@@ -71,7 +71,7 @@ async function roundTrip(bench: Bench, volume: Untidy): Promise<void> {
 
 describe("an untidy volume", () => {
   const given = process.env["BRAMBLE_SEED"];
-  for (const seed of given ? given.split(",").map(Number) : [1, 2])
+  for (const seed of given ? given.split(",").map(Number) : [1, 2, 4])
     it(`comes back with its bytes, owners, modes and times, and says what it lacks, seed ${seed}`, () =>
       fc.assert(
         fc.asyncProperty(untidyVolume, (volume) => on((bench) => roundTrip(bench, volume))()),

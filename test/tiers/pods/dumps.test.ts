@@ -83,7 +83,7 @@ describe("databases that run as apps", () => {
     await pulumi(["config", "set", "--secret", secrets.MARIADB_PASSWORD], "of-the-notes");
     await up();
     await inBoth("CREATE TABLE entries (n int); INSERT INTO entries VALUES (1)");
-    await command("apps", "backup", "notes");
+    for (const app of Object.keys(claims)) await command("apps", "backup", app);
     beforeDumps = new Date().toISOString().slice(0, 19);
   });
 
@@ -114,10 +114,11 @@ describe("databases that run as apps", () => {
     assert.deepEqual(await sums(), ["3", "3"]);
   });
 
-  it("are restored on request, from a dump and from the files of an earlier backup", async () => {
+  it("are restored together on request, from a dump and from the files of an earlier backup", async () => {
     await inBoth("INSERT INTO entries VALUES (8)");
     await command("apps", "restore", "db", "--yes");
+    assert.deepEqual(await sums(), ["3", "3"]);
     await command("apps", "restore", "notes", "--yes", "--copy", beforeDumps);
-    assert.deepEqual(await sums(), ["3", "1"]);
+    assert.deepEqual(await sums(), ["1", "1"]);
   });
 });
