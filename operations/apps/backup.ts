@@ -1,3 +1,4 @@
+import { readFileSync } from "node:fs";
 import { regularJob } from "../../components/backup/changes/lastBackup";
 import { mayCreateBucket, runJob, sideBySide } from "../../components/backup/changes/runJobs";
 import { templateOf, verifyJobName } from "../../components/backup/restorer/jobs.ts";
@@ -8,6 +9,7 @@ import {
   triedDumps,
   trialJobName,
 } from "../../components/backup/settings";
+import { ownApi } from "../../components/cluster/api";
 import type { Config } from "../../config/schema";
 import { dataPlaces } from "../../stacks/appBackups";
 import { guardedStack } from "../../stacks/changes";
@@ -147,9 +149,10 @@ export function withApps(
   work: (context: AppConfigsContext) => Promise<number>,
 ): Promise<number> {
   const config = readStackConfig(stack, directory);
-  return withKubeconfig(stack, config, directory, (path, context) =>
-    work({ stack, config, kubectl: kubectlWith(path, context), print, directory }),
-  );
+  return withKubeconfig(stack, config, directory, (path, context) => {
+    const api = config.cluster.source === "k3s" ? ownApi(readFileSync(path, "utf8")) : undefined;
+    return work({ stack, config, kubectl: kubectlWith(path, context), api, print, directory });
+  });
 }
 
 /**

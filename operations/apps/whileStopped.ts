@@ -1,5 +1,6 @@
 import { type Cluster, readDeployed } from "../../components/backup/changes/deployed";
 import { Stops } from "../../components/backup/changes/Stops";
+import type { Api } from "../../components/cluster/api";
 import { apiThrough } from "../../components/cluster/kubectl";
 import { type Clock, realClock } from "../../components/cluster/waiting";
 import type { Config } from "../../config/schema";
@@ -13,14 +14,17 @@ import type { StackTarget } from "../lib/stackTarget";
 export interface Reached extends Pick<StackTarget, "print"> {
   readonly config: Config;
   readonly kubectl: Kubectl;
+  /** Default: through kubectl, which costs a process for each look at a job. */
+  readonly api?: Api | undefined;
   readonly clock?: Clock | undefined;
 }
 
-export function clusterOf({ config, kubectl, print, clock = realClock }: Reached): Cluster {
+export function clusterOf(reached: Reached): Cluster {
+  const { config, kubectl, api = apiThrough(kubectl), print, clock = realClock } = reached;
   const tell = (line: string) => {
     print(`${line}\n`);
   };
-  return { api: apiThrough(kubectl), clock, tell, restorer: restorerNamespace(config) };
+  return { api, clock, tell, restorer: restorerNamespace(config) };
 }
 
 /** The cluster of a command, with its apps and their data. */
