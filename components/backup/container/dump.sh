@@ -80,11 +80,11 @@ refuse_covered() {
 }
 
 load() {
-  require_volume
   refuse_covered
   # As process 1, a shell ends on a signal only by a trap, and only while it waits.
   trap 'exit 1' TERM
   if [ -e "$DUMP_MOUNT/$pending" ]; then
+    require_volume
     echo "loading the dump of the backup into $DUMP_FOLDER"
     # shellcheck disable=SC2119 # it has no arguments
     clear_folder
