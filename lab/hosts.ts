@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, openSync, closeSync, readdirSync, readFileSync } from "node:fs";
-import { rmSync, writeFileSync } from "node:fs";
+import { renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
@@ -146,7 +146,9 @@ export function sshKeyPath(lab: string): string {
 export function sshCommand(lab: string, name: string, command: string, user = "pi"): string[] {
   const { address, hostKey } = describe(lab, readSpec(lab, name));
   const knownHosts = join(hostFolder(lab, name), "known_hosts");
-  writeFileSync(knownHosts, `${address} ${hostKey}\n`);
+  // An earlier ssh may be reading the file, and must not find it empty.
+  writeFileSync(`${knownHosts}.${process.pid}`, `${address} ${hostKey}\n`);
+  renameSync(`${knownHosts}.${process.pid}`, knownHosts);
   const options = [
     "BatchMode=yes",
     "ConnectTimeout=15",
