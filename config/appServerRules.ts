@@ -1,31 +1,15 @@
 // Rules for apps that are database servers: their data must be in a volume, and their dump must load.
 import { posix } from "node:path";
 import { type ContainerConfig, idsOf, secretVariables } from "./appContainer";
-import { allDumps, givenFolder, serverOptions, serverProgram } from "./appDump";
+import { dumpProblems, givenFolder, isClient, otherProgram, serverOptions } from "./appDump";
 import { containerPath, containersOf } from "./apps";
-import { folderOf, ownClaims } from "./appVolumes";
+import { folderOf } from "./appVolumes";
 import { kindOfImage, type Layout, layoutsOf, type ServerKind } from "./databaseImages";
 import { problem, type Problems } from "./problems";
 import type { Config } from "./schema";
 
 const isWithin = (path: string, folder: string) =>
   `${posix.resolve(path)}/`.startsWith(posix.join(folder, "/"));
-
-/** The program that a container starts in place of its image's server; `undefined` for the server. */
-function otherProgram({ command = [], args = [] }: ContainerConfig): string | undefined {
-  const [first = "-", ...rest] = [...command, ...args];
-  const program = posix.basename(first);
-  if (first.startsWith("-") || serverProgram.test(first)) return undefined;
-  // Clients have `postgres` among their arguments too, as a user or a database.
-  const isScript = /^((ba)?sh|.*\.sh)$/.test(program);
-  const starts = /(^|[;&\n]|exec|\.sh|gosu \S+)\s*(\S*\/)?(postgres|mariadbd|mysqld|mongod)(\s|$)/;
-  return isScript && rest.some((word) => starts.test(word)) ? undefined : program;
-}
-
-const isClient = (container: ContainerConfig) =>
-  /^(psql|pg_(dump|dumpall|restore|isready)|mariadb(-\w+)?|mysql(dump|admin)?|mongo(sh|dump|restore)?|sleep|tail)$/.test(
-    otherProgram(container) ?? "",
-  );
 
 /** Whether a file or a secret may name the data folder. */
 const hasHiddenFolder = (container: ContainerConfig) =>
@@ -115,55 +99,12 @@ function* volumeProblems(apps: Config["apps"]): Problems {
   }
 }
 
-/** Dumps that could not be made, or not be loaded. */
-function* dumpProblems(apps: Config["apps"], reported: readonly string[]): Problems {
-  const firsts = new Map<string, string>();
-  for (const { app, row, sidecar, container, dump, folder, mount } of allDumps(apps)) {
-    if (reported.some((one) => one.startsWith(`${containerPath(app, sidecar)}.volumes.`))) continue;
-    const path = `${containerPath(app, sidecar)}.dump`;
-    const { claim = "", volume } = ownClaims(apps).get(mount?.claim ?? "") ?? {};
-    const first = firsts.get(claim);
-    firsts.set(claim, path);
-    const { image } = container;
-    const kind = kindOfImage(image);
-    const isPreset = typeof dump === "string";
-    const move =
-      "remove `dump`. It belongs to the app that runs the server, and Bramble's own servers need none";
-    if (isPreset && kind !== undefined && kind !== dump)
-      yield problem(path, `${dump} is not the server of ${image}: write \`dump: ${kind}\``);
-    else if (isPreset && isClient(container))
-      yield problem(
-        path,
-        `this container runs ${otherProgram(container) ?? ""}, not a server: ${move}`,
-      );
-    else if (isPreset && kind === undefined && mount === undefined && !givenFolder(container, dump))
-      yield problem(
-        path,
-        `${image} is not known as a server, and has no volume at ${folder}: if it only uses a database, ${move}`,
-      );
-    else if (volume?.backup !== true || mount?.volume.readOnly) {
-      const at =
-        isPreset && givenFolder(container, dump) ? folder : (layoutsOf(image)[0]?.volume ?? folder);
-      yield problem(
-        path,
-        `needs ${at} in a writable volume that is backed up: add { ${at}: { size: 5Gi } } to \`volumes\`, or remove \`dump\``,
-      );
-    } else if (first !== undefined)
-      yield problem(path, `shares the volume ${claim} with ${first}: give each server its own`);
-    else if (row.replicas !== 1 || (row.schedule ?? row.canary) !== undefined)
-      yield problem(
-        path,
-        "is for one server that runs all the time: remove it, or `schedule`, `replicas` and `canary`",
-      );
-  }
-}
-
 /** Settings with which a database server would lose its data, or could not start. */
-export function* serverProblems({ apps }: Config): Problems {
-  const found = [...volumeProblems(apps)];
+export function* serverProblems(config: Config): Problems {
+  const found = [...volumeProblems(config.apps)];
   yield* found;
   yield* dumpProblems(
-    apps,
+    config,
     found.map(({ path }) => path),
   );
 }

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
+import { dumpProblems } from "../../config/appDump";
 import { serverProblems, serverWarnings } from "../../config/appServerRules";
 import { layoutsOf } from "../../config/databaseImages";
 import { problemLine } from "../../config/problems";
@@ -18,6 +19,15 @@ function findings(image: string, paths: readonly string[], more: object = {}) {
 const [parent, data] = ["/var/lib/postgresql", "/var/lib/postgresql/data"];
 
 describe("a database server as an app", () => {
+  it("has its dump checked by `dumpProblems`, which earlier releases export", () => {
+    const apps = { db: { image: "postgres:17", dump: "postgres" } };
+    const found = [...dumpProblems(configSchema.parse({ ...ownCluster, apps }))];
+    assert.match(
+      found.map(problemLine).join("\n"),
+      /^bramble:apps.db.dump: needs \S+ in a writable/,
+    );
+  });
+
   for (const [image, dump, wrong, right] of [
     ["postgres:17", "postgres", parent, data],
     ["docker.io/library/postgres:9.6.24-alpine", "postgres", `${parent}/`, data],
