@@ -121,7 +121,7 @@ export async function labUp(
     step.end(`${name}: ${seconds.toFixed(1)} s`);
     return result;
   };
-  const { k3sDirectory } = options;
+  const { k3sDirectory, oneServer } = options;
   const images = imagesFor(readStackConfig(labStack), full);
   const deploymentSeconds = ownImages
     ? usualSeconds[full ? "full" : "deployment"]
@@ -152,7 +152,7 @@ export async function labUp(
   await Promise.allSettled(steps);
   const [k3s, charts] = await Promise.all(steps);
   const before = running(lab);
-  const hosts = await timed("hosts up", () => up(lab, labHostSpecs()));
+  const hosts = await timed("hosts up", () => up(lab, labHostSpecs(oneServer)));
   if (choices.uplink) await timed("uplink", () => connectUplink(lab));
   if (choices.ownImages) await startRegistry(lab, images);
   if (full) await startReceiver(lab);
@@ -164,8 +164,15 @@ export async function labUp(
   keepChoices(lab, choices);
   const done = booted.length > 0 ? [`booted ${booted.join(", ")}`] : [];
   const overrides: LabOverrides = ownImages
-    ? { hosts, k3s, charts, workloads: full ? "full" : "packaged", registry: registryUrl }
-    : { hosts, k3s, charts, workloads: "all" };
+    ? {
+        hosts,
+        k3s,
+        charts,
+        oneServer,
+        workloads: full ? "full" : "packaged",
+        registry: registryUrl,
+      }
+    : { hosts, k3s, charts, oneServer, workloads: "all" };
   const expectedSeconds = booted.length > 0 ? deploymentSeconds : 0;
   const request: LabRequest = { lab, started, expectedSeconds, phases, overrides, done, program };
   return runInside(lab, runNode("run.ts", "up", JSON.stringify(request)));

@@ -35,6 +35,8 @@ export interface LabOverrides {
   readonly charts?: string | undefined;
   /** Mirror of all image registries. Default: nodes pull from the registries themselves. */
   readonly registry?: string | undefined;
+  /** Leaves out the other servers and the media stack. */
+  readonly oneServer?: true | undefined;
 }
 
 type Fields = Record<string, unknown>;
@@ -46,10 +48,16 @@ function parsed(config: Readonly<Record<string, string>>, name: string): unknown
   return text === undefined ? {} : (JSON.parse(text) as unknown);
 }
 
-/** The hosts in the stack file. */
-export function labHostSpecs(): LabHostSpec[] {
-  const rows = parsed(readStackFile(labStack).config, "hosts") as LabHostSpec[];
-  return rows.map(({ name, address }) => ({ name, address }));
+function hostRows(oneServer?: true): LabHostSpec[] {
+  const rows = parsed(readStackFile(labStack).config, "hosts") as (LabHostSpec & {
+    role?: string;
+  })[];
+  return rows.filter(({ role }, index) => !oneServer || index === 0 || role === "agent");
+}
+
+/** The hosts in the stack file, or only its first server and its agents. */
+export function labHostSpecs(oneServer?: true): LabHostSpec[] {
+  return hostRows(oneServer).map(({ name, address }) => ({ name, address }));
 }
 
 /**
@@ -115,11 +123,11 @@ export function labConfig(overrides: LabOverrides, sshKeyFile: string): InProces
     ...(overrides.workloads === "full" && fullSecrets),
   };
   const { config, secretKeys } = readStackFile(labStack, secrets);
-  const { hosts, k3s, generations, workloads, registry, charts } = overrides;
+  const { hosts, k3s, generations, workloads, registry, charts, oneServer } = overrides;
   const arch = process.arch === "arm64" ? "arm64" : "amd64";
   const hasIngress = workloads !== "none" && readStackConfig(labStack).platform.traefik.enabled;
   const values: Fields = {
-    hosts: (parsed(config, "hosts") as LabHostSpec[]).map((row) => ({
+    hosts: hostRows(oneServer).map((row) => ({
       ...row,
       hostKey: hosts.find(({ name }) => name === row.name)?.hostKey,
       generation: generations?.get(row.name),
@@ -134,6 +142,7 @@ export function labConfig(overrides: LabOverrides, sshKeyFile: string): InProces
     ...(registry && { ops: { probes: { internet: [] } } }),
     ...(hasIngress && { apps: { guestbook } }),
     ...(charts && { charts: { mirror: charts } }),
+    ...(oneServer && { media: off }),
   };
   const wanted = mergeValues(values, changes[workloads]);
   const before = Object.fromEntries(

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { hasAppBackups, hasSnapshotCopies } from "../../config/derived";
 import { parseConfig } from "../../config/parse";
 import { labConfig, labHostSpecs, type LabOverrides } from "../../lab/settings";
 
@@ -22,12 +23,16 @@ describe("lab/settings", () => {
     rmSync(folder, { recursive: true });
   });
 
-  it("makes a configuration without a mistake of the local stack's file", () => {
-    const { config, secretKeys } = labConfig(overrides, join(folder, "key"));
+  function configOf(values: LabOverrides) {
+    const { config, secretKeys } = labConfig(values, join(folder, "key"));
     const entries = Object.entries(config)
       .filter(([name]) => !secretKeys.includes(name))
       .map(([name, text]) => [name.replace("bramble:", ""), JSON.parse(text) as unknown]);
-    const parsed = parseConfig(Object.fromEntries(entries) as Record<string, unknown>);
+    return parseConfig(Object.fromEntries(entries) as Record<string, unknown>);
+  }
+
+  it("makes a configuration without a mistake of the local stack's file", () => {
+    const parsed = configOf(overrides);
     assert.deepEqual(parsed.problems, []);
     assert.ok(parsed.config?.hosts.every(({ hostKey }) => hostKey === key));
     assert.equal(parsed.config?.k3s.airGapDirectory, "/cache/standin");
@@ -36,6 +41,19 @@ describe("lab/settings", () => {
     assert.ok(traefik.enabled && metallb.enabled);
     const switches = [certManager, monitoring, logging, argocd];
     assert.ok(switches.every(({ enabled }) => !enabled));
+  });
+
+  it("still has backups with one server and no media stack", () => {
+    const { config } = configOf({ ...overrides, oneServer: true });
+    assert.ok(config);
+    const hosts = config.hosts.map(({ name, address }) => ({ name, address }));
+    assert.deepEqual(hosts, labHostSpecs(true));
+    assert.deepEqual(
+      config.hosts.map(({ role }) => role),
+      ["server", "agent"],
+    );
+    assert.equal(config.media.enabled, false);
+    assert.ok(hasAppBackups(config) && hasSnapshotCopies(config));
   });
 
   it("hands the SSH key over as a secret only", () => {

@@ -32,6 +32,7 @@ export interface Slot {
 
 const saved = {
   pods: () => import("./pods/lab.ts").then((lab) => lab.saved.save()),
+  oneServer: () => import("./pods/oneServer/lab.ts").then((lab) => lab.saved.save()),
   hosts: () => import("./hosts/cluster.ts").then((lab) => lab.saved.save()),
   care: () => import("./care/restoreLab.ts").then((lab) => lab.saved.save()),
 };
@@ -52,6 +53,8 @@ const of =
 const [pods, hosts, care] = (["pods", "hosts", "care"] as const).map((tier) =>
   of(tier, { saved: saved[tier] }),
 ) as [ReturnType<typeof of>, ReturnType<typeof of>, ReturnType<typeof of>];
+
+const oneServer = of("pods", { saved: saved.oneServer });
 
 const full = of("pods", {
   builds: () => buildLayers(console.log, baseImages(true)),
@@ -77,12 +80,12 @@ export const slots: readonly Slot[] = [
   pods("waiting", 8, "waiting"),
   pods("rebuilt-host", 6, "rebuilt-host", data),
   pods("replica", 10, "replica", data),
-  pods("failures", 7, "failures releases"),
-  pods("edits", 5, "edits own-code"),
-  pods("interruptions", 7, "interruptions", always),
-  pods("targets", 7, "targets", always),
-  pods("charts", 6, "charts"),
-  pods("first-installs", 6, "first-installs"),
+  oneServer("failures", 7, "failures releases"),
+  oneServer("edits", 5, "edits own-code"),
+  oneServer("interruptions", 7, "interruptions", always),
+  oneServer("targets", 7, "targets", always),
+  oneServer("charts", 6, "charts"),
+  oneServer("first-installs", 6, "first-installs"),
   pods("traffic", 7, "ingress develop pods"),
   pods("imports", 5, "compose", imported),
   pods("imported-data", 9, "compose-data", { ...data, ...imported }),

@@ -1,14 +1,15 @@
 import assert from "node:assert/strict";
 import { inTurn } from "../support/order";
 import { addChart, missingImage, setRelease } from "./hookedChart";
-import { kubectl, labIsUp, pulumi, up } from "./lab";
+import { kubectl, pulumi, up } from "./lab";
+import { oneServerIsUp } from "./oneServer/lab";
 
 const notFound = (name: string) => new RegExp(`hooked/${name} does not start: \\w*ImagePull`);
 
 describe("a chart that cannot start", () => {
   inTurn();
   before(async () => {
-    await labIsUp();
+    await oneServerIsUp();
     await addChart();
   });
 

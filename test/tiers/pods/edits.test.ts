@@ -13,7 +13,6 @@ import {
   edit,
   kubectl,
   lab,
-  labIsUp,
   pulumi,
   server,
   up,
@@ -21,10 +20,11 @@ import {
   writeApps,
   writeSection,
 } from "./lab";
+import { oneServerIsUp } from "./oneServer/lab";
 
 describe("edits of a stack", () => {
   inTurn();
-  before(labIsUp);
+  before(oneServerIsUp);
 
   it("overwrite nothing that somebody else has made, with a preview or without", async () => {
     await kubectl("create service clusterip --namespace apps memo --tcp 99");

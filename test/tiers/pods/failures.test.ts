@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { inTurn } from "../support/order";
-import { answer, deploy, kubectl, labIsUp, server, up } from "./lab";
+import { answer, deploy, kubectl, server, up } from "./lab";
+import { oneServerIsUp } from "./oneServer/lab";
 
 const address = "10.77.0.171";
 const notes = (version: string, more: object = {}) => server(version, { address, ...more });
@@ -14,7 +15,7 @@ describe("an app that cannot start", () => {
 
   inTurn();
   before(async () => {
-    await labIsUp();
+    await oneServerIsUp();
     await deploy({ notes: notes("1", { volumes }) });
   });
 

@@ -3,12 +3,13 @@ import { eventually } from "../support/eventually";
 import { inTurn } from "../support/order";
 import { guestbookPage } from "./diary";
 import { interruptUp } from "./interrupt";
-import { deploy, kubectl, labIsUp, up, writeApps, writeSection } from "./lab";
+import { deploy, kubectl, up, writeApps, writeSection } from "./lab";
+import { oneServerIsUp } from "./oneServer/lab";
 import { notes, setValkey, stuck, valkey } from "./stuck";
 
 describe("`up` that installs a release, or an address pool", () => {
   inTurn();
-  before(labIsUp);
+  before(oneServerIsUp);
 
   const installsAgain = (signal: "SIGINT" | "SIGKILL") => async () => {
     // Without the guestbook, nothing uses Valkey.

@@ -4,7 +4,8 @@ import { join } from "node:path";
 import { inTurn } from "../support/order";
 import { guestbookPage } from "./diary";
 import { interruptUp } from "./interrupt";
-import { answer, deploy, folder, kubectl, labIsUp, pulumi, server, up, writeApps } from "./lab";
+import { answer, deploy, folder, kubectl, pulumi, server, up, writeApps } from "./lab";
+import { oneServerIsUp } from "./oneServer/lab";
 import { address, notes, setValkey, stuck, valkey } from "./stuck";
 
 const version = async () => (await answer(`http://${address}:8080/`)).split(" ")[0];
@@ -29,7 +30,7 @@ describe("`up` after an interrupted one", () => {
 
   inTurn();
   before(async () => {
-    await labIsUp();
+    await oneServerIsUp();
     setValkey();
     await deploy({ notes: notes("1") });
   });

@@ -50,13 +50,15 @@ export const saved = savedCluster(lab, __filename, async () => {
   await up();
 });
 
-/** Starts the saved cluster, unless a test before has. */
-export async function labIsUp(): Promise<void> {
+/** Starts a saved cluster, unless a test before has. */
+export async function startSaved(cluster: typeof saved): Promise<void> {
   if (existsSync(kubeconfigFile(lab))) return;
-  await saved.start();
+  await cluster.start();
   await startRegistry(lab);
   await asRoot("bramble-1", cameBack);
 }
+
+export const labIsUp = (): Promise<void> => startSaved(saved);
 
 export const { asRoot } = hostsOf(lab);
 

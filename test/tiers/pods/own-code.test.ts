@@ -4,7 +4,8 @@ import { join } from "node:path";
 import { chartArchive } from "../../../catalogue/charts";
 import { writeChart } from "../../../lab/charts/archive";
 import { inTurn } from "../support/order";
-import { folder, kubectl, labIsUp, pulumi, up, upWithPreview } from "./lab";
+import { folder, kubectl, pulumi, up, upWithPreview } from "./lab";
+import { oneServerIsUp } from "./oneServer/lab";
 
 const source = { chart: "colours", repository: "https://charts.invalid", version: "1.0.0" };
 
@@ -35,7 +36,7 @@ describe("manifests and charts in the user's own code", () => {
 
   inTurn();
   before(async () => {
-    await labIsUp();
+    await oneServerIsUp();
     await writeChart(folder(), source, chart);
     appendFileSync(join(folder(), "index.js"), code);
   });

@@ -7,7 +7,8 @@ import { writeChart } from "../../../lab/charts/archive";
 import { inside } from "../../../lab/hosts";
 import { eventually } from "../support/eventually";
 import { finish } from "../support/finish";
-import { gatePassword, kubectl, lab, labIsUp, pulumi, up, writeSection } from "./lab";
+import { gatePassword, kubectl, lab, pulumi, up, writeSection } from "./lab";
+import { oneServerIsUp } from "./oneServer/lab";
 
 const source = { chart: "hello", repository: "https://charts.invalid", version: "1.0.0" };
 
@@ -71,7 +72,7 @@ describe("a chart of the user", () => {
   let mirror = "";
 
   before(async () => {
-    await labIsUp();
+    await oneServerIsUp();
     // Another path would upgrade all releases, so the chart joins those of the lab.
     writeSection("charts", (before) => {
       mirror = String(before["mirror"]);

@@ -2,18 +2,8 @@ import assert from "node:assert/strict";
 import { inTurn } from "../support/order";
 import { addChart, setRelease } from "./hookedChart";
 import { interruptUp } from "./interrupt";
-import {
-  asRoot,
-  deploy,
-  edit,
-  kubectl,
-  labIsUp,
-  pulumi,
-  server,
-  up,
-  writeApps,
-  writeSection,
-} from "./lab";
+import { asRoot, deploy, edit, kubectl, pulumi, server, up, writeApps, writeSection } from "./lab";
+import { oneServerIsUp } from "./oneServer/lab";
 
 const crashing = { command: ["node", "--eval", "process.exit(3)"] };
 
@@ -39,7 +29,7 @@ describe("a run that leaves resources out", () => {
 
   inTurn();
   before(async () => {
-    await labIsUp();
+    await oneServerIsUp();
     await addChart();
     setRelease();
     await deploy({ notes: server("1"), other: server("1") });
