@@ -3,8 +3,9 @@ import { readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { withFolder } from "./support/folders";
 import { runFiles } from "./tiers/runFiles";
-import { chosenSlots, slots } from "./tiers/slots";
+import { type Slot, slots } from "./tiers/slots";
 import { eventually } from "./tiers/support/eventually";
+import { plannedMinutes, plannedRuns } from "./tiers/turns";
 
 const testsIn = (folder: string) =>
   readdirSync(folder, { recursive: true, encoding: "utf8" }).filter((name) =>
@@ -17,32 +18,57 @@ describe("the slots", () => {
     assert.deepEqual(listed.sort(), testsIn(join(__dirname, "tiers")).sort());
   });
 
-  it("have names of their own, and at most 10 minutes each beside the core story and the emulated host", () => {
+  it("have names of their own", () => {
     assert.equal(new Set(slots.map(({ name }) => name)).size, slots.length);
-    const long = slots.filter(({ minutes }) => minutes > 10).map(({ name }) => name);
-    assert.deepEqual(
-      long.filter((name) => name !== "core" && name !== "vm"),
-      [],
-    );
+  });
+});
+
+describe("the slots of a commit", () => {
+  const named = (...names: string[]) => slots.filter(({ name }) => names.includes(name));
+  let runs: Slot[][];
+
+  before(() => {
+    runs = plannedRuns(3000);
   });
 
-  it("all have their turn, the core story, interrupted and targeted runs always, and those that guard data most often", () => {
-    const runs = Array.from({ length: 1000 }, (_, commits) => chosenSlots(commits));
-    const turns = (guardsData?: true) =>
-      slots
-        .filter((slot) => !slot.always && !slot.onRequest && slot.guardsData === guardsData)
-        .map((slot) => runs.filter((run) => run.includes(slot)).length);
+  it("pay once for a saved cluster or a build, and for each different one", () => {
+    const added = (...names: string[]) => plannedMinutes(named(...names)) - plannedMinutes([]);
+    const [argocd, monitoring, alerts] = named("argocd", "monitoring", "alerts");
+    assert.ok(argocd?.saved && argocd.builds && monitoring && alerts);
+    const setUp = argocd.saved.minutes + argocd.builds.minutes;
+    assert.equal(added("argocd", "monitoring"), setUp + argocd.minutes + monitoring.minutes);
+    assert.equal(added("argocd", "dumps"), added("argocd") + added("dumps"));
+    assert.ok(added("alerts") > alerts.minutes, "its tier compiles Prometheus");
+  });
+
+  it("fit the 90 minutes of CI on a new machine, with their set-up", () => {
+    const longest = Math.max(...runs.map(plannedMinutes));
+    assert.ok(longest < 90, `${longest} minutes`);
+  });
+
+  it("begin with the core story, and interrupted and targeted runs", () => {
     for (const run of runs) {
       const names = run.slice(0, 3).map(({ name }) => name);
       assert.deepEqual(names, ["core", "interruptions", "targets"]);
     }
-    assert.ok(Math.min(...turns()) >= 50, String(turns()));
-    assert.ok(Math.min(...turns(true)) > Math.max(...turns()), String(turns(true)));
+  });
+
+  it("have each slot within 28 commits, and those that guard data within 21 and most often", () => {
+    const turnsOf = (slot: Slot) => runs.flatMap((run, at) => (run.includes(slot) ? at : []));
+    const inTurn = slots.filter(({ always, onRequest }) => !always && !onRequest);
+    for (const slot of inTurn) {
+      const turns = [-1, ...turnsOf(slot), runs.length];
+      const wait = Math.max(...turns.slice(1).map((at, index) => at - (turns[index] ?? 0)));
+      assert.ok(wait <= (slot.guardsData ? 21 : 28), `${slot.name} waits for ${wait} commits`);
+    }
+    const counts = (guardsData?: true) =>
+      inTurn.filter((slot) => slot.guardsData === guardsData).map((slot) => turnsOf(slot).length);
+    assert.ok(Math.min(...counts(true)) > Math.max(...counts()), String(counts(true)));
   });
 
   it("leave only the emulated host out of the turns", () => {
-    const chosen = Array.from({ length: 1000 }, (_, commits) => chosenSlots(commits)).flat();
-    const never = slots.filter((slot) => !chosen.includes(slot)).map(({ name }) => name);
+    const chosen = new Set(runs.flat());
+    const never = slots.filter((slot) => !chosen.has(slot)).map(({ name }) => name);
     assert.deepEqual(never, ["vm"]);
   });
 });

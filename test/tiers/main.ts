@@ -6,8 +6,9 @@ import { down } from "../../lab/hosts";
 import { renderTable } from "../../operations/lib/table";
 import { runMain } from "../../operations/lib/terminal";
 import { type Outcome, runFiles } from "./runFiles";
-import { chosenSlots, type Slot, slots } from "./slots";
+import { type Slot, slots } from "./slots";
 import { tiers } from "./tiers";
+import { plannedRuns } from "./turns";
 
 const usage = `usage: npm run tier -- <tier or slot>... [--grep TEXT] [--keep]
   all        every slot
@@ -26,7 +27,7 @@ function named(word: string): readonly Slot[] {
   if (word === "all") return slots;
   if (word === "chosen") {
     const commits = execFileSync("git", ["rev-list", "--count", "HEAD"], { encoding: "utf8" });
-    return chosenSlots(Number(commits));
+    return plannedRuns(Number(commits)).at(-1) ?? [];
   }
   const found = slots.filter(({ name, tier }) => name === word || tier === word);
   if (found.length === 0) throw new Error(usage);
@@ -57,8 +58,8 @@ function prepare(slot: Slot, withCluster: boolean): Promise<string> {
     const trouble = tier.trouble();
     if (trouble !== undefined) throw new Error(`skipped: ${trouble}`);
     const madeOf = await tier.prepare(console.log);
-    await slot.builds?.();
-    if (withCluster) await slot.saved?.();
+    await slot.builds?.build();
+    if (withCluster) await slot.saved?.build();
     return madeOf;
   };
   return within(limits.prepare, (signal) =>
@@ -73,11 +74,17 @@ async function takeDown({ tier }: Slot): Promise<void> {
   if (tiers[tier].trouble() === undefined) for (const lab of tiers[tier].labs) await down(lab);
 }
 
-type Row = Outcome & { readonly name: string; readonly minutes: number };
+type Row = Outcome & { readonly name: string; readonly minutes: number; readonly setUp: number };
+
+function notRun(name: string, why: string): Row {
+  return { name, minutes: 0, setUp: 0, passed: 0, skipped: 0, failures: [why] };
+}
 
 async function runSlot(slot: Slot, texts: readonly string[]): Promise<Row> {
   const { name, tier, maySkip = [] } = slot;
-  console.log(`\n=== slot ${name}`);
+  const started = Date.now();
+  // A run that is cut off prints no table, so its log must show where the time went.
+  console.log(`\n=== slot ${name} (after ${(process.uptime() / 60).toFixed(1)} min of slots)`);
   // Pulumi then writes its state once per run, not after each step.
   process.env["PULUMI_SKIP_CHECKPOINTS"] = String(slot.killsPulumi !== true);
   try {
@@ -90,7 +97,7 @@ async function runSlot(slot: Slot, texts: readonly string[]): Promise<Row> {
     // Of a long log often only the end is kept, and Pulumi's output begins with its progress.
     const lines = reason.split("\n").filter((line) => line.trim() !== "");
     const cause = lines.find((line) => /error:/i.test(line)) ?? lines[0] ?? "";
-    return { name, minutes: 0, passed: 0, skipped: 0, failures: [cause.trim()] };
+    return notRun(name, cause.trim());
   }
   const began = Date.now();
   const files = slot.files.map((file) => join(__dirname, tier, `${file}.test.ts`));
@@ -98,15 +105,17 @@ async function runSlot(slot: Slot, texts: readonly string[]): Promise<Row> {
     name === "core" || name === "vm" ? limits.long : limits.slot,
     (signal) => runFiles({ files, texts }, { signal, maySkip }),
   );
-  return { name, minutes: (Date.now() - began) / 60_000, ...outcome };
+  const [setUp, minutes] = [(began - started) / 60_000, (Date.now() - began) / 60_000];
+  return { name, minutes, setUp, ...outcome };
 }
 
 /** Prints each slot's result and the closing line, and returns the exit code. */
 function report(rows: readonly Row[]): number {
-  const table = rows.map(({ name, minutes, passed, failures, skipped }) =>
-    [name, minutes.toFixed(1), passed, failures.length, skipped].map(String),
+  const table = rows.map(({ name, minutes, setUp, passed, failures, skipped }) =>
+    [name, minutes.toFixed(1), setUp.toFixed(1), passed, failures.length, skipped].map(String),
   );
-  console.log(`\n${renderTable([["SLOT", "MINUTES", "PASSED", "FAILED", "SKIPPED"], ...table])}`);
+  const columns = ["SLOT", "MINUTES", "SET-UP", "PASSED", "FAILED", "SKIPPED"];
+  console.log(`\n${renderTable([columns, ...table])}`);
   const failures = rows.flatMap(({ name, failures: own }) => own.map((one) => `${name}: ${one}`));
   const sum = (key: "passed" | "skipped") => rows.reduce((count, row) => count + row[key], 0);
   if (failures.length + sum("passed") + sum("skipped") === 0) failures.push("no test ran");
@@ -145,7 +154,7 @@ runMain(async (argv) => {
   const rows: Row[] = [];
   for (const slot of chosen) {
     if (stopped.signal.aborted) {
-      rows.push({ name: slot.name, minutes: 0, passed: 0, skipped: 0, failures: ["not run"] });
+      rows.push(notRun(slot.name, "not run"));
       continue;
     }
     rows.push(await runSlot(slot, options.grep ?? []));

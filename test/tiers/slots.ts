@@ -1,4 +1,5 @@
 import { baseImages } from "../../lab/images/images";
+import type { LabImage } from "../../lab/images/layers";
 import { buildLayers } from "../../lab/images/registry";
 import { reasons } from "../support/runbooks";
 import { composeImages } from "./pods/composeProjects";
@@ -6,13 +7,20 @@ import { homelabImages } from "./pods/homelab/images";
 import { platformImages } from "./pods/platform";
 import type { tiers } from "./tiers";
 
+/** Something that is built once in a run, however many slots need it. */
+export interface SetUp {
+  /** About what it takes on a new machine with two cores. */
+  readonly minutes: number;
+  readonly build: () => Promise<unknown>;
+}
+
 /** Test files of one tier that run together, in one process. */
 export interface Slot {
   readonly name: string;
   readonly tier: keyof typeof tiers;
   /** In the tier's folder, without `.test.ts`, in the order in which they run. */
   readonly files: readonly string[];
-  /** About what it takes on two cores, without what is built once. */
+  /** About what it takes on two cores, without its set-up. */
   readonly minutes: number;
   /** A fault in what it tests loses data. */
   readonly guardsData?: true;
@@ -20,22 +28,23 @@ export interface Slot {
   readonly always?: true;
   /** Has no turn: it runs with `all`, or by its name. */
   readonly onRequest?: true;
-  /** Builds programs or images that only this slot needs. */
-  readonly builds?: () => Promise<unknown>;
-  /** Builds the saved cluster that it starts from. Without one, it tests blank hosts or none. */
-  readonly saved?: () => Promise<unknown>;
+  /** Programs or images that the rest of its tier does not need. */
+  readonly builds?: SetUp;
+  /** The saved cluster that it starts from. Without one, it tests blank hosts or none. */
+  readonly saved?: SetUp;
   /** The reasons for which a test may be skipped. Any other skip is a failure. */
   readonly maySkip?: readonly RegExp[];
   /** It kills the CLI, which therefore writes its state after each step. */
   readonly killsPulumi?: true;
 }
 
-const saved = {
-  pods: () => import("./pods/lab.ts").then((lab) => lab.saved.save()),
-  oneServer: () => import("./pods/oneServer/lab.ts").then((lab) => lab.saved.save()),
-  hosts: () => import("./hosts/cluster.ts").then((lab) => lab.saved.save()),
-  care: () => import("./care/restoreLab.ts").then((lab) => lab.saved.save()),
-};
+const savedIn = (minutes: number, load: () => Promise<{ saved: { save: SetUp["build"] } }>) => ({
+  saved: { minutes, build: async () => (await load()).saved.save() },
+});
+
+const images = (minutes: number, wanted: readonly LabImage[]) => ({
+  builds: { minutes, build: () => buildLayers(console.log, wanted) },
+});
 
 type More = Omit<Slot, "name" | "tier" | "files" | "minutes">;
 
@@ -50,26 +59,33 @@ const of =
     ...more,
   });
 
-const [pods, hosts, care] = (["pods", "hosts", "care"] as const).map((tier) =>
-  of(tier, { saved: saved[tier] }),
-) as [ReturnType<typeof of>, ReturnType<typeof of>, ReturnType<typeof of>];
+const saved = {
+  oneServer: savedIn(2, () => import("./pods/oneServer/lab.ts")),
+  pods: savedIn(5, () => import("./pods/lab.ts")),
+  full: savedIn(9, () => import("./pods/full/lab.ts")),
+  hosts: savedIn(3, () => import("./hosts/cluster.ts")),
+  care: savedIn(3, () => import("./care/restoreLab.ts")),
+};
 
-const oneServer = of("pods", { saved: saved.oneServer });
-
-const full = of("pods", {
-  builds: () => buildLayers(console.log, baseImages(true)),
-  saved: () => import("./pods/full/lab.ts").then((lab) => lab.saved.save()),
-});
+const oneServer = of("pods", saved.oneServer);
+const pods = of("pods", saved.pods);
+const full = of("pods", { ...saved.full, ...images(14, baseImages(true)) });
+const hosts = of("hosts", saved.hosts);
+const care = of("care", saved.care);
 
 const data = { guardsData: true } as const;
 const always = { always: true } as const;
-const imported = { builds: () => buildLayers(console.log, composeImages) };
-const homelab = { builds: () => buildLayers(console.log, Object.values(homelabImages).flat()) };
+const imported = images(2, composeImages);
+const homelab = images(3, Object.values(homelabImages).flat());
+const earlierStandin: SetUp = {
+  minutes: 1,
+  build: async () => (await import("./hosts/releases.ts")).earlierStandin(),
+};
 const needsRealK3s = /set BRAMBLE_K3S_DIRECTORY/;
 
 /** Every test of the deeper tiers is in exactly one of these. */
 export const slots: readonly Slot[] = [
-  of("pods")("core", 19, "core", always),
+  of("pods")("core", 21, "core", always),
   of("pods")("older-release", 9, "older-release", data),
   of("pods")("first-release", 6, "first-release", data),
   pods("dead-host", 8, "dead-host", data),
@@ -78,27 +94,27 @@ export const slots: readonly Slot[] = [
   pods("everything", 8, "everything", data),
   pods("volumes", 7, "volumes", data),
   pods("waiting", 8, "waiting"),
-  pods("rebuilt-host", 6, "rebuilt-host", data),
-  pods("replica", 10, "replica", data),
+  pods("rebuilt-host", 7, "rebuilt-host", data),
+  pods("replica", 12, "replica", data),
   oneServer("failures", 7, "failures releases"),
   oneServer("edits", 5, "edits own-code"),
-  oneServer("interruptions", 7, "interruptions", always),
+  oneServer("interruptions", 6, "interruptions", always),
   oneServer("targets", 7, "targets", always),
   oneServer("charts", 6, "charts"),
   oneServer("first-installs", 6, "first-installs"),
   pods("traffic", 7, "ingress develop pods"),
   pods("imports", 5, "compose", imported),
-  pods("imported-data", 9, "compose-data", { ...data, ...imported }),
+  pods("imported-data", 12, "compose-data", { ...data, ...imported }),
   pods("routes", 5, "routes"),
-  pods("dumps", 6, "dumps", data),
+  pods("dumps", 7, "dumps", data),
   pods("updates", 10, "updates", data),
-  pods("failed-updates", 9, "failed-updates", data),
-  pods("shared-updates", 9, "shared-updates", data),
-  pods("homelab", 10, "homelab", { ...data, ...homelab }),
+  pods("failed-updates", 12, "failed-updates", data),
+  pods("shared-updates", 8, "shared-updates", data),
+  pods("homelab", 9, "homelab", { ...data, ...homelab }),
   pods("homelab-dead-host", 9, "homelab-dead-host", { ...data, ...homelab }),
-  pods("migration", 5, "databases migration"),
+  pods("migration", 10, "databases migration"),
   pods("platform", 9, "platform runbooks", {
-    builds: () => buildLayers(console.log, platformImages),
+    ...images(2, platformImages),
     maySkip: reasons.map(([, reason]) => new RegExp(reason)),
   }),
   full("monitoring", 8, "full/healthy"),
@@ -117,14 +133,14 @@ export const slots: readonly Slot[] = [
     maySkip: [/BRAMBLE_K3S_LATER_DIRECTORY/],
   }),
   of("hosts")("run-faults", 8, "b-faults-of-a-run", {
-    builds: () => import("./hosts/releases.ts").then(({ earlierStandin }) => earlierStandin()),
+    builds: earlierStandin,
     killsPulumi: true,
     maySkip: [/only the stand-in takes/, /BRAMBLE_K3S_LATER_DIRECTORY/],
   }),
   hosts("leaving-servers", 5, "5a-servers-that-leave"),
   hosts("secrets-key", 4, "ab-secrets-key"),
   of("hosts")("going-back", 6, "bb-going-back", {
-    builds: () => import("./hosts/releases.ts").then(({ earlierStandin }) => earlierStandin()),
+    builds: earlierStandin,
     maySkip: [/BRAMBLE_K3S_LATER_DIRECTORY/],
   }),
   care("snapshots", 5, "9-restore", data),
@@ -139,10 +155,10 @@ export const slots: readonly Slot[] = [
   of("edge")("rollouts", 9, "3-rollouts"),
   of("vm")("vm", 24, "host", { onRequest: true }),
   of("lab")("lab", 4, "hosts standin"),
-  of("backups")("backups", 9, "mariadb model places repositories volumes", data),
+  of("backups")("backups", 12, "mariadb model places repositories volumes", data),
   of("backups")("timeline", 3, "download timeline", data),
-  of("backups")("untidy-data", 3, "programs untidy postgres", data),
-  of("backups")("dump-scripts", 4, "dumps", data),
+  of("backups")("untidy-data", 2, "programs untidy postgres", data),
+  of("backups")("dump-scripts", 5, "dumps", data),
   of("scripts")(
     "scripts",
     4,
@@ -151,42 +167,12 @@ export const slots: readonly Slot[] = [
   ),
   of("scripts")("cuts-hosts", 9, "cuts/host cuts/changes", data),
   of("scripts")("cuts-install", 7, "cuts/install"),
-  of("scripts")("cuts-rotation", 10, "cuts/rotation cuts/moves", data),
+  of("scripts")("cuts-rotation", 14, "cuts/rotation cuts/moves", data),
   of("scripts")("cuts-authorities", 7, "cuts/authorities"),
   of("scripts")("cuts-restore", 9, "cuts/snapshots", data),
   of("alerts")("alerts", 4, "1-rules 2-expressions 3-routes 4-delivery 5-limits"),
   of("media")("media", 1, "downloads"),
-  of("package")("package", 3, "1-own-folder"),
+  of("package")("package", 2, "1-own-folder"),
   of("compose")("compose", 1, "agreement"),
   of("registry")("registry", 1, "update"),
 ];
-
-/** Minutes of a run for the slots that guard data, and as many for the others. */
-const share = 14;
-
-/** Packs slots into as few rounds as it can, the longest first. */
-function rounds(all: readonly Slot[]): Slot[][] {
-  const packed: Slot[][] = [];
-  for (const slot of [...all].sort((a, b) => b.minutes - a.minutes)) {
-    const fits = (round: Slot[]) =>
-      round.reduce((sum, one) => sum + one.minutes, slot.minutes) <= share;
-    const round = packed.find(fits);
-    if (round) round.push(slot);
-    else packed.push([slot]);
-  }
-  return packed;
-}
-
-/**
- * The slots of a commit: those of every change, a round of those that guard data, and one of the others.
- *
- * @param commits how many the history has up to it.
- */
-export function chosenSlots(commits: number): Slot[] {
-  const guarding = rounds(slots.filter(({ guardsData }) => guardsData));
-  const others = rounds(
-    slots.filter((slot) => !slot.always && !slot.guardsData && !slot.onRequest),
-  );
-  const inTurn = [guarding, others].flatMap((ring) => ring[commits % ring.length] ?? []);
-  return [...slots.filter((slot) => slot.always), ...inTurn];
-}

@@ -21,6 +21,8 @@ export interface Tier {
   readonly trouble: () => string | undefined;
   /** Builds what must be there, once; `log` gets its progress. Returns what the tier runs on. */
   readonly prepare: (log: (line: string) => void) => Promise<string>;
+  /** About what that takes on a new machine, beyond the lab's programs. Default: no time. */
+  readonly minutes?: number;
   /** Labs that its tests bring up. */
   readonly labs: readonly string[];
 }
@@ -79,6 +81,7 @@ export const tiers = {
       await buildAlertTools(log);
       return alertToolVersions;
     },
+    minutes: 3,
     labs: [],
   },
   backups: {
@@ -117,6 +120,7 @@ export const tiers = {
     trouble: () =>
       requirements() ?? (spawnSync("micromamba", ["--help"]).error && "install micromamba"),
     prepare: () => debianRoot().then(() => `the host scripts on Debian ${suite}; systemd STAND-IN`),
+    minutes: 1,
     labs: [],
   },
   media: { trouble: requirements, prepare: () => installClients().then(downloadClients), labs: [] },
