@@ -65,7 +65,15 @@ export default defineConfig(
     },
   },
   {
-    files: ["index.ts", "config/**", "catalogue/**", "stacks/**", "operations/**", "policy/**"],
+    files: [
+      "index.ts",
+      "config/**",
+      "catalogue/**",
+      "stacks/**",
+      "operations/**",
+      "policy/**",
+      "tools/**",
+    ],
     ignores: ["**/*.mjs", "**/*.cjs"],
     rules: restrict(noLab, noRoots),
   },
@@ -82,10 +90,10 @@ export default defineConfig(
     files: [
       "components/**/{render,revision,kubeconfig}*.ts",
       "components/platform/**/[a-z]*.ts",
-      "components/{app,media,media/apps}/[a-z]*.ts",
+      "components/{app,ownApps,media,media/apps}/[a-z]*.ts",
       "components/**/*{Values,Config,Manifest,Settings}.ts",
     ],
-    ignores: ["components/app/secretData.ts"],
+    ignores: ["components/app/secretData.ts", "components/ownApps/{createNetworks,secrets}.ts"],
     rules: restrict(noLab, noPulumi, noUpwards),
   },
   {

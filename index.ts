@@ -1,8 +1,8 @@
 import { getStack, log, RunError, runtime } from "@pulumi/pulumi";
 import { loadSettings } from "./config/load";
-import { recordChange } from "./config/records";
-import { outside } from "./components/outside";
-import { agentProblem } from "./components/remote/sshAgent";
+import { recordChange } from "./config/stored/records";
+import { outside } from "./components/engine/outside";
+import { agentProblem } from "./components/shared/sshAgent";
 import { deploy, type EnvironmentOutputs, type Handles } from "./stacks/environment";
 
 // Pulumi keeps when, what and how it ended, but not who.

@@ -121,3 +121,6 @@ export const backupFlows: readonly Flow[] = [
     (from) => flow(from, "anywhere", [], "the place of the backups"),
   ),
 ];
+
+/** Namespace of the user's own apps. */
+export const appsNamespace = pods.apps.namespace;

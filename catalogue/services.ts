@@ -49,3 +49,18 @@ export const serviceNames = Object.keys(services) as ServiceName[];
 export const databaseServers = ["postgres", "mariadb"] as const;
 
 export type DatabaseServer = (typeof databaseServers)[number];
+
+/** Also the name of its Service, of its claim, and of the Secret with the password of root. */
+export const mariadbName = pods.mariadb.name;
+
+/** Where MariaDB listens, by the names that its own clients read. */
+export const mariadbAddress = {
+  MYSQL_HOST: `${mariadbName}.${pods.mariadb.namespace}.svc`,
+  MYSQL_PORT: "3306",
+};
+
+/** DNS name of the primary, which CloudNativePG's Service `<cluster>-rw` follows. */
+export const postgresHost = `${pods.postgres.name}-rw.${pods.postgres.namespace}.svc`;
+
+/** The Secret that CloudNativePG makes for the superuser, whose password only backup jobs get. */
+export const superuserSecret = `${pods.postgres.name}-superuser`;

@@ -25,7 +25,7 @@ const check = stackCommand(
   .addHelpText("after", "\nExit code: 0, or 1 when something is broken or cannot be checked.")
   .action(
     action(async ({ all = false, json = false, ...options }) => {
-      const { checkApps } = await import("../operations/apps/check.ts");
+      const { checkApps } = await import("../operations/apps/media/check.ts");
       return checkApps({ ...(await targetOf(options)), all, json });
     }),
   );
@@ -97,7 +97,7 @@ const rehearse = stackCommand(
   "apps rehearse --stack production",
 ).action(
   action(async (options) => {
-    const { rehearseApps } = await import("../operations/rehearse/command.ts");
+    const { rehearseApps } = await import("../operations/apps/rehearse/command.ts");
     return rehearseApps(await targetOf(options));
   }),
 );
@@ -120,7 +120,7 @@ const importing = stackCommand(
   .action(
     action(
       async (files, { replace, yes, answer: answers = [], without = [], offline, ...options }) => {
-        const { importApps } = await import("../operations/apps/import/import.ts");
+        const { importApps } = await import("../operations/import/import.ts");
         const target = await targetOf(options);
         return importApps({ ...target, files, replace, yes, answers, without, offline });
       },
@@ -152,7 +152,7 @@ const adopt = stackCommand(
   .option("-y, --yes", "take over without asking", false)
   .action(
     action(async ({ yes, ...options }) => {
-      const { adoptApps } = await import("../operations/adopt/apps.ts");
+      const { adoptApps } = await import("../operations/apps/adopt.ts");
       return adoptApps({ ...(await targetOf(options)), yes });
     }),
   );

@@ -2,6 +2,7 @@
 const { spawnSync } = require("node:child_process");
 const { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } = require("node:fs");
 const { dirname, join, relative } = require("node:path");
+const { keepOldPaths } = require("./oldPaths.cjs");
 
 const root = join(__dirname, "..");
 const dist = join(root, "dist");
@@ -39,3 +40,5 @@ for (const name of readdirSync(dist, { recursive: true }).filter((one) => one.en
   const line = `__dirname = require("node:path").join(__dirname, ${source});`;
   writeFileSync(file, code.replace('"use strict";', `$&\n${line}`));
 }
+
+keepOldPaths(root, dist);

@@ -14,7 +14,7 @@ const kubeconfig = stackCommand(
   .option("--hours <number>", "with --for: how long it is valid", Number, 8)
   .action(
     action(async (options) => {
-      const { kubeconfigCommand } = await import("../operations/kubeconfig/command.ts");
+      const { kubeconfigCommand } = await import("../operations/cluster/kubeconfig/command.ts");
       return kubeconfigCommand({ ...options, ...(await targetOf(options)) });
     }),
   );
@@ -28,7 +28,7 @@ const status = hostCommand(
   .addHelpText("after", "\nExit code: 0, 2 when a node or an app is not ready.")
   .action(
     action(async ({ identity, json = false, ...options }) => {
-      const { status: run } = await import("../operations/status/status.ts");
+      const { status: run } = await import("../operations/cluster/status/status.ts");
       return run({ ...(await targetOf(options)), identity, json });
     }),
   );
@@ -48,7 +48,7 @@ const drift = hostCommand(
   )
   .action(
     action(async ({ heal = false, rate = false, json = false, identity, ...options }) => {
-      const { drift: run, driftRate } = await import("../operations/drift/drift.ts");
+      const { drift: run, driftRate } = await import("../operations/cluster/drift/drift.ts");
       const target = await targetOf(options);
       return rate ? driftRate(target) : run({ ...target, identity, heal, json });
     }),
@@ -65,8 +65,8 @@ const rebuild = hostCommand(
   .option("-y, --yes", "start without asking")
   .action(
     action(async (node, { wipe = false, within, yes = false, ...options }) => {
-      const { drillOf } = await import("../operations/drill/drill.ts");
-      const { rebuild: run } = await import("../operations/drill/rebuild.ts");
+      const { drillOf } = await import("../operations/cluster/drill/drill.ts");
+      const { rebuild: run } = await import("../operations/cluster/drill/rebuild.ts");
       const drill = drillOf(await hostsOf(options), yes);
       return run({ ...drill, node, within, disk: wipe ? "wipe" : "reflash" });
     }),
@@ -87,8 +87,8 @@ const failover = hostCommand(
   .option("-y, --yes", "start without asking")
   .action(
     action(async (server, { kind, watch, yes = false, ...options }) => {
-      const { drillOf } = await import("../operations/drill/drill.ts");
-      const { failover: run } = await import("../operations/drill/failover.ts");
+      const { drillOf } = await import("../operations/cluster/drill/drill.ts");
+      const { failover: run } = await import("../operations/cluster/drill/failover.ts");
       return run({ ...drillOf(await hostsOf(options), yes), server, kind, watchSeconds: watch });
     }),
   );
@@ -109,10 +109,11 @@ const backup = hostCommand(
   .option("--host <host>", "only this host")
   .action(
     action(async ({ host, ...options }) => {
-      const { backupObjects, isExistingCluster } = await import("../operations/backup/objects.ts");
+      const { backupObjects, isExistingCluster } =
+        await import("../operations/cluster/backup/objects.ts");
       const target = await targetOf(options);
       if (host === undefined && isExistingCluster(target)) return backupObjects(target);
-      const { backupSnapshot } = await import("../operations/backup/snapshot.ts");
+      const { backupSnapshot } = await import("../operations/cluster/backup/snapshot.ts");
       return backupSnapshot({ ...(await hostsOf(options)), host });
     }),
   );
@@ -138,13 +139,14 @@ const restore = hostCommand(
   )
   .action(
     action(async (snapshot, flags) => {
-      const { isExistingCluster, restoreObjects } = await import("../operations/backup/objects.ts");
+      const { isExistingCluster, restoreObjects } =
+        await import("../operations/cluster/backup/objects.ts");
       const target = await targetOf(flags);
       const { on, without, resetOnly, everything, dryRun = false, yes = false } = flags;
       if (!(on ?? without ?? resetOnly ?? everything) && isExistingCluster(target)) {
         return restoreObjects({ ...target, snapshot, dryRun, yes });
       }
-      const { restoreCommand } = await import("../operations/restore/command.ts");
+      const { restoreCommand } = await import("../operations/cluster/restore/command.ts");
       return restoreCommand({ ...flags, ...(await hostsOf(flags)), snapshot });
     }),
   );
@@ -160,7 +162,7 @@ const adopt = hostCommand(
   .option("--state-only", "fill the state, and change no host yet")
   .action(
     action(async ({ identity, recoveryKey, dryRun = false, stateOnly, ...options }) => {
-      const { adopt: run } = await import("../operations/adopt/adopt.ts");
+      const { adopt: run } = await import("../operations/cluster/adopt/adopt.ts");
       return run({ ...(await targetOf(options)), identity, recoveryKey, dryRun, stateOnly });
     }),
   );
@@ -175,7 +177,7 @@ const off = hostCommand(
   .option("-y, --yes", "start without asking")
   .action(
     action(async ({ hostsStayOn = false, force = false, yes = false, ...options }) => {
-      const { powerOff } = await import("../operations/power/off.ts");
+      const { powerOff } = await import("../operations/cluster/power/off.ts");
       const { confirmUnless, ...context } = await hostsOf(options);
       return powerOff({ ...context, hostsStayOn, force, confirm: confirmUnless(yes) });
     }),
@@ -190,7 +192,7 @@ const on = hostCommand(
   .option("--grace <seconds>", "how long to wait for the other hosts", seconds, 180)
   .action(
     action(async ({ patience, grace, ...options }) => {
-      const { powerOn } = await import("../operations/power/on.ts");
+      const { powerOn } = await import("../operations/cluster/power/on.ts");
       const context = await hostsOf(options);
       return powerOn({ ...context, patienceSeconds: patience, graceSeconds: grace });
     }),

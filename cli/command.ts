@@ -1,7 +1,7 @@
 import { Command, InvalidArgumentError, Option } from "@commander-js/extra-typings";
 import { resolve } from "node:path";
-import { pulumiCli } from "../operations/lib/pulumi";
-import type { StackTarget } from "../operations/lib/stackTarget";
+import { pulumiCli } from "../operations/lib/pulumi/cli";
+import type { StackTarget } from "../operations/lib/pulumi/stackTarget";
 
 /** Creates a command whose help has a description and examples. */
 export const command = (name: string, description: string, ...examples: readonly string[]) =>
@@ -64,7 +64,7 @@ export async function hostsOf({
   cwd: string;
   identity?: string;
 }) {
-  const { readHostConfig } = await import("../operations/lib/stackFile.ts");
+  const { readHostConfig } = await import("../operations/lib/stackFile/read.ts");
   const { typedWord } = await import("../operations/lib/terminal.ts");
   const target = await targetOf(options);
   const config = readHostConfig(target.stack, target.directory);

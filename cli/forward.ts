@@ -1,8 +1,8 @@
 import type { CommandUnknownOpts } from "@commander-js/extra-typings";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { run } from "../components/run";
-import { manualPage } from "../config/manual";
+import { run } from "../components/shared/run";
+import { manualPage } from "../config/problems/manual";
 import { formerScripts } from "./formerScripts";
 import { program } from "./program";
 
@@ -141,7 +141,7 @@ export async function runFormerScript(script: string, args: readonly string[]): 
   const words = translate(script, args);
   if (script === "charts") {
     // A tool of the repository, not a command of the package.
-    const main = join(__dirname, "..", "operations", "charts", "main.ts");
+    const main = join(__dirname, "..", "tools", "charts", "main.ts");
     const argv = [...process.execArgv, main, ...words.slice(1)];
     return (await run(process.execPath, argv, { terminal: true })).code;
   }

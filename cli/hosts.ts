@@ -50,7 +50,7 @@ const ssh = hostCommand(
   .argument("[command...]")
   .action(
     action(async (host, words, { identity, ...options }) => {
-      const { connect } = await import("../operations/ssh/connect.ts");
+      const { connect } = await import("../operations/hosts/ssh.ts");
       return connect({ ...(await targetOf(options)), identity, host, command: words });
     }),
   );
@@ -64,7 +64,7 @@ const certificate = stackCommand(
   .option("--public-key <file>", "the key to sign (default: ~/.ssh/id_ed25519.pub)")
   .action(
     action(async ({ hours, publicKey, ...options }) => {
-      const { signKey } = await import("../operations/ssh/certificate.ts");
+      const { signKey } = await import("../operations/hosts/certificate.ts");
       return signKey({ ...(await targetOf(options)), hours, publicKey });
     }),
   );

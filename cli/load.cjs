@@ -9,7 +9,7 @@ const isCompiled = existsSync(join(root, "dist")) && !existsSync(join(root, "tsc
 module.exports = (path) => {
   if (isCompiled) return require(join(root, "dist", `${path}.js`));
   require("tsx/cjs");
-  return require(join(root, `${path}.ts`));
+  return require(join(root, `${require("./moves.json")[path] ?? path}.ts`));
 };
 
 if (require.main === module) module.exports(process.argv[2]);

@@ -6,7 +6,7 @@ export const migrate = stackCommand(
   "migrate --stack production",
 ).action(
   action(async (options) => {
-    const { migrate: run } = await import("../operations/migrate/migrate.ts");
+    const { migrate: run } = await import("../operations/migrate/renameKeys.ts");
     return run(await targetOf(options));
   }),
 );

@@ -1,9 +1,9 @@
-import { formatAddress, parseRange } from "./addresses";
-import { databaseName } from "./apps";
-import { hasCopiedVolume } from "./appVolumes";
-import { type DestinationConfig, destinationKinds } from "./destination";
-import type { HostConfig } from "./hosts";
-import { manualPage } from "./manual";
+import { formatAddress, parseRange } from "./values/addresses";
+import { databaseName } from "./apps/schema";
+import { hasBackedUpVolume } from "./apps/volumes";
+import { type DestinationConfig, destinationKinds } from "./sections/destination";
+import type { HostConfig } from "./sections/hosts";
+import { manualPage } from "./problems/manual";
 import type { Config } from "./schema";
 import { standardExtensions } from "../catalogue/extensions";
 import { type DatabaseServer, type ServiceName, serviceNames } from "../catalogue/services";
@@ -95,7 +95,7 @@ export function wantsAppBackups(config: Config): boolean {
       media.enabled ||
       usedServices(config).some((name) => ["postgres", "mariadb", "valkey"].includes(name)) ||
       Object.values(config.releases).some(({ backup }) => backup) ||
-      hasCopiedVolume(apps))
+      hasBackedUpVolume(apps))
   );
 }
 

@@ -1,24 +1,24 @@
 import * as pulumi from "@pulumi/pulumi";
 import { isConfigSecret } from "@pulumi/pulumi/runtime/config";
-import { sizeWarnings } from "./size";
-import { configKeys, parseConfig, readValue, secretsOfApps } from "./parse";
-import { readKeyring } from "./keyring";
-import { kubeconfigFileProblems, localFileProblems } from "./localFiles";
+import { sizeWarnings } from "./rules/size";
+import { configKeys, parseConfig, readValue, secretsOfApps } from "./read/parse";
+import { readKeyring } from "./stored/keyring";
+import { kubeconfigFileProblems, localFileProblems } from "./rules/localFiles";
 import type { Config } from "./schema";
-import { asTyped } from "./asTyped";
-import { misplacedKeys } from "./misplacedKeys";
-import { passphraseProblems } from "./passphraseProblems";
-import { nearest, problem, type Problem, problemLine, type Problems } from "./problems";
-import { type PulumiConfig, readPulumiConfig } from "./pulumiConfig";
-import { renamedKeys } from "./renamedKeys";
-import type { SecretRow } from "./secretRow";
+import { asTyped } from "./read/asTyped";
+import { misplacedKeys } from "./read/misplacedKeys";
+import { passphraseProblems } from "./secrets/passphraseProblems";
+import { nearest, problem, type Problem, problemLine, type Problems } from "./problems/problems";
+import { type PulumiConfig, readPulumiConfig } from "./read/pulumiConfig";
+import { renamedKeys } from "./read/renamedKeys";
+import type { SecretRow } from "./secrets/row";
 import {
   isSecretName,
   type SecretName,
   secretNames,
   secretRows,
   setSecretCommand,
-} from "./secrets";
+} from "./secrets/given";
 
 declare module "@pulumi/pulumi/runtime/config" {
   /** Whether a full key (`project:name`) is encrypted. Missing in the SDK's published types. */

@@ -1,24 +1,24 @@
 import { z } from "zod";
-import { apps } from "./apps";
-import { charts } from "./charts";
-import { cluster } from "./cluster";
-import { delivery } from "./delivery";
-import { host } from "./hosts";
-import { k3s } from "./k3s";
-import { media } from "./media";
-import { network } from "./network";
-import { ops } from "./ops";
-import { platform } from "./platform";
-import { releases } from "./releases";
-import { secrets } from "./secretsSchema";
-import { services } from "./services";
-import { ssh } from "./ssh";
-import { storage } from "./storage";
-import { updates } from "./updates";
-import { ups } from "./ups";
+import { apps } from "./apps/schema";
+import { charts } from "./sections/charts";
+import { cluster } from "./sections/cluster";
+import { delivery } from "./sections/delivery";
+import { host } from "./sections/hosts";
+import { k3s } from "./sections/k3s";
+import { media } from "./sections/media";
+import { network } from "./sections/network";
+import { ops } from "./sections/ops";
+import { platform } from "./sections/platform";
+import { releases } from "./sections/releases";
+import { secrets } from "./sections/secrets";
+import { services } from "./sections/services";
+import { ssh } from "./sections/ssh";
+import { storage } from "./sections/storage";
+import { updates } from "./sections/updates";
+import { ups } from "./sections/ups";
 
 /**
- * The complete configuration except secrets (see `config/secrets.ts`). Keys are those of
+ * The complete configuration except secrets (see `config/secrets/given.ts`). Keys are those of
  * `Pulumi.<stack>.yaml` without the `bramble:` prefix.
  */
 export const configSchema = z.strictObject({
@@ -49,5 +49,5 @@ export const configSchema = z.strictObject({
 /** The validated configuration with all defaults applied. */
 export type Config = z.output<typeof configSchema>;
 
-export type { HostConfig } from "./hosts";
-export type { MediaConfig } from "./media";
+export type { HostConfig } from "./sections/hosts";
+export type { MediaConfig } from "./sections/media";

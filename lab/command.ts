@@ -1,9 +1,9 @@
 import { join } from "node:path";
-import { projectDirectory } from "../operations/lib/stackFile";
 import { stackFolder } from "./folders";
 import { runInside, sshKeyPath } from "./hosts";
 import { pulumiEnvironment } from "./pulumi/stack";
 import { labStack, stackOf } from "./settings";
+import { projectDirectory } from "../operations/lib/ownPackage";
 
 /** Returns the environment that selects the stack, hosts and engine of the lab. */
 export async function labEnvironment(lab: string): Promise<NodeJS.ProcessEnv> {

@@ -1,7 +1,7 @@
 import { EventEmitter } from "node:events";
 import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { run } from "../components/run";
+import { run } from "../components/shared/run";
 import { dependencies } from "../package.json";
 import { cached, digestOf, folderFor } from "./cache";
 import { cacheFolder } from "./folders";

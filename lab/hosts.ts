@@ -5,10 +5,10 @@ import { renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
-import { outputOf, run } from "../components/run";
-import { projectDirectory } from "../operations/lib/stackFile";
+import { outputOf, run } from "../components/shared/run";
 import { cacheFolder, labFolder } from "./folders";
 import { fullOutputOf } from "./programs";
+import { projectDirectory } from "../operations/lib/ownPackage";
 
 /** The settings of a lab host. */
 export interface LabHostSpec {

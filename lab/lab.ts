@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { readStackConfig } from "../operations/lib/stackFile";
+import { readStackConfig } from "../operations/lib/stackFile/read";
 import { refuseWithoutState, choose, keepChoices, type LabOptions } from "./choices";
 import { labFolder } from "./folders";
 import { fullPrograms } from "./full/programs";

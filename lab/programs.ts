@@ -1,4 +1,4 @@
-import { run, type RunOptions } from "../components/run";
+import { run, type RunOptions } from "../components/shared/run";
 
 /**
  * Runs a program and returns its standard output. For programs whose error messages have several

@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { readStackConfig } from "../operations/lib/stackFile";
+import { readStackConfig } from "../operations/lib/stackFile/read";
 import { runMain } from "../operations/lib/terminal";
 import { kubeconfigFile, type LabApp, listApps, listNodes } from "./cluster";
 import { messagesFile } from "./full/receiver";

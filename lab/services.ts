@@ -3,8 +3,8 @@ import { once } from "node:events";
 import { closeSync, existsSync, openSync, readFileSync, writeFileSync } from "node:fs";
 import { type AddressInfo, createServer, type Server } from "node:net";
 import { join } from "node:path";
-import { projectDirectory } from "../operations/lib/stackFile";
 import { labFolder } from "./folders";
+import { projectDirectory } from "../operations/lib/ownPackage";
 
 /**
  * Starts a program that runs inside the lab's network until `down`, unless it is running. Its

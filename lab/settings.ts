@@ -1,12 +1,12 @@
 import { existsSync, readFileSync } from "node:fs";
 import { mergeValues } from "../components/helm/mergeValues";
-import type { SecretName } from "../config/secrets";
+import type { SecretName } from "../config/secrets/given";
 import {
   readStackConfig,
   type InProcessConfig,
   projectName,
   readStackFile,
-} from "../operations/lib/stackFile";
+} from "../operations/lib/stackFile/read";
 import { stackFolder } from "./folders";
 import { type LabHost, type LabHostSpec, sshKeyPath } from "./hosts";
 import { keptChoices } from "./choices";

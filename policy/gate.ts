@@ -3,7 +3,7 @@ import { mediaApps } from "../components/media/mediaApps";
 import { routes } from "../components/platform/parts";
 import { without } from "../components/ingress/headers";
 import { gateName, hasToken, isAuthorization } from "../components/ingress/renderIngress";
-import { loginGateUrl } from "../components/ingress/renderLogin";
+import { loginGateUrl } from "../components/platform/login/renderLogin";
 import { type KubernetesObject, type Peer, podOf, type Reference, type Texts } from "./resource";
 
 const nameLabel = "app.kubernetes.io/name";

@@ -1,7 +1,7 @@
 import { readsPassword } from "../components/remote/render";
 import { secretForm } from "../catalogue/secretForms";
 import { without } from "../components/ingress/headers";
-import { valueAt } from "../config/problems";
+import { valueAt } from "../config/problems/problems";
 import { gateProblems } from "./gate";
 import {
   type Container,

@@ -14,7 +14,7 @@ export function access(
 ): pulumi.Output<string> | undefined {
   if (!ssh.userCa.enabled) return undefined;
   const authority = new UserAuthority(`${cluster.name}-access`, {
-    generation: ssh.userCa.rotation,
+    rotation: ssh.userCa.rotation,
   });
   for (const host of hosts) {
     authority.trust(host, { parent: host.component, dependsOn: [host.prepared] });

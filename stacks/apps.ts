@@ -1,7 +1,7 @@
-import { OwnApps, type OwnAppsArgs } from "../components/app/OwnApps";
-import type { BackingServices } from "../components/app/ownAppSpec";
-import { childOptions } from "../components/options";
-import { mediaLibrary } from "../config/appVolumes";
+import { OwnApps, type OwnAppsArgs } from "../components/ownApps/OwnApps";
+import type { BackingServices } from "../components/ownApps/spec";
+import { childOptions } from "../components/shared/options";
+import { mediaLibrary } from "../config/apps/volumes";
 import { clusterDns } from "../config/derived";
 import type { Settings } from "../config/load";
 import type { Config } from "../config/schema";

@@ -8,24 +8,24 @@ import { renderDockerLogins } from "../components/k3s/registries";
 import { renewedKubeconfig } from "../components/k3s/renewedKubeconfig";
 import { renderRetainingClass, retainingClass } from "../components/k3s/storageClass";
 import type { KubectlPlace } from "../components/namespace/keepVolumes";
-import { childOptions, type ClusterScope } from "../components/options";
+import { childOptions, type ClusterScope } from "../components/shared/options";
 import type { Secrets } from "../config/load";
-import { localPath } from "../config/localFiles";
-import { readRegistryCredentials } from "../config/secretValues";
+import { localPath } from "../config/rules/localFiles";
+import { readRegistryCredentials } from "../config/secrets/values";
 import type { Config } from "../config/schema";
 import { access } from "./access";
-import { dataPlaces } from "./appBackups";
-import { checkHosts, reportFit } from "./fit";
-import { quotaFindings } from "./guards";
-import { prepareHosts } from "../components/host/prepareHosts";
+import { checkHosts, reportFit } from "../components/capacity/fit";
+import { prepareHosts } from "../components/k3s/prepareHosts";
 import { snapshots } from "./snapshots";
 import type { Keyring } from "../components/backup/Keyring";
-import { checkData } from "./data";
-import { type Comparisons, connect } from "./provider";
+import { type Comparisons, connect } from "../components/cluster/connect";
 import type { Connected } from "../components/cluster/ClusterProvider";
 import type { Resumption } from "../components/cluster/resume/Resumption";
-import { stackWorkloads, wantedClaims } from "./workloads";
+import { stackWorkloads, wantedClaims } from "../components/workloads/workloads";
 import { FoundVolumes } from "../components/backup/FoundVolumes";
+import { quotaFindings } from "../components/capacity/quotas";
+import { dataNamespaces } from "../components/workloads/backups";
+import { checkData } from "../components/dataChecks/checkData";
 
 /** A cluster to deploy to. */
 interface ClusterHandle extends Omit<ClusterScope, "provider">, Connected {
@@ -114,8 +114,8 @@ function ownCluster(
     hosts: prepared,
     cluster,
     claims: wantedClaims(stackWorkloads(config)),
-    saved: dataPlaces(config).flatMap(({ namespace, copied }) =>
-      copied.flatMap((one) =>
+    saved: dataNamespaces(config).flatMap(({ namespace, backedUp }) =>
+      backedUp.flatMap((one) =>
         "claim" in one ? `${namespace}/${one.claim}=${one.folder ?? ""}` : [],
       ),
     ),

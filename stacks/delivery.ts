@@ -1,8 +1,7 @@
 import { type Input, log, output, type Resource, unsecret } from "@pulumi/pulumi";
 import type { Api } from "../components/cluster/api";
 import { readPause } from "../components/gitops/pause";
-import type { OwnApps } from "../components/app/OwnApps";
-import { appsNamespace } from "../components/app/ownAppSpec";
+import type { OwnApps } from "../components/ownApps/OwnApps";
 import { AppsDelivery } from "../components/gitops/AppsDelivery";
 import {
   appsSubject,
@@ -12,15 +11,16 @@ import {
   type Resumed,
 } from "../components/gitops/renderApplication";
 import { Delivery } from "../components/gitops/Delivery";
-import type { ClusterScope } from "../components/options";
+import type { ClusterScope } from "../components/shared/options";
 import type { MediaStack } from "../components/media/MediaStack";
-import { podSecurityLabels } from "../components/podSecurity";
+import { podSecurityLabels } from "../components/shared/podSecurity";
 import { appsDeliveryPath, deliveryPath, isSshRepository } from "../config/derived";
-import { enabledApps } from "../config/apps";
+import { enabledApps } from "../config/apps/schema";
 import type { Config } from "../config/schema";
 import type { Secrets } from "../config/load";
-import { nodeOf } from "../config/sites";
+import { nodeOf } from "../config/rules/sites";
 import type { PlatformHandle } from "./platform";
+import { appsNamespace } from "../catalogue/network";
 
 type GitSecrets = Pick<Secrets, "gitRepositoryToken" | "gitRepositorySshKey">;
 

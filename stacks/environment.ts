@@ -1,6 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { Provider } from "@pulumi/kubernetes/provider";
-import { childOptions } from "../components/options";
+import { childOptions } from "../components/shared/options";
 import type { Settings } from "../config/load";
 import type { Config } from "../config/schema";
 import { appBackups } from "./appBackups";
@@ -14,11 +14,11 @@ import { people } from "./people";
 import { platform } from "./platform";
 import { releases } from "./releases";
 import { services } from "./services";
-import { stackWorkloads } from "./workloads";
+import { stackWorkloads } from "../components/workloads/workloads";
 import { Keyring } from "../components/backup/Keyring";
 import type { MediaStack } from "../components/media/MediaStack";
-import { observeData } from "./data";
-import { addTasks, resume } from "./provider";
+import { observeData } from "../components/dataChecks/observeData";
+import { addTasks, resume } from "../components/cluster/connect";
 
 /** Stack outputs, as shown by `pulumi stack output`. */
 export interface EnvironmentOutputs {

@@ -1,7 +1,7 @@
 import type { GivenMediaSecrets } from "../components/media/MediaSecrets";
 import { MediaStack } from "../components/media/MediaStack";
-import type { HomeServices } from "../components/namespace/createHome";
-import { childOptions, type ChildScope } from "../components/options";
+import type { NamespaceServices } from "../components/appNamespace/prepareNamespace";
+import { childOptions, type ChildScope } from "../components/shared/options";
 import type { Settings } from "../config/load";
 import type { Config } from "../config/schema";
 import type { PlatformHandle } from "./platform";
@@ -15,7 +15,7 @@ export function media(
   config: Pick<Config, "media" | "delivery" | "platform" | "secrets">,
   secrets: GivenMediaSecrets,
   sidecarSecrets: Settings["appSecrets"],
-  base: ChildScope & HomeServices & Pick<PlatformHandle, "monitoring">,
+  base: ChildScope & NamespaceServices & Pick<PlatformHandle, "monitoring">,
 ): MediaStack | undefined {
   if (!config.media.enabled) return undefined;
   const isExported = config.media.exporters.enabled ?? config.platform.monitoring.enabled;

@@ -3,7 +3,7 @@ import { endpoints } from "../components/ops/endpoints";
 import { nameServer } from "../components/ops/nameServer";
 import { Ops } from "../components/ops/Ops";
 import { subnetRouters } from "../components/ops/tailscale";
-import { childOptions } from "../components/options";
+import { childOptions } from "../components/shared/options";
 import type { Secrets } from "../config/load";
 import { backupWarning } from "../config/derived";
 import type { Config } from "../config/schema";

@@ -1,7 +1,7 @@
 import { ClusterRoleBinding } from "@pulumi/kubernetes/rbac/v1/clusterRoleBinding";
 import { RoleBinding } from "@pulumi/kubernetes/rbac/v1/roleBinding";
 import type { Resource } from "@pulumi/pulumi";
-import { childOptions, type ClusterScope } from "../components/options";
+import { childOptions, type ClusterScope } from "../components/shared/options";
 import { renderPeople } from "../components/platform/renderPeople";
 import type { Config } from "../config/schema";
 

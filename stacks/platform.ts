@@ -3,18 +3,18 @@ import { pods } from "../catalogue/network";
 import { createDnsRecord } from "../components/ingress/dnsRecord";
 import type { Route } from "../components/ingress/renderIngress";
 import type { StackIngress } from "../components/ingress/Routes";
-import type { HomeServices } from "../components/namespace/createHome";
+import type { NamespaceServices } from "../components/appNamespace/prepareNamespace";
 import type { GuardSettings } from "../components/namespace/renderGuard";
-import type { ClusterScope } from "../components/options";
+import type { ClusterScope } from "../components/shared/options";
 import { installedParts } from "../components/platform/parts";
 import { Platform } from "../components/platform/Platform";
 import type { Secrets } from "../config/load";
-import { localPath } from "../config/localFiles";
+import { localPath } from "../config/rules/localFiles";
 import type { Config } from "../config/schema";
-import { alertSecrets, monitoringSettings, stackDashboards } from "./alerting";
-import { guardSettings } from "./guards";
-import { appRoutes, ingressSettings, platformRoutes, urlsOf } from "./ingress";
-import { stackWorkloads } from "./workloads";
+import { alertSecrets, monitoringSettings, stackDashboards } from "../components/alerting/settings";
+import { appRoutes, ingressSettings, platformRoutes, urlsOf } from "../components/workloads/routes";
+import { stackWorkloads } from "../components/workloads/workloads";
+import { guardSettings } from "./namespaces";
 
 /** What the platform needs from a cluster. */
 export interface PlatformCluster extends ClusterScope {
@@ -59,7 +59,7 @@ export interface PlatformHandle {
 }
 
 /** What workloads run on: the cluster, the platform and the backups. */
-export type WorkloadBase = PlatformCluster & PlatformHandle & HomeServices;
+export type WorkloadBase = PlatformCluster & PlatformHandle & NamespaceServices;
 
 /** Secrets that the platform can use. */
 type PlatformSecrets = Partial<

@@ -1,11 +1,11 @@
 import { OwnReleases } from "../components/helm/OwnReleases";
 import type { KubectlPlace } from "../components/namespace/keepVolumes";
-import { childOptions, type ClusterScope } from "../components/options";
+import { childOptions, type ClusterScope } from "../components/shared/options";
 import type { Settings } from "../config/load";
-import { ownReleases } from "../config/releases";
+import { ownReleases } from "../config/sections/releases";
 import type { Config } from "../config/schema";
-import { restorerNamespace } from "./appBackups";
 import type { WorkloadBase } from "./platform";
+import { restorerNamespace } from "../components/workloads/backups";
 
 /** Installs the user's own charts, after the platform's CRDs, which they may use. */
 export function releases(

@@ -2,11 +2,11 @@ import { interpolate, type Resource } from "@pulumi/pulumi";
 import { RandomPassword } from "@pulumi/random/randomPassword";
 import { pods } from "../catalogue/network";
 import { type ServiceName, type ServiceRow, services as rows } from "../catalogue/services";
-import type { Backing, BackingServices } from "../components/app/ownAppSpec";
+import type { Backing, BackingServices } from "../components/ownApps/spec";
 import { ChartRelease, type ChartReleaseArgs } from "../components/helm/ChartRelease";
 import { createRoute } from "../components/ingress/Routes";
-import { keepersOf } from "../components/keepers";
-import { childOptions } from "../components/options";
+import { keepersOf } from "../components/shared/keepers";
+import { childOptions } from "../components/shared/options";
 import { hydra as hydraPart, oathkeeper } from "../components/platform/ory/part";
 import { chartOf } from "../components/platform/parts";
 import type { Part } from "../components/platform/part";
@@ -18,10 +18,10 @@ import { Postgres } from "../components/platform/postgres/Postgres";
 import { valkeyHost, valkeyUsersSecret, valkeyValues } from "../components/platform/valkey/values";
 import { postgresSettings } from "../config/derived";
 import type { Config } from "../config/schema";
-import { afterComparison } from "./data";
+import { afterComparison } from "../components/dataChecks/observeData";
 import type { WorkloadBase } from "./platform";
 import type { Keyring } from "../components/backup/Keyring";
-import { databasesOf, type Workload } from "./workloads";
+import { databasesOf, type Workload } from "../components/workloads/workloads";
 
 /**
  * Installs the backing services that the user's apps use.

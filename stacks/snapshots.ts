@@ -1,44 +1,14 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { Destination, Place } from "../components/backup/destination";
-import { Snapshots } from "../components/k3s/Snapshots";
+import { Snapshots } from "../components/backup/Snapshots";
 import type { Secrets } from "../config/load";
-import { outside } from "../components/outside";
-import { keepers, searchedHosts } from "../config/derived";
-import { recoveryContents, sealRecovery } from "../config/recoveryFile";
-import type { DestinationConfig } from "../config/destination";
-import { usualCopies } from "../config/k3s";
+import { keepers } from "../config/derived";
+import { recoveryContents, sealRecovery } from "../config/stored/recoveryFile";
+import { usualCopies } from "../config/sections/k3s";
 import type { Config } from "../config/schema";
 import type { PreparedHost } from "../components/host/Host";
 import { datedKey, type Keyring } from "../components/backup/Keyring";
-import { formsOf, ownerOf } from "../config/keyring";
-
-/** The configured destination. The schema ensures that there is exactly one. */
-export function destinationOf({ s3, nfs, ssh }: DestinationConfig): Destination {
-  if (s3 !== undefined) return { kind: "s3", ...s3 };
-  if (nfs !== undefined) return { kind: "nfs", ...nfs };
-  if (ssh !== undefined) return { kind: "ssh", ...ssh };
-  throw new Error("the configuration's rules let copies without a destination through");
-}
-
-/** Folder in which hosts of the cluster keep the copies of the others. See copies.sh. */
-const keptAt = { user: "bramble-copies", path: "/var/lib/bramble-copies/store" } as const;
-
-/** The hosts that keep copies or may have kept some, as destinations. */
-export function keptByHosts(config: Config): Extract<Place, { kind: "ssh" }>[] {
-  return searchedHosts(config).map(({ name, address, port = config.ssh.port, hostKey = "" }) => ({
-    ...{ kind: "ssh", host: address, port, hostKey, hostName: name },
-    ...keptAt,
-  }));
-}
-
-/** Where a server copies its snapshots: where it did before, and to itself only if it is the last host. */
-function keeperOf(server: string, kept: ReturnType<typeof keptByHosts>) {
-  const others = kept.filter(({ hostName }) => hostName !== server);
-  const { inputs } =
-    outside()?.recorded("command:remote:Command", `${server}-snapshot-destination`) ?? {};
-  const before = JSON.stringify(inputs ?? {});
-  return others.find(({ host }) => before.includes(`\\nhost=${host}\\n`)) ?? others[0] ?? kept[0];
-}
+import { formsOf, ownerOf } from "../config/stored/keyring";
+import { destinationOf, keeperOf, keptByHosts } from "../components/backup/places";
 
 /** Keys that open the copies off the hosts. */
 export interface CopyKeys {

@@ -4,7 +4,9 @@ import { dirname, join } from "node:path";
 
 const root = join(__dirname, "..");
 
-const folders = "catalogue cli components config lab operations policy stacks test".split(" ");
+const folders = "catalogue cli components config lab operations policy stacks test tools".split(
+  " ",
+);
 
 const files = new Set(
   [
@@ -44,7 +46,29 @@ function wrongChains(
   return starts.flatMap((file) => follow(file, []));
 }
 
+/** The folders of `components/`, from the bottom up. Each imports only those before it. */
+const componentOrder = `shared engine remote cluster host k3s namespace ingress gitops app backup
+  appNamespace helm platform ownApps media ops workloads alerting capacity dataChecks`.split(/\s+/);
+
+const levelOf = (file: string) =>
+  componentOrder.findIndex((folder) => file.startsWith(`components/${folder}/`));
+
 describe("imports", () => {
+  it("lead down through the folders of components/, which all have a place in the order", () => {
+    const entries = readdirSync(join(root, "components")).filter(
+      (one) => !one.startsWith("index."),
+    );
+    assert.deepEqual(entries.sort(), [...componentOrder].sort());
+    const upward = [...files]
+      .filter((file) => levelOf(file) >= 0)
+      .flatMap((file) =>
+        importsOf(file)
+          .filter((imported) => levelOf(imported) > levelOf(file))
+          .map((imported) => `${file} → ${imported}`),
+      );
+    assert.deepEqual(upward, []);
+  });
+
   it("form no cycle", () => {
     assert.notEqual(importsOf("index.ts").length, 0);
     assert.deepEqual(
@@ -56,7 +80,7 @@ describe("imports", () => {
   it("never lead from the program or a component to the command line or the lab", () => {
     const starts = [...files].filter((file) => /^(index\.ts$|components\/)/.test(file));
     assert.deepEqual(
-      wrongChains(starts, (file) => /^(operations|cli|lab)\//.test(file)),
+      wrongChains(starts, (file) => /^(operations|cli|lab|tools)\//.test(file)),
       [],
     );
   });

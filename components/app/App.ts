@@ -27,7 +27,7 @@ import {
   type Route,
   serviceAnnotations,
 } from "../ingress/renderIngress";
-import { inheritOptions } from "../options";
+import { inheritOptions } from "../shared/options";
 import { groupOptions } from "./groupOptions";
 import { canaryOf, renderApp } from "./renderApp";
 import { type GivenSpec, isPeer, withDefaults } from "./spec";

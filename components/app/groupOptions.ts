@@ -1,5 +1,5 @@
 import type { ComponentResourceOptions } from "@pulumi/pulumi";
-import { componentOptions } from "../options";
+import { componentOptions } from "../shared/options";
 
 /**
  * Options of a component that gives `dependsOn` and `deletedWith` to its objects in the cluster

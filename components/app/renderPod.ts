@@ -1,6 +1,6 @@
 import type { core } from "@pulumi/kubernetes/types/input";
 import type { Input } from "@pulumi/pulumi";
-import { checksum } from "./checksum";
+import { checksum } from "../shared/checksum";
 import { patched } from "./patch";
 import { appMetadata, listed, podLabels, unawaited } from "./renderMetadata";
 import type { AppSpec, ClaimSpec, ContainerSpec, Texts } from "./spec";

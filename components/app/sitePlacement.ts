@@ -1,6 +1,6 @@
 import type { core } from "@pulumi/kubernetes/types/input";
 import type { Config } from "../../config/schema";
-import { siteKey } from "../../config/sites";
+import { siteKey } from "../../config/rules/sites";
 
 /**
  * For a pod that is sent to another site. Without a time limit: Kubernetes would give it up while the

@@ -8,7 +8,6 @@ import { ServiceAccount } from "@pulumi/kubernetes/core/v1/serviceAccount";
 import { NetworkPolicy } from "@pulumi/kubernetes/networking/v1/networkPolicy";
 import * as pulumi from "@pulumi/pulumi";
 import { RandomPassword } from "@pulumi/random/randomPassword";
-import { appsNamespace } from "../app/ownAppSpec";
 import { type KubectlPlace, volumesCommand } from "../namespace/keepVolumes";
 import type { GuardSettings } from "../namespace/renderGuard";
 import { renderDumpAccess } from "./dump";
@@ -22,15 +21,15 @@ import {
 } from "./renderShared";
 import { passwordKey, secretKeys } from "./repository";
 import { Restorer } from "./Restorer";
-import { type AppBackupSettings, type CopiedVolume, sharedName } from "./settings";
-import { pods } from "../../catalogue/network";
-import { inheritOptions } from "../options";
+import { type AppBackupSettings, type BackedUpVolume, sharedName } from "./settings";
+import { appsNamespace, pods } from "../../catalogue/network";
+import { inheritOptions } from "../shared/options";
 
 export interface AppBackupsArgs {
   /** What to back up, by namespace, with a prefix for names. If empty, only the password is created. */
-  readonly places: readonly { readonly prefix: string; readonly settings: AppBackupSettings }[];
-  /** Generation of the password. Increase by one to rotate it. */
-  readonly generation: number;
+  readonly namespaces: readonly { readonly prefix: string; readonly settings: AppBackupSettings }[];
+  /** Rotation of the password. Increase by one to rotate it. */
+  readonly rotation: number;
   readonly keyring: Keyring;
   /** Namespace of the {@link Restorer}. */
   readonly restorer: string;
@@ -72,9 +71,9 @@ export class AppBackups extends pulumi.ComponentResource {
   ) {
     // No resource options here: the password is made before there is a cluster.
     super("bramble:ops:AppBackups", name);
-    const { places, generation, keyring, guards } = args;
-    const generated = Array.from({ length: generation }, (_, index) => {
-      const key = passwordKey(generation - index);
+    const { namespaces, rotation, keyring, guards } = args;
+    const generated = Array.from({ length: rotation }, (_, index) => {
+      const key = passwordKey(rotation - index);
       const { result } = new RandomPassword(
         `${name}-${key}`,
         { length: 48, special: false },
@@ -84,14 +83,14 @@ export class AppBackups extends pulumi.ComponentResource {
     });
     const key = keyring.keep(
       "appBackupPassword",
-      String(generation),
+      String(rotation),
       ...generated.map(([, value]) => value),
     );
     this.password = key.value;
     this.passwords = {
       // `bramble cluster adopt` finds them here.
       ...Object.fromEntries(generated),
-      [passwordKey(generation)]: key.value,
+      [passwordKey(rotation)]: key.value,
       // With those of the state, in case a rotation has not reached this stack file.
       [secretKeys.formerPasswords]: pulumi
         .all([key.former, pulumi.all(generated.slice(1).map(([, value]) => value))])
@@ -99,11 +98,11 @@ export class AppBackups extends pulumi.ComponentResource {
     };
     // The restorer also looks after apps whose only data is a database, which is in another namespace.
     // Each database but that of Hydra belongs to one of the user's apps.
-    const namespaces = places.flatMap(({ settings: { namespace, copied } }) => {
-      const hasOwnApp = copied.some((one) => "server" in one && one.app !== "hydra");
+    const withData = namespaces.flatMap(({ settings: { namespace, backedUp } }) => {
+      const hasOwnApp = backedUp.some((one) => "server" in one && one.app !== "hydra");
       return hasOwnApp ? [namespace, appsNamespace] : namespace;
     });
-    const served = [...new Set(namespaces)].filter((one) => one !== pods.objectBackups.namespace);
+    const served = [...new Set(withData)].filter((one) => one !== pods.objectBackups.namespace);
     this.served = served;
     const restorer = { namespace: args.restorer, served, isFirst: keyring.isNew, guards };
     this.restorer =
@@ -112,8 +111,8 @@ export class AppBackups extends pulumi.ComponentResource {
   }
 
   /** The volumes of a namespace that are backed up, and need a gate. */
-  volumesIn(namespace: string): CopiedVolume[] {
-    return this.placeOf(namespace)?.settings.copied.filter((one) => "claim" in one) ?? [];
+  volumesIn(namespace: string): BackedUpVolume[] {
+    return this.placeOf(namespace)?.settings.backedUp.filter((one) => "claim" in one) ?? [];
   }
 
   /** Lets the restorer resume Applications of Argo CD that an interrupted run has paused. */
@@ -123,7 +122,7 @@ export class AppBackups extends pulumi.ComponentResource {
   }
 
   private placeOf(namespace: string) {
-    return this.args.places.find(({ settings }) => settings.namespace === namespace);
+    return this.args.namespaces.find(({ settings }) => settings.namespace === namespace);
   }
 
   /**

@@ -3,9 +3,9 @@ import { join } from "node:path";
 import { local } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import { PrivateKey } from "@pulumi/tls/privateKey";
-import { outside } from "../outside";
-import { runsOf } from "../Task";
-import { keyInUse, type KeptKey, readKeyring, writeKeyring } from "../../config/keyring";
+import { outside } from "../engine/outside";
+import { runsOf } from "../engine/Task";
+import { keyInUse, type KeptKey, readKeyring, writeKeyring } from "../../config/stored/keyring";
 
 /** The keys that people keep a copy of, and can set again under these names. */
 const named = ["recoveryKey", "appBackupPassword"] as const;

@@ -16,9 +16,9 @@ import { renderConfigMap, renderServiceAccount } from "../app/renderPod";
 import { renderDeployment } from "../app/renderWorkloads";
 import type { AppSpec } from "../app/spec";
 import { renderPolicies, type GuardSettings } from "../namespace/renderGuard";
-import { inheritOptions } from "../options";
+import { inheritOptions } from "../shared/options";
 import { createNamespace } from "../namespace/createNamespace";
-import { leastPrivilege } from "../podSecurity";
+import { leastPrivilege } from "../shared/podSecurity";
 import { ledgerName } from "./restorer/objects.ts";
 import type { rbac } from "@pulumi/kubernetes/types/input";
 

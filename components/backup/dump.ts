@@ -11,7 +11,7 @@ import { metadata } from "./renderShared";
 import {
   type AppBackupSettings,
   backupJobName,
-  type CopiedVolume,
+  type BackedUpVolume,
   type Dump,
   sharedName,
 } from "./settings";
@@ -35,7 +35,7 @@ const variablesOf = (texts: Texts) =>
  * @param inPlace what it gets where the server has its volume.
  */
 function serverStep(
-  { claim }: CopiedVolume,
+  { claim }: BackedUpVolume,
   dump: Dump,
   verb: "save" | "load",
   inPlace: (mount: Unwrap<core.v1.VolumeMount>) => Unwrap<core.v1.VolumeMount>,
@@ -68,7 +68,7 @@ function serverStep(
 }
 
 /** The step of a backup job that makes the dump. */
-export function dumpStep(volume: CopiedVolume, dump: Dump) {
+export function dumpStep(volume: BackedUpVolume, dump: Dump) {
   const made = serverStep(volume, dump, "save", (mount) => ({ ...mount, name: "config" }));
   const step: Step = {
     ...made.step,
@@ -82,7 +82,7 @@ export function dumpStep(volume: CopiedVolume, dump: Dump) {
 }
 
 /** The step of the weekly check that loads the dump into a scratch folder, as the server's user. */
-export function trialStep(volume: CopiedVolume, dump: Dump) {
+export function trialStep(volume: BackedUpVolume, dump: Dump) {
   // See `trial` in container/verify.sh.
   const made = serverStep(volume, dump, "load", ({ mountPath, subPath = "" }) => ({
     name: "copies",
@@ -103,7 +103,7 @@ export function trialStep(volume: CopiedVolume, dump: Dump) {
 }
 
 /** The name at which a backup job finds the server, and the policies that let it through. */
-export function renderDumpAccess(settings: AppBackupSettings, volume: CopiedVolume, dump: Dump) {
+export function renderDumpAccess(settings: AppBackupSettings, volume: BackedUpVolume, dump: Dump) {
   const name = backupJobName(volume.name);
   const about = metadata(settings, name, `Lets a backup make a dump of ${dump.spec.name}`);
   const job = { podSelector: { matchLabels: selectorLabels({ name, partOf: sharedName }) } };
@@ -136,8 +136,8 @@ export function renderDumpAccess(settings: AppBackupSettings, volume: CopiedVolu
  * An app that loads restored dumps before any of its servers starts. The scripts come from the backups'
  * ConfigMap, so that a new version of them restarts no database.
  */
-export function withLoaders(app: AppSpec, copied: readonly CopiedVolume[]): AppSpec {
-  const dumps = copied.flatMap(({ dump }) => (dump?.spec.name === app.name ? dump : []));
+export function withLoaders(app: AppSpec, backedUp: readonly BackedUpVolume[]): AppSpec {
+  const dumps = backedUp.flatMap(({ dump }) => (dump?.spec.name === app.name ? dump : []));
   if (dumps.length === 0) return app;
   const volume = { name: "dump-scripts", configMap: { name: sharedName } };
   const scripts = { name: volume.name, mountPath: "/bramble-scripts", readOnly: true };

@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { KeptKey } from "../../config/keyring";
-import { checksum } from "../app/checksum";
+import type { KeptKey } from "../../config/stored/keyring";
+import { checksum } from "../shared/checksum";
 import { type Destination, nameOf } from "./destination";
 import type { Keyring } from "./Keyring";
 import { formerId, locationOf, lookupOf, secretKeys } from "./repository";

@@ -4,7 +4,7 @@ import { pods } from "../../catalogue/network";
 import { createGuardedNamespace } from "../namespace/createGuard";
 import type { GuardSettings } from "../namespace/renderGuard";
 import { sharedName } from "./settings";
-import { labelsOf } from "../metadata";
+import { labelsOf } from "../shared/metadata";
 
 /**
  * Creates the namespace of the job that backs up all objects of the cluster, and lets that job read

@@ -1,9 +1,8 @@
 import type { core } from "@pulumi/kubernetes/types/output";
-import { manualPage } from "../../config/manual";
-import { mebibytesOf } from "../../config/quantity";
+import { manualPage } from "../../config/problems/manual";
+import { mebibytesOf } from "../../config/values/quantity";
 import { type Api, list } from "../cluster/api";
 import { hostsOf } from "../cluster/nodes";
-import type { Sparse } from "../cluster/objects";
 import type { Wait } from "../cluster/waiting";
 import { actionLabel, type Restored, tagOf } from "./restorer/jobs.ts";
 import {
@@ -22,6 +21,7 @@ import {
 import { hostOf } from "./repository";
 import { appsIn, type Stopped, stoppedIn } from "./restorer/stopped.ts";
 import { copySeconds, type WantedClaim } from "./settings";
+import type { Sparse } from "../shared/sparse";
 
 // What `pulumi preview` and `pulumi up` read of the data in the cluster.
 
@@ -187,7 +187,7 @@ function ageOf({ time, at }: Restored): string {
 /** The volumes and databases to look after. */
 export interface Observed {
   readonly restorer: string;
-  readonly things: readonly {
+  readonly backedUp: readonly {
     readonly app: string;
     readonly sharedWith?: readonly string[] | undefined;
     readonly tag: string;
@@ -217,10 +217,10 @@ export const isUncompared = (ledger: Ledger | undefined, tag: string): boolean =
 
 /** Says what was restored and what waits. */
 export async function reportData(api: Api, observed: Observed) {
-  const { restorer, things, since, tell } = observed;
+  const { restorer, backedUp, since, tell } = observed;
   const ledger = await readLedger(api, restorer);
   const restored = restoredSince(ledger ?? {}, since, (observed.earlier ??= ledger ?? {}));
-  for (const { app, tag } of things) {
+  for (const { app, tag } of backedUp) {
     const [fill, why] = [restored.get(tag), ledger?.[`waits.${tag}`]];
     const name = tag === app ? app : `${app} (${tag})`;
     if (fill) tell([`${name}: ${fillLine(fill)}`, ...fill.notes].join("; "));
@@ -251,7 +251,7 @@ export async function unfinished(
   api: Api,
   observed: Observed,
 ): Promise<(Wait & { readonly app: string })[]> {
-  const namespaces = [...new Set(observed.things.map(({ namespace }) => namespace))];
+  const namespaces = [...new Set(observed.backedUp.map(({ namespace }) => namespace))];
   const pods = (
     await Promise.all(namespaces.map((one) => list<Pod>(api, pathOf("pods", one))))
   ).flat();
@@ -260,7 +260,7 @@ export async function unfinished(
   const noLedger = `the ConfigMap ${observed.restorer}/${ledgerName} is missing: run pulumi up --refresh`;
   const gates = pods.flatMap(closedGates);
   const missing = pods.flatMap(missingDatabase);
-  return observed.things.flatMap(({ app, sharedWith = [], tag, isAwaited }) => {
+  return observed.backedUp.flatMap(({ app, sharedWith = [], tag, isAwaited }) => {
     const why = ledger ? ledger[`waits.${tag}`] : noLedger;
     // After a power cut, a pod can take for ever to be deleted.
     const job = pods.find(

@@ -1,7 +1,7 @@
 import type { batch, core } from "@pulumi/kubernetes/types/input";
 import { pods } from "../../catalogue/network";
 import { format } from "../../config/format";
-import { checksum } from "../app/checksum";
+import { checksum } from "../shared/checksum";
 import { selectorLabels } from "../app/renderMetadata";
 import { dumpStep, trialStep } from "./dump";
 import {
@@ -22,7 +22,7 @@ import {
 import {
   type AppBackupSettings,
   backupJobName,
-  type CopiedVolume,
+  type BackedUpVolume,
   copySeconds,
   trialJobName,
   triedDumps,
@@ -95,7 +95,7 @@ const besidePods = (matchLabels: Readonly<Record<string, string>>) => ({
  * The pod that backs up a volume while the app runs. SQLite's backup API copies its databases, on the
  * node of the app: SQLite's locks end there.
  */
-function volumePod(settings: AppBackupSettings, volume: CopiedVolume): core.v1.PodSpec {
+function volumePod(settings: AppBackupSettings, volume: BackedUpVolume): core.v1.PodSpec {
   const { tag, claim, folder, users, excluded = [], ignored = [], valkey } = volume;
   const mount = {
     name: "config",
@@ -140,24 +140,23 @@ function volumePod(settings: AppBackupSettings, volume: CopiedVolume): core.v1.P
 }
 
 /** What a backup copies, the claims that it has all data of, and its pod. */
-function backupOf(settings: AppBackupSettings, copied: AppBackupSettings["copied"][number]) {
+function backupOf(settings: AppBackupSettings, item: AppBackupSettings["backedUp"][number]) {
   const save = (KIND: string) =>
-    resticStep(settings, { ACTION: "save", KIND, TAG: copied.tag, APP_VERSION: appVersion });
-  if ("claim" in copied)
-    return { what: "files", claims: copied.claim, pod: volumePod(settings, copied) };
-  if ("image" in copied) {
+    resticStep(settings, { ACTION: "save", KIND, TAG: item.tag, APP_VERSION: appVersion });
+  if ("claim" in item) return { what: "files", claims: item.claim, pod: volumePod(settings, item) };
+  if ("image" in item) {
     const steps = [
-      databaseStep(copied, {
+      databaseStep(item, {
         ACTION: "save",
-        DATABASE: copied.name,
-        EXTENSIONS: copied.extensions.join(" "),
+        DATABASE: item.name,
+        EXTENSIONS: item.extensions.join(" "),
       }),
       save("database"),
     ];
     // The volume of a server has all databases.
     return {
       what: "database",
-      claims: copied.server === "postgres" ? `${pods.postgres.name}-*` : pods.mariadb.name,
+      claims: item.server === "postgres" ? `${pods.postgres.name}-*` : pods.mariadb.name,
       pod: renderPod(settings, steps, [copiesVolume]),
     };
   }
@@ -169,17 +168,17 @@ function backupOf(settings: AppBackupSettings, copied: AppBackupSettings["copied
 
 /** The backups of the volumes or databases of a namespace, or of the cluster's objects. */
 export function renderBackups(settings: AppBackupSettings) {
-  return settings.copied.map((copied, index) => {
-    const { what, claims, pod } = backupOf(settings, copied);
+  return settings.backedUp.map((item, index) => {
+    const { what, claims, pod } = backupOf(settings, item);
     const { minute, hour } = startOf(settings, index);
-    const { schedule = "daily" } = copied;
+    const { schedule = "daily" } = item;
     return cronJob(settings, {
-      name: backupJobName(copied.name),
-      description: `Copies the ${what} of ${copied.name}`,
+      name: backupJobName(item.name),
+      description: `Copies the ${what} of ${item.name}`,
       annotations: {
         // Read by volumes.sh, which lets no volume go without a backup.
         "bramble.dev/copies": claims,
-        [appAnnotation]: copied.app,
+        [appAnnotation]: item.app,
       },
       schedule:
         { hourly: `${minute} * * * *`, daily: `${minute} ${hour} * * *` }[schedule] ?? schedule,
@@ -193,21 +192,21 @@ export function renderBackups(settings: AppBackupSettings) {
  * of the first namespace also prunes the repository, which all share, and reads back a tenth of it.
  */
 export function renderVerify(settings: AppBackupSettings) {
-  const { copied, keep, turn, repository, generation, disks } = settings;
-  const database = copied.find((one) => "image" in one);
-  const task = { ACTION: "verify", TAGS: copied.map(({ tag }) => tag).join(" ") };
+  const { backedUp, keep, turn, repository, rotation, disks } = settings;
+  const database = backedUp.find((one) => "image" in one);
+  const task = { ACTION: "verify", TAGS: backedUp.map(({ tag }) => tag).join(" ") };
   const KEEP = turn === 0 ? `${keep.daily} ${keep.weekly} ${keep.monthly}` : undefined;
   const steps = [
     resticStep(settings, { ...task, KIND: database ? "database" : "volume", KEEP }),
     database ? databaseStep(database, task) : pythonStep("databases", ["check"]),
   ];
-  const { minute, hour } = startOf(settings, copied.length + testAfter);
+  const { minute, hour } = startOf(settings, backedUp.length + testAfter);
   return cronJob(settings, {
     name: verifyJobName,
     description: "Restores the newest backups for a trial",
     annotations: {
       [destinationAnnotation]: checksum({
-        all: JSON.stringify([repository, generation, disks]),
+        all: JSON.stringify([repository, rotation, disks]),
       }).slice(0, 12),
     },
     schedule: `${minute} ${hour} * * 0`,
@@ -228,7 +227,7 @@ export function renderTrials(settings: AppBackupSettings) {
     const user = { user: settings.userId, fsGroup };
     const pod = renderPod(settings, steps, [copiesVolume, ...volumes], user);
     // Half an hour after the namespace's own check, which may prune.
-    const { minute, hour } = startOf(settings, settings.copied.length + testAfter + 6 + index);
+    const { minute, hour } = startOf(settings, settings.backedUp.length + testAfter + 6 + index);
     return cronJob(settings, {
       name: trialJobName(volume.name),
       description: `Loads the newest dump of ${dump.spec.name} for a trial`,

@@ -1,15 +1,19 @@
 import type { core } from "@pulumi/kubernetes/types/input";
 import { type Image, imageReference, images } from "../../catalogue/images";
-import { leastPrivilege } from "../podSecurity";
-import { mariadbAddress, mariadbName } from "../platform/mariadb/renderMariadb";
-import { postgresHost, superuserSecret } from "../platform/postgres/renderPostgres";
+import { leastPrivilege } from "../shared/podSecurity";
 import { exportPath, homePath, passwordKey, secretKeys, secretsPath } from "./repository";
 import {
   type AppBackupSettings,
-  type CopiedDatabase,
-  type CopiedVolume,
+  type BackedUpDatabase,
+  type BackedUpVolume,
   sharedName,
 } from "./settings";
+import {
+  mariadbAddress,
+  mariadbName,
+  postgresHost,
+  superuserSecret,
+} from "../../catalogue/services";
 
 /** Variables of a step: text, or a key of a Secret or ConfigMap. Those without a value are left out. */
 type Variables = Readonly<Record<string, string | core.v1.EnvVarSource | undefined>>;
@@ -95,7 +99,7 @@ const clients = {
 };
 
 /** The step that talks to the server of a database. */
-export function databaseStep({ server, image }: CopiedDatabase, variables: Variables): Step {
+export function databaseStep({ server, image }: BackedUpDatabase, variables: Variables): Step {
   const { shell, login } = clients[server];
   return {
     name: server,
@@ -170,7 +174,7 @@ function sharedVolumes(settings: AppBackupSettings, isRoot: boolean): core.v1.Vo
   });
   const { formerPasswords } = secretKeys;
   const opening = [
-    { key: passwordKey(settings.generation), path: "password" },
+    { key: passwordKey(settings.rotation), path: "password" },
     ...[formerPasswords, ...repository.files].map((key) => ({ key, path: key })),
   ];
   return [
@@ -195,7 +199,7 @@ export function renderPod(
   settings: AppBackupSettings,
   steps: readonly Step[],
   volumes: readonly core.v1.Volume[],
-  { user, fsGroup }: Pick<CopiedVolume, "user" | "fsGroup"> = {
+  { user, fsGroup }: Pick<BackedUpVolume, "user" | "fsGroup"> = {
     user: settings.userId,
     fsGroup: settings.groupId,
   },

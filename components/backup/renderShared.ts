@@ -3,10 +3,10 @@ import { join } from "node:path";
 import type { core, networking } from "@pulumi/kubernetes/types/input";
 import { images } from "../../catalogue/images";
 import { toClusterDns } from "../namespace/renderGuard";
-import { checksum } from "../app/checksum";
+import { checksum } from "../shared/checksum";
 import { homePath } from "./repository";
 import { type AppBackupSettings, sharedName } from "./settings";
-import { labelsOf } from "../metadata";
+import { labelsOf } from "../shared/metadata";
 
 export const labels = (name: string) => labelsOf(name, "backup", sharedName, images.restic.tag);
 
@@ -34,7 +34,7 @@ const scripts = () =>
 /** The scripts, the ssh configuration, and the name of the stack, with which its backups are tagged. */
 export function renderConfigMap(settings: AppBackupSettings, stack: string) {
   const { repository, userId, groupId } = settings;
-  const volumes = settings.copied.filter((one) => "claim" in one);
+  const volumes = settings.backedUp.filter((one) => "claim" in one);
   const ssh = repository.ssh && {
     config: repository.ssh.config,
     known_hosts: repository.ssh.knownHosts,

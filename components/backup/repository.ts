@@ -1,4 +1,4 @@
-import { checksum } from "../app/checksum";
+import { checksum } from "../shared/checksum";
 import { nameOf, pinned, type Place } from "./destination";
 import { formerExports } from "./restorer/jobs.ts";
 
@@ -44,11 +44,11 @@ export const secretKeys = {
 } as const;
 
 /**
- * Key of the Secret for the password of a generation. A key's value never changes, so that a job
+ * Key of the Secret for the password of a rotation. A key's value never changes, so that a job
  * started before a rotation still finds its password.
  */
-export function passwordKey(generation: number): string {
-  return generation === 1 ? "password" : `password-${String(generation)}`;
+export function passwordKey(rotation: number): string {
+  return rotation === 1 ? "password" : `password-${String(rotation)}`;
 }
 
 /** Mount path of the repository's passwords and the SSH key. */

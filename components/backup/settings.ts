@@ -1,7 +1,7 @@
 import type { core } from "@pulumi/kubernetes/types/input";
 import type { Image } from "../../catalogue/images";
 import type { DatabaseServer } from "../../catalogue/services";
-import { checksum } from "../app/checksum";
+import { checksum } from "../shared/checksum";
 import type { AppSpec, Texts } from "../app/spec";
 import type { Repository } from "./repository";
 
@@ -32,7 +32,7 @@ export interface Dump {
 }
 
 /** A volume with files of an app. */
-export interface CopiedVolume extends BackedUp {
+export interface BackedUpVolume extends BackedUp {
   readonly claim: string;
   /** Directory in the claim. Default: all of it. */
   readonly folder?: string | undefined;
@@ -57,7 +57,7 @@ export interface CopiedVolume extends BackedUp {
 }
 
 /** A database of an app. */
-export interface CopiedDatabase extends BackedUp {
+export interface BackedUpDatabase extends BackedUp {
   readonly server: DatabaseServer;
   /** Image with a client that is not older than the server. */
   readonly image: Image;
@@ -65,7 +65,7 @@ export interface CopiedDatabase extends BackedUp {
 }
 
 /** All objects of the cluster. */
-type CopiedObjects = BackedUp;
+type BackedUpObjects = BackedUp;
 
 /** All apps that use a volume or a database. */
 export const appsOf = ({ app, sharedWith = [] }: BackedUp): string[] => [app, ...sharedWith];
@@ -73,7 +73,7 @@ export const appsOf = ({ app, sharedWith = [] }: BackedUp): string[] => [app, ..
 /** Settings for the backups of one namespace. */
 export interface AppBackupSettings {
   /** What is backed up, in the order of the backups. */
-  readonly copied: readonly (CopiedVolume | CopiedDatabase | CopiedObjects)[];
+  readonly backedUp: readonly (BackedUpVolume | BackedUpDatabase | BackedUpObjects)[];
   readonly namespace: string;
   /** Number of backups that start before the first of these. */
   readonly turn: number;
@@ -85,10 +85,10 @@ export interface AppBackupSettings {
   /** Changes when a host that keeps the repository is rebuilt. */
   readonly disks: string;
   /**
-   * Generation of the repository's password. Previous passwords remain available until the
+   * Rotation of the repository's password. Previous passwords remain available until the
    * repository uses the current one.
    */
-  readonly generation: number;
+  readonly rotation: number;
   /** Hour of the first backup. */
   readonly hour: number;
   readonly timeZone: string;
@@ -116,8 +116,8 @@ export const trialJobName = (volume: string): string =>
   backupJobName(volume).replace("backup-", "verify-");
 
 /** The dumps that such a job loads. The backups of a disabled app have its files instead. */
-export const triedDumps = ({ copied }: AppBackupSettings) =>
-  copied.flatMap((volume) =>
+export const triedDumps = ({ backedUp }: AppBackupSettings) =>
+  backedUp.flatMap((volume) =>
     "claim" in volume && volume.dump?.isDisabled === false ? { volume, dump: volume.dump } : [],
   );
 

@@ -1,6 +1,6 @@
 import { Provider, type ProviderArgs } from "@pulumi/kubernetes/provider";
 import type * as pulumi from "@pulumi/pulumi";
-import { valueOf } from "../outside";
+import { valueOf } from "../engine/outside";
 import type { Api } from "./api";
 import type { Readiness } from "./rollout/Readiness";
 import type { Workload } from "./rollout/workloads";

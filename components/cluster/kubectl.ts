@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { withPrivateFolder } from "../remote/privateFolder";
-import { run, type RunOptions } from "../run";
+import { run, type RunOptions } from "../shared/run";
 import type { Api } from "./client.ts";
 
 /** Runs kubectl against one cluster; rejects with kubectl's error message if it fails. */

@@ -1,7 +1,8 @@
 import type { core } from "@pulumi/kubernetes/types/output";
-import { manualPage } from "../../config/manual";
+import { manualPage } from "../../config/problems/manual";
 import { type Api, list } from "./api";
-import { isTrue, type Sparse, type StoredObject } from "./objects";
+import { isTrue, type StoredObject } from "./objects";
+import type { Sparse } from "../shared/sparse";
 
 /** The host on whose disk a volume is; none for a volume on the network. */
 export function hostsOf({ spec }: Sparse<Pick<core.v1.PersistentVolume, "spec">>): string[] {

@@ -1,11 +1,8 @@
 import type { apps, batch, core, meta, networking } from "@pulumi/kubernetes/types/output";
+import type { Sparse } from "../shared/sparse";
 
-/** The API leaves out what is not set; the SDK's types do not say so. */
-export type Sparse<T> = T extends readonly (infer Item)[]
-  ? readonly Sparse<Item>[]
-  : T extends object
-    ? { readonly [Key in keyof T]?: Sparse<T[Key]> }
-    : T;
+// The restorer imports it from here, and a change of the restorer's text restarts its pod.
+export type { Sparse };
 
 export type Metadata = Sparse<meta.v1.ObjectMeta> & { readonly name: string };
 

@@ -2,7 +2,7 @@ import { CustomResource } from "@pulumi/kubernetes/apiextensions";
 import { Secret } from "@pulumi/kubernetes/core/v1/secret";
 import { Role, RoleBinding } from "@pulumi/kubernetes/rbac/v1";
 import { ComponentResource, type Output, type Resource } from "@pulumi/pulumi";
-import { childOptions, type ChildScope } from "../options";
+import { childOptions, type ChildScope } from "../shared/options";
 import {
   checksumPatch,
   type DeliverySettings,

@@ -1,23 +1,27 @@
 import * as pulumi from "@pulumi/pulumi";
-import { type OwnRelease, stepsOf } from "../../config/releases";
-import { checksum } from "../app/checksum";
+import { type OwnRelease, stepsOf } from "../../config/sections/releases";
+import { checksum } from "../shared/checksum";
 import { readinessOf } from "../cluster/ClusterProvider";
 import { runError } from "../cluster/runError";
 import { createRoute } from "../ingress/Routes";
 import { createBounds, createPolicies } from "../namespace/createGuard";
-import { createHome, type HomeServices, placeIn } from "../namespace/createHome";
+import {
+  prepareNamespace,
+  type NamespaceServices,
+  placeIn,
+} from "../appNamespace/prepareNamespace";
 import { createNamespace } from "../namespace/createNamespace";
 import { volumesCommand } from "../namespace/keepVolumes";
 import { renderPolicies } from "../namespace/renderGuard";
-import { inheritOptions } from "../options";
-import { valueOf } from "../outside";
+import { inheritOptions } from "../shared/options";
+import { valueOf } from "../engine/outside";
 import { ChartRelease } from "./ChartRelease";
 import { checkRelease } from "./checkRelease";
 import { startedEmpty } from "./lostVolumes";
 import { withValue } from "./mergeValues";
 import { releaseRoutes } from "./renderOwnRelease";
 
-interface OwnReleasesArgs extends HomeServices {
+interface OwnReleasesArgs extends NamespaceServices {
   readonly releases: readonly OwnRelease[];
   /** Values of the encrypted config, by key. */
   readonly secrets: Readonly<Record<string, pulumi.Output<string>>>;
@@ -55,7 +59,7 @@ export class OwnReleases extends pulumi.ComponentResource {
     if (known !== undefined) return known;
     const { guards, ingress } = this.args;
     const place = placeIn(namespace, "releases");
-    const { ready, gate } = createHome(
+    const { ready, gate } = prepareNamespace(
       {
         namespace: createNamespace(namespace, podSecurity, this.after(), true),
         place,

@@ -8,7 +8,7 @@ import { diagnose, patience } from "../cluster/rollout/pods";
 import type { Rollouts } from "../cluster/rollout/Rollouts";
 import { isOfRelease, progressOf, workloadsOf } from "../cluster/rollout/workloads";
 import { type Clock, type Wait, waitUntil } from "../cluster/waiting";
-import { outside, withHook } from "../outside";
+import { outside, withHook } from "../engine/outside";
 
 interface Installed {
   readonly namespace: string;

@@ -1,8 +1,8 @@
 import type { core } from "@pulumi/kubernetes/types/output";
-import type { OwnRelease } from "../../config/releases";
+import type { OwnRelease } from "../../config/sections/releases";
 import type { Stored } from "../backup/restorer/objects.ts";
 import { type Api, list } from "../cluster/api";
-import type { Sparse } from "../cluster/objects";
+import type { Sparse } from "../shared/sparse";
 
 type Found = Stored & Sparse<Pick<core.v1.Service, "spec">>;
 

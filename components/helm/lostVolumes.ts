@@ -1,7 +1,7 @@
 import type { core } from "@pulumi/kubernetes/types/output";
 import { readLedger } from "../backup/observe";
 import { type Api, list } from "../cluster/api";
-import type { Sparse } from "../cluster/objects";
+import type { Sparse } from "../shared/sparse";
 
 // A chart has no init container that waits for its data, so the user has to restore it.
 

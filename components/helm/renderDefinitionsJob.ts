@@ -2,11 +2,11 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { batch, core, rbac } from "@pulumi/kubernetes/types/input";
 import { type ChartRow, isChartDirectory, releaseName } from "../../catalogue/charts";
-import { leastPrivilege } from "../podSecurity";
+import { leastPrivilege } from "../shared/podSecurity";
 import { chartReference } from "./chartReference";
 import { imageReference, images } from "../../catalogue/images";
-import { labelsOf } from "../metadata";
-import { resources } from "../platform/resources";
+import { labelsOf } from "../shared/metadata";
+import { resources } from "../shared/resources";
 
 /** Input of the Job that applies a chart's CRDs. */
 export interface DefinitionsSettings {

@@ -1,5 +1,5 @@
 import { type Flow, flow, pods } from "../../catalogue/network";
-import type { OwnRelease } from "../../config/releases";
+import type { OwnRelease } from "../../config/sections/releases";
 import { platformRoute, type Route } from "../ingress/renderIngress";
 
 /** The route of one of the user's releases, if it has a `host`. Only the chart knows its pods. */

@@ -5,9 +5,8 @@ import { type HostRequirements, preflightArgs, prepareArgs } from "./requirement
 import type { HostConfig } from "../../config/schema";
 import { type HostTarget, patience } from "../remote/connection";
 import { installScripts, remoteScript } from "../remote/remoteScript";
-import type { StagedFile } from "../k3s/registryFiles";
 import type { NodeProfile } from "./nodeProfile";
-import { nothing, step } from "../k3s/step";
+import { nothing, step } from "../remote/step";
 
 interface HostArgs extends HostRequirements {
   readonly host: HostTarget & Pick<HostConfig, "site" | "dataDisk">;
@@ -170,7 +169,7 @@ export function rebootIfNeeded(
 
 interface UserAuthorityArgs {
   /** Increase by one to create a new authority. The previous one stays trusted. */
-  readonly generation: number;
+  readonly rotation: number;
 }
 
 /**
@@ -182,12 +181,12 @@ export class UserAuthority extends pulumi.ComponentResource {
   readonly privateKey: pulumi.Output<string>;
   private readonly publicKeys: pulumi.Output<string>;
 
-  constructor(name: string, { generation }: UserAuthorityArgs, opts?: pulumi.ResourceOptions) {
+  constructor(name: string, { rotation }: UserAuthorityArgs, opts?: pulumi.ResourceOptions) {
     super("bramble:host:UserAuthority", name, {}, opts);
     const make = (number: number) =>
       new PrivateKey(`ssh-user-ca-${String(number)}`, { algorithm: "ED25519" }, { parent: this });
-    const current = make(generation);
-    const trusted = generation > 1 ? [current, make(generation - 1)] : [current];
+    const current = make(rotation);
+    const trusted = rotation > 1 ? [current, make(rotation - 1)] : [current];
     this.privateKey = pulumi.secret(current.privateKeyOpenssh);
     this.publicKeys = pulumi
       .all(trusted.map(({ publicKeyOpenssh }) => publicKeyOpenssh))
@@ -201,4 +200,11 @@ export class UserAuthority extends pulumi.ComponentResource {
     const script = { host, create: run("converge"), delete: run("remove"), stdin: this.publicKeys };
     return remoteScript(`${host.name}-ssh-ca`, script, opts);
   }
+}
+
+/** A file to stage below /etc/bramble/k3s. */
+export interface StagedFile {
+  readonly name: string;
+  readonly content: pulumi.Input<string>;
+  readonly secret: boolean;
 }

@@ -1,6 +1,6 @@
 import type { remote } from "@pulumi/command";
 import type * as pulumi from "@pulumi/pulumi";
-import { portOf } from "../../config/apps";
+import { portOf } from "../../config/apps/schema";
 import { keepers, searchedHosts } from "../../config/derived";
 import type { Config, HostConfig } from "../../config/schema";
 import type { HostTarget } from "../remote/connection";

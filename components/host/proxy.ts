@@ -1,5 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { holds, parseRange } from "../../config/addresses";
+import { holds, parseRange } from "../../config/values/addresses";
 import { proxyOf } from "../../config/derived";
 import type { Config, HostConfig } from "../../config/schema";
 import type { HostTarget } from "../remote/connection";

@@ -1,7 +1,5 @@
 import { hasSnapshotCopies, proxyOf } from "../../config/derived";
-import { airGapArchitectures } from "../../config/localFiles";
 import type { Config, HostConfig } from "../../config/schema";
-import { k3sKeysOf } from "../k3s/k3sConfig";
 
 /** Settings that the preflight checks of a host depend on. */
 export interface HostRequirements {
@@ -16,21 +14,6 @@ export interface HostRequirements {
   readonly embeddedRegistry: boolean;
   /** The user's `flannel-iface`. Default: the interface that has the host's address. */
   readonly flannelInterface?: string | undefined;
-}
-
-export function requirementsOf({ k3s }: Config, host: HostConfig): HostRequirements {
-  const { "flannel-iface": named, "kubelet-arg": all = [] } = k3sKeysOf({ ...k3s, ...host });
-  const own = k3sKeysOf({ ...k3s, ...host, kubeletArgs: [], config: {}, k3sConfig: {} });
-  const usual = [own["kubelet-arg"]].flat();
-  return {
-    role: host.role,
-    k3sVersion: k3s.version,
-    kubeletArgs: [all].flat().flatMap((one) => (usual.includes(one) ? [] : String(one))),
-    embeddedRegistry: k3s.embeddedRegistry,
-    architectures:
-      k3s.airGapDirectory === undefined ? undefined : airGapArchitectures(k3s.airGapDirectory),
-    flannelInterface: named === undefined ? undefined : String(named),
-  };
 }
 
 /**

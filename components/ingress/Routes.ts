@@ -25,8 +25,8 @@ import {
   renderTransport,
   type Route,
 } from "./renderIngress";
-import { keepersOf } from "../keepers";
-import { componentOptions, inheritOptions } from "../options";
+import { keepersOf } from "../shared/keepers";
+import { componentOptions, inheritOptions } from "../shared/options";
 
 /** The basic auth user, with a generated password. */
 export class GateCredentials extends pulumi.ComponentResource {
@@ -36,11 +36,11 @@ export class GateCredentials extends pulumi.ComponentResource {
 
   constructor(
     name: string,
-    { user, generation, passwordSince }: Extract<GateSettings, { type: "basic" }>,
+    { user, rotation, passwordSince }: Extract<GateSettings, { type: "basic" }>,
     opts: pulumi.ResourceOptions,
   ) {
     super("bramble:ingress:GateCredentials", name, {}, componentOptions(opts));
-    const keepers = keepersOf(passwordSince, { generation: String(generation) });
+    const keepers = keepersOf(passwordSince, { generation: String(rotation) });
     const random = { length: 24, special: false, ...keepers };
     const password = new RandomPassword(name, random, { parent: this });
     this.password = password.result;

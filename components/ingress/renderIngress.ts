@@ -1,11 +1,10 @@
 import type { core, discovery, meta, networking } from "@pulumi/kubernetes/types/input";
 import type { KeyedPath, RouteRow } from "../../catalogue/routes";
 import { charts } from "../../catalogue/charts";
-import { serverOf } from "../../config/addresses";
-import { shortName } from "../../config/appNames";
-import { privateIssuer } from "../platform/cert-manager/values";
+import { serverOf } from "../../config/values/addresses";
+import { shortName } from "../../config/apps/names";
 import { without } from "./headers";
-import { labelsOf } from "../metadata";
+import { labelsOf } from "../shared/metadata";
 import { guardMetadata, type GuardPlace } from "../namespace/renderGuard";
 
 /** Authentication for web interfaces without a login of their own. */
@@ -13,8 +12,8 @@ export type GateSettings =
   | {
       readonly type: "basic";
       readonly user: string;
-      /** Generation of the password. A change generates a new one. */
-      readonly generation: number;
+      /** Rotation of the password. A change generates a new one. */
+      readonly rotation: number;
       /** Date of the last rotation. Changing it generates a new password. */
       readonly passwordSince?: string | undefined;
     }
@@ -577,3 +576,6 @@ export function renderSplit(route: Route, settings: IngressSettings) {
     ],
   };
 }
+
+/** Name of the issuer that signs with Bramble's private CA. */
+export const privateIssuer = "bramble-ca";

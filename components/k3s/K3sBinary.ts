@@ -3,12 +3,12 @@ import * as pulumi from "@pulumi/pulumi";
 import { existsSync } from "node:fs";
 import { basename, join } from "node:path";
 import { cosign } from "../../catalogue/k3s";
-import { localPath } from "../../config/localFiles";
-import type { K3sConfig } from "../../config/k3s";
+import { localPath } from "../../config/rules/localFiles";
+import type { K3sConfig } from "../../config/sections/k3s";
 import type { PreparedHost } from "../host/Host";
 import { connectionOf } from "../remote/connection";
 import { unlessSilent } from "../remote/silence";
-import { step } from "./step";
+import { step } from "../remote/step";
 
 /** Every file that an air-gap directory can hold. A host only gets those for its architecture. */
 const releaseFiles = [

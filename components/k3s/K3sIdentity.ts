@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { RandomPassword, RandomUuid } from "@pulumi/random";
-import type { RotationConfig } from "../../config/k3s";
+import type { RotationConfig } from "../../config/sections/k3s";
 
 /** The tokens and the unique ID of a cluster, generated once. */
 export class K3sIdentity extends pulumi.ComponentResource {

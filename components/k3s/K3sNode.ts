@@ -1,7 +1,7 @@
 import type { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
-import type { K3sConfig } from "../../config/k3s";
-import { type PreparedHost, rebootIfNeeded } from "../host/Host";
+import type { K3sConfig } from "../../config/sections/k3s";
+import { type PreparedHost, rebootIfNeeded, type StagedFile } from "../host/Host";
 import type { K3sIdentity } from "./K3sIdentity";
 import { basename } from "node:path";
 import { remoteFile, remoteScript } from "../remote/remoteScript";
@@ -10,10 +10,9 @@ import { signedImageFiles } from "./signedImages";
 import { k3sConfigDirectory } from "./installation";
 import { type K3sNodeSettings, renderK3sConfig, renderRegistration, revisionOf } from "./k3sConfig";
 import type { HostTarget } from "../remote/connection";
-import type { StagedFile } from "./registryFiles";
 import { lostDiskOptions, renewableOption } from "./volumeOptions";
 import { renderKubeVip } from "./kubeVipManifest";
-import { nothing, step } from "./step";
+import { nothing, step } from "../remote/step";
 
 /** Settings that all nodes of a cluster share. */
 export interface K3sShared {

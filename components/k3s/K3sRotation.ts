@@ -1,8 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { K3sConfig, RotationConfig } from "../../config/k3s";
+import type { K3sConfig, RotationConfig } from "../../config/sections/k3s";
 import type { PreparedHost } from "../host/Host";
 import type { HostTarget } from "../remote/connection";
-import { step } from "./step";
+import { step } from "../remote/step";
 
 interface K3sRotationArgs {
   readonly k3s: K3sConfig;
@@ -77,7 +77,7 @@ export class K3sRotation extends pulumi.ComponentResource {
     { k3s: { rotation: counters, drainTimeout }, prefix, first, hosts }: K3sRotationArgs,
     before: pulumi.Resource,
   ): pulumi.Resource {
-    const generation = `${item}-${String(counters[counter])}`;
+    const rotation = `${item}-${String(counters[counter])}`;
     const run = (
       name: string,
       host: HostTarget,
@@ -95,17 +95,17 @@ export class K3sRotation extends pulumi.ComponentResource {
         stdin: mark,
       });
     const begin = ["begin", "--counter", String(counters[counter])];
-    const begun = run(`rotation-${generation}`, first, begin, [before]);
+    const begun = run(`rotation-${rotation}`, first, begin, [before]);
     // Until all have restarted, some servers cannot read Secrets: evicted pods would not start.
     const drain = counter === "secretsKey" ? 0 : drainTimeout;
     const follow = (host: PreparedHost, ...turn: pulumi.Resource[]) => {
       const args = ["follow", "--role", host.role, "--drain-timeout", String(drain)];
-      return run(`${host.name}-${generation}`, host, args, turn, begun.stdout);
+      return run(`${host.name}-${rotation}`, host, args, turn, begun.stdout);
     };
     const last = hosts
       .filter(({ role }) => agentsFollow || role === "server")
       .reduce((turn, host) => follow(host, turn), begun);
-    const verified = run(`rotation-${generation}-verified`, first, ["verify"], [last]);
+    const verified = run(`rotation-${rotation}-verified`, first, ["verify"], [last]);
     if (agentsFollow)
       for (const [host, turn] of this.turns) this.turns.set(host, follow(host, turn, verified));
     return verified;

@@ -1,7 +1,13 @@
 import { createHash } from "node:crypto";
 import { stringify } from "yaml";
-import type { K3sConfig } from "../../config/k3s";
-import { isAgentKey, isListKey, type K3sKeys, type K3sValue, plainKey } from "../../config/k3sKeys";
+import type { K3sConfig } from "../../config/sections/k3s";
+import {
+  isAgentKey,
+  isListKey,
+  type K3sKeys,
+  type K3sValue,
+  plainKey,
+} from "../../config/sections/k3sKeys";
 import type { HostConfig } from "../../config/schema";
 import { k3sConfigDirectory, minorOf } from "./installation";
 import { hardenedArguments } from "./renderHardening";

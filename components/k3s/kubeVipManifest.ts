@@ -1,6 +1,6 @@
 import { stringify } from "yaml";
 import { kubeVip } from "../../catalogue/k3s";
-import { resources } from "../platform/resources";
+import { resources } from "../shared/resources";
 
 /** Settings of kube-vip. */
 interface KubeVipSettings {

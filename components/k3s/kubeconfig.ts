@@ -1,6 +1,6 @@
 import { X509Certificate } from "node:crypto";
 import { stringify } from "yaml";
-import { parseQuietly } from "../../config/parseQuietly";
+import { parseQuietly } from "../../config/read/parseQuietly";
 
 interface Kubeconfig {
   clusters: { name: string; cluster: { server: string } & Record<string, unknown> }[];

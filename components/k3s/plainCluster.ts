@@ -1,13 +1,13 @@
 import { readFileSync } from "node:fs";
 import * as pulumi from "@pulumi/pulumi";
 import type { z } from "zod";
-import type { host } from "../../config/hosts";
-import type { k3s } from "../../config/k3s";
-import { localFileProblems, localPath } from "../../config/localFiles";
-import { parseConfig } from "../../config/parse";
-import { type Problem, problemLine } from "../../config/problems";
+import type { host } from "../../config/sections/hosts";
+import type { k3s } from "../../config/sections/k3s";
+import { localFileProblems, localPath } from "../../config/rules/localFiles";
+import { parseConfig } from "../../config/read/parse";
+import { type Problem, problemLine } from "../../config/problems/problems";
 import type { Config, configSchema } from "../../config/schema";
-import type { ssh } from "../../config/ssh";
+import type { ssh } from "../../config/sections/ssh";
 import type { Registries, RegistryLogins } from "./registries";
 
 /** A cluster in plain values: the sections of the same names in a stack file, with their defaults. */

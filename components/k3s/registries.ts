@@ -1,5 +1,5 @@
 import { stringify } from "yaml";
-import type { K3sConfig } from "../../config/k3s";
+import type { K3sConfig } from "../../config/sections/k3s";
 import { k3sConfigDirectory } from "./installation";
 
 /** TLS and authentication settings of a registry. */

@@ -8,13 +8,7 @@ import {
   renderDockerLogins,
   renderRegistries,
 } from "./registries";
-
-/** A file to stage below /etc/bramble/k3s. */
-export interface StagedFile {
-  readonly name: string;
-  readonly content: pulumi.Input<string>;
-  readonly secret: boolean;
-}
+import type { StagedFile } from "../host/Host";
 
 /** Arguments of {@link registryFiles}. */
 interface RegistryFilesArgs {

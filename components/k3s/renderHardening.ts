@@ -1,6 +1,6 @@
 import { stringify } from "yaml";
 import { type ChartRow, charts } from "../../catalogue/charts";
-import type { K3sConfig } from "../../config/k3s";
+import type { K3sConfig } from "../../config/sections/k3s";
 import type { HostConfig } from "../../config/schema";
 import { k3sConfigDirectory, minorOf } from "./installation";
 

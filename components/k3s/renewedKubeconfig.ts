@@ -2,11 +2,11 @@ import type * as pulumi from "@pulumi/pulumi";
 import { runError } from "../cluster/runError";
 import { waitUntil } from "../cluster/waiting";
 import type { PreparedHost } from "../host/Host";
-import { outside, valueOf } from "../outside";
+import { outside, valueOf } from "../engine/outside";
 import { renderCall } from "../remote/render";
 import type { ScriptName } from "../remote/scripts";
 import { ask } from "../remote/send";
-import { Task } from "../Task";
+import { Task } from "../engine/Task";
 import { isExpired, newerKubeconfig } from "./kubeconfig";
 
 const run = (host: PreparedHost, script: ScriptName, ...args: string[]) =>

@@ -1,4 +1,4 @@
-import type { SignedImages } from "../../config/k3s";
+import type { SignedImages } from "../../config/sections/k3s";
 
 /**
  * Makes containerd ask a verifier before each pull.

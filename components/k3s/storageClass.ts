@@ -1,5 +1,5 @@
 import type { storage } from "@pulumi/kubernetes/types/input";
-import { labelsOf } from "../metadata";
+import { labelsOf } from "../shared/metadata";
 
 /**
  * The default storage class of k3s, with volumes on a host's disk. It remains the cluster's

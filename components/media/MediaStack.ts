@@ -20,8 +20,7 @@ import {
   type ResourceOptions,
 } from "@pulumi/pulumi";
 import type { MediaConfig } from "../../config/schema";
-import type { Sparse } from "../cluster/objects";
-import { inheritOptions } from "../options";
+import { inheritOptions } from "../shared/options";
 import { groupOptions } from "../app/groupOptions";
 import {
   commonConfigName,
@@ -38,17 +37,18 @@ import { keepAdopted } from "./keepAdopted";
 import { renderWiring, renderWiringConfig } from "./renderWiring";
 import { enabledExporters, renderExporters } from "./renderExporters";
 import { type GivenMediaSecrets, MediaLogin, MediaSecrets } from "./MediaSecrets";
-import type { InUseSince } from "../keepers";
-import { createHome, type HomeServices } from "../namespace/createHome";
+import type { InUseSince } from "../shared/keepers";
+import { prepareNamespace, type NamespaceServices } from "../appNamespace/prepareNamespace";
 import { renderDefaultDeny } from "../namespace/renderGuard";
 import { App } from "../app/App";
 import { appMetadata } from "../app/renderMetadata";
-import { secretOf } from "../app/secretData";
 import { createStackGuard } from "../namespace/createGuard";
 import { placeOf, renderCommonConfig, renderMediaClaim, renderNamespace } from "./renderShared";
 import { DeliveredByPulumi } from "../gitops/DeliveredByPulumi";
 import { createGate, type StackIngress } from "../ingress/Routes";
-import { withGates } from "../backup/gate";
+import { withAwaitContainers } from "../backup/awaitContainer";
+import { secretOf } from "../ownApps/secrets";
+import type { Sparse } from "../shared/sparse";
 
 interface MediaToolsArgs {
   readonly media: MediaConfig;
@@ -112,7 +112,7 @@ interface DeployedApp {
   readonly assignedAddress: Output<string | undefined>;
 }
 
-export interface MediaStackArgs extends HomeServices {
+export interface MediaStackArgs extends NamespaceServices {
   readonly media: MediaConfig;
   readonly secrets: GivenMediaSecrets;
   /** Values of the encrypted config that sidecars name, by key. */
@@ -154,10 +154,10 @@ export class MediaStack extends ComponentResource {
       {},
       mergeOptions(groupOptions(opts), { transformations }),
     );
-    const copied = args.backups.volumesIn(media.namespace);
+    const backedUp = args.backups.volumesIn(media.namespace);
     const settings = mediaAppSettings(media).map((app) => ({
       ...app,
-      spec: withGates(app.spec, copied),
+      spec: withAwaitContainers(app.spec, backedUp),
     }));
 
     const namespace = new Namespace(
@@ -167,7 +167,7 @@ export class MediaStack extends ComponentResource {
     );
     const volumes = media.storage.discardVolumes ? "discard" : "keep";
     const place = placeOf(media);
-    const home = createHome({ namespace, place, volumes, gate: ingress }, args, this, opts);
+    const home = prepareNamespace({ namespace, place, volumes, gate: ingress }, args, this, opts);
     const inNamespace = home.options;
 
     this.secrets = new MediaSecrets(mediaSecretName, { media, given: secrets, since }, inNamespace);

@@ -3,7 +3,7 @@ import { mediaPath } from "./definition";
 import { calls, type MediaAppName, mediaAppNames, type MediaAppRow, mediaApps } from "./mediaApps";
 import { imageReference, images } from "../../catalogue/images";
 import { appProbers, pods } from "../../catalogue/network";
-import { resourcesOf, variablesOf } from "../../config/appContainer";
+import { resourcesOf, variablesOf } from "../../config/apps/container";
 import type { MediaConfig } from "../../config/schema";
 import { selectorLabels } from "../app/renderMetadata";
 import { routeOf } from "../app/renderNetwork";
@@ -11,7 +11,7 @@ import { renderTask } from "../app/renderPod";
 import type { AppSpec, ClaimSpec, ContainerSpec, MountedVolume, Peer } from "../app/spec";
 import type { Route } from "../ingress/renderIngress";
 import { nodeLocalClasses } from "../k3s/storageClass";
-import { leastPrivilege } from "../podSecurity";
+import { leastPrivilege } from "../shared/podSecurity";
 import { withTunnel } from "./tunnel";
 import { keyVariable } from "./wiring/spec.ts";
 

@@ -7,7 +7,7 @@ import { renderNetworkPolicy } from "../app/renderNetwork";
 import { renderServer, renderServiceAccount } from "../app/renderPod";
 import { renderDeployment } from "../app/renderWorkloads";
 import type { AppSpec } from "../app/spec";
-import { leastPrivilege } from "../podSecurity";
+import { leastPrivilege } from "../shared/podSecurity";
 import type { Exporter } from "./definition";
 import { exportersName, type MediaApp, mediaSecretName, toolOf } from "./mediaSettings";
 

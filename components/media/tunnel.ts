@@ -1,7 +1,7 @@
 import type { MediaConfig } from "../../config/schema";
-import { ownContainer, renderSidecar } from "../app/ownContainers";
-import { ownFiles } from "../app/ownFiles";
-import { deviceVolumes } from "../app/ownVolumes";
+import { ownContainer, renderSidecar } from "../ownApps/containers";
+import { ownFiles } from "../ownApps/files";
+import { deviceVolumes } from "../ownApps/volumes";
 import { internetOf } from "../app/renderNetwork";
 import type { AppSpec } from "../app/spec";
 import type { MediaAppName } from "./mediaApps";

@@ -3,7 +3,7 @@ import { ValidatingAdmissionPolicyBinding } from "@pulumi/kubernetes/admissionre
 import { Namespace, NamespacePatch } from "@pulumi/kubernetes/core/v1";
 import { mergeOptions, type Resource, type ResourceOptions } from "@pulumi/pulumi";
 import type { PodSecurityLevel } from "../../catalogue/charts";
-import { podSecurityLabels } from "../podSecurity";
+import { podSecurityLabels } from "../shared/podSecurity";
 import { renderAdmission } from "./renderAdmission";
 import { levelOf } from "./rights";
 

@@ -1,6 +1,6 @@
 import type { admissionregistration } from "@pulumi/kubernetes/types/input";
 import { containerLists, type Limit, limitEntries, rightsOf, textsAt } from "./rights";
-import { labelsOf } from "../metadata";
+import { labelsOf } from "../shared/metadata";
 
 /** The ServiceAccount of a pod's `spec`. */
 export const accountOf = (pod: unknown): string =>

@@ -8,7 +8,7 @@ import type { IngressSettings } from "../ingress/renderIngress";
 import type { GuardSettings } from "../namespace/renderGuard";
 import type { Endpoint } from "./endpoints";
 import { createGuardedNamespace } from "../namespace/createGuard";
-import { inheritOptions } from "../options";
+import { inheritOptions } from "../shared/options";
 import { blackboxService, opsNamespace, renderProbe } from "./blackbox";
 import { type StatusPage, statusPageRoute, statusPageService } from "./statusPage";
 import { authKey } from "./tailscale";

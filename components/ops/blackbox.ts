@@ -1,9 +1,9 @@
 import { stringify } from "yaml";
 import { imageReference, images } from "../../catalogue/images";
 import type { AppSpec } from "../app/spec";
-import { leastPrivilege } from "../podSecurity";
+import { leastPrivilege } from "../shared/podSecurity";
 import { type Check, type Endpoint, untraced } from "./endpoints";
-import { labelsOf } from "../metadata";
+import { labelsOf } from "../shared/metadata";
 
 /** Namespace of the blackbox exporter and the status page. */
 export const opsNamespace = "ops";

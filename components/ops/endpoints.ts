@@ -1,6 +1,6 @@
 import { routes } from "../platform/parts";
 import type { Config } from "../../config/schema";
-import { ownAppSpecs } from "../app/ownAppSpec";
+import { ownAppSpecs } from "../ownApps/spec";
 import type { AppSpec } from "../app/spec";
 import { hostName, type Route } from "../ingress/renderIngress";
 import { mediaAppSettings } from "../media/mediaSettings";

@@ -1,6 +1,6 @@
 import { imageReference, images } from "../../catalogue/images";
 import type { AppSpec } from "../app/spec";
-import { leastPrivilege } from "../podSecurity";
+import { leastPrivilege } from "../shared/podSecurity";
 import { opsNamespace } from "./blackbox";
 
 /** A DNS server at an address of the LAN that answers the apps' names with the ingress address. */

@@ -2,7 +2,7 @@ import { stringify } from "yaml";
 import { imageReference, images } from "../../catalogue/images";
 import { routeOf } from "../app/renderNetwork";
 import type { AppSpec } from "../app/spec";
-import { leastPrivilege } from "../podSecurity";
+import { leastPrivilege } from "../shared/podSecurity";
 import { type Check, type Endpoint, untraced } from "./endpoints";
 import { opsNamespace } from "./blackbox";
 

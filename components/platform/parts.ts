@@ -3,7 +3,7 @@ import { backupFlows, type Flow, flow, pods } from "../../catalogue/network";
 import { ownQuota, type QuotaRow } from "../../catalogue/quotas";
 import type { RouteRow } from "../../catalogue/routes";
 import type { Config } from "../../config/schema";
-import { ops } from "../ops/part";
+import { ops } from "./ops/part";
 import { alloy } from "./alloy/part";
 import { argoCd } from "./argocd/part";
 import { certManager } from "./cert-manager/part";

@@ -1,5 +1,5 @@
 import type { rbac } from "@pulumi/kubernetes/types/input";
-import { labelsOf } from "../metadata";
+import { labelsOf } from "../shared/metadata";
 
 const group = "rbac.authorization.k8s.io";
 

@@ -1,6 +1,6 @@
 import type { types } from "@pulumi/command";
 import type * as pulumi from "@pulumi/pulumi";
-import { sshEndpoint } from "../../config/hosts";
+import { sshEndpoint } from "../../config/sections/hosts";
 
 /** A jump host. */
 export interface Bastion {

@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type Finished, run, type RunOptions } from "../run";
+import { type Finished, run, type RunOptions } from "../shared/run";
 import { withPrivateFolder } from "./privateFolder";
 import { shellQuote } from "./render";
 

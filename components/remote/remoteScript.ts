@@ -1,8 +1,8 @@
 import { createHash } from "node:crypto";
 import { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
-import { outside, valueOf, withHook } from "../outside";
-import { Task } from "../Task";
+import { outside, valueOf, withHook } from "../engine/outside";
+import { Task } from "../engine/Task";
 import { scriptBundle, type ScriptName, scriptRevision } from "./scripts";
 import { connectionOf, type HostTarget } from "./connection";
 import {

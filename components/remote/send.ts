@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
-import { sshEndpoint } from "../../config/hosts";
-import { valueOf } from "../outside";
+import { sshEndpoint } from "../../config/sections/hosts";
+import { valueOf } from "../engine/outside";
 import type { HostTarget } from "./connection";
 import { ssh } from "./openSsh";
 import { withSudoPassword } from "./render";

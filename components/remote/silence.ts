@@ -1,5 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { outside, valueOf, withHook } from "../outside";
+import { outside, valueOf, withHook } from "../engine/outside";
 import { type HostTarget, patience } from "./connection";
 import { deliver } from "./send";
 

@@ -1,7 +1,6 @@
 import { copyFileSync, cpSync, existsSync, mkdirSync, readdirSync, readFileSync } from "node:fs";
 import { rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { projectDirectory } from "../../operations/lib/stackFile";
 import { type Image, images } from "../../catalogue/images";
 import { shellQuote } from "../../components/remote/render";
 import { cached, digestOf, folderFor } from "../cache";
@@ -13,6 +12,7 @@ import { debianFolder } from "../hosts";
 import { fullOutputOf } from "../programs";
 import { jobPackages, jobPrograms, restic, shipped } from "../shipped";
 import { shippedSuite, unpacked, unpackedFolder } from "../shipped";
+import { projectDirectory } from "../../operations/lib/ownPackage";
 
 /** A compressed layer of an image, in the cache. */
 export interface Layer {

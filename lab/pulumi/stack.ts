@@ -2,19 +2,19 @@ import { randomBytes } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse, stringify } from "yaml";
-import { strictlyIndented } from "../../config/goYaml";
-import { readValue } from "../../config/parse";
-import type { RunOptions } from "../../components/run";
+import { strictlyIndented } from "../../config/read/goYaml";
+import { readValue } from "../../config/read/parse";
+import type { RunOptions } from "../../components/shared/run";
 import {
   type InProcessConfig,
-  projectDirectory,
   projectName,
   stackFilePath,
-} from "../../operations/lib/stackFile";
+} from "../../operations/lib/stackFile/read";
 import { fullOutputOf } from "../programs";
 import type { Variables } from "./engine";
-import { inventory, inventoryNames } from "../../config/inventory";
+import { inventory, inventoryNames } from "../../config/secrets/inventory";
 import { isDeepStrictEqual } from "node:util";
+import { projectDirectory } from "../../operations/lib/ownPackage";
 
 /** A Pulumi project as users have one, with its state and passphrase in the same folder. */
 export interface LabStack {

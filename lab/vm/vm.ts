@@ -4,7 +4,7 @@ import { mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { connect, createServer } from "node:net";
 import { join } from "node:path";
 import { pipeline } from "node:stream";
-import { outputOf, run } from "../../components/run";
+import { outputOf, run } from "../../components/shared/run";
 import { labFolder } from "../folders";
 import { up } from "../hosts";
 import { startService } from "../services";

@@ -1,8 +1,8 @@
 import { type MediaApp, mediaAppSettings } from "../../components/media/mediaSettings";
 import type { MediaConfig } from "../../config/schema";
 import type { Diagnosis } from "../doctor/report";
-import { type Kubectl, listObjects } from "../lib/kubectl";
-import type { Forward } from "../lib/portForward";
+import { type Kubectl, listObjects } from "../lib/kubectl/kubectl";
+import type { Forward } from "../lib/kubectl/portForward";
 
 /** The address of an app, as reachable from this machine. */
 export interface Reached {

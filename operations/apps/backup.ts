@@ -11,14 +11,14 @@ import {
 } from "../../components/backup/settings";
 import { ownApi } from "../../components/cluster/api";
 import type { Config } from "../../config/schema";
-import { dataPlaces } from "../../stacks/appBackups";
-import { guardedStack } from "../../stacks/changes";
-import { freshName, runNow } from "../lib/jobs";
-import { kubectlWith, withKubeconfig } from "../lib/kubectl";
-import { recordRun, type RunRecorder } from "../lib/records";
-import { readStackConfig } from "../lib/stackFile";
-import type { StackTarget } from "../lib/stackTarget";
+import { freshName, runNow } from "../lib/kubectl/jobs";
+import { kubectlWith, withKubeconfig } from "../lib/kubectl/kubectl";
+import { recordRun, type RunRecorder } from "../lib/records/records";
+import { readStackConfig } from "../lib/stackFile/read";
+import type { StackTarget } from "../lib/pulumi/stackTarget";
 import { deployedIn, type Reached } from "./whileStopped";
+import { dataNamespaces } from "../../components/workloads/backups";
+import { guardedStack } from "../../components/workloads/declaredApps";
 
 /** Options shared by the commands that back up and restore apps. */
 export type AppConfigsContext = StackTarget & Reached;
@@ -26,7 +26,7 @@ export type AppConfigsContext = StackTarget & Reached;
 /** A volume or a database with a backup. */
 export interface BackedUp {
   readonly settings: AppBackupSettings;
-  readonly copied: AppBackupSettings["copied"][number];
+  readonly item: AppBackupSettings["backedUp"][number];
 }
 
 /**
@@ -35,7 +35,7 @@ export interface BackedUp {
  * @throws Error with one line if nothing is backed up.
  */
 export function requiredSettings(config: Config): AppBackupSettings[] {
-  const ofApps = dataPlaces(config);
+  const ofApps = dataNamespaces(config);
   if (ofApps.length > 0) return ofApps;
   throw new Error(
     "the apps' data is not backed up: set a destination at ops.appBackups or k3s.snapshots.offHost",
@@ -45,13 +45,13 @@ export function requiredSettings(config: Config): AppBackupSettings[] {
 /** The volumes and databases of an app, or of all. */
 export function chosen(config: Config, app: string | undefined): BackedUp[] {
   const all = requiredSettings(config).flatMap((settings) =>
-    settings.copied.map((copied) => ({ settings, copied })),
+    settings.backedUp.map((item) => ({ settings, item })),
   );
   const apps = guardedStack(config).declared.filter(({ tags }) => tags.length > 0);
   const tags = apps.flatMap((one) => (app === undefined || one.name === app ? one.tags : []));
-  const found = all.filter(({ copied }) => tags.includes(copied.tag));
+  const found = all.filter(({ item }) => tags.includes(item.tag));
   if (found.length > 0) return found;
-  const names = apps.filter((one) => all.some(({ copied }) => one.tags.includes(copied.tag)));
+  const names = apps.filter((one) => all.some(({ item }) => one.tags.includes(item.tag)));
   throw new Error(
     `${app ?? ""} is not an app with backups: choose one of ${names.map(({ name }) => name).join(", ")}`,
   );
@@ -93,12 +93,12 @@ const hasSucceeded = (work: Promise<void>, troubles: string[]): Promise<boolean>
 /** The same for some volumes and databases. */
 export async function backUp(
   context: AppConfigsContext,
-  things: readonly BackedUp[],
+  items: readonly BackedUp[],
 ): Promise<number> {
   const { cluster, data } = await deployedIn(context);
   const troubles: string[] = [];
   await recorded(context, "backup", async ({ phase }) => {
-    const work = async ({ copied: { name, tag } }: BackedUp) => {
+    const work = async ({ item: { name, tag } }: BackedUp) => {
       const one = data.find((known) => known.tag === tag);
       const job = async () => {
         if (one === undefined) throw new Error(lacksJob(name));
@@ -111,13 +111,13 @@ export async function backUp(
       return hasSucceeded(phase(`back up ${name}`, job), troubles);
     };
     await sideBySide(
-      things,
+      items,
       work,
       data.some(({ cronJob }) => mayCreateBucket(templateOf(cronJob))),
     );
     if (troubles.length > 0)
       throw new Error(
-        [...troubles, `${troubles.length} of ${things.length} backups failed`].join("\n"),
+        [...troubles, `${troubles.length} of ${items.length} backups failed`].join("\n"),
       );
   });
   return 0;

@@ -6,12 +6,12 @@ import type { CronJob } from "../../components/backup/restorer/objects.ts";
 import type { AppBackupSettings } from "../../components/backup/settings";
 import { appBackupDestination } from "../../config/derived";
 import type { Config } from "../../config/schema";
-import { destinationOf } from "../../stacks/snapshots";
-import { awaitJob, withJob } from "../lib/jobs";
-import { findObject } from "../lib/kubectl";
-import type { StackTarget } from "../lib/stackTarget";
+import { awaitJob, withJob } from "../lib/kubectl/jobs";
+import { findObject } from "../lib/kubectl/kubectl";
+import type { StackTarget } from "../lib/pulumi/stackTarget";
 import { renderTable } from "../lib/table";
 import { type AppConfigsContext, chosen, requiredSettings, withApps } from "./backup";
+import { destinationOf } from "../../components/backup/places";
 
 /** What the places have; see `backups` in components/backup/container/restic.sh. */
 export interface Inventory {
@@ -158,7 +158,7 @@ async function readInventory(context: AppConfigsContext): Promise<Inventory> {
   });
 }
 
-const tagsOf = (config: Config) => chosen(config, undefined).map(({ copied }) => copied.tag);
+const tagsOf = (config: Config) => chosen(config, undefined).map(({ item }) => item.tag);
 
 /** The name of the host or the destination with a repository. */
 function placeName(config: Config, location: string): string {
@@ -196,13 +196,13 @@ function sizeOf(bytes: number | undefined): string {
 /** Prints the table of an app's backups, or of all. */
 export async function printBackups(context: AppConfigsContext, app: string | undefined) {
   const { config, print } = context;
-  const things = new Map(chosen(config, app).map(({ copied }) => [copied.tag, copied]));
+  const items = new Map(chosen(config, app).map(({ item }) => [item.tag, item]));
   const rows = (await listBackups(context)).flatMap((backup) => {
-    const copied = things.get(backup.tag);
-    if (copied === undefined) return [];
+    const item = items.get(backup.tag);
+    if (item === undefined) return [];
     const row = [
-      app ?? copied.app,
-      `${"image" in copied ? "database" : "volume"} ${copied.name}`,
+      app ?? item.app,
+      `${"image" in item ? "database" : "volume"} ${item.name}`,
       backup.ids[0]?.slice(0, 8) ?? "",
       backup.time,
       backup.isWhole ? backup.reason : `${backup.reason}, incomplete`,

@@ -1,8 +1,8 @@
 import { basename } from "node:path";
 import { charts, releaseName } from "../../catalogue/charts";
-import type { Kubectl } from "../lib/kubectl";
-import { stackFilePath } from "../lib/stackFile";
-import { editStackFile, type StackEdits } from "../lib/stackFileEdit";
+import type { Kubectl } from "../lib/kubectl/kubectl";
+import { stackFilePath } from "../lib/stackFile/read";
+import { editStackFile, type StackEdits } from "../lib/stackFile/edit";
 import type { RunningApp } from "./findApp";
 
 /** Shares of the requests that a new version gets, one after the other, before it gets all. */

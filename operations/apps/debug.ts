@@ -1,7 +1,7 @@
 import { conditionOf, isTrue, ofKind, type StoredObject } from "../../components/cluster/objects";
 import { type Container, containersOf, type Pod } from "../../components/cluster/rollout/pods";
 import { fixFor } from "../../components/cluster/rollout/fixes";
-import { listObjects } from "../lib/kubectl";
+import { listObjects } from "../lib/kubectl/kubectl";
 import { appOf, type RunningApp } from "./findApp";
 
 /** Events that only repeat what the pod's status says. */

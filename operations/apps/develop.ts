@@ -2,8 +2,8 @@ import type { apps, core } from "@pulumi/kubernetes/types/output";
 import { readdirSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { outputOf, run } from "../../components/run";
-import { awaitPod } from "../lib/jobs";
+import { outputOf, run } from "../../components/shared/run";
+import { awaitPod } from "../lib/kubectl/jobs";
 import { freePort, portOf } from "./podCommands";
 import { reference, type RunningApp } from "./findApp";
 

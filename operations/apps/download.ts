@@ -7,18 +7,17 @@ import { dirname, join, posix, resolve } from "node:path";
 import { text } from "node:stream/consumers";
 import { pipeline } from "node:stream/promises";
 import type { core } from "@pulumi/kubernetes/types/output";
-import type { Sparse } from "../../components/cluster/objects";
-import { environmentOf, outputOf } from "../../components/run";
-import { awaitPod, withJob } from "../lib/jobs";
+import { environmentOf, outputOf } from "../../components/shared/run";
+import { awaitPod, withJob } from "../lib/kubectl/jobs";
 import {
   clusterOptions,
   kubectlWith,
   listObjects,
   wholeOutput,
   withKubeconfig,
-} from "../lib/kubectl";
-import { readStackConfig } from "../lib/stackFile";
-import type { StackTarget } from "../lib/stackTarget";
+} from "../lib/kubectl/kubectl";
+import { readStackConfig } from "../lib/stackFile/read";
+import type { StackTarget } from "../lib/pulumi/stackTarget";
 import { type AppConfigsContext, chosen } from "./backup";
 import {
   answerIn,
@@ -30,6 +29,7 @@ import {
   isId,
   refuseUnknownCopy,
 } from "./backups";
+import type { Sparse } from "../../components/shared/sparse";
 
 interface Wish {
   readonly app?: string | undefined;
@@ -85,8 +85,8 @@ interface Controller {
 }
 
 /** Where an app has a volume, and which folder of its backups is there. */
-async function mountsOf({ kubectl }: Context, app: string, { settings, copied }: Thing) {
-  if (!("claim" in copied)) return [];
+async function mountsOf({ kubectl }: Context, app: string, { settings, item }: Thing) {
+  if (!("claim" in item)) return [];
   const all = await listObjects<Controller>(
     kubectl,
     "deployments,statefulsets,cronjobs",
@@ -96,36 +96,32 @@ async function mountsOf({ kubectl }: Context, app: string, { settings, copied }:
   const own = all.filter(({ metadata }) => metadata.name === app);
   return (own.length > 0 ? own : all).flatMap(({ spec }) => {
     const pod = (spec.jobTemplate?.spec ?? spec).template?.spec ?? {};
-    const volume = pod.volumes?.find(
-      (one) => one.persistentVolumeClaim?.claimName === copied.claim,
-    );
+    const volume = pod.volumes?.find((one) => one.persistentVolumeClaim?.claimName === item.claim);
     return [...(pod.containers ?? []), ...(pod.initContainers ?? [])]
       .flatMap(({ volumeMounts = [] }) => volumeMounts)
       .filter(({ name }) => name === volume?.name)
       .map(({ mountPath = "", subPath = "" }) => ({
-        tag: copied.tag,
+        tag: item.tag,
         at: posix.resolve(mountPath),
-        folder: posix.relative(`/${copied.folder ?? ""}`, `/${subPath}`),
+        folder: posix.relative(`/${item.folder ?? ""}`, `/${subPath}`),
       }));
   });
 }
 
 /** The path in each volume that may have it, by tag: empty for all of it, or with a leading slash. */
-async function entriesOf(context: Context, app: string, things: readonly Thing[], path?: string) {
+async function entriesOf(context: Context, app: string, items: readonly Thing[], path?: string) {
   const entry = (...names: string[]) =>
     posix.resolve("/", posix.join(...names)).replace(/^\/$/, "");
-  if (path === undefined) return new Map(things.map(({ copied }) => [copied.tag, ""]));
+  if (path === undefined) return new Map(items.map(({ item }) => [item.tag, ""]));
   const mounts = path.startsWith("/")
-    ? await Promise.all(things.map((one) => mountsOf(context, app, one)))
+    ? await Promise.all(items.map((one) => mountsOf(context, app, one)))
     : [];
   const [mount] = mounts
     .flat()
     .filter(({ at }) => `${entry(path)}/`.startsWith(`${at}/`))
     .sort((one, other) => other.at.length - one.at.length);
   if (mount) return new Map([[mount.tag, entry(mount.folder, entry(path).slice(mount.at.length))]]);
-  return new Map(
-    things.flatMap(({ copied }) => ("claim" in copied ? [[copied.tag, entry(path)]] : [])),
-  );
+  return new Map(items.flatMap(({ item }) => ("claim" in item ? [[item.tag, entry(path)]] : [])));
 }
 
 const script = (variables: Readonly<Record<string, string>>) => [
@@ -241,8 +237,8 @@ async function fetch(
 export async function download(context: Context, wish: Wish): Promise<number> {
   const { config, kubectl, print } = context;
   const { app, copy, folder, path } = checked(wish);
-  const things = chosen(config, app);
-  const entries = await entriesOf(context, app, things, path);
+  const items = chosen(config, app);
+  const entries = await entriesOf(context, app, items, path);
   const job = await readerJob(context, "hold");
   const { name, namespace } = job.metadata;
   const pod = [`job/${name}`, "--namespace", namespace];
@@ -252,19 +248,19 @@ export async function download(context: Context, wish: Wish): Promise<number> {
     await awaitPod(kubectl, namespace, `--selector=job-name=${name}`);
     const inventory = (await ask({ ACTION: "backups" })) as Inventory;
     print(unreadLines(config, inventory.unread));
-    const tags = things.map(({ copied }) => copied.tag);
+    const tags = items.map(({ item }) => item.tag);
     const copies = isId(copy)
       ? copiesAt(backupsIn(inventory, tags), copy, tags)
       : new Map(tags.map((tag) => [tag, copy]));
     const wanted = [];
-    for (const { copied } of things) {
-      const [COPY, ENTRY] = [copies.get(copied.tag), entries.get(copied.tag)];
+    for (const { item } of items) {
+      const [COPY, ENTRY] = [copies.get(item.tag), entries.get(item.tag)];
       if (COPY === undefined || ENTRY === undefined) continue;
-      const found = (await ask({ ACTION: "inspect", TAG: copied.tag, COPY, ENTRY })) as
+      const found = (await ask({ ACTION: "inspect", TAG: item.tag, COPY, ENTRY })) as
         Found | { id?: never };
       // A volume and a database may have the same name.
-      const subfolder = "image" in copied ? copied.tag : copied.name;
-      if (found.id !== undefined) wanted.push({ tag: copied.tag, subfolder, entry: ENTRY, found });
+      const subfolder = "image" in item ? item.tag : item.name;
+      if (found.id !== undefined) wanted.push({ tag: item.tag, subfolder, entry: ENTRY, found });
       else print(`${subfolder}: it has no such backup\n`);
     }
     if (wanted.length === 0 && entries.size > 0)

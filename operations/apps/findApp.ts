@@ -1,9 +1,8 @@
 import { charts } from "../../catalogue/charts";
-import { appsNamespace } from "../../components/app/ownAppSpec";
 import type { Clock } from "../../components/cluster/waiting";
-import { nearest } from "../../config/problems";
+import { nearest } from "../../config/problems/problems";
 import type { Config } from "../../config/schema";
-import { stackWorkloads } from "../../stacks/workloads";
+import { stackWorkloads } from "../../components/workloads/workloads";
 import {
   type AttachedKubectl,
   attachedKubectl,
@@ -12,9 +11,10 @@ import {
   kubectlWith,
   type StoredObject,
   withKubeconfig,
-} from "../lib/kubectl";
-import { readStackConfig } from "../lib/stackFile";
-import type { StackTarget } from "../lib/stackTarget";
+} from "../lib/kubectl/kubectl";
+import { readStackConfig } from "../lib/stackFile/read";
+import type { StackTarget } from "../lib/pulumi/stackTarget";
+import { appsNamespace } from "../../catalogue/network";
 
 /** Options shared by the commands for one app. */
 export interface AppOptions extends StackTarget {

@@ -1,17 +1,17 @@
 import { ofKind, readiness, type StoredObject } from "../../components/cluster/objects";
-import { privateIssuer } from "../../components/platform/cert-manager/values";
 import {
   hostName,
   type IngressSettings,
   namesBeyond,
+  privateIssuer,
   type Route,
   routeUrl,
 } from "../../components/ingress/renderIngress";
-import { loginGateUrl } from "../../components/ingress/renderLogin";
+import { loginGateUrl } from "../../components/platform/login/renderLogin";
 import type { Config } from "../../config/schema";
-import { appRoutes, ingressSettings, platformRoutes } from "../../stacks/ingress";
-import { withKubectl } from "../lib/kubectl";
-import { readStackConfig } from "../lib/stackFile";
+import { appRoutes, ingressSettings, platformRoutes } from "../../components/workloads/routes";
+import { withKubectl } from "../lib/kubectl/kubectl";
+import { readStackConfig } from "../lib/stackFile/read";
 import { renderTable } from "../lib/table";
 import { appNamespaces, appObjects, appOf, nameLabel, workloadKinds } from "./findApp";
 

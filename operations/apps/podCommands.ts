@@ -1,11 +1,11 @@
 import { type AddressInfo, createServer } from "node:net";
 import type { apps } from "@pulumi/kubernetes/types/output";
-import type { Sparse } from "../../components/cluster/objects";
 import { routeUrl } from "../../components/ingress/renderIngress";
-import { runNow } from "../lib/jobs";
-import { awaitRollouts } from "../lib/rollouts";
+import { runNow } from "../lib/kubectl/jobs";
+import { awaitRollouts } from "../lib/kubectl/rollouts";
 import { served } from "./list";
 import { nameLabel, reference, type RunningApp } from "./findApp";
+import type { Sparse } from "../../components/shared/sparse";
 
 /** Prints what all pods of an app say. */
 export function showLogs({ attached, namespace, app }: RunningApp, follow: boolean) {

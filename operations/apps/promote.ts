@@ -1,5 +1,5 @@
-import { readStackConfig } from "../lib/stackFile";
-import { editStackFile } from "../lib/stackFileEdit";
+import { readStackConfig } from "../lib/stackFile/read";
+import { editStackFile } from "../lib/stackFile/edit";
 
 /** Returns the name of an image without its tag and digest. */
 function nameOf(image: string): string {

@@ -19,11 +19,11 @@ import {
 } from "../../components/backup/restorer/jobs.ts";
 import { type CronJob, isDatabaseTag } from "../../components/backup/restorer/objects.ts";
 import { backupJobName } from "../../components/backup/settings";
-import { findObject, type Kubectl } from "../lib/kubectl";
-import { recordRun } from "../lib/records";
-import { recoveryKey } from "../lib/recoveryKey";
-import { presentHosts, runOnHost } from "../lib/ssh";
-import type { StackTarget } from "../lib/stackTarget";
+import { findObject, type Kubectl } from "../lib/kubectl/kubectl";
+import { recordRun } from "../lib/records/records";
+import { recoveryKey } from "../lib/pulumi/recoveryKey";
+import { presentHosts, runOnHost } from "../lib/ssh/run";
+import type { StackTarget } from "../lib/pulumi/stackTarget";
 import { renderTable } from "../lib/table";
 import { typedWord } from "../lib/terminal";
 import {
@@ -59,11 +59,11 @@ const failure = (error: unknown) =>
 /** The Job for an action, made from the backup job as it is deployed. */
 export async function renderAction(
   kubectl: Kubectl,
-  { settings, copied }: BackedUp,
+  { settings, item }: BackedUp,
   action: Action,
   variables: Record<string, string>,
 ) {
-  const name = backupJobName(copied.name);
+  const name = backupJobName(item.name);
   const cronJob = await findObject<CronJob>(
     kubectl,
     "cronjob",
@@ -72,7 +72,7 @@ export async function renderAction(
     settings.namespace,
   );
   if (cronJob?.metadata.labels?.["bramble.dev/format"] === undefined)
-    throw new Error(lacksJob(copied.name));
+    throw new Error(lacksJob(item.name));
   return jobFrom(cronJob, action, { variables });
 }
 
@@ -184,22 +184,22 @@ export async function restoreAppConfig(options: RestoreAppOptions): Promise<numb
   if (!archiveName.test(snapshot)) refuseUnknownCopy(snapshot);
   if (empty && (app === undefined || snapshot !== "latest"))
     throw new Error("--empty needs the name of one app, and no --copy");
-  const wanted = chosen(config, app).map(({ copied }) => copied);
+  const wanted = chosen(config, app).map(({ item }) => item);
   const known = chosen(config, undefined);
   const { cluster, apps, data } = await deployedIn(options);
   const lacking = wanted.find(({ tag }) => !data.some((one) => one.tag === tag));
   if (lacking) throw new Error(lacksJob(lacking.name));
   const named = apps.filter((one) => one.tags.length > 0 && (app ?? one.name) === one.name);
   const copies = await copiesFor(options, groupsOf(named, apps).flat());
-  const things = (some: Copies) =>
-    known.filter(({ copied }) => [...some.keys()].some(({ tag }) => tag === copied.tag));
-  const names = (some: readonly BackedUp["copied"][]) => some.map(({ name }) => name).join(", ");
+  const items = (some: Copies) =>
+    known.filter(({ item }) => [...some.keys()].some(({ tag }) => tag === item.tag));
+  const names = (some: readonly BackedUp["item"][]) => some.map(({ name }) => name).join(", ");
   if (copies.size === 0 && !filled?.size)
     throw new Error(`${snapshot} is no backup of ${names(wanted)}; no changes made`);
   const groups = groupsOf(named, apps).filter((group) =>
     dataOf(group).some((one) => copies.has(one)),
   );
-  const what = names(things(copies).map(({ copied }) => copied));
+  const what = names(items(copies).map(({ item }) => item));
   const fate = empty
     ? `started again without the data of ${what}`
     : `replaced by backup ${snapshot} of ${what}`;
@@ -212,14 +212,10 @@ export async function restoreAppConfig(options: RestoreAppOptions): Promise<numb
     return 1;
   const rows: (readonly [app: string, data: string, Outcome])[] = [];
   const add = (outcomes: ReadonlyMap<string, Outcome> | undefined) => {
-    for (const { copied } of known) {
-      const outcome = outcomes?.get(copied.tag);
+    for (const { item } of known) {
+      const outcome = outcomes?.get(item.tag);
       if (outcome)
-        rows.push([
-          copied.app,
-          `${"image" in copied ? "database" : "volume"} ${copied.name}`,
-          outcome,
-        ]);
+        rows.push([item.app, `${"image" in item ? "database" : "volume"} ${item.name}`, outcome]);
     }
   };
   const hasFailed = ([, , { result }]: (typeof rows)[number]) => result === "failed";
@@ -250,7 +246,7 @@ export async function restoreAppConfig(options: RestoreAppOptions): Promise<numb
     if (wrong.size > 0) throw new Error(`not restored: ${[...wrong].join(", ")}`);
   });
   // Otherwise a dead host would bring back the newest backup, which the user has just rejected.
-  return snapshot === "latest" || filled ? 0 : backUp(options, things(copies));
+  return snapshot === "latest" || filled ? 0 : backUp(options, items(copies));
 }
 
 /** `bramble apps restore`: one app, or all. */

@@ -6,8 +6,8 @@ import { checkReturn, differs, imageOf, returnTo } from "../../components/backup
 import { list } from "../../components/cluster/api";
 import { applicationOf } from "../../components/gitops/renderAppsDelivery";
 import { pause } from "../gitops/applications";
-import { stackFilePath } from "../lib/stackFile";
-import { editStackFile, stackTextLine } from "../lib/stackFileEdit";
+import { stackFilePath } from "../lib/stackFile/read";
+import { editStackFile, stackTextLine } from "../lib/stackFile/edit";
 import { typedWord } from "../lib/terminal";
 import { nameLabel, type RunningApp } from "./findApp";
 import { clusterOf } from "./whileStopped";

@@ -11,13 +11,13 @@ import { copiesOf, goBack, returningTo } from "../../components/backup/changes/r
 import { awaitStarted, Stops } from "../../components/backup/changes/Stops";
 import { differs, imageOf, type Version } from "../../components/backup/changes/version";
 import type { Config } from "../../config/schema";
-import { recordRun } from "../lib/records";
+import { recordRun } from "../lib/records/records";
 import {
   checkStackEdits,
   editStackFile,
   inShortLines,
   type StackEdits,
-} from "../lib/stackFileEdit";
+} from "../lib/stackFile/edit";
 import { typedWord } from "../lib/terminal";
 import { backUp, chosen } from "./backup";
 import type { RunningApp } from "./findApp";
@@ -95,10 +95,9 @@ export async function rollBackData(
     throw new Error(
       `${name} has no backup from before an update: roll back without --data, then use bramble apps restore`,
     );
-  const things = chosen(config, undefined).filter(({ copied }) => tags.includes(copied.tag));
+  const items = chosen(config, undefined).filter(({ item }) => tags.includes(item.tag));
   const lacking = tags.find(
-    (tag) =>
-      !things.some(({ copied }) => copied.tag === tag) || !data.some((one) => one.tag === tag),
+    (tag) => !items.some(({ item }) => item.tag === tag) || !data.some((one) => one.tag === tag),
   );
   if (lacking)
     throw new Error(`the stack file no longer has ${lacking}: add it again, and run pulumi up`);
@@ -160,5 +159,5 @@ export async function rollBackData(
   }
   await awaitStarted(cluster, group);
   // Otherwise a dead host would bring back what the update has left.
-  return backUp(app, things);
+  return backUp(app, items);
 }

@@ -4,11 +4,11 @@ import type { Api } from "../../components/cluster/api";
 import { apiThrough } from "../../components/cluster/kubectl";
 import { type Clock, realClock } from "../../components/cluster/waiting";
 import type { Config } from "../../config/schema";
-import { restorerNamespace } from "../../stacks/appBackups";
-import { guardedStack } from "../../stacks/changes";
-import type { Kubectl } from "../lib/kubectl";
-import type { RunRecorder } from "../lib/records";
-import type { StackTarget } from "../lib/stackTarget";
+import type { Kubectl } from "../lib/kubectl/kubectl";
+import type { RunRecorder } from "../lib/records/records";
+import type { StackTarget } from "../lib/pulumi/stackTarget";
+import { restorerNamespace } from "../../components/workloads/backups";
+import { guardedStack } from "../../components/workloads/declaredApps";
 
 /** A stack whose cluster a command has reached. */
 export interface Reached extends Pick<StackTarget, "print"> {

@@ -1,12 +1,12 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { imageReference, images } from "../../catalogue/images";
-import { ownAppSpec } from "../../components/app/ownAppSpec";
+import { ownAppSpec } from "../../components/ownApps/spec";
 import { renderApp } from "../../components/app/renderApp";
-import { apps as appsSchema, type OwnAppConfig } from "../../config/apps";
+import { apps as appsSchema, type OwnAppConfig } from "../../config/apps/schema";
 import type { Config } from "../../config/schema";
-import { inspectRunning } from "../lib/inspect";
-import { type HostAccess, presentHosts, runOnHost } from "../lib/ssh";
+import { inspectRunning } from "../lib/inspect/inspect";
+import { type HostAccess, presentHosts, runOnHost } from "../lib/ssh/run";
 
 const file = "docs/benchmarks/k8s_vs_podman_resource_usage.md";
 const rounds = 3;

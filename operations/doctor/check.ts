@@ -1,6 +1,7 @@
 import type { Config } from "../../config/schema";
-import type { HostFacts, InspectedHost, Inspection } from "../lib/inspect";
+import type { InspectedHost, Inspection } from "../lib/inspect/inspect";
 import type { State } from "./report";
+import type { HostFacts } from "../lib/inspect/facts";
 
 /** The result of a check. */
 export interface Finding {

@@ -2,9 +2,9 @@ import type { core } from "@pulumi/kubernetes/types/output";
 import { ofKind, qualifiedName, type StoredObject } from "../../components/cluster/objects";
 import { containersOf } from "../../components/cluster/rollout/pods";
 import { backupWarning } from "../../config/derived";
-import { manualPage } from "../../config/manual";
-import { type InspectedHost, majorityOf } from "../lib/inspect";
-import { ageOf, backupAges } from "../status/backups";
+import { manualPage } from "../../config/problems/manual";
+import { type InspectedHost, majorityOf } from "../lib/inspect/inspect";
+import { ageOf, backupAges } from "../cluster/status/backups";
 import { type ClusterCheck, fail, judge, listed, ok, span, unknown, warn } from "./check";
 
 /** Seconds a pod may take to start. */

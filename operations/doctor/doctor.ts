@@ -1,14 +1,20 @@
 import type { Config } from "../../config/schema";
-import { type NoCluster, runsNothing } from "../lib/deployment";
-import { inspect, inspectExisting, type Inspection, seenHosts, whyAbsent } from "../lib/inspect";
-import { whyNoCluster } from "../lib/noCluster";
-import { readStackConfig } from "../lib/stackFile";
+import { type NoCluster, runsNothing } from "../lib/pulumi/deployment";
+import {
+  inspect,
+  inspectExisting,
+  type Inspection,
+  seenHosts,
+  whyAbsent,
+} from "../lib/inspect/inspect";
+import { whyNoCluster } from "../lib/kubectl/noCluster";
+import { readStackConfig } from "../lib/stackFile/read";
 import { fail, type Finding, unknown } from "./check";
 import { clusterChecks } from "./clusterChecks";
 import { hostChecks } from "./hostChecks";
 import { type Diagnosis, type Examined, exitCodeOf, renderExamined } from "./report";
 import { examineIngress } from "./ingressChecks";
-import type { StackTarget } from "../lib/stackTarget";
+import type { StackTarget } from "../lib/pulumi/stackTarget";
 
 /** Options of `bramble doctor`. */
 export interface DoctorOptions extends StackTarget {

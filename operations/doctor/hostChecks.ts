@@ -1,4 +1,4 @@
-import { manualPage } from "../../config/manual";
+import { manualPage } from "../../config/problems/manual";
 import { fail, type HostCheck, judge, ok, size, span, unknown, warn } from "./check";
 
 const percent = (share: number): string => `${Math.round(share * 100).toFixed(0)} %`;

@@ -1,11 +1,11 @@
 import { lookup, Resolver } from "node:dns/promises";
 import { hostName, type Route } from "../../components/ingress/renderIngress";
-import { manualPage } from "../../config/manual";
+import { manualPage } from "../../config/problems/manual";
 import type { Config } from "../../config/schema";
 import { served } from "../apps/list";
 import { nameLabel } from "../apps/findApp";
 import { hasLabels, isTrue, ofKind, type StoredObject } from "../../components/cluster/objects";
-import { run } from "../../components/run";
+import { run } from "../../components/shared/run";
 import { fail, type Finding, listed, ok, warn } from "./check";
 import type { Examined } from "./report";
 

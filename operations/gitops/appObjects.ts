@@ -1,9 +1,9 @@
 import { appType } from "../../components/app/App";
-import { appsNamespace } from "../../components/app/ownAppSpec";
 import { appsSubject } from "../../components/gitops/renderApplication";
-import type { Registration } from "../lib/program";
-import { isFields } from "../lib/programValues";
+import type { Registration } from "../lib/program/inProcess";
+import { isFields } from "../lib/program/values";
 import { type GitObject, gitObject, markedBy } from "./objects";
+import { appsNamespace } from "../../catalogue/network";
 
 /** Claims hold data. Argo CD ignores EndpointSlices. */
 export const isKeptByPulumi = (type: string): boolean =>

@@ -2,7 +2,7 @@ import { isPaused, type LiveApplication } from "../../components/gitops/awaitApp
 import { appLabel, applicationSetOf, automated } from "../../components/gitops/renderAppsDelivery";
 import { argoCdNamespace, automatedNote } from "../../components/gitops/renderApplication";
 import type { Config } from "../../config/schema";
-import { type Kubectl, listObjects } from "../lib/kubectl";
+import { type Kubectl, listObjects } from "../lib/kubectl/kubectl";
 
 const kind = "applications.argoproj.io";
 

@@ -1,4 +1,4 @@
-import { run } from "../../components/run";
+import { run } from "../../components/shared/run";
 
 /**
  * Runs Git in a folder and returns its output without the trailing newline; undefined if it fails.

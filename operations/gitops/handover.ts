@@ -1,26 +1,26 @@
 import { join } from "node:path";
-import { appsNamespace } from "../../components/app/ownAppSpec";
-import type { StateResource } from "../../components/state";
-import { deliveryProblems } from "../../config/delivery";
+import type { StateResource } from "../../components/engine/state";
+import { deliveryProblems } from "../../config/sections/delivery";
 import type { Config } from "../../config/schema";
-import { problemLine } from "../../config/problems";
+import { problemLine } from "../../config/problems/problems";
 import {
   type Kubectl,
   listObjects,
   type StoredObject,
   requireCluster,
   withKubectl,
-} from "../lib/kubectl";
-import { pulumiCli, runPulumi, stackState, takeOver } from "../lib/pulumi";
-import { recordRun, type RunRecorder } from "../lib/records";
-import { readStackConfig } from "../lib/stackFile";
-import { editStackFile } from "../lib/stackFileEdit";
+} from "../lib/kubectl/kubectl";
+import { pulumiCli, runPulumi, stackState, takeOver } from "../lib/pulumi/cli";
+import { recordRun, type RunRecorder } from "../lib/records/records";
+import { readStackConfig } from "../lib/stackFile/read";
+import { editStackFile } from "../lib/stackFile/edit";
 import { dismissApps, resumeApps } from "./applications";
 import { isKeptByPulumi } from "./appObjects";
 import { git, repositoryOf } from "./git";
 import type { GitObject } from "./objects";
 import { changes, readFiles, renderApps, renderStack } from "./render";
-import type { StackTarget } from "../lib/stackTarget";
+import type { StackTarget } from "../lib/pulumi/stackTarget";
+import { appsNamespace } from "../../catalogue/network";
 
 /** Options of a handover. */
 export interface HandoverOptions extends StackTarget {

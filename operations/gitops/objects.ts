@@ -2,8 +2,8 @@ import { groupOf } from "../../catalogue/kinds";
 import { markerType } from "../../components/gitops/DeliveredByPulumi";
 import { mediaSubject, type Subject } from "../../components/gitops/renderApplication";
 import { compare } from "../lib/compare";
-import type { Registration } from "../lib/program";
-import { type Fields, isFields, shownAs } from "../lib/programValues";
+import type { Registration } from "../lib/program/inProcess";
+import { type Fields, isFields, shownAs } from "../lib/program/values";
 
 /** A Kubernetes manifest in Git. */
 export interface GitObject extends Fields {

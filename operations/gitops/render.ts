@@ -1,11 +1,11 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { stringify } from "yaml";
-import { formerNames } from "../../config/apps";
+import { formerNames } from "../../config/apps/schema";
 import type { Config } from "../../config/schema";
 import { deliveries } from "../../stacks/delivery";
 import { stackRegistrations } from "../plan/plan";
-import { projectName, readStackConfig } from "../lib/stackFile";
+import { projectName, readStackConfig } from "../lib/stackFile/read";
 import { renderTable } from "../lib/table";
 import { appObjects } from "./appObjects";
 import { repositoryOf } from "./git";

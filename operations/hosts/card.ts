@@ -2,22 +2,22 @@ import { randomUUID } from "node:crypto";
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { basename, join } from "node:path";
-import { checksum } from "../../components/app/checksum";
+import { checksum } from "../../components/shared/checksum";
 import { pinned } from "../../components/backup/destination";
-import { formatAddress, parseRange } from "../../config/addresses";
+import { formatAddress, parseRange } from "../../config/values/addresses";
 import type { Config, HostConfig } from "../../config/schema";
-import { fingerprint, formatHostKey, parseHostKey } from "../lib/hostKeys";
+import { fingerprint, formatHostKey, parseHostKey } from "../lib/ssh/hostKeys";
 import { isIn, type OwnNetwork, ownNetwork } from "../lib/ownNetwork";
 import { withPrivateFolder } from "../../components/remote/privateFolder";
-import { outputOf } from "../../components/run";
-import { hostNamed, projectName, readHostConfig, readStackFile } from "../lib/stackFile";
-import { editStackFile } from "../lib/stackFileEdit";
+import { outputOf } from "../../components/shared/run";
+import { hostNamed, projectName, readHostConfig, readStackFile } from "../lib/stackFile/read";
+import { editStackFile } from "../lib/stackFile/edit";
 import { renderTable } from "../lib/table";
 import { typedWord } from "../lib/terminal";
 import { readConfigSecret } from "../secrets/read";
 import { bootArguments, cardFiles, type CardSystem, debianVolume, hostOnCard } from "./cardFiles";
 import { pinEdits } from "./pins";
-import type { StackTarget } from "../lib/stackTarget";
+import type { StackTarget } from "../lib/pulumi/stackTarget";
 
 /** Options of `bramble hosts card`. */
 export interface CardOptions extends StackTarget {

@@ -2,15 +2,15 @@ import {
   packagesOf,
   preflightArgs,
   prepareArgs,
-  requirementsOf,
   upkeepArgs,
 } from "../../components/host/requirements";
 import { shellQuote } from "../../components/remote/render";
 import type { Config, HostConfig } from "../../config/schema";
-import { inspect, type InspectedHost, runCheck } from "../lib/inspect";
-import { readHostConfig } from "../lib/stackFile";
+import { inspect, type InspectedHost, runCheck } from "../lib/inspect/inspect";
+import { readHostConfig } from "../lib/stackFile/read";
 import { renderTable } from "../lib/table";
-import type { StackTarget } from "../lib/stackTarget";
+import type { StackTarget } from "../lib/pulumi/stackTarget";
+import { requirementsOf } from "../../components/k3s/hostRequirements";
 
 /** Options of `bramble hosts check`. */
 export interface CheckOptions extends StackTarget {

@@ -1,6 +1,6 @@
 import type { Config, HostConfig } from "../../config/schema";
-import { fingerprint, type HostKey, parseHostKey, sameKey } from "../lib/hostKeys";
-import type { StackEdits } from "../lib/stackFileEdit";
+import { fingerprint, type HostKey, parseHostKey, sameKey } from "../lib/ssh/hostKeys";
+import type { StackEdits } from "../lib/stackFile/edit";
 
 /** What to do with the pinned key of a host. */
 export type Verdict =

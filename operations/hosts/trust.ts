@@ -1,8 +1,8 @@
-import { bastionOf, isBastion } from "../../config/hosts";
+import { bastionOf, isBastion } from "../../config/sections/hosts";
 import type { Config, HostConfig } from "../../config/schema";
-import { silenceHint } from "../lib/connectionProblem";
-import { readHostConfig } from "../lib/stackFile";
-import { editStackFile, type StackEdits } from "../lib/stackFileEdit";
+import { silenceHint } from "../lib/ssh/connectionProblem";
+import { readHostConfig } from "../lib/stackFile/read";
+import { editStackFile, type StackEdits } from "../lib/stackFile/edit";
 import { renderTable } from "../lib/table";
 import {
   fingerprint,
@@ -11,12 +11,12 @@ import {
   scanHost,
   sshAddress,
   type SshAddress,
-} from "../lib/hostKeys";
+} from "../lib/ssh/hostKeys";
 import type { SshEnd } from "../../components/remote/openSsh";
-import { scanThrough } from "../lib/scanThrough";
+import { scanThrough } from "../lib/ssh/scanKeys";
 import { typedWord } from "../lib/terminal";
 import { judge, pinEdits, refusal, type Verdict } from "./pins";
-import type { StackTarget } from "../lib/stackTarget";
+import type { StackTarget } from "../lib/pulumi/stackTarget";
 
 /** Options of `bramble hosts trust`. */
 export interface TrustOptions extends StackTarget {

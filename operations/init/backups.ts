@@ -1,7 +1,7 @@
 import { z } from "zod";
-import { type DestinationConfig, destinationFields } from "../../config/destination";
+import { type DestinationConfig, destinationFields } from "../../config/sections/destination";
 import type { Config } from "../../config/schema";
-import { inShortLines, type StackEdits } from "../lib/stackFileEdit";
+import { inShortLines, type StackEdits } from "../lib/stackFile/edit";
 import type { Ask } from "./stackText";
 
 const forms =

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { homedir } from "node:os";
 import { delimiter, join } from "node:path";
-import { engineProgram } from "../lib/pulumi";
+import { engineProgram } from "../lib/pulumi/cli";
 
 /** Where Pulumi's own installer puts the CLI. */
 const root = join(homedir(), ".pulumi");

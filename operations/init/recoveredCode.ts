@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseDocument } from "yaml";
-import type { OwnCode } from "../../config/ownCode";
+import type { OwnCode } from "../../config/stored/ownCode";
 import { ownPackage } from "../lib/ownPackage";
 
 /** The files of the user's own code in a recovery file, fitted to this machine. */

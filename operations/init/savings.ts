@@ -2,8 +2,8 @@ import { stringify } from "yaml";
 import { mergeValues } from "../../components/helm/mergeValues";
 import { mediaAppNames } from "../../components/media/mediaApps";
 import type { Config } from "../../config/schema";
-import { demandOf } from "../../stacks/demand";
-import { compareMemory, hostMemory } from "../../stacks/fit";
+import { demandOf } from "../../components/capacity/demand";
+import { compareMemory, hostMemory } from "../../components/capacity/fit";
 
 const off = { enabled: false };
 

@@ -1,13 +1,13 @@
 import { parse, stringify } from "yaml";
 import { z } from "zod";
 import { k3sDefaults } from "../../catalogue/k3s";
-import { formatAddress, parseRange } from "../../config/addresses";
-import { address, addressRange, dnsName } from "../../config/fields";
-import { quotedForGo } from "../../config/goYaml";
-import { parseConfig } from "../../config/parse";
-import { problemLine } from "../../config/problems";
+import { formatAddress, parseRange } from "../../config/values/addresses";
+import { address, addressRange, dnsName } from "../../config/values/fields";
+import { quotedForGo } from "../../config/read/goYaml";
+import { parseConfig } from "../../config/read/parse";
+import { problemLine } from "../../config/problems/problems";
 import type { Config } from "../../config/schema";
-import { timeZone } from "../../config/schedules";
+import { timeZone } from "../../config/values/schedules";
 import { isIn, type OwnNetwork } from "../lib/ownNetwork";
 import { fits, savings } from "./savings";
 

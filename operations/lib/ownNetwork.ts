@@ -1,7 +1,7 @@
 import { readFile } from "node:fs/promises";
 import { networkInterfaces, release } from "node:os";
-import { contains, formatAddress, parseAddress, parseRange } from "../../config/addresses";
-import { outputOf } from "../../components/run";
+import { contains, formatAddress, parseAddress, parseRange } from "../../config/values/addresses";
+import { outputOf } from "../../components/shared/run";
 
 /** The network that this machine is on. */
 export interface OwnNetwork {

@@ -5,3 +5,6 @@ import { join } from "node:path";
 export const ownPackage = JSON.parse(
   readFileSync(join(__dirname, "..", "..", "package.json"), "utf8"),
 ) as { readonly name: string; readonly version: string };
+
+/** The folder that holds Pulumi.yaml. */
+export const projectDirectory = join(__dirname, "..", "..");

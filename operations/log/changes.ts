@@ -1,14 +1,14 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { z } from "zod";
-import { localPath } from "../../config/localFiles";
+import { localPath } from "../../config/rules/localFiles";
 import { difference } from "../plan/difference";
 import { resourceLines } from "../plan/differenceLines";
 import type { Plan } from "../plan/plan";
-import { maskedValue } from "../lib/programValues";
-import { pulumiCli } from "../lib/pulumi";
-import type { RecordOf } from "../lib/records";
-import { projectName } from "../lib/stackFile";
+import { maskedValue } from "../lib/program/values";
+import { pulumiCli } from "../lib/pulumi/cli";
+import type { RecordOf } from "../lib/records/records";
+import { projectName } from "../lib/stackFile/read";
 
 /** An entry of `pulumi stack history --json`. */
 const pulumiUpdate = z.object({

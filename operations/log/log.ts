@@ -1,8 +1,8 @@
 import { z } from "zod";
 import { charts } from "../../catalogue/charts";
 import { compare } from "../lib/compare";
-import { missingStack } from "../lib/deployment";
-import { toReachCluster, withKubectl } from "../lib/kubectl";
+import { missingStack } from "../lib/pulumi/deployment";
+import { toReachCluster, withKubectl } from "../lib/kubectl/kubectl";
 import {
   addRecord,
   type LogRecord,
@@ -10,11 +10,11 @@ import {
   readRecords,
   type RecordOf,
   silence,
-} from "../lib/records";
-import { readStackConfig } from "../lib/stackFile";
+} from "../lib/records/records";
+import { readStackConfig } from "../lib/stackFile/read";
 import { renderTable } from "../lib/table";
 import { readChanges } from "./changes";
-import type { StackTarget } from "../lib/stackTarget";
+import type { StackTarget } from "../lib/pulumi/stackTarget";
 
 /** Reads the alerts that somebody acknowledged by a silence in Alertmanager. */
 async function readAcknowledgements(

@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync }
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { git } from "../gitops/git";
-import { outputOf } from "../../components/run";
+import { outputOf } from "../../components/shared/run";
 import type { Plan } from "./plan";
 
 function sameText(left: string, right: string): boolean {

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { textsAt } from "../../components/namespace/rights";
-import { canonicalCidr } from "../../config/addresses";
-import { manualPage } from "../../config/manual";
+import { canonicalCidr } from "../../config/values/addresses";
+import { manualPage } from "../../config/problems/manual";
 import type { Plan, PlannedResource } from "./plan";
 
 // All here is read from the resources of two plans: their types, inputs and options. What a script

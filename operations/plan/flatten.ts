@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { diffArrays } from "diff";
-import { isFields } from "../lib/programValues";
+import { isFields } from "../lib/program/values";
 
 /** The names of list items, if each has its own. */
 function namesOf(items: readonly unknown[]): string[] | undefined {

@@ -3,9 +3,8 @@ import { existsSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { ownPackage } from "../lib/ownPackage";
-import type { InProcessOptions, Made, Registration } from "../lib/program";
-import { projectDirectory } from "../lib/stackFile";
+import { ownPackage, projectDirectory } from "../lib/ownPackage";
+import type { InProcessOptions, Made, Registration } from "../lib/program/inProcess";
 
 /** The first message to the process that runs the program. */
 export interface Start extends Omit<InProcessOptions, "make" | "preview"> {

@@ -1,16 +1,17 @@
-import { readValue } from "../../config/parse";
-import { isFields } from "../lib/programValues";
+import { readValue } from "../../config/read/parse";
+import { isFields } from "../lib/program/values";
 import { loadSettings } from "../../config/load";
-import { ownProgram } from "../../config/ownCode";
+import { ownProgram } from "../../config/stored/ownCode";
 import type { Config } from "../../config/schema";
-import { closedSecret } from "../../config/secretValues";
-import type { SecretName } from "../../config/secrets";
+import { closedSecret } from "../../config/secrets/values";
+import type { SecretName } from "../../config/secrets/given";
 import { environment } from "../../stacks/environment";
 import { compare } from "../lib/compare";
-import { type Made, type Registration, runInProcess } from "../lib/program";
-import { withoutStackTraces } from "../lib/program";
-import { projectDirectory, projectName, readStackConfig, readStackFile } from "../lib/stackFile";
+import { type Made, type Registration, runInProcess } from "../lib/program/inProcess";
+import { withoutStackTraces } from "../lib/program/inProcess";
+import { projectName, readStackConfig, readStackFile } from "../lib/stackFile/read";
 import { ownRegistrations } from "./ownProgram";
+import { projectDirectory } from "../lib/ownPackage";
 
 /** A resource that a stack would create. */
 export interface PlannedResource {

@@ -1,4 +1,3 @@
-import { appsNamespace } from "../../components/app/ownAppSpec";
 import {
   containersIn,
   isSet,
@@ -11,6 +10,7 @@ import {
   valuesAt,
 } from "../../components/namespace/rights";
 import type { Plan } from "./plan";
+import { appsNamespace } from "../../catalogue/network";
 
 /** What an app may do that others may not. */
 export interface AppRight {

@@ -1,5 +1,5 @@
 // The process that ownProgram.ts starts.
-import "../lib/leanSdk";
+import "../lib/program/leanSdk";
 import { once } from "node:events";
 import { dirname } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -7,7 +7,12 @@ import { RunError, runtime } from "@pulumi/pulumi";
 import type { MockMonitor, Mocks } from "@pulumi/pulumi/runtime/mocks";
 import { getMonitor, rpcKeepAlive } from "@pulumi/pulumi/runtime/settings";
 import { parseAllDocuments } from "yaml";
-import { dropDebuggingAids, type Made, type Registration, runInProcess } from "../lib/program";
+import {
+  dropDebuggingAids,
+  type Made,
+  type Registration,
+  runInProcess,
+} from "../lib/program/inProcess";
 import type { Message, Start } from "./ownProgram";
 
 const send = (message: Message) => process.send?.(message);

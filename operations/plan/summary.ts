@@ -1,7 +1,7 @@
 import { k3sMemory } from "../../catalogue/k3s";
 import type { Config } from "../../config/schema";
-import { demandOf } from "../../stacks/demand";
-import { largest, mi, requested } from "../../stacks/fit";
+import { demandOf } from "../../components/capacity/demand";
+import { largest, mi, requested } from "../../components/capacity/fit";
 import { renderTable } from "../lib/table";
 import type { Plan, PlannedResource } from "./plan";
 import { rightsIn } from "./rights";

@@ -1,5 +1,5 @@
-import { parseQuietly } from "../../config/parseQuietly";
-import { isSecretName } from "../../config/secrets";
+import { parseQuietly } from "../../config/read/parseQuietly";
+import { isSecretName } from "../../config/secrets/given";
 
 /** One value of a document. */
 export interface FoundValue {

@@ -1,18 +1,18 @@
 import { readFileSync } from "node:fs";
 import { text as readAll } from "node:stream/consumers";
-import { secretNameHint } from "../../config/inventory";
-import { parseJsonQuietly, parseQuietly } from "../../config/parseQuietly";
+import { secretNameHint } from "../../config/secrets/inventory";
+import { parseJsonQuietly, parseQuietly } from "../../config/read/parseQuietly";
 import type { Config } from "../../config/schema";
-import type { SecretRow } from "../../config/secretRow";
-import { isSecretName, secretNames, type SecretName, secretRows } from "../../config/secrets";
-import { withKubectl } from "../lib/kubectl";
-import { pulumiCli } from "../lib/pulumi";
-import { projectName, readStackConfig } from "../lib/stackFile";
+import type { SecretRow } from "../../config/secrets/row";
+import { isSecretName, secretNames, type SecretName, secretRows } from "../../config/secrets/given";
+import { withKubectl } from "../lib/kubectl/kubectl";
+import { pulumiCli } from "../lib/pulumi/cli";
+import { projectName, readStackConfig } from "../lib/stackFile/read";
 import { renderTable } from "../lib/table";
 import { type FoundValue, valuesIn } from "./documents";
 import { runningAppKeys } from "./mediaKeys";
 import { writeConfigSecret } from "./write";
-import type { StackTarget } from "../lib/stackTarget";
+import type { StackTarget } from "../lib/pulumi/stackTarget";
 
 /** Options of a secrets import. */
 export interface ImportOptions extends StackTarget {

@@ -1,4 +1,4 @@
-import { inventory, inventoryNames, type InventoryName } from "../../config/inventory";
+import { inventory, inventoryNames, type InventoryName } from "../../config/secrets/inventory";
 import type { Config } from "../../config/schema";
 import {
   isSecretName,
@@ -6,12 +6,12 @@ import {
   secretRows,
   setSecretCommand,
   type SecretName,
-} from "../../config/secrets";
-import { secretAges } from "../../stacks/secretAges";
-import { requireDeployed } from "../lib/deployment";
-import { stackState } from "../lib/pulumi";
-import { projectName, readStackConfig, readStackFile } from "../lib/stackFile";
-import type { StackTarget } from "../lib/stackTarget";
+} from "../../config/secrets/given";
+import { secretAges } from "../../components/alerting/secretAges";
+import { requireDeployed } from "../lib/pulumi/deployment";
+import { stackState } from "../lib/pulumi/cli";
+import { projectName, readStackConfig, readStackFile } from "../lib/stackFile/read";
+import type { StackTarget } from "../lib/pulumi/stackTarget";
 import { renderTable } from "../lib/table";
 
 /** The state of a secret in a stack. `optional`: not set and not required. */

@@ -1,5 +1,5 @@
 import { mediaSecrets } from "../../components/media/mediaApps";
-import { type Kubectl, listObjects } from "../lib/kubectl";
+import { type Kubectl, listObjects } from "../lib/kubectl/kubectl";
 import type { FoundValue } from "./documents";
 
 /**

@@ -1,10 +1,10 @@
-import { parseState } from "../../components/state";
-import { parseJsonQuietly } from "../../config/parseQuietly";
-import { type SecretName, setSecretCommand } from "../../config/secrets";
-import { missingStack, requireDeployed } from "../lib/deployment";
-import { pulumiCli } from "../lib/pulumi";
-import { projectDirectory } from "../lib/stackFile";
+import { parseState } from "../../components/engine/state";
+import { parseJsonQuietly } from "../../config/read/parseQuietly";
+import { type SecretName, setSecretCommand } from "../../config/secrets/given";
+import { missingStack, requireDeployed } from "../lib/pulumi/deployment";
+import { pulumiCli } from "../lib/pulumi/cli";
 import { recordSecrets } from "./record";
+import { projectDirectory } from "../lib/ownPackage";
 
 /** The stack to read a secret from, and the reason for the audit log. */
 export interface SecretReading {

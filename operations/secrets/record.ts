@@ -1,4 +1,4 @@
-import { addRecord, operatorName, recordsOf, type RecordOf } from "../lib/records";
+import { addRecord, operatorName, recordsOf, type RecordOf } from "../lib/records/records";
 
 /** The stack whose secrets are used, and the reason. */
 export interface SecretsUse {

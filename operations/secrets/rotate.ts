@@ -4,20 +4,20 @@ import {
   type InventoryName,
   isInventoryName,
   secretNameHint,
-} from "../../config/inventory";
-import { isSecretName, setSecretCommand } from "../../config/secrets";
-import { requireDeployed } from "../lib/deployment";
-import { requireCluster } from "../lib/kubectl";
-import { pulumiEngine } from "../lib/pulumi";
-import { recordRun } from "../lib/records";
-import { readStackConfig, stackFilePath } from "../lib/stackFile";
-import { editStackFile, stackTextValue } from "../lib/stackFileEdit";
+} from "../../config/secrets/inventory";
+import { isSecretName, setSecretCommand } from "../../config/secrets/given";
+import { requireDeployed } from "../lib/pulumi/deployment";
+import { requireCluster } from "../lib/kubectl/kubectl";
+import { pulumiEngine } from "../lib/pulumi/cli";
+import { recordRun } from "../lib/records/records";
+import { readStackConfig, stackFilePath } from "../lib/stackFile/read";
+import { editStackFile, stackTextValue } from "../lib/stackFile/edit";
 import { renderTable } from "../lib/table";
 import { typedWord } from "../lib/terminal";
 import { readChanges } from "../log/changes";
 import { agesOf, secretsInFile } from "./list";
 import { interruptedRotation, recordSecrets } from "./record";
-import type { StackTarget } from "../lib/stackTarget";
+import type { StackTarget } from "../lib/pulumi/stackTarget";
 
 /** Options of a rotation. */
 export interface RotateOptions extends StackTarget {

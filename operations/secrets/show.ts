@@ -1,5 +1,5 @@
-import { isInventoryName, secretNameHint } from "../../config/inventory";
-import { isSecretName } from "../../config/secrets";
+import { isInventoryName, secretNameHint } from "../../config/secrets/inventory";
+import { isSecretName } from "../../config/secrets/given";
 import { secretsInFile } from "./list";
 import { readConfigSecret, readSecretOutput } from "./read";
 

@@ -2,9 +2,9 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { isNode, stringify } from "yaml";
-import { survivesPulumi } from "../../config/goYaml";
-import { holdsEncrypted } from "../../config/pulumiConfig";
-import { pulumiCli } from "../lib/pulumi";
+import { survivesPulumi } from "../../config/read/goYaml";
+import { holdsEncrypted } from "../../config/read/pulumiConfig";
+import { pulumiCli } from "../lib/pulumi/cli";
 import {
   editStackFile,
   encryptionKeys,
@@ -12,7 +12,7 @@ import {
   type StackEdits,
   stackText,
   stackTextValue,
-} from "../lib/stackFileEdit";
+} from "../lib/stackFile/edit";
 import { recordSecrets, type SecretsUse } from "./record";
 
 async function setSecret(name: string, value: string, use: SecretsUse, ...more: string[]) {

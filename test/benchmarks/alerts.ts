@@ -3,9 +3,9 @@
 import { down } from "../../lab/hosts";
 import { renderTable } from "../../operations/lib/table";
 import { runMain } from "../../operations/lib/terminal";
-import { calm, drill, faults } from "../tiers/pods/full/faults";
-import { fullLabIsUp, promql } from "../tiers/pods/full/lab";
-import { lab } from "../tiers/pods/lab";
+import { calm, drill, faults } from "../tiers/pods/support/full/faults";
+import { fullLabIsUp, promql } from "../tiers/pods/support/full/lab";
+import { lab } from "../tiers/pods/support/lab";
 
 /** Faults of one round do not hide each other. */
 const rounds = [

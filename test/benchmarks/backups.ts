@@ -3,10 +3,10 @@
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { memoryLimit, resticLimits } from "../../components/backup/renderPod";
-import { projectDirectory } from "../../operations/lib/stackFile";
 import { runMain } from "../../operations/lib/terminal";
 import { withFolder } from "../support/folders";
 import { installJobPrograms, jobsPrefix } from "../tiers/backups/programs";
+import { projectDirectory } from "../../operations/lib/ownPackage";
 
 const scripts = join(projectDirectory, "components/backup/container");
 const save = `python3 ${scripts}/databases.py copy $BACKUP; ACTION=save sh ${scripts}/restic.sh`;

@@ -14,13 +14,14 @@ import {
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { parseArgs } from "node:util";
-import { closedSecret } from "../../config/secretValues";
+import { closedSecret } from "../../config/secrets/values";
 import { installEngine } from "../../lab/pulumi/engine";
 import { type LabStack, pulumi, pulumiEnvironment, writeValues } from "../../lab/pulumi/stack";
-import { environmentOf, run } from "../../components/run";
-import { projectDirectory, readStackFile } from "../../operations/lib/stackFile";
+import { environmentOf, run } from "../../components/shared/run";
+import { readStackFile } from "../../operations/lib/stackFile/read";
 import { runMain } from "../../operations/lib/terminal";
 import { testedEngine } from "../tiers/support/engine";
+import { projectDirectory } from "../../operations/lib/ownPackage";
 
 const { values: options } = parseArgs({
   options: {

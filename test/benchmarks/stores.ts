@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { down } from "../../lab/hosts";
 import { runMain } from "../../operations/lib/terminal";
 import { mediaAppNames } from "../../components/media/mediaApps";
-import { command, edit, lab, labIsUp, up } from "../tiers/pods/lab";
+import { command, edit, lab, labIsUp, up } from "../tiers/pods/support/lab";
 
 runMain(async () => {
   await down(lab);

@@ -4,9 +4,9 @@
 import assert from "node:assert/strict";
 import { down } from "../../lab/hosts";
 import { runMain } from "../../operations/lib/terminal";
-import { counter, counterUrl, withoutBackup } from "../tiers/pods/counter";
-import { inApp } from "../tiers/pods/diary";
-import { answer, callWhile, deploy, edit, lab, labIsUp, up } from "../tiers/pods/lab";
+import { counter, counterUrl, withoutBackup } from "../tiers/pods/support/counter";
+import { inApp } from "../tiers/pods/support/diary";
+import { answer, callWhile, deploy, edit, lab, labIsUp, up } from "../tiers/pods/support/lab";
 
 let version = 1;
 

@@ -2,10 +2,14 @@ import assert from "node:assert/strict";
 import { parser } from "@prometheus-io/lezer-promql";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { type AlertGroup, alertGroups } from "../../components/platform/monitoring/alerts/all";
+import { alertGroups } from "../../components/alerting/alerts";
 import { parts } from "../../components/platform/parts";
-import { alertRunbook, runbookOf } from "../../components/platform/monitoring/alerts/types";
-import { dashboards } from "../../components/platform/monitoring/dashboards/all";
+import {
+  type AlertGroup,
+  alertRunbook,
+  runbookOf,
+} from "../../components/platform/monitoring/alerts/types";
+import { dashboards } from "../../components/alerting/dashboards";
 import { prometheusDown } from "../../components/platform/monitoring/watchPrometheus";
 import { exportedMetrics } from "./metrics";
 import { alertRules } from "../../components/platform/monitoring/alertmanagerConfig";

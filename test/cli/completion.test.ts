@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
-import { outputOf } from "../../components/run";
-import { projectDirectory } from "../../operations/lib/stackFile";
+import { outputOf } from "../../components/shared/run";
+import { projectDirectory } from "../../operations/lib/ownPackage";
 
 describe("the completion script", () => {
   it("offers the commands and options that can follow", async () => {

@@ -5,11 +5,12 @@ import { join } from "node:path";
 import { z } from "zod";
 import { formerScripts } from "../../cli/formerScripts";
 import { translate } from "../../cli/forward";
-import { run } from "../../components/run";
-import { projectDirectory, stackFilePath } from "../../operations/lib/stackFile";
+import { run } from "../../components/shared/run";
+import { stackFilePath } from "../../operations/lib/stackFile/read";
 import { refused } from "../support/commandLine";
 import { withFolder } from "../support/folders";
 import { matchesGolden } from "../support/golden";
+import { projectDirectory } from "../../operations/lib/ownPackage";
 
 const textOf = (file: string) => readFileSync(join(projectDirectory, file), "utf8");
 

@@ -2,9 +2,9 @@ import assert from "node:assert/strict";
 import { join } from "node:path";
 import { hintFor } from "../../cli/hints";
 import { checks, program } from "../../cli/program";
-import { run } from "../../components/run";
-import { projectDirectory } from "../../operations/lib/stackFile";
+import { run } from "../../components/shared/run";
 import { refused } from "../support/commandLine";
+import { projectDirectory } from "../../operations/lib/ownPackage";
 
 const bramble = (...words: string[]) => run(join(projectDirectory, "bramble"), words);
 

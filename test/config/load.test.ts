@@ -4,7 +4,7 @@ import { join } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import { parse } from "yaml";
 import { loadSettings, type Settings } from "../../config/load";
-import { secretNames, setSecretCommand } from "../../config/secrets";
+import { secretNames, setSecretCommand } from "../../config/secrets/given";
 import { withFolder } from "../support/folders";
 import { kubeconfig } from "../support/program";
 

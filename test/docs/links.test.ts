@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, extname, join, relative } from "node:path";
-import { projectDirectory } from "../../operations/lib/stackFile";
 import { refused } from "../support/commandLine";
 import { shellBlocks } from "../support/shellBlocks";
+import { projectDirectory } from "../../operations/lib/ownPackage";
 
 /** The project's own files of these kinds in a folder and below. */
 function filesIn(folder: string, kinds: readonly string[]): string[] {
@@ -19,9 +19,15 @@ const pages = [
 ];
 
 /** Code whose errors, alerts and help send people to pages and commands. */
-const sources = ["catalogue", "cli", "components", "config", "operations", "stacks"].flatMap(
-  (folder) => filesIn(folder, [".ts", ".sh", ".py", ".mjs", ".cjs", ".tmpl"]),
-);
+const sources = [
+  "catalogue",
+  "cli",
+  "components",
+  "config",
+  "operations",
+  "stacks",
+  "tools",
+].flatMap((folder) => filesIn(folder, [".ts", ".sh", ".py", ".mjs", ".cjs", ".tmpl"]));
 
 const textOf = (file: string): string => readFileSync(join(projectDirectory, file), "utf8");
 

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { projectDirectory } from "../../operations/lib/stackFile";
 import { planStack } from "../../operations/plan/plan";
 import { withFolder } from "../support/folders";
+import { projectDirectory } from "../../operations/lib/ownPackage";
 
 /** Plans the first YAML block of a page, and returns the type and name of each resource. */
 function planned(page: string): Promise<string[]> {

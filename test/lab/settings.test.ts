@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { hasAppBackups, hasSnapshotCopies } from "../../config/derived";
-import { parseConfig } from "../../config/parse";
+import { parseConfig } from "../../config/read/parse";
 import { labConfig, labHostSpecs, type LabOverrides } from "../../lab/settings";
 
 const key = `ssh-ed25519 ${"A".repeat(68)}`;

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { pods } from "../../catalogue/network";
-import { parseConfig } from "../../config/parse";
-import { problemLine, valueAt } from "../../config/problems";
-import type { Registration } from "../../operations/lib/program";
+import { parseConfig } from "../../config/read/parse";
+import { problemLine, valueAt } from "../../config/problems/problems";
+import type { Registration } from "../../operations/lib/program/inProcess";
 import { checkRule } from "../../policy/check";
 import { placeOf, type Resource } from "../../policy/resource";
 import { rules } from "../../policy/rules";

@@ -3,11 +3,11 @@ import { spawnSync } from "node:child_process";
 import { mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { core } from "@pulumi/kubernetes/types/output";
-import type { Sparse } from "../../components/cluster/objects";
-import type { Registration } from "../../operations/lib/program";
+import type { Registration } from "../../operations/lib/program/inProcess";
 import { withFolder } from "../support/folders";
 import { type Endpoint, isLetThrough, type NetworkPolicy } from "../support/networkPolicies";
 import { ownCluster, plausibleOutputs, runProgram } from "../support/program";
+import type { Sparse } from "../../components/shared/sparse";
 
 const image = "example.com/app:1";
 

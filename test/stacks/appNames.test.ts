@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { routesByApp } from "../../components/app/ownRoutes";
-import { parseConfig } from "../../config/parse";
-import { valueAt } from "../../config/problems";
+import { routesByApp } from "../../components/ownApps/routes";
+import { parseConfig } from "../../config/read/parse";
+import { valueAt } from "../../config/problems/problems";
 import { appObjects } from "../../operations/gitops/appObjects";
 import { isLetThrough, type NetworkPolicy } from "../support/networkPolicies";
 import { ownCluster, plausibleOutputs, runProgram, type Sections } from "../support/program";

@@ -5,9 +5,9 @@ import { type Controller, podTemplate } from "../../components/backup/changes/de
 import { starter } from "../../components/backup/restorer/stopped.ts";
 import { configSchema } from "../../config/schema";
 import { editsBack } from "../../operations/apps/rollbackData";
-import { databaseApps, guardedStack } from "../../stacks/changes";
 import { FakeApi, pluralOf, type Stored } from "../support/cluster/FakeApi";
 import { existingCluster, runProgram } from "../support/program";
+import { databaseApps, guardedStack } from "../../components/workloads/declaredApps";
 
 const volumes = { "/data": { size: "1Gi" } };
 const shop = { image: "acme/shop:1", uses: ["postgres"], database: { name: "shop" } };

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Registration } from "../../operations/lib/program";
+import type { Registration } from "../../operations/lib/program/inProcess";
 import { withFolder } from "../support/folders";
 import {
   existingCluster,

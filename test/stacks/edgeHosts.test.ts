@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { renderFirewall } from "../../components/host/ports";
 import { keepers } from "../../config/derived";
-import { parseConfig } from "../../config/parse";
-import { sudoPasswordOf } from "../../config/secretValues";
-import type { Registration } from "../../operations/lib/program";
+import { parseConfig } from "../../config/read/parse";
+import { sudoPasswordOf } from "../../config/secrets/values";
+import type { Registration } from "../../operations/lib/program/inProcess";
 import { canary } from "../support/canaries";
 import { find, hostRow, ownCluster, plausibleOutputs, runProgram } from "../support/program";
 

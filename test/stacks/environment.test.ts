@@ -3,9 +3,9 @@ import { writeFileSync } from "node:fs";
 import { output } from "@pulumi/pulumi";
 import { stringify } from "yaml";
 import type { Config } from "../../config/schema";
-import type { Registration } from "../../operations/lib/program";
+import type { Registration } from "../../operations/lib/program/inProcess";
 import { planStack } from "../../operations/plan/plan";
-import { readStackConfig, stackFilePath } from "../../operations/lib/stackFile";
+import { readStackConfig, stackFilePath } from "../../operations/lib/stackFile/read";
 import { withFolder } from "../support/folders";
 import { matchesGolden } from "../support/golden";
 import {

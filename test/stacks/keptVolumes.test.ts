@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { Registration } from "../../operations/lib/program";
+import type { Registration } from "../../operations/lib/program/inProcess";
 import { existingCluster, find, ownCluster, runProgram, type Sections } from "../support/program";
 
 const planned = async (sections: Sections, media: object = {}) =>

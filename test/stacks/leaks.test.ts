@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { inspect } from "node:util";
 import { renderKubeconfig } from "../../components/k3s/kubeconfig";
-import { type SecretName, secretNames } from "../../config/secrets";
-import { parseConfig } from "../../config/parse";
-import type { Registration } from "../../operations/lib/program";
+import { type SecretName, secretNames } from "../../config/secrets/given";
+import { parseConfig } from "../../config/read/parse";
+import type { Registration } from "../../operations/lib/program/inProcess";
 import { difference } from "../../operations/plan/difference";
 import { renderDifference } from "../../operations/plan/differenceLines";
 import { renderMarkdown } from "../../operations/plan/markdown";
@@ -12,7 +12,7 @@ import { gitObjects } from "../../operations/gitops/objects";
 import { gitFiles } from "../../operations/gitops/render";
 import { renderScore, scoreOf } from "../../operations/gitops/score";
 import { renderAccess, renderApps, served } from "../../operations/apps/list";
-import { wantedCluster } from "../../operations/drift/wanted";
+import { wantedCluster } from "../../operations/cluster/drift/wanted";
 import { type Canaries, canary, leaks } from "../support/canaries";
 import {
   existingCluster,

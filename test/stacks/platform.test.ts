@@ -4,11 +4,11 @@ import * as pulumi from "@pulumi/pulumi";
 import { wantedCharts } from "../../components/platform/parts";
 import { configSchema } from "../../config/schema";
 import { platform, type PlatformCluster } from "../../stacks/platform";
-import { monitoringSettings } from "../../stacks/alerting";
+import { monitoringSettings } from "../../components/alerting/settings";
 import { renderNfsClass } from "../../components/platform/csi-driver-nfs/values";
 import { monitoringValues } from "../../components/platform/monitoring/values";
 import { traefik } from "../../components/platform/traefik/part";
-import { valueAt } from "../../config/problems";
+import { valueAt } from "../../config/problems/problems";
 
 const config = {
   network: {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { Registration } from "../../operations/lib/program";
+import type { Registration } from "../../operations/lib/program/inProcess";
 import { find, needsOf, ownCluster, plausibleOutputs, runProgram } from "../support/program";
 
 async function plan(rotation: object, ssh: object = {}): Promise<readonly Registration[]> {

@@ -3,10 +3,10 @@ import { isDeepStrictEqual } from "node:util";
 import { parse, stringify } from "yaml";
 import { mediaAppNames } from "../../components/media/mediaApps";
 import { momentOf } from "../../components/platform/argocd/ArgoCd";
-import { type InventoryName, inventory, inventoryNames } from "../../config/inventory";
-import { secretNames } from "../../config/secrets";
-import type { Registration } from "../../operations/lib/program";
-import { editStackText } from "../../operations/lib/stackFileEdit";
+import { type InventoryName, inventory, inventoryNames } from "../../config/secrets/inventory";
+import { secretNames } from "../../config/secrets/given";
+import type { Registration } from "../../operations/lib/program/inProcess";
+import { editStackText } from "../../operations/lib/stackFile/edit";
 import {
   existingCluster,
   type FakeOutputs,

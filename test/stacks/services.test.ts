@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { parse } from "yaml";
 import { type ServiceName, serviceNames, services } from "../../catalogue/services";
 import { compare } from "../../operations/lib/compare";
-import type { Registration } from "../../operations/lib/program";
+import type { Registration } from "../../operations/lib/program/inProcess";
 import { matchesGoldenYaml } from "../support/golden";
 import { type Endpoint, isLetThrough, type NetworkPolicy } from "../support/networkPolicies";
 import { find, ownCluster, plausibleOutputs, runProgram, type Sections } from "../support/program";

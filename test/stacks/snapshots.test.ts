@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { Registration } from "../../operations/lib/program";
+import type { Registration } from "../../operations/lib/program/inProcess";
 import { find, hostRow, ownCluster, plausibleOutputs, runProgram } from "../support/program";
 
 const secrets = { snapshotS3AccessKey: "key-id", snapshotS3SecretKey: "canary-key" };

@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { parse, stringify } from "yaml";
-import { type ImportAppsOptions, importApps } from "../../operations/apps/import/import";
-import type { Row } from "../../operations/apps/import/row";
+import { type ImportAppsOptions, importApps } from "../../operations/import/import";
+import type { Row } from "../../operations/import/translate/row";
 import { type FakeStack, withFakeStack } from "./fakePulumi";
 
 type Files = Readonly<Record<string, string>>;

@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { stringify } from "yaml";
-import { type RecordOf, recordsOf } from "../../operations/lib/records";
+import { type RecordOf, recordsOf } from "../../operations/lib/records/records";
 import { withFolder } from "./folders";
 import { ownCluster, type Sections } from "./program";
 

@@ -1,4 +1,4 @@
-import { contains, parseAddress, parseRange } from "../../config/addresses";
+import { contains, parseAddress, parseRange } from "../../config/values/addresses";
 
 type Labels = Readonly<Record<string, string>>;
 

@@ -1,13 +1,13 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse } from "yaml";
-import { appSecretKeys } from "../../config/apps";
-import { parseConfig } from "../../config/parse";
-import { receiverSecretKeys } from "../../config/receivers";
-import { releaseSecretKeys } from "../../config/releases";
+import { appSecretKeys } from "../../config/apps/schema";
+import { parseConfig } from "../../config/read/parse";
+import { receiverSecretKeys } from "../../config/sections/receivers";
+import { releaseSecretKeys } from "../../config/sections/releases";
 import type { Config } from "../../config/schema";
-import { secretNames } from "../../config/secrets";
-import type { Registration } from "../../operations/lib/program";
+import { secretNames } from "../../config/secrets/given";
+import type { Registration } from "../../operations/lib/program/inProcess";
 import { stackRegistrations } from "../../operations/plan/plan";
 import { hostRow, kubeconfig, plausibleOutputs, runProgram } from "./program";
 

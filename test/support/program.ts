@@ -1,11 +1,11 @@
 import { loadSettings } from "../../config/load";
-import type { SecretName } from "../../config/secrets";
+import type { SecretName } from "../../config/secrets/given";
 import {
   type InProcessResult,
   type Registration,
   runInProcess,
-} from "../../operations/lib/program";
-import { withoutStackTraces } from "../../operations/lib/program";
+} from "../../operations/lib/program/inProcess";
+import { withoutStackTraces } from "../../operations/lib/program/inProcess";
 import { type EnvironmentOutputs, environment } from "../../stacks/environment";
 
 /** Sections of a configuration, by key. */

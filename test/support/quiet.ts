@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { dropDebuggingAids, skipEncoding } from "../../operations/lib/program";
+import { dropDebuggingAids, skipEncoding } from "../../operations/lib/program/inProcess";
 
 // Without an engine the SDK writes warnings to the terminal, for every plan of every test the same
 // ones. What is warned of is asserted where the configuration is parsed.

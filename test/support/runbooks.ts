@@ -1,7 +1,7 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import { projectDirectory } from "../../operations/lib/stackFile";
 import { shellBlocks } from "./shellBlocks";
+import { projectDirectory } from "../../operations/lib/ownPackage";
 
 /** Why the tier `pods` does not run a block of a runbook in its lab, by what the block contains. */
 export const reasons: readonly (readonly [pattern: RegExp, reason: string])[] = [

@@ -1,5 +1,5 @@
-import { secretNames } from "../../config/secrets";
-import type { InProcessResult, Registration } from "../../operations/lib/program";
+import { secretNames } from "../../config/secrets/given";
+import type { InProcessResult, Registration } from "../../operations/lib/program/inProcess";
 import type { EnvironmentOutputs } from "../../stacks/environment";
 import { type Canaries, canary } from "./canaries";
 import {
@@ -11,7 +11,7 @@ import {
   runProgram,
   type Sections,
 } from "./program";
-import { writeKeyring } from "../../config/keyring";
+import { writeKeyring } from "../../config/stored/keyring";
 
 /** The log-in of a registry comes inside a secret that has a form. */
 const logins = { "registry.lan": { username: "me", password: canary("registryCredentials") } };

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { projectDirectory } from "../../operations/lib/stackFile";
+import { projectDirectory } from "../../operations/lib/ownPackage";
 
 /** The commands between two ```` ```sh ```` fences of a page, without the indentation of a list. */
 export function shellBlocks(page: string): string[] {

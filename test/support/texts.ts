@@ -1,5 +1,5 @@
 import fc from "fast-check";
-import { survivesPulumi } from "../../config/goYaml";
+import { survivesPulumi } from "../../config/read/goYaml";
 
 const piece = fc.constantFrom(
   ...["022", "1.10", "yes", "null", "~", "0x1f", "0X1f", "12345678901234567890", "1_000", "53:53"],

@@ -2,9 +2,9 @@ import { baseImages } from "../../lab/images/images";
 import type { LabImage } from "../../lab/images/layers";
 import { buildLayers } from "../../lab/images/registry";
 import { reasons } from "../support/runbooks";
-import { composeImages } from "./pods/composeProjects";
-import { homelabImages } from "./pods/homelab/images";
-import { platformImages } from "./pods/platform";
+import { composeImages } from "./pods/support/composeProjects";
+import { homelabImages } from "./pods/support/homelab/images";
+import { platformImages } from "./pods/support/platform";
 import type { tiers } from "./tiers";
 
 /** Something that is built once in a run, however many slots need it. */
@@ -60,9 +60,9 @@ const of =
   });
 
 const saved = {
-  oneServer: savedIn(2, () => import("./pods/oneServer/lab.ts")),
-  pods: savedIn(5, () => import("./pods/lab.ts")),
-  full: savedIn(9, () => import("./pods/full/lab.ts")),
+  oneServer: savedIn(2, () => import("./pods/support/oneServer/lab.ts")),
+  pods: savedIn(5, () => import("./pods/support/lab.ts")),
+  full: savedIn(9, () => import("./pods/support/full/lab.ts")),
   hosts: savedIn(3, () => import("./hosts/cluster.ts")),
   care: savedIn(3, () => import("./care/restoreLab.ts")),
 };
@@ -126,33 +126,33 @@ export const slots: readonly Slot[] = [
   of("engine")("broken-change", 7, "brokenChange"),
   of("engine")("expiry", 9, "expiry"),
   of("engine")("programs", 3, "stackFile policy withExamples"),
-  of("hosts")("first-contact", 5, "1-first-contact 1a-sudo 1b-card 2-one-host"),
-  of("hosts")("first-cluster", 6, "3-cluster 3a-volumes 5-leaving"),
-  hosts("rebuilding", 8, "4-rebuilding a-rotation", { maySkip: [needsRealK3s] }),
-  hosts("cluster-faults", 9, "4b-faults-of-a-cluster", {
+  of("hosts")("first-contact", 5, "first-contact sudo card one-host"),
+  of("hosts")("first-cluster", 6, "cluster volumes leaving"),
+  hosts("rebuilding", 8, "rebuilding rotation", { maySkip: [needsRealK3s] }),
+  hosts("cluster-faults", 9, "faults-of-a-cluster", {
     maySkip: [/BRAMBLE_K3S_LATER_DIRECTORY/],
   }),
-  of("hosts")("run-faults", 8, "b-faults-of-a-run", {
+  of("hosts")("run-faults", 8, "faults-of-a-run", {
     builds: earlierStandin,
     killsPulumi: true,
     maySkip: [/only the stand-in takes/, /BRAMBLE_K3S_LATER_DIRECTORY/],
   }),
-  hosts("leaving-servers", 5, "5a-servers-that-leave"),
-  hosts("secrets-key", 4, "ab-secrets-key"),
-  of("hosts")("going-back", 6, "bb-going-back", {
+  hosts("leaving-servers", 5, "servers-that-leave"),
+  hosts("secrets-key", 4, "secrets-key"),
+  of("hosts")("going-back", 6, "going-back", {
     builds: earlierStandin,
     maySkip: [/BRAMBLE_K3S_LATER_DIRECTORY/],
   }),
-  care("snapshots", 5, "9-restore", data),
-  care("lost-servers", 7, "9-lost-servers", data),
-  care("power", 9, "9-power 8-upkeep"),
-  of("care")("bastion", 4, "6-bastion"),
-  of("care")("doctor", 5, "7-drift 8-doctor"),
+  care("snapshots", 5, "restore", data),
+  care("lost-servers", 7, "lost-servers", data),
+  care("power", 9, "power upkeep"),
+  of("care")("bastion", 4, "bastion"),
+  of("care")("doctor", 5, "drift doctor"),
   of("cluster")("adoption", 3, "adopt backup"),
   of("cluster")("existing", 9, "existing guards people volumes"),
-  of("edge")("edge-hosts", 8, "1-hosts"),
-  of("edge")("gitops", 5, "2-gitops"),
-  of("edge")("rollouts", 9, "3-rollouts"),
+  of("edge")("edge-hosts", 8, "hosts"),
+  of("edge")("gitops", 5, "gitops"),
+  of("edge")("rollouts", 9, "rollouts"),
   of("vm")("vm", 24, "host", { onRequest: true }),
   of("lab")("lab", 4, "hosts standin"),
   of("backups")("backups", 12, "mariadb model places repositories volumes", data),
@@ -170,9 +170,9 @@ export const slots: readonly Slot[] = [
   of("scripts")("cuts-rotation", 14, "cuts/rotation cuts/moves", data),
   of("scripts")("cuts-authorities", 7, "cuts/authorities"),
   of("scripts")("cuts-restore", 9, "cuts/snapshots", data),
-  of("alerts")("alerts", 4, "1-rules 2-expressions 3-routes 4-delivery 5-limits"),
+  of("alerts")("alerts", 4, "rules expressions routes delivery limits"),
   of("media")("media", 1, "downloads"),
-  of("package")("package", 2, "1-own-folder"),
+  of("package")("package", 2, "own-folder"),
   of("compose")("compose", 1, "agreement"),
   of("registry")("registry", 1, "update"),
 ];

@@ -4,7 +4,7 @@ import { deadHost } from "../../cluster/nodes";
 import type { Failure, Rollouts } from "../../cluster/rollout/Rollouts";
 import { runError } from "../../cluster/runError";
 import { until, type Watch } from "../../cluster/waiting";
-import { type Outside, valueOf, withHook } from "../../outside";
+import { type Outside, valueOf, withHook } from "../../engine/outside";
 import { readLedger, stoppedWaits } from "../observe";
 import { verifyJobName } from "../restorer/jobs.ts";
 import { copySeconds, sharedName } from "../settings";

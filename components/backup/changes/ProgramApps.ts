@@ -1,7 +1,7 @@
 import { type Api, read } from "../../cluster/api";
 import { returnedNote } from "../../cluster/resume/objects";
-import type { Past, Recorded } from "../../cluster/resume/state";
-import { valueOf } from "../../outside";
+import type { Past, Recorded } from "../../engine/past";
+import { valueOf } from "../../engine/outside";
 import { pathOf } from "../restorer/objects.ts";
 import { type Controller, controllerPath, keyOf, podTemplate, storageOf } from "./deployed";
 import { differs, type Keys } from "./version";

@@ -1,7 +1,7 @@
 import { join, relative } from "node:path";
 import { local } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
-import { outside, valueOf } from "../../outside";
+import { outside, valueOf } from "../../engine/outside";
 import { shellQuote } from "../../remote/render";
 import type { Destroyed } from "./beforeDestroy";
 import { skipVariable } from "./lastBackup";

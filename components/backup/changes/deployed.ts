@@ -3,7 +3,7 @@
 import type { apps, batch, core } from "@pulumi/kubernetes/types/output";
 import { type Api, list } from "../../cluster/api";
 import { hostsOf } from "../../cluster/nodes";
-import { hasLabels, type Sparse } from "../../cluster/objects";
+import { hasLabels } from "../../cluster/objects";
 import type { Watch } from "../../cluster/waiting";
 import { tagOf, templateOf } from "../restorer/jobs.ts";
 import {
@@ -18,6 +18,7 @@ import {
   withheld,
 } from "../restorer/objects.ts";
 import { sharedName } from "../settings";
+import type { Sparse } from "../../shared/sparse";
 
 /** A cluster with apps. */
 export interface Cluster extends Watch {

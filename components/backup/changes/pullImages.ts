@@ -1,6 +1,6 @@
 import { deadHost } from "../../cluster/nodes";
 import { runError } from "../../cluster/runError";
-import { leastPrivilege } from "../../podSecurity";
+import { leastPrivilege } from "../../shared/podSecurity";
 import { actionLabel } from "../restorer/jobs.ts";
 import {
   type App,

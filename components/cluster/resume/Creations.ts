@@ -1,6 +1,6 @@
-import type { Outside } from "../../outside";
+import type { Outside } from "../../engine/outside";
 import { type Objects, returnedNote, writtenAt } from "./objects";
-import { type Inputs, keyOf, type Metadata } from "./state";
+import { type Inputs, keyOf, type Metadata } from "../../engine/past";
 
 interface Creation {
   readonly type: string;

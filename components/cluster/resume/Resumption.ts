@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { type Outside, valueOf, withHook } from "../../outside";
+import { type Outside, valueOf, withHook } from "../../engine/outside";
 import { scriptDirectory } from "../../remote/scripts";
 import type { Api } from "../api";
 import { ClusterProvider } from "../ClusterProvider";
@@ -7,7 +7,14 @@ import { waitUntil } from "../waiting";
 import { checkCreation } from "./Creations";
 import { awaitsHandOver, Objects } from "./objects";
 import { findRepairs, isUnsettled, type Repair, type Step, type Survey } from "./repair";
-import { type Inputs, isRecordedAs, keyOf, type Past, type Recorded, releaseType } from "./state";
+import {
+  type Inputs,
+  isRecordedAs,
+  keyOf,
+  type Past,
+  type Recorded,
+  releaseType,
+} from "../../engine/past";
 
 const annotation = "bramble.dev/applied-again";
 const commandMark = / # again (\d+)$/;

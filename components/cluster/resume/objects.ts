@@ -1,5 +1,5 @@
 import { type Api, read } from "../api";
-import type { Inputs, Metadata } from "./state";
+import type { Inputs, Metadata } from "../../engine/past";
 
 interface Served {
   readonly name: string;

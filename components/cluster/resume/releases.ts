@@ -2,7 +2,7 @@ import { gunzipSync, gzipSync } from "node:zlib";
 import { parseAllDocuments } from "yaml";
 import { type Api, list } from "../api";
 import { holdsData, type Objects } from "./objects";
-import { type Inputs, isObject } from "./state";
+import { type Inputs, isObject } from "../../engine/past";
 
 // Helm keeps each revision of a release in a Secret, as gzipped JSON in base64.
 // https://github.com/helm/helm/blob/v3.19.0/pkg/storage/driver/secrets.go

@@ -1,7 +1,7 @@
 import type { Wait } from "../waiting";
 import { holdsData, isOnlyOfPulumi, type Objects, writtenAt } from "./objects";
 import { close, isMadeFrom, isPending, lastRevision, removeContent } from "./releases";
-import { type Inputs, keyOf, type Past, type Recorded, releaseType } from "./state";
+import { type Inputs, keyOf, type Past, type Recorded, releaseType } from "../../engine/past";
 
 // Pulumi compares the program with its state, never with the cluster. A step that was interrupted
 // has changed the cluster and not the state, so Pulumi would fail on it or overlook it.

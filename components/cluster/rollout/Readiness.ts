@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { type Outside, valueOf, withHook } from "../../outside";
+import { type Outside, valueOf, withHook } from "../../engine/outside";
 import type { Api } from "../api";
 import { type Clock, realClock, type Wait } from "../waiting";
 import { dnsWaits } from "./dns";

@@ -1,11 +1,10 @@
-import { siteKey } from "../../../config/sites";
-import { gateVariable } from "../../backup/restorer/objects.ts";
+import { siteKey } from "../../../config/rules/sites";
 import type { Api } from "../api";
 import { deadHost } from "../nodes";
 import { runError } from "../runError";
 import { type Clock, realClock, type Wait, waitUntil } from "../waiting";
 import { fixFor } from "./fixes";
-import { containersOf, diagnose, patience, type Pod, type Trouble } from "./pods";
+import { awaitVariable, containersOf, diagnose, patience, type Pod, type Trouble } from "./pods";
 import { cutOffWarning, isCutOff } from "./sites";
 import { progressOf, type Workload, workloadsOf } from "./workloads";
 
@@ -179,7 +178,7 @@ export class Rollouts {
     if (culprit === undefined) {
       const isInitialising = staying.some(
         ({ spec, status }) =>
-          spec?.containers?.[0]?.env?.some(({ name }) => name === gateVariable) === true ||
+          spec?.containers?.[0]?.env?.some(({ name }) => name === awaitVariable) === true ||
           status?.initContainerStatuses?.some(({ state }) => state?.running),
       );
       return isInitialising ? [...waits, ...(await this.dataWaits(rollout.workload.name))] : waits;

@@ -1,8 +1,9 @@
 import type { core } from "@pulumi/kubernetes/types/output";
 import { type Api, list, read } from "../api";
-import { isTrue, type Sparse } from "../objects";
+import { isTrue } from "../objects";
 import type { Wait } from "../waiting";
 import { containersOf, diagnose, patience, type Pod } from "./pods";
+import type { Sparse } from "../../shared/sparse";
 
 const namespace = "/api/v1/namespaces/kube-system";
 

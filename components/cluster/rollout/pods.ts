@@ -1,9 +1,13 @@
 import type { core } from "@pulumi/kubernetes/types/output";
 import { type Api, list } from "../api";
-import { conditionOf, type Sparse } from "../objects";
+import { conditionOf } from "../objects";
 import type { Wait } from "../waiting";
+import type { Sparse } from "../../shared/sparse";
 
 export type Pod = Sparse<core.v1.Pod>;
+
+/** The variable by which a container names the volume or database that it waits for. */
+export const awaitVariable = "WAITS_FOR";
 
 /** Seconds for which a sign of trouble may last. */
 export const patience = {

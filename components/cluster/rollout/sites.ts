@@ -1,7 +1,7 @@
 import type { core } from "@pulumi/kubernetes/types/output";
-import { siteKey } from "../../../config/sites";
+import { siteKey } from "../../../config/rules/sites";
 import { type Api, read } from "../api";
-import type { Sparse } from "../objects";
+import type { Sparse } from "../../shared/sparse";
 
 /** Whether a node is at another site, and the cluster does not hear from it. */
 export async function isCutOff(api: Api, node: string | undefined): Promise<boolean> {

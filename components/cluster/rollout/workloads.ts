@@ -1,8 +1,9 @@
 import type { apps, batch, core, meta } from "@pulumi/kubernetes/types/output";
 import { type Api, list, read } from "../api";
-import { conditionOf, isTrue, type Sparse } from "../objects";
+import { conditionOf, isTrue } from "../objects";
 import type { Wait } from "../waiting";
 import { containersOf, patience, type Pod, troubleOf } from "./pods";
+import type { Sparse } from "../../shared/sparse";
 
 /** An object that runs pods. */
 export interface Workload {

@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { auditLogPath } from "../../k3s/renderHardening";
-import { leastPrivilege, runtimeSeccomp } from "../../podSecurity";
-import { resources } from "../resources";
+import { leastPrivilege, runtimeSeccomp } from "../../shared/podSecurity";
+import { resources } from "../../shared/resources";
 
 const hostDirectory = "/var/lib/alloy";
 

@@ -2,9 +2,9 @@ import * as pulumi from "@pulumi/pulumi";
 import { RandomPassword } from "@pulumi/random/randomPassword";
 import { RandomUuid7 } from "@pulumi/random/randomUuid7";
 import { ChartRelease, type ChartReleaseArgs, type ReleaseSecret } from "../../helm/ChartRelease";
-import type { Login } from "../../ingress/Login";
-import { keepersOf } from "../../keepers";
-import { componentOptions, inheritOptions } from "../../options";
+import type { Login } from "../login/Login";
+import { keepersOf } from "../../shared/keepers";
+import { componentOptions, inheritOptions } from "../../shared/options";
 import { type ArgoCdSettings, argoCdValues, notificationsSecret } from "./values";
 
 /**

@@ -1,10 +1,10 @@
 import { stringify } from "yaml";
 import { charts } from "../../../catalogue/charts";
-import { usesArgoCd } from "../../../config/delivery";
+import { usesArgoCd } from "../../../config/sections/delivery";
 import type { Config } from "../../../config/schema";
 import { renderWatchRights } from "../../gitops/renderApplication";
-import { argoCdLogin, type LoginSettings, loginSettings } from "../../ingress/renderLogin";
-import { resources } from "../resources";
+import { argoCdLogin, type LoginSettings, loginSettings } from "../login/renderLogin";
+import { resources } from "../../shared/resources";
 
 /** Settings of Argo CD. */
 export interface ArgoCdSettings {

@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { charts } from "../../../catalogue/charts";
 import type { Config } from "../../../config/schema";
 import { ChartRelease, type ChartReleaseArgs, type ReleaseSecret } from "../../helm/ChartRelease";
-import { inheritOptions } from "../../options";
+import { inheritOptions } from "../../shared/options";
 import {
   certManagerValues,
   dnsTokenSecret,

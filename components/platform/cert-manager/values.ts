@@ -1,4 +1,5 @@
-import { resources } from "../resources";
+import { resources } from "../../shared/resources";
+import { privateIssuer } from "../../ingress/renderIngress";
 
 /**
  * Values of the cert-manager chart. Its startup check is a hook that waits for the webhook, so
@@ -31,9 +32,6 @@ export interface IssuerObject {
   readonly metadata: { readonly name: string; readonly namespace?: string };
   readonly spec: Readonly<Record<string, unknown>>;
 }
-
-/** Name of the issuer that signs with Bramble's private CA. */
-export const privateIssuer = "bramble-ca";
 
 const letsEncrypt = {
   "letsencrypt-staging": "https://acme-staging-v02.api.letsencrypt.org/directory",

@@ -1,6 +1,6 @@
 import type { storage } from "@pulumi/kubernetes/types/input";
 import type { Config } from "../../../config/schema";
-import { resources } from "../resources";
+import { resources } from "../../shared/resources";
 
 /** Name of the storage class for shared volumes. */
 export const nfsStorageClass = "nfs-client";

@@ -1,6 +1,6 @@
 import { charts } from "../../../catalogue/charts";
 import type { Config } from "../../../config/schema";
-import { resources } from "../resources";
+import { resources } from "../../shared/resources";
 
 /** URL of Loki inside the cluster. */
 export const lokiUrl = `http://loki.${charts.loki.namespace}.svc:3100`;

@@ -6,18 +6,12 @@ import { App } from "../../app/App";
 import { secretChecksum } from "../../app/secretData";
 import type { Backups } from "../../backup/AppBackups";
 import type { Keyring } from "../../backup/Keyring";
-import { keepersOf } from "../../keepers";
+import { keepersOf } from "../../shared/keepers";
 import { createGuardedNamespace } from "../../namespace/createGuard";
 import type { GuardSettings } from "../../namespace/renderGuard";
-import { componentOptions, inheritOptions } from "../../options";
-import {
-  accountName,
-  accountSpec,
-  mariadbAddress,
-  mariadbName,
-  type MariadbSettings,
-  serverSpec,
-} from "./renderMariadb";
+import { componentOptions, inheritOptions } from "../../shared/options";
+import { accountName, accountSpec, type MariadbSettings, serverSpec } from "./renderMariadb";
+import { mariadbAddress, mariadbName } from "../../../catalogue/services";
 
 interface MariadbArgs {
   readonly settings: MariadbSettings;

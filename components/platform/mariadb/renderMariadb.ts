@@ -2,23 +2,18 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Image, imageReference, images } from "../../../catalogue/images";
 import { pods } from "../../../catalogue/network";
-import { resourcesOf } from "../../../config/appContainer";
+import { resourcesOf } from "../../../config/apps/container";
 import type { Config } from "../../../config/schema";
 import { renderTask } from "../../app/renderPod";
 import type { GivenSpec } from "../../app/spec";
 import { databaseTag, gateVariable } from "../../backup/restorer/objects.ts";
-import { leastPrivilege } from "../../podSecurity";
-import { resources } from "../resources";
+import { leastPrivilege } from "../../shared/podSecurity";
+import { resources } from "../../shared/resources";
+import { mariadbAddress, mariadbName } from "../../../catalogue/services";
 
 export type MariadbSettings = Config["services"]["mariadb"];
 
-/** Also the name of its Service, of its claim, and of the Secret with the password of root. */
-export const mariadbName = pods.mariadb.name;
-
 const { namespace } = pods.mariadb;
-
-/** Where MariaDB listens, by the names that its own clients read. */
-export const mariadbAddress = { MYSQL_HOST: `${mariadbName}.${namespace}.svc`, MYSQL_PORT: "3306" };
 
 export const mariadbImage = ({ version }: MariadbSettings): Image => ({
   ...images.mariadb,

@@ -3,8 +3,8 @@ import * as pulumi from "@pulumi/pulumi";
 import { charts } from "../../../catalogue/charts";
 import type { Config } from "../../../config/schema";
 import { ChartRelease, type ChartReleaseArgs } from "../../helm/ChartRelease";
-import { inheritOptions } from "../../options";
-import { withHook } from "../../outside";
+import { inheritOptions } from "../../shared/options";
+import { withHook } from "../../engine/outside";
 import { formerPoolsHook } from "./formerPools";
 import { metallbValues } from "./values";
 

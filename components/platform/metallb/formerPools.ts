@@ -1,8 +1,8 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { overlaps, parseRange } from "../../../config/addresses";
+import { overlaps, parseRange } from "../../../config/values/addresses";
 import { readinessOf } from "../../cluster/ClusterProvider";
 import { Objects } from "../../cluster/resume/objects";
-import type { Inputs } from "../../cluster/resume/state";
+import type { Inputs } from "../../engine/past";
 import { patience } from "../../cluster/rollout/pods";
 
 const rangesOf = ({ spec }: Inputs) =>

@@ -1,6 +1,6 @@
 import { imageReference, images } from "../../../catalogue/images";
-import { leastPrivilege, runtimeSeccomp } from "../../podSecurity";
-import { resources } from "../resources";
+import { leastPrivilege, runtimeSeccomp } from "../../shared/podSecurity";
+import { resources } from "../../shared/resources";
 
 const webhookPort = 9443;
 

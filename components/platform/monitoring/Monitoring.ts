@@ -2,9 +2,9 @@ import { ConfigMap } from "@pulumi/kubernetes/core/v1/configMap";
 import * as pulumi from "@pulumi/pulumi";
 import { RandomPassword } from "@pulumi/random/randomPassword";
 import { ChartRelease, type ChartReleaseArgs, type ReleaseSecret } from "../../helm/ChartRelease";
-import type { Login } from "../../ingress/Login";
-import { keepersOf } from "../../keepers";
-import { componentOptions, inheritOptions } from "../../options";
+import type { Login } from "../login/Login";
+import { keepersOf } from "../../shared/keepers";
+import { componentOptions, inheritOptions } from "../../shared/options";
 import {
   alertmanagerConfigSecret,
   alertmanagerFiles,

@@ -1,9 +1,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { stringify } from "yaml";
-import type { AlertGroup } from "./alerts/all";
-import { runbookOf } from "./alerts/types";
-import { receiverSecretKeys } from "../../../config/receivers";
+import { type AlertGroup, runbookOf } from "./alerts/types";
+import { receiverSecretKeys } from "../../../config/sections/receivers";
 
 /**
  * Bramble's alerts as Prometheus rule groups.
@@ -29,7 +28,7 @@ export function alertRules(groups: readonly AlertGroup[], runbookBase?: string) 
 }
 
 /**
- * An alert receiver; see `config/platform.ts`. Secrets are not included: Alertmanager reads them from
+ * An alert receiver; see `config/sections/platform.ts`. Secrets are not included: Alertmanager reads them from
  * files.
  */
 export type Receiver = {

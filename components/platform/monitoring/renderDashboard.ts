@@ -1,7 +1,7 @@
 import { charts } from "../../../catalogue/charts";
 import { type Annotation, annotations } from "./dashboards/annotations";
 import type { Choice, Dashboard, Panel, Query } from "./dashboards/types";
-import { labelsOf } from "../../metadata";
+import { labelsOf } from "../../shared/metadata";
 
 /** Version of the dashboard JSON schema. Grafana migrates older versions automatically. */
 const schemaVersion = 39;

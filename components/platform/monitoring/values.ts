@@ -6,8 +6,7 @@ import {
   withoutToken,
 } from "./scrapeTargets";
 import { type ChartRow, charts } from "../../../catalogue/charts";
-import type { AlertGroup } from "./alerts/all";
-import { mebibytesOf } from "../../../config/quantity";
+import { mebibytesOf } from "../../../config/values/quantity";
 import {
   type AlertingSettings,
   alertmanagerConfigSecret,
@@ -15,11 +14,12 @@ import {
   receiverSecretName,
   secretKeys,
 } from "./alertmanagerConfig";
-import { clientSecretKey, grafanaLogin, type LoginSettings } from "../../ingress/renderLogin";
-import { resources } from "../resources";
-import { leastPrivilege, runtimeSeccomp } from "../../podSecurity";
+import { clientSecretKey, grafanaLogin, type LoginSettings } from "../login/renderLogin";
+import { resources } from "../../shared/resources";
+import { leastPrivilege, runtimeSeccomp } from "../../shared/podSecurity";
 import { dashboardFolderAnnotation } from "./renderDashboard";
 import { prometheusWatcher } from "./watchPrometheus";
+import type { AlertGroup } from "./alerts/types";
 
 /** URLs of Grafana's data sources for logs and traces. The chart configures Prometheus itself. */
 interface SignalAddresses {

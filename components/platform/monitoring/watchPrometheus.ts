@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { imageReference, images } from "../../../catalogue/images";
-import { leastPrivilege } from "../../podSecurity";
-import { resources } from "../resources";
+import { leastPrivilege } from "../../shared/podSecurity";
+import { resources } from "../../shared/resources";
 import { runbookOf } from "./alerts/types";
 
 export const prometheusDown = "BramblePrometheusDown";

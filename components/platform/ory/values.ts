@@ -1,5 +1,5 @@
 import { services } from "../../../catalogue/services";
-import { resources } from "../resources";
+import { resources } from "../../shared/resources";
 
 /** Name of the Secret that Hydra's chart reads. */
 export const hydraSecret = "hydra-secrets";

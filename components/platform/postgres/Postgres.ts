@@ -5,19 +5,19 @@ import * as pulumi from "@pulumi/pulumi";
 import { RandomPassword } from "@pulumi/random/randomPassword";
 import { pods } from "../../../catalogue/network";
 import { ChartRelease, type ChartReleaseArgs } from "../../helm/ChartRelease";
-import { keepersOf } from "../../keepers";
+import { keepersOf } from "../../shared/keepers";
 import { createGuardedNamespace } from "../../namespace/createGuard";
-import { componentOptions, inheritOptions } from "../../options";
+import { componentOptions, inheritOptions } from "../../shared/options";
 import {
   accountSecret,
   cloudNativePgValues,
-  postgresHost,
   type PostgresSettings,
   renderAccount,
   renderCluster,
 } from "./renderPostgres";
 import type { Backups } from "../../backup/AppBackups";
 import type { Keyring } from "../../backup/Keyring";
+import { postgresHost } from "../../../catalogue/services";
 
 interface PostgresArgs {
   /** That of the operator. */

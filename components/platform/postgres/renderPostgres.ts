@@ -2,7 +2,7 @@ import { type Image, imageReference, images } from "../../../catalogue/images";
 import { pods } from "../../../catalogue/network";
 import type { Config } from "../../../config/schema";
 import { mergeValues } from "../../helm/mergeValues";
-import { resources } from "../resources";
+import { resources } from "../../shared/resources";
 import { withheld } from "../../backup/restorer/objects.ts";
 
 export type PostgresSettings = Pick<
@@ -14,9 +14,6 @@ export type PostgresSettings = Pick<
 const { name: clusterName, namespace } = pods.postgres;
 
 const apiVersion = "postgresql.cnpg.io/v1";
-
-/** DNS name of the primary, which CloudNativePG's Service `<cluster>-rw` follows. */
-export const postgresHost = `${clusterName}-rw.${namespace}.svc`;
 
 /** The instances' metrics. */
 export const postgresScrape = { name: clusterName, namespace, port: "metrics" } as const;
@@ -63,9 +60,6 @@ export function renderCluster(settings: PostgresSettings, isBackedUp = false) {
     ),
   };
 }
-
-/** The Secret that CloudNativePG makes for the superuser, whose password only backup jobs get. */
-export const superuserSecret = `${clusterName}-superuser`;
 
 /** Name of the Secret with the password of an app's role, beside the cluster. */
 export function accountSecret(app: string): string {

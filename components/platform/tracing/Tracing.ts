@@ -2,7 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { App } from "../../app/App";
 import { createGuardedNamespace } from "../../namespace/createGuard";
 import type { GuardSettings } from "../../namespace/renderGuard";
-import { inheritOptions } from "../../options";
+import { inheritOptions } from "../../shared/options";
 import { jaegerService, tracingNamespace, type TracingSettings } from "./jaeger";
 
 /** Trace storage: a single Jaeger pod that accepts spans over OTLP. */

@@ -2,7 +2,7 @@ import { stringify } from "yaml";
 import { imageReference, images } from "../../../catalogue/images";
 import type { Config } from "../../../config/schema";
 import type { AppSpec } from "../../app/spec";
-import { leastPrivilege } from "../../podSecurity";
+import { leastPrivilege } from "../../shared/podSecurity";
 
 /** Namespace of Jaeger. */
 export const tracingNamespace = "tracing";

@@ -2,7 +2,7 @@ import { charts } from "../../../catalogue/charts";
 import { flow, of, pods } from "../../../catalogue/network";
 import { quota } from "../../../catalogue/quotas";
 import type { Part } from "../part";
-import { serverOf } from "../../../config/addresses";
+import { serverOf } from "../../../config/values/addresses";
 import { metallb } from "../metallb/part";
 import { tracingAddresses } from "../tracing/jaeger";
 import { ingressAlerts } from "./alerts";

@@ -1,6 +1,6 @@
 import { charts } from "../../../catalogue/charts";
 import { headerMiddlewares, without } from "../../ingress/headers";
-import { resources } from "../resources";
+import { resources } from "../../shared/resources";
 
 /** Settings of Traefik. */
 export interface TraefikSettings {

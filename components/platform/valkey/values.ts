@@ -1,7 +1,7 @@
 import { charts } from "../../../catalogue/charts";
-import { resources } from "../resources";
-import { renderGate } from "../../backup/gate";
-import type { CopiedVolume } from "../../backup/settings";
+import { resources } from "../../shared/resources";
+import { renderAwaitContainer } from "../../backup/awaitContainer";
+import type { BackedUpVolume } from "../../backup/settings";
 import { pods } from "../../../catalogue/network";
 
 /** DNS name of Valkey's Service. */
@@ -11,7 +11,7 @@ export const valkeyHost = `valkey.${charts.valkey.namespace}.svc`;
 export const valkeyUsersSecret = "valkey-users";
 
 /** The volume that the chart makes. Its init container writes its configuration and a log there. */
-export const valkeyVolume: CopiedVolume = {
+export const valkeyVolume: BackedUpVolume = {
   app: "valkey",
   name: "valkey",
   tag: "valkey",
@@ -34,10 +34,10 @@ const timeoutSeconds = 5;
  * @param copied its volume, if that is backed up.
  * @see https://github.com/valkey-io/valkey-helm/blob/main/valkey/values.yaml
  */
-export function valkeyValues(requestedSize: string, rotated?: string, copied?: CopiedVolume) {
-  const gate = copied && renderGate(copied, "valkey-data", copied.user);
+export function valkeyValues(requestedSize: string, rotated?: string, volume?: BackedUpVolume) {
+  const awaiting = volume && renderAwaitContainer(volume, "valkey-data", volume.user);
   return {
-    ...(gate && { extraInitContainers: [gate.container], extraVolumes: [gate.volume] }),
+    ...(awaiting && { extraInitContainers: [awaiting.container], extraVolumes: [awaiting.volume] }),
     auth: {
       enabled: true,
       usersExistingSecret: valkeyUsersSecret,

@@ -1,8 +1,8 @@
 import { randomBytes } from "node:crypto";
 import { dirname } from "node:path";
 import { z } from "zod";
-import { type Fields, isUnknown, plainValue } from "../../../operations/lib/programValues";
-import { type Finished, run } from "../../../components/run";
+import { type Fields, isUnknown, plainValue } from "../../../operations/lib/program/values";
+import { type Finished, run } from "../../../components/shared/run";
 import type { Log, ResourceType } from "./provider";
 import { type Connection, runOnHost } from "./ssh";
 

@@ -6,7 +6,7 @@ import { PluginInfo } from "@pulumi/pulumi/proto/plugin_pb";
 import * as rpc from "@pulumi/pulumi/proto/provider_pb";
 import { Empty } from "google-protobuf/google/protobuf/empty_pb";
 import { type JavaScriptValue, Struct } from "google-protobuf/google/protobuf/struct_pb";
-import type { Fields } from "../../../operations/lib/programValues";
+import type { Fields } from "../../../operations/lib/program/values";
 import { unary } from "./unary";
 
 /** Shows a line beside the resource in the CLI's output. */

@@ -1,6 +1,6 @@
 import { randomInt, randomUUID } from "node:crypto";
 import { hash } from "bcryptjs";
-import { type Fields, markSecret } from "../../../operations/lib/programValues";
+import { type Fields, markSecret } from "../../../operations/lib/program/values";
 import type { ResourceType } from "./provider";
 
 async function password(inputs: Fields) {

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { shellQuote } from "../../../components/remote/render";
 import { withPrivateFolder } from "../../../components/remote/privateFolder";
-import { type Finished, run } from "../../../components/run";
+import { type Finished, run } from "../../../components/shared/run";
 import { endOptions, knownHostLine, proxyOptions } from "../../../components/remote/openSsh";
 
 /** The `connection` of `command.remote`, with the SDK's defaults filled in. */

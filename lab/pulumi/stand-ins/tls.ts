@@ -2,8 +2,8 @@ import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { withPrivateFolder } from "../../../components/remote/privateFolder";
-import { type Fields, markSecret } from "../../../operations/lib/programValues";
-import { outputOf } from "../../../components/run";
+import { type Fields, markSecret } from "../../../operations/lib/program/values";
+import { outputOf } from "../../../components/shared/run";
 import type { ResourceType } from "./provider";
 
 function create({ algorithm }: Fields) {

@@ -4,7 +4,7 @@ import { pods } from "../../../catalogue/network";
 import type { DatabaseServer } from "../../../catalogue/services";
 import { accountName } from "../../../components/platform/mariadb/renderMariadb";
 import { shellQuote } from "../../../components/remote/render";
-import type { Kubectl } from "../../lib/kubectl";
+import type { Kubectl } from "../../lib/kubectl/kubectl";
 import { type OldContainer, onOldHost, stream } from "./oldHost";
 
 /** A database that moves. */

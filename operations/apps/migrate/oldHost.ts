@@ -1,7 +1,7 @@
 import type { DatabaseServer } from "../../../catalogue/services";
 import { shellQuote } from "../../../components/remote/render";
-import { outputOf } from "../../../components/run";
-import { appNameOf } from "../import/names";
+import { outputOf } from "../../../components/shared/run";
+import { appNameOf } from "../../import/translate/names";
 
 /** What Podman and Docker both tell of a container. */
 interface Inspected {

@@ -2,10 +2,10 @@ import { dirname, posix } from "node:path";
 import type { apps, batch, core } from "@pulumi/kubernetes/types/output";
 import { imageReference, images } from "../../../catalogue/images";
 import { mediaClaim } from "../../../components/media/mediaSettings";
-import { leastPrivilege, runtimeSeccomp } from "../../../components/podSecurity";
+import { leastPrivilege, runtimeSeccomp } from "../../../components/shared/podSecurity";
 import { shellQuote } from "../../../components/remote/render";
-import { writableFiles } from "../../../config/appContainer";
-import { wholeOutput } from "../../lib/kubectl";
+import { writableFiles } from "../../../config/apps/container";
+import { wholeOutput } from "../../lib/kubectl/kubectl";
 import type { RunningApp } from "../findApp";
 import { type OldContainer, onOldHost, quoted, stream } from "./oldHost";
 

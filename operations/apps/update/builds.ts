@@ -1,5 +1,5 @@
-import { configOf, summaryOf } from "../../registry/manifests";
-import { Missing } from "../../registry/repository";
+import { configOf, summaryOf } from "../../lib/registry/manifests";
+import { Missing } from "../../lib/registry/repository";
 import type { AskRepository } from "./mirrors";
 import { compareReleases, type Version, versionOf } from "./tags";
 

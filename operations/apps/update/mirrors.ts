@@ -1,9 +1,9 @@
 import type { Registries } from "../../../components/k3s/registries";
-import { withoutAlias } from "../../registry/imageName";
-import type { Logins } from "../../registry/logins";
-import { NoImage } from "../../registry/manifests";
-import { Missing, problemOf, type Repository, repositoryAt } from "../../registry/repository";
-import { registryUrl } from "../../registry/requests";
+import { withoutAlias } from "../../lib/registry/imageName";
+import type { Logins } from "../../lib/registry/logins";
+import { NoImage } from "../../lib/registry/manifests";
+import { Missing, problemOf, type Repository, repositoryAt } from "../../lib/registry/repository";
+import { registryUrl } from "../../lib/registry/requests";
 
 /** Asks the first server that answers for a repository. Its error names the problem of each. */
 export type AskRepository = <T>(question: (repository: Repository) => Promise<T>) => Promise<T>;

@@ -1,5 +1,5 @@
-import { postgresMajor, postgresUpgrade } from "../../../config/postgresImages";
-import { partsOf } from "../../registry/imageName";
+import { postgresMajor, postgresUpgrade } from "../../../config/apps/postgresImages";
+import { partsOf } from "../../lib/registry/imageName";
 import { type Builds, buildsOf, daysApart } from "./builds";
 import type { repositoriesOf } from "./mirrors";
 import { programOf } from "./programs";

@@ -1,5 +1,5 @@
 // All that `apps update` knows of single programs, from their makers' upgrade guides.
-import { kindOfImage } from "../../../config/databaseImages";
+import { kindOfImage } from "../../../config/apps/databaseImages";
 
 /** How a program must be upgraded, where that differs from "one major version at a time". */
 export interface Program {

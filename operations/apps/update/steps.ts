@@ -1,4 +1,4 @@
-import { postgresMajor, postgresUpgrade } from "../../../config/postgresImages";
+import { postgresMajor, postgresUpgrade } from "../../../config/apps/postgresImages";
 import { type Program, programOf } from "./programs";
 import { compareReleases, type Version } from "./tags";
 

@@ -1,9 +1,9 @@
-import { appsNamespace } from "../../../components/app/ownAppSpec";
 import { isAdopted, mediaAppSettings } from "../../../components/media/mediaSettings";
-import { containerPath, containersOf } from "../../../config/apps";
-import { postgresFolders } from "../../../config/postgresImages";
+import { containerPath, containersOf } from "../../../config/apps/schema";
+import { postgresFolders } from "../../../config/apps/postgresImages";
 import type { Config } from "../../../config/schema";
-import { nodeOf } from "../../../config/sites";
+import { nodeOf } from "../../../config/rules/sites";
+import { appsNamespace } from "../../../catalogue/network";
 
 /** A container with its image. */
 export interface Use {

@@ -5,7 +5,7 @@ import { type ComponentResourceOptions, output } from "@pulumi/pulumi";
 import { App, type AppArgs } from "../../../components/app/App";
 import { type GivenSpec, withDefaults } from "../../../components/app/spec";
 import { ClusterProvider } from "../../../components/cluster/ClusterProvider";
-import { runInProcess } from "../../../operations/lib/program";
+import { runInProcess } from "../../../operations/lib/program/inProcess";
 
 const hello = { namespace: "web", image: "example.org/hello:1.2.3" };
 

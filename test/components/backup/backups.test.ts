@@ -10,11 +10,11 @@ import { repositoryAt } from "../../../components/backup/repository";
 import type { AppBackupSettings } from "../../../components/backup/settings";
 import { wiringSpec } from "../../../components/media/renderWiring";
 import { accountSpec } from "../../../components/platform/mariadb/renderMariadb";
-import { backupSchedule } from "../../../config/apps";
+import { backupSchedule } from "../../../config/apps/schema";
 import { configSchema } from "../../../config/schema";
-import { appBackupPlaces } from "../../../stacks/appBackups";
 import { matchesGoldenYaml } from "../../support/golden";
 import { existingCluster, hostRow, ownCluster } from "../../support/program";
+import { backupsByNamespace } from "../../../components/workloads/backups";
 
 const s3 = { endpoint: "https://s3.example.org", bucket: "bramble", prefix: "home" };
 const ssh = {
@@ -29,7 +29,7 @@ const nfs = { server: "nas.lan", path: "/export/copies" };
 
 function settingsFor(ops: object, more: object = {}): AppBackupSettings | undefined {
   const config = configSchema.parse({ ...ownCluster, ops: { appBackups: ops }, ...more });
-  return appBackupPlaces(config)[0]?.settings;
+  return backupsByNamespace(config)[0]?.settings;
 }
 
 function wanted(ops: object, more?: object): AppBackupSettings {
@@ -59,12 +59,14 @@ describe("copies of the apps' configurations", () => {
     };
     const notes = { image: "acme/notes:1", volumes, user: 999, uses: ["postgres"] };
     const config = { ...ownCluster, media: { enabled: false }, apps: { notes }, ops: {} };
-    const places = appBackupPlaces(configSchema.parse({ ...config, ops: { appBackups: { ssh } } }));
+    const places = backupsByNamespace(
+      configSchema.parse({ ...config, ops: { appBackups: { ssh } } }),
+    );
     const [databases, own, ...more] = places.map(({ settings }) => settings);
     assert.ok(databases && own);
     assert.equal(more.length, 0);
     assert.deepEqual(
-      [databases, own].flatMap(({ copied }) => copied.map(({ tag }) => tag)),
+      [databases, own].flatMap(({ backedUp }) => backedUp.map(({ tag }) => tag)),
       ["postgres-notes", "apps.notes-data", "apps.notes-shared"],
     );
     matchesGoldenYaml("ops/app-backups-own.yaml", [
@@ -146,7 +148,7 @@ describe("copies of the apps' configurations", () => {
       diary: { ...row, formerly: "notes", backupSchedule: "hourly" },
       wiki: { ...row, backupSchedule: "15 */6 * * *" },
     };
-    const jobs = appBackupPlaces(
+    const jobs = backupsByNamespace(
       configSchema.parse({ ...ownCluster, media: { enabled: false }, apps }),
     ).flatMap(({ settings }) => renderBackups(settings));
     assert.deepEqual(
@@ -189,7 +191,7 @@ describe("copies of the apps' configurations", () => {
 
   it("are made beside the app, since locks in shared memory end at the node", () => {
     const settings = wanted({ s3 });
-    settings.copied.forEach(({ app }, index) => {
+    settings.backedUp.forEach(({ app }, index) => {
       const text = JSON.stringify(renderBackup(settings, index));
       assert.match(text, new RegExp(`"podAffinity":.*"app.kubernetes.io/name":"${app}"`));
     });
@@ -197,9 +199,9 @@ describe("copies of the apps' configurations", () => {
 
   it("follow one another, so that none waits for another's lock", () => {
     const settings = wanted({ s3, hour: 23 });
-    const times = settings.copied.map((_, index) => renderBackup(settings, index).spec.schedule);
+    const times = settings.backedUp.map((_, index) => renderBackup(settings, index).spec.schedule);
     assert.deepEqual(times.slice(0, 2), ["0 23 * * *", "5 23 * * *"]);
-    assert.equal(new Set(times).size, settings.copied.length);
+    assert.equal(new Set(times).size, settings.backedUp.length);
     assert.equal(renderVerify(settings).spec.schedule, "40 2 * * 0");
   });
 

@@ -10,7 +10,7 @@ import {
   recoveryKeyMistakes,
   tidyKey,
   writeKeyring,
-} from "../../../config/keyring";
+} from "../../../config/stored/keyring";
 import { withFolder } from "../../support/folders";
 import { find, ownCluster, plausibleOutputs, runProgram } from "../../support/program";
 

@@ -14,8 +14,8 @@ const gate = { name: "await-data-0", env: [{ name: "WAITS_FOR", value: "apps.not
 const pods = {
   items: [{ metadata: {}, spec: { containers: [], initContainers: [gate] }, status: {} }],
 };
-const things = [{ app: "notes", tag: "apps.notes-data", namespace: "apps", isAwaited: true }];
-const notes = { restorer: "restorer", things, since: 0, tell: () => undefined };
+const backedUp = [{ app: "notes", tag: "apps.notes-data", namespace: "apps", isAwaited: true }];
+const notes = { restorer: "restorer", backedUp, since: 0, tell: () => undefined };
 
 /** Waits for a cluster whose answers depend on the second; without answers, its API is away. */
 async function waitFor(
@@ -107,7 +107,10 @@ describe("what `pulumi up` says of the data", () => {
   });
 
   it("is nothing before a database has been compared with its backups", async () => {
-    const observed = { ...notes, things: things.map((one) => ({ ...one, tag: "postgres-notes" })) };
+    const observed = {
+      ...notes,
+      backedUp: backedUp.map((one) => ({ ...one, tag: "postgres-notes" })),
+    };
     const waits = async (data: object) =>
       (await unfinished(apiWith({ ledger: { data } }), observed)).length;
     assert.deepEqual([await waits({}), await waits({ "compared.postgres-notes": "true" })], [1, 0]);

@@ -3,8 +3,8 @@ import fc from "fast-check";
 import { jobFrom } from "../../../components/backup/restorer/jobs.ts";
 import type { CronJob } from "../../../components/backup/restorer/objects.ts";
 import { configSchema } from "../../../config/schema";
-import { dataPlaces } from "../../../stacks/appBackups";
 import { find, hostRow, ownCluster, plausibleOutputs, runProgram } from "../../support/program";
+import { dataNamespaces } from "../../../components/workloads/backups";
 
 const apps = { notes: { image: "acme/notes:1", volumes: { "/data": { size: "1Gi" } } } };
 const sections = { ...ownCluster, media: { enabled: false }, apps };
@@ -49,7 +49,7 @@ describe("the places of the backups", () => {
   it("do not depend on the order of the hosts", () => {
     const hosts = [1, 2, 3, 4, 10].map((number) => hostRow(number, "server"));
     const placesOf = (rows: object[]) =>
-      dataPlaces(configSchema.parse({ ...sections, hosts: rows }));
+      dataNamespaces(configSchema.parse({ ...sections, hosts: rows }));
     const orders = fc.shuffledSubarray(hosts, { minLength: hosts.length });
     const property = fc.property(orders, (rows) => {
       assert.deepEqual(placesOf(rows), placesOf(hosts));

@@ -4,8 +4,8 @@ import { type Action, jobFrom } from "../../../components/backup/restorer/jobs.t
 import type { CronJob, Ledger, Pod } from "../../../components/backup/restorer/objects.ts";
 import { judge, type Listing, reconciler } from "../../../components/backup/restorer/reconcile.ts";
 import { configSchema } from "../../../config/schema";
-import { dataPlaces } from "../../../stacks/appBackups";
 import { needsOf, ownCluster, runProgram } from "../../support/program";
+import { dataNamespaces } from "../../../components/workloads/backups";
 
 const notes = {
   image: "acme/notes:1",
@@ -19,7 +19,7 @@ const sections = {
   apps: { notes },
   ops: { appBackups: { nfs: { server: "nas.lan", path: "/copies" } } },
 };
-const rendered = dataPlaces(configSchema.parse(sections)).flatMap((one) => [
+const rendered = dataNamespaces(configSchema.parse(sections)).flatMap((one) => [
   ...renderBackups(one),
   renderVerify(one),
 ]);
@@ -365,7 +365,9 @@ describe("the restorer", () => {
 
   const planned = (apps: object) =>
     JSON.parse(
-      JSON.stringify(dataPlaces(configSchema.parse({ ...sections, apps })).flatMap(renderBackups)),
+      JSON.stringify(
+        dataNamespaces(configSchema.parse({ ...sections, apps })).flatMap(renderBackups),
+      ),
     ) as CronJob[];
 
   it("fills a database of MariaDB whose pod has looked for it in vain", async () => {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { run } from "../../../components/run";
+import { run } from "../../../components/shared/run";
 import { withFolder } from "../../support/folders";
 
 const script = readFileSync(join(__dirname, "../../../components/backup/store-keys.sh"), "utf8");

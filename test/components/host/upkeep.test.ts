@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { hoursOf, upkeepArgs } from "../../../components/host/requirements";
-import { parseConfig } from "../../../config/parse";
+import { parseConfig } from "../../../config/read/parse";
 
 describe("the window of updates", () => {
   for (const [window, hours] of [

@@ -3,7 +3,7 @@ import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { json } from "node:stream/consumers";
 import { recordProgram } from "../../../components/ingress/dnsRecord";
-import { type Finished, run } from "../../../components/run";
+import { type Finished, run } from "../../../components/shared/run";
 import { find, ownCluster, runProgram } from "../../support/program";
 
 interface DnsEntry {

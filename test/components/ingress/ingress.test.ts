@@ -16,15 +16,15 @@ import {
 } from "../../../components/ingress/renderIngress";
 import { mediaAppSettings } from "../../../components/media/mediaSettings";
 import { routes as rows } from "../../../components/platform/parts";
-import { parseConfig } from "../../../config/parse";
-import { ingressSettings } from "../../../stacks/ingress";
+import { parseConfig } from "../../../config/read/parse";
+import { ingressSettings } from "../../../components/workloads/routes";
 import { matchesGoldenYaml } from "../../support/golden";
 import { mediaConfig } from "../../support/media";
 
 const byStar: IngressSettings = {
   domain: "home.example.org",
   certificates: { kind: "wildcard", issuer: "bramble-ca" },
-  gate: { type: "basic", user: "admin", generation: 1 },
+  gate: { type: "basic", user: "admin", rotation: 1 },
 };
 const byHost: IngressSettings = {
   ...byStar,

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { K3sCluster, type K3sClusterArgs } from "../../../components";
-import { runInProcess, withoutStackTraces } from "../../../operations/lib/program";
+import { runInProcess, withoutStackTraces } from "../../../operations/lib/program/inProcess";
 
 const argsOf = (name: string): K3sClusterArgs => ({
   hosts: [{ name, address: "10.77.0.11", role: "server" }],

@@ -4,7 +4,7 @@ import { chmodSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { signedImageFiles } from "../../../components/k3s/signedImages";
 import { scriptText } from "../../../components/remote/scripts";
-import type { SignedImages } from "../../../config/k3s";
+import type { SignedImages } from "../../../config/sections/k3s";
 import { withFolder } from "../../support/folders";
 
 const key = "-----BEGIN PUBLIC KEY-----\nMFkw\n-----END PUBLIC KEY-----\n";

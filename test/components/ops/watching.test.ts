@@ -6,7 +6,7 @@ import { renderServiceAccount } from "../../../components/app/renderPod";
 import { renderDeployment } from "../../../components/app/renderWorkloads";
 import { statusPageConfig, statusPageService } from "../../../components/ops/statusPage";
 import { type Config, configSchema } from "../../../config/schema";
-import { appRoutes, platformRoutes } from "../../../stacks/ingress";
+import { appRoutes, platformRoutes } from "../../../components/workloads/routes";
 import { matchesGoldenYaml } from "../../support/golden";
 import { ownCluster } from "../../support/program";
 

@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { HostTarget } from "../../../components/remote/connection";
 import { installScripts, remoteFile, remoteScript } from "../../../components/remote/remoteScript";
 import { scriptRevision, scriptsDigest } from "../../../components/remote/scripts";
-import { type Registration, runInProcess } from "../../../operations/lib/program";
+import { type Registration, runInProcess } from "../../../operations/lib/program/inProcess";
 
 const host: HostTarget = {
   name: "pi-1",

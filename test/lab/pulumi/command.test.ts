@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { command as types } from "../../../lab/pulumi/stand-ins/command";
 import { diffOf } from "../../../lab/pulumi/stand-ins/provider";
-import { type Fields, markSecret } from "../../../operations/lib/programValues";
+import { type Fields, markSecret } from "../../../operations/lib/program/values";
 
 const secret = "canary-3f1c9a";
 

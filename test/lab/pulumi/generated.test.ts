@@ -4,7 +4,7 @@ import { momentOf } from "../../../components/platform/argocd/ArgoCd";
 import { diffOf } from "../../../lab/pulumi/stand-ins/provider";
 import { random } from "../../../lab/pulumi/stand-ins/random";
 import { tls } from "../../../lab/pulumi/stand-ins/tls";
-import { plainValue, secretPaths } from "../../../operations/lib/programValues";
+import { plainValue, secretPaths } from "../../../operations/lib/program/values";
 
 describe("the stand-ins for the providers random and tls", () => {
   it("draw a secret password of the wanted characters, with its hash", async () => {

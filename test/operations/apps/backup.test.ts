@@ -3,8 +3,8 @@ import { configSchema } from "../../../config/schema";
 import { backupAppConfigs, verifyAppConfigs } from "../../../operations/apps/backup";
 import type { RunningApp } from "../../../operations/apps/findApp";
 import { restoreAppConfig } from "../../../operations/apps/restore";
-import type { Kubectl } from "../../../operations/lib/kubectl";
-import { recordsOf } from "../../../operations/lib/records";
+import type { Kubectl } from "../../../operations/lib/kubectl/kubectl";
+import { recordsOf } from "../../../operations/lib/records/records";
 import {
   backedUp,
   type FakeStack,

@@ -8,9 +8,9 @@ import {
   printBackups,
 } from "../../../operations/apps/backups";
 import { downloadApp } from "../../../operations/apps/download";
-import type { Kubectl } from "../../../operations/lib/kubectl";
-import { dataPlaces } from "../../../stacks/appBackups";
+import type { Kubectl } from "../../../operations/lib/kubectl/kubectl";
 import { ownCluster } from "../../support/program";
+import { dataNamespaces } from "../../../components/workloads/backups";
 
 const [files, rows] = ["apps.notes-data", "postgres-notes"];
 
@@ -56,7 +56,7 @@ describe("bramble apps backups", () => {
       ops: { appBackups: { nfs: { server: "nas.lan", path: "/copies" } } },
     });
     const answers: Record<string, unknown> = {
-      "get cronjob": dataPlaces(config).map(renderVerify)[0],
+      "get cronjob": dataNamespaces(config).map(renderVerify)[0],
       "get --raw": { metadata: {}, status: { conditions: [{ type: "Complete", status: "True" }] } },
     };
     const kubectl: Kubectl = (args) =>

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { parse, stringify } from "yaml";
 import { configSchema } from "../../../config/schema";
 import { judgeCanary } from "../../../operations/apps/canary";
-import type { Kubectl } from "../../../operations/lib/kubectl";
+import type { Kubectl } from "../../../operations/lib/kubectl/kubectl";
 import { withFolder } from "../../support/folders";
 
 /** Requests, errors and seconds, as Prometheus has them. */

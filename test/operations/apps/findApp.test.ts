@@ -7,7 +7,7 @@ import { openApp } from "../../../operations/apps/podCommands";
 import { explainApp } from "../../../operations/apps/debug";
 import { rollBack } from "../../../operations/apps/rollback";
 import { findWorkload, type RunningApp } from "../../../operations/apps/findApp";
-import type { Kubectl, StoredObject } from "../../../operations/lib/kubectl";
+import type { Kubectl, StoredObject } from "../../../operations/lib/kubectl/kubectl";
 import { FakeApi } from "../../support/cluster/FakeApi";
 import { withFolder } from "../../support/folders";
 

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { parseConfig } from "../../../config/parse";
+import { parseConfig } from "../../../config/read/parse";
 import {
   renderAccess,
   renderApps,

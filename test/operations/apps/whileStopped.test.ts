@@ -2,9 +2,9 @@ import assert from "node:assert/strict";
 import { renderBackups } from "../../../components/backup/renderJobs";
 import { configSchema } from "../../../config/schema";
 import { whileStopped } from "../../../operations/apps/whileStopped";
-import { dataPlaces } from "../../../stacks/appBackups";
 import { FakeApi, type Stored } from "../../support/cluster/FakeApi";
 import { ownCluster } from "../../support/program";
+import { dataNamespaces } from "../../../components/workloads/backups";
 
 const config = configSchema.parse({
   ...ownCluster,
@@ -110,7 +110,7 @@ describe("an app whose data is replaced", () => {
       [0, 2],
       [2, 2],
     ]);
-    const [job] = dataPlaces(config)
+    const [job] = dataNamespaces(config)
       .filter(({ namespace }) => namespace === "wiki")
       .flatMap(renderBackups);
     cluster.put("cronjobs", job as Stored);

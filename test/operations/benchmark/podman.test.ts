@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { importApps } from "../../../operations/apps/import/import";
-import { readStackConfig } from "../../../operations/lib/stackFile";
+import { importApps } from "../../../operations/import/import";
+import { readStackConfig } from "../../../operations/lib/stackFile/read";
 import {
   type Benchmark,
   benchmarkApps,

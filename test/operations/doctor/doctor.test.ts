@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { parseConfig } from "../../../config/parse";
+import { parseConfig } from "../../../config/read/parse";
 import { span } from "../../../operations/doctor/check";
 import { examine } from "../../../operations/doctor/doctor";
 import { exitCodeOf, renderExamined } from "../../../operations/doctor/report";

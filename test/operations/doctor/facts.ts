@@ -1,8 +1,9 @@
 import assert from "node:assert/strict";
-import { parseConfig } from "../../../config/parse";
+import { parseConfig } from "../../../config/read/parse";
 import type { Config, HostConfig } from "../../../config/schema";
-import { inspectionOf, type InspectedHost, parseFacts } from "../../../operations/lib/inspect";
+import { type InspectedHost, inspectionOf } from "../../../operations/lib/inspect/inspect";
 import { ownCluster } from "../../support/program";
+import { parseFacts } from "../../../operations/lib/inspect/facts";
 
 const version = "v1.36.4+k3s1";
 

@@ -4,10 +4,10 @@ import { createServer, type Server } from "node:https";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { parseConfig } from "../../../config/parse";
+import { parseConfig } from "../../../config/read/parse";
 import type { Config } from "../../../config/schema";
 import { ask, examineIngress, type Seen } from "../../../operations/doctor/ingressChecks";
-import { outputOf } from "../../../components/run";
+import { outputOf } from "../../../components/shared/run";
 import { ownCluster } from "../../support/program";
 
 function configOf(sections: object = {}): Config {

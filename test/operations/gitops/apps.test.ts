@@ -5,7 +5,7 @@ import { stringify } from "yaml";
 import { undelivered } from "../../../components/gitops/awaitApps";
 import { appObjects } from "../../../operations/gitops/appObjects";
 import { render } from "../../../operations/gitops/render";
-import type { Registration } from "../../../operations/lib/program";
+import type { Registration } from "../../../operations/lib/program/inProcess";
 import { withFolder } from "../../support/folders";
 import { existingCluster, ownCluster, plausibleOutputs, runProgram } from "../../support/program";
 

@@ -10,8 +10,8 @@ import {
   type HandoverTools,
 } from "../../../operations/gitops/handover";
 import { renderStack, writeFiles } from "../../../operations/gitops/render";
-import { recordsOf } from "../../../operations/lib/records";
-import { editStackFile } from "../../../operations/lib/stackFileEdit";
+import { recordsOf } from "../../../operations/lib/records/records";
+import { editStackFile } from "../../../operations/lib/stackFile/edit";
 import { existingCluster } from "../../support/program";
 
 const stack = "home";

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { deliveredKinds } from "../../../catalogue/kinds";
 import { mediaAppNames, mediaApps } from "../../../components/media/mediaApps";
-import { secretNames } from "../../../config/secrets";
+import { secretNames } from "../../../config/secrets/given";
 import { type GitObject, gitObjects } from "../../../operations/gitops/objects";
 import {
   changes,
@@ -13,9 +13,9 @@ import {
   renderStack,
   writeFiles,
 } from "../../../operations/gitops/render";
-import { projectDirectory } from "../../../operations/lib/stackFile";
 import { matchesGolden } from "../../support/golden";
 import { existingCluster, plausibleOutputs, runProgram } from "../../support/program";
+import { projectDirectory } from "../../../operations/lib/ownPackage";
 
 /** Files that stand for all: the list, one app, the claims. */
 const reviewed = /^(kustomization|radarr\/.*|shared\/persistentvolumeclaim-.*)\.yaml$/;

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import type { Config } from "../../../config/schema";
-import type { Finding } from "../../../operations/drift/finding";
+import type { Finding } from "../../../operations/cluster/drift/finding";
 import { bandOf, scoreOf, totalOf } from "../../../operations/gitops/score";
-import type { Registration } from "../../../operations/lib/program";
-import { readStackConfig } from "../../../operations/lib/stackFile";
+import type { Registration } from "../../../operations/lib/program/inProcess";
+import { readStackConfig } from "../../../operations/lib/stackFile/read";
 import { stackRegistrations } from "../../../operations/plan/plan";
 
 describe("the readiness score", () => {

@@ -6,7 +6,7 @@ import { parse } from "yaml";
 import { z } from "zod";
 import { card, type CardOptions } from "../../../operations/hosts/card";
 import type { OwnNetwork } from "../../../operations/lib/ownNetwork";
-import { readStackConfig, stackFilePath } from "../../../operations/lib/stackFile";
+import { readStackConfig, stackFilePath } from "../../../operations/lib/stackFile/read";
 import { withFakeStack } from "../../support/fakePulumi";
 import { withFolder } from "../../support/folders";
 import { makeSshKey, needsOpenSsh } from "../../support/openSsh";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { hasProblem, renderChecks } from "../../../operations/hosts/check";
-import { parseFacts } from "../../../operations/lib/inspect";
 import { configOf } from "../doctor/facts";
+import { parseFacts } from "../../../operations/lib/inspect/facts";
 
 const [first, second] = configOf().hosts;
 

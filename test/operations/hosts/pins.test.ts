@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { configSchema, type HostConfig } from "../../../config/schema";
 import { judge, pinEdits } from "../../../operations/hosts/pins";
-import { editStackText } from "../../../operations/lib/stackFileEdit";
+import { editStackText } from "../../../operations/lib/stackFile/edit";
 
 const ed25519 = { type: "ssh-ed25519", body: "A".repeat(68) };
 const other = { type: "ssh-ed25519", body: "B".repeat(68) };

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
-import type { HostKey } from "../../../operations/lib/hostKeys";
+import type { HostKey } from "../../../operations/lib/ssh/hostKeys";
 import { trust } from "../../../operations/hosts/trust";
-import { stackFilePath } from "../../../operations/lib/stackFile";
+import { stackFilePath } from "../../../operations/lib/stackFile/read";
 import { withFolder } from "../../support/folders";
 
 const key = (letter: string): HostKey => ({ type: "ssh-ed25519", body: letter.repeat(68) });

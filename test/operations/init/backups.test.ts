@@ -2,11 +2,11 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import { parse } from "yaml";
 import { backupWarning } from "../../../config/derived";
-import { parseGoYaml } from "../../../config/goYaml";
-import { parseConfig } from "../../../config/parse";
+import { parseGoYaml } from "../../../config/read/goYaml";
+import { parseConfig } from "../../../config/read/parse";
 import { askForBackups, backupEdits, backupPlace } from "../../../operations/init/backups";
 import { type Ask, stackTextFrom } from "../../../operations/init/stackText";
-import { editStackText } from "../../../operations/lib/stackFileEdit";
+import { editStackText } from "../../../operations/lib/stackFile/edit";
 
 const key = `ssh-ed25519 ${"A".repeat(68)}`;
 

@@ -3,8 +3,8 @@ import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, readFileSync, symlinkSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { init } from "../../../operations/init/init";
-import { ownPackage } from "../../../operations/lib/ownPackage";
-import { projectDirectory, readStackConfig } from "../../../operations/lib/stackFile";
+import { ownPackage, projectDirectory } from "../../../operations/lib/ownPackage";
+import { readStackConfig } from "../../../operations/lib/stackFile/read";
 import { withFiles } from "../../support/files";
 import { needsOpenSsh } from "../../support/openSsh";
 

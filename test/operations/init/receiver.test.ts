@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { receiverSecretMistakes } from "../../../config/secretValues";
+import { receiverSecretMistakes } from "../../../config/secrets/values";
 import { askForReceiver } from "../../../operations/init/receiver";
 
 const answering = (...answers: string[]) =>

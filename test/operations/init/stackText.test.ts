@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { parse } from "yaml";
 import { k3sDefaults } from "../../../catalogue/k3s";
-import { parseConfig } from "../../../config/parse";
+import { parseConfig } from "../../../config/read/parse";
 import { type Ask, stackTextFrom } from "../../../operations/init/stackText";
 import type { OwnNetwork } from "../../../operations/lib/ownNetwork";
-import { demandOf } from "../../../stacks/demand";
-import { compareMemory, hostMemory } from "../../../stacks/fit";
+import { demandOf } from "../../../components/capacity/demand";
+import { compareMemory, hostMemory } from "../../../components/capacity/fit";
 
 const home = { subnet: "192.168.1.0/24", gateway: "192.168.1.254", address: "192.168.1.77" };
 

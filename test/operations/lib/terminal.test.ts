@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { text } from "node:stream/consumers";
-import { projectDirectory } from "../../../operations/lib/stackFile";
+import { projectDirectory } from "../../../operations/lib/ownPackage";
 
 const program = `
 const { answerTo, runMain } = require("./operations/lib/terminal.ts");

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { stringify } from "yaml";
-import { addRecord, logRecord } from "../../../operations/lib/records";
+import { addRecord, logRecord } from "../../../operations/lib/records/records";
 import { recordSecrets } from "../../../operations/secrets/record";
 import { addNote, showLog } from "../../../operations/log/log";
 import { withFolder } from "../../support/folders";

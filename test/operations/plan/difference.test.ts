@@ -9,8 +9,7 @@ import { renderDifference, resourceLines } from "../../../operations/plan/differ
 import { changedValues } from "../../../operations/plan/flatten";
 import { renderMarkdown } from "../../../operations/plan/markdown";
 import { type Plan, planOf, type PlannedResource } from "../../../operations/plan/plan";
-import { runInProcess } from "../../../operations/lib/program";
-import { projectDirectory } from "../../../operations/lib/stackFile";
+import { runInProcess } from "../../../operations/lib/program/inProcess";
 import {
   existingCluster,
   kubeconfig,
@@ -19,6 +18,7 @@ import {
   runProgram,
   type Sections,
 } from "../../support/program";
+import { projectDirectory } from "../../../operations/lib/ownPackage";
 
 function resource(
   name: string,

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { symlinkSync } from "node:fs";
 import { join } from "node:path";
-import { projectDirectory } from "../../../operations/lib/stackFile";
 import { stackRegistrations } from "../../../operations/plan/plan";
 import { withFiles } from "../../support/files";
+import { projectDirectory } from "../../../operations/lib/ownPackage";
 
 const planOf = (files: Readonly<Record<string, string>>) =>
   withFiles({ "Pulumi.home.yaml": "config: { home:word: hello }", ...files }, (folder) => {

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { projectDirectory } from "../../../operations/lib/stackFile";
 import { readSecretOutput } from "../../../operations/secrets/read";
 import { showSecret } from "../../../operations/secrets/show";
 import { withFakeStack } from "../../support/fakePulumi";
+import { projectDirectory } from "../../../operations/lib/ownPackage";
 
 describe("reading a secret", () => {
   it("records who read which one, when and why, and not its value", () =>

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { readStackFile } from "../../../operations/lib/stackFile";
-import { inShortLines, stackText } from "../../../operations/lib/stackFileEdit";
+import { readStackFile } from "../../../operations/lib/stackFile/read";
+import { inShortLines, stackText } from "../../../operations/lib/stackFile/edit";
 import { writeWithSecrets } from "../../../operations/secrets/write";
 import { type FakeStack, withFakeStack } from "../../support/fakePulumi";
 

@@ -1,6 +1,6 @@
 import type { Api } from "../../../components/cluster/api";
 import type { Clock } from "../../../components/cluster/waiting";
-import type { Kubectl } from "../../../operations/lib/kubectl";
+import type { Kubectl } from "../../../operations/lib/kubectl/kubectl";
 
 export interface Stored {
   apiVersion?: string;

@@ -3,8 +3,8 @@ import { storageOf, type Template } from "../../../components/backup/changes/dep
 import { tagOf } from "../../../components/backup/restorer/jobs.ts";
 import type { PodSpec } from "../../../components/backup/restorer/objects.ts";
 import { starter, stoppedIn } from "../../../components/backup/restorer/stopped.ts";
-import type { Sparse } from "../../../components/cluster/objects";
 import { FakeApi, type Stored } from "./FakeApi";
+import type { Sparse } from "../../../components/shared/sparse";
 
 type Pod = Stored & { spec: NonNullable<Template["spec"]>; status: Sparse<core.v1.PodStatus> };
 

@@ -7,17 +7,17 @@ import { ChangeGuard } from "../../../components/backup/changes/ChangeGuard";
 import { readLedger, stoppedWaits } from "../../../components/backup/observe";
 import { Objects } from "../../../components/cluster/resume/objects";
 import { findRepairs } from "../../../components/cluster/resume/repair";
-import { type Inputs, keyOf, type Recorded } from "../../../components/cluster/resume/state";
+import { type Inputs, keyOf, type Recorded } from "../../../components/engine/past";
 import { Rollouts } from "../../../components/cluster/rollout/Rollouts";
 import type { Workload } from "../../../components/cluster/rollout/workloads";
 import { applicationOf } from "../../../components/gitops/renderAppsDelivery";
 import { configSchema } from "../../../config/schema";
 import type { RunningApp } from "../../../operations/apps/findApp";
-import { guardedStack } from "../../../stacks/changes";
 import { withFolder } from "../folders";
 import { ownCluster, plausibleOutputs, runProgram, type Sections } from "../program";
 import { pluralOf, type Process, type Stored } from "./FakeApi";
 import { FakeCluster, restorer } from "./FakeCluster";
+import { guardedStack } from "../../../components/workloads/declaredApps";
 
 const base = {
   ...ownCluster,

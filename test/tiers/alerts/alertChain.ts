@@ -6,7 +6,6 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { stringify } from "yaml";
-import type { AlertGroup } from "../../../components/platform/monitoring/alerts/all";
 import {
   type AlertingSettings,
   alertmanagerFiles,
@@ -16,6 +15,7 @@ import {
 } from "../../../components/platform/monitoring/alertmanagerConfig";
 import { monitoringValues } from "../../../components/platform/monitoring/values";
 import { alertTools } from "../../../lab/alertTools";
+import type { AlertGroup } from "../../../components/platform/monitoring/alerts/types";
 
 /** One message that a receiver got. */
 export interface Received {

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { alertGroups } from "../../../components/platform/monitoring/alerts/all";
+import { alertGroups } from "../../../components/alerting/alerts";
 import { parts } from "../../../components/platform/parts";
 import { alertRules } from "../../../components/platform/monitoring/alertmanagerConfig";
 import { alertTools, type AlertTool } from "../../../lab/alertTools";

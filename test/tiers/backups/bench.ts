@@ -3,12 +3,12 @@ import { spawnSync } from "node:child_process";
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { gateScript } from "../../../components/backup/gate";
+import { awaitScript } from "../../../components/backup/awaitContainer";
 import { ownerCapabilities } from "../../../components/backup/renderPod";
 import type { Outcome } from "../../../components/backup/restorer/jobs.ts";
-import { projectDirectory } from "../../../operations/lib/stackFile";
 import { databasePrefix, installDatabase, jobsPrefix, type ServerName } from "./programs";
 import { writeQuickKey } from "./quickKey";
+import { projectDirectory } from "../../../operations/lib/ownPackage";
 
 type Variables = Record<string, string>;
 
@@ -209,7 +209,7 @@ export class Bench {
     const patience = `sleep() { [ -z "$slept" ] || exit 1; slept=yes; echo "$LATER" >word; }`;
     return (
       this.spawn('busybox sh -c "$GATE" gate $V word', {
-        GATE: `${patience}\n${gateScript}`,
+        GATE: `${patience}\n${awaitScript}`,
         LATER: later,
       }).status === 0
     );

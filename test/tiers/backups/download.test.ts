@@ -4,10 +4,10 @@ import { renderVerify } from "../../../components/backup/renderJobs";
 import { configSchema } from "../../../config/schema";
 import { listBackups } from "../../../operations/apps/backups";
 import { download } from "../../../operations/apps/download";
-import { type Kubectl, kubectlWith } from "../../../operations/lib/kubectl";
-import { dataPlaces } from "../../../stacks/appBackups";
+import { type Kubectl, kubectlWith } from "../../../operations/lib/kubectl/kubectl";
 import { ownCluster } from "../../support/program";
 import { type Bench, checkpoint, killedApp, on, saved, scripts } from "./bench";
+import { dataNamespaces } from "../../../components/workloads/backups";
 
 const config = configSchema.parse({
   ...ownCluster,
@@ -56,7 +56,7 @@ function cluster(bench: Bench) {
   const [calls, printed] = [new Array<string>(), new Array<string>()];
   const conditions = ["Complete", "ContainersReady"].map((type) => ({ type, status: "True" }));
   const answers: Record<string, unknown> = {
-    cronjob: dataPlaces(config).map(renderVerify)[0],
+    cronjob: dataNamespaces(config).map(renderVerify)[0],
     "--raw": { metadata: {}, status: { conditions } },
     pods: { items: [{ status: { conditions } }] },
     "deployments,statefulsets,cronjobs": { items: [deployment] },

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, statSync, writeFileSync } from "node:fs";
-import { rescueCommands } from "../../../config/appServerRules";
+import { rescueCommands } from "../../../config/apps/serverRules";
 import { freePort } from "../../../operations/apps/podCommands";
 import { eventually } from "../support/eventually";
 import { inTurn } from "../support/order";

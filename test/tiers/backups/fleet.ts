@@ -10,9 +10,9 @@ import { reconciler } from "../../../components/backup/restorer/reconcile.ts";
 import type { Api } from "../../../components/cluster/api";
 import { scriptText } from "../../../components/remote/scripts";
 import { configSchema } from "../../../config/schema";
-import { appBackupPlaces } from "../../../stacks/appBackups";
 import { hostRow, ownCluster } from "../../support/program";
 import type { Bench } from "./bench";
+import { backupsByNamespace } from "../../../components/workloads/backups";
 
 export interface Host {
   name: string;
@@ -112,11 +112,11 @@ export class Fleet {
     this.bench.sh(`mkdir -p ${this.folder}`);
     this.render();
     const starts = await this.start();
-    const things = [{ app: "notes", tag, namespace: "apps", isAwaited: true }];
+    const backedUp = [{ app: "notes", tag, namespace: "apps", isAwaited: true }];
     const lines: string[] = [];
     await reportData(this.api, {
       restorer: "restorer",
-      things,
+      backedUp,
       since,
       tell: (line) => lines.push(line),
     });
@@ -190,7 +190,7 @@ export class Fleet {
       .map(nas)
       .filter((one) => !ignored.includes(nameOf(one)));
     if (destination) this.destinations.add(destination);
-    const all = appBackupPlaces(config, former).flatMap(({ settings }) => [
+    const all = backupsByNamespace(config, former).flatMap(({ settings }) => [
       ...renderBackups(settings),
       renderVerify(settings),
     ]);

@@ -5,7 +5,7 @@ import { existsSync, writeFileSync } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
 import { join } from "node:path";
 import { copyDatabase } from "../../../operations/apps/migrate/databases";
-import { kubectlWith } from "../../../operations/lib/kubectl";
+import { kubectlWith } from "../../../operations/lib/kubectl/kubectl";
 import { eventually } from "../support/eventually";
 import { inTurn } from "../support/order";
 import { Bench, checkpoint, scripts } from "./bench";

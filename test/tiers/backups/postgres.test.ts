@@ -2,14 +2,14 @@ import assert from "node:assert/strict";
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { writeFileSync } from "node:fs";
-import { projectDirectory } from "../../../operations/lib/stackFile";
 import { copyDatabase } from "../../../operations/apps/migrate/databases";
 import { freePort } from "../../../operations/apps/podCommands";
-import { kubectlWith } from "../../../operations/lib/kubectl";
+import { kubectlWith } from "../../../operations/lib/kubectl/kubectl";
 import { eventually } from "../support/eventually";
 import { inTurn } from "../support/order";
 import { Bench } from "./bench";
 import { postgresSchema } from "./schemas";
+import { projectDirectory } from "../../../operations/lib/ownPackage";
 
 describe("a database of PostgreSQL", () => {
   inTurn();

@@ -3,9 +3,9 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { freePort } from "../../../operations/apps/podCommands";
-import { projectDirectory } from "../../../operations/lib/stackFile";
 import { eventually } from "../support/eventually";
 import { type Bench, on, sftpServer } from "./bench";
+import { projectDirectory } from "../../../operations/lib/ownPackage";
 
 function save(bench: Bench, word: string, more = {}) {
   bench.sh(`echo ${word} >$V/file`);

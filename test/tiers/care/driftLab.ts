@@ -5,7 +5,7 @@ import { startRegistry } from "../../../lab/images/registry";
 import { chosenK3s, prepareForRealK3s } from "../../../lab/k3s";
 import { labConfig, labStack } from "../../../lab/settings";
 import { type Finished } from "../support/finish";
-import { type RecordOf, recordsOf } from "../../../operations/lib/records";
+import { type RecordOf, recordsOf } from "../../../operations/lib/records/records";
 import { program } from "../support/run";
 import { hostsOf } from "../support/hosts";
 

@@ -6,13 +6,13 @@ import { labFolder } from "../../../lab/folders";
 import { down, inside, type LabHost, sshKeyPath, up, wipe } from "../../../lab/hosts";
 import { chosenK3s, prepareForRealK3s } from "../../../lab/k3s";
 import { labConfig } from "../../../lab/settings";
-import { projectDirectory } from "../../../operations/lib/stackFile";
 import { passwordsOf, program, type ProgramResult } from "../support/run";
 import { type Finished } from "../support/finish";
-import { type ProvisioningRun, recordsOf } from "../../../operations/lib/records";
+import { type ProvisioningRun, recordsOf } from "../../../operations/lib/records/records";
 import { startRegistry } from "../../../lab/images/registry";
 import { cameBack, savedCluster } from "../support/saved";
 import { hostsOf } from "../support/hosts";
+import { projectDirectory } from "../../../operations/lib/ownPackage";
 
 /** A lab of its own: three servers, and a machine that takes their copies. */
 export const vaultLab = "bramble-vault";

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { parse } from "yaml";
 import { shellQuote } from "../../../components/remote/render";
-import type { Kubectl } from "../../../operations/lib/kubectl";
-import { issuePersonAccess } from "../../../operations/kubeconfig/person";
+import type { Kubectl } from "../../../operations/lib/kubectl/kubectl";
+import { issuePersonAccess } from "../../../operations/cluster/kubeconfig/person";
 import { kubectl as atServer, tryKubectl } from "./server";
 import { apply } from "./stack";
 

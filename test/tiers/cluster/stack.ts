@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { labFolder } from "../../../lab/folders";
-import { readStackFile } from "../../../operations/lib/stackFile";
+import { readStackFile } from "../../../operations/lib/stackFile/read";
 import { program, type ProgramResult } from "../support/run";
 import { kubectl, lab, list, startCluster, type Stored } from "./server";
 import { placeholderCharts } from "../support/charts";

@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { inspect, isDeepStrictEqual } from "node:util";
 import fc from "fast-check";
 import { installCompose } from "../../../lab/conda";
-import { readCompose } from "../../../operations/apps/import/compose/read";
-import { isFields } from "../../../operations/apps/import/compose/shapes";
+import { readCompose } from "../../../operations/import/compose/read";
+import { isFields } from "../../../operations/import/compose/shapes";
 import { withFiles } from "../../support/files";
 import { assignment, command, project, template, type Tree } from "./projects";
 

@@ -1,9 +1,9 @@
 import { imageReference, images } from "../../../catalogue/images";
 import { inside } from "../../../lab/hosts";
 import { packagedValues, unpackaged } from "../../../lab/settings";
-import { type StackEdits } from "../../../operations/lib/stackFileEdit";
+import { type StackEdits } from "../../../operations/lib/stackFile/edit";
 import { plainCanary } from "../../support/canaries";
-import { server } from "../pods/lab";
+import { server } from "../pods/support/lab";
 import { eventually } from "../support/eventually";
 import { finish } from "../support/finish";
 import { gitIn, repository, serveRepository } from "../support/git";

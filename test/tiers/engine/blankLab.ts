@@ -4,7 +4,7 @@ import { buildStandin } from "../../../lab/standin";
 import { givenSecrets } from "./leaks";
 import { createWorkspace, lab } from "./pulumi";
 import { startRegistry } from "../../../lab/images/registry";
-import { type InProcessConfig } from "../../../operations/lib/stackFile";
+import { type InProcessConfig } from "../../../operations/lib/stackFile/read";
 
 async function stackConfig(hosts: readonly LabHost[]): Promise<InProcessConfig> {
   const k3s = await buildStandin();

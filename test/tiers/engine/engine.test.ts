@@ -6,7 +6,7 @@ import { stack, lab, positionOf, stepsOf, type Workspace } from "./pulumi";
 import { bramble } from "../support/bramble";
 import { join } from "node:path";
 import { readFileSync, writeFileSync } from "node:fs";
-import { openRecovery } from "../../../config/recoveryFile";
+import { openRecovery } from "../../../config/stored/recoveryFile";
 import { hostsOf, remains } from "../support/hosts";
 import { succeeded } from "../support/finish";
 import { blankLab } from "./blankLab";

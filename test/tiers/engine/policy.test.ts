@@ -1,9 +1,10 @@
 import { strict as assert } from "node:assert";
-import { projectDirectory, readStackFile } from "../../../operations/lib/stackFile";
+import { readStackFile } from "../../../operations/lib/stackFile/read";
 import { hostRow } from "../../support/program";
 import { createWorkspace, type Finished, type Workspace } from "./pulumi";
 import { join } from "node:path";
 import { placeholderCharts } from "../support/charts";
+import { projectDirectory } from "../../../operations/lib/ownPackage";
 
 describe("the engine asks the policy pack", () => {
   let workspace: Workspace;

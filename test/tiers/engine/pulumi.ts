@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { stringify } from "yaml";
 import { inside } from "../../../lab/hosts";
-import { type InProcessConfig } from "../../../operations/lib/stackFile";
+import { type InProcessConfig } from "../../../operations/lib/stackFile/read";
 import { folderPlaces, type Place } from "../../support/searchPlaces";
 import { configureStack, pulumiEnvironment, stackFileOf } from "../../../lab/pulumi/stack";
 import { stackIn } from "../support/engine";

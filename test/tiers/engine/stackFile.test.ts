@@ -3,20 +3,21 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
-import { readValue } from "../../../config/parse";
-import { valueAt } from "../../../config/problems";
+import { readValue } from "../../../config/read/parse";
+import { valueAt } from "../../../config/problems/problems";
 import {
   configureStack,
   type LabStack,
   pulumi,
   pulumiEnvironment,
 } from "../../../lab/pulumi/stack";
-import { projectDirectory, readStackFile } from "../../../operations/lib/stackFile";
-import { inShortLines } from "../../../operations/lib/stackFileEdit";
+import { readStackFile } from "../../../operations/lib/stackFile/read";
+import { inShortLines } from "../../../operations/lib/stackFile/edit";
 import { writeWithSecrets } from "../../../operations/secrets/write";
 import { kubeconfig } from "../../support/program";
 import { rowOfTexts } from "../../support/texts";
 import { stackIn } from "../support/engine";
+import { projectDirectory } from "../../../operations/lib/ownPackage";
 
 const seed = Number(process.env["BRAMBLE_SEED"] ?? 1);
 

@@ -7,12 +7,12 @@ import { startRegistry } from "../../../lab/images/registry";
 import { configureStack, pulumiEnvironment } from "../../../lab/pulumi/stack";
 import { labConfig, labHostSpecs } from "../../../lab/settings";
 import { buildStandin } from "../../../lab/standin";
-import { projectDirectory } from "../../../operations/lib/stackFile";
 import { bramble } from "../support/bramble";
 import { stackIn } from "../support/engine";
 import { finish, succeeded } from "../support/finish";
 import { hostsOf } from "../support/hosts";
 import { lab, stack } from "./pulumi";
+import { projectDirectory } from "../../../operations/lib/ownPackage";
 
 const { asRoot } = hostsOf(lab);
 

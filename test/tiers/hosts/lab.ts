@@ -5,7 +5,7 @@ import { down, type LabHost, sshKeyPath, up, wipe } from "../../../lab/hosts";
 import { startRegistry } from "../../../lab/images/registry";
 import { type ChosenK3s, chosenK3s, prepareForRealK3s } from "../../../lab/k3s";
 import { labConfig } from "../../../lab/settings";
-import type { InProcessConfig } from "../../../operations/lib/stackFile";
+import type { InProcessConfig } from "../../../operations/lib/stackFile/read";
 import { type Hooks, program, type ProgramResult } from "../support/run";
 import { hostsOf } from "../support/hosts";
 

@@ -1,6 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { inside } from "../../../lab/hosts";
-import type { Registration } from "../../../operations/lib/program";
+import type { Registration } from "../../../operations/lib/program/inProcess";
 import { addressOf, asRoot, lab, tryOn } from "./lab";
 
 /**

@@ -4,9 +4,9 @@ import { readlinkSync } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
 import { join } from "node:path";
 import { cached, digestOf, folderFor } from "../../../lab/cache";
-import { projectDirectory } from "../../../operations/lib/stackFile";
 import { eventually } from "../support/eventually";
 import { finish, succeeded } from "../support/finish";
+import { projectDirectory } from "../../../operations/lib/ownPackage";
 
 const mirror = "http://deb.debian.org";
 

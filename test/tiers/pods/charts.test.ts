@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { inTurn } from "../support/order";
-import { addChart, missingImage, setRelease } from "./hookedChart";
-import { kubectl, pulumi, up } from "./lab";
-import { oneServerIsUp } from "./oneServer/lab";
+import { addChart, missingImage, setRelease } from "./support/hookedChart";
+import { kubectl, pulumi, up } from "./support/lab";
+import { oneServerIsUp } from "./support/oneServer/lab";
 
 const notFound = (name: string) => new RegExp(`hooked/${name} does not start: \\w*ImagePull`);
 

@@ -8,8 +8,8 @@ import { buildLayer } from "../../../lab/images/layers";
 import { eventually } from "../support/eventually";
 import { finish, succeeded } from "../support/finish";
 import { inTurn } from "../support/order";
-import { openBrowser } from "./browser";
-import { inApp, loseVolume } from "./diary";
+import { openBrowser } from "./support/browser";
+import { inApp, loseVolume } from "./support/diary";
 import {
   assertNoClearSecret,
   domain,
@@ -18,8 +18,8 @@ import {
   ingress,
   password,
   routed,
-} from "./imported";
-import { command, deploy, kubectl, lab, labIsUp, pulumi } from "./lab";
+} from "./support/imported";
+import { command, deploy, kubectl, lab, labIsUp, pulumi } from "./support/lab";
 
 const broker = "10.77.0.176";
 const blog = `https://wordpress.${domain}/`;

@@ -1,9 +1,9 @@
 import { strict as assert } from "node:assert";
 import { randomUUID } from "node:crypto";
 import { eventually } from "../support/eventually";
-import { inApp } from "./diary";
-import { assertNoClearSecret, firstRouted, importProjects, password } from "./imported";
-import { answer, asRoot, command, deploy, kubectl, labIsUp, pulumi } from "./lab";
+import { inApp } from "./support/diary";
+import { assertNoClearSecret, firstRouted, importProjects, password } from "./support/imported";
+import { answer, asRoot, command, deploy, kubectl, labIsUp, pulumi } from "./support/lab";
 
 const hosts = ["bramble-1", "bramble-2", "bramble-3", "bramble-4"];
 

@@ -3,13 +3,13 @@ import { chromium } from "playwright-core";
 import { mediaAppNames } from "../../../components/media/mediaApps";
 import { labUp } from "../../../lab/lab";
 import { pageAddress } from "../../../lab/services";
-import { inShortLines } from "../../../operations/lib/stackFileEdit";
+import { inShortLines } from "../../../operations/lib/stackFile/edit";
 import { eventually } from "../support/eventually";
 import { finish, succeeded } from "../support/finish";
 import { remains } from "../support/hosts";
 import { inTurn } from "../support/order";
-import { diary, guestbookPage, inApp, read, write } from "./diary";
-import { show } from "./drills";
+import { diary, guestbookPage, inApp, read, write } from "./support/diary";
+import { show } from "./support/drills";
 import {
   ask,
   askGuestbook,
@@ -27,8 +27,8 @@ import {
   upWithPreview,
   writeApps,
   writeSection,
-} from "./lab";
-import { holders, keys, releasedProgram, useThisCheckout } from "./release";
+} from "./support/lab";
+import { holders, keys, releasedProgram, useThisCheckout } from "./support/release";
 
 const release = "16f079b";
 

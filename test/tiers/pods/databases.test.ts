@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { parse } from "yaml";
 import { imageReference, images } from "../../../catalogue/images";
 import { chartImages } from "../../../lab/images/images";
-import { stackFilePath } from "../../../operations/lib/stackFile";
+import { stackFilePath } from "../../../operations/lib/stackFile/read";
 import {
   writeApps,
   deploy,
@@ -16,7 +16,7 @@ import {
   command,
   folder,
   kubectl,
-} from "./lab";
+} from "./support/lab";
 import { eventually } from "../support/eventually";
 import { inTurn } from "../support/order";
 

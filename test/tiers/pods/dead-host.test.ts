@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { mediaAppNames } from "../../../components/media/mediaApps";
 import { powerCut } from "../../../lab/hosts";
-import { inShortLines } from "../../../operations/lib/stackFileEdit";
+import { inShortLines } from "../../../operations/lib/stackFile/edit";
 import { eventually } from "../support/eventually";
-import { diary, asSuperuser, guestbookPage, read, write } from "./diary";
-import { deploy, asRoot, command, edit, lab, labIsUp, up } from "./lab";
-import { evacuate, fillDiary, onlyOn, show } from "./drills";
+import { diary, asSuperuser, guestbookPage, read, write } from "./support/diary";
+import { deploy, asRoot, command, edit, lab, labIsUp, up } from "./support/lab";
+import { evacuate, fillDiary, onlyOn, show } from "./support/drills";
 
 describe("data that comes back by itself", () => {
   before(async () => {

@@ -7,7 +7,7 @@ import { imageReference, images } from "../../../catalogue/images";
 import { labFolder } from "../../../lab/folders";
 import { inside, onPath } from "../../../lab/hosts";
 import { readLabStack } from "../../../lab/settings";
-import { editStackFile } from "../../../operations/lib/stackFileEdit";
+import { editStackFile } from "../../../operations/lib/stackFile/edit";
 import { finish } from "../support/finish";
 import { skipBecause } from "../support/skip";
 import {
@@ -22,8 +22,8 @@ import {
   lab,
   server,
   up,
-} from "./lab";
-import { runStep } from "./workflow";
+} from "./support/lab";
+import { runStep } from "./support/workflow";
 import { bramble } from "../support/bramble";
 import { chosenK3s } from "../../../lab/k3s";
 import { eventually } from "../support/eventually";

@@ -3,10 +3,10 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { inside } from "../../../lab/hosts";
-import { projectDirectory } from "../../../operations/lib/stackFile";
-import { labIsUp, answer, ask, deploy, folder, kubectl, lab, server } from "./lab";
+import { labIsUp, answer, ask, deploy, folder, kubectl, lab, server } from "./support/lab";
 import { labEnvironment } from "../../../lab/command";
 import { eventually } from "../support/eventually";
+import { projectDirectory } from "../../../operations/lib/ownPackage";
 
 const address = "10.77.0.173";
 

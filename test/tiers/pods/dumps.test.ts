@@ -1,8 +1,18 @@
 import assert from "node:assert/strict";
 import { storeImages } from "../../../lab/images/registry";
 import { inTurn } from "../support/order";
-import { inApp, placeOf } from "./diary";
-import { asRoot, command, deploy, kubectl, lab, labIsUp, pulumi, up, writeApps } from "./lab";
+import { inApp, placeOf } from "./support/diary";
+import {
+  asRoot,
+  command,
+  deploy,
+  kubectl,
+  lab,
+  labIsUp,
+  pulumi,
+  up,
+  writeApps,
+} from "./support/lab";
 
 const replaces = { repository: "docker.io/example/servers", tag: "1" };
 const image = `${replaces.repository}:${replaces.tag}`;

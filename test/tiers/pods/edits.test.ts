@@ -7,7 +7,7 @@ import { startService } from "../../../lab/services";
 import { eventually } from "../support/eventually";
 import { finish, succeeded } from "../support/finish";
 import { inTurn } from "../support/order";
-import { inApp } from "./diary";
+import { inApp } from "./support/diary";
 import {
   ask,
   edit,
@@ -19,8 +19,8 @@ import {
   upWithPreview,
   writeApps,
   writeSection,
-} from "./lab";
-import { oneServerIsUp } from "./oneServer/lab";
+} from "./support/lab";
+import { oneServerIsUp } from "./support/oneServer/lab";
 
 describe("edits of a stack", () => {
   inTurn();

@@ -2,11 +2,11 @@ import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { sshKeyPath, up as bootHosts, wipe } from "../../../lab/hosts";
-import { readStackConfig } from "../../../operations/lib/stackFile";
-import { inShortLines } from "../../../operations/lib/stackFileEdit";
-import { guestbookPage, read, write } from "./diary";
-import { asRoot, command, edit, folder, kubectl, lab, labIsUp, pulumi, stack } from "./lab";
-import { deployDiary, show } from "./drills";
+import { readStackConfig } from "../../../operations/lib/stackFile/read";
+import { inShortLines } from "../../../operations/lib/stackFile/edit";
+import { guestbookPage, read, write } from "./support/diary";
+import { asRoot, command, edit, folder, kubectl, lab, labIsUp, pulumi, stack } from "./support/lab";
+import { deployDiary, show } from "./support/drills";
 
 describe("a cluster whose hosts are all lost", () => {
   before(labIsUp);

@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { inShortLines } from "../../../operations/lib/stackFileEdit";
+import { inShortLines } from "../../../operations/lib/stackFile/edit";
 import { withFolder } from "../../support/folders";
 import { eventually } from "../support/eventually";
 import { inTurn } from "../support/order";
-import { counter, counterUrl, counts, pods, withoutBackup } from "./counter";
-import { inApp, loseVolume } from "./diary";
-import { keepersAnswer } from "./drills";
+import { counter, counterUrl, counts, pods, withoutBackup } from "./support/counter";
+import { inApp, loseVolume } from "./support/diary";
+import { keepersAnswer } from "./support/drills";
 import {
   answer,
   ask,
@@ -19,7 +19,7 @@ import {
   pulumi,
   up,
   upWithPreview,
-} from "./lab";
+} from "./support/lab";
 
 /** The error of a `pulumi up` that has to fail. */
 const failedUp = () =>

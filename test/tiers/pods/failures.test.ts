@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { inTurn } from "../support/order";
-import { answer, deploy, kubectl, server, up } from "./lab";
-import { oneServerIsUp } from "./oneServer/lab";
+import { answer, deploy, kubectl, server, up } from "./support/lab";
+import { oneServerIsUp } from "./support/oneServer/lab";
 
 const address = "10.77.0.171";
 const notes = (version: string, more: object = {}) => server(version, { address, ...more });

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { eventually } from "../support/eventually";
 import { inTurn } from "../support/order";
-import { guestbookPage } from "./diary";
-import { interruptUp } from "./interrupt";
-import { deploy, kubectl, up, writeApps, writeSection } from "./lab";
-import { oneServerIsUp } from "./oneServer/lab";
-import { notes, setValkey, stuck, valkey } from "./stuck";
+import { guestbookPage } from "./support/diary";
+import { interruptUp } from "./support/interrupt";
+import { deploy, kubectl, up, writeApps, writeSection } from "./support/lab";
+import { oneServerIsUp } from "./support/oneServer/lab";
+import { notes, setValkey, stuck, valkey } from "./support/stuck";
 
 describe("`up` that installs a release, or an address pool", () => {
   inTurn();

@@ -8,7 +8,7 @@ import { configureStack } from "../../../lab/pulumi/stack";
 import { labConfig, labHostSpecs, stackOf, unpackaged } from "../../../lab/settings";
 import { eventually } from "../support/eventually";
 import { inTurn } from "../support/order";
-import { inApp } from "./diary";
+import { inApp } from "./support/diary";
 import {
   askGuestbook,
   command,
@@ -20,8 +20,8 @@ import {
   pulumi,
   up,
   upWithPreview,
-} from "./lab";
-import { holders, keys, releasedProgram, useThisCheckout } from "./release";
+} from "./support/lab";
+import { holders, keys, releasedProgram, useThisCheckout } from "./support/release";
 
 const release = "2ccd8a2";
 

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { powerCut } from "../../../lab/hosts";
 import { inTurn } from "../support/order";
-import { asSuperuser, placeOf, read, write } from "./diary";
-import { awaitDiary, diaryIsBackedUp, loseVolume, show } from "./drills";
-import { asRoot, command, kubectl, lab, pulumi, up, writeSection } from "./lab";
+import { asSuperuser, placeOf, read, write } from "./support/diary";
+import { awaitDiary, diaryIsBackedUp, loseVolume, show } from "./support/drills";
+import { asRoot, command, kubectl, lab, pulumi, up, writeSection } from "./support/lab";
 
 describe("data after a destroy, with the hosts in another order", () => {
   let newest: Awaited<ReturnType<typeof read>>;

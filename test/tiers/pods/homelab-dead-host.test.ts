@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { mediaAppNames } from "../../../components/media/mediaApps";
 import { powerCut } from "../../../lab/hosts";
-import { inShortLines } from "../../../operations/lib/stackFileEdit";
-import { show } from "./drills";
-import { assertAllHave, doomed, moveIn, write } from "./homelab/moveIn";
-import { command, edit, kubectl, lab, up } from "./lab";
+import { inShortLines } from "../../../operations/lib/stackFile/edit";
+import { show } from "./support/drills";
+import { assertAllHave, doomed, moveIn, write } from "./support/homelab/moveIn";
+import { command, edit, kubectl, lab, up } from "./support/lab";
 
 describe("a homelab on one host", () => {
   moveIn();

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { storeImages } from "../../../lab/images/registry";
-import { miniflux, radicale, syncthing } from "./homelab/clients";
-import { homelabImages } from "./homelab/images";
-import { apps, assertAllHave, first, moveIn, online, write } from "./homelab/moveIn";
-import { command, edit, lab, up } from "./lab";
+import { miniflux, radicale, syncthing } from "./support/homelab/clients";
+import { homelabImages } from "./support/homelab/images";
+import { apps, assertAllHave, first, moveIn, online, write } from "./support/homelab/moveIn";
+import { command, edit, lab, up } from "./support/lab";
 
 describe("a homelab of Miniflux, Radicale and Syncthing", () => {
   moveIn();

@@ -1,6 +1,15 @@
 import assert from "node:assert/strict";
 import { eventually } from "../support/eventually";
-import { answer, ask, askGuestbook, deploy, gatePassword, kubectl, labIsUp, server } from "./lab";
+import {
+  answer,
+  ask,
+  askGuestbook,
+  deploy,
+  gatePassword,
+  kubectl,
+  labIsUp,
+  server,
+} from "./support/lab";
 
 /** Answers at two ports with the headers that it gets. */
 const echo = `

@@ -2,11 +2,11 @@ import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { inTurn } from "../support/order";
-import { guestbookPage } from "./diary";
-import { interruptUp } from "./interrupt";
-import { answer, deploy, folder, kubectl, pulumi, server, up, writeApps } from "./lab";
-import { oneServerIsUp } from "./oneServer/lab";
-import { address, notes, setValkey, stuck, valkey } from "./stuck";
+import { guestbookPage } from "./support/diary";
+import { interruptUp } from "./support/interrupt";
+import { answer, deploy, folder, kubectl, pulumi, server, up, writeApps } from "./support/lab";
+import { oneServerIsUp } from "./support/oneServer/lab";
+import { address, notes, setValkey, stuck, valkey } from "./support/stuck";
 
 const version = async () => (await answer(`http://${address}:8080/`)).split(" ")[0];
 const isSettled = () => pulumi(["preview", "--expect-no-changes"]);

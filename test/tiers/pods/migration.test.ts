@@ -8,7 +8,7 @@ import { onHost, sshKeyPath, up as bootHosts } from "../../../lab/hosts";
 import { registryUrl } from "../../../lab/images/registry";
 import { shellQuote } from "../../../components/remote/render";
 import { bramble } from "../support/bramble";
-import { labIsUp, stack, ask, deploy, folder, lab } from "./lab";
+import { labIsUp, stack, ask, deploy, folder, lab } from "./support/lab";
 import { labEnvironment } from "../../../lab/command";
 import { eventually } from "../support/eventually";
 

@@ -1,8 +1,7 @@
 import assert from "node:assert/strict";
 import { down } from "../../../lab/hosts";
 import { labUp } from "../../../lab/lab";
-import { outputOf } from "../../../components/run";
-import { projectDirectory } from "../../../operations/lib/stackFile";
+import { outputOf } from "../../../components/shared/run";
 import { inTurn } from "../support/order";
 import {
   asRoot,
@@ -13,9 +12,10 @@ import {
   lab,
   upWithPreview,
   labOptions,
-} from "./lab";
-import { guestbookPage } from "./diary";
-import { holders, keys, releasedProgram, useThisCheckout } from "./release";
+} from "./support/lab";
+import { guestbookPage } from "./support/diary";
+import { holders, keys, releasedProgram, useThisCheckout } from "./support/release";
+import { projectDirectory } from "../../../operations/lib/ownPackage";
 
 const release = "3d67fa1";
 

@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { chartArchive } from "../../../catalogue/charts";
 import { writeChart } from "../../../lab/charts/archive";
 import { inTurn } from "../support/order";
-import { folder, kubectl, pulumi, up, upWithPreview } from "./lab";
-import { oneServerIsUp } from "./oneServer/lab";
+import { folder, kubectl, pulumi, up, upWithPreview } from "./support/lab";
+import { oneServerIsUp } from "./support/oneServer/lab";
 
 const source = { chart: "colours", repository: "https://charts.invalid", version: "1.0.0" };
 

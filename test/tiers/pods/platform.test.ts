@@ -2,9 +2,9 @@ import { strict as assert } from "node:assert";
 import { randomUUID } from "node:crypto";
 import type { Page } from "playwright-core";
 import { storeImages } from "../../../lab/images/registry";
-import { openBrowser } from "./browser";
-import { writeSection, deploy, pulumi, labIsUp, kubectl, lab } from "./lab";
-import { platform, platformImages } from "./platform";
+import { openBrowser } from "./support/browser";
+import { writeSection, deploy, pulumi, labIsUp, kubectl, lab } from "./support/lab";
+import { platform, platformImages } from "./support/platform";
 import { mergeValues } from "../../../components/helm/mergeValues";
 
 const password: string = randomUUID();

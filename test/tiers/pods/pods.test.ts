@@ -1,6 +1,6 @@
 import { strict as assert } from "node:assert";
 import { boot, powerCut } from "../../../lab/hosts";
-import { labIsUp, answer, ask, callWhile, deploy, kubectl, lab, server } from "./lab";
+import { labIsUp, answer, ask, callWhile, deploy, kubectl, lab, server } from "./support/lab";
 import { eventually } from "../support/eventually";
 
 const address = "10.77.0.170";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { placeOf, read, write } from "./diary";
-import { command } from "./lab";
-import { diaryIsBackedUp, show } from "./drills";
+import { placeOf, read, write } from "./support/diary";
+import { command } from "./support/lab";
+import { diaryIsBackedUp, show } from "./support/drills";
 
 describe("data on a host that is rebuilt", () => {
   before(diaryIsBackedUp);

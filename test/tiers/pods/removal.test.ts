@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { eventually } from "../support/eventually";
 import { inTurn } from "../support/order";
-import { placeOf, read, write } from "./diary";
-import { command, edit, kubectl, labIsUp, up } from "./lab";
+import { placeOf, read, write } from "./support/diary";
+import { command, edit, kubectl, labIsUp, up } from "./support/lab";
 import {
   awaitDiary,
   deployDiary,
@@ -11,7 +11,7 @@ import {
   loseVolume,
   onlyOn,
   show,
-} from "./drills";
+} from "./support/drills";
 
 describe("data that follows its app", () => {
   inTurn();

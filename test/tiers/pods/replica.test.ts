@@ -2,9 +2,9 @@ import assert from "node:assert/strict";
 import { powerCut } from "../../../lab/hosts";
 import { eventually } from "../support/eventually";
 import { inTurn } from "../support/order";
-import { asSuperuser, diary, read, write } from "./diary";
-import { command, deploy, edit, kubectl, lab, labIsUp, pulumi, up } from "./lab";
-import { evacuate, onlyOn, show } from "./drills";
+import { asSuperuser, diary, read, write } from "./support/diary";
+import { command, deploy, edit, kubectl, lab, labIsUp, pulumi, up } from "./support/lab";
+import { evacuate, onlyOn, show } from "./support/drills";
 
 describe("data in a PostgreSQL with a replica", () => {
   const postgres = "--namespace postgres clusters.postgresql.cnpg.io/postgres";

@@ -3,8 +3,8 @@ import { inside } from "../../../lab/hosts";
 import { eventually } from "../support/eventually";
 import { finish, succeeded } from "../support/finish";
 import { inTurn } from "../support/order";
-import { inApp, placeOf } from "./diary";
-import { domain, ingress } from "./imported";
+import { inApp, placeOf } from "./support/diary";
+import { domain, ingress } from "./support/imported";
 import {
   asRoot,
   command,
@@ -16,7 +16,7 @@ import {
   server,
   up,
   writeApps,
-} from "./lab";
+} from "./support/lab";
 
 const echo = `
 require("node:http").createServer(({ url, headers }, answer) =>

@@ -4,11 +4,11 @@ import { kubeconfigFile } from "../../../lab/cluster";
 import { labEnvironment } from "../../../lab/command";
 import { labFolder } from "../../../lab/folders";
 import { inside, sshKeyPath } from "../../../lab/hosts";
-import { projectDirectory } from "../../../operations/lib/stackFile";
 import { runbookBlocks } from "../../support/runbooks";
 import { finish, succeeded } from "../support/finish";
 import { skipBecause } from "../support/skip";
-import { folder, kubectl, lab, labIsUp, stack } from "./lab";
+import { folder, kubectl, lab, labIsUp, stack } from "./support/lab";
+import { projectDirectory } from "../../../operations/lib/ownPackage";
 
 describe("the runbooks", () => {
   const home = join(labFolder(lab), "home");

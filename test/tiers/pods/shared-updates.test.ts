@@ -3,9 +3,9 @@ import { images } from "../../../catalogue/images";
 import { labImages } from "../../../lab/images/images";
 import { storeImages } from "../../../lab/images/registry";
 import { inTurn } from "../support/order";
-import { counter } from "./counter";
-import { inApp } from "./diary";
-import { command, deploy, edit, kubectl, lab, labIsUp, up } from "./lab";
+import { counter } from "./support/counter";
+import { inApp } from "./support/diary";
+import { command, deploy, edit, kubectl, lab, labIsUp, up } from "./support/lab";
 
 const sharing = { ...counter, address: undefined, database: { name: "counter" } };
 const apps = {

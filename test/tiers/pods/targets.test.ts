@@ -1,9 +1,19 @@
 import assert from "node:assert/strict";
 import { inTurn } from "../support/order";
-import { addChart, setRelease } from "./hookedChart";
-import { interruptUp } from "./interrupt";
-import { asRoot, deploy, edit, kubectl, pulumi, server, up, writeApps, writeSection } from "./lab";
-import { oneServerIsUp } from "./oneServer/lab";
+import { addChart, setRelease } from "./support/hookedChart";
+import { interruptUp } from "./support/interrupt";
+import {
+  asRoot,
+  deploy,
+  edit,
+  kubectl,
+  pulumi,
+  server,
+  up,
+  writeApps,
+  writeSection,
+} from "./support/lab";
+import { oneServerIsUp } from "./support/oneServer/lab";
 
 const crashing = { command: ["node", "--eval", "process.exit(3)"] };
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { inTurn } from "../support/order";
-import { counter, counterUrl, counts, pods, rollBack } from "./counter";
-import { inApp, placeOf } from "./diary";
+import { counter, counterUrl, counts, pods, rollBack } from "./support/counter";
+import { inApp, placeOf } from "./support/diary";
 import {
   answer,
   asRoot,
@@ -13,7 +13,7 @@ import {
   up,
   upWithPreview,
   writeApps,
-} from "./lab";
+} from "./support/lab";
 
 describe("a change of an app with data", () => {
   inTurn();

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { inTurn } from "../support/order";
-import { diary, inApp, read } from "./diary";
-import { asRoot, command, deploy, pulumi, writeApps } from "./lab";
-import { diaryIsBackedUp, show } from "./drills";
+import { diary, inApp, read } from "./support/diary";
+import { asRoot, command, deploy, pulumi, writeApps } from "./support/lab";
+import { diaryIsBackedUp, show } from "./support/drills";
 
 const keys = () =>
   Promise.all(

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { inApp } from "./diary";
-import { up } from "./lab";
-import { diaryIsBackedUp, keepersAnswer, loseVolume } from "./drills";
+import { inApp } from "./support/diary";
+import { up } from "./support/lab";
+import { diaryIsBackedUp, keepersAnswer, loseVolume } from "./support/drills";
 
 describe("an app whose volume is lost", () => {
   before(diaryIsBackedUp);

@@ -7,16 +7,13 @@ import { stringify } from "yaml";
 import { radarr } from "../../../components/media/apps/radarr";
 import { updateApps, type UpdateAppsOptions } from "../../../operations/apps/update/update";
 import { usesOf } from "../../../operations/apps/update/uses";
-import {
-  projectDirectory,
-  readStackConfig,
-  stackFilePath,
-} from "../../../operations/lib/stackFile";
-import { stackText } from "../../../operations/lib/stackFileEdit";
+import { readStackConfig, stackFilePath } from "../../../operations/lib/stackFile/read";
+import { stackText } from "../../../operations/lib/stackFile/edit";
 import { withFakeStack } from "../../support/fakePulumi";
 import type { Sections } from "../../support/program";
 import { finish } from "../support/finish";
 import { login, startServers } from "./servers";
+import { projectDirectory } from "../../../operations/lib/ownPackage";
 
 interface Case extends Partial<UpdateAppsOptions> {
   readonly sections?: Sections;

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { cached, digestOf, folderFor } from "../../../lab/cache";
-import { projectDirectory } from "../../../operations/lib/stackFile";
 import { finish, succeeded } from "../support/finish";
+import { projectDirectory } from "../../../operations/lib/ownPackage";
 
 /** The base of today's Raspberry Pi OS, unless `DEBIAN_SUITE` names another release. */
 export const suite = process.env["DEBIAN_SUITE"] ?? "trixie";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { preflightArgs } from "../../../components/host/requirements";
 import { renderProxyVariables, withLogin } from "../../../components/host/proxy";
-import { parseConfig } from "../../../config/parse";
+import { parseConfig } from "../../../config/read/parse";
 import { ownCluster } from "../../support/program";
 import { renderCall, withSudoPassword } from "../../../components/remote/render";
 import { canary } from "../../support/canaries";

@@ -11,10 +11,10 @@ import {
   transientInput,
 } from "../../../components/remote/render";
 import { scriptBundle, scriptDirectory, type ScriptName } from "../../../components/remote/scripts";
-import { projectDirectory } from "../../../operations/lib/stackFile";
 import { withFolder } from "../../support/folders";
 import { type Finished, succeeded } from "../support/finish";
 import { debianRoot } from "./debian";
+import { projectDirectory } from "../../../operations/lib/ownPackage";
 
 /**
  * A throw-away Debian named pi-1, at 192.0.2.11 on a network of its own, with Bramble's scripts

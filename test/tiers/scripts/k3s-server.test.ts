@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { canonicalCidr } from "../../../config/addresses";
+import { canonicalCidr } from "../../../config/values/addresses";
 import { succeeded } from "../support/finish";
 import { type Host, onHost } from "./host";
 import { dataFolder, k3sAnswers, server, startServer } from "./k3s";

@@ -1,8 +1,9 @@
 import assert from "node:assert/strict";
-import { parseObserved } from "../../../operations/adopt/observed";
-import { parseFacts, runCheck } from "../../../operations/lib/inspect";
+import { parseObserved } from "../../../operations/cluster/adopt/observed";
+import { runCheck } from "../../../operations/lib/inspect/inspect";
 import { succeeded } from "../support/finish";
 import { type Host, onHost } from "./host";
+import { parseFacts } from "../../../operations/lib/inspect/facts";
 
 const k3s = "/usr/local/bin/k3s";
 
@@ -21,7 +22,7 @@ describe("inspect.sh", () => {
       const checks =
         runCheck("file.sh check --path /etc/new --mode 0644", "text") + runCheck("file.sh wrong");
       const facts = parseFacts(
-        succeeded(host.operate("lib/inspect.sh", ["--system", "yes"], checks)),
+        succeeded(host.operate("lib/inspect/inspect.sh", ["--system", "yes"], checks)),
       );
       assert.deepEqual(facts?.service, { unit: "k3s", state: "active", restarts: 0 });
       assert.equal(facts.rebootReason, "/run/reboot-required");
@@ -46,7 +47,7 @@ describe("inspect.sh", () => {
 });
 
 describe("host-adopt.sh", () => {
-  const adopt = (host: Host) => host.operate("adopt/host-adopt.sh", ["--role", "server"]);
+  const adopt = (host: Host) => host.operate("cluster/adopt/host-adopt.sh", ["--role", "server"]);
   const observed = (host: Host) =>
     parseObserved({ name: "pi-1", role: "server" }, succeeded(adopt(host)));
 
@@ -79,7 +80,7 @@ describe("host-adopt.sh", () => {
 });
 
 describe("drill.sh", () => {
-  const drill = (host: Host, ...args: string[]) => host.operate("drill/drill.sh", args);
+  const drill = (host: Host, ...args: string[]) => host.operate("cluster/drill/drill.sh", args);
 
   it(
     "stops k3s only after its start is scheduled, and starts it again",
@@ -104,7 +105,7 @@ describe("drill.sh", () => {
     "wipes Bramble's state but what is kept, and fails when some of it stays",
     onHost((host) => {
       const wipe = () =>
-        host.operate("drill/drill.sh", ["wipe"], "", { "k3s-teardown.sh": "#!/bin/sh\n" });
+        host.operate("cluster/drill/drill.sh", ["wipe"], "", { "k3s-teardown.sh": "#!/bin/sh\n" });
       host.sh(
         "mkdir -p /var/lib/bramble/{kept,stuck}; mount -t tmpfs tmpfs /var/lib/bramble/stuck",
       );

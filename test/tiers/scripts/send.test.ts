@@ -6,10 +6,10 @@ import type { HostTarget } from "../../../components/remote/connection";
 import { renderInstall, renderInstalled } from "../../../components/remote/render";
 import { scriptBundle, scriptDirectory } from "../../../components/remote/scripts";
 import { deliver } from "../../../components/remote/send";
-import { projectDirectory } from "../../../operations/lib/stackFile";
 import { withFolder } from "../../support/folders";
 import { succeeded } from "../support/finish";
 import { type Host, onHost } from "./host";
+import { projectDirectory } from "../../../operations/lib/ownPackage";
 
 type Send = (changes?: Partial<HostTarget>) => Promise<string | undefined>;
 

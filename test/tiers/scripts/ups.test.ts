@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { parseFacts } from "../../../operations/lib/inspect";
 import { eventually } from "../support/eventually";
 import { succeeded } from "../support/finish";
 import { type Host, onHost } from "./host";
+import { parseFacts } from "../../../operations/lib/inspect/facts";
 
 const watching = "--ups ups@localhost --at 30 --wait 0";
 
@@ -94,7 +94,9 @@ describe("ups.sh and host-metrics.sh", () => {
     withNut(async (host) => {
       const reports = () => {
         succeeded(host.script("host-metrics.sh", ["write"]));
-        const facts = parseFacts(succeeded(host.operate("lib/inspect.sh", ["--system", "yes"])));
+        const facts = parseFacts(
+          succeeded(host.operate("lib/inspect/inspect.sh", ["--system", "yes"])),
+        );
         return [
           host
             .read("/var/lib/bramble/metrics/bramble-host.prom")

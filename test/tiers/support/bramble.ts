@@ -1,9 +1,9 @@
 import { join } from "node:path";
 import { inside, sshKeyPath } from "../../../lab/hosts";
-import { projectDirectory } from "../../../operations/lib/stackFile";
 import { type Finished, finish } from "./finish";
 import { stackIn } from "./engine";
 import { pulumiEnvironment } from "../../../lab/pulumi/stack";
+import { projectDirectory } from "../../../operations/lib/ownPackage";
 
 /**
  * Runs a `bramble` command inside a lab's network, as an operator would.

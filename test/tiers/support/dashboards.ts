@@ -1,6 +1,6 @@
 import { parts } from "../../../components/platform/parts";
 import { annotations } from "../../../components/platform/monitoring/dashboards/annotations";
-import { dashboards } from "../../../components/platform/monitoring/dashboards/all";
+import { dashboards } from "../../../components/alerting/dashboards";
 
 /** Every expression that Grafana sends to Prometheus, with its variables filled in. */
 export function dashboardExpressions(all = dashboards(parts, "media")) {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
-import { projectDirectory } from "../../../operations/lib/stackFile";
+import { projectDirectory } from "../../../operations/lib/ownPackage";
 
 /** What a command left. */
 export interface Finished {

@@ -1,4 +1,4 @@
-import { outputOf } from "../../../components/run";
+import { outputOf } from "../../../components/shared/run";
 import { startService } from "../../../lab/services";
 
 /** Serves the repository in a folder by Git's own HTTP backend. */

@@ -1,5 +1,5 @@
-import type { Registration } from "../../../operations/lib/program";
-import type { Fields } from "../../../operations/lib/programValues";
+import type { Registration } from "../../../operations/lib/program/inProcess";
+import type { Fields } from "../../../operations/lib/program/values";
 
 /** What a test asks of a run; JSON in the variable BRAMBLE_TEST_RUN. */
 export interface Watch {

@@ -9,8 +9,8 @@ import type {
 } from "@pulumi/pulumi/proto/resource_pb";
 import { getMonitor } from "@pulumi/pulumi/runtime/settings";
 import { Struct } from "google-protobuf/google/protobuf/struct_pb";
-import { readRegistration } from "../../../operations/lib/program";
-import { type Fields, plainValue } from "../../../operations/lib/programValues";
+import { readRegistration } from "../../../operations/lib/program/inProcess";
+import { type Fields, plainValue } from "../../../operations/lib/program/values";
 import { type FromProgram, roundsFile, type Watch } from "./messages";
 
 // Bramble's program as the Pulumi CLI runs it for program() of run.ts. It tells the test what

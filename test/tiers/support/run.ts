@@ -8,9 +8,9 @@ import { createInterface } from "node:readline";
 import type { EngineEvent, OpMap } from "@pulumi/pulumi/automation";
 import { inside } from "../../../lab/hosts";
 import { configureStack, pulumiEnvironment } from "../../../lab/pulumi/stack";
-import type { Registration } from "../../../operations/lib/program";
-import type { Fields } from "../../../operations/lib/programValues";
-import type { InProcessConfig } from "../../../operations/lib/stackFile";
+import type { Registration } from "../../../operations/lib/program/inProcess";
+import type { Fields } from "../../../operations/lib/program/values";
+import type { InProcessConfig } from "../../../operations/lib/stackFile/read";
 import { stackIn } from "./engine";
 import { type FromProgram, roundsFile, type Watch } from "./messages";
 

@@ -5,8 +5,8 @@ import { cached, digestOf, folderFor } from "../../../lab/cache";
 import { labFolder } from "../../../lab/folders";
 import { down, type LabHost, type LabHostSpec, onHost, powerCut } from "../../../lab/hosts";
 import { running, up } from "../../../lab/hosts";
-import { outputOf } from "../../../components/run";
-import { projectDirectory } from "../../../operations/lib/stackFile";
+import { outputOf } from "../../../components/shared/run";
+import { projectDirectory } from "../../../operations/lib/ownPackage";
 
 /** All that decides what a deployment leaves on its hosts and in its state. */
 function sources(recipe: string): unknown {

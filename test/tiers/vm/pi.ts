@@ -4,10 +4,11 @@ import { labFolder, stackFolder } from "../../../lab/folders";
 import { inside, sshKeyPath } from "../../../lab/hosts";
 import { configureStack, pulumiEnvironment } from "../../../lab/pulumi/stack";
 import { unpackaged } from "../../../lab/settings";
-import { projectDirectory, readStackConfig } from "../../../operations/lib/stackFile";
+import { readStackConfig } from "../../../operations/lib/stackFile/read";
 import { stackIn } from "../support/engine";
 import { eventually } from "../support/eventually";
 import { finish, succeeded } from "../support/finish";
+import { projectDirectory } from "../../../operations/lib/ownPackage";
 
 export const lab = "bramble-vm";
 export const pi = { name: "pi-1", address: "10.77.0.11", role: "server" } as const;

@@ -1,7 +1,7 @@
 // Bramble's program up to where k3s is installed, which takes an emulator too long.
 import * as pulumi from "@pulumi/pulumi";
 import { rebootIfNeeded } from "../../../components/host/Host";
-import { prepareHosts } from "../../../components/host/prepareHosts";
+import { prepareHosts } from "../../../components/k3s/prepareHosts";
 import { loadSettings } from "../../../config/load";
 
 const { config, secrets } = loadSettings();

@@ -33,3 +33,9 @@ export function runbookOf({ name }: Pick<AlertRow, "name">, base?: string): stri
   const path = `${alertRunbook}#${name.toLowerCase()}`;
   return base === undefined ? path : `${base.replace(/\/+$/, "")}/${path}`;
 }
+
+/** A named group of alert rules. */
+export interface AlertGroup {
+  readonly name: string;
+  readonly alerts: readonly AlertRow[];
+}

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { calm, drill, faults } from "./faults";
-import { fullLabIsUp, promql } from "./lab";
-import { absent, selectors } from "./series";
+import { calm, drill, faults } from "../support/full/faults";
+import { fullLabIsUp, promql } from "../support/full/lab";
+import { absent, selectors } from "../support/full/series";
 
 describe("a person is told, and told again when it is over", () => {
   const names = ["a disk fills", "an app crashes", "a backup fails"] as const;

@@ -2,13 +2,13 @@ import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { receiverUrl } from "../../../../lab/full/receiver";
-import type { StackEdits } from "../../../../operations/lib/stackFileEdit";
+import type { StackEdits } from "../../../../operations/lib/stackFile/edit";
 import { eventually } from "../../support/eventually";
 import { gitIn, repository, serveRepository } from "../../support/git";
 import { inTurn } from "../../support/order";
-import { inApp } from "../diary";
-import { command, edit, folder, kubectl, lab, pulumi, up } from "../lab";
-import { fieldOf, fullLabIsUp, messages, promql } from "./lab";
+import { inApp } from "../support/diary";
+import { command, edit, folder, kubectl, lab, pulumi, up } from "../support/lab";
+import { fieldOf, fullLabIsUp, messages, promql } from "../support/full/lab";
 
 const git = (...args: string[]) => gitIn(folder(), ...args);
 const application = (path: string) => fieldOf("argocd", "application media-stack", path);

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { eventually } from "../../support/eventually";
-import { asRoot, callWhile, command } from "../lab";
+import { asRoot, callWhile, command } from "../support/lab";
 import {
   dataOf,
   fieldOf,
@@ -12,8 +12,8 @@ import {
   promql,
   targets,
   webAddress,
-} from "./lab";
-import { absent, expressions, rules, selectors } from "./series";
+} from "../support/full/lab";
+import { absent, expressions, rules, selectors } from "../support/full/series";
 
 /** All hosts share this machine's disk, clock and processors. Only the real chart has the last three. */
 const ofTheMachine =

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { inTurn } from "../../support/order";
-import { calm, drill, faults, hostsWith } from "./faults";
-import { fullLabIsUp } from "./lab";
+import { calm, drill, faults, hostsWith } from "../support/full/faults";
+import { fullLabIsUp } from "../support/full/lab";
 
 describe("monitoring that loses a host", () => {
   before(fullLabIsUp);

@@ -3,10 +3,10 @@ import { execFileSync } from "node:child_process";
 import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Loss, losses } from "../../../../lab/hosts";
-import { projectDirectory } from "../../../../operations/lib/stackFile";
 import { withFolder } from "../../../support/folders";
 import { succeeded } from "../../support/finish";
 import { bootHost, type Host, installScripts } from "../host";
+import { projectDirectory } from "../../../../operations/lib/ownPackage";
 
 /** Something that Bramble does on a host, with what must hold wherever the power is cut. */
 export interface Work {

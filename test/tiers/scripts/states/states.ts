@@ -2,10 +2,10 @@
 // the network of a throw-away host, which leads nowhere.
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { secretInState } from "../../../../components/state";
+import { secretInState } from "../../../../components/engine/state";
 import { installKubernetes } from "../../../../lab/conda";
 import { configureStack, pulumi, pulumiEnvironment } from "../../../../lab/pulumi/stack";
-import { stackFilePath } from "../../../../operations/lib/stackFile";
+import { stackFilePath } from "../../../../operations/lib/stackFile/read";
 import { withFolder } from "../../../support/folders";
 import type { State } from "../../../support/stateRows";
 import { stackIn } from "../../support/engine";

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { ownAppSpec } from "../../../../components/app/ownAppSpec";
+import { ownAppSpec } from "../../../../components/ownApps/spec";
 import { canaryOf, podSpecsOf } from "../../../../components/app/renderApp";
 import { renderAdmission } from "../../../../components/namespace/renderAdmission";
 import { levelOf } from "../../../../components/namespace/rights";
-import { podSecurityLabels } from "../../../../components/podSecurity";
+import { podSecurityLabels } from "../../../../components/shared/podSecurity";
 import { configSchema } from "../../../../config/schema";
 import { changesBy, podWith, rightsStack } from "../../../support/pods";
 import type { Host } from "../host";

@@ -1,0 +1,142 @@
+import * as pulumi from "@pulumi/pulumi";
+import type { PreparedHost, StagedFile } from "../host/Host";
+import { remoteFile, remoteScript, sentFile } from "../remote/remoteScript";
+import { type Destination, type DestinationSettings, renderDestination } from "./destination";
+
+/** Secret files of a destination, by name; see offhost.sh. */
+type DestinationSecrets = Readonly<Record<string, pulumi.Output<string> | undefined>>;
+
+interface SnapshotsArgs {
+  readonly settings: Omit<DestinationSettings, "destination" | "searched">;
+  /** Where a server copies to. */
+  readonly destinationOf: (server: string) => Destination;
+  /** Where a server looks for copies besides. */
+  readonly searched: DestinationSettings["searched"];
+  /** Hosts of the cluster that keep copies, and the public key that lets others put them there. */
+  readonly keepers: readonly PreparedHost[];
+  readonly keepersKey: pulumi.Output<string> | undefined;
+  readonly secrets: DestinationSecrets;
+  /**
+   * Public key of the recovery key pair, in OpenSSH format. Hosts can encrypt with it but not
+   * decrypt.
+   */
+  readonly recipient: pulumi.Output<string>;
+  /** Part of the names of its files at the destination; see `ownerOf`. */
+  readonly owner: pulumi.Output<string>;
+  /** Encrypted file for the case that laptop and hosts are lost; see config/stored/recoveryFile.ts. */
+  readonly recoveryFile: pulumi.Output<string>;
+  /** When servers copy their snapshots, in systemd's `OnCalendar` format. */
+  readonly schedule: string;
+  /** Servers, in their configured order. */
+  readonly servers: readonly PreparedHost[];
+  /** Names of dead hosts. */
+  readonly gone: readonly string[];
+  /** A host in place of the dead ones. */
+  readonly survivor: PreparedHost | undefined;
+}
+
+const nothing = { script: "k3s-snapshot.sh", args: ["none"], timeoutSeconds: 120 } as const;
+
+const directory = "/etc/bramble/snapshots";
+
+/** Delay between the timers of two servers, so that they do not load the store at the same time. */
+const staggerSeconds = 600;
+
+/**
+ * Encrypted off-host copies. Every server gets the destination, its credentials, the public key and
+ * a timer.
+ *
+ * Nothing here depends on k3s, so a blank host can be restored from a copy.
+ */
+export class Snapshots extends pulumi.ComponentResource {
+  constructor(name: string, args: SnapshotsArgs, opts?: pulumi.ComponentResourceOptions) {
+    super("bramble:k3s:Snapshots", name, {}, opts);
+    args.servers.forEach((host, turn) => {
+      this.copies(host, turn, args);
+    });
+    for (const host of args.keepers) {
+      remoteScript(
+        `${host.name}-copies`,
+        {
+          host,
+          create: { script: "copies.sh", args: ["converge"], timeoutSeconds: 120 },
+          delete: { script: "copies.sh", args: ["remove"], timeoutSeconds: 120 },
+          stdin: args.keepersKey,
+        },
+        { parent: this, dependsOn: [host.prepared] },
+      );
+    }
+    for (const host of args.gone) {
+      for (const kind of ["snapshots", "copies"]) this.forget(`${host}-${kind}`, args.survivor);
+    }
+    this.registerOutputs({});
+  }
+
+  private copies(host: PreparedHost, turn: number, args: SnapshotsArgs): void {
+    const options = { parent: this, dependsOn: [host.prepared] };
+    const destination = renderDestination({
+      ...args.settings,
+      destination: args.destinationOf(host.name),
+      searched: args.searched,
+    });
+    const files: StagedFile[] = [
+      { name: "destination", content: destination, secret: false },
+      { name: "recipient", content: args.recipient, secret: false },
+      { name: "owner", content: args.owner, secret: false },
+      ...Object.entries(args.secrets).flatMap(([name, secret]) =>
+        secret === undefined ? [] : [{ name, content: secret.apply(asFile), secret: true }],
+      ),
+    ];
+    const written = files.map(({ name, content, secret }) =>
+      remoteFile(
+        `${host.name}-snapshot-${name}`,
+        { host, path: `${directory}/${name}`, content, secret },
+        options,
+      ),
+    );
+    const names = files.map(({ name }) => name);
+    const [after] = written;
+    // One host is enough to store it.
+    if (turn === 0 && after !== undefined) {
+      const file = { host, path: `${directory}/recovery`, content: args.recoveryFile, after };
+      const what = "the current recovery file";
+      written.push(sentFile(`${host.name}-snapshot-recovery`, { ...file, what }, options));
+      names.push("recovery");
+    }
+    const delay = String(turn * staggerSeconds);
+    remoteScript(
+      `${host.name}-snapshots`,
+      {
+        host,
+        create: {
+          script: "k3s-snapshot.sh",
+          args: [
+            ...["converge", "--files", names.join(" ")],
+            ...["--schedule", args.schedule, "--delay", delay],
+          ],
+          timeoutSeconds: 120,
+        },
+        delete: { script: "k3s-snapshot.sh", args: ["remove"], timeoutSeconds: 120 },
+      },
+      { parent: this, dependsOn: written },
+    );
+  }
+
+  /**
+   * Resources that would connect to a dead host when deleted now target a survivor and have no
+   * `delete` command.
+   */
+  private forget(name: string, survivor: PreparedHost | undefined): void {
+    if (survivor === undefined) return;
+    remoteScript(
+      name,
+      { host: survivor, create: nothing },
+      { parent: this, dependsOn: [survivor.prepared] },
+    );
+  }
+}
+
+/** ssh rejects a key file without a trailing newline. */
+function asFile(secret: string): string {
+  return `${secret.trimEnd()}\n`;
+}

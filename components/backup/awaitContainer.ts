@@ -1,0 +1,101 @@
+import type { core } from "@pulumi/kubernetes/types/input";
+import { imageReference, images } from "../../catalogue/images";
+import type { AppSpec } from "../app/spec";
+import type { awaitVariable } from "../cluster/rollout/pods";
+import { leastPrivilege } from "../shared/podSecurity";
+import { gateAnnotation, gateVariable } from "./restorer/objects.ts";
+import type { BackedUpVolume } from "./settings";
+
+/**
+ * Ends when the volume has files and no restore is under way, or when the restorer says that it is
+ * new. That counts only if it is said after the start: a pod can outlive its volume. A folder that
+ * it cannot read belongs to the app, since a new one is open to all.
+ *
+ * A change of this text restarts every app that has a volume.
+ */
+export const awaitScript = `trap 'exit 1' TERM
+volume=$1 word=$2 shown=-
+shift 2
+before=\`cat "$word"\`
+for name in lost+found $IGNORED; do set -- "$@" ! -name "$name"; done
+while :; do
+  said=\`cat "$word"\`
+  found=\`find "$volume" -mindepth 1 -maxdepth 1 "$@" | head -n 1\`
+  if [ ! -e "$volume/.restoring" ]; then
+    [ -z "$found" ] && [ -r "$volume" ] || exit 0
+    case $said in "$before") ;; "new "*) exit 0 ;; esac
+  fi
+  [ "$said" = "$shown" ] || echo "$${gateVariable} waits for its data. $said"
+  shown=$said
+  sleep 1
+done`;
+
+/**
+ * The init container that keeps an app from starting without its data, and the volume by which it
+ * hears from the restorer. It has neither the keys of the backups nor a way to their destination.
+ *
+ * @param source name of the volume in the app's pod.
+ * @param user one who can read the volume.
+ */
+export function renderAwaitContainer(
+  { tag, folder, ignored = [] }: BackedUpVolume,
+  source: string,
+  user: number,
+) {
+  const name = `await-${source}`;
+  const fieldPath = `metadata.annotations['${gateAnnotation(name)}']`;
+  return {
+    volume: {
+      name,
+      downwardAPI: { items: [{ path: "word", fieldRef: { apiVersion: "v1", fieldPath } }] },
+    } satisfies core.v1.Volume,
+    container: {
+      name,
+      image: imageReference(images.busybox),
+      imagePullPolicy: "IfNotPresent",
+      command: ["sh", "-c", awaitScript, name, "/volume", "/restorer/word"],
+      env: [
+        // The restorer runs alone, so it has a constant of its own for this name.
+        { name: gateVariable satisfies typeof awaitVariable, value: tag },
+        ...(ignored.length > 0 ? [{ name: "IGNORED", value: ignored.join(" ") }] : []),
+      ],
+      resources: { requests: { cpu: "10m", memory: "8Mi" }, limits: { memory: "32Mi" } },
+      securityContext: {
+        ...leastPrivilege,
+        ...(user === 0 && { capabilities: { drop: ["ALL"], add: ["DAC_OVERRIDE"] } }),
+        runAsUser: user,
+        runAsNonRoot: user !== 0,
+        seccompProfile: { type: "RuntimeDefault" },
+      },
+      volumeMounts: [
+        { name: source, mountPath: "/volume", readOnly: true, ...(folder && { subPath: folder }) },
+        { name, mountPath: "/restorer", readOnly: true },
+      ],
+    } satisfies core.v1.Container,
+  };
+}
+
+/** An app with a gate before each of its volumes that is backed up. */
+export function withAwaitContainers(app: AppSpec, backedUp: readonly BackedUpVolume[]): AppSpec {
+  const { name, volumes = [], user } = app;
+  const sources = new Map(volumes.map(({ volume }) => [volume.name, volume]));
+  const gates = [...sources.values()].flatMap((volume) => {
+    const { claimName } = (volume.persistentVolumeClaim ?? {}) as { claimName?: string };
+    return backedUp
+      .filter(
+        (one) => [one.app, ...(one.sharedWith ?? [])].includes(name) && one.claim === claimName,
+      )
+      .map((one) =>
+        renderAwaitContainer(
+          one,
+          volume.name as string,
+          typeof user === "number" ? user : one.user,
+        ),
+      );
+  });
+  return {
+    ...app,
+    gates: gates.map(({ container }) => container),
+    volumes: [...volumes, ...gates.map(({ volume }) => ({ volume }))],
+  };
+}

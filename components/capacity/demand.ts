@@ -1,0 +1,266 @@
+import { pods } from "../../catalogue/network";
+import { ownAppSpecs } from "../ownApps/spec";
+import { canaryOf } from "../app/renderApp";
+import { renderDeployment } from "../app/renderWorkloads";
+import { type AppSpec, withDefaults } from "../app/spec";
+import { stepResources } from "../backup/renderPod";
+import { restorerSpec } from "../backup/Restorer";
+import { mostJobs } from "../backup/restorer/reconcile.ts";
+import { mergeValues } from "../helm/mergeValues";
+import { loginService, loginSettings } from "../platform/login/renderLogin";
+import { mediaAppSettings } from "../media/mediaSettings";
+import { renderExporters } from "../media/renderExporters";
+import { containerDefaults } from "../namespace/renderGuard";
+import { blackboxService } from "../ops/blackbox";
+import { nameServer } from "../ops/nameServer";
+import { statusPageService } from "../ops/statusPage";
+import { subnetRouters } from "../ops/tailscale";
+import { argoCdSettings, argoCdValues } from "../platform/argocd/values";
+import { certManagerValues } from "../platform/cert-manager/values";
+import { accountSpec, serverSpec } from "../platform/mariadb/renderMariadb";
+import { metallbValues } from "../platform/metallb/values";
+import { monitoringValues } from "../platform/monitoring/values";
+import { hydraValues, oathkeeperValues } from "../platform/ory/values";
+import { chartOf, installedParts } from "../platform/parts";
+import { cloudNativePgValues, renderCluster } from "../platform/postgres/renderPostgres";
+import { jaegerService } from "../platform/tracing/jaeger";
+import { valkeyValues } from "../platform/valkey/values";
+import { databasesIn, usedServices } from "../../config/derived";
+import { valueAt } from "../../config/problems/problems";
+import { mebibytesOf, millicoresOf } from "../../config/values/quantity";
+import { ownReleases } from "../../config/sections/releases";
+import type { Config } from "../../config/schema";
+import { monitoringSettings } from "../alerting/settings";
+import { dataNamespaces, restorerNamespace } from "../workloads/backups";
+
+/** Pods of one kind that a stack asks for. Memory is in MiB and CPU in millicores, for each pod. */
+export interface Demand extends Record<"memory" | "memoryLimit" | "cpu", number> {
+  readonly name: string;
+  readonly namespace: string;
+  /** The setting that changes its memory, if it has one. */
+  readonly path?: string | undefined;
+  /** How many run always. */
+  readonly replicas: number | "perHost";
+  /** How many more may run for a while: Jobs, and those of an autoscaler or a rolling update. */
+  readonly spare: number;
+  /** The host that it is bound to. */
+  readonly node?: string | undefined;
+  /**
+   * `up` fails unless it runs, on `node` or else on a host without taints. Only such pods are a reason
+   * to refuse a stack.
+   */
+  readonly isRequired: boolean;
+}
+
+export const sum = <T>(all: readonly T[], of: (one: T) => number): number =>
+  all.reduce((total, one) => total + of(one), 0);
+
+const entriesOf = (value: unknown): [string, unknown][] =>
+  typeof value === "object" && value !== null ? Object.entries(value) : [];
+
+const valuesAt = (value: unknown, key: string) =>
+  entriesOf(valueAt(value, [key])).map(([, one]) => one);
+
+const isResources = (value: unknown) =>
+  ["requests", "limits"].some((key) => valueAt(value, [key, "memory"]) !== undefined);
+
+/**
+ * What the scheduler and a quota count for a pod, given the `resources` of its containers.
+ *
+ * @see https://kubernetes.io/docs/concepts/workloads/pods/sidecar-containers/#resource-sharing-within-containers
+ */
+function amountsOf(lasting: readonly unknown[], initial: readonly unknown[] = []) {
+  const amount = (read: typeof mebibytesOf, of: string, keys: string[], usual: string) => {
+    const one = (resources: unknown) => {
+      const given = keys.map((key) => valueAt(resources, [key, of])).find(Boolean);
+      return read(typeof given === "string" || typeof given === "number" ? String(given) : usual);
+    };
+    return Math.max(sum(lasting, one), ...initial.map(one));
+  };
+  const { defaultRequest: request, default: limit } = containerDefaults;
+  return {
+    memory: amount(mebibytesOf, "memory", ["requests", "limits"], request.memory),
+    memoryLimit: amount(mebibytesOf, "memory", ["limits"], limit.memory),
+    cpu: amount(millicoresOf, "cpu", ["requests", "limits"], request.cpu),
+  };
+}
+
+/** The amounts of a pod's `spec`, which a user's patch may have given any shape. */
+function podAmounts(spec: unknown) {
+  const initial = valuesAt(spec, "initContainers");
+  const sidecars = initial.filter((one) => valueAt(one, ["restartPolicy"]) === "Always");
+  const resourcesOf = (all: unknown[]) => all.map((one) => valueAt(one, ["resources"]));
+  const lasting = [...valuesAt(spec, "containers"), ...sidecars];
+  return amountsOf(resourcesOf(lasting), resourcesOf(initial));
+}
+
+function appDemand(app: AppSpec, path?: string, isAwaited = true): Demand[] {
+  const { name, namespace, replicas = 1, exclusive, schedule, before, patch = {} } = app;
+  const { min, max } = typeof replicas === "number" ? { min: replicas, max: replicas } : replicas;
+  const { spec } = renderDeployment(app).spec.template;
+  const bound = valueAt(spec, ["nodeSelector", "kubernetes.io/hostname"]);
+  const node = typeof bound === "string" ? bound : undefined;
+  const counts =
+    schedule === undefined
+      ? { replicas: min, spare: max - min + (exclusive ? 0 : 1) + (before ? 1 : 0) }
+      : { replicas: 0, spare: 1 };
+  const isPlaced = node !== undefined || !("tolerations" in patch || "nodeName" in patch);
+  const isRequired = isAwaited && isPlaced && counts.replicas > 0;
+  const canary = canaryOf(app);
+  return [
+    { name, namespace, path, node, isRequired, ...counts, ...podAmounts(spec) },
+    ...(canary ? appDemand(canary, path, isAwaited) : []),
+  ];
+}
+
+/** Keys of chart values that describe a DaemonSet, a hook or an init container. */
+const replicasByKey = new Map<string, Demand["replicas"]>([
+  ...["alloy", "node", "speaker", "prometheus-node-exporter"].map(
+    (key) => [key, "perHost"] as const,
+  ),
+  ...["copyutil", "job", "patch", "redisSecretInit", "startupapicheck"].map(
+    (key) => [key, 0] as const,
+  ),
+]);
+
+/** Keys of chart values that describe more containers, each as often as the chart makes one. */
+const sidecarKeys = ["sidecar", "sidecar", "prometheusConfigReloader", "prometheusConfigReloader"];
+
+/** A chart has a pod wherever its values name `resources`, of one container or of several. */
+function valuePods(values: unknown, at: readonly string[] = []) {
+  if (valueAt(values, ["enabled"]) === false) return [];
+  const own = valueAt(values, ["resources"]);
+  const more = [
+    ...sidecarKeys.map((key) => valueAt(values, [key])),
+    ...["containers", "extraContainers"].flatMap((key) => valuesAt(values, key)),
+  ].map((one) => valueAt(one, ["resources"]));
+  const containers = [own, ...valuesAt(values, "resources"), ...more].filter(isResources);
+  const given = [["replicas"], ["replicaCount"], ["instances"], ["deployment", "replicas"]]
+    .map((keys) => valueAt(values, keys))
+    .find((one) => typeof one === "number");
+  const replicas = replicasByKey.get(at.at(-1) ?? "") ?? given ?? 1;
+  const pod = { key: [...at, "resources"].join("."), at, replicas, ...amountsOf(containers) };
+  const inner: (typeof pod)[] = entriesOf(values).flatMap(([key, value]) =>
+    Array.isArray(value) || sidecarKeys.includes(key) ? [] : valuePods(value, [...at, key]),
+  );
+  return containers.length === 0 ? inner : [pod, ...inner];
+}
+
+type Values = Readonly<Record<string, unknown>>;
+
+/** Only a chart knows whether it makes pods of values that Bramble does not set itself. */
+function chartDemand(namespace: string, path: string, defaults: Values, own: Values = {}) {
+  const known = JSON.stringify(own).includes("tolerations") ? [] : valuePods(defaults);
+  return valuePods(mergeValues(defaults, own)).map(({ key, at, ...pod }): Demand => ({
+    ...pod,
+    name: at[0] ?? namespace,
+    namespace,
+    path: `${path}.${key}`,
+    spare: 1,
+    isRequired: pod.replicas !== 0 && known.some((one) => one.key === key),
+  }));
+}
+
+/** Each chart's section of the stack file and, if a component installs it, Bramble's values. */
+const chartSettings: Readonly<Record<string, [string, ((config: Config) => Values)?]>> = {
+  traefik: ["platform.traefik"],
+  metallb: ["platform.metallb", metallbValues],
+  "cert-manager": ["platform.certManager", () => certManagerValues()],
+  "kube-prometheus-stack": [
+    "platform.monitoring",
+    (config) => monitoringValues(monitoringSettings(config, [])),
+  ],
+  loki: ["platform.logging.loki"],
+  alloy: ["platform.logging.alloy"],
+  "argo-cd": ["platform.argocd", (config) => argoCdValues(argoCdSettings(config, false))],
+  "csi-driver-nfs": ["storage.nfs.driver"],
+  "cloudnative-pg": ["services.postgres.operator", cloudNativePgValues],
+  valkey: ["services.valkey", ({ services }) => valkeyValues(services.valkey.storage)],
+  hydra: ["services.hydra", () => hydraValues("")],
+  oathkeeper: ["services.oathkeeper", () => oathkeeperValues([], false)],
+};
+
+function platformDemand(config: Config): Demand[] {
+  const { platform, network, ops } = config;
+  const login = loginSettings(config);
+  const specs = [
+    login && loginService(login),
+    platform.tracing.enabled && jaegerService(platform.tracing),
+    ops.probes.enabled && platform.monitoring.enabled && blackboxService([]),
+    ops.statusPage.enabled && statusPageService([], { title: "", links: {} }),
+    network.dnsAddress !== undefined && nameServer("", "", ""),
+    ...(network.remote ? subnetRouters("", "", undefined) : []),
+  ];
+  return [
+    ...installedParts(config).flatMap((part) => {
+      if (part.chart === undefined) return [];
+      const { chart, namespace, values } = chartOf(part, config);
+      const [path, defaults = part.values] = chartSettings[chart] ?? [];
+      if (!path || !defaults)
+        throw new Error(`chart ${chart} is missing in components/capacity/demand.ts`);
+      return chartDemand(namespace, `${path}.values`, defaults(config), values);
+    }),
+    ...specs.flatMap((spec) => (spec ? appDemand(spec) : [])),
+  ];
+}
+
+function dataDemand(config: Config): Demand[] {
+  const { postgres, mariadb } = config.services;
+  const used = usedServices(config);
+  const { spec } = renderCluster({ ...postgres, spec: {} });
+  const accounts = [...databasesIn(config, "mariadb").keys()].map((name) =>
+    withDefaults(name, accountSpec(mariadb, name, false)),
+  );
+  const places = dataNamespaces(config);
+  const restorer = { namespace: restorerNamespace(config), served: [] };
+  return [
+    ...(used.includes("postgres")
+      ? chartDemand(pods.postgres.namespace, "services.postgres.spec", spec, postgres.spec)
+      : []),
+    ...(used.includes("mariadb")
+      ? appDemand(withDefaults("mariadb", serverSpec(mariadb)), "services.mariadb.resources")
+      : []),
+    ...accounts.flatMap((account) => appDemand(account)),
+    ...(places.length > 0 ? appDemand(restorerSpec(restorer)) : []),
+    ...places.map(({ namespace, backedUp }) => ({
+      name: "backup",
+      namespace,
+      ...amountsOf([stepResources]),
+      replicas: 0,
+      // The restorer's Jobs, and a backup.
+      spare: Math.min(backedUp.length, mostJobs) + 1,
+      isRequired: false,
+    })),
+  ];
+}
+
+function mediaDemand({ media, platform, delivery }: Config): Demand[] {
+  if (!media.enabled) return [];
+  const { namespace, exporters } = media;
+  const apps = mediaAppSettings(media);
+  const isRequired = media.awaitReady && delivery.by === "pulumi";
+  const amounts = podAmounts(renderExporters(media, apps).deployment.spec.template.spec);
+  return [
+    ...apps.flatMap(({ spec }) => appDemand(spec, `media.apps.${spec.name}.resources`, isRequired)),
+    ...((exporters.enabled ?? platform.monitoring.enabled)
+      ? [{ name: "exporters", namespace, ...amounts, replicas: 1, spare: 1, isRequired }]
+      : []),
+  ];
+}
+
+const derived = new WeakMap<Config, readonly Demand[]>();
+
+/** The pods of a stack, without k3s's own. Of a release, only those whose values name `resources`. */
+export function demandOf(config: Config): readonly Demand[] {
+  const demand = derived.get(config) ?? [
+    ...platformDemand(config),
+    ...dataDemand(config),
+    ...mediaDemand(config),
+    ...ownAppSpecs(config.apps).flatMap((app) => appDemand(app, `apps.${app.name}.resources`)),
+    ...ownReleases(config).flatMap(({ name, namespace, values }) =>
+      chartDemand(namespace, `releases.${name}.values`, {}, values),
+    ),
+  ];
+  derived.set(config, demand);
+  return demand;
+}

@@ -1,0 +1,118 @@
+import type { core } from "@pulumi/kubernetes/types/output";
+import * as pulumi from "@pulumi/pulumi";
+import { k3sMemory } from "../../catalogue/k3s";
+import { type Api, list } from "../cluster/api";
+import type { StoredObject } from "../cluster/objects";
+import { runError } from "../cluster/runError";
+import { type Findings, type Problem, problemLine, when } from "../../config/problems/problems";
+import { mebibytesOf } from "../../config/values/quantity";
+import type { Config, HostConfig } from "../../config/schema";
+import { isTainted } from "../../config/rules/sites";
+import { type Demand, demandOf, sum } from "./demand";
+
+/** The memory of a host or node, in MiB. */
+export interface HostMemory {
+  readonly name: string;
+  /** What the scheduler hands out. */
+  readonly memory: number;
+  /** What k3s itself takes of that. */
+  readonly reserved: number;
+  /** Only pods that are bound to it run there. */
+  readonly isTainted: boolean;
+}
+
+export const mi = (amount: number): string => `${String(Math.round(amount))}Mi`;
+
+/** The memory that pods request in all, and on each host. */
+export function requested(demand: readonly Demand[]) {
+  return {
+    total: sum(demand, ({ memory, replicas }) => (replicas === "perHost" ? 0 : memory * replicas)),
+    perHost: sum(demand, ({ memory, replicas }) => (replicas === "perHost" ? memory : 0)),
+  };
+}
+
+export const largest = (demand: readonly Demand[]): Demand | undefined =>
+  [...demand].sort((one, other) => other.memory - one.memory)[0];
+
+function shortages(demand: readonly Demand[], hosts: readonly HostMemory[]): Problem[] {
+  const { perHost } = requested(demand);
+  const daemons = (host: HostMemory) => (host.isTainted ? 0 : perHost);
+  const room = (host: HostMemory) => host.memory - host.reserved;
+  const beside = hosts.some(({ reserved }) => reserved > 0) ? " beside k3s" : "";
+  const shortage = (some: readonly Demand[], on: readonly HostMemory[], fix: string) => {
+    const [needed, has] = [requested(some).total + sum(on, daemons), sum(on, room)];
+    const top = largest(some.filter(({ path }) => path !== undefined));
+    if (top?.path === undefined || needed <= has) return [];
+    const where = on.map(({ name }) => name).join(", ") || "hosts without a taint";
+    const message = `pods request ${mi(needed)} of memory on ${where}, with room for ${mi(has)}${beside}: ${fix}, or request less; ${top.name} requests most, ${mi(top.memory)}`;
+    return [{ path: top.path, message }];
+  };
+  const open = hosts.filter(({ isTainted }) => !isTainted);
+  const boundTo = ({ name }: HostMemory) => demand.filter(({ node }) => node === name);
+  const free = demand.filter(({ node, replicas }) => !node && replicas !== "perHost");
+  const most = Math.max(0, ...open.map((host) => room(host) - perHost));
+  const { name = "", memory = 0, path = "hosts" } = largest(free) ?? {};
+  const fix = "add a host, turn off something that bramble plan lists";
+  return [
+    ...when(
+      memory > most,
+      path,
+      `${name} requests ${mi(memory)} of memory, and no host without a taint has room for more than ${mi(most)}${beside}: request less, or add a larger host`,
+    ),
+    ...hosts.flatMap((host) => shortage(boundTo(host), [host], "choose another node")),
+    ...shortage([...free, ...open.flatMap(boundTo)], open, fix),
+  ];
+}
+
+/**
+ * Compares what pods request with the hosts. It is a problem if the scheduler cannot place what `up`
+ * waits for, and a warning if other pods or k3s itself lack room. Pods that are bound to a host which
+ * is not listed do not count.
+ */
+export function compareMemory(demand: readonly Demand[], hosts: readonly HostMemory[]): Findings {
+  const problems = shortages(
+    demand.filter(({ isRequired }) => isRequired),
+    hosts.map((host) => ({ ...host, reserved: 0 })),
+  );
+  return { problems, warnings: problems.length > 0 ? [] : shortages(demand, hosts) };
+}
+
+/** A host of the stack file with this much memory. */
+export function hostMemory(host: HostConfig, memory: number): HostMemory {
+  return { name: host.name, memory, reserved: k3sMemory[host.role], isTainted: isTainted(host) };
+}
+
+/** Logs the warnings and throws the problems, unless the run may be a repair, which must go on. */
+export function reportFit(config: Config, { problems, warnings }: Findings): void {
+  const isRepair =
+    config.hosts.some(({ state }) => state === "gone") ||
+    process.env["BRAMBLE_SKIP_AWAIT"] === "true";
+  for (const one of [...(isRepair ? problems : []), ...warnings]) {
+    void pulumi.log.warn(problemLine(one));
+  }
+  if (problems.length > 0 && !isRepair) throw runError(problems.map(problemLine).join("\n"));
+}
+
+/** Checks the hosts at the servers' site, or a host at another site, which has only its own pods. */
+export function checkHosts(config: Config, found: readonly (readonly [HostConfig, number])[]) {
+  const away = found.find(([{ site }]) => site !== undefined)?.[0];
+  const demand = demandOf(config).filter(({ node }) => away === undefined || node === away.name);
+  const hosts = found.map(([host, memory]) => hostMemory(host, memory));
+  // Mocks in a user's tests may leave it out of the facts.
+  const isUnknown = hosts.some(({ memory }) => Number.isNaN(memory));
+  const warnings = when(isUnknown, "hosts", "their memory is unknown, so the stack may not fit");
+  reportFit(config, isUnknown ? { problems: [], warnings } : compareMemory(demand, hosts));
+}
+
+/** Compares the stack with the nodes of an existing cluster. It only warns: that may add nodes itself. */
+export async function checkNodes(config: Config, api: Api): Promise<string[]> {
+  const nodes = await list<StoredObject<core.v1.Node>>(api, "/api/v1/nodes");
+  const hosts = nodes.map(({ metadata, spec, status }) => ({
+    name: metadata.name,
+    memory: mebibytesOf(status?.allocatable?.["memory"] ?? "0"),
+    reserved: 0,
+    isTainted: spec?.taints?.some(({ effect }) => effect !== "PreferNoSchedule") === true,
+  }));
+  const { problems, warnings } = compareMemory(demandOf(config), hosts);
+  return [...problems, ...warnings].map(problemLine);
+}

@@ -1,0 +1,87 @@
+import type { GuardSettings } from "../namespace/renderGuard";
+import { mediaQuota, ownQuota, type QuotaRow } from "../../catalogue/quotas";
+import type { Config } from "../../config/schema";
+import type { Findings } from "../../config/problems/problems";
+import { type Demand, demandOf, sum } from "./demand";
+import { appsNamespace } from "../../catalogue/network";
+import { quotas } from "../platform/parts";
+import { releasesByNamespace } from "../../config/sections/releases";
+import { mebibytesOf, millicoresOf } from "../../config/values/quantity";
+import { mi } from "./fit";
+
+export function quotaSettings(config: Config): GuardSettings["quotas"] {
+  const { platform, media } = config;
+  const { enforceQuotas, quotas: changes } = platform.namespaces;
+  if (!enforceQuotas) return {};
+  const asked = [...releasesByNamespace(config).keys()].filter((one) =>
+    Object.hasOwn(changes, one),
+  );
+  // A release may have the namespace of a service that no app uses.
+  const own = Object.entries(quotas).filter(([one]) => !releasesByNamespace(config).has(one));
+  const usual: Readonly<Record<string, QuotaRow>> = {
+    ...Object.fromEntries(own),
+    [media.namespace]: mediaQuota,
+    ...Object.fromEntries(asked.map((namespace) => [namespace, ownQuota])),
+  };
+  return Object.fromEntries(
+    Object.entries(usual).map(([namespace, row]) => {
+      const { pods: most, cpu, memory, memoryLimit } = changes[namespace] ?? {};
+      const demand = demandOf(config).filter((one) => one.namespace === namespace);
+      // In steps of the default, so that few edits of the stack file change it.
+      const grown = (step: number, each: (one: Demand) => number) =>
+        step * Math.max(1, Math.ceil(usage(config, demand, each).peak / step));
+      // A quota that shrank with the apps' limits would not let their old pods be replaced.
+      const least = namespace === appsNamespace ? 2048 : 0;
+      const limit = grown(mebibytesOf(row.memoryLimit), (one) => Math.max(least, one.memoryLimit));
+      const changed: QuotaRow = {
+        pods: most ?? grown(row.pods, () => 1),
+        memoryLimit: memoryLimit ?? `${String(limit / 1024)}Gi`,
+        cpu,
+        memory,
+      };
+      return [namespace, changed] as const;
+    }),
+  );
+}
+
+/** What pods count against a quota: always, with one more of any kind, and with all that may come. */
+function usage({ hosts }: Config, demand: readonly Demand[], each: (one: Demand) => number) {
+  const near = hosts.filter(({ state, site }) => state === "present" && site === undefined);
+  const count = ({ replicas }: Demand) => (replicas === "perHost" ? near.length : replicas);
+  const always = sum(demand, (one) => each(one) * count(one));
+  return {
+    always,
+    withOne: always + Math.max(0, ...demand.map((one) => (one.spare > 0 ? each(one) : 0))),
+    peak: always + sum(demand, (one) => each(one) * one.spare),
+  };
+}
+
+/** The bounds of a quota: how each is read and written, and what a pod counts against it. */
+const bounds = [
+  ["pods", Number, String, () => 1],
+  ["cpu", millicoresOf, (amount: number) => String(amount / 1000), (one: Demand) => one.cpu],
+  ["memory", mebibytesOf, mi, (one: Demand) => one.memory],
+  ["memoryLimit", mebibytesOf, mi, (one: Demand) => one.memoryLimit],
+] as const;
+
+/** Quotas of the stack file that cannot hold their pods, or leave no room for one more. */
+export function quotaFindings(config: Config): Findings {
+  const { enforceQuotas, quotas: given } = config.platform.namespaces;
+  const findings: Findings = { problems: [], warnings: [] };
+  for (const [namespace, row] of Object.entries(enforceQuotas ? given : {})) {
+    if (!Object.hasOwn(quotaSettings(config), namespace)) continue;
+    const demand = demandOf(config).filter((one) => one.namespace === namespace);
+    const required = demand.filter(({ isRequired }) => isRequired);
+    for (const [key, read, write, each] of bounds) {
+      if (row[key] === undefined) continue;
+      const value = String(row[key]);
+      const { always, withOne, peak } = usage(config, demand, each);
+      const path = `platform.namespaces.quotas.${namespace}.${key}`;
+      const message = `${value} is too little: its pods take ${write(always)}, and up to ${write(peak)} during backups and updates: raise it, or remove it`;
+      if (usage(config, required, each).always > read(value)) {
+        findings.problems.push({ path, message });
+      } else if (withOne > read(value)) findings.warnings.push({ path, message });
+    }
+  }
+  return findings;
+}

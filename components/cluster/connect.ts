@@ -1,0 +1,141 @@
+import * as pulumi from "@pulumi/pulumi";
+import { type Api, foreignApi, ownApi } from "./api";
+import { ClusterProvider, type Connected } from "./ClusterProvider";
+import { Resumption, type Versions } from "./resume/Resumption";
+import { providerName } from "../engine/past";
+import { Readiness } from "./rollout/Readiness";
+import { runError } from "./runError";
+import { waitUntil } from "./waiting";
+import { outside, valueOf } from "../engine/outside";
+import { Task } from "../engine/Task";
+import type { Config } from "../../config/schema";
+
+const isSet = (variable: string): boolean => process.env[variable] === "true";
+
+/** Reads what earlier runs have left undone. Call it before the first resource is made. */
+export function resume(versions?: Versions): Resumption | undefined {
+  const world = outside();
+  if (world?.past === undefined) return undefined;
+  const resumption = new Resumption(
+    world,
+    world.past,
+    isSet("PULUMI_K8S_UPSERT_EXISTING_OBJECTS"),
+    versions,
+  );
+  pulumi.runtime.registerStackTransformation(resumption.transformation);
+  return resumption;
+}
+
+/** What a run compares its cluster with, before it changes anything there. */
+export interface Comparisons {
+  readonly resumption: Resumption | undefined;
+  /** Gives the changes of the stack file that the cluster cannot take. */
+  readonly refusals: (api: Api) => Promise<readonly string[]>;
+  /** Runs if nothing is refused. */
+  readonly beforeChanges?: ((readiness: Readiness) => Promise<void>) | undefined;
+}
+
+/**
+ * Looks at the cluster. If it cannot, a preview says so and a run fails.
+ *
+ * @param hosts what may have to run first: the cluster may be what this run repairs.
+ */
+export async function compare(
+  api: Api | undefined,
+  hosts: Promise<unknown>,
+  { resumption, refusals }: Comparisons,
+  readiness: Pick<Readiness, "outside" | "isDown">,
+): Promise<void> {
+  const { isPreview, warn } = readiness.outside;
+  const survey = (found?: Api) => resumption?.survey(found, (key) => readiness.isDown(key));
+  if (api === undefined) return survey();
+  const refuse = (lines: readonly string[] = []) => {
+    if (lines.length > 0) throw runError(lines.join("\n"));
+  };
+  let refused = await refusals(api).catch(() => undefined);
+  refuse(refused);
+  await hosts;
+  const look = async () => {
+    refused ??= await refusals(api);
+    await survey(api);
+    return [];
+  };
+  const question = "whether the cluster's volumes and objects allow this change";
+  if (isPreview) {
+    await look().catch((error: unknown) => {
+      warn(`${question} is unknown: ${String(error)}`);
+      return survey();
+    });
+  } else refuse((await waitUntil(question, look)).map(({ line }) => line));
+  refuse(refused);
+}
+
+/**
+ * The Kubernetes provider of a cluster.
+ *
+ * Its cluster identifier is fixed: an unknown kubeconfig would otherwise replace the provider and
+ * everything on it. ConfigMaps and Secrets are updated in place, so that pods never miss one.
+ * Patches are forced: otherwise a manually edited field would keep its field manager, and every
+ * later update would fail with a conflict. Objects are created by server-side apply, so that
+ * previews of their edits pass; {@link Resumption} refuses to overwrite what others have made.
+ *
+ * @see https://www.pulumi.com/registry/packages/kubernetes/api-docs/provider/#inputs
+ */
+export function connect(
+  { name, source, context }: Config["cluster"],
+  kubeconfig: pulumi.Output<string>,
+  dependsOn: readonly pulumi.Resource[],
+  comparisons: Comparisons,
+): Connected {
+  const world = outside();
+  const api = Promise.resolve(world && valueOf(kubeconfig)).then((text) => {
+    if (text) return source === "k3s" ? ownApi(text) : foreignApi(text, context);
+    if (world?.recorded("pulumi:providers:kubernetes", providerName))
+      world.warn("the cluster was not looked at: its kubeconfig is not known yet");
+    return undefined;
+  });
+  const readiness = world && new Readiness(world, api, isSet("BRAMBLE_SKIP_AWAIT"));
+  if (readiness) pulumi.runtime.registerStackTransformation(readiness.transformation);
+  // The provider waits for this, so a refusal comes before any change in the cluster.
+  const upserts = api.then(async (found) => {
+    if (readiness === undefined) return true;
+    await compare(found, valueOf(dependsOn.map(({ urn }) => urn)), comparisons, readiness);
+    await comparisons.beforeChanges?.(readiness);
+    // Without the state, Bramble cannot tell its own objects from others: the provider refuses both.
+    return comparisons.resumption && true;
+  });
+  const provider = new ClusterProvider(
+    providerName,
+    {
+      kubeconfig,
+      clusterIdentifier: name,
+      enableConfigMapMutable: true,
+      enableSecretMutable: true,
+      enablePatchForce: true,
+      upsertExistingObjects: upserts,
+      context,
+    },
+    { dependsOn: [...dependsOn] },
+    readiness,
+  );
+  return { provider, api };
+}
+
+/** The two steps of a run that belong to no object. Call it after Bramble's last resource is made. */
+export function addTasks({ provider }: Connected, resumption: Resumption | undefined): void {
+  const { readiness } = provider;
+  const unwanted = async () => (await resumption?.unwanted()) ?? [];
+  new Task("leftovers", {
+    isDue: async () => (await unwanted()).length > 0,
+    run: async () => {
+      for (const [key, repair] of await unwanted()) await resumption?.repair(key, repair);
+    },
+    isPreviewed: true,
+  });
+  readiness?.add([provider], (rollouts) => rollouts.dnsReady());
+  new Task("readiness", {
+    isDue: async () => (await readiness?.isLastCheckDue()) === true,
+    run: async () => readiness?.lastCheck(),
+    isPreviewed: true,
+  });
+}

@@ -1,0 +1,33 @@
+import type { Api } from "../cluster/api";
+import type { Config } from "../../config/schema";
+import { compareData, strandedBackups } from "../backup/observe";
+import { onGoneHosts } from "../helm/lostVolumes";
+import { outside } from "../engine/outside";
+import { ownReleases } from "../../config/sections/releases";
+import { checkNodes } from "../capacity/fit";
+import { comparePostgres } from "./postgresMajors";
+import { databasesOf, stackWorkloads, wantedClaims } from "../workloads/workloads";
+import { restorerNamespace } from "../workloads/backups";
+import { backedUpData } from "./observeData";
+
+/** Compares the cluster's data and memory with the stack file. Logs the warnings, gives the errors. */
+export async function checkData(config: Config, api: Api): Promise<string[]> {
+  const workloads = stackWorkloads(config);
+  const tags = databasesOf(workloads).map(({ tag }) => tag);
+  // Their volumes are made anew on another host.
+  const gone = config.hosts.flatMap(({ name, state }) => (state === "gone" ? name : []));
+  const { errors, warnings } = await compareData(api, wantedClaims(workloads), tags, gone);
+  const postgres = await comparePostgres(config, api);
+  errors.push(...postgres.errors);
+  warnings.push(...postgres.warnings);
+  for (const release of gone.length > 0 ? ownReleases(config) : [])
+    if (release.backup) warnings.push(...(await onGoneHosts(api, release, gone)));
+  if (config.cluster.source === "existing") {
+    const unknown = (error: unknown) => [`whether the stack fits is unknown: ${String(error)}`];
+    warnings.push(...(await checkNodes(config, api).catch(unknown)));
+  }
+  for (const line of warnings) outside()?.warn(line);
+  const saved = backedUpData(config).map(({ tag }) => tag);
+  const hosts = config.hosts.map(({ name }) => name);
+  return [...errors, ...(await strandedBackups(api, restorerNamespace(config), saved, hosts))];
+}

@@ -1,0 +1,102 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import type * as pulumi from "@pulumi/pulumi";
+import {
+  isUncompared,
+  type Observed,
+  readLedger,
+  reportData,
+  stoppedWaits,
+  unfinished,
+} from "../backup/observe";
+import type { Api } from "../cluster/api";
+import { withHook } from "../engine/outside";
+import type { Config } from "../../config/schema";
+import { type Connected, readinessOf } from "../cluster/ClusterProvider";
+import { dataNamespaces, restorerNamespace } from "../workloads/backups";
+
+export function backedUpData(config: Config): Observed["backedUp"] {
+  return dataNamespaces(config).flatMap(({ namespace, backedUp }) => {
+    const isAwaited = namespace !== config.media.namespace || config.media.awaitReady;
+    return backedUp.map(({ app, sharedWith, tag }) => ({
+      app,
+      sharedWith,
+      tag,
+      namespace,
+      isAwaited,
+    }));
+  });
+}
+
+/**
+ * Holds back what needs a database until the restorer has compared that with its backups. The resource
+ * that stands for a database is named like its tag.
+ */
+export function afterComparison(config: Config): pulumi.ResourceTransformation {
+  const [all, restorer] = [backedUpData(config), restorerNamespace(config)];
+  return ({ type, name, props, opts }) => {
+    const [backedUp, readiness] = [all.filter(({ tag }) => tag === name), readinessOf(opts)];
+    if (
+      backedUp.length === 0 ||
+      !/:(Database|Deployment)$/.test(type) ||
+      readiness?.isSkipped !== false
+    )
+      return undefined;
+    const hook = readiness.outside.hook(`${name} has its newest data`, async () => {
+      const rollouts = await readiness.rollouts;
+      const observed = { restorer, backedUp, since: Infinity, tell: () => undefined };
+      await rollouts?.until(`whether ${name} has its newest data`, async () =>
+        isUncompared(await readLedger(rollouts.api, restorer), name)
+          ? unfinished(rollouts.api, observed)
+          : [],
+      );
+    });
+    return { props, opts: withHook(opts, "after", hook) };
+  };
+}
+
+/**
+ * Lets `pulumi up` say what was restored and what waits, and succeed only when all data is there.
+ *
+ * @param workloads what must be deployed before that can be told.
+ */
+export function observeData(
+  config: Config,
+  cluster: Connected,
+  workloads: readonly pulumi.Resource[],
+): void {
+  const backedUp = backedUpData(config);
+  const { readiness } = cluster.provider;
+  if (backedUp.length === 0 || readiness === undefined) return;
+  const { isPreview, warn } = readiness.outside;
+  const observed: Observed = {
+    restorer: restorerNamespace(config),
+    backedUp,
+    since: Date.now(),
+    tell: isPreview ? () => undefined : warn,
+  };
+  readiness.dataWaits = async (api, name) => {
+    // A database of MariaDB has a pod that is named like its tag.
+    const owners = backedUp
+      .filter(({ app, sharedWith = [], tag }) => [app, ...sharedWith, tag].includes(name))
+      .map(({ app }) => app);
+    // An app may be queued behind the fill of another.
+    return (await unfinished(api, observed)).filter(
+      ({ app, patience }) => owners.includes(app) || patience === Infinity,
+    );
+  };
+  readiness.stoppedWaits = async (api, app) =>
+    stoppedWaits(await readLedger(api, observed.restorer), app);
+  let isDeployed = false;
+  readiness.add(workloads, (rollouts) => {
+    isDeployed = true;
+    const look = () => unfinished(rollouts.api, observed);
+    return rollouts.until("whether the apps have their data", look);
+  });
+  // Tells of restores while the provider waits for a database. It keeps no failed run from ending.
+  const report = async (api: Api | undefined) => {
+    while (api && (await sleep(5000, !isDeployed, { ref: false })))
+      // The last check looks at the same, and fails if it cannot.
+      await reportData(api, observed).catch(() => undefined);
+  };
+  if (!isPreview && !readiness.isSkipped) void cluster.api.then(report);
+}

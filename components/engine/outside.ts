@@ -1,0 +1,101 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import * as pulumi from "@pulumi/pulumi";
+import { getEngine, getMonitor } from "@pulumi/pulumi/runtime/settings";
+import { type Past, readPast, type Recorded } from "./past";
+
+/**
+ * The program's permission to reach hosts, the cluster, chart repositories and the Pulumi CLI.
+ *
+ * With it, the program may read at any time. It writes only in a {@link hook}, so that the engine
+ * decides whether that happens: not in a preview, a refresh or a destroy, and not outside `--target`.
+ */
+export class Outside {
+  readonly isPreview = pulumi.runtime.isDryRun();
+  private readonly hooks = new Map<string, pulumi.ResourceHook>();
+  private readonly warned = new Set<string>();
+  private earlier: { readonly past?: Past } | undefined;
+
+  /** What earlier runs have recorded; undefined, with a warning, if that cannot be read. */
+  get past(): Past | undefined {
+    return (this.earlier ??= this.readPast()).past;
+  }
+
+  /** A resource as the last run has left it. */
+  recorded(type: string, name: string): Recorded | undefined {
+    return this.past?.resources.find((one) => one.urn.endsWith(`${type}::${name}`));
+  }
+
+  /**
+   * The hook of this name, made at the first call. A preview gets none that it would not run.
+   *
+   * @see https://www.pulumi.com/docs/iac/concepts/options/hooks/
+   */
+  hook(name: string, work: pulumi.ResourceHookFunction, options?: pulumi.ResourceHookOptions) {
+    if (this.isPreview && options?.onDryRun !== true) return undefined;
+    const hook = this.hooks.get(name) ?? new pulumi.ResourceHook(name, work, options);
+    this.hooks.set(name, hook);
+    return hook;
+  }
+
+  /** Warns once of each line. */
+  readonly warn = (line: string): void => {
+    void this.announce(line);
+  };
+
+  /** Like {@link warn}, and waits until the engine has the line: a failed run drops the SDK's queue. */
+  async announce(line: string, level: "warn" | "error" = "warn"): Promise<void> {
+    if (this.warned.has(line)) return;
+    this.warned.add(line);
+    // A line of the user's code may hold up that queue until the resource that it is about exists.
+    await Promise.race([pulumi.log[level](line), sleep(10_000, undefined, { ref: false })]);
+  }
+
+  private readPast() {
+    const owner = pulumi.getOrganization();
+    // State in a folder or a bucket has no organization, and its oldest layout accepts none.
+    const stack = `${owner === "organization" ? "" : `${owner}/`}${pulumi.getStack()}`;
+    try {
+      return { past: readPast(stack) };
+    } catch (error) {
+      const reason = String(error).trim().split("\n").at(-1) ?? "";
+      this.warn(
+        `pulumi stack export has failed (${reason}): after an interrupted run, use pulumi up --refresh`,
+      );
+      return {};
+    }
+  }
+}
+
+const runs = new WeakMap<object, Outside>();
+
+/** The handle of this run. Only Pulumi's engine gives one: `bramble plan` and unit tests get none. */
+export function outside(): Outside | undefined {
+  const monitor = getMonitor() as object | undefined;
+  // By shape: a test may have set its mocks with another copy of the SDK.
+  if (getEngine() === undefined || monitor === undefined || "mocks" in monitor) return undefined;
+  const handle = runs.get(monitor) ?? new Outside();
+  runs.set(monitor, handle);
+  return handle;
+}
+
+/** Adds a hook that runs before, or after, a resource is created or updated. */
+export function withHook<Options extends pulumi.ResourceOptions>(
+  opts: Options,
+  when: "before" | "after",
+  hook: pulumi.ResourceHook | undefined,
+): Options {
+  if (hook === undefined) return opts;
+  const hooks = { ...opts.hooks };
+  for (const step of [`${when}Create`, `${when}Update`] as const)
+    hooks[step] = [...(hooks[step] ?? []), hook];
+  return { ...opts, hooks };
+}
+
+/** The value of an input; undefined if it is unknown, as in a preview or outside `--target`. */
+export async function valueOf<T>(input: pulumi.Input<T>): Promise<pulumi.Unwrap<T> | undefined> {
+  let value: pulumi.Unwrap<T> | undefined;
+  const applied = pulumi.output(input).apply((known) => void (value = known));
+  // `apply` is skipped for an unknown value. Only `isSecret` settles for such an output too.
+  await pulumi.isSecret(applied);
+  return value;
+}

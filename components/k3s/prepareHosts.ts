@@ -1,0 +1,122 @@
+import * as pulumi from "@pulumi/pulumi";
+import { bastionOf } from "../../config/sections/hosts";
+import type { Config, HostConfig } from "../../config/schema";
+import { sudoPasswordOf } from "../../config/secrets/values";
+import { siteKey } from "../../config/rules/sites";
+import { forgetHost, Host, limitSudo, nfsExport, type PreparedHost } from "../host/Host";
+import { openPorts, renderTrials, tryPorts } from "../host/ports";
+import { setProxy } from "../host/proxy";
+import { packagesOf, upkeepArgs } from "../host/requirements";
+import { requirementsOf } from "./hostRequirements";
+
+type HostSecrets = Partial<
+  Record<"sshPrivateKey" | "sudoPassword" | "proxyLogin", pulumi.Output<string>>
+>;
+
+/**
+ * Keeps all pods from a node at another site that are not sent there, and MetalLB from announcing
+ * there. Not `NoExecute`: the pod that makes a volume's folder does not tolerate that.
+ */
+function siteMarks({ site, labels, taints }: HostConfig): Pick<HostConfig, "labels" | "taints"> {
+  if (site === undefined) return { labels, taints };
+  const excluded = "node.kubernetes.io/exclude-from-external-load-balancers";
+  return {
+    labels: { ...labels, [siteKey]: site, [excluded]: "true" },
+    taints: [...taints, { key: siteKey, value: site, effect: "NoSchedule" }],
+  };
+}
+
+/** A host's configuration with the stack's defaults and its connection settings. */
+function hostTarget({ ssh }: Config, host: HostConfig, secrets: HostSecrets) {
+  const user = host.user ?? ssh.user;
+  const password = ssh.sudo === "password" && user !== "root" ? secrets.sudoPassword : undefined;
+  return {
+    ...host,
+    ...siteMarks(host),
+    user,
+    port: host.port ?? ssh.port,
+    hostKey: host.hostKey?.trim(),
+    bastion: bastionOf({ ssh }, host),
+    privateKey: ssh.auth === "agent" ? undefined : secrets.sshPrivateKey,
+    sudoPassword: password?.apply((text) => sudoPasswordOf(text, host.name)),
+  };
+}
+
+/**
+ * Prepares the hosts for k3s. No host is changed until the preflight checks of all hosts at the
+ * servers' site pass. Nothing there waits for a host at another site, whose link may be down.
+ *
+ * @param checkMemory throws if the hosts of a site, each with its MiB of memory, are too small.
+ * @returns the hosts, and the NFS export of `storage.nfs.path` if one of them serves it.
+ */
+export function prepareHosts(
+  config: Config,
+  secrets: HostSecrets,
+  clusterId: pulumi.Output<string>,
+  opts?: pulumi.ComponentResourceOptions,
+  checkMemory?: (config: Config, hosts: readonly (readonly [HostConfig, number])[]) => void,
+): { readonly prepared: PreparedHost[]; readonly exported: pulumi.Resource[] } {
+  const { ssh, storage } = config;
+  const checked = config.hosts
+    .filter(({ state }) => state === "present")
+    .map((row) => {
+      const host = hostTarget(config, row, secrets);
+      const needs = { packages: packagesOf(config, row), upkeep: upkeepArgs(config, row.name) };
+      const args = { host, clusterId, ...needs, ...requirementsOf(config, row) };
+      return { ...host, row, component: new Host(row.name, args, opts) };
+    });
+  const measured = (hosts: typeof checked) =>
+    pulumi.all(hosts.map(({ component }) => component.profile.memoryMb)).apply((memory) => {
+      checkMemory?.(
+        config,
+        hosts.map(({ row }, index) => [row, memory[index] ?? NaN]),
+      );
+    });
+  const together = checked.filter(({ site }) => site === undefined);
+  const hasRoom = measured(together);
+  const exported: pulumi.Resource[] = [];
+  const opened = checked.map((host) => {
+    const parent = host.component;
+    const rooms = [hasRoom, ...(host.site === undefined ? [] : [measured([host])])];
+    const fit = [
+      ...[...new Set([...together, host])].map(({ component }) => component.preflight),
+      // A dependency and no input, so that a change of the stack's memory changes no command.
+      pulumi.all(rooms).apply(() => parent.preflight),
+    ];
+    const proxy = setProxy(config, host, secrets.proxyLogin, { parent, dependsOn: fit });
+    const prepared = parent.prepare([...fit, ...proxy.written]);
+    const options = { parent, dependsOn: [prepared] };
+    if (ssh.sudo === "scripts") limitSudo(host, options);
+    if (storage.nfs?.host === host.name) {
+      const clients = checked.map(({ address }) => address);
+      exported.push(nfsExport({ host, path: storage.nfs.path, clients }, options));
+    }
+    const firewall = openPorts(config, host.row, host, options);
+    return { ...host, prepared, firewall, proxyFile: proxy.proxyFile };
+  });
+  const near = opened.filter(({ site }) => site === undefined);
+  const server = near.find(({ role }) => role === "server");
+  const prepared = opened.map((host): PreparedHost => {
+    const peers = near.filter((one) => one !== host);
+    const dependsOn = [host, ...peers].map(({ firewall }) => firewall);
+    const trial = (name: string, from: typeof host, to: readonly (typeof host)[]) => {
+      const rows = to.map(({ row }) => row);
+      const trials = renderTrials(config, from.row, rows);
+      return tryPorts(`${host.name}-${name}`, from, trials, { parent: host.component, dependsOn });
+    };
+    const reachable = [
+      ...(peers.length === 0 ? [] : [trial("ports", host, peers)]),
+      ...(host.site === undefined || !server ? [] : [trial("ports-back", server, [host])]),
+    ];
+    return { ...host, reachable: reachable.length === 0 ? dependsOn : reachable };
+  });
+  const survivor = prepared.find(({ site }) => site === undefined);
+  const parts = [
+    ...(ssh.sudo === "scripts" ? (["sudo"] as const) : []),
+    ...(ssh.userCa.enabled ? (["ssh-ca"] as const) : []),
+  ];
+  for (const { name, state } of config.hosts) {
+    if (state === "gone" && survivor !== undefined) forgetHost(name, parts, survivor, opts);
+  }
+  return { prepared, exported };
+}

@@ -1,0 +1,214 @@
+import { PersistentVolumeClaimPatch } from "@pulumi/kubernetes/core/v1/persistentVolumeClaimPatch";
+import { Secret } from "@pulumi/kubernetes/core/v1/secret";
+import {
+  ComponentResource,
+  type ComponentResourceOptions,
+  mergeOptions,
+  type Output,
+  type Resource,
+  type ResourceOptions,
+  RunError,
+} from "@pulumi/pulumi";
+import { RandomPassword } from "@pulumi/random/randomPassword";
+import { containersOf, databaseName } from "../../config/apps/schema";
+import { claimsOf, hasBackedUpVolume, ownClaims } from "../../config/apps/volumes";
+import type { Config } from "../../config/schema";
+import { createPolicies, createStackGuard } from "../namespace/createGuard";
+import {
+  prepareNamespace,
+  type NamespaceServices,
+  placeIn,
+} from "../appNamespace/prepareNamespace";
+import { renderDefaultDeny } from "../namespace/renderGuard";
+import { inheritOptions } from "../shared/options";
+import { groupOptions } from "../app/groupOptions";
+import { createNamespaceFor } from "../namespace/createNamespace";
+import { accountOf } from "../namespace/renderAdmission";
+import { rightsOf } from "../namespace/rights";
+import { App, keepOfApp } from "../app/App";
+import { DeliveredByPulumi } from "../gitops/DeliveredByPulumi";
+import { nodeOf } from "../../config/rules/sites";
+import { type BackingServices, ownAppSpec, pullSecret, type Surroundings } from "./spec";
+import { createNetworks } from "./createNetworks";
+import { routesByApp } from "./routes";
+import { claimSpec } from "./volumes";
+import { podSpecsOf } from "../app/renderApp";
+import { renderClaim } from "../app/renderPod";
+import { appMetadata } from "../app/renderMetadata";
+import { encoded, secretChecksum } from "../app/secretData";
+import type { AppSpec } from "../app/spec";
+import { withLoaders } from "../backup/dump";
+import { withAwaitContainers } from "../backup/awaitContainer";
+import { sharedName } from "../backup/settings";
+import { secretOf } from "./secrets";
+import { appsNamespace } from "../../catalogue/network";
+
+export interface OwnAppsArgs extends NamespaceServices {
+  readonly apps: Config["apps"];
+  /** Values of the encrypted config that the apps name, by key. */
+  readonly secrets: Readonly<Record<string, Output<string>>>;
+  readonly services: BackingServices;
+  readonly surroundings: Surroundings;
+  readonly monitoring: Resource | undefined;
+  /** Time zone of the apps' schedules. */
+  readonly timeZone: string;
+  /** Logins of private registries as Docker's config.json. Unset: the nodes log in. */
+  readonly registryLogins: Output<string> | undefined;
+  /** With `argocd`, only what Git must not have is made: namespace, Secrets and volumes. */
+  readonly delivery: Config["delivery"]["apps"];
+  /** What the apps on an agent at another site need first, by its name. */
+  readonly elsewhere: ReadonlyMap<string, Resource>;
+}
+
+/** The agent at another site that an app is sent to, if any. */
+function siteOf({ apps, elsewhere }: OwnAppsArgs, app: string): Resource[] {
+  const ready = elsewhere.get(nodeOf(apps, app) ?? "");
+  return ready === undefined ? [] : [ready];
+}
+
+/** Creates the claims that several apps may mount, so that none has to wait for another app. */
+function createNamedClaims(args: OwnAppsArgs, options: ComponentResourceOptions) {
+  const named = [...ownClaims(args.apps).values()].filter(({ isNamed }) => isNamed);
+  return new Map(
+    named.map((one) => {
+      const metadata = {
+        name: one.claim,
+        namespace: appsNamespace,
+        labels: { "app.kubernetes.io/name": one.app, "app.kubernetes.io/part-of": appsNamespace },
+        annotations: {},
+      };
+      const claim = renderClaim(metadata, claimSpec(one));
+      const kept = mergeOptions(options, {
+        retainOnDelete: true,
+        dependsOn: siteOf(args, one.app),
+      });
+      return [one.claim, new PersistentVolumeClaimPatch(one.claim, claim, kept)];
+    }),
+  );
+}
+
+/** The pods of an app. Its rights go to their ServiceAccount, so that must not be one of other pods. */
+function podsToAdmit(apps: Config["apps"], spec: AppSpec) {
+  const pods = podSpecsOf(spec);
+  const others = ["default", sharedName, ...Object.keys(apps).filter((app) => app !== spec.name)];
+  const shared = pods.find((pod) => rightsOf(pod).length > 0 && others.includes(accountOf(pod)));
+  if (shared === undefined) return pods;
+  throw new RunError(
+    `bramble:apps.${spec.name}.patch.serviceAccountName: ${accountOf(shared)} would give this app's rights to other pods: remove it`,
+  );
+}
+
+/** The user's own apps and their namespace. */
+export class OwnApps extends ComponentResource {
+  /** Empty if Argo CD delivers them. */
+  readonly workloads: Resource[] = [];
+  /** What they need before Argo CD may start them. */
+  readonly ready: Resource[];
+  /** Checksum of the secrets of each app that has any. */
+  readonly secretChecksums = new Map<string, Output<string>>();
+
+  constructor(name: string, args: OwnAppsArgs, opts: ComponentResourceOptions = {}) {
+    super("bramble:workload:OwnApps", name, {}, groupOptions(opts));
+    const { apps, secrets, services, monitoring, ingress } = args;
+    const backedUp = args.backups.volumesIn(appsNamespace);
+    const routes = ingress && routesByApp(apps, ingress.settings.domain);
+    const all = Object.entries(apps).map(([app, row]) => {
+      const backings = row.uses.flatMap(
+        (used) => services[used]?.(databaseName(app, row), row.uses) ?? [],
+      );
+      const own = ownAppSpec(apps, app, row, backings, args.surroundings);
+      const spec = {
+        ...withLoaders(withAwaitContainers(own, backedUp), backedUp),
+        pullSecret: args.registryLogins && pullSecret,
+        timeZone: args.timeZone,
+      };
+      return { app, row, backings, spec, aliases: row.aliases };
+    });
+    const pods = all.flatMap(({ spec }) => podsToAdmit(apps, spec));
+    const ready = this.prepareNamespace(args, pods, opts);
+    const salt = new RandomPassword(
+      `${name}-salt`,
+      { length: 43, special: false },
+      { parent: this },
+    ).result;
+    const options = inheritOptions(this, opts, ready);
+    this.ready = [...ready];
+    const marker = args.delivery === "pulumi" && new DeliveredByPulumi(`${name}-delivery`, this);
+    // Kept in the cluster, so that it can be adopted without restarting its apps.
+    const metadata = { name: "checksum-salt", namespace: appsNamespace };
+    new Secret(`${name}-salt`, { metadata, data: { salt: encoded(salt) } }, options);
+    const names = createNetworks(all, options);
+    const claims = createNamedClaims(args, options);
+    for (const { app, row, backings, spec } of all) {
+      const told = backings.flatMap((backing) => Object.entries(backing.secrets));
+      const { values, data, annotations } = secretOf(
+        containersOf(row),
+        secrets,
+        Object.fromEntries(told),
+      );
+      const needs =
+        Object.keys(data).length === 0
+          ? []
+          : [new Secret(app, { metadata: appMetadata(spec, annotations), data }, options)];
+      const [route, ...further] = routes?.get(app) ?? [];
+      const checksum = secretChecksum(salt, values);
+      if (checksum !== undefined) this.secretChecksums.set(app, checksum);
+      const whole = {
+        ...spec,
+        secretChecksum: checksum,
+        monitoring,
+        ingress: ingress && route && { ...ingress, route, further },
+      };
+      const first = [...needs, ...backings.flatMap((backing) => backing.ready)];
+      this.ready.push(...first);
+      const after = mergeOptions(options, {
+        dependsOn: [
+          ...first,
+          ...siteOf(args, app),
+          ...claimsOf(apps, app, row).flatMap(({ claim }) => claims.get(claim) ?? []),
+          // Its own names only: with those of all members, the state would grow with their square.
+          ...(names.get(app) ?? []),
+        ],
+      });
+      if (marker && row.enabled)
+        this.workloads.push(new App(app, whole, { ...after, deletedWith: marker }).workload);
+      else keepOfApp(app, whole, after);
+    }
+    this.registerOutputs();
+  }
+
+  /** The namespace with its quota, its default policy, and the login that routes share. */
+  private prepareNamespace(
+    args: OwnAppsArgs,
+    pods: readonly unknown[],
+    opts: ComponentResourceOptions,
+  ): Resource[] {
+    const { apps, registryLogins, ingress, guards } = args;
+    // A backup reads the files of any user as root.
+    const needsRoot = hasBackedUpVolume(apps);
+    const namespace = createNamespaceFor(
+      appsNamespace,
+      pods,
+      needsRoot,
+      inheritOptions(this, opts),
+    );
+    const place = placeIn(appsNamespace, appsNamespace);
+    const gate = Object.values(apps).some(({ login }) => login === "gate") ? ingress : undefined;
+    const guard = (options: ResourceOptions) => [
+      ...createPolicies([renderDefaultDeny(place)], options),
+      ...createStackGuard(place, guards, options),
+    ];
+    const home = prepareNamespace(
+      { namespace, place, volumes: "keep", gate, guard },
+      args,
+      this,
+      opts,
+    );
+    const logins = registryLogins && {
+      metadata: { name: pullSecret, namespace: appsNamespace },
+      type: "kubernetes.io/dockerconfigjson",
+      data: { ".dockerconfigjson": encoded(registryLogins) },
+    };
+    return [...home.ready, ...(logins ? [new Secret(pullSecret, logins, home.options)] : [])];
+  }
+}

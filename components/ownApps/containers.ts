@@ -1,0 +1,184 @@
+import type { core } from "@pulumi/kubernetes/types/input";
+import { imageReference, images } from "../../catalogue/images";
+import {
+  type ContainerConfig,
+  deviceOf,
+  idsOf,
+  resourcesOf,
+  secretVariables,
+  tunDevice,
+  variablesOf,
+} from "../../config/apps/container";
+import type { NamedContainer, OwnAppConfig } from "../../config/apps/schema";
+import { type FirstFile, secretKey } from "./files";
+import { renderServer, renderTask, rootCapabilities } from "../app/renderPod";
+import { type ContainerSpec, defaultRequests, type Health, type SecretKey } from "../app/spec";
+
+/** What Docker gives every container, without NET_RAW: the `baseline` level allows all the others. */
+const dockerCapabilities = [
+  ...rootCapabilities,
+  ...["SYS_CHROOT", "AUDIT_WRITE", "FSETID", "MKNOD", "NET_BIND_SERVICE", "SETFCAP", "SETPCAP"],
+];
+
+const usualResources = { requests: defaultRequests, limits: { memory: defaultRequests.memory } };
+
+/** For the containers that prepare a pod. */
+const smallResources = { requests: { cpu: "10m", memory: "8Mi" }, limits: { memory: "32Mi" } };
+
+function securityOf({ user, capabilities, devices, privileged }: ContainerConfig) {
+  // Without a device plugin, the container runtime lets only a privileged container open a device.
+  if (privileged || devices.some((device) => deviceOf(device).onHost !== tunDevice)) {
+    return { privileged: true, allowPrivilegeEscalation: true, capabilities: {} };
+  }
+  // iptables needs both, and Compose files name only the one that Docker does not give anyway.
+  const raw = capabilities.includes("NET_ADMIN") ? ["NET_RAW"] : [];
+  const usual = user === "root" ? [...dockerCapabilities, ...raw] : [];
+  const add = [...new Set([...usual, ...capabilities])];
+  if (add.length === 0) return undefined;
+  // Without it, sudo fails and a program does not get the capabilities that its file has.
+  return { allowPrivilegeEscalation: true, capabilities: { drop: ["ALL"], add } };
+}
+
+/**
+ * Whom each container of a pod with sidecars runs as. The pod names nobody then, because a container
+ * cannot ask for its image's own user in place of the pod's.
+ */
+function runAs(container: ContainerConfig): core.v1.SecurityContext {
+  const { user, group } = idsOf(container);
+  return { runAsNonRoot: container.user !== "root", runAsUser: user, runAsGroup: group };
+}
+
+function healthOf({ health }: ContainerConfig): Health | undefined {
+  return typeof health === "string" ? { path: health } : health;
+}
+
+/** What the backing services of an app tell its containers. */
+export interface Told {
+  readonly environment: Readonly<Record<string, string>>;
+  readonly secrets: Readonly<Record<string, unknown>>;
+}
+
+/** A container of an app, without its ports, volumes and files. */
+export function ownContainer(
+  app: string,
+  [sidecar, container]: NamedContainer,
+  backings: readonly Told[],
+  hasSidecars: boolean,
+): ContainerSpec {
+  const { image, command, args } = container;
+  const variables: (readonly [string, string | SecretKey])[] = [
+    ...backings.flatMap(({ environment }) => Object.entries(environment)),
+    ...Object.keys(secretVariables(container)).map(
+      (variable) => [variable, { secret: app, key: secretKey(sidecar, variable) }] as const,
+    ),
+    ...backings
+      .flatMap(({ secrets }) => Object.keys(secrets))
+      .map((key) => [key, { secret: app, key }] as const),
+    // Last, because `$(NAME)` can only refer to variables before it.
+    ...Object.entries(variablesOf(container.environment)),
+  ];
+  const security = securityOf(container);
+  return {
+    name: sidecar ?? app,
+    image,
+    command,
+    args,
+    health: healthOf(container),
+    environment: Object.fromEntries(variables),
+    ...resourcesOf(container.resources, usualResources),
+    security: hasSidecars ? { ...security, ...runAs(container) } : security,
+  };
+}
+
+/** A sidecar is an init container that stays. The next one starts when its health check passes. */
+export const renderSidecar = (spec: ContainerSpec): core.v1.Container => ({
+  ...renderServer(spec),
+  restartPolicy: "Always",
+});
+
+/** Those that every kubelet allows. */
+const safeSysctls = [
+  "kernel.shm_rmid_forced",
+  "net.ipv4.ip_local_port_range",
+  "net.ipv4.ip_local_reserved_ports",
+  "net.ipv4.ip_unprivileged_port_start",
+  "net.ipv4.ping_group_range",
+  "net.ipv4.tcp_fin_timeout",
+  "net.ipv4.tcp_keepalive_intvl",
+  "net.ipv4.tcp_keepalive_probes",
+  "net.ipv4.tcp_keepalive_time",
+  "net.ipv4.tcp_syncookies",
+];
+
+/**
+ * The sysctls that the kubelet sets, and a container that sets the others. The kubelet would have to
+ * allow those for all pods.
+ */
+export function sysctlsOf({ sysctls }: OwnAppConfig) {
+  const all = Object.entries(sysctls).map(([name, value]) => ({ name, value: String(value) }));
+  const unsafe = all.filter(({ name }) => !safeSysctls.includes(name));
+  const setter = renderTask({
+    name: "sysctls",
+    image: imageReference(images.busybox),
+    command: ["sysctl", "-w", ...unsafe.map(({ name, value }) => `${name}=${value}`)],
+    ...smallResources,
+    security: {
+      privileged: true,
+      allowPrivilegeEscalation: true,
+      capabilities: {},
+      runAsUser: 0,
+      runAsNonRoot: false,
+    },
+  });
+  return {
+    safe: all.filter(({ name }) => safeSysctls.includes(name)),
+    containers: unsafe.length === 0 ? [] : [setter],
+  };
+}
+
+/** A power cut leaves a file whole or missing. A change of this text restarts the apps that run it. */
+const writeScript = `set -e
+umask 0
+while [ $# -gt 0 ]; do
+  from=$1 to=$2 mode=$3
+  shift 3
+  [ ! -e "$to" ] || continue
+  mkdir -p "\${to%/*}"
+  cat "$from" >"$to.unfinished"
+  chmod "$mode" "$to.unfinished"
+  sync "$to.unfinished"
+  mv "$to.unfinished" "$to"
+done`;
+
+/**
+ * The container that writes an app's writable files. Only the image may know who will change them,
+ * so everybody in the pod may.
+ */
+export function fileWriter(row: OwnAppConfig, files: readonly FirstFile[]): core.v1.Container[] {
+  if (files.length === 0) return [];
+  const at = ({ name }: core.v1.Volume) => `/${name as string}`;
+  const volumes = new Map(
+    files.flatMap(({ source, target }) => [source, target].map((one) => [at(one), one])),
+  );
+  const { user, group } = Object.keys(row.sidecars).length === 0 ? idsOf(row) : {};
+  const asRoot = {
+    runAsUser: 0,
+    runAsNonRoot: false,
+    capabilities: { drop: ["ALL"], add: ["DAC_OVERRIDE"] },
+  };
+  const task = renderTask({
+    name: "write-files",
+    image: imageReference(images.busybox),
+    command: ["sh", "-c", writeScript, "write-files"],
+    args: files.flatMap(({ source, key, target, path, executable }) => [
+      `${at(source)}/${key}`,
+      // Kubernetes would read `$(NAME)` as a variable.
+      `${at(target)}/${path.split("$").join("$$")}`,
+      executable ? "777" : "666",
+    ]),
+    volumes: [...volumes].map(([mountPath, volume]) => ({ volume, mount: { mountPath } })),
+    ...smallResources,
+    security: user === undefined ? asRoot : { runAsUser: user, runAsGroup: group },
+  });
+  return [task];
+}

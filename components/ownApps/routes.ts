@@ -1,0 +1,46 @@
+import { placesOf, shortName } from "../../config/apps/names";
+import { enabledApps } from "../../config/apps/schema";
+import type { Config } from "../../config/schema";
+import type { Route } from "../ingress/renderIngress";
+import { checksum } from "../shared/checksum";
+import { ownRoutes } from "./spec";
+
+/** The checksum tells `a.b` from `a-b`, and lets a path move to another app in one update. */
+function objectName(app: string, title: string): string {
+  const words = title.toLowerCase().replaceAll(/[^a-z0-9]+/g, "-");
+  return `${words.slice(0, 36).replace(/-$/, "")}-${checksum({ app, title }).slice(0, 6)}`;
+}
+
+/** The routes of each app that runs: one for each path at each name. The first is its own URL. */
+export function routesByApp(apps: Config["apps"], domain: string): Map<string, Route[]> {
+  const rows = Object.entries(enabledApps(apps));
+  const all = rows.flatMap(([, row]) => placesOf(row, domain).map((one) => ({ ...one, row })));
+  return new Map(
+    rows.map(([app, row]) => {
+      const [usual] = ownRoutes({ [app]: row });
+      if (usual === undefined) return [app, []];
+      const own = all.filter((one) => one.row === row);
+      const routes = own.map((place, index): Route => {
+        const { name, path } = place;
+        const beside = all.filter((one) => one.name === name);
+        const title = shortName(name, domain) + (path === "/" ? "" : path);
+        return {
+          ...usual,
+          host: /[./]/.test(title) ? objectName(app, title) : title,
+          title,
+          name,
+          ...(path !== "/" && {
+            path,
+            stripPath: row.stripPath,
+            // An app that does not know its path needs the slash for its relative links.
+            webPath: row.stripPath ? `${path}/` : path,
+          }),
+          isFurther: index > 0,
+          sharesCertificate: place !== (beside.find((one) => one.path === "/") ?? beside[0]),
+          isBesideGate: row.login !== "gate" && beside.some((one) => one.row.login === "gate"),
+        };
+      });
+      return [app, routes];
+    }),
+  );
+}

@@ -1,0 +1,39 @@
+import type { Output } from "@pulumi/pulumi";
+import type { NamedContainer } from "../../config/apps/schema";
+import type { Texts } from "../app/spec";
+import { secretEntries } from "./files";
+import { sourcesNote } from "../app/renderMetadata";
+import { encoded } from "../app/secretData";
+
+type Secrets = Readonly<Record<string, Output<string>>>;
+
+/**
+ * What the Secret of an app holds, as it is and for its field `data`.
+ *
+ * @param given values of the encrypted config, by key.
+ * @param more other values, by their key in the Secret.
+ */
+export function secretOf(
+  containers: readonly NamedContainer[],
+  given: Secrets,
+  more: Secrets = {},
+) {
+  const entries = [
+    ...secretEntries(containers).flatMap(({ key, configKey, isBase64 = false }) => {
+      const value = given[configKey];
+      return value === undefined ? [] : [{ key, configKey, value, isBase64 }];
+    }),
+    ...Object.entries(more).map(([key, value]) => ({ key, configKey: "", value, isBase64: false })),
+  ];
+  const sources = entries.flatMap(({ key, configKey }) =>
+    configKey ? [[key, configKey] as const] : [],
+  );
+  return {
+    /** A rollback finds the present value of a renamed key by them. */
+    annotations: {
+      ...(sources.length > 0 && { [sourcesNote]: JSON.stringify(Object.fromEntries(sources)) }),
+    } satisfies Texts,
+    values: Object.fromEntries(entries.map(({ key, value }) => [key, value])),
+    data: Object.fromEntries(entries.map((one) => [one.key, encoded(one.value, one.isBase64)])),
+  };
+}

@@ -1,0 +1,328 @@
+import type { Output, Resource } from "@pulumi/pulumi";
+import { appProbers, appsNamespace, type Pods, pods } from "../../catalogue/network";
+import { deviceOf, idsOf, tunDevice } from "../../config/apps/container";
+import { impliedPorts } from "../../config/apps/dumps";
+import {
+  containersOf,
+  enabledApps,
+  formerNames,
+  type NamedContainer,
+  type OwnAppConfig,
+  portOf,
+} from "../../config/apps/schema";
+import { claimsOf, filesFolder, mountsOf, type OwnClaim } from "../../config/apps/volumes";
+import type { Config, HostConfig } from "../../config/schema";
+import { nodeOf, siteOf } from "../../config/rules/sites";
+import type { Route } from "../ingress/renderIngress";
+import { fileWriter, ownContainer, renderSidecar, sysctlsOf } from "./containers";
+import { ownFiles, plainFiles } from "./files";
+import { claimSpec, deviceVolumes, ownVolumes } from "./volumes";
+import { checksum } from "../shared/checksum";
+import { listed, selectorLabels } from "../app/renderMetadata";
+import { internetOf, networkLabel, routeOf } from "../app/renderNetwork";
+import { containerPorts } from "../app/renderPod";
+import { siteTolerations } from "../app/sitePlacement";
+import type { AppPort, AppSpec, Destination, Peer } from "../app/spec";
+
+/** Name of the Secret with the logins of private registries. */
+export const pullSecret = "registry-logins";
+
+/** What an app gets for the name of a backing service under `uses`. */
+export interface Backing {
+  /** The pods that it connects to. Their namespace has to let it in. */
+  readonly peers: readonly Peer[];
+  /** The pods that send requests to the app. Default: none. */
+  readonly callers?: readonly Pods[];
+  /** The app starts when these are ready. */
+  readonly ready: readonly Resource[];
+  /** Variables such as the address. */
+  readonly environment: Readonly<Record<string, string>>;
+  /** Variables such as the password, kept in the app's Secret. */
+  readonly secrets: Readonly<Record<string, Output<string>>>;
+}
+
+/** Backing services by their name under `uses`. Each gives an app credentials of its own. */
+export type BackingServices = Readonly<
+  Record<string, (database: string, uses: readonly string[]) => Backing>
+>;
+
+/** What apps need to know of the rest of the stack. */
+export interface Surroundings {
+  /** The media stack's library, as `<server>:<path>`. */
+  readonly library?: string | undefined;
+  /** Address of the cluster's DNS server. */
+  readonly dns?: string | undefined;
+  readonly hosts?: readonly Pick<HostConfig, "name" | "address" | "site">[];
+}
+
+function portsOf({ port, ports }: OwnAppConfig): AppPort[] {
+  return [
+    ...(port === undefined ? [] : [{ name: "http", number: port }]),
+    ...Object.entries(ports).map(([name, text]): AppPort => {
+      const { before, number, protocol } = portOf(text);
+      return before === undefined
+        ? { name, number: Number(number), protocol }
+        : { name, number: Number(before), target: Number(number), protocol };
+    }),
+  ];
+}
+
+function numbered(given: OwnAppConfig["expose"]) {
+  const ports = given.map(portOf).map(({ number, protocol }) => ({
+    name: `${protocol.toLowerCase()}-${number}`,
+    number: Number(number),
+    protocol,
+  }));
+  return containerPorts({ ports });
+}
+
+/** The namespace that holds the names of a network, and nothing else. */
+export const networkNamespace = (network: string): string => `network-${network}`;
+
+function networksOf(apps: Config["apps"], row: OwnAppConfig) {
+  const names = [...new Set(row.networks)];
+  const exposed = numbered(row.expose);
+  const all = containerPorts({ ports: [...portsOf(row), ...exposed] }).map((port) => ({
+    ...port,
+    name: `${port.protocol.toLowerCase()}-${port.number}`,
+  }));
+  const members = Object.keys(apps).filter(
+    (app) => apps[app] !== row && apps[app]?.networks.some((one) => names.includes(one)),
+  );
+  return { names, ports: exposed.length === 0 ? [] : all, members };
+}
+
+/**
+ * The names of its networks come first. Kubernetes would put them after the domains of the host, which
+ * may answer for any name, and after those of the cluster, where `postgres` is a namespace.
+ */
+function resolverOf({ networks, hostNetwork }: OwnAppConfig, { dns = "" }: Surroundings) {
+  if (hostNetwork) return { hostNetwork, dnsPolicy: "ClusterFirstWithHostNet" };
+  if (networks.length === 0) return {};
+  const own = [...new Set(networks.map(networkNamespace)), appsNamespace].map(
+    (one) => `${one}.svc.`,
+  );
+  return {
+    dnsPolicy: "None",
+    dnsConfig: {
+      nameservers: [dns],
+      searches: [...own, "svc.", ""].map((one) => `${one}cluster.local`),
+      options: [{ name: "ndots", value: "5" }],
+    },
+  };
+}
+
+/** The pods of an app: of both versions, and of the Jobs that run before them. */
+export function podsOf(
+  name: string,
+  { before, canary }: Pick<OwnAppConfig, "before" | "canary">,
+): Pick<Pods, "namespace" | "labels">[] {
+  return [name, ...(canary === undefined ? [] : [`${name}-canary`])]
+    .flatMap((each) => [each, ...(before === undefined ? [] : [`${each}-before`])])
+    .map((each) => ({
+      namespace: appsNamespace,
+      labels: selectorLabels({ name: each, partOf: appsNamespace }),
+    }));
+}
+
+/** Connections of an app: to what it uses, and from the apps that use it. */
+function trafficOf(
+  apps: Config["apps"],
+  name: string,
+  row: OwnAppConfig,
+  backings: readonly Backing[],
+  { hosts = [] }: Surroundings,
+): AppSpec["traffic"] {
+  const rows = Object.entries(apps);
+  // Their public names, as OpenID Connect needs them, belong to the ingress.
+  const callsHosts = rows.some(([used, { host }]) => row.uses.includes(used) && host !== undefined);
+  return {
+    from: [
+      ...rows.flatMap(([caller, one]) => (one.uses.includes(name) ? podsOf(caller, one) : [])),
+      ...(row.host === undefined ? [] : [pods.traefik]),
+      ...(row.metrics === undefined ? [] : [pods.prometheus]),
+      ...backings.flatMap(({ callers: forwarding = [] }) => forwarding),
+      ...appProbers,
+    ],
+    to: [
+      ...rows
+        .filter(([used]) => row.uses.includes(used))
+        .flatMap(([used, one]): (Peer | Destination)[] => {
+          const ports = containerPorts({
+            ports: [...portsOf(one), ...numbered(impliedPorts(used, one))],
+          });
+          const address = hosts.find(({ name: host }) => host === one.node)?.address;
+          if (one.hostNetwork) return address ? ports.map((port) => ({ ...port, address })) : [];
+          // No ports would mean all of them.
+          return ports.length === 0 ? [] : podsOf(used, {}).map((peer) => ({ ...peer, ports }));
+        }),
+      ...backings.flatMap(({ peers }) => peers),
+      ...(callsHosts ? [{ ...pods.traefik, ports: [{ number: 8443 }] }] : []),
+      { ...pods.jaeger, ports: [{ number: 4317 }, { number: 4318 }] },
+      ...internetOf(row),
+      ...(row.lan ? (["lan"] as const) : []),
+    ],
+  };
+}
+
+/** The containers of an app, each with its volumes and files. */
+function containersWithVolumes(
+  name: string,
+  row: OwnAppConfig,
+  backings: readonly Backing[],
+  { library }: Surroundings,
+) {
+  const all = ownVolumes(mountsOf(name, row), library);
+  const others = Object.entries(row.sidecars);
+  const withVolumes = (named: NamedContainer) => {
+    const [sidecar, container] = named;
+    const own = all.filter(({ of }) => of.sidecar === sidecar);
+    const { data, mounted, first } = ownFiles(name, sidecar, container, own);
+    const volumes = [
+      ...own.filter(({ of }) => of.mountPath !== filesFolder || filesFolder in container.volumes),
+      ...mounted,
+      ...deviceVolumes(container),
+    ].map(({ volume, mount }) => (mount ? { volume, mount } : { volume }));
+    const spec = { ...ownContainer(name, named, backings, others.length > 0), volumes };
+    return { spec, data, first };
+  };
+  return [withVolumes([undefined, row]), ...others.map(withVolumes)] as const;
+}
+
+/** Whether two of its pods would get in each other's way. */
+function isExclusive(row: OwnAppConfig, claims: readonly OwnClaim[]): boolean {
+  const isSingle = row.replicas === 1 && row.canary === undefined;
+  const holdsSomething = containersOf(row).some(
+    ([, { devices, volumes }]) =>
+      devices.some((device) => deviceOf(device).onHost !== tunDevice) ||
+      Object.values(volumes).some(
+        (one) => (one.hostPath ?? one.nfs) !== undefined && !one.readOnly,
+      ),
+  );
+  // A VPN server lets one connection have a key.
+  const hasTunnel = Array.isArray(row.internet);
+  return (
+    row.hostNetwork ||
+    claims.some(({ volume }) => !volume.shared) ||
+    (isSingle && (holdsSomething || hasTunnel))
+  );
+}
+
+/** Apps that share a volume of one host stay together, also if that volume could move. */
+function companionsOf(claims: readonly OwnClaim[]) {
+  const labels = claims
+    .filter(({ users, volume }) => users.length > 1 && !volume.shared && volume.storageClass)
+    .map(({ claim }) => ({ [`volume.bramble.dev/${checksum({ claim })}`]: "user" }));
+  const terms = labels.map((matchLabels) => ({
+    topologyKey: "kubernetes.io/hostname",
+    labelSelector: { matchLabels },
+  }));
+  return {
+    labels: Object.fromEntries(labels.flatMap((one) => Object.entries(one))),
+    affinity: listed(terms) && {
+      podAffinity: { requiredDuringSchedulingIgnoredDuringExecution: terms },
+    },
+  };
+}
+
+/**
+ * An app of the user.
+ *
+ * @param backings what it gets for the backing services that it uses.
+ */
+export function ownAppSpec(
+  apps: Config["apps"],
+  name: string,
+  row: OwnAppConfig,
+  backings: readonly Backing[] = [],
+  surroundings: Surroundings = {},
+): AppSpec {
+  const { replicas, address, scheme, schedule, before, canary, metrics, alerts } = row;
+  const containers = containersWithVolumes(name, row, backings, surroundings);
+  const [{ spec: own }, ...others] = containers;
+  const sidecars = others.map(({ spec }) => spec);
+  const claims = claimsOf(apps, name, row);
+  const companions = companionsOf(claims);
+  const node = nodeOf(apps, name, row);
+  const isAway = siteOf(surroundings.hosts ?? [], node) !== undefined;
+  const isUsed = Object.values(apps).some(({ uses }) => uses.includes(name));
+  const sysctls = sysctlsOf(row);
+  const { user, group } = idsOf(row);
+  // With two groups, each start of one app would take the files away from the other.
+  const [owner = row] = claims.filter(({ users }) => users.length > 1).map((one) => one.row);
+  return {
+    ...own,
+    namespace: appsNamespace,
+    partOf: appsNamespace,
+    component: "app",
+    description: "One of bramble:apps in the stack file",
+    ports: portsOf(row),
+    ...(isUsed && { impliedPorts: numbered(impliedPorts(name, row)) }),
+    scheme,
+    metrics,
+    alerts,
+    replicas,
+    address,
+    gated: row.login === "gate",
+    files: plainFiles(row),
+    fileData: Object.fromEntries(containers.flatMap(({ data }) => Object.entries(data))),
+    volumes: [
+      ...own.volumes,
+      ...sidecars.flatMap(({ volumes }) => volumes.map(({ volume }) => ({ volume }))),
+    ],
+    keptClaims: claims.filter(({ isNamed }) => !isNamed).map(claimSpec),
+    exclusive: isExclusive(row, claims),
+    user: row.user === "root" ? "root" : user,
+    ...(group !== undefined && { group }),
+    fsGroup: idsOf(owner).group ?? 1000,
+    runsAsContainers: sidecars.length > 0,
+    sysctls: sysctls.safe,
+    podLabels: {
+      ...Object.fromEntries(row.networks.map((network) => [networkLabel(network), "member"])),
+      ...companions.labels,
+    },
+    ...(row.networks.length > 0 && { networks: networksOf(apps, row) }),
+    pod: {
+      ...resolverOf(row, surroundings),
+      ...(node !== undefined && { nodeSelector: { "kubernetes.io/hostname": node } }),
+      ...(isAway && { tolerations: [...siteTolerations] }),
+      ...(companions.affinity && { affinity: companions.affinity }),
+      initContainers: [
+        ...sysctls.containers,
+        ...fileWriter(
+          row,
+          containers.flatMap(({ first }) => first),
+        ),
+        ...sidecars.map(renderSidecar),
+      ],
+    },
+    patch: row.patch,
+    traffic: trafficOf(apps, name, row, backings, surroundings),
+    formerly: formerNames(row),
+    schedule,
+    before,
+    canary,
+  };
+}
+
+/** The apps of the user that run, without what depends on backing services. */
+export function ownAppSpecs(apps: Config["apps"]): AppSpec[] {
+  return Object.entries(enabledApps(apps)).map(([name, row]) => ownAppSpec(apps, name, row));
+}
+
+/** What all routes to an app of the user have in common, if it has a host name. */
+export function ownRoute(spec: AppSpec, row: OwnAppConfig): Route | undefined {
+  const { login, previous } = row;
+  const [host] = [row.host].flat();
+  if (host === undefined) return undefined;
+  const authentication = login === "gate" ? "gate" : "public";
+  const canary = row.canary && { app: `${spec.name}-canary`, percent: row.canary.percent };
+  return { ...routeOf(spec, host, { authentication, hasTokens: true }), previous, canary };
+}
+
+/** The same for all apps; ownRoutes.ts adds their names and paths. */
+export function ownRoutes(apps: Config["apps"]): Route[] {
+  return Object.entries(apps).flatMap(
+    ([name, row]) => ownRoute(ownAppSpec(apps, name, row), row) ?? [],
+  );
+}

@@ -1,0 +1,138 @@
+import { stringify } from "yaml";
+import { charts } from "../../../catalogue/charts";
+import { imageReference, images } from "../../../catalogue/images";
+import { gatedMediaApps } from "../../../config/rules/gate";
+import type { Config } from "../../../config/schema";
+import { routeOf } from "../../app/renderNetwork";
+import type { AppSpec, SecretKey } from "../../app/spec";
+import { routes } from "../parts";
+import { leastPrivilege } from "../../shared/podSecurity";
+
+/** Settings of the login server. */
+export interface LoginSettings {
+  readonly domain: string;
+  readonly users: Config["platform"]["ingress"]["authentication"]["users"];
+  readonly rotated: Config["secrets"]["rotated"];
+  /** Names that only admins may open, besides those of the platform. */
+  readonly adminHosts?: readonly string[];
+}
+
+/** `undefined` for a stack without the login page. */
+export function loginSettings(config: Config): LoginSettings | undefined {
+  const { type, users } = config.platform.ingress.authentication;
+  if (type !== "users") return undefined;
+  const { network, secrets } = config;
+  const adminHosts = gatedMediaApps(config);
+  return { domain: network.domain, users, rotated: secrets.rotated, adminHosts };
+}
+
+const name = "login";
+const port = 3000;
+const { namespace } = charts.traefik;
+// Inside the cluster, its public name may have no DNS record and its certificate is not trusted.
+const server = `http://${name}.${namespace}.svc:${String(port)}`;
+
+/** Where Traefik asks whether a request may pass. */
+export const loginGateUrl = `${server}/api/auth/traefik`;
+
+/** Key of the Secrets in which Grafana and Argo CD find their OIDC client secret. */
+export const clientSecretKey = "loginClientSecret";
+
+const returnPaths = { grafana: "/login/generic_oauth", argocd: "/api/dex/callback" };
+
+function adminNames({ users }: LoginSettings): string[] {
+  return users.filter(({ role }) => role === "admin").map((user) => user.name);
+}
+
+/**
+ * The login server. It keeps sessions in memory, so that it can start on any host: after a restart,
+ * people sign in again.
+ *
+ * @see https://tinyauth.app/docs/reference/configuration
+ */
+export function loginService(settings: LoginSettings): AppSpec {
+  const { domain, adminHosts = [] } = settings;
+  const clients = Object.entries(returnPaths).flatMap(([host, path]) => {
+    const prefix = `TINYAUTH_OIDC_CLIENTS_${host.toUpperCase()}`;
+    return [
+      [`${prefix}_CLIENTID`, host],
+      [`${prefix}_CLIENTSECRET`, { secret: name, key: host }],
+      [`${prefix}_TRUSTEDREDIRECTURIS`, `https://${host}.${domain}${path}`],
+    ] as const;
+  });
+  // Every user may open what has no entry.
+  const gated = routes.filter(({ authentication }) => authentication === "gate");
+  const forAdmins = [...gated.map(({ host }) => host), ...adminHosts].flatMap((host) => [
+    [`TINYAUTH_APPS_${host.toUpperCase()}_CONFIG_DOMAIN`, `${host}.${domain}`] as const,
+    [`TINYAUTH_APPS_${host.toUpperCase()}_USERS_ALLOW`, adminNames(settings).join(",")] as const,
+  ]);
+  return {
+    name,
+    namespace,
+    component: "login",
+    partOf: "platform",
+    description: "One login for all web interfaces",
+    image: imageReference(images.tinyauth),
+    environment: {
+      TINYAUTH_APPURL: `https://${name}.${domain}`,
+      TINYAUTH_AUTH_USERS: { secret: name, key: "users" },
+      TINYAUTH_AUTH_SECURECOOKIE: "true",
+      TINYAUTH_DATABASE_DRIVER: "memory",
+      TINYAUTH_LABELPROVIDER: "none",
+      TINYAUTH_ANALYTICS_ENABLED: "false",
+      ...Object.fromEntries<string | SecretKey>([...clients, ...forAdmins]),
+    },
+    user: 1000,
+    security: leastPrivilege,
+    exclusive: false,
+    ports: [{ name: "http", number: port }],
+    health: { path: "/api/healthz" },
+    // For the key that it signs tokens with.
+    volumes: [{ volume: { name: "data", emptyDir: {} }, mount: { mountPath: "/data" } }],
+    requests: { cpu: "10m", memory: "48Mi" },
+    limits: { memory: "128Mi" },
+  };
+}
+
+/** Route of the login page. */
+export const loginRoute = routeOf(loginService({ domain: "", users: [], rotated: {} }), name, {
+  authentication: "own",
+});
+
+/** Grafana's section `auth.generic_oauth`. Roles go by name: the login server has no groups. */
+export function grafanaLogin(settings: LoginSettings) {
+  const admins = adminNames(settings).map((admin) => `'${admin}'`);
+  return {
+    enabled: true,
+    name: "Bramble",
+    client_id: "grafana",
+    scopes: "openid profile email",
+    auth_url: `https://${name}.${settings.domain}/authorize`,
+    token_url: `${server}/api/oidc/token`,
+    api_url: `${server}/api/oidc/userinfo`,
+    login_attribute_path: "preferred_username",
+    role_attribute_path: `contains([${admins.join(", ")}], preferred_username) && 'Admin' || 'Viewer'`,
+  };
+}
+
+/**
+ * Argo CD's `dex.config` and roles. Without Dex, it would look for the login server at its public
+ * name. Users who are not admins see nothing.
+ */
+export function argoCdLogin(settings: LoginSettings) {
+  const config = {
+    clientID: "argocd",
+    clientSecret: `$${clientSecretKey}`,
+    authorizationURL: `https://${name}.${settings.domain}/authorize`,
+    tokenURL: `${server}/api/oidc/token`,
+    userInfoURL: `${server}/api/oidc/userinfo`,
+    scopes: ["openid", "profile", "email"],
+    userIDKey: "sub",
+    claimMapping: { userNameKey: "name" },
+  };
+  const policies = adminNames(settings).map((admin) => `g, ${admin}, role:admin`);
+  return {
+    dex: stringify({ connectors: [{ type: "oauth", id: name, name: "Bramble", config }] }),
+    rbac: { "policy.csv": policies.join("\n"), scopes: "[preferred_username]" },
+  };
+}

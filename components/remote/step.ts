@@ -1,0 +1,15 @@
+import type { Resource, ResourceOptions } from "@pulumi/pulumi";
+import { remoteScript } from "./remoteScript";
+
+/** For a command that has nothing to do when it is created, or when it is updated. */
+export const nothing = { script: "k3s-node.sh", args: ["none"], timeoutSeconds: 60 } as const;
+
+/** A script that a component runs on a host once other resources are ready. */
+export function step(
+  parent: Resource,
+  name: string,
+  dependsOn: ResourceOptions["dependsOn"],
+  script: Parameters<typeof remoteScript>[1],
+) {
+  return remoteScript(name, script, { parent, dependsOn });
+}

@@ -1,0 +1,90 @@
+import type { GuardedStack } from "../backup/changes/ChangeGuard";
+import type { DeclaredApp } from "../backup/changes/deployed";
+import { containersOf, type OwnAppConfig } from "../../config/apps/schema";
+import type { Config } from "../../config/schema";
+import { appsNamespace, pods } from "../../catalogue/network";
+import { appsOf } from "../backup/settings";
+import { applicationPath } from "../gitops/pause";
+import { argoCdNamespace } from "../gitops/renderApplication";
+import { secretVariables } from "../../config/apps/container";
+import { hasAppBackups } from "../../config/derived";
+import { stackWorkloads } from "./workloads";
+import { restorerNamespace } from "./backups";
+
+/**
+ * For each app, the apps with a `dump` that hold its data. A network may have a whole homelab in it, so
+ * there only those count that name the server or know one of its secrets, if any does.
+ */
+export function databaseApps(apps: Config["apps"]): Map<string, string[]> {
+  const rows = Object.entries(apps);
+  const secretsOf = (row: OwnAppConfig) =>
+    containersOf(row).flatMap(([, one]) => Object.values(secretVariables(one)));
+  const wordsOf = (row: OwnAppConfig) =>
+    containersOf(row).flatMap(([, { environment, command, args }]) =>
+      JSON.stringify([environment, command, args]).split(/[^\w-]+/),
+    );
+  const found = new Map(rows.map(([name]) => [name, new Array<string>()]));
+  for (const [server, own] of rows.filter(([, { dump }]) => dump !== undefined)) {
+    const signs = [server, ...own.aliases, ...secretsOf(own)];
+    const near = rows.filter(
+      ([, { dump, uses, networks }]) =>
+        dump === undefined &&
+        (uses.includes(server) || networks.some((one) => own.networks.includes(one))),
+    );
+    const sure = near.filter(([, row]) =>
+      [...row.uses, ...wordsOf(row), ...secretsOf(row)].some((one) => signs.includes(one)),
+    );
+    for (const [name] of sure.length > 0 ? sure : near) found.get(name)?.push(server);
+  }
+  return found;
+}
+
+/** The cluster's own objects are backed up too, and belong to no app. */
+export const isData = (backedUp: object) => "claim" in backedUp || "server" in backedUp;
+
+/** What the stack file says of each app that runs or has data. */
+function declaredApps(config: Config): DeclaredApp[] {
+  const workloads = stackWorkloads(config);
+  const backedUp = workloads.flatMap((one) => one.backedUp.filter(isData));
+  const running = workloads.flatMap(({ namespace, pods: all }) =>
+    all.map((one) => ({ ...one, namespace })),
+  );
+  const databases = databaseApps(config.apps);
+  const names = [...running.map(({ app }) => app), ...backedUp.flatMap(appsOf)];
+  return [...new Set(names)].map((name) => {
+    const [own, row] = [running.find(({ app }) => app === name), config.apps[name]];
+    const servers = databases.get(name) ?? [];
+    const isUsed = (user: string) => user === name || servers.includes(user);
+    const peers = Object.entries(config.apps).filter(
+      ([other, { networks }]) =>
+        row?.uses.includes(other) === true || networks.some((one) => row?.networks.includes(one)),
+    );
+    return {
+      name,
+      // An app without pods in the stack file is disabled, or is one of the user's own code.
+      namespace: own?.namespace ?? appsNamespace,
+      tags: backedUp.flatMap((one) => (appsOf(one).some(isUsed) ? one.tag : [])),
+      servers,
+      calls: peers.map(([other]) => other).filter((other) => other !== name),
+      isRelease: own !== undefined && own.controller === undefined,
+      application: own?.application && applicationPath(argoCdNamespace(config), own.application),
+    };
+  });
+}
+
+export function guardedStack(config: Config): GuardedStack {
+  const workloads = stackWorkloads(config);
+  const ofApps = workloads.filter(
+    (one) => !one.service && one.pods.some(({ controller }) => controller),
+  );
+  return {
+    apps: ofApps.flatMap((one) => one.pods.map(({ app }) => `${one.namespace}/${app}`)),
+    declared: declaredApps(config),
+    namespaces: [pods.postgres, pods.mariadb, ...workloads]
+      .map(({ namespace }) => namespace)
+      .concat(appsNamespace),
+    restorer: restorerNamespace(config),
+    hasBackups: hasAppBackups(config),
+    undoes: config.ops.undoFailedUpdates,
+  };
+}

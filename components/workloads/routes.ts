@@ -1,0 +1,72 @@
+import {
+  type IngressSettings,
+  isAuthorization,
+  platformRoute,
+  type Route,
+  routeUrl,
+} from "../ingress/renderIngress";
+import { loginGateUrl, loginRoute } from "../platform/login/renderLogin";
+import { installedParts, partRoutes } from "../platform/parts";
+import { statusPageRoute } from "../ops/statusPage";
+import { usesWildcard } from "../../config/sections/platform";
+import { valueAt } from "../../config/problems/problems";
+import type { Config } from "../../config/schema";
+import { stackWorkloads } from "./workloads";
+
+/**
+ * Settings of the ingress; `undefined` when Bramble installs no ingress controller.
+ *
+ * @throws when forward authentication is on but the configuration names no server for it.
+ */
+export function ingressSettings({
+  platform,
+  network,
+  secrets,
+}: Pick<Config, "platform" | "network" | "secrets">): IngressSettings | undefined {
+  if (!platform.traefik.enabled) return undefined;
+  const { certManager, ingress } = platform;
+  const { type, user, generation: rotation } = ingress.authentication;
+  // The login server returns the `Authorization` that it was sent, with the password.
+  const responseHeaders = ingress.authentication.responseHeaders.filter(
+    (header) => type !== "users" || !isAuthorization(header),
+  );
+  const url = type === "users" ? loginGateUrl : ingress.authentication.url;
+  if (type === "forward" && url === undefined) {
+    throw new Error("the configuration's rules let a gate that asks nobody through");
+  }
+  return {
+    domain: network.domain,
+    certificates: certManager.enabled
+      ? { kind: usesWildcard(certManager) ? "wildcard" : "perHost", issuer: certManager.issuer }
+      : undefined,
+    gate:
+      url === undefined
+        ? { type: "basic", user, rotation, passwordSince: secrets.rotated.ingressPassword }
+        : { type: "forward", url, responseHeaders },
+  };
+}
+
+/** Routes to the web interfaces of the installed platform components. */
+export function platformRoutes(config: Config): Route[] {
+  // The chart's values can turn Grafana, Prometheus and Alertmanager off. A probe of the name would then fail.
+  const own = partRoutes(installedParts(config))
+    .filter(({ host }) => valueAt(config.platform.monitoring.values, [host, "enabled"]) !== false)
+    .map(platformRoute);
+  return config.platform.ingress.authentication.type === "users" ? [...own, loginRoute] : own;
+}
+
+/** Routes to the web interfaces of the workloads, and to the status page. */
+export function appRoutes(config: Config): Route[] {
+  const status = config.ops.statusPage.enabled ? [statusPageRoute] : [];
+  return [...stackWorkloads(config).flatMap(({ routes }) => routes), ...status];
+}
+
+/** URL of each route, by name. */
+export function urlsOf(
+  served: readonly Route[],
+  settings: IngressSettings,
+): Readonly<Record<string, string>> {
+  return Object.fromEntries(
+    served.map((route) => [route.title ?? route.host, routeUrl(route, settings)]),
+  );
+}

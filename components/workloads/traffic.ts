@@ -1,0 +1,206 @@
+import { serviceNames, services } from "../../catalogue/services";
+import { podsOf } from "../ownApps/spec";
+import {
+  appsNamespace,
+  type Flow,
+  flow,
+  type Party,
+  type Pods,
+  pods,
+} from "../../catalogue/network";
+import type { GateSettings, IngressSettings, Route } from "../ingress/renderIngress";
+import { loginGateUrl, loginRoute } from "../platform/login/renderLogin";
+import { type NetworkSettings, solverName } from "../namespace/renderGuard";
+import { exportersName, mediaLabels } from "../media/mediaSettings";
+import { flows, platformPods } from "../platform/parts";
+import { statusPageRoute } from "../ops/statusPage";
+import { enabledExporters } from "../media/renderExporters";
+import { formatAddress, parseRange, serverOf } from "../../config/values/addresses";
+import { releaseFlows } from "../helm/renderOwnRelease";
+import type { OwnAppConfig } from "../../config/apps/schema";
+import { releasesByNamespace } from "../../config/sections/releases";
+import type { Config } from "../../config/schema";
+
+/** What the network policies need to know besides the configuration. */
+export interface Traffic {
+  /** Namespaces of the installed components. */
+  readonly namespaces: ReadonlySet<string>;
+  readonly ingress: IngressSettings | undefined;
+  /** Every web interface that the ingress serves. */
+  readonly routes: readonly Route[];
+  /** Addresses of the API servers; empty on an existing cluster. */
+  readonly apiServers: readonly string[];
+}
+
+/** Namespaces that exist without Bramble. */
+const given = ["kube-system"];
+
+/** Prometheus to the media stack's exporters. */
+function exporterFlows({ media }: Config): Flow[] {
+  if (!media.enabled || media.exporters.enabled === false) return [];
+  const to = {
+    name: exportersName,
+    namespace: media.namespace,
+    labels: mediaLabels(exportersName),
+  };
+  const ports = enabledExporters(media).map(({ port }) => port);
+  return ports.length === 0 ? [] : [flow(pods.prometheus, to, ports, "metrics")];
+}
+
+/** Where Argo CD delivers, a canary and `before` come by a merge, so policies expect them already. */
+function anyVersion({ image }: OwnAppConfig): Pick<OwnAppConfig, "before" | "canary"> {
+  return { before: [], canary: { image, percent: 0 } };
+}
+
+/** The same for a route. */
+function withCanary({ delivery }: Config, route: Route): Route {
+  if (delivery.apps === "pulumi" || route.namespace !== appsNamespace) return route;
+  const app = `${route.pods.labels["app.kubernetes.io/name"] ?? ""}-canary`;
+  return { ...route, canary: { app, percent: 0 } };
+}
+
+/** The user's apps to the services that they use. */
+function serviceFlows({ apps, delivery }: Config): Flow[] {
+  const isMerged = delivery.apps === "argocd";
+  return Object.entries(apps).flatMap(([app, row]) =>
+    serviceNames
+      .filter((name) => row.uses.includes(name) && !Object.hasOwn(apps, name))
+      .flatMap((name) => {
+        const { pods: to, ports } = services[name];
+        const callers = podsOf(app, isMerged ? anyVersion(row) : row);
+        return callers.map((from) => flow({ name: app, ...from }, to, ports, `${app} uses it`));
+      }),
+  );
+}
+
+/** LAN to the status page, if it has its own address. */
+function statusPageFlows({ ops: { statusPage } }: Config): Flow[] {
+  if (!statusPage.enabled || statusPage.address === undefined) return [];
+  return [flow("anywhere", pods.statusPage, [statusPageRoute.pods.port], "people on the LAN")];
+}
+
+/** Port of cert-manager's pod that answers HTTP-01 challenges. */
+const solverPort = 8089;
+
+/** Ingress controller to the pods it serves. */
+function routeFlows(routes: readonly Route[]): Flow[] {
+  return routes
+    .filter(({ backend, isFurther }) => backend !== "dashboard" && !isFurther)
+    .flatMap(({ host, namespace, pods: { labels, port }, canary, hostNetwork }) =>
+      [labels, ...(canary ? [{ ...labels, "app.kubernetes.io/name": canary.app }] : [])].map(
+        (each) => ({
+          from: pods.traefik,
+          to: hostNetwork ? "nodes" : servedPods({ name: host, namespace, labels: each }),
+          ports: [port],
+          why: `https://${host}`,
+        }),
+      ),
+    );
+}
+
+/**
+ * The pods behind a route. Uses the platform's entry if there is one, so that each set of
+ * pods gets a single policy.
+ */
+function servedPods(served: Pods): Pods {
+  const nameOf = ({ labels }: Pods): string | undefined => labels["app.kubernetes.io/name"];
+  return (
+    platformPods.find(
+      (one) => one.namespace === served.namespace && nameOf(one) === nameOf(served),
+    ) ?? served
+  );
+}
+
+/** Ingress controller to the HTTP-01 solver pods in the namespace of each route. */
+function solverFlows({ platform: { certManager } }: Config, routes: readonly Route[]): Flow[] {
+  if (certManager.issuer === "bramble-ca" || certManager.dns01 !== undefined) return [];
+  const labels = { "acme.cert-manager.io/http01-solver": "true" };
+  const why = "the answer that proves a name to Let's Encrypt";
+  return [...new Set(routes.map(({ namespace }) => namespace))].map((namespace) =>
+    flow(pods.traefik, { name: solverName, namespace, labels }, [solverPort], why),
+  );
+}
+
+/** Ingress controller to the systems that apps replace. */
+function previousFlows(routes: readonly Route[]): Flow[] {
+  return routes.flatMap(({ host, previous, isFurther }) => {
+    if (previous === undefined || isFurther) return [];
+    return [flow(pods.traefik, "outside", [serverOf(previous.url).port], `what ${host} replaces`)];
+  });
+}
+
+/** Argo CD to the other clusters that it deploys to. */
+function clusterFlows({ delivery }: Config): Flow[] {
+  const ports = delivery.environments
+    .filter(({ server }) => URL.canParse(server) && !server.includes("kubernetes.default.svc"))
+    .map(({ server }) => serverOf(server).port);
+  if (ports.length === 0) return [];
+  const why = "the API of other clusters";
+  return [pods.argoController, pods.argoServer].map((from) => flow(from, "outside", ports, why));
+}
+
+/** Apps to the login server, which Argo CD reaches through Dex. */
+function loginFlows({ host, namespace, pods: { labels, port } }: Route): Flow[] {
+  const to = { name: host, namespace, labels };
+  const name = "argocd-dex-server";
+  const dex = { ...pods.argoServer, name, labels: { "app.kubernetes.io/name": name } };
+  return [
+    flow(pods.grafana, to, [port], "who signs in"),
+    flow(dex, to, [port], "who signs in"),
+    flow(pods.argoServer, dex, [5556], "who signs in"),
+    flow(dex, "apiServer", [], "objects of the cluster"),
+    flow(pods.prometheus, dex, [5558], "metrics"),
+  ];
+}
+
+/** Ingress controller to the forward authentication server. */
+function gateFlows(gate: GateSettings | undefined): Flow[] {
+  if (gate?.type !== "forward" || gate.url === loginGateUrl) return [];
+  const { hostname, port } = serverOf(gate.url);
+  const [, namespace, kind] = hostname.split(".");
+  const to: Party =
+    namespace !== undefined && kind === "svc"
+      ? { name: hostname, namespace, labels: {} }
+      : "outside";
+  // A Service's port can differ from the port of its pods.
+  const ports = to === "outside" ? [port] : [];
+  return [flow(pods.traefik, to, ports, "the server that checks requests")];
+}
+
+function apiService(serviceCidr: string): string | undefined {
+  const range = parseRange(serviceCidr);
+  return range && formatAddress(range.first + 1);
+}
+
+export function networkSettings(config: Config, traffic: Traffic): NetworkSettings {
+  const { namespaces, ingress, routes, apiServers } = traffic;
+  const own = config.cluster.source === "k3s";
+  const installed = (party: Party): boolean =>
+    typeof party === "string" || namespaces.has(party.namespace) || given.includes(party.namespace);
+  const releases = releasesByNamespace(config);
+  const ofReleases = [...releases].flatMap((entry) => releaseFlows(...entry));
+  return {
+    flows: [
+      ...[...flows, ...ofReleases].filter(({ from, to }) => installed(from) && installed(to)),
+      ...routes.filter((route) => route === loginRoute).flatMap(loginFlows),
+      ...routeFlows(
+        routes
+          .filter(({ namespace }) => !releases.has(namespace))
+          .map((route) => withCanary(config, route)),
+      ),
+      ...previousFlows(routes),
+      ...(installed(pods.argoServer) ? clusterFlows(config) : []),
+      ...solverFlows(config, routes),
+      ...(installed(pods.prometheus) ? exporterFlows(config) : []),
+      ...statusPageFlows(config),
+      ...serviceFlows(config),
+      ...gateFlows(ingress?.gate),
+    ],
+    apiServers,
+    apiService: own ? apiService(config.k3s.serviceCidr) : undefined,
+    nodes: own
+      ? config.hosts.filter(({ state }) => state === "present").map(({ address }) => address)
+      : [],
+    clusterRanges: own ? [config.k3s.clusterCidr, config.k3s.serviceCidr] : [],
+  };
+}

@@ -1,0 +1,320 @@
+import type { core } from "@pulumi/kubernetes/types/input";
+import { appsNamespace, pods } from "../../catalogue/network";
+import {
+  type DatabaseServer,
+  mariadbName,
+  type ServiceName,
+  type ServiceRow,
+  services,
+} from "../../catalogue/services";
+import { podsOf } from "../ownApps/spec";
+import { ownDump } from "../ownApps/dumps";
+import { routesByApp } from "../ownApps/routes";
+import { claimSpec } from "../ownApps/volumes";
+import { siteTolerations } from "../app/sitePlacement";
+import { databaseTag } from "../backup/restorer/objects.ts";
+import type {
+  AppBackupSettings,
+  BackedUpDatabase,
+  BackedUpVolume,
+  WantedClaim,
+} from "../backup/settings";
+import { applicationName } from "../gitops/renderApplication";
+import { applicationOf } from "../gitops/renderAppsDelivery";
+import { releaseRoutes } from "../helm/renderOwnRelease";
+import { platformRoute, type Route } from "../ingress/renderIngress";
+import { nodeLocalClasses } from "../k3s/storageClass";
+import {
+  isAdopted,
+  mediaAppSettings,
+  mediaClaim,
+  mediaClaims,
+  mediaLabels,
+} from "../media/mediaSettings";
+import { mariadbImage } from "../platform/mariadb/renderMariadb";
+import { postgresImage } from "../platform/postgres/renderPostgres";
+import { valkeyVolume } from "../platform/valkey/values";
+import { idsOf } from "../../config/apps/container";
+import { enabledApps, type OwnAppConfig } from "../../config/apps/schema";
+import { type OwnClaim, ownClaims } from "../../config/apps/volumes";
+import {
+  databasesIn,
+  extensionsOf,
+  hasObjectBackups,
+  postgresSettings,
+  usedServices,
+} from "../../config/derived";
+import { type OwnRelease, ownReleases } from "../../config/sections/releases";
+import type { Config } from "../../config/schema";
+import { siteOf } from "../../config/rules/sites";
+
+/** What runs the pods of an app. They stop while its data is replaced. */
+export interface AppPods {
+  readonly app: string;
+  /** Its Deployment or CronJob, as kubectl names it. Unset: all that Helm has made for the release. */
+  readonly controller?: string;
+  /** A second Deployment that may run with the same data. */
+  readonly canary?: string;
+  /** The Argo CD Application that delivers it. Unset: Pulumi does. */
+  readonly application?: string | undefined;
+}
+
+/** What runs in one namespace: the media stack, the user's apps, a release or a backing service. */
+export interface Workload {
+  readonly namespace: string;
+  /** Set for a backing service. */
+  readonly service?: ServiceName;
+  readonly pods: readonly AppPods[];
+  readonly routes: readonly Route[];
+  /** Its claims, backed up or not. */
+  readonly claims: readonly WantedClaim[];
+  /** Its volumes and databases that are backed up, if the stack has a place for backups. */
+  readonly backedUp: AppBackupSettings["backedUp"];
+  /** Prefix for the names of the resources that back it up. */
+  readonly prefix: string;
+}
+
+function mediaWorkload({ media, delivery }: Pick<Config, "media" | "delivery">): Workload {
+  const { namespace } = media;
+  const apps = mediaAppSettings(media);
+  const isLocal = nodeLocalClasses.includes(media.storage.configClass);
+  const application = delivery.by === "argocd" ? applicationName : undefined;
+  return {
+    namespace,
+    prefix: "",
+    pods: apps.map(({ row }) => ({
+      app: row.name,
+      controller: `deployment/${row.name}`,
+      application,
+    })),
+    routes: apps.map(({ route }) => route),
+    claims: mediaClaims(media).map((claim) => ({
+      ...claim,
+      namespace,
+      path: `media.storage.${claim.name === mediaClaim ? "media" : "config"}Size`,
+    })),
+    backedUp: apps.flatMap(({ row: { name, notBackedUp }, configVolume }): BackedUpVolume | [] => {
+      const { backupSchedule: schedule, adoptedSettings } = media.apps[name];
+      const usual = { ...configVolume, labels: isLocal ? undefined : mediaLabels(name) };
+      const { claim, folder, labels } = isAdopted(media, name) ? (adoptedSettings ?? usual) : usual;
+      if (claim === undefined) return [];
+      return {
+        app: name,
+        name,
+        tag: name,
+        claim,
+        folder,
+        schedule,
+        excluded: notBackedUp,
+        user: media.puid,
+        fsGroup: media.pgid,
+        users: labels,
+      };
+    }),
+  };
+}
+
+/** Where the pods of all these apps may run. */
+function placementOf(
+  rows: readonly OwnAppConfig[],
+  hosts: Config["hosts"],
+): BackedUpVolume["placement"] {
+  const patches = rows.map(({ patch }) => (patch ?? {}) as PatchedPlacement);
+  const labels = [
+    ...rows.flatMap(({ node }) =>
+      node === undefined ? [] : [["kubernetes.io/hostname", node] as const],
+    ),
+    ...patches.flatMap(({ nodeSelector }) => Object.entries(nodeSelector ?? {})),
+  ];
+  const tolerations = [
+    ...(rows.some(({ node }) => siteOf(hosts, node) !== undefined) ? siteTolerations : []),
+    ...patches.flatMap((patch) => patch.tolerations ?? []),
+  ];
+  return {
+    ...(labels.length > 0 && { nodeSelector: Object.fromEntries(labels) }),
+    ...(tolerations.length > 0 && { tolerations }),
+  };
+}
+
+interface PatchedPlacement {
+  readonly nodeSelector?: Record<string, string> | null;
+  readonly tolerations?: core.v1.Toleration[] | null;
+}
+
+function ownVolume(
+  { app, row, sidecar, claim, volume, users }: OwnClaim,
+  config: Config,
+): BackedUpVolume {
+  const { apps, hosts } = config;
+  const dump = ownDump(claim, config);
+  const [owner] = podsOf(app, row);
+  const rows = users.flatMap((one) => apps[one] ?? []);
+  const container = (sidecar === undefined ? undefined : row.sidecars[sidecar]) ?? row;
+  // Its own user is only known by the image. An NFS server lets root read no private files.
+  const { user = 0, group = 0 } = volume.shared ? idsOf(container) : {};
+  const { storageClass } = volume;
+  const canMove =
+    volume.shared || (storageClass !== undefined && !nodeLocalClasses.includes(storageClass));
+  return {
+    app,
+    sharedWith: users.filter((one) => one !== app),
+    name: claim,
+    tag: `apps.${claim}`,
+    claim,
+    schedule: [row, ...rows].map((one) => one.backupSchedule).find(Boolean),
+    user,
+    fsGroup: group,
+    // A scheduled app has no pod most of the time.
+    users: canMove && row.enabled && row.schedule === undefined ? owner?.labels : undefined,
+    placement: placementOf(volume.shared ? [row] : rows, hosts),
+    ...(dump && { dump }),
+    ...(rows.every(({ enabled }) => !enabled) && { isUnused: true }),
+  };
+}
+
+function ownWorkload(config: Config): Workload {
+  const { apps, delivery } = config;
+  const claims = [...ownClaims(apps).values()];
+  return {
+    namespace: appsNamespace,
+    prefix: "apps-",
+    pods: Object.entries(enabledApps(apps)).map(([app, { schedule }]) => ({
+      app,
+      controller: `${schedule === undefined ? "deployment" : "cronjob"}/${app}`,
+      // Also if the stack file has none: Argo CD may have got one by a merge.
+      canary: `deployment/${app}-canary`,
+      application: delivery.apps === "argocd" ? applicationOf(app) : undefined,
+    })),
+    routes: [...routesByApp(apps, config.network.domain).values()].flat(),
+    claims: claims.map((claim) => ({
+      ...claimSpec(claim),
+      namespace: appsNamespace,
+      path: `${claim.path}.size`,
+      classPath: `${claim.path}.${claim.volume.shared ? "shared" : "storageClass"}`,
+      node: claim.users.flatMap((app) => {
+        const name = apps[app]?.node;
+        return name === undefined ? [] : { name, path: `apps.${app}.node` };
+      })[0],
+    })),
+    backedUp: claims.filter(({ volume }) => volume.backup).map((claim) => ownVolume(claim, config)),
+  };
+}
+
+function releaseWorkload(release: OwnRelease): Workload {
+  const { name: app, namespace, backup } = release;
+  const { claims = [], user = 0, schedule } = backup ?? {};
+  return {
+    namespace,
+    prefix: `releases.${namespace}.`,
+    pods: [{ app }],
+    routes: releaseRoutes(release),
+    // Only a chart knows the names and sizes of its claims.
+    claims: [{ namespace, name: "", size: "", path: "" }],
+    backedUp: claims.map((claim) => {
+      const tag = `releases.${namespace}.${claim}`;
+      return { app, name: claim, tag, claim, schedule, user, fsGroup: user };
+    }),
+  };
+}
+
+/** The databases of a server. The first of their apps that names a schedule sets it. */
+function databases(config: Config, server: DatabaseServer): BackedUpDatabase[] {
+  const image =
+    server === "postgres"
+      ? postgresImage(postgresSettings(config))
+      : mariadbImage(config.services.mariadb);
+  return [...databasesIn(config, server)].map(([name, users]) => {
+    const [app = name, ...sharedWith] = users;
+    const schedule = users.map((one) => config.apps[one]?.backupSchedule).find(Boolean);
+    const extensions = server === "postgres" ? extensionsOf(config, users) : [];
+    const tag = databaseTag(name, server);
+    return { app, sharedWith, name, tag, server, image, schedule, extensions };
+  });
+}
+
+function serviceWorkload(config: Config, service: ServiceName): Workload {
+  const { pods: own, route: backend, description }: ServiceRow = services[service];
+  const { namespace, labels } = own;
+  const settings = config.services[service];
+  const route =
+    backend &&
+    "host" in settings &&
+    platformRoute({
+      host: settings.host,
+      namespace,
+      backend,
+      pods: { labels, port: backend.port },
+      authentication: "public",
+      description,
+    });
+  const usual = { ...bare(namespace, service), service, routes: route ? [route] : [] };
+  const claimOf = (name: string, { storage: size }: { readonly storage: string }) => [
+    { namespace, name, size, path: `services.${service}.storage` },
+  ];
+  // Not for a database server: it runs on while one of its databases is restored.
+  const stopped = [{ app: service, controller: `deployment/${service}` }];
+  switch (service) {
+    case "postgres":
+      return { ...usual, prefix: "databases-", backedUp: databases(config, service) };
+    case "mariadb": {
+      const claims = claimOf(mariadbName, config.services.mariadb);
+      return { ...usual, claims, backedUp: databases(config, service) };
+    }
+    case "valkey": {
+      const claims = claimOf(valkeyVolume.claim, config.services.valkey);
+      return { ...usual, pods: stopped, claims, backedUp: [valkeyVolume] };
+    }
+    case "hydra":
+      return { ...usual, pods: stopped };
+    case "oathkeeper":
+      return usual;
+  }
+}
+
+function bare(namespace: string, name: string): Workload {
+  return { namespace, prefix: `${name}-`, pods: [], routes: [], claims: [], backedUp: [] };
+}
+
+/** The job that backs up all objects of a cluster whose etcd is somebody else's. */
+const objectsWorkload: Workload = {
+  ...bare(pods.objectBackups.namespace, "objects"),
+  backedUp: [{ app: "cluster", name: "cluster", tag: "cluster-objects" }],
+};
+
+const known = new WeakMap<Config, readonly Workload[]>();
+
+/**
+ * All that a stack runs on top of the platform. The order decides when each backup starts, and is
+ * that of the names in the default certificate.
+ */
+export function stackWorkloads(config: Config): readonly Workload[] {
+  const cached = known.get(config);
+  if (cached !== undefined) return cached;
+  const used = usedServices(config);
+  const ifUsed = (...names: ServiceName[]) =>
+    names.filter((name) => used.includes(name)).map((name) => serviceWorkload(config, name));
+  const all = [
+    ...(config.media.enabled ? [mediaWorkload(config)] : []),
+    ...ifUsed("postgres"),
+    ...(Object.keys(config.apps).length > 0 ? [ownWorkload(config)] : []),
+    ...ifUsed("valkey", "mariadb"),
+    ...(hasObjectBackups(config) ? [objectsWorkload] : []),
+    ...ownReleases(config).map(releaseWorkload),
+    ...ifUsed("hydra", "oathkeeper"),
+  ];
+  known.set(config, all);
+  return all;
+}
+
+/** The claims of all workloads. Those of the user's apps come first, as in existing states. */
+export function wantedClaims(workloads: readonly Workload[]): WantedClaim[] {
+  const rank = ({ namespace }: Workload) => Number(namespace !== appsNamespace);
+  return workloads
+    .toSorted((one, other) => rank(one) - rank(other))
+    .flatMap(({ claims }) => claims);
+}
+
+/** The databases of these workloads. */
+export function databasesOf(workloads: readonly Workload[]): BackedUpDatabase[] {
+  return workloads.flatMap(({ backedUp }) => backedUp.filter((one) => "server" in one));
+}

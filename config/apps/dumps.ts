@@ -1,0 +1,137 @@
+import { posix } from "node:path";
+import { type ContainerConfig, variablesOf } from "./container";
+import { containerPath, containersOf, type OwnAppConfig, portOf } from "./schema";
+import { folderOf, mountsOf, ownClaims } from "./volumes";
+import { kindOfImage, layoutsOf, type ServerKind, serverKinds } from "./databaseImages";
+import { problem, type Problems } from "../problems/problems";
+import type { Config } from "../schema";
+
+const serverProgram = /^(\S*\/)?(postgres|mariadbd|mysqld|mongod)$/;
+
+/** The options that a container gives its server; none if a script of its own starts that. */
+export function serverOptions({ command = [], args = [] }: ContainerConfig): string[] {
+  const words = [...command, ...args];
+  if (words[0]?.startsWith("-")) return words;
+  const at = words.findIndex((word) => serverProgram.test(word));
+  return at < 0 ? [] : words.slice(at + 1);
+}
+
+/** The program that a container starts in place of its image's server; `undefined` for the server. */
+export function otherProgram({ command = [], args = [] }: ContainerConfig): string | undefined {
+  const [first = "-", ...rest] = [...command, ...args];
+  const program = posix.basename(first);
+  if (first.startsWith("-") || serverProgram.test(first)) return undefined;
+  // Clients have `postgres` among their arguments too, as a user or a database.
+  const isScript = /^((ba)?sh|.*\.sh)$/.test(program);
+  const starts = /(^|[;&\n]|exec|\.sh|gosu \S+)\s*(\S*\/)?(postgres|mariadbd|mysqld|mongod)(\s|$)/;
+  return isScript && rest.some((word) => starts.test(word)) ? undefined : program;
+}
+
+export const isClient = (container: ContainerConfig) =>
+  /^(psql|pg_(dump|dumpall|restore|isready)|mariadb(-\w+)?|mysql(dump|admin)?|mongo(sh|dump|restore)?|sleep|tail)$/.test(
+    otherProgram(container) ?? "",
+  );
+
+const option = (container: ContainerConfig, names: string) =>
+  new RegExp(`(?:^|\n)(?:${names})[=\n](.+)`).exec(serverOptions(container).join("\n"))?.[1];
+
+/** The data folder that a container names for its server. */
+export const givenFolder = (container: ContainerConfig, kind: ServerKind): string | undefined =>
+  kind === "postgres"
+    ? variablesOf(container.environment)["PGDATA"]
+    : option(container, "--datadir|--dbpath");
+
+function dataFolder(container: ContainerConfig, dump: NonNullable<ContainerConfig["dump"]>) {
+  if (typeof dump !== "string") return dump.folder;
+  // From version 18 on, the folder has the version in its name.
+  const versioned = Object.keys(container.volumes).find(
+    (one) => dump === "postgres" && /^\/var\/lib\/postgresql\/\d/.test(one),
+  );
+  return givenFolder(container, dump) ?? versioned ?? serverKinds[dump].folder;
+}
+
+function serverPort(container: ContainerConfig, usual: number, exposed: readonly number[]): number {
+  const { PGPORT, MYSQL_TCP_PORT } = variablesOf(container.environment);
+  const given = Number(option(container, "--port|port|-p|-P") ?? PGPORT ?? MYSQL_TCP_PORT);
+  return given || (exposed.includes(usual) ? usual : (exposed[0] ?? usual));
+}
+
+/** The containers of an app that have `dump`, each with the volume that holds its data. */
+export function dumpsOf(app: string, row: OwnAppConfig) {
+  return containersOf(row).flatMap(([sidecar, container]) => {
+    const { dump } = container;
+    if (dump === undefined) return [];
+    const folder = posix.resolve("/", dataFolder(container, dump));
+    // dump.sh takes the folder of PostgreSQL from the image, whose tag may tell it here.
+    const [layout, other] =
+      dump === "postgres" && !givenFolder(container, dump) ? layoutsOf(container.image) : [];
+    const mountPath = folderOf(container, `${layout && !other ? layout.folder : folder}/`);
+    const mount = mountsOf(app, row).find(
+      (one) => one.sidecar === sidecar && one.mountPath === mountPath,
+    );
+    const isAlone = Object.keys(row.sidecars).length === 0;
+    const exposed = isAlone ? row.expose.map((one) => Number(portOf(one).number)) : [];
+    const port =
+      typeof dump === "string" ? serverPort(container, serverKinds[dump].port, exposed) : undefined;
+    return { app, row, sidecar, container, dump, folder, mount, port };
+  });
+}
+
+/** The dumps of all apps. */
+export const allDumps = (apps: Config["apps"]) =>
+  Object.entries(apps).flatMap(([app, row]) => dumpsOf(app, row));
+
+/**
+ * Dumps that could not be made, or not be loaded.
+ *
+ * @param reported paths that have a problem already. A dump adds none to that of its volume.
+ */
+export function* dumpProblems({ apps }: Config, reported: readonly string[] = []): Problems {
+  const firsts = new Map<string, string>();
+  for (const { app, row, sidecar, container, dump, folder, mount } of allDumps(apps)) {
+    if (reported.some((one) => one.startsWith(`${containerPath(app, sidecar)}.volumes.`))) continue;
+    const path = `${containerPath(app, sidecar)}.dump`;
+    const { claim = "", volume } = ownClaims(apps).get(mount?.claim ?? "") ?? {};
+    const first = firsts.get(claim);
+    firsts.set(claim, path);
+    const { image } = container;
+    const kind = kindOfImage(image);
+    const isPreset = typeof dump === "string";
+    const move =
+      "remove `dump`. It belongs to the app that runs the server, and Bramble's own servers need none";
+    if (isPreset && kind !== undefined && kind !== dump)
+      yield problem(path, `${dump} is not the server of ${image}: write \`dump: ${kind}\``);
+    else if (isPreset && isClient(container))
+      yield problem(
+        path,
+        `this container runs ${otherProgram(container) ?? ""}, not a server: ${move}`,
+      );
+    else if (isPreset && kind === undefined && mount === undefined && !givenFolder(container, dump))
+      yield problem(
+        path,
+        `${image} is not known as a server, and has no volume at ${folder}: if it only uses a database, ${move}`,
+      );
+    else if (volume?.backup !== true || mount?.volume.readOnly) {
+      const at =
+        isPreset && givenFolder(container, dump) ? folder : (layoutsOf(image)[0]?.volume ?? folder);
+      yield problem(
+        path,
+        `needs ${at} in a writable volume that is backed up: add { ${at}: { size: 5Gi } } to \`volumes\`, or remove \`dump\``,
+      );
+    } else if (first !== undefined)
+      yield problem(path, `shares the volume ${claim} with ${first}: give each server its own`);
+    else if (row.replicas !== 1 || (row.schedule ?? row.canary) !== undefined)
+      yield problem(
+        path,
+        "is for one server that runs all the time: remove it, or `schedule`, `replicas` and `canary`",
+      );
+  }
+}
+
+/** The ports at which `uses` reaches an app that has neither `port` nor `ports`. */
+export function impliedPorts(app: string, row: OwnAppConfig) {
+  const { port, ports, schedule, expose, health } = row;
+  if ((port ?? schedule ?? Object.keys(ports)[0]) !== undefined) return [];
+  const checked = typeof health === "object" && "port" in health ? [health.port] : [];
+  return [...expose, ...checked, ...dumpsOf(app, row).flatMap((one) => one.port ?? [])];
+}

@@ -1,0 +1,37 @@
+import type { ContainerConfig } from "./container";
+import { manualPage } from "../problems/manual";
+
+/** Where a refusal sends the user. */
+export const postgresUpgrade = `see ${manualPage("updates.md#a-new-major-version-of-postgresql")}`;
+
+/** Whether the name of an image is that of a PostgreSQL server. */
+export const isPostgresImage = (image: string): boolean =>
+  /(^|\/)(postg(res|resql|is)|pgvect(or|o-rs)|pgrouting|timescaledb(-ha)?|vchord-(postgres|suite)|paradedb)[:@][^/]*$/.test(
+    image,
+  );
+
+/** The major version that a tag names: 16 for `16.4-alpine`, `16-3.4` and `2.17.2-pg16`, or 9.6. */
+export function postgresMajor(image: string): number | undefined {
+  const [, tag = ""] = /:([^:/]+)$/.exec(image.replace(/@.*/, "")) ?? [];
+  const [, major] =
+    /(?:^|[-_])(?:pg|postgres(?:ql)?)-?(9\.\d|[1-4]\d)(?!\d)/.exec(tag) ??
+    /^v?(9\.\d|[1-9]\d)(?=$|[-._]|beta|rc)/.exec(tag) ??
+    [];
+  return major === undefined ? undefined : Number(major);
+}
+
+const usualFolder = /^\/(var\/lib\/(postgresql|pgsql)|bitnami|home\/postgres)(\/|$)/;
+
+/** The mount paths at which a container keeps a PostgreSQL server's data; none if it is no server. */
+export function postgresFolders(container: ContainerConfig): string[] {
+  const { image, volumes, environment, command = container.args } = container;
+  const isDumped = container.dump === "postgres";
+  if (!isDumped && !isPostgresImage(image)) return [];
+  const kept = Object.keys(volumes).filter((at) => !volumes[at]?.tmpfs && !volumes[at]?.readOnly);
+  const given = `${String(environment["PGDATA"] ?? "")}/`;
+  const named = kept.filter((at) => given.startsWith(at.replace(/\/*$/, "/")));
+  const usual = kept.filter((at) => usualFolder.test(at) && !/backup|dump/.test(at));
+  // With another command, the image may be there for psql or pg_dump.
+  const isServer = isDumped || /^-|(^|\/)postgres$|entrypoint/.test(command?.[0] ?? "postgres");
+  return [named, usual].find((some) => some.length > 0) ?? (isServer ? kept : []);
+}

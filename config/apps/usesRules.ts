@@ -1,0 +1,93 @@
+// Places where one app names another, and no connection is opened. Releases accepted all of them.
+import { variablesOf } from "./container";
+import { impliedPorts } from "./dumps";
+import { containerPath, containersOf, enabledApps, type OwnAppConfig } from "./schema";
+import { kindOfImage, serverKinds } from "./databaseImages";
+import { problem, type Problems, valueAt } from "../problems/problems";
+import type { Config } from "../schema";
+import { spelledLike } from "../problems/unknownKeys";
+
+const shareNetwork = (one: OwnAppConfig, other: OwnAppConfig) =>
+  one.networks.some((network) => other.networks.includes(network));
+
+/** Why an entry of `uses` opens nothing, with the fix; undefined if it opens something. */
+function whyClosed({ apps, cluster }: Config, caller: OwnAppConfig, used: string) {
+  const row = Object.hasOwn(apps, used) ? apps[used] : undefined;
+  if (row === undefined) return undefined;
+  if (!row.enabled) return `is stopped: set apps.${used}.enabled to true if it is needed`;
+  if (shareNetwork(caller, row)) return undefined;
+  if (row.schedule !== undefined) return "runs on a schedule, and has no port: remove this entry";
+  if ([row.port ?? [], Object.keys(row.ports), impliedPorts(used, row)].flat().length === 0) {
+    const kind = kindOfImage(row.image);
+    const port = kind === undefined ? "<its port>" : serverKinds[kind].port;
+    return `has no port, so nothing is opened: add \`ports: { main: ${port} }\` to apps.${used}, or \`port\` for HTTP`;
+  }
+  return row.hostNetwork && cluster.source === "existing" && !caller.lan
+    ? "is at its host's address, which Bramble does not know on an existing cluster: set `lan: true` here"
+    : undefined;
+}
+
+/** The host of a URL or of `host:port`, without the domain of the apps' Services. */
+const hostIn = (text: string): string | undefined =>
+  /^(?:[\w+:]+:\/\/(?:[^/]*@)?|(?=[^/]*:\d+$))([a-z][a-z0-9-]*)(?:\.apps(?:\.svc(?:\.cluster\.local)?)?)?(?::\d+)?(?:[/?]|$)/.exec(
+    text,
+  )?.[1];
+
+/** Variables with the address of an app that may not be called. */
+function* variableWarnings({ apps }: Config, name: string, row: OwnAppConfig): Problems {
+  const neighbours = Object.values(apps).filter((other) => shareNetwork(row, other));
+  const isOwn = (host: string) =>
+    [name, ...row.uses, ...neighbours.flatMap(({ aliases }) => aliases)].includes(host) ||
+    JSON.stringify(row.patch?.["hostAliases"] ?? []).includes(`"${host}"`);
+  for (const [sidecar, { environment }] of containersOf(row)) {
+    for (const [variable, text] of Object.entries(variablesOf(environment))) {
+      const host = hostIn(text) ?? (/HOST(NAME)?$/.test(variable) ? text : "");
+      const other = Object.hasOwn(apps, host) ? apps[host] : undefined;
+      if (other === undefined || neighbours.includes(other) || isOwn(host)) continue;
+      if (row.hostNetwork || (row.lan && (other.hostNetwork || other.address))) continue;
+      yield problem(
+        `${containerPath(name, sidecar)}.environment.${variable}`,
+        `names the app ${host}, which ${name} may not call: add ${host} to apps.${name}.uses`,
+      );
+    }
+  }
+}
+
+/** Networks with one member whose name is nearly that of another. */
+function* networkWarnings({ apps }: Config, name: string, row: OwnAppConfig): Problems {
+  const others = Object.values(apps).flatMap((other) => (other === row ? [] : other.networks));
+  for (const [index, network] of row.networks.entries()) {
+    // Numbered names are alike on purpose.
+    const meant =
+      others.includes(network) || /\d/.test(network) ? undefined : spelledLike(network, others);
+    if (meant !== undefined && !row.networks.includes(meant))
+      yield problem(
+        `apps.${name}.networks[${index}]`,
+        `no other app is in ${network}: did you mean \`${meant}\`?`,
+      );
+  }
+}
+
+function* gatewayWarnings({ apps, services }: Config): Problems {
+  for (const [index, rule] of services.oathkeeper.rules.entries()) {
+    const host = hostIn(String(valueAt(rule, ["upstream", "url"]))) ?? "";
+    if (Object.hasOwn(apps, host) && apps[host]?.uses.includes("oathkeeper") === false)
+      yield problem(
+        `services.oathkeeper.rules[${index}].upstream.url`,
+        `${host} does not let Oathkeeper in: add oathkeeper to apps.${host}.uses`,
+      );
+  }
+}
+
+/** Entries of `uses`, variables, networks and rules of the gateway that lead nowhere. */
+export function* usesWarnings(config: Config): Problems {
+  for (const [name, row] of Object.entries(enabledApps(config.apps))) {
+    for (const [index, used] of row.uses.entries()) {
+      const why = whyClosed(config, row, used);
+      if (why !== undefined) yield problem(`apps.${name}.uses[${index}]`, `${used} ${why}`);
+    }
+    yield* variableWarnings(config, name, row);
+    yield* networkWarnings(config, name, row);
+  }
+  yield* gatewayWarnings(config);
+}

@@ -1,0 +1,133 @@
+import { type ContainerConfig, type VolumeConfig, writableFiles } from "./container";
+import { containerPath, containersOf, dataName, type OwnAppConfig } from "./schema";
+import type { Config } from "../schema";
+
+/** The claim for a path: `/var/lib/app` of `backend` is `backend-var-lib-app`. */
+export const claimName = (app: string, path: string): string =>
+  `${app}${path.toLowerCase().replaceAll(/[^a-z0-9]+/g, "-")}`.replace(/-$/, "");
+
+/** The keys of which each names a place for a volume's files that Bramble does not keep. */
+export const foreignSources = ["nfs", "hostPath", "media", "tmpfs"] as const;
+
+/** An entry of `volumes`, of an app or of one of its sidecars. */
+export interface Mount {
+  readonly app: string;
+  readonly sidecar: string | undefined;
+  readonly mountPath: string;
+  readonly volume: VolumeConfig;
+  /** Unset: Bramble does not keep its files. */
+  readonly claim: string | undefined;
+  /** Where the stack file has it. */
+  readonly path: string;
+}
+
+/** The volume that keeps writable files which are in no other one. Only they are mounted from it. */
+export const filesFolder = "/writable-files";
+
+const filesVolume: VolumeConfig = {
+  size: "1Gi",
+  shared: false,
+  backup: true,
+  type: "Directory",
+  readOnly: false,
+};
+
+/** The innermost of a container's volumes that holds a file. */
+export function folderOf({ volumes }: ContainerConfig, file: string): string | undefined {
+  return Object.keys(volumes)
+    .filter((folder) => file.startsWith(folder.replace(/\/*$/, "/")))
+    .sort((one, other) => other.length - one.length)[0];
+}
+
+/** The volumes of all containers of an app. */
+export function mountsOf(app: string, row: OwnAppConfig): Mount[] {
+  return containersOf(row).flatMap(([sidecar, container]) => {
+    const owner = [dataName(app, row), sidecar ?? []].flat().join("-");
+    const mount = (mountPath: string, volume: VolumeConfig, key: string): Mount => {
+      const isKept = !foreignSources.some((source) => volume[source]);
+      const claim = isKept ? (volume.name ?? claimName(owner, mountPath)) : undefined;
+      const path = `${containerPath(app, sidecar)}.${key}`;
+      return { app, sidecar, mountPath, volume, claim, path };
+    };
+    const loose = writableFiles(container).find((file) => folderOf(container, file) === undefined);
+    return [
+      ...Object.entries(container.volumes).map(([at, one]) => mount(at, one, `volumes.${at}`)),
+      ...(loose === undefined ? [] : [mount(filesFolder, filesVolume, `files.${loose}`)]),
+    ];
+  });
+}
+
+/** A volume that Bramble keeps, with the first entry that gives its size. */
+export interface OwnClaim extends Mount {
+  readonly claim: string;
+  readonly size: string;
+  readonly row: OwnAppConfig;
+  /** All apps that mount it. */
+  readonly users: readonly string[];
+  /** Whether an entry gives its name, so that it may belong to several apps. */
+  readonly isNamed: boolean;
+  /** The same for all claims that have to be on one host: the first of their apps by name. */
+  readonly movesWith: string;
+}
+
+/** An app and all that are in a group with it, also by way of others. */
+export function linkedApps(app: string, groups: readonly (readonly string[])[]): string[] {
+  const all = new Set([app]);
+  for (const one of all)
+    for (const other of groups.filter((users) => users.includes(one)).flat()) all.add(other);
+  return [...all];
+}
+
+const known = new WeakMap<Config["apps"], ReadonlyMap<string, OwnClaim>>();
+
+/** The volumes that Bramble keeps for the user's apps, by the names of their claims. */
+export function ownClaims(apps: Config["apps"]): ReadonlyMap<string, OwnClaim> {
+  const cached = known.get(apps);
+  if (cached !== undefined) return cached;
+  const groups = new Map<string, (Mount & { row: OwnAppConfig })[]>();
+  for (const [app, row] of Object.entries(apps)) {
+    for (const { claim, ...mount } of mountsOf(app, row)) {
+      if (claim === undefined) continue;
+      groups.set(claim, [...(groups.get(claim) ?? []), { ...mount, claim, row }]);
+    }
+  }
+  const sized = [...groups].flatMap(([claim, mounts]) => {
+    const first = mounts.find(({ volume }) => volume.size !== undefined);
+    if (first?.volume.size === undefined) return [];
+    const users = [...new Set(mounts.map(({ app }) => app))];
+    const isNamed = mounts.some(({ volume }) => volume.name !== undefined);
+    return { ...first, claim, size: first.volume.size, users, isNamed };
+  });
+  const onOneHost = sized.filter(({ volume }) => !volume.shared).map(({ users }) => users);
+  const claims = new Map(
+    sized.map((one) => {
+      const [movesWith = one.app] = linkedApps(one.app, onOneHost).sort();
+      return [one.claim, { ...one, movesWith }];
+    }),
+  );
+  known.set(apps, claims);
+  return claims;
+}
+
+/** The kept volumes that an app mounts, its own and those of others. */
+export function claimsOf(apps: Config["apps"], app: string, row: OwnAppConfig): OwnClaim[] {
+  const names = new Set(mountsOf(app, row).flatMap(({ claim }) => claim ?? []));
+  return [...names].flatMap((claim) => ownClaims(apps).get(claim) ?? []);
+}
+
+/** Whether a volume of the user's apps is backed up. */
+export const hasBackedUpVolume = (apps: Config["apps"]): boolean =>
+  [...ownClaims(apps).values()].some(({ volume }) => volume.backup);
+
+/** Where the media stack's library is on the NFS server; `undefined` if that is not known. */
+export function mediaLibrary({
+  storage: { nfs },
+  media,
+  hosts,
+}: Pick<Config, "storage" | "media" | "hosts">): string | undefined {
+  const server = nfs?.server ?? hosts.find(({ name }) => name === nfs?.host)?.address;
+  if (nfs === undefined || server === undefined) return undefined;
+  if (!media.enabled || media.storage.mediaClass !== "nfs-client") return undefined;
+  // As the storage class names its folders.
+  return `${server}:${nfs.path.replace(/\/$/, "")}/${media.namespace}/media-storage`;
+}

@@ -1,0 +1,287 @@
+// YAML as Go's library reads it. The Pulumi CLI and Docker Compose both use that one.
+import {
+  isMap,
+  isScalar,
+  LineCounter,
+  type Node,
+  parseAllDocuments,
+  type Scalar,
+  visit,
+  type YAMLError,
+} from "yaml";
+import { oddCharacterIn } from "../problems/oddCharacters";
+
+/** A value without quotes that becomes another text when it is read and written again. */
+export class Changed {
+  constructor(
+    readonly typed: string,
+    readonly value: string | number | boolean,
+  ) {}
+}
+
+/** A document of a YAML file. */
+export interface YamlDocument {
+  readonly value: unknown;
+  /** Its top-level keys, but for those whose value, or a part of it, an alias uses. */
+  readonly unanchoredKeys: readonly string[];
+}
+
+const timestamp =
+  /^(\d{4})-(\d\d?)-(\d\d?)(?:(?:[Tt](?=.*(?:Z|[+-]\d\d:\d\d)$)| +(?=[\d:.]+$))(\d\d?):(\d\d?):(\d\d?)(\.\d+)?(?:Z|([+-]\d\d):(\d\d))?)?$/;
+
+/** A date as Go prints it; undefined if the text is none. */
+export function dateOf(text: string): string | undefined {
+  const [, year, ...rest] = timestamp.exec(text) ?? [];
+  if (year === undefined) return undefined;
+  const two = (index: number) => (rest[index] ?? "").padStart(2, "0");
+  const [day, time] = [`${year}-${two(0)}-${two(1)}`, `${two(2)}:${two(3)}:${two(4)}`];
+  const date = new Date(`${day}T${time}Z`);
+  if (isNaN(date.getTime()) || !date.toISOString().startsWith(`${day}T${time}`)) return undefined;
+  const fraction = (rest[5] ?? "").slice(0, 10).replace(/\.?0*$/, "");
+  const offset = `${rest[6] ?? "+00"}${two(7)}`;
+  const zone = Number(offset) === 0 ? "+0000 UTC" : `${offset} ${offset}`;
+  return `${day} ${time}${fraction} ${zone}`;
+}
+
+/** A whole number in any of Go's bases, as exact decimal digits; undefined if the text is none. */
+export function digitsOf(text: string): string | undefined {
+  const whole = /^([-+]?)(0x[\da-f]+|0o?[0-7]+|0b[01]+|0|[1-9]\d*)$/i;
+  const [, sign, size] = whole.exec(/^[-+\d]/.test(text) ? text.replaceAll("_", "") : "") ?? [];
+  if (size === undefined) return undefined;
+  const digits = /^[1-9]/.test(size) ? size : BigInt(size.replace(/^0(?=\d)/, "0o")).toString();
+  return sign === "-" ? `-${digits}` : digits;
+}
+
+/** A finite decimal number, with a point or an exponent or without; undefined if the text is none. */
+export function floatOf(text: string): number | undefined {
+  if (!/^([-+\d]|\.\d+(_\d+)*([eE][-+]?\d+)?$)/.test(text)) return undefined;
+  const plain = text.replaceAll("_", "");
+  const isDecimal = /^[-+]?(\.\d+|\d+(\.\d*)?)(e[-+]?\d+)?$/i.test(plain);
+  return isDecimal && isFinite(Number(plain)) ? Number(plain) : undefined;
+}
+
+function numberOf(text: string): number | undefined {
+  if (/^([-+]?\.(inf|Inf|INF)|\.(nan|NaN|NAN))$/.test(text)) return NaN;
+  const whole = Number(digitsOf(text));
+  return Math.abs(whole) <= 2 ** 64 ? whole : floatOf(text);
+}
+
+/** The CLI writes each text and reads it again. Whether it writes this one as a block. */
+const becomesBlock = (text: string): boolean =>
+  text.includes("\n") && !/ \n| $|[^\t\n -~\x85\u00a0-\ud7ff\ue000-\ufefe\uff00-\ufffd]/.test(text);
+
+/** A block loses an empty first line. */
+const rewritten = (text: string) => (becomesBlock(text) ? text.replace(/^\n/, "") : text);
+
+type Source = Pick<Scalar, "source" | "type" | "tag">;
+
+/**
+ * The value of a scalar.
+ *
+ * @param other reads what has no quotes, and is neither null nor a boolean.
+ * @see https://github.com/go-yaml/yaml/blob/v3.0.1/resolve.go
+ */
+export function resolveScalar<T>({ source = "", type, tag }: Source, other: (text: string) => T) {
+  const isResolved = tag === undefined ? type === "PLAIN" : /:(int|float|bool|null)$/.test(tag);
+  if (!isResolved) return source;
+  if (/^(|~|null|Null|NULL)$/.test(source)) return null;
+  if (/^(true|True|TRUE|false|False|FALSE)$/.test(source)) return /^t/i.test(source);
+  return other(source);
+}
+
+const valueOf = (node: Source) =>
+  resolveScalar(node, (text) => dateOf(text) ?? numberOf(text) ?? text);
+
+/** What Go refuses in a file, or takes for the end of a line. */
+const unprintable = /[^\t\n -~\u00a0-\u2027\u202a-\ufefe\uff00-\ufffd]/g;
+
+/** A text in quotes, if Go might read it as something else without them or as a block. */
+export function quotedForGo(text: string): string | undefined {
+  const isUnsafe = text.includes("\n")
+    ? /^\s|[ \t]$|\n\n$/.test(text)
+    : /^:|[?\t]|^<<$/.test(text) || valueOf({ source: text, type: "PLAIN" }) !== text;
+  if (!isUnsafe && text.search(unprintable) < 0) return undefined;
+  const escaped = (one: string) => `\\u${one.charCodeAt(0).toString(16).padStart(4, "0")}`;
+  return JSON.stringify(text).replaceAll(unprintable, escaped);
+}
+
+/** Whether the CLI passes a text on as it is. If not, no quotes help; as a secret it would. */
+export const survivesPulumi = (text: string): boolean =>
+  !(becomesBlock(text) && /^[\n\t]|[\x85\u2028\u2029]/.test(text));
+
+/** The text of a YAML file, without its BOM. */
+export function decoded(bytes: Buffer, what: string): string {
+  // Windows PowerShell writes UTF-16.
+  const encoding = { fffe: "utf-16le", feff: "utf-16be" }[bytes.toString("hex", 0, 2)] ?? "utf-8";
+  try {
+    return new TextDecoder(encoding, { fatal: true }).decode(bytes);
+  } catch {
+    throw new Error(`${what} is not valid YAML: save it as UTF-8`);
+  }
+}
+
+/** Go needs no space before a comment that follows a quote or a bracket. */
+const isRefused = ({ message }: Error) => !message.startsWith("Comments must be");
+
+/**
+ * Parses YAML into nodes with text. Inside brackets and quotes, Go takes any indentation: such lines
+ * are indented until they parse.
+ *
+ * @param rounds for how many lines at most. Each one parses the whole text again.
+ * @returns with the first error of the text as it was given, if it cannot be made to parse.
+ */
+export function parseLeniently(
+  given: string,
+  options: Parameters<typeof parseAllDocuments>[1],
+  rounds = 200,
+) {
+  const parse = (text: string) => {
+    const lineCounter = new LineCounter();
+    const documents = parseAllDocuments(text, {
+      ...options,
+      lineCounter,
+      schema: "failsafe",
+      prettyErrors: false,
+      logLevel: "silent",
+    });
+    const error = documents.flatMap(({ errors }) => errors).find(isRefused);
+    return { text, documents, error, lineAt: (offset: number) => lineCounter.linePos(offset).line };
+  };
+  const first = parse(given);
+  for (let tried = first, round = 0; round < rounds; round++) {
+    const { text, error } = tried;
+    if (error === undefined) return tried;
+    const rest = text.slice(error.pos[0]).trimStart();
+    const before = text.slice(0, text.length - rest.length);
+    const isShallow = /sufficiently indented|closing .quote/.test(error.message);
+    if (!isShallow || !/\n *$/.test(before) || rest === "") break;
+    tried = parse(before + " ".repeat(40) + rest);
+  }
+  return first;
+}
+
+/** Whether a line has a tab in its indentation, or a no-break space. Editors show neither. */
+export const hasOddSpace = (text: string, line: number): boolean =>
+  /^ *\t|\u00a0/.test(text.split("\n")[line - 1] ?? "");
+
+/** The usual mistakes in a line. `$` stands for the first character that the pattern captures. */
+const traps: readonly (readonly [RegExp, string])[] = [
+  [/^[ -]*\t/, "a tab: indent with spaces"],
+  [/^```/, "a fence of Markdown: remove it"],
+  [
+    /(?:^|: |- |[[{,]) *([@%`]|\*(?![\w-]+ *($|[,\]}])))|: +([!&]\S*[[\]{},]|,|\? |[|>](?![-+\d]* *$))/,
+    "a value that begins with $: put it in quotes",
+  ],
+  [/: +-( |$)/, "a dash after its key: begin a list on the next line, or put the text in quotes"],
+  [/^[^[{]*: +[^\s[{][^[{]*:( |$)/, "a second colon: put the value in quotes, or begin a new line"],
+  [
+    /^[^[{]*: +(§|\[.*\]|\{.*\}) *[^\s,\]}]/,
+    "text after a closing quote or bracket: put the whole value in quotes that it does not contain",
+  ],
+  [/^ *[\w.-]+[:=]\S+$(?<!:)/, "no colon and space after its key: write `key: value`"],
+];
+
+/** A line without its comment, and with § for each text in quotes. */
+const skeleton = (line = "") =>
+  line
+    .replaceAll(/(?<=(^|[:[{,-]) *)("([^"\\]|\\.)*"|'([^']|'')*')/g, "§")
+    .replace(/(^|\s)#.*/, "");
+
+/** What is wrong with a line, and the fix. Repeats nothing of it but a character that YAML reserves. */
+function trapIn(line: string): string | undefined {
+  const [pattern, trap] = traps.find(([one]) => one.test(line)) ?? [];
+  const [, first, , other] = pattern?.exec(line) ?? [];
+  return oddCharacterIn(line) ?? trap?.replace("$", () => (first ?? other ?? "").charAt(0));
+}
+
+/** The line to look at for an error of the parser, and what to say of it. */
+function causeOf({ code, message }: YAMLError, text: string, line: number): [number, string] {
+  if (code === "DUPLICATE_KEY") return [line, ", which repeats a key: keep one"];
+  if (code === "BAD_DQ_ESCAPE")
+    return [line, ", which has a backslash in double quotes: use single quotes"];
+  const lines = text.split("\n").slice(0, line).map(skeleton);
+  const trap = trapIn(lines.at(-1) ?? "");
+  if (trap !== undefined) return [line, `, which has ${trap}`];
+  // The parser notices these only further down.
+  const lastWith = (pattern: RegExp) => lines.map((one) => pattern.test(one)).lastIndexOf(true) + 1;
+  const quote = /closing .quote/.test(message) ? lastWith(/(: |- |[[{,]) *["']/) : 0;
+  if (quote > 0) return [quote, ", which has a quote that is not closed: close it"];
+  const bracket = message.includes("end with") ? lastWith(/\[[^\]]*$|\{[^}]*$/) : 0;
+  if (bracket > 0) return [bracket, ", which has a bracket that is not closed: close it"];
+  return [
+    line,
+    " and those around it: indent the keys of a map alike, and put a colon and a space after each",
+  ];
+}
+
+const parsed = (text: string) =>
+  parseLeniently(text, {
+    merge: true,
+    uniqueKeys: (left, right) => isScalar(left) && isScalar(right) && left.source === right.source,
+  });
+
+/** The same YAML, as a strict parser takes it. The CLI itself writes a closing quote unindented. */
+export const strictlyIndented = (text: string): string => parsed(text).text;
+
+/**
+ * Parses YAML as the Pulumi CLI does, whose library mixes YAML 1.1 and 1.2: `022` is 18, `yes` is
+ * text, and `<<` merges. Values whose text it would change are {@link Changed}.
+ *
+ * @returns the documents; Pulumi reads only the first.
+ * @throws Error with a line number, but without any of the text, which may hold secrets.
+ */
+export function parseGoYaml(bytes: Buffer, what: string): YamlDocument[] {
+  const { text, documents, lineAt } = parsed(decoded(bytes, what).replaceAll(/\r\n?/g, "\n"));
+  const refusal = (line: number, why: string) =>
+    new Error(`${what} is not valid YAML: look at line ${String(line)}${why}`);
+  const invalid = (at: number, why: string) => refusal(lineAt(at), why);
+  return documents.map((document) => {
+    const error = document.errors.find(isRefused);
+    if (error !== undefined) throw refusal(...causeOf(error, text, lineAt(error.pos[0])));
+    const startOf = (node: Node) => node.range?.[0] ?? 0;
+    const anchors: number[] = [];
+    // The library would search the whole document for each alias.
+    const anchored = new Map<string | undefined, Node>();
+    visit(document, {
+      Collection: (_key, node) => void anchored.set(node.anchor, node),
+      Alias: (_key, node, parents) => {
+        const target = anchored.get(node.source);
+        if (target === undefined || parents.includes(target)) {
+          const why = ", which has a value that begins with *, but names no anchor above it";
+          throw invalid(startOf(node), `${why}: put it in quotes`);
+        }
+        anchors.push(startOf(target));
+      },
+      Scalar: (key, node, parents) => {
+        anchored.set(node.anchor, node);
+        const [typed, value] = [node.source ?? "", valueOf(node)];
+        const isInFlow = parents.some((parent) => "flow" in parent && parent.flow === true);
+        if (Number.isNaN(value) || (isInFlow && node.type === "PLAIN" && /^:|\?/.test(typed))) {
+          throw invalid(startOf(node), ", and put the value in quotes");
+        }
+        if (typed.startsWith("\t") && becomesBlock(typed)) {
+          throw invalid(startOf(node), ": Pulumi cannot read lines of text that begin with a tab");
+        }
+        if (key !== "key") {
+          // A lost first line is not `Changed`: no quotes would keep it.
+          if (value === typed) node.value = rewritten(typed);
+          else
+            node.value =
+              value === null || String(value) === typed ? value : new Changed(typed, value);
+        } else if (typed !== "<<") {
+          node.value = String(value ?? "<nil>");
+        }
+      },
+    });
+    const unanchoredKeys = (isMap(document.contents) ? document.contents.items : [])
+      .filter(
+        ({ value }) => !anchors.some((at) => value && at >= value.range[0] && at < value.range[1]),
+      )
+      .flatMap(({ key }) => (isScalar(key) && key.source !== "<<" ? [key.source] : []));
+    try {
+      return { value: document.toJS({ maxAliasCount: 10_000 }) as unknown, unanchoredKeys };
+    } catch {
+      throw new Error(`${what} is not valid YAML: look at its aliases; \`<<\` takes only maps`);
+    }
+  });
+}

@@ -1,0 +1,87 @@
+import { isDeepStrictEqual } from "node:util";
+import { distance } from "fastest-levenshtein";
+import { oddCharacterIn } from "../problems/oddCharacters";
+import { configKeys } from "./parse";
+import { type Findings, formatPath, type Problem, when } from "../problems/problems";
+import { isMap, type PulumiConfig } from "./pulumiConfig";
+import { configSchema } from "../schema";
+import { withoutEmptySections } from "../problems/schemaTree";
+
+/** The keys that Pulumi reads at the top of a stack file. */
+export const pulumiKeys = [
+  "config",
+  "environment",
+  "secretsprovider",
+  "encryptedkey",
+  "encryptionsalt",
+];
+
+/** The keys of all maps in a value. */
+function keysIn(value: unknown): string[] {
+  if (Array.isArray(value)) return value.flatMap(keysIn);
+  return isMap(value) ? [...Object.keys(value), ...Object.values(value).flatMap(keysIn)] : [];
+}
+
+/** Maps that are not meant as encrypted values, but look like one to Pulumi. */
+function falseSecrets(value: unknown, path: readonly PropertyKey[]): string[] {
+  if (Array.isArray(value)) return value.flatMap((one, at) => falseSecrets(one, [...path, at]));
+  if (!isMap(value)) return [];
+  const { secure, ...rest } = value;
+  const isPlain = typeof secure === "string" && !/^v1:|^[\w+/=]{32,}$/.test(secure);
+  if (isPlain && Object.keys(rest).length === 0) return [formatPath(path)];
+  return Object.entries(value).flatMap(([key, one]) => falseSecrets(one, [...path, key]));
+}
+
+const bare = (key: string) => key.replace(/^bramble:/, "");
+
+/** Finds settings in places where Pulumi or a chart ignores them without a word. */
+export function misplacedKeys({ documents: [first, ...later], values }: PulumiConfig): Findings {
+  const all = (keys: readonly string[], message: string): Problem[] =>
+    keys.map((key) => ({ path: bare(key), message }));
+  const isSection = (key: string) => key.startsWith("bramble:") && configKeys.includes(bare(key));
+  const isSetting = (key: string) => key.startsWith("bramble:") || configKeys.includes(key);
+  const beside = (first?.unanchoredKeys ?? []).filter((key) => !pulumiKeys.includes(key));
+  const strays = beside
+    .filter((key) => !isSetting(key))
+    .flatMap((key) => {
+      const odd = oddCharacterIn(key);
+      const why = odd ? `it has ${odd}` : "indent it, or remove it";
+      return all([key], `is not below \`config:\`, so Pulumi ignores it: ${why}`);
+    });
+  const own = Object.fromEntries(Object.entries(values).map(([key, one]) => [bare(key), one]));
+  // They may be all that an empty section was to hold, and a run would delete what they name.
+  const areMissed = !isDeepStrictEqual(withoutEmptySections(configSchema, own), own);
+  return {
+    problems: [
+      ...(areMissed ? strays : []),
+      ...all(
+        beside.filter(isSetting),
+        "is not below `config:`: move it there, indented by two spaces",
+      ),
+      ...all(
+        Object.values(values).flatMap(keysIn).filter(isSection),
+        "is inside another setting: indent it by two spaces only",
+      ),
+      ...all(
+        later.flatMap(({ value }) => keysIn(value)).filter(isSection),
+        "is below a line `---`, where Pulumi stops reading: move it to `config:` above",
+      ),
+      ...all(
+        Object.keys(values)
+          .filter(isSection)
+          .flatMap((key) => falseSecrets(values[key], [bare(key)])),
+        "has only the key `secure`, so Pulumi takes it for an encrypted value: rename that key, or add a second one",
+      ),
+      ...Object.keys(values).flatMap((key) => {
+        const [namespace = "", name = ""] = key.split(":");
+        const isTypo = namespace !== "bramble" && distance(namespace.toLowerCase(), "bramble") <= 2;
+        return when(
+          isTypo && configKeys.includes(name),
+          name,
+          `is written ${key}, which nothing reads: correct the namespace`,
+        );
+      }),
+    ],
+    warnings: areMissed ? [] : strays,
+  };
+}

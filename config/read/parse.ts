@@ -1,0 +1,227 @@
+import type { z } from "zod";
+import { appSecretKeys } from "../apps/schema";
+import { releaseSecretKeys } from "../sections/releases";
+import { type Config, configSchema } from "../schema";
+import {
+  formatPath,
+  oddCharacterWarnings,
+  problem,
+  type Problem,
+  problemsOf,
+  valueAt,
+} from "../problems/problems";
+import { withoutGatedAddresses } from "../rules/gate";
+import { withNewKeys } from "./renamedKeys";
+import { checkRules } from "../rules/all";
+import { childOf, withoutEmptySections } from "../problems/schemaTree";
+
+type Values = Readonly<Record<string, unknown>>;
+
+/**
+ * Parses a value of the stack's config. Pulumi passes structured values as JSON; anything else is
+ * plain text.
+ */
+export function readValue(text: string): unknown {
+  try {
+    return JSON.parse(text) as unknown;
+  } catch {
+    return text;
+  }
+}
+
+/** A parsed configuration, or its problems. */
+export interface Parsed {
+  /** Set if there are no problems. */
+  readonly config?: Config;
+  /** Set if the configuration matches the schema, even if it violates other rules. */
+  readonly draft?: Config;
+  readonly problems: readonly Problem[];
+  readonly warnings: readonly Problem[];
+}
+
+export { unwrapped } from "../problems/schemaTree";
+
+/** Finds the schema at a path, unwrapping defaults and optionals. */
+export function schemaAt(path: readonly PropertyKey[]): z.core.$ZodType {
+  return path.reduce(childOf, configSchema);
+}
+
+/**
+ * Fields that a rule reads in addition to the field it reports. If one of them is invalid, the
+ * rule's result is ignored, because it may be wrong.
+ */
+const readByRules: readonly (readonly [problem: RegExp, reads: readonly string[]])[] = [
+  [/^hosts$/, ["hosts", "cluster.source"]],
+  [/^hosts\[\d+\]\.hostKey$/, ["ssh.requireHostKeys"]],
+  [/^cluster\./, ["cluster.source"]],
+  [/^ssh\.bastion/, ["ssh"]],
+  [/^k3s\.(registries|embeddedRegistry)/, ["k3s"]],
+  [/^k3s\.snapshots\.offHost$/, ["k3s.snapshots"]],
+  [/^network\.pools$/, ["network.pools", "platform.metallb"]],
+  [/^network\.ingressAddress$/, ["network.pools"]],
+  [/^platform\.certManager/, ["platform.certManager", "network.domain"]],
+  [/^platform\.ingress/, ["platform.ingress"]],
+  [/^media\.apps\./, ["network.pools", "media.enabled"]],
+  [/^apps\./, ["apps", "network.pools", "media", "storage", "cluster.source"]],
+  [/^apps\.[^.]+\.node$/, ["hosts"]],
+  [/^media\.storage\./, ["media", "storage", "cluster.source"]],
+  [/^storage\.nfs$/, ["storage.nfs"]],
+  [/^delivery\./, ["delivery", "platform.argocd", "cluster.source"]],
+  [/^platform\.argocd\.enabled$/, ["delivery", "cluster.source"]],
+  [/^storage\.nfs\.host$/, ["hosts"]],
+];
+
+function isJudged(found: Problem, broken: readonly string[]): boolean {
+  return !readByRules.some(
+    ([pattern, reads]) =>
+      pattern.test(found.path) &&
+      reads.some((read) => broken.some((path) => path.startsWith(read) || read.startsWith(path))),
+  );
+}
+
+/**
+ * Applies the rules to the valid parts of an invalid input. Invalid parts are removed until the rest
+ * is valid; if a required value is missing, its whole parent object is removed.
+ */
+function rulesOnTheRest(input: Values, issues: readonly z.core.$ZodIssue[]): Problem[] {
+  const broken = issues.map((issue) => formatPath(issue.path)).filter((path) => path !== "");
+  let { input: rest, kept } = prune(input, issues);
+  for (let round = 0; round < 4; round++) {
+    const { data, error } = configSchema.safeParse(rest);
+    if (error === undefined) {
+      return checkRules(data)
+        .problems.filter((one) => isJudged(one, broken))
+        .map(({ path, message }) =>
+          problem(restoreIndices(path, kept), restoreIndices(message, kept)),
+        );
+    }
+    const pruned = prune(rest, error.issues);
+    rest = pruned.input;
+    kept = new Map([...kept, ...pruned.kept]);
+  }
+  return [];
+}
+
+/**
+ * Validates a configuration against the schema and the cross-field rules, and reports all problems
+ * at once. Keys with an old name are accepted, with a warning. Does not access any files.
+ *
+ * @param given top-level keys without the `bramble:` prefix, as written in the stack file.
+ */
+export function parseConfig(given: Values): Parsed {
+  const { values, warnings: renamed } = withNewKeys(given);
+  const input = withoutEmptySections(configSchema, values) as Values;
+  const result = configSchema.safeParse(input);
+  if (!result.success) {
+    const form = problemsOf(result.error, values, schemaAt);
+    return {
+      problems: [...form, ...rulesOnTheRest(input, result.error.issues)],
+      warnings: renamed,
+    };
+  }
+  const draft = result.data;
+  const { problems, warnings: ofRules } = checkRules(draft);
+  const warnings = [...renamed, ...oddCharacterWarnings(input), ...ofRules];
+  if (problems.length > 0) return { draft, problems, warnings };
+  return { config: withoutGatedAddresses(draft), draft, problems, warnings };
+}
+
+/** The top-level keys of the configuration. */
+export const configKeys = Object.keys(configSchema.shape);
+
+/**
+ * Secrets that the user's own apps and releases name. A section of the configuration cannot be one.
+ *
+ * @param apps `bramble:apps` as Pulumi passes it.
+ */
+export function secretsOfApps(apps = "{}", releases = "{}", media = "{}"): string[] {
+  const keys = [
+    ...appSecretKeys(readValue(apps)),
+    ...releaseSecretKeys(readValue(releases)),
+    ...appSecretKeys(valueAt(readValue(media), ["apps"])),
+  ];
+  return keys.filter((key) => !configKeys.includes(key));
+}
+
+/**
+ * Lists from which invalid entries are removed individually, so that the others are still checked.
+ */
+const lists = ["hosts", "network.pools", "platform.monitoring.receivers"] as const;
+
+/** An input without its invalid parts. */
+interface Pruned {
+  readonly input: Record<string, unknown>;
+  /**
+   * The original indices of the remaining entries, for each list from which entries were removed.
+   */
+  readonly kept: ReadonlyMap<string, readonly number[]>;
+}
+
+function isRecord(value: unknown): value is Record<PropertyKey, unknown> {
+  return typeof value === "object" && value !== null;
+}
+
+function remove(input: unknown, path: readonly PropertyKey[]): void {
+  const last = path.at(-1);
+  const parent = valueAt(input, path.slice(0, -1));
+  if (last === undefined || !isRecord(parent)) return;
+  if (Array.isArray(parent)) parent[Number(last)] = undefined;
+  else Reflect.deleteProperty(parent, last);
+}
+
+/**
+ * The part to remove for an error: a whole list entry, the parent object if a required value is
+ * missing, or otherwise only the invalid value.
+ */
+function target(input: unknown, path: readonly PropertyKey[]): readonly PropertyKey[] {
+  for (const list of lists) {
+    const prefix = list.split(".");
+    const below = prefix.every((part, index) => path[index] === part);
+    if (below && path.length > prefix.length) return path.slice(0, prefix.length + 1);
+  }
+  return valueAt(input, path) === undefined ? path.slice(0, -1) : path;
+}
+
+function compact(input: Record<string, unknown>): ReadonlyMap<string, readonly number[]> {
+  const kept = new Map<string, readonly number[]>();
+  for (const list of lists) {
+    const [name, inner] = list.split(".") as [string, string?];
+    const holder = inner === undefined ? input : input[name];
+    const key = inner ?? name;
+    if (!isRecord(holder)) continue;
+    const rows = holder[key];
+    if (!Array.isArray(rows) || !rows.includes(undefined)) continue;
+    const indices = rows.flatMap((row, index) => (row === undefined ? [] : [index]));
+    kept.set(list, indices);
+    holder[key] = indices.map((index) => rows[index] as unknown);
+  }
+  return kept;
+}
+
+/**
+ * Returns a copy of the input without the invalid parts, so that the rules can check the rest and
+ * all problems are reported at once.
+ */
+export function prune(input: Values, issues: readonly z.core.$ZodIssue[]): Pruned {
+  const copy = structuredClone(input) as Record<string, unknown>;
+  for (const issue of issues) {
+    const paths =
+      issue.code === "unrecognized_keys"
+        ? issue.keys.map((key) => [...issue.path, key])
+        : [target(input, issue.path)];
+    for (const path of paths) remove(copy, path);
+  }
+  return { input: copy, kept: compact(copy) };
+}
+
+/** Converts indices in a text such as `hosts[1].address` back to those of the original input. */
+export function restoreIndices(text: string, kept: Pruned["kept"]): string {
+  return [...kept].reduce(
+    (result, [list, indices]) =>
+      result.replaceAll(
+        new RegExp(`${list.replace(".", "\\.")}\\[(\\d+)\\]`, "g"),
+        (_match, index: string) => `${list}[${String(indices[Number(index)] ?? index)}]`,
+      ),
+    text,
+  );
+}

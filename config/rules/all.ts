@@ -1,0 +1,153 @@
+import { secretForm } from "../../catalogue/secretForms";
+import { addressFindings } from "./addresses";
+import {
+  appHostWarnings,
+  appsProblems,
+  scheduleWarnings,
+  sharedNameProblems,
+  usesWarnings,
+} from "../apps/rules";
+import { serverWarnings } from "../apps/serverRules";
+import { peopleProblems } from "../sections/cluster";
+import { databaseProblems } from "./databases";
+import { deliveryProblems } from "../sections/delivery";
+import { backupWarning } from "../derived";
+import { destinationProblems } from "../sections/destination";
+import { gateWarnings } from "./gate";
+import { ignoredPlaceProblems, ignoredPlaceWarnings } from "./ignoredPlaces";
+import { secretsProblems } from "../secrets/inventory";
+import {
+  clusterProblems,
+  hostKeyProblems,
+  serverCountWarnings,
+  sshAddressProblems,
+  sudoProblems,
+} from "../sections/hosts";
+import {
+  registryProblems,
+  registryWarnings,
+  rotationProblems,
+  signatureProblems,
+} from "../sections/k3s";
+import { k3sKeyFindings } from "../sections/k3sKeys";
+import { manualPage } from "../problems/manual";
+import { mediaProblems } from "../sections/media";
+import { ingressAddressWarnings, nameProblems, poolProblems } from "../sections/network";
+import {
+  certificateProblems,
+  ingressProblems,
+  monitoringWarnings,
+  receiverProblems,
+} from "../sections/platform";
+import { type Findings, formatPath, type Problem, repeatedNames, when } from "../problems/problems";
+import { mediaNamespaceProblems, releaseWarnings, releasesProblems } from "./releases";
+import type { Config } from "../schema";
+import { siteProblems } from "./sites";
+import { exportProblems, storageProblems } from "../sections/storage";
+import { upsProblems } from "../sections/ups";
+
+/** Checks all rules that involve more than one field, in the order in which they are reported. */
+export function checkRules(config: Config): Findings {
+  const { k3s, platform, network } = config;
+  const addresses = addressFindings(config);
+  const keys = k3sKeyFindings(config);
+  return {
+    problems: [
+      ...clusterProblems(config),
+      ...peopleProblems(config.cluster),
+      ...sudoProblems(config),
+      ...repeatedNames(config.hosts, "hosts"),
+      ...repeatedNames(network.pools, "network.pools"),
+      ...addresses.problems,
+      ...sshAddressProblems(config),
+      ...hostKeyProblems(config),
+      ...siteProblems(config),
+      ...keys.problems,
+      ...registryProblems(k3s),
+      ...signatureProblems(k3s),
+      ...destinationProblems("k3s.snapshots.offHost", k3s.snapshots.offHost, "required"),
+      // App backups without a destination use that of the snapshots.
+      ...destinationProblems("ops.appBackups", config.ops.appBackups, "optional"),
+      ...ignoredPlaceProblems(config),
+      ...rotationProblems(k3s),
+      ...secretsProblems(config.secrets),
+      ...clearSecretProblems(config),
+      ...storageProblems(config),
+      ...exportProblems(config),
+      ...upsProblems(config),
+      ...poolProblems(config),
+      ...deliveryProblems(config),
+      ...receiverProblems(platform.monitoring),
+      ...certificateProblems(platform.certManager, network.domain),
+      ...nameProblems(config),
+      ...ingressProblems(platform, network.domain),
+      ...mediaProblems(config),
+      ...mediaNamespaceProblems(config),
+      ...appsProblems(config),
+      ...sharedNameProblems(config),
+      ...databaseProblems(config),
+      ...releasesProblems(config),
+    ],
+    warnings: [
+      ...serverCountWarnings(config),
+      ...addresses.warnings,
+      ...keys.warnings,
+      ...proxyWarnings(config),
+      ...scheduleWarnings(config),
+      ...ingressAddressWarnings(config),
+      ...registryWarnings(k3s),
+      ...monitoringWarnings(platform.monitoring),
+      ...placeWarnings(config),
+      ...ignoredPlaceWarnings(config),
+      ...serverWarnings(config),
+      ...appHostWarnings(config),
+      ...usesWarnings(config),
+      ...releaseWarnings(config),
+      ...gateWarnings(config),
+    ],
+  };
+}
+
+function placeWarnings(config: Config): Problem[] {
+  const message = backupWarning(config);
+  const path = config.cluster.source === "existing" ? "ops.appBackups" : "k3s.snapshots.offHost";
+  return message === undefined ? [] : [{ path, message }];
+}
+
+/** Pods do not get the proxy, and these need the internet. */
+function proxyWarnings({ network, cluster, platform, k3s, ops }: Config): Problem[] {
+  const path = "network.proxy";
+  if (network.proxy === undefined) return [];
+  if (cluster.source === "existing")
+    return [{ path, message: "has no effect without hosts: remove it" }];
+  const { enabled, issuer } = platform.certManager;
+  const needs = [
+    ...(enabled && issuer !== "bramble-ca" ? ["Let's Encrypt"] : []),
+    ...((ops.appBackups.s3 ?? k3s.snapshots.offHost?.s3) ? ["the apps' backups to S3"] : []),
+  ];
+  const message = `is for hosts, not for pods: ${needs.join(" and ")} must work without it`;
+  return when(needs.length > 0, path, message);
+}
+
+function texts(value: unknown, path: readonly PropertyKey[]): [readonly PropertyKey[], string][] {
+  if (typeof value === "string") return [[path, value]];
+  if (typeof value !== "object" || value === null) return [];
+  return Object.entries(value).flatMap(([key, part]) =>
+    texts(part, [...path, Array.isArray(value) ? Number(key) : key]),
+  );
+}
+
+/**
+ * Reports unencrypted secrets in any setting, because they would be visible in Git, previews and
+ * logs. The message does not contain the secret.
+ */
+export function clearSecretProblems(config: object): Problem[] {
+  return texts(config, []).flatMap(([path, text]) => {
+    const what = secretForm(text, "configuration");
+    if (what === undefined) return [];
+    return {
+      path: formatPath(path),
+      message: `holds ${what} in clear text: take it out, change it where it is valid, and keep the new one as a secret (${manualPage("secrets.md")})`,
+    };
+  });
+}

@@ -1,0 +1,67 @@
+import { standardExtensions, suppliedExtensions } from "../../catalogue/extensions";
+import { type DatabaseServer, databaseServers } from "../../catalogue/services";
+import { databasesIn, usedServices } from "../derived";
+import { nearest, problem, type Problems } from "../problems/problems";
+import type { Config } from "../schema";
+
+/** Names of databases and users that the servers have themselves. */
+const ownNames: Record<DatabaseServer, readonly string[]> = {
+  postgres: ["postgres", "template0", "template1", "public", "none"],
+  mariadb: ["mysql", "sys", "root"],
+};
+
+function* extensionProblems(
+  { services }: Config,
+  path: string,
+  wanted: readonly string[],
+): Problems {
+  const { spec = {} } = services.postgres;
+  // Only the user knows what these bring.
+  if (/"(imageName|imageCatalogRef|extensions)"/.test(JSON.stringify(spec))) return;
+  const known = [...standardExtensions, ...suppliedExtensions];
+  for (const [index, name] of wanted.entries()) {
+    const hint = nearest(name, known);
+    if (!known.includes(name))
+      yield problem(
+        `${path}[${index}]`,
+        `${name} is not in PostgreSQL's image${hint.startsWith(":") ? hint : ": name an image that has it in services.postgres.spec.imageName"}`,
+      );
+  }
+}
+
+/** Settings of the apps' databases that contradict each other or their server. */
+export function* databaseProblems(config: Config): Problems {
+  const { apps } = config;
+  const hasHydra = usedServices(config).includes("hydra");
+  for (const [app, { uses, database }] of Object.entries(apps)) {
+    const path = `apps.${app}.database`;
+    if (database.name !== undefined && !databaseServers.some((one) => uses.includes(one)))
+      yield problem(`${path}.name`, "needs a database server: add postgres or mariadb to `uses`");
+    if (database.name === "hydra" && hasHydra && uses.includes("postgres"))
+      yield problem(`${path}.name`, "hydra is the database of Hydra: choose another name");
+    if (database.extensions.length > 0 && !uses.includes("postgres"))
+      yield problem(
+        `${path}.extensions`,
+        "are for PostgreSQL: add postgres to `uses`, or remove them",
+      );
+    yield* extensionProblems(config, `${path}.extensions`, database.extensions);
+  }
+  for (const server of databaseServers) {
+    for (const [name, users] of databasesIn(config, server)) {
+      const [first = "", ...others] = users.filter((app) => apps[app]?.backupSchedule);
+      const schedule = apps[first]?.backupSchedule ?? "";
+      if (ownNames[server].includes(name))
+        yield problem(
+          `apps.${users[0] ?? ""}.database.name`,
+          `${name} belongs to ${server} itself: set another name`,
+        );
+      for (const app of others) {
+        if (apps[app]?.backupSchedule !== schedule)
+          yield problem(
+            `apps.${app}.backupSchedule`,
+            `differs from that of ${first}, which has the same database: set ${schedule}`,
+          );
+      }
+    }
+  }
+}

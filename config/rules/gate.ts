@@ -1,0 +1,62 @@
+import { type MediaAppName, mediaAppNames, mediaApps } from "../../components/media/mediaApps";
+import { identityMiddleware } from "../../catalogue/routes";
+import { namesOf } from "../apps/names";
+import { type Problem, valueAt } from "../problems/problems";
+import type { Config } from "../schema";
+
+/** Media apps that rely on the gate, because Bramble gives them no login of their own. */
+export function gatedMediaApps({ media }: Config): MediaAppName[] {
+  if (!media.enabled || (media.wiring.enabled && media.login.method === "forms")) return [];
+  return mediaAppNames.filter(
+    (name) => media.apps[name].enabled && mediaApps[name].access.authentication === "gate",
+  );
+}
+
+/** Those with an address. Bramble does not change a Service that it has adopted. */
+function addressed(config: Config): MediaAppName[] {
+  const { apps, adopted } = config.media;
+  return gatedMediaApps(config).filter(
+    (name) => apps[name].address !== undefined && adopted[name]?.includes("Service") !== true,
+  );
+}
+
+/** Takes their addresses from the media apps behind the gate: they have only the port it guards. */
+export function withoutGatedAddresses(config: Config): Config {
+  if (!config.platform.traefik.enabled) return config;
+  const apps = { ...config.media.apps };
+  for (const name of addressed(config)) apps[name] = { ...apps[name], address: undefined };
+  return { ...config, media: { ...config.media, apps } };
+}
+
+function mediaWarnings(config: Config): Problem[] {
+  const { media, network, platform } = config;
+  const names = addressed(config).join(", ");
+  const [path, value, fix] = media.wiring.enabled
+    ? ["media.login.method", "external", "set it to forms"]
+    : ["media.wiring.enabled", "false", "set it to true"];
+  // Without wiring, people give the apps a login by hand.
+  if (names === "" || (!platform.traefik.enabled && !media.wiring.enabled)) return [];
+  const message = platform.traefik.enabled
+    ? `${value} closes the addresses of ${names}, which would lead past the login: use https://<app>.${network.domain} and remove the addresses, or ${fix}`
+    : `${value} lets everybody in at the addresses of ${names}, since there is no Traefik to ask for a login: remove the addresses, or ${fix}`;
+  return [{ path, message }];
+}
+
+/** A list in the chart's values replaces Bramble's. */
+function middlewareWarnings({ platform: { traefik } }: Config): Problem[] {
+  const key = "ports.websecure.http.middlewares";
+  const own = valueAt(traefik.values, key.split("."));
+  if (own === undefined || [own].flat().includes(identityMiddleware)) return [];
+  const message = `lets clients choose their Remote-User header: begin the list with ${identityMiddleware}`;
+  return [{ path: `platform.traefik.values.${key}`, message }];
+}
+
+/** Tells of settings that would lead past the gate. */
+export function gateWarnings(config: Config): Problem[] {
+  const own = Object.entries(config.apps).flatMap(([name, { login, address, host, port }]) => {
+    if (login !== "gate" || address === undefined || host === undefined) return [];
+    const message = `${address} does not serve port ${String(port)}, which would lead past \`login: gate\`: use https://${namesOf({ host }, config.network.domain)[0] ?? ""} and keep the address only for \`ports\`, or remove \`login\` if the app has its own`;
+    return [{ path: `apps.${name}.address`, message }];
+  });
+  return [...own, ...mediaWarnings(config), ...middlewareWarnings(config)];
+}

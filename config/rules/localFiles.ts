@@ -1,0 +1,106 @@
+import { existsSync, readFileSync, statSync } from "node:fs";
+import { homedir } from "node:os";
+import { join } from "node:path";
+import { ownReleases } from "../sections/releases";
+import type { Config } from "../schema";
+import { type Problem, problem, type Problems } from "../problems/problems";
+import { kubeconfigMistakes } from "../secrets/values";
+import { chartArchive, type ChartSource, isChartDirectory } from "../../catalogue/charts";
+import { wantedCharts } from "../../components/platform/parts";
+
+/** Expands `~` in a local path to the home directory. */
+export function localPath(path: string): string {
+  return path.replace(/^~(?=\/|$)/, homedir());
+}
+
+/** Files of a k3s release for each architecture: the binary and its checksums. */
+const releaseParts = {
+  amd64: { binary: "k3s", sums: "sha256sum-amd64.txt" },
+  arm64: { binary: "k3s-arm64", sums: "sha256sum-arm64.txt" },
+} as const;
+
+type Architecture = keyof typeof releaseParts;
+
+const architectures = Object.keys(releaseParts) as Architecture[];
+
+/** The architectures for which an air-gap directory contains k3s. */
+export function airGapArchitectures(directory: string): Architecture[] {
+  return architectures.filter((name) =>
+    existsSync(join(localPath(directory), releaseParts[name].binary)),
+  );
+}
+
+const statAt = (path: string) => statSync(localPath(path), { throwIfNoEntry: false });
+
+function* airGapProblems({ k3s: { airGapDirectory: directory, checksums } }: Config): Problems {
+  if (directory === undefined) return;
+  const path = "k3s.airGapDirectory";
+  const present = airGapArchitectures(directory);
+  if (statAt(directory)?.isDirectory() !== true) {
+    yield problem(path, `${directory} is not a directory on this machine: make it`);
+  } else if (present.length === 0) {
+    const fix = "copy `k3s` (amd64) or `k3s-arm64` of the release there";
+    yield problem(path, `${directory} holds no k3s: ${fix}`);
+  }
+  for (const name of present.filter((one) => checksums[one] === undefined)) {
+    const { binary, sums } = releaseParts[name];
+    if (existsSync(join(localPath(directory), sums))) continue;
+    const fix = `copy it there, or pin k3s.checksums.${name}`;
+    yield problem(path, `${directory} has ${binary} without ${sums}: ${fix}`);
+  }
+}
+
+/** Checks that a file is there, and then its text. */
+function fileProblems(path: string, file: string, check: (text: string) => readonly string[]) {
+  const mistakes = statAt(file)?.isFile()
+    ? check(readFileSync(localPath(file), "utf8"))
+    : ["is not a file on this machine"];
+  return mistakes.map((what) => problem(path, `${file} ${what}`));
+}
+
+function* caFileProblems({ k3s }: Config): Problems {
+  for (const [registry, { tls }] of Object.entries(k3s.registries.configs)) {
+    if (tls.caFile === undefined) continue;
+    yield* fileProblems(`k3s.registries.configs.${registry}.tls.caFile`, tls.caFile, (text) =>
+      text.includes("-----BEGIN CERTIFICATE-----") ? [] : ["holds no certificate in PEM form"],
+    );
+  }
+}
+
+/** Problems with the kubeconfig file of an existing cluster. */
+export function kubeconfigFileProblems({ cluster }: Config): Problem[] {
+  const { source, kubeconfigPath, context } = cluster;
+  if (source !== "existing" || kubeconfigPath === undefined) return [];
+  return fileProblems("cluster.kubeconfigPath", kubeconfigPath, (text) =>
+    kubeconfigMistakes(text, context),
+  );
+}
+
+/** Problems with local files that the configuration refers to. */
+export function localFileProblems(config: Config): Problem[] {
+  if (config.cluster.source === "existing") return chartFileProblems(config);
+  return [...airGapProblems(config), ...caFileProblems(config), ...chartFileProblems(config)];
+}
+
+/** Charts that are missing from a local chart directory. */
+function chartFileProblems(config: Config): Problem[] {
+  const { mirror } = config.charts;
+  if (mirror === undefined || !isChartDirectory(mirror)) return [];
+  const path = "charts.mirror";
+  const directory = localPath(mirror);
+  if (statAt(mirror)?.isDirectory() !== true) {
+    return [{ path, message: `${mirror} is not a directory on this machine: make it` }];
+  }
+  return [...wantedCharts(config), ...ownReleases(config)]
+    .filter((row) => !existsSync(join(directory, chartArchive(row))))
+    .map((row) => ({
+      path,
+      message: `${mirror} has no ${chartArchive(row)}: where there is a network, \`${pullCommand(row)}\`, and copy it there`,
+    }));
+}
+
+function pullCommand({ chart, repository, version }: ChartSource): string {
+  return repository.startsWith("oci://")
+    ? `helm pull ${repository}/${chart} --version ${version}`
+    : `helm pull ${chart} --repo ${repository} --version ${version}`;
+}

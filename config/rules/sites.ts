@@ -1,0 +1,60 @@
+import { claimsOf } from "../apps/volumes";
+import type { HostConfig } from "../sections/hosts";
+import { problem, type Problems } from "../problems/problems";
+import type { Config } from "../schema";
+
+/** Label and taint of the nodes at another site; the value is the site's name. */
+export const siteKey = "bramble.dev/site";
+
+/** The site of a host; undefined if it is with the servers. */
+export function siteOf(
+  hosts: readonly Pick<HostConfig, "name" | "site">[],
+  node: string | undefined,
+): string | undefined {
+  return hosts.find(({ name }) => name === node)?.site;
+}
+
+/** The host that an app is bound to. The first pod to start decides which host gets a volume. */
+export function nodeOf(apps: Config["apps"], name: string, row = apps[name]): string | undefined {
+  const claims = row === undefined ? [] : claimsOf(apps, name, row);
+  const others = claims.flatMap(({ users, volume }) => (volume.shared ? [] : users));
+  return row?.node ?? others.flatMap((user) => apps[user]?.node ?? [])[0];
+}
+
+/** The stack without the hosts at other sites. */
+export function withoutSites(config: Config): Config {
+  return { ...config, hosts: config.hosts.filter(({ site }) => site === undefined) };
+}
+
+/** Refuses what the servers' site would need from another one, or another one from it. */
+export function* siteProblems({ hosts, storage, ups, apps }: Config): Problems {
+  const needed = { "storage.nfs.host": storage.nfs?.host, "ups.host": ups.host };
+  for (const [index, { role, site }] of hosts.entries()) {
+    if (site !== undefined && role === "server")
+      yield problem(
+        `hosts[${index}].site`,
+        "k3s does not support embedded etcd across sites: give this host the role agent, or remove `site`",
+      );
+  }
+  for (const [path, host = ""] of Object.entries(needed)) {
+    if (siteOf(hosts, host) !== undefined)
+      yield problem(
+        path,
+        `${host} is at another site, whose link may be down: name a host beside the servers`,
+      );
+  }
+  for (const [name, row] of Object.entries(apps)) {
+    if (siteOf(hosts, nodeOf(apps, name)) === undefined) continue;
+    for (const { volume, path, claim } of claimsOf(apps, name, row)) {
+      if (volume.shared || volume.storageClass === "nfs-client")
+        yield problem(
+          `apps.${name}.node`,
+          `is at another site, and the volume ${claim} (${path}) is on the NFS server: give the app a volume of its own, or choose another host`,
+        );
+    }
+  }
+}
+
+/** Whether a host runs only the pods that are sent to it. */
+export const isTainted = ({ site, taints }: HostConfig): boolean =>
+  site !== undefined || taints.some(({ effect }) => effect !== "PreferNoSchedule");

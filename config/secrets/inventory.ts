@@ -1,0 +1,62 @@
+import { generatedSecrets, type GeneratedSecretName } from "./generated";
+import { nearest, type Problem } from "../problems/problems";
+import type { Config } from "../schema";
+import type { InventoryRow } from "./row";
+import { type SecretName, secretRows } from "./given";
+import type { SecretsConfig } from "../sections/secrets";
+
+/** Name of a secret in commands, in the inventory and in `secrets.rotated`. */
+export type InventoryName = SecretName | GeneratedSecretName;
+
+/**
+ * All secrets: first those that can be set in a stack's config, then those that are always
+ * generated.
+ */
+export const inventory: Readonly<Record<InventoryName, InventoryRow>> = {
+  ...secretRows,
+  ...generatedSecrets,
+};
+
+/** The names of all secrets, in the order of the inventory. */
+export const inventoryNames = Object.keys(inventory) as InventoryName[];
+
+/** Whether a text is the name of a secret. */
+export function isInventoryName(word: string): word is InventoryName {
+  return Object.hasOwn(inventory, word);
+}
+
+/** The secrets that a stack uses, in the order of the inventory. */
+export function usedSecrets(config: Config): InventoryName[] {
+  return inventoryNames.filter((name) => inventory[name].used(config));
+}
+
+/** The recorded date of a secret's last rotation, in ISO 8601 format. */
+export function rotatedSince({ secrets }: Config, name: InventoryName): string | undefined {
+  return secrets.rotated[name];
+}
+
+/** Suggests a secret with a similar name. */
+export function secretNameHint(word: string): string {
+  const hint = nearest(word, inventoryNames);
+  return hint.startsWith(":") ? hint : ": `bramble secrets list` shows their names";
+}
+
+const day = 86_400_000;
+
+/**
+ * Reports rotation dates for secrets that are unknown or never rotated, and dates in the future,
+ * because such a secret would not be reported as due. One day of tolerance allows for time zones.
+ */
+export function secretsProblems({ rotated }: SecretsConfig, now = new Date()): Problem[] {
+  return Object.entries(rotated).flatMap(([name, date]) => {
+    const path = `secrets.rotated.${name}`;
+    if (!isInventoryName(name)) return [{ path, message: `is no secret${secretNameHint(name)}` }];
+    const { rotation } = inventory[name];
+    if (rotation.by === "never") {
+      return [{ path, message: `is never rotated (${rotation.why}): remove it` }];
+    }
+    return Date.parse(date) <= now.getTime() + day
+      ? []
+      : [{ path, message: `${date} is in the future: correct the date, or this machine's clock` }];
+  });
+}

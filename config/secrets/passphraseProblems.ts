@@ -1,0 +1,28 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { type Environment, givenPassphraseMistake } from "./passphraseRules";
+import type { Problem } from "../problems/problems";
+
+/**
+ * Problems with a stack's passphrase that can be detected without decrypting anything. Stacks with
+ * another secrets provider have no passphrase, so they are not checked.
+ *
+ * @param directory directory of the stack file.
+ */
+export function passphraseProblems(
+  stack: string,
+  environment: Environment = process.env,
+  directory: string = process.cwd(),
+): Problem[] {
+  let text: string;
+  try {
+    text = readFileSync(join(directory, `Pulumi.${stack}.yaml`), "utf8");
+  } catch {
+    return [];
+  }
+  if (!/^encryptionsalt:\s*\S/m.test(text)) return [];
+  const mistake = givenPassphraseMistake(environment);
+  if (mistake === undefined) return [];
+  const message = `${mistake.what}: ${mistake.fix}`.replaceAll("<stack>", stack);
+  return [{ path: "passphrase", message }];
+}

@@ -1,0 +1,153 @@
+import { z } from "zod";
+import { checkedString } from "../values/fields";
+import { type Findings, nearest, type Problem } from "../problems/problems";
+
+type Scalar = string | number | boolean;
+
+/** The value of a key of k3s's config.yaml. */
+export type K3sValue = Scalar | readonly Scalar[];
+
+const scalar = z.union([z.string(), z.number(), z.boolean()]);
+
+const expected = "a value or a list of values";
+
+/** Keys of k3s's config.yaml: `k3s.config` and `hosts[].k3sConfig`. */
+export const k3sKeys = z.record(
+  checkedString(
+    (text) => /^[a-z][a-z0-9-]*\+?$/.test(text),
+    "a key of k3s (its flag without the dashes before it, such as kube-apiserver-arg)",
+  ),
+  z
+    .union([scalar, z.array(scalar)], {
+      error: `is not ${expected}: write arguments as [name=value]`,
+    })
+    .meta({ expected }),
+);
+
+export type K3sKeys = Readonly<Record<string, K3sValue>>;
+
+/** A key without the `+` with which k3s's own files add to a list. */
+export const plainKey = (key: string): string => key.replace(/\+$/, "");
+
+const words = (text: string): string[] => text.trim().split(/\s+/);
+
+/** @see https://docs.k3s.io/cli/agent */
+const everyNode = words(`
+  airgap-extra-registry alsologtostderr bind-address container-runtime-endpoint debug
+  default-runtime disable-apiserver-lb disable-default-registry-endpoint docker enable-pprof
+  flannel-cni-conf flannel-conf flannel-iface image-credential-provider-bin-dir
+  image-credential-provider-config image-service-endpoint kube-proxy-arg kubelet-arg
+  lb-server-port log node-external-dns node-external-ip node-internal-dns nonroot-devices
+  pause-image prefer-bundled-bin resolv-conf selinux snapshotter v vmodule vpn-auth-file`);
+
+/** @see https://docs.k3s.io/cli/server#critical-configuration-values */
+const sameOnServers = words(`
+  disable disable-cloud-controller disable-helm-controller disable-kube-proxy egress-selector-mode
+  flannel-external-ip secrets-encryption-provider supervisor-metrics`);
+
+/** @see https://docs.k3s.io/cli/server */
+const serversOnly = [
+  ...sameOnServers,
+  ...words(`
+  advertise-address apiserver-bind-address etcd-arg etcd-snapshot-reconcile-interval
+  helm-controller-arg helm-job-image kube-apiserver-arg kube-cloud-controller-manager-arg
+  kube-controller-manager-arg kube-scheduler-arg service-node-port-range servicelb-namespace
+  system-default-registry tls-san tls-san-security write-kubeconfig-group`),
+];
+
+/** Whether an agent has this key. */
+export const isAgentKey = (key: string): boolean => everyNode.includes(key);
+
+/** Whether a key takes a list, also when it is written with one value. */
+export const isListKey = (key: string): boolean =>
+  /-arg$|^(tls-san|disable|airgap-extra-registry|node-(ex|in)ternal-(ip|dns))$/.test(key);
+
+const kept = (what: string) => `Bramble needs ${what}: remove it`;
+const set = (setting: string) => `Bramble sets it: use ${setting} instead`;
+
+/** Keys that Bramble sets or relies on, and what to do instead. */
+const owned: readonly (readonly [RegExp, string])[] = [
+  [/^(node-name|with-node-id)$/, set("hosts[].name")],
+  [/^node-ip$/, set("hosts[].address")],
+  [/^node-label$/, set("hosts[].labels")],
+  [/^node-taint$/, set("hosts[].taints")],
+  [/^(server|cluster-init)$/, set("hosts[].role")],
+  [/^disable-(agent|apiserver|etcd|scheduler|controller-manager)$/, set("hosts[].role or taints")],
+  [/^(data-dir|default-local-storage-path)$/, set("hosts[].dataDisk")],
+  [/^(agent-)?token(-file)?$/, "Bramble generates the tokens: replace them with k3s.rotation"],
+  [/^cluster-cidr$/, set("k3s.clusterCidr")],
+  [/^(service-cidr|cluster-dns)$/, set("k3s.serviceCidr")],
+  [/^flannel-backend$/, set("k3s.flannelBackend")],
+  [/^protect-kernel-defaults$/, set("k3s.protectKernelDefaults")],
+  [/^embedded-registry$/, set("k3s.embeddedRegistry")],
+  [/^private-registry$/, set("k3s.registries")],
+  [/^etcd-snapshot-schedule-cron$/, set("k3s.snapshots.schedule")],
+  [/^etcd-snapshot-retention$/, set("k3s.snapshots.retention")],
+  [/^etcd-(s3(-.*)?|snapshot-dir)$/, set("k3s.snapshots.offHost")],
+  [/^etcd-(snapshot-(name|compress)|disable-snapshots)$/, set("k3s.snapshots")],
+  [/^cluster-reset/, set("`bramble cluster restore`")],
+  [/^write-kubeconfig(-mode)?$/, set("`bramble cluster kubeconfig`")],
+  [/^disable-network-policy$/, set("platform.namespaces.networkPolicies")],
+  [/^(https-listen|advertise|supervisor|apiserver)-port$/, kept("the API on port 6443")],
+  [/^cluster-domain$/, kept("cluster.local (the apps' names are in network.domain)")],
+  [/^datastore-/, kept("embedded etcd")],
+  [/^etcd-expose-metrics$/, kept("etcd's metrics")],
+  [/^secrets-encryption$/, kept("Secrets to be encrypted")],
+  [/^(config|rootless)$/, kept("k3s to run as root, from /etc/rancher/k3s/config.yaml")],
+  [
+    /^vpn-auth$/,
+    "holds a key in clear text: put it into a file on the host, and use vpn-auth-file",
+  ],
+  [/ipv6/, "IPv6 is not supported: remove it"],
+];
+
+/** Why a key cannot be set there. Without a role, it is set for all hosts. */
+function refusalOf(key: string, value: K3sValue, role?: "server" | "agent"): string | undefined {
+  const [, instead] = owned.find(([keys]) => keys.test(key)) ?? [];
+  if (instead !== undefined) return instead;
+  const known = [...everyNode, ...serversOnly];
+  if (!known.includes(key)) {
+    // k3s skips a key that it does not know, so a typing error would have no effect.
+    const hint = nearest(key, known);
+    const [, meant = ""] = /`(.*)`/.exec(hint) ?? [];
+    const isTypo = hint.startsWith(":") && Math.abs(meant.length - key.length) <= 2;
+    return isTypo && key.length > 3 ? `is no key of k3s${hint}` : undefined;
+  }
+  if (role === "agent" && !isAgentKey(key)) return "is for servers only: move it to k3s.config";
+  if (role !== undefined && sameOnServers.includes(key))
+    return "must be the same on all servers: move it to k3s.config";
+  return Array.isArray(value) && !isListKey(key) ? "takes one value, not a list" : undefined;
+}
+
+interface Sections {
+  readonly k3s: { readonly config?: K3sKeys | undefined };
+  readonly hosts: readonly {
+    readonly role: "server" | "agent";
+    readonly k3sConfig?: K3sKeys | undefined;
+  }[];
+}
+
+/** Refuses keys that Bramble owns or that are misplaced, and warns of those that it does not know. */
+export function k3sKeyFindings({ k3s, hosts }: Sections): Findings {
+  const places = [
+    { at: "k3s.config", keys: k3s.config, role: undefined },
+    ...hosts.map(({ k3sConfig: keys, role }, index) => ({
+      at: `hosts[${String(index)}].k3sConfig`,
+      keys,
+      role,
+    })),
+  ];
+  const problems: Problem[] = [];
+  const warnings: Problem[] = [];
+  for (const { at, keys = {}, role } of places) {
+    for (const [written, value] of Object.entries(keys)) {
+      const [key, path] = [plainKey(written), `${at}.${written}`];
+      const refusal = refusalOf(key, value, role);
+      const reach = role === undefined ? " to servers only; for an agent, use its k3sConfig" : "";
+      if (refusal !== undefined) problems.push({ path, message: refusal });
+      else if (!isAgentKey(key) && !serversOnly.includes(key))
+        warnings.push({ path, message: `is not known to Bramble, which passes it on${reach}` });
+    }
+  }
+  return { problems, warnings };
+}

@@ -1,0 +1,259 @@
+import { z } from "zod";
+import {
+  type MediaAppName,
+  mediaAppNames,
+  mediaApps as shipped,
+} from "../../components/media/mediaApps";
+import { container, environment, hold, resources, writableFiles } from "../apps/container";
+import { backupSchedule, internet } from "../apps/schema";
+import type { ClusterConfig } from "./cluster";
+import {
+  absolutePath,
+  address,
+  appName,
+  atLeast,
+  dnsLabel,
+  imageName,
+  labelKey,
+  labelValue,
+  nonEmpty,
+  podSecurityLevel,
+  quantity,
+} from "../values/fields";
+import type { PlatformConfig } from "./platform";
+import { problem, type Problems } from "../problems/problems";
+import { cron, timeZone } from "../values/schedules";
+
+/** Connections between the media apps: `bramble:media.wiring`. */
+const wiring = z.strictObject({
+  enabled: z
+    .boolean()
+    .default(true)
+    .describe("Tell the apps each other's addresses and keys. `false`: by hand, in their pages."),
+  schedule: cron
+    .default("23 * * * *")
+    .describe("Cron schedule on which the wiring is checked and repaired."),
+});
+
+/** Login to the web interfaces that have no accounts of their own: `bramble:media.login`. */
+const login = z.strictObject({
+  method: z
+    .enum(["forms", "external"])
+    .default("forms")
+    .describe(
+      "`forms`: the apps ask for name and password. `external`: Traefik asks for its login instead, and their own addresses are closed.",
+    ),
+  user: z
+    .string()
+    .regex(
+      /^[a-z][a-z0-9._-]*$/,
+      "has other than small letters, digits and . _ -, or begins with one of them",
+    )
+    .default("bramble")
+    .describe("Name of the user. If you have created a user in an app, that one stays."),
+  generation: atLeast(1)
+    .default(1)
+    .describe("Raise it by one to replace the generated password; no app restarts."),
+});
+
+/** Metrics exporters for the apps: `bramble:media.exporters`. */
+const exporters = z.strictObject({
+  enabled: z
+    .boolean()
+    .optional()
+    .describe(
+      "Export the apps' metrics. Default: where Bramble's monitoring is on. On an existing cluster it needs the Prometheus operator.",
+    ),
+  labels: z
+    .record(labelKey, labelValue)
+    .default({})
+    .describe("Labels of the PodMonitor, for a Prometheus that selects by label."),
+});
+
+/** Hardware transcoding for Plex: `bramble:media.transcoding`. */
+const transcoding = z
+  .strictObject({
+    device: absolutePath
+      .optional()
+      .describe(
+        "Device or folder of devices on the node, such as /dev/dri. Makes Plex privileged.",
+      ),
+    resource: z
+      .string()
+      .regex(
+        /^[a-z0-9.-]+\/[A-Za-z0-9._-]+$/,
+        "is no resource of a device plugin, such as gpu.intel.com/i915",
+      )
+      .optional()
+      .describe("Resource of a device plugin, which needs no privilege."),
+    nodeLabels: z
+      .record(labelKey, labelValue)
+      .default({})
+      .describe("Labels of the nodes that have the device: Plex runs on no other."),
+  })
+  .optional()
+  .describe("Hardware transcoding. Default: by the CPU. Plex supports no Raspberry Pi for it.");
+
+const mediaApp = z.strictObject({
+  enabled: z.boolean().default(true).describe("Deploy this app."),
+  address: address.optional().describe("Its LoadBalancer address; must be in a pool."),
+  secretGeneration: atLeast(1)
+    .default(1)
+    .describe("Raise it by one to replace its generated key or password; only this app restarts."),
+  image: imageName.optional().describe("Another image than Bramble's, with its tag or digest."),
+  hold,
+  backupSchedule,
+  adoptedSettings: z
+    .strictObject({
+      claim: nonEmpty
+        .optional()
+        .describe("The claim with its settings. Unset: they are on none, and not backed up."),
+      folder: nonEmpty.optional().describe("Their folder in it."),
+      labels: z.record(z.string(), z.string()).describe("Labels of its pods."),
+    })
+    .optional()
+    .describe(
+      "What is backed up while the app is in `media.adopted`. Written by `bramble apps adopt`.",
+    ),
+  environment,
+  resources: resources.prefault({}).describe("Replaces Bramble's default CPU and memory."),
+  sidecars: z
+    .record(appName, container)
+    .default({})
+    .describe("More containers in its pod, such as a VPN: as those of your apps, without volumes."),
+  internet,
+});
+
+/** All media apps with their defaults. A stack file only needs to set what differs. */
+const mediaApps = z.strictObject(
+  Object.fromEntries(
+    mediaAppNames.map((name) => [name, mediaApp.prefault({}).describe(`Settings of ${name}.`)]),
+  ) as Record<(typeof mediaAppNames)[number], z.ZodPrefault<typeof mediaApp>>,
+);
+
+/** Kinds of objects that Bramble can take over without a change. */
+export const adoptedKinds = [
+  "Namespace",
+  "Deployment",
+  "CronJob",
+  "Service",
+  "ConfigMap",
+  "ServiceAccount",
+  "NetworkPolicy",
+] as const;
+
+/** See {@link adoptedKinds}. */
+export type AdoptedKind = (typeof adoptedKinds)[number];
+
+/** The media stack: `bramble:media`. */
+export const media = z.strictObject({
+  enabled: z.boolean().default(true).describe("Deploy the media stack."),
+  namespace: dnsLabel.default("media").describe("Its namespace."),
+  podSecurity: podSecurityLevel
+    .default("privileged")
+    .describe("Pod Security level of the namespace (enforce, audit and warn)."),
+  timeZone: timeZone
+    .default("America/Los_Angeles")
+    .describe("TZ of the apps, and of their schedules."),
+  puid: atLeast(0).default(1000).describe("User id the apps run as."),
+  pgid: atLeast(0).default(1000).describe("Group id the apps run as."),
+  requestManager: z
+    .enum(["overseerr", "seerr"])
+    .default("overseerr")
+    .describe("The app for requests: Overseerr, or its successor Seerr."),
+  storage: z
+    .strictObject({
+      mediaClass: z.string().default("nfs-client").describe("Class of claim `media-storage`."),
+      mediaSize: quantity.default("10Ti").describe("Size of claim `media-storage`."),
+      configClass: z
+        .string()
+        .default("nfs-client")
+        .describe(
+          "Class of claim `media-configs`. `local-path-retain`: on the host's own disk, kept when the claim goes; with `local-path` the data goes with a claim that somebody deletes.",
+        ),
+      configSize: quantity.default("50Gi").describe("Size of claim `media-configs`."),
+      discardVolumes: z
+        .boolean()
+        .default(false)
+        .describe(
+          "Whether the volumes may be deleted with the namespace. Otherwise volumes stay when the stack is turned off, moved to another namespace or destroyed, whatever their class says. Run `pulumi up` with it first.",
+        ),
+    })
+    .prefault({})
+    .describe("The two claims of the stack."),
+  awaitReady: z
+    .boolean()
+    .default(true)
+    .describe(
+      "Wait for each app to answer before the next wave. `false`: for clusters whose pods cannot run.",
+    ),
+  apps: mediaApps.prefault({}).describe("Settings of each app."),
+  wiring: wiring.prefault({}).describe("The links between the apps."),
+  login: login.prefault({}).describe("The login of the *arr apps, such as Radarr, and of SABnzbd."),
+  exporters: exporters.prefault({}).describe("Metrics of the apps."),
+  transcoding,
+  adopted: z
+    .record(nonEmpty, z.array(z.enum(adoptedKinds)).min(1))
+    .default({})
+    .describe(
+      "Objects that `bramble apps adopt` took over as they were: kinds by name. Remove an app's line, and `pulumi up` restarts it with Bramble's settings.",
+    ),
+});
+
+/** Settings of the media stack. */
+export type MediaConfig = z.output<typeof media>;
+
+function* sidecarProblems(media: MediaConfig, app: MediaAppName): Problems {
+  for (const [name, sidecar] of Object.entries(media.apps[app].sidecars)) {
+    const path = `media.apps.${app}.sidecars.${name}`;
+    if (media.podSecurity !== "privileged")
+      yield problem(
+        path,
+        `${media.podSecurity} does not admit a VPN: set media.podSecurity to privileged`,
+      );
+    if (shipped[app].user === "unprivileged")
+      yield problem(path, `${app} runs without root, and so would its sidecar: remove it`);
+    if (Object.keys(sidecar.volumes).length + writableFiles(sidecar).length > 0)
+      yield problem(path, "can keep nothing: remove its `volumes` and writable files");
+    if (typeof sidecar.health === "string")
+      yield problem(`${path}.health`, "needs its port: write { port: <port>, path: <path> }");
+    if ([app, "prepare", "await-config"].includes(name))
+      yield problem(path, "is the name of another container in the pod: choose another");
+  }
+}
+
+/** What the rules of this section read. */
+interface Sections {
+  readonly media: MediaConfig;
+  readonly cluster: ClusterConfig;
+  readonly platform: PlatformConfig;
+}
+
+export function* mediaProblems({ media, cluster, platform }: Sections): Problems {
+  if (!media.enabled) return;
+  const { transcoding, podSecurity, exporters, login, wiring } = media;
+  for (const name of mediaAppNames) yield* sidecarProblems(media, name);
+  if (
+    transcoding !== undefined &&
+    (transcoding.device === undefined) === (transcoding.resource === undefined)
+  )
+    yield problem(
+      "media.transcoding",
+      "name either `device` (a path on the node) or `resource` (of a device plugin)",
+    );
+  if (transcoding?.device !== undefined && podSecurity !== "privileged")
+    yield problem(
+      "media.transcoding.device",
+      `a device of the node is for privileged pods alone, which ${podSecurity} refuses: set media.podSecurity to privileged, or use a device plugin's \`resource\``,
+    );
+  if (exporters.enabled === true && cluster.source === "k3s" && !platform.monitoring.enabled)
+    yield problem(
+      "media.exporters.enabled",
+      "nothing would collect the metrics: set platform.monitoring.enabled to true",
+    );
+  if (login.method === "external" && !wiring.enabled)
+    yield problem(
+      "media.login.method",
+      "external is for wired apps: set media.wiring.enabled to true, or leave it out",
+    );
+}

@@ -1,0 +1,115 @@
+import { z } from "zod";
+import { configKey } from "../apps/container";
+import { backupSchedule } from "../apps/schema";
+import {
+  appName,
+  atLeast,
+  checkedString,
+  complaint,
+  dnsLabel,
+  freeForm,
+  podSecurityLevel,
+  port,
+} from "../values/fields";
+
+const name = String.raw`([^.[\]\\]|\\\.)+`;
+
+const valuePath = checkedString(
+  (text) => new RegExp(String.raw`^${name}(\.${name}|\[\d{1,3}\])*$`).test(text),
+  "the path of a value (such as auth.password or env[0].value)",
+);
+
+/** The keys and list positions of a path, written as for Helm's `--set`. */
+export function stepsOf(path: string): (string | number)[] {
+  return [...path.matchAll(new RegExp(String.raw`\[(\d+)\]|${name}`, "g"))].map(([key, index]) =>
+    index === undefined ? key.replaceAll("\\.", ".") : Number(index),
+  );
+}
+
+const release = z.strictObject({
+  chart: checkedString(
+    (text) => /^[A-Za-z0-9][\w.-]*$/.test(text),
+    "the name of a chart (such as headlamp, without its repository)",
+  ).describe("Name of the chart in its repository."),
+  repository: checkedString(
+    (text) => /^(https?|oci):\/\/[^\s/@]+(\/[^\s@]*)?$/.test(text),
+    "a chart repository (such as https://charts.example.org or oci://ghcr.io/acme/charts, without a password)",
+  ).describe("URL of a chart repository, or an OCI path without the chart's name."),
+  version: checkedString(
+    (text) => /^v?\d+\.\d+(\.\d+)?([-+][\w.+-]+)?$/.test(text),
+    "one version of a chart (such as 1.2.3, no range)",
+  ).describe("Version of the chart."),
+  values: freeForm.default({}).describe("Its values, in plain text."),
+  secrets: z
+    .record(valuePath, configKey)
+    .default({})
+    .describe(
+      "Values from the encrypted config, by their path: `{ auth.password: wikiPassword }`.",
+    ),
+  namespace: dnsLabel.optional().describe("Default: the name of the release."),
+  podSecurity: podSecurityLevel
+    .default("baseline")
+    .describe("Pod Security level of its namespace."),
+  after: z.array(appName).default([]).describe("Releases that must be ready before it."),
+  host: dnsLabel.optional().describe("Serve it at `https://<host>.<network.domain>`."),
+  service: dnsLabel
+    .optional()
+    .describe("The chart's Service for `host`. Default: the name that most charts give it."),
+  port: port.default(80).describe("The HTTP port of that Service."),
+  login: z
+    .enum(["gate", "none"])
+    .default("gate")
+    .describe(
+      "`gate`: Traefik asks for a login at `host`. `none`: the app has its own login, or is public.",
+    ),
+  backup: z
+    .strictObject({
+      claims: z
+        .array(dnsLabel)
+        .min(1, complaint("names no claim: list one, or remove `backup`"))
+        .describe("Names of the chart's PersistentVolumeClaims."),
+      user: atLeast(0)
+        .default(0)
+        .describe("User id that reads the files. Name their owner on NFS, and under `restricted`."),
+      schedule: backupSchedule,
+    })
+    .optional()
+    .describe("Back up its volumes."),
+});
+
+/** The user's own Helm releases, by name: `bramble:releases`. */
+export const releases = z.record(appName, release);
+
+/** A row of `bramble:releases` with its name and all defaults. */
+export type OwnRelease = ReturnType<typeof ownReleases>[number];
+
+export function ownReleases(config: { readonly releases: z.output<typeof releases> }) {
+  return Object.entries(config.releases).map(([name, row]) => ({
+    ...row,
+    name,
+    namespace: row.namespace ?? name,
+    // The rule of `helm create`.
+    service: row.service ?? (name.includes(row.chart) ? name : `${name}-${row.chart}`),
+    isGated: row.host !== undefined && row.login === "gate",
+  }));
+}
+
+/** Those releases by their namespace. */
+export function releasesByNamespace(config: Parameters<typeof ownReleases>[0]) {
+  const all = ownReleases(config);
+  return new Map(
+    all.map(({ namespace }) => [namespace, all.filter((one) => one.namespace === namespace)]),
+  );
+}
+
+const named = z.object({ secrets: z.record(z.string(), configKey) }).catch({ secrets: {} });
+
+/**
+ * Keys of the encrypted config that releases name.
+ *
+ * @param input `bramble:releases` as written; other mistakes in it do not matter here.
+ */
+export function releaseSecretKeys(input: unknown): string[] {
+  const rows = Object.values(z.record(z.string(), named).catch({}).parse(input));
+  return rows.flatMap(({ secrets }) => Object.values(secrets));
+}

@@ -1,0 +1,96 @@
+import { createHash, createPrivateKey } from "node:crypto";
+import { z } from "zod";
+import { format, newerFormat } from "../format";
+import { closedSecret } from "../secrets/values";
+
+const key = z.object({ revision: z.string(), value: z.string(), former: z.array(z.string()) });
+
+/** A key in the secret `keyring`, with the values that it has replaced, the newest first. */
+export type KeptKey = z.output<typeof key>;
+
+const keyring = z.object({ format: z.number().max(format), keys: z.record(z.string(), key) });
+
+export function readKeyring(text: string | undefined): Record<string, KeptKey> {
+  return text === undefined || text === closedSecret ? {} : keyring.parse(JSON.parse(text)).keys;
+}
+
+export function writeKeyring(keys: Readonly<Record<string, KeptKey>>): string {
+  const sorted = Object.entries(keys).sort(([left], [right]) => (left < right ? -1 : 1));
+  return JSON.stringify(keyring.parse({ format, keys: Object.fromEntries(sorted) }));
+}
+
+export function keyringMistakes(text: string): string[] {
+  try {
+    readKeyring(text);
+    return [];
+  } catch {
+    const written = Number(/"format":(\d+)/.exec(text)?.[1]);
+    return [
+      newerFormat(written) ??
+        "is not as Bramble wrote it; take it from an earlier version of the stack file",
+    ];
+  }
+}
+
+/** A saved key as Pulumi had it, without what editors and paper do to its lines. */
+export function tidyKey(text: string): string {
+  const lines = text
+    .split(/[\r\n]+/)
+    .map((line) => line.trim())
+    .filter(Boolean);
+  return lines.length > 1 ? `${lines.join("\n")}\n` : lines.join("");
+}
+
+/**
+ * Chooses a key: one that the user has set, else the kept one until it is rotated. No value that may
+ * have been in use is ever dropped.
+ *
+ * @param given the value under the key's own name, which Bramble writes too.
+ * @param generated the value for this revision, then those of earlier ones.
+ */
+export function keyInUse(
+  kept: KeptKey | undefined,
+  given: string | undefined,
+  revision: string,
+  generated: readonly string[],
+): KeptKey {
+  const own = given === undefined || given === closedSecret ? undefined : tidyKey(given);
+  const usual = kept?.revision === revision ? kept.value : (generated[0] ?? "");
+  const value = own === undefined || own === kept?.value ? usual : own;
+  const earlier = kept ? [kept.value, ...kept.former] : generated;
+  return { revision, value, former: [...new Set(earlier)].filter((one) => one !== value) };
+}
+
+/** DER bytes before the 32 bytes of an ED25519 key, in PKCS #8. */
+const pkcs8Start = Buffer.from("302e020100300506032b657004220420", "hex");
+
+/** Converts an ED25519 key from OpenSSH's format to the forms that Pulumi's state needs. */
+export function formsOf(privateKey: string): { readonly open: string; readonly pem: string } {
+  const body = Buffer.from(privateKey.replaceAll(/-----.*?-----|\s/g, ""), "base64");
+  // Before the public key: the format's name, and that nothing is encrypted. After it: lengths, a
+  // random number, the type and the public key again.
+  const start = 43;
+  const end = start + body.readUInt32BE(start - 4);
+  const secretStart = end + 67;
+  const der = Buffer.concat([pkcs8Start, body.subarray(secretStart, secretStart + 32)]);
+  const key = createPrivateKey({ key: der, format: "der", type: "pkcs8" });
+  return {
+    open: `ssh-ed25519 ${body.subarray(start, end).toString("base64")}`,
+    pem: key.export({ type: "pkcs8", format: "pem" }).toString(),
+  };
+}
+
+export function recoveryKeyMistakes(text: string): string[] {
+  try {
+    if (text === closedSecret || formsOf(text).open.startsWith("ssh-ed25519 AAAAC3NzaC1lZDI1NTE5"))
+      return [];
+  } catch {
+    // As for another kind of key.
+  }
+  return ["is no ED25519 key in OpenSSH's format, without a passphrase"];
+}
+
+/** Tells the backups of one stack and recovery key from all others at a destination. */
+export function ownerOf(stack: string, publicKey: string): string {
+  return createHash("sha256").update(`${stack} ${publicKey.trim()}`).digest("hex").slice(0, 8);
+}

@@ -1,0 +1,72 @@
+import { wiringSpec } from "../../../components/media/renderWiring";
+import type { MediaConfig } from "../../../config/schema";
+import { runsNothing } from "../../lib/pulumi/deployment";
+import { clusterOptions, kubectlWith, withKubeconfig } from "../../lib/kubectl/kubectl";
+import { withPortForwards } from "../../lib/kubectl/portForward";
+import { readStackConfig } from "../../lib/stackFile/read";
+import type { DoctorOptions } from "../../doctor/doctor";
+import { type Examined, exitCodeOf, renderExamined } from "../../doctor/report";
+import { checkAddress, type Inside, type Reached, reachedFrom } from "../addresses";
+import { walkChain } from "./checkLinks";
+import { readKeys } from "./keys";
+
+export interface MediaLook {
+  readonly media: MediaConfig;
+  /** Addresses of the apps. Default: those in the configuration. */
+  readonly reached?: readonly Reached[];
+  /** Calls a function with the ways into the cluster. */
+  readonly inCluster: (work: (inside: Inside) => Promise<Examined[]>) => Promise<Examined[]>;
+}
+
+/** Checks every app, then the connections between them. What cannot be seen fails. Read-only. */
+export async function examineMedia({ media, inCluster, ...look }: MediaLook): Promise<Examined[]> {
+  const reached = look.reached ?? reachedFrom(media);
+  if (reached.length === 0) throw new Error("bramble:media.apps: no app is enabled");
+  const checkAll = async (inside?: Inside) => {
+    const urls = new Map<string, string>();
+    const findings = reached.map(async (one) => {
+      const { finding, url } = await checkAddress(one, inside);
+      if (url !== undefined) urls.set(one.app, url);
+      return finding;
+    });
+    return { urls, addresses: { subject: "addresses", findings: await Promise.all(findings) } };
+  };
+  try {
+    return await inCluster(async (inside) => {
+      const keys = await readKeys(inside.kubectl, media);
+      const { urls, addresses } = await checkAll(inside);
+      const { namespace } = media;
+      const findings = await walkChain({ spec: wiringSpec(media), namespace, keys, urls });
+      return [addresses, { subject: "chain", findings }];
+    });
+  } catch (error) {
+    if (runsNothing(error)) throw error;
+    const found = error instanceof Error ? error.message : String(error);
+    const fix = "no connection is checked without them: fix that first";
+    const finding = { id: "keys", title: "the apps' keys", state: "fail", found, fix } as const;
+    return [(await checkAll()).addresses, { subject: "chain", findings: [finding] }];
+  }
+}
+
+/**
+ * Reports for each media app whether it answers and whether it is connected to the next one.
+ * kubectl reads the API keys from the cluster's Secrets, and reaches the apps without an address.
+ *
+ * @returns the exit code: 1 if a check failed or could not be made.
+ */
+export async function checkApps(options: DoctorOptions): Promise<number> {
+  const { stack, directory, json, all, print } = options;
+  const config = readStackConfig(stack, directory);
+  if (!config.media.enabled) throw new Error(`Pulumi.${stack}.yaml turns the media stack off`);
+  const examined = await examineMedia({
+    media: config.media,
+    inCluster: (work) =>
+      withKubeconfig(stack, config, directory, (file, context) =>
+        withPortForwards(clusterOptions(file, context), (forward) =>
+          work({ kubectl: kubectlWith(file, context), forward }),
+        ),
+      ),
+  });
+  print(json ? `${JSON.stringify(examined, null, 2)}\n` : renderExamined(examined, all));
+  return exitCodeOf(examined);
+}

@@ -1,0 +1,202 @@
+import {
+  type Client,
+  createClient,
+  fieldsOf,
+  listOf,
+  textOf,
+} from "../../../components/media/wiring/http.ts";
+import { apiOf, isServarr } from "../../../components/media/wiring/servarr.ts";
+import { isTarget, trimmed } from "../../../components/media/wiring/session.ts";
+import type { Keys, Link, WiringSpec } from "../../../components/media/wiring/spec.ts";
+import { mediaAppNames } from "../../../components/media/mediaApps";
+import { wiringName } from "../../../components/media/mediaSettings";
+import type { Diagnosis } from "../../doctor/report";
+
+type Fields = Readonly<Record<string, unknown>>;
+
+/** Input for the connection checks. */
+export interface Chain {
+  readonly spec: WiringSpec;
+  readonly namespace: string;
+  readonly keys: Keys;
+  /** URLs reachable from this machine, by app. */
+  readonly urls: ReadonlyMap<string, string>;
+}
+
+/** Runs one check; `fail` with the app's error message if it throws. */
+async function step(
+  id: string,
+  title: string,
+  fix: string,
+  work: () => Promise<Pick<Diagnosis, "state" | "found"> & { fix?: string }>,
+): Promise<Diagnosis> {
+  try {
+    const finding = await work();
+    return { id, title, ...(finding.state !== "ok" && { fix }), ...finding };
+  } catch (error) {
+    const found = error instanceof Error ? error.message : String(error);
+    return { id, title, state: "fail", found, fix };
+  }
+}
+
+const ok = (found: string) => ({ state: "ok" as const, found });
+const fail = (found: string) => ({ state: "fail" as const, found });
+
+/**
+ * Returns a client for an app; undefined if the app is unreachable from here or its API key is
+ * unknown.
+ */
+function clientOf({ keys, urls }: Chain, app: string): Client | undefined {
+  const [url, key] = [urls.get(app), keys[app]];
+  return url === undefined || key === undefined
+    ? undefined
+    : createClient(url, { "X-Api-Key": key });
+}
+
+const lists: Partial<Record<Link["as"], string>> = {
+  application: "applications",
+  downloadClient: "downloadclient",
+  notification: "notification",
+};
+
+function addressIn(entry: Fields): string {
+  const values = listOf(entry["fields"]).filter(
+    ({ name }) => name === "host" || name === "baseUrl",
+  );
+  return textOf(values[0]?.["value"]);
+}
+
+/**
+ * Whether an app is connected to the next one. The app's own connection test verifies address and
+ * API key.
+ */
+async function knows({ spec }: Chain, client: Client, { from, to, as }: Link) {
+  const target = spec.apps[to];
+  const list = lists[as];
+  if (target === undefined || list === undefined || !isServarr(from)) return fail("no such link");
+  const path = `${apiOf(from)}/${list}`;
+  const entries = listOf(await client.ask(path));
+  const entry = entries.find((one) => isTarget(target, addressIn(one)));
+  if (entry === undefined && as === "notification") {
+    return {
+      state: "warn" as const,
+      found: `${to} is not told of new files: its token is missing`,
+    };
+  }
+  if (entry === undefined) return fail(`it does not know ${to}`);
+  await client.ask(`${path}/test`, { method: "POST", json: entry });
+  return ok(`${addressIn(entry)} answers, and takes the key`);
+}
+
+/** Whether Overseerr is connected to the next app. Its settings contain the API keys it uses. */
+async function overseerrKnows({ spec }: Chain, client: Client, { to, as }: Link) {
+  const target = spec.apps[to];
+  if (target === undefined) return fail("no such link");
+  if (as === "mediaServer") {
+    const plex = fieldsOf(await client.ask("/api/v1/settings/plex"));
+    if (!isTarget(target, textOf(plex["ip"]))) return fail(`it does not know ${to}`);
+    const on = listOf(plex["libraries"]).filter(({ enabled }) => enabled === true).length;
+    return on > 0 ? ok(`${String(on)} libraries`) : fail("it looks at none of its libraries");
+  }
+  const servers = listOf(await client.ask(`/api/v1/settings/${to}`));
+  const server = servers.find(({ hostname }) => isTarget(target, textOf(hostname)));
+  if (server === undefined) return fail(`it does not know ${to}`);
+  const { hostname, port, apiKey, useSsl } = server;
+  const json = { hostname, port, apiKey, useSsl };
+  await client.ask(`/api/v1/settings/${to}/test`, { method: "POST", json });
+  return ok(`${textOf(hostname)} answers, and takes the key`);
+}
+
+async function library(client: Client, app: string, folder: string) {
+  if (!isServarr(app)) return fail("no library manager");
+  const known = listOf(await client.ask(`${apiOf(app)}/rootfolder`));
+  const found = known.find(({ path }) => trimmed(textOf(path)) === folder);
+  if (found === undefined) return fail("it is no root folder");
+  if (found["accessible"] === false) return fail("it cannot be read or written");
+  const management = fieldsOf(await client.ask(`${apiOf(app)}/config/mediamanagement`));
+  return management["copyUsingHardlinks"] === true
+    ? ok("a root folder, by hard links")
+    : { state: "warn" as const, found: "files are copied, which takes their space twice" };
+}
+
+/** Reads the health issues that an app reports about itself. */
+async function ownHealth(client: Client, api: string) {
+  const issues = listOf(await client.ask(`${api}/health`));
+  const told = issues.map(({ message }) => textOf(message)).join("; ");
+  if (issues.length === 0) return ok("it has nothing to say against itself");
+  const failed = issues.some(({ type }) => type === "error");
+  return { state: failed ? ("fail" as const) : ("warn" as const), found: told };
+}
+
+/** The order in which a request for a film passes through the apps, up to the library. */
+const order = ["overseerr", ...mediaAppNames.filter(isServarr)];
+
+/**
+ * Checks the connection of each app to the next one through the app's own API. Read-only: the
+ * connection test only sends a request to the next app.
+ */
+export async function walkChain(chain: Chain): Promise<Diagnosis[]> {
+  const { spec, urls, namespace } = chain;
+  const rewire = `see what the wiring says: kubectl logs --namespace ${namespace} job/${wiringName}`;
+  const steps = order
+    .filter((app) => app in spec.apps || urls.has(app))
+    .map(async (app): Promise<Diagnosis[]> => {
+      if (!(app in spec.apps)) {
+        const found = "it is adopted, so its connections are not checked";
+        const fix = "remove its line from media.adopted";
+        return [{ id: `${app}-chain`, title: app, state: "warn", found, fix }];
+      }
+      const client = clientOf(chain, app);
+      if (client === undefined) {
+        const [found, fix] = urls.has(app)
+          ? ["its key is not in the Secret", "run pulumi up"]
+          : ["its connections are not checked", "make it answer first"];
+        return [{ id: `${app}-chain`, title: app, state: "fail", found, fix }];
+      }
+      if (app === "overseerr") {
+        const fix = "claim Plex: set plexClaimToken, and run pulumi up";
+        const admin = await step(`${app}-admin`, app, fix, async () =>
+          (await client.send("/api/v1/auth/me")).status === 200
+            ? ok("it has an administrator")
+            : fail("it has no administrator yet, or another key"),
+        );
+        if (admin.state !== "ok") return [admin];
+      }
+      const findings: Diagnosis[] = [];
+      if (isServarr(app)) {
+        const fix = `open its page, System, Status`;
+        findings.push(await step(`${app}-health`, app, fix, () => ownHealth(client, apiOf(app))));
+      }
+      for (const link of spec.links.filter(({ from }) => from === app)) {
+        const title = `${app} → ${link.to}`;
+        const ask = app === "overseerr" ? overseerrKnows : knows;
+        findings.push(
+          await step(`${app}-${link.to}`, title, rewire, () => ask(chain, client, link)),
+        );
+      }
+      for (const { folder } of spec.libraries.filter(({ manager }) => manager === app)) {
+        const title = `${app} → ${folder}`;
+        findings.push(
+          await step(`${app}-library`, title, rewire, () => library(client, app, folder)),
+        );
+      }
+      return findings;
+    });
+  const found = (await Promise.all(steps)).flat();
+  return [...found, ...(await plexClaim(chain))];
+}
+
+async function plexClaim({ urls }: Chain): Promise<Diagnosis[]> {
+  const url = urls.get("plex");
+  if (url === undefined) return [];
+  const fix = "get a token from https://plex.tv/claim, set plexClaimToken, and run pulumi up";
+  return [
+    await step("plex-claim", "plex", fix, async () => {
+      const { MediaContainer } = fieldsOf(await createClient(url, {}).ask("/identity"));
+      const { claimed } = fieldsOf(MediaContainer);
+      return claimed === true || claimed === "1"
+        ? ok("it belongs to an account")
+        : { state: "warn" as const, found: "it belongs to nobody yet" };
+    }),
+  ];
+}

@@ -1,0 +1,57 @@
+import { parseConfig } from "../../../config/read/parse";
+import { copiesGoTo } from "../../../config/derived";
+import type { Config } from "../../../config/schema";
+import { problemLine } from "../../../config/problems/problems";
+import { kubectlWith, withKubeconfig } from "../../lib/kubectl/kubectl";
+import { readConfigSecret } from "../../secrets/read";
+import { readStackConfig } from "../../lib/stackFile/read";
+import type { StackTarget } from "../../lib/pulumi/stackTarget";
+import { rehearsalSections } from "./stackSections";
+import { type RehearsalSecrets, withPulumiRehearsal } from "./engine";
+import { rehearse } from "./rehearse";
+
+/** Reads the secrets for the backup destination from the encrypted config of the real stack. */
+async function secretsOf(
+  stack: string,
+  config: Config,
+  directory: string,
+): Promise<RehearsalSecrets> {
+  const names = [
+    ...(copiesGoTo(config, "s3") ? (["snapshotS3AccessKey", "snapshotS3SecretKey"] as const) : []),
+    ...(copiesGoTo(config, "ssh") ? (["snapshotSshKey"] as const) : []),
+  ];
+  const values = names.map(async (name) => [
+    name,
+    await readConfigSecret(name, { stack, directory, reason: "for copies of the rehearsal" }),
+  ]);
+  return Object.fromEntries(await Promise.all(values)) as RehearsalSecrets;
+}
+
+export function rehearseApps(options: StackTarget): Promise<number> {
+  const { stack, directory, print } = options;
+  const config = readStackConfig(stack, directory);
+  return withKubeconfig(stack, config, directory, async (kubeconfigPath, context) => {
+    const kubectl = kubectlWith(kubeconfigPath, context);
+    const cluster = { kubeconfigPath, context };
+    const derived = parseConfig(rehearsalSections(config, cluster));
+    if (derived.config === undefined) {
+      throw new Error(derived.problems.map(problemLine).join("\n"));
+    }
+    const rehearsed = derived.config;
+    const secrets = await secretsOf(stack, rehearsed, directory);
+    return withPulumiRehearsal(secrets, (engine) =>
+      rehearse(
+        {
+          stack,
+          config,
+          cluster,
+          kubectl,
+          engine,
+          print,
+          directory,
+        },
+        rehearsed,
+      ),
+    );
+  });
+}

@@ -1,0 +1,95 @@
+import { appBackupDestination } from "../../../config/derived";
+import type { Config } from "../../../config/schema";
+
+/** The namespace for rehearsals. */
+export const rehearsalNamespace = "media-test";
+
+/**
+ * The app whose API key is rotated and whose configuration is backed up and restored. A rehearsal
+ * has it also if the real stack does not.
+ */
+export const tried = "prowlarr";
+
+/** The cluster that a rehearsal deploys to. */
+export interface RehearsalCluster {
+  readonly kubeconfigPath: string;
+  readonly context: string | undefined;
+}
+
+/** Config values of a stack file, by section. */
+export type Sections = Readonly<Record<string, unknown>>;
+
+const off = { enabled: false };
+
+/** Each rehearsal has a password of its own, so it needs a repository of its own. */
+const run = Date.now().toString(36);
+
+/** Enough for new databases, which are discarded after the rehearsal. */
+const small = "1Gi";
+
+/**
+ * Derives the configuration of a rehearsal: the media stack of the real stack with all that the stack
+ * file changes in it, in its own namespace, without addresses, with small volumes, and without the
+ * platform, which already exists.
+ *
+ * @throws Error with one line if the real stack uses the rehearsal namespace.
+ */
+export function rehearsalSections(config: Config, cluster: RehearsalCluster): Sections {
+  const { media, platform, ops, network } = config;
+  if (media.namespace === rehearsalNamespace) {
+    throw new Error(
+      `media.namespace is ${rehearsalNamespace}, where rehearsals take place and everything is removed: the real stack needs another one`,
+    );
+  }
+  const apps = Object.entries(media.apps).map(([name, row]) => [
+    name,
+    // Those two belong to the running app.
+    {
+      ...row,
+      enabled: row.enabled || name === tried,
+      address: undefined,
+      adoptedSettings: undefined,
+      // A second connection with the same key would end the VPN of the real app.
+      sidecars: {},
+    },
+  ]);
+  const { [media.namespace]: quota } = platform.namespaces.quotas;
+  const place = appBackupDestination(config);
+  const { hour, keep } = ops.appBackups;
+  const copies =
+    place === undefined
+      ? off
+      : { s3: place.s3, nfs: place.nfs, ssh: place.ssh, hour, keep, objects: false };
+  return {
+    cluster: { name: `${config.cluster.name}-rehearsal-${run}`, source: "existing", ...cluster },
+    network: { domain: network.domain },
+    platform: {
+      ...Object.fromEntries(
+        [
+          ...["traefik", "metallb", "certManager", "monitoring", "logging", "tracing"],
+          "argocd",
+        ].map((part) => [part, off]),
+      ),
+      namespaces: { ...platform.namespaces, quotas: quota && { [rehearsalNamespace]: quota } },
+    },
+    ops: { probes: off, statusPage: off, appBackups: copies },
+    media: {
+      ...media,
+      namespace: rehearsalNamespace,
+      adopted: {},
+      apps: Object.fromEntries(apps) as Sections,
+      storage: { ...media.storage, mediaSize: small, configSize: small, discardVolumes: true },
+    },
+  };
+}
+
+/** Returns the sections with an app's API key rotated. */
+export function withRotatedKey(sections: Sections, app: string): Sections {
+  const media = sections["media"] as {
+    readonly apps: Record<string, { secretGeneration: number }>;
+  };
+  const row = media.apps[app];
+  if (row === undefined) throw new Error(`${app} is no app of this stack`);
+  const rotated = { ...row, secretGeneration: row.secretGeneration + 1 };
+  return { ...sections, media: { ...media, apps: { ...media.apps, [app]: rotated } } };
+}

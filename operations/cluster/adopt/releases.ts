@@ -1,0 +1,91 @@
+import type { meta } from "@pulumi/kubernetes/types/output";
+import type { Registration } from "../../lib/program/inProcess";
+
+const releaseType = "kubernetes:helm.sh/v3:Release";
+
+/** A Helm release that is in the program and in the cluster. `id` is `namespace/name`. */
+export interface ExistingRelease {
+  readonly registration: Registration;
+  readonly id: string;
+}
+
+/** Returns the program's releases that already exist in the cluster. */
+export function existingReleases(
+  registrations: readonly Registration[],
+  found: readonly string[],
+): ExistingRelease[] {
+  return registrations
+    .filter(({ type }) => type === releaseType)
+    .map((registration) => {
+      const { namespace = "default", name } = registration.inputs;
+      return { registration, id: `${String(namespace)}/${String(name)}` };
+    })
+    .filter(({ id }) => found.includes(id));
+}
+
+/**
+ * Returns the URNs of the resources that can be created before the given ones: all that do not
+ * depend on them, and the components that they need.
+ */
+export function urnsBefore(
+  registrations: readonly Registration[],
+  later: readonly Registration[],
+): string[] {
+  const byUrn = new Map(registrations.map((one) => [one.urn, one]));
+  const held = new Set(later.map(({ urn }) => urn));
+  // Registration order is not dependency order: repeat until nothing changes.
+  for (let before = -1; before !== held.size;) {
+    before = held.size;
+    for (const { urn, dependsOn } of registrations) {
+      if (dependsOn.some((one) => held.has(one))) held.add(urn);
+    }
+  }
+  // Pulumi refuses targets that need anything else, even a component.
+  const urns = new Set<string>();
+  const add = (urn: string): void => {
+    const one = byUrn.get(urn);
+    if (one === undefined || urns.has(urn)) return;
+    urns.add(urn);
+    [one.parent ?? "", one.deletedWith ?? "", ...one.dependsOn].forEach(add);
+  };
+  for (const { urn, custom } of registrations) {
+    if (custom && !held.has(urn)) add(urn);
+  }
+  return [...urns];
+}
+
+/**
+ * Returns the program's Jobs that are missing in the state, as `namespace/name`. They cannot be
+ * adopted, because the pod template of a Job is immutable and may differ between versions. All of
+ * them are safe to run again.
+ */
+export function unknownJobs(registrations: readonly Registration[], state: string): string[] {
+  return registrations
+    .filter(({ type, urn }) => type === "kubernetes:batch/v1:Job" && !state.includes(urn))
+    .flatMap(({ inputs }) => {
+      const metadata = inputs["metadata"] as Partial<meta.v1.ObjectMeta> | undefined;
+      // A name that Pulumi generates is new, so no Job is in its way.
+      const { namespace = "default", name } = metadata ?? {};
+      return name === undefined ? [] : `${namespace}/${name}`;
+    });
+}
+
+/** Builds the file for `pulumi import` that imports the releases by ID. */
+export function importFile(releases: readonly ExistingRelease[]): string {
+  const nameTable: Record<string, string> = {};
+  const resources = releases.map(
+    ({ registration: { type, name, parent, provider }, id }, index) => {
+      const parentName = `parent-${String(index)}`;
+      if (parent !== undefined) nameTable[parentName] = parent;
+      if (provider !== undefined) nameTable["cluster"] = provider;
+      return {
+        type,
+        name,
+        id,
+        parent: parent === undefined ? undefined : parentName,
+        provider: provider === undefined ? undefined : "cluster",
+      };
+    },
+  );
+  return JSON.stringify({ nameTable, resources });
+}

@@ -1,0 +1,63 @@
+import { hasSnapshotCopies } from "../../../config/derived";
+import { noClusterError } from "../../lib/kubectl/noCluster";
+import { recordRun } from "../../lib/records/records";
+import { runOnHost } from "../../lib/ssh/run";
+import { type CopyContext, lookAtHosts } from "../restore/hosts";
+
+/** Options of `backup snapshot`. */
+export interface SnapshotOptions extends CopyContext {
+  /** Only this server. Default: all servers, since any of them may be lost. */
+  readonly host?: string;
+}
+
+/**
+ * Takes an etcd snapshot on each server and copies it off the host if the stack has a destination.
+ * A failure on one server does not stop the others.
+ *
+ * @returns the exit code.
+ */
+export async function backupSnapshot(options: SnapshotOptions): Promise<number> {
+  const { access, print, host: only } = options;
+  const seen = await lookAtHosts(access);
+  const { states, lost } = seen;
+  if (!states.some(({ role, active }) => role === "server" && active)) {
+    throw await noClusterError(access, seen);
+  }
+  const servers = states
+    .filter(({ role, active }) => role === "server" && active)
+    .map(({ host }) => host)
+    .filter(({ name }) => only === undefined || name === only);
+  if (servers.length === 0) {
+    const reasons = lost.map(({ reason }) => reason);
+    throw new Error([`no k3s server answers on ${only ?? ""}`, ...reasons].join("\n"));
+  }
+  const offHost = hasSnapshotCopies(access.config);
+  const args = offHost ? ["export", "--fresh", "yes"] : ["save"];
+  const troubles = lost
+    .filter(({ host }) => host.role === "server" && (only === undefined || host.name === only))
+    .map(({ reason }) => reason);
+  await recordRun(
+    {
+      stack: access.stack,
+      kind: "backup",
+      nodes: servers.map(({ name }) => name),
+      directory: options.directory,
+    },
+    async ({ phase }) => {
+      for (const host of servers) {
+        const call = { host, script: "k3s-snapshot.sh", args, timeoutSeconds: 3600 };
+        await phase(`snapshot ${host.name}`, async () => {
+          print(`${host.name}: ${(await runOnHost(access, call)).trim()}\n`);
+        }).catch((error: unknown) => {
+          troubles.push(error instanceof Error ? error.message : String(error));
+        });
+      }
+      const next = `not every server was backed up: run bramble doctor -s ${access.stack}`;
+      if (troubles.length > 0) throw new Error([...troubles, next].join("\n"));
+    },
+  );
+  if (!offHost) {
+    print("Nothing left the hosts: set k3s.snapshots.offHost for encrypted copies elsewhere.\n");
+  }
+  return 0;
+}

@@ -1,0 +1,85 @@
+import { homedir } from "node:os";
+import { join, resolve } from "node:path";
+import { validKubeconfig, withKubectl } from "../../lib/kubectl/kubectl";
+import { addRecord, operatorName } from "../../lib/records/records";
+import { readSecretOutput } from "../../secrets/read";
+import { readStackConfig } from "../../lib/stackFile/read";
+import { mergeIntoFile } from "./file";
+import { currentContext } from "./merge";
+import { issuePersonAccess, personMistake } from "./person";
+
+const print = (text: string): void => {
+  process.stdout.write(text);
+};
+
+function merge(path: string, added: string): void {
+  const context = currentContext(added);
+  const merged = mergeIntoFile(path, added);
+  const lines = [
+    `${merged.path}: ${merged.changed ? `context ${context} written` : `context ${context} unchanged`}`,
+    ...(merged.backup === undefined ? [] : [`the file as it was: ${merged.backup}`]),
+    currentContext(merged.text) === context
+      ? "try: kubectl get nodes"
+      : `your current context stays; try: kubectl --context ${context} get nodes`,
+  ];
+  print(`${lines.join("\n")}\n`);
+}
+
+async function administrator(stack: string, path: string, directory: string): Promise<number> {
+  const config = readStackConfig(stack, directory);
+  if (config.cluster.source === "existing") {
+    throw new Error(`${stack} runs on a cluster of yours: use the kubeconfig that you have`);
+  }
+  const reason = "to keep it in a kubeconfig file";
+  const added = await readSecretOutput("kubeconfig", { stack, directory, reason });
+  if (currentContext(added) === "") {
+    throw new Error(`stack ${stack} has no kubeconfig: run pulumi up first`);
+  }
+  merge(path, await validKubeconfig(added, { stack, directory, config }));
+  return 0;
+}
+
+/** Options of `bramble cluster kubeconfig`. */
+export interface KubeconfigOptions {
+  readonly stack: string;
+  readonly directory: string;
+  /** Default: `~/.kube/config`. */
+  readonly file?: string;
+  /** Issues a certificate for this person instead of using the admin certificate. */
+  readonly for?: string;
+  readonly role?: string;
+  readonly namespace?: string;
+  readonly hours: number;
+}
+
+export async function kubeconfigCommand(options: KubeconfigOptions): Promise<number> {
+  const { stack, directory, file, role, namespace, hours } = options;
+  const path = file === undefined ? join(homedir(), ".kube", "config") : resolve(file);
+  if (options.for === undefined) return administrator(stack, path, directory);
+  if (role === undefined) throw new Error("--for needs --role <role>, one of cluster.people");
+  const request = { name: options.for, role, namespace, hours };
+  const config = readStackConfig(stack, directory);
+  const mistake = personMistake(request, config);
+  if (mistake !== undefined) throw new Error(mistake);
+  const access = await withKubectl(stack, config, directory, (kubectl) =>
+    issuePersonAccess(kubectl, config.cluster.name, request),
+  );
+  const until = access.until.toISOString();
+  const noted = addRecord(
+    stack,
+    {
+      type: "access",
+      time: new Date().toISOString(),
+      operator: operatorName(),
+      to: "cluster",
+      name: request.name,
+      as: namespace === undefined ? role : `${role} in ${namespace}`,
+      serial: access.serial,
+      until,
+    },
+    directory,
+  );
+  merge(path, access.kubeconfig);
+  print(`valid until ${until}, and cannot be revoked; recorded in ${noted}\n`);
+  return 0;
+}

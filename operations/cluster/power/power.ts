@@ -1,0 +1,58 @@
+import type { HostConfig } from "../../../config/schema";
+import { withoutSites } from "../../../config/rules/sites";
+import { clusterProblems, inspect, type Inspection } from "../../lib/inspect/inspect";
+import type { RunRecorder } from "../../lib/records/records";
+import { type HostAccess, runOnAll } from "../../lib/ssh/run";
+import { until } from "../../lib/until";
+
+/** Options that `bramble cluster off` and `on` share. */
+export interface PowerOptions {
+  readonly access: HostAccess;
+  /** Folder of the stack file. */
+  readonly directory: string;
+  readonly print: (text: string) => void;
+}
+
+/** Leaves hosts at other sites alone: they have their own power, and nobody there to switch it on. */
+export function atHome<Options extends PowerOptions>(options: Options): Options {
+  return { ...options, access: { ...options.access, config: withoutSites(options.access.config) } };
+}
+
+/** A run in progress. */
+export interface PowerRun extends PowerOptions {
+  readonly recorder: RunRecorder;
+}
+
+/**
+ * Runs a subcommand of power.sh on several hosts in parallel.
+ *
+ * @throws Error with one line per failed host.
+ */
+export function powerRun(
+  access: HostAccess,
+  hosts: readonly HostConfig[],
+  args: readonly string[],
+  timeoutSeconds = 300,
+): Promise<void> {
+  const calls = hosts.map((host) => ({ host, script: "power.sh", args, timeoutSeconds }));
+  return runOnAll(access, calls);
+}
+
+/**
+ * Inspects the cluster, again for up to a minute while all of it answers and something is wrong:
+ * after a restart, the members of etcd are out of touch for some seconds.
+ */
+export async function settled(access: HostAccess): Promise<Inspection> {
+  const look = () => inspect(access, { objects: "nodes" });
+  const found = await until({ seconds: 60, everySeconds: 5 }, async () => {
+    const inspection = await look();
+    const { hosts, objects } = inspection;
+    const allAnswer = objects !== undefined && hosts.every(({ facts }) => facts !== undefined);
+    return allAnswer && clusterProblems(inspection).length > 0 ? undefined : inspection;
+  });
+  return found ?? look();
+}
+
+export function namesOf(hosts: readonly HostConfig[]): string {
+  return hosts.map(({ name }) => name).join(", ");
+}

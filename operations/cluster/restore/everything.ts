@@ -1,0 +1,162 @@
+import { readFile } from "node:fs/promises";
+import { adopt } from "../adopt/adopt";
+import { urnsBefore } from "../adopt/releases";
+import { restoreApp } from "../../apps/restore";
+import { withKubectl } from "../../lib/kubectl/kubectl";
+import { pulumiCli, runPulumi, stackState } from "../../lib/pulumi/cli";
+import { recordRun } from "../../lib/records/records";
+import { ownAmong, stackRegistrations } from "../../plan/plan";
+import { status } from "../status/status";
+import type { RestoreCommandOptions } from "./options";
+import { lookAtHosts } from "./hosts";
+import { ageOf, takeInventory } from "./inventory";
+import { restore } from "./restore";
+import { skipVariable } from "../../../components/backup/changes/lastBackup";
+import { keyringResource } from "../../../components/backup/Keyring";
+import { apiThrough } from "../../../components/cluster/kubectl";
+import { readLedger, restoredSince } from "../../../components/backup/observe";
+import { replacedState } from "../../../components/engine/state";
+import { recoveryKeyMistakes, formsOf, ownerOf } from "../../../config/stored/keyring";
+import { backupsByNamespace, restorerNamespace } from "../../../components/workloads/backups";
+
+type Options = RestoreCommandOptions & { readonly recoveryKey: string };
+
+/** Installs k3s on the blank hosts, without anything in the cluster. */
+async function startHosts({ stack, directory }: Options): Promise<void> {
+  const registrations = await stackRegistrations(stack, directory);
+  const later = registrations.filter(
+    // Copies of the blank cluster would push out those to restore from, and its new keys must not
+    // get into a stack file that has none yet.
+    ({ type, name }) =>
+      type.startsWith("kubernetes:") || name.endsWith("-snapshots") || name === keyringResource,
+  );
+  // The state of this run is thrown away, and what the user's code made would be made twice.
+  const own = await ownAmong(registrations, stack, directory);
+  const urns = urnsBefore(registrations, [...later, ...own]);
+  const targets = urns.flatMap((urn) => ["--target", urn]);
+  await runPulumi(["up", "--stack", stack, "--yes", "--skip-preview", ...targets], directory);
+}
+
+/** The newest copy off the hosts, or the one that an interrupted restore had begun with. */
+async function chooseCopy({ access, print, snapshot, recoveryKey }: Options): Promise<string> {
+  const { states } = await lookAtHosts(access);
+  const begun = states.flatMap(({ restoring }) => restoring?.split("@")[0] ?? [])[0];
+  if (begun !== undefined) return begun;
+  const { rows, problems } = await takeInventory(access, states);
+  const copies = rows.filter(({ from }) => from === "off-host");
+  const owner = ownerOf(access.stack, formsOf(await readFile(recoveryKey, "utf8")).open);
+  // Names of format 1 and 2 have no owner.
+  const newest =
+    copies.find(({ name }) => name.includes(`.${owner}.`)) ??
+    copies.find(({ name }) => name.split(".").length === 5) ??
+    copies[0];
+  const copy = snapshot === undefined ? newest : copies.find(({ name }) => name === snapshot);
+  if (copy === undefined) {
+    const reason = problems.join("\n") || "the destination of the backups has no such copy";
+    throw new Error(`nothing was restored: ${reason}`);
+  }
+  print(`newest copy of the cluster: ${copy.name}, ${ageOf(copy.taken, Date.now())} old\n`);
+  return copy.name;
+}
+
+/** Makes Pulumi forget what the lost hosts had. */
+async function emptyState({ stack, directory }: Options): Promise<void> {
+  const empty = replacedState(await stackState(stack, directory), []);
+  await pulumiCli(["stack", "import", "--stack", stack], directory, {}, empty);
+}
+
+/**
+ * Takes the restored cluster over: its Secrets have the passwords that the new state lacks, also
+ * that of the apps' backups.
+ */
+async function takeOver(options: Options): Promise<void> {
+  await emptyState(options);
+  const { identity } = options.access;
+  // The stack file may be newer than the snapshot, and its apps have no data yet that could be saved.
+  const watch = (args: readonly string[], environment = {}) =>
+    runPulumi(args, options.directory, { ...environment, [skipVariable]: "true" });
+  await adopt({ ...options, identity, dryRun: false, watch });
+}
+
+/**
+ * Restores what the restorer has not: data that was still there, or that an app from a snapshot of
+ * format 1 or 2 has just made up. Backups since the start could be of that.
+ */
+async function restoreRest({ stack, directory, print, access: { config } }: Options, began: Date) {
+  const ledger = await withKubectl(stack, config, directory, (kubectl) =>
+    readLedger(apiThrough(kubectl), restorerNamespace(config)),
+  );
+  const fills = [...restoredSince(ledger ?? {}, began.getTime())];
+  const filled = new Map(fills.filter(([, { result }]) => result === "restored"));
+  return restoreApp({
+    stack,
+    directory,
+    print,
+    yes: true,
+    filled,
+    snapshot: began.toISOString().slice(0, 19),
+  });
+}
+
+/** Gives apps five minutes to become ready. The status tells which are not. */
+function awaitApps({ stack, directory, access }: Options): Promise<unknown> {
+  const wait = ["wait", "deployments", "--all", "--all-namespaces"];
+  const ready = ["--for", "condition=Available", "--timeout", "300s"];
+  return withKubectl(stack, access.config, directory, (kubectl) =>
+    kubectl([...wait, ...ready]),
+  ).catch(() => undefined);
+}
+
+/**
+ * `bramble cluster restore --everything`: brings cluster, volumes and databases back on blank hosts. After an interruption, the same command goes on.
+ *
+ * @returns the exit code: that of `bramble cluster status` at the end.
+ */
+export async function restoreEverything(options: Options): Promise<number> {
+  const { stack, directory, access, print } = options;
+  const [mistake] = recoveryKeyMistakes(await readFile(options.recoveryKey, "utf8"));
+  if (mistake !== undefined)
+    throw new Error(`${options.recoveryKey} ${mistake}: name your copy of the recovery key`);
+  const { states, lost } = await lookAtHosts(access);
+  if (lost.length > 0) {
+    const reasons = lost.map(({ reason }) => reason);
+    const fix =
+      "nothing was changed: every host must answer; a dead one gets state: gone in its entry";
+    throw new Error([fix, ...reasons].join("\n"));
+  }
+  const isBegun = states.some(({ restoring }) => restoring !== undefined);
+  const running = states.filter(({ data, restoring }) => data && restoring === undefined);
+  const { resources } = await stackState(stack, directory);
+  if (running.length > 0 && resources.length === 0) {
+    const names = running.map(({ host }) => host.name).join(", ");
+    throw new Error(
+      `${names}: a cluster is here that Pulumi's state does not know: run bramble cluster adopt --recovery-key <file>, and then bramble apps restore if a restore was interrupted`,
+    );
+  }
+  const nodes = access.config.hosts.map(({ name }) => name);
+  const hasApps = backupsByNamespace(access.config).length > 0;
+  print(`1. install k3s on ${nodes.join(", ")}
+2. restore the cluster's objects from the newest copy off the hosts
+3. pulumi up, which keeps the restored passwords
+${hasApps ? "4. restore the volumes and databases of all apps\n" : ""}`);
+  if (options.dryRun) return 0;
+  const question = "What the hosts have now is replaced by the backups.";
+  if (!(await options.confirmUnless(options.yes === true)(question, stack))) return 1;
+  const began = new Date();
+  const yes = () => Promise.resolve(true);
+  await recordRun({ stack, kind: "restore", nodes, directory }, async ({ phase }) => {
+    if (running.length === 0 && !isBegun) await emptyState(options);
+    if (!isBegun) await phase("hosts", () => startHosts(options));
+    const snapshot = await chooseCopy(options);
+    const recoveryKey = () => readFile(options.recoveryKey, "utf8");
+    const common = { ...options, snapshot, without: [], dryRun: false, confirm: yes };
+    await phase("cluster", () => restore({ ...common, recoveryKey, isAllLost: true }));
+    // An app whose backup is damaged fails this; the others are restored all the same.
+    const deployed = phase("pulumi up", () => takeOver(options));
+    await Promise.allSettled([deployed]);
+    if (hasApps) await phase("apps", () => restoreRest(options, began)).finally(() => deployed);
+    await deployed;
+    await phase("start", () => awaitApps(options));
+  });
+  return status({ stack, directory, print, identity: access.identity, json: false });
+}

@@ -1,0 +1,63 @@
+import type { Config } from "../../../config/schema";
+import { kindOf } from "./disk";
+import type { Use } from "./files";
+import { fieldsOf, textOf } from "./source";
+
+/** The sockets of container engines, and the folders that hold them or all containers. */
+const engine = [
+  /\/(docker|podman|containerd|crio|balena(-engine)?)\.sock$/,
+  /^\/$|^(\/var)?\/run(\/user(\/\d+)?)?(\/(docker|podman|containerd)(\/.*)?)?$/,
+  /^\/var\/lib\/(docker|containerd|containers)(\/(containers|volumes|storage))?$/,
+];
+
+/** What every host has, or has with the same software. */
+const systemPaths = [
+  ["Socket", /^\/dev\/log$|^(\/var)?\/run\/.*(socket|\/pulse\/native|\/bus)$/],
+  ["File", /^\/etc\/(passwd|group|hosts|hostname|resolv\.conf|os-release)$|^\/proc\/\w+info$/],
+  ["File", /^\/(etc|var\/lib\/dbus)\/machine-id$|^\/etc\/ssl\/certs\/ca-certificates\.crt$/],
+  [
+    "Directory",
+    /^\/(proc|sys|(usr\/)?lib\/(modules|firmware)|usr\/src(?!\/(?!linux|kernels))|opt\/vc)(\/|$)/,
+  ],
+  ["Directory", /^(\/var)?\/run\/(dbus|udev|systemd|avahi-daemon|log\/journal)(\/|$)/],
+  ["Directory", /^\/(dev(\/(disk|mapper|hugepages))?|var\/log(\/journal)?|etc\/ssl\/certs)$/],
+] as const;
+
+function setZone({ to: { service, storage, note }, key, source }: Use, { media }: Config): void {
+  if (textOf(fieldsOf(service.values["environment"])["TZ"]).trim() !== "") {
+    note(key, `${source}: left out, because TZ gives the time zone`, "minor");
+  } else if (!("TZ" in storage.environment)) {
+    const usual = media.enabled ? media.timeZone : Intl.DateTimeFormat().resolvedOptions().timeZone;
+    const zone = /\/zoneinfo\/(.+)/.exec(source)?.[1] ?? usual;
+    storage.environment["TZ"] = zone;
+    note(key, `${source}: is now TZ=${zone}; correct it if the old host had another zone`, "minor");
+  }
+}
+
+/** Translates a mount of a part of the host's system. Returns false for any other path. */
+export function mountSystem(use: Use, config: Config): boolean {
+  const { to, key, source, target, readOnly } = use;
+  const { storage, note } = to;
+  const isSocket = !source.startsWith("/dev/") && kindOf(source, target) === "socket";
+  const type = isSocket ? "Socket" : systemPaths.find(([, form]) => form.test(source))?.[0];
+  if (engine.some((form) => form.test(source) || (isSocket && form.test(target)))) {
+    note(key, `${source}: left out, as there is no Docker: turn off what needs it`, "stops");
+  } else if (/^\/etc\/(localtime|timezone|TZ)$/.test(target)) {
+    setZone(use, config);
+  } else if (type !== undefined) {
+    const rest = { ...(type !== "Directory" && { type }), ...(readOnly && { readOnly }) };
+    storage.volumes[target] = { hostPath: source, ...rest };
+    storage.needsNode = true;
+    note(key, `${target}: is ${source} of the host in \`node\`, where it has to exist`);
+  } else if (source === "/dev/null") {
+    storage.files[target] = "";
+  } else if (source === "/dev/shm") {
+    storage.volumes[target] = { tmpfs: "1Gi" };
+  } else if (/^\/dev\/u?random$/.test(source)) {
+    // Every container has its own, and naming it as a device would make the container privileged.
+  } else if (/^\/dev\/(?!shm\/)/.test(source)) {
+    storage.devices.push(source === target ? source : `${source}:${target}`);
+    storage.needsNode ||= source !== "/dev/net/tun";
+  } else return false;
+  return true;
+}

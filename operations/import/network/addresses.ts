@@ -1,0 +1,304 @@
+import { isIPv4 } from "node:net";
+import { optionsOf, type Text } from "./mentions";
+import { few } from "../notes";
+import { repositoryOf, type Source } from "../source";
+
+/** An app that Traefik serves now, and how people reached it before. */
+export interface Site {
+  readonly app: string;
+  readonly members: readonly Source[];
+  /** Such as `notes.home.example.com`. */
+  readonly name: string;
+  /** The new name for each old one. */
+  readonly moved: ReadonlyMap<string, string>;
+  /** Its web port on the old host. */
+  readonly published: readonly string[];
+}
+
+/** Settings for other services, and names that must never change, such as that of a Matrix server. */
+const foreign =
+  /mail|smtp|imap|ldap|ssh|ftp|(?<!re)turn_|stun|dns|redis|database|(^|_)(db|wg)_|listen|bind|internal|health|(synapse|matrix|con\w+uit\w*)_server_name/i;
+const thirdParty = /s3|aws|bucket|storage|cdn|oidc|oauth|openid|saml|sso|issuer/;
+const ownEnd =
+  /(root|site|external|public|app|canonical|frontend|(public|full)base)(url|uri)$|externalhost$/;
+const ownWhole =
+  /^(next|nextauth|app|application|base|root|sites?|public|external|server|web|ui|webui|webapp|frontend|client|default|main|instance|http|host|domain|overwrite|cli)*(url|uri|domain|domainname|hostname|host|origin|fqdn|site)$/;
+const ownDomain =
+  /^(?!cookie|proxy|base|local|user|login|auth|search|session|ad_)[a-z\d]+_(domain|fqdn|server_hostname)$/i;
+const allowList =
+  /(allow(ed)?|trusted|cors)_?(hosts|host_?names|domains|origins?)$|^app(lication)?_hosts$/i;
+
+/** Programs that refuse logins or write wrong links behind a proxy, unless a variable has their URL. */
+const urlVariables: readonly (readonly [image: RegExp, variable: string])[] = [
+  [/paperless-ngx$/, "PAPERLESS_URL"],
+  [/linkding$/, "LD_CSRF_TRUSTED_ORIGINS"],
+  [/(wger\/server|netbox|babybuddy)$/, "CSRF_TRUSTED_ORIGINS"],
+  [/vaultwarden\/server$/, "DOMAIN"],
+  [/grafana\/grafana(-\w+)?$/, "GF_SERVER_ROOT_URL"],
+  [/n8n$/, "WEBHOOK_URL"],
+];
+
+const placeholder = /^(localhost|127\.0\.0\.1|0\.0\.0\.0)$/;
+const sampleHost = /(^|\.)(example|(my|your)?-?domain)\.\w+$|^localhost$|^127\./;
+
+const address =
+  /(?<![\w@.-])(?<!\/)(?:(http|ws)s?:\/\/)?([a-z\d][\w-]*(?:\.[\w-]+)*)(?::(\d+))?(?![\w@:-]|\.\w)/gi;
+
+/** Whether a setting is named as the address of the app itself: `MEALIE_URL` in Mealie only. */
+function isOwn({ image, environment }: Source, name: string): boolean {
+  if (/^(site|app|web)_?root$/i.test(name)) return /^https?:/.test(environment[name] ?? "");
+  const programs = repositoryOf(image)
+    .split("/")
+    .slice(-2)
+    .map((one) => one.replace(/-(server|ngx|[ce]e|app|web|(back|front)(end)?)$/, ""))
+    .map((one) => one.replaceAll(/[^a-z\d]/g, ""));
+  const words = name.toLowerCase().split(/[^a-z\d]+/);
+  const [whole, first = ""] = [words.join(""), words[0]];
+  // As `KC_` for Keycloak.
+  const short = first.length <= 3 && new RegExp(`^${first.replaceAll(/\B/g, ".*")}`);
+  const prefixes = [
+    "",
+    ...programs,
+    ...(short && programs.some((one) => short.test(one)) ? [first] : []),
+  ];
+  const isWhole = prefixes.some(
+    (one) => whole.startsWith(one) && ownWhole.test(whole.slice(one.length)),
+  );
+  return (
+    !foreign.test(name) &&
+    !thirdParty.test(whole) &&
+    (isWhole || ownDomain.test(name) || ownEnd.test(whole))
+  );
+}
+
+/** The settings in a file, each as line, key and value. */
+const pairs = ({ value }: Text) => [
+  ...value.matchAll(/^[ \t"'$]*([\w.-]+)["']? *(?:=>?|:) *(\S.*)/gm),
+];
+
+/** The DNS names that a container takes for its own, each with its port if it has one. */
+export const ownNames = (source: Source, files: readonly Text[] = []): string[] =>
+  [
+    ...Object.entries(source.environment),
+    // A bare `url` or `base_url` in a file is mostly that of something else.
+    ...files
+      .filter((one) => one.source === source)
+      .flatMap(pairs)
+      .flatMap(([, key = "", value = ""]) =>
+        /^(public|external|root|site|app)/i.test(key)
+          ? [[key, value.replaceAll(/["',;]/g, "")] as const]
+          : [],
+      ),
+  ].flatMap(([name, value]) => {
+    const found = /^(?:https?:\/\/)?([\w.-]+\.[a-z]+(?::\d+)?)(\/|$)/i.exec(value)?.[1];
+    return found !== undefined && isOwn(source, name) && !found.includes(".internal") ? found : [];
+  });
+
+function withEntry(list: string, entry: string): string {
+  if (list.includes(entry) || /^$|^\W*\*\W*$|\^|^(true|false)$/i.test(list)) return list;
+  if (list.endsWith('"]')) return `${list.slice(0, -1)},"${entry}"]`;
+  return `${list}${/^[^,]* [^,]*$/.test(list) ? " " : ","}${entry}`;
+}
+
+/** What the addresses in a container's settings depend on. */
+export interface Neighbourhood {
+  readonly sites: readonly Site[];
+  /** Where people open this container, or the app that it works for. */
+  readonly front: Site | undefined;
+  /** The names of the project's containers. */
+  readonly inner: ReadonlySet<string>;
+  /** The addresses of the cluster's pods, if they are known. */
+  readonly podRange?: string | undefined;
+}
+
+/** A text with the new addresses, and the sites that they belong to. */
+export function withAddresses(text: Text, { sites, front, inner }: Neighbourhood) {
+  const { source, name, kind } = text;
+  const named = new Set<Site>();
+  const isSetting = kind !== "file";
+  if (isSetting && foreign.test(name)) return { value: text.value, named };
+  const [own, isList] = [isSetting && isOwn(source, name), isSetting && allowList.test(name)];
+  const moved = (
+    all: string,
+    scheme: string | undefined,
+    host: string,
+    port: string | undefined,
+    index: number,
+  ) => {
+    if (inner.has(host) && !host.includes(".")) return all;
+    const key = (/^(80|443|)$/.test(port ?? "") ? host : `${host}:${port ?? ""}`).toLowerCase();
+    const near = [front ?? [], sites].flat();
+    const atPort = near.find(({ published }) => published.includes(port ?? ""));
+    const isLocal = placeholder.test(host);
+    // A pod may well call itself at `localhost`.
+    const isOuter =
+      /public|redirect|callback|origin|webhook|browser|(^|_)ping/i.test(name) ||
+      !(near.find((one) => one.members.includes(source))?.members ?? [source]).some(({ ports }) =>
+        ports.some(({ target }) => String(target) === port),
+      );
+    // Without a scheme, `HOST=localhost` says where to listen.
+    const isName =
+      scheme !== undefined ||
+      (isLocal || isIPv4(host) ? /domain|ur[il]|fqdn|_host_*name$/i.test(name) : false);
+    const site =
+      near.find((one) => one.moved.has(key)) ??
+      (isSetting && isLocal && isOuter && !isList ? atPort : undefined) ??
+      (own && index === 0 && isName && (isLocal || isIPv4(host) || !host.includes("."))
+        ? (atPort ?? front)
+        : undefined);
+    // A bare `example.org` also stands for mail and cookies.
+    const isVague = !scheme && !isLocal && !/\..*\./.test(host) && !own && !isList;
+    if (site === undefined || (isVague && !site.members.includes(source))) return all;
+    if (scheme !== undefined && !isList) named.add(site);
+    return `${scheme ? `${scheme}s://` : ""}${site.moved.get(key) ?? site.name}`;
+  };
+  const value = text.value.replaceAll(address, moved);
+  if (front === undefined) return { value, named };
+  const url = `https://${front.name}`;
+  const isUnset =
+    value === ""
+      ? /csrf.*origins$/i.test(name) || (own && /(app|site|root|external)_?url$/i.test(name))
+      : own && /url$/i.test(name) && /^(replace|change).?me$/i.test(value);
+  if (isUnset) return { value: url, named };
+  const entry = /origin/i.test(name) ? url : front.name;
+  // Nextcloud separates its names by spaces.
+  if (name === "NEXTCLOUD_TRUSTED_DOMAINS" && !value.includes(entry))
+    return { value: `${value} ${entry}`.trim(), named };
+  return { value: isList ? withEntry(value, entry) : value, named };
+}
+
+const dockerRange = /(?<![\d.])172\.(1[6-9]|2\d|3[01])\.\d+\.0\/(1\d|2[0-4])\b/;
+
+/** Whether a variable trusts any proxy in Docker's network, and not to tell who is logged in. */
+function trustsDocker(name: string, { environment }: Source, front: Site | undefined): boolean {
+  // At an `address`, all senders come from the range of pods.
+  const isOnlyRouted = front?.members.every(({ ports }) =>
+    ports.every(({ published }) => front.published.includes(published)),
+  );
+  if (isOnlyRouted !== true) return false;
+  const value = environment[name] ?? "";
+  const takesLogins = /remote_?user|(proxy|header)_*auth|auth\w*(proxy|header)/i;
+  return value === ""
+    ? name === "TRUSTED_PROXIES"
+    : /trust\w*prox|prox\w*trust|load_?balancer_ips/i.test(name) &&
+        dockerRange.test(value) &&
+        !takesLogins.test(JSON.stringify(environment));
+}
+
+/** Names what may still lead to the old place. No value is shown, as it may be a secret. */
+function noteLeftovers(source: Source, files: readonly Text[], around: Neighbourhood): void {
+  const { sites, front, inner } = around;
+  const parents = sites.flatMap(({ moved }) =>
+    [...moved.keys()].map((one) => one.replace(/^[^.]*(?=\..*\.)/, "")),
+  );
+  const isOld = (name: string, value: string) =>
+    !foreign.test(name) &&
+    !sites.some((site) => value.includes(site.name)) &&
+    [...value.matchAll(address)].some(([, scheme, host = "", port = ""]) => {
+      const isAddress = scheme ?? /ur[il]$|domain$|hostname$|hosts$|server_name$/i.test(name);
+      const wasHere =
+        parents.some((one) => `.${host}`.endsWith(one)) ||
+        sites.some(({ published }) => published.includes(port));
+      const isItself = name.length > 4 && isOwn(source, name) && !/^(true|false)$/i.test(host);
+      return isAddress && !inner.has(host) && (sampleHost.test(host) || wasHere || isItself);
+    });
+  const left = [
+    ...Object.entries(source.environment).flatMap(([name, value]) =>
+      // Only a browser on the old host could have used a name below localhost.
+      isOld(name, value) || /^(\w+:\/\/)?[\w.-]+\.localhost(:\d+)?\/?$/.test(value) ? name : [],
+    ),
+    ...files
+      .filter((one) => pairs(one).some(([, key = "", value = ""]) => isOld(key, value)))
+      .map(({ name }) => name),
+  ];
+  const fix = front ? `the app is now at https://${front.name}` : "apps have new addresses";
+  if (left.length > 0 && sites.length > 0)
+    source.note("environment", `check ${few(left)} for an old address: ${fix}`, "stops");
+}
+
+/** Tells what a new name and Traefik may break that no variable can set right. */
+function noteNewAddress(source: Source, front: Site, former: string | undefined): void {
+  const { environment, image, ports, note } = source;
+  const settings = Object.entries(environment)
+    .filter(([, value]) => value !== "")
+    .join();
+  const knowsHttps =
+    /https|use_?ssl,true/i.test(settings) || ports.some((one) => one.target === 443);
+  if (/nextcloud|wordpress|home-?assistant/.test(image) && front.members[0] === source) {
+    const what = "if its data has its old URL, or lists the proxies that it trusts, change those";
+    note("ports", what, image.includes("assistant") ? "stops" : "check");
+  }
+  if (/\b(DB_CONNECTION|APP_KEY)\b/.test(settings) && !/TRUSTED_PROX|_HTTPS/.test(settings)) {
+    note("environment", "Laravel writes http:// links: set TRUSTED_PROXIES or the like", "stops");
+  } else if (front.members[0] === source && ownNames(source).includes(front.name) && !knowsHttps) {
+    note("environment", "no setting tells it of HTTPS: if logins fail, set one", "stops");
+  }
+  if (former !== undefined && !ownNames(source).includes(former)) {
+    const fix = "to keep it, write it as `host`, and import again with --replace";
+    note("environment", `passkeys, OAuth clients and federation are tied to ${former}: ${fix}`);
+  }
+}
+
+/**
+ * Gives the variables, arguments and files of a container the new addresses.
+ *
+ * @returns the new texts of its files, and the apps whose URLs it has.
+ */
+export function followAddresses(source: Source, files: readonly Text[], around: Neighbourhood) {
+  const { environment, command, note } = source;
+  const { front, podRange } = around;
+  const [former] = ownNames(source);
+  const [changed, apps] = [new Set<string>(), new Set<string>()];
+  const follow = (text: Text): string => {
+    const { value, named } = withAddresses(text, around);
+    if (value !== text.value) changed.add(text.name || "its command");
+    for (const { app } of named) apps.add(app);
+    return value;
+  };
+  for (const [name, value] of Object.entries(environment)) {
+    environment[name] = follow({ source, kind: "variable", name, value });
+  }
+  source.command &&= optionsOf(command ?? []).map(
+    ({ start, ...option }) => start + follow({ source, kind: "argument", ...option }),
+  );
+  const texts = files.map((file) => ({ ...file, value: follow(file) }));
+  for (const [name, value] of Object.entries(front ? environment : {})) {
+    // A name without a scheme has that in a variable beside it.
+    const [, start] = /^(.*)(SCHEME|SERVER_PROTO|HTTP_TYPE)$/.exec(name) ?? [];
+    const isBeside = (one: string) =>
+      /(DOMAIN|HOST|FQDN)$/.test(one) && one.startsWith(start ?? "=");
+    if (value === "http" && [...changed].some(isBeside)) {
+      environment[name] = "https";
+      changed.add(name);
+    } else if (podRange && trustsDocker(name, source, front)) {
+      environment[name] = value.replace(dockerRange, podRange) || podRange;
+      note("environment", `${name} has the cluster's pods now, where Traefik runs`);
+    } else if (
+      /prox(y|ies)|real_?ip|load_?balancer_ips/i.test(name) &&
+      /(?<![\w./])(172|192|10)\.\d+\./.test(value) &&
+      !value.includes("10.0.0.0/8")
+    ) {
+      note("environment", `${name} has to admit the cluster's pods, where Traefik runs`, "stops");
+    } else if (
+      !foreign.test(name) &&
+      /(protocol|scheme)=http$|(https(_urls)?|usessl)=(false|0)$/i.test(`${name}=${value}`)
+    ) {
+      note("environment", `check ${name}: browsers now come by HTTPS at port 443, through Traefik`);
+    }
+  }
+  const check = source.healthcheck?.test.join() ?? "";
+  if ([...(front?.moved.keys() ?? [])].some((old) => check.includes(old))) {
+    source.healthcheck = undefined;
+    note("healthcheck", "is left out, as it asks for the old name");
+  }
+  const [, needed] = urlVariables.find(([image]) => image.test(repositoryOf(source.image))) ?? [];
+  if (front && needed && !environment[needed]) {
+    environment[needed] = `https://${front.name}`;
+    changed.add(needed);
+  }
+  if (front) noteNewAddress(source, front, former);
+  const now = front ? `; the app is at https://${front.name}` : "";
+  if (changed.size > 0) note("environment", `the new address is in ${few(changed)}${now}`);
+  noteLeftovers(source, texts, around);
+  return { texts, apps: [...apps] };
+}

@@ -1,0 +1,182 @@
+import { posix } from "node:path";
+import type { Text } from "./mentions";
+import { kindOf, readContent, readFolder } from "../mounts/disk";
+import { prefixOf, type Route } from "./proxy";
+import { programOf, type Source } from "../source";
+
+/** A directive of Caddy or nginx, with those in its braces. */
+interface Directive {
+  readonly words: string[];
+  readonly inner: Directive[];
+}
+
+/** Never fails: the proxy itself has checked its file. */
+export function directivesOf(text: string, end: "\n" | ";"): Directive[] {
+  const levels: Directive[][] = [[]];
+  let words: string[] = [];
+  const tokens = /#.*|"[^"]*"|'[^'\n]*'|(?:\{[^\s{};]+\}|[^\s{};])+|[{};\n]/g;
+  for (const token of `${text}\n`.match(tokens) ?? []) {
+    if (![end, "{", "}"].includes(token)) {
+      if (!/^[#\n]/.test(token)) words.push(token.replaceAll(/^["']|["',]$/g, ""));
+      continue;
+    }
+    const inner: Directive[] = [];
+    if (words.length > 0) levels.at(-1)?.push({ words, inner });
+    if (token === "{") levels.push(inner);
+    if (token === "}" && levels.length > 1) levels.pop();
+    words = [];
+  }
+  return levels[0] ?? [];
+}
+
+const everyOne = (list: readonly Directive[]): Directive[] =>
+  list.flatMap((one) => [one, ...everyOne(one.inner)]);
+
+const valuesOf = (list: readonly Directive[], name: string): string[] =>
+  list.flatMap(({ words }) => (words[0] === name ? words.slice(1) : []));
+
+/** Both `{$NAME:default}` of Caddy and `${NAME}` of nginx's templates. */
+const filledIn = (text: string, { environment }: Source): string =>
+  text.replaceAll(
+    /(?:\{\$|\$\{)(\w+)(?::([^}]*))?\}/g,
+    (_all, name: string, usual?: string) => environment[name] ?? usual ?? "",
+  );
+
+function settingsOf(source: Source): (readonly [path: string, text: string])[] {
+  return source.volumes.flatMap(({ source: from, target: to }) => {
+    if (!from.startsWith("/") || !/^\/etc\/(caddy|nginx)/.test(to)) return [];
+    return [kindOf(from, to) === "file" ? readContent(from) : readFolder(from)]
+      .flat()
+      .filter((one) => typeof one !== "string")
+      .map(({ path, bytes }) => {
+        const text = filledIn(bytes.toString(), source);
+        return [posix.join(to, posix.relative(from, path)), text] as const;
+      });
+  });
+}
+
+/** The paths of the certificates in the files of an nginx. */
+export const certificatesOf = (source: Source): string[] =>
+  settingsOf(source).flatMap(([, text]) =>
+    valuesOf(everyOne(directivesOf(text, ";")), "ssl_certificate"),
+  );
+
+/** A name that a proxy answers to. Without `to`, it does more there than forward requests. */
+type Forward = Omit<Route, "port"> & { readonly to?: string | undefined };
+
+const ownWork =
+  /^(file_server|abort|respond|php_fastcgi|rewrite|try_files|alias|(fastcgi|uwsgi|grpc)_pass)$/;
+const guarding =
+  /^(basic_?auth|forward_auth|authorize|auth_(basic|request)|deny|(remote|client)_ip|client_auth|ssl_verify_client)$/;
+
+const guardIn = (list: readonly Directive[]) =>
+  everyOne(list)
+    .flatMap(({ words }) => words)
+    .find((word) => guarding.test(word));
+
+function caddyForwards(files: ReturnType<typeof settingsOf>): Forward[] {
+  const read = (end: string) =>
+    directivesOf(files.find(([path]) => path.endsWith(end))?.[1] ?? "", "\n");
+  const top = read("/Caddyfile");
+  const whole = (list: readonly Directive[], depth = 0): Directive[] =>
+    list.flatMap(({ words, inner }) => {
+      const [name, what = ""] = words;
+      if (name !== "import" || depth > 3) return { words, inner: whole(inner, depth) };
+      const found = top.find((one) => one.words[0] === `(${what})`)?.inner ?? read(what);
+      return found.length > 0 ? whole(found, depth + 1) : { words, inner };
+    });
+  const walk = (list: readonly Directive[], at: Forward, site: Directive[]): Forward[] =>
+    list.flatMap(({ words: [name = "", ...rest], inner }) => {
+      if (ownWork.test(name) || name === "import") return at;
+      if (!/^(reverse_proxy|handle|handle_path|route)$/.test(name)) return [];
+      const matcher = /^[/@*]/.test(rest[0] ?? "") ? rest.shift() : undefined;
+      const tests = everyOne(site)
+        .filter(({ words }) => words[0] === matcher)
+        .flatMap((one) => (one.words[1] ? { ...one, words: one.words.slice(1) } : one.inner));
+      const [domain = at.domain] = valuesOf(tests, "host");
+      const paths = matcher?.startsWith("/") ? [matcher] : valuesOf(tests, "path");
+      const isPlain = tests.every(({ words }) => /^(host|path)$/.test(words[0] ?? ""));
+      if (!isPlain || paths.some((one) => /\*./.test(one))) return at;
+      const strips = name === "handle_path" || valuesOf(inner, "uri")[0] === "strip_prefix";
+      return (paths.length > 0 ? paths : [at.path]).flatMap((path) => {
+        const here = { ...at, domain, path: prefixOf(path), strips: strips || at.strips };
+        return name === "reverse_proxy" ? { ...here, to: rest[0] } : walk(inner, here, site);
+      });
+    });
+  const sites = whole(top).filter(({ words }) => !words[0]?.startsWith("("));
+  // One site needs no braces.
+  const single = sites[0]?.inner.length === 0 && [{ words: sites[0].words, inner: sites.slice(1) }];
+  return (single || sites).flatMap(({ words, inner }) =>
+    words.flatMap((address) => {
+      const domain = address.replaceAll(/^\w+:\/\/|:\d+$/g, "");
+      return walk(inner, { domain, path: "/", guard: guardIn(inner) }, inner);
+    }),
+  );
+}
+
+function nginxForwards(files: ReturnType<typeof settingsOf>): Forward[] {
+  const all = files.flatMap(([, text]) => everyOne(directivesOf(text, ";")));
+  const named = (list: readonly Directive[], name: string) =>
+    list.filter(({ words }) => words[0] === name);
+  return named(all, "server").flatMap(({ inner: server }) => {
+    const [domain = ""] = valuesOf(server, "server_name").filter((one) => /^\w.*\./.test(one));
+    const isHttps = valuesOf(server, "listen").includes("ssl");
+    const found = named(server, "location").flatMap(({ words, inner }): Forward | [] => {
+      const [url = "", path = ""] = [valuesOf(inner, "proxy_pass")[0], words.at(-1)];
+      const isRedirect = valuesOf(inner, "return")[0]?.startsWith("30") === true;
+      if (isRedirect || (url === "" && path.includes("well-known"))) return [];
+      const [, scheme = "", host, rest] = /^(\w+:\/\/)([^/$]+)(\/?)$/.exec(url) ?? [];
+      const group = named(all, "upstream").find((one) => one.words[1] === host)?.inner ?? [];
+      const isOwn = host === undefined || inner.some((one) => ownWork.test(one.words[0] ?? ""));
+      const to = isOwn ? undefined : scheme + (valuesOf(group, "server")[0] ?? host);
+      const prefix = /^[~@]/.test(words[1] ?? "") ? "" : prefixOf(path);
+      return { domain, path: prefix, strips: rest === "/", isHttps, guard: guardIn(all), to };
+    });
+    const usual = found.find(({ path }) => path === "/")?.to;
+    // A pattern matters only if it leads somewhere else.
+    return found.map((one) =>
+      one.path === "" ? { ...one, path: "/", to: one.to === usual ? usual : undefined } : one,
+    );
+  });
+}
+
+/** What a project's own Caddy or nginx serves, as far as its files or its command tell. */
+export function forwardsOf(source: Source): Forward[] {
+  const [from, to] = ["from", "to"].map(
+    (option) => new RegExp(`-${option}[= ](\\S+)`).exec(source.command?.join(" ") ?? "")?.[1],
+  );
+  if (programOf(source) === "caddy" && to !== undefined) {
+    return [{ domain: from?.replaceAll(/^\w+:\/\/|:\d+$/g, "") ?? "", path: "/", to }];
+  }
+  const files = settingsOf(source);
+  return (files.some(([path]) => path.includes("caddy")) ? caddyForwards : nginxForwards)(files);
+}
+
+/** A file of a proxy that stays: it leaves certificates to Traefik, and tells its apps of HTTPS. */
+export function behindTraefik(
+  { source, name: path, value: text }: Text,
+  domains: readonly string[],
+): string {
+  if (!path.endsWith("/Caddyfile")) {
+    return text.replaceAll(
+      /(proxy_set_header\s+X-(Forwarded-Proto|Scheme)\s+)\$scheme/gi,
+      "$1https",
+    );
+  }
+  const plain = text
+    .replaceAll(/^([ \t]*)tls\b(.*\{\s*$[^]*?^\1\}|.*)\r?\n/gm, "")
+    .replaceAll(/^[^\s#].*/gm, (line) =>
+      line.replaceAll(/[^\s,]+/g, (word) => {
+        const name = filledIn(word, source).replaceAll(/^\w+:\/\/|:\d+$/g, "");
+        return name !== "" && domains.includes(name)
+          ? /\.[a-z]/.test(name)
+            ? `http://${name}`
+            : ":80"
+          : word;
+      }),
+    );
+  if (/^\s*servers\b/m.test(plain)) return plain;
+  const trust = "\tservers {\n\t\ttrusted_proxies static private_ranges\n\t}";
+  const options = /^\{[ \t]*$/m;
+  return options.test(plain) ? plain.replace(options, `{\n${trust}`) : `{\n${trust}\n}\n${plain}`;
+}

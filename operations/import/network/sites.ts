@@ -1,0 +1,151 @@
+import { isIPv4 } from "node:net";
+import { parseAddress } from "../../../config/values/addresses";
+import { fullName } from "../../../config/apps/names";
+import { ownNames, type Site } from "./addresses";
+import { isDatabase } from "../translate/backing";
+import { callsTo, needs } from "./mentions";
+import { claim, isGateway, plainName, titleOf } from "../translate/names";
+import { membersOf, type Pod } from "../translate/pods";
+import { type Route, servedOf } from "./proxy";
+import { expecting } from "../questions";
+import { type Reach, reachOf } from "./reach";
+import type { Shared } from "../translate/row";
+import { isCutOff, networksOf, repositoryOf, type Source } from "../source";
+import { freeAddress } from "../stackFile/read";
+
+async function addressOf(app: string, ports: string, { config, taken, ask }: Shared) {
+  const { address, ports: before = {} } = config.apps[app] ?? {};
+  const free = Object.keys(before).length > 0 ? undefined : freeAddress(config, taken.addresses);
+  const answer = await ask(
+    `${app}.address`,
+    `At which address of a pool does your network reach ${ports} of ${app}?`,
+    address ?? free ?? "none",
+    expecting((one) => one === "none" || parseAddress(one) !== undefined, "an address, or none"),
+  );
+  if (answer === undefined || answer === "none") return undefined;
+  taken.addresses.add(answer);
+  return answer;
+}
+
+/** The `host` that an old name suggests. `example.org` and `localhost` say nothing of the app. */
+function suggested(old: string, domain: string): string[] {
+  if (old === domain) return ["@"];
+  const isTelling =
+    /^\w[\w-]*\.(.*\.|(lan|local|localhost|home|internal)$)/.test(old) && !isIPv4(old);
+  return isTelling ? [plainName(old.split(".")[0] ?? "")] : [];
+}
+
+/** Decides how each pod is reached, before any text is translated: those name each other's URLs. */
+export async function sitesOf(
+  pods: ReadonlyMap<Pod, string>,
+  routes: ReadonlyMap<Source, readonly Route[]>,
+  shared: Shared,
+) {
+  const { project, config, taken, ask, mentions } = shared;
+  const { domain } = config.network;
+  const reaches = new Map<Pod, Reach>();
+  const sites: (Site & { moved: Map<string, string> })[] = [];
+  const routesOf = (pod: Pod) => membersOf(pod).flatMap((one) => routes.get(one) ?? []);
+  const isCalled = (pod: Pod) => callsTo(membersOf(pod), mentions).length > 0;
+  const fronts = [...pods.keys()].filter(
+    (pod) =>
+      pod.owner.ports.length + routesOf(pod).length > 0 || !(isCalled(pod) || isDatabase(pod.main)),
+  );
+  // The app at `/` chooses the name that it shares.
+  const isBelow = (pod: Pod) =>
+    Number(routesOf(pod).every(({ path }) => path !== "/") && routesOf(pod).length > 0);
+  for (const [pod, app] of [...pods].sort(([one], [other]) => isBelow(one) - isBelow(other))) {
+    const { main, owner } = pod;
+    const members = membersOf(pod);
+    const { name: image = "", facts } = shared.images.get(main) ?? {};
+    const proxied = servedOf(routesOf(pod), main);
+    const before = config.apps[app];
+    const moved = new Map<string, string>();
+    const hostFor = (old: string, index: number) => {
+      const paths = proxied?.paths ?? ["/"];
+      const key = old.includes(".") ? old : `${project.folder} ${old}`;
+      const other = proxied && taken.routes.get(key);
+      const usual = isGateway(app) ? [plainName(titleOf(project) || app), app] : [app];
+      const wanted = [
+        [before?.host ?? []].flat()[index] ?? [],
+        suggested(old, domain),
+        usual,
+      ].flat();
+      const joins = other !== undefined && !paths.some((one) => other.paths.includes(one));
+      const isItsOwn = before?.host !== undefined && index === 0;
+      const host = joins ? other.host : isItsOwn ? (wanted[0] ?? app) : claim(wanted, taken.hosts);
+      taken.hosts.add(host);
+      if (proxied && (joins || !other))
+        taken.routes.set(key, { host, paths: [...(other?.paths ?? []), ...paths] });
+      if (/\.[a-z]/.test(old)) moved.set(old, fullName(host, domain));
+      return host;
+    };
+    const reach = await reachOf(pod, {
+      app,
+      image,
+      facts,
+      ask,
+      proxied,
+      before,
+      guard: [...members.map(shared.guardOf), ...routesOf(pod).map((one) => one.guard)].find(
+        Boolean,
+      ),
+      isCutOff: isCutOff(owner, project),
+      isCalled: isCalled(pod),
+      isOnlyFront: fronts.length === 1 && fronts[0] === pod && owner.ports.length === 0,
+      hasOwnName: ownNames(main).length > 0,
+      hasOuterNetwork: networksOf(owner).some((key) => project.networks[key]?.["external"]),
+      hostsFor: (chosen) =>
+        chosen ? [claim([chosen, app], taken.hosts)] : (proxied?.domains ?? [""]).map(hostFor),
+      addressFor: (ports) => addressOf(app, ports, shared),
+    });
+    reaches.set(pod, reach);
+    const [host] = [reach.host ?? []].flat();
+    const published = owner.ports.flatMap(
+      (one) => (one.target === reach.port && one.published) || [],
+    );
+    if (host !== undefined)
+      sites.push({ app, members, name: fullName(host, domain), moved, published });
+  }
+
+  const calls = (caller: Source, called: Source) => needs(caller, called, mentions);
+  const frontOf = (source: Source) =>
+    [
+      (one: Source) => one === source,
+      (one: Source) => calls(one, source),
+      (one: Source) => repositoryOf(one.image) === repositoryOf(source.image),
+      (one: Source) =>
+        [...pods.keys()].some(({ main }) => main.image === source.image && calls(one, main)),
+    ]
+      .map((isRelated) => sites.find(({ members }) => members.some(isRelated)))
+      .find(Boolean);
+  const routed = [...taken.routes.keys()];
+  // Of those that share a variable, the pages have the name, and not the API that they call.
+  const callers = (source: Source) =>
+    sites.filter(({ members }) => members.some((one) => one !== source && calls(one, source)))
+      .length;
+  for (const source of [...shared.places.keys()].sort(
+    (one, other) => callers(one) - callers(other),
+  )) {
+    for (const old of ownNames(source, shared.files).map((one) =>
+      one.toLowerCase().replace(/:(80|443)$/, ""),
+    )) {
+      const port = old.split(":")[1] ?? "";
+      const site =
+        [frontOf(source) ?? [], sites].flat().find((one) => one.published.includes(port)) ??
+        frontOf(source);
+      if (sites.some(({ moved }) => moved.has(old))) continue;
+      // A homelab's `DOMAIN` is what all its names end with.
+      if (!routed.some((one) => `.${one}`.endsWith(`.${old}`))) site?.moved.set(old, site.name);
+    }
+  }
+  const first = [...reaches].find(([, { port }]) => port)?.[0] ?? [...pods.keys()][0];
+  const isReached = [...reaches].some(
+    ([{ owner }, one]) => one.host ?? one.address ?? owner.network_mode === "host",
+  );
+  if (!isReached) {
+    const fix = "if it has web pages, give its app a `port` and a `host`";
+    first?.main.note("ports", `your network reaches nothing of this project: ${fix}`, "stops");
+  }
+  return { reaches, sites, frontOf };
+}

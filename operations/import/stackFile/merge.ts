@@ -1,0 +1,132 @@
+import { createHash } from "node:crypto";
+import { isDeepStrictEqual } from "node:util";
+import { isFields } from "../compose/shapes";
+import type { Fields } from "../model";
+import { fieldsOf, listOf, textOf } from "../mounts/source";
+import { repositoryOf, withoutEmpty } from "../source";
+
+type Path = readonly string[];
+
+/** A path without `sidecars.<name>`: a sidecar has the keys of an app. */
+const inContainer = (path: Path) => (path[0] === "sidecars" ? path.slice(2) : path).join(" ");
+
+/** The maps and lists whose entries are settings of their own. */
+const isMap = (path: Path) =>
+  /^(|environment|secrets|volumes|files|ports|sysctls|resources|database|patch)$/.test(
+    inContainer(path),
+  );
+const isSet = (path: Path) =>
+  /^(uses|networks|aliases|expose|capabilities)$/.test(inContainer(path));
+
+/** A short checksum of a setting. Those of an entry tell the next import what the owner has changed. */
+export function markOf(path: Path, value: unknown): string {
+  // Neither the order of keys nor quotes are a change.
+  const plain = (_key: string, one: unknown) =>
+    isFields(one) ? Object.entries(one).sort(([a], [b]) => (a < b ? -1 : 1)) : textOf(one) || one;
+  return createHash("sha256")
+    .update(JSON.stringify([path, value], plain))
+    .digest("base64url")
+    .slice(0, 4);
+}
+
+export function marksOf(value: unknown, path: Path = []): string[] {
+  if (isSet(path)) return listOf(value).map((one) => markOf(path, one));
+  if (!isMap(path) || !isFields(value)) return [markOf(path, value)];
+  return Object.entries(value).flatMap(([key, one]) => marksOf(one, [...path, key]));
+}
+
+const isNewer = (image: string, old: string) =>
+  repositoryOf(image) === repositoryOf(old) &&
+  image.localeCompare(old, "en", { numeric: true }) > 0;
+
+/** Keys that open an app. Its owner may have removed them for a reason. */
+const opening = /^(host|path|stripPath|address|lan|privileged|devices|hostNetwork|ports .*)$/;
+
+const isKept = (volume: unknown) => isFields(volume) && !("tmpfs" in volume);
+const isClaim = (volume: unknown) => isFields(volume) && ("size" in volume || "name" in volume);
+
+/**
+ * Brings the changes of the files into an entry, and keeps those of its owner.
+ *
+ * @param marks of what the last import wrote. Without them, whatever is there may be the owner's.
+ * @returns also a line for each setting that is not as the files say, and for each risk to data.
+ */
+export function merged(current: Fields, wanted: Fields, marks: readonly string[] | undefined) {
+  const [kept, risks]: [string[], string[]] = [[], []];
+  const wasWritten = (path: Path, value: unknown) => marks?.includes(markOf(path, value)) === true;
+
+  function takesNew(path: Path, old: unknown, now: unknown): boolean {
+    const key = inContainer(path);
+    if (old === undefined) return marks ? !wasWritten(path, now) : !opening.test(key);
+    // Only an answer moves data, from a volume to an existing folder.
+    if (
+      key.startsWith("volumes ") &&
+      isKept(old) &&
+      !(isClaim(old) && isKept(now) && !isClaim(now))
+    )
+      return false;
+    if (key === "database name") return false;
+    const isUpdate = key === "image" && !wasWritten(path, now) && isNewer(textOf(now), textOf(old));
+    return isUpdate || wasWritten(path, old);
+  }
+
+  function setting(path: Path, old: unknown, now: unknown): unknown {
+    if (isDeepStrictEqual(old, now)) return old;
+    const key = inContainer(path);
+    if (takesNew(path, old, now)) {
+      const isServer = key === "uses" && /^(postgres|mariadb)$/.test(textOf(old ?? now));
+      const isPlace = / (PGDATA|POSTGRES_DB|(MYSQL|MARIADB)_DATABASE)$/.test(key);
+      if (
+        isServer ||
+        (isPlace && (key.endsWith("PGDATA") || (old !== undefined && now !== undefined)))
+      )
+        risks.push(`an empty database, as ${path.join(".")} changes`);
+      return now;
+    }
+    const shown = now === undefined ? "nothing" : JSON.stringify(now).replace(/(?<=^.{80}).+/, "…");
+    kept.push(`${path.join(".")}: the files give ${shown}`);
+    return old;
+  }
+
+  function walk(path: Path, old: unknown, now: unknown): unknown {
+    if (isSet(path)) {
+      const within = (list: unknown, one: unknown) => listOf(list).find((other) => other === one);
+      const all = [...new Set([...listOf(old), ...listOf(now)])];
+      return all.flatMap((one) => setting(path, within(old, one), within(now, one)) ?? []);
+    }
+    if (!isMap(path) || Array.isArray(old)) return setting(path, old, now);
+    const [before, after] = [fieldsOf(old), fieldsOf(now)];
+    const keys = [...new Set([...Object.keys(before), ...Object.keys(after)])];
+    if (inContainer(path) === "volumes") {
+      const added = keys.find(
+        (one) => !(one in before) && isClaim(after[one]) && !wasWritten([...path, one], after[one]),
+      );
+      const left = keys.find(
+        (one) => (!(one in after) || added?.startsWith(`${one}/`)) && isKept(before[one]),
+      );
+      if (added && left) risks.push(`an empty volume at ${added}, while its data is at ${left}`);
+    }
+    const entries = keys.map(
+      (key) => [key, walk([...path, key], before[key], after[key])] as const,
+    );
+    const result = withoutEmpty(Object.fromEntries(entries));
+    if (inContainer(path) !== "" || path.length === 1)
+      return { ...result, ...Object.fromEntries(entries.filter(([, one]) => one === null)) };
+    if (old === undefined && "dump" in result) risks.push(`an empty database in ${path.join(".")}`);
+    // A variable stays where its owner has put it: a plain one would hide the secret.
+    for (const [here, there] of [
+      ["environment", "secrets"],
+      ["secrets", "environment"],
+    ] as const) {
+      const stays = (name: string) =>
+        name in fieldsOf(before[here]) || !(name in fieldsOf(result[there]));
+      if (isFields(result[here]))
+        result[here] = Object.fromEntries(
+          Object.entries(result[here]).filter(([name]) => stays(name)),
+        );
+    }
+    // A sidecar goes as a whole.
+    return "image" in result ? withoutEmpty(result) : undefined;
+  }
+  return { row: fieldsOf(walk([], current, wanted)), kept, risks };
+}

@@ -1,0 +1,137 @@
+import { isMap, isScalar } from "yaml";
+import { serviceNames } from "../../../catalogue/services";
+import { mediaAppNames } from "../../../components/media/mediaApps";
+import { formatAddress, parseRange } from "../../../config/values/addresses";
+import { takenHosts } from "../../../config/apps/rules";
+import { appSecretKeys, databaseName, formerNames } from "../../../config/apps/schema";
+import { parseConfig, readValue } from "../../../config/read/parse";
+import { problemLine } from "../../../config/problems/problems";
+import { releaseSecretKeys } from "../../../config/sections/releases";
+import type { Config } from "../../../config/schema";
+import { projectName, readStackConfig, readStackFile } from "../../lib/stackFile/read";
+import { stackText, stackTextValue } from "../../lib/stackFile/edit";
+import { fieldsOf } from "../mounts/source";
+
+/** A stack before the import. */
+export interface Stack {
+  readonly config: Config;
+  /** Its settings as they are written, without secrets. */
+  readonly values: Readonly<Record<string, unknown>>;
+  /** The keys of its encrypted config. */
+  readonly secretKeys: readonly string[];
+  /** The apps that were imported, by the comment after their `image`. */
+  readonly origins: ReadonlyMap<string, string>;
+  /** The checksums of what the last import wrote, by app. */
+  readonly marks: ReadonlyMap<string, readonly string[]>;
+  /** Its secrets as they are written. */
+  readonly encrypted: ReadonlyMap<string, string>;
+}
+
+export function readStack(stack: string, directory: string): Stack {
+  const config = readStackConfig(stack, directory);
+  const file = readStackFile(stack, {}, directory);
+  const prefix = `${projectName}:`;
+  const own = Object.entries(file.config).filter(([key]) => key.startsWith(prefix));
+  const values = own
+    .filter(([key]) => !file.secretKeys.includes(key))
+    .map(([key, text]) => [key.slice(prefix.length), readValue(text)] as const);
+  const text = stackText(stack, directory);
+  const apps = stackTextValue(text, "apps");
+  const secretKeys = file.secretKeys.map((key) => key.slice(prefix.length));
+  const origins = (isMap(apps) ? apps.items : []).flatMap(({ key, value }) => {
+    const image = isMap(value) ? value.get("image", true) : undefined;
+    const comment = isScalar(image) ? image.comment?.trim() : undefined;
+    const [, origin, marks] = /^(from .*?)(?: \[([\w.-]+)\].*)?$/.exec(comment ?? "") ?? [];
+    return origin ? { origin, app: String(key), marks: marks?.match(/.{4}/g) } : [];
+  });
+  return {
+    config,
+    values: Object.fromEntries(values),
+    secretKeys,
+    origins: new Map(origins.map(({ origin, app }) => [origin, app])),
+    marks: new Map(origins.flatMap(({ app, marks }) => (marks ? [[app, marks]] : []))),
+    encrypted: new Map(
+      secretKeys.map((key) => [key, String(stackTextValue(text, `${key}.secure`))]),
+    ),
+  };
+}
+
+/** The room that settings and secrets take in the one variable in which Pulumi passes them on. */
+const bytesOf = ({ encrypted }: Stack, settings: unknown, keys: readonly string[]): number =>
+  keys.reduce(
+    (sum, key) => sum + key.length + Buffer.byteLength(encrypted.get(key) ?? "", "base64"),
+    Buffer.byteLength(JSON.stringify(JSON.stringify(settings))),
+  );
+
+/**
+ * What an import cannot have. It adds what it takes.
+ *
+ * @param own the apps of earlier imports of the same projects.
+ */
+export function takenIn(stack: Stack, own: ReadonlySet<string>) {
+  const { config, values } = stack;
+  const rows = Object.entries(fieldsOf(values["apps"])).filter(([name]) => !own.has(name));
+  const others = Object.entries(config.apps).filter(([name]) => !own.has(name));
+  const networks = new Map<string, Set<string>>();
+  for (const [name, { networks: joined, aliases }] of others) {
+    for (const one of joined)
+      networks.set(one, new Set([...(networks.get(one) ?? []), name, ...aliases]));
+  }
+  const reserved = ["app", "app-backups", "default-deny", ...serviceNames];
+  return {
+    apps: new Set([
+      ...reserved,
+      ...(config.media.enabled ? mediaAppNames : []),
+      ...Object.keys(config.apps),
+      ...Object.values(config.apps).flatMap(formerNames),
+      ...others.map(([name, row]) => databaseName(name, row)),
+    ]),
+    hosts: new Set(takenHosts({ ...config, apps: Object.fromEntries(others) }).keys()),
+    addresses: new Set(JSON.stringify(config).match(/(?<=")[\d.]+(?=")/g)),
+    networks,
+    /** The `host` for each old name, and the paths that are served there. */
+    routes: new Map<string, { host: string; paths: readonly string[] }>(),
+    bytes: bytesOf(stack, rows, appSecretKeys(Object.fromEntries(rows))),
+    keys: new Set([...appSecretKeys(values["apps"]), ...releaseSecretKeys(values["releases"])]),
+  };
+}
+
+export type Taken = ReturnType<typeof takenIn>;
+
+/** A free address of the pools. From their end, because MetalLB gives away the first ones. */
+export function freeAddress({ network, platform }: Config, taken: ReadonlySet<string>) {
+  const pools = platform.metallb.enabled ? network.pools : [];
+  for (const { first, last } of pools
+    .flatMap((one) => one.addresses)
+    .flatMap((one) => parseRange(one) ?? [])) {
+    for (let number = last; number >= first; number -= 1) {
+      const address = formatAddress(number);
+      if (!taken.has(address) && !/\.(0|255)$/.test(address)) return address;
+    }
+  }
+  return undefined;
+}
+
+/** What these rows would break in the stack file, and the secrets that nothing would use any more. */
+export function effectOf(
+  stack: Stack,
+  rows: Readonly<Record<string, object>>,
+  secrets: ReadonlyMap<string, string> = new Map(),
+) {
+  const { values, secretKeys } = stack;
+  const old = values["apps"];
+  const apps = { ...(typeof old === "object" && old), ...rows };
+  const known = new Set(parseConfig(values).problems.map(problemLine));
+  const problems = parseConfig({ ...values, apps }).problems.map(problemLine);
+  const used = new Set([...appSecretKeys(apps), ...releaseSecretKeys(values["releases"])]);
+  const unused = appSecretKeys(old).filter((key) => !used.has(key) && secretKeys.includes(key));
+  const staying = secretKeys.filter((key) => !secrets.has(key) && !unused.includes(key));
+  const size = Math.ceil(bytesOf(stack, [{ ...values, apps }, ...secrets], staying) / 1024);
+  if (size >= 128) {
+    const fix = "put large files into a volume, or leave out a service with --without";
+    problems.push(
+      `the configuration is too large: it has ${size} KiB, and Pulumi takes 128: ${fix}`,
+    );
+  }
+  return { problems: problems.filter((line) => !known.has(line)), unused };
+}

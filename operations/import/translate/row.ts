@@ -1,0 +1,420 @@
+import type { z } from "zod";
+import { networkNamespace } from "../../../components/ownApps/spec";
+import type { ContainerConfig } from "../../../config/apps/container";
+import { type apps, databaseName, portOf } from "../../../config/apps/schema";
+import { manualPage } from "../../../config/problems/manual";
+import type { Config } from "../../../config/schema";
+import { needsRootForFolder } from "../../../config/apps/serverRules";
+import { serverKinds } from "../../../config/apps/databaseImages";
+import { type Backing, isDatabase, serverKind } from "./backing";
+import type { Image } from "../images";
+import {
+  callsTo,
+  isPrivateAddress,
+  type Mention,
+  namesLan,
+  needs,
+  type Text,
+  textsOf,
+  wordsIn,
+} from "../network/mentions";
+import type { Project, Service } from "../model";
+import type { Storage } from "../mounts/mounts";
+import { isGateway, plainName } from "./names";
+import type { Membership } from "../network/networks";
+import { membersOf, type Pod } from "./pods";
+import { type Ask, expecting, isYes, matching } from "../questions";
+import { callsItself, exposeOf, type Reach, serverPort, vpnPorts } from "../network/reach";
+import { podPatch, rightsOf } from "./rights";
+import {
+  fixedAddresses,
+  hasProxyLabels,
+  isCutOff,
+  networksOf,
+  type Source,
+  withoutEmpty,
+} from "../source";
+import type { Taken } from "../stackFile/read";
+import { contentOf, type TextContext } from "./variables";
+
+/** A row of `bramble:apps` as written in the stack file. */
+export type Row = z.input<typeof apps>[string];
+
+/** Where a container goes. */
+export interface Place {
+  readonly app: string;
+  readonly sidecar?: string;
+  /** Begins the ids of its questions. */
+  readonly id: string;
+  /** What the stack file has there. */
+  readonly before: ContainerConfig | undefined;
+}
+
+/** What the pods of a project share while they are translated. */
+export interface Shared {
+  readonly project: Project;
+  readonly config: Config;
+  readonly ask: Ask;
+  readonly taken: Taken;
+  readonly places: ReadonlyMap<Source, Place>;
+  readonly images: ReadonlyMap<Source, Image>;
+  readonly storages: ReadonlyMap<Service, Storage>;
+  readonly files: readonly Text[];
+  readonly texts: TextContext;
+  readonly mentions: (source: Source) => readonly Mention[];
+  readonly guardOf: (source: Source) => string | undefined;
+  readonly databases: readonly (Backing & { readonly apps: readonly string[] })[];
+  /** The answer to "which host", once there is one: all came from one host. */
+  node?: string | undefined;
+}
+
+/** Asks with the answer that the stack file shows, if it has one, as the default. */
+const recalling =
+  (ask: Ask, before: string | undefined): Ask =>
+  (id, question, fallback, expected) =>
+    ask(id, question, before ?? fallback, expected);
+
+/** The `dump` of a database server whose data Bramble keeps. */
+function dumpOf(source: Source, storage: Storage | undefined) {
+  const { environment, image, note } = source;
+  const kind = serverKind(source);
+  if (
+    /\b(influxdb|clickhouse-server|solr|(elastic|open)search|neo4j|cassandra)([:@]|$)/.test(image)
+  )
+    note("volumes", "its files are copied while it runs, and may not restore: give it a `dump`");
+  if (kind === undefined) return undefined;
+  const passwords = Object.entries(environment).filter(([name]) =>
+    /^(POSTGRES|M\w+_ROOT)_PASSWORD|EMPTY_|AUTH_METHOD/.test(name),
+  );
+  if (passwords[0] && passwords.every(([, value]) => value === "")) {
+    note("environment", `${passwords[0][0]} is empty, so the server does not start`, "stops");
+  }
+  if (source.command?.join().includes("--replSet"))
+    note("command", "after a restore from its dump, run rs.initiate() again");
+  const folder =
+    (kind === "postgres" ? environment["PGDATA"] : undefined) ?? serverKinds[kind].folder;
+  const volume = Object.entries(storage?.volumes ?? {}).findLast(
+    ([path]) => `${folder}/`.startsWith(`${path}/`) || /^\/var\/lib\/postgresql\/\d/.test(path),
+  )?.[1];
+  const isUsual =
+    !/bitnami|linuxserver|timescale|--(datadir|dbpath)(?![= ]\/(data\/db|var\/lib\/mysql))/.test(
+      [source.image, source.command].flat().join(" "),
+    );
+  if (isUsual && volume?.size && !volume.subPath && volume.backup !== false) return kind;
+  const page = manualPage("apps.md#a-database-server-as-an-app");
+  note("volumes", `has no \`dump\`, as its image or ${folder} is unusual: see ${page}`, "stops");
+  return undefined;
+}
+
+const noProbes = { startupProbe: null, livenessProbe: null, readinessProbe: null };
+
+async function containerOf(source: Source, pod: Pod, shared: Shared, probed?: number | null) {
+  const { app = "", sidecar, id = "", before } = shared.places.get(source) ?? {};
+  const { name: image = "", facts } = shared.images.get(source) ?? {};
+  const storage = shared.storages.get(source.service);
+  const isTask = pod.tasks.includes(source);
+  const changed = shared.databases.flatMap(({ callers }) =>
+    Object.entries(callers.get(source) ?? {}),
+  );
+  const owner = sidecar === undefined ? app : `${app}-${plainName(source.name)}`;
+  const content = contentOf(source, owner, Object.fromEntries(changed), shared.texts);
+  const ask = recalling(shared.ask, /^\d.*/.exec(String(before?.user))?.[0]);
+  const rights = await rightsOf(source, id, facts, storage ?? { volumes: {}, devices: [] }, ask);
+  const port = serverPort(source, image) ?? probed;
+  const patch = {
+    ...rights.patch,
+    ...(port === null && !content.keys.health && noProbes),
+    ...(!isTask && content.keys.health && rights.probes),
+    ...withoutEmpty({ env: content.env }),
+    ...(isTask && { restartPolicy: null }),
+  };
+  return {
+    keys: withoutEmpty({
+      image,
+      ...content.keys,
+      health: isTask ? undefined : (content.keys.health ?? (port ? { port } : undefined)),
+      environment: { ...content.keys.environment, ...storage?.environment },
+      volumes: storage?.volumes,
+      dump: isTask ? undefined : dumpOf(source, storage),
+      files: storage?.files,
+      ...rights.keys,
+      ...(needsRootForFolder(image, source.environment["PGDATA"], storage?.volumes ?? {}) && {
+        user: "root",
+      }),
+    }),
+    name: sidecar ?? app,
+    page: content.page,
+    patch: Object.keys(patch).length === 0 ? [] : [{ name: sidecar ?? app, ...patch }],
+    needsNode:
+      storage?.needsNode === true || rights.keys.devices.some((one) => one !== "/dev/net/tun"),
+  };
+}
+
+/** The host of a pod that cannot run on any. */
+async function nodeOf(pod: Pod, app: string, needsNode: boolean, shared: Shared) {
+  const { config, ask, images } = shared;
+  const hosts = config.hosts.filter(({ state }) => state === "present").map(({ name }) => name);
+  const isHost = (one: string) => config.cluster.source === "existing" || hosts.includes(one);
+  const expected = expecting(isHost, `one of ${hosts.join(", ")}`);
+  const before = config.apps[app]?.node;
+  // The stack file does not say what its hosts are.
+  const odd = membersOf(pod).find((one) => {
+    const known = images.get(one)?.facts?.architectures ?? one.platform?.split("/") ?? ["arm64"];
+    return !known.some((name) => /^(arm64|aarch64)$/.test(name));
+  });
+  if (odd !== undefined) {
+    const question = `${odd.image} is not for arm64, so not for a Raspberry Pi. Which host can run it?`;
+    return ask(`${app}.node`, question, before, expected);
+  }
+  if (!needsNode) return undefined;
+  const question = `Which host has the devices, folders or network that ${app} uses?`;
+  const usual = before ?? shared.node ?? (hosts.length === 1 ? hosts[0] : undefined);
+  shared.node = await ask(`${app}.node`, question, usual, expected);
+  return shared.node;
+}
+
+/** Images that are made to call machines at home, which they are told of only later. */
+const callsDevices =
+  /frigate|home-?assistant|uptime-kuma|syncthing|wg-easy|pihole|adguardhome|esphome|node-red|librenms|zabbix|homebridge|guacd|jellystat|tautulli|seerr|arr:|homepage/;
+
+/** What a pod may call outside of the cluster. */
+async function egressOf(
+  pod: Pod,
+  app: string,
+  isServed: boolean,
+  { project, files, ask, config }: Shared,
+) {
+  const { owner, isBehindVpn } = pod;
+  const textsIn = (one: Source) => [
+    ...textsOf(one),
+    ...files.filter(({ source }) => source === one),
+  ];
+  if (isCutOff(owner, project)) return { internet: false };
+  if (owner.network_mode === "host") return { hostNetwork: true };
+  if (isBehindVpn) {
+    const texts = textsIn(owner).map(({ name, value, kind }) =>
+      kind === "file" ? value : `${name}=${value}`,
+    );
+    const { internet } = config.apps[app] ?? {};
+    const before = Array.isArray(internet) ? internet.join() : undefined;
+    return { internet: await vpnPorts(pod, app, texts, recalling(ask, before)) };
+  }
+  const lan = membersOf(pod).some(
+    (one) =>
+      callsDevices.test(one.image) ||
+      one.cap_add.some((name) => name.endsWith("NET_RAW")) ||
+      textsIn(one).some(namesLan) ||
+      [...one.dns, ...one.extra_hosts.flatMap((entry) => entry.split(/[=:]/))].some(
+        isPrivateAddress,
+      ),
+  );
+  // People tell an app of such machines in its web pages, where no file shows it.
+  const question = `Does ${app} call machines in your network, such as a NAS, a media server or a camera?`;
+  return {
+    lan:
+      lan ||
+      (isServed && (await isYes(ask, `${app}.lan`, question, config.apps[app]?.lan ?? false))) ||
+      undefined,
+  };
+}
+
+function databasesOf(app: string, { databases, config }: Shared) {
+  const used = databases.filter(({ apps: users }) => users.includes(app));
+  const { apps: all = [], kind: server = "" } = used[0] ?? {};
+  const first = all.find((one) => config.apps[one]?.uses.includes(server)) ?? all[0] ?? app;
+  const old = config.apps[first];
+  const name = old ? databaseName(first, old) : first;
+  return {
+    uses: used.map(({ kind }) => kind),
+    database: withoutEmpty({
+      name: all.length === 0 || (all.length === 1 && name === app) ? undefined : name,
+      extensions: used.flatMap(({ extensions }) => extensions),
+    }),
+  };
+}
+
+function replicasOf({ deploy, scale, note }: Source, row: Row): number | undefined {
+  const replicas = Number(deploy.replicas ?? scale ?? 1);
+  const isBound =
+    row.hostNetwork === true ||
+    /"(size|name|writable)":/.test(JSON.stringify([row.volumes, row.files, row.sidecars]));
+  if (replicas > 1 && isBound) {
+    note("deploy", `has one replica: for ${replicas}, set \`replicas\` and \`shared\` volumes`);
+  }
+  return replicas > 1 && !isBound ? replicas : undefined;
+}
+
+/** Tells of what only Docker's network has. */
+function noteOldNetwork(pod: Pod, row: Row, { files, places }: Shared): void {
+  for (const text of membersOf(pod).flatMap(textsOf)) {
+    for (const { word, port } of wordsIn(text)) {
+      const other = [...places].find(
+        ([one]) =>
+          !membersOf(pod).includes(one) &&
+          one.ports.some(({ published }) => published === String(port)),
+      );
+      const isHost =
+        isPrivateAddress(word) ||
+        (row.hostNetwork === true && /^(localhost|127\.0\.0\.1)$/.test(word));
+      const what = `${text.name || "its command"} may lead to the old host: give it the new address of ${other?.[1].app ?? ""}`;
+      if (other && isHost) text.source.note("environment", what, "stops");
+    }
+  }
+  const gone = ["172.17.0.1", "127.0.0.11", ...[...places.keys()].flatMap(fixedAddresses)];
+  for (const { source, name, value } of [...membersOf(pod).flatMap(textsOf), ...files]) {
+    const word = value
+      .match(/host\.(docker|containers)\.internal|(\d+\.){3}\d+/g)
+      ?.find((one) => one.startsWith("host") || gone.includes(one));
+    const fix =
+      word === "127.0.0.11"
+        ? "remove that resolver, and name other apps without variables"
+        : "name the app instead, or the host by its address with `lan: true`";
+    const what = `${name || "its command"} has ${word ?? ""}, which is gone`;
+    if (word) source.note("environment", `${what}: ${fix}`, "stops");
+  }
+  if (row.hostNetwork === true)
+    pod.owner.note("network_mode", "it reaches other apps only at their `host` or `address`");
+}
+
+/**
+ * A VPN's firewall trusts the container's own subnet. Under Docker all callers were in that; here they
+ * are on other hosts too.
+ */
+function vpnVariables({ owner }: Pod, { port, ports = {} }: Partial<Row>, { config }: Shared) {
+  if (!owner.image.includes("gluetun")) {
+    owner.note("image", "if it has a firewall, let that admit the cluster's pods");
+    return {};
+  }
+  const own = [port ?? [], Object.values(ports).map((one) => portOf(one).number)].flat();
+  const { clusterCidr, serviceCidr } = config.k3s;
+  const wanted = {
+    FIREWALL_INPUT_PORTS: own.map(String),
+    FIREWALL_OUTBOUND_SUBNETS: config.cluster.source === "k3s" ? [clusterCidr, serviceCidr] : [],
+  };
+  return Object.fromEntries(
+    Object.entries(wanted).flatMap(([name, more]) => {
+      const all = new Set([...(owner.environment[name] ?? "").split(","), ...more].filter(Boolean));
+      return all.size === 0 ? [] : [[name, [...all].join()]];
+    }),
+  );
+}
+
+/** `expose`. An image may have a callee's name built in, and look it up only once, as nginx does. */
+async function exposedBy(
+  pod: Pod,
+  app: string,
+  network: string,
+  listening: readonly (number | string)[],
+  { mentions, places, files, ask, config }: Shared,
+) {
+  const { main } = pod;
+  const found = membersOf(pod).flatMap(mentions);
+  if (callsItself(pod, found)) return [];
+  const known = exposeOf(pod, found, listening);
+  const isServer = (one: Source) =>
+    isDatabase(one) || serverPort({ ...one, command: undefined }, `${one.image}:`) !== undefined;
+  if (isServer(main)) return known;
+  const fronts = [...places.keys()].filter(
+    (one) =>
+      !membersOf(pod).includes(one) &&
+      (one.ports.length > 0 || hasProxyLabels(one)) &&
+      !isServer(one) &&
+      networksOf(one).some((key) => networksOf(pod.owner).includes(key)),
+  );
+  // A proxy without files has its settings in its image.
+  const proxy = fronts
+    .filter((one) => isGateway(one.name) || [one.image, one.command].join().includes("nginx"))
+    .find((one) => !files.some(({ source }) => source === one));
+  const resolver = `with nginx's \`resolver\`, give it the name ${app}.${networkNamespace(network)}.svc.cluster.local`;
+  if (known.length > 0 || callsTo(membersOf(pod), mentions).length > 0) {
+    if (proxy && needs(proxy, main, mentions)) proxy.note("image", resolver);
+    return known;
+  }
+  const caller = fronts.find((one) => main.name in one.depends_on && one.image !== main.image);
+  const usual = config.apps[app]?.expose ?? listening.map((one) => String(one).replace("/tcp", ""));
+  const question = `At which ports does ${caller?.name ?? ""} call ${main.name}?`;
+  const list = matching(
+    /^(unknown|\d+(\/udp)?(,\d+(\/udp)?)*)$/,
+    "a list such as 80,5000, or unknown",
+  );
+  const answer = caller && (await ask(`${app}.expose`, question, usual.join() || "unknown", list));
+  if (answer && answer !== "unknown") return answer.split(",").map((one) => Number(one) || one);
+  const { name } = caller ?? proxy ?? {};
+  const fix = `${resolver}; if it looks only once, list the ports in \`expose\``;
+  if (name) main.note("networks", `${name} may not find it: ${fix}`, "stops");
+  return [];
+}
+
+/**
+ * Without a health check, the first port gets the probes. A port that is published beside the one
+ * that the project calls may belong to a feature that is off.
+ *
+ * @returns the port to probe instead, or `null` for none.
+ */
+function probedPort(pod: Pod, { port, ports }: Reach, { mentions, places }: Shared) {
+  const [first] = Object.values(ports).filter((one) => !String(one).endsWith("/udp"));
+  const usual = port ?? (first && Number(portOf(first).number));
+  const calls = callsTo(membersOf(pod), mentions);
+  if (!usual || calls.some((one) => one.port === usual)) return undefined;
+  const web = calls.find((one) => one.port && one.text.value.endsWith("http://", one.index));
+  const isNeeded =
+    calls.length > 0 || [...places.keys()].some((one) => pod.main.name in one.depends_on);
+  return web?.port ?? (isNeeded && port === undefined ? null : undefined);
+}
+
+/** Translates a pod to its row. */
+export async function rowOf(
+  pod: Pod,
+  app: string,
+  membership: Membership | undefined,
+  { called, ...reach }: Reach & { readonly called: readonly string[] },
+  shared: Shared,
+): Promise<Row> {
+  const { main, owner } = pod;
+  const members = membersOf(pod);
+  const own = await containerOf(main, pod, shared, probedPort(pod, reach, shared));
+  const sidecars = [];
+  for (const one of pod.sidecars) sidecars.push(await containerOf(one, pod, shared));
+  const { image, health, ...keys } = own.keys;
+  const { facts } = shared.images.get(main) ?? {};
+  const vpn = pod.isBehindVpn ? sidecars[pod.sidecars.indexOf(owner)] : undefined;
+  if (vpn !== undefined) {
+    const environment = { ...vpn.keys.environment, ...vpnVariables(pod, reach, shared) };
+    vpn.keys = withoutEmpty({ ...vpn.keys, environment });
+  }
+  const isHostNetwork = owner.network_mode === "host";
+  const sysctls = Object.fromEntries(members.flatMap((one) => Object.entries(one.sysctls)));
+  if (isHostNetwork && Object.keys(sysctls).length > 0) {
+    owner.note("sysctls", "are not carried over, as they would change the host: set them there");
+  }
+  const databases = databasesOf(app, shared);
+  const [network] = membership?.networks ?? [];
+  const listening = [serverPort(main, image) ?? [], facts?.ports ?? []].flat();
+  const needsNode = isHostNetwork || [own, ...sidecars].some((one) => one.needsNode);
+  const egress = await egressOf(pod, app, reach.host !== undefined, shared);
+  const { cluster, k3s } = shared.config;
+  // Kubernetes has `hostnameOverride` since 1.35, but not for a pod in its host's network.
+  const keepsDots =
+    cluster.source === "k3s" && Number(k3s.version.split(".")[1]) >= 35 && !isHostNetwork;
+  const row = withoutEmpty({
+    image,
+    ...reach,
+    health: own.page && own.page.port === reach.port ? own.page.path : health,
+    ...keys,
+    ...databases,
+    uses: [...databases.uses, ...("lan" in egress ? called : [])],
+    ...membership,
+    expose: network === undefined ? [] : await exposedBy(pod, app, network, listening, shared),
+    ...egress,
+    node: await nodeOf(pod, app, needsNode, shared),
+    sysctls: isHostNetwork ? {} : sysctls,
+    sidecars: Object.fromEntries(sidecars.map((one) => [one.name, one.keys])),
+    patch: withoutEmpty({
+      ...podPatch(owner, members, Boolean(network ?? databases.uses[0]), keepsDots),
+      containers: own.patch,
+      initContainers: sidecars.flatMap((one) => one.patch),
+    }),
+  });
+  noteOldNetwork(pod, row, shared);
+  return withoutEmpty({ ...row, replicas: replicasOf(main, row) });
+}

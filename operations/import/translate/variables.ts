@@ -1,0 +1,108 @@
+import { shellQuote } from "../../../components/remote/render";
+import { variableName } from "../../../config/values/fields";
+import { survivesPulumi } from "../../../config/read/goYaml";
+import { optionsOf, withHosts } from "../network/mentions";
+import { holdsSecret, inventedKey, isOwnKey, isSecret } from "../secrets/detect";
+import type { Source } from "../source";
+
+/** What the containers of a project share while their texts are translated. */
+export interface TextContext {
+  /** New names for those that DNS cannot carry. */
+  readonly hosts: ReadonlyMap<string, string>;
+  /** Secrets that must not appear in anything else. */
+  readonly hidden: readonly string[];
+  /** Returns the config key for a value; without one, for a secret that the user has to give. */
+  readonly encrypt: (owner: string, name: string, value: string | undefined) => string;
+}
+
+/** Kubernetes reads `$$` as `$` and `$(NAME)` as a variable. Only references stay variables. */
+const escaped = (text: string): string =>
+  text.replaceAll(/\$(?=[$(\0])/g, "$$$$").replaceAll(/\0(\w+)\0/g, "$$($1)");
+
+/** A check that only fetches a page of its own container. */
+const fetched =
+  /^(?:curl|wget)(?: -(?:[fsSLq]+|-(?:fail|silent|spider|quiet|no-verbose)|-(?:max-time|tries|timeout)[ =]\d+))* http:\/\/(?:localhost|127\.0\.0\.1)(?::(\d+))?(\/[\w./-]*)?(?: \|\| exit 1)?$/;
+
+/** The page that a container's health check fetches, if it does nothing else. */
+export function pageOf({ healthcheck }: Source) {
+  const line = healthcheck?.disable === false ? healthcheck.test.slice(1).join(" ") : "";
+  const [isPage, port = "80", path = "/"] = fetched.exec(line) ?? [];
+  return isPage ? { port: Number(port), path } : undefined;
+}
+
+/**
+ * The variables, command and health check of a container.
+ *
+ * @param changed the variables that lead to Bramble's databases now.
+ */
+export function contentOf(
+  source: Source,
+  owner: string,
+  changed: Readonly<Record<string, string | undefined>>,
+  { hosts, hidden, encrypt }: TextContext,
+) {
+  // Only as a secret does Pulumi pass on every text as it is.
+  const mustHide = (name: string, value: string) =>
+    isSecret(name, value, hidden) || !survivesPulumi(value);
+  const environment: Record<string, string> = {};
+  const secrets: Record<string, string> = {};
+  /** Variables whose names only a patch can have. */
+  const env: { name: string; value: string }[] = [];
+  for (const [name, old] of Object.entries(source.environment)) {
+    const value =
+      name in changed ? changed[name] : withHosts({ kind: "variable", name, value: old }, hosts);
+    if (value === undefined) continue;
+    if (value === "" && isOwnKey(name, source.image))
+      source.note("environment", `${name} is empty: set it; ${inventedKey}`, "stops");
+    const isPlain = name in changed || value.trim() === "" || !mustHide(name, value);
+    if (variableName.safeParse(name).success) {
+      if (isPlain) environment[name] = escaped(value);
+      else secrets[name] = encrypt(owner, name, value);
+    } else {
+      const stored = `SECRET_${name.replaceAll(/\W/g, "_")}`;
+      if (!isPlain) secrets[stored] = encrypt(owner, name, value);
+      env.push({ name, value: isPlain ? escaped(value) : `$(${stored})` });
+    }
+  }
+  for (const [name, secret] of Object.entries(source["x-secret-environment"])) {
+    secrets[name] = encrypt(owner, secret, undefined);
+  }
+  const hide = (wanted: string, value: string): string => {
+    let name = wanted.toUpperCase().replaceAll(/\W/g, "_");
+    while (name in secrets || name in source.environment) name += "_";
+    secrets[name] = encrypt(owner, name, value);
+    return name;
+  };
+  const concealed = (words: readonly string[]): string[] =>
+    optionsOf(words).map(({ start, name, value: old }, index) => {
+      const value = withHosts({ kind: "argument", name, value: old }, hosts);
+      // `-a <password>` is a secret only after `redis-cli`.
+      const line = (end: number) => words.slice(0, end).join(" ");
+      const turnsSecret = holdsSecret(line(index + 1)) && !holdsSecret(line(index));
+      if (value.trim() === "" || !(mustHide(name, value) || turnsSecret)) {
+        return escaped(start + value);
+      }
+      return `${start}$(${hide(`ARGUMENT_${name || index}`, value)})`;
+    });
+  const [command, args] = [concealed(source.entrypoint ?? []), concealed(source.command ?? [])];
+
+  const { test = [], disable = false } = source.healthcheck ?? {};
+  const [form, ...given] = disable ? [] : test;
+  function health() {
+    const words = given.map((value) => withHosts({ kind: "health", name: "", value }, hosts));
+    const line = words.join(" ");
+    if (line === "" || form === "NONE") return undefined;
+    const isShell = form === "CMD-SHELL";
+    if (holdsSecret(line, hidden)) {
+      // Kubernetes puts no secrets into the command of a probe.
+      const script = hide("HEALTH_COMMAND", isShell ? line : words.map(shellQuote).join(" "));
+      return { command: ["/bin/sh", "-c", `eval "$${script}"`] };
+    }
+    return { command: (isShell ? ["/bin/sh", "-c", line] : words).map(escaped) };
+  }
+  // An empty entrypoint takes away that of the image.
+  const start = source.entrypoint?.length === 0 ? { command: args } : { command, args };
+  const found = pageOf(source);
+  const page = found && !holdsSecret(found.path, hidden) ? found : undefined;
+  return { keys: { ...start, health: health(), environment, secrets }, env, page };
+}

@@ -1,0 +1,268 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { z } from "zod";
+import type { core } from "@pulumi/kubernetes/types/output";
+import {
+  conditionOf,
+  isTrue,
+  ofKind,
+  qualifiedName,
+  readiness,
+  type StoredObject,
+} from "../../../components/cluster/objects";
+import type { HostConfig } from "../../../config/schema";
+import { whyNotDeployed } from "../pulumi/deployment";
+import { getObjects, withKubectl } from "../kubectl/kubectl";
+import { noClusterError, type SeenHosts } from "../kubectl/noCluster";
+import { siteKey } from "../../../config/rules/sites";
+import { askHost, failureOf, type HostAccess, presentHosts } from "../ssh/run";
+import { type HostFacts, member, parseFacts, releaseRevision } from "./facts";
+
+/** An inspected host, or the reason why the inspection failed. */
+export interface InspectedHost {
+  readonly host: HostConfig;
+  readonly facts?: HostFacts;
+  /** Set if there are no facts: one line with the problem and the fix. */
+  readonly problem?: string;
+  /** Start and end of the request by the clock of this machine, in epoch seconds. */
+  readonly asked: number;
+  readonly answered: number;
+}
+
+/** A node of the cluster. */
+export interface ClusterNode {
+  readonly name: string;
+  readonly role: "server" | "agent";
+  readonly version: string;
+  readonly ready: boolean;
+  /** Whether it is a voting etcd member; undefined if unknown. */
+  readonly voter: boolean | undefined;
+  readonly cordoned: boolean;
+  /** Time at which Bramble cordoned the node. */
+  readonly maintenance: string | undefined;
+  /** Set if it is at another site than the servers. */
+  readonly isAway?: true;
+}
+
+/** A Deployment, StatefulSet or DaemonSet and its pods. */
+export interface ReplicaCount {
+  /** `<kind> <namespace>/<name>`. */
+  readonly name: string;
+  readonly ready: number;
+  readonly wanted: number;
+}
+
+/** The hosts, and the cluster as seen by the server with the most complete view. */
+export interface Inspection {
+  readonly hosts: readonly InspectedHost[];
+  /** etcd members. */
+  readonly members: readonly z.output<typeof member>[];
+  /** Undefined if no API server answers. */
+  readonly objects: readonly StoredObject[] | undefined;
+  readonly nodes: readonly ClusterNode[];
+  /** Events for pods that could not be created. */
+  readonly failedCreations: readonly StoredObject<core.v1.Event>[];
+  readonly releases: readonly z.output<typeof releaseRevision>[];
+}
+
+export function nodesOf(objects?: readonly StoredObject[]): ClusterNode[] {
+  return ofKind(objects, "Node").map((node) => {
+    const { name, labels = {}, annotations = {} } = node.metadata;
+    return {
+      name,
+      role: "node-role.kubernetes.io/control-plane" in labels ? "server" : "agent",
+      version: node.status?.nodeInfo?.kubeletVersion ?? "",
+      ready: isTrue(node, "Ready"),
+      voter: conditionOf(node, "EtcdIsVoter") && isTrue(node, "EtcdIsVoter"),
+      cordoned: node.spec?.unschedulable ?? false,
+      maintenance: annotations["bramble.dev/maintenance"],
+      ...(siteKey in labels && { isAway: true as const }),
+    };
+  });
+}
+
+export function replicaCountsOf(objects?: readonly StoredObject[]): ReplicaCount[] {
+  return ofKind(objects, "Deployment", "StatefulSet", "DaemonSet").map((one) => ({
+    name: `${one.kind} ${qualifiedName(one)}`,
+    ...readiness(one),
+  }));
+}
+
+/**
+ * Combines the facts of all hosts. Cluster data comes from a server whose API answers and that sees
+ * the most etcd members.
+ */
+export function inspectionOf(hosts: readonly InspectedHost[]): Inspection {
+  const rank = ({ facts }: InspectedHost) =>
+    (facts?.objects ? 1000 : 0) +
+    (facts?.etcd?.members.filter(({ healthy }) => healthy).length ?? -1);
+  const [best] = [...hosts].sort((left, right) => rank(right) - rank(left));
+  const objects = best?.facts?.objects ?? undefined;
+  const first = <T>(read: (facts: HostFacts) => readonly T[] | null | undefined): readonly T[] =>
+    hosts.map(({ facts }) => facts && read(facts)).find((found) => found) ?? [];
+  return {
+    hosts,
+    objects,
+    members: best?.facts?.etcd?.members ?? [],
+    nodes: nodesOf(objects),
+    failedCreations: ofKind(
+      first((facts) => facts.failedCreations),
+      "Event",
+    ),
+    releases: first((facts) => facts.releases),
+  };
+}
+
+/**
+ * Inspects a cluster that Bramble did not create: with kubectl, because it has no hosts to ask.
+ *
+ * @param kinds resource types to list, in kubectl syntax: `nodes,pods`.
+ */
+export function inspectExisting(
+  { stack, config }: HostAccess,
+  directory: string,
+  kinds: string,
+): Promise<Inspection> {
+  return withKubectl(stack, config, directory, async (kubectl) => {
+    const all = "--all-namespaces";
+    const [objects, events] = await Promise.all([
+      getObjects(kubectl, kinds, all),
+      getObjects(kubectl, "events", "--field-selector", "reason=FailedCreate", all),
+    ]);
+    // Without the content of the Secrets.
+    const metadata = "jsonpath={range .items[*]}{.metadata}{'\\n'}{end}";
+    const secrets = await kubectl([
+      "get",
+      "secrets",
+      all,
+      "--selector",
+      "owner=helm",
+      "--output",
+      metadata,
+    ]);
+    const releases = secrets
+      .split("\n")
+      .filter((line) => line !== "")
+      .map((line) => {
+        const { creationTimestamp, ...rest } = JSON.parse(line) as Record<string, unknown>;
+        return releaseRevision.parse({ ...rest, created: creationTimestamp });
+      });
+    const [nodes, failedCreations] = [nodesOf(objects), ofKind(events, "Event")];
+    return { hosts: [], members: [], objects, nodes, failedCreations, releases };
+  });
+}
+
+/** What to inspect. */
+export interface Questions {
+  /** Default: all present hosts. */
+  readonly hosts?: readonly HostConfig[];
+  /**
+   * Resource types to list on servers, in kubectl syntax: `nodes,pods`. Default: none, which also
+   * skips etcd.
+   */
+  readonly objects?: string;
+  /** Also inspect disks, memory, certificates and other system data. */
+  readonly system?: boolean;
+  /** Returns the check lines for a host; see inspect.sh. */
+  readonly checks?: (host: HostConfig) => string;
+}
+
+const script = "inspect.sh";
+
+/**
+ * Inspects all hosts in parallel, in one SSH session each. Read-only. An unreachable host is
+ * reported in the result and does not throw.
+ */
+export async function inspect(access: HostAccess, questions: Questions): Promise<Inspection> {
+  const { hosts = presentHosts(access.config), objects, system = false, checks } = questions;
+  const { virtualIp } = access.config.k3s;
+  const scripts = {
+    ...access.scripts,
+    [script]: readFileSync(join(__dirname, script), "utf8"),
+  };
+  const args = [
+    ...(objects === undefined ? [] : ["--objects", objects]),
+    ...(system ? ["--system", "yes"] : []),
+    ...(system && virtualIp !== undefined ? ["--virtual-ip", virtualIp] : []),
+  ];
+  const inspectHost = async (host: HostConfig): Promise<InspectedHost> => {
+    const asked = Date.now() / 1000;
+    const call = { host, script, args, input: checks?.(host) ?? "" };
+    const answer = await askHost(
+      { ...access, scripts },
+      { ...call, timeoutSeconds: checks ? 600 : 120 },
+    );
+    const answered = Date.now() / 1000;
+    const common = { host, asked, answered };
+    const facts = parseFacts(answer.stdout);
+    if (facts !== undefined) return { ...common, facts };
+    if (answer.unreachable !== undefined) return { ...common, problem: answer.unreachable };
+    const detail = failureOf({ ...answer, stdout: "" }).replace(`${host.name}: `, "");
+    return { ...common, problem: `${host.name} could not be inspected: ${detail}` };
+  };
+  return inspectionOf(await Promise.all(hosts.map(inspectHost)));
+}
+
+/** What inspected hosts tell of why there is no cluster. */
+export function seenHosts(hosts: readonly InspectedHost[]): SeenHosts {
+  return {
+    states: hosts.flatMap(({ host, facts }) => {
+      if (facts === undefined) return [];
+      const role = facts.service === null ? "none" : host.role;
+      return { host, role, active: facts.service?.state === "active" };
+    }),
+    lost: hosts.flatMap(({ host, problem }) => (problem ? { host, reason: problem } : [])),
+  };
+}
+
+/** Like {@link inspect}, for a command that needs the cluster. @throws Error if no API answers. */
+export async function inspectRunning(access: HostAccess, kinds: string): Promise<Inspection> {
+  const inspection = await inspect(access, { objects: kinds });
+  if (inspection.objects !== undefined) return inspection;
+  throw await noClusterError(access, seenHosts(inspection.hosts));
+}
+
+/**
+ * Why nothing of a stack is in a cluster that Bramble did not create; undefined if something is.
+ * Such a cluster answers, and may be healthy, before the first `pulumi up`.
+ */
+export async function whyAbsent(stack: string, directory: string, { objects = [] }: Inspection) {
+  const isOurs = ({ metadata }: StoredObject) =>
+    metadata.labels?.["app.kubernetes.io/managed-by"] === "pulumi";
+  // Whoever has a kubeconfig may look at the cluster without Pulumi.
+  return objects.some(isOurs) ? undefined : whyNotDeployed(stack, directory).catch(() => undefined);
+}
+
+/** Reasons why the cluster might not survive a restart, one line each; empty if it is healthy. */
+export function clusterProblems({ hosts, objects, members, nodes }: Inspection): string[] {
+  return [
+    ...hosts.flatMap(({ problem }) => problem ?? []),
+    ...(objects === undefined ? ["no server's API answers: run bramble doctor"] : []),
+    ...members.flatMap(({ name, voter, healthy }) => {
+      if (voter && healthy) return [];
+      return [`${name} ${voter ? "is not healthy in etcd" : "does not vote in etcd yet"}`];
+    }),
+    ...nodes
+      .filter(({ ready, isAway }) => !ready && !isAway)
+      .map(({ name }) => `${name} is not Ready: see kubectl describe node ${name}`),
+  ];
+}
+
+/** The number of etcd voters needed for quorum. */
+export function majorityOf(voters: number): number {
+  return Math.floor(voters / 2) + 1;
+}
+
+const encoded = (text: string): string => Buffer.from(text, "utf8").toString("base64");
+
+/**
+ * Builds a check for {@link Questions} that runs a script of the bundle.
+ *
+ * @param command command line such as `k3s.sh check --role server`.
+ * @param input standard input. Default: the cluster ID of the host.
+ */
+export const runCheck = (command: string, input?: string): string =>
+  `run ${input === undefined ? "own" : `=${encoded(input)}`} ${encoded(command)}\n`;
+
+/** Builds a check that a secret file exists. `command` is the command line that writes the file. */
+export const secretCheck = (command: string): string => `secret ${encoded(command)}\n`;

@@ -1,0 +1,117 @@
+import type { Pod } from "../../../components/backup/restorer/objects.ts";
+import {
+  awaitJob as awaitEnd,
+  type Job,
+  notStarting,
+  troubleWith,
+} from "../../../components/cluster/jobs";
+import { apiThrough } from "../../../components/cluster/kubectl";
+import { isTrue } from "../../../components/cluster/objects";
+import { patience } from "../../../components/cluster/rollout/pods";
+import { type Clock, realClock, waitUntil } from "../../../components/cluster/waiting";
+import { getObjects, type Kubectl } from "./kubectl";
+
+/** Returns the logs of a job's containers, as far as they are available. */
+async function saidBy(kubectl: Kubectl, namespace: string, job: string): Promise<string> {
+  // A container that never started has no logs. Still return the logs of the containers before it.
+  const which = ["--all-containers", "--ignore-errors", "--tail", "40"];
+  const args = ["logs", `job/${job}`, "--namespace", namespace, ...which];
+  return kubectl(args).catch(() => "");
+}
+
+/**
+ * Waits for a job to finish.
+ *
+ * @param isEnough whether to stop waiting earlier.
+ * @returns its logs.
+ * @throws Error with its logs if it fails or times out, or with the reason why it cannot end.
+ */
+export async function awaitJob(
+  kubectl: Kubectl,
+  namespace: string,
+  name: string,
+  seconds: number,
+  isEnough?: (job: Job) => boolean,
+  clock = realClock,
+): Promise<string> {
+  const watch = { api: apiThrough(kubectl), clock, tell: console.error };
+  const { state, problem } = await awaitEnd(watch, { namespace, name, seconds, isEnough });
+  if (state === "idle") throw new Error(`job ${name} ${problem}`);
+  const said = await saidBy(kubectl, namespace, name);
+  if (state === "complete") return said;
+  const more = `see kubectl describe job/${name} --namespace ${namespace}`;
+  throw new Error(`job ${name} ${problem}: ${said.trim() === "" ? more : said.trim()}`);
+}
+
+/**
+ * Waits until the containers of a command's own pod are ready.
+ *
+ * @param selector kubectl's option that selects the pod.
+ * @throws Error with the reason why it does not start, or if the signal ends the wait.
+ */
+export async function awaitPod(
+  kubectl: Kubectl,
+  namespace: string,
+  selector: string,
+  { signal, clock }: { readonly signal?: AbortSignal; readonly clock?: Clock } = {},
+): Promise<void> {
+  const slow = {
+    line: `it was not ready within ${patience.slow / 60} minutes`,
+    patience: patience.slow,
+  };
+  const look = async () => {
+    if (signal?.aborted) return [];
+    const [pod] = await getObjects<Pod>(kubectl, "pods", "--namespace", namespace, selector);
+    if (pod === undefined)
+      return [{ line: `no pod matches ${selector}`, patience: patience.settling }];
+    if (isTrue(pod, "ContainersReady")) return [];
+    const trouble = await troubleWith(apiThrough(kubectl), pod);
+    const failed = { line: trouble?.line ?? "it has failed", patience: 0 };
+    const waits = pod.status.phase === "Failed" ? [failed] : [trouble ?? slow, slow];
+    return waits.map((wait) => notStarting(wait, `pod ${pod.metadata.name} `));
+  };
+  const [late] = await waitUntil("the state of the pod", look, clock);
+  if (signal?.aborted) throw new Error("stopped");
+  if (late) throw new Error(late.line);
+}
+
+/** Returns a unique job name. */
+export function freshName(base: string, now: Date = new Date()): string {
+  const stamp = now
+    .toISOString()
+    .replaceAll(/[^0-9]/g, "")
+    .slice(2, 14);
+  return `${base}-${stamp}`;
+}
+
+/** Runs a CronJob immediately and waits for the job to finish. */
+export async function runNow(
+  kubectl: Kubectl,
+  namespace: string,
+  cronJob: string,
+  timeoutSeconds: number,
+  clock?: Clock,
+): Promise<string> {
+  const name = freshName(cronJob);
+  const from = `--from=cronjob/${cronJob}`;
+  await kubectl(["create", "job", name, from, "--namespace", namespace]);
+  return awaitJob(kubectl, namespace, name, timeoutSeconds, undefined, clock);
+}
+
+/**
+ * Creates a job for as long as `work` takes. Left behind, its completed pod would block the deletion
+ * of its PersistentVolumeClaims.
+ */
+export async function withJob<T>(
+  kubectl: Kubectl,
+  job: { readonly metadata: { readonly name: string; readonly namespace: string } },
+  work: () => Promise<T>,
+): Promise<T> {
+  const { name, namespace } = job.metadata;
+  await kubectl(["create", "--filename", "-"], JSON.stringify(job));
+  try {
+    return await work();
+  } finally {
+    await kubectl(["delete", "job", name, "--namespace", namespace]);
+  }
+}

@@ -1,0 +1,191 @@
+import { randomUUID } from "node:crypto";
+import { PassThrough } from "node:stream";
+import {
+  clusterOptions,
+  type Kubectl,
+  kubectlWith,
+  withKubeconfigFile,
+} from "../../../components/cluster/kubectl";
+import type { StoredObject } from "../../../components/cluster/objects";
+import { isExpired, newerKubeconfig } from "../../../components/k3s/kubeconfig";
+import { run } from "../../../components/shared/run";
+import { localPath } from "../../../config/rules/localFiles";
+import type { Config } from "../../../config/schema";
+import { lookAtHosts } from "../../cluster/restore/hosts";
+import { readProviderKubeconfig, readConfigSecret, readSecretOutput } from "../../secrets/read";
+import { missingStack, NoCluster, requireDeployed } from "../pulumi/deployment";
+import { whyNoCluster } from "./noCluster";
+import { askHost, type HostAccess, presentHosts } from "../ssh/run";
+import { readStackConfig } from "../stackFile/read";
+
+export { clusterOptions, type Kubectl, kubectlWith, type StoredObject };
+
+/**
+ * Returns the long output of a command in a pod with a shell. When a command ends, `kubectl exec`
+ * can lose the output that is still on its way, even with exit code 0 (kubernetes/kubernetes#60140).
+ * So the shell marks the end, and stays until that mark has arrived.
+ *
+ * @param pod the pod and its options, as `kubectl exec` takes them.
+ */
+export async function wholeOutput(
+  kubectl: Kubectl,
+  pod: readonly string[],
+  command: readonly string[],
+): Promise<string> {
+  const mark = randomUUID();
+  const shell = ["sh", "-c", '"$@" && printf %s "$0" && cat >/dev/null', mark];
+  const input = new PassThrough();
+  let end = "";
+  const onOutput = (part: string) => {
+    end = (end + part).slice(-mark.length);
+    if (end === mark) input.end();
+  };
+  const args = ["exec", "--stdin", ...pod, "--", ...shell, ...command];
+  const text = await kubectl(args, undefined, { input, onOutput }).finally(() => input.end());
+  if (!text.endsWith(mark)) {
+    throw new Error(`kubectl exec ${pod.join(" ")}: the connection broke off: run again`);
+  }
+  return text.slice(0, -mark.length);
+}
+
+/** Runs kubectl attached to the terminal and returns its exit code. */
+export type AttachedKubectl = (
+  args: readonly string[],
+  input?: AsyncIterable<string>,
+) => Promise<number>;
+
+/** Like {@link kubectlWith}, for what the user follows or types into. */
+export function attachedKubectl(kubeconfig: string, context?: string): AttachedKubectl {
+  const common = clusterOptions(kubeconfig, context);
+  return async (args, input) =>
+    (await run("kubectl", [...common, ...args], { terminal: true, input })).code;
+}
+
+/** Runs `kubectl get` for a list: `getObjects(kubectl, "pods,services", "--all-namespaces")`. */
+export async function getObjects<T = StoredObject>(
+  kubectl: Kubectl,
+  ...words: readonly string[]
+): Promise<NoInfer<T>[]> {
+  const text = await kubectl(["get", ...words, "--output", "json"]);
+  return (JSON.parse(text) as { items: T[] }).items;
+}
+
+/** Lists the objects of a namespace by resource type, in kubectl syntax: `pods,services`. */
+export function listObjects<T = StoredObject>(
+  kubectl: Kubectl,
+  kinds: string,
+  namespace: string,
+): Promise<NoInfer<T>[]> {
+  return getObjects<T>(kubectl, kinds, "--namespace", namespace);
+}
+
+/** Runs `kubectl get` for one object; undefined if there is none. */
+export async function findObject<T = StoredObject>(
+  kubectl: Kubectl,
+  ...words: readonly string[]
+): Promise<NoInfer<T> | undefined> {
+  const text = await kubectl(["get", ...words, "--ignore-not-found", "--output", "json"]);
+  return text.trim() === "" ? undefined : (JSON.parse(text) as T);
+}
+
+/** Why commands read the kubeconfig for themselves. `bramble log` leaves these records out. */
+export const toReachCluster = "to reach the cluster";
+
+/** Reads the kubeconfig from the stack if no local file has it. Secret. */
+async function kubeconfigText(stack: string, config: Config, directory: string): Promise<string> {
+  const reading = { stack, directory, reason: toReachCluster };
+  const text =
+    config.cluster.source === "existing"
+      ? await readConfigSecret("kubeconfig", reading).catch((error: unknown) => {
+          throw missingStack(error);
+        })
+      : await readSecretOutput("kubeconfig", reading).catch(async (error: unknown) => {
+          if (error instanceof NoCluster) throw error;
+          const found = await readProviderKubeconfig(reading).catch(() => undefined);
+          if (found === undefined) throw error;
+          return found;
+        });
+  if (text.trim() === "") throw new Error(`stack ${stack} has no kubeconfig: run pulumi up first`);
+  return config.cluster.source === "existing"
+    ? text
+    : validKubeconfig(text, { ...reading, config });
+}
+
+/** The admin kubeconfig of a stack, or a server's if no `pulumi up` has renewed it in time. */
+export async function validKubeconfig(stored: string, access: HostAccess): Promise<string> {
+  const identity = process.env["BRAMBLE_IDENTITY"];
+  const servers = presentHosts(access.config).filter(({ role }) => role === "server");
+  const text = await newerKubeconfig(stored, servers, async (host) => {
+    const call = { host, script: "k3s-kubeconfig.sh", args: [], timeoutSeconds: 60 };
+    const { code, stdout } = await askHost({ ...access, identity }, call);
+    return code === 0 ? stdout : undefined;
+  });
+  if (isExpired(text)) throw new Error(expiredKubeconfig(access.stack));
+  return text;
+}
+
+export const expiredKubeconfig = (stack: string): string =>
+  `the kubeconfig of stack ${stack} has expired: run pulumi up, which renews it`;
+
+/** How kubectl says that no API server is there, or that the one of k3s has not started. */
+const noAnswer =
+  /was refused|connection re(?:fused|set)|no route to host|no such host|is unreachable|is down|time(?:d )?out|deadline exceeded|\bEOF\b|ServiceUnavailable/i;
+
+/** Asks once, and briefly: any other call of kubectl tries for minutes where nothing answers. */
+async function requireAnswer(kubectl: Kubectl, access: HostAccess): Promise<void> {
+  const failure = await kubectl(["get", "--raw", "/version", "--request-timeout=10s"]).then(
+    () => "",
+    String,
+  );
+  // The command's own calls report anything else, such as a refused login.
+  if (!noAnswer.test(failure)) return;
+  const { stack, config } = access;
+  if (config.cluster.source === "k3s") {
+    const identity = process.env["BRAMBLE_IDENTITY"];
+    throw await whyNoCluster(access, await lookAtHosts({ ...access, identity }));
+  }
+  const kubeconfig = config.cluster.kubeconfigPath ?? "the secret kubeconfig";
+  const fix = `check that the cluster runs, and that this machine reaches the server in ${kubeconfig}`;
+  throw new NoCluster("down", `the Kubernetes API of stack ${stack} does not answer`, fix);
+}
+
+/**
+ * Calls a function with the path of the kubeconfig for a stack's cluster. A temporary file has mode
+ * 0600 and is deleted afterwards.
+ *
+ * @throws Error with one line and the next step if there is no cluster, or it does not answer.
+ */
+export async function withKubeconfig<T>(
+  stack: string,
+  config: Config,
+  directory: string,
+  work: (path: string, context: string | undefined) => Promise<T>,
+): Promise<T> {
+  const { kubeconfigPath, context } = config.cluster;
+  const reach = async (path: string) => {
+    await requireAnswer(kubectlWith(path, context), { stack, config, directory });
+    return work(path, context);
+  };
+  if (kubeconfigPath !== undefined) return reach(localPath(kubeconfigPath));
+  return withKubeconfigFile(await kubeconfigText(stack, config, directory), reach);
+}
+
+/** For commands that edit the stack file and run `pulumi up`, before they change anything. */
+export async function requireCluster(stack: string, directory: string): Promise<void> {
+  await requireDeployed(stack, directory);
+  await withKubeconfig(stack, readStackConfig(stack, directory), directory, () =>
+    Promise.resolve(),
+  );
+}
+
+/** Calls a function with a kubectl for a stack's cluster. */
+export function withKubectl<T>(
+  stack: string,
+  config: Config,
+  directory: string,
+  work: (kubectl: Kubectl) => Promise<T>,
+): Promise<T> {
+  return withKubeconfig(stack, config, directory, (path, context) =>
+    work(kubectlWith(path, context)),
+  );
+}

@@ -1,0 +1,39 @@
+import { spawn } from "node:child_process";
+import { environmentOf } from "../../../components/shared/run";
+
+/** Opens a local port that leads to a Service, and returns its URL. */
+export type Forward = (namespace: string, service: string, port: number) => Promise<string>;
+
+/**
+ * Lets a function forward ports with kubectl. They are closed when it ends.
+ *
+ * @param cluster options of kubectl that select the cluster.
+ */
+export async function withPortForwards<T>(
+  cluster: readonly string[],
+  work: (forward: Forward) => Promise<T>,
+): Promise<T> {
+  const closing = new AbortController();
+  const forward: Forward = (namespace, service, port) =>
+    new Promise((resolve, reject) => {
+      const target = ["--namespace", namespace, `service/${service}`, `:${String(port)}`];
+      const words = ["port-forward", "--address=127.0.0.1", "--pod-running-timeout=10s", ...target];
+      const options = { env: environmentOf("kubectl"), signal: closing.signal };
+      const child = spawn("kubectl", [...cluster, ...words], options).on("error", reject);
+      let [printed, said] = ["", ""];
+      child.stdout.setEncoding("utf8").on("data", (text: string) => {
+        printed += text;
+        const local = /Forwarding from (\S+) /.exec(printed)?.[1];
+        if (local !== undefined) resolve(`http://${local}`);
+      });
+      child.stderr.setEncoding("utf8").on("data", (text: string) => (said += text));
+      child.on("close", () => {
+        reject(new Error(`kubectl port-forward: ${said.trim().split("\n").at(-1) ?? ""}`));
+      });
+    });
+  try {
+    return await work(forward);
+  } finally {
+    closing.abort();
+  }
+}

@@ -1,0 +1,27 @@
+import { apiThrough, type Kubectl } from "../../../components/cluster/kubectl";
+import { Rollouts } from "../../../components/cluster/rollout/Rollouts";
+import type { Clock } from "../../../components/cluster/waiting";
+
+const kinds = ["Deployment", "StatefulSet", "DaemonSet"] as const;
+
+/**
+ * Waits as `pulumi up` does until workloads run. A CronJob has nothing to wait for.
+ *
+ * @param references in kubectl's syntax: `deployment/shop`.
+ * @throws Error with the pod's own words if one does not start.
+ */
+export async function awaitRollouts(
+  kubectl: Kubectl,
+  namespace: string,
+  references: readonly string[],
+  { tell = () => undefined, clock }: { tell?: (line: string) => void; clock?: Clock } = {},
+): Promise<void> {
+  const rollouts = new Rollouts(apiThrough(kubectl), tell, clock);
+  const all = references.flatMap((reference) => {
+    const [type = "", name = ""] = reference.split("/");
+    const kind = kinds.find((one) => type.startsWith(one.toLowerCase()));
+    return kind ? { kind, namespace, name } : [];
+  });
+  const peers = all.map(({ name }) => name);
+  await Promise.all(all.map((one) => rollouts.ready(one, peers)));
+}

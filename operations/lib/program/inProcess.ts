@@ -1,0 +1,365 @@
+import { createRequire } from "node:module";
+import * as pulumi from "@pulumi/pulumi";
+import { leakedPromises } from "@pulumi/pulumi/runtime/debuggable";
+import { getMonitor } from "@pulumi/pulumi/runtime/settings";
+import { markSecret, maskedValue, plainValue, secretPaths } from "./values";
+
+/** A resource registration as sent to the Pulumi engine. */
+export interface Registration {
+  /** In the format of the engine: `urn:pulumi:<stack>::<project>::<types>::<name>`. */
+  readonly urn: string;
+  /** Its URNs in earlier versions of the program, also through an alias of a parent. */
+  readonly aliases: readonly string[];
+  readonly type: string;
+  readonly name: string;
+  /** False for component resources. */
+  readonly custom: boolean;
+  /** URN of the parent; undefined if the parent is the stack. */
+  readonly parent: string | undefined;
+  /** URN of the explicit provider. */
+  readonly provider: string | undefined;
+  /** URNs of the resources it depends on. */
+  readonly dependsOn: readonly string[];
+  readonly deletedWith: string | undefined;
+  /** Inputs with secrets in plain text. Never print them. */
+  readonly inputs: Readonly<Record<string, unknown>>;
+  /** Inputs with secrets masked, safe to print. */
+  readonly shown: Readonly<Record<string, unknown>>;
+  /** Paths of secret inputs. */
+  readonly secretInputs: readonly string[];
+  /** Outputs marked as secret although no input is. */
+  readonly additionalSecretOutputs: readonly string[];
+  /** Paths of inputs that only count when the resource is created. */
+  readonly ignoreChanges: readonly string[];
+  /** Paths of inputs whose change replaces the resource. */
+  readonly replaceOnChanges?: readonly string[];
+  readonly protect: boolean;
+  /** Whether the object stays in the cluster after it is removed from the program. */
+  readonly retainOnDelete: boolean;
+}
+
+/** The result of creating a resource. */
+export interface Made {
+  readonly id?: string;
+  /** Outputs in addition to the inputs. */
+  readonly outputs?: Readonly<Record<string, unknown>>;
+}
+
+/** Options for running a program without the Pulumi engine. */
+export interface InProcessOptions {
+  readonly stack: string;
+  /** Config values by full key (`bramble:hosts`), in the format the Pulumi CLI uses. */
+  readonly config: Readonly<Record<string, string>>;
+  /** Full keys of secret values. */
+  readonly secretKeys: readonly string[];
+  /** In a preview, resource outputs are unknown. Otherwise `make` provides them. */
+  readonly preview: boolean;
+  /** Called for each custom resource after its dependencies are created. */
+  readonly make: (registration: Registration) => Promise<Made>;
+}
+
+/** The resources a program registered, in order of registration. */
+export interface InProcessResult<T> {
+  readonly registrations: readonly Registration[];
+  /** Outputs that components registered, by URN, with secrets masked. */
+  readonly handedOut: ReadonlyMap<string, unknown>;
+  readonly outputs: T;
+}
+
+/** The parts of the engine's request that are read here. The generated code has no types. */
+interface RegisterRequest {
+  getType(): string;
+  getName(): string;
+  getCustom(): boolean;
+  getParent(): string;
+  getProvider(): string;
+  getDeletedwith(): string;
+  getProtect(): boolean | undefined;
+  getRetainondelete(): boolean | undefined;
+  getDependenciesList(): string[];
+  getAliasesList(): Alias[];
+  getAdditionalsecretoutputsList(): string[];
+  getIgnorechangesList(): string[];
+  getReplaceonchangesList(): string[];
+  getObject(): Properties | undefined;
+}
+
+/** An alias: a URN, or what differs in it. */
+interface Alias {
+  getUrn(): string;
+  getSpec(): Record<"getName" | "getType" | "getParenturn", () => string> | undefined;
+}
+
+interface Properties {
+  toJavaScript(): Record<string, unknown>;
+}
+
+/** Like {@link RegisterRequest}, for the registered outputs of a component. */
+interface OutputsRequest {
+  getUrn(): string;
+  getOutputs(): Properties | undefined;
+}
+
+/** The parts of the engine's response that the SDK reads. */
+interface RegisterResponse {
+  getUrn(): string;
+  getId(): string;
+  getObject(): Properties;
+  getPropertydependenciesMap(): undefined;
+  getResult(): 0;
+}
+
+interface Monitor {
+  registerResource(
+    request: RegisterRequest,
+    callback: (error: null, response: RegisterResponse) => void,
+  ): void;
+  registerResourceOutputs(
+    request: OutputsRequest,
+    callback: (error: null, response: object) => void,
+  ): void;
+}
+
+declare module "@pulumi/pulumi/runtime/debuggable" {
+  /** Returns and clears the pending promises. Otherwise the SDK reports each of them at exit. */
+  export function leakedPromises(): unknown;
+}
+
+declare module "@pulumi/pulumi/runtime/settings" {
+  /** The connection to the engine or to its mock. */
+  export function getMonitor(): unknown;
+}
+
+const stackType = "pulumi:pulumi:Stack";
+
+/** Returns the URN, or undefined if it is empty or the URN of the stack. */
+function urnOf(text: string): string | undefined {
+  return text === "" || text.includes(`::${stackType}::`) ? undefined : text;
+}
+
+/**
+ * The engine's URNs contain the types of all ancestors; those of the SDK's mocks only the parent's.
+ */
+function newUrn(parent: string, type: string, name: string): string {
+  const parentTypes = urnOf(parent)?.split("::")[2];
+  const types = [...(parentTypes === undefined ? [] : [parentTypes]), type].join("$");
+  return `urn:pulumi:${pulumi.getStack()}::${pulumi.getProject()}::${types}::${name}`;
+}
+
+/** Resolves the aliases of a resource as the engine does. */
+function aliasesOf(request: RegisterRequest, ofParent: readonly string[]): string[] {
+  const [parent, type, name] = [request.getParent(), request.getType(), request.getName()];
+  const own = request.getAliasesList().map((alias) => {
+    const spec = alias.getSpec();
+    if (spec === undefined) return alias.getUrn();
+    return newUrn(spec.getParenturn(), spec.getType() || type, spec.getName() || name);
+  });
+  const nameIn = (urn: string) => urn.split("::").at(-1) ?? "";
+  const inherited = ofParent.flatMap((earlier) =>
+    [newUrn(parent, type, name), ...own].map((urn) => {
+      const ownType = urn.split("::")[2]?.split("$").at(-1) ?? type;
+      // A child that is named after its parent was renamed with it.
+      const isNamedAfter = nameIn(urn).startsWith(nameIn(parent));
+      const rest = nameIn(urn).slice(isNamedAfter ? nameIn(parent).length : 0);
+      return newUrn(earlier, ownType, isNamedAfter ? nameIn(earlier) + rest : rest);
+    }),
+  );
+  return [...own, ...inherited];
+}
+
+/** Reads a request of the SDK to the engine. */
+export function readRegistration(
+  request: RegisterRequest,
+  raw: Record<string, unknown>,
+  aliases: readonly string[],
+): Registration {
+  // A provider reference is a URN followed by an ID.
+  const provider = request.getProvider().split("::").slice(0, 4).join("::");
+  return {
+    urn: newUrn(request.getParent(), request.getType(), request.getName()),
+    aliases,
+    type: request.getType(),
+    name: request.getName(),
+    custom: request.getCustom(),
+    parent: urnOf(request.getParent()),
+    provider: urnOf(provider),
+    dependsOn: request
+      .getDependenciesList()
+      .filter((urn) => urnOf(urn) !== undefined)
+      .sort(),
+    deletedWith: urnOf(request.getDeletedwith()),
+    inputs: plainValue(raw) as Record<string, unknown>,
+    shown: maskedValue(raw) as Record<string, unknown>,
+    secretInputs: secretPaths(raw).sort(),
+    additionalSecretOutputs: request.getAdditionalsecretoutputsList(),
+    ignoreChanges: request.getIgnorechangesList(),
+    replaceOnChanges: request.getReplaceonchangesList(),
+    protect: request.getProtect() ?? false,
+    retainOnDelete: request.getRetainondelete() ?? false,
+  };
+}
+
+/**
+ * Builds the engine's response: inputs and outputs, with the declared secret outputs marked as
+ * secret.
+ */
+function answer(
+  { urn, name, additionalSecretOutputs }: Registration,
+  inputs: Record<string, unknown>,
+  { id, outputs = {} }: Made,
+): RegisterResponse {
+  const marked = Object.entries(outputs).map(([key, value]) => [
+    key,
+    additionalSecretOutputs.includes(key) ? markSecret(value) : value,
+  ]);
+  const properties = { ...inputs, ...Object.fromEntries(marked) } as Record<string, unknown>;
+  return {
+    getUrn: () => urn,
+    getId: () => id ?? name,
+    getObject: () => ({ toJavaScript: () => properties }),
+    getPropertydependenciesMap: () => undefined,
+    getResult: () => 0,
+  };
+}
+
+/**
+ * Runs the program in this process with the Pulumi SDK; callbacks replace the engine. There is no
+ * state, so every resource is treated as new.
+ *
+ * The SDK registers a resource only after its dependencies are created, so callbacks that do real
+ * work run in the right order. After the first failure no new resource starts; running ones finish.
+ *
+ * @throws the first error of a callback or of the program.
+ */
+export async function runInProcess<T>(
+  program: () => T,
+  options: InProcessOptions,
+): Promise<InProcessResult<T>> {
+  const registrations: Registration[] = [];
+  const handedOut = new Map<string, unknown>();
+  const underWay = new Set<Promise<unknown>>();
+  const aliasesByUrn = new Map<string, readonly string[]>();
+
+  pulumi.runtime.setAllConfig({ ...options.config }, [...options.secretKeys]);
+  await pulumi.runtime.setMocks(
+    {
+      newResource: ({ type }) => {
+        throw new Error(`${type} is read, which the program is not known to do`);
+      },
+      call: ({ inputs }) => inputs as Record<string, unknown>,
+    },
+    "bramble",
+    options.stack,
+    options.preview,
+  );
+
+  let failed = false;
+  let stop: (error: unknown) => void = () => undefined;
+  const failure = new Promise<never>((_resolve, reject) => {
+    stop = (error) => {
+      failed = true;
+      reject(error instanceof Error ? error : new Error(String(error)));
+    };
+    const monitor = getMonitor() as Monitor;
+    monitor.registerResourceOutputs = (request, callback) => {
+      handedOut.set(request.getUrn(), maskedValue(request.getOutputs()?.toJavaScript() ?? {}));
+      callback(null, {});
+    };
+    monitor.registerResource = (request, callback) => {
+      if (failed) return;
+      const inputs = request.getObject()?.toJavaScript() ?? {};
+      const aliases = aliasesOf(request, aliasesByUrn.get(request.getParent()) ?? []);
+      const registration = readRegistration(request, inputs, aliases);
+      if (aliasesByUrn.has(registration.urn)) {
+        stop(`two resources have the URN ${registration.urn}: give one of them another name`);
+        return;
+      }
+      aliasesByUrn.set(registration.urn, aliases);
+      if (registration.type !== stackType) registrations.push(registration);
+      const work = (registration.custom ? options.make(registration) : Promise.resolve({}))
+        .then((made) => {
+          callback(null, answer(registration, inputs, made));
+        })
+        .catch(stop)
+        .finally(() => underWay.delete(work));
+      underWay.add(work);
+    };
+  });
+  // Without a handler, an early rejection would end the process before it is awaited.
+  failure.catch(() => undefined);
+
+  // The SDK does not catch errors thrown in an `apply`, and then waits for the value forever.
+  process.on("unhandledRejection", stop);
+  const outputs = program();
+  try {
+    await Promise.race([pulumi.runtime.disconnect(), failure]);
+  } catch (error) {
+    await Promise.allSettled(underWay);
+    leakedPromises();
+    throw error;
+  } finally {
+    process.off("unhandledRejection", stop);
+  }
+  return { registrations, handedOut, outputs };
+}
+
+/** The CommonJS module itself, because the namespace object of an `import` is read-only. */
+const debuggable = createRequire(__filename)("@pulumi/pulumi/runtime/debuggable") as {
+  debuggablePromise: unknown;
+};
+
+/**
+ * Turns the SDK's debugging aids off. The SDK captures a stack trace and adds two waits for every
+ * promise, and captures a full stack trace for each resource. That takes two thirds of the time of
+ * a large plan.
+ *
+ * @returns a function that turns them on again.
+ */
+export function dropDebuggingAids(): () => void {
+  const callsites: unknown = Reflect.get(pulumi.Resource, "callsites");
+  const { debuggablePromise } = debuggable;
+  Object.assign(pulumi.Resource, { callsites: () => [] });
+  debuggable.debuggablePromise = (promise: unknown) => promise;
+  return () => {
+    Object.assign(pulumi.Resource, { callsites });
+    debuggable.debuggablePromise = debuggablePromise;
+  };
+}
+
+/** The SDK's own copy of the class in which it sends inputs. */
+const { Struct } = createRequire(createRequire(__filename).resolve("@pulumi/pulumi"))(
+  "google-protobuf/google/protobuf/struct_pb",
+) as { Struct: (new () => object) & { fromJavaScript: (inputs: unknown) => object } };
+
+/** What a value is after its way through protobuf: a copy whose keys are sorted. */
+function sorted(value: unknown): unknown {
+  if (typeof value !== "object" || value === null) return value;
+  if (Array.isArray(value)) return value.map(sorted);
+  const entries = Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1));
+  return Object.fromEntries(entries.map(([key, inner]) => [key, sorted(inner)]));
+}
+
+/**
+ * Without an engine, inputs would be encoded only to be decoded at once: a quarter of each plan.
+ *
+ * @returns a function that turns encoding on again.
+ */
+export function skipEncoding(): () => void {
+  const { fromJavaScript } = Struct;
+  Struct.fromJavaScript = (inputs) =>
+    Object.assign(new Struct(), { toJavaScript: () => sorted(inputs) });
+  return () => (Struct.fromJavaScript = fromJavaScript);
+}
+
+/** For {@link runInProcess}: without debugging aids, stack traces and encoding. Messages are kept. */
+export async function withoutStackTraces<T>(work: () => Promise<T>): Promise<T> {
+  const limit = Error.stackTraceLimit;
+  const restores = [dropDebuggingAids(), skipEncoding()];
+  Error.stackTraceLimit = 0;
+  try {
+    return await work();
+  } finally {
+    Error.stackTraceLimit = limit;
+    for (const restore of restores) restore();
+  }
+}

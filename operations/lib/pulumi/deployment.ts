@@ -1,0 +1,48 @@
+import { stackState } from "./cli";
+
+/** Why a stack has no cluster to talk to, and what to do next. */
+export class NoCluster extends Error {
+  constructor(
+    readonly state: "not deployed" | "off" | "down",
+    readonly found: string,
+    readonly fix: string,
+  ) {
+    super(`${found}: ${fix}`);
+  }
+}
+
+/** Whether an error says that nothing of a stack runs, so that no further check can pass. */
+export const runsNothing = (error: unknown): error is NoCluster =>
+  error instanceof NoCluster && error.state !== "down";
+
+/** Tells that a stack which Pulumi's backend does not have is not deployed. Throws other errors. */
+export function missingStack(error: unknown): NoCluster {
+  const [, found, fix] = /^Error: (no stack named '.*' found): (.*)/.exec(String(error)) ?? [];
+  if (found === undefined || fix === undefined) throw error;
+  return new NoCluster("not deployed", found, `${fix}, then pulumi up`);
+}
+
+/**
+ * Asks Pulumi's state whether a `pulumi up` has got as far as a cluster. That needs no passphrase.
+ *
+ * @returns undefined if one has, and no `pulumi destroy` has followed.
+ * @throws Error with one line if the state cannot be read.
+ */
+export function whyNotDeployed(stack: string, directory: string): Promise<NoCluster | undefined> {
+  return stackState(stack, directory).then(({ resources }) => {
+    const hasCluster = resources.some(
+      ({ type, outputs }) =>
+        type === "pulumi:providers:kubernetes" ||
+        (type === "pulumi:pulumi:Stack" && outputs?.["kubeconfig"] !== undefined),
+    );
+    if (hasCluster) return undefined;
+    const fix = `run pulumi up -s ${stack}`;
+    return new NoCluster("not deployed", `stack ${stack} is not deployed`, fix);
+  }, missingStack);
+}
+
+/** @throws Error with one line unless Pulumi's state has a cluster. */
+export async function requireDeployed(stack: string, directory: string): Promise<void> {
+  const reason = await whyNotDeployed(stack, directory);
+  if (reason !== undefined) throw reason;
+}

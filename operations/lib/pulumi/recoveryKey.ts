@@ -1,0 +1,30 @@
+import { readFileSync } from "node:fs";
+import { readConfigSecret, readSecretOutput } from "../../secrets/read";
+import { readKeyring, tidyKey } from "../../../config/stored/keyring";
+import { NoCluster } from "./deployment";
+import { projectName, readStackFile } from "../stackFile/read";
+
+/**
+ * Reads the private key that decrypts off-host backups. Secret.
+ *
+ * @param directory folder of the stack file.
+ * @param file file with the key. Default: the stack's key, followed by those that it has replaced.
+ */
+export async function recoveryKey(
+  stack: string,
+  file: string | undefined,
+  directory: string,
+): Promise<string> {
+  if (file !== undefined) return tidyKey(readFileSync(file, "utf8"));
+  const reading = { stack, directory, reason: "to open copies off the hosts" };
+  const isKept = readStackFile(stack, {}, directory).secretKeys.includes(`${projectName}:keyring`);
+  const key = isKept
+    ? readKeyring(await readConfigSecret("keyring", reading))["recoveryKey"]
+    : undefined;
+  if (key) return [key.value, ...key.former].join("");
+  return readSecretOutput("recoveryKey", reading).catch((error: unknown) => {
+    // `pulumi up` would generate a new key, which opens no backup.
+    if (!(error instanceof NoCluster)) throw error;
+    throw new Error(`${error.found}: name your copy of the recovery key with --recovery-key`);
+  });
+}

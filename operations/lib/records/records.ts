@@ -1,0 +1,166 @@
+import { randomUUID } from "node:crypto";
+import { newerFormat } from "../../../config/format";
+import {
+  addRecord,
+  operatorName,
+  type ProvisioningRun,
+  type RecordOf,
+  recordsFile,
+  type RunKind,
+  type StoredRecord,
+  storedRecord,
+} from "../../../config/stored/records";
+import { formerRecords, linesIn } from "./former";
+
+// Commands find all about records here; the program needs only that part.
+export * from "../../../config/stored/records";
+
+/**
+ * Reads the log of a stack in the order it was written. Of a run it returns only the last state.
+ * A line that is no record, as a power cut leaves it, is named on standard error and left out.
+ *
+ * @throws Error with file and line if a newer Bramble wrote a record.
+ */
+export function readRecords(stack: string, directory: string): StoredRecord[] {
+  const records = new Map<string | number, StoredRecord>();
+  const all = [
+    ...formerRecords(stack, directory),
+    ...linesIn(recordsFile(stack, directory), (value) => value),
+  ];
+  for (const [index, { place, text, convert }] of all.entries()) {
+    const newer = newerFormat(Number(/"format":\s*(\d+)/.exec(text)?.[1]));
+    if (newer !== undefined) throw new Error(`${place} ${newer}`);
+    let record: StoredRecord;
+    try {
+      record = storedRecord.parse(convert(JSON.parse(text)));
+    } catch {
+      process.stderr.write(`${place} has something that is no record, which is left out\n`);
+      continue;
+    }
+    records.set(record.type === "run" ? record.id : index, record);
+  }
+  return [...records.values()];
+}
+
+/** Like {@link readRecords}, for records of one type. */
+export function recordsOf<Type extends StoredRecord["type"]>(
+  type: Type,
+  stack: string,
+  directory: string,
+): RecordOf<Type>[] {
+  const isWanted = (record: StoredRecord): record is RecordOf<Type> => record.type === type;
+  return readRecords(stack, directory).filter(isWanted);
+}
+
+/** Records a run in progress. */
+export interface RunRecorder {
+  /** Runs one phase and records its duration and result. */
+  readonly phase: <T>(name: string, work: () => Promise<T>) => Promise<T>;
+  /** Records a skipped phase and the reason. */
+  readonly skip: (name: string, reason: string) => void;
+  /** Records a measurement. */
+  readonly measure: (name: string, value: number | string) => void;
+  readonly run: ProvisioningRun;
+  /** Path of the log. */
+  readonly file: string;
+}
+
+/** Describes the run to record. */
+export interface RunStart {
+  readonly stack: string;
+  readonly kind: RunKind;
+  readonly nodes: readonly string[];
+  /** Folder of the stack file. */
+  readonly directory: string;
+}
+
+/**
+ * Runs a function and records it in the log of the stack, when it starts and when it ends. A run
+ * that was killed stays `running`. SIGINT and SIGTERM end the process and mark the run as
+ * `interrupted`.
+ *
+ * Records are committed to Git: phase names, measurements and errors must not contain secrets.
+ *
+ * @throws the error of the function, after its first line is recorded.
+ */
+export async function recordRun<T>(
+  { stack, kind, nodes, directory }: RunStart,
+  work: (recorder: RunRecorder) => Promise<T>,
+): Promise<T> {
+  const run: ProvisioningRun = {
+    type: "run",
+    time: new Date().toISOString(),
+    operator: operatorName(),
+    id: randomUUID(),
+    kind,
+    outcome: "running",
+    nodes: [...nodes],
+    phases: [],
+    measured: {},
+  };
+  const save = () => addRecord(stack, run, directory);
+  let underWay = "its beginning";
+  const interrupt = (signal: NodeJS.Signals) => {
+    run.outcome = "interrupted";
+    run.endedAt = new Date().toISOString();
+    run.error = `${signal} during ${underWay}`;
+    save();
+    process.exit(130);
+  };
+  const recorder: RunRecorder = {
+    run,
+    file: save(),
+    phase: async (name, act) => {
+      underWay = name;
+      const from = Date.now();
+      const startedAt = new Date(from).toISOString();
+      const end = (outcome: "succeeded" | "failed") => {
+        const seconds = Math.round((Date.now() - from) / 100) / 10;
+        run.phases.push({ name, startedAt, seconds, outcome });
+      };
+      try {
+        const result = await act();
+        end("succeeded");
+        return result;
+      } catch (error) {
+        end("failed");
+        throw error;
+      }
+    },
+    skip: (name, reason) => {
+      const startedAt = new Date().toISOString();
+      run.phases.push({ name, startedAt, seconds: 0, outcome: "skipped", reason });
+    },
+    measure: (name, value) => {
+      run.measured[name] = value;
+    },
+  };
+  process.once("SIGINT", interrupt).once("SIGTERM", interrupt);
+  try {
+    const result = await work(recorder);
+    run.outcome = "succeeded";
+    return result;
+  } catch (error) {
+    run.outcome = "failed";
+    const reason = error instanceof Error ? error.message : String(error);
+    const [line = ""] = reason.trim().split("\n");
+    run.error = line === "" ? "failed" : line;
+    throw error;
+  } finally {
+    process.removeListener("SIGINT", interrupt).removeListener("SIGTERM", interrupt);
+    run.endedAt = new Date().toISOString();
+    save();
+  }
+}
+
+/** Returns the phases and measurements of a run as table rows. */
+export function runRows(run: ProvisioningRun): string[][] {
+  return [
+    ["PHASE", "SECONDS", "OUTCOME"],
+    ...run.phases.map(({ name, seconds, outcome, reason }) => [
+      name,
+      seconds.toFixed(1),
+      reason === undefined ? outcome : `${outcome}: ${reason}`,
+    ]),
+  ];
+}

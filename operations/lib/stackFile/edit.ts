@@ -1,0 +1,369 @@
+import {
+  closeSync,
+  fsyncSync,
+  openSync,
+  readFileSync,
+  realpathSync,
+  renameSync,
+  statSync,
+  unlinkSync,
+  writeFileSync,
+} from "node:fs";
+import { isDeepStrictEqual } from "node:util";
+import {
+  Document,
+  isCollection,
+  isMap,
+  isNode,
+  isScalar,
+  type Node,
+  parseDocument,
+  type Scalar,
+  stringify,
+  type Tags,
+  visit,
+} from "yaml";
+import { decoded, parseGoYaml, quotedForGo, strictlyIndented } from "../../../config/read/goYaml";
+import { valueAt } from "../../../config/problems/problems";
+import { readPulumiConfig } from "../../../config/read/pulumiConfig";
+import { projectName, stackFilePath } from "./read";
+import { copyOf, inheritedBy, nodeAt, release, releaseAll, writeOutMerges } from "./yamlAliases";
+import { projectDirectory } from "../ownPackage";
+
+/** The new value for a key of a stack file; `undefined` removes the key. */
+type StackValue = string | number | boolean | Node | undefined;
+
+/** Changes by path, without the project's namespace: `k3s.rotation.serverToken`. */
+export type StackEdits = Readonly<Record<string, StackValue>>;
+
+/** The keys beside `config` that say how secrets are encrypted. They are paths too. */
+export const encryptionKeys = ["secretsprovider", "encryptedkey", "encryptionsalt"];
+
+/**
+ * Splits a path into the keys of the document. The first key may have the project's namespace or
+ * not.
+ */
+function keysOf(document: Document, path: string): string[] {
+  if (encryptionKeys.includes(path)) return [path];
+  const [first = "", ...rest] = path.split(".");
+  const prefixed = `${projectName}:${first}`;
+  const plain = nodeAt(document, ["config", first]) && !nodeAt(document, ["config", prefixed]);
+  return ["config", plain ? first : prefixed, ...rest];
+}
+
+/** Keeps values as they were typed, such as `022`, and quotes new text that Go would misread. */
+const customTags = (tags: Tags): Tags =>
+  tags.map((tag) => {
+    if (typeof tag === "string" || tag.collection || tag.stringify === undefined) return tag;
+    const usual = tag.stringify;
+    const exact: typeof usual = (node, context, ...rest) => {
+      const { type, source = "\n", value } = node;
+      const isTyped = type === "PLAIN" && !(context.inFlow ? /^:|[\n,?[\]{}]/ : /\n/).test(source);
+      if (isTyped) return source;
+      const quoted = typeof value === "string" ? quotedForGo(value) : undefined;
+      const isBlockInFlow = context.inFlow && typeof value === "string" && value.includes("\n");
+      return quoted ?? (isBlockInFlow ? JSON.stringify(value) : usual(node, context, ...rest));
+    };
+    return { ...tag, stringify: exact };
+  });
+
+const options = { compat: "yaml-1.1", merge: true, customTags, lineWidth: 0 } as const;
+
+/** A document, and the text to which its ranges refer. */
+function parsed(given: string): { readonly text: string; readonly document: Document } {
+  const first = parseDocument(given, options);
+  const text = first.errors.length === 0 ? given : strictlyIndented(given);
+  const document = text === given ? first : parseDocument(text, options);
+  const [mistake] = document.errors;
+  if (mistake !== undefined) {
+    throw new Error(`the stack's file is no YAML: ${mistake.message.split("\n")[0] ?? ""}`);
+  }
+  return { text, document };
+}
+
+let lastRead: { given: string; read: ReturnType<typeof parsed> } | undefined;
+
+/** For reading only: a caller may ask for hundreds of values of one text. */
+function parsedOnce(given: string): ReturnType<typeof parsed> {
+  if (lastRead?.given !== given) lastRead = { given, read: parsed(given) };
+  return lastRead.read;
+}
+
+/**
+ * Gives a path maps and lists that no other place shares. Where one is `{}` or `null`, or
+ * the `""` that the CLI makes of that, a new map takes its place, which is not written on one line.
+ */
+function makeRoom(document: Document, keys: readonly string[]): void {
+  for (let depth = 1; depth < keys.length; depth += 1) {
+    const parent = keys.slice(0, depth);
+    const [own, found] = [document.getIn(parent, true), nodeAt(document, parent)];
+    release(document, own);
+    const isEmpty = isMap(found)
+      ? found.items.length === 0
+      : isScalar(found) && (found.value === null || found.value === "");
+    if (isEmpty) document.setIn(parent, document.createNode({}));
+    else if (isNode(found) && found !== own) document.setIn(parent, copyOf(document, found, own));
+  }
+}
+
+/** Removes a value and all maps that become empty, except the top-level `config`. */
+function take(document: Document, keys: readonly string[], isEmptied = false): void {
+  const parent = keys.slice(0, -1);
+  const holder = document.getIn(parent);
+  if (isMap(holder) && inheritedBy(document, holder).has(keys.at(-1))) {
+    // The empty map hides the one that `<<` would give.
+    if (isEmptied) return;
+    writeOutMerges(document, holder);
+  }
+  releaseAll(document, document.getIn(keys, true));
+  document.deleteIn(keys);
+  if (parent.length > 1 && isMap(holder) && holder.items.length === 0) take(document, parent, true);
+}
+
+type Range = readonly [start: number, end: number];
+
+/** A key of a block map. Its lines reach to the end of its value's last line. */
+interface Entry {
+  readonly lines: Range;
+  readonly column: number;
+  readonly value: unknown;
+}
+
+/** The keys of a block map; none for any other node. */
+function entriesOf(text: string, map: unknown): Map<unknown, Entry> {
+  const entries = new Map<unknown, Entry>();
+  for (const { key, value } of isMap(map) && map.flow !== true ? map.items : []) {
+    if (!isScalar(key) || !key.range) continue;
+    const [at] = key.range;
+    const start = text.lastIndexOf("\n", at) + 1;
+    const last = isNode(value) ? (value.range?.[1] ?? at) : at;
+    // A block ends with its line. Any other value may be followed by a comment.
+    const end = text[last - 1] === "\n" ? last : text.indexOf("\n", last) + 1;
+    entries.set(key.source, { lines: [start, end || text.length], column: at - start, value });
+  }
+  return entries;
+}
+
+type Patch = readonly [Range, string];
+
+/**
+ * The changes to the lines of a text that make up the difference between two renderings of it.
+ *
+ * @param texts the text, and its document as it is rendered before and after the edits.
+ * @param maps the same map in each of them.
+ * @returns undefined unless that is a block map with the same anchor in all three.
+ */
+function patchesFrom(texts: readonly string[], maps: readonly unknown[]): Patch[] | undefined {
+  const [given, before, after] = texts.map((text, index) => entriesOf(text, maps[index]));
+  const last = [...(given?.values() ?? [])].at(-1);
+  const anchors = new Set(maps.map((map) => isMap(map) && map.anchor));
+  if (!given || !last || !before || !after?.size || anchors.size > 1) return undefined;
+  const [, old = "", anew = ""] = texts;
+  return [...new Set([...given.keys(), ...after.keys()])].flatMap((key): Patch[] => {
+    const [own, was, now] = [given.get(key), before.get(key), after.get(key)];
+    const place = own?.lines ?? [last.lines[1], last.lines[1]];
+    if (now === undefined) return [[place, ""]];
+    const lines = anew.slice(...now.lines);
+    if (was && old.slice(...was.lines) === lines) return [];
+    const indentation = new RegExp(`(?<=^|\\n) {${String(now.column)}}(?=.)`, "g");
+    const indented = lines.replace(indentation, " ".repeat(last.column));
+    return patchesFrom(texts, [own?.value, was?.value, now.value]) ?? [[place, indented]];
+  });
+}
+
+function patched(text: string, patches: readonly Patch[]): string {
+  let [result, done] = ["", 0];
+  for (const [[start, end], written] of patches.toSorted(([[a]], [[b]]) => a - b)) {
+    const kept = text.slice(done, start);
+    const needsBreak = start === text.length && written !== "" && /[^\n]$/.test(kept);
+    result += kept + (needsBreak ? "\n" : "") + written;
+    done = end;
+  }
+  return result + text.slice(done);
+}
+
+/** Gives a new text the quotes of the text that it replaces. */
+function quotedAs(known: unknown, node: Node): Node {
+  const isText = (one: unknown): one is Scalar => isScalar(one) && typeof one.value === "string";
+  if (isText(known) && isText(node) && known.type?.startsWith("QUOTE")) node.type = known.type;
+  return node;
+}
+
+/** The changes to a text where one word takes another's place. Its aliases change with it. */
+function wordPatches(document: Document, edits: StackEdits): Patch[] {
+  const patches = new Map<unknown, Patch>();
+  for (const [path, value] of Object.entries(edits)) {
+    const known = nodeAt(document, keysOf(document, path));
+    if (!isScalar(known) || !known.range || value === undefined || isNode(value)) continue;
+    const written = stringify(quotedAs(known, document.createNode(value)), options).slice(0, -1);
+    if (known.value !== null && !known.type?.startsWith("BLOCK") && !written.includes("\n"))
+      patches.set(known, [[known.range[0], known.range[1]], written]);
+  }
+  return [...patches.values()];
+}
+
+function editOne(document: Document, path: string, value: StackValue): void {
+  const keys = keysOf(document, path);
+  if (value === undefined && nodeAt(document, keys) === undefined) return;
+  makeRoom(document, keys);
+  if (value === undefined) {
+    take(document, keys);
+    return;
+  }
+  const known: unknown = document.getIn(keys, true);
+  releaseAll(document, known);
+  const node = isNode(value) ? value : quotedAs(known, document.createNode(value));
+  if (isNode(known) && !isNode(value))
+    Object.assign(node, { comment: known.comment, commentBefore: known.commentBefore });
+  try {
+    document.setIn(keys, node);
+  } catch {
+    throw new Error(`${path}: what holds it in the stack's file is no map`);
+  }
+}
+
+const valuesOf = (document: Document): unknown => document.toJS({ maxAliasCount: -1 });
+
+/**
+ * Changes values in the text of a stack file, and no others: what shared one by an alias or `<<`
+ * keeps it. Comments, order and the formatting of all other keys are preserved.
+ *
+ * @throws Error with one line if a path leads through a value that is not a map.
+ */
+export function editStackText(given: string, edits: StackEdits): string {
+  if (given.includes("\r\n") && !/(?<!\r)\n/.test(given)) {
+    return editStackText(given.replaceAll("\r\n", "\n"), edits).replaceAll("\n", "\r\n");
+  }
+  const { text, document: original } = parsedOnce(given);
+  const document = original.clone();
+  for (const [path, value] of Object.entries(edits)) editOne(document, path, value);
+  const isRight = (edited: string) => {
+    const read = parseDocument(edited, options);
+    return read.errors.length === 0 && isDeepStrictEqual(valuesOf(read), valuesOf(document));
+  };
+  const words = patched(text, wordPatches(original, edits));
+  if (!Object.values(edits).some(isNode) && isRight(words)) return words;
+  const [first] = entriesOf(text, original.get("config")).values();
+  const style = { lineWidth: 0, indent: Math.max(2, first?.column ?? 0), doubleQuotedAsJSON: true };
+  const anew = document.toString(style);
+  const texts = [text, original.toString(style), anew];
+  const roots = texts.map((one) => parsed(one).document.contents);
+  const lines = patched(text, patchesFrom(texts, roots) ?? []);
+  // New lines can change the meaning of old ones: a block of text takes in an indented comment.
+  return isRight(lines) ? lines : anew;
+}
+
+/** A value as people write it: short lists and maps are on one line. */
+export function inShortLines(value: object): Node {
+  const written = new Document().createNode(value, { aliasDuplicateObjects: false });
+  visit(written, {
+    Collection: (_key, node, path) => {
+      const json = JSON.stringify(node);
+      const isShort = json.length < 70 && !json.includes("\\n");
+      node.flow = path.length > 0 && isShort && !isCollection(node.items[0]);
+    },
+  });
+  return written;
+}
+
+/** Reads a value from the text of a stack file; `undefined` if it is not set. */
+export function stackTextValue(text: string, path: string): unknown {
+  const { document } = parsedOnce(text);
+  const node = nodeAt(document, keysOf(document, path));
+  return isScalar(node) ? node.value : node;
+}
+
+/** Returns the line of a value in the text of a stack file; 1 if it is not set. */
+export function stackTextLine(given: string, path: string): number {
+  const { text, document } = parsedOnce(given);
+  const node = document.getIn(keysOf(document, path), true);
+  return text.slice(0, isNode(node) ? (node.range?.[0] ?? 0) : 0).split("\n").length;
+}
+
+/** A text with the byte order mark, and so in the encoding, that a file has. */
+function encodedLike(file: Buffer, text: string): Buffer {
+  const mark = file.toString("hex", 0, 2);
+  if (mark !== "fffe" && mark !== "feff")
+    return Buffer.from(mark === "efbb" ? `\ufeff${text}` : text);
+  const wide = Buffer.from(`\ufeff${text}`, "utf16le");
+  return mark === "fffe" ? wide : wide.swap16();
+}
+
+/**
+ * Replaces a file atomically and keeps its mode and encoding: after a power failure it has either
+ * the old or the new content.
+ */
+function replaceFile(path: string, text: string): void {
+  const real = realpathSync(path);
+  const beside = `${real}.${String(process.pid)}.new`;
+  const file = openSync(beside, "wx", statSync(real).mode & 0o777);
+  try {
+    try {
+      writeFileSync(file, encodedLike(readFileSync(real), text));
+      fsyncSync(file);
+    } finally {
+      closeSync(file);
+    }
+    renameSync(beside, real);
+  } catch (error) {
+    unlinkSync(beside);
+    throw error;
+  }
+}
+
+/** Refuses to write into a map that comes from Pulumi.yaml: a new one would hide all its other keys. */
+function refuseInherited(text: string, path: string, values: unknown): void {
+  const keys = path.split(".");
+  for (let depth = 1; depth < keys.length; depth += 1) {
+    const parent = keys.slice(0, depth).join(".");
+    const inherited = valueAt(values, `${projectName}:${parent}`.split("."));
+    if (inherited && stackTextValue(text, parent) === undefined) {
+      throw new Error(
+        `${projectName}:${parent} comes from Pulumi.yaml: write it out in the stack file, so that ${path} can be changed`,
+      );
+    }
+  }
+}
+
+/** The text of a stack file, in whichever encoding Pulumi reads. */
+export function stackText(stack: string, directory: string = projectDirectory): string {
+  return decoded(readFileSync(stackFilePath(stack, directory)), `Pulumi.${stack}.yaml`);
+}
+
+/** The stack file's text with the edits; undefined if it has these values already. */
+function editedText(stack: string, edits: StackEdits, directory: string): string | undefined {
+  const text = stackText(stack, directory);
+  const names = Object.keys(edits);
+  if (names.every((name) => stackTextValue(text, name) === edits[name])) return undefined;
+  const values = readPulumiConfig(stack, directory)?.values;
+  for (const name of names) refuseInherited(text, name, values);
+  const edited = editStackText(text, edits);
+  parseGoYaml(Buffer.from(edited), `Pulumi.${stack}.yaml is left as it is: with the change, it`);
+  return edited;
+}
+
+/** Throws what {@link editStackFile} would throw for these edits, and writes nothing. */
+export function checkStackEdits(
+  stack: string,
+  edits: StackEdits,
+  directory: string = projectDirectory,
+): void {
+  editedText(stack, edits, directory);
+}
+
+/**
+ * Changes values in a stack file. The file is not written if nothing changes.
+ *
+ * @returns the previous values by path; pass them to this function to undo the change.
+ */
+export function editStackFile(
+  stack: string,
+  edits: StackEdits,
+  directory: string = projectDirectory,
+): StackEdits {
+  const text = stackText(stack, directory);
+  const before = Object.keys(edits).map((name) => [name, stackTextValue(text, name)] as const);
+  const edited = editedText(stack, edits, directory);
+  if (edited !== undefined) replaceFile(stackFilePath(stack, directory), edited);
+  return Object.fromEntries(before) as StackEdits;
+}

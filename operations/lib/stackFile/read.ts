@@ -1,0 +1,123 @@
+import { join } from "node:path";
+import { closedSecret } from "../../../config/secrets/values";
+import { parseConfig, readValue, secretsOfApps } from "../../../config/read/parse";
+import type { Config, HostConfig } from "../../../config/schema";
+import { problemLine } from "../../../config/problems/problems";
+import { asTyped } from "../../../config/read/asTyped";
+import {
+  holdsEncrypted,
+  type PulumiConfig,
+  readPulumiConfig,
+} from "../../../config/read/pulumiConfig";
+import { type SecretName, secretNames } from "../../../config/secrets/given";
+import { projectDirectory } from "../ownPackage";
+
+/** The project name, which is also the config namespace. */
+export const projectName = "bramble";
+
+/** Config in the format of `runInProcess`. */
+export interface InProcessConfig {
+  readonly config: Record<string, string>;
+  readonly secretKeys: string[];
+}
+
+export function stackFilePath(stack: string, directory: string = projectDirectory): string {
+  return join(directory, `Pulumi.${stack}.yaml`);
+}
+
+function configOf(stack: string, directory: string): PulumiConfig {
+  const found = readPulumiConfig(stack, directory);
+  if (found !== undefined) return found;
+  throw new Error(
+    `no Pulumi.${stack}.yaml here: go to its folder, or name another stack with --stack`,
+  );
+}
+
+/**
+ * Reads a stack file in the format in which the CLI passes config to the program. Encrypted values
+ * are not decrypted: each is replaced by a placeholder and marked as secret.
+ *
+ * @param given secrets to use instead of those in the file, by config key.
+ * @throws Error with one line if the stack has no file.
+ */
+export function readStackFile(
+  stack: string,
+  given: Partial<Record<SecretName, string>> = {},
+  directory: string = projectDirectory,
+): InProcessConfig {
+  const config: Record<string, string> = {};
+  const secretKeys: string[] = [];
+  for (const [key, value] of Object.entries(configOf(stack, directory).values)) {
+    const encrypted = holdsEncrypted(value);
+    config[key] = encrypted
+      ? closedSecret
+      : typeof value === "string"
+        ? value
+        : JSON.stringify(value);
+    if (encrypted) secretKeys.push(key);
+  }
+  for (const name of secretNames) {
+    const value = given[name];
+    if (value === undefined) continue;
+    config[`${projectName}:${name}`] = value;
+    secretKeys.push(`${projectName}:${name}`);
+  }
+  return { config, secretKeys };
+}
+
+/**
+ * Reads the config from a stack file, for commands that need hosts and settings but no secrets.
+ * Only the schema is checked; cross-field rules, such as a missing host key, are left to the
+ * caller.
+ *
+ * @throws Error with one line per schema error.
+ */
+export function readStackConfig(stack: string, directory: string = projectDirectory): Config {
+  const { config, secretKeys } = readStackFile(stack, {}, directory);
+  const prefix = `${projectName}:`;
+  const known: readonly string[] = [
+    ...secretNames,
+    ...secretsOfApps(
+      config[`${prefix}apps`],
+      config[`${prefix}releases`],
+      config[`${prefix}media`],
+    ),
+  ];
+  const values = Object.entries(config)
+    .filter(([key]) => key.startsWith(prefix) && !secretKeys.includes(key))
+    .map(([key, text]) => [key.slice(prefix.length), readValue(text)] as const)
+    .filter(([key]) => !known.includes(key));
+  const typed = asTyped(Object.fromEntries(values), configOf(stack, directory).changed);
+  const { draft, problems } = parseConfig(typed.values);
+  if (draft === undefined) {
+    throw new Error(
+      [`Pulumi.${stack}.yaml has errors; no changes made`, ...problems.map(problemLine)]
+        .join("\n")
+        .replaceAll("<stack>", stack),
+    );
+  }
+  return draft;
+}
+
+/**
+ * Like {@link readStackConfig}, for commands that connect to hosts.
+ *
+ * @throws Error with one line if there are none, as on a cluster that Bramble did not create.
+ */
+export function readHostConfig(stack: string, directory?: string): Config {
+  const config = readStackConfig(stack, directory);
+  if (config.hosts.some(({ state }) => state === "present")) return config;
+  throw new Error(`this command needs SSH to hosts, and Pulumi.${stack}.yaml lists none`);
+}
+
+/**
+ * Returns a host by its name.
+ *
+ * @throws Error with the names of all hosts if it does not exist.
+ */
+export function hostNamed({ hosts }: Config, name: string, stack: string): HostConfig {
+  const host = hosts.find((candidate) => candidate.name === name);
+  if (host !== undefined) return host;
+  const names = hosts.map((candidate) => candidate.name).join(", ");
+  throw new Error(`stack ${stack} has no host ${name}; it has: ${names}`);
+}

@@ -1,0 +1,151 @@
+import assert from "node:assert/strict";
+import fc from "fast-check";
+import { dumpProblems } from "../../../config/apps/dumps";
+import { serverProblems, serverWarnings } from "../../../config/apps/serverRules";
+import { layoutsOf } from "../../../config/apps/databaseImages";
+import { problemLine } from "../../../config/problems/problems";
+import { configSchema } from "../../../config/schema";
+import { ownCluster } from "../../support/program";
+
+function findings(image: string, paths: readonly string[], more: object = {}) {
+  const volumes = Object.fromEntries(paths.map((path) => [path, { size: "1Gi" }]));
+  const config = configSchema.parse({ ...ownCluster, apps: { db: { image, volumes, ...more } } });
+  const [problems, warnings] = [serverProblems, serverWarnings].map((rule) =>
+    [...rule(config)].map(problemLine),
+  );
+  return { problems: problems ?? [], warnings: warnings ?? [] };
+}
+
+const [parent, data] = ["/var/lib/postgresql", "/var/lib/postgresql/data"];
+
+describe("a database server as an app", () => {
+  it("has its dump checked by `dumpProblems`, which earlier releases export", () => {
+    const apps = { db: { image: "postgres:17", dump: "postgres" } };
+    const found = [...dumpProblems(configSchema.parse({ ...ownCluster, apps }))];
+    assert.match(
+      found.map(problemLine).join("\n"),
+      /^bramble:apps.db.dump: needs \S+ in a writable/,
+    );
+  });
+
+  for (const [image, dump, wrong, right] of [
+    ["postgres:17", "postgres", parent, data],
+    ["docker.io/library/postgres:9.6.24-alpine", "postgres", `${parent}/`, data],
+    ["pgvector/pgvector:0.8.1-pg16", "postgres", "/var/lib", data],
+    ["ghcr.io/immich-app/postgres:14-vectorchord0.4.3", "postgres", parent, data],
+    ["postgres:18.1", "postgres", data, parent],
+    ["postgis/postgis:18-3.6", "postgres", `${parent}/17/docker`, parent],
+    ["mongo:8.0", "mongodb", "/data", "/data/db"],
+    ["mirror.gcr.io/library/mariadb:11.8", "mariadb", "/var/lib", "/var/lib/mysql"],
+    ["mysql:8.4", "mysql", "/var/lib/mysql/data", "/var/lib/mysql"],
+  ] as const)
+    it(`is refused as ${image} with its volume at ${wrong}, with or without a dump (B6)`, () => {
+      for (const more of [{ dump }, {}]) {
+        const { problems, warnings } = findings(image, [wrong], more);
+        assert.deepEqual([problems.length, warnings], [1, []], problems.join("\n"));
+        assert.ok(problems[0]?.startsWith(`bramble:apps.db.volumes.${wrong}: `));
+        assert.ok(problems[0]?.includes(`change the path to ${right}. If the app runs already`));
+        assert.match(
+          problems[0] ?? "",
+          /first save its data with `kubectl -n apps exec deploy\/db/,
+        );
+      }
+      assert.deepEqual(findings(image, [right], { dump }), { problems: [], warnings: [] });
+    });
+
+  for (const [what, image, path, more] of [
+    ["its own PGDATA", "postgres:18", data, { environment: { PGDATA: data } }],
+    ["the folder of its version", "postgres:18", `${parent}/18/docker`, {}],
+    ["a tag without a version", "postgres:alpine", data, {}],
+    [
+      "a folder beside the image's volume",
+      "mongo:8.0",
+      "/data",
+      { args: ["--dbpath", "/data/own"] },
+    ],
+    ["a file of settings", "mongo:8.0", "/data", { args: ["--config", "/etc/mongod.conf"] }],
+    ["another layout", "bitnami/mongodb:8.0", "/data", {}],
+    ["a client of that image", "postgres:17", parent, { command: ["pg_dump", "-U", "postgres"] }],
+    [
+      "a user and a subfolder",
+      "postgres:17",
+      data,
+      { user: 999, environment: { PGDATA: `${data}/own` } },
+    ],
+    ["a user and version 18", "postgres:18", parent, { user: 999 }],
+  ] as const)
+    it(`is taken with ${what}`, () => {
+      assert.deepEqual(findings(image, [path], more).problems, []);
+    });
+
+  it("is refused with a user who cannot set up a new volume (B6)", () => {
+    assert.match(
+      findings("postgres:17", [data], { user: "999:999" }).problems.join("\n"),
+      /^bramble:apps\.db\.user: 999:999 cannot set up .*: write `user: root`[^\n]*$/,
+    );
+  });
+
+  it("gets advice that removes or corrects a dump of a client or of another kind (B6)", () => {
+    for (const [image, paths, more, advice] of [
+      ["mariadb:11.8", ["/var/lib/mysql"], { dump: "postgres" }, /write `dump: mariadb`$/],
+      ["mariadb:11.8", ["/var/lib/mysql"], { dump: "mysql" }, /write `dump: mariadb`$/],
+      ["acme/wiki:1", ["/data"], { dump: "postgres" }, /only uses a database, remove `dump`/],
+      [
+        "postgres:17",
+        [data],
+        { dump: "postgres", command: ["psql"] },
+        /runs psql, .*remove `dump`/,
+      ],
+      ["postgres:18", [], { dump: "postgres" }, /add \{ \/var\/lib\/postgresql: /],
+    ] as const) {
+      const { problems } = findings(image, paths, more);
+      assert.equal(problems.length, 1, problems.join("\n"));
+      assert.match(problems[0] ?? "", advice);
+    }
+  });
+
+  it("is only warned of without any volume, and without a dump", () => {
+    assert.match(
+      findings("mysql:8.4", []).warnings.join(),
+      /db\.volumes: none holds \/var\/lib\/mysql/,
+    );
+    assert.match(findings("mysql:8.4", ["/var/lib/mysql"]).warnings.join(), /write `dump: mysql`$/);
+    const volumes = { "/var/lib/mysql": { tmpfs: "1Gi" } };
+    assert.deepEqual(findings("mysql:8.4", [], { volumes }), { problems: [], warnings: [] });
+  });
+
+  it("passes in silence only if its data is in a volume that the image's own does not cover", () => {
+    const image = fc
+      .tuple(
+        fc.constantFrom("", "docker.io/", "docker.io/library/"),
+        fc.constantFrom(
+          "postgres:13.2",
+          "postgres:17-alpine",
+          "postgres:18",
+          "mongo:7.0",
+          "mariadb:11",
+        ),
+        fc.constantFrom("", `@sha256:${"a".repeat(64)}`),
+      )
+      .map((parts) => parts.join(""));
+    const paths = fc.subarray([
+      "/var/lib",
+      parent,
+      data,
+      `${parent}/18`,
+      "/data",
+      "/data/db",
+      "/var/lib/mysql",
+      "/x",
+    ]);
+    const property = fc.property(image, paths, (name, given) => {
+      const dump = /postgres|mariadb/.exec(name)?.[0] ?? "mongodb";
+      const [{ volume, folder } = assert.fail(name)] = layoutsOf(name);
+      const isSafe = given.some(
+        (path) => path.startsWith(volume) && `${folder}/`.startsWith(`${path}/`),
+      );
+      assert.equal(findings(name, given, { dump }).problems.length, isSafe ? 0 : 1);
+    });
+    fc.assert(property, { seed: 52, numRuns: 150 });
+  });
+});

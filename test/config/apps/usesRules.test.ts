@@ -1,0 +1,68 @@
+import assert from "node:assert/strict";
+import { problemLine } from "../../../config/problems/problems";
+import { checkRules } from "../../../config/rules/all";
+import { configSchema } from "../../../config/schema";
+import { existingCluster } from "../../support/program";
+
+const image = "acme/app:1";
+
+function warnings(wiki: object, store: object, more: object = {}): string[] {
+  const apps = { wiki: { image, ...wiki }, store: { image, ...store } };
+  const cluster = { source: "existing", dnsAddress: "10.43.0.10" };
+  const found = checkRules(configSchema.parse({ ...existingCluster, cluster, apps, ...more }));
+  assert.deepEqual(found.problems, []);
+  return found.warnings
+    .map(problemLine)
+    .filter((line) => /^bramble:(apps|services)\S*(uses|environment|networks|rules)/.test(line));
+}
+
+describe("N6: an app that is named, and cannot be called", () => {
+  const uses = { uses: ["store"] };
+
+  it("is reported with the port to add if it has only a health command", () => {
+    assert.deepEqual(warnings(uses, { image: "postgres:17.2", health: { command: ["true"] } }), [
+      "bramble:apps.wiki.uses[0]: store has no port, so nothing is opened: add `ports: { main: 5432 }` to apps.store, or `port` for HTTP",
+    ]);
+  });
+
+  it("is reported if it is stopped, a CronJob, or at an unknown address", () => {
+    assert.match(warnings(uses, { port: 80, enabled: false }).join(), /store is stopped/);
+    assert.match(warnings(uses, { schedule: "@daily" }).join(), /schedule.*remove this entry/);
+    const onHost = { port: 80, hostNetwork: true, node: "pi-1" };
+    assert.match(warnings(uses, onHost).join(), /set `lan: true`/);
+    assert.deepEqual(warnings({ ...uses, lan: true }, onHost), []);
+  });
+
+  it("is not reported if anything opens a port", () => {
+    const networks = ["wiki"];
+    for (const store of [{ port: 80 }, { ports: { db: 1 } }, { health: { port: 1 } }, { networks }])
+      assert.deepEqual(warnings({ ...uses, networks }, store), []);
+  });
+
+  it("is reported for a variable without `uses`, whose text is not repeated", () => {
+    const store = { port: 80, networks: ["wiki"] };
+    for (const DB_HOST of ["store", "store:80", "pg://me@store.apps.svc:80/db"]) {
+      const environment = { DB_HOST, NAME: "store", URL: "https://store.example.org" };
+      assert.deepEqual(warnings({ environment }, store), [
+        "bramble:apps.wiki.environment.DB_HOST: names the app store, which wiki may not call: add store to apps.wiki.uses",
+      ]);
+      assert.deepEqual(warnings({ environment, ...uses }, store), []);
+      assert.deepEqual(warnings({ environment, networks: ["wiki"] }, store), []);
+    }
+  });
+
+  it("is reported for a mistyped network", () => {
+    const [line] = warnings({ networks: ["back-end"] }, { networks: ["backend"] });
+    assert.match(line ?? "", /no other app is in back-end: did you mean `backend`\?/);
+    assert.deepEqual(warnings({ networks: ["net1"] }, { networks: ["net2"] }), []);
+  });
+
+  it("is reported for a rule of Oathkeeper", () => {
+    const services = { oathkeeper: { rules: [{ upstream: { url: "http://store.apps.svc:80" } }] } };
+    assert.match(
+      warnings({}, { port: 80 }, { services }).join(),
+      /add oathkeeper to apps.store.uses/,
+    );
+    assert.deepEqual(warnings({}, { port: 80, uses: ["oathkeeper"] }, { services }), []);
+  });
+});

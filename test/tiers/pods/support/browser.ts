@@ -1,0 +1,16 @@
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { type Browser, chromium } from "playwright-core";
+import { labFolder } from "../../../../lab/folders";
+import { inside } from "../../../../lab/hosts";
+
+/** Opens Debian's Chromium inside a lab's network, with rules for host names. */
+export function openBrowser(lab: string, hosts: string): Promise<Browser> {
+  const executablePath = join(labFolder(lab), "chromium.sh");
+  const command = inside(lab, ["chromium"]).join(" ");
+  writeFileSync(executablePath, `#!/bin/sh\nexec ${command} "$@"\n`, { mode: 0o700 });
+  return chromium.launch({
+    executablePath,
+    args: ["--no-sandbox", `--host-resolver-rules=${hosts}`],
+  });
+}

@@ -1,0 +1,107 @@
+import { z } from "zod";
+import { pulumiKeys } from "../../config/read/misplacedKeys";
+import { isMap } from "../../config/read/pulumiConfig";
+import { fateOf, renamedKeys } from "../../config/read/renamedKeys";
+import { configSchema } from "../../config/schema";
+import { secretNames, secretRows } from "../../config/secrets/given";
+import { ownPackage } from "../../operations/lib/ownPackage";
+
+type Schema = z.core.JSONSchema.BaseSchema;
+
+const encrypted: Schema = {
+  type: "object",
+  properties: { secure: { type: "string" } },
+  required: ["secure"],
+  additionalProperties: false,
+};
+
+/** The sections as they are written: what has a default may be left out. */
+function sections(): Schema {
+  return z.toJSONSchema(configSchema, {
+    target: "draft-7",
+    io: "input",
+    unrepresentable: "any",
+    override: ({ zodSchema, jsonSchema }) => {
+      if (zodSchema instanceof z.ZodCustom) jsonSchema.type = ["string", "number", "boolean"];
+      if (jsonSchema.maximum === Number.MAX_SAFE_INTEGER) delete jsonSchema.maximum;
+      if (jsonSchema.minimum === Number.MIN_SAFE_INTEGER) delete jsonSchema.minimum;
+    },
+  });
+}
+
+/** Sets the schema of the key at a path, and adds the maps above it that are gone. */
+function addKey(parent: Schema, [key = "", ...rest]: readonly string[], schema: Schema): void {
+  const properties = (parent.properties ??= {});
+  const inner = (properties[key] ??= rest.length === 0 ? schema : {});
+  if (rest.length > 0 && typeof inner === "object") addKey(inner, rest, schema);
+}
+
+/** All keys of Bramble, without their namespace. */
+function ownKeys(formerKeys: typeof renamedKeys): NonNullable<Schema["properties"]> {
+  const root = sections();
+  for (const name of secretNames) {
+    const description = `${secretRows[name].description} Set it with \`pulumi config set --secret\`.`;
+    addKey(root, [name], { description, ...encrypted });
+  }
+  for (const row of formerKeys) {
+    const deprecationMessage = `${row.from} ${fateOf(row, {})}: run bramble migrate`;
+    addKey(root, row.from.split("."), { deprecationMessage, doNotSuggest: true });
+  }
+  return root.properties ?? {};
+}
+
+/** Editors show `description`, but know nothing of `expected`. */
+function withExpectedForm(_key: string, value: Schema | null): Schema | null {
+  if (typeof value?.["expected"] !== "string") return value;
+  const { expected, description = "", ...rest } = value;
+  return { description: `${description} Takes ${value["expected"]}.`.trim(), ...rest };
+}
+
+/** JSON with one line for each setting, so that a diff shows which one changed. */
+function layout(value: unknown, indent = ""): string {
+  const line = JSON.stringify(value);
+  const settings = line.match(/"(description|\$ref)":/g) ?? [];
+  if (settings.length < 2 || !isMap(value)) return line;
+  const lines = Object.entries(value).map(
+    ([key, part]) => `${indent}  ${JSON.stringify(key)}: ${layout(part, `${indent}  `)}`,
+  );
+  return `{\n${lines.join(",\n")}\n${indent}}`;
+}
+
+/**
+ * Renders `stack.schema.json`, the JSON Schema of `Pulumi.<stack>.yaml`. It knows keys and types.
+ * Formats such as addresses, and rules across fields, are for `bramble plan`.
+ */
+export function stackSchema(formerKeys = renamedKeys): string {
+  const definitions = ownKeys(formerKeys);
+  const refs = (keyOf: (name: string) => string) =>
+    Object.fromEntries(
+      Object.keys(definitions).map((name) => [keyOf(name), { $ref: `#/definitions/${name}` }]),
+    );
+  const config: Schema = {
+    description: `The settings of this stack: node_modules/${ownPackage.name}/docs/configuration.md.`,
+    type: ["object", "null"],
+    properties: refs((name) => `bramble:${name}`),
+    patternProperties: {
+      // Pulumi takes these spellings too; as patterns, editors do not offer them.
+      ...refs((name) => `^(bramble:config:)?${name}$`),
+      [`^(bramble:(config:)?)?(?!(${Object.keys(definitions).join("|")})$)[^:]+$`]: {
+        description: "An encrypted secret that the stack file names elsewhere.",
+        errorMessage: "Neither a setting of Bramble nor an encrypted secret.",
+        ...encrypted,
+      },
+      "^(?!bramble:)[^:]+:": { description: "A key of a provider or of your own code." },
+    },
+  };
+  const schema = {
+    $schema: "http://json-schema.org/draft-07/schema#",
+    $comment: "Written by `npm run docs`; do not edit it by hand.",
+    title: "Stack file of Bramble",
+    type: "object",
+    // Other keys stay allowed: people keep YAML anchors there.
+    properties: { ...Object.fromEntries(pulumiKeys.map((key) => [key, {}])), config },
+    patternProperties: { "^bramble:": { not: {}, errorMessage: "Move it below `config:`." } },
+    definitions,
+  };
+  return `${layout(JSON.parse(JSON.stringify(schema, withExpectedForm)))}\n`;
+}
