@@ -13,7 +13,7 @@ const exists = (file: string) => existsSync(join(projectDirectory, file));
 describe("the table of moves", () => {
   it("has each module of a release that is no longer at its path", () => {
     const moved = Object.keys(moves).map((from) => from.split("#")[0]);
-    assert.ok(releasedModules.includes("config/parse"));
+    assert.ok(releasedModules.includes("config/read/parse"));
     assert.deepEqual(
       releasedModules.filter((path) => !exists(`${path}.ts`) && !moved.includes(path)),
       [],

@@ -95,7 +95,7 @@ describe("the documentation", () => {
         .flatMap((line) =>
           [...line.matchAll(page)].map(([, plain, path = ""]) => {
             // These write pages.
-            const isWriter = /^operations\/(docs|benchmark)\//.test(file);
+            const isWriter = /^(tools\/docs|operations\/benchmark)\//.test(file);
             const isMessage = !isWriter && !/^\s*(\/\/|\/?\*|#)/.test(line);
             return { file, link: `docs/${path}`, isPlain: plain !== undefined && isMessage };
           }),

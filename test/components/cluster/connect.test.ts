@@ -51,7 +51,7 @@ const newResource = ({ name }) => (created.push(name), { id: "id", state: {} });
 const program = async () => {
   const monitor = new Proxy(settings.getMonitor(), { has: () => false });
   Object.assign(settings, { getMonitor: () => monitor, getEngine: () => ({ log: (_, done) => done() }) });
-  const { connect } = require("./stacks/provider");
+  const { connect } = require("./components/cluster/connect");
   const refusals = async () => ["cannot shrink"];
   const { provider } = connect({ name: "home", source: "kubeconfig" }, pulumi.output("{}"), [], { refusals });
   const first = new ConfigMap("first", {}, { provider });
