@@ -84,7 +84,7 @@ export function seconds(text: string): number {
   return value;
 }
 
-/** Parses an option that is a number of things. */
+/** Parses an option that is a positive whole number. */
 export function count(text: string): number {
   const value = Number(text);
   if (!Number.isInteger(value) || value < 1) throw new InvalidArgumentError("Use 1 or more.");

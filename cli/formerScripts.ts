@@ -20,7 +20,7 @@ export const formerScripts: Readonly<Record<string, string | Gone>> = {
   "adopt <stack> state": "cluster adopt --state-only",
   "adopt <stack> finish": "cluster adopt",
   "backup <stack> snapshot [--host=]": "cluster backup",
-  // Volumes are backed up by app now, on whichever host they are.
+  // `--host` is dropped: volumes are backed up by app now, on whichever host they are.
   "backup <stack> volumes --host=": "apps backup",
   "backup <stack> volumes": "apps backup",
   "backup <stack> restore-volumes ...": gone("bramble apps restore <app>"),
@@ -65,7 +65,8 @@ export const formerScripts: Readonly<Record<string, string | Gone>> = {
   "power <stack> on [--patience=] [--grace=]": "cluster on",
   "rehearse <stack> --clear": gone("bramble apps rehearse, which cleans up by itself"),
   "rehearse <stack>": "apps rehearse",
-  // Without a snapshot, a cluster that Bramble did not create would get its newest backup.
+  // Without `--dry-run`, this would restore the newest backup on a cluster that Bramble did not
+  // create.
   "restore <stack> --list": "cluster restore --dry-run",
   "restore ... --token-file=": gone("bramble cluster restore, which finds the token by itself"),
   "restore <stack> --reset-only [--on=] [--without=] [--dry-run] [--recovery-key=]":
@@ -81,7 +82,7 @@ export const formerScripts: Readonly<Record<string, string | Gone>> = {
   "secrets <stack> due": "secrets list",
   "secrets <stack> show <name> [--reason=]": "secrets show <name>",
   "secrets <stack> rotate ... --dry-run": gone("bramble secrets rotate, which asks first"),
-  // The script never replaced the key that is kept on paper.
+  // The former script never rotated the recovery key, which users keep on paper.
   "secrets <stack> rotate --due [--reason=]": "secrets rotate --due --except=recoveryKey",
   "secrets <stack> rotate <names...> [--reason=]": "secrets rotate <names>",
   "secrets <stack> import ... --vault-password-file=": gone(

@@ -6,7 +6,7 @@ import { manualPage } from "../config/problems/manual";
 import { formerScripts } from "./formerScripts";
 import { program } from "./program";
 
-/** The options in the key of a row, as `parseArgs` takes them. */
+/** Returns the options in a key of `formerScripts`, in the format of `parseArgs`. */
 function optionsIn(key: string) {
   const found = [...`${key} --directory= --identity= --yes`.matchAll(/--([\w-]+)(=?)/g)];
   return Object.fromEntries(
@@ -22,7 +22,7 @@ const renamed: Readonly<Record<string, string>> = {
   overwrite: "replace",
 };
 
-/** The words for an option today; none if the command has no use for it. */
+/** Translates a former option to today's arguments; none if the command no longer needs it. */
 function optionToday(name: string, value: string | boolean, command?: CommandUnknownOpts) {
   if (name === "format") {
     if (value === "json" || value === "markdown") return [`--${value}`];
@@ -36,7 +36,10 @@ function optionToday(name: string, value: string | boolean, command?: CommandUnk
   return (option?.variadic ? value.split(",") : [value]).map((one) => `${flag}=${one}`);
 }
 
-/** What stands for each `<word>` of a row; undefined if the row is for other words or options. */
+/**
+ * Matches arguments against a key of `formerScripts`. Returns the arguments for each `<word>`, or
+ * undefined if the key does not match.
+ */
 function match(key: string, words: readonly string[], given: readonly string[]) {
   const found = new Map<string, readonly string[]>();
   const rest = [...words];
@@ -63,7 +66,10 @@ function usage(script: string): string {
   return `usage:${rows.join("")}\nbramble --help shows today's commands.`;
 }
 
-/** Reads the options that a row takes. To ignore any other could turn a trial into the real thing. */
+/**
+ * Parses the options that a key lists, and refuses all others: ignoring an option such as
+ * `--dry-run` would make real changes.
+ */
 function optionsOf(key: string, args: readonly string[], help: string) {
   try {
     return parseArgs({ args: [...args], options: optionsIn(key), allowPositionals: true }).values;
@@ -73,7 +79,10 @@ function optionsOf(key: string, args: readonly string[], help: string) {
   }
 }
 
-/** `lab run` took another script, whose stack could be left out and whose disks flash at once. */
+/**
+ * Translates `lab run <script>`. There the stack `local` was optional, and so was `--reflash` for
+ * `drill rebuild`.
+ */
 function inLab(args: readonly string[]): string[] {
   const at = args.indexOf("run");
   const [script = "", ...words] = args.slice(at + 1);
@@ -123,9 +132,13 @@ export function translate(script: string, args: readonly string[]): string[] {
   return script === "lab" && args.includes("run") ? inLab(args) : translateRow(script, args);
 }
 
-/** Without `--` before them, npm keeps options for itself, and a dry run would be a real one. */
+/**
+ * Refuses options that npm has kept for itself, as it does without `--` before them. A lost
+ * `--dry-run` would make real changes.
+ */
 function refuseTakenByNpm(script: string): void {
-  // These may be settings of npm's own. Without them, a command asks or does less.
+  // These three may be settings of npm itself. Losing them is harmless: a command then asks, or
+  // does less.
   const taken = Object.keys(everyOption)
     .filter((name) => !["all", "force", "yes"].includes(name))
     .find((name) => process.env[`npm_config_${name.replaceAll("-", "_")}`]);
@@ -140,16 +153,16 @@ export async function runFormerScript(script: string, args: readonly string[]): 
   refuseTakenByNpm(script);
   const words = translate(script, args);
   if (script === "charts") {
-    // A tool of the repository, not a command of the package.
+    // `charts` is a tool of the repository, not a command of the package.
     const main = join(__dirname, "..", "tools", "charts", "main.ts");
     const argv = [...process.execArgv, main, ...words.slice(1)];
     return (await run(process.execPath, argv, { terminal: true })).code;
   }
-  // cron mails whatever a job prints.
+  // Print the new command only on a terminal, because cron mails whatever a job prints.
   if (process.stderr.isTTY) process.stderr.write(`bramble ${words.join(" ")}\n`);
   process.env["BRAMBLE_HOST_COMMAND"] ??= process.env["BRAMBLE_HANDS"] ?? "";
   await program.parseAsync(words, { from: "user" });
   const code = Number(process.exitCode ?? 0);
-  // The script had one code for every difference.
+  // The former `plan` script exited with 2 for every difference, also for a destructive one.
   return script === "plan" && code === 3 ? 2 : code;
 }

@@ -11,11 +11,11 @@ const ofPulumi = {
   stack: ["stack"],
 };
 
-/** The commands below one that have this name, with all their words. */
+/** Finds the subcommands with this name at any depth, and returns their full command lines. */
 function commandsNamed(word: string, parent: CommandUnknownOpts, words: string): string[] {
   return parent.commands.flatMap((child) => {
     const line = `${words} ${child.name()}`;
-    // The lab's commands say nothing of the user's cluster.
+    // Do not suggest `lab status` or `lab up` to somebody who means their own cluster.
     if (child.name() === "lab") return [];
     return child.name() === word ? [line] : commandsNamed(word, child, line);
   });

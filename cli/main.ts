@@ -3,7 +3,7 @@ import { findPulumi } from "../operations/init/installPulumi";
 import { runMain } from "../operations/lib/terminal";
 import { program } from "./program";
 
-// zsh, the shell of macOS, takes a comment that was pasted with a command for arguments.
+// An interactive zsh, the default shell of macOS, passes a pasted `# comment` on as arguments.
 const comment = process.argv.indexOf("#");
 const argv = comment === -1 ? process.argv : process.argv.slice(0, comment);
 

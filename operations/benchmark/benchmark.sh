@@ -30,17 +30,17 @@ cgroups() {
   fi
   echo system.slice/k3s.service
   ids=$(pods | awk -v own="$namespace" '$1 == "kube-system" || $1 == own {gsub("-", "[-_]", $2); print $2}')
-  # Other cgroups come and go meanwhile.
+  # find fails if an unrelated cgroup disappears meanwhile, which is harmless.
   find "$memory" -type d -regextype egrep -regex ".*pod(${ids//$'\n'/|})(\.slice)?" -printf '%P\n' || true
 }
 
-# Adds up the files of that name, or what counts in them. Usage: total FILES CGROUP...
+# Adds up the memory or CPU counters in the cgroup files that match FILES. Usage: total FILES CGROUP...
 total() {
   find "${@:2}" -maxdepth 1 -regextype egrep -regex ".*/($1)" -exec cat {} + |
     awk '/^(anon|kernel|total_rss|usage_usec) / {sum += $2} NF == 1 {sum += $1} END {printf "%.0f", sum}'
 }
 
-# Bytes without the file cache, which the kernel gives back. In cgroup v1 the kernel's own has its own file.
+# Bytes without the file cache, which the kernel gives back. cgroup v1 has kernel memory in a separate file.
 memory_of() { total 'memory.stat|memory.kmem.usage_in_bytes' "${@/#/$memory/}"; }
 
 # Microseconds.
@@ -93,13 +93,13 @@ start() {
 stop_podman() {
   # Without Quadlet there are no such units.
   systemctl stop "${services[@]}" 2>/dev/null || true
-  # Older versions of Podman leave them, and then refuse to start.
+  # Older versions of Podman leave the .cid files behind, and then refuse to start.
   (cd /run && rm -f "${apps[@]/%.container/.cid}")
 }
 
 stop_k3s() { k3s kubectl delete namespace "$namespace" --ignore-not-found >/dev/null; }
 
-# Podman first: it must not keep the apps when the API does not answer.
+# Stop Podman first, so that its apps are removed even if the Kubernetes API does not answer.
 clean() {
   stop_podman
   (cd "$units" && rm -f "${apps[@]}")
@@ -138,7 +138,7 @@ case ${1:-} in
       sleep "$settle"
       measure "$side" idle
       object "${measured[@]}" start "$started"
-      # Limited in time and number. It goes on a little longer than the measurement.
+      # The load runs two seconds longer than the measurement, so that it covers all of it.
       ab -q -k -c 16 -t $((seconds + 2)) -n 2000000 "http://$url/" >load.txt &
       load=$!
       sleep 1

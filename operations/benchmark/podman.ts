@@ -13,7 +13,8 @@ const rounds = 3;
 const chartedApps = 50;
 const namespace = "bramble-benchmark";
 
-// `ab` speaks HTTP 1.0, where Node.js ends a connection after each request unless it is told.
+// `ab` speaks HTTP 1.0, so Node.js closes the connection after each request without
+// `shouldKeepAlive`.
 const server = `process.on("SIGTERM", () => process.exit());
 require("http").createServer((_, answer) => {
 answer.shouldKeepAlive = true; answer.setHeader("Content-Length", 5); answer.end("hello");
@@ -47,7 +48,7 @@ export function renderObjects(rows: Config["apps"], node: string): object {
   return { apiVersion: "v1", kind: "List", items: [owner, ...objects] };
 }
 
-/** An app as a Podman Quadlet unit. The port of the host leads to that of the app. */
+/** Renders an app as a Podman Quadlet unit, with its port published on the host. */
 export function renderQuadlet({ image, args = [], user, port }: OwnAppConfig, published: number) {
   return `[Container]
 Image=${image}
@@ -73,20 +74,22 @@ interface BenchmarkHost {
   readonly others: number;
 }
 
-/** What it prints of a phase of a round. `empty`: k3s without the apps. */
+/**
+ * What `benchmark.sh` prints for one phase of a round. The phase `empty` is k3s without the apps.
+ */
 interface Phase {
   readonly side: "k3s" | "podman";
   readonly phase: "empty" | "idle" | "load";
   readonly seconds: number;
-  /** Bytes, once a second. */
+  /** One sample each second, in bytes. */
   readonly memory: readonly number[];
   /** Microseconds. */
   readonly cpu: number;
   /** Bytes. */
   readonly written: number;
-  /** Before `idle`: seconds until all apps answered. */
+  /** Only for `idle`: seconds from the start until all apps answered. */
   readonly start?: number;
-  /** With `load`: per second. */
+  /** Only for `load`: requests per second. */
   readonly requests?: number;
 }
 
@@ -111,7 +114,7 @@ const measures = {
   requests: ({ requests = 0 }: Phase) => requests,
 };
 
-/** Renders the document. */
+/** Renders the results as a Markdown page. */
 export function renderBenchmark({ date, host, phases }: Benchmark): string {
   const values = (side: Phase["side"], phase: Phase["phase"], measure: keyof typeof measures) =>
     phases.filter((row) => row.side === side && row.phase === phase).map(measures[measure]);

@@ -34,15 +34,17 @@ export interface HostCheck extends Check {
 
 /** A check of the cluster as a whole. */
 export interface ClusterCheck extends Check {
-  /** Only of clusters that Bramble created. */
+  /** Runs only on clusters that Bramble created. */
   readonly ownOnly?: true;
-  /** It reads the cluster's objects, so it has nothing to look at while no API answers. */
+  /**
+   * The check reads the cluster's objects, so its result is `unknown` while no API server answers.
+   */
   readonly needsApi?: true;
   readonly run: (inspection: Inspection, context: Context) => Finding | undefined;
 }
 
 export const ok = (found: string): Finding => ({ state: "ok", found });
-/** The result of a check that had nothing to look at. */
+/** The result of a check that got no data. */
 export const unknown = (found: string): Finding => ({ state: "unknown", found });
 export const warn = (found: string, fix?: string): Finding => ({ state: "warn", found, fix });
 export const fail = (found: string, fix?: string): Finding => ({ state: "fail", found, fix });

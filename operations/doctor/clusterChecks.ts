@@ -22,7 +22,7 @@ function podProblem(pod: StoredObject<core.v1.Pod>, now: number): string | undef
   return `${qualifiedName(pod)} (${waiting ?? (phase === "Running" ? "not ready" : phase)})`;
 }
 
-/** No release takes 20 minutes: a pending one was interrupted. */
+/** No Helm operation takes 20 minutes, so a release that is pending for longer was interrupted. */
 const releasePatience = 20 * 60;
 
 const hasK3s = (hosts: readonly InspectedHost[]): boolean =>

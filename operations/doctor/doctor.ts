@@ -53,7 +53,7 @@ export function examine(
       const isBlind = inspection.objects === undefined && check.needsApi;
       return diagnosis(check, isBlind ? unknown("no API answers") : check.run(inspection, context));
     });
-  // Where the next step is the doctor itself, the findings of the hosts tell more.
+  // Leave out a reason whose fix is to run the doctor: the findings of the hosts say more.
   if (reason !== undefined && !reason.fix.startsWith("run bramble doctor")) {
     const check = { id: "running", title: "deployed and running", fix: reason.fix };
     cluster.unshift(...diagnosis(check, fail(reason.found)));
@@ -86,7 +86,8 @@ export function examine(
 }
 
 /**
- * Checks the cluster, every host and the way from here to each app, and prints problems with their fixes. Read-only.
+ * Checks the cluster, every host and the connection from this machine to each app. Prints problems
+ * with their fixes. Read-only.
  *
  * @returns the exit code: 1 if a check failed, 0 if there are only warnings.
  */

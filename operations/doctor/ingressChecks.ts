@@ -11,11 +11,13 @@ import type { Examined } from "./report";
 
 /** What this machine sees of a web interface. */
 export interface Seen {
-  /** Addresses of its name here. */
+  /** The addresses that its name resolves to on this machine. */
   readonly here: readonly string[];
-  /** Whether the DNS servers that should know the name do. Only asked if it has no address here. */
+  /** Whether the stack's own DNS servers know the name. Only looked up if `here` is empty. */
   readonly published?: boolean;
-  /** Exit code of curl that accepts any certificate; 0 if something answers, 127 without curl. */
+  /**
+   * The exit code of curl, ignoring certificate errors: 0 if a server answers, 127 without curl.
+   */
   readonly code: number;
   /** HTTP status; 0 without an answer. */
   readonly status: number;
@@ -25,7 +27,10 @@ export interface Seen {
 
 const selfSigned = 18;
 
-/** What cert-manager has to fix. Other codes mean an authority that this machine does not trust. */
+/**
+ * OpenSSL's codes for certificates that cert-manager has to fix. Other codes mean that this machine
+ * does not trust the authority.
+ */
 const mistakes: Readonly<Record<number, string>> = {
   0: "is for another name",
   1: "is for another name",
@@ -33,7 +38,10 @@ const mistakes: Readonly<Record<number, string>> = {
   [selfSigned]: "is Traefik's own: there is none for this name",
 };
 
-/** Requests a name at an address. Uses curl, which trusts the system's authorities; Node.js does not. */
+/**
+ * Sends an HTTPS request for a host name to an address. Uses curl, because Node.js does not trust
+ * the system's certificate authorities.
+ */
 export async function ask(name: string, address: string, port = 443): Promise<Omit<Seen, "here">> {
   const url = ["--resolve", `${name}:${port}:${address}`, `https://${name}:${port}/`];
   const output = ["--output", "/dev/null", "--write-out", "%{http_code} %{ssl_verify_result}"];
@@ -103,7 +111,7 @@ function brokenLink(
     (pod) =>
       pod.metadata.namespace === namespace && hasLabels(pod, pods.labels) && isTrue(pod, "Ready"),
   );
-  // The answer is that of the app at `/`.
+  // The request went to `/`, so its status says nothing about an app on another path.
   if ((objects.length > 0 && !isReady) || (!path && [502, 503, 504].includes(status))) {
     const fix = `\`bramble apps debug ${pods.labels[nameLabel] ?? host}\``;
     links.push(["pod", fail("no pod is ready", fix)]);
@@ -111,7 +119,10 @@ function brokenLink(
   return links.find(([, { state }]) => state === "fail") ?? links[0];
 }
 
-/** Follows the way from this machine to each web interface. What several share is one finding. */
+/**
+ * Checks the connection from this machine to each web interface. Interfaces with the same result
+ * share one finding.
+ */
 export async function examineIngress(
   config: Config,
   objects: readonly StoredObject[] = [],

@@ -5,13 +5,14 @@ import { isFields } from "../lib/program/values";
 import { type GitObject, gitObject, markedBy } from "./objects";
 import { appsNamespace } from "../../catalogue/network";
 
-/** Claims hold data. Argo CD ignores EndpointSlices. */
+/** Pulumi keeps claims because they hold data, and EndpointSlices because Argo CD ignores them. */
 export const isKeptByPulumi = (type: string): boolean =>
   /:(PersistentVolumeClaim(Patch)?|EndpointSlice)$/.test(type);
 
 /**
- * The order in which Pulumi deploys an app: a canary before the route that sends it requests, the
- * route with its gate before an app that relies on it, and each `before` ahead of its version.
+ * The sync wave of an object, which gives Argo CD the order in which Pulumi deploys an app. A
+ * canary comes before the route that sends it requests. The route with its gate comes before the
+ * app that the gate protects. The Job of `before` runs ahead of the Deployment of its version.
  */
 function waveOf(kind: string, isCanary: boolean): number {
   if (kind === "Job") return isCanary ? 1 : 4;
@@ -21,12 +22,12 @@ function waveOf(kind: string, isCanary: boolean): number {
 }
 
 const annotationsByKind: Readonly<Record<string, Readonly<Record<string, string>>>> = {
-  // Not PreSync, which would run it before its files and its network policy are there.
+  // A PreSync hook would run the Job before its files and its network policy exist.
   Job: {
     "argocd.argoproj.io/hook": "Sync",
     "argocd.argoproj.io/hook-delete-policy": "BeforeHookCreation",
   },
-  // `kubectl apply` keeps a copy in an annotation, which holds less than a ConfigMap.
+  // `kubectl apply` copies the object into an annotation, which is too small for a large ConfigMap.
   ConfigMap: { "argocd.argoproj.io/sync-options": "Replace=true" },
 };
 
@@ -38,7 +39,7 @@ function objectOf(registration: Registration, isCanary: boolean): GitObject {
   });
   const { spec } = object;
   if (!registration.ignoreChanges.includes("spec.replicas") || !isFields(spec)) return object;
-  // Argo CD would undo what the autoscaler does.
+  // Leave `replicas` out, or Argo CD would undo what the autoscaler does.
   const { replicas: _replicas, ...scaled } = spec;
   return { ...object, spec: scaled };
 }

@@ -38,7 +38,10 @@ async function ownApplications({ config, kubectl }: ArgoCd): Promise<LiveApplica
   return all.filter(({ metadata }) => Object.hasOwn({ ...metadata.labels }, appLabel));
 }
 
-/** Resumes the user's apps. Argo CD reads Git first, or it would bring back what was rolled back. */
+/**
+ * Resumes the user's paused Applications. Each is refreshed from Git first, or Argo CD would deploy
+ * the version that was rolled back again.
+ */
 export async function resumeApps(argo: ArgoCd): Promise<void> {
   const notes = { [automatedNote]: null, "argocd.argoproj.io/refresh": "normal" };
   for (const { metadata } of (await ownApplications(argo)).filter(isPaused))

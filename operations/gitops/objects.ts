@@ -25,7 +25,7 @@ const secretsChecksum = "checksum/secrets";
 const annotationsByKind: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   PersistentVolumeClaim: {
     "argocd.argoproj.io/sync-options": "Prune=false,Delete=false",
-    // Or the claim of an app that is turned off would keep the Application out of sync.
+    // Otherwise the claim of an app that is turned off would keep the Application out of sync.
     "argocd.argoproj.io/compare-options": "IgnoreExtraneous",
   },
   // The pod template of a Job is immutable, so the Job is recreated after each sync.
@@ -64,7 +64,8 @@ function texts(value: unknown): Record<string, string> {
 }
 
 /**
- * An object as it stands in Git: without Pulumi's annotations, and without anything computed from secrets.
+ * Converts a resource to its manifest in Git: without Pulumi's annotations, and without anything
+ * computed from secrets.
  *
  * @param added annotations for Argo CD.
  * @throws Error if Argo CD may not manage it, or its manifest cannot be written.
@@ -112,7 +113,10 @@ export function gitObject(
   return object;
 }
 
-/** The resources that are `deletedWith` the marker of a component, and so can go to Argo CD. */
+/**
+ * Returns the resources of a component that can be handed over to Argo CD: those that are
+ * `deletedWith` its `DeliveredByPulumi` marker.
+ */
 export function markedBy({ owner }: Subject, registrations: readonly Registration[]) {
   const marker = registrations.find(({ urn }) => urn.includes(`:${owner}$${markerType}::`));
   return registrations.filter(

@@ -123,7 +123,10 @@ export async function renderApps(stack: string, directory: string): Promise<Rend
   return (await renderer(stack, directory))("apps");
 }
 
-/** Argo CD would start a renamed app beside its former self, and two processes damage their files. */
+/**
+ * Refuses to render a renamed app while its old folder exists. Argo CD would run the old and the
+ * new app at once, and two processes on one volume damage its files.
+ */
 function refuseRenames({ apps, delivery }: Config, place: string): void {
   if (delivery.apps === "pulumi") return;
   const has = (app: string) => existsSync(join(place, app, "kustomization.yaml"));

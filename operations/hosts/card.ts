@@ -27,7 +27,7 @@ export interface CardOptions extends StackTarget {
   readonly yes: boolean;
   /** Writes to a card that is not freshly flashed, too. */
   readonly overwrite?: boolean;
-  /** Private key file whose public half, beside it, may log in as well. */
+  /** Private key file. Its public key, `<file>.pub`, is authorized on the host too. */
   readonly identity?: string;
   /** Mounted volumes, one of which is the card. Default: those of this machine. */
   readonly volumes?: readonly string[];
@@ -94,26 +94,33 @@ function findCard(volumes: readonly string[]): { volume: string; system: CardSys
 /** Ubuntu 25.10 and newer keep the kernel's arguments in a folder of its own. */
 const commandLines = ["cmdline.txt", "current/cmdline.txt"];
 
-/** Begins the `instance-id` of a stack's cards: other stacks have hosts of the same name and address. */
+/**
+ * The prefix of `instance-id` on the cards of this stack and folder. Host names and addresses
+ * cannot tell cards apart, because other stacks use the same ones.
+ */
 const markOf = ({ stack, directory }: StackTarget): string =>
   checksum({ stack, directory }).slice(0, 12);
 
 /**
- * Tells what is on a card, unless it is freshly flashed or waits for the first boot of this host.
+ * Describes what overwriting a card would destroy. Undefined if the card is freshly flashed, or was
+ * written for this host and has not booted.
  *
- * @returns also the host of the stack whose pinned key is lost with the card.
+ * @returns that description, and as `owner` the other host of the stack whose pinned key is on the
+ * card.
  */
 function formerUse(volume: string, { hosts }: Config, host: HostConfig, mark: string) {
   const read = (file: string) =>
     existsSync(join(volume, file)) ? readFileSync(join(volume, file), "utf8") : "";
   const { name = "a host", hostKey, hasBooted } = hostOnCard(read("user-data"));
-  // prepare.sh leaves this copy on a host that was installed in another way.
+  // A host that was set up without `hosts card` is recognised by the `.before-bramble` copy that
+  // prepare.sh leaves.
   if (hasBooted || commandLines.some((file) => read(`${file}.before-bramble`) !== ""))
     return { what: `${name} has booted from this card, and its data is still on it` };
   const owner = hosts.find((one) => one.hostKey && pinned(one.hostKey) === hostKey);
   if (hostKey !== undefined && owner === undefined && !read("meta-data").includes(mark))
     return { what: `this is the card of ${name} of another stack or folder` };
-  // Raspberry Pi Imager writes a name too, and no key.
+  // Raspberry Pi Imager writes a host name but no key. Such a card is in use only if the stack has
+  // a host of that name.
   const isWritten = hostKey !== undefined || hosts.some((one) => one.name === name);
   return isWritten && name !== host.name
     ? { what: `this is the card of ${name}`, owner: owner === host ? undefined : owner }

@@ -19,15 +19,19 @@ export interface CardSettings {
   readonly nameservers: readonly string[];
   /** The host's own SSH key. The private half is secret: write it to the card only. */
   readonly hostKey: { readonly private: string; readonly public: string };
-  /** Never used before: cloud-init sets up a host again when it changes. */
+  /**
+   * cloud-init's `instance-id`. It must be new: cloud-init sets a host up again only when it
+   * changes.
+   */
   readonly instance: string;
 }
 
 const removeHostKey = "/^ssh_keys:/,$d";
 
 /**
- * Commands at the end of the first boot. Against a power cut, the host has its key on disk before
- * the card loses it, and FAT is synced after the edit: it would be left with an empty file.
+ * The commands that end the first boot. They remove the private host key from the card. To survive
+ * a power cut, they sync before the edit, so that the host has stored its key, and after it, so
+ * that FAT is not left with an empty file.
  */
 function lastCommands(system: CardSystem): string[][] {
   if (system === "debian") {
@@ -38,8 +42,8 @@ function lastCommands(system: CardSystem): string[][] {
   const remove = ["sh", "-c", `sync; sed -i '${removeHostKey}' /boot/firmware/user-data; sync`];
   if (system === "ubuntu") return [remove];
   return [
-    // The first boot of Raspberry Pi OS also generates host keys, before or after cloud-init has
-    // written this one. Its sshd is off until then.
+    // The first boot of Raspberry Pi OS generates host keys too, possibly after cloud-init has
+    // written the pinned key. So write that key again, and only then start sshd.
     ["cloud-init", "single", "--name", "ssh", "--frequency", "always"],
     ["systemctl", "enable", "--now", "ssh"],
     remove,
@@ -84,7 +88,7 @@ export function cardFiles(card: CardSettings): Readonly<Record<string, string>> 
   };
 }
 
-/** What the text of a card's `user-data` tells of its host. A fresh image names none. */
+/** Reads the host's name and public key from a card's `user-data`. A fresh image has neither. */
 export function hostOnCard(userData: string) {
   const document = parseDocument(userData);
   const [name, hostKey] = [["hostname"], ["ssh_keys", "ed25519_public"]].map((path) => {

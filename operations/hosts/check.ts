@@ -18,7 +18,7 @@ export interface CheckOptions extends StackTarget {
   readonly identity?: string;
 }
 
-/** Runs each script in check mode, in the order of the table columns. */
+/** Returns the checks of a host, in the order of the table's columns. */
 function checksOf(config: Config, host: HostConfig): string {
   const { name, role } = host;
   const requirements = requirementsOf(config, host);

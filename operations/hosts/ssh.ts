@@ -31,7 +31,8 @@ export async function connect(options: ConnectOptions): Promise<number> {
   }
   const target = sshTarget(config, host);
   return withPrivateFolder(async (folder) => {
-    // ssh writes its own errors to this file, apart from those of the command.
+    // With `-E`, ssh writes its own errors to this file, so they do not mix with those of the
+    // command.
     const log = join(folder, "log");
     const { code } = await ssh(target, command, { identity, terminal: true, flags: ["-E", log] });
     const said = existsSync(log) ? readFileSync(log, "utf8") : "";

@@ -7,7 +7,7 @@ import type { Ask } from "./stackText";
 const forms =
   "server:/path for NFS, https://endpoint/bucket [region] for S3, sftp://user@host/path ssh-ed25519 AAAA… (its host key) for SSH, or later";
 
-/** The keys of the stack file for an answer; undefined if it has none of the forms. */
+/** Converts an answer to the settings of a destination; undefined if it has none of the `forms`. */
 function settingsOf(answer: string): object | undefined {
   const [place = "", ...words] = answer.trim().split(/\s+/);
   const [, server, path] = /^(?!https?:|sftp:)([^:@]+):(\/(?!\/).*)$/.exec(answer.trim()) ?? [];
@@ -30,7 +30,10 @@ function settingsOf(answer: string): object | undefined {
   return { s3: { endpoint: origin, bucket, region, prefix: folders.join("/") || undefined } };
 }
 
-/** Where backups go, as one line of text; null for `later`. A wrong one may hold a password. */
+/**
+ * Parses a destination from one line of text; null for `later`. Errors do not quote the line,
+ * because it may contain a password.
+ */
 export const backupPlace = z
   .string()
   .transform((answer, context): unknown => {
@@ -53,7 +56,7 @@ export function askForBackups(ask: Ask, { storage: { nfs }, hosts }: Config) {
 export const backupKey = ({ cluster }: Config): string =>
   cluster.source === "existing" ? "ops.appBackups" : "k3s.snapshots.offHost";
 
-/** The lines of the stack file for a destination. */
+/** The edits that write a destination to the stack file. */
 export const backupEdits = (config: Config, place: DestinationConfig): StackEdits =>
   Object.fromEntries(
     Object.entries(place).map(([kind, settings]) => [
@@ -62,10 +65,10 @@ export const backupEdits = (config: Config, place: DestinationConfig): StackEdit
     ]),
   );
 
-/** As it opens from the new folder, which `init` does not run in. */
+/** This path is relative to the new folder, where `linkRunbooks` makes it open. */
 const secondCopy = "docs/runbooks/backup.md#keep-a-second-copy";
 
-/** What is left to the user before backups arrive at a destination. */
+/** Describes what the user still has to do before backups can reach a destination. */
 export function backupNote({ media, storage }: Config, { nfs, s3 }: DestinationConfig): string {
   if (nfs !== undefined) {
     const writable = `Backups go to ${nfs.server}:${nfs.path}: let group ${String(media.pgid)} write there.\n`;

@@ -34,13 +34,16 @@ function accountHome(): string | undefined {
 
 const portableState = "file://~/bramble-state";
 
-/** Where Pulumi finds the state: with `~` if it can, which holds on the next machine too. */
+/** The URL of Pulumi's state. It uses `~` if possible, so that it also works on another machine. */
 const stateUrl = (): string =>
   accountHome() === resolve(homedir())
     ? portableState
     : `file://${resolve(homedir(), "bramble-state")}`;
 
-/** Refuses a folder from another machine whose state Pulumi would look for where none is. */
+/**
+ * Refuses a folder whose Pulumi.yaml names the state with `~`, if Pulumi would resolve that to a
+ * home without the state.
+ */
 function refuseOtherHome(directory: string): void {
   const project = join(directory, "Pulumi.yaml");
   if (!readFileSync(project, "utf8").includes(portableState)) return;
@@ -72,7 +75,9 @@ function writeMissing(path: string, text: string | Buffer, mode = 0o644): void {
   if (!existsSync(path)) writeFileSync(path, text, { mode, flag: "wx" });
 }
 
-/** Runs npm. A failure has all that it said: its last line only names a log file. */
+/**
+ * Runs npm. An error quotes all of standard error, because npm's last line only names a log file.
+ */
 async function npm(directory: string, ...args: readonly string[]): Promise<string> {
   const { code, stdout, stderr } = await run("npm", [...args, "--loglevel=error"], {
     cwd: directory,
@@ -82,8 +87,8 @@ async function npm(directory: string, ...args: readonly string[]): Promise<strin
 }
 
 /**
- * What npm installs this version from: the registry, if it came from there. Otherwise the folder
- * gets a tarball of it.
+ * Returns the argument for `npm install` that installs this version of Bramble: its name in the
+ * registry if it came from there, otherwise a tarball that is packed into the folder.
  */
 async function packageSource(directory: string): Promise<string> {
   const lock = resolve(projectDirectory, "..", "..", ".package-lock.json");
@@ -92,12 +97,16 @@ async function packageSource(directory: string): Promise<string> {
   };
   const resolved = packages[`node_modules/${own.name}`]?.resolved ?? "";
   if (resolved.startsWith("https:")) return `${own.name}@${own.version}`;
-  // A clone compiles itself in a script, whose name npm would print before that of the tarball.
+  // A clone is compiled by an npm script. In the foreground, that script's output would precede the
+  // name of the tarball.
   const flags = ["--ignore-scripts=false", "--foreground-scripts=false"];
   return `./${await npm(directory, "pack", projectDirectory, ...flags, "--pack-destination", directory)}`;
 }
 
-/** Installs Bramble in the folder; its scripts would only download what Pulumi itself downloads. */
+/**
+ * Installs Bramble in the folder. Install scripts are skipped: they would only download plugins
+ * that Pulumi downloads by itself.
+ */
 async function installPackage(directory: string, print: (text: string) => void): Promise<void> {
   if (existsSync(join(directory, "node_modules", own.name))) return;
   print(`installing ${own.name} in ${directory} …\n`);
@@ -107,7 +116,7 @@ async function installPackage(directory: string, print: (text: string) => void):
   await npm(directory, "install", ...flags, ...source);
 }
 
-/** Whether a key has a passphrase, which Pulumi could not type. */
+/** Whether an SSH key has a passphrase. Pulumi cannot use such a key. */
 const isLocked = (sshKey: string): boolean =>
   existsSync(sshKey) && sshKeyMistakes(readFileSync(sshKey, "utf8")).length > 0;
 
@@ -119,8 +128,8 @@ const environmentWith = (passphraseFile: string) => ({
 });
 
 /**
- * Creates the stack in Pulumi's state. The stack file gets your SSH key, or a new machine the key of
- * the stack file.
+ * Creates the stack in Pulumi's state, and stores the user's SSH key in the stack file. On a new
+ * machine without that key, it writes the key from the stack file to disk instead.
  */
 async function prepareStack(stack: string, directory: string, passphrase: string, sshKey: string) {
   const environment = environmentWith(passphrase);
@@ -147,11 +156,13 @@ interface InitOptions {
   readonly stack?: string;
   /** Take the default of every question. */
   readonly yes: boolean;
-  /** Where backups go, in place of that question. */
+  /** The destination of the backups. If it is set, `init` does not ask for one. */
   readonly backups?: string;
-  /** Recovery file from the destination of the backups, in place of the questions. */
+  /**
+   * A recovery file from the destination of the backups. If it is set, `init` asks no questions.
+   */
   readonly from?: string;
-  /** File with the key that opens it. */
+  /** File with the key that opens the recovery file. */
   readonly recoveryKey?: string;
   readonly print: (text: string) => void;
 }
@@ -175,7 +186,10 @@ async function askForStack(options: InitOptions, stack: string): Promise<string>
   return schemaLine + (await stackTextFrom(asker(options), stack, network, options.print));
 }
 
-/** The entry follows its secret, so that an interrupted run leaves a valid stack. */
+/**
+ * Asks who gets alerts. The secret is written before the receiver that needs it, so that an
+ * interrupted run leaves a valid stack.
+ */
 async function offerReceiver(options: InitOptions, stack: string, passphrase: string) {
   const { directory } = options;
   const text = readFileSync(stackFilePath(stack, directory), "utf8");
@@ -191,7 +205,7 @@ async function offerReceiver(options: InitOptions, stack: string, passphrase: st
   );
 }
 
-/** @returns undefined without the flag, and null for `later`. */
+/** Parses `--backups`: undefined without that flag, and null for `later`. */
 function namedBackups({ backups }: InitOptions): DestinationConfig | null | undefined {
   const { data, error } = backupPlace.optional().safeParse(backups);
   if (error !== undefined) throw new Error(`--backups: ${error.issues[0]?.message ?? ""}`);
@@ -223,7 +237,10 @@ function recoveredFrom({ from, recoveryKey }: InitOptions, stack: string) {
   throw new Error(`${from} is of stack ${recovered.stack}: add --stack ${recovered.stack}`);
 }
 
-/** All folders share the state, so a stack file of that name would take over another's cluster. */
+/**
+ * Refuses a name that the state has already. All folders share one state, so the new stack file
+ * would take over the cluster of another folder.
+ */
 function refuseTakenName(stack: string, isNamed: boolean): void {
   const state = join(homedir(), "bramble-state", ".pulumi", "stacks", projectName, `${stack}.json`);
   if (!existsSync(state)) return;
@@ -235,7 +252,7 @@ function refuseTakenName(stack: string, isNamed: boolean): void {
   const { checkpoint } = JSON.parse(readFileSync(state, "utf8")) as {
     checkpoint?: { latest?: { resources?: unknown[] } };
   };
-  // The first is the stack itself.
+  // The first resource is the stack itself.
   if ((checkpoint?.latest?.resources?.length ?? 0) > 1) {
     throw new Error(
       `the folder's name: ~/bramble-state has a deployed stack ${stack}: copy its Pulumi.${stack}.yaml into the folder, or name a new one with --stack`,
@@ -269,7 +286,7 @@ export async function init(options: InitOptions): Promise<number> {
   const wanted = { ...files(), ...recoveredFiles(recovered?.code ?? {}, stateUrl()) };
   for (const [name, content] of Object.entries(wanted))
     writeMissing(join(directory, name), content);
-  // It would hide an index.ts.
+  // Node.js would load a new index.js instead of the user's index.ts.
   if (ownProgram(directory) === undefined) writeMissing(join(directory, "index.js"), plainProgram);
   if (recovered !== undefined) print(recoveryNote(recovered.code, directory));
   const inHome = (path: string) => join(homedir(), path);
@@ -291,8 +308,8 @@ export async function init(options: InitOptions): Promise<number> {
     const isFirst = recovered === undefined && !/^encryptionsalt:/m.test(written);
     await prepareStack(stack, directory, inHome(passphrase), inHome(sshKey));
     if (isFirst) await offerReceiver(options, stack, inHome(passphrase));
-    // The last question, so that piped answers which do not know it keep their places. A stack file
-    // that the user has brought along gets no default.
+    // This question comes last, so that scripts which pipe in the earlier answers keep working. It
+    // is not asked for a stack file that the user has brought along.
     const isAsked = isFirst && written.startsWith(schemaLine);
     if (backups !== null && (backups || isAsked)) await offerBackups(options, stack, backups);
   } catch (problem) {

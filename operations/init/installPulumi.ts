@@ -10,7 +10,10 @@ const bin = join(root, "bin");
 const folders = (process.env["PATH"] ?? "").split(delimiter);
 const isInShell = () => folders.some((folder) => existsSync(join(folder, "pulumi")));
 
-/** Lets this process run the CLI of `bramble init`, also where the shell does not know it yet. */
+/**
+ * Adds ~/.pulumi/bin, where `bramble init` installs the CLI, to this process's PATH if that has no
+ * Pulumi.
+ */
 export function findPulumi(): void {
   if (!isInShell()) process.env["PATH"] = [...folders, bin].join(delimiter);
 }

@@ -3,8 +3,9 @@ import { join } from "node:path";
 import { ownPackage } from "../lib/ownPackage";
 
 /**
- * Scripts on hosts, alerts and the status page cannot know where the package is, and name
- * `docs/runbooks/…`. A link makes that open from the folder. The rest of `docs` stays the user's.
+ * Links `docs/runbooks` in the user's folder to the package. Scripts on hosts, alerts and the
+ * status page name that path, because they cannot know where the package is. The rest of `docs`
+ * stays the user's.
  */
 export function linkRunbooks(directory: string, print: (text: string) => void): void {
   const runbooks = `node_modules/${ownPackage.name}/docs/runbooks`;
@@ -14,7 +15,7 @@ export function linkRunbooks(directory: string, print: (text: string) => void): 
     symlinkSync(`../${runbooks}`, join(directory, "docs", "runbooks"));
     print("Linked docs/runbooks, which messages and alerts name.\n");
   } catch (error) {
-    // Some file systems have no links, and nothing else depends on this one.
+    // Do not fail: some file systems have no links, and no command depends on this one.
     if ((error as NodeJS.ErrnoException).code !== "EEXIST")
       print(`Found no way to link docs/runbooks: read them in ${runbooks}.\n`);
   }

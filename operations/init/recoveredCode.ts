@@ -13,14 +13,15 @@ export function recoveredFiles(code: OwnCode, stateUrl: string): Record<string, 
   const { "Pulumi.yaml": project, "package.json": manifest } = files;
   if (project !== undefined) {
     const document = parseDocument(project.toString());
-    // Another backend has survived the laptop.
+    // Only a local backend is replaced: a remote one has survived the loss of the laptop.
     const url = document.getIn(["backend", "url"]);
     if (typeof url !== "string" || url.startsWith("file:"))
       document.set("backend", { url: stateUrl });
     files["Pulumi.yaml"] = document.toString();
   }
   if (manifest !== undefined) {
-    // It names a tarball that is lost with the folder: `init` installs its own version.
+    // Drop the dependency on Bramble: it may name a tarball that was lost with the folder. `init`
+    // installs its own version.
     const withoutBramble = (key: string, value: unknown) =>
       key === ownPackage.name ? undefined : value;
     const kept: unknown = JSON.parse(manifest.toString(), withoutBramble);
@@ -29,7 +30,7 @@ export function recoveredFiles(code: OwnCode, stateUrl: string): Record<string, 
   return files;
 }
 
-/** Tells what the folder has of the user's own code, and what not. */
+/** Lists which files of the user's own code were restored, and which were not. */
 export function recoveryNote(code: OwnCode | undefined, directory: string): string {
   const fix = "copy it from Git before you restore";
   if (code === undefined) {

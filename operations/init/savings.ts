@@ -12,11 +12,11 @@ const smaller = {
   qbittorrent: { resources: { memory: "256Mi", memoryLimit: "1Gi" } },
 };
 
-/** These take a film or a series from its request to the screen. */
+/** The apps that are needed to request, download and play a film or a series. */
 const essential = ["overseerr", "radarr", "sonarr", "prowlarr", "qbittorrent", "plex"];
 const extras = mediaAppNames.filter((name) => !essential.includes(name));
 
-/** What a stack on small hosts does without, first what is missed least. */
+/** The ways to save memory on small hosts, starting with the one that is missed least. */
 const steps = [
   { what: "Plex requests 512Mi and qBittorrent 256Mi", apps: smaller },
   { what: "no Jaeger (traces)", platform: { tracing: off } },
@@ -26,7 +26,10 @@ const steps = [
   { what: "no Prometheus and Grafana (metrics and alerts)", platform: { monitoring: off } },
 ];
 
-/** The first savings for a stack, each time one more: their lines for the stack file, and in words. */
+/**
+ * Returns the options for saving memory: no step, the first step, the first two, and so on. Each
+ * has its lines for the stack file and a description of its steps.
+ */
 export function savings(hasMedia: boolean) {
   const possible = steps.filter(({ apps }) => hasMedia || apps === undefined);
   return [[], ...possible.map((_, last) => possible.slice(0, last + 1))].map((taken) => {
@@ -45,7 +48,9 @@ export function savings(hasMedia: boolean) {
   });
 }
 
-/** Whether a stack fits hosts that are sold with this much memory. Firmware and kernel keep a tenth. */
+/**
+ * Whether a stack fits hosts with this nominal memory, of which firmware and kernel take a tenth.
+ */
 export function fits(config: Config, gigabytes: number): boolean {
   const hosts = config.hosts.map((host) => hostMemory(host, gigabytes * 1024 * 0.9));
   const { problems, warnings } = compareMemory(demandOf(config), hosts);

@@ -31,7 +31,10 @@ const nfsExport = z
   .regex(/^(none|[\w.-]+:\/[\w./-]*)$/, "write server:/path, or none")
   .transform((text) => (text === "none" ? undefined : text.split(":", 2)));
 
-/** Addresses to suggest beside another one: within its /24, or within a smaller network. */
+/**
+ * Suggests addresses near a given one: within its /24, or within this machine's network if that is
+ * smaller.
+ */
 function suggestionsNear(near: string, network: OwnNetwork | undefined) {
   const known = network && isIn(network.subnet, near) ? network : undefined;
   const bits = Math.max(24, Number(known?.subnet.split("/")[1] ?? 24));
@@ -44,7 +47,7 @@ function suggestionsNear(near: string, network: OwnNetwork | undefined) {
   return { api, hosts: hosts.slice(0, 4).join(" "), pool: `${at(150 * scale)}-${at(180 * scale)}` };
 }
 
-/** An answer as YAML: `007` and `true` stay text. */
+/** Writes an answer as a YAML string, so that `007` and `true` stay text. */
 const asText = (answer = ""): string => quotedForGo(answer) ?? stringify(answer).trimEnd();
 
 /** @throws Error with one line per mistake. */
@@ -80,8 +83,8 @@ async function existingText(ask: Ask, name: string): Promise<string> {
 /**
  * Asks what a new cluster needs, and returns the text of its stack file.
  *
- * @param network that of this machine, if it has one.
- * @param print gets what the stack does without, so that it fits the hosts.
+ * @param network the network of this machine, if it has one.
+ * @param print prints what was turned off or reduced so that the stack fits the hosts.
  * @throws Error with one line per mistake if the answers contradict each other.
  */
 export async function stackTextFrom(
@@ -151,7 +154,7 @@ ${saved}  bramble:updates:
   bramble:secrets:
     requirePassphrase: true
 `;
-  // The answer only matters if the whole stack is too large for the smallest hosts.
+  // Ask for the hosts' memory only if the whole stack does not fit hosts with 2 GB, the minimum.
   if (fits(configOf(textWith("")), 2)) return textWith("");
   const usual = hosts.length < 4 ? "4" : "8";
   const size = await ask("GB of memory in the smallest host", usual, gigabytes);

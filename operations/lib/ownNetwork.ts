@@ -28,9 +28,10 @@ function gatewaysIn(routes: string): string[] {
 }
 
 /**
- * Finds the first network with a router and room for a cluster, which a VPN's tunnel has not.
+ * Finds the first network that has a router and at least 64 addresses. That size rules out the
+ * tunnel of a VPN.
  *
- * @param addresses those of this machine, such as `192.168.1.7/24`.
+ * @param addresses the addresses of this machine, such as `192.168.1.7/24`.
  */
 export function networkFrom(routes: string, addresses: readonly string[]): OwnNetwork | undefined {
   for (const gateway of gatewaysIn(routes)) {
@@ -45,7 +46,8 @@ export function networkFrom(routes: string, addresses: readonly string[]): OwnNe
 
 /** The network that this machine is on; undefined without one. */
 export async function ownNetwork(): Promise<OwnNetwork | undefined> {
-  // Callers say what they assume instead.
+  // Unreadable routes count as no network. The callers then tell the user which addresses they
+  // assume.
   const routes = await (
     process.platform === "darwin"
       ? outputOf("/usr/sbin/netstat", ["-rn", "-f", "inet"])
@@ -53,7 +55,7 @@ export async function ownNetwork(): Promise<OwnNetwork | undefined> {
   ).catch(() => "");
   const addresses = Object.values(networkInterfaces())
     .flatMap((all = []) => all.flatMap(({ cidr }) => cidr ?? []))
-    // WSL's own network ends at Windows.
+    // The 172.x network of WSL connects only Linux and Windows, so no host is on it.
     .filter((cidr) => !(/microsoft/i.test(release()) && cidr.startsWith("172.")));
   return networkFrom(routes, addresses);
 }

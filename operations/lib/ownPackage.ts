@@ -6,5 +6,5 @@ export const ownPackage = JSON.parse(
   readFileSync(join(__dirname, "..", "..", "package.json"), "utf8"),
 ) as { readonly name: string; readonly version: string };
 
-/** The folder that holds Pulumi.yaml. */
+/** The root of Bramble's package or clone. */
 export const projectDirectory = join(__dirname, "..", "..");

@@ -3,12 +3,15 @@ import { PassThrough } from "node:stream";
 
 let pipedLines: AsyncIterator<string, undefined> | undefined;
 
-/** The next line of a pipe or file. All questions share a reader: it reads more than one line. */
+/**
+ * Reads the next line of a pipe or file. All questions share one reader, because a reader buffers
+ * the lines that follow.
+ */
 async function pipedLine(): Promise<string> {
   pipedLines ??= createInterface({ input: process.stdin })[Symbol.asyncIterator]();
   process.stdin.resume();
   const { value = "" } = await pipedLines.next();
-  // Or a pipe that stays open would keep the command from ending.
+  // Otherwise a pipe that stays open would keep the command from ending.
   process.stdin.pause();
   return value;
 }
@@ -16,7 +19,7 @@ async function pipedLine(): Promise<string> {
 /**
  * Asks on the terminal. The answer has no spaces around it; end of input counts as empty.
  *
- * @param isSecret what is typed is not shown, and keeps its spaces.
+ * @param isSecret hides what the user types, and keeps the spaces around it.
  * @throws Error if the user presses Ctrl-C.
  */
 export async function answerTo(question: string, isSecret = false): Promise<string> {

@@ -4,9 +4,9 @@ import { waitUntil } from "../../components/cluster/waiting";
 /**
  * Waits for something in the cluster. Like `pulumi up`, it outlasts a short outage of the API.
  *
- * @param question what stays unknown if the API does not come back.
- * @param problem returns what is not as it should be yet; undefined if all is.
- * @throws Error with that line if it lasts for longer than `seconds`.
+ * @param question what is being waited for, for the error if the API does not come back.
+ * @param problem returns one line that says what is still wrong; undefined if nothing is.
+ * @throws Error with that line if the problem lasts for longer than `seconds`.
  */
 export async function untilSolved(
   question: string,

@@ -75,8 +75,8 @@ function readState(stack: string, file: string): KeptState {
 }
 
 /**
- * The states after each update, newest first like the history. Pulumi keeps them in a directory;
- * other backends do not hand them out.
+ * Returns the files with the state after each update, newest first like the history. Only a
+ * `file://` backend gives access to them.
  */
 async function keptStates(stack: string, directory: string): Promise<string[]> {
   const { url } = JSON.parse(await pulumiCli(["whoami", "--json"], directory)) as { url: string };
@@ -91,7 +91,9 @@ async function keptStates(stack: string, directory: string): Promise<string[]> {
     .map((name) => join(folder, name));
 }
 
-/** What differs between two states: the hosts, and all resources as text. */
+/**
+ * Compares two states. Returns the names of the changed hosts, and the changed resources as text.
+ */
 function describe(before: KeptState, after: KeptState) {
   const found = difference(before.plan, after.plan);
   const changed = [...found.added, ...found.removed, ...found.changed.map((one) => one.resource)];

@@ -32,7 +32,8 @@ export function migrate({ stack, directory, print, table = renamedKeys }: Migrat
   editStackFile(stack, Object.fromEntries(edits) as StackEdits, directory);
   for (const row of old) print(`${prefix}${row.from} ${fateOf(row, Object.fromEntries(values))}\n`);
   print(old.length === 0 ? "no old keys; no changes made\n" : `Pulumi.${stack}.yaml is changed\n`);
-  // Folders of earlier releases lack it, and each update runs this command.
+  // Folders from earlier releases lack the link to the runbooks, and users run this command after
+  // each update.
   linkRunbooks(directory, print);
   return 0;
 }

@@ -4,8 +4,8 @@ import { canonicalCidr } from "../../config/values/addresses";
 import { manualPage } from "../../config/problems/manual";
 import type { Plan, PlannedResource } from "./plan";
 
-// All here is read from the resources of two plans: their types, inputs and options. What a script
-// does with a host or with data is the script's to say.
+// This file reads only the types, inputs and options of the resources in two plans. It does not
+// predict what a script does to a host or to data: the script itself decides that.
 
 /** Inputs that force the replacement of a resource when they change. */
 interface ReplacingInputs {
@@ -50,7 +50,10 @@ export function replaces({ type, replaceOnChanges = [] }: PlannedResource, path:
   );
 }
 
-/** The command of a node ends with a digest of the version and the files that k3s runs with. */
+/**
+ * Returns the last word of `k3s.sh converge`: a digest of the version and the files that k3s runs
+ * with.
+ */
 const revisionOfK3s = (command: unknown): string | undefined =>
   /\/k3s\.sh converge .* (\S+)$/.exec(String(command))?.[1];
 
@@ -89,7 +92,10 @@ export function refusalsOf(before: Plan, after: Plan): string[] {
   });
 }
 
-/** Whether a kept claim only passes to another resource, as when its volume gets a `name`. */
+/**
+ * Whether a removed resource's claim is taken over by an added resource. That happens when an app's
+ * volume gets a `name`.
+ */
 export function isTakenOver(gone: PlannedResource, added: readonly PlannedResource[]): boolean {
   const claimOf = ({ type, inputs }: PlannedResource) => [
     type,

@@ -8,7 +8,7 @@ import { rightLine } from "./rights";
 const longestInline = 160;
 /** Maximum number of lines in a diff of two texts. */
 const longestPatch = 40;
-/** The same in a terminal, where nothing is folded. */
+/** The same limit for a terminal. It is lower, because a terminal cannot fold a diff away. */
 const longestInTerminal = 12;
 
 /** `Deployment radarr`, or `Command pi-1-k3s`. */
@@ -16,7 +16,7 @@ export function label({ type, name }: PlannedResource): string {
   return `${type.split(":").at(-1) ?? type} ${name}`;
 }
 
-/** Follows the label of a removed resource. */
+/** The note after the label of a removed resource that Pulumi retains. */
 export const retainedNote = ({ retainOnDelete }: PlannedResource): string =>
   retainOnDelete ? ": retained, Pulumi does not delete it" : "";
 
@@ -24,7 +24,7 @@ function isLong(value: unknown): value is string {
   return typeof value === "string" && (value.includes("\n") || value.length > longestInline);
 }
 
-/** The first lines, and the number of the others. */
+/** Returns the first lines, followed by a count of the omitted ones. */
 function cut(lines: readonly string[], longest: number, what = "lines"): string[] {
   const rest = lines.length - longest;
   return rest > 1 ? [...lines.slice(0, longest), `… ${rest} more ${what}`] : [...lines];
@@ -34,7 +34,7 @@ const yamlOptions = { aliasDuplicateObjects: false, lineWidth: 0 };
 
 const yamlLines = (value: unknown) => stringify(value, yamlOptions).trimEnd().split("\n");
 
-/** A value that only one side has, or that is replaced as a whole. */
+/** Renders a value that only one side has, or that is replaced as a whole. */
 function valueLines(sign: string, path: string, value: unknown, note: string): string[] {
   if (value === undefined) return [];
   if (typeof value === "string") {
@@ -48,7 +48,7 @@ function valueLines(sign: string, path: string, value: unknown, note: string): s
   return [`${sign} ${path}:${note}`, ...yamlLines(value).map((one) => `${sign}   ${one}`)];
 }
 
-/** The lines that differ between two texts, each place with one line around it. */
+/** Returns the lines that differ between two texts, with one line of context. */
 function patch(from: string, to: string): string[] {
   return structuredPatch("", "", from, to, "", "", { context: 1 })
     .hunks.flatMap(({ lines }, index) => (index === 0 ? lines : [" …", ...lines]))
@@ -72,7 +72,7 @@ function propertyLines({ path, from, to, replaces }: PropertyChange): string[] {
         value.flatMap((item) => valueLines(added ? "+" : "-", `${path}[]`, item, note)),
       );
   }
-  // The digits of a checksum tell nobody anything.
+  // Say only that a checksum changes: its digits mean nothing to the reader.
   if (/\["checksum\/[^"]*"\]$/.test(path) && from !== undefined && to !== undefined)
     return [`  ${path} changes${note}`];
   return [...valueLines("-", path, from, note), ...valueLines("+", path, to, note)];
@@ -118,7 +118,7 @@ export function renderDifference(found: Difference, against: string): string {
 
 /** Renders each resource that differs, with its changed inputs below it. */
 export function resourceLines(found: Difference, longest = longestPatch): string[] {
-  // Hosts mostly change alike.
+  // Hosts often have identical changes. Print such a change once, and refer to it for the others.
   const wholes = found.changed.map((one) => changeLines(one, Infinity).join("\n"));
   return [
     ...found.added.map((resource) => `+ ${label(resource)}`),

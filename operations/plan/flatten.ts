@@ -60,7 +60,7 @@ function changedItems(before: unknown[], after: unknown[], path: string): Change
     changes.push(...gone.map((index) => ({ path: at(index), from: before[index], to: undefined })));
     gone = [];
   };
-  // The library lists what is removed at a place before what is added there.
+  // `diffArrays` lists the items that are removed at a position before those that are added there.
   for (const part of diffArrays(before, after, { comparator: isDeepStrictEqual })) {
     const isEdited = gone.length === part.count;
     for (const item of part.value) {

@@ -28,7 +28,7 @@ function details(title: string, items: readonly string[]): string {
 
 const code = (text: string) => `\`${text.replaceAll("`", "'").replaceAll("\n", " ")}\``;
 
-/** Above the sections, which are folded. */
+/** Renders the warning about new rights. It stands above the sections, because those are folded. */
 function rightsWarning({ rights }: Difference): string[] {
   if (rights.length === 0) return [];
   const lines = rights.slice(0, 100).map((right) => `> - ${code(rightLine(right))}`);
@@ -68,7 +68,7 @@ function sections({ added, changed, removed, forgotten }: Difference): Section[]
   return all.filter(({ items }) => items.length > 0);
 }
 
-/** Returns as many items as fit, and the number of omitted ones. */
+/** Renders a section with as many items as fit, and the number of omitted ones. */
 function fitting({ title, items }: Section, room: number): string {
   let length = title.length + 200;
   const kept = items.filter((item) => (length += item.length + 2) <= room);

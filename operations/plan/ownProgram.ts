@@ -9,17 +9,20 @@ import type { InProcessOptions, Made, Registration } from "../lib/program/inProc
 /** The first message to the process that runs the program. */
 export interface Start extends Omit<InProcessOptions, "make" | "preview"> {
   readonly file: string;
-  /** Whether it asks for the outputs of each resource. */
+  /** Whether the process asks its parent for the outputs of each resource. */
   readonly asks: boolean;
 }
 
-/** A message from that process. */
+/** A message from the process that runs the program. */
 export type Message =
   | { readonly make: Registration }
   | { readonly registrations: readonly Registration[] }
   | { readonly error: string };
 
-/** The loader of the Bramble that a program gets: only that one knows the mocks of its own SDK. */
+/**
+ * Finds the loader of the Bramble that the user's program imports. Only that installation can mock
+ * the copy of the Pulumi SDK that the program uses.
+ */
 function loaderFor(file: string): string {
   const folders = createRequire(file).resolve.paths(ownPackage.name) ?? [];
   const installed = folders.map((folder) => join(folder, ownPackage.name)).find(existsSync);
@@ -31,8 +34,8 @@ function loaderFor(file: string): string {
 }
 
 /**
- * Runs the program of a user's folder without the engine. That takes a process of its own: modules
- * run only once in each, read files relative to their folder, and print what they like.
+ * Runs the program of a user's folder without the engine. It needs a child process: a module runs
+ * only once in a process, and the user's code may read relative paths and print to standard output.
  *
  * @throws Error with the place and the reason if the program fails.
  */

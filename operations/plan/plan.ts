@@ -59,7 +59,10 @@ function withHostKeys(config: Record<string, string>): Record<string, string> {
   return { ...config, [key]: JSON.stringify(pinned) };
 }
 
-/** The settings that a plan is made of. Only hosts with a key keep backups. */
+/**
+ * Reads the settings with the placeholder host keys of a plan. The keys matter, because only a host
+ * with a pinned key can be a keeper.
+ */
 export function plannedConfig(stack: string, directory: string): Config {
   const config = readStackConfig(stack, directory);
   return {
@@ -152,17 +155,18 @@ export async function stackRegistrations(
   return ownRegistrations({ ...inputsOf(stack, directory, change), file }, make);
 }
 
-/** Those of a stack's resources that the folder's own code adds. */
+/** Returns the resources that the folder's own code adds to those of Bramble's program. */
 export async function ownAmong<T extends { readonly urn: string }>(
   resources: readonly T[],
   stack: string,
   directory: string,
 ): Promise<T[]> {
   if (ownProgram(directory) === undefined) return [];
-  // The user has seen the warnings of the first run.
+  // Silence the warnings of this second run: the first run has printed them.
   const { warn } = console;
   console.warn = () => undefined;
-  // A program of components alone has a stack file that Bramble's program refuses.
+  // If the user's program uses only components, Bramble's program may refuse its stack file. Then
+  // all resources are the user's.
   const shipped = await brambleRegistrations(stack, directory).catch(() => []);
   console.warn = warn;
   const urns = new Set(shipped.map(({ urn }) => urn));

@@ -54,7 +54,7 @@ function privilegedWords(pod: unknown, container: unknown): string {
   return `is privileged${hasDevice ? ", as a device requires" : ""}: it can do all that root can on its host`;
 }
 
-/** The rights that Pod Security limits, except those that a volume or a sysctl shows. */
+/** Describes a right that Pod Security limits. {@link podWords} describes volumes and sysctls. */
 function rightWords(pod: unknown, { name, value, container }: Right): string[] {
   switch (name) {
     case "hostPath":
@@ -76,9 +76,12 @@ function rightWords(pod: unknown, { name, value, container }: Right): string[] {
   }
 }
 
-/** What a container of the user has within `baseline`. Root has all those capabilities anyway. */
+/**
+ * Describes the rights of a user's container that Pod Security's `baseline` allows. For a container
+ * that may run as root, its capabilities are not listed: root has all of them.
+ */
 function userWords(pod: unknown, container: unknown): string[] {
-  // Bramble's own containers, which prepare the pod.
+  // Skip the init containers that Bramble adds.
   if (/^(await-data-\d+|write-files|sysctls)$/.test(textAt(container, "name"))) return [];
   if (mayBeRoot(pod, container)) return ["may run as root"];
   return textsAt(container, "securityContext.capabilities.add")

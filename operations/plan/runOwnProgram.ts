@@ -23,17 +23,21 @@ const reads: Mocks = {
   newResource: ({ id }) => ({ id, state: {} }),
   call: ({ token, inputs }) => {
     if (!token.startsWith("kubernetes:")) return inputs as Record<string, unknown>;
-    // The objects of a ConfigFile; those of a chart or a kustomization stay unknown.
+    // Decode the objects of a ConfigFile. Those of a chart or a kustomization stay unknown.
     const { text = "" } = inputs as { text?: string };
     const documents = parseAllDocuments(text).map((document) => document.toJS() as unknown);
     return { result: documents.filter((document) => document !== null) };
   },
 };
 
-/** Runs the program as Pulumi does: below the stack, and also a function that it exports. */
+/**
+ * Runs the program as Pulumi does: inside the stack resource, and calling its default export if
+ * that is a function.
+ */
 function startProgram(file: string): void {
   Object.assign((getMonitor() as MockMonitor).mocks, reads);
-  // Not inside `import()`, where the compiler leaves imported names as they are.
+  // Compute the URL here: inside `import()`, the compiler does not rewrite imported names such as
+  // `pathToFileURL`.
   const url = pathToFileURL(file).href;
   const done = rpcKeepAlive();
   // `runInProcess` handles a rejection.
@@ -57,7 +61,8 @@ function reasonOf(error: unknown, file: string): string {
 
 async function main(): Promise<void> {
   const { file, asks, ...options } = await receive<Start>();
-  // In turn, so that each answer meets its question.
+  // Ask for one resource at a time, because the parent's answers do not say which resource they are
+  // for.
   let last = Promise.resolve<Made>({});
   const ask = (registration: Registration) => {
     send({ make: registration });
@@ -68,7 +73,7 @@ async function main(): Promise<void> {
     startProgram(file);
   };
   dropDebuggingAids();
-  // More failures may follow the first.
+  // This handler stays installed, because more errors may follow the first.
   process.on("uncaughtException", (error) => send({ error: reasonOf(error, file) }));
   const { registrations } = await runInProcess(program, { ...options, preview: true, make });
   send({ registrations });

@@ -18,8 +18,10 @@ export interface PlanOptions {
 }
 
 /**
- * Prints the plan of a stack, or its differences from another revision. The exit code is 2 if there are
- * differences, and 3 if resources are removed, data is lost or the change needs a new cluster.
+ * Prints the plan of a stack, or its differences from another revision.
+ *
+ * @returns the exit code: 2 if there are differences, and 3 if resources are removed, data is lost
+ * or the change needs a new cluster.
  */
 export async function showPlan(options: PlanOptions): Promise<number> {
   const { stack, directory, against, json } = options;

@@ -15,7 +15,7 @@ const layers = [
   ["apps", "bramble:workload:"],
 ] as const;
 
-/** Returns the resource and all its parents, outermost first. */
+/** Returns Bramble's components among a resource and its parents, outermost first. */
 function path(resource: PlannedResource, all: ReadonlyMap<string, PlannedResource>) {
   const found: PlannedResource[] = [];
   let next: PlannedResource | undefined = resource;

@@ -55,7 +55,7 @@ export function readConfigSecret(name: SecretName, reading: SecretReading): Prom
   });
 }
 
-/** The same for several, with one call of the CLI. */
+/** Like {@link readConfigSecret} for several secrets, with one call of the CLI. */
 export async function readConfigSecrets(names: readonly string[], reading: SecretReading) {
   const text = await read(names, ["config", "--show-secrets", "--json"], reading);
   const all = parseJsonQuietly(text, "what pulumi config printed") as Record<
@@ -65,7 +65,10 @@ export async function readConfigSecrets(names: readonly string[], reading: Secre
   return new Map(names.map((name) => [name, all[`bramble:${name}`]?.value]));
 }
 
-/** The kubeconfig from the state: a stack has no outputs while its first `up` waits for an app's data. */
+/**
+ * Reads the kubeconfig from the Kubernetes provider in the state. It is there before the stack has
+ * outputs, for example while the first `pulumi up` waits for an app's data.
+ */
 export async function readProviderKubeconfig(reading: SecretReading): Promise<string | undefined> {
   const text = await read("kubeconfig", ["stack", "export", "--show-secrets"], reading);
   const provider = parseState(text).resources.find(

@@ -52,7 +52,7 @@ async function isBegun(name: string, { stack, directory }: RotateOptions): Promi
   const begun = interruptedRotation(stack, directory, name);
   const { rotated } = readStackConfig(stack, directory).secrets;
   if (begun === undefined || rotated[name] !== noted(begun)) return false;
-  // The lab's stand-in for Pulumi keeps no history.
+  // If Pulumi's history cannot be read, the rotation counts as unfinished.
   const changes = await readChanges(stack, directory, [], 10).catch(() => []);
   return !changes.some(
     ({ kind, outcome, time }) =>
@@ -109,7 +109,7 @@ export async function rotateSecrets(
   const rows = await Promise.all(
     names.map(async (name) => ({ name, begun: await isBegun(name, options) })),
   );
-  // An interrupted rotation may be why the cluster is down.
+  // Do not require a running cluster to resume a rotation: the interruption may be why it is down.
   if (!rows.some(({ begun }) => begun)) await reach(stack, directory);
   print(
     renderTable([

@@ -44,8 +44,9 @@ function encryptionOf(text: string): Record<string, string> {
 }
 
 /**
- * Lets the CLI encrypt each secret into a scratch file: in the stack file it would also rewrite
- * other values, such as `0.50`. `config set-all` takes secrets only as arguments.
+ * Returns the edits that store secrets encrypted. The CLI encrypts each one into a temporary file,
+ * because in the stack file it would also rewrite other values, such as `0.50`. `config set-all` is
+ * no option: it takes secrets only as arguments.
  */
 async function encrypted(secrets: ReadonlyMap<string, string>, use: SecretsUse) {
   const edits: Record<string, StackEdits[string]> = {};
@@ -60,7 +61,7 @@ async function encrypted(secrets: ReadonlyMap<string, string>, use: SecretsUse) 
       const secure = stackTextValue(text, `${name}.secure`);
       if (typeof secure !== "string") throw new Error(`pulumi config set did not encrypt ${name}`);
       edits[name] = inShortLines({ secure });
-      // A stack's first secret may bring its salt.
+      // The CLI may add the encryption salt with a stack's first secret.
       encryption = encryptionOf(text);
     }
   } finally {
@@ -83,8 +84,8 @@ function refuseChanged(path: string, value: unknown): void {
 }
 
 /**
- * Writes values and secrets to the stack file in one step: after a failure or an interrupt, it is
- * as before. Each text arrives exactly.
+ * Writes values and secrets to the stack file in one step: after a failure or an interrupt, the
+ * file is as before. Pulumi reads each text back unchanged.
  *
  * @param edits as for `editStackFile`, such as `{ "apps.web": inShortLines(row) }`.
  * @param secrets by their keys in the encrypted config.

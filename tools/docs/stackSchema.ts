@@ -15,7 +15,7 @@ const encrypted: Schema = {
   additionalProperties: false,
 };
 
-/** The sections as they are written: what has a default may be left out. */
+/** The schema of the sections as users write them: a key that has a default is optional. */
 function sections(): Schema {
   return z.toJSONSchema(configSchema, {
     target: "draft-7",
@@ -29,7 +29,7 @@ function sections(): Schema {
   });
 }
 
-/** Sets the schema of the key at a path, and adds the maps above it that are gone. */
+/** Sets the schema of the key at a path, and adds missing parents: a former key's may be gone. */
 function addKey(parent: Schema, [key = "", ...rest]: readonly string[], schema: Schema): void {
   const properties = (parent.properties ??= {});
   const inner = (properties[key] ??= rest.length === 0 ? schema : {});
@@ -50,7 +50,7 @@ function ownKeys(formerKeys: typeof renamedKeys): NonNullable<Schema["properties
   return root.properties ?? {};
 }
 
-/** Editors show `description`, but know nothing of `expected`. */
+/** Appends a value's `expected` form to its `description`, because editors show only the latter. */
 function withExpectedForm(_key: string, value: Schema | null): Schema | null {
   if (typeof value?.["expected"] !== "string") return value;
   const { expected, description = "", ...rest } = value;

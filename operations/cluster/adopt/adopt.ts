@@ -40,9 +40,11 @@ export interface AdoptOptions extends StackTarget {
 }
 
 /**
- * Reads the given Secrets (`namespace/name`). With Jobs, even none, it also prepares the cluster's
- * objects for a new state: it deletes these Jobs, or Helm's records of a `release:namespace/name`,
- * and releases the fields that the old state owned.
+ * Reads the state of the hosts, and the given Secrets (`namespace/name`).
+ *
+ * If `jobs` is given, even empty, it also prepares the cluster for a new state. It deletes each Job
+ * (`namespace/name`) or Helm's records of a release (`release:namespace/name`), and releases the
+ * fields that the old state owned.
  */
 type AskHosts = (secrets: readonly string[], jobs?: readonly string[]) => Promise<ObservedHost[]>;
 
@@ -80,7 +82,7 @@ async function askOverSsh(
     },
     presentHosts(config).map((host) => ({ host, script, args: argsOf(host), timeoutSeconds: 120 })),
   );
-  // Standard output has secrets.
+  // Keep standard output out of the message: it contains secrets.
   const silent = answers.flatMap((answer) => problemOf({ ...answer, stdout: "" }) ?? []);
   if (silent.length > 0) {
     const { states, lost } = await lookAtHosts({ stack, directory, config, identity });
@@ -178,7 +180,8 @@ function versionOf(provider: "random" | "tls"): string {
  * interruption, the same command goes on.
  *
  * @returns the exit code: 1 if k3s restarted on a host.
- * @throws Error if the hosts disagree or the state is of something else; nothing is changed then.
+ * @throws Error if the hosts disagree, or the state has resources of another cluster. Nothing is
+ * changed in that case.
  */
 export async function adopt(options: AdoptOptions): Promise<number> {
   const { stack, directory, dryRun, print } = options;
@@ -199,8 +202,8 @@ export async function adopt(options: AdoptOptions): Promise<number> {
     ? exported.text
     : adoptedState({ stack, exported, registrations, values, versions });
   const existing = existingReleases(registrations, releases);
-  // An import would put secret values into the state as plain text. Without Helm's record of such a
-  // release, an install takes its objects over.
+  // `pulumi import` would put a release's secret values into the state as plain text. So Helm's
+  // record of such a release is deleted instead, and the new installation takes its objects over.
   const wanted = existing.filter(({ registration }) => registration.secretInputs.length === 0);
   const forgotten = existing
     .filter((one) => !wanted.includes(one) && !state.includes(`${one.registration.urn}"`))

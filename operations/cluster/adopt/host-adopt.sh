@@ -10,11 +10,11 @@ kubectl() { /usr/local/bin/k3s kubectl "$@"; }
 # The first line of a file as JSON; nothing where the file is missing.
 line_of() { [[ ! -s $1 ]] || json_text "$(head -n 1 "$1")"; }
 
-# Each state applies objects under a name of its own. What the old name owns would stay in the cluster after
-# it is removed from the program. As an Update, the provider makes it its own.
+# Each Pulumi state applies objects as a field manager of its own. A field of the old manager would stay after
+# it is removed from the program. Once that manager's operation is Update, the provider takes its fields over.
 release_fields() {
   local kinds
-  # It fails for an extension that is down, and lists the rest. With no kinds the next command fails.
+  # api-resources fails if an API extension is down, but lists the other kinds. Without any, the next command fails.
   kinds=$(kubectl api-resources --verbs=list,patch --output name 2>/dev/null | paste -s -d ,) || true
   kubectl get "$kinds" --all-namespaces --show-managed-fields --output 'go-template={{range .items}}{{with .metadata.managedFields}}{{with index . 0}}{{.operation}} {{.manager}}{{end}}{{end}} {{.apiVersion}} {{.kind}} {{.metadata.name}} {{with .metadata.namespace}}{{.}}{{end}}{{"\n"}}{{end}}' 2>/dev/null |
     awk '$1 == "Apply" && $2 ~ /^pulumi-kubernetes-/ {
@@ -49,7 +49,7 @@ main() {
         "go-template={\"name\":\"$item\",\"data\":{ {{range \$key, \$value := .data}}\"{{\$key}}\":\"{{\$value}}\",{{end}}\"\":\"\"}}{{\"\n\"}}" ||
         fail "Secret $item cannot be read: see that the API answers here, then run this again"
     done | array)
-    # Of a k3s that is stopped the caller learns by `running`.
+    # If k3s is stopped, this may fail: the caller sees that in `running`.
     releases=$(kubectl get secrets --all-namespaces --selector owner=helm,status=deployed --output \
       'jsonpath={range .items[*]}"{.metadata.namespace}/{.metadata.labels.name}"{"\n"}{end}' | array) ||
       ! systemctl is-active --quiet "$unit" || fail "Helm's releases cannot be listed: see that the API answers here, then run this again"

@@ -40,7 +40,7 @@ export function urnsBefore(
       if (dependsOn.some((one) => held.has(one))) held.add(urn);
     }
   }
-  // Pulumi refuses targets that need anything else, even a component.
+  // Pulumi refuses a target unless all that it needs is a target too, even a parent component.
   const urns = new Set<string>();
   const add = (urn: string): void => {
     const one = byUrn.get(urn);
@@ -64,7 +64,7 @@ export function unknownJobs(registrations: readonly Registration[], state: strin
     .filter(({ type, urn }) => type === "kubernetes:batch/v1:Job" && !state.includes(urn))
     .flatMap(({ inputs }) => {
       const metadata = inputs["metadata"] as Partial<meta.v1.ObjectMeta> | undefined;
-      // A name that Pulumi generates is new, so no Job is in its way.
+      // A Job without a name gets a new one from Pulumi, so it cannot collide with an existing Job.
       const { namespace = "default", name } = metadata ?? {};
       return name === undefined ? [] : `${namespace}/${name}`;
     });

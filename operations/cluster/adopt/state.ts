@@ -49,7 +49,7 @@ const makers: Readonly<Record<string, Maker>> = {
     const outputs = {
       __meta: '{"schema_version":"1"}',
       id,
-      // Defaults for other algorithms. The provider makes a new key where they are missing.
+      // These defaults are for other algorithms, but the provider replaces a key that lacks them.
       ecdsaCurve: "P224",
       rsaBits: 2048,
       publicKeyOpenssh: `${open}\n`,

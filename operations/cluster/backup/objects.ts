@@ -15,13 +15,15 @@ import { typedWord } from "../../lib/terminal";
 import type { StackTarget } from "../../lib/pulumi/stackTarget";
 import { backupsByNamespace } from "../../../components/workloads/backups";
 
-/** An object as it can be created again. */
+/** A backed-up object, with the fields that are needed to create it again. */
 export type SavedObject = StoredObject & { readonly apiVersion: string };
 
 /** What `objects.py` writes: objects by resource, such as `deployments.apps`. */
 export type SavedObjects = Readonly<Record<string, readonly SavedObject[]>>;
 
-/** Whether somebody else runs the cluster, so that its objects are backed up instead of its etcd. */
+/**
+ * Whether Bramble did not create the cluster. Then its objects are backed up instead of its etcd.
+ */
 export function isExistingCluster({ stack, directory }: StackTarget): boolean {
   return readStackConfig(stack, directory).cluster.source === "existing";
 }
@@ -54,13 +56,13 @@ export function backupObjects(target: StackTarget): Promise<number> {
 const keyOf = ({ apiVersion, kind, metadata }: SavedObject): string =>
   [apiVersion.replace(/\/?[^/]*$/, ""), kind, metadata.namespace ?? "", metadata.name].join(" ");
 
-/** Whether a volume's data may still be there when its cluster is not. */
+/** Whether a PersistentVolume's data outlives the cluster: it is retained, and not on a node. */
 function isKept({ spec = {} }: SavedObject): boolean {
   const onNode = ["hostPath", "local", "nodeAffinity"].some((key) => key in spec);
   return spec["persistentVolumeReclaimPolicy"] === "Retain" && !onNode;
 }
 
-/** The claim, for a new volume if that of before is gone. */
+/** Returns the claim to create. If its volume is gone, the claim is unbound and gets a new one. */
 function claimOf(claim: SavedObject, volumes: ReadonlySet<unknown>): SavedObject {
   const { volumeName, ...spec } = claim.spec ?? {};
   if (volumes.has(volumeName)) return claim;
@@ -95,7 +97,8 @@ export function missingObjects(
   return missing.map((one) => {
     if (one.kind === "PersistentVolumeClaim") return claimOf(one, volumes);
     if (one.kind !== "PersistentVolume") return one;
-    // It waits for the claim of that name, not for the one that is gone.
+    // Without `uid`, the volume binds to the new claim of that name and does not wait for the
+    // deleted one.
     const {
       uid: _,
       resourceVersion: _version,
@@ -105,7 +108,7 @@ export function missingObjects(
   });
 }
 
-/** The present objects of the resources that a backup has. */
+/** Lists the cluster's objects of each resource type that the backup contains. */
 async function presentObjects(kubectl: Kubectl, saved: SavedObjects): Promise<SavedObject[]> {
   const known = await kubectl(["api-resources", "--verbs", "list", "--output", "name"]);
   const resources = known.split("\n").filter((name) => name in saved);
@@ -121,7 +124,10 @@ async function presentObjects(kubectl: Kubectl, saved: SavedObjects): Promise<Sa
     });
 }
 
-/** Fetches a backup in the cluster, and reads it with the user's own rights: it has all Secrets. */
+/**
+ * Fetches a backup in a Job, and reads it from the Job's pod with `kubectl exec`. That takes the
+ * user's own rights, which matters because the backup contains all Secrets.
+ */
 async function fetchObjects(
   kubectl: Kubectl,
   settings: AppBackupSettings,
@@ -134,7 +140,8 @@ async function fetchObjects(
   const job = await renderAction(kubectl, { settings, item: objects }, "restore", { COPY: copy });
   const pod = job.spec.template.spec;
   job.metadata.name = name;
-  // Keeps the objects in memory until they were read from the pod.
+  // The restore becomes an init container. The container `keep` keeps the pod, and so the fetched
+  // objects in its memory, until they are read.
   pod.initContainers = pod.containers;
   pod.containers = pod.containers.map((one) => ({
     ...one,
@@ -164,7 +171,9 @@ async function freeVolumes(kubectl: Kubectl, claims: readonly SavedObject[]): Pr
 
 const early = ["Namespace", "CustomResourceDefinition"];
 
-/** They would refuse objects until their own pods run. */
+/**
+ * These are created last: until their own pods run, they make the API server refuse other objects.
+ */
 const late = ["ValidatingWebhookConfiguration", "MutatingWebhookConfiguration", "APIService"];
 
 async function createObjects(kubectl: Kubectl, missing: readonly SavedObject[]): Promise<void> {
@@ -185,7 +194,7 @@ async function createObjects(kubectl: Kubectl, missing: readonly SavedObject[]):
   await freeVolumes(kubectl, ofKinds(["PersistentVolumeClaim"]));
   await create(between);
   await create(ofKinds(late));
-  // A new namespace gets some objects by itself.
+  // `AlreadyExists` is no error: Kubernetes itself creates some objects in a new namespace.
   const real = troubles
     .flatMap((text) => text.split("\n"))
     .filter((line) => !/AlreadyExists|Warning:/.test(line));

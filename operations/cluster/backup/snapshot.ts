@@ -4,7 +4,7 @@ import { recordRun } from "../../lib/records/records";
 import { runOnHost } from "../../lib/ssh/run";
 import { type CopyContext, lookAtHosts } from "../restore/hosts";
 
-/** Options of `backup snapshot`. */
+/** Options of `bramble cluster backup`. */
 export interface SnapshotOptions extends CopyContext {
   /** Only this server. Default: all servers, since any of them may be lost. */
   readonly host?: string;

@@ -23,7 +23,7 @@ export interface LiveObject {
 export interface Compared {
   readonly live: readonly LiveObject[];
   readonly wanted: readonly LiveObject[];
-  /** Those that the dry run did not take. */
+  /** The objects that the API server refused in the dry run. */
   readonly refused: readonly { readonly object: LiveObject; readonly reason: string }[];
 }
 
@@ -33,14 +33,17 @@ export interface LiveRelease extends Compared {
   readonly name: string;
   readonly status: string;
   readonly revision: number;
-  /** Of its chart. */
+  /** The version of the release's chart. */
   readonly version: string;
 }
 
-/** What a cluster has of the program's resources. For each part that is left out, a failure says why. */
+/**
+ * The program's resources as the cluster has them. If a part could not be read, it is undefined and
+ * `failures` says why.
+ */
 export interface ClusterParts {
   readonly objects?: Compared | undefined;
-  /** Named `NAMESPACE/NAME`. */
+  /** The Secrets that exist. `name` is `NAMESPACE/NAME`. */
   readonly secrets?:
     readonly { readonly name: string; readonly keys: readonly string[] }[] | undefined;
   readonly releases: readonly LiveRelease[];
@@ -130,7 +133,7 @@ function compareObject(live: LiveObject | undefined, wanted: LiveObject, way: Wa
 const byKey = (objects: readonly LiveObject[]) =>
   new Map(objects.map((object) => [keyOf(object), object]));
 
-/** Whether an object exists, by the dry run, and was not read. */
+/** Whether `kubectl get` missed an object that exists: its dry run returned a `resourceVersion`. */
 const isUnread = (applied: LiveObject, live: ReadonlyMap<string, LiveObject>): boolean =>
   applied.metadata?.resourceVersion !== undefined && !live.has(keyOf(applied));
 

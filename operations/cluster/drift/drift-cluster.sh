@@ -5,14 +5,14 @@
 # gzip and base64. Fails when the API does not answer.
 # Usage: drift-cluster.sh KUBECTL_WORD...
 set -euo pipefail
-# As lib.sh does, which a laptop cannot source.
+# The same trap as in lib.sh. This script also runs on laptops, which cannot source that file.
 set -o errtrace
 # shellcheck disable=SC2154
 trap 'code=$?; echo "unexpected exit with code $code at drift-cluster.sh line $LINENO" >&2' ERR
 export LC_ALL=C
 umask 077
 readonly most_at_once=4
-# A folder of the caller's, in memory on a host: what Helm keeps of a release is secret.
+# Work in the caller's folder, which is in memory on a host: Helm's records of a release are secret.
 work=$(mktemp -d "$PWD/drift.XXXXXX")
 kubectl=("$@" --request-timeout=30s --cache-dir="$work/cache")
 
@@ -35,7 +35,7 @@ main() {
   while IFS=$'\t' read -r -a words; do
     count=$((count + 1))
     call "$work/$count" "${words[@]}" &
-    # macOS's old bash waits for all of them.
+    # The old bash of macOS has no `wait -n`, so it waits for all calls.
     [[ $count -lt $most_at_once ]] || wait -n 2>/dev/null || wait
   done <"$work/calls"
   wait

@@ -58,8 +58,9 @@ const notChecked = (error: unknown): string =>
   `the cluster was not checked: ${error instanceof Error ? error.message : String(error)}`;
 
 /**
- * Compares a cluster managed by Bramble: all hosts in parallel, in one SSH session each. The first
- * calls of kubectl share a server's session; Helm releases and refused objects take more.
+ * Compares a cluster that Bramble created. All hosts are checked in parallel, in one SSH session
+ * each. The first calls of kubectl run in a server's session; Helm releases and refused objects
+ * need further sessions.
  */
 async function compareOwn(
   access: HostAccess,
@@ -288,7 +289,7 @@ export async function drift(options: DriftOptions): Promise<number> {
     print("Pulumi cannot heal any of this: see the last column.\n");
     return exitCodeOf(before);
   }
-  // This also tells of a missing passphrase, before Pulumi starts.
+  // Reading the kubeconfig also reports a missing passphrase before `pulumi up` starts.
   const stored = await readProviderKubeconfig({ stack, directory, reason: toReachCluster });
   if (targets.refresh.length > 0 && config.cluster.source === "k3s") {
     // A refresh does not run the program, so it has only the kubeconfig in the state.

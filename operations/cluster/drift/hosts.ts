@@ -35,7 +35,7 @@ function withoutConsequences(findings: readonly Finding[]): Finding[] {
 /**
  * Converts the check results of a host to findings.
  *
- * @param apiAnswers if not, the checks of the cluster are left out: the caller says why once.
+ * @param apiAnswers if false, skips the checks that need the API. The caller reports that once.
  */
 export function compareHost(
   { host, facts, problem }: Pick<InspectedHost, "host" | "facts" | "problem">,

@@ -14,7 +14,10 @@ const unpacked = (text: string): string => gunzipSync(Buffer.from(text, "base64"
 const packedText = z.string().transform(unpacked);
 const answers = z.array(z.object({ code: z.number(), stdout: packedText, stderr: packedText }));
 
-/** Sends the calls of one turn of the event loop together: on a host, sending takes an SSH session. */
+/**
+ * Returns a kubectl that sends all calls from one turn of the event loop as one batch, because each
+ * batch to a host takes an SSH session.
+ */
 function kubectlThrough(send: Send): Kubectl {
   let batch: { readonly lines: string[]; readonly sent: Promise<Finished[]> } | undefined;
   const flush = async () => {
@@ -32,10 +35,10 @@ function kubectlThrough(send: Send): Kubectl {
   };
 }
 
-/** A part that the cluster does not hand out. The other parts are still compared. */
+/** One part of the cluster could not be read. The other parts are still compared. */
 class Unread extends Error {}
 
-/** What kubectl has complained of, without its warnings and its log. */
+/** kubectl's error lines, without warnings and log lines. */
 const errorsOf = ({ stderr }: Finished): string[] =>
   stderr.split("\n").filter((line) => !/^(Warning: |[EIW]\d{4} |$)/.test(line));
 
@@ -47,7 +50,10 @@ function outputOf(finished: Finished): string {
   return finished.stdout;
 }
 
-/** An object for kubectl. A chart's YAML is passed on as it is, so that only Go reads its values. */
+/**
+ * An object with its text for kubectl. A chart's YAML is passed on unchanged, because the YAML
+ * parsers of Go and JavaScript read some values differently.
+ */
 interface Manifest {
   readonly object: LiveObject;
   readonly text: string;
@@ -75,7 +81,8 @@ async function compareWith(
   const apply = ["apply", "--server-side", "--dry-run=server", "--force-conflicts", ...common];
   let calls = 0;
   let deadline: number | undefined;
-  // If one object is refused, kubectl prints none. So that one is found by halving.
+  // If the API server refuses one object, kubectl prints no object at all. So find the refused one
+  // by bisection.
   const dryRun = async (some: readonly Manifest[]): Promise<Omit<Compared, "live">[]> => {
     calls += 1;
     const args = [...apply, "--field-manager=bramble-drift"];
@@ -93,8 +100,8 @@ async function compareWith(
     kubectl(["get", "--ignore-not-found", ...common], inputOf(all)),
     dryRun(all),
   ]);
-  // A kind that the API does not know is an error beside what was found. After any other error,
-  // objects would seem to be missing.
+  // After an unknown kind, kubectl still prints the other objects. After any other error its output
+  // is incomplete, and objects would wrongly count as missing.
   const error = errorsOf(read).find((line) => !/no matches for kind|^ensure CRDs/.test(line));
   if (read.code !== 0 && (error !== undefined || read.code > 1)) {
     throw new Unread(error ?? reasonOf(read));
@@ -106,7 +113,12 @@ async function compareWith(
   };
 }
 
-/** @param namespace that of objects which name none. With it, kubectl refuses those of others. */
+/**
+ * Compares manifests in two groups, because kubectl with `--namespace` refuses the objects of other
+ * namespaces.
+ *
+ * @param namespace the namespace for objects that name none.
+ */
 async function compare(
   kubectl: Kubectl,
   manifests: readonly Manifest[],
@@ -181,14 +193,14 @@ function openRecord(data: string, secret: string) {
   }
 }
 
-/** The objects of a release, without its Secrets and without lists, which may hold some. */
+/** The objects of a release, without Secrets and without lists, which may contain Secrets. */
 function manifestsIn(text: string): Manifest[] {
-  // Charts repeat keys, and Helm lets them.
+  // Some charts repeat keys, which Helm accepts.
   return parseAllDocuments(text, { uniqueKeys: false, schema: "failsafe" }).flatMap((document) => {
     const object = (document.toJS({ maxAliasCount: -1 }) ?? {}) as LiveObject;
     if (object.kind === undefined || ["Secret", "SecretList", "List"].includes(object.kind))
       return [];
-    // kubectl takes a stream that begins with a brace for JSON.
+    // Begin with `---`: kubectl would parse a stream that begins with a brace as JSON.
     return { object, text: `---\n${text.slice(document.range[0], document.range[2])}` };
   });
 }

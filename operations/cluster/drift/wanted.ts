@@ -7,7 +7,7 @@ import { type Fields, isFields, isUnknown, shownAs } from "../../lib/program/val
 export interface HostCheck {
   /** SSH address of the host. */
   readonly address: string;
-  /** Set where the program has it: hosts behind one router differ only in it. */
+  /** The SSH port, if the program sets one. Hosts behind one router differ only in their ports. */
   readonly port?: number | undefined;
   /** Name of the resource that manages it. */
   readonly name: string;
@@ -111,9 +111,9 @@ export interface WantedRelease {
   readonly urn: string;
   readonly name: string;
   readonly namespace: string;
-  /** Unset for the newest. */
+  /** The chart's version. Unset if the release asks for the newest one. */
   readonly version?: string | undefined;
-  /** Its chart may have put a secret value into any object. */
+  /** The release has secret values, which its chart may have put into any object. */
   readonly hasSecrets?: true;
 }
 
@@ -159,7 +159,10 @@ function without(fields: Fields, [key = "", ...rest]: readonly string[]): Fields
 
 const releaseType = "kubernetes:helm.sh/v3:Release";
 
-/** Whether a plan knows which object a resource stands for. Pulumi generates a name that is unset. */
+/**
+ * Whether the plan knows the name and namespace of a resource. If the name is unset, Pulumi
+ * generates one during `up`.
+ */
 function isNamed({ type, shown }: Registration): boolean {
   const names = type === releaseType ? shown : shown["metadata"];
   if (!isFields(names) || known(names["name"]) === undefined) return false;

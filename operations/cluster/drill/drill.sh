@@ -28,7 +28,7 @@ cancel_resume() {
   if systemctl is-active --quiet "$resume_unit.timer"; then systemctl stop "$resume_unit.timer"; fi
 }
 
-# The drill may lose its connection to the host, which then starts k3s by itself.
+# Stops k3s. A timer starts it again, in case the drill loses its connection to the host.
 cut_off() {
   local kind=$1 minutes=$2 unit
   unit=$(unit_here)
@@ -42,11 +42,11 @@ cut_off() {
   systemd-run --quiet --collect --unit="$resume_unit" --on-active="${minutes}min" \
     systemctl start "$unit.service"
   if [[ $kind == kill ]]; then
-    # Before it is stopped, or k3s would end in order.
+    # Kill k3s before the unit is stopped, or it would shut down cleanly.
     systemctl kill --signal=KILL "$unit.service"
   fi
   systemctl stop "$unit.service"
-  # It fails for a unit that systemd has forgotten.
+  # reset-failed fails for a unit that systemd has unloaded, which is harmless.
   systemctl reset-failed "$unit.service" 2>/dev/null || true
   say "$unit is stopped; it starts again by itself in $minutes min"
 }

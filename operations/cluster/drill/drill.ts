@@ -141,7 +141,11 @@ const kinds =
 export const readCluster = async (access: HostAccess): Promise<ClusterState> =>
   clusterState(await inspect(access, { objects: kinds }));
 
-/** The state before a drill. @throws Error with the next step if no API answers. */
+/**
+ * Reads the state before a drill.
+ *
+ * @throws Error with the next step if no API server answers.
+ */
 export const readRunningCluster = async (access: HostAccess): Promise<ClusterState> =>
   clusterState(await inspectRunning(access, kinds));
 
@@ -250,7 +254,7 @@ export async function recordDrill(
     try {
       result = await drill(recorder);
     } finally {
-      // A drill that has failed at its first look has nothing to show.
+      // If the first inspection failed, there are no phases to show.
       if (recorder.run.phases.some(({ outcome }) => outcome === "succeeded")) {
         print(`\n${renderTable(runRows(recorder.run))}record: ${recorder.file}\n`);
       }

@@ -99,7 +99,8 @@ async function rebuildNode(
   await phase("move volumes", () =>
     runOnHost(access, { ...move, timeoutSeconds: 86_400 }).then(print),
   );
-  // Do this first, so that the next run repairs the host if this one is interrupted.
+  // Raise the generation before the disk is erased, so that the next `pulumi up` sets the host up
+  // again even if this drill is interrupted.
   const row = `hosts.${config.hosts.indexOf(host)}`;
   editStackFile(stack, { [`${row}.generation`]: host.generation + 1 }, directory);
   await phase("fresh disk", async () => {
@@ -125,7 +126,8 @@ async function rebuildNode(
 export async function rebuild(options: RebuildOptions): Promise<number> {
   const { node, confirm, within } = options;
   const host = presentHost(options, node);
-  // `pulumi up` must not find out only after the disk is wiped that it has no passphrase.
+  // Check now that `pulumi up` can run. A missing passphrase must not show only after the disk is
+  // wiped.
   await requireCluster(options.stack, options.directory);
   return recordDrill(options, "rebuild", [node], async (recorder) => {
     const phase = recorder.phase.bind(recorder);

@@ -64,7 +64,8 @@ export function personMistake(
 
 /** Creates a certificate signing request. The private key is passed on standard input. */
 async function signingRequest(key: string, user: string, group: string): Promise<string> {
-  // Node connects standard input as a socket, which /dev/stdin cannot open. cat provides a pipe.
+  // Node.js connects standard input as a socket, which openssl cannot open as /dev/stdin. `cat`
+  // provides a pipe.
   const command = 'cat | openssl req -new -key /dev/stdin -subj "$1"';
   const args = ["-c", command, "sh", `/O=${group}/CN=${user}`];
   const { code, stdout, stderr } = await run("sh", args, { input: key });

@@ -13,7 +13,10 @@ export interface PowerOptions {
   readonly print: (text: string) => void;
 }
 
-/** Leaves hosts at other sites alone: they have their own power, and nobody there to switch it on. */
+/**
+ * Leaves out the hosts at other sites: they have their own power supply, and nobody is there to
+ * switch them on again.
+ */
 export function atHome<Options extends PowerOptions>(options: Options): Options {
   return { ...options, access: { ...options.access, config: withoutSites(options.access.config) } };
 }
@@ -39,8 +42,8 @@ export function powerRun(
 }
 
 /**
- * Inspects the cluster, again for up to a minute while all of it answers and something is wrong:
- * after a restart, the members of etcd are out of touch for some seconds.
+ * Inspects the cluster. If all hosts answer but there are problems, it tries again for up to a
+ * minute: after a restart, the members of etcd need some seconds to reconnect.
  */
 export async function settled(access: HostAccess): Promise<Inspection> {
   const look = () => inspect(access, { objects: "nodes" });

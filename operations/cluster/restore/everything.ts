@@ -25,19 +25,23 @@ type Options = RestoreCommandOptions & { readonly recoveryKey: string };
 async function startHosts({ stack, directory }: Options): Promise<void> {
   const registrations = await stackRegistrations(stack, directory);
   const later = registrations.filter(
-    // Copies of the blank cluster would push out those to restore from, and its new keys must not
-    // get into a stack file that has none yet.
+    // Skip the snapshot schedule: snapshots of the blank cluster would push out those to restore
+    // from. Skip the keyring: the blank cluster's new keys must not get into a stack file that has
+    // none yet.
     ({ type, name }) =>
       type.startsWith("kubernetes:") || name.endsWith("-snapshots") || name === keyringResource,
   );
-  // The state of this run is thrown away, and what the user's code made would be made twice.
+  // Skip the resources of the user's own code. The state of this run is thrown away, so they would
+  // be created twice.
   const own = await ownAmong(registrations, stack, directory);
   const urns = urnsBefore(registrations, [...later, ...own]);
   const targets = urns.flatMap((urn) => ["--target", urn]);
   await runPulumi(["up", "--stack", stack, "--yes", "--skip-preview", ...targets], directory);
 }
 
-/** The newest copy off the hosts, or the one that an interrupted restore had begun with. */
+/**
+ * Chooses the snapshot: that of an interrupted restore, else the named or the newest off-host copy.
+ */
 async function chooseCopy({ access, print, snapshot, recoveryKey }: Options): Promise<string> {
   const { states } = await lookAtHosts(access);
   const begun = states.flatMap(({ restoring }) => restoring?.split("@")[0] ?? [])[0];
@@ -45,7 +49,7 @@ async function chooseCopy({ access, print, snapshot, recoveryKey }: Options): Pr
   const { rows, problems } = await takeInventory(access, states);
   const copies = rows.filter(({ from }) => from === "off-host");
   const owner = ownerOf(access.stack, formsOf(await readFile(recoveryKey, "utf8")).open);
-  // Names of format 1 and 2 have no owner.
+  // Prefer this stack's own copies, then those of format 1 and 2, whose names contain no owner.
   const newest =
     copies.find(({ name }) => name.includes(`.${owner}.`)) ??
     copies.find(({ name }) => name.split(".").length === 5) ??
@@ -66,21 +70,23 @@ async function emptyState({ stack, directory }: Options): Promise<void> {
 }
 
 /**
- * Takes the restored cluster over: its Secrets have the passwords that the new state lacks, also
- * that of the apps' backups.
+ * Adopts the restored cluster into an empty state. Its Secrets have the passwords that the state
+ * lacks, including the password of the apps' backups.
  */
 async function takeOver(options: Options): Promise<void> {
   await emptyState(options);
   const { identity } = options.access;
-  // The stack file may be newer than the snapshot, and its apps have no data yet that could be saved.
+  // The stack file may be newer than the snapshot, so `pulumi up` may change apps. Skip the backup
+  // before such a change: the apps have no data yet.
   const watch = (args: readonly string[], environment = {}) =>
     runPulumi(args, options.directory, { ...environment, [skipVariable]: "true" });
   await adopt({ ...options, identity, dryRun: false, watch });
 }
 
 /**
- * Restores what the restorer has not: data that was still there, or that an app from a snapshot of
- * format 1 or 2 has just made up. Backups since the start could be of that.
+ * Restores the volumes and databases that the restorer has skipped because they were not empty: old
+ * data was still there, or an app from a snapshot of format 1 or 2 has started with new data.
+ * Backups since `began` could contain that data, so only older ones count.
  */
 async function restoreRest({ stack, directory, print, access: { config } }: Options, began: Date) {
   const ledger = await withKubectl(stack, config, directory, (kubectl) =>
@@ -98,7 +104,10 @@ async function restoreRest({ stack, directory, print, access: { config } }: Opti
   });
 }
 
-/** Gives apps five minutes to become ready. The status tells which are not. */
+/**
+ * Waits up to five minutes for the apps. A timeout is no error: the status at the end lists the
+ * apps that are not ready.
+ */
 function awaitApps({ stack, directory, access }: Options): Promise<unknown> {
   const wait = ["wait", "deployments", "--all", "--all-namespaces"];
   const ready = ["--for", "condition=Available", "--timeout", "300s"];
@@ -108,7 +117,8 @@ function awaitApps({ stack, directory, access }: Options): Promise<unknown> {
 }
 
 /**
- * `bramble cluster restore --everything`: brings cluster, volumes and databases back on blank hosts. After an interruption, the same command goes on.
+ * `bramble cluster restore --everything`: brings cluster, volumes and databases back on blank
+ * hosts. After an interruption, the same command resumes.
  *
  * @returns the exit code: that of `bramble cluster status` at the end.
  */
@@ -151,7 +161,8 @@ ${hasApps ? "4. restore the volumes and databases of all apps\n" : ""}`);
     const recoveryKey = () => readFile(options.recoveryKey, "utf8");
     const common = { ...options, snapshot, without: [], dryRun: false, confirm: yes };
     await phase("cluster", () => restore({ ...common, recoveryKey, isAllLost: true }));
-    // An app whose backup is damaged fails this; the others are restored all the same.
+    // One app with a damaged backup fails `pulumi up`. Restore the other apps before that error is
+    // thrown.
     const deployed = phase("pulumi up", () => takeOver(options));
     await Promise.allSettled([deployed]);
     if (hasApps) await phase("apps", () => restoreRest(options, began)).finally(() => deployed);

@@ -69,7 +69,7 @@ export function ageOf(taken: string, now: number): string {
   return hours >= 48 ? `${Math.floor(hours / 24)} d` : `${hours} h ${minutes % 60} min`;
 }
 
-/** Renders the table for `--list`. */
+/** Renders the table of snapshots. */
 export function inventoryTable(rows: readonly SnapshotRow[], now: number): string {
   return renderTable([
     ["SNAPSHOT", "WHERE", "AGE", "KB", "STATE"],

@@ -9,7 +9,7 @@ export interface RestoreCommandOptions extends CopyContext {
   readonly on?: string;
   readonly without?: readonly string[];
   readonly resetOnly?: true;
-  /** Also volumes and databases, on blank hosts and with an empty state. */
+  /** Also restores volumes and databases, on blank hosts and with an empty state. */
   readonly everything?: true;
   /** File with the recovery key. Default: the stack output. */
   readonly recoveryKey?: string;

@@ -56,8 +56,8 @@ export function planRestore(input: PlanInput): RestorePlan {
   }
   const others = here.filter(({ host }) => host.name !== on);
   return {
-    // Skipping another host starts a new restore: the servers may otherwise wait for that host
-    // forever.
+    // `without` is part of the ID, so skipping another host starts a new restore. In a resumed one,
+    // the servers could wait for that host forever.
     id: [`${snapshot}@${on}`, ...[...without].sort()].join("+"),
     snapshot,
     from,

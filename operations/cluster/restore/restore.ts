@@ -34,16 +34,20 @@ const script = "k3s-restore.sh";
 
 const textOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
-/** Why no snapshot can be found, where no server with k3s answers. */
+/** Explains why no snapshot was found, when no server with k3s answers. */
 async function whyNoSnapshots(access: HostAccess, seen: SeenHosts): Promise<string> {
   const error = await noClusterError(access, seen);
   if (!(error instanceof NoCluster) || error.state !== "not deployed") return error.message;
-  // Whoever has lost hosts and state must not begin with an empty cluster.
+  // Name the restore first: somebody who has lost hosts and state must not run `pulumi up` and get
+  // an empty cluster.
   const everything = "to bring a lost cluster back, add --everything --recovery-key <file>";
   return `${error.found}: ${everything}; otherwise ${error.fix}`;
 }
 
-/** Like {@link takeInventory}, with the hosts. Blank servers may still list copies off the hosts. */
+/**
+ * Reads the state of the hosts and lists the snapshots. Even a blank server may list off-host
+ * copies.
+ */
 async function findSnapshots(access: HostAccess) {
   const seen = await lookAtHosts(access);
   const inventory = await takeInventory(access, seen.states);
@@ -103,11 +107,14 @@ async function makePlan(options: RestoreOptions): Promise<RestorePlan> {
   return planRestore({ snapshot, from: row.from, on, states, lost, without });
 }
 
-/** Only with a snapshot can hosts go back to an older k3s: their present data is the newer one's. */
+/**
+ * Passes the stack's k3s version only if a snapshot is restored. Hosts that keep their present data
+ * cannot go back to an older k3s.
+ */
 const versionOption = ({ access }: RestoreOptions, { from }: RestorePlan): string[] =>
   from === "none" ? [] : ["--version", access.config.k3s.version];
 
-/** Runs all checks on every host that are possible before anything is stopped. */
+/** Checks the snapshot and the free space on every host, before anything is stopped. */
 async function verify(options: RestoreOptions, plan: RestorePlan): Promise<string[]> {
   const { access } = options;
   const version = versionOption(options, plan);

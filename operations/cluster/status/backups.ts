@@ -1,20 +1,21 @@
 import { ofKind, type StoredObject } from "../../../components/cluster/objects";
 import { span } from "../../doctor/check";
 
-/** The newest copy of something. */
+/** The age of the newest backup of etcd, a volume or a database. */
 export interface BackupAge {
-  /** What was copied, such as `apps/notes-data`. */
+  /** What is backed up, such as `apps/notes-data`. */
   readonly name: string;
-  /** Seconds since the newest copy; undefined if there is none. */
+  /** Seconds since the newest backup; undefined if there is none. */
   readonly seconds: number | undefined;
-  /** Seconds since it exists. */
+  /** Seconds since its backup CronJob was created; 0 for etcd. */
   readonly exists: number;
 }
 
 const copyNote = "bramble.dev/verified-snapshot";
 
 /**
- * The age of the newest copy of the cluster's state and of each volume and database.
+ * Returns the age of the newest etcd snapshot, and of the newest backup of each volume and
+ * database.
  *
  * @param now epoch seconds.
  */

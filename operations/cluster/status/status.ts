@@ -17,11 +17,11 @@ export interface ClusterStatus {
   readonly nodes: readonly ClusterNode[];
   /** Apps with fewer ready pods than desired. */
   readonly notReady: readonly ReplicaCount[];
-  /** The newest copy of each thing that is backed up. */
+  /** The age of the newest backup of etcd, and of each volume and database. */
   readonly backups: readonly BackupAge[];
-  /** What is wrong with the place of the backups. */
+  /** What is wrong with the destination of the backups. */
   readonly warning?: string | undefined;
-  /** What keeps apps from being seen, such as hosts that do not answer, one line each. */
+  /** Why the status may be incomplete, such as hosts that do not answer, one line each. */
   readonly problems: readonly string[];
 }
 

@@ -79,7 +79,7 @@ const hostFacts = z.object({
     })
     .nullish(),
   rebootReason: z.string().nullish(),
-  /** Why the UPS does not answer, while it does not. */
+  /** The reason, if the UPS does not answer at present. */
   silentUps: z.string().nullish(),
   /** Whether this host holds the virtual IP, and whether the API server answers there. */
   virtualIp: z.object({ held: z.boolean(), answers: z.boolean() }).nullish(),
@@ -89,7 +89,7 @@ const hostFacts = z.object({
   failedCreations: objectList.nullish(),
   /** Helm release revisions. */
   releases: z.array(releaseRevision).nullish(),
-  /** Results, in the order of the checks. */
+  /** The result of each check, in the order in which the checks were sent. */
   checks: z
     .array(
       z.object({

@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
-# Prints what this host is and how it is as one JSON document; inspect.ts describes it. Changes nothing.
+# Prints the facts about this host as one JSON document; facts.ts describes it. Changes nothing.
 # Usage: inspect.sh [--objects KINDS] [--system yes [--virtual-ip ADDRESS]] <CHECKS
 #   KINDS    objects to list on a server, as kubectl names them: 'nodes,pods'
 #   system   also disks, memory, certificates and the like
 #   CHECKS   one in each line, its commands and texts in base64:
 #     run INPUT COMMAND   runs a script in check mode. INPUT: `own`, the cluster id that this host has, or `=TEXT`
 #     secret COMMAND      checks a file that `file.sh` writes and whose content only Pulumi's state knows
-#     scripts NAME...     compares the installed scripts with those that came along
+#     scripts NAME...     compares the installed scripts with those that were sent with this one
 #     Other lines are the input of drift-cluster.sh.
 source "$(dirname "$0")/lib.sh"
 # shellcheck source=components/k3s/scripts/etcd.sh
@@ -16,7 +16,7 @@ readonly k3s=/usr/local/bin/k3s
 readonly data_dir=/var/lib/rancher/k3s
 readonly installed=/usr/local/lib/bramble
 
-# A member of the document: what a command prints, null when it fails or prints nothing.
+# Prints a member of the document. Its value is the command's output, or null if that fails or is empty.
 # Usage: member NAME COMMAND...
 member() {
   local name=$1
@@ -27,7 +27,7 @@ member() {
 
 now() { date +%s.%N; }
 
-# Through this server's own API, which answers only while etcd has a majority. The cache goes with this run.
+# Uses this server's own API, which answers only while etcd has a majority. The cache is deleted with this run's folder.
 kubectl() { timeout 20 "$k3s" kubectl --request-timeout=15s --cache-dir="$PWD/cache" "$@"; }
 
 service() {
@@ -120,7 +120,7 @@ memory() {
   }' /proc/meminfo
 }
 
-# A container sees the sensors of its machine; a lab's host has its own.
+# A container would report the sensors of the machine around it. Only the lab's hosts have sensors of their own.
 board() {
   if in_container && [[ ! -d /run/bramble-lab/device-tree ]]; then return; fi
   local hottest throttled
@@ -158,7 +158,7 @@ state_of() {
 # The words of a command line, which may end in a comment.
 words_of() {
   local -n line=$1
-  # The same text that Pulumi has run here.
+  # eval is safe: Pulumi has run this same command line on this host.
   eval "line=($(base64 -d <<<"$2")
 )"
 }
@@ -206,7 +206,7 @@ checks() {
     : >changes
     case ${words[0]} in
       run) check_run "${words[@]:1}" || code=$? ;;
-      # These two fail for a change, which is in its file.
+      # These two return an error when they find a change. That is no failure: the file `changes` reports it.
       secret) BRAMBLE_CHANGES=changes check_secret "${words[@]:1}" >/dev/null || true ;;
       scripts) BRAMBLE_CHANGES=changes check_scripts "${words[@]:1}" >/dev/null || true ;;
       *) continue ;;
@@ -223,7 +223,7 @@ main() {
     fail "another run changes this host, try again when it is done: $(cut -d ' ' -f 4- "$lock_file")"
   fi
   sed -E '/^(run|secret|scripts) /d' checks >comparisons
-  # The API server works while the host is checked.
+  # Compare the cluster in the background while the host is checked.
   if [[ -s comparisons ]]; then
     { ./drift-cluster.sh "$k3s" kubectl <comparisons >compared.part && mv compared.part compared; } &
   fi

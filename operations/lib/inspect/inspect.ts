@@ -40,7 +40,7 @@ export interface ClusterNode {
   readonly cordoned: boolean;
   /** Time at which Bramble cordoned the node. */
   readonly maintenance: string | undefined;
-  /** Set if it is at another site than the servers. */
+  /** Set if the node is at another site than the servers. */
   readonly isAway?: true;
 }
 
@@ -114,7 +114,7 @@ export function inspectionOf(hosts: readonly InspectedHost[]): Inspection {
 }
 
 /**
- * Inspects a cluster that Bramble did not create: with kubectl, because it has no hosts to ask.
+ * Inspects a cluster that Bramble did not create. Its stack lists no hosts, so this uses kubectl.
  *
  * @param kinds resource types to list, in kubectl syntax: `nodes,pods`.
  */
@@ -129,7 +129,7 @@ export function inspectExisting(
       getObjects(kubectl, kinds, all),
       getObjects(kubectl, "events", "--field-selector", "reason=FailedCreate", all),
     ]);
-    // Without the content of the Secrets.
+    // Read only the metadata of Helm's Secrets: their content holds the values of the releases.
     const metadata = "jsonpath={range .items[*]}{.metadata}{'\\n'}{end}";
     const secrets = await kubectl([
       "get",
@@ -203,7 +203,7 @@ export async function inspect(access: HostAccess, questions: Questions): Promise
   return inspectionOf(await Promise.all(hosts.map(inspectHost)));
 }
 
-/** What inspected hosts tell of why there is no cluster. */
+/** Converts inspected hosts to the input of `whyNoCluster`. */
 export function seenHosts(hosts: readonly InspectedHost[]): SeenHosts {
   return {
     states: hosts.flatMap(({ host, facts }) => {
@@ -215,7 +215,11 @@ export function seenHosts(hosts: readonly InspectedHost[]): SeenHosts {
   };
 }
 
-/** Like {@link inspect}, for a command that needs the cluster. @throws Error if no API answers. */
+/**
+ * Like {@link inspect}, for a command that needs the cluster.
+ *
+ * @throws Error if no API server answers.
+ */
 export async function inspectRunning(access: HostAccess, kinds: string): Promise<Inspection> {
   const inspection = await inspect(access, { objects: kinds });
   if (inspection.objects !== undefined) return inspection;
@@ -223,13 +227,13 @@ export async function inspectRunning(access: HostAccess, kinds: string): Promise
 }
 
 /**
- * Why nothing of a stack is in a cluster that Bramble did not create; undefined if something is.
- * Such a cluster answers, and may be healthy, before the first `pulumi up`.
+ * Explains why a cluster that Bramble did not create has no objects of the stack; undefined if it
+ * has some. Such a cluster answers, and may be healthy, before the first `pulumi up`.
  */
 export async function whyAbsent(stack: string, directory: string, { objects = [] }: Inspection) {
   const isOurs = ({ metadata }: StoredObject) =>
     metadata.labels?.["app.kubernetes.io/managed-by"] === "pulumi";
-  // Whoever has a kubeconfig may look at the cluster without Pulumi.
+  // An unreadable state is no error: a kubeconfig is enough to inspect the cluster.
   return objects.some(isOurs) ? undefined : whyNotDeployed(stack, directory).catch(() => undefined);
 }
 

@@ -22,7 +22,7 @@ async function saidBy(kubectl: Kubectl, namespace: string, job: string): Promise
 /**
  * Waits for a job to finish.
  *
- * @param isEnough whether to stop waiting earlier.
+ * @param isEnough ends the wait before the job finishes, once it returns true.
  * @returns its logs.
  * @throws Error with its logs if it fails or times out, or with the reason why it cannot end.
  */
@@ -44,10 +44,10 @@ export async function awaitJob(
 }
 
 /**
- * Waits until the containers of a command's own pod are ready.
+ * Waits until the containers are ready in a pod that a command has created.
  *
  * @param selector kubectl's option that selects the pod.
- * @throws Error with the reason why it does not start, or if the signal ends the wait.
+ * @throws Error with the reason why the pod does not start, or if the signal ends the wait.
  */
 export async function awaitPod(
   kubectl: Kubectl,
@@ -75,7 +75,7 @@ export async function awaitPod(
   if (late) throw new Error(late.line);
 }
 
-/** Returns a unique job name. */
+/** Returns a job name that ends with the present time, to the second. */
 export function freshName(base: string, now: Date = new Date()): string {
   const stamp = now
     .toISOString()
@@ -99,8 +99,8 @@ export async function runNow(
 }
 
 /**
- * Creates a job for as long as `work` takes. Left behind, its completed pod would block the deletion
- * of its PersistentVolumeClaims.
+ * Creates a job, runs `work`, and deletes the job. A completed pod that is left behind would block
+ * the deletion of its PersistentVolumeClaims.
  */
 export async function withJob<T>(
   kubectl: Kubectl,

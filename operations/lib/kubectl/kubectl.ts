@@ -21,9 +21,10 @@ import { readStackConfig } from "../stackFile/read";
 export { clusterOptions, type Kubectl, kubectlWith, type StoredObject };
 
 /**
- * Returns the long output of a command in a pod with a shell. When a command ends, `kubectl exec`
- * can lose the output that is still on its way, even with exit code 0 (kubernetes/kubernetes#60140).
- * So the shell marks the end, and stays until that mark has arrived.
+ * Returns the complete output of a command in a pod that has a shell. When a command ends, `kubectl
+ * exec` can lose the output that is still on its way, even with exit code 0
+ * (kubernetes/kubernetes#60140). So the shell prints an end marker, and keeps running until that
+ * marker has arrived here.
  *
  * @param pod the pod and its options, as `kubectl exec` takes them.
  */
@@ -54,7 +55,7 @@ export type AttachedKubectl = (
   input?: AsyncIterable<string>,
 ) => Promise<number>;
 
-/** Like {@link kubectlWith}, for what the user follows or types into. */
+/** Like {@link kubectlWith}, for interactive commands such as `logs --follow` and `exec`. */
 export function attachedKubectl(kubeconfig: string, context?: string): AttachedKubectl {
   const common = clusterOptions(kubeconfig, context);
   return async (args, input) =>
@@ -88,10 +89,13 @@ export async function findObject<T = StoredObject>(
   return text.trim() === "" ? undefined : (JSON.parse(text) as T);
 }
 
-/** Why commands read the kubeconfig for themselves. `bramble log` leaves these records out. */
+/**
+ * The reason that is recorded when a command reads the kubeconfig for its own use. `bramble log`
+ * hides these records.
+ */
 export const toReachCluster = "to reach the cluster";
 
-/** Reads the kubeconfig from the stack if no local file has it. Secret. */
+/** Reads the kubeconfig from the stack's secrets, outputs or state. The result is secret. */
 async function kubeconfigText(stack: string, config: Config, directory: string): Promise<string> {
   const reading = { stack, directory, reason: toReachCluster };
   const text =
@@ -111,7 +115,10 @@ async function kubeconfigText(stack: string, config: Config, directory: string):
     : validKubeconfig(text, { ...reading, config });
 }
 
-/** The admin kubeconfig of a stack, or a server's if no `pulumi up` has renewed it in time. */
+/**
+ * Returns the stored admin kubeconfig. If its certificate expires soon because no `pulumi up` has
+ * renewed it, fetches a newer one from a server.
+ */
 export async function validKubeconfig(stored: string, access: HostAccess): Promise<string> {
   const identity = process.env["BRAMBLE_IDENTITY"];
   const servers = presentHosts(access.config).filter(({ role }) => role === "server");
@@ -127,11 +134,14 @@ export async function validKubeconfig(stored: string, access: HostAccess): Promi
 export const expiredKubeconfig = (stack: string): string =>
   `the kubeconfig of stack ${stack} has expired: run pulumi up, which renews it`;
 
-/** How kubectl says that no API server is there, or that the one of k3s has not started. */
+/** kubectl's errors for an API server that is unreachable or still starting. */
 const noAnswer =
   /was refused|connection re(?:fused|set)|no route to host|no such host|is unreachable|is down|time(?:d )?out|deadline exceeded|\bEOF\b|ServiceUnavailable/i;
 
-/** Asks once, and briefly: any other call of kubectl tries for minutes where nothing answers. */
+/**
+ * Probes the API server with a short timeout. Other calls of kubectl retry for minutes if it is
+ * down.
+ */
 async function requireAnswer(kubectl: Kubectl, access: HostAccess): Promise<void> {
   const failure = await kubectl(["get", "--raw", "/version", "--request-timeout=10s"]).then(
     () => "",
@@ -170,7 +180,10 @@ export async function withKubeconfig<T>(
   return withKubeconfigFile(await kubeconfigText(stack, config, directory), reach);
 }
 
-/** For commands that edit the stack file and run `pulumi up`, before they change anything. */
+/**
+ * Throws unless the stack is deployed and its cluster answers. Commands that edit the stack file
+ * and run `pulumi up` call this before they change anything.
+ */
 export async function requireCluster(stack: string, directory: string): Promise<void> {
   await requireDeployed(stack, directory);
   await withKubeconfig(stack, readStackConfig(stack, directory), directory, () =>

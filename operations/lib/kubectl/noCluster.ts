@@ -4,9 +4,9 @@ import { NoCluster, whyNotDeployed } from "../pulumi/deployment";
 import type { HostAccess } from "../ssh/run";
 import { projectDirectory } from "../ownPackage";
 
-/** What SSH shows of the hosts of a stack. */
+/** The hosts of a stack, as they were found over SSH. */
 export interface SeenHosts {
-  /** Those that answer. `role` is that of the installed k3s. */
+  /** The hosts that answer. `role` is the role of the installed k3s. */
   readonly states: readonly {
     readonly host: HostConfig;
     readonly role: "server" | "agent" | "none";
@@ -16,8 +16,8 @@ export interface SeenHosts {
 }
 
 /**
- * Finds out why the API of a cluster that Bramble creates does not answer. Hosts with k3s count for
- * more than Pulumi's state, which a new laptop does not have.
+ * Finds out why the API of a cluster that Bramble creates does not answer. It reads Pulumi's state
+ * only if no host has k3s, because a new laptop has no state even though the cluster exists.
  */
 export async function whyNoCluster(
   { stack, directory = projectDirectory }: HostAccess,
@@ -51,7 +51,10 @@ export async function whyNoCluster(
   return new NoCluster("down", found, `run bramble doctor -s ${stack}`);
 }
 
-/** The error of a command that uses SSH: {@link whyNoCluster}, after what it leaves unsaid of hosts. */
+/**
+ * Returns the error of {@link whyNoCluster}, preceded by a line for each host whose connection
+ * problem that error does not explain.
+ */
 export async function noClusterError(access: HostAccess, seen: SeenHosts): Promise<Error> {
   const reason = await whyNoCluster(access, seen);
   const lines = seen.lost

@@ -5,7 +5,7 @@ import { environmentOf } from "../../../components/shared/run";
 export type Forward = (namespace: string, service: string, port: number) => Promise<string>;
 
 /**
- * Lets a function forward ports with kubectl. They are closed when it ends.
+ * Calls `work` with a function that forwards ports with kubectl, and closes the ports afterwards.
  *
  * @param cluster options of kubectl that select the cluster.
  */

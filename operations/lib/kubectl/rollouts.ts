@@ -5,10 +5,10 @@ import type { Clock } from "../../../components/cluster/waiting";
 const kinds = ["Deployment", "StatefulSet", "DaemonSet"] as const;
 
 /**
- * Waits as `pulumi up` does until workloads run. A CronJob has nothing to wait for.
+ * Waits until workloads are ready, by the same rules as `pulumi up`. CronJobs are skipped.
  *
  * @param references in kubectl's syntax: `deployment/shop`.
- * @throws Error with the pod's own words if one does not start.
+ * @throws Error with the pod's status or log if a workload does not start.
  */
 export async function awaitRollouts(
   kubectl: Kubectl,

@@ -84,7 +84,7 @@ interface RegisterRequest {
   getObject(): Properties | undefined;
 }
 
-/** An alias: a URN, or what differs in it. */
+/** An alias: either a whole URN, or the parts that differ from the resource's present URN. */
 interface Alias {
   getUrn(): string;
   getSpec(): Record<"getName" | "getType" | "getParenturn", () => string> | undefined;
@@ -326,12 +326,12 @@ export function dropDebuggingAids(): () => void {
   };
 }
 
-/** The SDK's own copy of the class in which it sends inputs. */
+/** The protobuf class in which the SDK sends inputs, from the SDK's own copy of that library. */
 const { Struct } = createRequire(createRequire(__filename).resolve("@pulumi/pulumi"))(
   "google-protobuf/google/protobuf/struct_pb",
 ) as { Struct: (new () => object) & { fromJavaScript: (inputs: unknown) => object } };
 
-/** What a value is after its way through protobuf: a copy whose keys are sorted. */
+/** Copies a value with its keys sorted, as encoding and decoding it with protobuf would. */
 function sorted(value: unknown): unknown {
   if (typeof value !== "object" || value === null) return value;
   if (Array.isArray(value)) return value.map(sorted);
@@ -340,7 +340,8 @@ function sorted(value: unknown): unknown {
 }
 
 /**
- * Without an engine, inputs would be encoded only to be decoded at once: a quarter of each plan.
+ * Turns the protobuf encoding of inputs off. Without an engine they would be decoded again at once,
+ * which takes a quarter of the time of a plan.
  *
  * @returns a function that turns encoding on again.
  */
@@ -351,7 +352,10 @@ export function skipEncoding(): () => void {
   return () => (Struct.fromJavaScript = fromJavaScript);
 }
 
-/** For {@link runInProcess}: without debugging aids, stack traces and encoding. Messages are kept. */
+/**
+ * Speeds up {@link runInProcess}: runs `work` without debugging aids, stack traces and encoding.
+ * Errors keep their messages.
+ */
 export async function withoutStackTraces<T>(work: () => Promise<T>): Promise<T> {
   const limit = Error.stackTraceLimit;
   const restores = [dropDebuggingAids(), skipEncoding()];

@@ -7,7 +7,7 @@ export function engineProgram(): string {
   return named === "" ? "pulumi" : named;
 }
 
-/** Lets a run take over existing objects. Otherwise it refuses to create them. */
+/** Environment that lets the Kubernetes provider take over existing objects instead of failing. */
 export const takeOver = { PULUMI_K8S_UPSERT_EXISTING_OBJECTS: "true" } as const;
 
 const quiet = { PULUMI_SKIP_UPDATE_CHECK: "1" };
@@ -67,7 +67,10 @@ function passphraseSource(environment: NodeJS.ProcessEnv): string {
   return `PULUMI_CONFIG_PASSPHRASE${value === "" ? ", which is set but empty" : ""}`;
 }
 
-/** Rewords the CLI's errors about login, stack and passphrase, with the fix. Others stay as they are. */
+/**
+ * Adds the fix to the CLI's errors about login, stack and passphrase. Returns other errors
+ * unchanged.
+ */
 export function withFix(reason: string, environment: NodeJS.ProcessEnv): string {
   const name =
     "set PULUMI_CONFIG_PASSPHRASE_FILE to the stack's passphrase file (bramble init puts it in ~/.config/bramble)";
@@ -139,7 +142,7 @@ export function pulumiEngine(stack: string, directory: string): Engine {
       const pending = await pendingDeletes(stack, directory);
       if (again.length + pending.length > 0) {
         const urns = [...options("--target-replace", again), ...options("--target", pending)];
-        // The apps may be what the next step repairs.
+        // Do not wait for the apps here: they may stay broken until the refresh below repairs them.
         await runPulumi([...selected, ...urns], directory, { BRAMBLE_SKIP_AWAIT: "true" });
       }
       if (refresh.length > 0) {

@@ -15,7 +15,7 @@ export class NoCluster extends Error {
 export const runsNothing = (error: unknown): error is NoCluster =>
   error instanceof NoCluster && error.state !== "down";
 
-/** Tells that a stack which Pulumi's backend does not have is not deployed. Throws other errors. */
+/** Converts Pulumi's error `no stack named …` to {@link NoCluster}. Throws any other error. */
 export function missingStack(error: unknown): NoCluster {
   const [, found, fix] = /^Error: (no stack named '.*' found): (.*)/.exec(String(error)) ?? [];
   if (found === undefined || fix === undefined) throw error;
@@ -23,9 +23,9 @@ export function missingStack(error: unknown): NoCluster {
 }
 
 /**
- * Asks Pulumi's state whether a `pulumi up` has got as far as a cluster. That needs no passphrase.
+ * Checks in Pulumi's state whether the stack has a cluster. That needs no passphrase.
  *
- * @returns undefined if one has, and no `pulumi destroy` has followed.
+ * @returns the reason if it has none, otherwise undefined.
  * @throws Error with one line if the state cannot be read.
  */
 export function whyNotDeployed(stack: string, directory: string): Promise<NoCluster | undefined> {

@@ -8,7 +8,7 @@ import { projectName, readStackFile } from "../stackFile/read";
  * Reads the private key that decrypts off-host backups. Secret.
  *
  * @param directory folder of the stack file.
- * @param file file with the key. Default: the stack's key, followed by those that it has replaced.
+ * @param file file with the key. Default: the stack's present key, followed by its earlier keys.
  */
 export async function recoveryKey(
   stack: string,
@@ -23,7 +23,8 @@ export async function recoveryKey(
     : undefined;
   if (key) return [key.value, ...key.former].join("");
   return readSecretOutput("recoveryKey", reading).catch((error: unknown) => {
-    // `pulumi up` would generate a new key, which opens no backup.
+    // Do not pass on the advice to run `pulumi up`: it would generate a new key, which opens no
+    // backup.
     if (!(error instanceof NoCluster)) throw error;
     throw new Error(`${error.found}: name your copy of the recovery key with --recovery-key`);
   });

@@ -2,7 +2,7 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { z } from "zod";
 
-/** A record as it is stored, and how it becomes one of today. */
+/** The stored text of a record, with the function that converts it to the present format. */
 export interface RecordText {
   /** File and line. */
   readonly place: string;
@@ -16,7 +16,7 @@ export function linesIn(file: string, convert: RecordText["convert"]): RecordTex
   return readFileSync(file, "utf8")
     .split(/\r\n?|\n/)
     .flatMap((line, index) =>
-      // Format 2 wrote a record into the line of one that a power cut had torn.
+      // If a power cut had left a line incomplete, format 2 appended the next record to that line.
       line
         .split(/(?=\{"type":")/)
         .map((text) => ({ place: `${file}:${index + 1}`, text: text.trim(), convert })),

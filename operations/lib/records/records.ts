@@ -12,12 +12,14 @@ import {
 } from "../../../config/stored/records";
 import { formerRecords, linesIn } from "./former";
 
-// Commands find all about records here; the program needs only that part.
+// The Pulumi program also writes records, so their format is in config/. Commands import it from
+// here.
 export * from "../../../config/stored/records";
 
 /**
- * Reads the log of a stack in the order it was written. Of a run it returns only the last state.
- * A line that is no record, as a power cut leaves it, is named on standard error and left out.
+ * Reads the log of a stack in the order it was written. Of the records of one run, only the last
+ * counts. An invalid line, such as one that a power cut left incomplete, is reported on standard
+ * error and skipped.
  *
  * @throws Error with file and line if a newer Bramble wrote a record.
  */
@@ -153,7 +155,7 @@ export async function recordRun<T>(
   }
 }
 
-/** Returns the phases and measurements of a run as table rows. */
+/** Returns the phases of a run as table rows. */
 export function runRows(run: ProvisioningRun): string[][] {
   return [
     ["PHASE", "SECONDS", "OUTCOME"],

@@ -11,7 +11,7 @@ export function normalImage(image: string): string {
 const imageName =
   /^([a-zA-Z0-9.-]+(?::\d+)?)\/([a-z0-9][\w.-]*(?:\/[a-z0-9][\w.-]*)*)(?::(\w[\w.-]*))?(?:@(sha256:[0-9a-f]{64}))?$/;
 
-/** The parts of an image's name; undefined if it is none. */
+/** Splits an image's name into its parts; undefined if the name is invalid. */
 export function partsOf(image: string) {
   const [, host, repository, tag = "latest", digest] = imageName.exec(normalImage(image)) ?? [];
   return host && repository ? { host, repository, tag, digest } : undefined;

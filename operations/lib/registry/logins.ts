@@ -29,7 +29,8 @@ function authFiles(env: NodeJS.ProcessEnv) {
     try {
       return jsonAs(authFile, new TextDecoder().decode(readFileSync(file ?? ""))) ?? [];
     } catch {
-      // Public images need no login, and a refusal says that one is missing.
+      // Skip a missing file: public images need no login, and the error for a private one says to
+      // log in.
       return [];
     }
   });
@@ -48,19 +49,23 @@ export function savedLogins({ env } = process): Logins {
   );
 }
 
-/** The login of the longest path that holds a repository. */
+/** Returns the login for a repository. If several paths match, the longest one wins. */
 export const loginAmong = (logins: Logins, host: string, repository: string): Login | undefined =>
   Object.entries(logins)
     .filter(([place]) => `${host}/${repository}/`.startsWith(`${place}/`))
     .sort(([a], [b]) => b.length - a.length)[0]?.[1];
 
-/** A keychain may ask for its password, so each question is put to it once. */
+/**
+ * The answers of credential helpers are cached, because a keychain may ask for its password each
+ * time.
+ */
 const asked = new Map<string, Promise<Login | undefined>>();
 
 async function askHelper(helper: string, host: string): Promise<Login | undefined> {
   const input = host === "docker.io" ? "https://index.docker.io/v1/" : host;
   const answer = await run(`docker-credential-${helper}`, ["get"], { input, timeoutSeconds: 30 })
-    // A file that was copied from another computer names a helper that this one lacks.
+    // A config file that was copied from another computer may name a helper that is not installed
+    // here.
     .catch(() => undefined);
   const found = answer?.code === 0 ? jsonAs(helperAnswer, answer.stdout) : undefined;
   return found && { username: found.Username, password: found.Secret };

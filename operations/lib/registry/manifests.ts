@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { digestOf, read, type Repository } from "./repository";
 
-/** The registry has the tag, but what is behind it is no container image that a host could run. */
+/** The tag exists, but does not point to a container image that a host could run. */
 export class NoImage extends Error {}
 
 const part = z.object({ digest: z.string().regex(/^sha256:[0-9a-f]{64}$/) });
@@ -18,11 +18,14 @@ const settings = z.object({
 });
 const imageConfig = platform.extend({ created: z.string().nullish(), config: settings.nullish() });
 
-/** Attestations are listed with the system `unknown`. */
+/** The Linux images of an index. This leaves out attestations, whose `os` is `unknown`. */
 const buildsIn = (top: Buffer) =>
   read(index, top)?.manifests.filter((one) => one.platform?.os === "linux") ?? [];
 
-/** An image's digest and architectures, from one manifest: Docker Hub counts each as a pull. */
+/**
+ * Reads an image's digest and architectures. It fetches only one manifest, because Docker Hub
+ * counts each as a pull.
+ */
 export async function summaryOf({ load }: Repository, name: string) {
   const top = await load("manifests", name);
   const { config } = read(manifest, top) ?? {};
@@ -34,7 +37,7 @@ export async function summaryOf({ load }: Repository, name: string) {
   return { digest: digestOf(top), architectures };
 }
 
-/** An image with its configuration; of several architectures, that of arm64. */
+/** Reads an image's configuration. If the image has several architectures, arm64 is preferred. */
 export async function configOf({ load }: Repository, name: string) {
   const top = await load("manifests", name);
   const builds = buildsIn(top);

@@ -6,7 +6,7 @@ import { withoutAlias } from "./imageName";
 import { loginAmong, savedLogin } from "./logins";
 import { type Endpoint, loginFixOf, request } from "./requests";
 
-/** Why nothing is known of an image. */
+/** Why an image could not be looked up. */
 export interface ImageProblem {
   readonly problem: string;
   /** The registry answered that it has no such image. */
@@ -26,7 +26,7 @@ export const read = <T>(form: z.ZodType<T>, bytes: Buffer) =>
 export const digestOf = (bytes: Buffer) =>
   `sha256:${createHash("sha256").update(bytes).digest("hex")}`;
 
-/** The parameters of the Bearer challenge in `WWW-Authenticate`, which may hold others beside it. */
+/** Parses the Bearer challenge in `WWW-Authenticate`. The header may hold other challenges too. */
 function bearerChallenge(header: string): Map<string, string> | undefined {
   const words = header.matchAll(/([\w-]+)(?:\s*=\s*(?:"((?:[^"\\]|\\.)*)"|([^\s,]*)))?/g);
   let found: Map<string, string> | undefined;
@@ -38,13 +38,19 @@ function bearerChallenge(header: string): Map<string, string> | undefined {
   return found;
 }
 
-/** Returns a reader of a repository's tags, manifests and blobs, which logs in when it is asked to. */
+/**
+ * Returns a reader of a repository's tags, manifests and blobs. It logs in when a server answers
+ * 401.
+ */
 export function repositoryAt(endpoint: Endpoint) {
   const { url: registry, repository, logins } = endpoint;
   const host = withoutAlias(registry.host);
   const base = `${registry.origin}${registry.pathname}/${repository}`;
 
-  /** The login goes only to the registry, and to the token server that the registry itself names. */
+  /**
+   * Returns the `Authorization` that answers a challenge. The login is sent only to the registry,
+   * and to the token server that the registry itself names.
+   */
   async function answerTo(header: string, from: URL): Promise<string | undefined> {
     const own = () =>
       logins ? loginAmong(logins, host, repository) : savedLogin(host, repository);
@@ -59,7 +65,7 @@ export function repositoryAt(endpoint: Endpoint) {
     const scopes = challenge.get("scope")?.match(/\S+/g) ?? [`repository:${repository}:pull`];
     for (const scope of scopes) realm.searchParams.append("scope", scope);
     let answer = await request(endpoint, realm, new Map([[realm.origin, basic]]));
-    // A login that has expired must not hide a public image.
+    // Try again without the login, so that an expired one does not hide a public image.
     if (basic && answer.status >= 400 && answer.status < 500)
       answer = await request(endpoint, realm, new Map());
     if (answer.status >= 500) {
@@ -85,7 +91,7 @@ export function repositoryAt(endpoint: Endpoint) {
   async function get(url: URL) {
     const answer = await exchange(url);
     const { status, body } = answer;
-    // Any web server or proxy may answer 404.
+    // Any web server or proxy may answer 404, so require the error code of a registry too.
     if (status === 404 && /"((MANIFEST|NAME)_UNKNOWN|NOT_FOUND)"/.test(body.toString())) {
       throw new Missing("has no such image: check its name and tag");
     }
@@ -106,11 +112,11 @@ export function repositoryAt(endpoint: Endpoint) {
     return body;
   }
 
-  /** Docker Hub counts the GET of a manifest as a pull, and a HEAD not. */
+  /** Tries HEAD first, because Docker Hub counts only the GET of a manifest as a pull. */
   async function digest(tag: string): Promise<string> {
     const { status, headers } = await exchange(new URL(`${base}/manifests/${tag}`), "HEAD");
     const told = status === 200 ? headers.get("docker-content-digest") : null;
-    // Old registries tell no digest, and only the answer to a GET says what is wrong.
+    // Fall back to GET: old registries send no digest, and an error in answer to HEAD has no body.
     return told?.startsWith("sha256:") ? told : digestOf(await load("manifests", tag));
   }
 
@@ -143,12 +149,12 @@ function reasonOf(error: unknown): string {
   if (!(error instanceof Error)) return "cannot be reached";
   if (["TimeoutError", "AbortError"].includes(error.name)) return "does not answer";
   if (!(error instanceof TypeError || "code" in error)) return error.message;
-  // The messages of fetch may quote a signed URL.
+  // Show only the error code: the message of fetch may quote a signed URL.
   const code = z.object({ code: z.string() }).safeParse(error.cause ?? error).data?.code;
   return `cannot be reached${code === undefined ? "" : ` (${code})`}`;
 }
 
-/** What a failed request to a server means. */
+/** Describes a failed request for the user. */
 export const problemOf = (host: string, error: unknown): ImageProblem => ({
   problem: `${host} ${reasonOf(error)}`,
   isMissing: error instanceof Missing,

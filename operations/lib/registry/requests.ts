@@ -1,4 +1,5 @@
-// HTTP as a registry needs it: its own CA, redirects that keep a login to its host, and rate limits.
+// HTTP requests to registries: with a custom CA, with redirects that send a login only to its own
+// host, and with waits for rate limits.
 import { once } from "node:events";
 import type { IncomingMessage } from "node:http";
 import { get as getWithTls } from "node:https";
@@ -9,7 +10,7 @@ import type { Logins } from "./logins";
 
 /** A server that has a repository: its registry, or a mirror. */
 export interface Endpoint {
-  /** Of its API, such as `https://ghcr.io/v2`. */
+  /** The URL of the server's API, such as `https://ghcr.io/v2`. */
   readonly url: URL;
   readonly repository: string;
   /** Default: those that `docker login` and `podman login` have saved. */
@@ -19,7 +20,7 @@ export interface Endpoint {
   readonly tls?: { readonly ca?: string; readonly insecureSkipVerify: boolean } | undefined;
 }
 
-/** The value of `Authorization` for each origin. No server gets that of another. */
+/** The value of `Authorization` by origin, so that no server gets the login of another. */
 export type Authorizations = ReadonlyMap<string, string | undefined>;
 
 type Method = "GET" | "HEAD";
@@ -33,7 +34,7 @@ const accept = [
 
 const isLocal = ({ hostname }: URL) => ["localhost", "127.0.0.1"].includes(hostname);
 
-/** The API of a registry that an image names. */
+/** Returns the URL of the API for the registry in an image's name. */
 export function registryUrl(host: string): URL {
   const url = new URL(`https://${host === "docker.io" ? "registry-1.docker.io" : host}/v2`);
   return isLocal(url) ? new URL(`http://${url.host}/v2`) : url;
@@ -47,7 +48,7 @@ async function send(
   if (url.protocol === "http:" || !(tls?.ca ?? tls?.insecureSkipVerify)) {
     return fetch(url, { ...options, redirect: "manual" });
   }
-  // fetch takes no CA.
+  // fetch has no option for a CA, so use node:https.
   const ca = [...rootCertificates, tls.ca ?? []].flat();
   const sent = getWithTls(url, { ...options, ca, rejectUnauthorized: !tls.insecureSkipVerify });
   const [body] = (await once(
@@ -58,7 +59,9 @@ async function send(
   return { status: body.statusCode ?? 0, headers: new Headers(fields), body };
 }
 
-/** One request, with its redirects. `from` is the address that has answered. */
+/**
+ * Sends a request and follows its redirects. `from` in the result is the URL that finally answered.
+ */
 async function follow(endpoint: Endpoint, first: URL, known: Authorizations, method: Method) {
   const signal = AbortSignal.timeout(10_000);
   for (let url = first, hop = 0; hop < 6; hop++) {
@@ -88,7 +91,10 @@ async function follow(endpoint: Endpoint, first: URL, known: Authorizations, met
 export const loginFixOf = ({ loginFix, url }: Endpoint) =>
   loginFix ?? `run docker login ${withoutAlias(url.host)}`;
 
-/** Waits for a rate limit, unless that takes long: Docker Hub's lasts for hours. */
+/**
+ * Sends a request, and repeats it after a rate limit of up to a minute. A longer limit is an error:
+ * Docker Hub's lasts for hours.
+ */
 export async function request(
   endpoint: Endpoint,
   url: URL,

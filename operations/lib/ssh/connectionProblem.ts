@@ -7,7 +7,10 @@ export interface Destination {
   readonly bastion?: { readonly address: string; readonly user: string } | undefined;
 }
 
-/** What to check when a host is silent. macOS keeps apps from the local network until asked. */
+/**
+ * What to check when a host does not answer. macOS blocks the local network for an app until the
+ * user allows it.
+ */
 export function silenceHint(platform = process.platform): string {
   const permission =
     " If so, allow your terminal in System Settings > Privacy & Security > Local Network";

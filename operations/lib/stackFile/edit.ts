@@ -36,7 +36,10 @@ type StackValue = string | number | boolean | Node | undefined;
 /** Changes by path, without the project's namespace: `k3s.rotation.serverToken`. */
 export type StackEdits = Readonly<Record<string, StackValue>>;
 
-/** The keys beside `config` that say how secrets are encrypted. They are paths too. */
+/**
+ * The top-level keys that say how secrets are encrypted. {@link StackEdits} takes them as paths
+ * too.
+ */
 export const encryptionKeys = ["secretsprovider", "encryptedkey", "encryptionsalt"];
 
 /**
@@ -51,7 +54,10 @@ function keysOf(document: Document, path: string): string[] {
   return ["config", plain ? first : prefixed, ...rest];
 }
 
-/** Keeps values as they were typed, such as `022`, and quotes new text that Go would misread. */
+/**
+ * Writes values back as they were typed, such as `022`, and quotes new text that Pulumi's YAML
+ * parser (in Go) would misread.
+ */
 const customTags = (tags: Tags): Tags =>
   tags.map((tag) => {
     if (typeof tag === "string" || tag.collection || tag.stringify === undefined) return tag;
@@ -69,7 +75,10 @@ const customTags = (tags: Tags): Tags =>
 
 const options = { compat: "yaml-1.1", merge: true, customTags, lineWidth: 0 } as const;
 
-/** A document, and the text to which its ranges refer. */
+/**
+ * Parses a stack file. Also returns the text that the document's ranges refer to, which is
+ * reindented if the given text does not parse.
+ */
 function parsed(given: string): { readonly text: string; readonly document: Document } {
   const first = parseDocument(given, options);
   const text = first.errors.length === 0 ? given : strictlyIndented(given);
@@ -83,15 +92,19 @@ function parsed(given: string): { readonly text: string; readonly document: Docu
 
 let lastRead: { given: string; read: ReturnType<typeof parsed> } | undefined;
 
-/** For reading only: a caller may ask for hundreds of values of one text. */
+/**
+ * Caches the last document, because a caller may ask for hundreds of values of one text. Do not
+ * change the result.
+ */
 function parsedOnce(given: string): ReturnType<typeof parsed> {
   if (lastRead?.given !== given) lastRead = { given, read: parsed(given) };
   return lastRead.read;
 }
 
 /**
- * Gives a path maps and lists that no other place shares. Where one is `{}` or `null`, or
- * the `""` that the CLI makes of that, a new map takes its place, which is not written on one line.
+ * Prepares a path for an edit: the maps and lists on it are no longer shared through an alias or
+ * `<<`. An empty one (`{}`, `null`, or the `""` that the CLI writes for null) is replaced by a new
+ * map, so that its keys are not written on one line.
  */
 function makeRoom(document: Document, keys: readonly string[]): void {
   for (let depth = 1; depth < keys.length; depth += 1) {
@@ -111,7 +124,7 @@ function take(document: Document, keys: readonly string[], isEmptied = false): v
   const parent = keys.slice(0, -1);
   const holder = document.getIn(parent);
   if (isMap(holder) && inheritedBy(document, holder).has(keys.at(-1))) {
-    // The empty map hides the one that `<<` would give.
+    // Keep the emptied map: without it, the key would get the inherited value from `<<` again.
     if (isEmptied) return;
     writeOutMerges(document, holder);
   }
@@ -147,9 +160,10 @@ function entriesOf(text: string, map: unknown): Map<unknown, Entry> {
 type Patch = readonly [Range, string];
 
 /**
- * The changes to the lines of a text that make up the difference between two renderings of it.
+ * Compares two renderings of a document, and returns patches that make the same changes in the
+ * user's text. All other lines keep the user's formatting.
  *
- * @param texts the text, and its document as it is rendered before and after the edits.
+ * @param texts the user's text, the rendering before the edits, and the rendering after them.
  * @param maps the same map in each of them.
  * @returns undefined unless that is a block map with the same anchor in all three.
  */
@@ -182,14 +196,17 @@ function patched(text: string, patches: readonly Patch[]): string {
   return result + text.slice(done);
 }
 
-/** Gives a new text the quotes of the text that it replaces. */
+/** Gives a new string the same kind of quotes as the string that it replaces. */
 function quotedAs(known: unknown, node: Node): Node {
   const isText = (one: unknown): one is Scalar => isScalar(one) && typeof one.value === "string";
   if (isText(known) && isText(node) && known.type?.startsWith("QUOTE")) node.type = known.type;
   return node;
 }
 
-/** The changes to a text where one word takes another's place. Its aliases change with it. */
+/**
+ * Returns patches that replace one-line scalars in place. That changes their aliases too, so the
+ * caller checks the result.
+ */
 function wordPatches(document: Document, edits: StackEdits): Patch[] {
   const patches = new Map<unknown, Patch>();
   for (const [path, value] of Object.entries(edits)) {
@@ -225,8 +242,8 @@ function editOne(document: Document, path: string, value: StackValue): void {
 const valuesOf = (document: Document): unknown => document.toJS({ maxAliasCount: -1 });
 
 /**
- * Changes values in the text of a stack file, and no others: what shared one by an alias or `<<`
- * keeps it. Comments, order and the formatting of all other keys are preserved.
+ * Changes values in the text of a stack file. A key that shared a changed value through an alias or
+ * `<<` keeps the old value. Comments, order and the formatting of all other keys are preserved.
  *
  * @throws Error with one line if a path leads through a value that is not a map.
  */
@@ -249,11 +266,12 @@ export function editStackText(given: string, edits: StackEdits): string {
   const texts = [text, original.toString(style), anew];
   const roots = texts.map((one) => parsed(one).document.contents);
   const lines = patched(text, patchesFrom(texts, roots) ?? []);
-  // New lines can change the meaning of old ones: a block of text takes in an indented comment.
+  // A patch can change the meaning of its neighbours: an indented comment below a new block scalar
+  // becomes part of it. Then use the new rendering as a whole.
   return isRight(lines) ? lines : anew;
 }
 
-/** A value as people write it: short lists and maps are on one line. */
+/** Converts a value to a YAML node in which short lists and maps are on one line. */
 export function inShortLines(value: object): Node {
   const written = new Document().createNode(value, { aliasDuplicateObjects: false });
   visit(written, {
@@ -280,7 +298,7 @@ export function stackTextLine(given: string, path: string): number {
   return text.slice(0, isNode(node) ? (node.range?.[0] ?? 0) : 0).split("\n").length;
 }
 
-/** A text with the byte order mark, and so in the encoding, that a file has. */
+/** Encodes a text like an existing file: as UTF-8 or UTF-16, with the same byte order mark. */
 function encodedLike(file: Buffer, text: string): Buffer {
   const mark = file.toString("hex", 0, 2);
   if (mark !== "fffe" && mark !== "feff")
@@ -311,7 +329,10 @@ function replaceFile(path: string, text: string): void {
   }
 }
 
-/** Refuses to write into a map that comes from Pulumi.yaml: a new one would hide all its other keys. */
+/**
+ * Refuses to write into a map that comes from Pulumi.yaml: a map of that name in the stack file
+ * would hide all its other keys.
+ */
 function refuseInherited(text: string, path: string, values: unknown): void {
   const keys = path.split(".");
   for (let depth = 1; depth < keys.length; depth += 1) {

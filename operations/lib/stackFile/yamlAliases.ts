@@ -1,4 +1,5 @@
-// An alias or `<<` lets several places of a YAML document share one node. These functions part them.
+// An alias or `<<` lets several places of a YAML document share one node. These functions give each
+// place its own node, so that an edit changes only one place.
 import {
   type Document,
   isAlias,
@@ -18,7 +19,9 @@ const resolved = (document: Document, node: unknown) =>
 
 const isMerge = ({ key }: Pair) => isScalar(key) && typeof key.value === "symbol";
 
-/** The pairs of a map, with those that `<<` gives it in place of that key. */
+/**
+ * Returns a map's own pairs and those that it inherits through `<<`, without the key `<<` itself.
+ */
 function flattened(document: Document, map: YAMLMap): YAMLMap {
   const flat = new YAMLMap();
   const inherited = inheritedBy(document, map).items;
@@ -27,7 +30,9 @@ function flattened(document: Document, map: YAMLMap): YAMLMap {
   return flat;
 }
 
-/** What `<<` offers a map. Of two pairs with the same key, the first one counts. */
+/**
+ * Returns the pairs that a map inherits through `<<`. Of two with the same key, the first counts.
+ */
 export function inheritedBy(document: Document, map: unknown): YAMLMap {
   const items = (isMap(map) ? map.items : [])
     .flatMap((pair) => (isMerge(pair) ? [pair.value] : []))
@@ -55,14 +60,16 @@ function anchorsIn(node: Document | Node): string[] {
   return names;
 }
 
-/** A copy without anchors, which has the comment of the alias whose place it takes. */
+/**
+ * Copies a node without its anchors. If the copy replaces an alias, it gets that alias's comment.
+ */
 export function copyOf<T extends Node>(document: Document, node: T, alias?: unknown): T {
   const copy = node.clone() as T;
   visit(copy, {
     Value: (_key, one) => {
       delete one.anchor;
     },
-    // At the place of the copy, such an alias might mean the other anchor.
+    // If two anchors have the same name, a copied alias might resolve to the wrong one.
     Alias: (_key, { source }) => {
       if (anchorsIn(document).filter((name) => name === source).length > 1)
         throw new Error(`the stack file has the anchor &${source} twice: give each its own name`);
@@ -73,7 +80,10 @@ export function copyOf<T extends Node>(document: Document, node: T, alias?: unkn
   return copy;
 }
 
-/** Lets a node change alone: its first alias becomes a copy, which takes over the anchor. */
+/**
+ * Detaches a node from its aliases before it is changed: the first alias becomes a copy of the
+ * node, and takes over the anchor.
+ */
 export function release(document: Document, node: unknown): void {
   if (!(isScalar(node) || isCollection(node)) || node.anchor === undefined) return;
   visit(document, {
@@ -86,7 +96,7 @@ export function release(document: Document, node: unknown): void {
   });
 }
 
-/** Lets a node be removed: no alias refers to it or to one of its parts afterwards. */
+/** Detaches a node and all nodes inside it from their aliases, so that it can be removed. */
 export function releaseAll(document: Document, node: unknown): void {
   if (!isNode(node)) return;
   visit(node, {

@@ -17,7 +17,7 @@ function configOf(sections: object = {}): Config {
 
 const healthy: Seen = { here: ["10.69.1.150"], code: 0, status: 200 };
 
-/** Doctor's lines when one app is seen in another way than the healthy rest. */
+/** The doctor's output when one app answers differently from the others, which are healthy. */
 async function lines(seen: Partial<Seen>, sections?: object, host = "radarr"): Promise<string[]> {
   const see = (name: string) =>
     Promise.resolve(name.startsWith(`${host}.`) ? { ...healthy, ...seen } : healthy);

@@ -91,7 +91,7 @@ describe("operations/gitops/handover", () => {
     }
     git("config", "user.email", "me@example.org");
     git("config", "user.name", "me");
-    // The configuration takes no paths; Git is told where that address leads.
+    // `delivery.repository` takes no local path, so Git is told to map the URL to one.
     git("config", `url.${folder}/.insteadOf`, "https://git.example.org/");
     git("remote", "add", "origin", join(folder, "home.git"));
     const sections = {

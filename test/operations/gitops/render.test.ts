@@ -17,7 +17,7 @@ import { matchesGolden } from "../../support/golden";
 import { existingCluster, plausibleOutputs, runProgram } from "../../support/program";
 import { projectDirectory } from "../../../operations/lib/ownPackage";
 
-/** Files that stand for all: the list, one app, the claims. */
+/** A sample of the files: the kustomization, one app and the claims. */
 const reviewed = /^(kustomization|radarr\/.*|shared\/persistentvolumeclaim-.*)\.yaml$/;
 
 const syncWave = "argocd.argoproj.io/sync-wave";

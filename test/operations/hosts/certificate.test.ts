@@ -10,9 +10,10 @@ function makeKey(file: string): void {
   execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-C", "me@laptop", "-f", file]);
 }
 
-/** Files in memory that hold a key. Other programs of this machine have theirs there too. */
+/** The files in /dev/shm that contain this key. Other programs keep files there too. */
 function copiesOf(keyFile: string): string {
-  // The third line has the public key; those before it are the same in all.
+  // The third line of a key file contains the public key. The lines before it are the same for all
+  // keys.
   const line = readFileSync(keyFile, "utf8").split("\n")[2] ?? "";
   return spawnSync("grep", ["-rlsF", "-D", "skip", "--", line, "/dev/shm"], { encoding: "utf8" })
     .stdout;

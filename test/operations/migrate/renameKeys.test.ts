@@ -34,7 +34,7 @@ config:
     range: [ 10.0.0.1 ] # for now
 `;
 
-describe("operations/migrate", () => {
+describe("operations/migrate/renameKeys", () => {
   it("N4: lets the folder of an earlier release open the runbooks", () => {
     const page = "docs/runbooks/backup.md";
     const files = { "Pulumi.home.yaml": after, [`node_modules/@bramble-k3s/bramble/${page}`]: "#" };

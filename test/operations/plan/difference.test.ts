@@ -192,7 +192,7 @@ describe("operations/plan/difference", () => {
     assert.ok(text.split("\n").length < 40);
   });
 
-  describe("N8", () => {
+  describe("of lists, long texts and several hosts", () => {
     const rule = (app: string, port = 80) => ({ ports: [{ port }], to: [{ app }] });
     const linesOf = (before: Record<string, unknown>, after: Record<string, unknown>) =>
       resourceLines(difference(plan(resource("a", "T", before)), plan(resource("a", "T", after))))

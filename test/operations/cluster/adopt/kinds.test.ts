@@ -12,15 +12,15 @@ const job = "kubernetes:batch/v1:Job";
 const release = "kubernetes:helm.sh/v3:Release";
 
 /**
- * What adoption can take over. A new kind belongs here once it is known to survive being created over
- * an object that exists: with a field that never changes it does not, where the field's value is new.
+ * The kinds that adoption can take over. Add a kind once it is known that Pulumi can create it over
+ * an existing object. That fails if the program gives an immutable field a new value.
  */
 const adoptable = [
-  // Run again, and find nothing to do.
+  // These run again, and find nothing to do.
   /^command:(remote|local):(Command|CopyToRemote)$/,
-  // Put into the state, or made anew.
+  // These are put into the state, or created again.
   /^random:index\/random(Password|Uuid|Uuid7):|^tls:index\/privateKey:|^pulumi:providers:kubernetes$/,
-  // Applied over the objects that exist.
+  // These are applied over the objects that exist.
   /^kubernetes:apps\/v1:Deployment$|^kubernetes:batch\/v1:CronJob$/,
   /^kubernetes:core\/v1:(ConfigMap|LimitRange|Namespace|PersistentVolume|PersistentVolumeClaim)$/,
   /^kubernetes:core\/v1:(ResourceQuota|Secret|Service|ServiceAccount)$/,

@@ -32,7 +32,7 @@ const ofRelease = (name: string, found: object) => ({
   releases: [{ ...none, name, status: "deployed", revision: 3, version: "41.3.0", ...found }],
 });
 
-/** Compares what was read of a cluster with wishes. */
+/** Compares what was read from a cluster with the objects of the program. */
 function compared(parts: Partial<ClusterParts>, wanted: Partial<WantedCluster>) {
   const nothing = { objects: [], secrets: [], releases: [] };
   return compareCluster({ releases: [], failures: [], ...parts }, { ...nothing, ...wanted });
@@ -96,7 +96,8 @@ describe("operations/cluster/drift/cluster", () => {
       gone.findings.map(({ what, found }) => [what, found]),
       [["Deployment media/plex", "missing"]],
     );
-    // The dry run knows it, so it was only not read.
+    // The dry run returns a `resourceVersion`, so the object exists and `kubectl get` has missed
+    // it.
     const unread = compared(ofObjects({ wanted: [deployment(1)] }), { objects: [wish] });
     assert.deepEqual(unread.findings, []);
     assert.match(unread.failures.join(), /media\/plex was not compared/);

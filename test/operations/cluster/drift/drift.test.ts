@@ -6,7 +6,10 @@ import { findDrift } from "../../../../operations/cluster/drift/drift";
 import type { Registration } from "../../../../operations/lib/program/inProcess";
 import { withFolder } from "../../../support/folders";
 
-/** Stands for ssh and the scripts behind it. An API that answers has a revision that does not open. */
+/**
+ * A stand-in for ssh and the host scripts. If its API answers, it has one Helm release, whose
+ * record is unreadable.
+ */
 const standIn = (answering: readonly string[]) => `#!${process.execPath}
 const { appendFileSync, readFileSync } = require("node:fs");
 const address = /192\\.0\\.2\\.\\d+/.exec(process.argv.join(" "))[0];

@@ -47,7 +47,7 @@ function cluster({
   };
 }
 
-describe("operations/drill", () => {
+describe("operations/cluster/drill/drill", () => {
   it("finds out who leads, and where apps are reached", () => {
     const metadata = { name: "plex", namespace: "media" };
     const status = { loadBalancer: { ingress: [{ ip: "10.69.1.154" }] } };

@@ -8,7 +8,7 @@ function hostRow(name: string, role: "server" | "agent"): HostConfig {
   return hosts[0] ?? assert.fail();
 }
 
-describe("operations/power", () => {
+describe("operations/cluster/power/off", () => {
   it("stops agents first, then servers, the first of the list last", () => {
     const roles = ["server", "agent", "server", "server", "agent"] as const;
     const hosts = roles.map((role, index) => hostRow(`pi-${index + 1}`, role));

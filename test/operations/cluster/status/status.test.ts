@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { renderStatus } from "../../../../operations/cluster/status/status";
 import { inspected } from "../../doctor/facts";
 
-describe("operations/status", () => {
+describe("operations/cluster/status/status", () => {
   it("shows nodes, and names hosts and apps that are not ready", () => {
     const { nodes } = inspected({ "pi-3": undefined }).inspection;
     assert.match(

@@ -7,7 +7,7 @@ import {
 import { inspected } from "../../doctor/facts";
 import { parseFacts } from "../../../../operations/lib/inspect/facts";
 
-describe("operations/lib/inspect", () => {
+describe("operations/lib/inspect/inspect", () => {
   it("refuses a document that ended early", () => {
     assert.equal(parseFacts('{"started":1,"clusterId":"x"'), undefined);
     assert.equal(parseFacts('{"started":1}'), undefined);

@@ -6,7 +6,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { withPortForwards } from "../../../../operations/lib/kubectl/portForward";
 
-/** Stands in for kubectl with its words, and answers with its own arguments. */
+/**
+ * A stand-in for kubectl: it prints kubectl's messages, and answers requests with its own
+ * arguments.
+ */
 const kubectl = `#!${process.execPath}
 const words = process.argv.slice(2).join(" ");
 if (words.includes("service/gone")) {

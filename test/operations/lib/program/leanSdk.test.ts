@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { run } from "../../../../components/shared/run";
 import { projectDirectory } from "../../../../operations/lib/ownPackage";
 
-/** It changes the SDK for good, so it gets a process of its own. */
+/** leanSdk.ts changes the SDK for the rest of the process, so it runs in a child process. */
 const inProcess = (program: string) =>
   run(process.execPath, ["--require", "tsx/cjs", "--eval", program], { cwd: projectDirectory });
 

@@ -20,7 +20,8 @@ describe("an error of the CLI", () => {
     assert.doesNotMatch(of({ PULUMI_CONFIG_PASSPHRASE: "c4n4ry" }), /c4n4ry/);
   });
 
-  // As Pulumi 3.248 words them. The slot `scripts` has the real CLI say the others.
+  // These errors are worded as in Pulumi 3.248. The slot `scripts` tests the others with the real
+  // CLI.
   it("says what to do about a passphrase file that is gone, and about no login", () => {
     const gone = "unable to read PULUMI_CONFIG_PASSPHRASE_FILE: open /keys/home: no such file";
     assert.match(

@@ -18,7 +18,7 @@ const program = (folder: string): string => `
     }));
 `;
 
-describe("operations/records", () => {
+describe("operations/lib/records/records", () => {
   let folder = "";
   before(() => {
     folder = mkdtempSync(join(tmpdir(), "bramble-records-"));

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { connectionProblem, silenceHint } from "../../../../operations/lib/ssh/connectionProblem";
 
-describe("operations/ssh/connectionProblem", () => {
+describe("operations/lib/ssh/connectionProblem", () => {
   const host = { name: "pi-1", address: "10.0.0.1", user: "pi" };
   for (const [stderr, expected] of [
     ["Host key verification failed.", /^pi-1: shows another host key/],

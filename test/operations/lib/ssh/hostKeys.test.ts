@@ -3,7 +3,7 @@ import { fingerprint, parseHostKey, parseKeyscan } from "../../../../operations/
 
 const body = "AAAAC3NzaC1lZDI1NTE5AAAAIEur7YM/B0qGzLR1adv/wG0luKPtG8OFi/Enp394tz0b";
 
-describe("operations/ssh/hostKeys", () => {
+describe("operations/lib/ssh/hostKeys", () => {
   it("shows the fingerprint that ssh-keygen shows", () => {
     assert.equal(
       fingerprint(parseHostKey(`ssh-ed25519 ${body} root@pi-1`)),

@@ -36,7 +36,7 @@ function call(bastion?: object) {
   });
 }
 
-describe("operations/ssh/options", () => {
+describe("operations/lib/ssh/options", () => {
   it("accept the pinned key and no other, and never ask", async () => {
     const { options } = await call();
     for (const wanted of [

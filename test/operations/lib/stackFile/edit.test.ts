@@ -40,7 +40,7 @@ config:
     secure: v1:def
 `;
 
-describe("operations/stackFileEdit", () => {
+describe("operations/lib/stackFile/edit", () => {
   it("changes one value and leaves every other byte as it is", () => {
     const changed = editStackText(text, { "k3s.rotation.serverToken": 3 });
     assert.equal(changed, text.replace("serverToken: 2", "serverToken: 3"));
@@ -263,7 +263,7 @@ describe("operations/stackFileEdit", () => {
   });
 });
 
-describe("operations/stackFileEdit with anchors and aliases", () => {
+describe("operations/lib/stackFile/edit with anchors and aliases", () => {
   const fileOf = (apps: string) => `config:\n  bramble:apps:\n${apps}`;
   const appsOf = (file: string) =>
     valueAt(parseGoYaml(Buffer.from(file), "it"), [0, "value", "config", "bramble:apps"]);

@@ -14,7 +14,7 @@ async function withStack<T>(text: string, work: (folder: string) => T): Promise<
   });
 }
 
-describe("operations/stackFile", () => {
+describe("operations/lib/stackFile/read", () => {
   it("hands values over as the CLI does: text as it is, the rest as JSON", async () => {
     const text = `config:
   bramble:cluster: { name: home }
