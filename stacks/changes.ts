@@ -11,7 +11,7 @@ import { stackWorkloads } from "../components/workloads/workloads";
 import { dataNamespaces } from "../components/workloads/backups";
 import { guardedStack, isData } from "../components/workloads/declaredApps";
 
-/** An app is down while some of an update's waits last. */
+/** Polls more often than `realClock`, because an app is down during some waits of an update. */
 const eager = { now: Date.now, pause: () => sleep(250) };
 
 /** Backs apps up before they are changed, removed or destroyed. Call it before all other transformations. */
@@ -37,7 +37,10 @@ export function guardChanges(config: Config) {
   );
   return {
     versions: guard?.apps,
-    /** Comes before any change in the cluster: a removed app takes the rights of its backup job with it. */
+    /**
+     * Runs before any change in the cluster: removing an app also removes the rights of its backup
+     * job.
+     */
     beforeChanges: async (readiness: Readiness): Promise<void> => {
       const rollouts = await readiness.rollouts;
       const watch = rollouts && { api: rollouts.api, tell: rollouts.tell, clock: eager };

@@ -71,7 +71,7 @@ export function snapshots(
     },
     recipient,
     owner,
-    // With the stack file as it is once it has the keys.
+    // Wait for `keyring.stored`, so that the recovery file has the stack file with its keys.
     recoveryFile: pulumi
       .all([recoveryKey, owner, keyring.stored])
       .apply(([secret, id]) => sealRecovery(recoveryContents(stack), secret, id)),

@@ -26,7 +26,7 @@ import { appsNamespace, pods } from "../../catalogue/network";
 import { inheritOptions } from "../shared/options";
 
 export interface AppBackupsArgs {
-  /** What to back up, by namespace, with a prefix for names. If empty, only the password is created. */
+  /** What to back up, by namespace. `prefix` starts the names of that namespace's resources. */
   readonly namespaces: readonly { readonly prefix: string; readonly settings: AppBackupSettings }[];
   /** Rotation of the password. Increase by one to rotate it. */
   readonly rotation: number;
@@ -35,12 +35,12 @@ export interface AppBackupsArgs {
   readonly restorer: string;
   readonly guards: GuardSettings;
   readonly kubectl: KubectlPlace;
-  /** Credentials for the backup destination. Those that it does not need are unset. */
+  /** Credentials for the destination. Those that its kind does not need are unset. */
   readonly credentials: {
     readonly s3AccessKey: pulumi.Output<string> | undefined;
     readonly s3SecretKey: pulumi.Output<string> | undefined;
     readonly sshKey: pulumi.Output<string> | undefined;
-    /** Those for places that are only read, by their key in the Secret. */
+    /** Credentials for the places that are only read, by their key in the Secret. */
     readonly former?: Readonly<Record<string, pulumi.Output<string> | undefined>>;
   };
 }
@@ -58,7 +58,7 @@ const asFile = (text: string): string => `${text.trimEnd()}\n`;
 export class AppBackups extends pulumi.ComponentResource {
   /** Password of the restic repository; secret. */
   readonly password: pulumi.Output<string>;
-  /** The last resource of each namespace. */
+  /** The resource that is created last in each namespace. */
   readonly ready: pulumi.Resource[] = [];
   private readonly passwords: Readonly<Record<string, pulumi.Output<string>>>;
   private readonly restorer: Restorer | undefined;
@@ -88,16 +88,16 @@ export class AppBackups extends pulumi.ComponentResource {
     );
     this.password = key.value;
     this.passwords = {
-      // `bramble cluster adopt` finds them here.
+      // `bramble cluster adopt` reads the generated passwords from these keys of the Secret.
       ...Object.fromEntries(generated),
       [passwordKey(rotation)]: key.value,
-      // With those of the state, in case a rotation has not reached this stack file.
+      // Add the earlier passwords in the state: this checkout's keyring may lack a rotation.
       [secretKeys.formerPasswords]: pulumi
         .all([key.former, pulumi.all(generated.slice(1).map(([, value]) => value))])
         .apply((lists) => asFile([...new Set(lists.flat())].join("\n"))),
     };
-    // The restorer also looks after apps whose only data is a database, which is in another namespace.
-    // Each database but that of Hydra belongs to one of the user's apps.
+    // A database is backed up in its server's namespace, but the restorer must also be able to
+    // start its app. Every database except Hydra's belongs to one of the user's apps.
     const withData = namespaces.flatMap(({ settings: { namespace, backedUp } }) => {
       const hasOwnApp = backedUp.some((one) => "server" in one && one.app !== "hydra");
       return hasOwnApp ? [namespace, appsNamespace] : namespace;
@@ -110,7 +110,7 @@ export class AppBackups extends pulumi.ComponentResource {
     this.registerOutputs({});
   }
 
-  /** The volumes of a namespace that are backed up, and need a gate. */
+  /** The backed-up volumes of a namespace. Each needs an await container. */
   volumesIn(namespace: string): BackedUpVolume[] {
     return this.placeOf(namespace)?.settings.backedUp.filter((one) => "claim" in one) ?? [];
   }
@@ -128,8 +128,8 @@ export class AppBackups extends pulumi.ComponentResource {
   /**
    * Creates the backup jobs of a namespace, if it has any.
    *
-   * @param home what creates the namespace.
-   * @returns what its apps must depend on: they do not start without it.
+   * @param home the resources that create the namespace.
+   * @returns the resources that the namespace's apps must depend on to be able to start.
    */
   protect(namespace: string, home: readonly pulumi.Resource[]): pulumi.Resource[] {
     const place = this.placeOf(namespace);
@@ -151,7 +151,7 @@ export class AppBackups extends pulumi.ComponentResource {
       new ConfigMap(name, renderConfigMap(settings, pulumi.getStack()), options),
       new Secret(name, { metadata, stringData }, options),
     ];
-    // The policies of these namespaces include their backups.
+    // These namespaces have network policies of their own that cover the backup jobs.
     const guarded: readonly string[] = [
       pods.databaseBackups.namespace,
       pods.mariadbBackups.namespace,
@@ -163,7 +163,8 @@ export class AppBackups extends pulumi.ComponentResource {
     }
     if (exported !== undefined) {
       const volume = new PersistentVolume(name, exported.volume, options);
-      // Finished Jobs hold the claim, which must be replaced for another volume.
+      // Another export needs a new claim, and the pods of finished Jobs would block the deletion of
+      // the old one.
       const released = volumesCommand(
         `${name}-release`,
         {
@@ -193,7 +194,7 @@ export class AppBackups extends pulumi.ComponentResource {
     const jobs = renderBackups(settings).map(
       (job) => new CronJob(`${prefix}${job.metadata.name}`, job, after(needs)),
     );
-    // After the backup jobs, which get a new image only once it has been pulled.
+    // Depend on the backup jobs: their hook checks that a new image can be pulled.
     const trials = renderTrials(settings).map(
       (job) => new CronJob(`${prefix}${job.metadata.name}`, job, after(jobs)),
     );
@@ -212,7 +213,7 @@ export class AppBackups extends pulumi.ComponentResource {
   }
 }
 
-/** What an app needs of the backups. */
+/** The part of {@link AppBackups} that the components of apps use. */
 export type Backups = Pick<AppBackups, "volumesIn" | "protect">;
 
 function secretData({

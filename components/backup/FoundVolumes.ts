@@ -9,7 +9,7 @@ interface FoundVolumesArgs {
   readonly hosts: readonly PreparedHost[];
   readonly cluster: K3sCluster;
   readonly claims: readonly WantedClaim[];
-  /** The volumes with backups, as `NAMESPACE/CLAIM=FOLDER`. */
+  /** The backed-up volumes, as `NAMESPACE/CLAIM=FOLDER`. */
   readonly saved: readonly string[];
   readonly mediaNamespace: string;
   readonly postgresSize: string;
@@ -18,19 +18,19 @@ interface FoundVolumesArgs {
 const run = (...args: string[]) =>
   ({ script: "found-volumes.sh", args, timeoutSeconds: 1800 }) as const;
 
-/** A list of folders is true only when it is made: nothing acts on it a second time. */
+/** The default `update`: a list of folders is soon outdated, so no script may act on it twice. */
 const nothing = { script: "k3s-node.sh", args: ["none"], timeoutSeconds: 60 } as const;
 
 /**
- * The folders that `pulumi destroy` has left on the hosts become the volumes of the new cluster. They
- * have every write, which a backup has not, and nothing is copied. If an app has gone on elsewhere, its
- * folder is older than its backup, and the restorer replaces the files.
+ * Turns the folders that `pulumi destroy` has left on the hosts into volumes of the new cluster.
+ * Unlike a backup, such a folder has every write, and needs no download. If its app has run on
+ * another host since, the folder is older than the backup, and the restorer replaces its files.
  */
 export class FoundVolumes extends pulumi.ComponentResource {
-  /** Claims may be created after them. */
+  /** Claims must depend on these resources, or they would get new, empty volumes. */
   readonly bound: readonly pulumi.Resource[];
 
-  /** The same for the claims on an agent at another site, by its name. */
+  /** Like {@link bound}, for the claims on an agent at another site, by the agent's name. */
   readonly elsewhere = new Map<string, pulumi.Resource>();
 
   constructor(name: string, args: FoundVolumesArgs) {
@@ -47,7 +47,10 @@ export class FoundVolumes extends pulumi.ComponentResource {
     this.registerOutputs();
   }
 
-  /** @param dependsOn their nodes, so that an interrupted destroy leaves no outdated list in the state. */
+  /**
+   * @param dependsOn the nodes of these hosts. A destroy then deletes the lists of folders before
+   *   the nodes, so an interrupted one leaves no outdated list in the state.
+   */
   private bind(
     name: string,
     hosts: readonly PreparedHost[],
@@ -72,9 +75,12 @@ export class FoundVolumes extends pulumi.ComponentResource {
       .join();
     const found = hosts.map((host) => {
       const create = run("list", "--namespaces", [...namespaces].join(" "));
-      // The `create` in the state may be from before the host had a sudo password.
+      // With a sudo password, `update` must not fall back on the `create` in the state, which may
+      // be from before the host had that password.
       const update = host.sudoPassword && create;
-      // When the hosts change, each tells its epoch again: the first server may be new, or back from the dead.
+      // The hosts' names are an input, so that each host reports its epoch again when the hosts
+      // change. The first server alone cannot tell it: that server may be new, or was down for
+      // long.
       const args = { ...once(host), create, update, stdin: members };
       return { host, list: remoteScript(`${host.name}-folders`, args, options).stdout };
     });

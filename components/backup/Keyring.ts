@@ -7,7 +7,7 @@ import { outside } from "../engine/outside";
 import { runsOf } from "../engine/Task";
 import { keyInUse, type KeptKey, readKeyring, writeKeyring } from "../../config/stored/keyring";
 
-/** The keys that people keep a copy of, and can set again under these names. */
+/** The keys that users keep a copy of, and can set again as secrets of these names. */
 const named = ["recoveryKey", "appBackupPassword"] as const;
 
 type Given = Readonly<
@@ -18,16 +18,17 @@ type Given = Readonly<
 export const keyringResource = "keyring";
 
 /**
- * The generated values without which stored data is useless. `pulumi destroy` deletes the resources
- * that made them, so they are kept in the stack's encrypted config, which counts from then on.
+ * Keeps the generated keys and passwords without which stored data is useless. `pulumi destroy`
+ * deletes the resources that generated them, so they go into the stack file, encrypted. From then
+ * on, the value in the stack file wins over a newly generated one.
  */
 export class Keyring extends pulumi.ComponentResource {
   private readonly keys: Record<string, pulumi.Output<KeptKey>> = {};
   private readonly kept: pulumi.Output<Record<string, KeptKey>>;
   private readonly resolve: (source: pulumi.Output<unknown>) => void;
-  /** Known once the stack file has the keys. */
+  /** Resolves once the keys are written to the stack file. */
   readonly stored: pulumi.Output<unknown>;
-  /** Whether the stack file has no key of earlier backups. */
+  /** Whether the stack file has no key yet, so that no earlier cluster can have left backups. */
   readonly isNew: boolean;
 
   constructor(private readonly given: Given) {
@@ -38,10 +39,10 @@ export class Keyring extends pulumi.ComponentResource {
   }
 
   /**
-   * The value to use, and those that it has replaced.
+   * Adds a key to the keyring. Returns the value to use, and the values that it has replaced.
    *
-   * @param revision a change of it rotates the key.
-   * @param generated the value for this revision, then those of earlier ones that the state has.
+   * @param revision a change of the revision rotates the key.
+   * @param generated the value for this revision, then the state's values for earlier ones.
    */
   keep(
     name: string,
@@ -61,7 +62,10 @@ export class Keyring extends pulumi.ComponentResource {
     return (this.keys[name] = pulumi.secret(key));
   }
 
-  /** Writes the keys, and once more before a destroy: the last `up` may have run in another checkout. */
+  /**
+   * Writes the keys to the stack file. A destroy writes them once more, because the last `up` may
+   * have run in another checkout.
+   */
   store(): void {
     const line = (name: string, value: string) =>
       `${name} ${Buffer.from(value.trimEnd()).toString("base64")}\n`;
@@ -77,7 +81,7 @@ export class Keyring extends pulumi.ComponentResource {
         existsSync(stackFile()) && writeKeyring({ ...kept, ...keys }) !== writeKeyring(kept),
     );
     const environment = { STACK: pulumi.getStack() };
-    // It runs again in each checkout that lacks the keys, such as that of a CI runner.
+    // `RUNS` goes up, and the command runs again, in each checkout that lacks the keys, as on CI.
     const last = outside()?.recorded("command:local:Command", keyringResource);
     const runs = last && runsOf(last.inputs?.environment?.["RUNS"], isLacking);
     const script = readFileSync(join(__dirname, "store-keys.sh"), "utf8");
@@ -104,7 +108,7 @@ export class Keyring extends pulumi.ComponentResource {
 
 const stackFile = () => `Pulumi.${pulumi.getStack()}.yaml`;
 
-/** Says what has become of keys that the stack file lacked when the run began. */
+/** Tells the user whether the keys that the stack file lacked have been written to it. */
 async function tell([wasLacking, said]: readonly [boolean, string]): Promise<void> {
   if (!wasLacking) return;
   const file = stackFile();
@@ -121,7 +125,10 @@ async function tell([wasLacking, said]: readonly [boolean, string]): Promise<voi
   }
 }
 
-/** A new SSH key pair for each date of a rotation: the resource has no input that would replace it. */
+/**
+ * An SSH key pair. `PrivateKey` has no input that would rotate it, so the date of the rotation is
+ * part of the resource's name.
+ */
 export function datedKey(
   name: string,
   since: string | undefined,

@@ -23,11 +23,11 @@ import { ledgerName } from "./restorer/objects.ts";
 import type { rbac } from "@pulumi/kubernetes/types/input";
 
 interface RestorerArgs {
-  /** Its own namespace. */
+  /** The namespace in which the restorer runs. */
   readonly namespace: string;
-  /** Those with backups of volumes or databases. */
+  /** The namespaces whose volumes, databases and apps it looks after. */
   readonly served: readonly string[];
-  /** See `Ledger`. */
+  /** Whether the keys are new, so that no earlier cluster has backups; `first` in the `Ledger`. */
   readonly isFirst: boolean;
   readonly guards: GuardSettings;
 }
@@ -59,7 +59,7 @@ export function restorerSpec({
     security: leastPrivilege,
     exclusive: false,
     pod: { automountServiceAccountToken: true },
-    // What needs it waits for it.
+    // The run need not wait for the restorer: an app that needs it waits for its data anyway.
     awaitReady: false,
   };
 }
@@ -67,9 +67,10 @@ export function restorerSpec({
 const read = ["list", "watch"];
 
 /**
- * The one pod that knows whether a volume is new or has lost its data, see restorer/reconcile.ts. An
- * init container of the app could not restore: it would tie each start to an NFS destination, and
- * open the app's network policy towards the backups.
+ * The pod that decides whether an empty volume is new or has lost its data, and restores it; see
+ * restorer/reconcile.ts. An init container of the app cannot do that job: every start of the app
+ * would depend on an NFS destination, and its network policy would have to let it reach the
+ * backups.
  */
 export class Restorer extends ComponentResource {
   private readonly app: AppSpec;
@@ -112,7 +113,7 @@ export class Restorer extends ComponentResource {
     this.registerOutputs();
   }
 
-  /** Lets it work in a namespace. */
+  /** Gives the restorer its rights in a namespace. */
   serve(namespace: string, options: ResourceOptions): Resource {
     return this.grant(namespace, options, [
       { apiGroups: [""], resources: ["pods"], verbs: [...read, "patch"] },
@@ -133,10 +134,10 @@ export class Restorer extends ComponentResource {
     ]);
   }
 
-  /** Lets it resume these Applications of Argo CD. */
+  /** Lets the restorer resume these Applications of Argo CD. */
   letResume(namespace: string, resourceNames: string[], options: ResourceOptions): Resource {
     const rule = { apiGroups: ["argoproj.io"], resources: ["applications"], verbs: ["patch"] };
-    // Stacks may share an Argo CD.
+    // Several stacks may share one Argo CD, so the Role is named after this restorer's namespace.
     return this.grant(namespace, options, [{ ...rule, resourceNames }], this.app.namespace);
   }
 

@@ -8,11 +8,13 @@ type DestinationSecrets = Readonly<Record<string, pulumi.Output<string> | undefi
 
 interface SnapshotsArgs {
   readonly settings: Omit<DestinationSettings, "destination" | "searched">;
-  /** Where a server copies to. */
+  /** The destination to which a server copies its snapshots. */
   readonly destinationOf: (server: string) => Destination;
-  /** Where a server looks for copies besides. */
+  /** Other hosts on which a server looks for snapshots. */
   readonly searched: DestinationSettings["searched"];
-  /** Hosts of the cluster that keep copies, and the public key that lets others put them there. */
+  /**
+   * The hosts that store snapshots and backups. `keepersKey` is the public key for writing to them.
+   */
   readonly keepers: readonly PreparedHost[];
   readonly keepersKey: pulumi.Output<string> | undefined;
   readonly secrets: DestinationSecrets;
@@ -21,7 +23,7 @@ interface SnapshotsArgs {
    * decrypt.
    */
   readonly recipient: pulumi.Output<string>;
-  /** Part of the names of its files at the destination; see `ownerOf`. */
+  /** The ID of this stack in the names of its files at the destination; see `ownerOf`. */
   readonly owner: pulumi.Output<string>;
   /** Encrypted file for the case that laptop and hosts are lost; see config/stored/recoveryFile.ts. */
   readonly recoveryFile: pulumi.Output<string>;
@@ -31,7 +33,7 @@ interface SnapshotsArgs {
   readonly servers: readonly PreparedHost[];
   /** Names of dead hosts. */
   readonly gone: readonly string[];
-  /** A host in place of the dead ones. */
+  /** A live host, to which the resources of dead hosts move; see `forget`. */
   readonly survivor: PreparedHost | undefined;
 }
 
@@ -43,8 +45,8 @@ const directory = "/etc/bramble/snapshots";
 const staggerSeconds = 600;
 
 /**
- * Encrypted off-host copies. Every server gets the destination, its credentials, the public key and
- * a timer.
+ * Encrypted off-host copies of the etcd snapshots. Every server gets the destination, its
+ * credentials, the public key and a timer.
  *
  * Nothing here depends on k3s, so a blank host can be restored from a copy.
  */
@@ -96,7 +98,7 @@ export class Snapshots extends pulumi.ComponentResource {
     );
     const names = files.map(({ name }) => name);
     const [after] = written;
-    // One host is enough to store it.
+    // Only the first server uploads the recovery file.
     if (turn === 0 && after !== undefined) {
       const file = { host, path: `${directory}/recovery`, content: args.recoveryFile, after };
       const what = "the current recovery file";
@@ -123,8 +125,8 @@ export class Snapshots extends pulumi.ComponentResource {
   }
 
   /**
-   * Resources that would connect to a dead host when deleted now target a survivor and have no
-   * `delete` command.
+   * Deleting a dead host's resource would connect to that host. So the resource stays, on a live
+   * host and without a `delete` command.
    */
   private forget(name: string, survivor: PreparedHost | undefined): void {
     if (survivor === undefined) return;

@@ -7,9 +7,10 @@ import { gateAnnotation, gateVariable } from "./restorer/objects.ts";
 import type { BackedUpVolume } from "./settings";
 
 /**
- * Ends when the volume has files and no restore is under way, or when the restorer says that it is
- * new. That counts only if it is said after the start: a pod can outlive its volume. A folder that
- * it cannot read belongs to the app, since a new one is open to all.
+ * Exits when the volume has files and no restore is under way, or when the restorer reports that
+ * the volume is new. The restorer's message (`$word`) counts only if it has changed since the
+ * script started, because a pod can outlive its volume. A folder that the script cannot read counts
+ * as having files: a new folder is readable by everyone.
  *
  * A change of this text restarts every app that has a volume.
  */
@@ -31,11 +32,12 @@ while :; do
 done`;
 
 /**
- * The init container that keeps an app from starting without its data, and the volume by which it
- * hears from the restorer. It has neither the keys of the backups nor a way to their destination.
+ * Renders the init container that keeps an app from starting without its data, and the downward API
+ * volume through which it reads the restorer's annotation. The container has no key to the backups,
+ * and cannot reach them.
  *
- * @param source name of the volume in the app's pod.
- * @param user one who can read the volume.
+ * @param source the name of the volume in the app's pod.
+ * @param user a user who can read the volume.
  */
 export function renderAwaitContainer(
   { tag, folder, ignored = [] }: BackedUpVolume,
@@ -55,7 +57,8 @@ export function renderAwaitContainer(
       imagePullPolicy: "IfNotPresent",
       command: ["sh", "-c", awaitScript, name, "/volume", "/restorer/word"],
       env: [
-        // The restorer runs alone, so it has a constant of its own for this name.
+        // The restorer imports nothing outside its folder, so it repeats this constant. `satisfies`
+        // keeps the two equal.
         { name: gateVariable satisfies typeof awaitVariable, value: tag },
         ...(ignored.length > 0 ? [{ name: "IGNORED", value: ignored.join(" ") }] : []),
       ],
@@ -75,7 +78,7 @@ export function renderAwaitContainer(
   };
 }
 
-/** An app with a gate before each of its volumes that is backed up. */
+/** Adds an await container for each backed-up volume of an app. */
 export function withAwaitContainers(app: AppSpec, backedUp: readonly BackedUpVolume[]): AppSpec {
   const { name, volumes = [], user } = app;
   const sources = new Map(volumes.map(({ volume }) => [volume.name, volume]));

@@ -16,13 +16,13 @@ export type Destination =
       readonly port: number;
       readonly user: string;
       readonly path: string;
-      /** Pinned, `<type> <base64>`. */
+      /** The pinned host key, as `<type> <base64>`. */
       readonly hostKey: string;
     };
 
-/** A place that has backups, or may have. */
+/** A location that holds a backup repository, or may hold one: a destination or a host. */
 export type Place = Destination & {
-  /** Set for a host of the cluster. */
+  /** Set if the place is a host of the cluster. */
   readonly hostName?: string;
 };
 
@@ -36,7 +36,7 @@ export function nameOf(place: Destination): string {
 /** Backup settings on a host, without secrets. */
 export interface DestinationSettings {
   readonly destination: Place;
-  /** The hosts that may have copies. */
+  /** Other hosts that may have snapshots. */
   readonly searched?: readonly Extract<Place, { kind: "ssh" }>[] | undefined;
   /** Cluster name, used as a prefix for the name of every copy. */
   readonly cluster: string;

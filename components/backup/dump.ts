@@ -16,7 +16,7 @@ import {
   sharedName,
 } from "./settings";
 
-/** The server's container and its pod, with the app's `patch`. */
+/** The container of the database server, and its pod, after the app's `patch` is applied. */
 function serverIn(app: AppSpec, { container }: Dump) {
   const pod = renderDeployment(app).spec.template.spec as Unwrap<core.v1.PodSpec>;
   const all = [...pod.containers, ...(pod.initContainers ?? [])];
@@ -25,14 +25,14 @@ function serverIn(app: AppSpec, { container }: Dump) {
   throw new Error(`bramble:apps.${app.name}.patch: removes ${container}, which has \`dump\``);
 }
 
-/** Kubernetes would read `$(NAME)` as a variable. */
+/** Escapes `$`, because Kubernetes would expand `$(NAME)` in a value. */
 const variablesOf = (texts: Texts) =>
   Object.entries(texts).map(([name, text]) => ({ name, value: text.split("$").join("$$") }));
 
 /**
- * A step of a job with the server's image, variables and files.
+ * A step of a job that has the database server's image, variables and files.
  *
- * @param inPlace what it gets where the server has its volume.
+ * @param dataMount gives the mount that the step gets instead of the server's data volume.
  */
 function serverStep(
   { claim }: BackedUpVolume,
@@ -45,7 +45,7 @@ function serverStep(
   const data = volumes.find((one) => one.persistentVolumeClaim?.claimName === claim);
   const files = volumes.filter((one) => one.configMap ?? one.secret);
   const mounts = (server.volumeMounts ?? [])
-    // The job has these folders itself.
+    // The job mounts volumes of its own at these paths.
     .filter(({ mountPath }) => !/^\/(backup|scripts)(\/|$)|^\/tmp\/?$/.test(mountPath))
     .flatMap((mount) => {
       if (mount.name === data?.name) return inPlace(mount);
@@ -92,7 +92,7 @@ export function trialStep(volume: BackedUpVolume, dump: Dump) {
   const { fsGroup, ...ofPod } = made.pod.securityContext ?? {};
   const { runAsUser, runAsGroup, runAsNonRoot } = { ...ofPod, ...made.server.securityContext };
   const isRoot = runAsUser === undefined ? runAsNonRoot !== true : runAsUser === 0;
-  // The job has none of the app's own rights, such as its devices.
+  // The job gets none of the app's privileges, such as its devices.
   const securityContext = {
     allowPrivilegeEscalation: false,
     capabilities: { drop: ["ALL"], ...(isRoot && { add: [...rootCapabilities, "SYS_CHROOT"] }) },
@@ -102,7 +102,10 @@ export function trialStep(volume: BackedUpVolume, dump: Dump) {
   return { ...made, step, fsGroup };
 }
 
-/** The name at which a backup job finds the server, and the policies that let it through. */
+/**
+ * The Service through which a backup job reaches the database server, and the policies that allow
+ * it.
+ */
 export function renderDumpAccess(settings: AppBackupSettings, volume: BackedUpVolume, dump: Dump) {
   const name = backupJobName(volume.name);
   const about = metadata(settings, name, `Lets a backup make a dump of ${dump.spec.name}`);
@@ -114,7 +117,8 @@ export function renderDumpAccess(settings: AppBackupSettings, volume: BackedUpVo
       metadata: { ...about, annotations: { ...about.annotations, ...unawaited } },
       spec: {
         clusterIP: "None",
-        // A server in a sidecar answers also while its app fails.
+        // A server in a sidecar must be reachable even while its app keeps the pod from being
+        // ready.
         publishNotReadyAddresses: true,
         selector: selectorLabels(dump.spec),
       },
@@ -133,8 +137,8 @@ export function renderDumpAccess(settings: AppBackupSettings, volume: BackedUpVo
 }
 
 /**
- * An app that loads restored dumps before any of its servers starts. The scripts come from the backups'
- * ConfigMap, so that a new version of them restarts no database.
+ * Adds the init containers that load restored dumps before the app's database servers start. They
+ * mount their scripts from the backups' ConfigMap, so that a new script restarts no database.
  */
 export function withLoaders(app: AppSpec, backedUp: readonly BackedUpVolume[]): AppSpec {
   const dumps = backedUp.flatMap(({ dump }) => (dump?.spec.name === app.name ? dump : []));

@@ -5,8 +5,8 @@ import { type Destination, nameOf } from "./destination";
 import type { Keyring } from "./Keyring";
 import { formerId, locationOf, lookupOf, secretKeys } from "./repository";
 
-// The keyring remembers each destination with its credentials, as it does each key. So the backups at
-// a former one are still read, also after `pulumi destroy`.
+// The keyring keeps the destination and its credentials under this name, with their earlier values.
+// So the backups at a former destination can still be read, even after `pulumi destroy`.
 
 const entry = "destination";
 
@@ -38,9 +38,9 @@ export function rememberDestination(
 }
 
 /**
- * The destinations of the keyring, each as it was last set.
+ * The destinations that the keyring remembers, each with its newest settings and credentials.
  *
- * @param except names of those to leave out.
+ * @param except the names of destinations to leave out.
  */
 export function formerDestinations(kept: Kept, except: readonly string[]): Remembered[] {
   const { value = "", former = [] } = kept[entry] ?? {};
@@ -51,7 +51,7 @@ export function formerDestinations(kept: Kept, except: readonly string[]): Remem
     .flatMap((name) => (except.includes(name) ? [] : (last.get(name) ?? [])));
 }
 
-/** Their credentials, by the keys of the jobs' Secret. */
+/** The credentials of former destinations, by their keys in the jobs' Secret. */
 export function formerLogins(all: readonly Remembered[], cluster: string): Record<string, string> {
   const files: Record<string, string> = {};
   for (const { destination: place, login } of all) {

@@ -23,7 +23,7 @@ import { appsIn, type Stopped, stoppedIn } from "./restorer/stopped.ts";
 import { copySeconds, type WantedClaim } from "./settings";
 import type { Sparse } from "../shared/sparse";
 
-// What `pulumi preview` and `pulumi up` read of the data in the cluster.
+// Reads the state of volumes, databases and restores for `pulumi preview` and `pulumi up`.
 
 export async function readLedger(api: Api, namespace: string): Promise<Ledger | undefined> {
   const text = await api(pathOf("configmaps", namespace, ledgerName));
@@ -34,7 +34,9 @@ type Claim = Stored & Sparse<Pick<core.v1.PersistentVolumeClaim, "metadata" | "s
 
 const howToMove = `or move its data: see ${manualPage("runbooks/restore.md#move-a-volume")}`;
 
-/** Kubernetes cannot change the class of a claim, nor go back to the default one. */
+/**
+ * Refuses another storage class: Kubernetes cannot change a claim's class, not even to the default.
+ */
 function classErrors({ metadata, spec }: Claim, wanted: WantedClaim | undefined): string[] {
   if (wanted?.classPath === undefined) return [];
   const has = spec?.storageClassName ?? "";
@@ -50,7 +52,7 @@ function classErrors({ metadata, spec }: Claim, wanted: WantedClaim | undefined)
 
 type Volume = Sparse<Pick<core.v1.PersistentVolume, "spec" | "status">>;
 
-/** The app would wait for ever for a volume on the disk of another host. */
+/** Refuses to pin an app to a host that lacks its volume: the pod would never be scheduled. */
 function hostErrors(volume: Volume, wanted: WantedClaim | undefined, gone: readonly string[]) {
   const { status } = volume;
   const hosts = hostsOf(volume).filter((host) => !gone.includes(host));
@@ -62,7 +64,10 @@ function hostErrors(volume: Volume, wanted: WantedClaim | undefined, gone: reado
   ];
 }
 
-/** Compares the data in the cluster with the stack file: what cannot be done, and what is left behind. */
+/**
+ * Compares the data in the cluster with the stack file. Errors are changes that the volumes cannot
+ * take. Warnings name data that no app uses any more.
+ */
 export async function compareData(
   api: Api,
   wanted: readonly WantedClaim[],
@@ -146,7 +151,7 @@ export async function strandedBackups(
   const leaving = tags
     .map((tag) => ledger?.[`places.${tag}`]?.split(" ").map(hostOf) ?? [undefined])
     .filter((holders) => holders.every((name) => name !== undefined && !hosts.includes(name)));
-  // One that is no node any more was gone before.
+  // A host that is no longer a node was removed by an earlier run, so it is too late to refuse.
   const nodes = leaving.length > 0 ? await list<Stored>(api, "/api/v1/nodes") : [];
   const names = nodes
     .map(({ metadata }) => metadata.name)
@@ -158,9 +163,10 @@ export async function strandedBackups(
 }
 
 /**
- * The fills that ended after a time, by tag.
+ * The restorer's restores that have ended since a time, by tag.
  *
- * @param earlier what it lacks counts too, since the restorer's clock may be behind.
+ * @param earlier an earlier copy of the ledger. A restore that it lacks counts whatever its time,
+ *   because the restorer's clock may be behind.
  */
 export function restoredSince(
   ledger: Ledger,
@@ -184,7 +190,7 @@ function ageOf({ time, at }: Restored): string {
   return minutes < 2880 ? `${Math.round(minutes / 60)} h` : `${Math.round(minutes / 1440)} days`;
 }
 
-/** The volumes and databases to look after. */
+/** The volumes and databases that a run reports on and waits for. */
 export interface Observed {
   readonly restorer: string;
   readonly backedUp: readonly {
@@ -195,9 +201,9 @@ export interface Observed {
     readonly isAwaited: boolean;
   }[];
   readonly since: number;
-  /** The ledger at the first look. */
+  /** The ledger as this run first read it. */
   earlier?: Ledger;
-  /** Gets each line more than once. */
+  /** Prints a line. It is called with the same line again and again, and must drop the repeats. */
   readonly tell: (line: string) => void;
 }
 
@@ -207,15 +213,18 @@ function fillLine(fill: Restored): string {
   return `kept the data that was found on the host: ${why}`;
 }
 
-/** Only for the error of a run that fails: a warning outlasts the wait, and the app has its data by then. */
+/**
+ * Advice for the error of a failed run. Warnings omit it: they are still shown when the app has its
+ * data.
+ */
 const waysOut = (app: string) =>
   `→ A place that is lost for good goes into ops.appBackups.ignoredPlaces. To give the data up: bramble apps restore ${app} --empty`;
 
-/** Whether a database may still turn out to be older than its backup. */
+/** Whether the restorer still has to check that a database is not older than its newest backup. */
 export const isUncompared = (ledger: Ledger | undefined, tag: string): boolean =>
   isDatabaseTag(tag) && ledger?.[`compared.${tag}`] !== "true";
 
-/** Says what was restored and what waits. */
+/** Reports which data was restored, and which has had to wait. */
 export async function reportData(api: Api, observed: Observed) {
   const { restorer, backedUp, since, tell } = observed;
   const ledger = await readLedger(api, restorer);
@@ -232,7 +241,7 @@ export async function reportData(api: Api, observed: Observed) {
 export const unfinishedRestore = (apps: string, problem: string): string =>
   `${apps} stays stopped, because only a part of its data is restored: ${problem}\n→ the restorer keeps trying, and starts it then. To take another backup: bramble apps restore <app> --copy <ID>`;
 
-/** How long to wait for apps that a run has stopped. */
+/** The wait for apps that another run has stopped. */
 export function waitOf({ restoring }: Stopped, apps: string) {
   const { problem, steps = [] } = restoring ?? {};
   const isRestoring = steps.length > 0;
@@ -246,7 +255,7 @@ export const stoppedWaits = (ledger: Ledger | undefined, app: string) =>
     appsIn(record).some(({ name }) => name === app) ? waitOf(record, app) : [],
   );
 
-/** What lacks its data or has not started with it, and how many seconds that may last. */
+/** A wait for each app that lacks its data, or has not started yet with its restored data. */
 export async function unfinished(
   api: Api,
   observed: Observed,
@@ -262,7 +271,7 @@ export async function unfinished(
   const missing = pods.flatMap(missingDatabase);
   return observed.backedUp.flatMap(({ app, sharedWith = [], tag, isAwaited }) => {
     const why = ledger ? ledger[`waits.${tag}`] : noLedger;
-    // After a power cut, a pod can take for ever to be deleted.
+    // Ignore a terminating pod: after a power cut, it may never disappear.
     const job = pods.find(
       ({ metadata, spec }) =>
         metadata.labels?.[actionLabel] && !metadata.deletionTimestamp && tagOf(spec) === tag,

@@ -12,10 +12,10 @@ export function destinationOf({ s3, nfs, ssh }: DestinationConfig): Destination 
   throw new Error("the configuration's rules let copies without a destination through");
 }
 
-/** Folder in which hosts of the cluster keep the copies of the others. See copies.sh. */
+/** The account and the folder with which a keeper stores backups and snapshots. See copies.sh. */
 const keptAt = { user: "bramble-copies", path: "/var/lib/bramble-copies/store" } as const;
 
-/** The hosts that keep copies or may have kept some, as destinations. */
+/** The hosts that keep backups or may have kept some, as places. */
 export function keptByHosts(config: Config): Extract<Place, { kind: "ssh" }>[] {
   return searchedHosts(config).map(({ name, address, port = config.ssh.port, hostKey = "" }) => ({
     ...{ kind: "ssh", host: address, port, hostKey, hostName: name },
@@ -23,7 +23,10 @@ export function keptByHosts(config: Config): Extract<Place, { kind: "ssh" }>[] {
   }));
 }
 
-/** Where a server copies its snapshots: where it did before, and to itself only if it is the last host. */
+/**
+ * The host to which a server copies its snapshots: the same as in the last run, or else another
+ * host. A server copies to itself only if there is no other.
+ */
 export function keeperOf(server: string, kept: ReturnType<typeof keptByHosts>) {
   const others = kept.filter(({ hostName }) => hostName !== server);
   const { inputs } =

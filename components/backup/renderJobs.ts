@@ -53,7 +53,8 @@ function cronJob<Pod extends core.v1.PodSpec>(settings: AppBackupSettings, parts
       concurrencyPolicy: "Forbid",
       // If the cluster was off at the scheduled time, the job still starts within 12 hours.
       startingDeadlineSeconds: 12 * 3600,
-      // With 1, a scheduled job that starts later has Kubernetes delete the one that a command awaits.
+      // With a limit of 1, a later scheduled Job could make Kubernetes delete the Job that a
+      // command is waiting for.
       successfulJobsHistoryLimit: 2,
       failedJobsHistoryLimit: 2,
       jobTemplate: {
@@ -72,7 +73,10 @@ function cronJob<Pod extends core.v1.PodSpec>(settings: AppBackupSettings, parts
 /** Minutes between the starts of two backups. */
 const minutesApart = 5;
 
-/** Starts between the last backup and the weekly test, which needs the repository for itself. */
+/**
+ * The gap between the last backup and the weekly check, in steps of {@link minutesApart}. The check
+ * needs the repository for itself.
+ */
 const testAfter = 36;
 
 function startOf({ hour, turn }: AppBackupSettings, index: number) {
@@ -92,8 +96,8 @@ const besidePods = (matchLabels: Readonly<Record<string, string>>) => ({
 });
 
 /**
- * The pod that backs up a volume while the app runs. SQLite's backup API copies its databases, on the
- * node of the app: SQLite's locks end there.
+ * The pod that backs up a volume while its app runs. It copies SQLite databases with SQLite's
+ * backup API, and must run on the app's node for that: SQLite's locks do not reach other nodes.
  */
 function volumePod(settings: AppBackupSettings, volume: BackedUpVolume): core.v1.PodSpec {
   const { tag, claim, folder, users, excluded = [], ignored = [], valkey } = volume;
@@ -139,7 +143,7 @@ function volumePod(settings: AppBackupSettings, volume: BackedUpVolume): core.v1
   return { ...pod, ...volume.placement, affinity: { podAffinity } };
 }
 
-/** What a backup copies, the claims that it has all data of, and its pod. */
+/** The pod of a backup, a word for what it saves, and the claims whose data it covers. */
 function backupOf(settings: AppBackupSettings, item: AppBackupSettings["backedUp"][number]) {
   const save = (KIND: string) =>
     resticStep(settings, { ACTION: "save", KIND, TAG: item.tag, APP_VERSION: appVersion });
@@ -153,7 +157,7 @@ function backupOf(settings: AppBackupSettings, item: AppBackupSettings["backedUp
       }),
       save("database"),
     ];
-    // The volume of a server has all databases.
+    // A server keeps all of its databases on one volume.
     return {
       what: "database",
       claims: item.server === "postgres" ? `${pods.postgres.name}-*` : pods.mariadb.name,
@@ -176,7 +180,7 @@ export function renderBackups(settings: AppBackupSettings) {
       name: backupJobName(item.name),
       description: `Copies the ${what} of ${item.name}`,
       annotations: {
-        // Read by volumes.sh, which lets no volume go without a backup.
+        // volumes.sh reads this annotation, and deletes no volume that lacks a backup.
         "bramble.dev/copies": claims,
         [appAnnotation]: item.app,
       },
@@ -188,8 +192,8 @@ export function renderBackups(settings: AppBackupSettings) {
 }
 
 /**
- * The weekly check: restores files of each volume, and loads each dump into a scratch database. That
- * of the first namespace also prunes the repository, which all share, and reads back a tenth of it.
+ * The weekly check: it restores files of each volume, and loads each dump into a scratch database.
+ * The check of the first namespace also prunes the shared repository, and reads back a tenth of it.
  */
 export function renderVerify(settings: AppBackupSettings) {
   const { backedUp, keep, turn, repository, rotation, disks } = settings;
@@ -219,7 +223,7 @@ export function renderTrials(settings: AppBackupSettings) {
   return triedDumps(settings).map(({ volume, dump }, index) => {
     const { step, volumes, imagePullSecrets, fsGroup = settings.groupId } = trialStep(volume, dump);
     const steps = [resticStep(settings, { ACTION: "trial", TAGS: volume.tag }), step];
-    // The host of the app has its image already, and can run it.
+    // Prefer the app's host: it has the image already, and the processor to run it.
     const podAffinityTerm = besidePods(selectorLabels(dump.spec));
     const podAffinity = {
       preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, podAffinityTerm }],

@@ -18,11 +18,11 @@ import {
 /** Variables of a step: text, or a key of a Secret or ConfigMap. Those without a value are left out. */
 type Variables = Readonly<Record<string, string | core.v1.EnvVarSource | undefined>>;
 
-/** A container of a job. restorer/jobs.ts knows them by their names. */
+/** A container of a job. restorer/jobs.ts finds the steps by their names. */
 export interface Step {
   readonly name: string;
   readonly image: Image | string;
-  /** The variables of an app, before its own. */
+  /** The variables of an app's container. They come before the step's own. */
   readonly inherited?: { env: core.v1.EnvVar[]; envFrom: core.v1.Container["envFrom"] };
   readonly command: readonly string[];
   readonly variables: Variables;
@@ -36,7 +36,7 @@ const scriptsPath = "/scripts";
 /** The folder that the steps of a job share. Its path is part of every backup. */
 export const backupPath = "/backup";
 
-/** k3s evicts pods when less than 5 % of a disk is free. */
+/** The share of a host's disk that backups leave free. k3s evicts pods below 5 %. */
 const reservePercent = 10;
 
 export const fromSecret = (name: string, key: string) => ({ secretKeyRef: { name, key } });
@@ -126,7 +126,7 @@ export function pythonStep(
   };
 }
 
-/** The most that a step may use. restic's needs grow with the number of files. */
+/** The memory limit of a step. restic needs more memory the more files a volume has. */
 export const memoryLimit = "1536Mi";
 
 export const stepResources = {
@@ -134,10 +134,10 @@ export const stepResources = {
   limits: { cpu: "2", memory: memoryLimit },
 };
 
-/** Go collects garbage more often as it nears its limit. */
+/** Makes restic collect garbage more often, so that it stays below {@link memoryLimit}. */
 export const resticLimits = { GOMEMLIMIT: "900MiB", GOGC: "50", GOMAXPROCS: "2" };
 
-/** Reads and restores files whoever owns them. The `baseline` level allows these. */
+/** They let root read and restore the files of any owner. The `baseline` level allows them. */
 export const ownerCapabilities = ["CHOWN", "DAC_OVERRIDE", "FOWNER", "FSETID"];
 
 const ofOwner = { ...leastPrivilege, capabilities: { drop: ["ALL"], add: ownerCapabilities } };
@@ -211,12 +211,12 @@ export function renderPod(
     automountServiceAccountToken: false,
     enableServiceLinks: false,
     restartPolicy: "Never",
-    // The scripts can be killed at any moment, and a shell as process 1 ignores SIGTERM.
+    // Do not wait: the scripts survive a kill at any moment, and a shell as PID 1 ignores SIGTERM.
     terminationGracePeriodSeconds: 1,
     securityContext: {
       ...(!isRoot && { runAsNonRoot: true }),
       runAsUser: user,
-      // All jobs share the group of an NFS export, where their users differ.
+      // Jobs run as different users, and share an NFS export through this group.
       runAsGroup: settings.groupId,
       ...(!isRoot && { fsGroup, fsGroupChangePolicy: "OnRootMismatch" }),
       seccompProfile: { type: "RuntimeDefault" },

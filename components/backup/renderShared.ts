@@ -79,7 +79,7 @@ export function renderExport(
   nfs = settings.repository.nfs,
 ) {
   if (nfs === undefined) return undefined;
-  // A volume for another place is another volume: a bound one can be neither changed nor deleted.
+  // The name depends on the export, because a bound volume can be neither changed nor deleted.
   const place = checksum({ server: nfs.server, path: nfs.path }).slice(0, 6);
   const name = `${settings.namespace}-${claim}-${place}`;
   const size = { storage: "1Gi" };

@@ -11,11 +11,13 @@ export interface Export {
 export interface Repository {
   /** `RESTIC_REPOSITORY`. */
   readonly location: string;
-  /** The repositories on the other hosts, with spaces between them. Two of all get the backups. */
+  /**
+   * The repositories on the other hosts, separated by spaces. Two of all the hosts get the backups.
+   */
   readonly mirror?: string | undefined;
-  /** The same for those that are only read. */
+  /** The repositories that are only read, separated by spaces. */
   readonly former?: string | undefined;
-  /** The NFS exports among those, by the name of their claim. */
+  /** The NFS exports that are only read, by the name of their claim. */
   readonly formerNfs: Readonly<Record<string, Export>>;
   /** Keys of the Secret that the pod needs as files, besides the passwords. */
   readonly files: readonly string[];
@@ -37,7 +39,7 @@ export const secretKeys = {
   s3AccessKey: "s3-access-key",
   s3SecretKey: "s3-secret-key",
   sshKey: "ssh-key",
-  /** For the hosts, where `sshKey` is that of a destination. */
+  /** The key for the cluster's hosts, if `sshKey` is the key of a destination. */
   hostsKey: "hosts-key",
   /** A line for each former bucket; see `log_in` in repository.sh. */
   buckets: "buckets",
@@ -60,7 +62,7 @@ export const exportPath = "/repository";
 /** Home directory of the pod's user, where ssh looks for its configuration. */
 export const homePath = "/home/backup";
 
-/** Names the claim of a former NFS export, and the key of a former SSH destination. */
+/** The name of a former NFS export's claim, or of a former SSH destination's key in the Secret. */
 export const formerId = (place: Place): string =>
   `former-${checksum({ name: nameOf(place) }).slice(0, 6)}`;
 
@@ -73,7 +75,7 @@ const aliasOf = (place: Extract<Place, { kind: "ssh" }>, isFormer: boolean): str
   return isFormer ? `${formerId(place)}.${place.host}` : "copies";
 };
 
-/** Each cluster has its own repository at a place. */
+/** The location of a cluster's repository at a place, as restic writes it. */
 export function locationOf(place: Place, cluster: string, isFormer: boolean): string {
   const folder = `app-configs/${cluster}`;
   if (place.kind === "s3") return `s3:${nameOf(place)}/${folder}`;
@@ -115,8 +117,8 @@ function sshAccess(place: Place, isFormer: boolean) {
 /**
  * The restic repositories of a cluster.
  *
- * @param places the destination, or the hosts. Two of those get all backups, so that the loss of one
- * never takes an app's data together with its backup.
+ * @param places the destination, or the hosts. Two of the hosts get the backups, so that the loss
+ *   of one host never takes an app's data together with its backup.
  * @param former places that are only read.
  * @see https://restic.readthedocs.io/en/stable/030_preparing_a_new_repo.html
  */

@@ -5,14 +5,14 @@ import { checksum } from "../shared/checksum";
 import type { AppSpec, Texts } from "../app/spec";
 import type { Repository } from "./repository";
 
-/** Something of an app that has a backup job of its own. */
+/** Data that has a backup job of its own, such as a volume or a database. */
 interface BackedUp {
   readonly app: string;
   /** Other apps that use it. */
   readonly sharedWith?: readonly string[];
   /** Its name, unique in its namespace. */
   readonly name: string;
-  /** restic's tag for its copies. */
+  /** The restic tag of its backups. */
   readonly tag: string;
   /** `hourly`, `daily`, or a cron schedule. Default: `daily`. */
   readonly schedule?: string | undefined;
@@ -20,14 +20,14 @@ interface BackedUp {
 
 /** How the database server in a volume is dumped and loaded; see container/dump.sh. */
 export interface Dump {
-  /** The app that has the server, and the name of the server's container. */
+  /** The app that runs the server. `container` names the server's container. */
   readonly spec: AppSpec;
   readonly container: string;
   readonly save: readonly string[];
   readonly load: readonly string[];
   readonly variables: Texts;
   readonly isDisabled: boolean;
-  /** That of its host, if it listens there. */
+  /** The address of the server's host, if the server listens on the host's network. */
   readonly address: string | undefined;
 }
 
@@ -40,19 +40,32 @@ export interface BackedUpVolume extends BackedUp {
   readonly user: number;
   /** Group of the volume, as in the app's pod. */
   readonly fsGroup: number;
-  /** Labels of the pods that use it. Unset if it is on one node's disk, where they run anyway. */
+  /**
+   * Labels of the pods beside which the backup job runs. Unset for a volume on a node's disk, which
+   * draws the job to that node anyway.
+   */
   readonly users?: Readonly<Record<string, string>> | undefined;
-  /** Where its apps may run. The first pod that mounts a new volume decides on which host it is. */
+  /**
+   * Where its apps may run. The job follows that, because the first pod that mounts a new volume
+   * decides on which host the volume is.
+   */
   readonly placement?: Pick<core.v1.PodSpec, "nodeSelector" | "tolerations">;
   /** restic patterns of what is not saved, relative to the volume. */
   readonly excluded?: readonly string[];
-  /** Names in the volume that are no data: the app's pod writes them before its gate. */
+  /**
+   * Files in the volume that do not count as data, because the app's pod writes them before its
+   * await container runs.
+   */
   readonly ignored?: readonly string[];
-  /** A dump is saved in place of the files of the server that runs on it. */
+  /**
+   * Set if a database server runs on the volume. The backup then has a dump instead of its files.
+   */
   readonly dump?: Dump;
-  /** All its apps are disabled, so nothing asks for its data if it is lost. */
+  /** All its apps are disabled, so no pod would ask the restorer for its data if that is lost. */
   readonly isUnused?: true;
-  /** Valkey's address and the Secret with its password: it is asked to write its data first. */
+  /**
+   * Valkey's address and the Secret with its password. The job first makes Valkey write to disk.
+   */
   readonly valkey?: { readonly host: string; readonly secret: string };
 }
 
@@ -75,14 +88,14 @@ export interface AppBackupSettings {
   /** What is backed up, in the order of the backups. */
   readonly backedUp: readonly (BackedUpVolume | BackedUpDatabase | BackedUpObjects)[];
   readonly namespace: string;
-  /** Number of backups that start before the first of these. */
+  /** When the first of these backups starts, in five-minute steps after `hour`. */
   readonly turn: number;
   /** Cluster name, used in the path of the repository. */
   readonly cluster: string;
   readonly repository: Repository;
   /** Whether the repository is on a host of the cluster, whose disk it must not fill. */
   readonly isOnHost: boolean;
-  /** Changes when a host that keeps the repository is rebuilt. */
+  /** The generations of the hosts that may have backups. It changes when one of them is rebuilt. */
   readonly disks: string;
   /**
    * Rotation of the repository's password. Previous passwords remain available until the
@@ -101,7 +114,7 @@ export interface AppBackupSettings {
 /** Name of the objects that all backup jobs share. */
 export const sharedName = "app-backups";
 
-/** Kubernetes allows 63 characters for a Job, which gets the time of its start as well. */
+/** A Job's name may have 63 characters, and a CronJob adds the start time to its own name. */
 const longestName = 50;
 
 /** Name of the job that backs up a volume or a database. */
@@ -115,13 +128,15 @@ export function backupJobName(thing: string): string {
 export const trialJobName = (volume: string): string =>
   backupJobName(volume).replace("backup-", "verify-");
 
-/** The dumps that such a job loads. The backups of a disabled app have its files instead. */
+/**
+ * The dumps that a weekly job loads. A disabled app has none: its backups have its files instead.
+ */
 export const triedDumps = ({ backedUp }: AppBackupSettings) =>
   backedUp.flatMap((volume) =>
     "claim" in volume && volume.dump?.isDisabled === false ? { volume, dump: volume.dump } : [],
   );
 
-/** Time for a copy. The first one of many photos takes a night. */
+/** How long a backup or a restore may take. The first backup of many photos takes a night. */
 export const copySeconds = 8 * 3600;
 
 /** A claim that the stack file asks for. */

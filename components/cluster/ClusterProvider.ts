@@ -5,7 +5,7 @@ import type { Api } from "./api";
 import type { Readiness } from "./rollout/Readiness";
 import type { Workload } from "./rollout/workloads";
 
-/** A Kubernetes provider on which Bramble waits for workloads itself. */
+/** A Kubernetes provider for whose workloads Bramble waits itself, instead of the provider. */
 export class ClusterProvider extends Provider {
   /** @param readiness unset where the program may not reach the cluster. */
   constructor(
@@ -28,8 +28,9 @@ export const readinessOf = ({ provider }: pulumi.ResourceOptions): Readiness | u
   provider instanceof ClusterProvider ? provider.readiness : undefined;
 
 /**
- * Met as soon as the object exists. With `pulumi.com/skipAwait`, Pulumi would not wait for a deletion
- * either, and a renamed app would start beside its former self.
+ * `waitFor` with the condition `exists` ends the provider's wait as soon as the object exists.
+ * `skipAwait` would also skip the wait for a deletion, and a renamed app would then start while its
+ * old pods still run.
  */
 const waitFor = "pulumi.com/waitFor";
 const exists = "jsonpath={.metadata.name}";
@@ -44,15 +45,16 @@ interface Annotated {
   };
 }
 
-/** An object that the provider does not wait for, if Bramble does. */
+/** Turns the provider's wait for an object off, if Bramble does the waiting. */
 export function leftToBramble<T extends Annotated>(
   object: T,
   { provider }: pulumi.ResourceOptions,
 ): T {
   const { kind, metadata } = object;
   if (!(provider instanceof ClusterProvider) || skipAwait in metadata.annotations) return object;
-  // A wait records the object from a cache, and tells old from new by the generation. A Service has
-  // none, so the state could keep it as it was before an update. Its deletion is awaited either way.
+  // With `waitFor`, the provider records the object from a cache, and tells old from new by
+  // `metadata.generation`. A Service has no generation, so the state could keep it as it was before
+  // an update. `skipAwait` is safe here: a Service's deletion is awaited either way.
   const mark = kind === "Service" ? { [skipAwait]: "true" } : { [waitFor]: exists };
   return {
     ...object,
@@ -66,9 +68,10 @@ type Runner = pulumi.CustomResource & {
 };
 
 /**
- * Creates a Deployment or a Job. On Bramble's provider, what depends on it waits until it is ready.
+ * Creates a Deployment or a Job. With a {@link ClusterProvider}, the resources that depend on it
+ * wait until it is ready.
  *
- * @param peers names of the apps that it calls.
+ * @param peers the names of the apps that it calls.
  */
 export function createRollout<Args extends Annotated, T extends Runner>(
   Kind: new (name: string, args: NoInfer<Args>, opts: pulumi.CustomResourceOptions) => T,
@@ -85,7 +88,8 @@ export function createRollout<Args extends Annotated, T extends Runner>(
   return readiness.track(`${kind} ${namespace}/${name}`, opts, create, {
     workloads: () => Promise.resolve([workload]),
     ready: async (rollouts, resource) => {
-      // An adopted app ignores the annotation, so the provider has waited for it.
+      // An adopted app ignores changes of its annotations, so the provider has already waited for
+      // it.
       if (resource && (await valueOf(resource.metadata))?.annotations?.[waitFor] !== exists) return;
       const wanted = resource && kind !== "Job" ? await valueOf(resource.spec) : undefined;
       await rollouts.ready({ ...workload, wanted }, peers);

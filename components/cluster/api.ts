@@ -33,7 +33,7 @@ export function foreignApi(kubeconfig: string, context?: string): Api {
   );
 }
 
-/** An object; undefined if there is none. */
+/** Reads an object. Returns undefined if it does not exist. */
 export async function read<T>(api: Api, path: string): Promise<T | undefined> {
   const text = await api(path);
   return text === undefined ? undefined : (JSON.parse(text) as T);
@@ -44,17 +44,18 @@ export async function list<T>(api: Api, path: string): Promise<T[]> {
   return (await read<{ items?: T[] }>(api, path))?.items ?? [];
 }
 
-/** The provider takes over the fields of this manager when it next applies an object. */
+/** Write as the field manager `kubectl`, whose fields the provider takes over at its next apply. */
 const asKubectl = "?fieldManager=kubectl";
 
-/** @returns false if it exists, or its namespace does not. */
+/** @returns false if the object exists already, or if its namespace does not. */
 export const create = async (api: Api, list: string, object: object): Promise<boolean> =>
   (await api(list + asKubectl, "POST", object)) !== undefined;
 
 /**
- * Changes an object by PUT: kubectl, which reaches an existing cluster, sends no raw PATCH.
+ * Edits an object, and repeats the edit after a conflict. It uses PUT, because an existing cluster
+ * is reached through kubectl, which cannot send a raw PATCH.
  *
- * @returns whether it exists.
+ * @returns whether the object exists.
  */
 export async function change<T>(watch: Watch, path: string, edit: (live: T) => T & object) {
   const seen = { exists: false };

@@ -12,7 +12,9 @@ import type { Config } from "../../config/schema";
 
 const isSet = (variable: string): boolean => process.env[variable] === "true";
 
-/** Reads what earlier runs have left undone. Call it before the first resource is made. */
+/**
+ * Sets up the repair of what interrupted runs have left. Call it before the first resource is made.
+ */
 export function resume(versions?: Versions): Resumption | undefined {
   const world = outside();
   if (world?.past === undefined) return undefined;
@@ -26,19 +28,21 @@ export function resume(versions?: Versions): Resumption | undefined {
   return resumption;
 }
 
-/** What a run compares its cluster with, before it changes anything there. */
+/** The checks that a run makes before it changes anything in the cluster. */
 export interface Comparisons {
   readonly resumption: Resumption | undefined;
-  /** Gives the changes of the stack file that the cluster cannot take. */
+  /** Returns an error message for each change of the stack file that the cluster cannot take. */
   readonly refusals: (api: Api) => Promise<readonly string[]>;
   /** Runs if nothing is refused. */
   readonly beforeChanges?: ((readiness: Readiness) => Promise<void>) | undefined;
 }
 
 /**
- * Looks at the cluster. If it cannot, a preview says so and a run fails.
+ * Checks the stack file and the state against the cluster. If the cluster does not answer, a
+ * preview warns and a run fails.
  *
- * @param hosts what may have to run first: the cluster may be what this run repairs.
+ * @param hosts resolves when the hosts are set up. A cluster that does not answer at once is asked
+ *   again after that, because this run may be repairing it.
  */
 export async function compare(
   api: Api | undefined,
@@ -96,12 +100,13 @@ export function connect(
   });
   const readiness = world && new Readiness(world, api, isSet("BRAMBLE_SKIP_AWAIT"));
   if (readiness) pulumi.runtime.registerStackTransformation(readiness.transformation);
-  // The provider waits for this, so a refusal comes before any change in the cluster.
+  // This promise is an input of the provider, so a refusal comes before any change in the cluster.
   const upserts = api.then(async (found) => {
     if (readiness === undefined) return true;
     await compare(found, valueOf(dependsOn.map(({ urn }) => urn)), comparisons, readiness);
     await comparisons.beforeChanges?.(readiness);
-    // Without the state, Bramble cannot tell its own objects from others: the provider refuses both.
+    // Without the state, Bramble cannot tell its own objects from those of others. Upserts then
+    // stay off, and the provider refuses to create any object that exists.
     return comparisons.resumption && true;
   });
   const provider = new ClusterProvider(
@@ -121,7 +126,10 @@ export function connect(
   return { provider, api };
 }
 
-/** The two steps of a run that belong to no object. Call it after Bramble's last resource is made. */
+/**
+ * Adds two tasks: one deletes the leftovers of interrupted runs, the other waits for the workloads
+ * that this run has not changed. Call it after Bramble's last resource is made.
+ */
 export function addTasks({ provider }: Connected, resumption: Resumption | undefined): void {
   const { readiness } = provider;
   const unwanted = async () => (await resumption?.unwanted()) ?? [];

@@ -8,39 +8,45 @@ import { until, type Wait, type Watch } from "./waiting";
 
 export type Job = StoredObject<batch.v1.Job>;
 
-/** A Job that is waited for. */
+/** A Job to wait for, and the time limits of that wait. */
 export interface AwaitedJob {
   readonly namespace: string;
   readonly name: string;
-  /** What it does, for the user who waits. Default: its name. */
+  /** What to call the Job while the user waits. Default: its name. */
   readonly what?: string | undefined;
-  /** For how long it may work. */
+  /** How long the Job may take. */
   readonly seconds: number;
-  /** For how long its pod may be missing, and be pending without a reason. Default: ten minutes. */
+  /**
+   * How long the Job may have no pod (`podSeconds`), and how long its pod may be pending without a
+   * known reason (`startSeconds`). Default: ten minutes each.
+   */
   readonly podSeconds?: number;
   readonly startSeconds?: number;
-  /** The hosts that have its data. It cannot succeed if all are down. */
+  /** The hosts that have the Job's data. The wait ends if all of them are down. */
   readonly hosts?: readonly string[];
-  /** Whether to stop waiting earlier. */
+  /** Ends the wait early, as if the Job were complete. */
   readonly isEnough?: ((job: Job) => boolean) | undefined;
 }
 
 /** How the wait for a Job has ended. */
 export interface JobEnd {
-  /** `unknown`: its pod has started and not ended, and may still work or have done half. */
+  /**
+   * - `idle`: no container has started, so nothing has changed.
+   * - `unknown`: the pod may have started, and may still be working or have done half of its work.
+   */
   readonly state: "complete" | "failed" | "idle" | "unknown";
-  /** What follows `job <name>` in an error; empty if it is complete. */
+  /** The text that follows `job <name>` in an error message. Empty if the Job is complete. */
   readonly problem: string;
   /** Its newest pod. */
   readonly pod: Pod | undefined;
 }
 
-/** Whether a pod will free its memory: it is on its way out, or belongs to another job. */
+/** Whether a pod will soon free its memory: it is terminating, or belongs to a Job. */
 const willEnd = ({ metadata, spec, status }: Pod): boolean =>
   metadata?.deletionTimestamp !== undefined ||
   (status?.phase === "Running" && spec?.restartPolicy !== "Always");
 
-/** What `pulumi up` would say of a pod that is not ready. */
+/** Why a pod is not ready, by the same diagnosis as in `pulumi up`. */
 export async function troubleWith(api: Api, pod: Pod) {
   const path = `/api/v1/namespaces/${pod.metadata?.namespace ?? ""}/pods`;
   const others = pod.spec?.nodeName ? [] : await list<Pod>(api, path);
@@ -64,7 +70,10 @@ async function newestPod(api: Api, { namespace, name }: AwaitedJob, job: Job) {
 
 const uidLabel = "batch.kubernetes.io/controller-uid";
 
-/** A Job's conditions follow its only pod seconds later, and an app may be down meanwhile. */
+/**
+ * How a Job has ended. A Job without retries is judged by its pod: the Job's conditions follow
+ * seconds later, and an app may be down meanwhile.
+ */
 function endOf(job: Job, pod: Pod | undefined): "complete" | "failed" | undefined {
   if (isTrue(job, "Complete")) return "complete";
   if (isTrue(job, "Failed")) return "failed";
@@ -106,7 +115,7 @@ export async function awaitJob(watch: Watch, awaited: AwaitedJob): Promise<JobEn
     if (clock.now() - nodesReadAt >= 5000) {
       const dead = await deadHost(api, hosts, [pod?.spec?.nodeName]);
       if (dead) {
-        // A host that has died reports nothing more, so its pod may have begun.
+        // A dead host reports nothing, so a pod that was scheduled there may have started.
         const state = pod?.spec?.nodeName ? "unknown" : end.state;
         end = { state, problem: `cannot end: ${dead}`, pod };
         return [];
@@ -115,7 +124,7 @@ export async function awaitJob(watch: Watch, awaited: AwaitedJob): Promise<JobEn
     }
     const slow = { line: `has not ended in ${seconds} s`, patience: seconds };
     const trouble = pod && (await troubleWith(api, pod));
-    // What follows from a container that has ended is for the Job to decide.
+    // If a container has ended, the Job's controller decides whether to retry or to fail.
     if (trouble && !trouble.ended) return [notStarting(trouble), slow];
     if (isAtWork) return [slow];
     const said = pod?.status?.conditions?.findLast(({ message }) => message)?.message;

@@ -45,7 +45,7 @@ export function withKubeconfigFile<T>(
   });
 }
 
-/** kubectl's commands for the methods that it can send as they are. */
+/** The kubectl command for each HTTP method that `--raw` supports. */
 const verbs: Readonly<Record<string, readonly string[]>> = {
   GET: ["get"],
   DELETE: ["delete"],

@@ -4,7 +4,7 @@ import { type Api, list } from "./api";
 import { isTrue, type StoredObject } from "./objects";
 import type { Sparse } from "../shared/sparse";
 
-/** The host on whose disk a volume is; none for a volume on the network. */
+/** The hosts on whose disks a volume is. Empty for a network volume. */
 export function hostsOf({ spec }: Sparse<Pick<core.v1.PersistentVolume, "spec">>): string[] {
   return (spec?.nodeAffinity?.required?.nodeSelectorTerms ?? [])
     .flatMap(({ matchExpressions = [] }) => matchExpressions)
@@ -14,10 +14,10 @@ export function hostsOf({ spec }: Sparse<Pick<core.v1.PersistentVolume, "spec">>
 }
 
 /**
- * Says so if all hosts of a group are down. Kubernetes keeps reporting the pods of such a host as
- * running, so only its node tells.
+ * Returns a message if all hosts of one group are down. It asks the nodes, because Kubernetes keeps
+ * reporting the pods of a dead host as running.
  *
- * @param groups for each thing that is needed, the hosts that have it.
+ * @param groups for each volume, database or pod that is needed, the hosts that have it.
  */
 export async function deadHost(
   api: Api,

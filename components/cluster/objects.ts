@@ -1,7 +1,7 @@
 import type { apps, batch, core, meta, networking } from "@pulumi/kubernetes/types/output";
 import type { Sparse } from "../shared/sparse";
 
-// The restorer imports it from here, and a change of the restorer's text restarts its pod.
+// The restorer imports `Sparse` from this file, and editing that import would restart its pod.
 export type { Sparse };
 
 export type Metadata = Sparse<meta.v1.ObjectMeta> & { readonly name: string };

@@ -1,10 +1,13 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Api } from "./client.ts";
 
-/** Something that is not as it should be yet. */
+/** A reason to keep waiting. `line` is the error message if it lasts too long. */
 export interface Wait {
   readonly line: string;
-  /** Seconds for which it may last. `Infinity`: work is under way that everything else waits for. */
+  /**
+   * How many seconds it may last. `Infinity` means that work is under way which all other waits
+   * depend on, so their timers stand at zero meanwhile.
+   */
   readonly patience: number;
 }
 
@@ -15,7 +18,9 @@ export interface Clock {
   readonly every?: typeof every;
 }
 
-/** The timer keeps no process from ending. */
+/**
+ * Repeats work until the returned function is called. The timer does not keep the process alive.
+ */
 export function every(seconds: number, work: () => void): () => void {
   const timer = setInterval(work, seconds * 1000).unref();
   return () => {
@@ -25,14 +30,14 @@ export function every(seconds: number, work: () => void): () => void {
 
 export const realClock: Clock = { now: Date.now, pause: () => sleep(1000) };
 
-/** Seconds for which the API may be away. */
+/** How many seconds the Kubernetes API may stay unreachable. */
 const apiPatience = 120;
 
 /**
- * Looks until nothing is left to wait for, or until something has lasted too long.
+ * Polls until nothing is left to wait for, or until a wait has lasted too long.
  *
- * @param question what stays unknown if `look` keeps failing.
- * @returns what has lasted too long, the most specific first.
+ * @param question what stays unknown if `poll` keeps failing, such as "whether X has stopped".
+ * @returns the waits that have lasted too long, the one with the least patience first.
  */
 export async function waitUntil(
   question: string,
@@ -41,7 +46,7 @@ export async function waitUntil(
 ): Promise<Wait[]> {
   const isOver = (since: number, seconds: number) => clock.now() - since > seconds * 1000;
   let unansweredSince: number | undefined;
-  // Kubernetes rewords a trouble as it retries. So waits of the same patience share one timer.
+  // Kubernetes rewords a message as it retries, so the timers go by patience and not by text.
   let timers = new Map<number, number>();
   for (; ; await clock.pause()) {
     let waits: readonly Wait[];
@@ -61,18 +66,18 @@ export async function waitUntil(
   }
 }
 
-/** A cluster, and the user who waits for it. */
+/** What a wait needs: the cluster's API, a clock, and a way to report progress. */
 export interface Watch {
   readonly api: Api;
   readonly clock: Clock;
-  /** Gets what is waited for. */
+  /** Prints a line of progress for the user. */
   readonly tell: (line: string) => void;
 }
 
 /**
- * Like {@link waitUntil}, and tells the question unless the first look answers it.
+ * Like {@link waitUntil}, and prints the question unless the first poll answers it.
  *
- * @throws Error with what has lasted too long.
+ * @throws Error with the wait that has lasted too long.
  */
 export async function until(
   { clock, tell }: Omit<Watch, "api">,

@@ -10,11 +10,13 @@ import { databasesOf, stackWorkloads, wantedClaims } from "../workloads/workload
 import { restorerNamespace } from "../workloads/backups";
 import { backedUpData } from "./observeData";
 
-/** Compares the cluster's data and memory with the stack file. Logs the warnings, gives the errors. */
+/**
+ * Compares the cluster's data and memory with the stack file. Logs warnings, and returns errors.
+ */
 export async function checkData(config: Config, api: Api): Promise<string[]> {
   const workloads = stackWorkloads(config);
   const tags = databasesOf(workloads).map(({ tag }) => tag);
-  // Their volumes are made anew on another host.
+  // The volumes of a dead host are created again on another host, so they pin no app.
   const gone = config.hosts.flatMap(({ name, state }) => (state === "gone" ? name : []));
   const { errors, warnings } = await compareData(api, wantedClaims(workloads), tags, gone);
   const postgres = await comparePostgres(config, api);

@@ -28,8 +28,8 @@ export function backedUpData(config: Config): Observed["backedUp"] {
 }
 
 /**
- * Holds back what needs a database until the restorer has compared that with its backups. The resource
- * that stands for a database is named like its tag.
+ * Holds back the resources that depend on a database until the restorer has compared that database
+ * with its backups. The database's own resource is named like its tag.
  */
 export function afterComparison(config: Config): pulumi.ResourceTransformation {
   const [all, restorer] = [backedUpData(config), restorerNamespace(config)];
@@ -55,9 +55,9 @@ export function afterComparison(config: Config): pulumi.ResourceTransformation {
 }
 
 /**
- * Lets `pulumi up` say what was restored and what waits, and succeed only when all data is there.
+ * Makes `pulumi up` report restores and waits, and succeed only when all apps have their data.
  *
- * @param workloads what must be deployed before that can be told.
+ * @param workloads the resources that must be deployed before the last check.
  */
 export function observeData(
   config: Config,
@@ -75,11 +75,11 @@ export function observeData(
     tell: isPreview ? () => undefined : warn,
   };
   readiness.dataWaits = async (api, name) => {
-    // A database of MariaDB has a pod that is named like its tag.
+    // Each MariaDB database has a pod that is named like its tag.
     const owners = backedUp
       .filter(({ app, sharedWith = [], tag }) => [app, ...sharedWith, tag].includes(name))
       .map(({ app }) => app);
-    // An app may be queued behind the fill of another.
+    // Include any running restore: this app's restore may be queued behind it.
     return (await unfinished(api, observed)).filter(
       ({ app, patience }) => owners.includes(app) || patience === Infinity,
     );
@@ -92,10 +92,10 @@ export function observeData(
     const look = () => unfinished(rollouts.api, observed);
     return rollouts.until("whether the apps have their data", look);
   });
-  // Tells of restores while the provider waits for a database. It keeps no failed run from ending.
+  // Report restores while the provider waits for a database. The timer keeps no failed run alive.
   const report = async (api: Api | undefined) => {
     while (api && (await sleep(5000, !isDeployed, { ref: false })))
-      // The last check looks at the same, and fails if it cannot.
+      // An error is harmless here: the last check reads the same ledger, and fails if it cannot.
       await reportData(api, observed).catch(() => undefined);
   };
   if (!isPreview && !readiness.isSkipped) void cluster.api.then(report);

@@ -33,7 +33,10 @@ const majorOf = ({ imageCatalogRef, imageName = "" }: ClusterImage) =>
 const refusal = (path: string, wanted: number, found: number, value: string | number) =>
   `bramble:${path}: PostgreSQL ${wanted} cannot open the data of PostgreSQL ${found}: set ${value}; to change the version, ${postgresUpgrade}`;
 
-/** CloudNativePG would stop all databases and convert their files, with no way back. */
+/**
+ * Refuses another major version for the shared server. CloudNativePG would stop all databases and
+ * convert their files, with no way back.
+ */
 async function sharedServer(config: Config, api: Api): Promise<string[]> {
   if (!usedServices(config).includes("postgres")) return [];
   const { apiVersion, metadata, spec } = renderCluster(postgresSettings(config));
@@ -63,7 +66,7 @@ const placeOf = ({ claim, volume }: Mount) =>
 const sourceOf = ({ persistentVolumeClaim, hostPath, nfs }: Sparse<core.v1.Volume> = {}) =>
   persistentVolumeClaim?.claimName ?? hostPath?.path ?? [nfs?.server, nfs?.path].join(":");
 
-/** The containers of the user's apps in the cluster, stopped ones too. */
+/** The containers of the user's apps in the cluster, including those of stopped apps. */
 async function deployedContainers(api: Api) {
   const path = `/apis/apps/v1/namespaces/${appsNamespace}/deployments`;
   const deployments = await list<StoredObject<apps.v1.Deployment>>(api, path);
@@ -109,7 +112,8 @@ export async function comparePostgres(config: Config, api: Api) {
       if (wanted !== undefined && wanted === found) continue;
       const path = `${containerPath(app, sidecar)}.image`;
       if (holder === undefined) {
-        // The images of 18 want another mount path, and a claim is named after its path.
+        // The images of PostgreSQL 18 need another mount path, and a claim is named after its path.
+        // So an upgrade can get a new, empty claim by accident.
         const isUnmeant =
           Number(wanted) > Number(found) &&
           mounts.every(({ claim, volume }) => claim && !volume.name);
@@ -119,7 +123,7 @@ export async function comparePostgres(config: Config, api: Api) {
       } else if (wanted !== undefined && found !== undefined) {
         errors.push(refusal(path, wanted, found, before));
       } else {
-        // Only then is there a tag that would settle it.
+        // Refuse only if the user can settle the question by naming the version in a tag.
         const isRefused = isPostgresImage(image) && (found ?? digestOf(before)) !== undefined;
         (isRefused ? errors : warnings).push(
           `bramble:${path}: ${image} may be another major version of PostgreSQL than ${before}, whose data it could not open: name the version in both tags; ${postgresUpgrade}`,

@@ -4,23 +4,30 @@ import { outside, withHook } from "./outside";
 const type = "bramble:run:Task";
 
 interface TaskArgs {
-  /** Whether there is work. It only reads, and gets what {@link run} has last returned. */
+  /** Whether there is work to do. It must only read. `result` is what {@link run} last returned. */
   readonly isDue: (result: string | undefined) => pulumi.Input<boolean>;
-  /** Also runs when the task is created. The state keeps a text that it returns. */
+  /**
+   * Does the work, also when the task is first created. If it returns a string, the state keeps
+   * that.
+   */
   readonly run: () => Promise<unknown>;
   /** `run` is called in a preview too, to say what it would do. */
   readonly isPreviewed?: boolean;
 }
 
-/** How often something has run, if it runs now when it is due. Without the state, it always runs. */
+/**
+ * A counter for an input: the recorded count, plus one if the work is due. If the state cannot be
+ * read, it is the current time, so that the work always runs.
+ */
 export function runsOf(recorded: unknown, isDue: pulumi.Input<boolean>): pulumi.Output<number> {
   const count = outside()?.past === undefined ? Date.now() : Number(recorded ?? 0);
   return pulumi.unsecret(pulumi.output(isDue).apply((is) => count + Number(is)));
 }
 
 /**
- * Work that belongs to no object. When it is due, the input `runs` goes up and a hook does it. So a
- * preview shows it as an update, `--target` leaves it out, and one that fails is due again.
+ * Work that belongs to no object. When it is due, the input `runs` goes up and a hook does the
+ * work. So a preview shows the task as an update, `--target` leaves it out, and a failed task is
+ * due again.
  */
 export class Task extends pulumi.ComponentResource {
   constructor(name: string, args: TaskArgs, opts: pulumi.ComponentResourceOptions = {}) {

@@ -20,13 +20,14 @@ export class Outside {
     return (this.earlier ??= this.readPast()).past;
   }
 
-  /** A resource as the last run has left it. */
+  /** A resource as the last run has recorded it. */
   recorded(type: string, name: string): Recorded | undefined {
     return this.past?.resources.find((one) => one.urn.endsWith(`${type}::${name}`));
   }
 
   /**
-   * The hook of this name, made at the first call. A preview gets none that it would not run.
+   * The hook of this name, which the first call creates. In a preview it returns undefined, unless
+   * the hook has `onDryRun`.
    *
    * @see https://www.pulumi.com/docs/iac/concepts/options/hooks/
    */
@@ -37,22 +38,26 @@ export class Outside {
     return hook;
   }
 
-  /** Warns once of each line. */
+  /** Logs a warning, unless this run has logged the same line before. */
   readonly warn = (line: string): void => {
     void this.announce(line);
   };
 
-  /** Like {@link warn}, and waits until the engine has the line: a failed run drops the SDK's queue. */
+  /**
+   * Like {@link warn}, and waits until the engine has the line: a failed run drops the SDK's log
+   * queue.
+   */
   async announce(line: string, level: "warn" | "error" = "warn"): Promise<void> {
     if (this.warned.has(line)) return;
     this.warned.add(line);
-    // A line of the user's code may hold up that queue until the resource that it is about exists.
+    // Do not wait for ever: a log line of the user's code may block the queue until the resource
+    // that it names exists.
     await Promise.race([pulumi.log[level](line), sleep(10_000, undefined, { ref: false })]);
   }
 
   private readPast() {
     const owner = pulumi.getOrganization();
-    // State in a folder or a bucket has no organization, and its oldest layout accepts none.
+    // A state in a folder or a bucket has no organization, and its oldest layout rejects one.
     const stack = `${owner === "organization" ? "" : `${owner}/`}${pulumi.getStack()}`;
     try {
       return { past: readPast(stack) };
@@ -68,10 +73,13 @@ export class Outside {
 
 const runs = new WeakMap<object, Outside>();
 
-/** The handle of this run. Only Pulumi's engine gives one: `bramble plan` and unit tests get none. */
+/**
+ * The {@link Outside} of this run. Undefined without Pulumi's engine, as in `bramble plan` and
+ * tests.
+ */
 export function outside(): Outside | undefined {
   const monitor = getMonitor() as object | undefined;
-  // By shape: a test may have set its mocks with another copy of the SDK.
+  // No `instanceof`: a test may have set its mocks with another copy of the SDK.
   if (getEngine() === undefined || monitor === undefined || "mocks" in monitor) return undefined;
   const handle = runs.get(monitor) ?? new Outside();
   runs.set(monitor, handle);

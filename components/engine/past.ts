@@ -5,7 +5,7 @@ import type { Sparse } from "../shared/sparse";
 
 export type Metadata = Sparse<meta.v1.ObjectMeta>;
 
-/** The fields of a Kubernetes object, a Helm release, a command or a task that are read here. */
+/** The inputs that Bramble reads of a Kubernetes object, a Helm release, a command or a task. */
 export interface Inputs {
   readonly apiVersion?: string;
   readonly kind?: string;
@@ -35,7 +35,7 @@ export type Recorded = StateResource<Inputs, Outputs>;
 
 /** What Pulumi knows of earlier runs. */
 export interface Past extends Omit<State<Recorded>, "text"> {
-  /** The last run was no whole, successful `up`. So steps before it may have ended halfway. */
+  /** The last run was not a complete, successful `up`, so some steps may have ended halfway. */
   readonly isIncomplete: boolean;
 }
 
@@ -44,14 +44,16 @@ export const releaseType = "kubernetes:helm.sh/v3:Release";
 /** Name of the provider of the stack's cluster. A user's code may have others, for other clusters. */
 export const providerName = "cluster";
 
-/** Names what a resource stands for in the stack's cluster; undefined for other resources. */
+/**
+ * `<kind> <namespace>/<name>` of an object or release in the stack's cluster; otherwise undefined.
+ */
 export function keyOf({ type, provider, inputs = {} }: Omit<Recorded, "urn">): string | undefined {
   const isElsewhere =
     provider !== undefined &&
     !provider.includes(`::pulumi:providers:kubernetes::${providerName}::`);
   if (!type.startsWith("kubernetes:") || isElsewhere) return undefined;
   const { kind = "Release", metadata = inputs } = inputs;
-  // A user's code may leave these to Pulumi, or take them from outputs.
+  // The user's code may leave namespace and name to Pulumi, or take them from outputs.
   const { namespace, name }: { namespace?: unknown; name?: unknown } = metadata;
   if (typeof name !== "string") return undefined;
   if (typeof namespace === "string") return `${kind} ${namespace}/${name}`;
@@ -61,9 +63,9 @@ export function keyOf({ type, provider, inputs = {} }: Omit<Recorded, "urn">): s
 export const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === "object" && value !== null;
 
-/** Whether the state has an input as it is wanted. An encrypted word counts as the same. */
+/** Whether a recorded input equals the wanted one. An encrypted value equals any scalar. */
 export function isRecordedAs(recorded: unknown, wanted: unknown): boolean {
-  // The provider records an object as the API would: without what is empty.
+  // The provider records an object as the API server would, without its empty fields.
   if (recorded === undefined)
     return isObject(wanted)
       ? Object.values(wanted).every((one) => isRecordedAs(undefined, one))
@@ -85,7 +87,11 @@ interface Run {
 /** The CLI records the names of a run's flags. */
 const limitsRun = /^pulumi\.flag\.(target|exclude)/;
 
-/** Whether the last of these runs, the newest first, has left anything out or has not ended well. */
+/**
+ * Whether the last run was limited to some resources, or was no successful `up`.
+ *
+ * @param history the newest run first.
+ */
 export function isIncomplete(history: readonly Run[]): boolean {
   // Pulumi Cloud lists the current run too.
   const last = history.find(({ result }) => result !== "in-progress");
@@ -94,9 +100,9 @@ export function isIncomplete(history: readonly Run[]): boolean {
   return last.kind !== "update" || last.result !== "succeeded" || isLimited;
 }
 
-/** Asks the CLI that runs the program. Reading needs no lock. */
+/** Reads the state and the history through the Pulumi CLI. That needs no lock. */
 export function readPast(stack: string): Past {
-  // Side by side, since the program registers nothing until it has both.
+  // Run both commands in parallel: the program registers nothing until it has both answers.
   const script = `ask() { pulumi stack "$@" --stack "$STACK" --non-interactive; }
     ask history --json --page-size 2 >&3 & ask export && wait $!`;
   const { status, error, output } = spawnSync("sh", ["-c", script], {

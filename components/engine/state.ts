@@ -23,7 +23,7 @@ type Properties = Readonly<Record<string, unknown>>;
 
 /** The state of a stack. A reader may name the inputs and outputs that it looks at. */
 export interface State<Resource = StateResource> {
-  /** Each after those that it depends on. */
+  /** Each resource comes after those that it depends on. */
   readonly resources: readonly Resource[];
   /** Operations whose end was never recorded, because the CLI was killed. */
   readonly pending: readonly { readonly type: string; readonly resource: Resource }[];

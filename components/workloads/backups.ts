@@ -8,7 +8,10 @@ import { appBackupDestination, hasAppBackups, searchedHosts } from "../../config
 import { stackWorkloads } from "./workloads";
 import { destinationOf, keptByHosts } from "../backup/places";
 
-/** Stacks that share an existing cluster differ in the namespace of their media apps. */
+/**
+ * Stacks that share an existing cluster each need their own restorer. Their media namespaces
+ * differ.
+ */
 export function restorerNamespace({ cluster, media }: Pick<Config, "cluster" | "media">): string {
   return cluster.source === "k3s" ? "restorer" : `restorer-${media.namespace}`;
 }
@@ -63,7 +66,7 @@ export function backupsByNamespace(
     const backedUp = workloads.flatMap((one) => (one.namespace === namespace ? one.backedUp : []));
     if (backedUp.length === 0) return [];
     const settings = { ...shared, namespace, backedUp, turn };
-    // An hour later, so that one weekly test ends before the next.
+    // Leave an hour between namespaces, so that one weekly check ends before the next starts.
     turn += backedUp.length + 12;
     return { prefix, settings };
   });

@@ -12,8 +12,9 @@ import { stackWorkloads } from "./workloads";
 import { restorerNamespace } from "./backups";
 
 /**
- * For each app, the apps with a `dump` that hold its data. A network may have a whole homelab in it, so
- * there only those count that name the server or know one of its secrets, if any does.
+ * For each app, the database servers (apps with a `dump`) that hold its data. A server's clients
+ * are the apps that use it or share a network with it. A network may span a whole homelab, so if
+ * some of those apps name the server or know one of its secrets, only they count.
  */
 export function databaseApps(apps: Config["apps"]): Map<string, string[]> {
   const rows = Object.entries(apps);
@@ -39,7 +40,7 @@ export function databaseApps(apps: Config["apps"]): Map<string, string[]> {
   return found;
 }
 
-/** The cluster's own objects are backed up too, and belong to no app. */
+/** Whether a backup is of a volume or a database, and not of the cluster's objects. */
 export const isData = (backedUp: object) => "claim" in backedUp || "server" in backedUp;
 
 /** What the stack file says of each app that runs or has data. */

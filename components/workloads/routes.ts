@@ -26,7 +26,7 @@ export function ingressSettings({
   if (!platform.traefik.enabled) return undefined;
   const { certManager, ingress } = platform;
   const { type, user, generation: rotation } = ingress.authentication;
-  // The login server returns the `Authorization` that it was sent, with the password.
+  // Do not forward `Authorization`: the login server echoes that header, with the password in it.
   const responseHeaders = ingress.authentication.responseHeaders.filter(
     (header) => type !== "users" || !isAuthorization(header),
   );
@@ -48,7 +48,8 @@ export function ingressSettings({
 
 /** Routes to the web interfaces of the installed platform components. */
 export function platformRoutes(config: Config): Route[] {
-  // The chart's values can turn Grafana, Prometheus and Alertmanager off. A probe of the name would then fail.
+  // The chart's values can turn Grafana, Prometheus or Alertmanager off. A route to one would then
+  // fail its probe.
   const own = partRoutes(installedParts(config))
     .filter(({ host }) => valueAt(config.platform.monitoring.values, [host, "enabled"]) !== false)
     .map(platformRoute);

@@ -47,12 +47,14 @@ function exporterFlows({ media }: Config): Flow[] {
   return ports.length === 0 ? [] : [flow(pods.prometheus, to, ports, "metrics")];
 }
 
-/** Where Argo CD delivers, a canary and `before` come by a merge, so policies expect them already. */
+/**
+ * With Argo CD, a merge can add a canary or a `before` without `pulumi up`, so policies allow both.
+ */
 function anyVersion({ image }: OwnAppConfig): Pick<OwnAppConfig, "before" | "canary"> {
   return { before: [], canary: { image, percent: 0 } };
 }
 
-/** The same for a route. */
+/** Gives a route a canary if Argo CD delivers its app, for the same reason. */
 function withCanary({ delivery }: Config, route: Route): Route {
   if (delivery.apps === "pulumi" || route.namespace !== appsNamespace) return route;
   const app = `${route.pods.labels["app.kubernetes.io/name"] ?? ""}-canary`;

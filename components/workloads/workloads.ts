@@ -48,7 +48,7 @@ import { type OwnRelease, ownReleases } from "../../config/sections/releases";
 import type { Config } from "../../config/schema";
 import { siteOf } from "../../config/rules/sites";
 
-/** What runs the pods of an app. They stop while its data is replaced. */
+/** The controllers that run an app's pods. Bramble stops them while it replaces the app's data. */
 export interface AppPods {
   readonly app: string;
   /** Its Deployment or CronJob, as kubectl names it. Unset: all that Helm has made for the release. */
@@ -68,7 +68,7 @@ export interface Workload {
   readonly routes: readonly Route[];
   /** Its claims, backed up or not. */
   readonly claims: readonly WantedClaim[];
-  /** Its volumes and databases that are backed up, if the stack has a place for backups. */
+  /** Its volumes and databases that are backed up, if the stack has backups. */
   readonly backedUp: AppBackupSettings["backedUp"];
   /** Prefix for the names of the resources that back it up. */
   readonly prefix: string;
@@ -150,7 +150,8 @@ function ownVolume(
   const [owner] = podsOf(app, row);
   const rows = users.flatMap((one) => apps[one] ?? []);
   const container = (sidecar === undefined ? undefined : row.sidecars[sidecar]) ?? row;
-  // Its own user is only known by the image. An NFS server lets root read no private files.
+  // Back up as root, because only the image knows its user. On a shared volume, use the app's user:
+  // an NFS server does not let root read private files.
   const { user = 0, group = 0 } = volume.shared ? idsOf(container) : {};
   const { storageClass } = volume;
   const canMove =
@@ -164,7 +165,7 @@ function ownVolume(
     schedule: [row, ...rows].map((one) => one.backupSchedule).find(Boolean),
     user,
     fsGroup: group,
-    // A scheduled app has no pod most of the time.
+    // The job cannot run beside a scheduled app, which has no pod most of the time.
     users: canMove && row.enabled && row.schedule === undefined ? owner?.labels : undefined,
     placement: placementOf(volume.shared ? [row] : rows, hosts),
     ...(dump && { dump }),
@@ -181,7 +182,7 @@ function ownWorkload(config: Config): Workload {
     pods: Object.entries(enabledApps(apps)).map(([app, { schedule }]) => ({
       app,
       controller: `${schedule === undefined ? "deployment" : "cronjob"}/${app}`,
-      // Also if the stack file has none: Argo CD may have got one by a merge.
+      // Even if the stack file has no canary: a merge may have given Argo CD one.
       canary: `deployment/${app}-canary`,
       application: delivery.apps === "argocd" ? applicationOf(app) : undefined,
     })),
@@ -208,7 +209,7 @@ function releaseWorkload(release: OwnRelease): Workload {
     prefix: `releases.${namespace}.`,
     pods: [{ app }],
     routes: releaseRoutes(release),
-    // Only a chart knows the names and sizes of its claims.
+    // Only the chart knows the names and sizes of its claims. This entry just names the namespace.
     claims: [{ namespace, name: "", size: "", path: "" }],
     backedUp: claims.map((claim) => {
       const tag = `releases.${namespace}.${claim}`;
@@ -217,7 +218,7 @@ function releaseWorkload(release: OwnRelease): Workload {
   };
 }
 
-/** The databases of a server. The first of their apps that names a schedule sets it. */
+/** The databases of a server. Each takes the schedule of the first of its apps that sets one. */
 function databases(config: Config, server: DatabaseServer): BackedUpDatabase[] {
   const image =
     server === "postgres"
@@ -251,7 +252,7 @@ function serviceWorkload(config: Config, service: ServiceName): Workload {
   const claimOf = (name: string, { storage: size }: { readonly storage: string }) => [
     { namespace, name, size, path: `services.${service}.storage` },
   ];
-  // Not for a database server: it runs on while one of its databases is restored.
+  // A database server gets no `pods`: it keeps running while one of its databases is restored.
   const stopped = [{ app: service, controller: `deployment/${service}` }];
   switch (service) {
     case "postgres":
@@ -275,7 +276,7 @@ function bare(namespace: string, name: string): Workload {
   return { namespace, prefix: `${name}-`, pods: [], routes: [], claims: [], backedUp: [] };
 }
 
-/** The job that backs up all objects of a cluster whose etcd is somebody else's. */
+/** The backup of all objects of an existing cluster, of whose etcd Bramble takes no snapshots. */
 const objectsWorkload: Workload = {
   ...bare(pods.objectBackups.namespace, "objects"),
   backedUp: [{ app: "cluster", name: "cluster", tag: "cluster-objects" }],
@@ -284,8 +285,8 @@ const objectsWorkload: Workload = {
 const known = new WeakMap<Config, readonly Workload[]>();
 
 /**
- * All that a stack runs on top of the platform. The order decides when each backup starts, and is
- * that of the names in the default certificate.
+ * All that a stack runs on top of the platform. The order matters: it decides when each backup
+ * starts, and the order of the names in the default certificate.
  */
 export function stackWorkloads(config: Config): readonly Workload[] {
   const cached = known.get(config);
@@ -306,7 +307,10 @@ export function stackWorkloads(config: Config): readonly Workload[] {
   return all;
 }
 
-/** The claims of all workloads. Those of the user's apps come first, as in existing states. */
+/**
+ * The claims of all workloads. Those of the user's apps come first: existing states have this
+ * order, and another would show as a change.
+ */
 export function wantedClaims(workloads: readonly Workload[]): WantedClaim[] {
   const rank = ({ namespace }: Workload) => Number(namespace !== appsNamespace);
   return workloads

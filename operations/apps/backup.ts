@@ -42,7 +42,7 @@ export function requiredSettings(config: Config): AppBackupSettings[] {
   );
 }
 
-/** The volumes and databases of an app, or of all. */
+/** The backed-up volumes and databases of an app, or of all apps. */
 export function chosen(config: Config, app: string | undefined): BackedUp[] {
   const all = requiredSettings(config).flatMap((settings) =>
     settings.backedUp.map((item) => ({ settings, item })),
@@ -80,7 +80,7 @@ export async function backupAppConfigs(
 export const lacksJob = (name: string): string =>
   `${name} has no backup job, or one of an earlier Bramble: run pulumi up first`;
 
-/** Adds the reason of a failure to `troubles`. */
+/** Returns whether the work has succeeded. If not, adds its error message to `errors`. */
 const hasSucceeded = (work: Promise<void>, troubles: string[]): Promise<boolean> =>
   work.then(
     () => true,
@@ -90,7 +90,11 @@ const hasSucceeded = (work: Promise<void>, troubles: string[]): Promise<boolean>
     },
   );
 
-/** The same for some volumes and databases. */
+/**
+ * Backs up these volumes and databases now.
+ *
+ * @throws Error with a line for each backup that has failed.
+ */
 export async function backUp(
   context: AppConfigsContext,
   items: readonly BackedUp[],
@@ -137,7 +141,7 @@ export async function verifyAppConfigs(context: AppConfigsContext): Promise<numb
       await hasSucceeded(phase(`trial restore by ${namespace}/${name}`, job), troubles);
       return true;
     };
-    // The first job prunes, which would take data away under the others.
+    // The first job runs alone: it prunes, which would delete data that the others are reading.
     await sideBySide(jobs, work, true);
     if (troubles.length > 0) throw new Error(troubles.join("\n"));
   });

@@ -13,14 +13,17 @@ import { renderTable } from "../lib/table";
 import { type AppConfigsContext, chosen, requiredSettings, withApps } from "./backup";
 import { destinationOf } from "../../components/backup/places";
 
-/** What the places have; see `backups` in components/backup/container/restic.sh. */
+/**
+ * The restic snapshots at all places, as `backups` in components/backup/container/restic.sh prints
+ * them.
+ */
 export interface Inventory {
   /** For each place that cannot be read, its location and the reason. */
   readonly unread: readonly string[];
   readonly snapshots: readonly {
     readonly id: string;
     readonly tag: string;
-    /** The tag that it counts for. */
+    /** `tag` without `-before-update`, and with `-empty` for such a backup of an empty volume. */
     readonly of: string;
     readonly generation: number;
     readonly time: string;
@@ -38,7 +41,7 @@ export interface Backup {
   readonly generation: number;
   readonly time: string;
   readonly reason: "regular" | "before update" | "before restore" | "empty";
-  /** Of the app; empty if it is unknown. */
+  /** The version of the app; empty if it is unknown. */
   readonly version: string;
   readonly bytes: number | undefined;
   /** False if files could not be read. */
@@ -57,7 +60,8 @@ const reasons = [
 /** The backups of these tags, the newest first. */
 export function backupsIn({ snapshots }: Inventory, tags: readonly string[]): Backup[] {
   const known = new Map(
-    // The name of one volume may be that of another with a suffix: its own tag comes last, and wins.
+    // One volume's tag may equal another's tag plus a suffix. The plain tags come last, so they
+    // win.
     reasons
       .toReversed()
       .flatMap(([suffix, reason]) => tags.map((tag) => [tag + suffix, { tag, reason }] as const)),
@@ -95,9 +99,10 @@ export function refuseUnknownCopy(copy: string): void {
 }
 
 /**
- * The backup with an ID, and for each other tag the one that is nearest in time, as `COPY` takes them.
- * A safety copy stands alone, and is no partner of another backup. Empty if none has the ID.
+ * Chooses the backup with an ID, and for each other tag the backup that is nearest in time. A
+ * safety copy, made before a restore, is never combined with another backup.
  *
+ * @returns a value for restic.sh's `COPY`, by tag. Empty if no backup has the ID.
  * @throws Error if the ID is the start of several.
  */
 export function copiesAt(
@@ -135,7 +140,7 @@ export async function readerJob({ config, kubectl }: AppConfigsContext, action: 
     );
     if (verify === undefined) continue;
     const job = jobFrom(verify, action);
-    // Several commands may read at once.
+    // A random name, because several commands may read the backups at once.
     const name = `${job.metadata.name}-${randomBytes(3).toString("hex")}`;
     return { ...job, metadata: { ...job.metadata, name } };
   }
@@ -152,7 +157,7 @@ async function readInventory(context: AppConfigsContext): Promise<Inventory> {
   const { name, namespace } = job.metadata;
   return withJob(kubectl, job, async () => {
     await awaitJob(kubectl, namespace, name, job.spec.activeDeadlineSeconds);
-    // awaitJob returns only the end of the log.
+    // Read the log again: `awaitJob` returns only its end.
     const log = await kubectl(["logs", `job/${name}`, "--namespace", namespace, "--tail=-1"]);
     return answerIn(log) as Inventory;
   });
@@ -160,13 +165,13 @@ async function readInventory(context: AppConfigsContext): Promise<Inventory> {
 
 const tagsOf = (config: Config) => chosen(config, undefined).map(({ item }) => item.tag);
 
-/** The name of the host or the destination with a repository. */
+/** The name of the host or the destination that has the repository at a location. */
 function placeName(config: Config, location: string): string {
   const destination = appBackupDestination(config);
   const isPresent = ({ repository }: AppBackupSettings) => repository.location === location;
   if (destination && requiredSettings(config).some(isPresent))
     return nameOf(destinationOf(destination));
-  // A former destination is known only to the keyring, which is encrypted.
+  // Only the encrypted keyring knows a former destination, so derive its name from the location.
   const former = location.replace(/^(s3:|sftp:former-\w+\.)|\/app-configs\/[^/]+$/g, "");
   return hostOf(location) ?? (former.startsWith("/") ? "a former NFS export" : former);
 }

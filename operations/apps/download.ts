@@ -41,7 +41,9 @@ interface Wish {
 }
 
 interface Context extends AppConfigsContext {
-  /** kubectl's options for the cluster. `kubectl` itself returns text, and all of it at once. */
+  /**
+   * kubectl's options for the cluster. A download starts its own kubectl, to stream binary output.
+   */
   readonly cluster: readonly string[];
 }
 
@@ -84,7 +86,9 @@ interface Controller {
   readonly spec: { readonly template?: Template; readonly jobTemplate?: Controller };
 }
 
-/** Where an app has a volume, and which folder of its backups is there. */
+/**
+ * The paths at which an app mounts a volume, each with the matching folder of the volume's backups.
+ */
 async function mountsOf({ kubectl }: Context, app: string, { settings, item }: Thing) {
   if (!("claim" in item)) return [];
   const all = await listObjects<Controller>(
@@ -92,7 +96,7 @@ async function mountsOf({ kubectl }: Context, app: string, { settings, item }: T
     "deployments,statefulsets,cronjobs",
     settings.namespace,
   );
-  // A chart names its objects as it likes.
+  // A chart names its controllers as it likes, so search all if none has the app's name.
   const own = all.filter(({ metadata }) => metadata.name === app);
   return (own.length > 0 ? own : all).flatMap(({ spec }) => {
     const pod = (spec.jobTemplate?.spec ?? spec).template?.spec ?? {};
@@ -108,7 +112,10 @@ async function mountsOf({ kubectl }: Context, app: string, { settings, item }: T
   });
 }
 
-/** The path in each volume that may have it, by tag: empty for all of it, or with a leading slash. */
+/**
+ * Translates `--path` into a path in each volume that may have it, by tag. That path starts with a
+ * slash, or is empty for the whole volume.
+ */
 async function entriesOf(context: Context, app: string, items: readonly Thing[], path?: string) {
   const entry = (...names: string[]) =>
     posix.resolve("/", posix.join(...names)).replace(/^\/$/, "");
@@ -131,7 +138,10 @@ const script = (variables: Readonly<Record<string, string>>) => [
   "/scripts/restic.sh",
 ];
 
-/** Writes the output of a command in a pod to a file, or unpacks it in a folder. The end is marked as in `wholeOutput`. */
+/**
+ * Runs a command in a pod, and writes its output to a file or unpacks it into a folder. As in
+ * `wholeOutput`, a random marker at the end shows that the output was not cut off.
+ */
 async function receive(
   exec: readonly string[],
   command: readonly string[],
@@ -176,7 +186,7 @@ async function receive(
   }
 }
 
-/** tar stops reading at the end of the archive, which may come before the mark. */
+/** Ignores write errors: tar may exit at the end of the archive, before the end marker has come. */
 async function unpack(archive: AsyncIterable<Buffer>, folder: string): Promise<void> {
   const options = ["-x", "-f", "-", "--no-same-owner", "--no-same-permissions", "-C", folder];
   const tar = spawn("tar", options, {
@@ -195,12 +205,12 @@ async function unpack(archive: AsyncIterable<Buffer>, folder: string): Promise<v
   if (tar.exitCode !== 0) throw new Error((await errors).split("\n")[0]);
 }
 
-/** Puts the copies of databases in the places of the originals, as `assemble` in fetch.sh does. */
+/** Replaces SQLite files with their consistent copies, as `assemble` in fetch.sh does. */
 async function overlay(from: string, to: string): Promise<void> {
   const isFolder = (path: string) => lstatSync(path, { throwIfNoEntry: false })?.isDirectory();
   if (isFolder(from) && isFolder(to)) {
     await chmod(to, statSync(to).mode | 0o700);
-    // A database comes before its own journals, which must outlast the removal below.
+    // Sorted, a database comes before its journals, so the removal below spares the new journals.
     for (const name of readdirSync(from).sort()) await overlay(join(from, name), join(to, name));
     return;
   }
@@ -210,7 +220,7 @@ async function overlay(from: string, to: string): Promise<void> {
   await rename(from, to);
 }
 
-/** Fetches what a backup has at a path, and returns the folder that stands for the volume. */
+/** Downloads a path of a backup. Returns the local folder that corresponds to the volume's root. */
 async function fetch(
   exec: readonly string[],
   TAG: string,
@@ -227,7 +237,7 @@ async function fetch(
   }
   const [files, copies] = [join(staging, "config"), join(staging, "databases")];
   if (types.databases) await overlay(copies, files);
-  // They are Bramble's notes, and no files of the app.
+  // These files are Bramble's own records, not the app's.
   for (const name of ["", "-kilobytes", "-dump", "-damaged", "-cut", "-missing"])
     await rm(join(files, `.bramble${name}`), { force: true });
   return files;
@@ -270,7 +280,7 @@ export async function download(context: Context, wish: Wish): Promise<number> {
     );
     if (present.length === 0)
       throw new Error(`--path: the backup of ${app} has no file or folder ${path ?? ""}`);
-    // Its name tells what is left of a download that was killed.
+    // If the download is killed, this name tells the user what the folder is.
     const staging = join(folder, "incomplete-download");
     await mkdir(staging, { recursive: true });
     await chmod(folder, 0o700);

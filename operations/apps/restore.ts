@@ -42,9 +42,11 @@ interface Wish {
   readonly app?: string | undefined;
   /** restic snapshot ID, a day or a time, or the name of an archive of format 1. Default: the newest. */
   readonly snapshot?: string | undefined;
-  /** Start afresh instead. */
+  /** Give the app's data up, and start it empty. */
   readonly empty?: boolean | undefined;
-  /** What the restorer has just brought back, by tag. */
+  /**
+   * The outcomes of the restores that the restorer has just made, by tag. They are not repeated.
+   */
   readonly filled?: ReadonlyMap<string, Outcome>;
 }
 
@@ -118,7 +120,7 @@ async function copiesFor(options: RestoreAppOptions, apps: readonly App[]): Prom
   }
   if (!isId(snapshot)) return new Map(all.map((one) => [one, snapshot]));
   const backups = await listBackups(options);
-  // Only the apps that go with the data of that ID.
+  // An ID restores only the group of apps whose data that backup is of.
   const found = groupsOf(apps, apps).flatMap((group) => [
     ...copiesAt(
       backups,
@@ -133,7 +135,7 @@ async function copiesFor(options: RestoreAppOptions, apps: readonly App[]): Prom
   );
 }
 
-/** Replaces the data of apps that go together, while they are stopped. Gives the outcomes, by tag. */
+/** Stops a group of apps, replaces their data, and starts them. Returns the outcomes, by tag. */
 async function restoreGroup(
   options: RestoreAppOptions,
   cluster: Cluster,
@@ -155,7 +157,7 @@ async function restoreGroup(
   };
   const outcomes = await stops.during(group, work, { isRestore: true });
   await stops.start();
-  // The next update must keep this data, and not go back to that from before a failed one.
+  // Close a failed update. Otherwise the next update would restore its checkpoint over this data.
   for (const { name } of group) {
     const history = await readHistory(cluster, name);
     const isReplaced = [...outcomes.values()].every(({ result }) => result !== "failed");
@@ -164,7 +166,8 @@ async function restoreGroup(
   }
   for (const [{ tag, cronJob }, copy] of copies) {
     if (copy !== undefined || isDatabaseTag(tag) || outcomes.get(tag)?.result !== "empty") continue;
-    // Without this, its backups fail until the app writes a file. A destination that is gone may refuse it.
+    // Record in the backups that the volume was given up, or they would fail until the app writes a
+    // file. This may fail if the destination is gone, which must not fail the command.
     const { result, notes } = await runJob(cluster, jobFrom(cronJob, "emptied"));
     if (result === "failed")
       cluster.tell(`${tag}: its backups do not know that it is empty: ${notes.join("; ")}`);
@@ -245,7 +248,8 @@ export async function restoreAppConfig(options: RestoreAppOptions): Promise<numb
     const wrong = new Set(rows.filter(hasFailed).map(([name]) => name));
     if (wrong.size > 0) throw new Error(`not restored: ${[...wrong].join(", ")}`);
   });
-  // Otherwise a dead host would bring back the newest backup, which the user has just rejected.
+  // Back the restored data up. Otherwise the restorer would fill a lost volume from the newest
+  // backup, which the user has just rejected.
   return snapshot === "latest" || filled ? 0 : backUp(options, items(copies));
 }
 

@@ -45,7 +45,7 @@ export async function rollBack(
     .filter(({ metadata }) => metadata.labels?.[nameLabel] === name)
     .sort((a, b) => revisionOf(b) - revisionOf(a))
     .map(podOf)
-    // A restart or a rotated secret makes no other version.
+    // Skip ReplicaSets that differ only by a restart or a rotated secret.
     .find((one) => differs(one, current, ["pod", "files"]));
   if (template === undefined) throw new Error(`the cluster has no earlier version of ${name}`);
   const history = await readHistory(cluster, name);
@@ -63,7 +63,7 @@ export async function rollBack(
   const path = stackFilePath(stack, directory);
   const key = `${isOwn ? "apps" : "media.apps"}.${name}.image`;
   const line = stackTextLine(readFileSync(path, "utf8"), key);
-  // The image of a media app is written there only if it is another than Bramble's.
+  // Line 1 means that the key is missing, as for a media app that runs the image Bramble ships.
   const place = line === 1 ? basename(path) : `${basename(path)}:${String(line)}`;
   if (!isOwn && !(name in config.media.apps)) {
     print("The next pulumi up may undo this: its version comes with Bramble.\n");

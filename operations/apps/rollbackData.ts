@@ -31,8 +31,9 @@ const variablesIn = ({ env = [] }: Container) =>
   );
 
 /**
- * The edits that give the stack file an app's earlier images, commands and variables. The file has the
- * new image even if a failed `before` has kept it from the cluster.
+ * The edits that give the stack file an app's earlier images, commands and variables. The image is
+ * compared with the file's: that has the new one even if a failed `before` kept it from the
+ * cluster.
  */
 export function editsBack(
   config: Config,
@@ -62,7 +63,8 @@ export function editsBack(
     return Object.entries({
       ...((given.image ?? current.image) !== then.image && { image: then.image }),
       ...Object.fromEntries(words.map((key) => [key, then[key] && inShortLines(then[key])])),
-      // A path cannot have a name with a dot.
+      // The path of an edit cannot name a variable that has a dot, so replace the whole
+      // `environment`.
       ...(changed.some((key) => key.includes("."))
         ? { environment: inShortLines(environment) }
         : Object.fromEntries(changed.map((key) => [`environment.${key}`, old.get(key)]))),
@@ -80,8 +82,8 @@ function beforeBack(config: Config, { name, before }: Version): StackEdits {
 }
 
 /**
- * `bramble apps rollback --data`: returns an app to its last checkpoint, together with the apps that share
- * its data. The checkpoint is used up last, so an interrupted run can be repeated.
+ * `bramble apps rollback --data`: returns an app to its last checkpoint, together with the apps
+ * that share its data. It deletes the checkpoint last, so that an interrupted run can be repeated.
  */
 export async function rollBackData(
   app: RunningApp,
@@ -115,7 +117,8 @@ export async function rollBackData(
         `bramble:apps.${one.name}.canary: it would run with the old data: remove it, and run pulumi up`,
       );
   }
-  // Each `before` that has run since must run again, also that of an app whose pod is the same.
+  // Revert every app that was updated since, even if its pod is the same: its `before` must run
+  // again.
   const updated = [];
   for (const one of group)
     if (waysBack(await readHistory(cluster, one.name)).some(({ time }) => time >= checkpoint.time))
@@ -158,6 +161,7 @@ export async function rollBackData(
         );
   }
   await awaitStarted(cluster, group);
-  // Otherwise a dead host would bring back what the update has left.
+  // Back the restored data up. Otherwise the restorer could fill a lost volume with the update's
+  // data.
   return backUp(app, items);
 }

@@ -14,7 +14,7 @@ import { guardedStack } from "../../components/workloads/declaredApps";
 export interface Reached extends Pick<StackTarget, "print"> {
   readonly config: Config;
   readonly kubectl: Kubectl;
-  /** Default: through kubectl, which costs a process for each look at a job. */
+  /** Default: through kubectl, which starts a process for each request. */
   readonly api?: Api | undefined;
   readonly clock?: Clock | undefined;
 }
@@ -33,7 +33,7 @@ export async function deployedIn(reached: Reached) {
   return { cluster, ...(await readDeployed(cluster.api, guardedStack(reached.config))) };
 }
 
-/** Stops apps while their data is in use, and starts them again. */
+/** Stops apps, does work on their data, and starts them again. */
 export async function whileStopped<T>(
   reached: Reached,
   names: readonly string[],

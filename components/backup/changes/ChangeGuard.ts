@@ -40,27 +40,33 @@ export interface GuardedStack extends Required<DeclaredStack> {
   readonly undoes: boolean;
 }
 
-/** What is read here of a resource's inputs. */
+/** The fields of a resource's inputs that this file reads. */
 type Inputs = Partial<Controller> & { readonly spec?: { readonly imageName?: string } };
 
-/** What Pulumi is about to change of an app: its ConfigMap or Secret, its `before`, or its pod. */
+/**
+ * The part of an app that Pulumi is about to change: its ConfigMap or Secret (`config`), its
+ * `before` Job, or its Deployment or CronJob (`pod`).
+ */
 type Part = "keys" | "before" | "pod";
 
 const serverImage = ({ spec = {} }: Inputs) =>
   spec.imageName ?? podTemplate({ spec }).spec?.containers?.[0]?.image;
 
-/** Turns the steps of a run into those of an {@link Update}, or of a backup before a removal. */
+/**
+ * Hooks into Pulumi's steps on apps and database servers, and backs the data up before an app is
+ * updated or removed. An {@link Update} does the work for each group of apps that share data.
+ */
 export class ChangeGuard {
   readonly apps: ProgramApps;
   private readonly isNew: boolean;
   private readonly backupJobs: pulumi.Resource[] = [];
   private readonly updates: Update[] = [];
-  /** By app or canary: its update, and its controller before that. */
+  /** By the key of an app or canary: its update, and its controller as it was before. */
   private readonly begun = new Map<string, { update: Update; live: Controller }>();
   private readonly pulls = new Map<string, Promise<void>>();
   private readonly isSkipped = process.env[skipVariable] === "true";
   private queue: Promise<unknown> = Promise.resolve();
-  /** The controllers that this run has stopped for their removal. */
+  /** The keys of the controllers that this run has stopped in order to remove them. */
   private leaving: readonly string[] = [];
   private run: Run | undefined;
   private rollouts: Rollouts | undefined;
@@ -74,9 +80,9 @@ export class ChangeGuard {
   }
 
   /**
-   * Call it before anything in the cluster changes.
+   * Gives the guard its cluster. Call it before anything in the cluster changes.
    *
-   * @param rollouts unset if the run waits for no app.
+   * @param rollouts unset if the run does not wait for apps to start.
    */
   connect(watch: Watch | undefined, rollouts?: Rollouts): void {
     this.rollouts = rollouts;
@@ -89,7 +95,10 @@ export class ChangeGuard {
     };
   }
 
-  /** Adds the hooks. Must come before transformations that turn inputs into promises. */
+  /**
+   * Adds the hooks. It reads plain inputs, so register it before any transformation that turns
+   * inputs into promises.
+   */
   readonly transformation: pulumi.ResourceTransformation = ({ type, resource, props, opts }) => {
     const inputs = props as Inputs;
     const { kind = "", metadata: { name, namespace = "" } = {} } = inputs;
@@ -97,7 +106,7 @@ export class ChangeGuard {
     const [key, owner] = [keyOf(inputs), ownerOf(inputs)];
     if (name === verifyJobName) this.backupJobs.push(resource);
     this.apps.add(type, inputs);
-    // A new cluster has nothing to lose.
+    // A cluster without apps has no data to lose.
     if (this.isNew) return undefined;
     const hooked = (before: pulumi.ResourceHookFunction, after?: () => Promise<void>) => {
       const { outside } = this;
@@ -125,7 +134,7 @@ export class ChangeGuard {
       return hooked(first, async () => (files.areOther ? this.restart(owner) : undefined));
     }
     if (kind === "Job") return hooked(before("before"), () => this.afterMigration(owner));
-    // An adopted app has no `spec`, and stays as it is.
+    // An adopted app has no `spec`: Pulumi never changes its pod, so it needs no hook.
     return inputs.spec && hooked(before("pod"), () => this.afterUpdate(owner));
   };
 
@@ -160,7 +169,7 @@ export class ChangeGuard {
     });
   }
 
-  /** The apps in the cluster, without those that have had their last backup and stay stopped. */
+  /** The apps in the cluster, except those that this run has stopped in order to remove them. */
   private async staying({ api }: Run): Promise<App[]> {
     const { apps } = await readDeployed(api, this.stack);
     return apps.filter(
@@ -168,7 +177,12 @@ export class ChangeGuard {
     );
   }
 
-  /** @param key the app itself, or its canary. */
+  /**
+   * Runs before Pulumi changes a part of an app. If that change makes a new version, it pulls the
+   * images and backs the data up.
+   *
+   * @param key the key of the app or of its canary.
+   */
   private beforeUpdate(key: string, part: Part): Promise<void> {
     const name = nameIn(key);
     return this.guard(`${name} is not updated`, async (run) => {
@@ -186,7 +200,7 @@ export class ChangeGuard {
       const update = await this.updateFor(run, live, isNew);
       if (isNew) await this.announce(update, live);
       if (this.outside.isPreview) return;
-      // Those of the whole group, so that no typo is found while another app is stopped.
+      // Pull the images of the whole group, so that a typo shows before any app is stopped.
       for (const app of isNew ? update.group : []) await this.pull(run, app, live, wanted);
       this.begun.set(key, { update, live });
       await update.prepare(live, await this.apps.secretOf(key));
@@ -198,7 +212,7 @@ export class ChangeGuard {
     const name = nameIn(keyOf(live));
     const open = () =>
       this.updates.find((one) => one.scope !== "pod" && !one.isDone && one.has(name));
-    // Pulumi's step would start the app in the middle of a backup.
+    // Wait for a backup that is under way: Pulumi's step would start the app in the middle of it.
     if (!isNew) await open()?.saved();
     const known = isNew && open();
     if (known) return known;
@@ -213,7 +227,11 @@ export class ChangeGuard {
     return update;
   }
 
-  /** @param changed the controller that `wanted` takes the place of. */
+  /**
+   * Pulls an app's new images, once.
+   *
+   * @param changed the live controller that `wanted` replaces.
+   */
   private async pull(run: Run, app: App, changed: Controller, wanted: Controller): Promise<void> {
     for (const live of app.controllers) {
       const next = keyOf(live) === keyOf(changed) ? wanted : this.apps.wanted.get(keyOf(live));
@@ -224,7 +242,10 @@ export class ChangeGuard {
     }
   }
 
-  /** Pods that have started after an interrupted update have its files, although their template is right. */
+  /**
+   * Restarts an app whose ConfigMap has just been put right. Pods that started after an interrupted
+   * update have loaded that update's files, and an unchanged pod template would not replace them.
+   */
   private async restart(key: string): Promise<void> {
     const wanted = this.apps.wanted.get(key);
     if (!this.run || !wanted?.spec.template) return;
@@ -251,7 +272,7 @@ export class ChangeGuard {
       this.isAwaited(key) && (await this.rollouts?.trial(job, [], () => update.isUndone));
     if (failure) return this.report(await update.fail(key, failure));
     const template = (await valueOf<object>(podTemplate(wanted))) ?? {};
-    // If only `before` has changed, Pulumi has no step that would start the app.
+    // If only `before` has changed, Pulumi has no step on the controller, so start the app here.
     if (keyOf(live) === key && !differs(template, podTemplate(live))) await this.afterUpdate(key);
   }
 
@@ -266,7 +287,7 @@ export class ChangeGuard {
       const workload = { kind: "Deployment", namespace, name, wanted: spec } as const;
       return rollouts?.trial(workload, peers, () => update.isUndone);
     };
-    // A canary is judged by its requests, and its app serves beside it.
+    // A canary gets no trial: its requests show whether it works, and its app serves beside it.
     const isTried = this.isAwaited(key) && !wanted.spec.jobTemplate && name === nameIn(key);
     const secret = await this.apps.secretOf(key);
     const error = await update.start(wanted, secret, isTried ? trial : undefined);
@@ -277,7 +298,10 @@ export class ChangeGuard {
     return this.apps.wanted.get(key)?.metadata.annotations?.["pulumi.com/skipAwait"] === undefined;
   }
 
-  /** An error of a hook would cancel the updates of other apps. The wait for this one fails instead. */
+  /**
+   * Reports a failed update through the wait for its app. A hook that threw would cancel the
+   * updates of other apps.
+   */
   private async report(error: string): Promise<void> {
     if (this.rollouts?.fail(error) !== true) await this.outside.announce(error, "error");
   }
@@ -288,7 +312,9 @@ export class ChangeGuard {
     return isJob && clientImage(inputs as Controller) !== undefined;
   }
 
-  /** The jobs of all databases on a server share one download. */
+  /**
+   * Pulls a backup job's new client image. The jobs of all databases on a server share one pull.
+   */
   private async beforeJob({ oldInputs, newInputs }: pulumi.ResourceHookArgs): Promise<void> {
     if (!this.run || !oldInputs || !newInputs) return;
     const [old, wanted] = [oldInputs as Controller, newInputs as Controller];
@@ -358,8 +384,9 @@ export class ChangeGuard {
   }
 
   /**
-   * Holds a resource back until the backup jobs are those of this release, without a new dependency.
-   * A hook that waited for them could take the engine's last worker.
+   * Holds a resource back until Pulumi has updated the backup jobs, so that the backup runs with
+   * this release's scripts. It repeats an existing dependency as a promise, which adds none to the
+   * state. A hook must not do the waiting: it could occupy the engine's last worker.
    */
   private afterBackupJobs(opts: pulumi.ResourceOptions): pulumi.ResourceOptions {
     const [first, ...others] = [opts.dependsOn ?? []].flat() as pulumi.Resource[];
@@ -369,7 +396,7 @@ export class ChangeGuard {
   }
 }
 
-/** Pulumi's step would start an app whose data is half restored. */
+/** Waits for an unfinished restore: Pulumi's step would start the app on half of its data. */
 function awaitRestore(run: Run, stack: DeclaredStack, app: string): Promise<void> {
   let deployed: ReturnType<typeof readDeployed> | undefined;
   const look = async () => {

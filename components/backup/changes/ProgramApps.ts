@@ -11,10 +11,13 @@ type Named = Pick<NonNullable<Recorded["inputs"]>, "kind" | "metadata">;
 export const isController = (type: string): boolean =>
   /^kubernetes:.*:(Deployment|CronJob)$/.test(type);
 
-/** Not the user's own code, whose names may be outputs, nor the media stack's tools. */
+/**
+ * Matches the URNs of the objects of own apps and media apps. It leaves out the media stack's
+ * tools, and the user's own code, where names may be outputs.
+ */
 const ofApp = /:(OwnApps|MediaStack)\$bramble:workload:(?!MediaTools)/;
 
-/** The app or canary that an object belongs to. */
+/** The key of the app or canary that an object belongs to. */
 export const ownerOf = (object: Named): string =>
   object.kind === "Job" ? keyOf(object).replace(/-before$/, "") : keyOf(object);
 
@@ -23,7 +26,10 @@ export function hasStorage(app: Controller): boolean {
   return databases.length + folders.length > 0;
 }
 
-/** Whether a ConfigMap exists in the cluster, and has other texts than these. */
+/**
+ * Whether a ConfigMap exists in the cluster and lacks one of these files, or has another text in
+ * it.
+ */
 export async function lacksFiles(api: Api, map: Named): Promise<boolean> {
   const { metadata, data = {} } = map as Keys;
   const live = await read<Keys>(api, pathOf("configmaps", metadata.namespace, metadata.name));
@@ -38,7 +44,7 @@ export class ProgramApps {
   private readonly secrets = new Map<string, Keys>();
   private readonly recorded: readonly Recorded[];
 
-  /** @param keys those of the user's own apps and of the media apps. */
+  /** @param appKeys the keys of the user's own apps and of the media apps. */
   constructor(
     private readonly past: Past | undefined,
     private readonly keys: readonly string[],
@@ -48,7 +54,7 @@ export class ProgramApps {
     );
   }
 
-  /** Notes a resource of the program. */
+  /** Registers a resource of the program, if it is a controller or a Secret. */
   add(type: string, inputs: Named): void {
     if (isController(type)) this.wanted.set(keyOf(inputs), inputs as Controller);
     if (inputs.kind === "Secret") this.secrets.set(keyOf(inputs), inputs as Keys);
@@ -63,8 +69,9 @@ export class ProgramApps {
   }
 
   /**
-   * Whether the cluster has another version of an object's app than the state, after a rollback or an
-   * edit by hand. Pulumi itself compares only the state with the stack file.
+   * Whether the cluster runs another version of an object's app than the state records, as after a
+   * rollback or an edit by hand. Pulumi would not notice: it compares only the state with the
+   * program.
    */
   async isOutdated(api: Api, object: Named): Promise<boolean> {
     const key = ownerOf(object);
@@ -73,11 +80,12 @@ export class ProgramApps {
     if (!live) return false;
     if (live.metadata.annotations?.[returnedNote] !== undefined) return true;
     if (object.kind === "ConfigMap" && (await lacksFiles(api, object))) return true;
-    // The outputs have what an admission webhook has changed. The state has secrets only encrypted.
+    // Prefer the outputs, which include the changes of admission webhooks. Skip a template that has
+    // a secret in it: the state has only its ciphertext.
     const recorded = [outputs, inputs]
       .map((one) => podTemplate({ spec: {}, ...one } as Controller))
       .find(({ spec }) => spec && !JSON.stringify(spec).includes('"ciphertext"'));
-    // If the cluster has the wanted version, a killed run has applied it, after its `before`.
+    // The wanted version is not outdated either: a killed run has applied it, after its `before`.
     return [recorded, podTemplate(this.wanted.get(key) ?? { spec: {} })].every(
       (one) => one && differs(one, podTemplate(live), ["program", "files"]),
     );
@@ -90,23 +98,25 @@ export class ProgramApps {
       .filter((app) => !this.isOfApp({ ...app, kind: "Deployment" }) && hasStorage(app));
   }
 
-  /** The recorded `before` of an app: empty if it has none, undefined without a state. */
+  /** An app's `before` command in the state: empty if it has none, undefined without a state. */
   beforeOf(key: string): readonly string[] | undefined {
     const job = this.recordedAs(`${key}-before`, (type) => type.endsWith(":Job"))?.inputs;
     return job ? podTemplate(job as Controller).spec?.containers?.[0]?.command : this.past && [];
   }
 
-  /** The Secret that an app is to have. The SDK has made an output of its `data`. */
+  /** The Secret that the program wants for an app, with its `data` resolved from an output. */
   async secretOf(key: string): Promise<Keys | undefined> {
     const secret = this.secrets.get(key);
     const data = await valueOf<Keys["data"]>(secret?.data);
     return secret && data && { metadata: secret.metadata, data };
   }
 
-  /** The controller that runs in the place of a wanted one: for a new canary, that of its app. */
+  /**
+   * The live controller that a wanted one replaces. For a new canary, that is its app's controller.
+   */
   async liveOf(api: Api, wanted: Controller): Promise<Controller | undefined> {
     const live = await read<Controller>(api, controllerPath(wanted));
-    // An app that gets or loses its schedule changes its kind.
+    // An app that gains or loses its schedule changes its kind, so try the recorded kind too.
     const recorded = this.recordedAs(keyOf(wanted).replace(/-canary$/, ""))?.inputs;
     return live ?? (recorded && read<Controller>(api, controllerPath(recorded as Controller)));
   }

@@ -29,19 +29,19 @@ import {
   storageOf,
 } from "./deployed";
 
-/** A scale, a CronJob or an Application. */
+/** An object through which an app is stopped: a Deployment's scale, a CronJob or an Application. */
 interface Switch extends Stored {
   readonly spec: Running;
 }
 
 interface Work {
-  /** It replaces the data of the apps, so it need not wait for an unfinished restore. */
+  /** The work replaces the apps' data, so it need not wait for an unfinished restore. */
   readonly isRestore?: boolean;
-  /** Runs if it fails, before they start. */
+  /** Runs if the work fails, before the apps start again. */
   readonly onFailure?: (() => Promise<void>) | undefined;
 }
 
-/** Where there is no ledger, a stopped workload has its number of replicas in this annotation. */
+/** In a cluster without a ledger, this annotation keeps a stopped workload's number of replicas. */
 const replicasNote = "bramble.dev/replicas-before-copy";
 
 /** Seconds without a heartbeat after which another run counts as ended. */
@@ -55,11 +55,12 @@ export const runningOf = ({ spec }: Controller): Running =>
 const isScheduled = ({ spec }: Controller) => spec.jobTemplate !== undefined;
 
 /**
- * Stops apps, and pauses Argo CD for them, for as long as this process lives. The ledger has a record
- * of them, by which the restorer starts them again after Ctrl+C or a power cut; see restorer/stopped.ts.
+ * Stops apps, and pauses Argo CD for them, for as long as this process lives. It records the
+ * stopped apps in the ledger, with a heartbeat. After Ctrl+C or a power cut the heartbeat ends, and
+ * the restorer starts the apps again; see restorer/stopped.ts.
  */
 export class Stops {
-  /** The restore that has to end before the apps start. {@link save} records it. */
+  /** The restore that has to end before the apps may start. {@link save} records it. */
   restoring: Restoring | undefined;
   private readonly apps = new Map<string, Running>();
   private readonly key = `stopped.${randomBytes(4).toString("hex")}`;
@@ -68,7 +69,7 @@ export class Stops {
   private saving: Promise<unknown> = Promise.resolve();
   private endHeartbeat: (() => void) | undefined;
 
-  /** @param seconds for which they stay stopped after this process. */
+  /** @param seconds how long the apps stay stopped after the last heartbeat. */
   constructor(
     private readonly cluster: Cluster,
     private readonly seconds = 30,
@@ -76,7 +77,10 @@ export class Stops {
     this.ledger = pathOf("configmaps", cluster.restorer, ledgerName);
   }
 
-  /** Does work while no pod of these apps runs. They start again at once only if it fails. */
+  /**
+   * Stops these apps, and does work while none of their pods runs. If the work fails, the apps
+   * start again. Otherwise they stay stopped until the caller calls {@link start}.
+   */
   async during<T>(
     apps: readonly App[],
     work: () => Promise<T>,
@@ -96,10 +100,11 @@ export class Stops {
   }
 
   /**
-   * Starts what was stopped here, as it ran before. With an unfinished restore, it leaves all to the
-   * restorer instead.
+   * Starts the stopped apps as they ran before. If a restore is unfinished, it starts nothing, and
+   * leaves the apps to the restorer.
    *
-   * @param only default: all, and Argo CD resumes.
+   * @param only the controllers to start. Default: all, and Argo CD resumes too.
+   * @param running how they are to run instead of as before.
    */
   async start(only?: readonly Controller[], running?: Running): Promise<void> {
     const paths = only?.map(switchOf) ?? [...this.apps.keys()];
@@ -116,7 +121,7 @@ export class Stops {
     await this.save();
   }
 
-  /** Leaves a controller stopped for good. */
+  /** Drops a controller from the record, so that nothing starts it again. */
   async leave(app: Controller): Promise<void> {
     if (this.apps.delete(switchOf(app))) await this.save();
   }
@@ -128,9 +133,10 @@ export class Stops {
   }
 
   /**
-   * Writes the record, and other keys of the ledger with it.
+   * Writes the record of the stopped apps to the ledger.
    *
-   * @throws Error if the restorer or another run has taken over.
+   * @param entries other keys of the ledger to write with it. `null` deletes a key.
+   * @throws Error if the restorer or another run has taken the apps over.
    */
   async save(notes: Readonly<Record<string, string | null>> = {}): Promise<void> {
     const write = async () => {
@@ -152,13 +158,15 @@ export class Stops {
       if (seen.isTaken) throw new Error("the restorer has taken the stopped apps over: repeat");
       this.isRecorded = hasLedger && isNeeded;
       if (!this.isRecorded) this.abandon();
-      // If a heartbeat is lost, the next write notices what the restorer has done.
+      // A failed heartbeat is harmless: the next write notices if the restorer has taken over.
       else this.endHeartbeat ??= (clock.every ?? every)(5, () => void this.save().catch(String));
     };
     await (this.saving = this.saving.then(write, write));
   }
 
-  /** Scheduled apps come first: the others keep serving until a run that is under way has ended. */
+  /**
+   * Suspends the scheduled apps first, so that the others keep serving until the running Jobs end.
+   */
   private async stop(apps: readonly App[], isRestore: boolean): Promise<void> {
     const { api } = this.cluster;
     const all = controllersOf(apps);
@@ -188,7 +196,10 @@ export class Stops {
     for (const app of apps) if (app.isRelease) await refuseOtherPods(this.cluster, app);
   }
 
-  /** Adopts the records that name these paths, once their runs have ended. Gives the keys to delete. */
+  /**
+   * Takes over the records of other runs that have stopped one of these paths, once those runs have
+   * ended. Returns the ledger entries that delete their records.
+   */
   private async takeOver(apps: readonly App[], paths: readonly string[], isRestore: boolean) {
     const { api, clock } = this.cluster;
     const beats = new Map<string, { heartbeat: number; since: number }>();
@@ -225,13 +236,16 @@ export class Stops {
     });
   }
 
-  /** Skips pods that wait for their data: they write nothing, and a Job's pod would never exit. */
+  /**
+   * The pods that may write data. Skips pods that wait in an await container: they write nothing,
+   * and a Job's pod would never exit.
+   */
   private async pods(apps: readonly Controller[]): Promise<Pod[]> {
     const all = await Promise.all(apps.map((app) => livePods(this.cluster.api, app)));
     return all.flat().filter((pod) => !closedGates(pod).some(({ isRunning }) => isRunning));
   }
 
-  /** Writes the annotation that stands in for the record, or removes one that the record replaces. */
+  /** Sets {@link replicasAnnotation} if the ledger has no record, and removes it otherwise. */
   private async note(app: Controller): Promise<void> {
     const replicas = this.isRecorded ? undefined : this.apps.get(switchOf(app))?.replicas;
     if (app.metadata.annotations?.[replicasNote] === replicas?.toString()) return;
@@ -242,7 +256,7 @@ export class Stops {
 
   private async set(path: string, running: Running): Promise<void> {
     await change<Switch>(this.cluster, path, (live) => {
-      // Pulumi has started it meanwhile, with the number in the stack file.
+      // Pulumi has started the app meanwhile: keep the stack file's number of replicas.
       if (running.replicas && live.spec.replicas) return live;
       if (!running.syncPolicy) return { ...live, spec: { ...live.spec, ...running } };
       const automated = running.syncPolicy.automated ?? undefined;
@@ -258,7 +272,10 @@ export function annotated<T extends Stored>(object: T, key: string, value: strin
   return { ...object, metadata: { ...metadata, annotations } };
 }
 
-/** An interrupted run of an earlier release has left how it ran in an annotation. */
+/**
+ * How an object ran before it was stopped. If an interrupted run has stopped it without a record in
+ * the ledger, as earlier releases did, an annotation says how.
+ */
 function runningBefore(live: Controller & Switch, path: string): Running {
   const { [replicasNote]: replicas, [automatedNote]: noted = "null" } =
     live.metadata.annotations ?? {};
@@ -269,7 +286,10 @@ function runningBefore(live: Controller & Switch, path: string): Running {
   return replicas && live.spec.replicas === 0 ? { replicas: Number(replicas) } : runningOf(live);
 }
 
-/** A chart may also run pods by other means, such as a DaemonSet or an operator. */
+/**
+ * Fails if a pod still uses a release's volume. A chart may run pods that Bramble cannot stop, such
+ * as those of a DaemonSet or an operator.
+ */
 async function refuseOtherPods({ api }: Cluster, { namespace, data }: App): Promise<void> {
   const claims = data.map(({ cronJob }) => savedFolder(cronJob)?.claim);
   const user = (await list<Pod>(api, pathOf("pods", namespace))).find(
@@ -282,7 +302,7 @@ async function refuseOtherPods({ api }: Cluster, { namespace, data }: App): Prom
   throw new Error(`pod ${user.metadata.name} still uses the volume: stop what runs it, and repeat`);
 }
 
-/** Waits until apps are ready again. A canary may have been failing before. */
+/** Waits until apps are ready again. Skips canaries, which may have been failing before. */
 export async function awaitStarted({ api, tell, clock }: Cluster, apps: readonly App[]) {
   const rollouts = new Rollouts(api, tell, clock);
   const awaited = controllersOf(apps).filter(

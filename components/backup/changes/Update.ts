@@ -43,31 +43,34 @@ import {
   type Version,
 } from "./version";
 
-/** A run of `pulumi up`. */
+/** What the updates of one `pulumi up` share. */
 export interface Run extends Cluster {
   /** The setting `ops.undoFailedUpdates`. */
   readonly undoes: boolean;
-  /** Side by side, backups would share disks and cable while their apps are down. */
+  /**
+   * Runs backups one at a time: in parallel they would compete for disks and network while their
+   * apps are down.
+   */
   readonly inTurn: <T>(work: () => Promise<T>) => Promise<T>;
-  /** An app's `before`, as Pulumi has recorded it. */
+  /** An app's `before` command, as Pulumi has recorded it. */
   readonly beforeOf: (key: string) => readonly string[] | undefined;
 }
 
 /**
- * What an update changes, and what it can go back to.
+ * What an update changes.
  *
- * - `version`: the version, after a backup of the data, if there is any.
- * - `unsaved`: the version, without a backup of its data.
- * - `pod`: only limits, probes and the like, which need neither a backup nor a record.
+ * - `version`: the apps' version, after a backup of their data, if they have any.
+ * - `versionWithoutBackup`: their version, although their data gets no backup.
+ * - `pod`: only limits, probes and the like, which need neither a backup nor a checkpoint.
  */
 export type Scope = "version" | "unsaved" | "pod";
 
 /**
- * - `serving`: the earlier versions run, while images are pulled and most of the data is saved.
- * - `trying`: they are stopped and backed up, and the new versions start.
- * - `done`: the new versions have been ready.
- * - `undone`: one could not start, and the earlier versions come back.
- * - `left`: one has not started, and stays as it is.
+ * - `serving`: the earlier versions run, while images are pulled and most of the data is backed up.
+ * - `trying`: the apps are stopped and backed up, and the new versions start.
+ * - `done`: all new versions have become ready.
+ * - `undone`: a new version could not start, and the earlier versions come back.
+ * - `left`: a new version has not started, and the update is not undone.
  */
 type State = "serving" | "trying" | "done" | "undone" | "left";
 
@@ -88,7 +91,10 @@ const workloadOf = ({ metadata: { namespace, name } }: Controller): Workload => 
   name,
 });
 
-/** The update of apps that share data, however many of them a run changes. See docs/updates.md. */
+/**
+ * The update of a group of apps that share data, whether a run changes one of them or all. See
+ * docs/updates.md.
+ */
 export class Update {
   private state: State = "serving";
   private readonly stops: Stops;
@@ -96,7 +102,10 @@ export class Update {
   private readonly earlier = new Map<string, Promise<Version>>();
   private readonly changing = new Map<string, { live: Controller; step: Step }>();
   private hasMigrated = false;
-  /** The update of an earlier run, if its version has never been ready. It stays the way back. */
+  /**
+   * The checkpoint of an earlier run whose new version has never been ready. This update then tries
+   * again, and goes back to that checkpoint if it fails too.
+   */
   private retried: Checkpoint | undefined;
   private backup: ReturnType<typeof beginBackup> | undefined;
   private checkpoint: Promise<Checkpoint> | undefined;
@@ -110,7 +119,10 @@ export class Update {
     this.stops = new Stops(run);
   }
 
-  /** What an app writes from now on is not in its backup. */
+  /**
+   * Once an update is done, its apps write data that its backup lacks. A further change needs a new
+   * update.
+   */
   get isDone(): boolean {
     return this.state === "done";
   }
@@ -123,12 +135,14 @@ export class Update {
     return this.group.some(({ name }) => name === app);
   }
 
-  /** Resolves when no backup needs the apps to be stopped. */
+  /**
+   * Resolves when the backup that needs the apps stopped has ended, or at once if none has begun.
+   */
   async saved(): Promise<void> {
     await this.checkpoint;
   }
 
-  /** Whether an app's data is only what a failed version has made of it. It only reads. */
+  /** Whether only a version that never became ready has written an app's data since its backup. */
   async isSpoilt(live: Controller): Promise<boolean> {
     return this.isAlone() && (await this.failedTry(live)) !== undefined;
   }
@@ -136,7 +150,7 @@ export class Update {
   /**
    * Records the version that runs, before its files or secrets change, and begins the backup.
    *
-   * @param secret the app's Secret as it is about to be.
+   * @param secret the Secret that the app is about to get.
    */
   async prepare(live: Controller, secret: Keys | undefined): Promise<void> {
     this.refuseIfFailed(live);
@@ -147,9 +161,9 @@ export class Update {
   }
 
   /**
-   * Stops and backs up the apps. Then Pulumi may run the `before` of this one, or apply it.
+   * Stops and backs up the group. Afterwards Pulumi may run this app's `before`, or apply the app.
    *
-   * @param live for a new canary, the controller of its app.
+   * @param live the app's controller. For a new canary, the controller of its app.
    */
   async begin(key: string, live: Controller, step: "stopped" | "applying"): Promise<void> {
     this.refuseIfFailed(live);
@@ -180,10 +194,10 @@ export class Update {
   }
 
   /**
-   * Starts an app that Pulumi has applied, and ends the update if it was the last.
+   * Starts an app that Pulumi has applied. Ends the update if no other app is still changing.
    *
-   * @param trial waits until it is ready. Unset: nothing tells whether it works.
-   * @returns the error, if it does not start.
+   * @param trial waits until the app is ready. If unset, the app counts as ready at once.
+   * @returns the error message, if the app does not start.
    */
   async start(
     wanted: Controller,
@@ -194,9 +208,10 @@ export class Update {
     const own = this.changing.get(key);
     if (own === undefined) return undefined;
     const isReplaced = controllerPath(own.live) !== controllerPath(wanted);
-    // Pulumi deletes a Deployment that has become a CronJob only at the end of the run.
+    // An app has become a CronJob, or the reverse. Pulumi deletes the old controller only at the
+    // end of the run, and it must not start until then.
     if (isReplaced && keyOf(own.live) === key) await this.stops.leave(own.live);
-    // Pulumi starts neither an app with an autoscaler nor a suspended CronJob.
+    // Pulumi's step neither scales up an app that has an autoscaler, nor resumes a CronJob.
     else if (!isReplaced && this.ending === undefined)
       await this.stops.start([own.live], runningOf(wanted));
     own.step = "starting";
@@ -204,7 +219,7 @@ export class Update {
     if (this.isUndone) return this.ending?.then(() => undefined);
     if (failure) return this.fail(key, failure);
     own.step = "ready";
-    // A canary leaves the record to its app, if that changes too.
+    // An app and its canary share one history. If both change, the app updates it.
     const main = key.replace(/-canary$/, "");
     if (main === key || !this.changing.has(main))
       await this.close(own.live, main === key ? secret : undefined);
@@ -218,7 +233,9 @@ export class Update {
     return undefined;
   }
 
-  /** Ends the update because an app, or its `before`, has not started. Gives the error. */
+  /**
+   * Ends the update because an app, or its `before`, has not started. Returns the error message.
+   */
   async fail(key: string, failure: Failure): Promise<string> {
     this.ending ??= this.undo(key, failure).catch(
       (error: unknown) => `The update could not be undone: ${(error as Error).message}`,
@@ -246,14 +263,19 @@ export class Update {
     return app;
   }
 
-  /** Whether only one app writes to the data, and not while its new version is tried. */
+  /**
+   * Whether a single controller writes the data, and its old pods stop before the new ones start.
+   */
   private isAlone(): boolean {
     const servers = this.group.flatMap((app) => app.servers);
     const users = this.group.filter(({ name }) => !servers.includes(name));
     return controllersOf(users).length === 1 && !staysUp(this.group);
   }
 
-  /** What a failed version has left must not become the newest backup. */
+  /**
+   * A retry makes no backup: the data that a failed version has left must not become the newest
+   * backup. If other apps have written to that data too, their writes need one after all.
+   */
   private needsBackup(): boolean {
     return (
       this.scope === "version" &&
@@ -266,7 +288,10 @@ export class Update {
     return (this.backup ??= this.run.inTurn(() => beginBackup(this.run, this.group)));
   }
 
-  /** The open update of an app, and the version in it. */
+  /**
+   * Reads an app's open update: the earlier version that it records, and whether the cluster has
+   * another version by now (`isApplied`).
+   */
   private async openUpdate(live: Controller) {
     const history = await readHistory(this.run, this.appOf(live).name);
     const version = history.update?.apps.find((one) => keyOf({ metadata: one }) === keyOf(live));
@@ -274,16 +299,19 @@ export class Update {
     return { history, version, isApplied };
   }
 
-  /** The open update of an app, if the cluster has its version and that has never been ready. */
+  /** An app's open update, if its new version is in the cluster and has never been ready. */
   private async failedTry(live: Controller): Promise<Checkpoint | undefined> {
     const { history, isApplied } = await this.openUpdate(live);
     if (!isApplied || history.update?.state !== "tried" || live.spec.jobTemplate) return undefined;
-    // This reason stays when the pods crash later.
+    // The version has been ready: Kubernetes keeps this reason even if the pods crash later.
     if (conditionOf(live, "Progressing")?.reason === "NewReplicaSetAvailable") return undefined;
     return (await stageOf(this.run.api, workloadOf(live))) === "ready" ? undefined : history.update;
   }
 
-  /** The version that runs. Its files and secrets may have changed in a run that went no further. */
+  /**
+   * The version that runs. An interrupted run may have changed the app's files and secrets but not
+   * its pod, so those come from the open update, if there is one.
+   */
   private async versionOf(live: Controller): Promise<Version> {
     const { version, isApplied } = await this.openUpdate(live);
     return version && !isApplied
@@ -301,7 +329,7 @@ export class Update {
     const version = (failed && open.version) ?? (await this.versionOf(live));
     if (this.scope === "pod" || name !== version.name) return version;
     const { update } = history;
-    // A version that became ready after its run had ended.
+    // The open update has succeeded if its version became ready after its run had ended.
     const past = isApplied && update?.state === "tried" ? succeeded(history) : closed(history);
     const time = new Date(this.run.clock.now()).toISOString();
     const prepared = {
@@ -330,7 +358,7 @@ export class Update {
     const finish = this.needsBackup() ? await this.firstHalf() : undefined;
     const backups = finish ? await run.inTurn(() => finish(stops, () => this.returnKeys())) : {};
     const copies = this.retried && copiesOf(this.retried, group);
-    // The next version must not start on what the failed one has left.
+    // Restore the checkpoint: the next version must not start on data that the failed one has left.
     if (copies?.size && run.undoes && this.scope === "version" && this.isAlone()) {
       await stops.during(group, async () => {
         const { problem } = await replaceData(run, stops, group, copies);
@@ -340,7 +368,10 @@ export class Update {
     return this.retried ?? { time: new Date(run.clock.now()).toISOString(), backups, apps };
   }
 
-  /** An app that Pulumi has not applied starts again, and needs its own files and secrets for that. */
+  /**
+   * Gives the apps that Pulumi has not applied their earlier files and secrets, so that they can
+   * start again.
+   */
   private async returnKeys(): Promise<void> {
     for (const live of this.retried ? [] : controllersOf(this.group)) {
       const { step = "stopped" } = this.changing.get(keyOf(live)) ?? {};
@@ -349,7 +380,10 @@ export class Update {
     }
   }
 
-  /** The other apps stay stopped until the update is done: undoing it would lose what they write. */
+  /**
+   * Starts the apps that this app calls, and its database servers. The rest of the group stays
+   * stopped until the update is done, because undoing it would lose what they write.
+   */
   private async startNeeded(live: Controller): Promise<void> {
     const own = this.appOf(live);
     const needed = new Set([own]);
@@ -358,7 +392,8 @@ export class Update {
     await this.stops.start(
       controllersOf([...needed]).filter((one) => !this.changing.has(keyOf(one))),
     );
-    // An app that crashes without its database would count as one that cannot run.
+    // Wait for the servers: an app that crashes without its database would count as a failed
+    // update.
     const servers = controllersOf(this.group.filter(({ name }) => own.servers.includes(name)));
     await until(this.run, `whether the database of ${own.name} has started`, async () => {
       const all = servers.map(async (one) => {
@@ -372,7 +407,10 @@ export class Update {
     }).catch(String);
   }
 
-  /** Whether the pod is another one than before, or one that an earlier run has left failing. */
+  /**
+   * Whether to wait for the app's start, and undo the update if it fails: yes for a new version, a
+   * changed pod, or a pod that an earlier run has left failing.
+   */
   private async isTried(live: Controller): Promise<boolean> {
     if (this.scope !== "pod" || this.retried) return true;
     const now = await read<Controller>(this.run.api, controllerPath(live));
@@ -383,7 +421,8 @@ export class Update {
     if (this.scope === "pod" && !this.retried) return;
     const { name } = this.appOf(live);
     const history = await readHistory(this.run, name);
-    // A rollback with data must not take an earlier checkpoint for that of an update without a backup.
+    // This update has no backup, so drop the older checkpoints: `apps rollback --data` would
+    // mistake the newest for this update's.
     const past = this.scope === "unsaved" ? { ...history, checkpoints: [] } : history;
     if (history.update) await writeHistory(this.run, name, succeeded(past));
     await dropSecrets(this.run, secret);
@@ -393,7 +432,8 @@ export class Update {
     const { run, group, stops } = this;
     const name = nameIn(key);
     const members = [...this.changing.values()];
-    // A step that the provider refuses never reports back.
+    // Wait for the steps under way, but not for ever: a step that the provider refuses runs no
+    // hook.
     await until(run, "whether Pulumi has applied the other apps", () =>
       Promise.resolve(
         members.some(({ step }) => step === "applying")
@@ -429,7 +469,8 @@ export class Update {
     const names = (await Promise.all(this.earlier.values())).map((version) => version.name);
     const all = await returningTo(run, checkpoint, group, names);
     const hasRun = this.hasMigrated || this.retried !== undefined || stages.includes("started");
-    // The earlier version has served throughout, and what it has acknowledged must stay.
+    // If the earlier version has served throughout, keep the data: it has acknowledged writes
+    // since.
     const hasServed = hasBackups && staysUp(group);
     const copies = hasRun && !hasServed ? copiesOf(checkpoint, group) : new Map<never, never>();
     for (const { live } of members) await removeIdleMigration(run, live);
@@ -449,13 +490,13 @@ export class Update {
         ? [`It has served meanwhile, so its data stays. To put that back too: ${byHand}`]
         : []),
       ...(await awaitStarted(run, group).then(() => [], trouble)),
-      // A scheduled backup may have saved what the new version has left.
+      // Back the restored data up: a scheduled backup may have saved what the new version has left.
       ...(await runJobs(run, [...copies.keys()], (one) => regularJob(one)).then(() => [], trouble)),
       "→ the stack file still has the new version: correct it, or change it back",
     ].join("\n");
   }
 
-  /** Why a failed update stays as it is; undefined if it is undone. */
+  /** Why a failed update cannot be undone; undefined if it can. */
   private whyLeft({ isCertain }: Failure, ready: readonly { name: string }[]): string | undefined {
     if (!this.run.undoes) return "ops.undoFailedUpdates is false";
     if (this.scope === "unsaved") return "it got no backup";
@@ -471,7 +512,10 @@ const succeeded = ({ update, checkpoints }: History): History => ({
   checkpoints: update ? [{ ...update, state: undefined }, ...checkpoints] : checkpoints,
 });
 
-/** A `before` that has not been able to start must not do so later. One that has failed keeps its log. */
+/**
+ * Deletes a `before` Job whose pod has not started, so that it cannot migrate the restored data
+ * later. A Job that has failed stays, for its log.
+ */
 async function removeIdleMigration({ api }: Cluster, { metadata }: Controller): Promise<void> {
   const path = pathOf("jobs", metadata.namespace, `${metadata.name}-before`);
   const job = await read<{ status?: { active?: number } }>(api, path);

@@ -9,9 +9,10 @@ import { skipVariable } from "./lastBackup";
 const name = "backup-before-destroy";
 
 /**
- * The resource that `pulumi destroy` deletes first. A hook would make `--run-program` a must.
+ * Creates the resource that `pulumi destroy` deletes first, and whose `delete` backs all apps up. A
+ * hook would run only with `--run-program`.
  *
- * @param stack unset if it has no backups.
+ * @param stack unset if the stack has no backups.
  * @param others all resources of the program. The list may still grow.
  */
 export function backUpBeforeDestroy(
@@ -20,9 +21,10 @@ export function backUpBeforeDestroy(
   others: readonly pulumi.Resource[],
   parent: pulumi.Resource,
 ): void {
-  // To leave the program, it would have to run its `delete`.
+  // Once the state has this Command, it stays in the program: removing it would run its `delete`,
+  // which stops and backs up all apps, in an ordinary `pulumi up`.
   if (!hasData && !outside()?.recorded("command:local:Command", name)) return;
-  // A plan may be made in any folder, so it shows the loader's path inside Bramble.
+  // `bramble plan` must print the same in every folder, so it shows the path inside the package.
   const inside = "cli/load.cjs";
   const fromProject = relative(process.cwd(), join(__dirname, "../../..", inside));
   const loader = shellQuote(outside() ? fromProject : inside);
@@ -30,8 +32,8 @@ export function backUpBeforeDestroy(
   const warn = hasData
     ? "echo 'warning: this stack has no backups, so none is made now' >&2"
     : "true";
-  // To depend on the stack is to depend on all that is registered before. If it named those resources,
-  // none of them could be removed with `--target`.
+  // Depend on the stack's root, which stands for every resource that is registered before. If the
+  // Command named those resources, none of them could be removed with `--target`.
   const everything = async () => {
     const [project, own] = [pulumi.getProject(), pulumi.getStack()];
     const root = await valueOf(pulumi.createUrn(`${project}-${own}`, "pulumi:pulumi:Stack"));

@@ -1,4 +1,5 @@
-// What `pulumi destroy` runs first, without the program. States name this file: it cannot move.
+// The script that `pulumi destroy` runs first, without the program: it stops the apps and backs
+// them up. Users' states have this file's path, so it cannot move.
 import { text } from "node:stream/consumers";
 import { foreignApi, ownApi } from "../../cluster/api";
 import { realClock } from "../../cluster/waiting";
@@ -6,7 +7,7 @@ import { readDeployed } from "./deployed";
 import { lastBackup, notBackedUp } from "./lastBackup";
 import { Stops } from "./Stops";
 
-/** Its standard input, as JSON. */
+/** The script's standard input, as JSON. */
 export interface Destroyed {
   readonly kubeconfig: string;
   readonly source: "k3s" | "existing";
@@ -15,7 +16,9 @@ export interface Destroyed {
   readonly namespaces: readonly string[];
 }
 
-/** Time for Pulumi to get to the apps. If it fails before, they run again. */
+/**
+ * How long the apps stay stopped. If the destroy fails before it deletes them, they start again.
+ */
 const stoppedSeconds = 300;
 
 async function main(): Promise<void> {

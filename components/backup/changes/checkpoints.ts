@@ -13,16 +13,22 @@ import { runJobs } from "./runJobs";
 import type { Stops } from "./Stops";
 import { historyName, type Keys, putKeys, savedKey, secretPath, type Version } from "./version";
 
-/** Apps and their data as they were right before an update. Clusters store it: only add to it. */
+/**
+ * The versions of a group of apps, and the backups of their data, from right before an update.
+ * Users' clusters store this type as JSON: add fields, but never rename or remove one.
+ */
 export interface Checkpoint {
   readonly time: string;
-  /** The generation of each backup, by tag. None if the apps have no data, or got no backup. */
+  /**
+   * The sequence number of each backup, by tag. Empty if the apps have no data, or got no backup.
+   */
   readonly backups: Readonly<Record<string, number | undefined>>;
   readonly apps: readonly (Version & { readonly tags: readonly string[] })[];
   /**
    * Unset once the new version has been ready.
    *
-   * - `prepared`: only the version is recorded, since its files or secrets are about to change.
+   * - `prepared`: only the earlier version is recorded, as its files or secrets are about to
+   *   change.
    * - `tried`: the backups are made, and the new version or its `before` may have run.
    */
   readonly state?: "prepared" | "tried" | undefined;
@@ -30,9 +36,9 @@ export interface Checkpoint {
 
 /** What the cluster remembers of an app's updates. */
 export interface History {
-  /** The update that has begun, and has neither succeeded nor been undone. */
+  /** The open update: it has begun, and has neither succeeded nor been undone. */
   readonly update?: Checkpoint | undefined;
-  /** The newest first. */
+  /** Those of earlier updates, the newest first. */
   readonly checkpoints: readonly Checkpoint[];
 }
 
@@ -57,8 +63,8 @@ export const waysBack = ({ update, checkpoints }: History): Checkpoint[] =>
   update?.state === "tried" ? [update, ...checkpoints] : [...checkpoints];
 
 /**
- * The history without an open update. Of failed tries in a row only the first is kept, which has the
- * data from before all of them.
+ * Closes the open update of a history without counting it as a success. Of several failed updates
+ * in a row, only the first keeps its checkpoint: that has the data from before all of them.
  */
 export function closed(history: History): History {
   const { checkpoints } = history;
@@ -66,9 +72,10 @@ export function closed(history: History): History {
 }
 
 /**
- * A stack without backups has no place for it, and then nothing is written.
+ * Stores an app's history in the restorer's namespace. A stack without backups lacks that
+ * namespace, and then nothing is written.
  *
- * @param lostSecrets values that the app's Secret is about to lose, by `savedKey`.
+ * @param lostSecrets the values that the app's Secret is about to lose, by `savedKey`.
  */
 export async function writeHistory(
   cluster: Cluster,
@@ -109,13 +116,14 @@ export async function deleteHistory(api: Api, restorer: string, app: string): Pr
   await api(secretPath(restorer, historyName(app)), "DELETE");
 }
 
-/** The data of some apps that can be backed up. */
+/** The volumes and databases of these apps that exist, and so can be backed up. */
 export const savedData = (apps: readonly App[]): Data[] =>
   dataOf(apps).filter(({ exists }) => exists);
 
 /**
- * Whether these apps stay up for their backup. Several replicas are meant to avoid downtime, and the
- * dump of one database is of one moment anyway.
+ * Whether a group keeps running during its backup. It does if its only data is one database, whose
+ * dump is consistent anyway, and an app has several replicas or a canary, which are meant to avoid
+ * downtime.
  */
 export function staysUp(group: readonly App[]): boolean {
   const [first, ...more] = savedData(group);
@@ -129,9 +137,10 @@ export function staysUp(group: readonly App[]): boolean {
 }
 
 /**
- * Backs apps up while they run, which takes most of the time.
+ * Saves a draft of the apps' data while they run, which takes most of a backup's time.
  *
- * @returns the second half: it stops them, saves what they have written since, and leaves them stopped.
+ * @returns the function that finishes the backup: it stops the apps, saves what they have written
+ *   since the draft, and leaves them stopped.
  */
 export async function beginBackup(cluster: Cluster, group: readonly App[]) {
   const save = (keepersOf: (tag: string) => readonly string[] | undefined) =>

@@ -1,5 +1,6 @@
-// Which data and apps belong together. Both the stack file and the cluster have a say: what runs may
-// use data that the file no longer names, and the next version may use data that it does not use yet.
+// Finds out which apps use which data, from both the stack file and the cluster. A running version
+// may use data that the file no longer names, and the next version may use data that no pod uses
+// yet.
 import type { apps, batch, core } from "@pulumi/kubernetes/types/output";
 import { type Api, list } from "../../cluster/api";
 import { hostsOf } from "../../cluster/nodes";
@@ -20,9 +21,9 @@ import {
 import { sharedName } from "../settings";
 import type { Sparse } from "../../shared/sparse";
 
-/** A cluster with apps. */
+/** A cluster in which apps are backed up, stopped and restored. */
 export interface Cluster extends Watch {
-  /** The namespace of the restorer, which has the ledger. A stack without backups lacks it. */
+  /** The namespace of the restorer and its ledger. It does not exist in a stack without backups. */
   readonly restorer: string;
 }
 
@@ -39,36 +40,36 @@ export interface Controller extends Stored {
 export interface DeclaredApp {
   readonly name: string;
   readonly namespace: string;
-  /** Its volumes and databases that are backed up, also those of its `servers`. */
+  /** The tags of its backed-up volumes and databases, including those of its `servers`. */
   readonly tags: readonly string[];
-  /** The apps that are its database. */
+  /** The apps that run its database servers. */
   readonly servers: readonly string[];
   /** The apps that it may call. */
   readonly calls: readonly string[];
-  /** Its pods are those of the Helm release of its name. */
+  /** The app is a Helm release of this name. */
   readonly isRelease?: boolean;
   /** API path of the Argo CD Application that delivers it. */
   readonly application?: string | undefined;
 }
 
 export interface DeclaredStack {
-  /** Where its apps and their data are. */
+  /** The namespaces of the stack's apps and of their data. */
   readonly namespaces: readonly string[];
   readonly declared?: readonly DeclaredApp[];
 }
 
-/** A volume or a database, by its backup job. */
+/** A volume or a database in the cluster, with the CronJob that backs it up. */
 export interface Data {
   readonly tag: string;
   readonly cronJob: CronJob;
-  /** The hosts that have it, or the one to which a volume on the network is attached. */
+  /** The hosts whose disks have it. For a network volume, the host to which it is attached. */
   readonly hosts: readonly string[];
-  /** Nothing can be saved of data that is not created yet, or that waits for its backup. */
+  /** False if it is not created yet, or waits to be restored. It cannot be backed up then. */
   readonly exists: boolean;
 }
 
 export interface App extends DeclaredApp {
-  /** None if it is disabled or not created yet. Its canary is a second one. */
+  /** Empty if the app is disabled or not created yet. A canary is a second controller. */
   readonly controllers: readonly Controller[];
   readonly data: readonly Data[];
 }
@@ -79,7 +80,7 @@ export const keyOf = ({
   readonly metadata?: Partial<Stored["metadata"]> | undefined;
 }): string => `${metadata?.namespace ?? ""}/${metadata?.name ?? ""}`;
 
-/** The app of a key, which may be that of its canary. */
+/** The app's name in a key, `<namespace>/<name>`. The key may be that of its canary. */
 export const nameIn = (key: string): string => key.split("/")[1]?.replace(/-canary$/, "") ?? "";
 
 export const podTemplate = ({ spec }: Pick<Controller, "spec">): Template =>
@@ -91,7 +92,9 @@ export function controllerPath({ kind, metadata: { namespace, name }, spec }: Co
   return `/apis/apps/v1/namespaces/${namespace}/${plural}/${name}`;
 }
 
-/** The app's own container first. Those that only bring lost data back are left out. */
+/**
+ * The containers of a pod, the app's own first. Leaves out await containers and loaders of dumps.
+ */
 export const containersIn = ({ spec }: Template) =>
   [...(spec?.containers ?? []), ...(spec?.initContainers ?? [])].filter(
     ({ name: own, env }) =>
@@ -124,10 +127,13 @@ export function storageOf(template: Template) {
 export const savedFolder = (cronJob: CronJob) =>
   storageOf({ spec: templateOf(cronJob) }).folders.find(({ name }) => name === "config");
 
-/** A volume on the network may attach to one node only, so its backup job runs beside its app. */
+/**
+ * Whether a backup job runs on the node of its app, as for a network volume that attaches to one
+ * node only.
+ */
 export const runsBesideApp = (cronJob: CronJob): boolean => "affinity" in templateOf(cronJob);
 
-/** An app that only reads a volume neither damages it nor has to stop for it. */
+/** Whether a controller writes this data. An app that only reads a volume need not stop for it. */
 function isUsedBy(app: Controller, { tag, cronJob }: Pick<Data, "tag" | "cronJob">): boolean {
   const [{ databases, folders }, saved] = [storageOf(podTemplate(app)), savedFolder(cronJob)];
   if (saved === undefined) return databases.includes(tag);
@@ -158,7 +164,7 @@ function isOf({ name, namespace, isRelease }: DeclaredApp, { metadata, spec }: C
   return [name, `${name}-canary`].includes(metadata.name);
 }
 
-/** Reads the data that has backups, and the apps that the stack file or the cluster has. */
+/** Reads the backed-up data in the cluster, and all apps that the stack file or the cluster has. */
 export async function readDeployed(
   api: Api,
   { namespaces, declared = [] }: DeclaredStack,
@@ -185,7 +191,7 @@ export async function readDeployed(
     ...databases.flatMap(({ metadata, status }) =>
       status && !status.message?.includes(withheld) ? databaseTag(metadata.name) : [],
     ),
-    // A database of MariaDB has a Deployment that is named like its tag.
+    // Each MariaDB database has a Deployment that is named like its tag.
     ...deployments.flatMap(({ metadata }) =>
       metadata.namespace === "mariadb" ? metadata.name : [],
     ),
@@ -195,7 +201,8 @@ export async function readDeployed(
     const { namespace, labels } = cronJob.metadata;
     if (tag === undefined || partOf(cronJob) !== sharedName || !labels?.["bramble.dev/format"])
       return [];
-    // All volumes in the namespace of a database are those of its server.
+    // A database's backup job mounts no claim. All volumes in its namespace are those of its
+    // server.
     const own = volumes.filter(
       ({ spec: { claimRef } = {}, status }) =>
         status?.phase === "Bound" &&
@@ -230,7 +237,10 @@ export const dataOf = (apps: readonly App[]): Data[] => [
 export const controllersOf = (apps: readonly App[]): Controller[] =>
   apps.flatMap(({ controllers }) => controllers);
 
-/** These apps, and all that share data with them. Only together do they have one moment. */
+/**
+ * These apps and all that share data with them, directly or not. Their data is consistent only if
+ * they are stopped and backed up together.
+ */
 export function groupOf(some: readonly App[], all: readonly App[]): App[] {
   const shared = dataOf(some);
   const group = all.filter(
@@ -239,7 +249,7 @@ export function groupOf(some: readonly App[], all: readonly App[]): App[] {
   return group.length > some.length ? groupOf(group, all) : group;
 }
 
-/** The group of each of these apps, once. */
+/** The groups that these apps belong to, each group once. */
 export function groupsOf(some: readonly App[], all: readonly App[]): App[][] {
   return some.reduce<App[][]>(
     (groups, app) => (groups.flat().includes(app) ? groups : [...groups, groupOf([app], all)]),

@@ -4,26 +4,26 @@ import type { App, Cluster, Controller, Data } from "./deployed";
 import { runJobs } from "./runJobs";
 import type { Stops } from "./Stops";
 
-/** Set to `true`, it lets a change go ahead without its backup. */
+/** The environment variable that lets a change go ahead without its backup, if it is `true`. */
 export const skipVariable = "BRAMBLE_SKIP_BACKUP";
 
 export const notBackedUp = (what: string, error: unknown): string =>
   `${what}, because the backup before it has failed: ${(error as Error).message}\n→ fix that, or go on without a backup: ${skipVariable}=true`;
 
-/** The apps of Argo CD and adopted ones outlast the stack, so they keep running. */
+/** Whether Pulumi deletes this controller. Adopted apps and those of Argo CD outlast the stack. */
 const isPulumis = ({ metadata: { labels, annotations } }: Controller) =>
   labels?.["app.kubernetes.io/managed-by"] === "pulumi" &&
   !annotations?.["argocd.argoproj.io/tracking-id"];
 
 interface Kind {
   readonly name?: string;
-  /** Its apps are stopped, so it finds no pod to run beside, and no server to dump. */
+  /** The apps are stopped: the Job has no pod to run beside, and no database server to dump. */
   readonly isStopped?: boolean;
-  /** It gets as many tries as at night. */
+  /** Keep the CronJob's retries. Default: one try. */
   readonly isRetried?: boolean;
 }
 
-/** The Job that the CronJob would start, and that goes with it. */
+/** A Job like those that the backup's CronJob starts. The CronJob owns it, and cleans it up. */
 export function regularJob({ cronJob }: Data, { name: own, isStopped, isRetried }: Kind = {}) {
   const { name, namespace, uid, labels } = cronJob.metadata;
   const pod = templateOf(cronJob);
@@ -49,7 +49,7 @@ export function regularJob({ cronJob }: Data, { name: own, isStopped, isRetried 
   };
 }
 
-/** Stops apps that are about to go, and makes the backups from which they would come back. */
+/** Stops apps that are about to be deleted, and makes the backups that would restore them. */
 export async function lastBackup(
   cluster: Cluster,
   stops: Stops,
@@ -63,7 +63,8 @@ export async function lastBackup(
   const isStopped = (one: Data) => stopped.some((app) => app.data.includes(one));
   await stops.during(stopped, async () => {
     const jobOf = (one: Data) => regularJob(one, { isStopped: isStopped(one) });
-    // An update keeps the files that its backup lacks. Here they may go with their volume.
+    // An incomplete backup will do for an update, which keeps the volume. Here the files that it
+    // lacks may be deleted.
     for (const [tag, { isIncomplete, notes }] of await runJobs(cluster, saved, jobOf))
       if (isIncomplete) throw new Error(`${tag}: ${notes.join("; ")}`);
   });

@@ -23,8 +23,8 @@ const imagesIn = ({ spec }: Template) => [
 ];
 
 /**
- * Pulls an app's new images while its old version serves. Afterwards a download would be downtime,
- * and a typo an outage.
+ * Pulls an app's new images while its old version still serves. Once the app is stopped, the pull
+ * would add to its downtime, and a typo in an image would be an outage.
  *
  * @throws RunError if an image cannot be pulled.
  */
@@ -37,16 +37,17 @@ export async function pullImages(cluster: Cluster, app: App, live: Controller, w
   const host =
     nodeSelector?.["kubernetes.io/hostname"] ?? pods[0]?.spec.nodeName ?? volumes[0]?.hosts[0];
   const serves = live.spec.jobTemplate !== undefined || pods.some((pod) => pod.spec.nodeName);
-  // Without a pod on a host that is up, there is nothing to protect.
+  // An app that has no pod on a live host is down already, so an early pull gains nothing.
   if (serves && !(await deadHost(cluster.api, [host])))
     await pull(cluster, live.metadata, images, wanted, host);
 }
 
 /**
- * Pulls the image with which a backup job makes its dump, before the job gets it. That is the image of
- * the server, whose own update comes later: a typo in it would end the backups of a server that runs on.
+ * Pulls a backup job's new client image before the job gets it. The job uses the image of the
+ * database server, and is updated before that server. A typo in the image would otherwise break the
+ * backups of a server that keeps running.
  *
- * @throws RunError if it cannot be pulled.
+ * @throws RunError if the image cannot be pulled.
  */
 export async function pullClient(cluster: Cluster, old: Controller, wanted: Controller) {
   const [before, image] = [old, wanted].map(clientImage);

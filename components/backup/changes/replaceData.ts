@@ -1,4 +1,4 @@
-// Puts backups, and with them earlier versions, in the place of what apps have.
+// Replaces the data of apps with backups, and reverts the apps to the versions of a checkpoint.
 import { read } from "../../cluster/api";
 import { unfinishedRestore } from "../observe";
 import { failed, type Outcome } from "../restorer/jobs.ts";
@@ -21,22 +21,24 @@ import { runJob } from "./runJobs";
 import type { Stops } from "./Stops";
 import { checkReturn, differs, readVersion, returnTo, type Version } from "./version";
 
-/** The backup that each volume or database gets; see `Target`. */
+/** The backup that each volume or database gets, as `copy` in `Target`. Undefined empties it. */
 export type Copies = ReadonlyMap<Data, string | undefined>;
 
 export interface Replaced {
   /** By tag. */
   readonly outcomes: ReadonlyMap<string, Outcome>;
-  /** Why it has failed. All data is then as it was, unless the apps have to stay stopped. */
+  /**
+   * Why the restore has failed. All data is then as it was before, unless `staysStopped` is set.
+   */
   readonly problem: string | undefined;
   readonly staysStopped: boolean;
 }
 
 /**
  * Replaces all of the data of stopped apps, or none of it. If this process ends meanwhile, the
- * restorer finishes it.
+ * restorer finishes the restore.
  *
- * @param begin runs once the restore is recorded.
+ * @param begin runs once the restore is recorded in the ledger.
  */
 export async function replaceData(
   cluster: Cluster,
@@ -53,7 +55,7 @@ export async function replaceData(
   const own = restoring(targets);
   let now: Restoring = (stops.restoring = {
     ...own,
-    // These are of another run, which has not finished.
+    // Also take over the other steps of a restore that an earlier run has left unfinished.
     steps: [...own.steps, ...left.filter(({ tag }) => !targets.some((one) => one.tag === tag))],
     isMixed: left.length > 0 && (isMixed === true || replaced.length > 0 || stuck !== undefined),
   });
@@ -97,9 +99,10 @@ export interface Returning {
 }
 
 /**
- * The controllers of a group that go back to a checkpoint: those with another version, and these.
+ * Finds the controllers of a group that have to go back to a checkpoint. It changes nothing.
  *
- * @throws Error with one line if one could not start.
+ * @param names the apps that go back even if their pod is the same as in the checkpoint.
+ * @throws Error with one line if an earlier version could not start.
  */
 export async function returningTo(
   cluster: Cluster,
@@ -119,7 +122,7 @@ export async function returningTo(
   return returning;
 }
 
-/** The data of a group that a checkpoint has, with its backups. */
+/** The backups that a checkpoint has for the data of a group. `@<n>` names a sequence number. */
 export const copiesOf = ({ backups }: Checkpoint, group: readonly App[]): Copies =>
   new Map(
     dataOf(group).flatMap((one) =>
@@ -128,9 +131,10 @@ export const copiesOf = ({ backups }: Checkpoint, group: readonly App[]): Copies
   );
 
 /**
- * Returns apps to earlier versions with their data, and starts them.
+ * Reverts apps to earlier versions, restores their data, and starts them.
  *
- * @throws Error if the data cannot be restored. They then keep their present versions.
+ * @throws Error if the data cannot be restored. The apps then keep their present versions, unless
+ *   they stay stopped for the restorer to finish.
  */
 export async function goBack(
   cluster: Cluster,
@@ -148,7 +152,7 @@ export async function goBack(
   const outcomes = await stops.during(
     copies.size > 0 ? group : [],
     async () => {
-      // The versions come first, since the restorer can finish only the data.
+      // Revert the versions first: if this process ends, the restorer can finish only the data.
       const ended = await replaceData(cluster, stops, group, copies, () => give(returning));
       if (ended.problem === undefined) return ended.outcomes;
       if (!ended.staysStopped) await give(present);

@@ -16,10 +16,14 @@ import { mostJobs } from "../restorer/reconcile.ts";
 import { copySeconds } from "../settings";
 import type { Data } from "./deployed";
 
-/** `isLost`: the Job was cut off, so nobody knows how far it has come. */
+/** How a Job has ended. `isLost`: it was cut off, so nobody knows how much it has changed. */
 export type Ended = Outcome & { readonly isLost?: boolean };
 
-/** All Jobs on an app's data have one name, `restore-<data>`, which says little to a user. */
+/**
+ * What to call a Job in messages, by its action. The Job's own name, `restore-<data>`, misleads
+ * when it makes a backup. All actions share that name so that Kubernetes lets only one of them work
+ * on a volume or database at a time, and the restorer looks for it.
+ */
 const purposes: Readonly<Record<string, string>> = {
   checkpoint: "the backup",
   safety: "the safety copy",
@@ -28,9 +32,9 @@ const purposes: Readonly<Record<string, string>> = {
 };
 
 /**
- * Runs a Job, and removes it unless it is a regular backup.
+ * Runs a Job to its end, and deletes it unless it is a regular backup.
  *
- * @param hosts those that have its data.
+ * @param hosts the hosts that have the Job's data. It fails at once if all are down.
  */
 export async function runJob(
   watch: Watch,
@@ -47,7 +51,8 @@ export async function runJob(
       const dead = await deadHost(api, hosts);
       if (dead) return [{ line: dead, patience: -1 }];
       if ((await api(pathOf("jobs", namespace), "POST", job)) !== undefined) return [];
-      // The other Job is left from an interrupted run, or is a fill. Only a backup waits for a fill.
+      // A Job of this name exists: an interrupted run has left it, or the restorer is filling the
+      // data. A backup waits for a fill. In all other cases, the existing Job is deleted.
       const other = await read<Job>(api, path);
       const isFill = other?.metadata.labels?.[actionLabel] === "fill";
       if (other && !(isFill && action === "checkpoint")) await remove("Foreground");
@@ -56,7 +61,7 @@ export async function runJob(
   } catch (error) {
     return failed((error as Error).message);
   }
-  // A download of images shows no progress.
+  // A pod stays pending while its images are pulled, which may take long.
   const startSeconds = action === "pull" ? 3600 : patience.slow;
   const purpose = purposes[action ?? "checkpoint"];
   const end = await awaitJob(watch, {
@@ -69,22 +74,23 @@ export async function runJob(
     startSeconds,
   });
   const hasEnded = end.state === "complete" || end.state === "failed";
-  // The restorer reads the result of a regular backup from its pod. A Job that stays expires.
+  // A regular backup stays, because the restorer reads its result from its pod. If the deletion
+  // fails, the Job's TTL removes it.
   if (action !== undefined || !hasEnded) await remove().catch(() => undefined);
   const pod = end.pod as Pod | undefined;
-  // A pod that its node has refused has no containers.
+  // A pod that its node has rejected has no container statuses.
   if (!hasEnded || !pod || statusesOf(pod).length === 0)
     return { ...failed(`job ${name} ${end.problem}`), isLost: end.state === "unknown" };
-  // It does not matter whether a pulled image has the command.
+  // A container that has ended was pulled, even if it failed because its image lacks `true`.
   const isPulled = action === "pull" && statusesOf(pod).every(({ state }) => state.terminated);
   return isPulled ? { result: "unchanged", time: "", notes: [] } : outcomeOf(pod);
 }
 
 /**
- * Works on as many items at once as the quotas leave room for jobs.
+ * Works on several items at once: as many as the namespaces' quotas leave room for Jobs.
  *
- * @param work tells whether it has succeeded, and must not throw.
- * @param isFirstAlone until it has succeeded once, it works on one item at a time.
+ * @param work returns whether it has succeeded, and must not throw.
+ * @param isFirstAlone work on one item at a time until one has succeeded.
  */
 export async function sideBySide<T>(
   items: readonly T[],
@@ -100,8 +106,8 @@ export async function sideBySide<T>(
 }
 
 /**
- * Whether a job may have to make a repository in a bucket. Two such jobs at once would break it, since
- * a bucket has no folder to rename; see `create` in container/repository.sh.
+ * Whether a job may have to create a repository in a bucket. Two such jobs at once would corrupt
+ * it, because a bucket has no atomic rename; see `create` in container/repository.sh.
  */
 export function mayCreateBucket(pod: PodSpec): boolean {
   const restic = stepsOf(pod).find(({ name }) => name === "restic");
@@ -110,10 +116,10 @@ export function mayCreateBucket(pod: PodSpec): boolean {
 }
 
 /**
- * Runs backup jobs side by side, and tells which files they could not read.
+ * Runs backup jobs in parallel, and reports the files that they could not read.
  *
  * @returns their outcomes, by tag.
- * @throws Error with the first failure, once no job runs any more.
+ * @throws Error with the first failure, once all running jobs have ended.
  */
 export async function runJobs(
   watch: Watch,
@@ -126,7 +132,7 @@ export async function runJobs(
     if (failures.length > 0) return false;
     const outcome = await runJob(watch, jobOf(data), data.hosts);
     const line = `${data.tag}: ${outcome.notes.join("; ")}`;
-    // With a time, one of the two keepers has it.
+    // A failed job that reports a time has reached one of the two keepers, which is enough here.
     if (outcome.result === "failed" && outcome.time === "") failures.push(line);
     else outcomes.set(data.tag, outcome);
     if (outcome.isIncomplete) watch.tell(line);

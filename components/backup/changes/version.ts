@@ -1,4 +1,4 @@
-// A version of an app: its pod with its files, secrets and `before`.
+// Reads, compares and reverts the version of an app: its pod, files, secrets and `before`.
 import { isDeepStrictEqual } from "node:util";
 import { type Api, change, create, read } from "../../cluster/api";
 import { returnedNote } from "../../cluster/resume/objects";
@@ -16,14 +16,16 @@ import { annotated } from "./Stops";
 
 type Texts = Readonly<Record<string, string | undefined>>;
 
-/** A ConfigMap or a Secret. */
 export interface Keys extends Stored {
   readonly data?: Texts;
 }
 
-/** Clusters store it: only add to it. Earlier releases stored neither `secrets` nor `before`. */
+/**
+ * Users' clusters store this type as JSON: add fields, but never rename or remove one. Earlier
+ * releases stored neither `secrets` nor `before`.
+ */
 export interface Version {
-  /** Of its Deployment or CronJob. Its ConfigMap and its Secret have the same. */
+  /** The name of the app's Deployment or CronJob, and also of its ConfigMap and its Secret. */
   readonly name: string;
   readonly namespace: string;
   readonly template: Template;
@@ -31,11 +33,14 @@ export interface Version {
   readonly files?: Texts | undefined;
   /** For each key of its Secret, the secret of the stack file that it comes from, or else "". */
   readonly secrets?: Texts | undefined;
-  /** Empty if it has none. */
+  /** The app's `before` command. Empty if it has none. */
   readonly before?: readonly string[] | undefined;
 }
 
-/** What decides how an app treats its data. It is the same before and after the API adds defaults. */
+/**
+ * Images, commands and variables, which decide how an app treats its data. The result is the same
+ * before and after the API server adds its defaults.
+ */
 const programOf = (template: Template) =>
   containersIn(template).map(({ image, command = [], args = [], env = [] }) => [
     image,
@@ -59,15 +64,16 @@ const parts = {
 /**
  * Whether two pod templates are of different versions.
  *
- * @param compared default: all that can change what the app does to its data. `pod` includes limits
- * and probes, and needs two templates from the API, which adds defaults.
+ * @param compared default: every part that can change what the app does to its data. `pod` includes
+ *   limits and probes. For that part, both templates must come from the API server, which adds
+ *   defaults.
  */
 export function differs(
   one: Template,
   other: Template,
   compared: readonly (keyof typeof parts)[] = ["program", "files", "secrets"],
 ): boolean {
-  // The order of keys says nothing: kubectl sorts them, and the API does not.
+  // Ignore the order of keys: kubectl sorts them, and the API server does not.
   return compared.some((part) => !isDeepStrictEqual(parts[part](one), parts[part](other)));
 }
 
@@ -83,7 +89,10 @@ export function sourcesOf(secret: Pick<Keys, "data" | "metadata"> | undefined): 
   return Object.fromEntries(Object.keys(secret?.data ?? {}).map((key) => [key, named[key] ?? ""]));
 }
 
-/** @param before as Pulumi has recorded it. That is outdated if the app was returned since. */
+/**
+ * @param before the app's `before` in Pulumi's state. After a revert the state is outdated, and the
+ *   controller's annotation has the right one.
+ */
 export async function readVersion(
   api: Api,
   live: Controller,
@@ -101,15 +110,15 @@ export async function readVersion(
   };
 }
 
-/** The name of the ConfigMap and of the Secret, beside the restorer, that keep an app's earlier versions. */
+/** The name of the ConfigMap and the Secret, in the restorer's namespace, with an app's history. */
 export const historyName = (app: string): string => `before-update-${app}`;
 
-/** The key in that Secret of a value that the app's own Secret has lost. */
+/** The key under which the history's Secret keeps a value that the app's own Secret has lost. */
 export const savedKey = (key: string, source = ""): string => (source ? `${key}.${source}` : key);
 
 /**
- * The keys that an app's Secret needs for a version, and lacks. A value that the cluster still has
- * under any key is taken from there, so that a rotated one stays rotated.
+ * The keys that a version needs and that the app's Secret lacks, with their values. A value that
+ * any Secret in the namespace still has wins over the history, so that a revert undoes no rotation.
  *
  * @throws Error with one line if a value is gone.
  */
@@ -141,7 +150,7 @@ async function lostKeys({ api, restorer }: Cluster, version: Version): Promise<T
   return Object.fromEntries(entries);
 }
 
-/** @throws Error with one line if a version could not start. It changes nothing. */
+/** @throws Error with one line if a version's secrets or files are gone. It changes nothing. */
 export async function checkReturn(cluster: Cluster, version: Version, live: Controller) {
   await lostKeys(cluster, version);
   if (version.files === undefined && differs(version.template, podTemplate(live), ["files"])) {
@@ -155,7 +164,10 @@ export async function checkReturn(cluster: Cluster, version: Version, live: Cont
   }
 }
 
-/** Changes a ConfigMap or a Secret. One that is missing is created, and says that Bramble has. */
+/**
+ * Changes a ConfigMap or a Secret, or creates it. A new one gets {@link revertedAnnotation}, which
+ * lets Pulumi take it over later.
+ */
 export async function putKeys(cluster: Cluster, path: string, edit: (live: Keys) => Keys) {
   if (await change(cluster, path, edit)) return true;
   const [, namespace = "", plural, name = ""] = /namespaces\/(.+)\/(.+)\/(.+)/.exec(path) ?? [];
@@ -165,7 +177,7 @@ export async function putKeys(cluster: Cluster, path: string, edit: (live: Keys)
   return create(cluster.api, path.slice(0, -name.length - 1), object);
 }
 
-/** Gives an app's Secret the keys of a version. Others stay. */
+/** Gives an app's Secret the keys that a version needs, and keeps its other keys. */
 async function returnSecrets(cluster: Cluster, version: Version): Promise<void> {
   const lost = await lostKeys(cluster, version);
   if (Object.keys(lost).length === 0) return;
@@ -175,7 +187,10 @@ async function returnSecrets(cluster: Cluster, version: Version): Promise<void> 
   });
 }
 
-/** Changes an app's Secret if it has keys that the wanted one lacks. Pulumi deletes one that is not wanted. */
+/**
+ * Edits an app's live Secret if it has keys that the wanted one lacks. Does nothing if no Secret is
+ * wanted: Pulumi then deletes the live one.
+ */
 async function withUnusedKeys(
   cluster: Cluster,
   wanted: Keys | undefined,
@@ -190,8 +205,8 @@ async function withUnusedKeys(
 }
 
 /**
- * Keeps the version that runs able to start beside a new Secret, until {@link dropSecrets}. Server-side
- * apply does not remove a key that a second manager owns.
+ * Keeps the keys that the running version needs in its Secret, until {@link dropSecrets}. It makes
+ * Bramble a second manager of those keys, so that Pulumi's server-side apply does not remove them.
  *
  * @see https://kubernetes.io/docs/reference/using-api/server-side-apply/#field-management
  */
@@ -220,7 +235,7 @@ export const dropSecrets = (cluster: Cluster, wanted: Keys | undefined) =>
     ),
   }));
 
-/** The values of a version that its Secret has and is about to lose, by {@link savedKey}. */
+/** The values that a version needs and its Secret is about to lose, by {@link savedKey}. */
 export async function leavingSecrets(api: Api, version: Version, next: Keys | undefined) {
   const live = await read<Keys>(api, secretPath(version.namespace, version.name));
   const [present, staying] = [sourcesOf(live), sourcesOf(next)];
@@ -234,8 +249,8 @@ export async function leavingSecrets(api: Api, version: Version, next: Keys | un
 }
 
 /**
- * Gives an app a version behind Pulumi's back. The annotation makes the next `pulumi up` apply the
- * stack file again, `before` included.
+ * Gives an app an earlier version without Pulumi. {@link revertedAnnotation} makes the next
+ * `pulumi up` apply the stack file again, and run `before` again.
  */
 export async function returnTo(cluster: Cluster, version: Version, app: Controller): Promise<void> {
   const { name, namespace, template, files, before } = version;

@@ -6,23 +6,24 @@ interface Creation {
   readonly type: string;
   readonly inputs: Inputs;
   readonly retainOnDelete: boolean;
-  /** The state has an object of its name. */
+  /** The state has an object of this kind and name. */
   readonly isRecorded: boolean;
-  /** An interrupted run has made it and not recorded it. */
+  /** An interrupted run has created the object, and has not recorded it. */
   readonly isLeftover: boolean;
 }
 
 const label = (metadata: Metadata | undefined, name: string) =>
   metadata?.labels?.[`app.kubernetes.io/${name}`];
 
-/** Whether an object is one that this program has left in place when it no longer wanted it. */
+/** Whether this program created an object earlier, and retained it when it left the stack file. */
 const wasRetained = (live: Metadata, wanted: Inputs): boolean =>
   label(live, "part-of") === label(wanted.metadata, "part-of") &&
   (writtenAt(live) !== undefined || label(live, "managed-by") === "pulumi");
 
 /**
- * Refuses to create an object that exists. The provider would, but only if it creates by POST: the
- * fields then belong to another manager than that of its updates, and previews of edits fail.
+ * Refuses to create an object that exists. The provider refuses that only if it creates by POST.
+ * But after a POST, the fields belong to another field manager than that of its updates, and
+ * previews of edits fail.
  *
  * @throws Error with one line if creating this object would overwrite one that is not the stack's.
  */
@@ -33,13 +34,13 @@ export async function checkCreation(
 ): Promise<void> {
   const { type, inputs, retainOnDelete, isRecorded, isLeftover } = creation;
   const key = keyOf(creation);
-  // A patch is meant for what exists, and Helm has its own check.
+  // A patch is meant for an existing object, and Helm makes this check itself for a release.
   if (key === undefined || inputs.kind === undefined || type.endsWith("Patch")) return;
-  // A replacement deletes its object first, except in a preview.
+  // A real run deletes the old object before it creates the new one. A preview would still find it.
   if (isPreview && (isRecorded || isLeftover)) return;
   const live = await objects.find(inputs).catch((error: unknown) => {
     const line = `whether ${key} exists is unknown: ${String(error)}`;
-    // The cluster may be what this run repairs.
+    // A preview only warns, because the run may be about to repair the cluster.
     if (!isPreview) throw new Error(line);
     warn(line);
   });

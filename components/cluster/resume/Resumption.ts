@@ -19,27 +19,32 @@ import {
 const annotation = "bramble.dev/applied-again";
 const commandMark = / # again (\d+)$/;
 
-/** Components whose children the provider registers itself, past the program's transformations. */
+/** Components whose children the provider registers itself, so transformations never see them. */
 const remoteComponent = /^kubernetes:(helm\.sh\/v4|yaml\/v2|kustomize\/v2):/;
 
-/** Compares the apps in the cluster with the state, which every run does. */
+/**
+ * Compares the apps in the cluster with the state. Every run does that, not only one after a
+ * failure.
+ */
 export interface Versions {
   readonly isOfApp: (object: Inputs) => boolean;
   readonly isOutdated: (api: Api, recorded: Inputs) => Promise<boolean>;
 }
 
 interface Found {
-  /** Unset where there is no cluster, or all of it is to be taken over. */
+  /** Unset if there is no cluster, or if the run takes over every object that it finds. */
   readonly objects?: Objects | undefined;
   readonly repairs: ReadonlyMap<string, Repair>;
 }
 
 /**
- * Lets a run go on from wherever an earlier one was interrupted, also if the change was taken back.
+ * Lets a run continue from wherever an earlier one was interrupted, even if the user has since
+ * taken the change back.
  *
- * What needs a repair gets a new mark in its inputs, so that the engine updates it, and a hook does
- * the repair right before. The mark stays as the state has it from then on, so later previews are
- * quiet. The same hook refuses to create what exists.
+ * A resource that needs a repair gets a new marker in its inputs: an annotation, a release's
+ * description, or a comment in a command. The engine then updates the resource, and a hook does the
+ * repair right before. Later runs repeat the marker that the state has, so their previews show no
+ * change. The same hook refuses to create an object that exists.
  */
 export class Resumption {
   private readonly wanted = new Map<string, Inputs>();
@@ -47,7 +52,9 @@ export class Resumption {
   private finish: (found: Found) => void = () => undefined;
   private readonly found = new Promise<Found>((resolve) => (this.finish = resolve));
 
-  /** @param takesAll the run takes over what it finds, so nothing of that is a leftover. */
+  /**
+   * @param takesAll the run takes over every object that it finds, so none counts as a leftover.
+   */
   constructor(
     private readonly outside: Outside,
     private readonly past: Past,
@@ -57,15 +64,15 @@ export class Resumption {
     this.recorded = new Map(past.resources.map((one) => [keyOf(one), one]));
   }
 
-  /** Adds the marks and the hook. Must see every resource before {@link survey}. */
+  /** Adds the markers and the hook. It must see every resource before {@link survey} runs. */
   readonly transformation: pulumi.ResourceTransformation = ({ type, name, props, opts }) => {
     const inputs = props as Inputs;
     if (type === "command:remote:Command") return { props: this.marked(name, inputs), opts };
     const provider = opts.provider ?? opts.parent?.getProvider(type);
     if (!type.startsWith("kubernetes:") || !(provider instanceof ClusterProvider)) return undefined;
-    // An update of an adopted object would remove the fields that the program does not name.
+    // An adopted object gets no marker: an update would remove the fields that the program omits.
     const isAdopted = opts.ignoreChanges?.includes("metadata.labels") === true;
-    // With nothing but its name and labels, it overwrites nothing.
+    // An adopted object that has only metadata overwrites nothing, so it needs no hook either.
     if (isAdopted && Object.keys(props).every((key) => /^(apiVersion|kind|metadata)$/.test(key)))
       return undefined;
     return {
@@ -90,7 +97,10 @@ export class Resumption {
     this.finish({ objects, repairs });
   }
 
-  /** The repairs of what has left the program, and so has no resource to do them. */
+  /**
+   * The repairs of objects that have left the program, and so have no resource whose hook does
+   * them.
+   */
   async unwanted(): Promise<[key: string, Repair][]> {
     return [...(await this.found).repairs].filter(([key]) => !this.wanted.has(key));
   }
@@ -119,7 +129,8 @@ export class Resumption {
     const { type, newInputs = {}, oldInputs } = args;
     const { objects, repairs } = await this.found;
     if (objects === undefined) return;
-    // Secrets come as outputs. A preview needs only the name, and may not know the rest.
+    // Secret inputs arrive as outputs. A preview resolves only the metadata: it needs just the
+    // name, and the rest may be unknown.
     const { metadata, ...given } = newInputs as Inputs;
     const inputs = (
       this.outside.isPreview
@@ -143,7 +154,8 @@ export class Resumption {
     if (before === undefined) return inputs;
     const kept =
       type === releaseType ? before.description : before.metadata?.annotations?.[annotation];
-    // An adopted object is recorded without a `spec`. Any mark has come with an update.
+    // Whether another field manager still owns fields, as for an adopted object, which is recorded
+    // without a `spec`. An object that has a marker has been updated, and Pulumi owns it since.
     const hasFormerOwner =
       kept === undefined &&
       inputs.spec !== undefined &&
@@ -152,8 +164,8 @@ export class Resumption {
       const repair = repairs.get(key);
       const spec = hasFormerOwner ? await valueOf(inputs.spec) : undefined;
       const isEdited = spec !== undefined && !isRecordedAs(before.spec, spec);
-      // The dry run of such an edit would keep the former owner's fields, such as a second port of the
-      // same name, and fail. With an unknown input, the provider leaves the dry run out.
+      // The dry run of such an edit would keep the former owner's fields, such as a second port of
+      // the same name, and fail. An unknown input makes the provider skip the dry run.
       if (this.outside.isPreview && (isEdited || repair?.failsDryRun))
         return pulumi.runtime.unknownValue;
       return isEdited ? "to own its fields" : (repair?.mark ?? kept);
@@ -172,7 +184,10 @@ export class Resumption {
     return { ...inputs, metadata: marked };
   }
 
-  /** A script that was under way when the CLI was killed runs again. Bramble's are all idempotent. */
+  /**
+   * Changes the text of a command that was under way when the CLI was killed, so that it runs
+   * again. That is safe for Bramble's own scripts, which are all idempotent.
+   */
   private marked(name: string, inputs: Inputs): Inputs {
     const isIt = ({ type, urn }: Recorded) =>
       type === "command:remote:Command" && urn.endsWith(`::${name}`);

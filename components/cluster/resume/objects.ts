@@ -7,7 +7,7 @@ interface Served {
   readonly namespaced: boolean;
 }
 
-/** Objects of any kind in a cluster. */
+/** Finds, creates and deletes objects of any kind, with the help of API discovery. */
 export class Objects {
   private readonly served = new Map<string, Promise<readonly Served[]>>();
 
@@ -19,7 +19,7 @@ export class Objects {
     const among = async (kinds: Promise<readonly Served[]> | undefined) =>
       (await kinds)?.find((one) => one.kind === kind && !one.name.includes("/"));
     let found = await among(this.served.get(group)?.catch(() => []));
-    // A chart of this run may have defined the kind since.
+    // Ask again: a chart of this run may have defined the kind since.
     if (found === undefined) {
       const kinds = read<{ resources: Served[] }>(this.api, group).then(
         (all) => all?.resources ?? [],
@@ -39,8 +39,9 @@ export class Objects {
   }
 
   /**
-   * Lets the provider take over what it has applied under a name that the state lacks. Otherwise
-   * those fields would stay after they are removed from the program.
+   * Lets the provider take over the fields that an interrupted run has applied. The state lacks the
+   * name of that run's field manager, so the fields would otherwise stay when the program drops
+   * them.
    */
   async releaseFields(object: Inputs): Promise<void> {
     const path = `${(await this.listOf(object)) ?? ""}/${object.metadata?.name ?? ""}`;
@@ -56,14 +57,14 @@ export class Objects {
       throw new Error(`${path} has just changed: run pulumi up again`);
   }
 
-  /** Creates it by POST. The provider takes the fields over at its next update. */
+  /** Creates an object by POST. The provider takes its fields over at its next update. */
   async create(object: Inputs): Promise<void> {
     const list = await this.listOf(object);
     const made = list && (await this.api(`${list}?fieldManager=${manager}`, "POST", object));
     if (made === undefined) throw new Error(`${object.kind ?? ""} cannot be created yet`);
   }
 
-  /** @returns whether it was there. */
+  /** @returns whether the object existed. */
   async remove(object: Inputs): Promise<boolean> {
     const list = await this.listOf(object);
     if (list === undefined) return false;
@@ -75,7 +76,10 @@ export class Objects {
 
 const manager = "pulumi-kubernetes";
 
-/** Annotation of what Bramble has given an app's earlier version, behind Pulumi's back. */
+/**
+ * Annotation of an object that Bramble has written without Pulumi, to revert an app. On the app's
+ * controller, its value has the `before` of the reverted version.
+ */
 export const returnedNote = "bramble.dev/returned";
 
 const writersOf = ({ managedFields = [] }: Metadata) =>
@@ -90,10 +94,11 @@ export function writtenAt(metadata: Metadata = {}): string | undefined {
 }
 
 /**
- * Whether fields that Pulumi is to own still belong to a POST, or to an earlier owner. The provider
- * takes them over in an update, but not in its preview.
+ * Whether some fields still belong to the manager of a POST, or to an owner from before Pulumi. The
+ * provider takes such fields over in an update, but not in the preview of that update.
  *
- * @see https://github.com/pulumi/pulumi-kubernetes/blob/v4.29.0/provider/pkg/await/await.go (fixCSAFieldManagers)
+ * @see https://github.com/pulumi/pulumi-kubernetes/blob/v4.29.0/provider/pkg/await/await.go
+ *   (fixCSAFieldManagers)
  */
 export const awaitsHandOver = (metadata: Metadata = {}): boolean =>
   writersOf(metadata).some(
@@ -104,11 +109,14 @@ export const awaitsHandOver = (metadata: Metadata = {}): boolean =>
 export const isOnlyOfPulumi = (metadata: Metadata): boolean =>
   writersOf(metadata).every((one) => one.manager?.startsWith(manager));
 
-/** API groups whose objects are known. Any other operator may delete a database with its object. */
+/**
+ * The API groups that Bramble knows. With an object of another group, an operator may delete a
+ * database.
+ */
 const knownGroups =
   /^([^.]+$|(?!snapshot\.)[\w.]+\.k8s\.io\/|(traefik|metallb|cert-manager|argoproj)\.io\/|monitoring\.coreos\.com\/)/;
 
-/** Whether data may be lost with an object. */
+/** Whether deleting an object may delete data. */
 export function holdsData({ apiVersion = "", kind = "", metadata, spec }: Inputs): boolean {
   return (
     /^(Namespace|PersistentVolume(Claim)?|Secret|CustomResourceDefinition|Application)$/.test(

@@ -33,7 +33,10 @@ function revisions(api: Api, release: Inputs, ...more: string[]): Promise<Secret
   return list(api, `${secretsOf(release)}?labelSelector=${encodeURIComponent(selector)}`);
 }
 
-/** Cheap to ask, since a revision of a large chart has a megabyte. */
+/**
+ * Whether Helm has left an operation unfinished. It selects by label, and so avoids downloading all
+ * revisions, which have a megabyte each for a large chart.
+ */
 export async function isPending(api: Api, release: Inputs): Promise<boolean> {
   return (await revisions(api, release, "status notin (deployed,superseded,failed)")).length > 0;
 }
@@ -59,7 +62,7 @@ export function isMadeFrom({ release }: Revision, { version = "", values = {} }:
   );
 }
 
-/** Whether Helm has these values. One that the state has encrypted counts as the same. */
+/** Whether Helm has stored these values. A value that is encrypted in the state counts as equal. */
 function agree(given: unknown, stored: unknown): boolean {
   if (isObject(given) && "ciphertext" in given) return true;
   if (!isObject(given) || !isObject(stored)) return (given ?? null) === (stored ?? null);
@@ -67,17 +70,18 @@ function agree(given: unknown, stored: unknown): boolean {
 }
 
 /**
- * Lets Helm upgrade after a revision that has not ended well; it refuses while one is pending.
+ * Sets the status of an unfinished revision, because Helm refuses to upgrade while one is pending.
  *
- * An upgrade removes what the last deployed revision had and the new one lacks. So a revision that
- * is taken back counts as deployed: otherwise what it has added would stay.
+ * An upgrade deletes the objects that the last deployed revision had and the new one lacks. So a
+ * revision whose change the user has taken back is set to `deployed`: otherwise the objects that it
+ * added would stay. A revision that is about to be repeated is set to `failed`.
  */
 export async function close(api: Api, last: Revision, wanted: Inputs): Promise<void> {
   const was = last.release.info.status;
   const isRepeated = was !== "deployed" && was !== "uninstalling" && isMadeFrom(last, wanted);
   await setStatus(api, last, isRepeated ? "failed" : "deployed");
   if (isRepeated) return;
-  // Helm supersedes only the newest deployed revision. An older one would stay so for ever.
+  // Helm supersedes only the newest deployed revision. An older one would stay `deployed` for ever.
   for (const secret of await revisions(api, wanted, "status=deployed")) {
     if (secret.metadata.name !== last.secret.metadata.name)
       await setStatus(api, unpacked(wanted, secret), "superseded");
@@ -98,9 +102,9 @@ async function setStatus(api: Api, { path, secret, release }: Revision, status: 
 }
 
 /**
- * Deletes what a first revision has installed, except for what holds data.
+ * Deletes the objects that a first revision has installed, except those that hold data.
  *
- * @returns whether all of it is gone already.
+ * @returns whether all of them were gone already.
  */
 export async function removeContent(objects: Objects, { release }: Revision): Promise<boolean> {
   let isGone = true;

@@ -6,21 +6,28 @@ import { type Inputs, keyOf, type Past, type Recorded, releaseType } from "../..
 // Pulumi compares the program with its state, never with the cluster. A step that was interrupted
 // has changed the cluster and not the state, so Pulumi would fail on it or overlook it.
 
-/** What is wrong with one object or release, and what makes Pulumi's next step on it succeed. */
+/** What is wrong with one object or release, and how to make Pulumi's next step on it succeed. */
 export interface Repair {
-  /** For a warning, after the key. */
+  /** The text of the warning, which follows the object's key. */
   readonly line: string;
-  /** A new input, with which Pulumi updates the resource although nothing else has changed. */
+  /**
+   * A new value for the inputs, which makes Pulumi update a resource that has not changed
+   * otherwise.
+   */
   readonly mark?: string;
-  /** The state lacks it, so Pulumi may create it although it exists. */
+  /** The state lacks the object, so Pulumi is allowed to create it although it exists. */
   readonly isLeftover?: boolean;
-  /** The dry run of an update could fail: the cluster lacks it, or others own some of its fields. */
+  /**
+   * The dry run of an update could fail: the object is missing, or others own some of its fields.
+   */
   readonly failsDryRun?: boolean;
-  /** Writes to the cluster, right before that step. It is repeated until it has nothing to wait for. */
+  /**
+   * Repairs the cluster right before Pulumi's step. It is called again until it returns no wait.
+   */
   readonly fix?: (step: Step) => Promise<Wait[]>;
 }
 
-/** Without `inputs`, the resource has left the program. */
+/** Pulumi's step on a resource. `inputs` is unset if the resource has left the program. */
 export interface Step {
   readonly inputs?: Inputs;
   readonly isUpdate?: boolean;
@@ -37,7 +44,7 @@ export interface Survey {
   readonly isOutdated?: ((recorded: Inputs) => Promise<boolean>) | undefined;
 }
 
-/** Pods get a minute to end, and a namespace waits for all of its own. */
+/** The wait for a deletion. Pods get a minute to end, and a namespace waits for all of its pods. */
 const leaving = (key: string): Wait[] => [
   { line: `${key} is still being deleted: run pulumi up again when it is gone`, patience: 300 },
 ];
@@ -50,7 +57,10 @@ const down = "has not started in an earlier run";
 export const isUnsettled = ({ isIncomplete, pending }: Past): boolean =>
   isIncomplete || pending.some(({ type }) => type !== "creating");
 
-/** An object that was created and not recorded. Nothing depends on it yet. */
+/**
+ * Repairs an object that was created but not recorded. Nothing depends on it yet, so it may be
+ * deleted.
+ */
 async function leftoverObject(
   { objects, wanted }: Survey,
   key: string,
@@ -68,8 +78,9 @@ async function leftoverObject(
 }
 
 /**
- * A first install that was not recorded. The next one takes its objects over, but would keep the
- * fields that it does not set itself: so they stay only if it is the same install.
+ * Repairs a first install that was not recorded. The next install would take its objects over, and
+ * keep the fields that it does not set itself. So the objects stay only if chart and values are the
+ * same.
  */
 async function leftoverRelease(
   { objects, wanted: all }: Survey,
@@ -99,7 +110,8 @@ async function recordedRelease(
   key: string,
   { inputs: release = {}, outputs }: Recorded,
 ): Promise<Repair | undefined> {
-  // Helm may have been interrupted outside Pulumi, too.
+  // Check for a pending revision after a clean run too: Helm may have been interrupted outside
+  // Pulumi.
   if (!isUnsettled(past) && !(await isPending(objects.api, release))) return undefined;
   const last = await lastRevision(objects.api, release);
   if (last === undefined) {
@@ -114,14 +126,14 @@ async function recordedRelease(
     line: `${isRecorded ? down : changed}: upgrading it again`,
     mark: `Upgrade after revision ${version}`,
     fix: async ({ inputs = {}, isUpdate }) => {
-      // A replacement has uninstalled it.
+      // If Pulumi replaces the release, it has uninstalled this revision already.
       if (isUpdate) await close(objects.api, last, inputs);
       return [];
     },
   };
 }
 
-/** A part of an app after a rollback, or after an edit by hand. */
+/** Repairs an object of an app that a rollback or an edit by hand has changed. */
 function outdatedObject(objects: Objects, key: string, object: Inputs): Repair {
   let isRemoved = object.kind !== "Job";
   return {
@@ -130,7 +142,7 @@ function outdatedObject(objects: Objects, key: string, object: Inputs): Repair {
     failsDryRun: true,
     fix: async ({ inputs = {}, isUpdate }) => {
       if (!isUpdate) return [];
-      // The data is from before the migration again, and only a new Job runs it.
+      // The data is back to before the migration, and only a new `before` Job runs that again.
       if (!isRemoved && (await objects.remove(object))) return leaving(key);
       isRemoved = true;
       if ((await objects.find(object)) === undefined) await objects.create(inputs);
@@ -156,7 +168,7 @@ async function interruptedObject(
       mark: live.resourceVersion,
     };
   }
-  // No run deletes what it retains.
+  // A retained object that is missing was deleted by somebody else, not by an interrupted run.
   if (isJob || retainOnDelete === true) return undefined;
   return {
     line: "is missing after a run that did not finish: creating it again",
@@ -165,7 +177,8 @@ async function interruptedObject(
     fix: async ({ inputs = {}, isUpdate }) => {
       const now = await objects.find(object);
       if (now?.deletionTimestamp) return leaving(key);
-      // An update needs an object. After a refresh, Pulumi creates it itself.
+      // An update needs an existing object. After a refresh, Pulumi's step creates the object
+      // itself.
       if (isUpdate && now === undefined) await objects.create(inputs);
       return [];
     },
@@ -183,7 +196,7 @@ async function recordedObject(
   return { ...outdatedObject(survey.objects, key, inputs), ...(repair && { line: repair.line }) };
 }
 
-/** Finds what earlier runs have left, by key. It only reads. */
+/** Finds the repairs that earlier runs have made necessary, by the object's key. It only reads. */
 export async function findRepairs(survey: Survey): Promise<Map<string, Repair>> {
   const { past, wanted } = survey;
   const recorded = new Map(past.resources.map((one) => [keyOf(one), one]));
@@ -205,7 +218,7 @@ export async function findRepairs(survey: Survey): Promise<Map<string, Repair>> 
       if (key && repair) repairs.set(key, repair);
     }
   };
-  // A few at a time: on an existing cluster, each question starts kubectl.
+  // Four at a time, because each request to an existing cluster starts a kubectl process.
   await Promise.all(Array.from({ length: 4 }, work));
   return repairs;
 }

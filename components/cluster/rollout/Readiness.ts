@@ -6,30 +6,31 @@ import { dnsWaits } from "./dns";
 import { Rollouts } from "./Rollouts";
 import { restartCrashing, type Workload } from "./workloads";
 
-/** What has to run for a resource. */
+/** How to wait for the workloads of a resource. */
 export interface Tracked<T> {
-  /** Resolves when it runs. It gets the resource once Pulumi has that. */
+  /** Resolves when the workloads are ready. `resource` is set once Pulumi has finished its step. */
   readonly ready: (rollouts: Rollouts, resource?: T) => Promise<void>;
   readonly workloads?: (api: Api) => Promise<readonly Workload[]>;
   /**
-   * The wait is part of the resource's step, so its outputs come only afterwards. Not for apps: each
-   * would hold one of the engine's few workers, and keep out the apps that it calls.
+   * Wait inside the resource's step, so that its outputs resolve only afterwards. Apps must not:
+   * each would occupy one of the engine's few workers, and block the apps that it needs to start.
    */
   readonly holdsStep?: boolean;
 }
 
 interface Check extends Pick<Tracked<unknown>, "workloads"> {
-  /** Resolves when Pulumi is done with it. Gives whether the last check has to look at it. */
+  /** Resolves when Pulumi is done with the resource: true if it is left for the last check. */
   readonly isLeft: Promise<boolean>;
   readonly ready: (rollouts: Rollouts) => Promise<void>;
 }
 
-/** Turns a wait into one look: it fails where it would have gone on. */
+/** A clock that turns a wait into a single check: the wait fails where it would have paused. */
 const impatient: Clock = { now: Date.now, pause: () => Promise.reject(new Error("not yet")) };
 
 /**
- * Decides what a run waits for. A hook tells which resources the engine has changed: the run waits
- * for those. The task `readiness` checks the others, so a run with `--target` does not.
+ * Decides which workloads a run waits for. A hook reports each resource that the engine has
+ * changed, and the run waits for that one at once. The task `readiness` checks the unchanged ones
+ * last, so a run with `--target` skips them.
  */
 export class Readiness {
   /** Why an app waits for its data, which may take longer than any start. */
@@ -45,7 +46,7 @@ export class Readiness {
   private readonly reasons = new Set<string>();
   private failure: Error | undefined;
 
-  /** @param isSkipped only a release that changes is waited for. */
+  /** @param isSkipped `BRAMBLE_SKIP_AWAIT` is set: wait only for Helm releases that change. */
   constructor(
     readonly outside: Outside,
     private readonly api: Promise<Api | undefined>,
@@ -55,7 +56,7 @@ export class Readiness {
     this.rollouts = api.then((found) => found && this.rolloutsOf(found, tell, realClock));
   }
 
-  /** Makes `dependsOn` mean that a workload runs. The provider knows only that it exists. */
+  /** Makes `dependsOn` wait until a workload is ready. The provider waits only until it exists. */
   readonly transformation: pulumi.ResourceTransformation = ({ resource, props, opts }) => {
     this.parents.set(resource, opts.parent);
     const given = [opts.dependsOn ?? []].flat();
@@ -68,7 +69,7 @@ export class Readiness {
   };
 
   /**
-   * Creates a resource, and waits for what it runs.
+   * Creates a resource, and waits for its workloads.
    *
    * @param key kind, namespace and name, as `keyOf` gives them.
    */
@@ -102,12 +103,14 @@ export class Readiness {
     return resource;
   }
 
-  /** Adds something for the last check, which begins when Pulumi is done with these resources. */
+  /**
+   * Adds a wait to the last check, which begins when Pulumi is done with the resources in `after`.
+   */
   add(after: readonly pulumi.Resource[], ready: Check["ready"]): void {
     this.checks.push({ isLeft: valueOf(after.map(({ urn }) => urn)).then(() => true), ready });
   }
 
-  /** Whether a tracked resource does not run now. */
+  /** Whether the workloads of a tracked resource are not ready right now. */
   async isDown(key: string): Promise<boolean> {
     const [api, ready] = [await this.api, this.byKey.get(key)];
     if (api === undefined || ready === undefined || this.isSkipped) return false;
@@ -115,7 +118,7 @@ export class Readiness {
     return !(await succeeds(ready(rollouts)));
   }
 
-  /** Waits for all that this run has changed, then looks once at the rest. */
+  /** Waits for all that this run has changed. Then returns whether anything else is not ready. */
   async isLastCheckDue(): Promise<boolean> {
     const [api, left] = [await this.api, await this.left()];
     if (api === undefined || this.isSkipped) return false;
@@ -124,7 +127,7 @@ export class Readiness {
     return all.includes(false);
   }
 
-  /** Waits for what this run has not changed. A preview only says what that would be. */
+  /** Waits for the workloads that this run has not changed. A preview only warns of them. */
   async lastCheck(): Promise<void> {
     const rollouts = await this.rollouts;
     if (rollouts === undefined || this.isSkipped) return;
@@ -141,7 +144,7 @@ export class Readiness {
 
   private async left(): Promise<Check[]> {
     const left: Check[] = [];
-    // In turn, since the user's own code may add more meanwhile.
+    // Await one at a time, because the user's own code may add more checks meanwhile.
     for (const check of this.checks) if (await check.isLeft) left.push(check);
     return left;
   }
@@ -155,13 +158,15 @@ export class Readiness {
     return rollouts;
   }
 
-  /** It only saves time: if the API is away, the wait that follows says so. */
+  /**
+   * Deletes crashing pods. That only saves time, so errors are ignored: the next wait reports them.
+   */
   private async restart(api: Api, { workloads }: Pick<Check, "workloads">): Promise<void> {
     const all = (await workloads?.(api).catch(() => [])) ?? [];
     await Promise.allSettled(all.map((one) => restartCrashing(api, one, this.outside.warn)));
   }
 
-  /** The first failure ends all waits. It is reported once, for the resource that has caused it. */
+  /** The first failure ends all waits. Report it once, on the resource that has caused it. */
   private blame(resource: pulumi.Resource) {
     return ({ message }: Error): never => {
       // Once the program's own code has ended, the SDK prints an error's `stack`.

@@ -11,20 +11,24 @@ import { progressOf, type Workload, workloadsOf } from "./workloads";
 /** One workload that is waited for. */
 interface Rollout {
   readonly workload: Workload;
-  /** Names of the apps that it calls. */
+  /** The names of the apps that the workload calls. */
   readonly peers: readonly string[];
   readonly isTrial?: boolean;
-  /** Restarts by pod that may have had another cause: before this run, or before a peer ran. */
+  /**
+   * By pod, the restarts that do not count: those from before this run, or before a peer was ready.
+   */
   oldRestarts?: Map<string | undefined, number>;
   host?: { askedAt: number; trouble?: string | undefined };
-  /** The pod that the last look found fault with. */
+  /** The pod with the most urgent trouble at the last poll. */
   culprit?: { readonly pod: Pod; readonly trouble: Trouble };
 }
 
 /** Why a workload does not start. */
 export interface Failure {
   readonly message: string;
-  /** Waiting would not help, as it might for a slow start, or for a host or registry that is away. */
+  /**
+   * Waiting longer would not help. False for a slow start, or for a host or registry that is away.
+   */
   readonly isCertain: boolean;
 }
 
@@ -34,20 +38,21 @@ const pathOf = ({ metadata }: Pod): string =>
 const restartsOf = (pod: Pod): number =>
   containersOf(pod).reduce((sum, { restartCount }) => sum + restartCount, 0);
 
-/** A crash, or a Secret that is missing, may end by itself once another pod runs. */
+/** Whether another pod's start may end this trouble: a crash, or a missing Secret or ConfigMap. */
 const mayNeedPeer = (trouble: Trouble | undefined): boolean =>
   trouble?.ended !== undefined || /(secret|configmap) \S+ not found/.test(trouble?.line ?? "");
 
 /**
- * Waits for the workloads of one `pulumi up`, and only reads. The provider can take the old pods of a
- * `Recreate` for the new ones; like Helm, it waits to the end for a pod that can never start.
+ * Waits for the workloads of one `pulumi up`. It only reads. The provider's own wait will not do:
+ * it can mistake the old pods of a `Recreate` for the new ones, and like Helm it waits until its
+ * timeout for a pod that can never start.
  */
 export class Rollouts {
   /** Why an app waits for its data, which may take longer than any start. */
   dataWaits: (app: string) => Promise<readonly Wait[]> = () => Promise.resolve([]);
   /** Why an app is stopped, if Bramble has stopped it. */
   stoppedWaits: (app: string) => Promise<readonly Wait[]> = () => Promise.resolve([]);
-  /** Why pods cannot look names up. */
+  /** Why the cluster's DNS does not work. */
   dnsWaits: () => Promise<readonly Wait[]> = () => Promise.resolve([]);
   /** Reports what could not be checked. */
   warn: (line: string) => void = (line) => {
@@ -57,7 +62,7 @@ export class Rollouts {
   private dns: Promise<void> | undefined;
   private failure: Error | undefined;
 
-  /** @param tell gets what is waited for, each time that changes. */
+  /** @param tell prints what is being waited for, each time that changes. */
   constructor(
     readonly api: Api,
     readonly tell: (line: string) => void,
@@ -65,9 +70,10 @@ export class Rollouts {
   ) {}
 
   /**
-   * Resolves when `look` finds nothing to wait for.
+   * Resolves when `poll` finds nothing to wait for.
    *
-   * @throws RunError with what has lasted too long. All other waits then end with the same error.
+   * @throws RunError with the waits that have timed out. All other waits then end with the same
+   *   error.
    */
   async until(question: string, look: () => Promise<readonly Wait[]>): Promise<void> {
     let told = false;
@@ -82,7 +88,9 @@ export class Rollouts {
     if (this.failure) throw this.failure;
   }
 
-  /** Comes before any pod is judged: without DNS, most would crash and get the blame. */
+  /**
+   * Waits for DNS before any pod is judged: without DNS, most pods would crash and get the blame.
+   */
   dnsReady(): Promise<void> {
     const described = ({ line, patience }: Wait) => ({
       line: `the cluster has no DNS: ${line}\n→ ${fixFor([line]) ?? "check the pod network between the hosts: bramble doctor"}`,
@@ -95,7 +103,7 @@ export class Rollouts {
   /**
    * Resolves when the wanted version is ready.
    *
-   * @throws RunError with the pod's own words. All other waits then end with the same error.
+   * @throws RunError with the pod's status and log. All other waits then end with the same error.
    */
   async ready(workload: Workload, peers: readonly string[] = []): Promise<void> {
     await this.dnsReady();
@@ -104,7 +112,10 @@ export class Rollouts {
     if (this.failure) throw this.failure;
   }
 
-  /** Like {@link ready} for a new version that may be undone, which no other failure cuts short. */
+  /**
+   * Like {@link ready}, for a new version that may be undone. It returns the failure instead of
+   * throwing, and the failure of another workload does not end it.
+   */
   async trial(workload: Workload, peers: readonly string[], isOver: () => boolean) {
     const failure = await this.watch({ workload, peers, isTrial: true }, isOver);
     const hasDns = async () => (await this.dnsWaits()).length === 0;
@@ -113,7 +124,7 @@ export class Rollouts {
     );
   }
 
-  /** Ends all waits with an error. Returns false if another error has done so. */
+  /** Ends all waits with an error. Returns false if another error has ended them already. */
   fail(message: string): boolean {
     const isFirst = this.failure === undefined;
     this.failure ??= runError(message);
@@ -173,7 +184,7 @@ export class Rollouts {
     rollout.culprit = culprit;
     if (hasFailed) return [{ line: culprit?.trouble.line ?? "its Job has failed", patience: 0 }];
     const dead = await this.deadHostOf(rollout, staying.length > 0 ? staying : all);
-    // Kubernetes moves the pod after half a minute, if it can move.
+    // Allow for a move: after half a minute, Kubernetes moves a pod off a dead host if it can.
     if (dead && rollout.isTrial) return [{ line: dead, patience: patience.starting }];
     if (culprit === undefined) {
       const isInitialising = staying.some(
@@ -188,12 +199,12 @@ export class Rollouts {
       oldRestarts.set(pod.metadata?.uid, restartsOf(pod));
       return waits;
     }
-    // It has not been tried again yet.
+    // This crash does not count, and the container has not been restarted since.
     if (trouble.ended && oldRestarts.get(pod.metadata?.uid) === restartsOf(pod)) return waits;
     return [trouble, ...waits];
   }
 
-  /** Asks only every ten seconds, since a run may wait for dozens of workloads. */
+  /** Reads the nodes only every ten seconds, because a run may wait for dozens of workloads. */
   private async deadHostOf(rollout: Rollout, pods: readonly Pod[]): Promise<string | undefined> {
     const host = (rollout.host ??= { askedAt: this.clock.now() });
     if (this.clock.now() - host.askedAt < 10_000) return host.trouble;
@@ -201,7 +212,10 @@ export class Rollouts {
     return (host.trouble = await deadHost(this.api, ...pods.map(({ spec }) => [spec?.nodeName])));
   }
 
-  /** A Job has no `wanted`, and is always waited for: what follows it must not start before it. */
+  /**
+   * Whether a workload runs at a site that is cut off, and is not waited for. A Job has no
+   * `wanted`, so it is always waited for: what depends on it must not start before it has ended.
+   */
   private async isOutOfSight({ namespace, name, wanted }: Workload): Promise<boolean> {
     const { tolerations = [], nodeSelector } = wanted?.template?.spec ?? {};
     const node = nodeSelector?.["kubernetes.io/hostname"];
@@ -220,7 +234,7 @@ export class Rollouts {
     );
   }
 
-  /** Adds the pod's last lines and the fix. */
+  /** The error message for a wait that has timed out, with the pod's last log lines and a fix. */
   private async explain({ culprit, workload, host }: Rollout, { line }: Wait): Promise<string> {
     const container = culprit?.trouble.ended?.container;
     const output =
@@ -228,7 +242,7 @@ export class Rollouts {
         ? await this.api(
             `${pathOf(culprit.pod)}/log?container=${container}&tailLines=10&limitBytes=4000`,
           )
-            // Its host may not answer; the verdict stands without the log.
+            // The pod's host may be down. The message is then still right, only without the log.
             .catch(() => undefined)
         : undefined;
     const said = [...new Set([line, host?.trouble ?? line, culprit?.trouble.line ?? line])];

@@ -24,7 +24,7 @@ async function troubleOf(api: Api, pod: Pod): Promise<Wait> {
   return { line, patience: patience.starting };
 }
 
-/** Why pods cannot look names up; empty if they can, or if that cannot be told. */
+/** Why the cluster's DNS does not work. Empty if it works, or if its pods cannot be found. */
 export async function dnsWaits(api: Api, warn: (line: string) => void): Promise<Wait[]> {
   const service = await read<Sparse<core.v1.Service>>(api, `${namespace}/services/kube-dns`);
   const labels = Object.entries(service?.spec?.selector ?? {}).map((one) => one.join("="));
@@ -38,7 +38,7 @@ export async function dnsWaits(api: Api, warn: (line: string) => void): Promise<
   );
   if (pods.some((pod) => isTrue(pod, "Ready"))) return [];
   const waits = await Promise.all(pods.map((pod) => troubleOf(api, pod)));
-  // One pod is enough, so the most promising one counts.
+  // One ready pod is enough, so wait for the pod whose trouble may last longest.
   const [best] = waits.sort((a, b) => b.patience - a.patience);
   return [best ?? { line: "CoreDNS has no pod", patience: patience.starting }];
 }

@@ -1,4 +1,4 @@
-/** Fixes by what Kubernetes or the app says. The first match counts. */
+/** Advice by the message of Kubernetes or of the app. The first match counts. */
 const fixes: readonly (readonly [says: RegExp, fix: string])[] = [
   [/ outside Pulumi$/, "pulumi up --refresh puts it back"],
   [/runAsNonRoot|non-numeric user/, "the image starts as root: set `user: root` or a numeric user"],
@@ -41,7 +41,7 @@ const fixes: readonly (readonly [says: RegExp, fix: string])[] = [
   [/probe failed/, "nothing answers at `port`: compare it with what the app says"],
 ];
 
-/** What to do about a pod that says these things; undefined if nothing is known. */
+/** The advice for a pod with these messages; undefined if there is none. */
 export function fixFor(messages: readonly string[]): string | undefined {
   return fixes.find(([says]) => messages.some((line) => says.test(line)))?.[1];
 }

@@ -9,9 +9,12 @@ export type Pod = Sparse<core.v1.Pod>;
 /** The variable by which a container names the volume or database that it waits for. */
 export const awaitVariable = "WAITS_FOR";
 
-/** Seconds for which a sign of trouble may last. */
+/** How many seconds each kind of trouble may last before a wait fails. */
 export const patience = {
-  /** Nothing but a change of the stack file helps. Not 0: the pod may be on its way out. */
+  /**
+   * Only a change of the stack file helps. It is not 0, because the pod may be about to be
+   * replaced.
+   */
   certain: 5,
   /** It takes a controller a moment to provide what is missing. */
   settling: 45,
@@ -23,7 +26,7 @@ export const patience = {
   slow: 900,
 } as const;
 
-/** Kubernetes has then started it four times in half a minute. */
+/** After three restarts, Kubernetes has started a container four times in half a minute. */
 const hopelessRestarts = 3;
 
 /** Why a pod is not ready, in the words of Kubernetes. */
@@ -43,10 +46,10 @@ export function containersOf({ status }: Pod) {
       ready,
       restartCount,
       state,
-      /** Why it waits; empty if it does not. */
+      /** Why the container waits; empty if it does not. */
       reason: state.waiting?.reason ?? "",
       message: state.waiting?.message ?? "",
-      /** How it has ended, now or before its last restart. */
+      /** How the container has ended, now or before its last restart. */
       last: state.terminated ?? lastState?.terminated,
     }),
   );
@@ -65,7 +68,7 @@ function containerTrouble(container: Container): Trouble[] {
   if (reason.startsWith("CreateContainer")) return [{ line, patience: patience.settling }];
   if (last === undefined) return [];
   const isLooping = restartCount >= hopelessRestarts && state.running === undefined;
-  // Only a container that could not be started has no log.
+  // A container that could not be started has no log, so quote the runtime's message.
   const why = last.reason === "StartError" ? `: ${last.message ?? ""}` : "";
   return [
     {
@@ -92,12 +95,12 @@ export function troubleOf(pod: Pod, isRoomComing: boolean): Trouble | undefined 
 
 type Event = Sparse<core.v1.Event>;
 
-/** Why the kubelet cannot mount a pod's volumes or make its sandbox. Only events tell of that. */
+/** Why the kubelet cannot mount a pod's volumes or create its sandbox. Only events report that. */
 async function setupTrouble(api: Api, { metadata }: Pod): Promise<Trouble | undefined> {
   const place = `/api/v1/namespaces/${metadata?.namespace ?? ""}`;
   const selector = `fieldSelector=involvedObject.uid%3D${metadata?.uid ?? ""}`;
   const all = await list<Event>(api, `${place}/events?${selector}`);
-  // A failure is over once the kubelet has gone on to the images.
+  // A later event about an image means that the kubelet has got past the failure.
   const isOver = ({ lastTimestamp: time = "" }: Event) =>
     all.some(
       ({ reason = "", lastTimestamp = "" }) => reason.startsWith("Pull") && lastTimestamp >= time,
@@ -116,7 +119,7 @@ async function setupTrouble(api: Api, { metadata }: Pod): Promise<Trouble | unde
   return undefined;
 }
 
-/** Like {@link troubleOf}, and asks for the events of a pod that has no sandbox yet. */
+/** Like {@link troubleOf}, and also reads the events of a pod that has no sandbox yet. */
 export async function diagnose(api: Api, pod: Pod, isRoomComing: boolean) {
   const isSettingUp = conditionOf(pod, "PodReadyToStartContainers")?.status === "False";
   return troubleOf(pod, isRoomComing) ?? (isSettingUp ? setupTrouble(api, pod) : undefined);

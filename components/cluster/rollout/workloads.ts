@@ -10,11 +10,11 @@ export interface Workload {
   readonly kind: "Deployment" | "StatefulSet" | "DaemonSet" | "Job";
   readonly namespace: string;
   readonly name: string;
-  /** As Pulumi has recorded it. Default: whatever the cluster has. */
+  /** The spec that Pulumi has recorded. Default: whatever the cluster has. */
   readonly wanted?: Spec | undefined;
-  /** The object of the Prometheus operator that it is made from. */
+  /** The API path of the object from which the Prometheus operator makes this workload. */
   readonly source?: string;
-  /** Seconds for which it may be slow. Default: 15 minutes. */
+  /** How many seconds it may take to become ready. Default: 15 minutes. */
   readonly timeout?: number;
 }
 
@@ -38,11 +38,11 @@ interface Live {
   >;
 }
 
-/** How far a workload is. */
+/** How far the rollout of a workload has come. */
 export interface Progress {
-  /** Empty when the wanted version runs, and only that. */
+  /** Empty when the wanted version is ready, and no other version runs. */
   readonly waits: readonly Wait[];
-  /** Reads the pods of that version. */
+  /** Reads the pods of the wanted version. */
   readonly pods?: () => Promise<Pod[]>;
   readonly hasFailed?: boolean;
 }
@@ -73,7 +73,7 @@ async function currentPods(api: Api, { kind, namespace }: Workload, live: Live):
   return pods.filter((pod) => pod.metadata?.deletionTimestamp ?? (current && owns(current, pod)));
 }
 
-/** Why the cluster does not run what Pulumi has recorded, however long one waits. */
+/** How somebody has changed a workload outside Pulumi, so that waiting for it is pointless. */
 function changedByHand({ wanted }: Workload, live: Live | undefined): string | undefined {
   if (wanted === undefined) return undefined;
   if (live === undefined) return "was deleted";
@@ -82,7 +82,7 @@ function changedByHand({ wanted }: Workload, live: Live | undefined): string | u
   return is === should ? undefined : `was changed from ${should ?? ""} to ${is ?? ""}`;
 }
 
-/** As `kubectl rollout status` decides it. */
+/** The same rule as that of `kubectl rollout status`. */
 function isRolledOut({ metadata, spec, status = {} }: Live): boolean {
   const { replicas: wanted = 1, updateStrategy } = spec;
   const { replicas = 0, updatedReplicas = 0, availableReplicas = 0 } = status;
@@ -94,7 +94,7 @@ function isRolledOut({ metadata, spec, status = {} }: Live): boolean {
   );
 }
 
-/** The pod of a node that is down cannot run, and is not waited for. */
+/** Whether a DaemonSet is rolled out. It does not wait for the pods of nodes that are down. */
 async function runsOnEachNode(api: Api, { metadata, spec, status = {} }: Live): Promise<boolean> {
   if (status.observedGeneration !== metadata.generation) return false;
   const { desiredNumberScheduled: wanted = 0, numberAvailable: available = 0 } = status;
@@ -103,11 +103,11 @@ async function runsOnEachNode(api: Api, { metadata, spec, status = {} }: Live): 
   if (available === wanted && updated === wanted) return true;
   const nodes = await list<Sparse<core.v1.Node>>(api, "/api/v1/nodes");
   const down = nodes.filter((node) => !isTrue(node, "Ready")).length;
-  // Such a pod also holds up a rolling update, which goes on when its node is back.
+  // Ignore `updated`: the pod of a dead node holds up a rolling update until that node is back.
   return down > 0 && available + down >= wanted;
 }
 
-/** Why the operator has not made the StatefulSet as its object says. */
+/** Why the Prometheus operator has not yet made the StatefulSet that its object asks for. */
 async function unreconciled(api: Api, source: string): Promise<Wait | undefined> {
   const live = await read<Live>(api, source);
   const { status, message, observedGeneration } = (live && conditionOf(live, "Reconciled")) ?? {};
@@ -126,7 +126,7 @@ export async function progressOf(api: Api, workload: Workload): Promise<Progress
     return { waits: [{ line: `its ${kind} ${change} outside Pulumi`, patience: 0 }] };
   if (live === undefined) {
     const isGone = { line: `its ${kind} is missing`, patience: patience.settling };
-    // People delete finished Jobs.
+    // A missing Job counts as done, because people delete finished Jobs.
     return { waits: kind === "Job" ? [] : [isGone] };
   }
   const isDone = async () => {
@@ -138,7 +138,7 @@ export async function progressOf(api: Api, workload: Workload): Promise<Progress
   return {
     waits: [
       { line: `it was not ready within ${Math.round(timeout / 60)} minutes`, patience: timeout },
-      // A quota is free again when the pods that it counts have ended.
+      // Wait longer if old pods still run: they free their share of the quota when they end.
       ...(refusal
         ? [{ line: refusal, patience: live.status?.replicas ? patience.away : patience.settling }]
         : []),
@@ -148,15 +148,18 @@ export async function progressOf(api: Api, workload: Workload): Promise<Progress
   };
 }
 
-/** A pod without a probe is ready whenever it runs, also between two crashes. */
+/**
+ * Whether a pod has ever passed its readiness probe. A pod without a probe never counts, because it
+ * is ready even between two crashes.
+ */
 function hasBeenReady({ spec, status }: Pod): boolean {
   const { status: is, lastTransitionTime = "" } = conditionOf({ status }, "Ready") ?? {};
-  // The condition is false from the pod's start, so a later change is one from true.
+  // `Ready` is false when a pod starts, so a later transition means that it has been true.
   const hasChanged = Date.parse(lastTransitionTime) > Date.parse(status?.startTime ?? "") + 3000;
   return spec?.containers?.[0]?.readinessProbe !== undefined && (is === "True" || hasChanged);
 }
 
-/** How far the version that a workload has now has ever come. */
+/** The furthest stage that the present version of a workload has ever reached. */
 export async function stageOf(
   api: Api,
   workload: Workload,
