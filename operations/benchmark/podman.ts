@@ -6,7 +6,7 @@ import { renderApp } from "../../components/app/renderApp";
 import { apps as appsSchema, type OwnAppConfig } from "../../config/apps/schema";
 import type { Config } from "../../config/schema";
 import { inspectRunning } from "../lib/inspect/inspect";
-import { type HostAccess, presentHosts, runOnHost } from "../lib/ssh/run";
+import { type HostAccess, presentServers, runOnHost } from "../lib/ssh/run";
 
 const file = "docs/benchmarks/k8s_vs_podman_resource_usage.md";
 const rounds = 3;
@@ -218,7 +218,7 @@ export async function benchmarkPodman(
   name: string | undefined,
   print: (text: string) => void,
 ): Promise<number> {
-  const servers = presentHosts(access.config).filter(({ role }) => role === "server");
+  const servers = presentServers(access.config);
   const host = servers.find((server) => name === undefined || server.name === name);
   if (host === undefined) {
     const names = servers.map((server) => server.name).join(", ");

@@ -28,7 +28,7 @@ interface Context {
 export interface HostCheck extends Check {
   readonly run: (
     facts: HostFacts,
-    context: Context & Pick<InspectedHost, "host" | "asked" | "answered">,
+    context: Context & Pick<InspectedHost, "host" | "requestedAt" | "answeredAt">,
   ) => Finding | undefined;
 }
 

@@ -5,6 +5,7 @@ import { backupWarning } from "../../config/derived";
 import { manualPage } from "../../config/problems/manual";
 import { type InspectedHost, majorityOf } from "../lib/inspect/inspect";
 import { ageOf, backupAges } from "../cluster/status/backups";
+import { presentHosts, presentServers } from "../lib/ssh/run";
 import { type ClusterCheck, fail, judge, listed, ok, span, unknown, warn } from "./check";
 
 /** Seconds a pod may take to start. */
@@ -61,9 +62,7 @@ export const clusterChecks: readonly ClusterCheck[] = [
     fix: "`pulumi up` adds missing servers, and removes hosts with `state: gone`",
     run: ({ members }, { config }) => {
       if (members.length === 0) return undefined;
-      const servers = config.hosts.filter(
-        ({ role, state }) => role === "server" && state === "present",
-      );
+      const servers = presentServers(config);
       const problems = [
         ...members
           .filter(({ name }) => !servers.some((server) => server.name === name))
@@ -85,7 +84,7 @@ export const clusterChecks: readonly ClusterCheck[] = [
         return hasK3s(hosts) ? fail("no server's API answers", readLogs) : noServer;
       }
       const isOwn = config.cluster.source === "k3s";
-      const wanted = isOwn ? config.hosts.filter(({ state }) => state === "present") : nodes;
+      const wanted = isOwn ? presentHosts(config) : nodes;
       const down = wanted.filter(
         ({ name }) => !nodes.some((one) => one.name === name && one.ready),
       );

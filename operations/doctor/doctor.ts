@@ -14,12 +14,10 @@ import { clusterChecks } from "./clusterChecks";
 import { hostChecks } from "./hostChecks";
 import { type Diagnosis, type Examined, exitCodeOf, renderExamined } from "./report";
 import { examineIngress } from "./ingressChecks";
-import type { StackTarget } from "../lib/pulumi/stackTarget";
+import type { StackTargetWithIdentity } from "../lib/pulumi/stackTarget";
 
 /** Options of `bramble doctor`. */
-export interface DoctorOptions extends StackTarget {
-  /** Private key file. Default: the ssh-agent and your default keys. */
-  readonly identity?: string;
+export interface DoctorOptions extends StackTargetWithIdentity {
   readonly json: boolean;
   /** Also print passed checks. JSON output always includes them. */
   readonly all: boolean;
@@ -50,8 +48,11 @@ export function examine(
   const cluster = clusterChecks
     .filter(({ ownOnly }) => ownOnly !== true || config.cluster.source === "k3s")
     .flatMap((check) => {
-      const isBlind = inspection.objects === undefined && check.needsApi;
-      return diagnosis(check, isBlind ? unknown("no API answers") : check.run(inspection, context));
+      const lacksApi = inspection.objects === undefined && check.needsApi;
+      return diagnosis(
+        check,
+        lacksApi ? unknown("no API answers") : check.run(inspection, context),
+      );
     });
   // Leave out a reason whose fix is to run the doctor: the findings of the hosts say more.
   if (reason !== undefined && !reason.fix.startsWith("run bramble doctor")) {

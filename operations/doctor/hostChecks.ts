@@ -27,9 +27,9 @@ export const hostChecks: readonly HostCheck[] = [
     title: "clock",
     fix: "run `sudo timedatectl set-ntp true`, allow UDP 123, then restart k3s",
     // etcd warns about an offset of 1 second. The certificates of a new node fail at 1 hour.
-    run: ({ started, ended }, { asked, answered }) => {
+    run: ({ started, ended }, { requestedAt, answeredAt }) => {
       // Exclude the duration of the SSH call itself.
-      const offset = Math.max(0, ended - answered) || Math.min(0, started - asked);
+      const offset = Math.max(0, ended - answeredAt) || Math.min(0, started - requestedAt);
       const side = offset > 0 ? "ahead of" : "behind";
       const found = `at least ${span(Math.abs(offset))} ${side} this machine`;
       return judge(Math.abs(offset), { warn: 1, fail: 60 }, offset === 0 ? "correct" : found);

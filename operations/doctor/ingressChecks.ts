@@ -53,7 +53,7 @@ export async function ask(name: string, address: string, port = 443): Promise<Om
   return { code, status: Number(stdout.split(" ")[0]), refused };
 }
 
-async function look(name: string, { network, platform }: Config): Promise<Seen> {
+async function probe(name: string, { network, platform }: Config): Promise<Seen> {
   const found = await lookup(name, { all: true, family: 4 }).catch(() => []);
   const here = found.map(({ address }) => address);
   const { dnsAddress, ingressAddress = here[0] } = network;
@@ -126,13 +126,13 @@ function brokenLink(
 export async function examineIngress(
   config: Config,
   objects: readonly StoredObject[] = [],
-  see = look,
+  probeName = probe,
 ): Promise<Examined[]> {
   const all = served(config);
   if (all === undefined) return [];
   const found = await Promise.all(
     all.routes.map(async (route) => {
-      const seen = await see(hostName(route, all.settings), config);
+      const seen = await probeName(hostName(route, all.settings), config);
       const [title, finding] = brokenLink(route, seen, config, objects) ?? ["apps", ok("answer")];
       const row = { id: title, title, ...finding };
       return { host: route.title ?? route.host, row, key: JSON.stringify(row) };

@@ -12,11 +12,11 @@ export interface ArgoCd {
   readonly kubectl: Kubectl;
 }
 
-const here = ({ config }: ArgoCd) => ["--namespace", argoCdNamespace(config)];
+const inNamespace = ({ config }: ArgoCd) => ["--namespace", argoCdNamespace(config)];
 
 function patch(argo: ArgoCd, name: string, changes: object): Promise<string> {
-  const text = JSON.stringify(changes);
-  return argo.kubectl(["patch", kind, name, ...here(argo), "--type", "merge", "--patch", text]);
+  const merge = ["--type", "merge", "--patch", JSON.stringify(changes)];
+  return argo.kubectl(["patch", kind, name, ...inNamespace(argo), ...merge]);
 }
 
 const syncing = (value: unknown, annotations: object) => ({
@@ -26,7 +26,7 @@ const syncing = (value: unknown, annotations: object) => ({
 
 /** Pauses an Application until {@link resumeApps}. A sync that is under way ends as well. */
 export async function pause(argo: ArgoCd, name: string): Promise<void> {
-  const get = ["get", kind, name, ...here(argo), "--output", "json"];
+  const get = ["get", kind, name, ...inNamespace(argo), "--output", "json"];
   await patch(argo, name, syncing(null, { [automatedNote]: null }));
   const { status } = JSON.parse(await argo.kubectl(get)) as LiveApplication;
   if (status?.operationState?.phase !== "Running") return;
@@ -43,18 +43,18 @@ async function ownApplications({ config, kubectl }: ArgoCd): Promise<LiveApplica
  * the version that was rolled back again.
  */
 export async function resumeApps(argo: ArgoCd): Promise<void> {
-  const notes = { [automatedNote]: null, "argocd.argoproj.io/refresh": "normal" };
+  const annotations = { [automatedNote]: null, "argocd.argoproj.io/refresh": "normal" };
   for (const { metadata } of (await ownApplications(argo)).filter(isPaused))
-    await patch(argo, metadata.name, syncing({ ...automated, enabled: null }, notes));
+    await patch(argo, metadata.name, syncing({ ...automated, enabled: null }, annotations));
 }
 
 /** Deletes the ApplicationSet and its Applications, and nothing that they have deployed. */
 export async function dismissApps(argo: ArgoCd): Promise<void> {
   const { config, kubectl } = argo;
   const set = ["applicationsets.argoproj.io", applicationSetOf(config.cluster.name)];
-  await kubectl(["delete", ...set, ...here(argo), "--cascade=orphan", "--ignore-not-found"]);
+  await kubectl(["delete", ...set, ...inNamespace(argo), "--cascade=orphan", "--ignore-not-found"]);
   for (const { metadata } of await ownApplications(argo)) {
     await patch(argo, metadata.name, { metadata: { finalizers: null } });
-    await kubectl(["delete", kind, metadata.name, ...here(argo), "--ignore-not-found"]);
+    await kubectl(["delete", kind, metadata.name, ...inNamespace(argo), "--ignore-not-found"]);
   }
 }

@@ -52,20 +52,20 @@ export interface HandoverTools {
   readonly kubectl?: Kubectl;
 }
 
-async function heldBy({ stack, directory }: HandoverOptions, { read }: HandoverTools) {
+async function stateResources({ stack, directory }: HandoverOptions, { read }: HandoverTools) {
   return (await stackState(stack, directory, read)).resources;
 }
 
 /** Kinds that Pulumi always manages. */
-const staying = ["kubernetes:core/v1:Namespace", "kubernetes:core/v1:Secret"];
+const keptByPulumi = ["kubernetes:core/v1:Namespace", "kubernetes:core/v1:Secret"];
 
 /**
  * Returns the workload objects that Pulumi would delete from the cluster if they were removed from
  * the program.
  */
-function unguarded(held: readonly StateResource[], options: HandoverOptions): string[] {
+function unprotected(inState: readonly StateResource[], options: HandoverOptions): string[] {
   const owner = `bramble:workload:${partOf(options).owner}$`;
-  return held
+  return inState
     .filter(({ urn, type }) => urn.includes(owner) && isObject(type))
     .filter(({ type }) => options.apps !== true || !isKeptByPulumi(type))
     .filter(({ deletedWith = "" }) => !deletedWith.includes("bramble:workload:DeliveredByPulumi"))
@@ -73,7 +73,7 @@ function unguarded(held: readonly StateResource[], options: HandoverOptions): st
 }
 
 function isObject(type: string): boolean {
-  return type.startsWith("kubernetes:") && !staying.includes(type);
+  return type.startsWith("kubernetes:") && !keptByPulumi.includes(type);
 }
 
 /** Why Argo CD cannot take over yet, one line each with the fix. */
@@ -97,11 +97,11 @@ async function obstacles(
   }
   const unpublished = await publicationProblem(root, folder, config);
   if (unpublished !== undefined) return [unpublished];
-  const loose = unguarded(await heldBy(options, tools), options);
-  return loose.length === 0
+  const atRisk = unprotected(await stateResources(options, tools), options);
+  return atRisk.length === 0
     ? []
     : [
-        `the state does not protect ${loose.join(", ")} yet: run pulumi up --stack ${stack}, then hand over`,
+        `the state does not protect ${atRisk.join(", ")} yet: run pulumi up --stack ${stack}, then hand over`,
       ];
 }
 
@@ -151,7 +151,7 @@ async function toArgoCd(
   const { key } = partOf(options);
   if (key === "apps" && readStackConfig(stack, directory).delivery.apps === "argocd") {
     // An interrupted handover may not have installed Argo CD yet.
-    const hasSet = (await heldBy(options, tools)).some(({ type }) =>
+    const hasSet = (await stateResources(options, tools)).some(({ type }) =>
       type.endsWith("ApplicationSet"),
     );
     if (hasSet) await recorder.phase("resume", () => inCluster(options, tools, resumeApps));
@@ -172,7 +172,7 @@ async function toPulumi(
   const { engine } = tools;
   const { key, render } = partOf(options);
   const kind = apps ? "ApplicationSet::apps" : "Application::";
-  const applications = (await heldBy(options, tools))
+  const applications = (await stateResources(options, tools))
     .map(({ urn }) => urn)
     .filter((urn) => urn.includes(`kubernetes:argoproj.io/v1alpha1:${kind}`));
   if (applications.length > 0) {

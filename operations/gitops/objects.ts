@@ -3,7 +3,7 @@ import { markerType } from "../../components/gitops/DeliveredByPulumi";
 import { mediaSubject, type Subject } from "../../components/gitops/renderApplication";
 import { compare } from "../lib/compare";
 import type { Registration } from "../lib/program/inProcess";
-import { type Fields, isFields, shownAs } from "../lib/program/values";
+import { type Fields, isFields, shownAs, withSortedKeys } from "../lib/program/values";
 
 /** A Kubernetes manifest in Git. */
 export interface GitObject extends Fields {
@@ -35,18 +35,10 @@ const annotationsByKind: Readonly<Record<string, Readonly<Record<string, string>
   },
 };
 
-/** Sorts keys, so that the output depends only on the values. */
-function sorted(value: unknown): unknown {
-  if (Array.isArray(value)) return value.map(sorted);
-  if (!isFields(value)) return value;
-  const keys = Object.keys(value).sort(compare);
-  return Object.fromEntries(keys.map((key) => [key, sorted(value[key])]));
-}
-
 /** Removes the annotation that is computed from secrets, in pod templates at any depth. */
 function withoutChecksums(value: unknown): unknown {
-  const kept = (key: string, item: unknown) => (key === secretsChecksum ? undefined : item);
-  return JSON.parse(JSON.stringify(value, kept));
+  const replacer = (key: string, item: unknown) => (key === secretsChecksum ? undefined : item);
+  return JSON.parse(JSON.stringify(value, replacer));
 }
 
 /** Returns the paths of values that only the Pulumi state contains. */
@@ -101,10 +93,10 @@ export function gitObject(
     metadata: {
       name: metadata.name,
       namespace,
-      labels: sorted({ ...texts(metadata["labels"]), [managedBy]: "argocd" }) as never,
-      annotations: sorted({ ...Object.fromEntries(ours), ...added }) as never,
+      labels: withSortedKeys({ ...texts(metadata["labels"]), [managedBy]: "argocd" }) as never,
+      annotations: withSortedKeys({ ...Object.fromEntries(ours), ...added }) as never,
     },
-    ...(sorted(rest) as Fields),
+    ...(withSortedKeys(rest) as Fields),
   };
   const [first] = unwritable(object, what);
   if (first !== undefined) {

@@ -7,6 +7,7 @@ import { deliveries } from "../../stacks/delivery";
 import { stackRegistrations } from "../plan/plan";
 import { projectName, readStackConfig } from "../lib/stackFile/read";
 import { renderTable } from "../lib/table";
+import type { StackTarget } from "../lib/pulumi/stackTarget";
 import { appObjects } from "./appObjects";
 import { repositoryOf } from "./git";
 import { type GitObject, gitObjects } from "./objects";
@@ -190,27 +191,26 @@ export function writeFiles(folder: string, files: ReadonlyMap<string, string>): 
  *
  * @returns the exit code: 2 if `check` finds a difference, else 0.
  */
-export async function render(options: {
-  readonly stack: string;
-  readonly directory: string;
-  readonly check: boolean;
-  /** Renders the user's own apps, and the media stack only if it is already in Git. */
-  readonly apps?: boolean;
-  readonly print: (text: string) => void;
-}): Promise<number> {
+export async function render(
+  options: StackTarget & {
+    readonly check: boolean;
+    /** Renders the user's own apps, and the media stack only if it is already in Git. */
+    readonly apps?: boolean;
+  },
+): Promise<number> {
   const { stack, directory, check, print } = options;
   const config = readStackConfig(stack, directory);
   const root = await repositoryOf(directory);
-  const placeOf = (part: Part) => join(root, deliveries(config)[part].path);
-  const isInGit = (part: Part) => config.delivery[part] === "argocd" || existsSync(placeOf(part));
+  const folderOf = (part: Part) => join(root, deliveries(config)[part].path);
+  const isInGit = (part: Part) => config.delivery[part] === "argocd" || existsSync(folderOf(part));
   const hasApps = options.apps === true || isInGit("apps");
-  const isAsked = options.apps !== true && !check && (config.media.enabled || !hasApps);
-  const hasMedia = isAsked || isInGit("by");
+  const wantsMedia = options.apps !== true && !check && (config.media.enabled || !hasApps);
+  const hasMedia = wantsMedia || isInGit("by");
   if (!hasApps && !hasMedia) {
     print(`Pulumi delivers ${stack}: there are no rendered files\n`);
     return 0;
   }
-  if (hasApps) refuseRenames(config, placeOf("apps"));
+  if (hasApps) refuseRenames(config, folderOf("apps"));
   const rendered = await renderer(stack, directory);
   const parts = [...(hasMedia ? [rendered("by")] : []), ...(hasApps ? [rendered("apps")] : [])];
   const rows = parts.flatMap(({ folder, files }) => {

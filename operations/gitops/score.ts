@@ -8,6 +8,7 @@ import type { Registration } from "../lib/program/inProcess";
 import { readStackConfig } from "../lib/stackFile/read";
 import { renderTable } from "../lib/table";
 import { stackRegistrations } from "../plan/plan";
+import type { StackTargetWithIdentity } from "../lib/pulumi/stackTarget";
 
 /** Weight of each category in the total score. */
 const weights = {
@@ -94,7 +95,7 @@ function criteriaOf(
     isDeployed: !missing.has(resource.urn),
   }));
   const violations = violationsOf(registrations);
-  const keeps = (category: Category, { resource: { urn } }: Planned): boolean =>
+  const keepsPolicy = (category: Category, { resource: { urn } }: Planned): boolean =>
     !violations.some(
       (one) => one.urn === urn && (ruleCategories[one.rule] ?? "manifests") === category,
     );
@@ -103,13 +104,13 @@ function criteriaOf(
   const share = (
     category: Category,
     wanted: string,
-    things: readonly Planned[],
-    isMet: (thing: Planned) => boolean = () => true,
+    items: readonly Planned[],
+    isMet: (item: Planned) => boolean = () => true,
   ): Criterion => {
-    const lacking = things.filter((one) => !one.isDeployed || !isMet(one));
-    const met = things.length - lacking.length;
+    const lacking = items.filter((one) => !one.isDeployed || !isMet(one));
+    const met = items.length - lacking.length;
     const names = lacking.map(({ resource }) => resource.name);
-    return { category, wanted, met, of: things.length, lacking: names };
+    return { category, wanted, met, of: items.length, lacking: names };
   };
   const isTrue = (category: Category, wanted: string, met: boolean): Criterion => {
     return { category, wanted, met: met ? 1 : 0, of: 1, lacking: [] };
@@ -120,7 +121,7 @@ function criteriaOf(
   const releases = planned.filter(({ resource }) => resource.type.endsWith(":Release"));
   const applications = ofKind("Application");
   const servers = hosts.filter(({ role, state }) => role === "server" && state === "present");
-  const things = new Set(found.findings.map(({ where, what }) => `${where} ${what}`));
+  const drifted = new Set(found.findings.map(({ where, what }) => `${where} ${what}`));
   const ownCluster = [
     isTrue(
       "infrastructure",
@@ -139,16 +140,20 @@ function criteriaOf(
     {
       category: "infrastructure",
       wanted: "hosts and cluster are as planned",
-      met: Math.max(0, found.checks - things.size),
+      met: Math.max(0, found.checks - drifted.size),
       of: found.checks,
-      lacking: [...things],
+      lacking: [...drifted],
     },
-    share("manifests", "workloads keep the policy", workloads, (one) => keeps("manifests", one)),
-    share("manifests", "namespaces keep the policy", namespaces, (one) => keeps("manifests", one)),
-    share("secrets", "Secrets are deployed, and encrypted in the state", ofKind("Secret"), (one) =>
-      keeps("secrets", one),
+    share("manifests", "workloads keep the policy", workloads, (one) =>
+      keepsPolicy("manifests", one),
     ),
-    share("secrets", "nothing else holds a secret", planned, (one) => keeps("secrets", one)),
+    share("manifests", "namespaces keep the policy", namespaces, (one) =>
+      keepsPolicy("manifests", one),
+    ),
+    share("secrets", "Secrets are deployed, and encrypted in the state", ofKind("Secret"), (one) =>
+      keepsPolicy("secrets", one),
+    ),
+    share("secrets", "nothing else holds a secret", planned, (one) => keepsPolicy("secrets", one)),
     share("configuration", "ConfigMaps are deployed", ofKind("ConfigMap")),
     share("configuration", "namespaces have a Pod Security level", namespaces, ({ object }) =>
       Object.keys(object?.metadata.labels ?? {}).includes("pod-security.kubernetes.io/enforce"),
@@ -177,7 +182,7 @@ function criteriaOf(
       ({ object }) => object?.metadata.annotations?.["argocd.argoproj.io/sync-wave"] !== undefined,
     ),
     share("metadata", "workloads have the recommended labels", workloads, (one) =>
-      keeps("metadata", one),
+      keepsPolicy("metadata", one),
     ),
   ];
 }
@@ -231,13 +236,9 @@ export function renderScore(stack: string, { total, band, scores, criteria }: Sc
  * @returns the exit code: 0 for a score of 6 or more, else 2.
  * @throws Error if hosts or cluster do not answer.
  */
-export async function score(options: {
-  readonly stack: string;
-  readonly directory: string;
-  readonly identity?: string;
-  readonly json?: boolean;
-  readonly print: (text: string) => void;
-}): Promise<number> {
+export async function score(
+  options: StackTargetWithIdentity & { readonly json?: boolean },
+): Promise<number> {
   const { stack, directory, identity, json, print } = options;
   const config = readStackConfig(stack, directory);
   const registrations = await stackRegistrations(stack, directory);

@@ -98,7 +98,7 @@ const commandLines = ["cmdline.txt", "current/cmdline.txt"];
  * The prefix of `instance-id` on the cards of this stack and folder. Host names and addresses
  * cannot tell cards apart, because other stacks use the same ones.
  */
-const markOf = ({ stack, directory }: StackTarget): string =>
+const instancePrefix = ({ stack, directory }: StackTarget): string =>
   checksum({ stack, directory }).slice(0, 12);
 
 /**
@@ -108,7 +108,7 @@ const markOf = ({ stack, directory }: StackTarget): string =>
  * @returns that description, and as `owner` the other host of the stack whose pinned key is on the
  * card.
  */
-function formerUse(volume: string, { hosts }: Config, host: HostConfig, mark: string) {
+function formerUse(volume: string, { hosts }: Config, host: HostConfig, prefix: string) {
   const read = (file: string) =>
     existsSync(join(volume, file)) ? readFileSync(join(volume, file), "utf8") : "";
   const { name = "a host", hostKey, hasBooted } = hostOnCard(read("user-data"));
@@ -117,7 +117,7 @@ function formerUse(volume: string, { hosts }: Config, host: HostConfig, mark: st
   if (hasBooted || commandLines.some((file) => read(`${file}.before-bramble`) !== ""))
     return { what: `${name} has booted from this card, and its data is still on it` };
   const owner = hosts.find((one) => one.hostKey && pinned(one.hostKey) === hostKey);
-  if (hostKey !== undefined && owner === undefined && !read("meta-data").includes(mark))
+  if (hostKey !== undefined && owner === undefined && !read("meta-data").includes(prefix))
     return { what: `this is the card of ${name} of another stack or folder` };
   // Raspberry Pi Imager writes a host name but no key. Such a card is in use only if the stack has
   // a host of that name.
@@ -186,7 +186,7 @@ export async function card(options: CardOptions): Promise<number> {
   const host = hostNamed(config, options.host, stack);
   const { name, user = config.ssh.user } = host;
   const { volume, system } = findCard(volumes);
-  const former = formerUse(volume, config, host, markOf(options));
+  const former = formerUse(volume, config, host, instancePrefix(options));
   if (former !== undefined && options.overwrite !== true) {
     throw new Error(
       `${volume}: ${former.what}; no changes made: put in a freshly flashed card for ${name}, or add --overwrite`,
@@ -205,7 +205,7 @@ export async function card(options: CardOptions): Promise<number> {
     user,
     authorizedKeys: keys,
     hostKey,
-    instance: `${markOf(options)}-${randomUUID()}`,
+    instance: `${instancePrefix(options)}-${randomUUID()}`,
   });
   const bootFiles = commandLines
     .filter((file) => existsSync(join(volume, file)))

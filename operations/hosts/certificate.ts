@@ -8,6 +8,7 @@ import { readStackConfig } from "../lib/stackFile/read";
 import { readSecretOutput } from "../secrets/read";
 import { withPrivateFolder } from "../../components/remote/privateFolder";
 import { fingerprint, parseHostKey } from "../lib/ssh/hostKeys";
+import type { StackTarget } from "../lib/pulumi/stackTarget";
 
 /** The content of a certificate. */
 export interface CertificateRequest {
@@ -91,14 +92,13 @@ export async function issueCertificate(request: CertificateRequest): Promise<Cer
 /**
  * Signs the operator's public key with the stack's SSH CA, and prints the path of the certificate.
  */
-export async function signKey(options: {
-  readonly stack: string;
-  readonly directory: string;
-  /** Lifetime in hours. Default and maximum: `ssh.userCa.hours`. */
-  readonly hours?: number;
-  readonly publicKey?: string;
-  readonly print: (text: string) => void;
-}): Promise<number> {
+export async function signKey(
+  options: StackTarget & {
+    /** Lifetime in hours. Default and maximum: `ssh.userCa.hours`. */
+    readonly hours?: number;
+    readonly publicKey?: string;
+  },
+): Promise<number> {
   const {
     stack,
     directory,

@@ -9,14 +9,8 @@ import type { Config, HostConfig } from "../../config/schema";
 import { inspect, type InspectedHost, runCheck } from "../lib/inspect/inspect";
 import { readHostConfig } from "../lib/stackFile/read";
 import { renderTable } from "../lib/table";
-import type { StackTarget } from "../lib/pulumi/stackTarget";
+import type { StackTargetWithIdentity } from "../lib/pulumi/stackTarget";
 import { requirementsOf } from "../../components/k3s/hostRequirements";
-
-/** Options of `bramble hosts check`. */
-export interface CheckOptions extends StackTarget {
-  /** Private key file. Default: the ssh-agent and your default keys. */
-  readonly identity?: string;
-}
 
 /** Returns the checks of a host, in the order of the table's columns. */
 function checksOf(config: Config, host: HostConfig): string {
@@ -36,7 +30,9 @@ function checksOf(config: Config, host: HostConfig): string {
 const wouldChange = 10;
 
 /** Renders the table of hosts, and one line per change and problem. */
-export function renderChecks(hosts: readonly Omit<InspectedHost, "asked" | "answered">[]): string {
+export function renderChecks(
+  hosts: readonly Omit<InspectedHost, "requestedAt" | "answeredAt">[],
+): string {
   const verdict = (code: number | undefined) => {
     if (code === undefined) return "-";
     return code === 0 ? "ok" : code === wouldChange ? "would change" : "PROBLEM";
@@ -69,7 +65,12 @@ export const hasProblem = ({ facts }: Pick<InspectedHost, "facts">): boolean =>
  *
  * @returns the exit code: 1 if a host is unreachable or cannot become a node.
  */
-export async function check({ stack, directory, identity, print }: CheckOptions): Promise<number> {
+export async function check({
+  stack,
+  directory,
+  identity,
+  print,
+}: StackTargetWithIdentity): Promise<number> {
   const config = readHostConfig(stack, directory);
   const access = { stack, directory, config, identity };
   const { hosts } = await inspect(access, { checks: (host) => checksOf(config, host) });

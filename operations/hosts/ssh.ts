@@ -35,10 +35,10 @@ export async function connect(options: ConnectOptions): Promise<number> {
     // command.
     const log = join(folder, "log");
     const { code } = await ssh(target, command, { identity, terminal: true, flags: ["-E", log] });
-    const said = existsSync(log) ? readFileSync(log, "utf8") : "";
-    const isLost = code === noSession && said !== "";
+    const sshErrors = existsSync(log) ? readFileSync(log, "utf8") : "";
+    const isLost = code === noSession && sshErrors !== "";
     const destination = { ...target, name: host.name };
-    process.stderr.write(isLost ? `${connectionProblem(said, destination)}\n` : said);
+    process.stderr.write(isLost ? `${connectionProblem(sshErrors, destination)}\n` : sshErrors);
     return code;
   });
 }

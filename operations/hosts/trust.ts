@@ -15,6 +15,7 @@ import {
 import type { SshEnd } from "../../components/remote/openSsh";
 import { scanThrough } from "../lib/ssh/scanKeys";
 import { typedWord } from "../lib/terminal";
+import { presentHosts } from "../lib/ssh/run";
 import { judge, pinEdits, refusal, type Verdict } from "./pins";
 import type { StackTarget } from "../lib/pulumi/stackTarget";
 
@@ -138,7 +139,7 @@ export async function trust(options: TrustOptions): Promise<number> {
   const { stack, directory, replace, print, identity } = options;
   const { scan = scanHost, scanBehind = scanThrough } = options;
   const config = readHostConfig(stack, directory);
-  const present = config.hosts.filter(({ state }) => state === "present");
+  const present = presentHosts(config);
   const known = [...present.map(({ name }) => name), ...(config.ssh.bastion ? [bastionName] : [])];
   const unknown = replace.find((name) => !known.includes(name));
   if (unknown !== undefined) throw new Error(`--replace ${unknown}: no such host in the stack`);

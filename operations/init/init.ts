@@ -16,6 +16,7 @@ import { projectName, readStackConfig, stackFilePath } from "../lib/stackFile/re
 import { editStackFile, inShortLines, stackTextValue } from "../lib/stackFile/edit";
 import { answerTo } from "../lib/terminal";
 import { readConfigSecret } from "../secrets/read";
+import { messageOf } from "../lib/messageOf";
 import { askForBackups, backupEdits, backupKey, backupNote, backupPlace } from "./backups";
 import { installPulumi } from "./installPulumi";
 import { askForReceiver } from "./receiver";
@@ -117,7 +118,7 @@ async function installPackage(directory: string, print: (text: string) => void):
 }
 
 /** Whether an SSH key has a passphrase. Pulumi cannot use such a key. */
-const isLocked = (sshKey: string): boolean =>
+const hasPassphrase = (sshKey: string): boolean =>
   existsSync(sshKey) && sshKeyMistakes(readFileSync(sshKey, "utf8")).length > 0;
 
 const hasHosts = (stackText: string): boolean =>
@@ -136,8 +137,8 @@ async function prepareStack(stack: string, directory: string, passphrase: string
   await pulumiCli(["stack", "select", stack, "--create"], directory, environment);
   const text = readFileSync(stackFilePath(stack, directory), "utf8");
   if (!hasHosts(text)) return;
-  const isKnown = stackTextValue(text, "sshPrivateKey") !== undefined;
-  if (!existsSync(sshKey) && isKnown) {
+  const isInStackFile = stackTextValue(text, "sshPrivateKey") !== undefined;
+  if (!existsSync(sshKey) && isInStackFile) {
     const reason = "to put it on a new machine";
     const reading = { stack, directory, reason, environment };
     const key = await readConfigSecret("sshPrivateKey", reading);
@@ -145,7 +146,7 @@ async function prepareStack(stack: string, directory: string, passphrase: string
   } else if (!existsSync(sshKey)) {
     await outputOf("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", sshKey]);
   }
-  if (isKnown) return;
+  if (isInStackFile) return;
   const set = ["config", "set", "--secret", "sshPrivateKey", "--stack", stack];
   await pulumiCli(set, directory, environment, readFileSync(sshKey, "utf8"));
 }
@@ -291,7 +292,7 @@ export async function init(options: InitOptions): Promise<number> {
   if (recovered !== undefined) print(recoveryNote(recovered.code, directory));
   const inHome = (path: string) => join(homedir(), path);
   const passphrase = `.config/bramble/${stack}.passphrase`;
-  const sshKey = isLocked(inHome(".ssh/id_ed25519")) ? ".ssh/bramble" : ".ssh/id_ed25519";
+  const sshKey = hasPassphrase(inHome(".ssh/id_ed25519")) ? ".ssh/bramble" : ".ssh/id_ed25519";
   for (const folder of ["bramble-state", dirname(passphrase), dirname(sshKey)]) {
     mkdirSync(inHome(folder), { recursive: true, mode: 0o700 });
   }
@@ -310,10 +311,11 @@ export async function init(options: InitOptions): Promise<number> {
     if (isFirst) await offerReceiver(options, stack, inHome(passphrase));
     // This question comes last, so that scripts which pipe in the earlier answers keep working. It
     // is not asked for a stack file that the user has brought along.
-    const isAsked = isFirst && written.startsWith(schemaLine);
-    if (backups !== null && (backups || isAsked)) await offerBackups(options, stack, backups);
+    const asksForBackups = isFirst && written.startsWith(schemaLine);
+    if (backups !== null && (backups || asksForBackups))
+      await offerBackups(options, stack, backups);
   } catch (problem) {
-    print(`${problem instanceof Error ? problem.message : String(problem)}\n`);
+    print(`${messageOf(problem)}\n`);
     print("Fix this, then run the same command again: it completes what is missing.\n");
     return 1;
   }

@@ -2,6 +2,7 @@ import { existsSync } from "node:fs";
 import { homedir } from "node:os";
 import { delimiter, join } from "node:path";
 import { engineProgram } from "../lib/pulumi/cli";
+import { messageOf } from "../lib/messageOf";
 
 /** Where Pulumi's own installer puts the CLI. */
 const root = join(homedir(), ".pulumi");
@@ -30,7 +31,7 @@ export async function installPulumi(print: (text: string) => void): Promise<bool
   print(`installing the Pulumi CLI in ${bin} …\n`);
   const { PulumiCommand } = await import("@pulumi/pulumi/automation/cmd.js");
   await PulumiCommand.install({ root }).catch((error: unknown) => {
-    const reason = (error instanceof Error ? error.message : String(error)).replaceAll(/\s+/g, " ");
+    const reason = messageOf(error).replaceAll(/\s+/g, " ");
     throw new Error(
       `the Pulumi CLI was not installed (${reason.trim()}): see https://www.pulumi.com/docs/install/`,
     );

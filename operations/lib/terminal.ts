@@ -1,5 +1,6 @@
 import { createInterface } from "node:readline/promises";
 import { PassThrough } from "node:stream";
+import { messageOf } from "./messageOf";
 
 let pipedLines: AsyncIterator<string, undefined> | undefined;
 
@@ -29,10 +30,10 @@ export async function answerTo(question: string, isSecret = false): Promise<stri
     if (isSecret) process.stdout.write("\n");
     return isSecret ? line : line.trim();
   }
-  const unseen = { output: new PassThrough().resume(), terminal: true };
+  const hidden = { output: new PassThrough().resume(), terminal: true };
   const terminal = createInterface({
     input: process.stdin,
-    ...(isSecret ? unseen : { output: process.stdout }),
+    ...(isSecret ? hidden : { output: process.stdout }),
   });
   if (isSecret) process.stdout.write(question);
   const closed = new Promise<string>((resolve, reject) => {
@@ -72,7 +73,7 @@ export function runMain(work: (argv: readonly string[]) => Promise<unknown>): vo
       if (typeof code === "number") process.exitCode = code;
     },
     (error: unknown) => {
-      process.stderr.write(`${error instanceof Error ? error.message : String(error)}\n`);
+      process.stderr.write(`${messageOf(error)}\n`);
       process.exitCode = 1;
     },
   );

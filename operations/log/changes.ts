@@ -46,14 +46,14 @@ function isWithin(time: string, { startTime, endTime = startTime }: Update): boo
 }
 
 /** A state: its hosts and its resources, with secrets masked. */
-interface KeptState {
+interface PastState {
   readonly hosts: readonly string[];
   readonly plan: Plan;
 }
 
 const nameOf = ({ urn }: { urn: string }): string => urn.split("::").at(-1) ?? urn;
 
-function readState(stack: string, file: string): KeptState {
+function readState(stack: string, file: string): PastState {
   const { checkpoint } = JSON.parse(readFileSync(file, "utf8")) as StateFile;
   const all = (checkpoint.latest?.resources ?? []).filter((resource) => resource.delete !== true);
   const resources = all
@@ -78,7 +78,7 @@ function readState(stack: string, file: string): KeptState {
  * Returns the files with the state after each update, newest first like the history. Only a
  * `file://` backend gives access to them.
  */
-async function keptStates(stack: string, directory: string): Promise<string[]> {
+async function stateFiles(stack: string, directory: string): Promise<string[]> {
   const { url } = JSON.parse(await pulumiCli(["whoami", "--json"], directory)) as { url: string };
   if (!url.startsWith("file://")) return [];
   const root = resolve(directory, localPath(url.slice("file://".length)));
@@ -94,7 +94,7 @@ async function keptStates(stack: string, directory: string): Promise<string[]> {
 /**
  * Compares two states. Returns the names of the changed hosts, and the changed resources as text.
  */
-function describe(before: KeptState, after: KeptState) {
+function describe(before: PastState, after: PastState) {
   const found = difference(before.plan, after.plan);
   const changed = [...found.added, ...found.removed, ...found.changed.map((one) => one.resource)];
   const nodes = [...new Set([...before.hosts, ...after.hosts])].filter((host) =>
@@ -117,7 +117,7 @@ export async function readChanges(
 ): Promise<Change[]> {
   const args = ["stack", "history", "--json", "--page-size", String(most), "--stack", stack];
   const updates = z.array(pulumiUpdate).parse(JSON.parse(await pulumiCli(args, directory)));
-  const files = await keptStates(stack, directory);
+  const files = await stateFiles(stack, directory);
   const states = files.slice(0, updates.length + 1).map((file) => readState(stack, file));
   const finished = updates.map((update, index): Change => {
     const { kind, startTime, endTime = startTime, environment, result } = update;

@@ -1,8 +1,7 @@
 import { readFileSync } from "node:fs";
-import { readValue, secretsOfApps } from "../../config/read/parse";
 import { fateOf, oldKeysIn, renamedKeys } from "../../config/read/renamedKeys";
 import { linkRunbooks } from "../init/linkRunbooks";
-import { projectName, readStackFile, stackFilePath } from "../lib/stackFile/read";
+import { projectName, readStackFile, settingsIn, stackFilePath } from "../lib/stackFile/read";
 import { editStackFile, type StackEdits, stackTextValue } from "../lib/stackFile/edit";
 import type { StackTarget } from "../lib/pulumi/stackTarget";
 
@@ -12,25 +11,15 @@ interface Migration extends StackTarget {
 
 /** Gives the keys of a stack file their new names, and removes those that nothing reads. */
 export function migrate({ stack, directory, print, table = renamedKeys }: Migration): number {
-  const { config } = readStackFile(stack, {}, directory);
-  const prefix = `${projectName}:`;
-  const ofApps = secretsOfApps(
-    config[`${prefix}apps`],
-    config[`${prefix}releases`],
-    config[`${prefix}media`],
-  );
-  const values = Object.entries(config)
-    .filter(([key]) => key.startsWith(prefix))
-    .map(([key, text]) => [key.slice(prefix.length), readValue(text)] as const)
-    .filter(([key]) => !ofApps.includes(key));
-  const old = oldKeysIn(Object.fromEntries(values), table);
+  const values = Object.fromEntries(settingsIn(readStackFile(stack, {}, directory).config));
+  const old = oldKeysIn(values, table);
   const text = readFileSync(stackFilePath(stack, directory), "utf8");
   const edits = old.flatMap(({ from, to }) => [
     [from, undefined],
     ...(to === undefined ? [] : [[to, stackTextValue(text, from)]]),
   ]);
   editStackFile(stack, Object.fromEntries(edits) as StackEdits, directory);
-  for (const row of old) print(`${prefix}${row.from} ${fateOf(row, Object.fromEntries(values))}\n`);
+  for (const row of old) print(`${projectName}:${row.from} ${fateOf(row, values)}\n`);
   print(old.length === 0 ? "no old keys; no changes made\n" : `Pulumi.${stack}.yaml is changed\n`);
   // Folders from earlier releases lack the link to the runbooks, and users run this command after
   // each update.

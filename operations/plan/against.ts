@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { git } from "../gitops/git";
 import { outputOf } from "../../components/shared/run";
+import { messageOf } from "../lib/messageOf";
 import type { Plan } from "./plan";
 
 function sameText(left: string, right: string): boolean {
@@ -45,8 +46,7 @@ export async function planAt(stack: string, revision: string, project: string): 
     const plan = ["plan", "--stack", stack, "--cwd", root, "--json"];
     return JSON.parse(await outputOf(bramble, plan, { cwd: root })) as Plan;
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
-    throw new Error(`${revision} cannot be planned: ${reason}`);
+    throw new Error(`${revision} cannot be planned: ${messageOf(error)}`);
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }

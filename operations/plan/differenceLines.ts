@@ -119,13 +119,13 @@ export function renderDifference(found: Difference, against: string): string {
 /** Renders each resource that differs, with its changed inputs below it. */
 export function resourceLines(found: Difference, longest = longestPatch): string[] {
   // Hosts often have identical changes. Print such a change once, and refer to it for the others.
-  const wholes = found.changed.map((one) => changeLines(one, Infinity).join("\n"));
+  const fullDiffs = found.changed.map((one) => changeLines(one, Infinity).join("\n"));
   return [
     ...found.added.map((resource) => `+ ${label(resource)}`),
     ...found.changed.flatMap((one, index) => {
       const head = `${one.replaced ? "+-" : "~"} ${label(one.resource)}`;
       const lines = changeLines(one, longest);
-      const first = found.changed[wholes.indexOf(wholes[index] ?? "")] ?? one;
+      const first = found.changed[fullDiffs.indexOf(fullDiffs[index] ?? "")] ?? one;
       if (first !== one && lines.length > 1) return `${head}: as ${label(first.resource)}`;
       return [head, ...lines.map((line) => `    ${line}`)];
     }),

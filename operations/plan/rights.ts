@@ -27,7 +27,7 @@ const ofHost: Partial<Record<Right["name"], string>> = {
   hostIPC: "shares the IPC namespace of its host",
 };
 
-function volumeWords(pod: unknown, volume: unknown): string[] {
+function volumeRights(pod: unknown, volume: unknown): string[] {
   const access = isWritten(pod, volume) ? "reads and writes" : "reads";
   return [
     ...textsAt(volume, "hostPath.path").map((path) =>
@@ -41,7 +41,7 @@ function volumeWords(pod: unknown, volume: unknown): string[] {
   ];
 }
 
-function privilegedWords(pod: unknown, container: unknown): string {
+function privilegedRight(pod: unknown, container: unknown): string {
   const [program, flag, ...settings] = textsAt(container, "command");
   if (program === "sysctl" && flag === "-w") {
     return `sets ${settings.join(", ")} as a privileged container`;
@@ -54,8 +54,8 @@ function privilegedWords(pod: unknown, container: unknown): string {
   return `is privileged${hasDevice ? ", as a device requires" : ""}: it can do all that root can on its host`;
 }
 
-/** Describes a right that Pod Security limits. {@link podWords} describes volumes and sysctls. */
-function rightWords(pod: unknown, { name, value, container }: Right): string[] {
+/** Describes a right that Pod Security limits. {@link podRights} describes volumes and sysctls. */
+function limitedRights(pod: unknown, { name, value, container }: Right): string[] {
   switch (name) {
     case "hostPath":
     case "writableHostPath":
@@ -64,7 +64,7 @@ function rightWords(pod: unknown, { name, value, container }: Right): string[] {
     case "privileged":
       return containersIn(pod)
         .filter((one) => isSet(one, "name", container))
-        .map((one) => privilegedWords(pod, one));
+        .map((one) => privilegedRight(pod, one));
     case "capability":
       return [`has the capability ${value}`];
     case "hostPort":
@@ -80,7 +80,7 @@ function rightWords(pod: unknown, { name, value, container }: Right): string[] {
  * Describes the rights of a user's container that Pod Security's `baseline` allows. For a container
  * that may run as root, its capabilities are not listed: root has all of them.
  */
-function userWords(pod: unknown, container: unknown): string[] {
+function baselineRights(pod: unknown, container: unknown): string[] {
   // Skip the init containers that Bramble adds.
   if (/^(await-data-\d+|write-files|sysctls)$/.test(textAt(container, "name"))) return [];
   if (mayBeRoot(pod, container)) return ["may run as root"];
@@ -89,15 +89,15 @@ function userWords(pod: unknown, container: unknown): string[] {
     .map((name) => `has the capability ${name}`);
 }
 
-function podWords(app: string, pod: unknown, isOwn: boolean): string[] {
+function podRights(app: string, pod: unknown, isOwn: boolean): string[] {
   const of = (container: string | undefined) => (words: string) =>
     container === undefined || container === app ? words : `its container ${container} ${words}`;
   return [
-    ...rightsOf(pod).flatMap((right) => rightWords(pod, right).map(of(right.container))),
+    ...rightsOf(pod).flatMap((right) => limitedRights(pod, right).map(of(right.container))),
     ...(isOwn ? containersIn(pod) : []).flatMap((one) =>
-      userWords(pod, one).map(of(textAt(one, "name"))),
+      baselineRights(pod, one).map(of(textAt(one, "name"))),
     ),
-    ...valuesAt(pod, "volumes").flatMap((volume) => volumeWords(pod, volume)),
+    ...valuesAt(pod, "volumes").flatMap((volume) => volumeRights(pod, volume)),
     ...valuesAt(pod, "securityContext.sysctls").map(
       (one) => `sets ${textAt(one, "name")}=${textAt(one, "value")}`,
     ),
@@ -115,7 +115,7 @@ export function rightsIn({ resources }: Plan): AppRight[] {
         valuesAt(inputs, `${path}.template.spec`),
       );
       const isOwn = isSet(inputs, "metadata.namespace", appsNamespace);
-      return [...new Set(podWords(app, pod, isOwn))].map((right) => ({ app, right }));
+      return [...new Set(podRights(app, pod, isOwn))].map((right) => ({ app, right }));
     });
 }
 

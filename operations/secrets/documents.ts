@@ -1,5 +1,6 @@
 import { parseQuietly } from "../../config/read/parseQuietly";
 import { isSecretName } from "../../config/secrets/given";
+import { isFields } from "../lib/program/values";
 
 /** One value of a document. */
 export interface FoundValue {
@@ -34,11 +35,6 @@ export function dotenvValues(text: string, what: string): FoundValue[] {
   });
 }
 
-type Tree = Readonly<Record<string, unknown>>;
-
-const isTree = (value: unknown): value is Tree =>
-  typeof value === "object" && value !== null && !Array.isArray(value);
-
 function leaves(value: unknown, path: readonly string[]): FoundValue[] {
   const key = path.at(-1) ?? "";
   if (typeof value === "string") return [{ path: path.join("."), key, value }];
@@ -53,11 +49,11 @@ function leaves(value: unknown, path: readonly string[]): FoundValue[] {
  * items in a List.
  */
 function documentValues(document: unknown): FoundValue[] {
-  if (!isTree(document)) return [];
+  if (!isFields(document)) return [];
   const { kind, items, metadata, data, stringData } = document;
   if (kind === "List" && Array.isArray(items)) return items.flatMap(documentValues);
   if (kind !== "Secret") return leaves(document, []);
-  const path = isTree(metadata) && typeof metadata["name"] === "string" ? [metadata["name"]] : [];
+  const path = isFields(metadata) && typeof metadata["name"] === "string" ? [metadata["name"]] : [];
   const decoded = leaves(data, path).map((one) => ({
     ...one,
     // kubeseal prints an empty value as null.

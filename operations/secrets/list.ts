@@ -13,6 +13,7 @@ import { stackState } from "../lib/pulumi/cli";
 import { projectName, readStackConfig, readStackFile } from "../lib/stackFile/read";
 import type { StackTarget } from "../lib/pulumi/stackTarget";
 import { renderTable } from "../lib/table";
+import { messageOf } from "../lib/messageOf";
 
 /** The state of a secret in a stack. `optional`: not set and not required. */
 export type SecretState =
@@ -39,11 +40,11 @@ export function stateOf(name: InventoryName, config: Config, file: SecretsInFile
 /** Reads the names of the secrets in a stack file. */
 export function secretsInFile(stack: string, directory: string): SecretsInFile {
   const { config, secretKeys } = readStackFile(stack, {}, directory);
-  const there = secretNames.filter((name) => config[`${projectName}:${name}`] !== undefined);
+  const present = secretNames.filter((name) => config[`${projectName}:${name}`] !== undefined);
   const isEncrypted = (name: SecretName) => secretKeys.includes(`${projectName}:${name}`);
   return {
-    encrypted: there.filter(isEncrypted),
-    clear: there.filter((name) => !isEncrypted(name)),
+    encrypted: present.filter(isEncrypted),
+    clear: present.filter((name) => !isEncrypted(name)),
   };
 }
 
@@ -112,7 +113,7 @@ export async function listSecrets(options: StackTarget): Promise<number> {
       ]),
     ]),
   );
-  const wrong = rows.flatMap(({ name, state, age }) => {
+  const problems = rows.flatMap(({ name, state, age }) => {
     if (isSecretName(name)) {
       const command = setSecretCommand(stack, name);
       if (state === "missing") return [`${name} is missing: ${command}`];
@@ -122,9 +123,9 @@ export async function listSecrets(options: StackTarget): Promise<number> {
     }
     return age?.due === true ? [`${name} is due: bramble secrets rotate ${name} -s ${stack}`] : [];
   });
-  for (const line of wrong) print(`${line}\n`);
+  for (const line of problems) print(`${line}\n`);
   await requireDeployed(stack, directory).catch((error: unknown) => {
-    print(`Ages are unknown: ${error instanceof Error ? error.message : String(error)}\n`);
+    print(`Ages are unknown: ${messageOf(error)}\n`);
   });
-  return wrong.length > 0 ? 2 : 0;
+  return problems.length > 0 ? 2 : 0;
 }

@@ -15,6 +15,7 @@ import { editStackFile, stackTextValue } from "../lib/stackFile/edit";
 import { renderTable } from "../lib/table";
 import { typedWord } from "../lib/terminal";
 import { readChanges } from "../log/changes";
+import { messageOf } from "../lib/messageOf";
 import { agesOf, secretsInFile } from "./list";
 import { interruptedRotation, recordSecrets } from "./record";
 import type { StackTarget } from "../lib/pulumi/stackTarget";
@@ -32,7 +33,7 @@ export interface RotateOptions extends StackTarget {
 }
 
 /** Formats a time for the stack file. */
-const noted = (moment: Date): string => moment.toISOString().replace(/\.\d+Z$/, "Z");
+const timestamp = (moment: Date): string => moment.toISOString().replace(/\.\d+Z$/, "Z");
 
 /** Why Bramble cannot rotate a secret; undefined if it can. */
 function refusal(name: string, { stack, directory }: RotateOptions): string | undefined {
@@ -48,10 +49,10 @@ function refusal(name: string, { stack, directory }: RotateOptions): string | un
 }
 
 /** Whether a rotation was interrupted, and no later `pulumi up` has completed it. */
-async function isBegun(name: string, { stack, directory }: RotateOptions): Promise<boolean> {
+async function isInterrupted(name: string, { stack, directory }: RotateOptions): Promise<boolean> {
   const begun = interruptedRotation(stack, directory, name);
   const { rotated } = readStackConfig(stack, directory).secrets;
-  if (begun === undefined || rotated[name] !== noted(begun)) return false;
+  if (begun === undefined || rotated[name] !== timestamp(begun)) return false;
   // If Pulumi's history cannot be read, the rotation counts as unfinished.
   const changes = await readChanges(stack, directory, [], 10).catch(() => []);
   return !changes.some(
@@ -66,7 +67,7 @@ async function dueNames(options: RotateOptions): Promise<string[]> {
   await requireDeployed(options.stack, options.directory);
   const ages = await agesOf(options, readStackConfig(options.stack, options.directory));
   const rows = [...ages].map(async ([name, { due }]) =>
-    due || (await isBegun(name, options)) ? [name] : [],
+    due || (await isInterrupted(name, options)) ? [name] : [],
   );
   const names = (await Promise.all(rows)).flat();
   return names.filter(
@@ -93,24 +94,21 @@ function editsFor(name: InventoryName, text: string, date: string): [string, str
  * @returns the exit code: 1 if the operator does not confirm.
  * @throws Error with one line per name that cannot be rotated.
  */
-export async function rotateSecrets(
-  options: RotateOptions,
-  reach = requireCluster,
-): Promise<number> {
+export async function rotateSecrets(options: RotateOptions): Promise<number> {
   const { stack, directory, yes, print } = options;
-  const asked = [...options.names, ...(options.due ? await dueNames(options) : [])];
-  const refused = asked.flatMap((name) => refusal(name, options) ?? []);
+  const requested = [...options.names, ...(options.due ? await dueNames(options) : [])];
+  const refused = requested.flatMap((name) => refusal(name, options) ?? []);
   if (refused.length > 0) throw new Error(refused.join("\n"));
-  const names = [...new Set(asked)].filter(isInventoryName);
+  const names = [...new Set(requested)].filter(isInventoryName);
   if (names.length === 0) {
     print("nothing to rotate\n");
     return 0;
   }
   const rows = await Promise.all(
-    names.map(async (name) => ({ name, begun: await isBegun(name, options) })),
+    names.map(async (name) => ({ name, begun: await isInterrupted(name, options) })),
   );
   // Do not require a running cluster to resume a rotation: the interruption may be why it is down.
-  if (!rows.some(({ begun }) => begun)) await reach(stack, directory);
+  if (!rows.some(({ begun }) => begun)) await requireCluster(stack, directory);
   print(
     renderTable([
       ["SECRET", "USED BY", ""],
@@ -128,15 +126,16 @@ export async function rotateSecrets(
   if (fresh.length > 0) {
     const now = new Date();
     const text = readFileSync(stackFilePath(stack, directory), "utf8");
-    const edits = fresh.flatMap((name) => editsFor(name, text, noted(now)));
+    const edits = fresh.flatMap((name) => editsFor(name, text, timestamp(now)));
     recordSecrets(options, "rotate", fresh, now);
     editStackFile(stack, Object.fromEntries(edits), directory);
   }
   await recordRun({ stack, kind: "rotation", nodes: [], directory }, ({ phase }) =>
     phase("pulumi up", () => pulumiEngine(stack, directory).up()),
   ).catch((error: unknown) => {
-    const reason = error instanceof Error ? error.message : String(error);
-    throw new Error(`${reason}\nTo continue, run the same command again`, { cause: error });
+    throw new Error(`${messageOf(error)}\nTo continue, run the same command again`, {
+      cause: error,
+    });
   });
   recordSecrets(options, "rotated", names);
   print(`rotated: ${names.join(", ")}\n`);

@@ -1,16 +1,13 @@
 import { isInventoryName, secretNameHint } from "../../config/secrets/inventory";
 import { isSecretName } from "../../config/secrets/given";
+import type { StackTarget } from "../lib/pulumi/stackTarget";
 import { secretsInFile } from "./list";
 import { readConfigSecret, readSecretOutput } from "./read";
 
 /** Prints a secret in plain text and records who read it. */
-export async function showSecret(options: {
-  readonly stack: string;
-  readonly directory: string;
-  readonly name: string;
-  readonly reason: string;
-  readonly print: (text: string) => void;
-}): Promise<number> {
+export async function showSecret(
+  options: StackTarget & { readonly name: string; readonly reason: string },
+): Promise<number> {
   const { stack, directory, name, print } = options;
   if (!isInventoryName(name)) throw new Error(`${name} is not a secret${secretNameHint(name)}`);
   const isSet = isSecretName(name) && secretsInFile(stack, directory).encrypted.includes(name);

@@ -5,6 +5,7 @@ import { parseAllDocuments } from "yaml";
 import { readStackConfig } from "../../operations/lib/stackFile/read";
 import { run } from "../../components/shared/run";
 import { stackRegistrations } from "../../operations/plan/plan";
+import { messageOf } from "../../operations/lib/messageOf";
 
 /** Inputs of a Helm release. */
 interface Release {
@@ -42,7 +43,7 @@ async function check(what: string, program: readonly string[], input = ""): Prom
     failed = true;
     console.log(`${what}: ${name} failed:\n${stdout}${stderr}`);
   } catch (error) {
-    console.log(`${what}: skipped: ${error instanceof Error ? error.message : String(error)}`);
+    console.log(`${what}: skipped: ${messageOf(error)}`);
   }
   return "";
 }

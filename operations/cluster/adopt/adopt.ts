@@ -7,7 +7,7 @@ import { stackRegistrations } from "../../plan/plan";
 import { withPrivateFolder } from "../../../components/remote/privateFolder";
 import { recordRun } from "../../lib/records/records";
 import { readState } from "../../../components/engine/state";
-import { presentHosts, problemOf, runOnHosts } from "../../lib/ssh/run";
+import { presentHosts, presentServers, problemOf, runOnHosts } from "../../lib/ssh/run";
 import { readHostConfig, readStackConfig } from "../../lib/stackFile/read";
 import { renderTable } from "../../lib/table";
 import { lookAtHosts } from "../restore/hosts";
@@ -15,13 +15,11 @@ import { isGenerated, knownValues, marked, secretPlaces, secretsToRead } from ".
 import { agreedFacts, type ObservedHost, parseObserved } from "./observed";
 import { urnsBefore, existingReleases, importFile, unknownJobs } from "./releases";
 import { adoptedState } from "./state";
-import type { StackTarget } from "../../lib/pulumi/stackTarget";
+import type { StackTargetWithIdentity } from "../../lib/pulumi/stackTarget";
 import { tidyKey } from "../../../config/stored/keyring";
 
 /** Options of `bramble cluster adopt`. */
-export interface AdoptOptions extends StackTarget {
-  /** Private key file. Default: the ssh-agent and your default keys. */
-  readonly identity?: string;
+export interface AdoptOptions extends StackTargetWithIdentity {
   /** File with the recovery key of the backups. Default: a new key. */
   readonly recoveryKey?: string | undefined;
   /** Only prints what can be taken over. */
@@ -57,7 +55,7 @@ async function askOverSsh(
 ): Promise<ObservedHost[]> {
   const { stack, directory, identity } = options;
   const config = readStackConfig(stack, directory);
-  const [firstServer] = presentHosts(config).filter(({ role }) => role === "server");
+  const [firstServer] = presentServers(config);
   const argsOf = (host: HostConfig) => [
     "--role",
     host.role,
@@ -83,13 +81,15 @@ async function askOverSsh(
     presentHosts(config).map((host) => ({ host, script, args: argsOf(host), timeoutSeconds: 120 })),
   );
   // Keep standard output out of the message: it contains secrets.
-  const silent = answers.flatMap((answer) => problemOf({ ...answer, stdout: "" }) ?? []);
-  if (silent.length > 0) {
+  const failures = answers.flatMap((answer) => problemOf({ ...answer, stdout: "" }) ?? []);
+  if (failures.length > 0) {
     const { states, lost } = await lookAtHosts({ stack, directory, config, identity });
     if (lost.length === 0 && states.every(({ role }) => role === "none")) {
       throw new Error(`nothing to adopt, since no host has k3s: run pulumi up -s ${stack}`);
     }
-    throw new Error(["nothing was adopted: every present host must answer", ...silent].join("\n"));
+    throw new Error(
+      ["nothing was adopted: every present host must answer", ...failures].join("\n"),
+    );
   }
   return answers.map(({ host, stdout }) => parseObserved(host, stdout));
 }
@@ -107,14 +107,14 @@ function table(hosts: readonly ObservedHost[]): string {
 }
 
 /** An existing cluster, and the program's resources for it. */
-interface Found {
+interface RunningCluster {
   readonly hosts: readonly ObservedHost[];
   readonly registrations: readonly Registration[];
   readonly values: ReadonlyMap<string, string>;
   readonly releases: readonly string[];
 }
 
-async function readCluster(options: AdoptOptions): Promise<Found> {
+async function readCluster(options: AdoptOptions): Promise<RunningCluster> {
   const { stack, directory, askHosts = askOverSsh.bind(undefined, options) } = options;
   readHostConfig(stack, directory);
   const registrations = await stackRegistrations(stack, directory, marked);
@@ -142,7 +142,10 @@ async function readCluster(options: AdoptOptions): Promise<Found> {
   return { hosts, registrations, values, releases: hosts.flatMap(({ releases }) => releases) };
 }
 
-function listed(registrations: readonly Registration[], known: ReadonlyMap<string, string>) {
+function generatedValuesText(
+  registrations: readonly Registration[],
+  known: ReadonlyMap<string, string>,
+) {
   const names = registrations.filter(isGenerated).map(({ name }) => name);
   const row = (title: string, found: readonly string[]) =>
     `${title}: ${found.length === 0 ? "nothing" : found.join(", ")}\n`;
@@ -189,7 +192,7 @@ export async function adopt(options: AdoptOptions): Promise<number> {
   const { watch = (args, environment) => runPulumi(args, directory, environment) } = options;
   const { askHosts = askOverSsh.bind(undefined, options) } = options;
   const { hosts, registrations, values, releases } = await readCluster(options);
-  print(listed(registrations, values));
+  print(generatedValuesText(registrations, values));
   if (dryRun) return 0;
   const exported = await readState(cli, stack);
   const isKnown = exported.text.includes(agreedFacts(hosts).clusterId);
@@ -205,7 +208,7 @@ export async function adopt(options: AdoptOptions): Promise<number> {
   // `pulumi import` would put a release's secret values into the state as plain text. So Helm's
   // record of such a release is deleted instead, and the new installation takes its objects over.
   const wanted = existing.filter(({ registration }) => registration.secretInputs.length === 0);
-  const forgotten = existing
+  const recordsToDelete = existing
     .filter((one) => !wanted.includes(one) && !state.includes(`${one.registration.urn}"`))
     .map(({ id }) => `release:${id}`);
   const common = ["--stack", stack, "--yes", "--skip-preview"];
@@ -220,7 +223,7 @@ export async function adopt(options: AdoptOptions): Promise<number> {
       return 0;
     }
     await recorder.phase("objects", () =>
-      askHosts([], [...unknownJobs(registrations, state), ...forgotten]),
+      askHosts([], [...unknownJobs(registrations, state), ...recordsToDelete]),
     );
     const missing = wanted.filter(({ registration }) => !state.includes(registration.urn));
     if (missing.length > 0) {

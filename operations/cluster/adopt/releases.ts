@@ -32,12 +32,12 @@ export function urnsBefore(
   later: readonly Registration[],
 ): string[] {
   const byUrn = new Map(registrations.map((one) => [one.urn, one]));
-  const held = new Set(later.map(({ urn }) => urn));
+  const postponed = new Set(later.map(({ urn }) => urn));
   // Registration order is not dependency order: repeat until nothing changes.
-  for (let before = -1; before !== held.size;) {
-    before = held.size;
+  for (let before = -1; before !== postponed.size;) {
+    before = postponed.size;
     for (const { urn, dependsOn } of registrations) {
-      if (dependsOn.some((one) => held.has(one))) held.add(urn);
+      if (dependsOn.some((one) => postponed.has(one))) postponed.add(urn);
     }
   }
   // Pulumi refuses a target unless all that it needs is a target too, even a parent component.
@@ -49,7 +49,7 @@ export function urnsBefore(
     [one.parent ?? "", one.deletedWith ?? "", ...one.dependsOn].forEach(add);
   };
   for (const { urn, custom } of registrations) {
-    if (custom && !held.has(urn)) add(urn);
+    if (custom && !postponed.has(urn)) add(urn);
   }
   return [...urns];
 }

@@ -92,10 +92,10 @@ export interface AdoptedState {
  */
 export function adoptedState(options: AdoptedState): string {
   const { stack, registrations, values, versions } = options;
-  const held = options.exported.resources.length;
-  if (held > 0) {
+  const resourceCount = options.exported.resources.length;
+  if (resourceCount > 0) {
     throw new Error(
-      `stack ${stack} already has ${String(held)} resources: run pulumi up, or choose an empty stack`,
+      `stack ${stack} already has ${String(resourceCount)} resources: run pulumi up, or choose an empty stack`,
     );
   }
   const stackUrn = `urn:pulumi:${stack}::${projectName}::pulumi:pulumi:Stack::${projectName}-${stack}`;

@@ -57,7 +57,7 @@ const keyOf = ({ apiVersion, kind, metadata }: SavedObject): string =>
   [apiVersion.replace(/\/?[^/]*$/, ""), kind, metadata.namespace ?? "", metadata.name].join(" ");
 
 /** Whether a PersistentVolume's data outlives the cluster: it is retained, and not on a node. */
-function isKept({ spec = {} }: SavedObject): boolean {
+function outlivesCluster({ spec = {} }: SavedObject): boolean {
   const onNode = ["hostPath", "local", "nodeAffinity"].some((key) => key in spec);
   return spec["persistentVolumeReclaimPolicy"] === "Retain" && !onNode;
 }
@@ -86,25 +86,25 @@ export function missingObjects(
   const known = new Set(present.map(keyOf));
   const missing = Object.values(saved)
     .flat()
-    .filter((one) => !known.has(keyOf(one)))
+    .filter((object) => !known.has(keyOf(object)))
     .filter(({ metadata }) => metadata.labels?.["app.kubernetes.io/managed-by"] !== "pulumi")
-    .filter((one) => one.kind !== "PersistentVolume" || isKept(one));
+    .filter((object) => object.kind !== "PersistentVolume" || outlivesCluster(object));
   const volumes = new Set(
     [...present, ...missing]
       .filter(({ kind }) => kind === "PersistentVolume")
       .map(({ metadata }) => metadata.name),
   );
-  return missing.map((one) => {
-    if (one.kind === "PersistentVolumeClaim") return claimOf(one, volumes);
-    if (one.kind !== "PersistentVolume") return one;
+  return missing.map((object) => {
+    if (object.kind === "PersistentVolumeClaim") return claimOf(object, volumes);
+    if (object.kind !== "PersistentVolume") return object;
     // Without `uid`, the volume binds to the new claim of that name and does not wait for the
     // deleted one.
     const {
       uid: _,
       resourceVersion: _version,
       ...claimRef
-    } = (one.spec?.["claimRef"] ?? {}) as Record<string, string>;
-    return { ...one, spec: { ...one.spec, claimRef } };
+    } = (object.spec?.["claimRef"] ?? {}) as Record<string, string>;
+    return { ...object, spec: { ...object.spec, claimRef } };
   });
 }
 
@@ -143,15 +143,15 @@ async function fetchObjects(
   // The restore becomes an init container. The container `keep` keeps the pod, and so the fetched
   // objects in its memory, until they are read.
   pod.initContainers = pod.containers;
-  pod.containers = pod.containers.map((one) => ({
-    ...one,
+  pod.containers = pod.containers.map((container) => ({
+    ...container,
     name: "keep",
     command: ["sleep", "600"],
   }));
   return withJob(kubectl, job, async () => {
     await awaitJob(kubectl, namespace, name, 600, ({ status }) => status?.ready === 1);
-    const keeper = [`job/${name}`, "--namespace", namespace, "--container", "keep"];
-    const text = await wholeOutput(kubectl, keeper, [
+    const source = [`job/${name}`, "--namespace", namespace, "--container", "keep"];
+    const text = await wholeOutput(kubectl, source, [
       "cat",
       `${backupPath}/fetched/config/objects.json`,
     ]);
@@ -179,12 +179,12 @@ const late = ["ValidatingWebhookConfiguration", "MutatingWebhookConfiguration", 
 async function createObjects(kubectl: Kubectl, missing: readonly SavedObject[]): Promise<void> {
   const between = missing.filter(({ kind }) => ![...early, ...late].includes(kind));
   const ofKinds = (kinds: readonly string[]) => missing.filter(({ kind }) => kinds.includes(kind));
-  const troubles: string[] = [];
+  const errors: string[] = [];
   const create = async (items: readonly SavedObject[]) => {
     if (items.length === 0) return;
     const list = JSON.stringify({ apiVersion: "v1", kind: "List", items });
     await kubectl(["create", "--validate=false", "--filename", "-"], list).catch((error: unknown) =>
-      troubles.push(String(error)),
+      errors.push(String(error)),
     );
   };
   await create(ofKinds(early));
@@ -195,10 +195,10 @@ async function createObjects(kubectl: Kubectl, missing: readonly SavedObject[]):
   await create(between);
   await create(ofKinds(late));
   // `AlreadyExists` is no error: Kubernetes itself creates some objects in a new namespace.
-  const real = troubles
+  const failures = errors
     .flatMap((text) => text.split("\n"))
     .filter((line) => !/AlreadyExists|Warning:/.test(line));
-  if (real.length > 0) throw new Error(real.join("\n"));
+  if (failures.length > 0) throw new Error(failures.join("\n"));
 }
 
 /**

@@ -1,11 +1,12 @@
 import { hasSnapshotCopies } from "../../../config/derived";
 import { noClusterError } from "../../lib/kubectl/noCluster";
 import { recordRun } from "../../lib/records/records";
-import { runOnHost } from "../../lib/ssh/run";
-import { type CopyContext, lookAtHosts } from "../restore/hosts";
+import { type HostContext, runOnHost } from "../../lib/ssh/run";
+import { lookAtHosts } from "../restore/hosts";
+import { messageOf } from "../../lib/messageOf";
 
 /** Options of `bramble cluster backup`. */
-export interface SnapshotOptions extends CopyContext {
+export interface SnapshotOptions extends HostContext {
   /** Only this server. Default: all servers, since any of them may be lost. */
   readonly host?: string;
 }
@@ -33,7 +34,7 @@ export async function backupSnapshot(options: SnapshotOptions): Promise<number> 
   }
   const offHost = hasSnapshotCopies(access.config);
   const args = offHost ? ["export", "--fresh", "yes"] : ["save"];
-  const troubles = lost
+  const failures = lost
     .filter(({ host }) => host.role === "server" && (only === undefined || host.name === only))
     .map(({ reason }) => reason);
   await recordRun(
@@ -49,11 +50,11 @@ export async function backupSnapshot(options: SnapshotOptions): Promise<number> 
         await phase(`snapshot ${host.name}`, async () => {
           print(`${host.name}: ${(await runOnHost(access, call)).trim()}\n`);
         }).catch((error: unknown) => {
-          troubles.push(error instanceof Error ? error.message : String(error));
+          failures.push(messageOf(error));
         });
       }
       const next = `not every server was backed up: run bramble doctor -s ${access.stack}`;
-      if (troubles.length > 0) throw new Error([...troubles, next].join("\n"));
+      if (failures.length > 0) throw new Error([...failures, next].join("\n"));
     },
   );
   if (!offHost) {

@@ -77,7 +77,7 @@ export function differencesOf(found: Fields, wanted: Fields): Difference[] {
 }
 
 /** Fields that the API server updates on every change. */
-const ownFields = [
+const serverFields = [
   "managedFields",
   "resourceVersion",
   "generation",
@@ -90,7 +90,7 @@ const ownFields = [
 export function comparable(object: Fields): Fields {
   const { status: _status, metadata, ...rest } = object;
   if (!isFields(metadata)) return rest;
-  const kept = Object.entries(metadata).filter(([key]) => !ownFields.includes(key));
+  const kept = Object.entries(metadata).filter(([key]) => !serverFields.includes(key));
   return { ...rest, metadata: Object.fromEntries(kept) };
 }
 
@@ -109,12 +109,16 @@ export function labelOf({ kind = "", metadata }: LiveObject): string {
 /** Maximum number of differing fields to print per object. */
 const mostFields = 3;
 
-type Way = Pick<Finding, "fix" | "heal">;
+type Remedy = Pick<Finding, "fix" | "heal">;
 
-function compareObject(live: LiveObject | undefined, wanted: LiveObject, way: Way): Finding[] {
+function compareObject(
+  live: LiveObject | undefined,
+  wanted: LiveObject,
+  remedy: Remedy,
+): Finding[] {
   const what = labelOf(wanted);
   if (live === undefined) {
-    return [{ where: inCluster, what, found: "missing", wanted: "present", ...way }];
+    return [{ where: inCluster, what, found: "missing", wanted: "present", ...remedy }];
   }
   const differences = differencesOf(comparable({ ...live }), comparable({ ...wanted }));
   const rows = differences.slice(0, mostFields).map(({ path, found, wanted: value }): Finding => ({
@@ -122,12 +126,12 @@ function compareObject(live: LiveObject | undefined, wanted: LiveObject, way: Wa
     what: `${what} ${path}`,
     found,
     wanted: value,
-    ...way,
+    ...remedy,
   }));
   const rest = differences.length - rows.length;
   if (rest === 0) return rows;
   const found = `${String(rest)} more fields`;
-  return [...rows, { where: inCluster, what, found, wanted: "the program's", ...way }];
+  return [...rows, { where: inCluster, what, found, wanted: "the program's", ...remedy }];
 }
 
 const byKey = (objects: readonly LiveObject[]) =>
@@ -140,50 +144,51 @@ const isUnread = (applied: LiveObject, live: ReadonlyMap<string, LiveObject>): b
 /** kubectl's message for the API reason `Invalid`: an immutable field was changed. */
 const invalid = /\(Invalid\)| is invalid: | can be resized/;
 
-function compareObjects(compared: Compared, wishes: readonly WantedObject[]): Comparison {
+function compareObjects(compared: Compared, planned: readonly WantedObject[]): Comparison {
   const findings: Finding[] = [];
   const failures: string[] = [];
   const live = byKey(compared.live);
   const wanted = byKey(compared.wanted);
   const errors = new Map(compared.refused.map(({ object, reason }) => [keyOf(object), reason]));
-  wishes.forEach((wish) => {
-    const way: Way = { fix: healFix, heal: { urn: wish.urn, by: "refresh" } };
+  planned.forEach((resource) => {
+    const remedy: Remedy = { fix: healFix, heal: { urn: resource.urn, by: "refresh" } };
     // Only the API server knows whether a kind has namespaces.
-    const inDefault = keyOf({ ...wish, metadata: { namespace: "default", ...wish.metadata } });
-    const found = live.get(keyOf(wish)) ?? live.get(inDefault);
-    const applied = wanted.get(keyOf(wish)) ?? wanted.get(inDefault);
+    const metadata = { namespace: "default", ...resource.metadata };
+    const inDefault = keyOf({ ...resource, metadata });
+    const found = live.get(keyOf(resource)) ?? live.get(inDefault);
+    const applied = wanted.get(keyOf(resource)) ?? wanted.get(inDefault);
     if (applied !== undefined && isUnread(applied, live)) {
-      failures.push(`${labelOf(wish)} was not compared: the API server did not answer in time`);
+      failures.push(`${labelOf(resource)} was not compared: the API server did not answer in time`);
       return;
     }
     if (found === undefined || applied !== undefined) {
-      findings.push(...compareObject(found, applied ?? wish, way));
+      findings.push(...compareObject(found, applied ?? resource, remedy));
       return;
     }
-    const error = errors.get(keyOf(wish)) ?? "the API server gave no answer";
+    const error = errors.get(keyOf(resource)) ?? "the API server gave no answer";
     if (invalid.test(error)) {
-      const what = `${labelOf(wish)}, a field that cannot change`;
-      findings.push({ where: inCluster, what, found: "another value", wanted: error, ...way });
+      const what = `${labelOf(resource)}, a field that cannot change`;
+      findings.push({ where: inCluster, what, found: "another value", wanted: error, ...remedy });
       return;
     }
-    failures.push(`${labelOf(wish)} was not compared: ${error}`);
+    failures.push(`${labelOf(resource)} was not compared: ${error}`);
   });
   return { findings, failures };
 }
 
 function compareSecrets(
   secrets: NonNullable<ClusterParts["secrets"]>,
-  wishes: readonly WantedSecret[],
+  planned: readonly WantedSecret[],
 ): Finding[] {
-  return wishes.flatMap(({ urn, name, namespace, keys }): Finding[] => {
+  return planned.flatMap(({ urn, name, namespace, keys }): Finding[] => {
     const secret = secrets.find((one) => one.name === `${namespace}/${name}`);
     const what = `Secret ${namespace}/${name}`;
     const missing = { where: inCluster, found: "missing", wanted: "present" };
-    const way: Way = { fix: healFix, heal: { urn, by: "refresh" } };
-    if (secret === undefined) return [{ ...missing, what, ...way }];
+    const remedy: Remedy = { fix: healFix, heal: { urn, by: "refresh" } };
+    if (secret === undefined) return [{ ...missing, what, ...remedy }];
     return keys
       .filter((key) => !secret.keys.includes(key))
-      .map((key) => ({ ...missing, what: `${what} ${key}`, ...way }));
+      .map((key) => ({ ...missing, what: `${what} ${key}`, ...remedy }));
   });
 }
 
@@ -198,12 +203,12 @@ function compareRelease(
 ): Comparison {
   const what = `release ${namespace}/${name}`;
   if (release === undefined) return { findings: [], failures: [`${what} was not compared`] };
-  const way: Way = { fix: healFix, heal: { urn, by: "refresh" } };
+  const remedy: Remedy = { fix: healFix, heal: { urn, by: "refresh" } };
   if (release.status !== "deployed") {
     const interrupted = release.status.startsWith("pending-");
     const fix = "pulumi up";
     const finding = { where: inCluster, what, found: release.status, wanted: "deployed" };
-    return { findings: [{ ...finding, ...(interrupted ? { fix } : way) }], failures: [] };
+    return { findings: [{ ...finding, ...(interrupted ? { fix } : remedy) }], failures: [] };
   }
   const live = byKey(release.live);
   const fix = `helm rollback ${name} ${String(release.revision)} --namespace ${namespace}`;
@@ -214,7 +219,7 @@ function compareRelease(
     .map((one) => (hasSecrets ? { ...one, ...withoutValues(one) } : one));
   if (version !== undefined && release.version.replace(/^v/, "") !== version.replace(/^v/, "")) {
     const row = { where: inCluster, what: `${what} chart version`, found: release.version };
-    findings.unshift({ ...row, wanted: version, ...way });
+    findings.unshift({ ...row, wanted: version, ...remedy });
   }
   const errors = [
     ...release.refused.map(({ object, reason }) => `${labelOf(object)}: ${reason}`),
@@ -253,12 +258,12 @@ export function compareNodes(
         : finding(name, "cordoned by an interrupted change", "schedulable", "pulumi up"),
     ];
   });
-  const strangers = nodes
+  const unlisted = nodes
     .filter(({ name }) => !hosts.some((host) => host.name === name))
     .map(({ name }) =>
       finding(name, "a node", "not in hosts", `add it to hosts, or kubectl delete node ${name}`),
     );
-  return [...findings, ...strangers];
+  return [...findings, ...unlisted];
 }
 
 /** Compares the cluster with the resources of the program. */
@@ -266,10 +271,10 @@ export function compareCluster(parts: ClusterParts, wanted: WantedCluster): Comp
   const { objects, secrets, releases } = parts;
   const results = [
     ...(objects === undefined ? [] : [compareObjects(objects, wanted.objects)]),
-    ...wanted.releases.map((wish) =>
+    ...wanted.releases.map((resource) =>
       compareRelease(
-        releases.find(({ name }) => name === `${wish.namespace}/${wish.name}`),
-        wish,
+        releases.find(({ name }) => name === `${resource.namespace}/${resource.name}`),
+        resource,
       ),
     ),
   ];

@@ -18,6 +18,7 @@ import { readStackConfig } from "../../lib/stackFile/read";
 import { renderTable } from "../../lib/table";
 import { stackRegistrations } from "../../plan/plan";
 import { readProviderKubeconfig } from "../../secrets/read";
+import { messageOf } from "../../lib/messageOf";
 import { type ClusterParts, compareCluster, compareNodes } from "./cluster";
 import { type Finding, inCluster } from "./finding";
 import { compareHost } from "./hosts";
@@ -30,7 +31,7 @@ import {
   wantedCluster,
   type WantedCluster,
 } from "./wanted";
-import type { StackTarget } from "../../lib/pulumi/stackTarget";
+import type { StackTarget, StackTargetWithIdentity } from "../../lib/pulumi/stackTarget";
 
 /** The differences between the program and the real hosts and cluster. */
 export interface Drift {
@@ -54,8 +55,7 @@ const countOf = ({ objects, secrets, releases }: WantedCluster): number =>
 
 const secretNote = "secrets: only whether they exist, with their keys, or their mode and owner";
 
-const notChecked = (error: unknown): string =>
-  `the cluster was not checked: ${error instanceof Error ? error.message : String(error)}`;
+const notChecked = (error: unknown): string => `the cluster was not checked: ${messageOf(error)}`;
 
 /**
  * Compares a cluster that Bramble created. All hosts are checked in parallel, in one SSH session
@@ -84,7 +84,7 @@ async function compareOwn(
       checks: (host) =>
         [...checksOf(host).map(({ check }) => check), host === server ? input : ""].join(""),
     }));
-  const silent = new Error("no server's API answers");
+  const noApi = new Error("no server's API answers");
   const send = async (input: string) => {
     if (inspection === undefined) {
       const { hosts } = await inspectAll(input);
@@ -95,7 +95,7 @@ async function compareOwn(
     const question = { hosts: server ? [server] : [], checks: () => input };
     const [answer] = (await inspect(withScript, question)).hosts;
     if (answer?.facts?.compared) return answer.facts.compared;
-    throw answer?.problem === undefined ? silent : new Error(answer.problem);
+    throw answer?.problem === undefined ? noApi : new Error(answer.problem);
   };
   const parts = await readCluster(wanted, send).catch(notChecked);
   const { hosts, objects, nodes } = await inspectAll("");
@@ -219,16 +219,14 @@ export function driftJson(stack: string, drift: Drift): string {
 }
 
 /** Options of `bramble cluster drift`. */
-export interface DriftOptions extends StackTarget {
+export interface DriftOptions extends StackTargetWithIdentity {
   readonly json: boolean;
   /** Whether to fix the differences with Pulumi. */
   readonly heal: boolean;
-  /** Private key file. Default: the ssh-agent and your default keys. */
-  readonly identity?: string;
 }
 
 /** Counts drifted resources: several fields of one object count once. */
-function thingsOf(findings: readonly Finding[]): number {
+function driftedCount(findings: readonly Finding[]): number {
   return new Set(findings.map(({ where, what, heal }) => heal?.urn ?? `${where} ${what}`)).size;
 }
 
@@ -250,7 +248,7 @@ async function compareAndPrint(
       seconds,
       hosts: drift.hosts.length,
       checks: drift.checks,
-      drifted: Math.min(thingsOf(drift.findings), drift.checks),
+      drifted: Math.min(driftedCount(drift.findings), drift.checks),
       unseen: drift.failures.length,
     },
     directory,
@@ -312,11 +310,7 @@ export async function drift(options: DriftOptions): Promise<number> {
 }
 
 /** Prints the share of checks without drift. */
-export function driftRate({
-  stack,
-  directory,
-  print,
-}: Pick<DriftOptions, "stack" | "directory" | "print">): Promise<number> {
+export function driftRate({ stack, directory, print }: StackTarget): Promise<number> {
   print(renderRate(stack, recordsOf("drift", stack, directory)));
   return Promise.resolve(0);
 }

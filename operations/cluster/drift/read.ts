@@ -36,7 +36,7 @@ function kubectlThrough(send: Send): Kubectl {
 }
 
 /** One part of the cluster could not be read. The other parts are still compared. */
-class Unread extends Error {}
+class ReadError extends Error {}
 
 /** kubectl's error lines, without warnings and log lines. */
 const errorsOf = ({ stderr }: Finished): string[] =>
@@ -46,7 +46,7 @@ const reasonOf = (finished: Finished): string =>
   errorsOf(finished)[0] ?? "the API server did not answer in time";
 
 function outputOf(finished: Finished): string {
-  if (finished.code !== 0) throw new Unread(reasonOf(finished));
+  if (finished.code !== 0) throw new ReadError(reasonOf(finished));
   return finished.stdout;
 }
 
@@ -74,7 +74,7 @@ const dryRuns = { seconds: 40, searchSeconds: 80, searchCalls: 60 };
 /** Reads objects as they are, and as they would be once applied. */
 async function compareWith(
   kubectl: Kubectl,
-  all: readonly Manifest[],
+  manifests: readonly Manifest[],
   options: readonly string[],
 ): Promise<Compared> {
   const common = [...options, "--filename=-", "--output=json"];
@@ -83,28 +83,28 @@ async function compareWith(
   let deadline: number | undefined;
   // If the API server refuses one object, kubectl prints no object at all. So find the refused one
   // by bisection.
-  const dryRun = async (some: readonly Manifest[]): Promise<Omit<Compared, "live">[]> => {
+  const dryRun = async (group: readonly Manifest[]): Promise<Omit<Compared, "live">[]> => {
     calls += 1;
     const args = [...apply, "--field-manager=bramble-drift"];
-    const finished = await kubectl(args, inputOf(some), dryRuns.seconds);
+    const finished = await kubectl(args, inputOf(group), dryRuns.seconds);
     if (finished.code === 0) return [{ wanted: objectsIn(finished.stdout), refused: [] }];
     deadline ??= Date.now() + dryRuns.searchSeconds * 1000;
-    if (some.length === 1 || calls > dryRuns.searchCalls || Date.now() > deadline) {
+    if (group.length === 1 || calls > dryRuns.searchCalls || Date.now() > deadline) {
       const reason = reasonOf(finished);
-      return [{ wanted: [], refused: some.map(({ object }) => ({ object, reason })) }];
+      return [{ wanted: [], refused: group.map(({ object }) => ({ object, reason })) }];
     }
-    const half = Math.floor(some.length / 2);
-    return (await Promise.all([dryRun(some.slice(0, half)), dryRun(some.slice(half))])).flat();
+    const half = Math.floor(group.length / 2);
+    return (await Promise.all([dryRun(group.slice(0, half)), dryRun(group.slice(half))])).flat();
   };
   const [read, applied] = await Promise.all([
-    kubectl(["get", "--ignore-not-found", ...common], inputOf(all)),
-    dryRun(all),
+    kubectl(["get", "--ignore-not-found", ...common], inputOf(manifests)),
+    dryRun(manifests),
   ]);
   // After an unknown kind, kubectl still prints the other objects. After any other error its output
   // is incomplete, and objects would wrongly count as missing.
   const error = errorsOf(read).find((line) => !/no matches for kind|^ensure CRDs/.test(line));
   if (read.code !== 0 && (error !== undefined || read.code > 1)) {
-    throw new Unread(error ?? reasonOf(read));
+    throw new ReadError(error ?? reasonOf(read));
   }
   return {
     live: objectsIn(read.stdout),
@@ -131,8 +131,8 @@ async function compare(
     [manifests.filter((one) => !isInside(one)), []],
   ] as const;
   const parts = await Promise.all(
-    calls.flatMap(([some, options]) =>
-      some.length > 0 ? compareWith(kubectl, some, options) : [],
+    calls.flatMap(([group, options]) =>
+      group.length > 0 ? compareWith(kubectl, group, options) : [],
     ),
   );
   return {
@@ -189,7 +189,7 @@ function openRecord(data: string, secret: string) {
     return helmRecord.parse(JSON.parse(unpacked(Buffer.from(data, "base64").toString())));
   } catch {
     // The error would quote the record, which is secret.
-    throw new Unread(`Secret ${secret} is no record of Helm`);
+    throw new ReadError(`Secret ${secret} is no record of Helm`);
   }
 }
 
@@ -234,7 +234,7 @@ export async function readCluster(wanted: WantedCluster, send: Send): Promise<Cl
   const kubectl = kubectlThrough(send);
   const failures: string[] = [];
   const failed = (error: unknown) => {
-    if (!(error instanceof Unread)) throw error;
+    if (!(error instanceof ReadError)) throw error;
     failures.push(error.message);
     return undefined;
   };

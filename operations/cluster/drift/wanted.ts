@@ -125,14 +125,14 @@ export interface WantedCluster {
 }
 
 /** Returns a value without secrets and without unknown outputs of other resources. */
-function known(value: unknown): unknown {
+function knownPart(value: unknown): unknown {
   if (value === shownAs.secret || value === shownAs.unknown) return undefined;
   if (Array.isArray(value)) {
-    const items = value.map(known);
+    const items = value.map(knownPart);
     return items.includes(undefined) ? undefined : items;
   }
   if (typeof value !== "object" || value === null) return value;
-  const entries = Object.entries(value).map(([key, item]) => [key, known(item)] as const);
+  const entries = Object.entries(value).map(([key, item]) => [key, knownPart(item)] as const);
   return Object.fromEntries(entries.filter(([, item]) => item !== undefined));
 }
 
@@ -165,8 +165,8 @@ const releaseType = "kubernetes:helm.sh/v3:Release";
  */
 function isNamed({ type, shown }: Registration): boolean {
   const names = type === releaseType ? shown : shown["metadata"];
-  if (!isFields(names) || known(names["name"]) === undefined) return false;
-  return names["namespace"] === undefined || known(names["namespace"]) !== undefined;
+  if (!isFields(names) || knownPart(names["name"]) === undefined) return false;
+  return names["namespace"] === undefined || knownPart(names["namespace"]) !== undefined;
 }
 
 /** The Kubernetes resources that {@link wantedCluster} leaves out, each with the reason. */
@@ -176,8 +176,8 @@ export function unnamedObjects(registrations: readonly Registration[]): string[]
     const label = `${one.type.split(":").at(-1) ?? ""} ${one.name}`;
     if (one.custom)
       return isNamed(one) ? [] : [`${label}: set its name and namespace in your code`];
-    const isOpen = registrations.some(({ parent }) => parent === one.urn);
-    return isOpen ? [] : [`${label}: only its provider knows its objects`];
+    const hasChildren = registrations.some(({ parent }) => parent === one.urn);
+    return hasChildren ? [] : [`${label}: only its provider knows its objects`];
   });
 }
 
@@ -217,7 +217,7 @@ export function wantedCluster(registrations: readonly Registration[]): WantedClu
     }
     const body = ignoreChanges.reduce<Fields>(
       (fields, path) => without(fields, path.split(".")),
-      known(shown) as Fields,
+      knownPart(shown) as Fields,
     ) as WantedObject["body"] & Omit<WantedObject, "urn" | "body">;
     const { apiVersion, kind, metadata } = body;
     if (kind === "Secret") {

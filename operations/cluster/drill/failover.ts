@@ -106,7 +106,7 @@ export async function failover(options: FailoverOptions): Promise<number> {
   const { server, kind, confirm } = options;
   const host = presentHost(options, server);
   return recordDrill(options, "failover", [server], async (recorder) => {
-    const phase = recorder.phase.bind(recorder);
+    const { phase } = recorder;
     const before = await phase("inspect", () => readRunningCluster(options.access));
     const refusal = failoverRefusal(server, before);
     if (refusal !== undefined) throw new Error(`${refusal}; no changes made`);

@@ -68,7 +68,7 @@ const timeoutMs = 1000;
 interface Probe {
   readonly name: string;
   /** Whether the endpoint responds. Never rejects. */
-  readonly ask: () => Promise<boolean>;
+  readonly responds: () => Promise<boolean>;
 }
 
 /** Whether an HTTPS server responds on a new connection with a status below `limit`. */
@@ -106,11 +106,11 @@ function accepts(host: string, port: number): Promise<boolean> {
  */
 function appProbe({ name, address, port, host }: AppAddress): Probe {
   if (host === undefined) {
-    return { name: `${name} ${address}:${port}`, ask: () => accepts(address, port) };
+    return { name: `${name} ${address}:${port}`, responds: () => accepts(address, port) };
   }
   const headers = { Host: host };
   const options = { host: address, port, servername: host, headers, rejectUnauthorized: false };
-  return { name: `${name} ${host}`, ask: () => answers(options, 500) };
+  return { name: `${name} ${host}`, responds: () => answers(options, 500) };
 }
 
 const kubeconfigSchema = z.object({
@@ -137,7 +137,7 @@ function apiProbes(kubeconfig: string, addresses: readonly string[]): Probe[] {
   };
   return addresses.map((host) => ({
     name: `API ${host}`,
-    ask: () => answers({ ...options, host }, 300),
+    responds: () => answers({ ...options, host }, 300),
   }));
 }
 
@@ -172,32 +172,33 @@ export async function watchCluster(
     .map((one) => one.host.address);
   const { virtualIp } = config.k3s;
   const apis = apiProbes(kubeconfig, virtualIp === undefined ? servers : [virtualIp, ...servers]);
-  const isReached = await Promise.all(before.apps.map((app) => appProbe(app).ask()));
+  const isReached = await Promise.all(before.apps.map((app) => appProbe(app).responds()));
   const apps = before.apps.filter((_, index) => isReached[index]).map(appProbe);
 
   const attempts = new Map([...apis, ...apps].map(({ name }) => [name, [] as Attempt[]]));
   let isOver = false;
-  const loops = [...apis, ...apps].map(async ({ name, ask }) => {
+  const loops = [...apis, ...apps].map(async ({ name, responds }) => {
     while (!isOver) {
       const began = Date.now();
-      const answered = await ask();
+      const answered = await responds();
       attempts.get(name)?.push({ began, ended: Date.now(), answered });
       await sleep(Math.max(0, intervalMs - (Date.now() - began)));
     }
   });
   // Clients use the virtual IP or, without one, any server.
-  const judged = virtualIp === undefined ? apis : apis.slice(0, 1);
+  const clientApis = virtualIp === undefined ? apis : apis.slice(0, 1);
   const isSteady = ({ name }: Probe, since: number) => {
     const recent = (attempts.get(name) ?? []).filter(({ ended }) => ended >= since);
     return recent.length > 0 && recent.every(({ answered }) => answered);
   };
   return {
-    apiOutages: () => sharedOutages(judged.map(({ name }) => outagesOf(attempts.get(name) ?? []))),
+    apiOutages: () =>
+      sharedOutages(clientApis.map(({ name }) => outagesOf(attempts.get(name) ?? []))),
     outages: () => new Map([...attempts].map(([name, rows]) => [name, outagesOf(rows)])),
     steadyFor: (seconds) => {
       const since = Date.now() - seconds * 1000;
       return (
-        judged.some((probe) => isSteady(probe, since)) &&
+        clientApis.some((probe) => isSteady(probe, since)) &&
         apps.every((probe) => isSteady(probe, since))
       );
     },

@@ -129,8 +129,7 @@ export async function rebuild(options: RebuildOptions): Promise<number> {
   // Check now that `pulumi up` can run. A missing passphrase must not show only after the disk is
   // wiped.
   await requireCluster(options.stack, options.directory);
-  return recordDrill(options, "rebuild", [node], async (recorder) => {
-    const phase = recorder.phase.bind(recorder);
+  return recordDrill(options, "rebuild", [node], async ({ phase }) => {
     const before = await phase("inspect", () => readRunningCluster(options.access));
     await phase("check", () => requireSpare(options, host, before));
     const gone = options.disk === "wipe" ? "k3s and Bramble's state" : "everything on its disk";

@@ -5,7 +5,8 @@ import { noClusterError } from "../../lib/kubectl/noCluster";
 import { recordRun, runRows } from "../../lib/records/records";
 import { renderTable } from "../../lib/table";
 import { until } from "../../lib/until";
-import { atHome, namesOf, type PowerOptions, powerRun, type PowerRun, settled } from "./power";
+import type { HostContext } from "../../lib/ssh/run";
+import { atHome, namesOf, type PowerRun, powerRun, settled } from "./power";
 
 const stopSeconds = 300;
 const haltPatience = { seconds: 120, everySeconds: 3 };
@@ -20,8 +21,8 @@ export function shutdownOrder(hosts: readonly HostConfig[]): HostConfig[] {
 async function stopAll({ access, recorder }: PowerRun, hosts: readonly HostConfig[]) {
   const { virtualIp } = access.config.k3s;
   for (const host of shutdownOrder(hosts)) {
-    const address = host.role === "server" && virtualIp !== undefined ? virtualIp : "";
-    const args = ["stop", ...(address === "" ? [] : ["--virtual-ip", address])];
+    const args =
+      host.role === "server" && virtualIp ? ["stop", "--virtual-ip", virtualIp] : ["stop"];
     await recorder.phase(`stop ${host.name}`, () => powerRun(access, [host], args, stopSeconds));
   }
 }
@@ -73,7 +74,7 @@ async function switchOff(
 }
 
 /** Options of `bramble cluster off`. */
-export interface PowerOffOptions extends PowerOptions {
+export interface PowerOffOptions extends HostContext {
   /** Stops only k3s and its pods; the hosts stay on. */
   readonly hostsStayOn: boolean;
   /** Continues even if the cluster is unhealthy. */

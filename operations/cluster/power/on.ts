@@ -10,11 +10,11 @@ import {
 } from "../../lib/inspect/inspect";
 import { whyNoCluster } from "../../lib/kubectl/noCluster";
 import { recordRun, runRows } from "../../lib/records/records";
-import { type HostAccess, presentHosts, runOnHost } from "../../lib/ssh/run";
+import { type HostAccess, type HostContext, presentHosts, runOnHost } from "../../lib/ssh/run";
 import { renderTable } from "../../lib/table";
 import { until } from "../../lib/until";
-import { lookAtHosts } from "../restore/hosts";
-import { atHome, namesOf, type PowerOptions, powerRun, type PowerRun, settled } from "./power";
+import { interruptedSnapshot, lookAtHosts } from "../restore/hosts";
+import { atHome, namesOf, type PowerRun, powerRun, settled } from "./power";
 
 const runbook = manualPage("runbooks/cold-start.md");
 const everySeconds = 5;
@@ -22,7 +22,7 @@ const quorumSeconds = 600;
 const nodeSeconds = 700;
 
 /** Options of `bramble cluster on`. */
-export interface PowerOnOptions extends PowerOptions {
+export interface PowerOnOptions extends HostContext {
   /** Time to wait for hosts, in seconds. */
   readonly patienceSeconds: number;
   /** Time in seconds after which etcd quorum is enough to continue. */
@@ -93,9 +93,9 @@ async function awaitClocks(run: PowerOnRun, hosts: readonly HostConfig[]): Promi
   const right = await until(skewPatience, async () => {
     const answers = await inspect(access, { hosts });
     wrong = answers.hosts
-      .map(({ host, facts, answered }) => ({
+      .map(({ host, facts, answeredAt }) => ({
         name: host.name,
-        ahead: Math.round((facts?.ended ?? answered) - answered),
+        ahead: Math.round((facts?.ended ?? answeredAt) - answeredAt),
       }))
       .filter(({ ahead }) => Math.abs(ahead) > mostSkewSeconds);
     return wrong.length === 0 ? true : undefined;
@@ -145,7 +145,7 @@ async function switchOn(run: PowerOnRun): Promise<Inspection> {
   await recorder.phase("clocks", () => awaitClocks(run, hosts));
   // An interrupted restore leaves hosts with old data, which would become a second cluster.
   const { states } = await lookAtHosts(access);
-  const [snapshot] = states.flatMap(({ restoring }) => restoring?.split("@")[0] ?? []);
+  const snapshot = interruptedSnapshot(states);
   if (snapshot !== undefined) {
     throw new Error(
       `a restore was interrupted: first run bramble cluster restore ${snapshot} again`,

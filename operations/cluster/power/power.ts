@@ -2,27 +2,19 @@ import type { HostConfig } from "../../../config/schema";
 import { withoutSites } from "../../../config/rules/sites";
 import { clusterProblems, inspect, type Inspection } from "../../lib/inspect/inspect";
 import type { RunRecorder } from "../../lib/records/records";
-import { type HostAccess, runOnAll } from "../../lib/ssh/run";
+import { type HostAccess, type HostContext, runOnAll } from "../../lib/ssh/run";
 import { until } from "../../lib/until";
-
-/** Options that `bramble cluster off` and `on` share. */
-export interface PowerOptions {
-  readonly access: HostAccess;
-  /** Folder of the stack file. */
-  readonly directory: string;
-  readonly print: (text: string) => void;
-}
 
 /**
  * Leaves out the hosts at other sites: they have their own power supply, and nobody is there to
  * switch them on again.
  */
-export function atHome<Options extends PowerOptions>(options: Options): Options {
+export function atHome<Options extends HostContext>(options: Options): Options {
   return { ...options, access: { ...options.access, config: withoutSites(options.access.config) } };
 }
 
 /** A run in progress. */
-export interface PowerRun extends PowerOptions {
+export interface PowerRun extends HostContext {
   readonly recorder: RunRecorder;
 }
 
@@ -46,14 +38,14 @@ export function powerRun(
  * minute: after a restart, the members of etcd need some seconds to reconnect.
  */
 export async function settled(access: HostAccess): Promise<Inspection> {
-  const look = () => inspect(access, { objects: "nodes" });
+  const inspectNodes = () => inspect(access, { objects: "nodes" });
   const found = await until({ seconds: 60, everySeconds: 5 }, async () => {
-    const inspection = await look();
+    const inspection = await inspectNodes();
     const { hosts, objects } = inspection;
     const allAnswer = objects !== undefined && hosts.every(({ facts }) => facts !== undefined);
     return allAnswer && clusterProblems(inspection).length > 0 ? undefined : inspection;
   });
-  return found ?? look();
+  return found ?? inspectNodes();
 }
 
 export function namesOf(hosts: readonly HostConfig[]): string {

@@ -8,7 +8,7 @@ import { recordRun } from "../../lib/records/records";
 import { ownAmong, stackRegistrations } from "../../plan/plan";
 import { status } from "../status/status";
 import type { RestoreCommandOptions } from "./options";
-import { lookAtHosts } from "./hosts";
+import { interruptedSnapshot, lookAtHosts } from "./hosts";
 import { ageOf, takeInventory } from "./inventory";
 import { restore } from "./restore";
 import { skipVariable } from "../../../components/backup/changes/lastBackup";
@@ -44,7 +44,7 @@ async function startHosts({ stack, directory }: Options): Promise<void> {
  */
 async function chooseCopy({ access, print, snapshot, recoveryKey }: Options): Promise<string> {
   const { states } = await lookAtHosts(access);
-  const begun = states.flatMap(({ restoring }) => restoring?.split("@")[0] ?? [])[0];
+  const begun = interruptedSnapshot(states);
   if (begun !== undefined) return begun;
   const { rows, problems } = await takeInventory(access, states);
   const copies = rows.filter(({ from }) => from === "off-host");
@@ -73,7 +73,7 @@ async function emptyState({ stack, directory }: Options): Promise<void> {
  * Adopts the restored cluster into an empty state. Its Secrets have the passwords that the state
  * lacks, including the password of the apps' backups.
  */
-async function takeOver(options: Options): Promise<void> {
+async function adoptRestored(options: Options): Promise<void> {
   await emptyState(options);
   const { identity } = options.access;
   // The stack file may be newer than the snapshot, so `pulumi up` may change apps. Skip the backup
@@ -163,7 +163,7 @@ ${hasApps ? "4. restore the volumes and databases of all apps\n" : ""}`);
     await phase("cluster", () => restore({ ...common, recoveryKey, isAllLost: true }));
     // One app with a damaged backup fails `pulumi up`. Restore the other apps before that error is
     // thrown.
-    const deployed = phase("pulumi up", () => takeOver(options));
+    const deployed = phase("pulumi up", () => adoptRestored(options));
     await Promise.allSettled([deployed]);
     if (hasApps) await phase("apps", () => restoreRest(options, began)).finally(() => deployed);
     await deployed;

@@ -1,14 +1,6 @@
 import type { HostConfig } from "../../../config/schema";
 import { type HostAccess, presentHosts, problemOf, runOnHosts } from "../../lib/ssh/run";
 
-/** Options shared by backup and restore commands. */
-export interface CopyContext {
-  readonly access: HostAccess;
-  readonly print: (text: string) => void;
-  /** Folder of the stack file. */
-  readonly directory: string;
-}
-
 /** The state of a host as reported by k3s-restore.sh. */
 export interface HostState {
   readonly host: HostConfig;
@@ -65,4 +57,9 @@ export async function lookAtHosts(
     else lost.push({ host: answer.host, reason });
   }
   return { states, lost };
+}
+
+/** The snapshot that an interrupted restore was restoring; undefined if none was interrupted. */
+export function interruptedSnapshot(states: readonly HostState[]): string | undefined {
+  return states.flatMap(({ restoring }) => restoring?.split("@")[0] ?? [])[0];
 }

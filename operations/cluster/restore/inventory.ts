@@ -41,22 +41,22 @@ export async function takeInventory(
   const rows: SnapshotRow[] = [];
   const problems: string[] = [];
   for (const answer of await Promise.all(servers.map((host) => listOn(host)))) {
-    const trouble = problemOf(answer);
-    if (trouble !== undefined) problems.push(trouble);
+    const problem = problemOf(answer);
+    if (problem !== undefined) problems.push(problem);
     rows.push(...readSnapshots(answer.host, answer.stdout));
   }
   if (hasSnapshotCopies(access.config)) {
     for (const server of servers) {
       const answer = await listOn(server, "--off-host", "yes");
-      const trouble = problemOf(answer);
-      if (trouble === undefined) {
+      const problem = problemOf(answer);
+      if (problem === undefined) {
         const seen = readSnapshots(server, answer.stdout);
         rows.push(...seen.filter(({ from }) => from === "off-host"));
         for (const [, address = ""] of answer.stdout.matchAll(/^silent (\S+)$/gm))
           problems.push(`copies off the hosts: those on ${address} cannot be listed`);
         break;
       }
-      problems.push(`copies off the hosts: ${trouble}`);
+      problems.push(`copies off the hosts: ${problem}`);
     }
   }
   return { rows: rows.sort((a, b) => (a.taken < b.taken ? 1 : -1)), problems };
@@ -74,8 +74,11 @@ export function inventoryTable(rows: readonly SnapshotRow[], now: number): strin
   return renderTable([
     ["SNAPSHOT", "WHERE", "AGE", "KB", "STATE"],
     ...rows.map(({ name, from, host, bytes, taken, verdict }) => [
-      ...[name, from === "local" ? host.name : "off the hosts", ageOf(taken, now)],
-      ...[String(Math.ceil(bytes / 1024)), verdict],
+      name,
+      from === "local" ? host.name : "off the hosts",
+      ageOf(taken, now),
+      String(Math.ceil(bytes / 1024)),
+      verdict,
     ]),
   ]);
 }

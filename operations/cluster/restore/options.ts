@@ -1,9 +1,8 @@
-import type { CopyContext } from "./hosts";
+import type { HostContext } from "../../lib/ssh/run";
 
 /** Options of `bramble cluster restore`. */
-export interface RestoreCommandOptions extends CopyContext {
+export interface RestoreCommandOptions extends HostContext {
   readonly stack: string;
-  readonly directory: string;
   /** Snapshot to restore. If unset, snapshots are listed. */
   readonly snapshot?: string;
   readonly on?: string;

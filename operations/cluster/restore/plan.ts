@@ -40,21 +40,21 @@ export interface PlanInput {
  */
 export function planRestore(input: PlanInput): RestorePlan {
   const { snapshot, from, on, states, lost, without } = input;
-  const unclear = lost.filter(({ host }) => !without.includes(host.name));
-  if (unclear.length > 0) {
+  const unaccounted = lost.filter(({ host }) => !without.includes(host.name));
+  if (unaccounted.length > 0) {
     throw new Error(
-      unclear
+      unaccounted
         .map(({ host, reason }) => `${reason}; or give it up: --without ${host.name}`)
         .join("\n"),
     );
   }
-  const here = states.filter(({ host }) => !without.includes(host.name));
-  const first = here.find(({ host }) => host.name === on && host.role === "server");
+  const included = states.filter(({ host }) => !without.includes(host.name));
+  const first = included.find(({ host }) => host.name === on && host.role === "server");
   if (first === undefined) throw new Error(`${on} is no server of the stack that can be reached`);
   if (from === "none" && !first.data) {
     throw new Error(`${on} has no data of etcd: name a server that has, with --on, or a snapshot`);
   }
-  const others = here.filter(({ host }) => host.name !== on);
+  const others = included.filter(({ host }) => host.name !== on);
   return {
     // `without` is part of the ID, so skipping another host starts a new restore. In a resumed one,
     // the servers could wait for that host forever.
@@ -69,7 +69,7 @@ export function planRestore(input: PlanInput): RestorePlan {
   };
 }
 
-const listed = (hosts: readonly HostConfig[]): string => hosts.map(({ name }) => name).join(", ");
+const namesOf = (hosts: readonly HostConfig[]): string => hosts.map(({ name }) => name).join(", ");
 
 /** Describes the steps of a plan, for the dry run and the confirmation. */
 export function describePlan(plan: RestorePlan): string[] {
@@ -79,17 +79,17 @@ export function describePlan(plan: RestorePlan): string[] {
   const data = from === "none" ? "its own data" : snapshot;
   return [
     ...(first.active ? [`save a snapshot of the present state on ${name}`] : []),
-    `stop k3s on ${listed(all)}; pods go on running, the API is away`,
+    `stop k3s on ${namesOf(all)}; pods go on running, the API is away`,
     `make ${name} the only member, with ${data}; its old data stays in /var/lib/rancher/k3s/server/db`,
     `start ${name} and wait until it serves`,
     ...servers.map(
       (host) =>
         `${host.name}: put its data aside in /var/lib/bramble/kept, join ${name}, wait until it votes`,
     ),
-    ...(agents.length > 0 ? [`start ${listed(agents)}`] : []),
-    `wait until ${listed(all)} are Ready and vote, count the pods`,
+    ...(agents.length > 0 ? [`start ${namesOf(agents)}`] : []),
+    `wait until ${namesOf(all)} are Ready and vote, count the pods`,
     ...(blank.length > 0
-      ? [`afterwards, by you: pulumi up, which makes ${listed(blank)} nodes`]
+      ? [`afterwards, by you: pulumi up, which makes ${namesOf(blank)} nodes`]
       : []),
     ...(without.length > 0
       ? [

@@ -6,16 +6,18 @@ import {
   askHost,
   type HostAccess,
   type HostCall,
+  type HostContext,
   problemOf,
   runOnAll,
   runOnHost,
 } from "../../lib/ssh/run";
 import { renderTable } from "../../lib/table";
-import { type CopyContext, type HostState, lookAtHosts, readPairs } from "./hosts";
+import { messageOf } from "../../lib/messageOf";
+import { type HostState, lookAtHosts, readPairs } from "./hosts";
 import { chooseSnapshot, inventoryTable, takeInventory } from "./inventory";
 import { describePlan, planRestore, type RestorePlan } from "./plan";
 
-export interface RestoreOptions extends CopyContext {
+export interface RestoreOptions extends HostContext {
   /** Snapshot name. If unset, the server named by `on` keeps its current data. */
   readonly snapshot?: string;
   /** Server to restore first. Default: the one that stores the snapshot, else the first one. */
@@ -31,8 +33,6 @@ export interface RestoreOptions extends CopyContext {
 }
 
 const script = "k3s-restore.sh";
-
-const textOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
 /** Explains why no snapshot was found, when no server with k3s answers. */
 async function whyNoSnapshots(access: HostAccess, seen: SeenHosts): Promise<string> {
@@ -62,7 +62,7 @@ async function findSnapshots(access: HostAccess) {
  * Prints all snapshots.
  * @returns the exit code.
  */
-export async function listSnapshots({ access, print }: CopyContext): Promise<number> {
+export async function listSnapshots({ access, print }: HostContext): Promise<number> {
   const { lost, rows, problems } = await findSnapshots(access);
   print(inventoryTable(rows, Date.now()));
   for (const line of [...lost.map(({ reason }) => reason), ...problems]) print(`${line}\n`);
@@ -137,7 +137,7 @@ async function verify(options: RestoreOptions, plan: RestorePlan): Promise<strin
   ];
 }
 
-async function carryOut(
+async function runRestore(
   options: RestoreOptions,
   plan: RestorePlan,
   { phase, skip, measure }: RunRecorder,
@@ -166,8 +166,8 @@ async function carryOut(
       args: ["save", "--if-serving", "yes"],
     };
     const answer = await phase("snapshot-now", () => askHost(access, save));
-    const trouble = problemOf(answer);
-    print(trouble === undefined ? `saved ${answer.stdout}` : `not saved: ${trouble}\n`);
+    const problem = problemOf(answer);
+    print(problem === undefined ? `saved ${answer.stdout}` : `not saved: ${problem}\n`);
   } else {
     skip("snapshot-now", "the present state does not answer, or was saved already");
   }
@@ -189,9 +189,9 @@ async function carryOut(
       if (first.active) await health();
     }).then(
       () => "the cluster is as it was before the restore",
-      (reason: unknown) => `the cluster is not as it was before: ${textOf(reason)}`,
+      (reason: unknown) => `the cluster is not as it was before: ${messageOf(reason)}`,
     );
-    throw new Error(`${textOf(error)}\n${undone}`);
+    throw new Error(`${messageOf(error)}\n${undone}`);
   }
   await phase("passwords", () =>
     runOnHost(
@@ -224,8 +224,8 @@ async function carryOut(
     if (name !== "" && value !== undefined) measure(name, Number(value));
   }
   if (lost.trim() !== "") {
-    const anew = { host: first.host, script: "k3s-node.sh", args: ["lost"], timeoutSeconds: 1800 };
-    await phase("databases", () => runOnHost(access, { ...anew, input: lost }).then(print));
+    const lose = { host: first.host, script: "k3s-node.sh", args: ["lost"], timeoutSeconds: 1800 };
+    await phase("databases", () => runOnHost(access, { ...lose, input: lost }).then(print));
   }
   await phase("finish", () => onEach(all, "finish"));
 }
@@ -268,7 +268,7 @@ export async function restore(options: RestoreOptions): Promise<number> {
     async (recorder) => {
       recorder.measure("snapshot", plan.snapshot);
       try {
-        await carryOut(options, plan, recorder);
+        await runRestore(options, plan, recorder);
       } finally {
         print(renderTable(runRows(recorder.run)));
         print(`record: ${recorder.file}\n`);

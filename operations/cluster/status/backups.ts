@@ -11,7 +11,7 @@ export interface BackupAge {
   readonly exists: number;
 }
 
-const copyNote = "bramble.dev/verified-snapshot";
+const snapshotAnnotation = "bramble.dev/verified-snapshot";
 
 /**
  * Returns the age of the newest etcd snapshot, and of the newest backup of each volume and
@@ -23,7 +23,7 @@ export function backupAges(objects: readonly StoredObject[] | undefined, now: nu
   const since = (time: string | undefined) =>
     time === undefined || time === "" ? undefined : now - Date.parse(time) / 1000;
   const snapshots = (objects ?? [])
-    .flatMap(({ metadata }) => metadata.annotations?.[copyNote] ?? [])
+    .flatMap(({ metadata }) => metadata.annotations?.[snapshotAnnotation] ?? [])
     .sort();
   const jobs = ofKind(objects, "CronJob").filter(
     ({ metadata: { annotations = {} } }) => "bramble.dev/copies" in annotations,

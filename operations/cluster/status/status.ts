@@ -9,6 +9,7 @@ import {
 } from "../../lib/inspect/inspect";
 import { readStackConfig } from "../../lib/stackFile/read";
 import { renderTable } from "../../lib/table";
+import type { StackTargetWithIdentity } from "../../lib/pulumi/stackTarget";
 import { ageOf, type BackupAge, backupAges } from "./backups";
 
 const kinds = "nodes,deployments,statefulsets,daemonsets,cronjobs";
@@ -69,13 +70,9 @@ export function renderStatus({
  * @returns the exit code: 2 if a node or an app is not ready.
  * @throws Error if no API server answers.
  */
-export async function status(options: {
-  readonly stack: string;
-  readonly directory: string;
-  readonly identity?: string;
-  readonly json: boolean;
-  readonly print: (text: string) => void;
-}): Promise<number> {
+export async function status(
+  options: StackTargetWithIdentity & { readonly json: boolean },
+): Promise<number> {
   const { stack, directory, identity, json, print } = options;
   const config = readStackConfig(stack, directory);
   const access = { stack, directory, config, identity };

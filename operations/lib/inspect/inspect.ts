@@ -25,8 +25,8 @@ export interface InspectedHost {
   /** Set if there are no facts: one line with the problem and the fix. */
   readonly problem?: string;
   /** Start and end of the request by the clock of this machine, in epoch seconds. */
-  readonly asked: number;
-  readonly answered: number;
+  readonly requestedAt: number;
+  readonly answeredAt: number;
 }
 
 /** A node of the cluster. */
@@ -82,9 +82,9 @@ export function nodesOf(objects?: readonly StoredObject[]): ClusterNode[] {
 }
 
 export function replicaCountsOf(objects?: readonly StoredObject[]): ReplicaCount[] {
-  return ofKind(objects, "Deployment", "StatefulSet", "DaemonSet").map((one) => ({
-    name: `${one.kind} ${qualifiedName(one)}`,
-    ...readiness(one),
+  return ofKind(objects, "Deployment", "StatefulSet", "DaemonSet").map((workload) => ({
+    name: `${workload.kind} ${qualifiedName(workload)}`,
+    ...readiness(workload),
   }));
 }
 
@@ -124,17 +124,17 @@ export function inspectExisting(
   kinds: string,
 ): Promise<Inspection> {
   return withKubectl(stack, config, directory, async (kubectl) => {
-    const all = "--all-namespaces";
+    const allNamespaces = "--all-namespaces";
     const [objects, events] = await Promise.all([
-      getObjects(kubectl, kinds, all),
-      getObjects(kubectl, "events", "--field-selector", "reason=FailedCreate", all),
+      getObjects(kubectl, kinds, allNamespaces),
+      getObjects(kubectl, "events", "--field-selector", "reason=FailedCreate", allNamespaces),
     ]);
     // Read only the metadata of Helm's Secrets: their content holds the values of the releases.
     const metadata = "jsonpath={range .items[*]}{.metadata}{'\\n'}{end}";
     const secrets = await kubectl([
       "get",
       "secrets",
-      all,
+      allNamespaces,
       "--selector",
       "owner=helm",
       "--output",
@@ -153,7 +153,7 @@ export function inspectExisting(
 }
 
 /** What to inspect. */
-export interface Questions {
+export interface InspectOptions {
   /** Default: all present hosts. */
   readonly hosts?: readonly HostConfig[];
   /**
@@ -173,8 +173,8 @@ const script = "inspect.sh";
  * Inspects all hosts in parallel, in one SSH session each. Read-only. An unreachable host is
  * reported in the result and does not throw.
  */
-export async function inspect(access: HostAccess, questions: Questions): Promise<Inspection> {
-  const { hosts = presentHosts(access.config), objects, system = false, checks } = questions;
+export async function inspect(access: HostAccess, options: InspectOptions): Promise<Inspection> {
+  const { hosts = presentHosts(access.config), objects, system = false, checks } = options;
   const { virtualIp } = access.config.k3s;
   const scripts = {
     ...access.scripts,
@@ -186,14 +186,14 @@ export async function inspect(access: HostAccess, questions: Questions): Promise
     ...(system && virtualIp !== undefined ? ["--virtual-ip", virtualIp] : []),
   ];
   const inspectHost = async (host: HostConfig): Promise<InspectedHost> => {
-    const asked = Date.now() / 1000;
+    const requestedAt = Date.now() / 1000;
     const call = { host, script, args, input: checks?.(host) ?? "" };
     const answer = await askHost(
       { ...access, scripts },
       { ...call, timeoutSeconds: checks ? 600 : 120 },
     );
-    const answered = Date.now() / 1000;
-    const common = { host, asked, answered };
+    const answeredAt = Date.now() / 1000;
+    const common = { host, requestedAt, answeredAt };
     const facts = parseFacts(answer.stdout);
     if (facts !== undefined) return { ...common, facts };
     if (answer.unreachable !== undefined) return { ...common, problem: answer.unreachable };
@@ -260,7 +260,7 @@ export function majorityOf(voters: number): number {
 const encoded = (text: string): string => Buffer.from(text, "utf8").toString("base64");
 
 /**
- * Builds a check for {@link Questions} that runs a script of the bundle.
+ * Builds a check for {@link InspectOptions} that runs a script of the bundle.
  *
  * @param command command line such as `k3s.sh check --role server`.
  * @param input standard input. Default: the cluster ID of the host.

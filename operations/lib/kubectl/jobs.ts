@@ -12,10 +12,10 @@ import { type Clock, realClock, waitUntil } from "../../../components/cluster/wa
 import { getObjects, type Kubectl } from "./kubectl";
 
 /** Returns the logs of a job's containers, as far as they are available. */
-async function saidBy(kubectl: Kubectl, namespace: string, job: string): Promise<string> {
+async function logsOf(kubectl: Kubectl, namespace: string, job: string): Promise<string> {
   // A container that never started has no logs. Still return the logs of the containers before it.
-  const which = ["--all-containers", "--ignore-errors", "--tail", "40"];
-  const args = ["logs", `job/${job}`, "--namespace", namespace, ...which];
+  const options = ["--all-containers", "--ignore-errors", "--tail", "40"];
+  const args = ["logs", `job/${job}`, "--namespace", namespace, ...options];
   return kubectl(args).catch(() => "");
 }
 
@@ -37,10 +37,10 @@ export async function awaitJob(
   const watch = { api: apiThrough(kubectl), clock, tell: console.error };
   const { state, problem } = await awaitEnd(watch, { namespace, name, seconds, isEnough });
   if (state === "idle") throw new Error(`job ${name} ${problem}`);
-  const said = await saidBy(kubectl, namespace, name);
-  if (state === "complete") return said;
+  const logs = await logsOf(kubectl, namespace, name);
+  if (state === "complete") return logs;
   const more = `see kubectl describe job/${name} --namespace ${namespace}`;
-  throw new Error(`job ${name} ${problem}: ${said.trim() === "" ? more : said.trim()}`);
+  throw new Error(`job ${name} ${problem}: ${logs.trim() === "" ? more : logs.trim()}`);
 }
 
 /**
@@ -59,7 +59,7 @@ export async function awaitPod(
     line: `it was not ready within ${patience.slow / 60} minutes`,
     patience: patience.slow,
   };
-  const look = async () => {
+  const obstacles = async () => {
     if (signal?.aborted) return [];
     const [pod] = await getObjects<Pod>(kubectl, "pods", "--namespace", namespace, selector);
     if (pod === undefined)
@@ -70,14 +70,14 @@ export async function awaitPod(
     const waits = pod.status.phase === "Failed" ? [failed] : [trouble ?? slow, slow];
     return waits.map((wait) => notStarting(wait, `pod ${pod.metadata.name} `));
   };
-  const [late] = await waitUntil("the state of the pod", look, clock);
+  const [late] = await waitUntil("the state of the pod", obstacles, clock);
   if (signal?.aborted) throw new Error("stopped");
   if (late) throw new Error(late.line);
 }
 
 /** Returns a job name that ends with the present time, to the second. */
-export function freshName(base: string, now: Date = new Date()): string {
-  const stamp = now
+export function freshName(base: string): string {
+  const stamp = new Date()
     .toISOString()
     .replaceAll(/[^0-9]/g, "")
     .slice(2, 14);

@@ -15,7 +15,7 @@ import { lookAtHosts } from "../../cluster/restore/hosts";
 import { readProviderKubeconfig, readConfigSecret, readSecretOutput } from "../../secrets/read";
 import { missingStack, NoCluster, requireDeployed } from "../pulumi/deployment";
 import { whyNoCluster } from "./noCluster";
-import { askHost, type HostAccess, presentHosts } from "../ssh/run";
+import { askHost, type HostAccess, presentServers } from "../ssh/run";
 import { readStackConfig } from "../stackFile/read";
 
 export { clusterOptions, type Kubectl, kubectlWith, type StoredObject };
@@ -33,20 +33,20 @@ export async function wholeOutput(
   pod: readonly string[],
   command: readonly string[],
 ): Promise<string> {
-  const mark = randomUUID();
-  const shell = ["sh", "-c", '"$@" && printf %s "$0" && cat >/dev/null', mark];
+  const marker = randomUUID();
+  const shell = ["sh", "-c", '"$@" && printf %s "$0" && cat >/dev/null', marker];
   const input = new PassThrough();
   let end = "";
   const onOutput = (part: string) => {
-    end = (end + part).slice(-mark.length);
-    if (end === mark) input.end();
+    end = (end + part).slice(-marker.length);
+    if (end === marker) input.end();
   };
   const args = ["exec", "--stdin", ...pod, "--", ...shell, ...command];
   const text = await kubectl(args, undefined, { input, onOutput }).finally(() => input.end());
-  if (!text.endsWith(mark)) {
+  if (!text.endsWith(marker)) {
     throw new Error(`kubectl exec ${pod.join(" ")}: the connection broke off: run again`);
   }
-  return text.slice(0, -mark.length);
+  return text.slice(0, -marker.length);
 }
 
 /** Runs kubectl attached to the terminal and returns its exit code. */
@@ -121,7 +121,7 @@ async function kubeconfigText(stack: string, config: Config, directory: string):
  */
 export async function validKubeconfig(stored: string, access: HostAccess): Promise<string> {
   const identity = process.env["BRAMBLE_IDENTITY"];
-  const servers = presentHosts(access.config).filter(({ role }) => role === "server");
+  const servers = presentServers(access.config);
   const text = await newerKubeconfig(stored, servers, async (host) => {
     const call = { host, script: "k3s-kubeconfig.sh", args: [], timeoutSeconds: 60 };
     const { code, stdout } = await askHost({ ...access, identity }, call);

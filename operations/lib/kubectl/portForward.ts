@@ -20,15 +20,15 @@ export async function withPortForwards<T>(
       const words = ["port-forward", "--address=127.0.0.1", "--pod-running-timeout=10s", ...target];
       const options = { env: environmentOf("kubectl"), signal: closing.signal };
       const child = spawn("kubectl", [...cluster, ...words], options).on("error", reject);
-      let [printed, said] = ["", ""];
+      let [stdout, stderr] = ["", ""];
       child.stdout.setEncoding("utf8").on("data", (text: string) => {
-        printed += text;
-        const local = /Forwarding from (\S+) /.exec(printed)?.[1];
+        stdout += text;
+        const local = /Forwarding from (\S+) /.exec(stdout)?.[1];
         if (local !== undefined) resolve(`http://${local}`);
       });
-      child.stderr.setEncoding("utf8").on("data", (text: string) => (said += text));
+      child.stderr.setEncoding("utf8").on("data", (text: string) => (stderr += text));
       child.on("close", () => {
-        reject(new Error(`kubectl port-forward: ${said.trim().split("\n").at(-1) ?? ""}`));
+        reject(new Error(`kubectl port-forward: ${stderr.trim().split("\n").at(-1) ?? ""}`));
       });
     });
   try {

@@ -17,11 +17,11 @@ export async function awaitRollouts(
   { tell = () => undefined, clock }: { tell?: (line: string) => void; clock?: Clock } = {},
 ): Promise<void> {
   const rollouts = new Rollouts(apiThrough(kubectl), tell, clock);
-  const all = references.flatMap((reference) => {
+  const workloads = references.flatMap((reference) => {
     const [type = "", name = ""] = reference.split("/");
     const kind = kinds.find((one) => type.startsWith(one.toLowerCase()));
     return kind ? { kind, namespace, name } : [];
   });
-  const peers = all.map(({ name }) => name);
-  await Promise.all(all.map((one) => rollouts.ready(one, peers)));
+  const peers = workloads.map(({ name }) => name);
+  await Promise.all(workloads.map((workload) => rollouts.ready(workload, peers)));
 }

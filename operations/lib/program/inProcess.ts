@@ -2,7 +2,7 @@ import { createRequire } from "node:module";
 import * as pulumi from "@pulumi/pulumi";
 import { leakedPromises } from "@pulumi/pulumi/runtime/debuggable";
 import { getMonitor } from "@pulumi/pulumi/runtime/settings";
-import { markSecret, maskedValue, plainValue, secretPaths } from "./values";
+import { markSecret, maskedValue, plainValue, secretPaths, withSortedKeys } from "./values";
 
 /** A resource registration as sent to the Pulumi engine. */
 export interface Registration {
@@ -331,14 +331,6 @@ const { Struct } = createRequire(createRequire(__filename).resolve("@pulumi/pulu
   "google-protobuf/google/protobuf/struct_pb",
 ) as { Struct: (new () => object) & { fromJavaScript: (inputs: unknown) => object } };
 
-/** Copies a value with its keys sorted, as encoding and decoding it with protobuf would. */
-function sorted(value: unknown): unknown {
-  if (typeof value !== "object" || value === null) return value;
-  if (Array.isArray(value)) return value.map(sorted);
-  const entries = Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1));
-  return Object.fromEntries(entries.map(([key, inner]) => [key, sorted(inner)]));
-}
-
 /**
  * Turns the protobuf encoding of inputs off. Without an engine they would be decoded again at once,
  * which takes a quarter of the time of a plan.
@@ -347,8 +339,9 @@ function sorted(value: unknown): unknown {
  */
 export function skipEncoding(): () => void {
   const { fromJavaScript } = Struct;
+  // Encoding would sort the keys.
   Struct.fromJavaScript = (inputs) =>
-    Object.assign(new Struct(), { toJavaScript: () => sorted(inputs) });
+    Object.assign(new Struct(), { toJavaScript: () => withSortedKeys(inputs) });
   return () => (Struct.fromJavaScript = fromJavaScript);
 }
 

@@ -80,3 +80,11 @@ export function secretPaths(value: unknown, path = ""): string[] {
     secretPaths(item, path === "" ? key : `${path}.${key}`),
   );
 }
+
+/** Copies a value with the keys of all its objects sorted. */
+export function withSortedKeys(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(withSortedKeys);
+  if (!isFields(value)) return value;
+  const keys = Object.keys(value).sort();
+  return Object.fromEntries(keys.map((key) => [key, withSortedKeys(value[key])]));
+}

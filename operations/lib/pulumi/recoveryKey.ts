@@ -17,8 +17,10 @@ export async function recoveryKey(
 ): Promise<string> {
   if (file !== undefined) return tidyKey(readFileSync(file, "utf8"));
   const reading = { stack, directory, reason: "to open copies off the hosts" };
-  const isKept = readStackFile(stack, {}, directory).secretKeys.includes(`${projectName}:keyring`);
-  const key = isKept
+  const hasKeyring = readStackFile(stack, {}, directory).secretKeys.includes(
+    `${projectName}:keyring`,
+  );
+  const key = hasKeyring
     ? readKeyring(await readConfigSecret("keyring", reading))["recoveryKey"]
     : undefined;
   if (key) return [key.value, ...key.former].join("");

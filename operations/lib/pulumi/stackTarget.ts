@@ -6,3 +6,9 @@ export interface StackTarget {
   /** Prints to the user. */
   readonly print: (text: string) => void;
 }
+
+/** The target of a command that connects to hosts over SSH. */
+export interface StackTargetWithIdentity extends StackTarget {
+  /** Private key file. Default: the ssh-agent and your default keys. */
+  readonly identity?: string;
+}

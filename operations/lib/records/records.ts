@@ -10,6 +10,7 @@ import {
   type StoredRecord,
   storedRecord,
 } from "../../../config/stored/records";
+import { messageOf } from "../messageOf";
 import { formerRecords, linesIn } from "./former";
 
 // The Pulumi program also writes records, so their format is in config/. Commands import it from
@@ -144,8 +145,7 @@ export async function recordRun<T>(
     return result;
   } catch (error) {
     run.outcome = "failed";
-    const reason = error instanceof Error ? error.message : String(error);
-    const [line = ""] = reason.trim().split("\n");
+    const [line = ""] = messageOf(error).trim().split("\n");
     run.error = line === "" ? "failed" : line;
     throw error;
   } finally {

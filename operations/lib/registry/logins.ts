@@ -19,7 +19,8 @@ const authFile = z.object({
 const helperAnswer = z.object({ Username: z.string().min(1), Secret: z.string() });
 
 /** The files of `podman login` and `docker login`. A later one overrides an earlier one. */
-function authFiles(env: NodeJS.ProcessEnv) {
+function authFiles() {
+  const { env } = process;
   return [
     join(env["XDG_CONFIG_HOME"] ?? join(homedir(), ".config"), "containers", "auth.json"),
     env["XDG_RUNTIME_DIR"] && join(env["XDG_RUNTIME_DIR"], "containers", "auth.json"),
@@ -36,15 +37,15 @@ function authFiles(env: NodeJS.ProcessEnv) {
   });
 }
 
-const placeOf = (key: string) => withoutAlias(key.replace(/^https?:\/\/([^/]*).*/, "$1"));
+const registryPathOf = (key: string) => withoutAlias(key.replace(/^https?:\/\/([^/]*).*/, "$1"));
 
 /** What `docker login` and `podman login` have saved in files. */
-export function savedLogins({ env } = process): Logins {
-  const entries = authFiles(env).flatMap(({ auths }) => Object.entries(auths));
+export function savedLogins(): Logins {
+  const entries = authFiles().flatMap(({ auths }) => Object.entries(auths));
   return Object.fromEntries(
     entries.flatMap(([key, { auth = "" }]) => {
       const [username = "", ...rest] = Buffer.from(auth, "base64").toString().split(":");
-      return username === "" ? [] : [[placeOf(key), { username, password: rest.join(":") }]];
+      return username === "" ? [] : [[registryPathOf(key), { username, password: rest.join(":") }]];
     }),
   );
 }
@@ -52,14 +53,14 @@ export function savedLogins({ env } = process): Logins {
 /** Returns the login for a repository. If several paths match, the longest one wins. */
 export const loginAmong = (logins: Logins, host: string, repository: string): Login | undefined =>
   Object.entries(logins)
-    .filter(([place]) => `${host}/${repository}/`.startsWith(`${place}/`))
+    .filter(([path]) => `${host}/${repository}/`.startsWith(`${path}/`))
     .sort(([a], [b]) => b.length - a.length)[0]?.[1];
 
 /**
  * The answers of credential helpers are cached, because a keychain may ask for its password each
  * time.
  */
-const asked = new Map<string, Promise<Login | undefined>>();
+const helperAnswers = new Map<string, Promise<Login | undefined>>();
 
 async function askHelper(helper: string, host: string): Promise<Login | undefined> {
   const input = host === "docker.io" ? "https://index.docker.io/v1/" : host;
@@ -73,13 +74,14 @@ async function askHelper(helper: string, host: string): Promise<Login | undefine
 
 /** The user's own login for a repository: from a credential helper, or else from a file. */
 export async function savedLogin(host: string, repository: string): Promise<Login | undefined> {
-  const helper = authFiles(process.env)
+  const helper = authFiles()
     .map(({ credHelpers, credsStore }) => {
-      const [, own] = Object.entries(credHelpers).find(([key]) => placeOf(key) === host) ?? [];
+      const [, own] =
+        Object.entries(credHelpers).find(([key]) => registryPathOf(key) === host) ?? [];
       return own ?? credsStore;
     })
     .findLast(Boolean);
-  const question = `${String(helper)} ${host}`;
-  if (helper && !asked.has(question)) asked.set(question, askHelper(helper, host));
-  return (await asked.get(question)) ?? loginAmong(savedLogins(), host, repository);
+  const cacheKey = `${String(helper)} ${host}`;
+  if (helper && !helperAnswers.has(cacheKey)) helperAnswers.set(cacheKey, askHelper(helper, host));
+  return (await helperAnswers.get(cacheKey)) ?? loginAmong(savedLogins(), host, repository);
 }

@@ -51,7 +51,7 @@ export function repositoryAt(endpoint: Endpoint) {
    * Returns the `Authorization` that answers a challenge. The login is sent only to the registry,
    * and to the token server that the registry itself names.
    */
-  async function answerTo(header: string, from: URL): Promise<string | undefined> {
+  async function authorizationFor(header: string, from: URL): Promise<string | undefined> {
     const own = () =>
       logins ? loginAmong(logins, host, repository) : savedLogin(host, repository);
     const login = from.origin === registry.origin ? await own() : undefined;
@@ -84,7 +84,10 @@ export function repositoryAt(endpoint: Endpoint) {
       const { status, headers, from } = answer;
       if (status !== 401 || answered.has(from.origin)) return answer;
       answered.add(from.origin);
-      authorizations.set(from.origin, await answerTo(headers.get("www-authenticate") ?? "", from));
+      authorizations.set(
+        from.origin,
+        await authorizationFor(headers.get("www-authenticate") ?? "", from),
+      );
     }
   }
 
@@ -115,25 +118,25 @@ export function repositoryAt(endpoint: Endpoint) {
   /** Tries HEAD first, because Docker Hub counts only the GET of a manifest as a pull. */
   async function digest(tag: string): Promise<string> {
     const { status, headers } = await exchange(new URL(`${base}/manifests/${tag}`), "HEAD");
-    const told = status === 200 ? headers.get("docker-content-digest") : null;
+    const announced = status === 200 ? headers.get("docker-content-digest") : null;
     // Fall back to GET: old registries send no digest, and an error in answer to HEAD has no body.
-    return told?.startsWith("sha256:") ? told : digestOf(await load("manifests", tag));
+    return announced?.startsWith("sha256:") ? announced : digestOf(await load("manifests", tag));
   }
 
   async function tags(): Promise<string[]> {
-    const [all, asked] = [new Set<string>(), new Set<string>()];
+    const [names, fetchedPages] = [new Set<string>(), new Set<string>()];
     const first = new URL(`${base}/tags/list?n=${String(pageSize)}`);
-    for (let url = first; !asked.has(url.search) && asked.size < 2000;) {
+    for (let url = first; !fetchedPages.has(url.search) && fetchedPages.size < 2000;) {
       const { body, headers } = await get(url);
-      asked.add(url.search);
+      fetchedPages.add(url.search);
       const list = read(tagList, body);
       if (list === undefined) throw new Error("answers with no list of tags");
-      const [page, before] = [list.tags ?? [], all.size];
-      for (const tag of page) all.add(tag);
+      const [page, before] = [list.tags ?? [], names.size];
+      for (const tag of page) names.add(tag);
       const [, link] = /<([^>]*)>[^<]*\brel="?next\b/.exec(headers.get("link") ?? "") ?? [];
       // `Link` is optional, so a full page may have a next one, unless the server ignores `last`.
-      const isFull = page.length === Number(url.searchParams.get("n")) && all.size > before;
-      if (link === undefined && !isFull) return [...all];
+      const isFull = page.length === Number(url.searchParams.get("n")) && names.size > before;
+      if (link === undefined && !isFull) return [...names];
       // Behind a proxy, the link may name a server that only the proxy can reach.
       url = new URL(new URL(link ?? url, url).search, first);
       if (link === undefined) url.searchParams.set("last", page.at(-1) ?? "");

@@ -62,7 +62,12 @@ async function send(
 /**
  * Sends a request and follows its redirects. `from` in the result is the URL that finally answered.
  */
-async function follow(endpoint: Endpoint, first: URL, known: Authorizations, method: Method) {
+async function follow(
+  endpoint: Endpoint,
+  first: URL,
+  authorizations: Authorizations,
+  method: Method,
+) {
   const signal = AbortSignal.timeout(10_000);
   for (let url = first, hop = 0; hop < 6; hop++) {
     const mayBePlain =
@@ -70,7 +75,7 @@ async function follow(endpoint: Endpoint, first: URL, known: Authorizations, met
     if (url.protocol !== "https:" && !(url.protocol === "http:" && mayBePlain)) {
       throw new Error(`refers to ${url.host} without HTTPS`);
     }
-    const authorization = known.get(url.origin);
+    const authorization = authorizations.get(url.origin);
     const fields = { accept, ...(authorization !== undefined && { authorization }) };
     const answer = await send(endpoint, url, { method, headers: fields, signal });
     const chunks: Uint8Array[] = [];
@@ -98,18 +103,20 @@ export const loginFixOf = ({ loginFix, url }: Endpoint) =>
 export async function request(
   endpoint: Endpoint,
   url: URL,
-  known: Authorizations,
+  authorizations: Authorizations,
   method: Method = "GET",
 ) {
   for (let attempt = 0; ; attempt++) {
-    const answer = await follow(endpoint, url, known, method);
+    const answer = await follow(endpoint, url, authorizations, method);
     if (answer.status !== 429) return answer;
     const after = answer.headers.get("retry-after") ?? "";
-    const asked = /^[\d.]+$/.test(after) ? Number(after) : (Date.parse(after) - Date.now()) / 1000;
-    if (attempt === 4 || asked > 60) {
-      const time = asked > 60 ? ` ${Math.ceil(asked / 60)} minutes` : "";
+    const waitSeconds = /^[\d.]+$/.test(after)
+      ? Number(after)
+      : (Date.parse(after) - Date.now()) / 1000;
+    if (attempt === 4 || waitSeconds > 60) {
+      const time = waitSeconds > 60 ? ` ${Math.ceil(waitSeconds / 60)} minutes` : "";
       throw new Error(`limits requests: wait${time}, or ${loginFixOf(endpoint)}`);
     }
-    await sleep(1000 * (asked >= 0 ? asked : 2 ** attempt / 2));
+    await sleep(1000 * (waitSeconds >= 0 ? waitSeconds : 2 ** attempt / 2));
   }
 }

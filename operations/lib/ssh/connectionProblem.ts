@@ -22,7 +22,7 @@ export const isSilence = (line: string): boolean =>
   /does not answer SSH|cannot be reached through the bastion/.test(line);
 
 /** ssh error messages and their explanations for a host or a bastion. */
-function meanings({ address, user }: { address: string; user: string }) {
+function explanations({ address, user }: { address: string; user: string }) {
   return [
     [
       /host key verification failed|identification has changed|no matching host key/i,
@@ -56,7 +56,7 @@ export function connectionProblem(stderr: string, destination: Destination): str
   const atBastion =
     bastion !== undefined && stderr.includes(bastion.address) && !stderr.includes(address);
   const end = atBastion ? bastion : destination;
-  const known = meanings(end).find(([pattern]) => pattern.test(stderr));
+  const known = explanations(end).find(([pattern]) => pattern.test(stderr));
   const subject = atBastion ? `${name}: the bastion ${bastion.address}` : `${name}:`;
   return `${subject} ${known?.[1] ?? (last === "" ? "the check ended early" : last)}`;
 }

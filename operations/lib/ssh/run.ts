@@ -23,6 +23,14 @@ export interface HostAccess {
   readonly scripts?: Readonly<Record<string, string>>;
 }
 
+/** What the commands that back up, restore, stop and start hosts are given. */
+export interface HostContext {
+  readonly access: HostAccess;
+  /** Folder of the stack file. */
+  readonly directory: string;
+  readonly print: (text: string) => void;
+}
+
 /** A script to run as root on one host, in one SSH session. */
 export interface HostCall {
   readonly host: HostConfig;
@@ -65,9 +73,9 @@ async function sudoPassword({ stack, directory, config }: HostAccess, name: stri
 }
 
 /** Like {@link runOnHosts}, for one host. */
-export async function askHost(access: HostAccess, wanted: HostCall): Promise<HostAnswer> {
+export async function askHost(access: HostAccess, call: HostCall): Promise<HostAnswer> {
   const { config, identity } = access;
-  const { host, script, args, input, timeoutSeconds } = wanted;
+  const { host, script, args, input, timeoutSeconds } = call;
   const nothing = { host, code: noSession, stdout: "", stderr: "" };
   const target = sshTarget(config, host);
   const { address, user, bastion } = target;
@@ -103,12 +111,12 @@ export async function askHost(access: HostAccess, wanted: HostCall): Promise<Hos
  * as results and do not throw.
  */
 export function runOnHosts(access: HostAccess, calls: readonly HostCall[]): Promise<HostAnswer[]> {
-  return Promise.all(calls.map((wanted) => askHost(access, wanted)));
+  return Promise.all(calls.map((call) => askHost(access, call)));
 }
 
 /** Returns the output of a script on one host; throws one line if it fails or cannot run. */
-export async function runOnHost(access: HostAccess, wanted: HostCall): Promise<string> {
-  const answer = await askHost(access, wanted);
+export async function runOnHost(access: HostAccess, call: HostCall): Promise<string> {
+  const answer = await askHost(access, call);
   const problem = problemOf(answer);
   if (problem !== undefined) throw new Error(problem);
   return answer.stdout;
@@ -137,4 +145,9 @@ export function failureOf({ host, code, stderr, stdout }: HostAnswer): string {
 /** The hosts with `state: present`. */
 export function presentHosts({ hosts }: Config): HostConfig[] {
   return hosts.filter(({ state }) => state === "present");
+}
+
+/** The servers with `state: present`. */
+export function presentServers(config: Config): HostConfig[] {
+  return presentHosts(config).filter(({ role }) => role === "server");
 }

@@ -106,7 +106,7 @@ function parsedOnce(given: string): ReturnType<typeof parsed> {
  * `<<`. An empty one (`{}`, `null`, or the `""` that the CLI writes for null) is replaced by a new
  * map, so that its keys are not written on one line.
  */
-function makeRoom(document: Document, keys: readonly string[]): void {
+function unsharePath(document: Document, keys: readonly string[]): void {
   for (let depth = 1; depth < keys.length; depth += 1) {
     const parent = keys.slice(0, depth);
     const [own, found] = [document.getIn(parent, true), nodeAt(document, parent)];
@@ -120,7 +120,7 @@ function makeRoom(document: Document, keys: readonly string[]): void {
 }
 
 /** Removes a value and all maps that become empty, except the top-level `config`. */
-function take(document: Document, keys: readonly string[], isEmptied = false): void {
+function removeValue(document: Document, keys: readonly string[], isEmptied = false): void {
   const parent = keys.slice(0, -1);
   const holder = document.getIn(parent);
   if (isMap(holder) && inheritedBy(document, holder).has(keys.at(-1))) {
@@ -130,7 +130,8 @@ function take(document: Document, keys: readonly string[], isEmptied = false): v
   }
   releaseAll(document, document.getIn(keys, true));
   document.deleteIn(keys);
-  if (parent.length > 1 && isMap(holder) && holder.items.length === 0) take(document, parent, true);
+  if (parent.length > 1 && isMap(holder) && holder.items.length === 0)
+    removeValue(document, parent, true);
 }
 
 type Range = readonly [start: number, end: number];
@@ -172,12 +173,12 @@ function patchesFrom(texts: readonly string[], maps: readonly unknown[]): Patch[
   const last = [...(given?.values() ?? [])].at(-1);
   const anchors = new Set(maps.map((map) => isMap(map) && map.anchor));
   if (!given || !last || !before || !after?.size || anchors.size > 1) return undefined;
-  const [, old = "", anew = ""] = texts;
+  const [, old = "", rendered = ""] = texts;
   return [...new Set([...given.keys(), ...after.keys()])].flatMap((key): Patch[] => {
     const [own, was, now] = [given.get(key), before.get(key), after.get(key)];
     const place = own?.lines ?? [last.lines[1], last.lines[1]];
     if (now === undefined) return [[place, ""]];
-    const lines = anew.slice(...now.lines);
+    const lines = rendered.slice(...now.lines);
     if (was && old.slice(...was.lines) === lines) return [];
     const indentation = new RegExp(`(?<=^|\\n) {${String(now.column)}}(?=.)`, "g");
     const indented = lines.replace(indentation, " ".repeat(last.column));
@@ -188,9 +189,9 @@ function patchesFrom(texts: readonly string[], maps: readonly unknown[]): Patch[
 function patched(text: string, patches: readonly Patch[]): string {
   let [result, done] = ["", 0];
   for (const [[start, end], written] of patches.toSorted(([[a]], [[b]]) => a - b)) {
-    const kept = text.slice(done, start);
-    const needsBreak = start === text.length && written !== "" && /[^\n]$/.test(kept);
-    result += kept + (needsBreak ? "\n" : "") + written;
+    const unchanged = text.slice(done, start);
+    const needsBreak = start === text.length && written !== "" && /[^\n]$/.test(unchanged);
+    result += unchanged + (needsBreak ? "\n" : "") + written;
     done = end;
   }
   return result + text.slice(done);
@@ -207,7 +208,7 @@ function quotedAs(known: unknown, node: Node): Node {
  * Returns patches that replace one-line scalars in place. That changes their aliases too, so the
  * caller checks the result.
  */
-function wordPatches(document: Document, edits: StackEdits): Patch[] {
+function scalarPatches(document: Document, edits: StackEdits): Patch[] {
   const patches = new Map<unknown, Patch>();
   for (const [path, value] of Object.entries(edits)) {
     const known = nodeAt(document, keysOf(document, path));
@@ -222,9 +223,9 @@ function wordPatches(document: Document, edits: StackEdits): Patch[] {
 function editOne(document: Document, path: string, value: StackValue): void {
   const keys = keysOf(document, path);
   if (value === undefined && nodeAt(document, keys) === undefined) return;
-  makeRoom(document, keys);
+  unsharePath(document, keys);
   if (value === undefined) {
-    take(document, keys);
+    removeValue(document, keys);
     return;
   }
   const known: unknown = document.getIn(keys, true);
@@ -254,21 +255,21 @@ export function editStackText(given: string, edits: StackEdits): string {
   const { text, document: original } = parsedOnce(given);
   const document = original.clone();
   for (const [path, value] of Object.entries(edits)) editOne(document, path, value);
-  const isRight = (edited: string) => {
+  const hasWantedValues = (edited: string) => {
     const read = parseDocument(edited, options);
     return read.errors.length === 0 && isDeepStrictEqual(valuesOf(read), valuesOf(document));
   };
-  const words = patched(text, wordPatches(original, edits));
-  if (!Object.values(edits).some(isNode) && isRight(words)) return words;
+  const withScalars = patched(text, scalarPatches(original, edits));
+  if (!Object.values(edits).some(isNode) && hasWantedValues(withScalars)) return withScalars;
   const [first] = entriesOf(text, original.get("config")).values();
   const style = { lineWidth: 0, indent: Math.max(2, first?.column ?? 0), doubleQuotedAsJSON: true };
-  const anew = document.toString(style);
-  const texts = [text, original.toString(style), anew];
+  const rendered = document.toString(style);
+  const texts = [text, original.toString(style), rendered];
   const roots = texts.map((one) => parsed(one).document.contents);
   const lines = patched(text, patchesFrom(texts, roots) ?? []);
   // A patch can change the meaning of its neighbours: an indented comment below a new block scalar
   // becomes part of it. Then use the new rendering as a whole.
-  return isRight(lines) ? lines : anew;
+  return hasWantedValues(lines) ? lines : rendered;
 }
 
 /** Converts a value to a YAML node in which short lists and maps are on one line. */

@@ -9,7 +9,7 @@ import {
   type PulumiConfig,
   readPulumiConfig,
 } from "../../../config/read/pulumiConfig";
-import { type SecretName, secretNames } from "../../../config/secrets/given";
+import { type SecretName, isSecretName, secretNames } from "../../../config/secrets/given";
 import { projectDirectory } from "../ownPackage";
 
 /** The project name, which is also the config namespace. */
@@ -65,6 +65,20 @@ export function readStackFile(
   return { config, secretKeys };
 }
 
+/** Bramble's own keys without their namespace, and their values. Leaves out the secrets of apps. */
+export function settingsIn(config: InProcessConfig["config"]) {
+  const prefix = `${projectName}:`;
+  const appSecrets = secretsOfApps(
+    config[`${prefix}apps`],
+    config[`${prefix}releases`],
+    config[`${prefix}media`],
+  );
+  return Object.entries(config)
+    .filter(([key]) => key.startsWith(prefix))
+    .map(([key, text]) => [key.slice(prefix.length), readValue(text)] as const)
+    .filter(([key]) => !appSecrets.includes(key));
+}
+
 /**
  * Reads the config from a stack file, for commands that need hosts and settings but no secrets.
  * Only the schema is checked; cross-field rules, such as a missing host key, are left to the
@@ -74,19 +88,9 @@ export function readStackFile(
  */
 export function readStackConfig(stack: string, directory: string = projectDirectory): Config {
   const { config, secretKeys } = readStackFile(stack, {}, directory);
-  const prefix = `${projectName}:`;
-  const known: readonly string[] = [
-    ...secretNames,
-    ...secretsOfApps(
-      config[`${prefix}apps`],
-      config[`${prefix}releases`],
-      config[`${prefix}media`],
-    ),
-  ];
-  const values = Object.entries(config)
-    .filter(([key]) => key.startsWith(prefix) && !secretKeys.includes(key))
-    .map(([key, text]) => [key.slice(prefix.length), readValue(text)] as const)
-    .filter(([key]) => !known.includes(key));
+  const values = settingsIn(config).filter(
+    ([key]) => !isSecretName(key) && !secretKeys.includes(`${projectName}:${key}`),
+  );
   const typed = asTyped(Object.fromEntries(values), configOf(stack, directory).changed);
   const { draft, problems } = parseConfig(typed.values);
   if (draft === undefined) {

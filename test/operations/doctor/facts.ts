@@ -95,7 +95,7 @@ export function inspected(changes: Changes = {}) {
   const config = configOf();
   const hosts = config.hosts.map((host): InspectedHost => {
     const { name, address } = host;
-    const times = { host, asked: now, answered: now + 5 };
+    const times = { host, requestedAt: now, answeredAt: now + 5 };
     if (name in changes && changes[name] === undefined) {
       return { ...times, problem: `${name}: does not answer SSH at ${address}: is it on?` };
     }

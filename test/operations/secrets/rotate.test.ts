@@ -5,11 +5,30 @@ import { parse } from "yaml";
 import { rotateSecrets } from "../../../operations/secrets/rotate";
 import { type FakeStack, withFakeStack } from "../../support/fakePulumi";
 
-/** There is no cluster here. The slot `scripts` tests what happens if it does not answer. */
-const reached = () => Promise.resolve();
+/**
+ * A stack whose cluster answers: it has a kubeconfig, and a stand-in for kubectl that succeeds. The
+ * slot `scripts` tests what happens if the cluster does not answer.
+ */
+const withRunningStack: typeof withFakeStack = (work, ...rest) =>
+  withFakeStack(
+    async (fake) => {
+      const folder = join(fake.directory, "cli");
+      const secrets = { ...fake.secrets(), kubeconfig: "kind: Config\n" };
+      writeFileSync(join(folder, "secrets.json"), JSON.stringify(secrets));
+      writeFileSync(join(folder, "kubectl"), "#!/bin/sh\n", { mode: 0o755 });
+      const path = process.env["PATH"] ?? "";
+      process.env["PATH"] = `${folder}:${path}`;
+      try {
+        return await work(fake);
+      } finally {
+        process.env["PATH"] = path;
+      }
+    },
+    ...rest,
+  );
 
 const rotate = ({ target }: FakeStack, names: readonly string[], due = false) =>
-  rotateSecrets({ ...target, names, due, reason: "a test", yes: true }, reached);
+  rotateSecrets({ ...target, names, due, reason: "a test", yes: true });
 
 /** Counters and dates in the stack's file. */
 function written({ directory }: FakeStack) {
@@ -23,7 +42,7 @@ const ups = (fake: FakeStack) => fake.calls().match(/^up /gm)?.length;
 
 describe("secrets rotate", () => {
   it("gives a generated secret a date and raises a counter of k3s, then runs `pulumi up` once", () =>
-    withFakeStack(async (fake) => {
+    withRunningStack(async (fake) => {
       assert.equal(await rotate(fake, ["grafanaPassword", "serverToken"]), 0);
       const { counters, rotated } = written(fake);
       assert.deepEqual(counters, { serverToken: 2 });
@@ -32,16 +51,16 @@ describe("secrets rotate", () => {
       assert.equal(ups(fake), 1);
       assert.deepEqual(
         fake.record().map(({ action, names, reason }) => [action, names, reason]),
-        ["rotate", "rotated"].map((action) => [
-          action,
-          ["grafanaPassword", "serverToken"],
-          "a test",
-        ]),
+        [
+          ["read", ["kubeconfig"], "to reach the cluster"],
+          ["rotate", ["grafanaPassword", "serverToken"], "a test"],
+          ["rotated", ["grafanaPassword", "serverToken"], "a test"],
+        ],
       );
     }));
 
   it("continues after an interruption, and makes no second value", () =>
-    withFakeStack(async (fake) => {
+    withRunningStack(async (fake) => {
       const broken = join(fake.directory, "cli", "broken");
       writeFileSync(broken, "");
       const names = ["serverToken", "argoCdPassword"];
@@ -58,7 +77,7 @@ describe("secrets rotate", () => {
     }));
 
   it("begins anew when the stack's file was restored after an interruption", () =>
-    withFakeStack(async (fake) => {
+    withRunningStack(async (fake) => {
       const file = join(fake.directory, "Pulumi.home.yaml");
       const broken = join(fake.directory, "cli", "broken");
       const before = readFileSync(file);
@@ -71,12 +90,12 @@ describe("secrets rotate", () => {
     }));
 
   it("rotates what is due with --due, and leaves values of yours to you", () =>
-    withFakeStack(
+    withRunningStack(
       async (fake) => {
         const broken = join(fake.directory, "cli", "broken");
         writeFileSync(broken, "");
         const due = { ...fake.target, names: [], due: true, reason: "a test", yes: true };
-        await assert.rejects(rotateSecrets({ ...due, except: ["grafanaPassword"] }, reached));
+        await assert.rejects(rotateSecrets({ ...due, except: ["grafanaPassword"] }));
         assert.ok(!Object.keys(written(fake).rotated).includes("grafanaPassword"));
         rmSync(broken);
         assert.equal(await rotate(fake, [], true), 0);
@@ -94,7 +113,7 @@ describe("secrets rotate", () => {
     ));
 
   it("refuses what it cannot rotate, with the reason, and changes nothing", () =>
-    withFakeStack(
+    withRunningStack(
       async (fake) => {
         const names = ["grafanaPasword", "plexClaimToken", "cloudflareApiToken", "radarrApiKey"];
         await assert.rejects(rotate(fake, ["serverToken", ...names]), ({ message }: Error) => {
