@@ -37,9 +37,11 @@ export interface ChartRow {
   readonly podSecurity: PodSecurityLevel;
   /** Name of the container port that serves metrics without authentication, if there is one. */
   readonly metricsPort?: string;
-  /** Whether its namespace and its data stay in the cluster when it is not installed any more. */
+  /** Whether the namespace and its data stay in the cluster when the chart is uninstalled. */
   readonly keepsData?: true;
-  /** Paths of values that Kubernetes cannot change in place. The release is then installed anew. */
+  /**
+   * Paths of values that Kubernetes cannot change in place. Changing one reinstalls the release.
+   */
   readonly fixedValues?: readonly string[];
   /** The stack's own values, merged over Bramble's. */
   readonly values?: Readonly<Record<string, unknown>> | undefined;

@@ -19,7 +19,7 @@ export const images = {
     repository: "docker.io/rancher/mirrored-pause",
     tag: "3.10.2",
   },
-  // The same as k3s runs for the cluster, so it is already on the servers.
+  // The image that k3s runs for the cluster's DNS, so the servers already have it.
   coreDns: {
     // renovate: datasource=docker depName=docker.io/rancher/mirrored-coredns-coredns
     repository: "docker.io/rancher/mirrored-coredns-coredns",
@@ -30,14 +30,14 @@ export const images = {
     repository: "ghcr.io/tailscale/tailscale",
     tag: "v1.102.3",
   },
-  // A new major version upgrades the databases of every stack, and there is no way back. Also for
-  // backups: pg_dump must not be older than the server.
+  // A new major version upgrades the databases of every stack, and there is no way back. Backup
+  // Jobs use this image too, because pg_dump must not be older than the server.
   postgres: {
     // renovate: datasource=docker depName=ghcr.io/cloudnative-pg/postgresql
     repository: "ghcr.io/cloudnative-pg/postgresql",
     tag: "18.4-minimal-trixie",
   },
-  // A long-term release. Also for backups. There is no way back from a new major version.
+  // A long-term release, which backup Jobs use too. There is no way back from a new major version.
   mariadb: {
     // renovate: datasource=docker depName=docker.io/library/mariadb
     repository: "docker.io/library/mariadb",

@@ -49,7 +49,10 @@ export const deliveredKinds: readonly DeliveredKind[] = [
   { group: "traefik.io", kind: "Middleware" },
 ];
 
-/** The same for the user's own apps. Without claims, so that Argo CD cannot delete data. */
+/**
+ * The kinds that Argo CD may deploy for the user's own apps. Claims are excluded, so that Argo CD
+ * cannot delete data.
+ */
 export const appKinds: readonly DeliveredKind[] = [
   ...deliveredKinds.filter(
     ({ kind }) => !["PersistentVolumeClaim", "LimitRange", "ResourceQuota"].includes(kind),

@@ -60,7 +60,10 @@ function backupsIn(namespace: string, name: string): Pods {
 
 const ops = { namespace: "ops" };
 
-/** Pods that are named outside the folder of their chart. The others are in its `part.ts`. */
+/**
+ * Pods that code outside their chart's folder refers to. All others are defined in the chart's
+ * `part.ts`.
+ */
 export const pods = {
   traefik: of(charts.traefik, "traefik"),
   prometheus: of(kubePrometheusStack, "prometheus"),
@@ -76,7 +79,7 @@ export const pods = {
     labels: { "cnpg.io/cluster": "postgres" },
   },
   databaseBackups: backupsIn("postgres", "database-backups"),
-  // The objects of a cluster that Bramble did not create.
+  // The Jobs that back up the objects of a cluster that Bramble did not create.
   objectBackups: backupsIn("backups", "object-backups"),
   valkey: of(charts.valkey, "valkey"),
   valkeyBackups: backupsIn(charts.valkey.namespace, "valkey-backups"),

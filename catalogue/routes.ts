@@ -20,9 +20,12 @@ export interface WebAccess {
   readonly authentication: "own" | "gate" | "public";
   /** Paths that are exempt from the ingress login. */
   readonly keyedPaths?: readonly KeyedPath[];
-  /** It uses no cookies, so it gets none: the session of the login page is among them. */
+  /**
+   * The service uses no cookies, so Traefik removes them: they include the session of the login
+   * page.
+   */
   readonly needsNoCookies?: true;
-  /** Its clients may send tokens of its own in `Authorization`, also behind the gate. */
+  /** Clients may send the service's own tokens in `Authorization`, also behind the gate. */
   readonly hasTokens?: true;
   /** `Host` header to send to a service that only accepts one specific host name. */
   readonly hostHeader?: string;
@@ -36,7 +39,10 @@ export interface RouteRow extends WebAccess {
   readonly backend: { readonly service: string; readonly port: number } | "dashboard";
   /** The pods behind the Service, and their port. */
   readonly pods: { readonly labels: Readonly<Record<string, string>>; readonly port: number };
-  /** Path that answers 200 when it works. Behind the gate, its name cannot tell. */
+  /**
+   * Path that answers 200 while the service works. Probes use it for a service behind the gate,
+   * where the public URL only shows that the gate works.
+   */
   readonly health?: string;
   /** A one-sentence description. */
   readonly description: string;

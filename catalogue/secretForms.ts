@@ -39,8 +39,8 @@ const rows = {
   },
   "url-password": {
     what: "a password in a URL",
-    // Settings are not read by a shell, so `$` and `{` are part of the password here. `$(NAME)` is a
-    // variable of the app.
+    // Settings are not read by a shell, so `$` and `{` are part of the password here. Only
+    // `$(NAME)` is exempt, because Kubernetes replaces it with a variable.
     form: /\b[a-z][a-z0-9+.-]{0,30}:\/\/[^\s/@:]*:(?!\$\(\w+\)@)[^\s/@]+@/i,
     refusedIn: ["configuration"],
   },

@@ -8,7 +8,7 @@ export interface ServiceRow {
   readonly ports: readonly number[];
   /** Variables of the apps that use it, besides those that depend on the stack. */
   readonly environment?: Readonly<Record<string, string>>;
-  /** Its Service for browsers, at `https://<host>.<network.domain>`. Default: none. */
+  /** The Service that browsers reach at `https://<host>.<network.domain>`. Default: none. */
   readonly route?: { readonly service: string; readonly port: number };
 }
 
@@ -50,10 +50,10 @@ export const databaseServers = ["postgres", "mariadb"] as const;
 
 export type DatabaseServer = (typeof databaseServers)[number];
 
-/** Also the name of its Service, of its claim, and of the Secret with the password of root. */
+/** Name of the MariaDB server, its Service, its claim, and the Secret with root's password. */
 export const mariadbName = pods.mariadb.name;
 
-/** Where MariaDB listens, by the names that its own clients read. */
+/** Where MariaDB listens, as the variables that its own clients read. */
 export const mariadbAddress = {
   MYSQL_HOST: `${mariadbName}.${pods.mariadb.namespace}.svc`,
   MYSQL_PORT: "3306",
@@ -62,5 +62,5 @@ export const mariadbAddress = {
 /** DNS name of the primary, which CloudNativePG's Service `<cluster>-rw` follows. */
 export const postgresHost = `${pods.postgres.name}-rw.${pods.postgres.namespace}.svc`;
 
-/** The Secret that CloudNativePG makes for the superuser, whose password only backup jobs get. */
+/** The Secret that CloudNativePG creates for the superuser. Only backup jobs get its password. */
 export const superuserSecret = `${pods.postgres.name}-superuser`;

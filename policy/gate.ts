@@ -10,13 +10,13 @@ const nameLabel = "app.kubernetes.io/name";
 
 /** One rule of an Ingress or an IngressRoute. */
 interface Router {
-  /** Kind and name of its object. */
+  /** Kind and name of the object that has the rule. */
   readonly of: string;
   readonly host: string | undefined;
   readonly match?: string | undefined;
   /** Unset: all paths. */
   readonly paths?: readonly { readonly path?: string; readonly pathType?: string }[];
-  /** Those of its own namespace by their bare names. */
+  /** Middlewares of the router's own namespace are listed without prefix and suffix. */
   readonly middlewares: readonly string[];
   readonly services: readonly Reference[];
 }
@@ -26,7 +26,7 @@ interface Listener {
   readonly labels: Texts;
   readonly port: number | undefined;
   readonly hostNetwork?: boolean | undefined;
-  /** The Service of a chart of the user, which may lead to any pod and port of its namespace. */
+  /** Set for a Service of a user's chart, which may lead to any pod and port of its namespace. */
   readonly service?: string | undefined;
 }
 
@@ -61,7 +61,7 @@ const selects = (selector: object, labels: Texts): boolean =>
 const isSame = (one: Listener, other: Listener): boolean =>
   one.port === other.port && one.service === other.service && selects(one.labels, other.labels);
 
-/** Where the TCP ports of a Service lead; with `only`, where that one does. */
+/** The listeners behind the TCP ports of a Service, or behind the port `only`. */
 function behind({ spec = {} }: KubernetesObject, here: readonly KubernetesObject[], only?: number) {
   const { selector, ports = [] } = spec;
   const served = ports.filter(
@@ -81,7 +81,10 @@ function behind({ spec = {} }: KubernetesObject, here: readonly KubernetesObject
   });
 }
 
-/** Where a route's service leads. Those of charts are not in a plan: the catalogue has their pods. */
+/**
+ * The listeners behind a route's backend. The Services of charts are not Pulumi resources, so their
+ * pods come from the platform's routes.
+ */
 function listenersOf({ name, port }: Reference, here: readonly KubernetesObject[]): Listener[] {
   const named = (kind: string) =>
     here.find((one) => one.kind === kind && one.metadata.name === name);
@@ -108,14 +111,17 @@ function addressProblems(listener: Listener, here: readonly KubernetesObject[]):
   ];
 }
 
-/** Whether a peer is the members of a network of apps. In another namespace, any pod may have the label. */
+/**
+ * Whether a peer selects the members of a network of apps. It must be in the same namespace: in
+ * another one, any pod may have the label.
+ */
 const isNetwork = ({ podSelector, namespaceSelector }: Peer): boolean =>
   namespaceSelector === undefined &&
   Object.keys(podSelector?.matchLabels ?? {}).some((label) => label.startsWith(networkLabel("")));
 
 /**
- * Only pods that a policy names one by one or by their network may connect: no address, and no whole
- * namespace but a chart's own.
+ * Checks who may connect to a listener. Policies may only admit pods by name or by network. They
+ * must not admit an address or a whole namespace, except a chart's own namespace.
  */
 function callerProblems(
   { labels, port, service }: Listener,
@@ -163,7 +169,7 @@ function isKeyed({ paths, services, middlewares }: Router): boolean {
   );
 }
 
-/** Whether two routers are those of different apps of the user, at different paths. */
+/** Whether two routers serve different apps at different paths. */
 function isOtherApp(one: Router, other: Router): boolean {
   const prefix = ({ paths, match = "" }: Router) =>
     paths?.at(-1)?.path ?? /PathPrefix\(`([^`]+)`/.exec(match)?.[1] ?? "/";
@@ -185,7 +191,7 @@ function passesPassword({ middlewares, match }: Router, here: readonly Kubernete
   );
 }
 
-/** The ways round the gate of an Ingress or an IngressRoute; none if it has no gate. */
+/** The ways to bypass the gate of an Ingress or an IngressRoute; empty if it has no gate. */
 export function gateProblems(object: KubernetesObject, all: readonly KubernetesObject[]): string[] {
   const isGated = ({ middlewares }: Router) => middlewares.includes(gateName);
   const here = all.filter(({ metadata }) => metadata.namespace === object.metadata.namespace);

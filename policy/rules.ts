@@ -150,7 +150,8 @@ export const rules = {
     check: ({ urn, type, inputs, secretInputs }) => {
       const isSecret = ["Secret", "CustomResourceDefinition"].includes(String(inputs["kind"]));
       if (!type.startsWith("kubernetes:") || isSecret) return [];
-      // What `secrets` of a release asks for. Helm keeps values in a Secret.
+      // Allow the values that a user's release sets with `secrets`, because Helm stores values in a
+      // Secret.
       const meant = type.endsWith(":Release") && urn.includes(":OwnReleases$") ? secretInputs : [];
       const found = textsIn(inputs).flatMap(({ path, name, text }) => {
         if (isUnder(path, meant)) return [];
@@ -275,7 +276,8 @@ export const rules = {
         plain.length < 2 || secretInputs.some((path) => !isUnder(path, names));
       if (hasSecretBeside("connection") && inputs["logging"] !== "none")
         problems.push("logs its output");
-      // A sudo password makes the input a secret, but reaches no script that could print it.
+      // A sudo password makes standard input a secret, but no script gets the password, so none can
+      // print it.
       const { create } = inputs;
       const hasPassword = typeof create === "string" && create.startsWith(`${readsPassword}\n`);
       const hasSecret = hasSecretBeside("connection", ...(hasPassword ? ["stdin"] : []));

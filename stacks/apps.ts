@@ -8,7 +8,8 @@ import type { Config } from "../config/schema";
 import type { WorkloadBase } from "./platform";
 
 /**
- * Deploys the user's own apps. If Argo CD delivers them, only what Git must not have.
+ * Deploys the user's own apps. If Argo CD delivers them, Pulumi only creates their namespace,
+ * Secrets and volumes.
  *
  * @param services backing services that apps can name under `uses`.
  */

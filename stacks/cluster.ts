@@ -33,7 +33,7 @@ interface ClusterHandle extends Omit<ClusterScope, "provider">, Connected {
   readonly kubectl: KubectlPlace;
   /** Resources that must be ready before anything is installed. */
   readonly ready: readonly pulumi.Resource[];
-  /** What the apps on an agent at another site need first, by its name. */
+  /** For each agent at another site, by name: the resource that its apps wait for. */
   readonly elsewhere: ReadonlyMap<string, pulumi.Resource>;
   /**
    * Logins of private registries as Docker's config.json, for pods; secret. Unset on Bramble's own
@@ -51,9 +51,11 @@ interface ClusterHandle extends Omit<ClusterScope, "provider">, Connected {
   readonly kubeconfig: pulumi.Output<string> | undefined;
   /** Private key that signs SSH certificates for the hosts, if enabled; secret. */
   readonly sshAuthority: pulumi.Output<string> | undefined;
-  /** Decrypts the off-host backups; secret. Unset on an existing cluster. */
+  /**
+   * Decrypts the off-host copies of snapshots and volumes; secret. Unset on an existing cluster.
+   */
   readonly recoveryKey: pulumi.Output<string> | undefined;
-  /** SSH key for the hosts that keep the backups, if the configuration names no place; secret. */
+  /** SSH key for the keepers, if the stack has no other destination for its backups; secret. */
   readonly keepersKey: pulumi.Output<string> | undefined;
   /** Cluster Node Profile of each host. */
   readonly nodes: readonly pulumi.Output<unknown>[];

@@ -32,7 +32,10 @@ function loginOf({ delivery: { username } }: Sections, repository: string, secre
     : { username, token: secrets.gitRepositoryToken };
 }
 
-/** Where Git has the media stack and the user's apps, and where they go, by their key in `delivery`. */
+/**
+ * Source and destination of the media stack (`by`) and of the user's apps (`apps`), named like
+ * their settings in `delivery`.
+ */
 export function deliveries(config: Sections): Record<"by" | "apps", DeliverySettings> {
   const { delivery, media } = config;
   const { repository = "", revision } = delivery;
@@ -96,7 +99,7 @@ export function delivery(
 /**
  * Creates the ApplicationSet for the user's own apps; does nothing when Pulumi deploys them.
  *
- * @returns what is ready when they run.
+ * @returns a resource that is ready when the apps run.
  */
 export function appsDelivery(
   config: Sections,

@@ -44,7 +44,10 @@ export interface EnvironmentOutputs {
   readonly mediaApps: MediaStack["apps"] | undefined;
   /** Decrypts the backups of the apps' configurations; secret. Keep it on paper as well. */
   readonly appBackupPassword: pulumi.Output<string>;
-  /** The next step. Pulumi sorts outputs by name, so `up` ends with `urls` and this. */
+  /**
+   * The next step for the user. Pulumi sorts outputs by name, so `up` ends with `urls` and this
+   * one.
+   */
   readonly whatNext: string;
 }
 
@@ -53,8 +56,9 @@ export interface Handles {
   /** The Kubernetes provider of the cluster. */
   readonly provider: Provider;
   /**
-   * Options for a resource in the cluster. It gets the provider, waits for nodes, load balancer,
-   * storage and the CRDs of ingress and monitoring, and goes when the cluster is destroyed.
+   * Options for a resource in the cluster. With them, the resource uses the provider, waits for
+   * nodes, load balancer, storage and the CRDs of ingress and monitoring, and is deleted with the
+   * cluster.
    */
   readonly options: pulumi.ResourceOptions;
   /** The settings of the stack file, with their defaults. */

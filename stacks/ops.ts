@@ -40,7 +40,8 @@ export function ops(
         ? {
             title: config.cluster.name,
             address: statusPage.address,
-            // An input must be the same on every machine, which a path into the package is not.
+            // A relative path: an input must be the same on every machine, and the path of the
+            // installed package is not.
             note: backupWarning(config, "docs/runbooks/backup.md"),
             links: urls,
             ingress: base.ingress,

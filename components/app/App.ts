@@ -32,7 +32,10 @@ import { groupOptions } from "./groupOptions";
 import { canaryOf, renderApp } from "./renderApp";
 import { type GivenSpec, isPeer, withDefaults } from "./spec";
 
-/** Where the provider waits: time to pull 1 GB at 10 Mbit/s. Its default is 10 minutes. */
+/**
+ * For objects that the provider waits for: time to pull 1 GB at 10 Mbit/s. The default is 10
+ * minutes.
+ */
 const customTimeouts = { create: "15m", update: "15m" };
 
 /** Only `namespace`, which must exist, and `image` are required. */
@@ -42,13 +45,13 @@ export interface AppArgs extends GivenSpec {
    * the apps that use the secret. Unset for an app without secrets.
    */
   readonly secretChecksum?: Input<string> | undefined;
-  /** Defines the objects with which Prometheus is told of metrics and alerts. */
+  /** The resource that installs the CRDs for PodMonitors and PrometheusRules. */
   readonly monitoring?: Resource | undefined;
-  /** Its route, and the resources that the route depends on. */
+  /** The app's route, and the resources that the route depends on. */
   readonly ingress?:
     | {
         readonly route: Route;
-        /** Those of its other names and paths. */
+        /** Routes for the app's other names and paths. */
         readonly further?: readonly Route[];
         readonly settings: IngressSettings;
         readonly ready: readonly Resource[];
@@ -58,16 +61,19 @@ export interface AppArgs extends GivenSpec {
 
 export const appType = "bramble:workload:App";
 
-/** A claim that stayed in the cluster is taken over; a plain resource would fail to create it. */
+/**
+ * Claims that outlive the app. A patch takes over an existing claim, where a plain resource would
+ * fail.
+ */
 function createKeptClaims({ keptClaims }: ReturnType<typeof renderApp>, options: ResourceOptions) {
   const kept = { ...options, retainOnDelete: true };
   return keptClaims.map((one) => new PersistentVolumeClaimPatch(one.metadata.name, one, kept));
 }
 
 /**
- * What Pulumi keeps of an app that is disabled or that Argo CD delivers, under the names that
- * {@link App} gives it: the claims, and the address of the system that it replaces, a kind that
- * Argo CD ignores.
+ * Creates the objects that Pulumi still owns when an app is disabled or Argo CD delivers it: the
+ * app's claims, and the EndpointSlice of the system that it replaces, because Argo CD ignores that
+ * kind. The resources have the same names as in {@link App}.
  */
 export function keepOfApp(name: string, args: AppArgs, opts: ComponentResourceOptions): void {
   const parent = new ComponentResource(appType, name, {}, groupOptions(opts));
@@ -77,20 +83,21 @@ export function keepOfApp(name: string, args: AppArgs, opts: ComponentResourceOp
   if (split?.endpoints) new EndpointSlice(split.name, split.endpoints, options);
 }
 
-/** An app with all its objects except its Secret. They are named like the component. */
+/** An app with all its objects except its Secret. The objects are named like the component. */
 export class App extends ComponentResource {
-  /** Its Deployment, ready when the app passes its health check, or its CronJob. */
+  /** The Deployment, which is ready when the app passes its health check, or the CronJob. */
   readonly workload: Resource;
   /** Unset for an app without ports. */
   readonly service: Service | undefined;
 
   constructor(name: string, args: AppArgs, opts: ComponentResourceOptions = {}) {
-    // The platform's small services had a type of their own.
+    // In earlier releases, the platform's small services had this type.
     const aliases = [{ type: "bramble:service:SmallService" }];
     super(appType, name, {}, mergeOptions(groupOptions(opts), { aliases }));
     const { secretChecksum, monitoring, ingress, ...given } = args;
     const spec = withDefaults(name, given);
-    // The provider may also come from `providers` or from a parent, and it decides who waits.
+    // The provider may also come from `providers` or from a parent. With Bramble's own provider,
+    // Bramble waits for the pods; with any other, the provider does.
     const provider = this.getProvider("kubernetes:apps/v1:Deployment");
     const options = inheritOptions(this, { ...opts, provider });
     const objects = renderApp(spec, secretChecksum);
@@ -121,7 +128,7 @@ export class App extends ComponentResource {
       const routes = createRoute(route, settings, mergeOptions(options, { dependsOn }));
       const later = mergeOptions(options, { dependsOn: [...routes] });
       routes.push(...further.flatMap((one) => createRoute(one, settings, later)));
-      // An app may give up its own login in the update that puts the gate before it.
+      // Create the gate first: the same update may turn off the app's own login.
       if (route.authentication === "gate") needs.push(...routes);
     }
     const peers = (spec.traffic?.to ?? [])
@@ -138,9 +145,10 @@ export class App extends ComponentResource {
       needs.push(createRollout(Job, objects.before, replaced));
     }
     const after = { ...mergeOptions(options, { dependsOn: needs }), customTimeouts };
-    // Only for the first rollout: after that, the autoscaler sets the number.
+    // `replicas` only applies to the first rollout. After that, the autoscaler sets it.
     const ignoreChanges = objects.autoscaler ? ["spec.replicas"] : [];
-    // Two processes would damage the files that a renamed app shares with its former self.
+    // Delete the old workload of a renamed app first: both use the same files, and two processes
+    // would damage them.
     const former = (spec.formerly ?? []).map((one) => ({ name: one }));
     const renamed = {
       ...after,
@@ -149,7 +157,7 @@ export class App extends ComponentResource {
     this.workload = objects.deployment
       ? createRollout(Deployment, objects.deployment, { ...renamed, ignoreChanges }, peers)
       : new CronJob(name, objects.cronJob, renamed);
-    // The provider would wait for its pods too.
+    // The provider would wait for the Service's pods, which Bramble already does.
     this.service =
       objects.service &&
       new Service(name, leftToBramble(objects.service, options), { ...options, customTimeouts });

@@ -31,7 +31,7 @@ function merge(base: unknown, patch: unknown): unknown {
   const changed = Object.entries(patch).map(([field, value]) => {
     const [old, key] = [before[field], Object.hasOwn(mergeKeys, field) && mergeKeys[field]];
     const isKeyed = typeof key === "string" && Array.isArray(old) && Array.isArray(value);
-    // Bramble's own tolerations take an app away from a lost node.
+    // Append tolerations instead of replacing Bramble's own, which move an app off a lost node.
     const isAdded = field === "tolerations" && Array.isArray(old) && Array.isArray(value);
     if (isAdded) return [field, [old, value].flat()];
     return [field, isKeyed ? mergeLists(old, value, key) : merge(old, value)];
@@ -39,7 +39,10 @@ function merge(base: unknown, patch: unknown): unknown {
   return { ...before, ...(Object.fromEntries(changed) as Fields) };
 }
 
-/** A pod's `spec` with the app's patch. That names the app's container like the app, in all its pods. */
+/**
+ * Merges the app's patch into a pod's `spec`. The patch calls the main container by the app's name,
+ * also in the pods of `before` and of the canary, where the container has another name.
+ */
 export function patched<Spec>({ name, owner = name, patch }: AppSpec, spec: Spec): Spec {
   if (patch === undefined) return spec;
   const given: unknown[] = [patch["containers"] ?? []].flat();

@@ -21,8 +21,9 @@ import {
 import type { AppSpec } from "./spec";
 
 /**
- * Lets a task start only when all nodes have its pod's address in the network policies of what it
- * calls. Servers refuse it until then, and each new attempt would be a new pod.
+ * Delays a Job's pod until all nodes have added its address to the network policies of the apps
+ * that it calls. Until then its connections are refused, and a retry would be a new pod with a new
+ * address.
  */
 function delayed(app: AppSpec): AppSpec {
   const { traffic, requests, limits, pod } = app;
@@ -35,8 +36,8 @@ function delayed(app: AppSpec): AppSpec {
 }
 
 /**
- * The app as it runs before a rollout. Its pods have another name, so that the Service sends them no
- * requests and the PodDisruptionBudget does not count them.
+ * The spec of the Job that runs `before`. Its pods have another name than the app's, so that the
+ * Service sends them no requests and the PodDisruptionBudget does not count them.
  */
 function preparationOf(app: AppSpec): AppSpec {
   const { name, owner = name, before } = app;

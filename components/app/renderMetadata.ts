@@ -38,19 +38,22 @@ export const sourcesNote = "bramble.dev/sources";
 export const unawaited = { "pulumi.com/skipAwait": "true" };
 
 /**
- * For an object with pods. By default, it stays until its pods are gone. Without waiting for that,
- * Pulumi could not create its replacement.
+ * Like {@link unawaited}, for an object with pods. By default, a deleted object stays until its
+ * pods are gone. Pulumi does not wait for that here, so it would fail to create the replacement.
  */
 const unawaitedPods = { ...unawaited, "pulumi.com/deletionPropagationPolicy": "background" };
 
-/** Metadata of an object for which Pulumi waits, unless the app says otherwise. */
+/** Metadata of an object that Pulumi waits for, unless the app has `awaitReady: false`. */
 export function awaited(app: AppSpec) {
   const metadata = appMetadata(app);
   const annotations = { ...metadata.annotations, ...(app.awaitReady === false && unawaitedPods) };
   return { ...metadata, annotations };
 }
 
-/** An empty list would show a difference on every update, because Kubernetes drops it. */
+/**
+ * Turns an empty list into `undefined`. Kubernetes drops empty lists, so they would show as a
+ * change on every update.
+ */
 export function listed<T>(items: readonly T[]): T[] | undefined {
   return items.length === 0 ? undefined : [...items];
 }

@@ -3,7 +3,7 @@ import type { AppSpec, Texts } from "./spec";
 
 const ownCertificate = { scheme: "https", tlsConfig: { insecureSkipVerify: true } };
 
-/** Has Prometheus read the metrics of an app's pods. */
+/** A PodMonitor that makes Prometheus scrape an app's pods. */
 export function renderPodMonitor(app: AppSpec, path: string) {
   return {
     apiVersion: "monitoring.coreos.com/v1" as const,

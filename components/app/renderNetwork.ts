@@ -46,7 +46,10 @@ export function renderService(app: AppSpec) {
   return service(app, app.name, servicePorts(app), app.gated === true ? undefined : app.address);
 }
 
-/** A second Service for the address of an app behind the gate: a LoadBalancer opens all its ports. */
+/**
+ * A second Service for the address of an app behind the gate. A LoadBalancer exposes all ports of
+ * its Service, so this one lacks the port behind the gate.
+ */
 export function renderAddressService(app: AppSpec) {
   const ports = openPorts(app);
   if (app.gated !== true || ports.length === 0) return undefined;
@@ -54,8 +57,9 @@ export function renderAddressService(app: AppSpec) {
 }
 
 /**
- * The Service to which an app's names in its networks lead. As under Docker, they are known before it
- * is ready. Only a headless Service lets all ports through; only another one keeps its address.
+ * The Service that an app's names in its networks resolve to. As under Docker, the names resolve
+ * before the app is ready. Without `expose` the Service is headless, because only that kind passes
+ * all ports. With `expose` it has a cluster IP, which stays the same when the pod is replaced.
  */
 export function renderNetworkService(app: AppSpec) {
   if (app.networks === undefined) return undefined;
@@ -73,13 +77,14 @@ export function renderNetworkService(app: AppSpec) {
   } satisfies core.v1.Service;
 }
 
-/** Two names, because a Service cannot change between the two kinds. */
+/** The two kinds have different names, because a Service cannot change from one to the other. */
 export const networkServiceName = ({ name, networks }: AppSpec): string =>
   `${name}-${networks?.ports.length === 0 ? "pods" : "exposed"}`;
 
 function service(app: AppSpec, name: string, ports: readonly AppPort[], address?: string) {
   const metadata = { ...awaited(app), name };
-  // The address of a removed or renamed app is only free when Pulumi deletes that, at the end.
+  // Do not wait for the address. If a removed or renamed app has it, it is only free at the end of
+  // the run, when Pulumi deletes that app's Service.
   const wanted = address !== undefined && {
     ...unawaited,
     "metallb.io/loadBalancerIPs": address,
@@ -93,7 +98,7 @@ function service(app: AppSpec, name: string, ports: readonly AppPort[], address?
       type: address === undefined ? "ClusterIP" : "LoadBalancer",
       // MetalLB does not need node ports, and each would be open on every host.
       allocateLoadBalancerNodePorts: address === undefined ? undefined : false,
-      // `bramble apps dev` runs pods of another component.
+      // The component excludes the pods of `bramble apps dev`.
       selector: { ...selectorLabels(app), "app.kubernetes.io/component": app.component },
       ports: ports.map(({ name: portName, number, target = number, protocol = "TCP" }) => ({
         name: portName,
@@ -113,7 +118,10 @@ function policyPeer({ namespace, labels }: PodsElsewhere, own: string) {
   };
 }
 
-/** A policy sees a connection after the Service has led it to the container. */
+/**
+ * A policy matches the container's port, because it applies after the Service has translated the
+ * port.
+ */
 function policyPort({ number, target = number, protocol = "TCP" }: Omit<AppPort, "name">) {
   return { port: target, protocol };
 }
@@ -131,8 +139,8 @@ const privateRanges = [
 const toInternet = { to: [{ ipBlock: { cidr: "0.0.0.0/0", except: privateRanges } }] };
 
 /**
- * Without the link-local range, where clouds serve secrets of the node. Pods have such addresses too;
- * those of Bramble let in only their own callers.
+ * The private ranges except link-local, where clouds serve a node's credentials. These ranges
+ * include the pod network, but the policies of Bramble's pods admit only their own callers.
  */
 const toLan: networking.v1.NetworkPolicyEgressRule = {
   to: privateRanges
@@ -142,7 +150,7 @@ const toLan: networking.v1.NetworkPolicyEgressRule = {
 
 const outside = { internet: toInternet, lan: toLan, udp: { ports: [{ protocol: "UDP" }] } };
 
-/** What an app may call of the Internet. */
+/** The destinations on the Internet that an app may connect to. */
 export function internetOf({
   internet,
 }: Pick<OwnAppConfig, "internet">): (Destination | "internet")[] {
@@ -188,7 +196,7 @@ export function renderNetworkPolicy(app: AppSpec) {
     spec: {
       podSelector: { matchLabels: selectorLabels(app) },
       policyTypes: ["Ingress", "Egress"],
-      // No ports would mean all of them.
+      // Drop rules without ports, which would allow all ports.
       ingress: listed([
         ...ingress.filter((rule) => rule.ports.length > 0),
         ...(members ? [{ from: members, ports: undefined }] : []),

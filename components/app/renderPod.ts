@@ -27,7 +27,8 @@ function healthCheck(spec: ContainerSpec) {
   if (port === undefined) return undefined;
   if (path === undefined) return { tcpSocket: { port } };
   const isSecure = scheme === "https" && (given === undefined || given === ports[0]?.number);
-  // As the images' own health checks ask: many apps refuse an address as host name.
+  // Many apps refuse an IP address as the host name. The images' own health checks use `localhost`
+  // too.
   const httpHeaders = [{ name: "Host", value: "localhost" }];
   return { httpGet: { path, port, httpHeaders, ...(isSecure && { scheme: "HTTPS" }) } };
 }
@@ -120,12 +121,12 @@ function container(spec: ContainerSpec, more?: Omit<core.v1.Container, "name">):
   };
 }
 
-/** A container that does its work and ends. */
+/** A container without probes, for one that exits when its work is done. */
 export function renderTask(spec: ContainerSpec): core.v1.Container {
   return container(spec);
 }
 
-/** A container that runs always and is checked at its ports. */
+/** A container with probes, for one that keeps running. */
 export function renderServer(spec: ContainerSpec): core.v1.Container {
   return container(spec, probes(spec));
 }

@@ -9,7 +9,7 @@ export function isReplicated({ replicas = 1 }: AppSpec): boolean {
   return typeof replicas !== "number" || replicas > 1;
 }
 
-/** On different nodes where there is room, and away from a lost node soon. */
+/** Spreads the replicas across nodes if possible, and moves pods off a lost node soon. */
 function placement(app: AppSpec): Partial<core.v1.PodSpec> {
   const { exclusive } = app;
   return {
@@ -20,7 +20,7 @@ function placement(app: AppSpec): Partial<core.v1.PodSpec> {
             topologyKey: "kubernetes.io/hostname",
             whenUnsatisfiable: "ScheduleAnyway",
             labelSelector: { matchLabels: selectorLabels(app) },
-            // Otherwise the pods of the version before count as well.
+            // Otherwise the pods of the previous version would count as well.
             matchLabelKeys: ["pod-template-hash"],
           },
         ]
@@ -31,7 +31,8 @@ function placement(app: AppSpec): Partial<core.v1.PodSpec> {
         key: `node.kubernetes.io/${state}`,
         operator: "Exists",
         effect: "NoExecute",
-        // A node that is only cut off still runs the app, and two processes would damage its files.
+        // An exclusive app waits longer: a node that is only cut off still runs the app, and two
+        // processes would damage its files.
         tolerationSeconds: exclusive ? 300 : 30,
       })),
   };
@@ -39,7 +40,7 @@ function placement(app: AppSpec): Partial<core.v1.PodSpec> {
 
 export function renderDeployment(app: AppSpec, secretChecksum?: Input<string>) {
   const { replicas = 1, exclusive, ports = [] } = app;
-  // Requests still arrive until all nodes know that the pod is going.
+  // Keep serving until all nodes have removed the pod from the Service.
   const lifecycle =
     exclusive || ports.length === 0 ? undefined : { preStop: { sleep: { seconds: 5 } } };
   return {
@@ -49,7 +50,7 @@ export function renderDeployment(app: AppSpec, secretChecksum?: Input<string>) {
     spec: {
       replicas: typeof replicas === "number" ? replicas : replicas.min,
       revisionHistoryLimit: 3,
-      // Without a probe, a pod is ready at once, also one that crashes a second later.
+      // Without a probe, a pod is ready at once, even if it crashes a second later.
       minReadySeconds: probes(app).readinessProbe === undefined ? 10 : undefined,
       strategy: exclusive
         ? { type: "Recreate" }
@@ -92,7 +93,7 @@ export function renderCronJob(app: AppSpec, schedule: string, secretChecksum?: I
       timeZone: app.timeZone,
       concurrencyPolicy: "Forbid",
       startingDeadlineSeconds: 600,
-      // Room for a run of `bramble apps restart` beside a scheduled one, which would push it out.
+      // Two, so that a scheduled run does not delete the Job of `bramble apps restart`.
       successfulJobsHistoryLimit: 2,
       failedJobsHistoryLimit: 2,
       jobTemplate: { spec: renderJob(app, secretChecksum).spec },
@@ -128,7 +129,8 @@ export function renderDisruptionBudget(app: AppSpec) {
     metadata: appMetadata(app),
     spec: {
       maxUnavailable: 1,
-      // Without the Jobs of `bramble apps dev`: it cannot count those, and would let no pod go.
+      // The component excludes the Jobs of `bramble apps dev`. The budget cannot count a Job's
+      // pods, and would block every eviction.
       selector: {
         matchLabels: { ...selectorLabels(app), "app.kubernetes.io/component": app.component },
       },

@@ -1,7 +1,10 @@
 import { all, type Input, type Output, secret } from "@pulumi/pulumi";
 import { keyedChecksum } from "../shared/checksum";
 
-/** A value for the field `data` of a Secret. In `stringData`, a removed key would remain. */
+/**
+ * Encodes a value for the field `data` of a Secret. With `stringData`, a removed key would remain
+ * in the Secret.
+ */
 export function encoded(value: Output<string>, isBase64 = false): Output<string> {
   return value.apply((text) => Buffer.from(text, isBase64 ? "base64" : "utf8").toString("base64"));
 }

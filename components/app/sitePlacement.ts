@@ -3,8 +3,8 @@ import type { Config } from "../../config/schema";
 import { siteKey } from "../../config/rules/sites";
 
 /**
- * For a pod that is sent to another site. Without a time limit: Kubernetes would give it up while the
- * link is down, and end it when the link is back.
+ * Tolerations of a pod at another site. They have no time limit: otherwise Kubernetes would evict
+ * the pod while the link is down, and stop it when the link is back.
  */
 export const siteTolerations: readonly core.v1.Toleration[] = [
   { key: siteKey, operator: "Exists", effect: "NoSchedule" },
@@ -16,8 +16,8 @@ export const siteTolerations: readonly core.v1.Toleration[] = [
 ];
 
 /**
- * Keeps a DaemonSet that tolerates every taint from other sites: Helm would wait for its pods there
- * while the link is down. Empty for a stack without any.
+ * Affinity that keeps a DaemonSet away from other sites although it tolerates every taint. Helm
+ * would wait for the pods there while the link is down. Empty if the stack has no other site.
  */
 export function awayFromSites({ hosts }: Pick<Config, "hosts">) {
   if (hosts.every(({ site }) => site === undefined)) return {};

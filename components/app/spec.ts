@@ -9,7 +9,7 @@ export interface AppPort {
   /** Port name, at most 15 characters. */
   readonly name: string;
   readonly number: number;
-  /** The container's port that it leads to. Default: the same number. */
+  /** The container's port. Default: the same as `number`. */
   readonly target?: number;
   /** Default: TCP. */
   readonly protocol?: "TCP" | "UDP";
@@ -27,11 +27,14 @@ export interface Health {
 export interface SecretKey {
   readonly secret: string;
   readonly key: string;
-  /** The app also starts without it. */
+  /** The app also starts if the key is missing. */
   readonly optional?: true | undefined;
 }
 
-/** A volume of the pod, and where the container finds it. Unset: only other containers mount it. */
+/**
+ * A volume of the pod, and where the container mounts it. Without `mount`, only other containers
+ * do.
+ */
 export interface MountedVolume {
   readonly volume: core.v1.Volume;
   readonly mount?: Omit<core.v1.VolumeMount, "name">;
@@ -45,18 +48,18 @@ export interface ClaimSpec {
   readonly size: string;
   readonly accessMode: "ReadWriteMany" | "ReadWriteOnce";
   /**
-   * When a host leaves, the claims with the same value move to the same other host. Default: with
-   * all others of the namespace that have none.
+   * When a host leaves, claims with the same value move to the same host. Default: the claim moves
+   * with all claims of the namespace that have no value.
    */
   readonly movesWith?: string | undefined;
 }
 
-/** Other pods; of any namespace if none is named. */
+/** A selection of other pods. Without `namespace`, it applies to all namespaces. */
 export type PodsElsewhere = Pick<Pods, "labels"> & Partial<Pick<Pods, "namespace">>;
 
 /** Pods that an app connects to, and their ports. */
 export interface Peer extends PodsElsewhere {
-  /** Empty: all. */
+  /** Empty: all ports. */
   readonly ports: readonly Pick<AppPort, "number" | "protocol">[];
 }
 
@@ -76,17 +79,17 @@ export interface Scale {
   readonly cpu: number;
 }
 
-/** A container: what distinguishes it from others. */
+/** The settings of one container. */
 export interface ContainerSpec {
   readonly name: string;
   /** Image reference with a tag or digest. */
   readonly image: string;
   readonly command?: readonly string[] | undefined;
   readonly args?: readonly string[] | undefined;
-  /** Without ports, it has no Service and no health checks. */
+  /** Without ports, the container has no Service and no health checks. */
   readonly ports?: readonly AppPort[];
   readonly health?: Health | undefined;
-  /** What it speaks at its first port. Default: `http`. */
+  /** Protocol of the first port. Default: `http`. */
   readonly scheme?: "http" | "https";
   readonly environment?: Readonly<Record<string, Input<string> | SecretKey>>;
   /** A ConfigMap with more variables. */
@@ -94,19 +97,19 @@ export interface ContainerSpec {
   /** Files by path. They must not contain secrets. */
   readonly files?: Texts;
   readonly volumes?: readonly MountedVolume[];
-  /** Default of an `App`: 50m of CPU and 256Mi of memory. */
+  /** Default in an `App`: 50m of CPU and 256Mi of memory. */
   readonly requests: { readonly cpu: string; readonly memory: string };
-  /** Default of an `App`: the memory that it requests. */
+  /** Default in an `App`: as much memory as it requests. */
   readonly limits: Texts;
   /** User ID, or `root` for images that start as root. Default: the image's own, never root. */
   readonly user?: number | "root" | undefined;
-  /** Changes to its security context. */
+  /** Fields that override the container's security context. */
   readonly security?: core.v1.SecurityContext | undefined;
 }
 
 /**
- * An app: what distinguishes it from others. The platform's small services, the media apps and the
- * user's own apps are all rendered from this.
+ * The settings of an app. The platform's small services, the media apps and the user's own apps are
+ * all rendered from this.
  */
 export interface AppSpec extends ContainerSpec {
   /** Namespace of its objects, which are named like the app. */
@@ -121,25 +124,30 @@ export interface AppSpec extends ContainerSpec {
   readonly annotations?: Texts;
   /** Secret with the logins of private registries. Default: the nodes log in. */
   readonly pullSecret?: string | undefined;
-  /** The app whose ServiceAccount and files it uses. Default: its own. */
+  /** The app whose ServiceAccount and files this one uses. Default: its own. */
   readonly owner?: string;
   /** Default: 1. */
   readonly replicas?: number | Scale;
   /** LoadBalancer address. Default: reachable inside the cluster only. */
   readonly address?: string | undefined;
-  /** For an app without `ports`: those of its Service. Its pod does not name them. */
+  /** Ports of the Service of an app without `ports`. The pod does not declare them. */
   readonly impliedPorts?: readonly AppPort[];
-  /** The gate stands before its first port, so its address serves only the others. */
+  /** The first port is behind the gate, so the app's address serves only the other ports. */
   readonly gated?: boolean;
-  /** Data of ConfigMaps that it shares with others. It restarts when this or a file changes. */
+  /**
+   * Data of ConfigMaps that the app shares with others. The app restarts when this or one of its
+   * files changes.
+   */
   readonly config?: Texts;
-  /** Path at its first port from which Prometheus reads its metrics. */
+  /** Path of the metrics for Prometheus, at the first port. */
   readonly metrics?: string | undefined;
   /** PromQL expressions by the name of their alert. */
   readonly alerts?: Texts;
   /** Claims that belong to this app alone. */
   readonly claims?: readonly ClaimSpec[];
-  /** Such claims that stay when the app is removed, and are found again when it comes back. */
+  /**
+   * Like `claims`, but they stay when the app is removed, and are used again when it comes back.
+   */
   readonly keptClaims?: readonly ClaimSpec[];
   /**
    * The old pod ends before the new one starts, because only one process may use its volumes.
@@ -149,33 +157,39 @@ export interface AppSpec extends ContainerSpec {
   readonly exclusive: boolean;
   /** Group of the process and its volumes. Default: same as `user`. */
   readonly group?: number;
-  /** Group of its volumes, if that is another one. */
+  /** Group of the volumes, if it differs from `group`. */
   readonly fsGroup?: number | undefined;
-  /** Each container names its own user, and the pod none. */
+  /** Each container sets its own user, and the pod sets none. */
   readonly runsAsContainers?: boolean;
   /** Kernel parameters that the kubelet allows. */
   readonly sysctls?: readonly { readonly name: string; readonly value: string }[];
   /** More labels of its pods. */
   readonly podLabels?: Texts;
-  /** More keys of its ConfigMap, which its `volumes` mount. */
+  /** More keys for the app's ConfigMap, which its `volumes` mount. */
   readonly fileData?: Texts;
-  /** Its networks; its ports for them, if it names any; and the names of the other apps in them. */
+  /** The app's networks, the ports that it exposes in them, and the other apps in them. */
   readonly networks?: {
     readonly names: readonly string[];
     readonly ports: readonly AppPort[];
     readonly members: readonly string[];
   };
-  /** Allowed connections, besides DNS. Unset: the policies of the namespace name them. */
+  /**
+   * Allowed connections, besides DNS. Unset: the app has no policy of its own, and those of the
+   * namespace apply.
+   */
   readonly traffic?: {
     readonly from: readonly PodsElsewhere[];
-    /** `udp`: to every address, in the LAN too. */
+    /** `udp` allows UDP to every address, also in the LAN. */
     readonly to: readonly (Peer | Destination | "internet" | "lan" | "udp")[];
   };
-  /** Containers in place of its own one. */
+  /** Containers that replace the app's own container. */
   readonly containers?: readonly core.v1.Container[];
-  /** Init containers that wait for its data, before all others. */
+  /**
+   * The await containers: init containers that hold the app back until its data is there. They run
+   * before all other init containers, and have nothing to do with the login gate.
+   */
   readonly gates?: readonly core.v1.Container[];
-  /** Names that it had before. Their pods end before its own start. */
+  /** Earlier names of the app. The pods with those names stop before the new ones start. */
   readonly formerly?: readonly string[];
   /** More fields of the pod. */
   readonly pod?: Partial<Omit<core.v1.PodSpec, "initContainers">> & {
@@ -183,15 +197,15 @@ export interface AppSpec extends ContainerSpec {
   };
   /** Changes to the `spec` of its pods, merged last. */
   readonly patch?: Readonly<Record<string, unknown>> | undefined;
-  /** Cron schedule. Default: it runs always. */
+  /** Cron schedule. Default: the app runs all the time. */
   readonly schedule?: string | undefined;
   /** Time zone of `schedule`. Default: that of the hosts, which is usually UTC. */
   readonly timeZone?: string | undefined;
   /** Command that runs once before each rollout. */
   readonly before?: readonly string[] | undefined;
-  /** A new version to run beside it, and its share of the requests. */
+  /** A new version to run beside the app, and its share of the requests. */
   readonly canary?: { readonly image: string; readonly percent: number } | undefined;
-  /** Whether Pulumi waits until it is ready. Default: true. */
+  /** Whether Pulumi waits until the app is ready. Default: true. */
   readonly awaitReady?: boolean;
 }
 
@@ -201,7 +215,7 @@ export type GivenSpec = Partial<Omit<AppSpec, "name">> & Pick<AppSpec, "namespac
 export const defaultRequests = { cpu: "50m", memory: "256Mi" };
 
 export function withDefaults(name: string, given: GivenSpec): AppSpec {
-  // JavaScript has no compiler to refuse an output here.
+  // Callers in JavaScript have no compiler that would reject a Pulumi output here.
   for (const key of ["namespace", "image"] as const) {
     if (typeof given[key] === "string") continue;
     throw new Error(`App ${name}: ${key} is missing or an output: set it to a plain string`);

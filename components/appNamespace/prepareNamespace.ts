@@ -20,11 +20,17 @@ export interface NamespaceServices {
 interface AppNamespace {
   readonly namespace: Resource;
   readonly place: GatePlace;
-  /** What becomes of the volumes when the namespace is deleted. Unset: it never is. */
+  /**
+   * What happens to the volumes when the namespace is deleted. Unset: the namespace is never
+   * deleted.
+   */
   readonly volumes?: "keep" | "discard";
-  /** The ingress, if a route of the namespace may be behind its gate. */
+  /** The ingress, if a route in the namespace may need the gate. */
   readonly gate: StackIngress | undefined;
-  /** Creates the policies and the quota. Unset: they and the gate are delivered with the apps. */
+  /**
+   * Creates the network policies and the quota. Unset: these and the gate are delivered with the
+   * apps.
+   */
   readonly guard?: (options: ResourceOptions) => Resource[];
 }
 
@@ -34,12 +40,12 @@ export function placeIn(namespace: string, partOf: string): GatePlace {
 }
 
 /**
- * Creates what the apps of a namespace need first: their volumes of earlier runs, the guard, the gate
- * and the backups.
+ * Creates what the apps of a namespace need first: the volumes of earlier runs, the policies and
+ * quota, the gate and the backups.
  *
  * @param opts the options of `parent`.
- * @returns `options` for other objects in the namespace. Apps depend on `ready`, and on `gate` unless
- * their routes do the waiting.
+ * @returns `options` for other objects in the namespace. Apps must depend on `ready`, and on `gate`
+ *   unless their routes do.
  */
 export function prepareNamespace(
   { namespace, place, volumes, gate: ingress, guard }: AppNamespace,
@@ -60,7 +66,8 @@ export function prepareNamespace(
     ...(ingress?.users ? [createGateUsers(place, ingress.users, options)] : []),
     ...(ingress && guard ? [createGate(place, ingress.settings.gate, after(ingress.ready))] : []),
   ];
-  // Jobs must be deleted before the volumes are kept. In a namespace that stays, they come last.
+  // Pulumi must delete the backup Jobs before `keepVolumes` runs its `delete`. In a namespace that
+  // is never deleted, the Jobs are created last.
   const jobs = backups.protect(place.namespace, [namespace, ...(kept ?? [...guarded, ...gate])]);
   return { options, gate, ready: [namespace, ...(kept ?? []), ...guarded, ...jobs] };
 }

@@ -37,17 +37,17 @@ import { dataNamespaces, restorerNamespace } from "../workloads/backups";
 export interface Demand extends Record<"memory" | "memoryLimit" | "cpu", number> {
   readonly name: string;
   readonly namespace: string;
-  /** The setting that changes its memory, if it has one. */
+  /** The setting that changes the pods' memory, if there is one. */
   readonly path?: string | undefined;
-  /** How many run always. */
+  /** Number of pods that run all the time. */
   readonly replicas: number | "perHost";
-  /** How many more may run for a while: Jobs, and those of an autoscaler or a rolling update. */
+  /** Number of extra pods that may run for a while: of Jobs, an autoscaler or a rolling update. */
   readonly spare: number;
-  /** The host that it is bound to. */
+  /** The host that the pods are bound to. */
   readonly node?: string | undefined;
   /**
-   * `up` fails unless it runs, on `node` or else on a host without taints. Only such pods are a reason
-   * to refuse a stack.
+   * Whether `up` fails unless the pods run, on `node` or else on a host without taints. Only such
+   * pods are a reason to refuse a stack.
    */
   readonly isRequired: boolean;
 }
@@ -123,10 +123,16 @@ const replicasByKey = new Map<string, Demand["replicas"]>([
   ),
 ]);
 
-/** Keys of chart values that describe more containers, each as often as the chart makes one. */
+/**
+ * Keys of chart values that describe sidecars. A key is listed once for each container that the
+ * chart creates from it.
+ */
 const sidecarKeys = ["sidecar", "sidecar", "prometheusConfigReloader", "prometheusConfigReloader"];
 
-/** A chart has a pod wherever its values name `resources`, of one container or of several. */
+/**
+ * Finds the pods in a chart's values. Each `resources`, of one container or of several, counts as a
+ * pod.
+ */
 function valuePods(values: unknown, at: readonly string[] = []) {
   if (valueAt(values, ["enabled"]) === false) return [];
   const own = valueAt(values, ["resources"]);
@@ -148,7 +154,10 @@ function valuePods(values: unknown, at: readonly string[] = []) {
 
 type Values = Readonly<Record<string, unknown>>;
 
-/** Only a chart knows whether it makes pods of values that Bramble does not set itself. */
+/**
+ * The pods of a chart. Only those from Bramble's own values are required: Bramble cannot know
+ * whether the chart creates a pod for the user's other values.
+ */
 function chartDemand(namespace: string, path: string, defaults: Values, own: Values = {}) {
   const known = JSON.stringify(own).includes("tolerations") ? [] : valuePods(defaults);
   return valuePods(mergeValues(defaults, own)).map(({ key, at, ...pod }): Demand => ({
@@ -227,7 +236,7 @@ function dataDemand(config: Config): Demand[] {
       namespace,
       ...amountsOf([stepResources]),
       replicas: 0,
-      // The restorer's Jobs, and a backup.
+      // The restorer's Jobs, and one backup Job.
       spare: Math.min(backedUp.length, mostJobs) + 1,
       isRequired: false,
     })),
@@ -250,7 +259,10 @@ function mediaDemand({ media, platform, delivery }: Config): Demand[] {
 
 const derived = new WeakMap<Config, readonly Demand[]>();
 
-/** The pods of a stack, without k3s's own. Of a release, only those whose values name `resources`. */
+/**
+ * The pods of a stack, without those of k3s. For a Helm release, only pods with `resources` in the
+ * values count.
+ */
 export function demandOf(config: Config): readonly Demand[] {
   const demand = derived.get(config) ?? [
     ...platformDemand(config),

@@ -13,11 +13,11 @@ import { type Demand, demandOf, sum } from "./demand";
 /** The memory of a host or node, in MiB. */
 export interface HostMemory {
   readonly name: string;
-  /** What the scheduler hands out. */
+  /** Memory that the scheduler can allocate. */
   readonly memory: number;
-  /** What k3s itself takes of that. */
+  /** The part of that memory that k3s itself uses. */
   readonly reserved: number;
-  /** Only pods that are bound to it run there. */
+  /** Whether only pods that are bound to the host run there. */
   readonly isTainted: boolean;
 }
 
@@ -65,9 +65,9 @@ function shortages(demand: readonly Demand[], hosts: readonly HostMemory[]): Pro
 }
 
 /**
- * Compares what pods request with the hosts. It is a problem if the scheduler cannot place what `up`
- * waits for, and a warning if other pods or k3s itself lack room. Pods that are bound to a host which
- * is not listed do not count.
+ * Compares what pods request with the hosts. It is a problem if the scheduler cannot place the pods
+ * that `up` waits for, and a warning if other pods or k3s itself lack room. Pods that are bound to
+ * a host which is not in `hosts` do not count.
  */
 export function compareMemory(demand: readonly Demand[], hosts: readonly HostMemory[]): Findings {
   const problems = shortages(
@@ -82,7 +82,10 @@ export function hostMemory(host: HostConfig, memory: number): HostMemory {
   return { name: host.name, memory, reserved: k3sMemory[host.role], isTainted: isTainted(host) };
 }
 
-/** Logs the warnings and throws the problems, unless the run may be a repair, which must go on. */
+/**
+ * Logs the warnings and throws the problems. A run that may be a repair must go on, so it only logs
+ * the problems.
+ */
 export function reportFit(config: Config, { problems, warnings }: Findings): void {
   const isRepair =
     config.hosts.some(({ state }) => state === "gone") ||
@@ -93,18 +96,24 @@ export function reportFit(config: Config, { problems, warnings }: Findings): voi
   if (problems.length > 0 && !isRepair) throw runError(problems.map(problemLine).join("\n"));
 }
 
-/** Checks the hosts at the servers' site, or a host at another site, which has only its own pods. */
+/**
+ * Checks the memory of the hosts at the servers' site, or of one host at another site, which runs
+ * only the pods that are bound to it.
+ */
 export function checkHosts(config: Config, found: readonly (readonly [HostConfig, number])[]) {
   const away = found.find(([{ site }]) => site !== undefined)?.[0];
   const demand = demandOf(config).filter(({ node }) => away === undefined || node === away.name);
   const hosts = found.map(([host, memory]) => hostMemory(host, memory));
-  // Mocks in a user's tests may leave it out of the facts.
+  // Mocks in a user's tests may leave the memory out of the hosts' facts.
   const isUnknown = hosts.some(({ memory }) => Number.isNaN(memory));
   const warnings = when(isUnknown, "hosts", "their memory is unknown, so the stack may not fit");
   reportFit(config, isUnknown ? { problems: [], warnings } : compareMemory(demand, hosts));
 }
 
-/** Compares the stack with the nodes of an existing cluster. It only warns: that may add nodes itself. */
+/**
+ * Compares the stack with the nodes of an existing cluster. It only warns, because such a cluster
+ * may add nodes by itself.
+ */
 export async function checkNodes(config: Config, api: Api): Promise<string[]> {
   const nodes = await list<StoredObject<core.v1.Node>>(api, "/api/v1/nodes");
   const hosts = nodes.map(({ metadata, spec, status }) => ({

@@ -16,7 +16,8 @@ export function quotaSettings(config: Config): GuardSettings["quotas"] {
   const asked = [...releasesByNamespace(config).keys()].filter((one) =>
     Object.hasOwn(changes, one),
   );
-  // A release may have the namespace of a service that no app uses.
+  // A user's release may use the namespace of a backing service that no app uses. It does not get
+  // that service's quota.
   const own = Object.entries(quotas).filter(([one]) => !releasesByNamespace(config).has(one));
   const usual: Readonly<Record<string, QuotaRow>> = {
     ...Object.fromEntries(own),
@@ -27,10 +28,12 @@ export function quotaSettings(config: Config): GuardSettings["quotas"] {
     Object.entries(usual).map(([namespace, row]) => {
       const { pods: most, cpu, memory, memoryLimit } = changes[namespace] ?? {};
       const demand = demandOf(config).filter((one) => one.namespace === namespace);
-      // In steps of the default, so that few edits of the stack file change it.
+      // Grow in multiples of the default quota, so that few edits of the stack file change the
+      // quota.
       const grown = (step: number, each: (one: Demand) => number) =>
         step * Math.max(1, Math.ceil(usage(config, demand, each).peak / step));
-      // A quota that shrank with the apps' limits would not let their old pods be replaced.
+      // Count each pod of an app with at least 2Gi. If the quota shrank with the apps' limits, the
+      // old pods would leave no room for their replacements.
       const least = namespace === appsNamespace ? 2048 : 0;
       const limit = grown(mebibytesOf(row.memoryLimit), (one) => Math.max(least, one.memoryLimit));
       const changed: QuotaRow = {
@@ -44,7 +47,10 @@ export function quotaSettings(config: Config): GuardSettings["quotas"] {
   );
 }
 
-/** What pods count against a quota: always, with one more of any kind, and with all that may come. */
+/**
+ * How much of a quota the pods use: all the time, with the largest spare pod, and with all spare
+ * pods.
+ */
 function usage({ hosts }: Config, demand: readonly Demand[], each: (one: Demand) => number) {
   const near = hosts.filter(({ state, site }) => state === "present" && site === undefined);
   const count = ({ replicas }: Demand) => (replicas === "perHost" ? near.length : replicas);
@@ -56,7 +62,7 @@ function usage({ hosts }: Config, demand: readonly Demand[], each: (one: Demand)
   };
 }
 
-/** The bounds of a quota: how each is read and written, and what a pod counts against it. */
+/** The bounds of a quota: key, parser, formatter, and the amount that one pod uses. */
 const bounds = [
   ["pods", Number, String, () => 1],
   ["cpu", millicoresOf, (amount: number) => String(amount / 1000), (one: Demand) => one.cpu],

@@ -31,7 +31,7 @@ export class AppsDelivery extends ComponentResource {
     const [namespace, set] = [settings.argoCdNamespace, manifest.metadata.name];
     const ready = async (rollouts: Rollouts) => {
       const { api, dataWaits } = rollouts;
-      // Only what still holds at the end is worth a warning.
+      // Report only the warnings of the last poll.
       let warnings: string[] = [];
       const warn = (line: string) => warnings.push(line);
       await rollouts

@@ -33,7 +33,8 @@ interface DeliveryArgs extends AccessArgs {
 /**
  * Creates what an Application needs first: the repository's Secret, RBAC rules and the project.
  *
- * @returns the options for one that delivers to this namespace, and for those that deliver to others.
+ * @returns resource options: `here` for Applications that deliver to this namespace, `elsewhere`
+ *   for those that deliver to other environments.
  */
 export function createAccess(name: string, args: AccessArgs, parent: Resource) {
   const { settings, scope } = args;

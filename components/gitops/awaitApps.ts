@@ -40,9 +40,9 @@ export interface DeliveredApps {
   /** Argo CD's namespace. */
   readonly namespace: string;
   readonly set: string;
-  /** The host that each is bound to, and whether it runs at given times only. */
+  /** By app: the host that it is bound to, and whether it runs on a schedule. */
   readonly apps: ReadonlyMap<string, { node: string | undefined; isScheduled: boolean }>;
-  /** Those with `enabled: false`. */
+  /** The apps with `enabled: false`. */
   readonly disabled?: readonly string[];
   /** Called on every poll, so the same line may come more than once. */
   readonly warn: (line: string) => void;
@@ -53,7 +53,7 @@ export interface DeliveredApps {
 export const isPaused = ({ spec: { syncPolicy } }: LiveApplication): boolean =>
   syncPolicy?.automated === undefined || syncPolicy.automated.enabled === false;
 
-/** What keeps an app from running as Git and its secrets say; undefined if nothing does. */
+/** Why an app does not yet run with the current manifests and secrets; undefined if it does. */
 function troubleOf({ status = {} }: LiveApplication, set: LiveSet, isScheduled: boolean) {
   const { conditions = [], sync, health, operationState: { phase, message = "" } = {} } = status;
   const error = conditions.find(({ type }) => type.endsWith("Error"));
@@ -68,7 +68,7 @@ function troubleOf({ status = {} }: LiveApplication, set: LiveSet, isScheduled: 
   return { line: `it is ${health?.status ?? "unknown"}`, patience: patience.slow };
 }
 
-/** What Argo CD has still to do for the user's apps. */
+/** The reasons to keep waiting for Argo CD; empty when it has delivered all apps. */
 export async function undelivered(delivered: DeliveredApps): Promise<Wait[]> {
   const { api, namespace, apps, warn, dataWaits } = delivered;
   const base = `/apis/argoproj.io/v1alpha1/namespaces/${namespace}`;

@@ -13,8 +13,9 @@ export const applicationPath = (namespace: string, name: string): string =>
   `/apis/argoproj.io/v1alpha1/namespaces/${namespace}/applications/${name}`;
 
 /**
- * Pulumi applies an object only when its inputs change. So one input changes whenever the
- * Application is found paused, and keeps its value otherwise.
+ * Reads what the Application must declare so that `pulumi up` resumes it. Pulumi applies an object
+ * only when its inputs change. So the annotation {@link resumedAt} gets a new value whenever the
+ * Application is paused, and keeps its value otherwise.
  */
 export async function readPause(api: Api, namespace: string): Promise<Resumed> {
   const text = await api(applicationPath(namespace, applicationName));

@@ -11,7 +11,7 @@ export const argoCdNamespace = ({
 
 /** What is delivered: the media stack, or the user's own apps. */
 export interface Subject {
-  /** Type of the component that has its objects while Pulumi delivers them. */
+  /** Type of the component that owns the objects while Pulumi delivers them. */
   readonly owner: "MediaStack" | "OwnApps";
   /** Name of its AppProject. */
   readonly project: string;
@@ -77,10 +77,13 @@ export const appsSubject: Subject = {
   hasNamespace: false,
 };
 
-/** Annotation of an Application that a restore has paused: what it declared before. */
+/**
+ * Annotation of an Application that a restore has paused: its `syncPolicy.automated` before the
+ * pause.
+ */
 export const automatedNote = "bramble.dev/automated-before-copy";
 
-/** Annotation of the Application: the generation in which Pulumi last found it paused. */
+/** Annotation of the Application: its `metadata.generation` when Pulumi last found it paused. */
 export const resumedAt = "bramble.dev/resumed-at";
 
 /** What the Application declares so that it is not paused after `pulumi up`. */
@@ -177,7 +180,7 @@ export function syncPolicy(namespaceLabels: Readonly<Record<string, string>>, ha
   };
 }
 
-/** What an Application declares, also as the template of an ApplicationSet. */
+/** The `spec` of an Application, or of the template in an ApplicationSet. */
 export function applicationSpec<Text, Policy>(
   settings: DeliverySettings & { readonly server?: string },
   policy: Policy,

@@ -17,7 +17,7 @@ export const applicationOf = (app: string): string => `apps-${app}`;
 /** Name of the ApplicationSet of an environment. */
 export const applicationSetOf = (environment: string): string => `apps-${environment}`;
 
-/** What an Application declares while it is not paused. */
+/** `syncPolicy.automated` of an Application that is not paused. */
 export const { automated } = syncPolicy({});
 
 /**
@@ -47,8 +47,8 @@ export function appChecksumPatches<Text>(
 
 /**
  * The ApplicationSet of an environment's own apps: an Application for each folder in Git. So an app
- * that fails holds up no other, and its `before` runs only for its own changes. When a folder goes,
- * its app is deleted; volumes and databases are Pulumi's, and stay.
+ * that fails holds up no other, and its `before` runs only for its own changes. Removing a folder
+ * deletes its app. Volumes and databases belong to Pulumi, and stay.
  *
  * @see https://argo-cd.readthedocs.io/en/stable/operator-manual/applicationset/Generators-Git/
  */
@@ -63,14 +63,14 @@ export function renderAppsSet<Text>(
   const policy = {
     automated,
     syncOptions: syncOptions.filter((one) => !one.startsWith("CreateNamespace")),
-    // Each attempt runs `before` again. With `refresh`, which an Argo CD before 3.2 would
-    // refuse, a fix need not wait for the last attempt at what it fixes.
+    // Few retries, because each runs `before` again. With `refresh`, a retry picks up a new commit,
+    // so a fix need not wait for the last retry. Argo CD before 3.2 refuses that field.
     retry: { ...retry, limit: 2, ...(isOwnArgoCd && { refresh: true }) },
   };
   const app = "{{.path.basename}}";
   return renderSet(settings, applicationSetOf(environment), "Delivers your own apps from Git", {
     generators: [{ git: { repoURL, revision, directories: [{ path: `${path}/*` }] } }],
-    // A restore and a rollback pause one Application.
+    // A restore or a rollback pauses one Application. The ApplicationSet must not undo that.
     ignoreApplicationDifferences: [{ jsonPointers: ["/spec/syncPolicy/automated"] }],
     preservedFields: { annotations: [automatedNote] },
     template: {

@@ -28,14 +28,17 @@ import type { Backups } from "../backup/AppBackups";
 /** A Secret that a chart refers to by name. */
 export interface ReleaseSecret {
   readonly name: string;
-  /** Its name in earlier releases, which stays that of the Pulumi resource. */
+  /** The Secret's name in earlier releases. The Pulumi resource keeps that name. */
   readonly formerly?: string;
   readonly labels?: Readonly<Record<string, string>>;
-  /** Leave an empty one out: every preview would show it as a change. */
+  /** Omit it if it is empty: every preview would show an empty map as a change. */
   readonly stringData?: Readonly<Record<string, pulumi.Input<string>>>;
 }
 
-/** By default, its namespace and its release have the resource's name, at the level `baseline`. */
+/**
+ * By default, namespace and release are named like the resource, and the Pod Security level is
+ * `baseline`.
+ */
 export interface ChartReleaseArgs extends Partial<ChartRow> {
   readonly chart: string;
   readonly repository: string;
@@ -50,15 +53,21 @@ export interface ChartReleaseArgs extends Partial<ChartRow> {
   readonly mirror?: string | undefined;
   /** Network policies and quotas for its namespace. Default: none. */
   readonly guards?: GuardSettings | undefined;
-  /** Backs up what its namespace has. Default: nothing. */
+  /** Backs up the data in the release's namespace. Default: no backups. */
   readonly backups?: Backups;
-  /** What only the release needs. Its namespace and CRDs are made meanwhile. */
+  /** Dependencies of the release alone. The namespace and the CRDs do not wait for them. */
   readonly needs?: readonly pulumi.Resource[] | undefined;
-  /** Seconds for a hook of Helm, and for pods that are slow. Default: 900, because image pulls are slow on a Pi. */
+  /**
+   * Seconds to wait for a Helm hook or a slow pod. Default: 900, because image pulls are slow on a
+   * Pi.
+   */
   readonly timeoutSeconds?: number;
 }
 
-/** A directory with the chart. If Bramble cannot download it, Helm may: it has logins of its own. */
+/**
+ * Returns a local directory with the chart. If Bramble cannot download the chart, it leaves that to
+ * Helm, which has its own logins.
+ */
 function mirrorOf({ chart, repository, version, mirror }: ChartReleaseArgs): string | undefined {
   const source = mirror ?? repository;
   if (outside() === undefined || isChartDirectory(source)) return mirror;
@@ -74,7 +83,10 @@ function mirrorOf({ chart, repository, version, mirror }: ChartReleaseArgs): str
   }
 }
 
-/** The Job for CRDs gets an archive in a ConfigMap. One that is too large, it downloads itself. */
+/**
+ * The Job for the CRDs gets the chart's archive in a ConfigMap. If the archive is too large for
+ * that, the Job downloads it.
+ */
 const fitsConfigMap = (row: ChartRow, mirror: string | undefined): boolean =>
   mirror !== undefined &&
   (statSync(chartReference(row, mirror).chart, { throwIfNoEntry: false })?.size ?? 0) < 1_000_000;
@@ -88,7 +100,7 @@ const fitsConfigMap = (row: ChartRow, mirror: string | undefined): boolean =>
  * @see https://www.pulumi.com/registry/packages/kubernetes/api-docs/helm/v3/release/
  */
 export class ChartRelease extends pulumi.ComponentResource {
-  /** Unset if it exists already. */
+  /** Unset with `createNamespace: false`. */
   readonly namespace: pulumi.Resource | undefined;
   readonly release: Release;
 
@@ -104,7 +116,8 @@ export class ChartRelease extends pulumi.ComponentResource {
         ? undefined
         : createNamespace(namespace, podSecurity, inheritOptions(this, opts), args.keepsData);
     const home = this.namespace ? [this.namespace] : [];
-    // What waits for the namespace has waited for the component's dependencies with it.
+    // The namespace passes on the component's dependencies. Without one, each child needs them
+    // itself.
     const after = (needs: readonly pulumi.Resource[]) =>
       pulumi.mergeOptions(inheritOptions(this, opts, needs), {
         dependsOn: this.namespace ? [] : (opts.dependsOn ?? []),
@@ -112,7 +125,8 @@ export class ChartRelease extends pulumi.ComponentResource {
     const guard = args.guards ? createGuard(namespace, args.guards, after(home)) : [];
     const secrets = (args.secrets ?? []).map(({ name: secret, formerly, labels, stringData }) => {
       const metadata = { name: secret, namespace, ...(labels && { labels }) };
-      // The chart may be about to make a Secret of the former name.
+      // Delete the Secret with the former name first: the chart may be about to create one with
+      // that name.
       const options = { ...after(home), ...(formerly && { deleteBeforeReplace: true }) };
       return new Secret(formerly ?? secret, { metadata, stringData }, options);
     });
@@ -133,7 +147,8 @@ export class ChartRelease extends pulumi.ComponentResource {
           ]
         : [];
 
-    // The provider may also come from `providers` or from a parent, and it decides who waits.
+    // The provider may also come from `providers` or from a parent. With Bramble's own provider,
+    // Bramble waits for the pods; with any other, Helm does.
     const provider = this.getProvider("kubernetes:helm.sh/v3:Release");
     const timeout = args.timeoutSeconds ?? 900;
     const values = mergeValues(

@@ -63,11 +63,12 @@ export class OwnReleases extends pulumi.ComponentResource {
       {
         namespace: createNamespace(namespace, podSecurity, this.after(), true),
         place,
-        // The namespace has waited for the ingress.
+        // The namespace already depends on the ingress.
         gate: ingress && this.isClosed(namespace) ? { ...ingress, ready: [] } : undefined,
         guard: (options) => [
           ...createPolicies(guards.network ? renderPolicies(place, guards.network) : [], options),
-          // Only on request: the default memory limit would end or refuse the pods of many charts.
+          // Limits only if the stack file has a quota for the namespace: the default memory limit
+          // would kill or reject the pods of many charts.
           ...(Object.hasOwn(guards.quotas, namespace)
             ? createBounds(place, guards.quotas, options)
             : []),
@@ -109,8 +110,9 @@ export class OwnReleases extends pulumi.ComponentResource {
       { chart, repository, version, values, namespace, mirror, createNamespace: false },
       this.after([...home, rebound, ...before]),
     );
-    // Helm deletes a chart's claims with the release. A replacement does so before any `delete` runs,
-    // so the volumes are also kept after each change.
+    // Helm deletes a chart's claims with the release. When Pulumi replaces the release, that
+    // happens before this command's `delete` runs. So the command also protects the volumes after
+    // each change.
     const revision = checksum({ version, values: JSON.stringify(row.values) });
     volumesCommand(
       `${name}-keep`,
@@ -122,7 +124,7 @@ export class OwnReleases extends pulumi.ComponentResource {
         createRoute(route, ingress.settings, this.after([release]));
     }
     readinessOf(this.options)?.add([release], async ({ api, warn }) => {
-      // A resource that `--target` has kept from being created has no ID.
+      // The release has no ID if `--target` has skipped its creation.
       if (!(await valueOf(release.id))) return;
       for (const line of row.backup ? await startedEmpty(api, row, this.args.restorer) : [])
         warn(line);

@@ -13,7 +13,7 @@ import { outside, withHook } from "../engine/outside";
 interface Installed {
   readonly namespace: string;
   readonly name: string;
-  /** Seconds for which a pod may be slow. */
+  /** Seconds to wait for a slow pod. */
   readonly timeout: number;
 }
 
@@ -22,7 +22,10 @@ async function ofRelease<Kind>(api: Api, { namespace, name }: Installed, plural:
   return all.filter((one) => isOfRelease(one, name));
 }
 
-/** Helm would take over a claim that the uninstall of a replacement is still deleting. */
+/**
+ * Waits for the claims that a replaced release is still deleting. The new release would take them
+ * over and then lose them.
+ */
 async function leavingClaims(api: Api, release: Installed): Promise<Wait[]> {
   const claims = await ofRelease(api, release, "persistentvolumeclaims");
   return claims.flatMap(({ metadata: { name, deletionTimestamp } }) =>
@@ -51,7 +54,7 @@ const jobsOf = ({ namespace }: Installed) => `/apis/batch/v1/namespaces/${namesp
 
 const eventsOf = ({ metadata }: Job) => metadata.annotations?.["helm.sh/hook"] ?? "";
 
-/** What keeps the pod of a hook from starting. A Job that crashes has a limit of its own. */
+/** Why the pod of a hook does not start. Crashes are left to the Job's own `backoffLimit`. */
 async function hookTroubles(api: Api, { metadata: { namespace = "", name } }: Job) {
   const { pods } = await progressOf(api, { kind: "Job", namespace, name });
   const all = await Promise.all(((await pods?.()) ?? []).map((pod) => diagnose(api, pod, false)));
@@ -63,10 +66,11 @@ async function hookTroubles(api: Api, { metadata: { namespace = "", name } }: Jo
 }
 
 /**
- * Helm waits for its hooks even so. If the pod of one cannot start, or a pod of the release that a
- * late hook needs, this fails the hook's Job: nothing else ends Helm's wait.
+ * Helm waits for its hooks even with `skipAwait`. This fails a hook's Job if its pod cannot start
+ * or, for a post-install or post-upgrade hook, if a pod of the release cannot. Nothing else ends
+ * Helm's wait.
  *
- * @param clock ends the watch by failing, once Helm is done.
+ * @param clock its `pause` throws when Helm is done, which ends the watch.
  */
 async function watchHooks(rollouts: Rollouts, release: Installed, clock: Clock) {
   const { api } = rollouts;
@@ -91,7 +95,7 @@ async function watchHooks(rollouts: Rollouts, release: Installed, clock: Clock) 
     return waits.length > 0 ? waits : [{ line: "", patience: Infinity }];
   };
   const [late] = await waitUntil(`the state of the hooks of ${name}`, look, clock);
-  // First, since the run ends with Helm.
+  // Report the reason first, because the run ends as soon as Helm fails.
   await outside()?.announce(late?.line ?? "", "error");
   for (const job of await running()) {
     const spec = { ...job.spec, activeDeadlineSeconds: 1 };
@@ -101,8 +105,8 @@ async function watchHooks(rollouts: Rollouts, release: Installed, clock: Clock) 
 }
 
 /**
- * Creates a Helm release. On Bramble's provider, Bramble waits for its pods in place of Helm, which
- * waits to the end for one that can never start, and then gives no reason.
+ * Creates a Helm release. With Bramble's provider, Bramble waits for the pods instead of Helm. Helm
+ * would wait until its timeout for a pod that can never start, and then give no reason.
  */
 export function createRelease<T extends pulumi.CustomResource>(
   release: Installed,
@@ -114,7 +118,7 @@ export function createRelease<T extends pulumi.CustomResource>(
   const { namespace, name, timeout } = release;
   const key = `Release ${namespace}/${name}`;
   const helm = new AbortController();
-  // It must not keep a run from ending in which Helm has failed.
+  // `ref: false`, so that the timer does not keep the program running after Helm has failed.
   const pause = () => sleep(5000, undefined, { signal: helm.signal, ref: false });
   const before = readiness.outside.hook(`${key} may start`, async () => {
     const rollouts = await readiness.rollouts;

@@ -13,10 +13,10 @@ const routers = [
 ] as const;
 
 /**
- * What shows only once a chart is installed: a Service or a claim that it has not made, and a route of
- * its own that leads past the gate.
+ * Finds problems that only show once a chart is installed: a Service or claim that the stack file
+ * names but the chart has not created, and a route of the chart that bypasses the gate.
  *
- * @param isClosed whether a release of its namespace is behind the gate.
+ * @param hasGate whether any release in the namespace is behind the gate.
  */
 export async function checkRelease(
   api: Api,

@@ -9,8 +9,9 @@ import { chartArchive, type ChartSource } from "../../catalogue/charts";
 const sha256 = (data: string | Buffer) => createHash("sha256").update(data).digest("hex");
 
 /**
- * One GET. By curl, which follows the machine's proxy and authorities as Helm does, and answers
- * before the program registers the release. A URL may hold a login, so it goes by standard input.
+ * An HTTP GET. It uses curl, which honors the machine's proxy and CAs as Helm does, and is
+ * synchronous, because the program needs the chart before it registers the release. A URL may
+ * contain a login, so it is passed on standard input.
  */
 function get(url: string, options: Readonly<Record<string, string>> = {}): Buffer {
   const input = Object.entries({ url, ...options })
@@ -73,10 +74,11 @@ function fromRegistry({ chart, repository, version }: ChartSource): Download {
 }
 
 /**
- * Downloads a chart, unless that was done before, and returns the directory with its archive. The
- * provider would download it in every preview and update.
+ * Downloads a chart, unless that was done before, and returns the directory with its archive.
+ * Otherwise the provider would download the chart in every preview and update.
  *
- * @param root relative by default: the path is an input of the release, and the same on every machine.
+ * @param root relative by default, because the path is an input of the release and must be the same
+ *   on every machine.
  * @throws Error with the reason if the chart cannot be downloaded.
  */
 export function keptChart(source: ChartSource, root = ".bramble/charts"): string {
@@ -88,7 +90,7 @@ export function keptChart(source: ChartSource, root = ".bramble/charts"): string
   const { archive, digest } = download({ ...source, repository });
   if (digest && digest.replace("sha256:", "") !== sha256(archive))
     throw new Error("the download does not match its checksum");
-  // Throws for a page of a proxy or a hotspot.
+  // Throws if the download is not an archive, such as the page of a proxy or a captive portal.
   gunzipSync(archive);
   mkdirSync(directory, { recursive: true });
   writeFileSync(join(root, ".gitignore"), "*\n");

@@ -3,7 +3,7 @@ import { readLedger } from "../backup/observe";
 import { type Api, list } from "../cluster/api";
 import type { Sparse } from "../shared/sparse";
 
-// A chart has no init container that waits for its data, so the user has to restore it.
+// A user's chart has no await container, so the user has to restore its volumes.
 
 interface BackedUp {
   readonly name: string;
@@ -28,7 +28,7 @@ export async function onGoneHosts(
   });
 }
 
-/** Warnings for the volumes of a release that were made after their last backup. */
+/** Warnings for the volumes of a release that were created after their last backup. */
 export async function startedEmpty(
   api: Api,
   { name, namespace, backup }: BackedUp,
@@ -41,7 +41,7 @@ export async function startedEmpty(
     const { metadata, spec } = claims.find((one) => one.metadata?.name === claim) ?? {};
     const tag = `releases.${namespace}.${claim}`;
     const [saved = "", emptied = ""] = [ledger?.[`saved.${tag}`], ledger?.[`emptied.${tag}`]];
-    // A volume that was kept or found is named after an earlier claim.
+    // A volume that was kept or found has the UID of an earlier claim in its name.
     const isNew =
       spec?.volumeName === `pvc-${metadata?.uid ?? ""}` &&
       Date.parse(metadata?.creationTimestamp ?? "") > Date.parse(saved);

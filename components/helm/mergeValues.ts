@@ -18,7 +18,10 @@ export function mergeValues(base: Values, own: Values): Values {
   return { ...base, ...(Object.fromEntries(merged) as Values) };
 }
 
-/** A copy of values with one more. Maps and lists on the way are made if they are missing. */
+/**
+ * Returns a copy of the values with one value set at a path. Missing maps and lists on the path are
+ * created.
+ */
 export function withValue(
   values: Values,
   [step, ...rest]: readonly (string | number)[],

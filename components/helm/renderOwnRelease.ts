@@ -2,7 +2,10 @@ import { type Flow, flow, pods } from "../../catalogue/network";
 import type { OwnRelease } from "../../config/sections/releases";
 import { platformRoute, type Route } from "../ingress/renderIngress";
 
-/** The route of one of the user's releases, if it has a `host`. Only the chart knows its pods. */
+/**
+ * The route of one of the user's releases, if it has a `host`. The route selects no particular
+ * pods, because Bramble does not know the chart's labels.
+ */
 export function releaseRoutes({
   name,
   namespace,
@@ -25,8 +28,9 @@ export function releaseRoutes({
 }
 
 /**
- * The connections of a namespace of the user's releases. Nobody knows what a chart needs, so its pods
- * may call everything. Everybody may call them too, unless one is behind the gate.
+ * The connections of a namespace of the user's releases. Bramble cannot know what a chart needs, so
+ * its pods may connect anywhere. Anyone may connect to them too, unless one of the releases is
+ * behind the gate.
  */
 export function releaseFlows(namespace: string, releases: readonly OwnRelease[]): Flow[] {
   const all = { name: "releases", namespace, labels: {} };

@@ -32,9 +32,9 @@ export interface PreparedHost
   readonly component: Host;
   /** Ready when the operating system is prepared. */
   readonly prepared: pulumi.Resource;
-  /** Ready when the ports between it and the other hosts are open. */
+  /** Ready when the ports between this host and the others are open. */
   readonly reachable: readonly pulumi.Resource[];
-  /** The variables that give k3s its HTTP proxy, if it has one. */
+  /** The file with the HTTP proxy variables for k3s. Unset without a proxy. */
   readonly proxyFile?: Omit<StagedFile, "name"> | undefined;
 }
 
@@ -72,7 +72,7 @@ export class Host extends pulumi.ComponentResource {
   /**
    * Prepares the operating system. It neither disrupts running services nor reboots the host.
    *
-   * @param fit the preflight checks of all hosts, and all else that must come first.
+   * @param dependsOn the preflight checks of all hosts, and anything else that must come first.
    */
   prepare(fit: readonly pulumi.Input<pulumi.Resource>[]): remote.Command {
     const { host, packages, upkeep } = this.args;
@@ -98,10 +98,11 @@ export function limitSudo(host: HostTarget, opts: pulumi.CustomResourceOptions):
 }
 
 /**
- * For a dead host: keeps the commands that would connect to it when deleted, but on a survivor and
- * without `delete`.
+ * Keeps Pulumi from connecting to a dead host. Removing the host's `sudo` and `ssh-ca` commands
+ * from the program would run their `delete` there. So they stay, but target a surviving host and
+ * have no `delete`.
  *
- * @param parts what the host has of `sudo` and `ssh-ca`.
+ * @param parts which of these two commands the host has.
  */
 export function forgetHost(
   name: string,

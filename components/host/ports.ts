@@ -11,7 +11,7 @@ interface HostPort {
   readonly number: number;
   readonly protocol: "tcp" | "udp";
   readonly what: string;
-  /** Who connects. Default: every other host. */
+  /** Who may connect. Default: every other host. */
   readonly from?: "servers" | "anywhere";
 }
 
@@ -46,7 +46,10 @@ function nodePorts({ k3s }: Config, { role }: HostConfig): HostPort[] {
 const backupPorts = (config: Config, host: HostConfig, among = searchedHosts): HostPort[] =>
   among(config).includes(host) ? [tcp(host.port ?? config.ssh.port, "backups over SSH")] : [];
 
-/** What else listens on a host. A pod on another host comes from that host's address. */
+/**
+ * The ports of optional features and of apps in the host network. Pods on another host connect from
+ * that host's address.
+ */
 function servicePorts(config: Config, { name, role, site }: HostConfig): HostPort[] {
   const { k3s, platform, storage, ups } = config;
   const only = (isThere: boolean, ...ports: HostPort[]) => (isThere ? ports : []);
@@ -112,8 +115,9 @@ export function renderTrials(config: Config, host: HostConfig, peers: readonly H
 }
 
 /**
- * Opens ufw or firewalld on a host, if one of them is on. Until k3s first starts there, something
- * answers at its ports, so that the others can try them. k3s-teardown.sh takes both back.
+ * Opens the ports in ufw or firewalld on a host, if one of them is active. Until k3s first starts,
+ * a temporary listener answers at its ports, so that other hosts can test them. k3s-teardown.sh
+ * removes the rules and the listener.
  */
 export function openPorts(
   config: Config,
@@ -134,7 +138,7 @@ export function openPorts(
   );
 }
 
-/** Fails, and names the port, if a host that is about to join and another cannot reach each other. */
+/** Fails, and names the port, if a joining host cannot reach one of its peers. */
 export function tryPorts(
   name: string,
   host: HostTarget,

@@ -6,7 +6,9 @@ import type { HostTarget } from "../remote/connection";
 import { remoteFile } from "../remote/remoteScript";
 import type { PreparedHost } from "./Host";
 
-/** Whole ranges, so that a new host changes nothing on the others. */
+/**
+ * Whole ranges instead of the hosts' addresses, so that adding a host does not change the others.
+ */
 const privateRanges = [
   "127.0.0.0/8",
   "10.0.0.0/8",
@@ -30,7 +32,10 @@ function withoutProxy({ network, k3s, hosts }: Config): string[] {
   ];
 }
 
-/** A proxy's URL with a login. Quotes are escaped too, because systemd and apt read it as it is. */
+/**
+ * Adds a login to a proxy's URL. Quotes are escaped too, because systemd and apt read the URL
+ * verbatim.
+ */
 export function withLogin(url: string, login: string): string {
   const escaped = (text: string) =>
     encodeURIComponent(text).replace(/[!'()*~]/g, (sign) => `%${sign.charCodeAt(0).toString(16)}`);
@@ -38,7 +43,7 @@ export function withLogin(url: string, login: string): string {
   return url.replace("://", () => `://${escaped(user)}:${escaped(password.join(":"))}@`);
 }
 
-/** Renders the variables of a proxy, in both spellings: curl reads `http_proxy` only. */
+/** Renders the proxy variables in upper and lower case, because curl only reads `http_proxy`. */
 export function renderProxyVariables(config: Config, url: string): string {
   const values = { HTTP_PROXY: url, HTTPS_PROXY: url, NO_PROXY: withoutProxy(config).join() };
   return Object.entries(values)
@@ -46,7 +51,10 @@ export function renderProxyVariables(config: Config, url: string): string {
     .join("");
 }
 
-/** Renders apt's settings. It takes exceptions by the name of a server only. */
+/**
+ * Renders apt's proxy settings. apt only accepts exceptions for single servers, not for domains or
+ * ranges.
+ */
 export function renderAptProxy({ network }: Config, url: string): string {
   const direct = (network.proxy?.noProxy ?? []).filter((one) => !/^\.|\//.test(one));
   return ["http", "https"]
@@ -58,10 +66,11 @@ export function renderAptProxy({ network }: Config, url: string): string {
 }
 
 /**
- * Writes a host's proxy for apt and for Bramble's scripts; `forget_proxy` in upkeep.sh removes the files.
+ * Writes a host's proxy for apt and for Bramble's scripts; `forget_proxy` in upkeep.sh removes the
+ * files.
  *
  * @param login the secret `proxyLogin`. Only `network.proxy.url` gets it.
- * @returns what packages must wait for, and the file for k3s.
+ * @returns the resources that must precede the installation of packages, and the file for k3s.
  */
 export function setProxy(
   config: Config,

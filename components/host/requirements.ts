@@ -31,7 +31,7 @@ const embeddedRegistryPort = "5001";
 /** Packages that k3s and NFS volumes need in addition to a minimal Debian. */
 export const hostPackages = ["ca-certificates", "curl", "iptables", "nfs-common"] as const;
 
-/** The packages that a host needs, and those that its row asks for. */
+/** The packages that Bramble needs on a host, and those from the host's `packages`. */
 export function packagesOf(config: Config, { name, site, packages = [] }: HostConfig): string[] {
   const { k3s, storage, ups, updates } = config;
   return [
@@ -48,8 +48,8 @@ export function packagesOf(config: Config, { name, site, packages = [] }: HostCo
 }
 
 /**
- * Seconds by which a host outlives the others when the UPS runs low: the one that exports the NFS
- * disk, and after it the one that has the UPS cut the power.
+ * Seconds by which a host delays its shutdown when the UPS runs low. The NFS server stops after its
+ * clients. The host with the UPS cable stops last, because it tells the UPS to cut the power.
  */
 const outlives = { export: 60, cable: 120 } as const;
 
@@ -81,7 +81,7 @@ export function upkeepArgs(config: Config, name: string): string[] {
     ...diskArgs(row ?? {}),
     ...(row && proxyOf(config, row) !== undefined ? ["--proxy", "yes"] : []),
     ...(hasCable ? ["--ups-driver", ups.driver] : []),
-    // Another site has its own power.
+    // A host at another site is not plugged into this UPS.
     ...(hasUps(ups) && row?.site === undefined
       ? ["--ups", `--ups ${source} --at ${String(ups.shutdownAt ?? 30)} --wait ${String(wait)}`]
       : []),

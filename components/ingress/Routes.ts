@@ -77,7 +77,7 @@ export function createGate(
 /**
  * Creates the objects of a route. Traefik does not serve the route until all its Middlewares exist.
  *
- * @returns those that lead requests to the app.
+ * @returns the objects that route requests to the app.
  */
 export function createRoute(
   route: Route,

@@ -7,7 +7,7 @@ interface DnsRecord {
   readonly domain: string;
   /** Traefik's address. */
   readonly address: string;
-  /** Name of the cluster. It marks the record, so that no other one is changed. */
+  /** Name of the cluster. It marks the record as Bramble's, so that no other record is changed. */
   readonly cluster: string;
 }
 
@@ -25,7 +25,7 @@ export function recordProgram(verb: "set" | "delete", record: DnsRecord): string
  */
 export function createDnsRecord(record: DnsRecord, token: Input<string>): Resource {
   return new local.Command(
-    // With another domain, it is another resource, and the record of the old one is deleted.
+    // The name includes the domain, so that changing the domain deletes the old record.
     `dns-record-${record.domain}`,
     {
       interpreter: ["node", "--input-type=module", "--eval"],

@@ -7,11 +7,11 @@ const identityHeaders = [
     ["User", "Email", "Groups"].map((name) => `X-${prefix}-${name}`),
   ),
   "X-Remote-User",
-  // Oathkeeper's.
+  // Set by Oathkeeper.
   "X-User",
 ];
 
-/** What apps check themselves, and what Traefik sets. Clients need these on routes without a gate. */
+/** Headers that apps check themselves or that Traefik sets. They must reach apps without a gate. */
 const notAnIdentity = /authorization|cookie|key|token|^x-forwarded-(for|host|port|proto)$/i;
 
 /**
@@ -32,7 +32,7 @@ function removing(headers: readonly string[]) {
   };
 }
 
-/** The Middlewares of {@link headerMiddlewares}, as routes name them. */
+/** Names by which routes refer to the Middlewares of {@link headerMiddlewares}. */
 export const without = {
   identity: identityMiddleware,
   password: "without-password@file",
@@ -41,13 +41,14 @@ export const without = {
 
 /**
  * Middlewares that remove request headers, for Traefik's file provider. Unlike custom resources,
- * they exist from its first request on, and serve all namespaces.
+ * they exist from Traefik's first request on, and serve all namespaces.
  *
- * @param gateHeaders what the gate tells the apps.
+ * @param gateHeaders headers in which the gate names the user.
  * @see https://doc.traefik.io/traefik/reference/routing-configuration/http/middlewares/headers/
  */
 export function headerMiddlewares(gateHeaders: readonly string[]) {
-  // Traefik reads the file as a template, and the spellings triple with each word.
+  // Only plain names of up to seven words: Traefik reads the file as a template, and the number of
+  // spellings triples with each word.
   const own = gateHeaders.filter(
     (name) => /^[a-z\d]+([-_.][a-z\d]+){0,6}$/i.test(name) && !notAnIdentity.test(name),
   );

@@ -39,29 +39,29 @@ export interface IngressSettings {
 export interface Route extends RouteRow {
   readonly labels: Readonly<Record<string, string>>;
   readonly annotations: Readonly<Record<string, string>>;
-  /** Its DNS name; `host` then only names its objects. Default: `<host>.<domain>`. */
+  /** DNS name of the route. If set, `host` only names its objects. Default: `<host>.<domain>`. */
   readonly name?: string | undefined;
-  /** What people call it, such as `shop/api`. Default: `host`. */
+  /** Name for display, such as `shop/api`. Default: `host`. */
   readonly title?: string;
-  /** It serves only this path and all below it. */
+  /** The route serves only this path and everything below it. */
   readonly path?: string;
   /** The app gets requests without `path`. */
   readonly stripPath?: boolean;
-  /** The app's first route has the objects that all of them lead to. */
+  /** Set on all routes of an app but the first, which creates the objects that they share. */
   readonly isFurther?: boolean;
-  /** Another route with its name requests the certificate. */
+  /** Another route with the same DNS name requests the certificate. */
   readonly sharesCertificate?: boolean;
-  /** It has no gate, and another route with its name has. */
+  /** The route has no gate, but another route with the same DNS name has one. */
   readonly isBesideGate?: boolean;
   /** Path of the start page. Default: `/`. */
   readonly webPath?: string | undefined;
-  /** The app speaks HTTPS, with a certificate of its own that nobody can check. */
+  /** The app speaks HTTPS, with its own certificate that Traefik cannot verify. */
   readonly scheme?: "https";
   /** The app listens at its host's address. */
   readonly hostNetwork?: true;
-  /** The system outside the cluster that it replaces, and the share of requests that goes there. */
+  /** The system outside the cluster that the app replaces, and its share of the requests. */
   readonly previous?: { readonly url: string; readonly percent: number } | undefined;
-  /** The new version beside it, as an app of its own, and the share of requests that goes there. */
+  /** The app that runs the new version beside this one, and its share of the requests. */
   readonly canary?: { readonly app: string; readonly percent: number } | undefined;
 }
 
@@ -155,7 +155,7 @@ export function renderHostHeader(route: Route) {
 
 const stripName = ({ host }: Route): string => `${host}-strip`;
 
-/** The Middleware that takes a route's path from requests; `undefined` for most. */
+/** The Middleware that strips a route's path from requests; `undefined` without `stripPath`. */
 export function renderStripPath(route: Route) {
   if (!route.stripPath) return undefined;
   const stripPrefix = { prefixes: [route.path] };
@@ -165,17 +165,20 @@ export function renderStripPath(route: Route) {
 /** Name of the ServersTransport for an app that speaks HTTPS. */
 const transportName = (host: string): string => `${host}-https`;
 
-/** That ServersTransport; `undefined` for most routes. */
+/** The ServersTransport for an app that speaks HTTPS; `undefined` for other apps. */
 export function renderTransport(route: Route) {
   const metadata = metadataOf(route, transportName(route.host));
   return route.scheme && traefikObject("ServersTransport", metadata, { insecureSkipVerify: true });
 }
 
-/** How Traefik's own objects lead to a route's Service. */
+/** Scheme and transport for an HTTPS app, as an IngressRoute or a TraefikService sets them. */
 const transportOf = ({ host, scheme }: Route) =>
   scheme && { scheme, serversTransport: transportName(host) };
 
-/** How an Ingress does: by annotations of that Service. */
+/**
+ * Scheme and transport for an HTTPS app behind an Ingress, which has to set them as annotations of
+ * the Service.
+ */
 export function serviceAnnotations({ host, namespace, scheme }: Route): Record<string, string> {
   if (scheme === undefined) return {};
   return {
@@ -196,8 +199,9 @@ function ownCertificateName(route: Route, settings: IngressSettings): string {
 }
 
 /**
- * Issuer of a route's own certificate; `undefined` if the wildcard certificate covers its name. Other
- * names are not added to that: one that cannot be proven would stop the renewal for all.
+ * Issuer of a route's own certificate; `undefined` if the wildcard certificate covers its name.
+ * Other names are not added to the wildcard certificate: one name that fails validation would block
+ * the renewal for all.
  */
 function ownIssuer(route: Route, { certificates, domain }: IngressSettings): string | undefined {
   const name = hostName(route, { domain });
@@ -275,7 +279,10 @@ function reference(namespace: string, name: string): string {
   return `${namespace}-${name}@kubernetescrd`;
 }
 
-/** Whether `Authorization` gets through the gate, with the password that a script has sent in it. */
+/**
+ * Whether the gate passes `Authorization` on, which contains the password if a script has logged
+ * in.
+ */
 function keepsPassword(gate: GateSettings): boolean {
   return gate.type === "forward" && !gate.responseHeaders.some(isAuthorization);
 }
@@ -283,11 +290,11 @@ function keepsPassword(gate: GateSettings): boolean {
 export const isAuthorization = (header: string): boolean => /^authorization$/i.test(header);
 
 /**
- * The Middlewares that keep the gate's password and session from an app. Traefik can only remove all
- * cookies of a request, so an app that needs its own gets the session too.
+ * The Middlewares that keep the gate's password and session from an app. Traefik can only remove
+ * all cookies of a request, so an app that needs its own cookies gets the session too.
  */
 function removals(route: Route, { gate }: IngressSettings, gated: boolean): string[] {
-  // Browsers send the login of a host name to all its paths, also to those without the gate.
+  // Browsers send a host name's login to all its paths, also to those that bypass the gate.
   const isKeyed = route.authentication === "gate" && !gated;
   return [
     ...(isKeyed || (route.isBesideGate && gate.type === "basic") || (gated && keepsPassword(gate))
@@ -399,14 +406,14 @@ export function renderIngresses(route: Route, settings: IngressSettings) {
   return [whole, renderIngress(route, settings, { name, paths, gated: false, issuer: undefined })];
 }
 
-/** Where an IngressRoute leads, and for which requests. */
+/** The backend of an IngressRoute, and the requests that it matches. */
 interface Target {
-  /** A TraefikService; with `port`, a Service. */
+  /** Name of a TraefikService or, if `port` is set, of a Service. */
   readonly service: string;
   readonly port?: number;
   readonly name?: string;
   readonly priority?: number;
-  /** Only for requests whose `Authorization` matches this rule. They keep it. */
+  /** Matches only requests whose `Authorization` fits this rule. The header is then not removed. */
   readonly tokens?: string;
 }
 
@@ -416,12 +423,12 @@ export const hasToken =
 
 /** Matches requests whose `Authorization` is not the password of this user. */
 function isNotLoginOf(user: string): string {
-  // The last character before the padding depends on the password too.
+  // Drop the last character before the base64 padding, because it also depends on the password.
   const start = Buffer.from(`${user}:`).toString("base64").replace(/.=+$/, "");
   return hasToken.replace("^basic ", `^basic (?-i)${start.replaceAll("+", "[+]")}`);
 }
 
-/** An IngressRoute, for what an Ingress cannot lead to. */
+/** An IngressRoute, for backends and rules that an Ingress cannot express. */
 function ingressRoute(route: Route, settings: IngressSettings, target: Target) {
   const { service, port, name = route.host, priority, tokens } = target;
   const { path } = route;
@@ -468,17 +475,18 @@ export function renderDashboardRoute(route: Route, settings: IngressSettings) {
 }
 
 /**
- * By default, the longest rule wins. This counts as longer than that of the Ingress, but not than the
- * path at which Let's Encrypt checks the name. Each level of a path is above the three rules of the
- * level before: Ingress, shares and tokens.
+ * A router priority above that of the route's Ingress. Traefik's default priority is the length of
+ * the rule. This one exceeds the length of the Ingress's rule, but not that of the rule for Let's
+ * Encrypt's HTTP-01 challenge. Each level of the path adds three, for the three rules of the level
+ * above: Ingress, traffic split and tokens.
  */
 function aboveIngress(route: Route, settings: IngressSettings): number {
   return hostName(route, settings).length + 40 + 3 * (route.path?.match(/\//g)?.length ?? 0);
 }
 
 /**
- * Lets an app behind or beside the gate have its own tokens in `Authorization`. A Middleware cannot tell them
- * from the gate's password; a rule can.
+ * Lets an app behind or beside the gate have its own tokens in `Authorization`. A router rule can
+ * tell a token from the gate's password; a Middleware cannot.
  */
 export function renderTokenRoute(route: Route, settings: IngressSettings) {
   const { authentication, hasTokens, backend, host } = route;
@@ -504,7 +512,7 @@ function renderPrevious(
   const { name, labels } = metadata;
   const { scheme, hostname, port, isAddress } = serverOf(url);
   const ports = [{ name: "http", port }];
-  // At an IP address, it expects the name that people use, and has no certificate for the address.
+  // A server at an IP address expects the route's DNS name, and has no certificate for its address.
   const transport =
     isAddress && scheme === "https" ? { serverName: host, insecureSkipVerify: true } : undefined;
   const serversTransport = transport && name;
@@ -556,12 +564,12 @@ export function renderSplit(route: Route, settings: IngressSettings) {
     name,
     service: outside?.service,
     endpoints: outside?.endpoints,
-    /** Each needs the one before it. */
+    /** Each object depends on the previous one. */
     customResources: [
       ...(outside?.transport
         ? [traefikObject("ServersTransport", metadata, outside.transport)]
         : []),
-      // With the cookie, each person stays on one side as long as that has a share.
+      // The cookie keeps each visitor on one side, as long as that side has a share.
       traefikObject("TraefikService", metadata, {
         weighted: {
           services: [
@@ -571,7 +579,8 @@ export function renderSplit(route: Route, settings: IngressSettings) {
           sticky: { cookie: { secure: true, httpOnly: true } },
         },
       }),
-      // Another name than that of `previous`, so that one can follow the other in one update.
+      // A canary's IngressRoute has another name than that of `previous`, so that one update can
+      // replace one with the other.
       ingressRoute(route, settings, canary ? { ...target, name } : target),
     ],
   };

@@ -86,7 +86,8 @@ export class K3sBinary extends pulumi.ComponentResource {
         connection: connectionOf(host),
         source: new pulumi.asset.FileAsset(path),
         remotePath: `${uploadDirectory}/${file}`,
-        // The provider copies nothing when only the connection changes, but a new key is a new disk.
+        // The provider copies nothing when only the connection changes, but a new host key means a
+        // new disk.
         triggers: [host.generation, host.hostKey ?? ""],
       },
       unlessSilent(host, { parent: this, dependsOn: [host.prepared] }),

@@ -17,7 +17,7 @@ import { configOf, type K3sClusterArgs, registriesOf } from "./plainCluster";
 import type { Registries, RegistryLogins } from "./registries";
 import { registryFiles } from "./registryFiles";
 
-/** A cluster whose identity and hosts are resources of the caller. */
+/** Arguments for a cluster whose identity and hosts the caller has already created. */
 interface PreparedCluster {
   readonly identity: K3sIdentity;
   /** The hosts, including at least one server. They converge one at a time, servers first. */
@@ -45,9 +45,9 @@ export class K3sCluster extends pulumi.ComponentResource {
   readonly kubeconfig: pulumi.Output<string>;
   /** Ready when every node is Ready and every rotation is complete. */
   readonly ready: pulumi.Resource;
-  /** Ready when an agent at another site is, by its name. */
+  /** For each agent at another site, by name: a resource that is ready when the agent is. */
   readonly elsewhere = new Map<string, pulumi.Resource>();
-  /** Of the names of its children, so that a program can have several clusters. */
+  /** Prefix of the children's names, so that a program can have several clusters. */
   private readonly prefix: string;
 
   /** @param name name of the cluster, also used in the kubeconfig. */
@@ -86,8 +86,9 @@ export class K3sCluster extends pulumi.ComponentResource {
     const forgotten = gone.map((node) => node.forgotten);
     const reachable = hosts.flatMap((host) => host.reachable);
     const nodes: K3sNode[] = [];
-    // Once one server has changed the token, no other starts with the old one: all must have the new
-    // one at hand. A promise, because the later nodes are made after the first.
+    // After one server has rotated the token, no other server starts with the old one. So the new
+    // token must be staged on all servers first. This is a promise because the other nodes do not
+    // exist yet when the first one is created.
     const tokens = Promise.resolve().then(() =>
       rotation.serverToken > 1
         ? nodes.slice(0, servers.length).flatMap(({ staged }) => staged)
@@ -175,7 +176,10 @@ export class K3sCluster extends pulumi.ComponentResource {
     return this.label(`${host.name}-labels`, [host], String(host.generation), joined);
   }
 
-  /** Runs again for a rebuilt node, which lost the labels that a kubelet must not set itself. */
+  /**
+   * Sets labels and taints. It runs again for a rebuilt node, which has lost the labels that a
+   * kubelet must not set itself.
+   */
   private label(name: string, hosts: PreparedHost[], revision: string, joined: pulumi.Resource) {
     return step(this, name, [joined], {
       host: this.first,
@@ -241,7 +245,7 @@ export class K3sCluster extends pulumi.ComponentResource {
 interface GoneNodeArgs {
   readonly host: HostConfig;
   readonly survivor: PreparedHost;
-  /** Tells the survivor whether the cluster is a new one, with nothing to forget. */
+  /** Records on the survivor whether the cluster is new. A new cluster has no node to remove. */
   readonly permit: pulumi.Resource;
 }
 
@@ -254,7 +258,10 @@ interface GoneNodeArgs {
 class GoneNode extends pulumi.ComponentResource {
   /** Ready when the host is no longer a member of the cluster. */
   readonly forgotten: pulumi.Resource;
-  /** Gives its volumes to other nodes. That comes last: the one with room may join in this run. */
+  /**
+   * Moves the host's volumes to other nodes. Call it last: the node with room for them may only
+   * join in this run.
+   */
   readonly moveVolumes: (after: pulumi.Resource) => pulumi.Resource;
 
   constructor({ host, survivor, permit }: GoneNodeArgs, opts: pulumi.ComponentResourceOptions) {
@@ -263,7 +270,7 @@ class GoneNode extends pulumi.ComponentResource {
     super("bramble:k3s:K3sNode", name, {}, opts);
     this.forgotten = step(this, `${name}-forgotten`, [survivor.prepared, permit], {
       host: survivor,
-      // Once: the survivor may be rebuilt while the row is still there.
+      // Runs only once: the survivor may be rebuilt while the dead host is still in the stack file.
       update: nothing,
       create: {
         script: "k3s-node.sh",
@@ -278,7 +285,8 @@ class GoneNode extends pulumi.ComponentResource {
     } as const;
     this.moveVolumes = (before) =>
       step(this, `${name}-reassigned`, [before], { host: survivor, create, update: nothing });
-    // After it: a host that turns out to be alive keeps the commands that remove it.
+    // These wait for `forgotten`. If that finds the host alive and fails, the host keeps the
+    // `delete` commands that uninstall it.
     for (const part of ["teardown", "membership", "stopped", "drained"]) {
       step(this, `${name}-${part}`, [this.forgotten], { host: survivor, create: nothing });
     }

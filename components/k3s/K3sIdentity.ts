@@ -10,7 +10,7 @@ export class K3sIdentity extends pulumi.ComponentResource {
   /** Never replaced, and only deleted together with the whole stack. */
   readonly anchor: RandomUuid;
 
-  /** @param prefix of the names of its children. */
+  /** @param prefix prefix of the children's names. */
   constructor(
     name: string,
     rotation: RotationConfig,

@@ -107,7 +107,7 @@ export class K3sNode extends pulumi.ComponentResource {
       host.role === "server" && address !== undefined ? ["--virtual-ip", address] : [];
     const room = this.makeRoom(host, back);
     const secrets = staged.flatMap(({ content, secret }) => (secret ? [content] : []));
-    // Safe to show: nobody can guess the random token in it.
+    // The digest is safe to show: the secrets include a random token, which nobody can guess.
     const digest = pulumi.unsecret(pulumi.all(secrets)).apply((texts) => revisionOf(...texts));
     const revision = revisionOf(
       shared.k3s.version,
@@ -116,7 +116,8 @@ export class K3sNode extends pulumi.ComponentResource {
         secret || typeof content !== "string" ? [] : [content],
       ),
     );
-    // Both are created before k3s, so that a failed first start can be cleaned up too.
+    // The teardown and membership commands are created before k3s, so that a failed first start can
+    // be cleaned up too.
     const teardown = step(this, `${host.name}-teardown`, [back, ...turn], {
       host,
       create: { script: "k3s-teardown.sh", args: ["mark"], timeoutSeconds: 60 },
@@ -144,7 +145,7 @@ export class K3sNode extends pulumi.ComponentResource {
           ...["--drain-timeout", String(drainTimeout)],
           ...["--files", staged.map((file) => file.name).join(" ")],
         ],
-        // It may move all volumes to or from the data disk.
+        // k3s.sh may have to move all volumes to or from the data disk.
         timeoutSeconds: (host.dataDisk === undefined ? 3600 : 86_400) + drainTimeout,
       },
       // k3s.sh only reads the first line. The second is the time of the last change: Pulumi forgets
@@ -179,8 +180,8 @@ export class K3sNode extends pulumi.ComponentResource {
 
   /**
    * Before a rebuilt host joins, removes the Node and the etcd member of its old disk. The old Node
-   * would block the registration, and the dead member would count towards the quorum. Then makes the
-   * folders of the volumes that the old disk had, so that apps that do not run as root can write.
+   * would block the registration, and the dead member would count towards the quorum. Then creates
+   * the folders of the old disk's volumes, so that apps without root can write to them.
    *
    * Each generation has its own commands, which run once. If they ran again for another reason,
    * they would use an outdated status and remove a node that has joined since.
@@ -231,7 +232,7 @@ export class K3sNode extends pulumi.ComponentResource {
   ): remote.Command[] {
     if (host.role === "server" || this.remover === undefined) return [];
     const { version } = shared.k3s;
-    // The apps at another site can run nowhere else.
+    // No drain at another site: its apps can run nowhere else.
     const drainTimeout = host.site === undefined ? shared.k3s.drainTimeout : 0;
     const config = renderK3sConfig(this.settings) + (host.dataDisk ?? "");
     const revision = revisionOf(config, version, String(host.generation));
@@ -252,10 +253,12 @@ export class K3sNode extends pulumi.ComponentResource {
   }
 
   /**
-   * Takes the node out of the cluster; skipped when the whole cluster is destroyed. Pulumi deletes
-   * from last to first: another server drains the node, its k3s stops, and that server deletes it.
-   * The last server has nothing to remove, but keeps the resources: to drop them would run their
-   * old `delete` on a server that has left.
+   * Creates the commands whose `delete` takes the node out of the cluster. Pulumi skips them when
+   * it destroys the whole cluster. It deletes them in reverse order: another server drains the
+   * node, the node stops k3s, and that server deletes the Node.
+   *
+   * The last server has nothing to remove, but keeps these resources without a `delete`. Dropping
+   * them would run their old `delete` on a server that has left.
    */
   private membership(host: HostTarget, identity: K3sIdentity, teardown: pulumi.Resource) {
     const through = (verb: string) => ({
@@ -268,7 +271,7 @@ export class K3sNode extends pulumi.ComponentResource {
       drained: through("vacate"),
     });
     return steps.reduce((before, [part, { args, ...where }]): pulumi.Resource => {
-      // It may copy the host's volumes.
+      // A removal may copy all volumes of the host.
       const removal = { script: "k3s-node.sh", args, timeoutSeconds: 86_400 } as const;
       return remoteScript(
         `${host.name}-${part}`,

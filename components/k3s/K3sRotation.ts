@@ -6,7 +6,7 @@ import { step } from "../remote/step";
 
 interface K3sRotationArgs {
   readonly k3s: K3sConfig;
-  /** Of the names of its children. */
+  /** Prefix of the children's names. */
   readonly prefix: string;
   /** The server on which each rotation starts. */
   readonly first: HostTarget;
@@ -14,7 +14,10 @@ interface K3sRotationArgs {
   readonly hosts: readonly PreparedHost[];
   /** Ready when the cluster is healthy. */
   readonly whole: pulumi.Resource;
-  /** Agents at other sites, each with its last resource. They follow last, and hold up nobody. */
+  /**
+   * Agents at other sites, each with its last resource. They restart last, and nothing waits for
+   * them.
+   */
   readonly elsewhere: readonly (readonly [PreparedHost, pulumi.Resource])[];
 }
 
@@ -96,7 +99,8 @@ export class K3sRotation extends pulumi.ComponentResource {
       });
     const begin = ["begin", "--counter", String(counters[counter])];
     const begun = run(`rotation-${rotation}`, first, begin, [before]);
-    // Until all have restarted, some servers cannot read Secrets: evicted pods would not start.
+    // No drain for a new Secrets key: some servers cannot read Secrets until all have restarted, so
+    // evicted pods would not start.
     const drain = counter === "secretsKey" ? 0 : drainTimeout;
     const follow = (host: PreparedHost, ...turn: pulumi.Resource[]) => {
       const args = ["follow", "--role", host.role, "--drain-timeout", String(drain)];

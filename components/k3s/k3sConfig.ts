@@ -85,8 +85,8 @@ function common(settings: K3sNodeSettings): K3sKeys {
 }
 
 /**
- * Pods leave a lost node after 30 s instead of 5 min. The cluster's name server is such a pod: while
- * it is gone, apps do not find each other.
+ * Pods leave a lost node after 30 s instead of 5 min. That includes CoreDNS, without which apps do
+ * not find each other.
  */
 const quickEviction = ["not-ready", "unreachable"].map(
   (state) => `default-${state}-toleration-seconds=30`,
@@ -121,7 +121,10 @@ function serverOnly(settings: K3sNodeSettings): K3sKeys {
 
 const nameOf = (argument: string) => argument.replace(/^--/, "").replace(/=.*/s, "");
 
-/** An argument takes the place of an earlier one of its name, but no admission plugin is lost. */
+/**
+ * A later argument replaces an earlier one of the same name. Lists of admission plugins are merged
+ * instead.
+ */
 function withArguments(earlier: readonly string[], later: readonly string[]): string[] {
   const plugins = "enable-admission-plugins";
   const all = [...earlier, ...later].filter((one) => nameOf(one) === plugins);
@@ -132,7 +135,7 @@ function withArguments(earlier: readonly string[], later: readonly string[]): st
   ];
 }
 
-/** Lays the user's keys over others. Lists add to those that are there. */
+/** Merges the user's keys over `base`. Lists are appended instead of replaced. */
 function withKeys(base: K3sKeys, added: K3sKeys): K3sKeys {
   const merged = new Map(Object.entries(base));
   for (const [written, value] of Object.entries(added)) {
@@ -147,7 +150,9 @@ function withKeys(base: K3sKeys, added: K3sKeys): K3sKeys {
   return Object.fromEntries(merged);
 }
 
-/** The keys of a node's config.yaml: Bramble's own, then `k3s.config`, then those of its row. */
+/**
+ * The keys of a node's config.yaml: Bramble's own, then `k3s.config`, then the host's `k3sConfig`.
+ */
 export function k3sKeysOf(settings: K3sNodeSettings): K3sKeys {
   const { role, config = {}, k3sConfig = {} } = settings;
   const agentOnly = { "token-file": `${k3sConfigDirectory}/agent-token` };
@@ -181,7 +186,8 @@ const toldToAgents = [
  */
 export function renderK3sConfig(settings: K3sNodeSettings): string {
   const { role, flannelBackend, config = {} } = settings;
-  // Agents ask a server for these when they start, so they have to restart for a change.
+  // Agents read these settings from a server when they start. As comments in an agent's file, they
+  // make the agent restart when they change.
   const told = [
     ...(flannelBackend === "vxlan" ? [] : [`flannel-backend: ${flannelBackend}`]),
     ...toldToAgents.flatMap((key) =>

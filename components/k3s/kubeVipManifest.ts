@@ -35,12 +35,13 @@ function environment({ address, networkInterface }: KubeVipSettings) {
     svc_enable: "false",
     vip_leaderelection: "true",
     vip_leasename: "plndr-cp-lock",
-    // Others take over after the lease and at most two tries, which jitter makes 2.2 times as long.
+    // Another server takes over after the lease and at most two retries. Jitter makes a retry up to
+    // 2.2 times as long.
     vip_leaseduration: "10",
     vip_renewdeadline: "7",
     vip_retryperiod: "1",
-    // The pod outlives k3s. Through the Service, it would keep its lease by way of the other servers.
-    // https://github.com/kube-vip/kube-vip/issues/1786
+    // The pod keeps running when k3s stops. Through the `kubernetes` Service, it would renew its
+    // lease at other servers and keep the address. https://github.com/kube-vip/kube-vip/issues/1786
     KUBERNETES_SERVICE_HOST: "127.0.0.1",
     KUBERNETES_SERVICE_PORT: "6443",
     prometheus_server: ":2112",

@@ -53,14 +53,18 @@ function daysLeft(text: string): number {
 
 export const isExpired = (text: string): boolean => daysLeft(text) <= 0;
 
-/** Hosts have renewed their certificates by then; see `keep_certificates` in upkeep.sh. */
+/**
+ * Hosts renew their certificates before only this many days are left; see `keep_certificates` in
+ * upkeep.sh.
+ */
 const renewalDays = 60;
 
 /**
- * Replaces a kubeconfig that nears its end with that of the first server that has a renewed one.
+ * Replaces a kubeconfig that expires soon with that of the first server that has renewed its own.
  *
- * @param stored as {@link renderKubeconfig} gives it. Returned if no server has a better one.
- * @param read gives a server's own kubeconfig; undefined if it does not answer.
+ * @param stored the result of {@link renderKubeconfig}. It is returned if no server has a newer
+ *   one.
+ * @param read returns a server's own kubeconfig; undefined if the server does not answer.
  */
 export async function newerKubeconfig<Server>(
   stored: string,

@@ -10,21 +10,21 @@ import type { Config, configSchema } from "../../config/schema";
 import type { ssh } from "../../config/sections/ssh";
 import type { Registries, RegistryLogins } from "./registries";
 
-/** A cluster in plain values: the sections of the same names in a stack file, with their defaults. */
+/** A cluster in plain values. The sections have the same names and defaults as in a stack file. */
 export interface K3sClusterArgs {
-  /** At least one is a server. */
+  /** At least one host must be a server. */
   readonly hosts: readonly z.input<typeof host>[];
   readonly ssh?: Omit<z.input<typeof ssh>, "auth" | "userCa"> | undefined;
-  /** Without `snapshots.offHost`. */
+  /** `snapshots.offHost` is not supported here. */
   readonly k3s?: z.input<typeof k3s> | undefined;
   readonly updates?: z.input<typeof configSchema>["updates"];
-  /** The SSH key that opens the hosts; kept secret. Default: the running ssh-agent. */
+  /** Private SSH key for the hosts; kept secret. Default: the running ssh-agent. */
   readonly privateKey?: pulumi.Input<string> | undefined;
   /** Username and password by registry; kept secret. */
   readonly registryLogins?: pulumi.Input<RegistryLogins> | undefined;
 }
 
-/** Settings that only the whole program acts on, or that lack their secret. */
+/** Finds settings that a standalone `K3sCluster` does not support, or whose secret is missing. */
 function unmetSettings({ k3s, ssh }: Config, hasLogins: boolean): Problem[] {
   const whole = "needs the whole of Bramble: remove it, or use a folder of bramble init";
   const needsLogins = Object.values(k3s.registries.configs).some(({ auth }) => auth);

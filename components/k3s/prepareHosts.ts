@@ -14,8 +14,9 @@ type HostSecrets = Partial<
 >;
 
 /**
- * Keeps all pods from a node at another site that are not sent there, and MetalLB from announcing
- * there. Not `NoExecute`: the pod that makes a volume's folder does not tolerate that.
+ * Labels and taints of a host. At another site, a taint admits only the pods that are sent there,
+ * and a label keeps MetalLB from announcing addresses. The taint is not `NoExecute`, because the
+ * pod that creates a volume's folder does not tolerate that.
  */
 function siteMarks({ site, labels, taints }: HostConfig): Pick<HostConfig, "labels" | "taints"> {
   if (site === undefined) return { labels, taints };
@@ -44,7 +45,8 @@ function hostTarget({ ssh }: Config, host: HostConfig, secrets: HostSecrets) {
 
 /**
  * Prepares the hosts for k3s. No host is changed until the preflight checks of all hosts at the
- * servers' site pass. Nothing there waits for a host at another site, whose link may be down.
+ * servers' site pass. No host at that site waits for a host at another site, whose link may be
+ * down.
  *
  * @param checkMemory throws if the hosts of a site, each with its MiB of memory, are too small.
  * @returns the hosts, and the NFS export of `storage.nfs.path` if one of them serves it.
@@ -80,7 +82,8 @@ export function prepareHosts(
     const rooms = [hasRoom, ...(host.site === undefined ? [] : [measured([host])])];
     const fit = [
       ...[...new Set([...together, host])].map(({ component }) => component.preflight),
-      // A dependency and no input, so that a change of the stack's memory changes no command.
+      // The memory check is a dependency and not an input, so that a change in the stack's memory
+      // requests does not run the commands again.
       pulumi.all(rooms).apply(() => parent.preflight),
     ];
     const proxy = setProxy(config, host, secrets.proxyLogin, { parent, dependsOn: fit });

@@ -14,7 +14,10 @@ import type { StagedFile } from "../host/Host";
 interface RegistryFilesArgs {
   readonly registries: Registries;
   readonly logins: pulumi.Output<RegistryLogins> | undefined;
-  /** Whether kubelet logs in, because containerd would skip the check of signatures. */
+  /**
+   * Whether the kubelet logs in to registries. With a login of its own, containerd would skip the
+   * check of signatures.
+   */
   readonly kubeletLogsIn: boolean;
 }
 

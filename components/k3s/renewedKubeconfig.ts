@@ -13,8 +13,9 @@ const run = (host: PreparedHost, script: ScriptName, ...args: string[]) =>
   ask(host, renderCall({ script, args, timeoutSeconds: 50, user: host.user }, []));
 
 /**
- * The stored admin kubeconfig or, once that nears its end, the one that a server has now. The
- * program reads it, because the output of a command that runs again is unknown in a preview.
+ * Returns the stored admin kubeconfig or, if that expires soon, a server's current one. The program
+ * reads it over SSH itself, because the output of a command that runs again is unknown in a
+ * preview.
  */
 export function currentKubeconfig(stored: string, hosts: readonly PreparedHost[]): Promise<string> {
   const servers = hosts.filter(({ role }) => role === "server" && outside());
@@ -23,7 +24,10 @@ export function currentKubeconfig(stored: string, hosts: readonly PreparedHost[]
 
 const expired = "the admin kubeconfig has expired, and no server gives a newer one over SSH";
 
-/** Hosts renew their certificates by a timer. If the kubeconfig has expired anyway, a task does it. */
+/**
+ * Hosts renew their certificates on a timer. If the kubeconfig has expired anyway, a task renews
+ * them and the result is the new kubeconfig.
+ */
 export function renewedKubeconfig(
   found: pulumi.Output<string>,
   hosts: readonly PreparedHost[],
@@ -33,11 +37,12 @@ export function renewedKubeconfig(
   const renew = async () => {
     const text = await valueOf(found);
     if (text === undefined || !isExpired(text)) return;
-    // All at once: etcd has no quorum until a majority has valid certificates.
+    // Restart all hosts at once: etcd has no quorum until a majority has valid certificates.
     const restart = (host: PreparedHost) =>
       run(host, "k3s-certificates.sh", "renew", "--days", "0");
     const answers = await Promise.all(near.map(restart));
-    // The one that later runs will read. With another's, the next preview would show a change.
+    // Wait for the server that later runs will read from. With another server's kubeconfig, the
+    // next preview would show a change.
     const first = near.find(({ role }, at) => role === "server" && answers[at] !== undefined);
     if (first === undefined) return;
     await waitUntil(expired, async () =>

@@ -3,8 +3,8 @@ import type { SignedImages } from "../../config/sections/k3s";
 /**
  * Makes containerd ask a verifier before each pull.
  *
- * k3s has containerd pull in a way that skips verifiers, which is turned off here. A login in
- * registries.yaml would turn it on again.
+ * k3s sets `use_local_image_pull`, which skips verifiers, so it is turned off here. A login in
+ * registries.yaml would turn that setting on again.
  *
  * @see https://github.com/containerd/containerd/blob/main/docs/image-verification.md
  */

@@ -29,7 +29,8 @@ export function renderRetainingClass(): storage.v1.StorageClass {
       labels: labelsOf(retainingClass),
       annotations: {
         description: "Folders on a host's disk that outlive their claims",
-        // As in k3s's own class. kubelet applies no `fsGroup` to the default, `hostPath`.
+        // As in k3s's own class. The kubelet does not apply `fsGroup` to the default type,
+        // `hostPath`.
         defaultVolumeType: "local",
       },
     },

@@ -108,7 +108,7 @@ interface DeployedApp {
   readonly port: number;
   /** The address in the stack file. */
   readonly requestedAddress: string | undefined;
-  /** The address that the cluster gave. Where Pulumi has not seen one: the requested one. */
+  /** The address that the cluster has assigned, or the requested one if Pulumi has not seen any. */
   readonly assignedAddress: Output<string | undefined>;
 }
 
@@ -132,7 +132,7 @@ export interface MediaStackArgs extends NamespaceServices {
  * resources and the apps. Each wave of apps starts when the previous one is ready.
  */
 export class MediaStack extends ComponentResource {
-  /** Ready when every app is ready. When Argo CD deploys the apps: when it can start. */
+  /** Ready when every app is ready or, if Argo CD deploys the apps, when Argo CD can start them. */
   readonly ready: readonly Resource[];
   readonly apps: readonly DeployedApp[];
   private readonly statuses = new Map<

@@ -44,7 +44,7 @@ export interface Exporter {
 export interface MediaAppDefinition<Name = string, ConfigKey = string> {
   /** Name of its Deployment, Service and DNS entry, and its key under `bramble:media.apps`. */
   readonly name: Name;
-  /** Its name as its makers spell it. */
+  /** The app's name as its makers spell it. */
   readonly title: string;
   /** Label `app.kubernetes.io/component`. */
   readonly component: string;
@@ -65,8 +65,9 @@ export interface MediaAppDefinition<Name = string, ConfigKey = string> {
   /** HTTP health check on the web port that needs no credentials. */
   readonly health: { readonly path: string };
   /**
-   * Set if its first visitor would become its administrator. The app then listens on this port of
-   * `localhost`, behind a proxy that asks for this key until there is one.
+   * Set if the first visitor would become the app's administrator. The app then listens on this
+   * port of `localhost`, behind a proxy that asks for the secret `key` until the app has an
+   * administrator.
    */
   readonly firstVisitor?: { readonly port: number; readonly key: string };
   /** Directory in the container for settings and database. */
@@ -91,18 +92,22 @@ export interface MediaAppDefinition<Name = string, ConfigKey = string> {
   readonly transcodes?: true;
   /** Shares the code base, and so the settings and metrics, of the Servarr apps. */
   readonly servarr?: true;
-  /** What it can generate or download again, as restic patterns relative to `configPath`. */
+  /**
+   * Files that the app can generate or download again, as restic patterns relative to `configPath`.
+   */
   readonly notBackedUp: readonly string[];
-  /** Unset: only probes monitor it. */
+  /** Unset: only probes monitor the app. */
   readonly exporter?: Exporter;
   /**
-   * Connections that the wiring sets up in it and the network policies allow. `to` is the name of
-   * an app, or the `component` of several.
+   * Connections that the wiring sets up in the app and the network policies allow. `to` is the name
+   * of an app, or the `component` of several.
    */
   readonly links?: readonly Omit<Link, "from">[];
   /** @see https://trash-guides.info/File-and-Folder-Structure/ */
   readonly library?: Omit<Library, "manager">;
-  /** The metric that counts what its library lacks, and what the dashboard calls that. */
+  /**
+   * The metric that counts the missing items of the app's library, and its legend on the dashboard.
+   */
   readonly missing?: { readonly metric: string; readonly legend: string };
   readonly downloads?: Omit<DownloadFolders, "client">;
 }

@@ -3,25 +3,27 @@ import type { MediaConfig } from "../../config/schema";
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** The fields of a Kubernetes object that all have; undefined on other resources. */
+/** Fields that all Kubernetes objects have; undefined on other resources. */
 interface Props extends Fields {
   readonly apiVersion?: string;
   readonly kind?: string;
   readonly metadata?: { readonly name: string; readonly namespace?: string; labels?: Fields };
 }
 
-/** Specifications that do nothing, for objects that would act on all pods of the namespace. */
+/** Specs without effect, for the kinds that would otherwise act on the adopted pods too. */
 const idle: Readonly<Record<string, Fields>> = {
   NetworkPolicy: { podSelector: { matchLabels: { "bramble.dev/adopted": "never" } } },
-  // The API would store an empty list as none, and every preview would show that as a change.
+  // One empty limit, because the API drops an empty list, and every preview would show that as a
+  // change.
   LimitRange: { limits: [{ type: "Container" }] },
   ResourceQuota: { hard: {} },
 };
 
 /**
- * Leaves adopted objects as they are: the program asks only for their names and labels, and
- * server-side apply keeps everything else, so no pod restarts. As long as there are any, no new
- * policy acts on their pods, and they stay when the stack is removed.
+ * Leaves adopted objects as they are. The program declares only their names and labels, and
+ * server-side apply keeps all other fields, so no pod restarts. While any object is adopted,
+ * network policies, limits and quotas have no effect, and the Secrets and an adopted namespace stay
+ * when the stack is removed.
  */
 export function keepAdopted({ adopted }: MediaConfig): ResourceTransformation[] {
   if (Object.keys(adopted).length === 0) return [];
@@ -35,15 +37,16 @@ export function keepAdopted({ adopted }: MediaConfig): ResourceTransformation[] 
         return spec && { props: { ...props, spec }, opts };
       }
       const { name, namespace, labels } = metadata ?? {};
-      // Pod Security depends on the labels of a namespace.
+      // Declare no labels for a namespace: they set its Pod Security level.
       if (kind === "Namespace") {
         return { props: { apiVersion, kind, metadata: { name } }, opts: retained };
       }
-      // This label tells what Bramble has created.
+      // This label marks only the objects that Bramble has created.
       const { "app.kubernetes.io/managed-by": _, ...rest } = labels ?? {};
       return {
         props: { apiVersion, kind, metadata: { name, namespace, labels: rest } },
-        // To change a label later, the provider would take over all fields and remove those not named.
+        // To change a label later, the provider would take over all fields and remove those that
+        // the program does not declare.
         opts: { ...opts, ignoreChanges: ["metadata.labels"] },
       };
     },

@@ -46,7 +46,7 @@ export const exportersName = "media-exporters";
 /** The Secret with the password for the apps' web interfaces. */
 export const loginSecret = { name: "media-web-login", key: "password" } as const;
 
-/** That password in the environment of a wiring script. */
+/** The variable that gives this password to a wiring script. */
 export const loginVariable = {
   [keyVariable("web")]: { secret: loginSecret.name, key: loginSecret.key },
 };
@@ -119,7 +119,7 @@ function configVolume(media: MediaConfig, app: MediaAppName): MediaApp["configVo
     : { claim: configClaim, folder: app };
 }
 
-/** The claims of apps and tools on the shared media volume. They mount it at the same path. */
+/** The shared media volume. All apps and tools mount it at the same path. */
 export function mediaVolume(access: "read" | "write"): MountedVolume {
   // Hard links from downloads to the library only work within a mount, and the apps exchange file
   // paths.
@@ -171,8 +171,8 @@ function scriptContainer(
 }
 
 /**
- * Init containers that close an app before it starts: they write its key and login into its
- * settings file, or stay beside it as its proxy.
+ * Init containers that secure an app before it starts. They write its key and login into its
+ * settings file, or keep running as a proxy in front of it.
  */
 function preparations(media: MediaConfig, row: MediaAppRow, config: MountedVolume) {
   const { name, configPath, firstVisitor, ports, secrets } = row;

@@ -58,7 +58,10 @@ function targetOf({ spec: { name, namespace, address }, row: { ports } }: MediaA
   };
 }
 
-/** An adopted app stays as it is: told Bramble's folders, it would move downloads to where it has no volume. */
+/**
+ * The apps that the wiring job sets up. It skips adopted apps: with Bramble's folders, they would
+ * move downloads to paths where they have no volume.
+ */
 function wired(media: MediaConfig, apps: readonly MediaApp[]): MediaApp[] {
   return apps.filter(({ row }) => !isAdopted(media, row.name));
 }
@@ -140,8 +143,8 @@ function wiringApp(media: MediaConfig, apps: readonly MediaApp[]): AppSpec {
 }
 
 /**
- * The job that wires the apps, which runs after each deployment, and its scheduled run. That one
- * reverts manual changes, and continues the setup after a manual step is done.
+ * The job that wires the apps, which runs after each deployment, and its scheduled run. The
+ * scheduled run reverts manual changes, and continues the setup after a manual step is done.
  *
  * The job has no TTL: Pulumi and Argo CD would create it again if it was deleted automatically.
  */

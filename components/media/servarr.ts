@@ -51,7 +51,7 @@ export function servarr<Name extends string>({
   };
 }
 
-/** A Servarr app that has things downloaded and files them in a library. */
+/** A Servarr app that requests downloads and files them in a library. */
 export function libraryManager<Name extends string>(
   own: Own<Name> & Required<Pick<MediaAppDefinition, "library" | "missing">>,
 ) {

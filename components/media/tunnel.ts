@@ -6,7 +6,10 @@ import { internetOf } from "../app/renderNetwork";
 import type { AppSpec } from "../app/spec";
 import type { MediaAppName } from "./mediaApps";
 
-/** A media app with the sidecars of its row, and with no way out but what that allows. */
+/**
+ * Adds the sidecars from the stack file to a media app, such as a VPN client, and limits the app's
+ * Internet access to its setting `internet`.
+ */
 export function withTunnel(media: MediaConfig, name: MediaAppName, app: AppSpec): AppSpec {
   const tunnel = media.apps[name];
   const { ports = [], volumes = [], traffic = { from: [], to: [] }, pod } = app;
@@ -17,7 +20,8 @@ export function withTunnel(media: MediaConfig, name: MediaAppName, app: AppSpec)
   });
   return {
     ...app,
-    // A peer that came in at its address would be answered past the VPN.
+    // Behind a VPN, expose only the web port: answers to a peer that connects to the app's address
+    // would bypass the VPN.
     ports: tunnel.internet === true ? ports : ports.slice(0, 1),
     fileData: Object.fromEntries(sidecars.flatMap(({ data }) => Object.entries(data))),
     volumes: [

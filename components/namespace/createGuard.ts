@@ -61,7 +61,7 @@ export function createGuard(
  * Creates a namespace for pods of Bramble that need no privileges.
  *
  * @param keep see {@link createNamespace}.
- * @returns the namespace, then its guard.
+ * @returns the namespace, then its network policies, limits and quota.
  */
 export function createGuardedNamespace(
   name: string,

@@ -10,8 +10,9 @@ import { levelOf } from "./rights";
 /**
  * A namespace with its Pod Security labels.
  *
- * @param keep whether it stays in the cluster with its volumes when it leaves the program. A patch
- * then takes it over when it comes back; a plain resource would fail, because it exists.
+ * @param keep whether the namespace and its volumes stay in the cluster when the program no longer
+ *   has it. It is then a patch, which can take it over again; a plain resource would fail because
+ *   the namespace exists.
  */
 export function createNamespace(
   name: string,
@@ -28,8 +29,8 @@ export function createNamespace(
 /**
  * A namespace that admits the given pods, and gives no other pod their rights.
  *
- * @param pods the `spec` of each.
- * @param needsRoot whether other pods in it need `baseline`.
+ * @param pods the `spec` of each pod.
+ * @param needsRoot whether other pods in the namespace need the level `baseline`.
  */
 export function createNamespaceFor(
   name: string,
@@ -40,7 +41,7 @@ export function createNamespaceFor(
   const level = levelOf(pods);
   if (level !== "privileged") return createNamespace(name, needsRoot ? "baseline" : level, options);
   const { policy, binding } = renderAdmission(name, pods);
-  // What depends on the policy is changed after it, and before it is deleted.
+  // The namespace depends on the policy, so it is `privileged` only while the policy is in force.
   const after = (...dependsOn: Resource[]) => mergeOptions(options, { dependsOn });
   const checks = new ValidatingAdmissionPolicy(`${name}-rights`, policy, options);
   const bound = new ValidatingAdmissionPolicyBinding(`${name}-rights`, binding, after(checks));

@@ -7,7 +7,10 @@ export const accountOf = (pod: unknown): string =>
   [...textsAt(pod, "serviceAccountName"), ...textsAt(pod, "serviceAccount")].find(Boolean) ??
   "default";
 
-/** The rights of each ServiceAccount that has any, in an order that the stack file does not change. */
+/**
+ * The rights of each ServiceAccount that has any. They are sorted, so that reordering the stack
+ * file does not change the policy.
+ */
 function grantsOf(pods: readonly unknown[]): Record<string, string[]> {
   const grants = new Map<string, Set<string>>();
   for (const pod of pods) {
@@ -20,7 +23,9 @@ function grantsOf(pods: readonly unknown[]): Record<string, string[]> {
   return Object.fromEntries(accounts.map((one) => [one, [...(grants.get(one) ?? [])].sort()]));
 }
 
-/** CEL: whether each value at a path, which it calls `v`, passes a test. */
+/**
+ * Renders a CEL expression: whether every value at a path passes `test`, which calls the value `v`.
+ */
 function every(from: string, path: string, test: string): string {
   const [head = "", rest] = path.split(/\[\]\.?(.*)/);
   const field = [from, ...head.split(".")].join(".?");
@@ -44,8 +49,8 @@ const writesWhereGranted = `object.spec.?volumes.orValue([]).all(v, ${[
 ].join(" || ")})`;
 
 /**
- * What stands in for Pod Security in a `privileged` namespace: the policy holds each pod to `baseline`,
- * except for the rights that the given pods with the same ServiceAccount have.
+ * An admission policy that replaces Pod Security in a `privileged` namespace. It holds each pod to
+ * `baseline`, except for the rights of the given pods with the same ServiceAccount.
  *
  * @param pods the `spec` of each pod that the namespace is meant for.
  */
@@ -75,12 +80,14 @@ export function renderAdmission(namespace: string, pods: readonly unknown[]) {
       metadata,
       spec: {
         failurePolicy: "Fail",
-        // An apply replaces this field as a whole, so it names what the API server would add.
+        // Server-side apply replaces this field as a whole, so it repeats the API server's
+        // defaults.
         matchConstraints: {
           matchPolicy: "Equivalent",
           namespaceSelector: { matchLabels: { "kubernetes.io/metadata.name": namespace } },
           objectSelector: {},
-          // No other update adds a right, and a pod that has lost one must still be able to go.
+          // Other updates of a pod are not checked: they cannot add a right, and a pod whose right
+          // was withdrawn must still be able to terminate.
           resourceRules: [rule("pods", "CREATE"), rule("pods/ephemeralcontainers", "UPDATE")],
         },
         variables: [

@@ -4,9 +4,9 @@ import type { PodSecurityLevel } from "../../catalogue/charts";
 export interface Limit {
   readonly pod?: readonly string[];
   readonly container?: readonly string[];
-  /** What every pod may set. */
+  /** Values that every pod may set. */
   readonly allowed: readonly string[];
-  /** A field of the pod that includes this right. */
+  /** A field of the pod that, if true, already includes this right. */
   readonly unless?: string;
 }
 
@@ -21,8 +21,8 @@ const handlers = ["startupProbe", "livenessProbe", "readinessProbe"].concat(
 );
 
 /**
- * The checks of `baseline`, as of Kubernetes 1.34. AppArmor's annotations need none: the API server
- * copies them into the field.
+ * The checks of `baseline`, as of Kubernetes 1.34. AppArmor's annotations need no check: the API
+ * server copies them into the field.
  *
  * @see https://kubernetes.io/docs/concepts/security/pod-security-standards/#baseline
  */
@@ -73,11 +73,11 @@ export const limitEntries = Object.entries(limits) as [keyof typeof limits, Limi
 export interface Right {
   readonly name: keyof typeof limits | "writableHostPath";
   readonly value: string;
-  /** Unset: it is one of the whole pod. */
+  /** The container that asks for the right. Unset: the whole pod does. */
   readonly container?: string | undefined;
 }
 
-/** The values at a path. A patch may have put anything there, which the API server then refuses. */
+/** The values at a path. They are `unknown` because a user's patch may put anything there. */
 export function valuesAt(from: unknown, path: string): unknown[] {
   return path.split(".").reduce(
     (found, step) =>
@@ -89,7 +89,7 @@ export function valuesAt(from: unknown, path: string): unknown[] {
   );
 }
 
-/** The same as texts, in the way of CEL's `string()`. */
+/** The values at a path, converted like CEL's `string()` does. */
 export const textsAt = (from: unknown, path: string): string[] => valuesAt(from, path).map(String);
 
 export const containerLists = ["initContainers", "containers", "ephemeralContainers"];
@@ -160,7 +160,7 @@ function isRestricted(pod: unknown): boolean {
   );
 }
 
-/** The strictest Pod Security level that admits the pods of these `spec`s. */
+/** The strictest Pod Security level that admits all pods, given the `spec` of each. */
 export function levelOf(pods: readonly unknown[]): PodSecurityLevel {
   if (pods.some((pod) => rightsOf(pod).length > 0)) return "privileged";
   return pods.every(isRestricted) ? "restricted" : "baseline";

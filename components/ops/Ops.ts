@@ -61,7 +61,7 @@ export class Ops extends pulumi.ComponentResource {
       const metadata = { name: authKey.secret, namespace: opsNamespace };
       const stringData = { [authKey.key]: remote.key };
       let before: pulumi.Resource = new Secret(authKey.secret, { metadata, stringData }, after());
-      // One after the other, so that an update leaves one of them running.
+      // One after the other, so that one router keeps running during an update.
       for (const spec of remote.routers) before = new App(spec.name, spec, after(before));
     }
     if (statusPage !== undefined) {

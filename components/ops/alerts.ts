@@ -8,8 +8,8 @@ const answers = 'probe_success{group!="network"}';
 export const probeAlerts: readonly AlertRow[] = [
   {
     name: "BrambleAddressDown",
-    // Counts checks, not time. The probe of a removed app goes on until Prometheus reloads, and its last
-    // value then stays for five minutes.
+    // Counts failed checks instead of using `for`. Prometheus keeps probing a removed app until it
+    // reloads, and the last value then stays for five minutes.
     expression: `max by (app, instance) (${answers} == 0 and count_over_time(${answers}[3m]) - sum_over_time(${answers}[3m]) >= 4)`,
     severity: "critical",
     summary: "An address does not answer.",

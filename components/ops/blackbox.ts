@@ -11,7 +11,7 @@ export const opsNamespace = "ops";
 const blackboxName = "blackbox-exporter";
 const port = 9115;
 
-/** What the exporter is asked for, and the module that does it. Checks of the same kind share one. */
+/** The exporter's target and module for a check. Checks of the same kind share a module. */
 function probeOf(check: Check): { target: string; name: string; module: object } {
   const byProber = (prober: string, settings = {}) => ({
     prober,

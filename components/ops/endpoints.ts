@@ -77,7 +77,7 @@ function appCheck(spec: AppSpec): Check | undefined {
   if (health?.path === undefined || isElsewhere) return { kind: "tcp", host, port };
   const scheme = (port === served[0]?.number ? spec.scheme : undefined) ?? "http";
   const url = `${scheme}://${host}:${String(port)}${health.path}`;
-  // As its probes ask.
+  // The same `Host` header as in the kubelet's probes.
   return { ...answers(url), hostName: "localhost", publicCertificate: scheme === "http" };
 }
 
@@ -108,14 +108,14 @@ function names({ config, served }: EndpointInput): Endpoint[] {
   const ingress = config.network.ingressAddress ?? "traefik.traefik.svc";
   return served.map(({ host, name, path, webPath = "/", authentication }) => ({
     name: `name-${host}`,
-    // The gate answers also when the app is down.
+    // The gate answers even when the app is down, so this only checks the login.
     app: authentication === "gate" ? `${host}-login` : host,
     group: "names",
     check: {
       kind: "http",
       url: `https://${ingress}${webPath}`,
       hostName: hostName({ host, name }, config.network),
-      // Few apps have a page at a prefix such as /api or /ws itself.
+      // Allow client errors at a path: few apps have a page at a prefix such as /api or /ws itself.
       statusCodes: path === undefined ? servedCodes : [...servedCodes, 204, 400, 404, 405, 426],
       publicCertificate: false,
     },

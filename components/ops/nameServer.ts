@@ -18,8 +18,8 @@ $TTL 60
 `;
   const lines = outsideDomain.map((name) => `    ${ingress} ${name}\n`).join("");
   const hosts = lines && `  hosts /dev/null {\n${lines}    ttl 60\n    fallthrough\n  }\n`;
-  // Other names go to public resolvers. Those of the hosts usually ask the router; if that asks this
-  // server, each query would go round in circles, also those of the cluster's own DNS.
+  // Other names go to public resolvers. The hosts' resolver is usually the router. If the router
+  // forwards to this server, every query would loop, also those of the cluster's own DNS.
   const corefile = `${domain} {
   file /etc/coredns/zone
 }
@@ -38,10 +38,12 @@ ${hosts}  forward . 1.1.1.1 9.9.9.9
     image: imageReference(images.coreDns),
     args: ["-conf", "/etc/coredns/Corefile"],
     user: 65532,
-    // The image's program has this capability, and does not start where it is not allowed.
+    // The CoreDNS binary has this file capability, and does not start unless the container has it
+    // too.
     security: { ...leastPrivilege, capabilities: { drop: ["ALL"], add: ["NET_BIND_SERVICE"] } },
     exclusive: false,
-    // Without an answer, a device has no internet either.
+    // Two replicas, because devices that use this server cannot reach the Internet while it is
+    // down.
     replicas: 2,
     ports: [
       { name: "dns-tcp", number: 53 },

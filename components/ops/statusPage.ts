@@ -80,7 +80,7 @@ export function statusPageConfig(
       header: title,
       ...(note !== undefined && { "dashboard-subheading": note }),
       buttons: Object.entries(links).map(([name, link]) => ({ name, link })),
-      // Gatus has all links in one line, which is wider than the page.
+      // Gatus puts all links in one line, which would be wider than the page.
       "custom-css": "nav { flex-wrap: wrap; justify-content: flex-end }",
     },
     endpoints: rows.map((row) => ({

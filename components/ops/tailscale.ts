@@ -8,8 +8,8 @@ import { opsNamespace } from "./blackbox";
 export const authKey = { secret: "tailscale", key: "authKey" } as const;
 
 /**
- * Two subnet routers of Tailscale: when one fails, the other takes over. They lead to the ingress and
- * the DNS server alone.
+ * Two subnet routers of Tailscale: when one fails, the other takes over. They route only to the
+ * ingress and the DNS server.
  *
  * @param cluster prefix of their names at Tailscale.
  * @param ingress address of Traefik.
@@ -34,10 +34,11 @@ export function subnetRouters(
     environment: {
       TS_HOSTNAME: `${cluster}-${name}`,
       TS_ROUTES: reached.map((address) => `${address}/32`).join(","),
-      // The image passes this to a command line, so it must not be the key itself.
+      // The image passes this variable on a command line, so it names a file instead of the key.
       TS_AUTHKEY: `file:/auth/${authKey.key}`,
-      // The key expires after 90 days at most. The login stays on the volume, and with it the approval
-      // of the routes. Empty: not in a Secret, which would need access to the Kubernetes API.
+      // Log in only once, because the auth key expires after 90 days at most. The volume keeps the
+      // login and the approval of the routes. An empty `TS_KUBE_SECRET` keeps Tailscale from
+      // storing them in a Secret, which would need access to the Kubernetes API.
       TS_AUTH_ONCE: "true",
       TS_STATE_DIR: "/state",
       TS_KUBE_SECRET: "",
@@ -62,7 +63,7 @@ export function subnetRouters(
       from: [],
       to: [
         "internet",
-        // At home, a device connects directly. Otherwise its films would take the way over a relay.
+        // Lets a device at home connect directly. Otherwise its streams would go through a relay.
         "udp",
         { ...pods.traefik, ports: [{ number: 8000 }, { number: 8443 }] },
         ...nameServer,

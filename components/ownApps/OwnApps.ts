@@ -54,13 +54,13 @@ export interface OwnAppsArgs extends NamespaceServices {
   readonly timeZone: string;
   /** Logins of private registries as Docker's config.json. Unset: the nodes log in. */
   readonly registryLogins: Output<string> | undefined;
-  /** With `argocd`, only what Git must not have is made: namespace, Secrets and volumes. */
+  /** With `argocd`, Pulumi only creates what must not be in Git: namespace, Secrets and volumes. */
   readonly delivery: Config["delivery"]["apps"];
-  /** What the apps on an agent at another site need first, by its name. */
+  /** For each agent at another site, by name: the resource that its apps wait for. */
   readonly elsewhere: ReadonlyMap<string, Resource>;
 }
 
-/** The agent at another site that an app is sent to, if any. */
+/** The resource that an app at another site waits for; empty for other apps. */
 function siteOf({ apps, elsewhere }: OwnAppsArgs, app: string): Resource[] {
   const ready = elsewhere.get(nodeOf(apps, app) ?? "");
   return ready === undefined ? [] : [ready];
@@ -87,7 +87,10 @@ function createNamedClaims(args: OwnAppsArgs, options: ComponentResourceOptions)
   );
 }
 
-/** The pods of an app. Its rights go to their ServiceAccount, so that must not be one of other pods. */
+/**
+ * The pod specs of an app. Rights are granted to a ServiceAccount, so pods with rights must not
+ * share theirs with other pods.
+ */
 function podsToAdmit(apps: Config["apps"], spec: AppSpec) {
   const pods = podSpecsOf(spec);
   const others = ["default", sharedName, ...Object.keys(apps).filter((app) => app !== spec.name)];
@@ -100,9 +103,9 @@ function podsToAdmit(apps: Config["apps"], spec: AppSpec) {
 
 /** The user's own apps and their namespace. */
 export class OwnApps extends ComponentResource {
-  /** Empty if Argo CD delivers them. */
+  /** The apps' Deployments and CronJobs; empty if Argo CD delivers the apps. */
   readonly workloads: Resource[] = [];
-  /** What they need before Argo CD may start them. */
+  /** What must be ready before Argo CD may start the apps. */
   readonly ready: Resource[];
   /** Checksum of the secrets of each app that has any. */
   readonly secretChecksums = new Map<string, Output<string>>();
@@ -134,7 +137,7 @@ export class OwnApps extends ComponentResource {
     const options = inheritOptions(this, opts, ready);
     this.ready = [...ready];
     const marker = args.delivery === "pulumi" && new DeliveredByPulumi(`${name}-delivery`, this);
-    // Kept in the cluster, so that it can be adopted without restarting its apps.
+    // The salt is also stored in the cluster, so that `cluster adopt` does not restart the apps.
     const metadata = { name: "checksum-salt", namespace: appsNamespace };
     new Secret(`${name}-salt`, { metadata, data: { salt: encoded(salt) } }, options);
     const names = createNetworks(all, options);
@@ -166,7 +169,8 @@ export class OwnApps extends ComponentResource {
           ...first,
           ...siteOf(args, app),
           ...claimsOf(apps, app, row).flatMap(({ claim }) => claims.get(claim) ?? []),
-          // Its own names only: with those of all members, the state would grow with their square.
+          // Only the app's own names. With the names of all members of a network, the state would
+          // grow quadratically.
           ...(names.get(app) ?? []),
         ],
       });
@@ -177,14 +181,14 @@ export class OwnApps extends ComponentResource {
     this.registerOutputs();
   }
 
-  /** The namespace with its quota, its default policy, and the login that routes share. */
+  /** Creates the namespace with its quota, its default policy, and the gate that routes share. */
   private prepareNamespace(
     args: OwnAppsArgs,
     pods: readonly unknown[],
     opts: ComponentResourceOptions,
   ): Resource[] {
     const { apps, registryLogins, ingress, guards } = args;
-    // A backup reads the files of any user as root.
+    // Backup Jobs run as root, to read the files of any user.
     const needsRoot = hasBackedUpVolume(apps);
     const namespace = createNamespaceFor(
       appsNamespace,

@@ -14,7 +14,7 @@ import { type FirstFile, secretKey } from "./files";
 import { renderServer, renderTask, rootCapabilities } from "../app/renderPod";
 import { type ContainerSpec, defaultRequests, type Health, type SecretKey } from "../app/spec";
 
-/** What Docker gives every container, without NET_RAW: the `baseline` level allows all the others. */
+/** Docker's default capabilities except NET_RAW, the only one that the `baseline` level forbids. */
 const dockerCapabilities = [
   ...rootCapabilities,
   ...["SYS_CHROOT", "AUDIT_WRITE", "FSETID", "MKNOD", "NET_BIND_SERVICE", "SETFCAP", "SETPCAP"],
@@ -22,7 +22,7 @@ const dockerCapabilities = [
 
 const usualResources = { requests: defaultRequests, limits: { memory: defaultRequests.memory } };
 
-/** For the containers that prepare a pod. */
+/** For the init containers that prepare a pod. */
 const smallResources = { requests: { cpu: "10m", memory: "8Mi" }, limits: { memory: "32Mi" } };
 
 function securityOf({ user, capabilities, devices, privileged }: ContainerConfig) {
@@ -30,18 +30,19 @@ function securityOf({ user, capabilities, devices, privileged }: ContainerConfig
   if (privileged || devices.some((device) => deviceOf(device).onHost !== tunDevice)) {
     return { privileged: true, allowPrivilegeEscalation: true, capabilities: {} };
   }
-  // iptables needs both, and Compose files name only the one that Docker does not give anyway.
+  // iptables needs NET_ADMIN and NET_RAW. Compose files name only NET_ADMIN, because Docker grants
+  // NET_RAW by default.
   const raw = capabilities.includes("NET_ADMIN") ? ["NET_RAW"] : [];
   const usual = user === "root" ? [...dockerCapabilities, ...raw] : [];
   const add = [...new Set([...usual, ...capabilities])];
   if (add.length === 0) return undefined;
-  // Without it, sudo fails and a program does not get the capabilities that its file has.
+  // Without privilege escalation, sudo fails and programs do not get their file capabilities.
   return { allowPrivilegeEscalation: true, capabilities: { drop: ["ALL"], add } };
 }
 
 /**
- * Whom each container of a pod with sidecars runs as. The pod names nobody then, because a container
- * cannot ask for its image's own user in place of the pod's.
+ * The user of a container in a pod with sidecars. Such a pod sets no user, because a container
+ * cannot override the pod's user with the default of its image.
  */
 function runAs(container: ContainerConfig): core.v1.SecurityContext {
   const { user, group } = idsOf(container);
@@ -52,7 +53,7 @@ function healthOf({ health }: ContainerConfig): Health | undefined {
   return typeof health === "string" ? { path: health } : health;
 }
 
-/** What the backing services of an app tell its containers. */
+/** The variables that a backing service gives to the containers of an app. */
 export interface Told {
   readonly environment: Readonly<Record<string, string>>;
   readonly secrets: Readonly<Record<string, unknown>>;
@@ -90,13 +91,16 @@ export function ownContainer(
   };
 }
 
-/** A sidecar is an init container that stays. The next one starts when its health check passes. */
+/**
+ * A sidecar is an init container that keeps running. The next container starts when its health
+ * check passes.
+ */
 export const renderSidecar = (spec: ContainerSpec): core.v1.Container => ({
   ...renderServer(spec),
   restartPolicy: "Always",
 });
 
-/** Those that every kubelet allows. */
+/** Sysctls that every kubelet allows. */
 const safeSysctls = [
   "kernel.shm_rmid_forced",
   "net.ipv4.ip_local_port_range",
@@ -111,8 +115,8 @@ const safeSysctls = [
 ];
 
 /**
- * The sysctls that the kubelet sets, and a container that sets the others. The kubelet would have to
- * allow those for all pods.
+ * The safe sysctls, which the kubelet sets, and an init container that sets the unsafe ones. The
+ * kubelet could only allow those for all pods at once.
  */
 export function sysctlsOf({ sysctls }: OwnAppConfig) {
   const all = Object.entries(sysctls).map(([name, value]) => ({ name, value: String(value) }));
@@ -136,7 +140,7 @@ export function sysctlsOf({ sysctls }: OwnAppConfig) {
   };
 }
 
-/** A power cut leaves a file whole or missing. A change of this text restarts the apps that run it. */
+/** Writes each missing file atomically. Changing this text restarts the apps that run it. */
 const writeScript = `set -e
 umask 0
 while [ $# -gt 0 ]; do
@@ -151,8 +155,8 @@ while [ $# -gt 0 ]; do
 done`;
 
 /**
- * The container that writes an app's writable files. Only the image may know who will change them,
- * so everybody in the pod may.
+ * The init container that creates an app's writable files. All users in the pod may write to them,
+ * because only the image may know which user will.
  */
 export function fileWriter(row: OwnAppConfig, files: readonly FirstFile[]): core.v1.Container[] {
   if (files.length === 0) return [];

@@ -9,10 +9,10 @@ import { networkServiceName } from "../app/renderNetwork";
 import type { AppSpec } from "../app/spec";
 
 /**
- * Creates the names that apps have in their networks. Each network has a namespace for them, so that
- * two can each have a `db`.
+ * Creates the names that apps have in their networks. Each network has a namespace for them, so
+ * that two networks can each have a `db`.
  *
- * @returns the names, by app.
+ * @returns the Services of these names, by app.
  */
 export function createNetworks(
   apps: readonly { readonly spec: AppSpec; readonly aliases: readonly string[] }[],

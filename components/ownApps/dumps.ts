@@ -4,7 +4,10 @@ import type { Config } from "../../config/schema";
 import type { Dump } from "../backup/settings";
 import { ownAppSpec, pullSecret } from "./spec";
 
-/** The dump that stands for the files of a server in a claim; `undefined` for most. */
+/**
+ * The dump that is backed up instead of a database server's files in a claim; `undefined` if the
+ * claim has no dump.
+ */
 export function ownDump(
   claim: string,
   { apps, hosts, cluster }: Pick<Config, "apps" | "hosts" | "cluster">,

@@ -12,14 +12,17 @@ import type { MountedVolume, Texts } from "../app/spec";
 export const secretKey = (sidecar: string | undefined, variable: string): string =>
   sidecar === undefined ? variable : `${sidecar}-${variable}`;
 
-/** Key of a file in the app's ConfigMap or Secret. No variable has a dash, no container a dot. */
+/**
+ * Key of a file in the app's ConfigMap or Secret. It cannot collide with a {@link secretKey}:
+ * variable names have no dash, and container names no dot.
+ */
 const keyOf = (sidecar: string | undefined, path: string): string =>
   `file-${checksum({ sidecar: sidecar ?? "", path })}.${posix
     .basename(path)
     .replaceAll(/[^\w.-]/g, "_")
     .slice(-100)}`;
 
-/** What an app's Secret holds of the encrypted config. */
+/** An entry of an app's Secret that comes from the encrypted config. */
 export interface SecretEntry {
   /** Key in the Secret. */
   readonly key: string;
@@ -41,7 +44,9 @@ export function secretEntries(containers: readonly NamedContainer[]): SecretEntr
   ]);
 }
 
-/** The files of the app's own container that any `App` can have: plain text under a simple name. */
+/**
+ * The files of the main container that fit `AppSpec.files`: plain text with a simple, unique path.
+ */
 export function plainFiles({ files }: ContainerConfig): Texts {
   const paths = Object.keys(files);
   return Object.fromEntries(
@@ -55,17 +60,20 @@ export function plainFiles({ files }: ContainerConfig): Texts {
   );
 }
 
-/** A file that is written to a volume unless it is there. */
+/** A writable file. It is copied to a volume unless it already exists there. */
 export interface FirstFile {
   readonly source: core.v1.Volume;
   readonly key: string;
   readonly target: core.v1.Volume;
-  /** Its path in the target. */
+  /** Path of the file in the target volume. */
   readonly path: string;
   readonly executable: boolean;
 }
 
-/** The other files of a container: their texts, their mounts, and what has to be written first. */
+/**
+ * The files of a container except {@link plainFiles}: their ConfigMap data, their mounts, and the
+ * writable files that {@link fileWriter} creates.
+ */
 export function ownFiles(
   app: string,
   sidecar: string | undefined,

@@ -5,13 +5,19 @@ import type { Route } from "../ingress/renderIngress";
 import { checksum } from "../shared/checksum";
 import { ownRoutes } from "./spec";
 
-/** The checksum tells `a.b` from `a-b`, and lets a path move to another app in one update. */
+/**
+ * Name of a route's objects. The checksum tells `a.b` from `a-b`. It includes the app, so that a
+ * path can move to another app in one update.
+ */
 function objectName(app: string, title: string): string {
   const words = title.toLowerCase().replaceAll(/[^a-z0-9]+/g, "-");
   return `${words.slice(0, 36).replace(/-$/, "")}-${checksum({ app, title }).slice(0, 6)}`;
 }
 
-/** The routes of each app that runs: one for each path at each name. The first is its own URL. */
+/**
+ * The routes of each enabled app: one for each path at each name. The first one is the app's main
+ * URL.
+ */
 export function routesByApp(apps: Config["apps"], domain: string): Map<string, Route[]> {
   const rows = Object.entries(enabledApps(apps));
   const all = rows.flatMap(([, row]) => placesOf(row, domain).map((one) => ({ ...one, row })));
@@ -32,7 +38,8 @@ export function routesByApp(apps: Config["apps"], domain: string): Map<string, R
           ...(path !== "/" && {
             path,
             stripPath: row.stripPath,
-            // An app that does not know its path needs the slash for its relative links.
+            // An app that does not know its path prefix needs the trailing slash for its relative
+            // links.
             webPath: row.stripPath ? `${path}/` : path,
           }),
           isFurther: index > 0,

@@ -8,7 +8,7 @@ import { encoded } from "../app/secretData";
 type Secrets = Readonly<Record<string, Output<string>>>;
 
 /**
- * What the Secret of an app holds, as it is and for its field `data`.
+ * The contents of an app's Secret: `values` in plain text, and `data` in base64.
  *
  * @param given values of the encrypted config, by key.
  * @param more other values, by their key in the Secret.
@@ -29,7 +29,7 @@ export function secretOf(
     configKey ? [[key, configKey] as const] : [],
   );
   return {
-    /** A rollback finds the present value of a renamed key by them. */
+    /** A rollback uses this annotation to find the current value of a key that was renamed. */
     annotations: {
       ...(sources.length > 0 && { [sourcesNote]: JSON.stringify(Object.fromEntries(sources)) }),
     } satisfies Texts,

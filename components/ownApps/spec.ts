@@ -29,7 +29,7 @@ export const pullSecret = "registry-logins";
 
 /** What an app gets for the name of a backing service under `uses`. */
 export interface Backing {
-  /** The pods that it connects to. Their namespace has to let it in. */
+  /** The pods that the app connects to. Their namespace must allow the connection too. */
   readonly peers: readonly Peer[];
   /** The pods that send requests to the app. Default: none. */
   readonly callers?: readonly Pods[];
@@ -93,8 +93,9 @@ function networksOf(apps: Config["apps"], row: OwnAppConfig) {
 }
 
 /**
- * The names of its networks come first. Kubernetes would put them after the domains of the host, which
- * may answer for any name, and after those of the cluster, where `postgres` is a namespace.
+ * DNS settings of an app. The search domains of its networks must come first. By default,
+ * Kubernetes would put them after the host's domains, which may answer for any name, and after the
+ * cluster's, where `postgres` is a namespace.
  */
 function resolverOf({ networks, hostNetwork }: OwnAppConfig, { dns = "" }: Surroundings) {
   if (hostNetwork) return { hostNetwork, dnsPolicy: "ClusterFirstWithHostNet" };
@@ -134,7 +135,8 @@ function trafficOf(
   { hosts = [] }: Surroundings,
 ): AppSpec["traffic"] {
   const rows = Object.entries(apps);
-  // Their public names, as OpenID Connect needs them, belong to the ingress.
+  // An app may call another by its public name, as OpenID Connect does. That connection goes to
+  // Traefik.
   const callsHosts = rows.some(([used, { host }]) => row.uses.includes(used) && host !== undefined);
   return {
     from: [
@@ -153,7 +155,7 @@ function trafficOf(
           });
           const address = hosts.find(({ name: host }) => host === one.node)?.address;
           if (one.hostNetwork) return address ? ports.map((port) => ({ ...port, address })) : [];
-          // No ports would mean all of them.
+          // A rule without ports would allow all ports.
           return ports.length === 0 ? [] : podsOf(used, {}).map((peer) => ({ ...peer, ports }));
         }),
       ...backings.flatMap(({ peers }) => peers),
@@ -189,7 +191,7 @@ function containersWithVolumes(
   return [withVolumes([undefined, row]), ...others.map(withVolumes)] as const;
 }
 
-/** Whether two of its pods would get in each other's way. */
+/** Whether only one pod of the app may run at a time. */
 function isExclusive(row: OwnAppConfig, claims: readonly OwnClaim[]): boolean {
   const isSingle = row.replicas === 1 && row.canary === undefined;
   const holdsSomething = containersOf(row).some(
@@ -199,7 +201,7 @@ function isExclusive(row: OwnAppConfig, claims: readonly OwnClaim[]): boolean {
         (one) => (one.hostPath ?? one.nfs) !== undefined && !one.readOnly,
       ),
   );
-  // A VPN server lets one connection have a key.
+  // A VPN server accepts only one connection for each key.
   const hasTunnel = Array.isArray(row.internet);
   return (
     row.hostNetwork ||
@@ -208,7 +210,10 @@ function isExclusive(row: OwnAppConfig, claims: readonly OwnClaim[]): boolean {
   );
 }
 
-/** Apps that share a volume of one host stay together, also if that volume could move. */
+/**
+ * Pod affinity that keeps apps with a common single-host volume on one host, even if that volume
+ * could move.
+ */
 function companionsOf(claims: readonly OwnClaim[]) {
   const labels = claims
     .filter(({ users, volume }) => users.length > 1 && !volume.shared && volume.storageClass)
@@ -248,7 +253,8 @@ export function ownAppSpec(
   const isUsed = Object.values(apps).some(({ uses }) => uses.includes(name));
   const sysctls = sysctlsOf(row);
   const { user, group } = idsOf(row);
-  // With two groups, each start of one app would take the files away from the other.
+  // Apps that share a volume use its owner's `fsGroup`. With two groups, each start of one app
+  // would take the files away from the other.
   const [owner = row] = claims.filter(({ users }) => users.length > 1).map((one) => one.row);
   return {
     ...own,
@@ -305,7 +311,7 @@ export function ownAppSpec(
   };
 }
 
-/** The apps of the user that run, without what depends on backing services. */
+/** The specs of the user's enabled apps, without their backing services. */
 export function ownAppSpecs(apps: Config["apps"]): AppSpec[] {
   return Object.entries(enabledApps(apps)).map(([name, row]) => ownAppSpec(apps, name, row));
 }
@@ -320,7 +326,7 @@ export function ownRoute(spec: AppSpec, row: OwnAppConfig): Route | undefined {
   return { ...routeOf(spec, host, { authentication, hasTokens: true }), previous, canary };
 }
 
-/** The same for all apps; ownRoutes.ts adds their names and paths. */
+/** {@link ownRoute} of each app that has one. `routesByApp` adds the names and paths. */
 export function ownRoutes(apps: Config["apps"]): Route[] {
   return Object.entries(apps).flatMap(
     ([name, row]) => ownRoute(ownAppSpec(apps, name, row), row) ?? [],

@@ -16,8 +16,9 @@ export function claimSpec({ claim, size, volume, movesWith }: OwnClaim): ClaimSp
 }
 
 /**
- * Existing folders are named in the pod, without a claim: Kubernetes then neither deletes them nor
- * changes their owner. Their `subPath` is part of the path, because the kubelet would create it.
+ * The source of a volume. Existing NFS and host folders are mounted without a claim, so Kubernetes
+ * neither deletes them nor changes their owner. Their `subPath` is appended to the path, because
+ * the kubelet would create a missing `subPath`.
  */
 function sourceOf({ volume, claim }: Mount, library = ""): Omit<core.v1.Volume, "name"> {
   const { nfs = library, hostPath, type, tmpfs, subPath, readOnly } = volume;
@@ -38,7 +39,7 @@ export interface OwnVolume extends Required<MountedVolume> {
 /**
  * The volumes of an app's containers. A claim is in the pod once, however often it is mounted.
  *
- * @param library the media stack's, as `<server>:<path>`.
+ * @param library the media stack's library, as `<server>:<path>`.
  */
 export function ownVolumes(mounts: readonly Mount[], library: string | undefined): OwnVolume[] {
   return mounts.map((of, index) => {

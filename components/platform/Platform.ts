@@ -104,7 +104,8 @@ export class Platform extends pulumi.ComponentResource {
     });
     const users = loginSettings(config);
     this.login = users && new Login("login", users, after(install(traefik)));
-    // Large CRDs are installed in turn: Helm allows them a minute, whatever its timeout.
+    // Charts with large CRDs are installed one at a time: Helm gives CRDs one minute, whatever its
+    // timeout.
     const inTurn = () =>
       [issuers, this.argoCd, this.monitoring].flatMap((one) => one?.chart.release ?? []);
     this.argoCd = component(argoCd, () => {

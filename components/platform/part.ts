@@ -14,15 +14,15 @@ export interface Part {
   readonly section?: (config: Config) => Partial<Pick<ChartRow, "version" | "values">> | undefined;
   /** Bramble's values. Unset if more than a release is made: a component then installs it. */
   readonly values?: (config: Config) => Readonly<Record<string, unknown>>;
-  /** Its release waits for these, if they are installed. */
+  /** Parts that the release waits for, if they are installed. */
   readonly after?: readonly Part[];
-  /** Its namespaces, each with a quota well above the needs of a cluster with ten nodes. */
+  /** The part's namespaces, each with a quota well above the needs of a cluster with ten nodes. */
   readonly quotas: Readonly<Record<string, QuotaRow>>;
-  /** Its pods that use the Kubernetes API. */
+  /** Pods that use the Kubernetes API. */
   readonly apiClients?: readonly Pods[];
-  /** Its pods that Prometheus scrapes, with their ports. */
+  /** Pods that Prometheus scrapes, with their ports. */
   readonly scraped?: readonly (readonly [Pods, ...number[]])[];
-  /** Its other connections. DNS, its routes and the kubelet's probes are allowed anyway. */
+  /** All other connections. DNS, the part's routes and the kubelet's probes are always allowed. */
   readonly flows?: readonly Flow[];
   readonly routes?: readonly RouteRow[];
   readonly alerts?: readonly {

@@ -19,7 +19,10 @@ import { tracing } from "./tracing/part";
 import { traefik } from "./traefik/part";
 import { valkey } from "./valkey/part";
 
-/** The platform. Add a new part at the end: its place is that of its rules in running clusters. */
+/**
+ * All parts of the platform. Add a new part at the end: this order is also that of the rules in
+ * running clusters.
+ */
 export const parts: readonly Part[] = [
   traefik,
   metallb,
@@ -52,7 +55,10 @@ export function wantedCharts(config: Config): ChartRow[] {
   return installedParts(config).flatMap((part) => (part.chart ? chartOf(part, config) : []));
 }
 
-/** Keeps an order that running clusters have: another would renew certificates and restart pods. */
+/**
+ * Moves some parts to the front, to keep the order that running clusters have. Another order would
+ * renew certificates and restart pods.
+ */
 const startingWith = (first: readonly Part[], some: readonly Part[]) =>
   [...new Set([...first, ...some])].filter((part) => some.includes(part));
 
@@ -65,7 +71,7 @@ export const partAlerts = (some: readonly Part[]) =>
 /** All web interfaces of the platform. */
 export const routes = partRoutes(parts);
 
-/** Quotas of the platform's namespaces and of that of the user's apps. */
+/** Quotas of the platform's namespaces and of the namespace `apps`. */
 export const quotas: Readonly<Record<string, QuotaRow>> = {
   ...Object.fromEntries(parts.flatMap((part) => Object.entries(part.quotas))),
   [pods.apps.namespace]: ownQuota,
@@ -83,7 +89,7 @@ export const flows: readonly Flow[] = [
   ...backupFlows,
 ];
 
-/** All pods that have such connections. */
+/** All pods that appear in {@link flows}. */
 export const platformPods = [...new Set(flows.flatMap(({ from, to }) => [from, to]))].filter(
   (party) => typeof party !== "string",
 );

@@ -16,7 +16,7 @@ export interface HostTarget {
   /** Host name, also used in the names of its resources. */
   readonly name: string;
   readonly address: string;
-  /** Where SSH goes, with a port or without. Default: `address`. */
+  /** Address for SSH, optionally with a port. Default: `address`. */
   readonly sshAddress?: string | undefined;
   readonly user: string;
   readonly port: number;
@@ -26,7 +26,7 @@ export interface HostTarget {
   readonly bastion?: Bastion;
   /** SSH private key. Default: the running ssh-agent. */
   readonly privateKey?: pulumi.Output<string>;
-  /** What sudo asks for; secret. Default: sudo asks for nothing. */
+  /** Password for sudo; secret. Default: passwordless sudo. */
   readonly sudoPassword?: pulumi.Output<string> | undefined;
   /** Increase to converge the host again even though nothing else has changed. */
   readonly generation: number;

@@ -83,7 +83,7 @@ export function knownHostLine({ address, port, hostKey }: SshEnd): string {
  * Runs a command on a host with OpenSSH, which verifies the pinned keys of host and bastion.
  *
  * @param command empty for an interactive shell.
- * @returns also if the command has failed. The exit code is 255 if ssh itself has.
+ * @returns the result, also of a failed command. The exit code is 255 if ssh itself fails.
  * @throws Error with one line if ssh is not installed.
  */
 export function ssh(
@@ -99,7 +99,7 @@ export function ssh(
     let keyFile = identity;
     if (key) {
       keyFile = join(folder, "key");
-      // OpenSSH refuses a key with other line ends, or without the last one.
+      // OpenSSH refuses a key with CRLF line endings, or without a final newline.
       writeFileSync(keyFile, `${key.trim().replaceAll("\r", "")}\n`, { mode: 0o600 });
     }
     const args = [

@@ -41,7 +41,8 @@ export async function withPrivateFolder<T>(
     if (ending.listeners(signal).length === 0) ending.kill(ending.pid, signal);
   };
   stops.add(stop);
-  // Each host has a folder while commands run side by side. Node warns of a leak above ten.
+  // Each host has its own folder while commands run in parallel, and Node warns of a leak above ten
+  // listeners.
   ending.setMaxListeners(ending.getMaxListeners() + 1);
   ending.on("exit", remove);
   for (const signal of signals) ending.on(signal, stop);

@@ -41,7 +41,7 @@ interface RemoteScriptArgs {
    * the state.
    */
   readonly secret?: boolean;
-  /** Set if the script's output is for the program: it is not logged. */
+  /** Set if only the program reads the script's output: disables logging. */
   readonly quiet?: boolean;
   /** Other inputs that must trigger a run, such as a digest of the files that the script reads. */
   readonly revision?: string;
@@ -58,7 +58,7 @@ interface RemoteScriptArgs {
 function common(host: HostTarget, secret: boolean, dialErrorLimit?: number) {
   return {
     connection: connectionOf(host, dialErrorLimit),
-    // A sudo password is on the input of every command.
+    // If the host has a sudo password, the standard input of every command contains it.
     logging: secret || host.sudoPassword ? remote.Logging.None : remote.Logging.StdoutAndStderr,
     addPreviousOutputInEnv: false,
   };
@@ -71,7 +71,7 @@ interface Commands {
   readonly stdin?: pulumi.Input<string>;
 }
 
-/** The commands with the host's sudo password, if it has one. Their input is then a secret. */
+/** Adds the host's sudo password, if it has one, to standard input, which then is a secret. */
 function withPassword(host: HostTarget, commands: Commands): Commands {
   if (host.sudoPassword === undefined) return commands;
   const { create, update, delete: removal, stdin = "" } = commands;
@@ -135,8 +135,8 @@ export function remoteScript(
 /**
  * Installs all scripts on a host. Every other command on the host depends on it.
  *
- * As an input, the scripts would be in the state twice for each host. So a hook sends them whenever
- * Pulumi is about to run the command, and the command checks that they are there.
+ * As an input, the scripts would be in the state twice for each host. So a hook uploads them before
+ * Pulumi runs this command, and the command only checks that they have arrived.
  *
  * @see https://www.pulumi.com/docs/iac/concepts/options/hooks/
  */
@@ -199,18 +199,18 @@ export function remoteFile(
 }
 
 interface SentFileArgs extends Pick<RemoteFileArgs, "host" | "path"> {
-  /** What it is, for a warning. */
+  /** Description of the file, for the warning about a failed upload. */
   readonly what: string;
-  /** Its first line changes whenever an earlier version of the file would not do. */
+  /** The first line must change whenever the host can no longer work with the previous content. */
   readonly content: pulumi.Output<string>;
-  /** The host is ready for the file when this has run. */
+  /** The command that prepares the host for the file. */
   readonly after: remote.Command;
 }
 
 /**
- * Like a secret {@link remoteFile}, for a file that changes with every edit of the stack file. The
- * command's input is only its first line, and a task sends other changes. So those do not fail the
- * run while the host is away.
+ * Like a secret {@link remoteFile}, for a file that changes with every edit of the stack file. Only
+ * the file's first line is an input of the command. A task uploads all other changes, so they do
+ * not fail the run while the host is unreachable.
  */
 export function sentFile(
   name: string,

@@ -27,8 +27,8 @@ export const readsPassword = "IFS= read -r password";
 /**
  * Makes a command take the password for its `sudo -n` from the first line of standard input.
  *
- * The rest of the input goes past sudo, through a named pipe. sudo-rs would swallow it with the
- * password, and a rule without a password would hand the password to the script.
+ * The rest of the input bypasses sudo through a named pipe. Otherwise sudo-rs would consume it with
+ * the password, and under a `NOPASSWD` rule the script would read the password.
  */
 export function withSudoPassword(
   command: string,
@@ -69,9 +69,9 @@ export function renderCall(call: ScriptCall, reasons: readonly string[]): string
 }
 
 /**
- * Renders the command line of a script that cleans up when a host leaves the program. It does nothing
- * on a wiped host, or if the machine at this address is another host by now: Pulumi deletes last, and
- * would tear down what it has just set up.
+ * Renders the command line of a script that cleans up when a host leaves the program. It does
+ * nothing on a wiped host, or if the machine at this address has a new host name. Pulumi deletes
+ * last, so the script would tear down the host that Pulumi has just set up there.
  */
 export function renderCleanup(call: ScriptCall, host: string): string {
   const isSame = `test -x ${scriptDirectory}/${call.script} && test "$(uname -n)" = ${shellQuote(host)}`;
@@ -142,7 +142,7 @@ export function renderInstall(user: string, host: string): string {
     `cd ${scriptDirectory}.new`,
     splitBundle,
     "chmod 755 ./*.sh",
-    // As `commit` of lib.sh, which is not there yet.
+    // The same steps as `commit` in lib.sh, which is not installed yet.
     "sync -f .",
     `mv -f ./*.sh ${scriptDirectory}/`,
     `rmdir ${scriptDirectory}.new`,

@@ -84,7 +84,7 @@ export function scriptRevision(name: ScriptName): string {
   return hash.digest("hex").slice(0, 12);
 }
 
-/** As a script is on a host: awk ends its last line. */
+/** Adds a missing final newline, as awk does when it unpacks the bundle on the host. */
 const ended = (text: string): string => (text === "" || text.endsWith("\n") ? text : `${text}\n`);
 
 /** SHA-256 of all installed scripts, one after the other. */
@@ -106,7 +106,7 @@ export function scriptBundle(more: Readonly<Record<string, string>> = {}): strin
   const own = scriptNames.map((name) => [name, scriptText(name)] as const);
   return (
     [...own, ...Object.entries(more)]
-      // Last, because a connection may end in the midst of it.
+      // The last entry marks the bundle as complete, because a connection may break halfway.
       .concat([["complete", ""]])
       .map(([name, text]) => `${separator} ${name}\n${ended(text)}`)
       .join("")

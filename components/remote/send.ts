@@ -5,9 +5,9 @@ import type { HostTarget } from "./connection";
 import { ssh } from "./openSsh";
 import { withSudoPassword } from "./render";
 
-/** Text for a host that is no input of a resource, and the command that takes it there. */
+/** Text to send to a host without making it a resource's input, and the command that reads it. */
 export interface Upload {
-  /** What it is, for a warning. */
+  /** Description of the text, for the warning about a failed upload. */
   readonly what: string;
   readonly command: string;
   readonly stdin: string;
@@ -23,7 +23,7 @@ interface Delivery {
  * Runs a command on a host with OpenSSH, which logs in as Pulumi's command provider does.
  *
  * @param key private key. Default: the ssh-agent.
- * @returns why that has failed; undefined if it has not.
+ * @returns the reason of a failure; undefined on success.
  */
 export async function deliver(
   target: HostTarget,
@@ -35,7 +35,7 @@ export async function deliver(
     const { code, stderr } = await ssh({ ...target, ...sshEndpoint(target) }, [command], {
       key,
       flags: ["-F", "/dev/null", "-o", `ConnectionAttempts=${attempts}`],
-      // The environment of a Pulumi program has the secrets of the stack.
+      // Keep the stack's secrets, which are in the environment of a Pulumi program, from ssh.
       inherited: { PATH: process.env["PATH"], SSH_AUTH_SOCK: process.env["SSH_AUTH_SOCK"] },
       input: stdin,
       timeoutSeconds: seconds,
@@ -58,7 +58,10 @@ async function withSecrets(host: HostTarget, upload: Omit<Upload, "what">, how?:
   return deliver(host, sent, key, how);
 }
 
-/** The output of a short command on a host; undefined if it fails. Outside a hook, it may only read. */
+/**
+ * Returns the output of a short command on a host; undefined if it fails. Outside a hook, the
+ * command must not change the host.
+ */
 export async function ask(host: HostTarget, command: string): Promise<string | undefined> {
   let text = "";
   const how = { attempts: 1, seconds: 60, onOutput: (part: string) => (text += part) };
@@ -68,7 +71,8 @@ export async function ask(host: HostTarget, command: string): Promise<string | u
 /**
  * Sends text to a host. Call it only in a hook.
  *
- * @returns whether it has arrived. A failure is only a warning: a command checks that all it needs is there.
+ * @returns whether the text has arrived. A failure is only a warning, because the command that
+ *   needs the text checks for it.
  */
 export async function send(host: HostTarget, upload: Upload): Promise<boolean> {
   const problem = await withSecrets(host, upload);

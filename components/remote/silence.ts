@@ -7,13 +7,17 @@ import { deliver } from "./send";
 // would wait for ever for a host that has lost its disk or its memory, and ignore Ctrl+C.
 // https://github.com/pulumi/pulumi-command/blob/v1.2.1/provider/pkg/provider/remote/connection.go
 
-/** What OpenSSH says of a connection that was accepted. Otherwise it says `connect to host`. */
+/**
+ * OpenSSH's errors for a connection that was accepted and then got no answer. The error for a
+ * connection that was never accepted has `connect to host`.
+ */
 const silent = /^Connection to .* timed out|banner exchange|not responding|has not finished/;
 
 /**
- * Logs in to a host. Any other failure is left to the provider, which tries again and names it.
+ * Checks that a host's SSH server answers. Other failures are left to the provider, which retries
+ * and reports them.
  *
- * @param attempts each waits 10 seconds for the host's first words.
+ * @param attempts each waits 10 seconds for the SSH banner.
  * @throws Error with one line if the host accepts every connection and answers none.
  */
 export async function refuseSilence(host: HostTarget, key: string | undefined, attempts: number) {
@@ -26,12 +30,12 @@ export async function refuseSilence(host: HostTarget, key: string | undefined, a
   throw new Error(`${who} accepts the connection, but SSH does not answer: restart it`);
 }
 
-/** A host that has answered is not asked before each of its many commands. */
+/** How long one answer counts, so that a host is not checked before each of its many commands. */
 const trustedSeconds = 10;
 
 /**
- * The options of a resource that connects to a host: it fails if the host stays silent. A deletion
- * has no such check, since `pulumi destroy` refuses hooks unless it runs the program.
+ * Adds a hook that fails a resource if its host does not answer. Deletions are not checked, because
+ * `pulumi destroy` refuses hooks unless it runs the program.
  */
 export function unlessSilent(
   host: HostTarget,

@@ -1,7 +1,7 @@
 import type { Resource, ResourceOptions } from "@pulumi/pulumi";
 import { remoteScript } from "./remoteScript";
 
-/** For a command that has nothing to do when it is created, or when it is updated. */
+/** A script call that does nothing, for the `create` or `update` of a command. */
 export const nothing = { script: "k3s-node.sh", args: ["none"], timeoutSeconds: 60 } as const;
 
 /** A script that a component runs on a host once other resources are ready. */

@@ -35,9 +35,9 @@ export function childOptions(parent: Resource | undefined, scope: ChildScope): R
 }
 
 /**
- * Resource options of a component that generates passwords: without its dependencies, which only
- * its children need. On blank hosts, the passwords are made before there is a cluster, and Pulumi
- * refuses to make a component whose dependencies are missing.
+ * Options for a component that generates passwords. They leave out `dependsOn`, which only its
+ * children need: on blank hosts the passwords are created before the cluster exists, and Pulumi
+ * refuses to create a component whose dependencies are missing.
  */
 export function componentOptions(given: ResourceOptions): ResourceOptions {
   return { ...given, dependsOn: [] };

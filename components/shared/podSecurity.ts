@@ -4,7 +4,7 @@ import type { PodSecurityLevel } from "../../catalogue/charts";
 /**
  * Labels that make Pod Security admission enforce, audit and warn at a level in a namespace.
  *
- * @param reported the level for audit and warnings, if that is another one.
+ * @param reported the level for audit and warnings, if it differs from the enforced one.
  * @see https://kubernetes.io/docs/concepts/security/pod-security-admission/
  */
 export function podSecurityLabels(level: PodSecurityLevel, reported = level) {

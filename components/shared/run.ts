@@ -6,9 +6,9 @@ export interface RunOptions {
   readonly cwd?: string;
   /** Environment variables to add to those of this process. */
   readonly environment?: Readonly<Record<string, string | undefined>>;
-  /** The variables to start from, if not those of this process. */
+  /** The environment to start from. Default: that of this process. */
   readonly inherited?: NodeJS.ProcessEnv;
-  /** Standard input, at once or as it comes. Pass secrets only here. */
+  /** Standard input, as a string or a stream. Pass secrets only here. */
   readonly input?: string | AsyncIterable<string> | undefined;
   /** Attaches the program to the terminal; its output is then not returned. */
   readonly terminal?: boolean;
@@ -41,7 +41,7 @@ const stackKeys = /^PULUMI_(CONFIG_PASSPHRASE|ACCESS_TOKEN)/;
 
 /**
  * Returns the environment for a program. Only the Pulumi CLI gets the variables that decrypt
- * secrets, and it gets no ssh-agent that has ended.
+ * secrets. The CLI does not get `SSH_AUTH_SOCK` if that agent has ended; see {@link isAgentStale}.
  */
 export function environmentOf(
   program: string,

@@ -1,4 +1,4 @@
-/** The API leaves out what is not set; the SDK's types do not say so. */
+/** Makes all fields optional. The Kubernetes API omits unset fields, unlike the SDK's types. */
 export type Sparse<T> = T extends readonly (infer Item)[]
   ? readonly Sparse<Item>[]
   : T extends object

@@ -4,16 +4,17 @@ const dial = `require("net").connect({ path: process.argv[1] }, () => process.ex
 
 /**
  * Whether SSH_AUTH_SOCK names an agent that has ended, as in a tmux session of an earlier login.
- * Pulumi's command provider then connects to no host, even if it has a private key. No input turns
- * that off, and the provider has the environment of the CLI, not that of the program.
+ * Pulumi's command provider then connects to no host, even if it has a private key. The program
+ * cannot prevent that: the provider has no such input, and inherits the CLI's environment.
  */
 export function isAgentStale({ SSH_AUTH_SOCK: socket }: NodeJS.ProcessEnv): boolean {
   if (socket === undefined || socket === "") return false;
-  // In a process of its own, because the program must know before it registers a resource.
+  // A child process makes the check synchronous: the program needs the answer before it registers a
+  // resource.
   return spawnSync(process.execPath, ["-e", dial, "--", socket], { env: {} }).status !== 0;
 }
 
-/** Why the provider will not log in, in one line with the fix; undefined if nothing is known. */
+/** Why the ssh-agent keeps Pulumi from logging in, with the fix; undefined if the agent is fine. */
 export function agentProblem(auth: "key" | "agent", own: NodeJS.ProcessEnv): string | undefined {
   const socket = own["SSH_AUTH_SOCK"] ?? "";
   const start = 'run eval "$(ssh-agent)" && ssh-add';

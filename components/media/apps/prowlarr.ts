@@ -1,7 +1,7 @@
 import { type MediaAppDefinition, titlesOf } from "../definition";
 import { servarr } from "../servarr";
 
-/** @param managers the apps that get its indexers. */
+/** @param managers the apps that get Prowlarr's indexers. */
 export const prowlarr = (managers: readonly MediaAppDefinition[]) =>
   servarr({
     name: "prowlarr",

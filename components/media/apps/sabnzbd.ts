@@ -40,7 +40,7 @@ export const sabnzbd = {
   requests: { cpu: "100m", memory: "256Mi" },
   limits: { cpu: "2", memory: "1Gi" },
   notBackedUp: ["logs", "Downloads"],
-  // It needs two directories, neither inside the other.
+  // SABnzbd needs two directories, neither inside the other.
   downloads: {
     complete: `${mediaPath}/usenet/complete`,
     incomplete: `${mediaPath}/usenet/incomplete`,

@@ -3,13 +3,13 @@ import type { AlertRow } from "../monitoring/alerts/types";
 const events = (event: string, more = "") => `bramble_security_events{event="${event}"${more}}`;
 
 /**
- * Alerts for what the API's audit log and the hosts' SSH logs tell. Alloy counts the events
- * (`audit.alloy`, `journal.alloy`) and forgets a counter ten minutes after its last one.
+ * Alerts for events in the API's audit log and the hosts' SSH logs. Alloy counts the events
+ * (`audit.alloy`, `journal.alloy`) and drops a counter ten minutes after its last event.
  */
 export const securityAlerts: readonly AlertRow[] = [
   {
     name: "BrambleApiRefusals",
-    // Argo CD tries to list every kind, and may list few.
+    // Ignores Argo CD, which tries to list every kind and is allowed only a few.
     expression: `sum by (user, address) (${events("refused", ', user!~"system:serviceaccount:argocd:.*"')}) > 20`,
     severity: "warning",
     summary: "The Kubernetes API refuses a client again and again.",

@@ -98,7 +98,11 @@ export class ArgoCd extends pulumi.ComponentResource {
   }
 }
 
-/** Empty while they are off: a removed resource would keep the former name until Helm has failed on it. */
+/**
+ * The Secret stays, empty, while notifications are off. Pulumi deletes removed resources last, so a
+ * Secret with the former name would still exist when the chart creates its own, and Helm would
+ * fail.
+ */
 function notificationSecret({ settings, notifications }: ArgoCdArgs): ReleaseSecret {
   const { url, token } = (settings.notify && notifications) ?? {};
   return {

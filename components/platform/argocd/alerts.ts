@@ -4,7 +4,8 @@ import type { AlertRow } from "../monitoring/alerts/types";
 export const deliveryAlerts: readonly AlertRow[] = [
   {
     name: "BrambleApplicationOutOfSync",
-    // It is `Unknown` while Argo CD cannot read the repository, or an object that is named there.
+    // The status is `Unknown` while Argo CD cannot read the repository, or an object that the
+    // manifests name.
     expression: 'max by (name, project) (argocd_app_info{sync_status!="Synced"}) == 1',
     holds: "30m",
     severity: "warning",

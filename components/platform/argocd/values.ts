@@ -12,13 +12,13 @@ export interface ArgoCdSettings {
   readonly domain: string;
   /** Date of the last password rotation. Changing it generates a new password. */
   readonly passwordSince?: string | undefined;
-  /** The login server, whose users it accepts beside its own admin. */
+  /** The login server. Argo CD accepts its users besides `admin`. */
   readonly login?: LoginSettings | undefined;
   /** known_hosts lines for Git servers that Argo CD does not know by default. */
   readonly knownHosts?: readonly string[];
   /** Namespace that Argo CD deploys to. Unset: none. */
   readonly delivered?: string | undefined;
-  /** Whether it delivers the user's own apps. */
+  /** Whether Argo CD delivers the user's own apps. */
   readonly hasApps?: boolean;
   /** Receiver of notifications about failed syncs. Unset: no notifications. */
   readonly notify?: ArgoCdNotifySettings | undefined;
@@ -45,7 +45,10 @@ interface ArgoCdNotifySettings {
   readonly token: boolean;
 }
 
-/** Secret with the URL and the token. While notifications are off, the chart has one of its own. */
+/**
+ * Secret with the URL and the token. While notifications are off, the chart creates a Secret of its
+ * own.
+ */
 export const notificationsSecret = "bramble-notifications";
 
 /**
@@ -140,7 +143,8 @@ export function argoCdValues(settings: ArgoCdSettings) {
     controller: {
       replicas: 1,
       resources: resources("50m", "160Mi", "768Mi"),
-      // It finds out which kinds it may watch when it starts.
+      // The annotation restarts the controller, which only checks at startup which kinds it may
+      // watch.
       ...(hasApps && { podAnnotations: { "bramble.dev/delivers": "apps" } }),
     },
     server: { replicas: 1, resources: resources("10m", "64Mi", "256Mi") },

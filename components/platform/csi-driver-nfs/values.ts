@@ -29,8 +29,9 @@ export function csiDriverNfsValues() {
 }
 
 /**
- * The storage class `nfs-client`. Its parameters never change, so Pulumi replaces it for another
- * server; Helm would fail. Volumes keep the server they were made on.
+ * The storage class `nfs-client`. Its parameters are immutable, so a new server needs a new class.
+ * Pulumi replaces the class; in a chart, the upgrade would fail. Existing volumes keep their
+ * server.
  *
  * A volume's directory is named after its claim and kept when the claim is deleted, so that a claim
  * recreated after a rebuild finds its data.

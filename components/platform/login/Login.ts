@@ -22,7 +22,8 @@ export class Login extends pulumi.ComponentResource {
       const random = { length: 24, special: false, ...keepersOf(since) };
       return new RandomPassword(`${name}-${what}`, random, { parent: this });
     };
-    // New together with the app's admin password, because the app restarts then.
+    // A client secret is rotated with the app's admin password, because the app restarts for that
+    // anyway.
     const grafana = generate("client-grafana", rotated["grafanaPassword"]).result;
     const argocd = generate("client-argocd", rotated["argoCdPassword"]).result;
     this.clients = {

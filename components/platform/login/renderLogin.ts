@@ -13,7 +13,7 @@ export interface LoginSettings {
   readonly domain: string;
   readonly users: Config["platform"]["ingress"]["authentication"]["users"];
   readonly rotated: Config["secrets"]["rotated"];
-  /** Names that only admins may open, besides those of the platform. */
+  /** Host names that only admins may open, besides those of the platform. */
   readonly adminHosts?: readonly string[];
 }
 
@@ -29,7 +29,8 @@ export function loginSettings(config: Config): LoginSettings | undefined {
 const name = "login";
 const port = 3000;
 const { namespace } = charts.traefik;
-// Inside the cluster, its public name may have no DNS record and its certificate is not trusted.
+// Pods use the Service: inside the cluster, the public name may not resolve, and its certificate
+// may not be trusted.
 const server = `http://${name}.${namespace}.svc:${String(port)}`;
 
 /** Where Traefik asks whether a request may pass. */
@@ -60,7 +61,7 @@ export function loginService(settings: LoginSettings): AppSpec {
       [`${prefix}_TRUSTEDREDIRECTURIS`, `https://${host}.${domain}${path}`],
     ] as const;
   });
-  // Every user may open what has no entry.
+  // Only these hosts are limited to admins. Every user may open a host that has no entry.
   const gated = routes.filter(({ authentication }) => authentication === "gate");
   const forAdmins = [...gated.map(({ host }) => host), ...adminHosts].flatMap((host) => [
     [`TINYAUTH_APPS_${host.toUpperCase()}_CONFIG_DOMAIN`, `${host}.${domain}`] as const,
@@ -87,7 +88,7 @@ export function loginService(settings: LoginSettings): AppSpec {
     exclusive: false,
     ports: [{ name: "http", number: port }],
     health: { path: "/api/healthz" },
-    // For the key that it signs tokens with.
+    // For the key with which the server signs tokens.
     volumes: [{ volume: { name: "data", emptyDir: {} }, mount: { mountPath: "/data" } }],
     requests: { cpu: "10m", memory: "48Mi" },
     limits: { memory: "128Mi" },
@@ -116,8 +117,8 @@ export function grafanaLogin(settings: LoginSettings) {
 }
 
 /**
- * Argo CD's `dex.config` and roles. Without Dex, it would look for the login server at its public
- * name. Users who are not admins see nothing.
+ * Argo CD's `dex.config` and roles. Without Dex, Argo CD would look for the login server at its
+ * public name. Users who are not admins see nothing.
  */
 export function argoCdLogin(settings: LoginSettings) {
   const config = {

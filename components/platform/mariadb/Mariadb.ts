@@ -15,7 +15,7 @@ import { mariadbAddress, mariadbName } from "../../../catalogue/services";
 
 interface MariadbArgs {
   readonly settings: MariadbSettings;
-  /** Each gets a user of the same name. */
+  /** Each database gets a user of the same name. */
   readonly databases: readonly string[];
   /** Date of the last rotation of the passwords. */
   readonly passwordsSince: string | undefined;
@@ -27,8 +27,8 @@ interface MariadbArgs {
 /**
  * One MariaDB server, with a user and a database for each app.
  *
- * Its volume and its namespace stay in Kubernetes when they leave the program. When an app needs them
- * again, they are taken over with their data.
+ * The volume and the namespace stay in the cluster when no app uses MariaDB any more. When an app
+ * needs them again, they are taken over with their data.
  */
 export class Mariadb extends pulumi.ComponentResource {
   private readonly accounts = new Map<
@@ -46,7 +46,7 @@ export class Mariadb extends pulumi.ComponentResource {
     const createLogin = (owner: string) => {
       const random = { length: 32, special: false, ...keepersOf(since) };
       const generated = new RandomPassword(owner, random, { parent: this }).result;
-      // Some apps write it into their own files when they are set up.
+      // The keyring keeps the password, because some apps write it into their own files at setup.
       const password = keyring.keep(owner, since, generated).value;
       const manifest = { metadata: { name: owner, namespace }, stringData: { password } };
       return { password, secret: new Secret(owner, manifest, after([home])) };
@@ -72,7 +72,7 @@ export class Mariadb extends pulumi.ComponentResource {
     this.registerOutputs({});
   }
 
-  /** The variables of a database's apps, and what they wait for. */
+  /** The variables for the apps that use a database, and the resource that they wait for. */
   access(database: string) {
     const { password = pulumi.secret(""), ready = this } = this.accounts.get(database) ?? {};
     const { MYSQL_HOST: host, MYSQL_PORT: port } = mariadbAddress;

@@ -5,7 +5,7 @@ import type { Part } from "../part";
 
 export const mariadb: Part = {
   isInstalled: (config) => usedServices(config).includes("mariadb"),
-  // Each database has a small pod.
+  // Many pods, because each database has a small account pod.
   quotas: { [pods.mariadb.namespace]: quota(100, "32Gi") },
   flows: [flow(pods.mariadbAccounts, pods.mariadb, [3306], "users and their passwords")],
 };

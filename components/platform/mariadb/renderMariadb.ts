@@ -20,7 +20,7 @@ export const mariadbImage = ({ version }: MariadbSettings): Image => ({
   tag: version,
 });
 
-/** Name of the pod that looks after a database, and of the Secret with its user's password. */
+/** Name of a database's account pod, and of the Secret with its user's password. */
 export const accountName = (database: string): string => databaseTag(database, "mariadb");
 
 const scripts = (...names: string[]) =>
@@ -39,12 +39,15 @@ const common = (settings: MariadbSettings) => ({
   namespace,
   partOf: namespace,
   image: imageReference(mariadbImage(settings)),
-  // `mysql` in its image.
+  // The user `mysql` of the image.
   user: 999,
   security: leastPrivilege,
 });
 
-/** The server. It knows nothing of the apps, so it keeps running when they come and go. */
+/**
+ * The server. Its spec does not depend on the apps, so adding or removing an app does not restart
+ * it.
+ */
 export function serverSpec(settings: MariadbSettings): GivenSpec {
   const volume = { name: "data", persistentVolumeClaim: { claimName: mariadbName } };
   const login = ["--no-defaults", "--host=127.0.0.1", "--user=root", "--skip-ssl"];
@@ -56,7 +59,7 @@ export function serverSpec(settings: MariadbSettings): GivenSpec {
     files: scripts("mariadb-server.sh"),
     environment: { DATA: "/var/lib/mysql/data", MYSQL_PWD: password(mariadbName) },
     ports: [{ name: "mysql", number: Number(mariadbAddress.MYSQL_PORT) }],
-    // It would log each connection that ends without a login.
+    // Not a TCP check: MariaDB logs each connection that ends without a login.
     health: { command: ["mariadb-admin", ...login, "ping"] },
     keptClaims: [{ name: mariadbName, size: settings.storage, accessMode: "ReadWriteOnce" }],
     volumes: [{ volume, mount: { mountPath: "/var/lib/mysql" } }, tmp],
@@ -65,8 +68,9 @@ export function serverSpec(settings: MariadbSettings): GivenSpec {
 }
 
 /**
- * What CloudNativePG's `Database` is for PostgreSQL: a pod that makes the user, and is ready while the
- * database has its data. With backups, the restorer creates the database.
+ * The account pod of a database, like CloudNativePG's `Database` for PostgreSQL. It creates the
+ * user, and is ready while the database has its data. With backups, the restorer creates the
+ * database.
  */
 export function accountSpec(
   settings: MariadbSettings,
@@ -77,7 +81,7 @@ export function accountSpec(
   const READY = "/tmp/ready";
   const shared = {
     ...common(settings),
-    // A migration loads its dump there.
+    // The limit is high because a migration loads its dump in this pod.
     ...resources("5m", "16Mi", "256Mi"),
     command: ["bash", "/scripts/mariadb.sh"],
     files: scripts("common.sh", "sql-dumps.sh", "mariadb.sh"),

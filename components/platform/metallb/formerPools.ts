@@ -8,7 +8,7 @@ import { patience } from "../../cluster/rollout/pods";
 const rangesOf = ({ spec }: Inputs) =>
   spec?.addresses?.flatMap((one) => parseRange(one) ?? []) ?? [];
 
-/** The pools that have left the program, and share an address with this one. */
+/** The pools that were removed from the stack file and overlap this one. */
 export function inTheWay(pool: Inputs, recorded: readonly Inputs[], wanted: readonly string[]) {
   return recorded.filter(
     (former) =>
@@ -18,8 +18,8 @@ export function inTheWay(pool: Inputs, recorded: readonly Inputs[], wanted: read
 }
 
 /**
- * A hook for before a pool is applied: it deletes the pools that this one takes the place of. Pulumi
- * would do that last, but MetalLB refuses a pool that overlaps another, as a renamed one does.
+ * A hook that deletes the removed pools that overlap a pool, before Pulumi applies that pool.
+ * Pulumi would delete them last, but MetalLB refuses overlapping pools, as after a rename.
  */
 export function formerPoolsHook(pools: readonly { name: string }[], opts: pulumi.ResourceOptions) {
   const readiness = readinessOf(opts);

@@ -124,8 +124,8 @@ function renderReceiver(row: Receiver, severity: RoutedSeverity): [string, objec
           to: row.to,
           from: row.from,
           smarthost: row.smarthost,
-          // Strict servers refuse the default, `localhost`, and names that public DNS does not know,
-          // as it may not know the cluster's domain.
+          // Greet with the sender's domain. Strict mail servers refuse the default, `localhost`,
+          // and names without a public DNS record, which the cluster's domain may lack.
           hello: /@([\w.-]+)>?$/.exec(row.from)?.[1],
           require_tls: true,
           send_resolved: true,
@@ -141,8 +141,8 @@ function renderReceiver(row: Receiver, severity: RoutedSeverity): [string, objec
     case "slack":
       return ["slack_configs", { api_url_file: url, ...slackMessage, channel: row.channel }];
     case "discord":
-      // The operator does not know `webhook_url_file`. With `/slack` behind it, Discord's URL takes
-      // Slack's messages.
+      // The operator does not know `webhook_url_file`. Discord's URL accepts Slack's messages if
+      // `/slack` is appended.
       return ["slack_configs", { api_url_file: url, ...slackMessage }];
     case "telegram":
       return [
@@ -150,7 +150,7 @@ function renderReceiver(row: Receiver, severity: RoutedSeverity): [string, objec
         {
           bot_token_file: secretFile(name, "token"),
           chat_id: row.chatId,
-          // The operator drops an empty mode. In this one, Alertmanager escapes a `<` itself.
+          // The operator drops an empty mode. In HTML mode, Alertmanager escapes `<` itself.
           parse_mode: "HTML",
           message: `${title}\n\n${message}`,
         },
@@ -269,7 +269,8 @@ export function alertmanagerConfig({ receivers, heartbeat }: AlertingSettings) {
           repeat_interval: "2m",
         },
         { receiver: nobody, matchers: ['alertname="InfoInhibitor"'] },
-        // It would go on for days after the next good backup. BrambleBackupFailed ends with that.
+        // KubeJobFailed would keep firing for days after the next good backup. BrambleBackupFailed
+        // replaces it, and ends with that backup.
         { receiver: nobody, matchers: ['alertname="KubeJobFailed"', 'job_name=~"backup-.*"'] },
         ...served.map((severity) => ({
           receiver: severity,
@@ -294,7 +295,7 @@ interface SecretKey {
   /** Name of the receiver; undefined for the heartbeat. */
   readonly receiver?: string;
   readonly what: "url" | "token" | "password";
-  /** Text behind the value. Default: none. */
+  /** Text to append to the value. Default: none. */
   readonly suffix?: string;
 }
 

@@ -12,7 +12,7 @@ const operatorName = "kube-prometheus-stack-prometheus-operator";
 const operator = of(chart, operatorName, "prometheus-operator");
 const certificates = of(chart, operatorName, "prometheus-operator-webhook");
 const job = "kube-prometheus-stack-crds-upgrade";
-// Its pods have no labels other than those of every Job.
+// The hook's pods have only the labels that Kubernetes gives to those of every Job.
 const definitions = { name: job, namespace, labels: { "batch.kubernetes.io/job-name": job } };
 const coreDns = { name: "coredns", namespace: "kube-system", labels: { "k8s-app": "kube-dns" } };
 

@@ -110,7 +110,7 @@ export interface MonitoringSettings extends SignalAddresses {
   readonly etcdEndpoints: readonly string[];
   /** Date of the last rotation of Grafana's password. Changing it generates a new password. */
   readonly passwordSince?: string | undefined;
-  /** The login server, whose users Grafana accepts beside its own admin. */
+  /** The login server. Grafana accepts its users besides `admin`. */
   readonly login?: LoginSettings | undefined;
   /** Services that are not part of a release and expose metrics. */
   readonly scrapedServices?: readonly ScrapedService[];
@@ -120,11 +120,11 @@ export interface MonitoringSettings extends SignalAddresses {
   readonly urls?: Readonly<Record<"grafana" | "prometheus" | "alertmanager", string>> | undefined;
   /** Whether Bramble manages the hosts, so that its scripts write metrics there. */
   readonly ownHosts: boolean;
-  /** Whether more than one host takes the platform's pods. */
+  /** Whether more than one host can run the platform's pods. */
   readonly hasSpareHost?: boolean;
   /** Whether the user's values turn Prometheus off. */
   readonly lacksPrometheus?: boolean;
-  /** More values for node-exporter that say where it runs. */
+  /** Values that restrict the hosts on which node-exporter runs. */
   readonly exporterPlacement?: object;
   /** Name of the cluster, added to every alert as a label. */
   readonly cluster: string;
@@ -145,9 +145,12 @@ const nodeExporterArguments = [
   "--collector.filesystem.fs-types-exclude=^(autofs|binfmt_misc|bpf|cgroup2?|configfs|debugfs|devpts|devtmpfs|fusectl|hugetlbfs|iso9660|mqueue|nsfs|overlay|proc|procfs|pstore|rpc_pipefs|securityfs|selinuxfs|squashfs|sysfs|tracefs|erofs)$",
 ] as const;
 
-/** The kubelet evicts all other pods from a full disk, just when these have to report it. */
+/**
+ * Keeps the monitoring pods running on a full disk, so that they can report it. The kubelet evicts
+ * all other pods.
+ */
 function notEvicted({ ownHosts }: Pick<MonitoringSettings, "ownHosts">) {
-  // Other clusters may keep this class for their own pods.
+  // An existing cluster may reserve this class for its own pods.
   return ownHosts ? { priorityClassName: "system-cluster-critical" } : {};
 }
 
@@ -309,7 +312,7 @@ export function monitoringValues(settings: MonitoringSettings) {
     alertmanager: {
       alertmanagerSpec: {
         ...(settings.urls && { externalUrl: settings.urls.alertmanager }),
-        // The chart puts them on different hosts, and they send each message once.
+        // The chart puts the replicas on different hosts, and they deduplicate notifications.
         replicas: settings.hasSpareHost ? 2 : 1,
         containers: settings.lacksPrometheus
           ? []
@@ -318,7 +321,7 @@ export function monitoringValues(settings: MonitoringSettings) {
         useExistingSecret: true,
         configSecret: alertmanagerConfigSecret,
         secrets: secretKeys(settings.alerting).length > 0 ? [receiverSecretName] : [],
-        // An expired silence tells who acknowledged an alert.
+        // Keep expired silences for a year: they show who acknowledged an alert.
         retention: "8760h",
         // Keeps silences and the notification log when the pod is replaced.
         storage: storageOf("1Gi"),

@@ -8,8 +8,9 @@ import { runbookOf } from "./alerts/types";
 export const prometheusDown = "BramblePrometheusDown";
 
 /**
- * A container for Alertmanager's pods that reports a dead Prometheus. That cannot move, since its volume
- * is on its host's disk, and a second one would double the memory and the writes of monitoring.
+ * A container for Alertmanager's pods that reports a dead Prometheus. Prometheus cannot move to
+ * another host, because its volume is on a host's disk. A second replica would double the memory
+ * and the writes of monitoring.
  */
 export function prometheusWatcher(cluster: string, runbookBase: string | undefined) {
   const alert = {
@@ -26,7 +27,8 @@ export function prometheusWatcher(cluster: string, runbookBase: string | undefin
     image: imageReference(images.busybox),
     command: ["sh", "-c", readFileSync(join(__dirname, "container", `${name}.sh`), "utf8"), name],
     args: [
-      // The kubelet fills in the Service's address. Its name would need CoreDNS, which may be on that host.
+      // The kubelet fills in the Service's address. Resolving its name would need CoreDNS, which
+      // may have run on the dead host too.
       "http://$(KUBE_PROMETHEUS_STACK_PROMETHEUS_SERVICE_HOST):9090",
       "http://127.0.0.1:9093",
       JSON.stringify(alert),

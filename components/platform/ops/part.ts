@@ -9,7 +9,7 @@ export const ops: Part = {
     [pods.blackbox, 9115],
     [pods.statusPage, 8080],
   ],
-  // They check endpoints anywhere, at the same addresses that users see.
+  // The probers check endpoints anywhere, at the same addresses that users see.
   flows: appProbers.flatMap((from) => [
     flow(from, "anywhere", [], "probes"),
     flow(from, pods.prometheus, [9090], "probes behind the gate"),

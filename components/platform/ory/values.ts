@@ -10,21 +10,22 @@ const deployment = {
   resources: bounds,
   // The charts give a pod 6 seconds to start, which a Pi often exceeds.
   startupProbe: { failureThreshold: 60 },
-  // Both report to Ory how they are used.
+  // Both servers send usage statistics to Ory by default.
   extraEnv: [{ name: "SQA_OPT_OUT", value: "true" }],
 };
 
 /**
  * Values of Hydra's chart.
  *
- * @param issuer URL at which browsers reach it; it is in every token.
- * @param rotated dates of the last rotations of its secrets, which it reads when it starts.
+ * @param issuer URL at which browsers reach Hydra; every token contains it.
+ * @param rotated dates of the last rotations. A change restarts Hydra, which reads its secrets only
+ *   at startup.
  * @see https://github.com/ory/k8s/blob/master/helm/charts/hydra/values.yaml
  */
 export function hydraValues(issuer: string, rotated?: string) {
   const podMetadata = rotated && { annotations: { "bramble.dev/rotated": rotated } };
   return {
-    // The chart's own Secret has a new system secret after each upgrade.
+    // The chart's own Secret would get a new system secret on each upgrade.
     secret: { enabled: false, nameOverride: hydraSecret },
     hydra: { automigration: { enabled: true }, config: { urls: { self: { issuer } } } },
     maester: { enabled: false },
@@ -38,7 +39,7 @@ const on = { enabled: true };
 /**
  * Values of Oathkeeper's chart.
  *
- * @param hydra whether Hydra is there to say which tokens are valid.
+ * @param hydra whether Hydra is installed and can validate tokens.
  * @see https://github.com/ory/k8s/blob/master/helm/charts/oathkeeper/values.yaml
  */
 export function oathkeeperValues(rules: readonly object[], hydra: boolean) {
@@ -47,7 +48,7 @@ export function oathkeeperValues(rules: readonly object[], hydra: boolean) {
     oathkeeper: {
       accessRules: JSON.stringify(rules),
       config: {
-        // Traefik says whether the request came by https, as rules name it.
+        // Rules match `https` URLs, and only Traefik's headers show that a request used HTTPS.
         serve: { proxy: { trust_forwarded_headers: true } },
         authenticators: {
           noop: on,

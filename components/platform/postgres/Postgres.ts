@@ -20,10 +20,10 @@ import type { Keyring } from "../../backup/Keyring";
 import { postgresHost } from "../../../catalogue/services";
 
 interface PostgresArgs {
-  /** That of the operator. */
+  /** The operator's release. */
   readonly release: ChartReleaseArgs;
   readonly settings: PostgresSettings;
-  /** Each gets a role of the same name. */
+  /** Each database gets a role of the same name. */
   readonly databases: readonly { readonly name: string; readonly extensions: readonly string[] }[];
   /** Date of the last rotation of the passwords. */
   readonly passwordsSince: string | undefined;
@@ -37,8 +37,8 @@ const customTimeouts = { create: "30m", update: "30m" };
 /**
  * PostgreSQL by CloudNativePG, with a role and a database for each app.
  *
- * The database cluster and its namespace stay in Kubernetes when they leave the program. When an
- * app needs them again, they are taken over with their data.
+ * The database cluster and its namespace stay in Kubernetes when no app uses PostgreSQL any more.
+ * When an app needs them again, they are taken over with their data.
  */
 export class Postgres extends pulumi.ComponentResource {
   private readonly passwords: ReadonlyMap<string, pulumi.Output<string>>;
@@ -59,7 +59,8 @@ export class Postgres extends pulumi.ComponentResource {
       retainOnDelete: true,
       customTimeouts,
     });
-    // A role that comes after the instance finds it without access to its Secret, and waits 30 s.
+    // Roles do not wait for the database cluster. An instance that starts before its role exists
+    // may not read the role's Secret yet, and retries only after 30 s.
     const options = inheritOptions(this, opts, [operator, home]);
     this.passwords = new Map(
       databases.map((database) => [
@@ -81,7 +82,7 @@ export class Postgres extends pulumi.ComponentResource {
     const name = `postgres-${app}`;
     const random = { length: 32, special: false, ...keepersOf(since) };
     const generated = new RandomPassword(name, random, { parent: this }).result;
-    // Some apps write it into their own files when they are set up.
+    // The keyring keeps the password, because some apps write it into their own files at setup.
     const password = keyring.keep(name, since, generated).value;
     const { role, database } = renderAccount(app, isBackedUp, extensions);
     const secret = new Secret(

@@ -15,7 +15,7 @@ const { name: clusterName, namespace } = pods.postgres;
 
 const apiVersion = "postgresql.cnpg.io/v1";
 
-/** The instances' metrics. */
+/** Scrape target for the metrics of the instances. */
 export const postgresScrape = { name: clusterName, namespace, port: "metrics" } as const;
 
 /** The image that the instances run, and that has the matching `pg_dump`. */
@@ -50,9 +50,11 @@ export function renderCluster(settings: PostgresSettings, isBackedUp = false) {
         imageName: imageReference(postgresImage(settings)),
         // Volumes on a host's disk cannot grow. The operator would retry that, and start no pods.
         storage: { size: storage, resizeInUseVolumes: false },
-        // A single instance cannot move, so a budget would only block draining its host.
+        // A single instance cannot move, so a PodDisruptionBudget would only block draining its
+        // host.
         enablePDB: instances > 1,
-        // Apps keep their connections open, and a drain does not wait for the default of 3 minutes.
+        // Apps keep their connections open, so a shutdown would take the default of 3 minutes. A
+        // drain does not wait that long.
         smartShutdownTimeout: 15,
         resources: resources("50m", "256Mi", "512Mi"),
       },
@@ -66,7 +68,7 @@ export function accountSecret(app: string): string {
   return `account-${app}`;
 }
 
-/** Waits until CloudNativePG reports that it has made the object in PostgreSQL. */
+/** Waits until CloudNativePG reports that it has created the object in PostgreSQL. */
 const untilApplied = { "pulumi.com/waitFor": "jsonpath={.status.applied}=true" };
 
 /**

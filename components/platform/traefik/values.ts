@@ -12,7 +12,7 @@ export interface TraefikSettings {
   readonly loadBalancer: boolean;
   /** Whether routes lead to host names outside the cluster. */
   readonly externalNames?: boolean;
-  /** Headers in which the gate tells apps who has signed in, besides the usual ones. */
+  /** Headers in which the gate names the user, besides the usual ones. */
   readonly gateHeaders?: readonly string[];
   /** Base URL that takes traces by OTLP over HTTP. Unset: no tracing. */
   readonly otlp?: string | undefined;
@@ -28,7 +28,9 @@ const apart = {
   labelSelector: ownPods,
 };
 
-/** A new pod starts beside the old one, so that the address need not move to another host. */
+/**
+ * Starts a new pod on the host of the old one, so that the address need not move to another host.
+ */
 const inPlace = {
   podAffinity: {
     preferredDuringSchedulingIgnoredDuringExecution: [
@@ -41,15 +43,15 @@ const inPlace = {
 };
 
 /**
- * MetalLB keeps the address at a host until the stopping pod there fails its readiness probe. `/ping`
- * fails from SIGTERM on, which a `preStop` hook only delays. So Traefik takes requests for longer than
- * the probe needs to notice.
+ * MetalLB keeps the address on a host until the stopping pod there fails its readiness probe.
+ * `/ping` only fails after SIGTERM, so a `preStop` hook would not help. Instead, Traefik keeps
+ * accepting requests for longer than the probe needs to notice.
  *
  * @see https://github.com/metallb/metallb/blob/v0.16.1/internal/k8s/epslices/endpoint_slices.go
  */
 const lifeCycle = { requestAcceptGraceTimeout: "7s" };
 
-/** `/ping` also answers before Traefik has read its routes. */
+/** The probe starts late, because `/ping` already answers before Traefik has read its routes. */
 const readinessProbe = { initialDelaySeconds: 5, periodSeconds: 2, failureThreshold: 2 };
 
 /**
@@ -77,7 +79,7 @@ export function traefikValues(settings: TraefikSettings) {
         transport: { lifeCycle },
       },
       websecure: {
-        // Before every route, so that only the gate can name a user.
+        // Applies to every route, so that only the gate can name a user.
         http: { middlewares: [without.identity] },
         // By default an upload is cut after 60 s.
         transport: { lifeCycle, respondingTimeouts: { readTimeout: "1h" } },
@@ -109,7 +111,8 @@ export function traefikValues(settings: TraefikSettings) {
       // Prevents users with access to another namespace from changing the default certificate.
       kubernetesCRD: {
         defaultTLSResourcesNamespace: charts.traefik.namespace,
-        // Whoever may create Services could send requests to any host that Traefik reaches.
+        // Only when needed: with this, anyone who may create Services can send requests to any host
+        // that Traefik reaches.
         ...(settings.externalNames === true && { allowExternalNameServices: true }),
       },
     },

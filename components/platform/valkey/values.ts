@@ -7,10 +7,13 @@ import { pods } from "../../../catalogue/network";
 /** DNS name of Valkey's Service. */
 export const valkeyHost = `valkey.${charts.valkey.namespace}.svc`;
 
-/** Name of the Secret with the password, under the name of the user: `default`. */
+/** Name of the Secret with the password. Its key is the user's name, `default`. */
 export const valkeyUsersSecret = "valkey-users";
 
-/** The volume that the chart makes. Its init container writes its configuration and a log there. */
+/**
+ * The volume that the chart creates. The chart's init container writes a configuration and a log
+ * there, which are not data.
+ */
 export const valkeyVolume: BackedUpVolume = {
   app: "valkey",
   name: "valkey",
@@ -29,9 +32,10 @@ const timeoutSeconds = 5;
 /**
  * Values of Valkey's chart.
  *
- * @param requestedSize size of its volume.
- * @param rotated date of the last rotation of the password, which it reads when it starts.
- * @param copied its volume, if that is backed up.
+ * @param requestedSize size of the volume.
+ * @param rotated date of the password's last rotation. A change restarts Valkey, which reads the
+ *   password only at startup.
+ * @param volume the volume, if it is backed up.
  * @see https://github.com/valkey-io/valkey-helm/blob/main/valkey/values.yaml
  */
 export function valkeyValues(requestedSize: string, rotated?: string, volume?: BackedUpVolume) {
@@ -44,10 +48,11 @@ export function valkeyValues(requestedSize: string, rotated?: string, volume?: B
       aclUsers: { default: { permissions: "~* &* +@all" } },
     },
     dataStorage: { enabled: true, requestedSize, keepPvc: true },
-    // The volume belongs to one pod.
+    // Only one pod may use the volume at a time.
     deploymentStrategy: "Recreate",
     ...(rotated !== undefined && { podAnnotations: { "bramble.dev/rotated": rotated } }),
-    // Without a maximum, the kernel ends it when it has too much data. Saving needs memory as well.
+    // Without a maximum, Valkey is OOM-killed when it has too much data. The rest of the memory
+    // limit is for saving.
     valkeyConfig: "maxmemory 160mb\n",
     startupProbe: { timeoutSeconds },
     livenessProbe: { timeoutSeconds },

@@ -1,6 +1,8 @@
 import type { AlertRow } from "./types";
 
-/** Maximum age in hours of the newest copies. Unset if there are none. */
+/**
+ * Maximum age in hours of the newest backup of each kind. Unset if the stack has none of that kind.
+ */
 export interface BackupAges {
   readonly snapshots?: number | undefined;
   readonly apps?: number | undefined;
@@ -9,14 +11,16 @@ export interface BackupAges {
 const savedAt =
   'max by (namespace, cronjob) (kube_cronjob_status_last_successful_time{cronjob=~"backup-.*"} or kube_cronjob_created{cronjob=~"backup-.*"})';
 
-/** What a thing without any copy is measured by: the time since it exists. */
+/**
+ * Age of the newest backup. Before the first backup, the age of the cluster or the CronJob counts.
+ */
 const ages = {
   snapshots:
     'label_replace(time() - (max(bramble_snapshot_last_success_timestamp_seconds) or min(kube_node_created)), "what", "the cluster (etcd)", "", "")',
   apps: `label_join(time() - ${savedAt}, "what", "/", "namespace", "cronjob")`,
 } as const;
 
-/** When the last run of each backup job began that has failed. */
+/** Start time of the last failed run of each backup CronJob. */
 const failedAt = `max by (namespace, cronjob) (label_join(kube_job_owner{owner_name=~"backup-.*"}, "cronjob", "", "owner_name") * on (instance, namespace, job_name) group_left () (kube_job_status_start_time and on (namespace, job_name) kube_job_failed{condition="true"} == 1))`;
 
 const failed: AlertRow = {

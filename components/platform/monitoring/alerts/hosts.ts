@@ -48,7 +48,8 @@ export const hostAlerts: readonly AlertRow[] = [
   },
   {
     name: "BrambleFileSystemReadOnly",
-    // Not those that are mounted so on purpose, such as an archive or a snap's bind mount.
+    // Ignores file systems that are mounted read-only on purpose, such as an archive or a snap's
+    // bind mount.
     expression: `max by (node, device, mountpoint) (${readOnly}) == 1 and on (node, mountpoint) (min_over_time(${readOnly}[7d]) == 0 or node_filesystem_readonly{mountpoint="/"})`,
     holds: "1m",
     severity: "critical",
@@ -57,7 +58,8 @@ export const hostAlerts: readonly AlertRow[] = [
   },
   {
     name: "BrambleDiskFull",
-    // k3s evicts pods below 5 %. The chart's critical alert waits for half an hour below 3 %.
+    // k3s evicts pods below 5 % of free space. The chart's critical alert only fires after half an
+    // hour below 3 %.
     expression: `min by (node, device) (${free} / node_filesystem_size_bytes${fileSystems} unless ${readOnly} == 1) < 0.08`,
     holds: "1m",
     severity: "critical",

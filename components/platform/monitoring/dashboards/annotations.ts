@@ -11,8 +11,8 @@ export interface Annotation {
 const workloads = "kube_(deployment|statefulset|daemonset)";
 
 /**
- * Changes, from the state of the cluster: they appear whoever made them, with Pulumi, Argo CD or
- * kubectl. `bramble log` tells who.
+ * Marks for changes. They come from the cluster's state, so they cover Pulumi, Argo CD and kubectl
+ * alike. `bramble log` shows who made a change.
  */
 export const annotations: readonly Annotation[] = [
   {
