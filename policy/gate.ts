@@ -62,12 +62,16 @@ const isSame = (one: Listener, other: Listener): boolean =>
   one.port === other.port && one.service === other.service && selects(one.labels, other.labels);
 
 /** The listeners behind the TCP ports of a Service, or behind the port `only`. */
-function behind({ spec = {} }: KubernetesObject, here: readonly KubernetesObject[], only?: number) {
+function behind(
+  { spec = {} }: KubernetesObject,
+  inNamespace: readonly KubernetesObject[],
+  only?: number,
+) {
   const { selector, ports = [] } = spec;
   const served = ports.filter(
     ({ port, protocol }) => protocol !== "UDP" && port === (only ?? port),
   );
-  return here.flatMap((object): Listener[] => {
+  return inNamespace.flatMap((object): Listener[] => {
     const { metadata: { labels = {} } = {}, spec: pod } = podOf(object) ?? {};
     if (selector === undefined || !selects(selector, labels)) return [];
     const named = [...(pod?.containers ?? []), ...(pod?.initContainers ?? [])].flatMap(
@@ -85,25 +89,29 @@ function behind({ spec = {} }: KubernetesObject, here: readonly KubernetesObject
  * The listeners behind a route's backend. The Services of charts are not Pulumi resources, so their
  * pods come from the platform's routes.
  */
-function listenersOf({ name, port }: Reference, here: readonly KubernetesObject[]): Listener[] {
+function listenersOf(
+  { name, port }: Reference,
+  inNamespace: readonly KubernetesObject[],
+): Listener[] {
   const named = (kind: string) =>
-    here.find((one) => one.kind === kind && one.metadata.name === name);
+    inNamespace.find((object) => object.kind === kind && object.metadata.name === name);
   const shares = port === undefined ? named("TraefikService")?.spec?.weighted?.services : undefined;
-  if (shares !== undefined) return shares.flatMap((share) => listenersOf(share, here));
+  if (shares !== undefined) return shares.flatMap((share) => listenersOf(share, inNamespace));
   const service = named("Service");
-  if (service !== undefined) return behind(service, here, port);
+  if (service !== undefined) return behind(service, inNamespace, port);
   const known = routes
     .filter(({ backend }) => name === (backend === "dashboard" ? "api@internal" : backend.service))
     .map(({ pods }) => pods);
   return known.length > 0 ? known : [{ labels: {}, port: undefined, service: name }];
 }
 
-function addressProblems(listener: Listener, here: readonly KubernetesObject[]): string[] {
-  const services = here.filter(
-    (one) =>
-      one.kind === "Service" &&
-      (["LoadBalancer", "NodePort"].includes(one.spec?.type ?? "") || one.spec?.externalIPs) &&
-      behind(one, here).some((other) => isSame(listener, other)),
+function addressProblems(listener: Listener, inNamespace: readonly KubernetesObject[]): string[] {
+  const services = inNamespace.filter(
+    (service) =>
+      service.kind === "Service" &&
+      (["LoadBalancer", "NodePort"].includes(service.spec?.type ?? "") ||
+        service.spec?.externalIPs) &&
+      behind(service, inNamespace).some((other) => isSame(listener, other)),
   );
   return [
     ...services.map(({ metadata }) => `is open at Service ${metadata.name}`),
@@ -125,9 +133,9 @@ const isNetwork = ({ podSelector, namespaceSelector }: Peer): boolean =>
  */
 function callerProblems(
   { labels, port, service }: Listener,
-  here: readonly KubernetesObject[],
+  inNamespace: readonly KubernetesObject[],
 ): string[] {
-  const policies = here.filter(
+  const policies = inNamespace.filter(
     ({ kind, spec }) =>
       kind === "NetworkPolicy" &&
       spec?.policyTypes?.includes("Ingress") === true &&
@@ -138,7 +146,8 @@ function callerProblems(
       ({ from = [], ports = [] }) =>
         (ports.length === 0 ||
           ports.some(
-            (one) => one.protocol !== "UDP" && (port === undefined || (one.port ?? port) === port),
+            (allowed) =>
+              allowed.protocol !== "UDP" && (port === undefined || (allowed.port ?? port) === port),
           )) &&
         (from.length === 0 ||
           from.some(
@@ -164,7 +173,7 @@ function isKeyed({ paths, services, middlewares }: Router): boolean {
   return (
     middlewares.includes(without.password) &&
     paths?.every(({ path, pathType }) =>
-      keyed.some((one) => one.path === path && one.type === pathType),
+      keyed.some((exempt) => exempt.path === path && exempt.type === pathType),
     ) === true
   );
 }
@@ -176,10 +185,10 @@ function isOtherApp(one: Router, other: Router): boolean {
   return one.services[0]?.name !== other.services[0]?.name && prefix(one) !== prefix(other);
 }
 
-function passesPassword({ middlewares, match }: Router, here: readonly KubernetesObject[]) {
+function passesPassword({ middlewares, match }: Router, inNamespace: readonly KubernetesObject[]) {
   const { basicAuth, forwardAuth } =
-    here.find(({ kind, metadata }) => kind === "Middleware" && metadata.name === gateName)?.spec ??
-    {};
+    inNamespace.find(({ kind, metadata }) => kind === "Middleware" && metadata.name === gateName)
+      ?.spec ?? {};
   const isReplaced =
     forwardAuth?.address !== loginGateUrl &&
     forwardAuth?.authResponseHeaders?.some(isAuthorization) === true;
@@ -194,28 +203,31 @@ function passesPassword({ middlewares, match }: Router, here: readonly Kubernete
 /** The ways to bypass the gate of an Ingress or an IngressRoute; empty if it has no gate. */
 export function gateProblems(object: KubernetesObject, all: readonly KubernetesObject[]): string[] {
   const isGated = ({ middlewares }: Router) => middlewares.includes(gateName);
-  const here = all.filter(({ metadata }) => metadata.namespace === object.metadata.namespace);
-  const reached = ({ services }: Router) => services.flatMap((one) => listenersOf(one, here));
+  const inNamespace = all.filter(
+    ({ metadata }) => metadata.namespace === object.metadata.namespace,
+  );
+  const reached = ({ services }: Router) =>
+    services.flatMap((listener) => listenersOf(listener, inNamespace));
   return routersOf(object)
     .filter(isGated)
     .flatMap((router) => {
       const listeners = reached(router);
-      const others = here
+      const others = inNamespace
         .filter(({ kind }) => kind === "Ingress" || kind === "IngressRoute")
         .flatMap(routersOf)
         .filter((other) => !isGated(other) && !isKeyed(other))
         .filter(
           (other) =>
             (other.host === router.host && !isOtherApp(other, router)) ||
-            reached(other).some((one) => listeners.some((own) => isSame(own, one))),
+            reached(other).some((listener) => listeners.some((own) => isSame(own, listener))),
         );
       return [
-        ...(passesPassword(router, here) ? ["passes the gate's password on"] : []),
+        ...(passesPassword(router, inNamespace) ? ["passes the gate's password on"] : []),
         ...others.map(({ of }) => `leads to the same app as ${of}, which has no gate`),
-        ...listeners.flatMap((one) =>
-          [...addressProblems(one, here), ...callerProblems(one, here)].map(
+        ...listeners.flatMap((listener) =>
+          [...addressProblems(listener, inNamespace), ...callerProblems(listener, inNamespace)].map(
             (problem) =>
-              `leads to ${one.service ?? `port ${String(one.port)} of ${one.labels[nameLabel] ?? "pods"}`}, which ${problem}`,
+              `leads to ${listener.service ?? `port ${String(listener.port)} of ${listener.labels[nameLabel] ?? "pods"}`}, which ${problem}`,
           ),
         ),
       ];

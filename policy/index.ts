@@ -23,8 +23,8 @@ const seen = new Map<string, Resource>();
  * A resource with the inputs from the program. Resources that a targeted update skips are not in
  * `seen`, so their values come from the Pulumi engine.
  */
-const asSeen = (one: ResourceValidationArgs | PolicyResource): Resource =>
-  seen.get(one.urn) ?? resourceOf(one);
+const asSeen = (resource: ResourceValidationArgs | PolicyResource): Resource =>
+  seen.get(resource.urn) ?? resourceOf(resource);
 
 const line = ({ rule, place, problem }: Violation): string =>
   `${place} ${problem}. ${rules[rule].fix}`;
@@ -37,7 +37,8 @@ const policies = ruleEntries.map((entry): Policies[number] => {
       description,
       enforcementLevel: "mandatory",
       validateResource: (args, report) => {
-        for (const one of checkRule(entry, [asSeen(args)])) report(line(one), one.urn);
+        for (const violation of checkRule(entry, [asSeen(args)]))
+          report(line(violation), violation.urn);
       },
     };
   }
@@ -46,7 +47,8 @@ const policies = ruleEntries.map((entry): Policies[number] => {
     description,
     enforcementLevel: "mandatory",
     validateStack: ({ resources }, report) => {
-      for (const one of checkRule(entry, resources.map(asSeen))) report(line(one), one.urn);
+      for (const violation of checkRule(entry, resources.map(asSeen)))
+        report(line(violation), violation.urn);
     },
   };
 });

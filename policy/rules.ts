@@ -33,7 +33,7 @@ function ofKinds(kinds: readonly string[], check: ObjectCheck): Rule["check"] {
     if (object === undefined || !kinds.includes(object.kind)) return [];
     return check(
       object,
-      all.flatMap((one) => objectOf(one) ?? []),
+      all.flatMap((other) => objectOf(other) ?? []),
     );
   };
 }
@@ -59,10 +59,10 @@ function ofContainers(
     };
     return [
       // An init container with `restartPolicy: Always` is a sidecar.
-      ...initContainers.flatMap((one) =>
-        problemsOf(one, isLasting && one.restartPolicy === "Always"),
+      ...initContainers.flatMap((container) =>
+        problemsOf(container, isLasting && container.restartPolicy === "Always"),
       ),
-      ...containers.flatMap((one) => problemsOf(one, isLasting)),
+      ...containers.flatMap((container) => problemsOf(container, isLasting)),
     ];
   });
 }
@@ -152,16 +152,17 @@ export const rules = {
       if (!type.startsWith("kubernetes:") || isSecret) return [];
       // Allow the values that a user's release sets with `secrets`, because Helm stores values in a
       // Secret.
-      const meant = type.endsWith(":Release") && urn.includes(":OwnReleases$") ? secretInputs : [];
+      const allowed =
+        type.endsWith(":Release") && urn.includes(":OwnReleases$") ? secretInputs : [];
       const found = textsIn(inputs).flatMap(({ path, name, text }) => {
-        if (isUnder(path, meant)) return [];
+        if (isUnder(path, allowed)) return [];
         const form = secretForm(text, "policy");
         if (form !== undefined) return [`${path} holds ${form}`];
         return secretName.test(name) && mayBeSecret(text) ? [`${path} holds a secret`] : [];
       });
       // The checksum in a pod template is an HMAC, so it cannot be used to guess the secret.
       const marked = secretInputs.filter(
-        (path) => !path.endsWith("checksum/secrets") && !meant.includes(path),
+        (path) => !path.endsWith("checksum/secrets") && !allowed.includes(path),
       );
       return [...marked.map((path) => `${path} is a secret output`), ...found];
     },
@@ -237,10 +238,12 @@ export const rules = {
     needsAll: true,
     check: ofKinds(replicated, (object, all) => {
       const { metadata, spec } = object;
-      const here = all.filter((one) => one.metadata.namespace === metadata.namespace);
-      const isScaled = here.some((one) => one.spec?.scaleTargetRef?.name === metadata.name);
+      const inNamespace = all.filter((other) => other.metadata.namespace === metadata.namespace);
+      const isScaled = inNamespace.some(
+        (other) => other.spec?.scaleTargetRef?.name === metadata.name,
+      );
       const labels = podOf(object)?.metadata?.labels ?? {};
-      const hasBudget = here.some(
+      const hasBudget = inNamespace.some(
         ({ kind, spec: budget }) =>
           kind === "PodDisruptionBudget" &&
           Object.entries(budget?.selector?.matchLabels ?? {}).every(
@@ -314,6 +317,6 @@ export const ruleEntries = Object.entries(rules) as readonly (readonly [RuleId, 
 /** Whether a path is equal to one of the others or inside one of them. */
 function isUnder(path: string, others: readonly string[]): boolean {
   return others.some(
-    (one) => path === one || path.startsWith(`${one}.`) || path.startsWith(`${one}[`),
+    (outer) => path === outer || path.startsWith(`${outer}.`) || path.startsWith(`${outer}[`),
   );
 }

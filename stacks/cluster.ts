@@ -61,6 +61,15 @@ interface ClusterHandle extends Omit<ClusterScope, "provider">, Connected {
   readonly nodes: readonly pulumi.Output<unknown>[];
 }
 
+/** The claims that are backed up, as `<namespace>/<claim>=<folder>`. */
+function backedUpClaims(config: Config): string[] {
+  return dataNamespaces(config).flatMap(({ namespace, backedUp }) =>
+    backedUp.flatMap((data) =>
+      "claim" in data ? `${namespace}/${data.claim}=${data.folder ?? ""}` : [],
+    ),
+  );
+}
+
 function existingCluster(
   config: Config,
   secrets: Secrets,
@@ -116,11 +125,7 @@ function ownCluster(
     hosts: prepared,
     cluster,
     claims: wantedClaims(stackWorkloads(config)),
-    saved: dataNamespaces(config).flatMap(({ namespace, backedUp }) =>
-      backedUp.flatMap((one) =>
-        "claim" in one ? `${namespace}/${one.claim}=${one.folder ?? ""}` : [],
-      ),
-    ),
+    saved: backedUpClaims(config),
     mediaNamespace: config.media.namespace,
     postgresSize: config.services.postgres.storage,
   });

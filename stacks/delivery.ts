@@ -1,6 +1,5 @@
-import { type Input, log, output, type Resource, unsecret } from "@pulumi/pulumi";
+import type { Input, Resource } from "@pulumi/pulumi";
 import type { Api } from "../components/cluster/api";
-import { readPause } from "../components/gitops/pause";
 import type { OwnApps } from "../components/ownApps/OwnApps";
 import { AppsDelivery } from "../components/gitops/AppsDelivery";
 import {
@@ -8,35 +7,27 @@ import {
   argoCdNamespace,
   type DeliverySettings,
   mediaSubject,
-  type Resumed,
 } from "../components/gitops/renderApplication";
-import { Delivery } from "../components/gitops/Delivery";
+import { Delivery, resumedOf } from "../components/gitops/Delivery";
 import type { ClusterScope } from "../components/shared/options";
 import type { MediaStack } from "../components/media/MediaStack";
 import { podSecurityLabels } from "../components/shared/podSecurity";
-import { appsDeliveryPath, deliveryPath, isSshRepository } from "../config/derived";
+import { appsDeliveryPath, deliveryPath } from "../config/derived";
 import { enabledApps } from "../config/apps/schema";
-import type { Config } from "../config/schema";
-import type { Secrets } from "../config/load";
 import { nodeOf } from "../config/rules/sites";
 import type { PlatformHandle } from "./platform";
 import { appsNamespace } from "../catalogue/network";
-
-type GitSecrets = Pick<Secrets, "gitRepositoryToken" | "gitRepositorySshKey">;
-
-type Sections = Pick<Config, "apps" | "cluster" | "delivery" | "media" | "platform">;
-
-function loginOf({ delivery: { username } }: Sections, repository: string, secrets: GitSecrets) {
-  return isSshRepository(repository)
-    ? { username, sshKey: secrets.gitRepositorySshKey }
-    : { username, token: secrets.gitRepositoryToken };
-}
+import {
+  type DeliverySections,
+  type GitSecrets,
+  repositoryLogin,
+} from "../components/gitops/settings";
 
 /**
  * Source and destination of the media stack (`by`) and of the user's apps (`apps`), named like
  * their settings in `delivery`.
  */
-export function deliveries(config: Sections): Record<"by" | "apps", DeliverySettings> {
+export function deliveries(config: DeliverySections): Record<"by" | "apps", DeliverySettings> {
   const { delivery, media } = config;
   const { repository = "", revision } = delivery;
   const common = { argoCdNamespace: argoCdNamespace(config), repository, revision };
@@ -47,10 +38,10 @@ export function deliveries(config: Sections): Record<"by" | "apps", DeliverySett
       path: deliveryPath(config),
       namespace: media.namespace,
       namespaceLabels: podSecurityLabels(media.podSecurity),
-      environments: delivery.environments.map((one) => ({
-        ...one,
-        path: one.path ?? `gitops/${one.name}`,
-        revision: one.revision ?? revision,
+      environments: delivery.environments.map((environment) => ({
+        ...environment,
+        path: environment.path ?? `gitops/${environment.name}`,
+        revision: environment.revision ?? revision,
       })),
     },
     apps: {
@@ -70,7 +61,7 @@ export function deliveries(config: Sections): Record<"by" | "apps", DeliverySett
  * @param argoCd the Argo CD release, if Bramble installs it.
  */
 export function delivery(
-  config: Sections,
+  config: DeliverySections,
   secrets: GitSecrets,
   { provider, anchor, api }: ClusterScope & { readonly api: Input<Api | undefined> },
   argoCd: Resource | undefined,
@@ -79,18 +70,10 @@ export function delivery(
   const { by, repository } = config.delivery;
   if (by === "pulumi" || repository === undefined || workloads === undefined) return;
   const settings = deliveries(config).by;
-  const unseen = async (error: unknown): Promise<Resumed> => {
-    await log.warn(`Argo CD may be paused: its Application cannot be read (${String(error)})`);
-    return {};
-  };
-  const resumed = output(api).apply(async (found) => {
-    const live = found && (await readPause(found, settings.argoCdNamespace).catch(unseen));
-    return { ...live, ...(argoCd && { hasSwitch: true }) };
-  });
   new Delivery("media", {
     settings,
-    resumed: unsecret(resumed),
-    login: loginOf(config, repository, secrets),
+    resumed: resumedOf(api, settings.argoCdNamespace, argoCd !== undefined),
+    login: repositoryLogin(config, repository, secrets),
     secretChecksums: workloads.secretChecksums,
     scope: { provider, anchor, dependsOn: [argoCd ?? [], workloads.ready].flat() },
   });
@@ -102,7 +85,7 @@ export function delivery(
  * @returns a resource that is ready when the apps run.
  */
 export function appsDelivery(
-  config: Sections,
+  config: DeliverySections,
   secrets: GitSecrets,
   cluster: ClusterScope,
   { argoCd, ingress, monitoring }: Pick<PlatformHandle, "argoCd" | "ingress" | "monitoring">,
@@ -121,7 +104,7 @@ export function appsDelivery(
     isOwnArgoCd: argoCd !== undefined,
     apps: new Map(apps),
     disabled: Object.keys(config.apps).filter((name) => !config.apps[name]?.enabled),
-    login: loginOf(config, repository, secrets),
+    login: repositoryLogin(config, repository, secrets),
     secretChecksums: own.secretChecksums,
     scope: { provider: cluster.provider, anchor: cluster.anchor, dependsOn },
   });

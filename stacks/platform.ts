@@ -1,20 +1,18 @@
 import type { Output, Resource } from "@pulumi/pulumi";
-import { pods } from "../catalogue/network";
 import { createDnsRecord } from "../components/ingress/dnsRecord";
 import type { Route } from "../components/ingress/renderIngress";
 import type { StackIngress } from "../components/ingress/Routes";
 import type { NamespaceServices } from "../components/appNamespace/prepareNamespace";
 import type { GuardSettings } from "../components/namespace/renderGuard";
 import type { ClusterScope } from "../components/shared/options";
-import { installedParts } from "../components/platform/parts";
 import { Platform } from "../components/platform/Platform";
 import type { Secrets } from "../config/load";
 import { localPath } from "../config/rules/localFiles";
 import type { Config } from "../config/schema";
 import { alertSecrets, monitoringSettings, stackDashboards } from "../components/alerting/settings";
 import { appRoutes, ingressSettings, platformRoutes, urlsOf } from "../components/workloads/routes";
-import { stackWorkloads } from "../components/workloads/workloads";
 import { guardSettings } from "./namespaces";
+import { installedNamespaces } from "../components/workloads/namespaces";
 
 /** What the platform needs from a cluster. */
 export interface PlatformCluster extends ClusterScope {
@@ -80,19 +78,12 @@ export function platform(
   secrets: PlatformSecrets = {},
 ): PlatformHandle {
   const { provider, anchor, ready } = cluster;
-  const workloads = stackWorkloads(config);
   const served = ingressSettings(config);
   const own = platformRoutes(config);
   const others = appRoutes(config);
   const routes = served === undefined ? [] : [...own, ...others];
   const guards = guardSettings(config, {
-    namespaces: new Set([
-      ...installedParts(config).flatMap(({ quotas }) => Object.keys(quotas)),
-      ...workloads.map(({ namespace }) => namespace),
-      ...(workloads.some(({ service }) => service) ? [pods.apps.namespace] : []),
-      ...others.map(({ namespace }) => namespace),
-      ...(config.cluster.source === "existing" ? [pods.objectBackups.namespace] : []),
-    ]),
+    namespaces: installedNamespaces(config),
     ingress: served,
     routes,
     apiServers: cluster.serverAddresses,

@@ -27,8 +27,7 @@ import {
   type Route,
   serviceAnnotations,
 } from "../ingress/renderIngress";
-import { inheritOptions } from "../shared/options";
-import { groupOptions } from "./groupOptions";
+import { groupOptions, inheritOptions } from "../shared/options";
 import { canaryOf, renderApp } from "./renderApp";
 import { type GivenSpec, isPeer, withDefaults } from "./spec";
 
@@ -67,7 +66,9 @@ export const appType = "bramble:workload:App";
  */
 function createKeptClaims({ keptClaims }: ReturnType<typeof renderApp>, options: ResourceOptions) {
   const kept = { ...options, retainOnDelete: true };
-  return keptClaims.map((one) => new PersistentVolumeClaimPatch(one.metadata.name, one, kept));
+  return keptClaims.map(
+    (claim) => new PersistentVolumeClaimPatch(claim.metadata.name, claim, kept),
+  );
 }
 
 /**
@@ -75,7 +76,11 @@ function createKeptClaims({ keptClaims }: ReturnType<typeof renderApp>, options:
  * app's claims, and the EndpointSlice of the system that it replaces, because Argo CD ignores that
  * kind. The resources have the same names as in {@link App}.
  */
-export function keepOfApp(name: string, args: AppArgs, opts: ComponentResourceOptions): void {
+export function createLastingObjects(
+  name: string,
+  args: AppArgs,
+  opts: ComponentResourceOptions,
+): void {
   const parent = new ComponentResource(appType, name, {}, groupOptions(opts));
   const options = inheritOptions(parent, opts);
   createKeptClaims(renderApp(withDefaults(name, args)), options);
@@ -110,16 +115,20 @@ export class App extends ComponentResource {
         ? [new ServiceAccount(name, objects.serviceAccount, options)]
         : []),
       ...(objects.configMap ? [new ConfigMap(name, objects.configMap, options)] : []),
-      ...objects.networkPolicies.map((one) => new NetworkPolicy(one.metadata.name, one, options)),
-      ...objects.claims.map((one) => new PersistentVolumeClaim(one.metadata.name, one, options)),
+      ...objects.networkPolicies.map(
+        (object) => new NetworkPolicy(object.metadata.name, object, options),
+      ),
+      ...objects.claims.map(
+        (object) => new PersistentVolumeClaim(object.metadata.name, object, options),
+      ),
       ...createKeptClaims(objects, options),
     ];
-    const beside = canaryOf(spec);
+    const canarySpec = canaryOf(spec);
     const canary =
-      beside &&
+      canarySpec &&
       new App(
-        beside.name,
-        { ...beside, secretChecksum, monitoring },
+        canarySpec.name,
+        { ...canarySpec, secretChecksum, monitoring },
         mergeOptions(options, { dependsOn: needs }),
       );
     if (ingress !== undefined) {
@@ -127,7 +136,7 @@ export class App extends ComponentResource {
       const dependsOn = canary ? [...ready, canary] : [...ready];
       const routes = createRoute(route, settings, mergeOptions(options, { dependsOn }));
       const later = mergeOptions(options, { dependsOn: [...routes] });
-      routes.push(...further.flatMap((one) => createRoute(one, settings, later)));
+      routes.push(...further.flatMap((object) => createRoute(object, settings, later)));
       // Create the gate first: the same update may turn off the app's own login.
       if (route.authentication === "gate") needs.push(...routes);
     }
@@ -149,7 +158,7 @@ export class App extends ComponentResource {
     const ignoreChanges = objects.autoscaler ? ["spec.replicas"] : [];
     // Delete the old workload of a renamed app first: both use the same files, and two processes
     // would damage them.
-    const former = (spec.formerly ?? []).map((one) => ({ name: one }));
+    const former = (spec.formerly ?? []).map((object) => ({ name: object }));
     const renamed = {
       ...after,
       ...(former.length > 0 && { aliases: former, deleteBeforeReplace: true }),
@@ -161,15 +170,15 @@ export class App extends ComponentResource {
     this.service =
       objects.service &&
       new Service(name, leftToBramble(objects.service, options), { ...options, customTimeouts });
-    for (const one of [objects.addressService, objects.networkService]) {
-      if (one !== undefined) new Service(one.metadata.name, one, options);
+    for (const object of [objects.addressService, objects.networkService]) {
+      if (object !== undefined) new Service(object.metadata.name, object, options);
     }
     if (objects.autoscaler) new HorizontalPodAutoscaler(name, objects.autoscaler, after);
     if (objects.disruptionBudget) new PodDisruptionBudget(name, objects.disruptionBudget, options);
-    for (const one of [objects.podMonitor, objects.alerts]) {
-      if (one === undefined) continue;
+    for (const object of [objects.podMonitor, objects.alerts]) {
+      if (object === undefined) continue;
       const dependsOn = monitoring ? [monitoring] : [];
-      new CustomResource(`${name}-${one.kind}`, one, mergeOptions(options, { dependsOn }));
+      new CustomResource(`${name}-${object.kind}`, object, mergeOptions(options, { dependsOn }));
     }
     this.registerOutputs();
   }

@@ -17,11 +17,11 @@ const mergeKeys: Readonly<Record<string, string>> = {
 };
 
 function mergeLists(base: readonly unknown[], patch: readonly unknown[], key: string): unknown[] {
-  const isSame = (one: unknown, other: unknown) =>
-    isMap(one) && isMap(other) && one[key] === other[key];
+  const isSame = (entry: unknown, other: unknown) =>
+    isMap(entry) && isMap(other) && entry[key] === other[key];
   return [
-    ...base.map((one) => patch.filter((other) => isSame(one, other)).reduce(merge, one)),
-    ...patch.filter((other) => !base.some((one) => isSame(one, other))),
+    ...base.map((entry) => patch.filter((other) => isSame(entry, other)).reduce(merge, entry)),
+    ...patch.filter((other) => !base.some((entry) => isSame(entry, other))),
   ];
 }
 
@@ -46,8 +46,8 @@ function merge(base: unknown, patch: unknown): unknown {
 export function patched<Spec>({ name, owner = name, patch }: AppSpec, spec: Spec): Spec {
   if (patch === undefined) return spec;
   const given: unknown[] = [patch["containers"] ?? []].flat();
-  const containers = given.map((one) =>
-    isMap(one) && one["name"] === owner ? { ...one, name } : one,
+  const containers = given.map((container) =>
+    isMap(container) && container["name"] === owner ? { ...container, name } : container,
   );
   return merge(spec, { ...patch, containers }) as Spec;
 }

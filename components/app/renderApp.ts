@@ -25,7 +25,7 @@ import type { AppSpec } from "./spec";
  * that it calls. Until then its connections are refused, and a retry would be a new pod with a new
  * address.
  */
-function delayed(app: AppSpec): AppSpec {
+function withStartDelay(app: AppSpec): AppSpec {
   const { traffic, requests, limits, pod } = app;
   if (traffic === undefined || traffic.to.every((peer) => peer === "internet")) return app;
   const image = imageReference(images.busybox);
@@ -39,7 +39,7 @@ function delayed(app: AppSpec): AppSpec {
  * The spec of the Job that runs `before`. Its pods have another name than the app's, so that the
  * Service sends them no requests and the PodDisruptionBudget does not count them.
  */
-function preparationOf(app: AppSpec): AppSpec {
+function beforeJobOf(app: AppSpec): AppSpec {
   const { name, owner = name, before } = app;
   return {
     ...app,
@@ -86,7 +86,7 @@ export function canaryOf(app: AppSpec): AppSpec | undefined {
 export function renderApp(app: AppSpec, secretChecksum?: Input<string>) {
   const { owner, files = {}, claims = [], keptClaims = [], schedule } = app;
   const { replicas = 1, metrics, alerts = {} } = app;
-  const preparation = app.before === undefined ? [] : [preparationOf(app)];
+  const beforeJob = app.before === undefined ? [] : [beforeJobOf(app)];
   const isLasting = schedule === undefined;
   return {
     serviceAccount: owner === undefined ? renderServiceAccount(app) : undefined,
@@ -94,11 +94,11 @@ export function renderApp(app: AppSpec, secretChecksum?: Input<string>) {
       owner === undefined && Object.keys({ ...files, ...app.fileData }).length > 0
         ? renderConfigMap(app)
         : undefined,
-    networkPolicies: app.traffic ? [app, ...preparation].map(renderNetworkPolicy) : [],
+    networkPolicies: app.traffic ? [app, ...beforeJob].map(renderNetworkPolicy) : [],
     claims: claims.map((claim) => renderClaim(appMetadata(app), claim)),
     keptClaims: keptClaims.map((claim) => renderClaim(appMetadata(app), claim)),
-    before: preparation.map((one) => renderJob(delayed(one), secretChecksum))[0],
-    cronJob: isLasting ? undefined : renderCronJob(delayed(app), schedule, secretChecksum),
+    before: beforeJob.map((job) => renderJob(withStartDelay(job), secretChecksum))[0],
+    cronJob: isLasting ? undefined : renderCronJob(withStartDelay(app), schedule, secretChecksum),
     deployment: isLasting ? renderDeployment(app, secretChecksum) : undefined,
     service: isLasting && servicePorts(app).length > 0 ? renderService(app) : undefined,
     addressService: renderAddressService(app),
@@ -114,6 +114,6 @@ export function renderApp(app: AppSpec, secretChecksum?: Input<string>) {
 export function podSpecsOf(app: AppSpec) {
   const { before, cronJob, deployment } = renderApp(app);
   return [before?.spec, cronJob?.spec.jobTemplate.spec, deployment?.spec].flatMap(
-    (one) => one?.template.spec ?? [],
+    (spec) => spec?.template.spec ?? [],
   );
 }

@@ -85,7 +85,7 @@ function service(app: AppSpec, name: string, ports: readonly AppPort[], address?
   const metadata = { ...awaited(app), name };
   // Do not wait for the address. If a removed or renamed app has it, it is only free at the end of
   // the run, when Pulumi deletes that app's Service.
-  const wanted = address !== undefined && {
+  const addressAnnotations = address !== undefined && {
     ...unawaited,
     "metallb.io/loadBalancerIPs": address,
   };
@@ -93,7 +93,7 @@ function service(app: AppSpec, name: string, ports: readonly AppPort[], address?
   return {
     apiVersion: "v1" as const,
     kind: "Service" as const,
-    metadata: { ...metadata, annotations: { ...metadata.annotations, ...wanted } },
+    metadata: { ...metadata, annotations: { ...metadata.annotations, ...addressAnnotations } },
     spec: {
       type: address === undefined ? "ClusterIP" : "LoadBalancer",
       // MetalLB does not need node ports, and each would be open on every host.
@@ -185,8 +185,8 @@ export function renderNetworkPolicy(app: AppSpec) {
     { from: undefined, ports: open.map(policyPort) },
   ];
   const members = listed(
-    (app.networks?.names ?? []).map((one) => ({
-      podSelector: { matchLabels: { [networkLabel(one)]: "member" } },
+    (app.networks?.names ?? []).map((network) => ({
+      podSelector: { matchLabels: { [networkLabel(network)]: "member" } },
     })),
   );
   return {

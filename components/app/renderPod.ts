@@ -15,8 +15,9 @@ export function containerPorts({ ports = [] }: Pick<ContainerSpec, "ports">) {
     }))
     .filter(
       (port, index, all) =>
-        all.findIndex((one) => one.number === port.number && one.protocol === port.protocol) ===
-        index,
+        all.findIndex(
+          (other) => other.number === port.number && other.protocol === port.protocol,
+        ) === index,
     );
 }
 

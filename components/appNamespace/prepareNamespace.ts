@@ -54,13 +54,13 @@ export function prepareNamespace(
   opts: ResourceOptions,
 ) {
   const after = (needs: readonly Resource[]) => inheritOptions(parent, opts, [namespace, ...needs]);
-  const kept = volumes && [
+  const keptVolumes = volumes && [
     keepVolumes(
       { namespace: place.namespace, kubectl, discard: volumes === "discard" },
       { parent, dependsOn: [namespace], deletedWith: opts.deletedWith },
     ),
   ];
-  const options = after(kept ?? []);
+  const options = after(keptVolumes ?? []);
   const guarded = guard?.(options) ?? [];
   const gate = [
     ...(ingress?.users ? [createGateUsers(place, ingress.users, options)] : []),
@@ -68,6 +68,9 @@ export function prepareNamespace(
   ];
   // Pulumi must delete the backup Jobs before `keepVolumes` runs its `delete`. In a namespace that
   // is never deleted, the Jobs are created last.
-  const jobs = backups.protect(place.namespace, [namespace, ...(kept ?? [...guarded, ...gate])]);
-  return { options, gate, ready: [namespace, ...(kept ?? []), ...guarded, ...jobs] };
+  const jobs = backups.protect(place.namespace, [
+    namespace,
+    ...(keptVolumes ?? [...guarded, ...gate]),
+  ]);
+  return { options, gate, ready: [namespace, ...(keptVolumes ?? []), ...guarded, ...jobs] };
 }

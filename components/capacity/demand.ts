@@ -16,15 +16,11 @@ import { nameServer } from "../ops/nameServer";
 import { statusPageService } from "../ops/statusPage";
 import { subnetRouters } from "../ops/tailscale";
 import { argoCdSettings, argoCdValues } from "../platform/argocd/values";
-import { certManagerValues } from "../platform/cert-manager/values";
 import { accountSpec, serverSpec } from "../platform/mariadb/renderMariadb";
-import { metallbValues } from "../platform/metallb/values";
 import { monitoringValues } from "../platform/monitoring/values";
-import { hydraValues, oathkeeperValues } from "../platform/ory/values";
 import { chartOf, installedParts } from "../platform/parts";
-import { cloudNativePgValues, renderCluster } from "../platform/postgres/renderPostgres";
+import { renderCluster } from "../platform/postgres/renderPostgres";
 import { jaegerService } from "../platform/tracing/jaeger";
-import { valkeyValues } from "../platform/valkey/values";
 import { databasesIn, usedServices } from "../../config/derived";
 import { valueAt } from "../../config/problems/problems";
 import { mebibytesOf, millicoresOf } from "../../config/values/quantity";
@@ -32,6 +28,9 @@ import { ownReleases } from "../../config/sections/releases";
 import type { Config } from "../../config/schema";
 import { monitoringSettings } from "../alerting/settings";
 import { dataNamespaces, restorerNamespace } from "../workloads/backups";
+import { argoCd } from "../platform/argocd/part";
+import { monitoring } from "../platform/monitoring/part";
+import type { Part } from "../platform/part";
 
 /** Pods of one kind that a stack asks for. Memory is in MiB and CPU in millicores, for each pod. */
 export interface Demand extends Record<"memory" | "memoryLimit" | "cpu", number> {
@@ -52,14 +51,14 @@ export interface Demand extends Record<"memory" | "memoryLimit" | "cpu", number>
   readonly isRequired: boolean;
 }
 
-export const sum = <T>(all: readonly T[], of: (one: T) => number): number =>
-  all.reduce((total, one) => total + of(one), 0);
+export const sum = <T>(items: readonly T[], of: (item: T) => number): number =>
+  items.reduce((total, item) => total + of(item), 0);
 
 const entriesOf = (value: unknown): [string, unknown][] =>
   typeof value === "object" && value !== null ? Object.entries(value) : [];
 
 const valuesAt = (value: unknown, key: string) =>
-  entriesOf(valueAt(value, [key])).map(([, one]) => one);
+  entriesOf(valueAt(value, [key])).map(([, entry]) => entry);
 
 const isResources = (value: unknown) =>
   ["requests", "limits"].some((key) => valueAt(value, [key, "memory"]) !== undefined);
@@ -69,13 +68,13 @@ const isResources = (value: unknown) =>
  *
  * @see https://kubernetes.io/docs/concepts/workloads/pods/sidecar-containers/#resource-sharing-within-containers
  */
-function amountsOf(lasting: readonly unknown[], initial: readonly unknown[] = []) {
+function amountsOf(running: readonly unknown[], initial: readonly unknown[] = []) {
   const amount = (read: typeof mebibytesOf, of: string, keys: string[], usual: string) => {
-    const one = (resources: unknown) => {
+    const ofContainer = (resources: unknown) => {
       const given = keys.map((key) => valueAt(resources, [key, of])).find(Boolean);
       return read(typeof given === "string" || typeof given === "number" ? String(given) : usual);
     };
-    return Math.max(sum(lasting, one), ...initial.map(one));
+    return Math.max(sum(running, ofContainer), ...initial.map(ofContainer));
   };
   const { defaultRequest: request, default: limit } = containerDefaults;
   return {
@@ -88,10 +87,13 @@ function amountsOf(lasting: readonly unknown[], initial: readonly unknown[] = []
 /** The amounts of a pod's `spec`, which a user's patch may have given any shape. */
 function podAmounts(spec: unknown) {
   const initial = valuesAt(spec, "initContainers");
-  const sidecars = initial.filter((one) => valueAt(one, ["restartPolicy"]) === "Always");
-  const resourcesOf = (all: unknown[]) => all.map((one) => valueAt(one, ["resources"]));
-  const lasting = [...valuesAt(spec, "containers"), ...sidecars];
-  return amountsOf(resourcesOf(lasting), resourcesOf(initial));
+  const sidecars = initial.filter(
+    (container) => valueAt(container, ["restartPolicy"]) === "Always",
+  );
+  const resourcesOf = (containers: unknown[]) =>
+    containers.map((container) => valueAt(container, ["resources"]));
+  const running = [...valuesAt(spec, "containers"), ...sidecars];
+  return amountsOf(resourcesOf(running), resourcesOf(initial));
 }
 
 function appDemand(app: AppSpec, path?: string, isAwaited = true): Demand[] {
@@ -139,11 +141,11 @@ function valuePods(values: unknown, at: readonly string[] = []) {
   const more = [
     ...sidecarKeys.map((key) => valueAt(values, [key])),
     ...["containers", "extraContainers"].flatMap((key) => valuesAt(values, key)),
-  ].map((one) => valueAt(one, ["resources"]));
+  ].map((value) => valueAt(value, ["resources"]));
   const containers = [own, ...valuesAt(values, "resources"), ...more].filter(isResources);
   const given = [["replicas"], ["replicaCount"], ["instances"], ["deployment", "replicas"]]
     .map((keys) => valueAt(values, keys))
-    .find((one) => typeof one === "number");
+    .find((value) => typeof value === "number");
   const replicas = replicasByKey.get(at.at(-1) ?? "") ?? given ?? 1;
   const pod = { key: [...at, "resources"].join("."), at, replicas, ...amountsOf(containers) };
   const inner: (typeof pod)[] = entriesOf(values).flatMap(([key, value]) =>
@@ -159,35 +161,26 @@ type Values = Readonly<Record<string, unknown>>;
  * whether the chart creates a pod for the user's other values.
  */
 function chartDemand(namespace: string, path: string, defaults: Values, own: Values = {}) {
-  const known = JSON.stringify(own).includes("tolerations") ? [] : valuePods(defaults);
+  const ofBramble = JSON.stringify(own).includes("tolerations") ? [] : valuePods(defaults);
   return valuePods(mergeValues(defaults, own)).map(({ key, at, ...pod }): Demand => ({
     ...pod,
     name: at[0] ?? namespace,
     namespace,
     path: `${path}.${key}`,
     spare: 1,
-    isRequired: pod.replicas !== 0 && known.some((one) => one.key === key),
+    isRequired: pod.replicas !== 0 && ofBramble.some((other) => other.key === key),
   }));
 }
 
-/** Each chart's section of the stack file and, if a component installs it, Bramble's values. */
-const chartSettings: Readonly<Record<string, [string, ((config: Config) => Values)?]>> = {
-  traefik: ["platform.traefik"],
-  metallb: ["platform.metallb", metallbValues],
-  "cert-manager": ["platform.certManager", () => certManagerValues()],
-  "kube-prometheus-stack": [
-    "platform.monitoring",
-    (config) => monitoringValues(monitoringSettings(config, [])),
-  ],
-  loki: ["platform.logging.loki"],
-  alloy: ["platform.logging.alloy"],
-  "argo-cd": ["platform.argocd", (config) => argoCdValues(argoCdSettings(config, false))],
-  "csi-driver-nfs": ["storage.nfs.driver"],
-  "cloudnative-pg": ["services.postgres.operator", cloudNativePgValues],
-  valkey: ["services.valkey", ({ services }) => valkeyValues(services.valkey.storage)],
-  hydra: ["services.hydra", () => hydraValues("")],
-  oathkeeper: ["services.oathkeeper", () => oathkeeperValues([], false)],
-};
+/**
+ * Bramble's values for the chart of a part. Two parts cannot name theirs, because their settings
+ * depend on the list of all parts: on its alerts, and on the routes behind the login.
+ */
+function defaultsOf(part: Part, config: Config): Values | undefined {
+  if (part === monitoring) return monitoringValues(monitoringSettings(config, []));
+  if (part === argoCd) return argoCdValues(argoCdSettings(config, false));
+  return (part.plannedValues ?? part.values)?.(config);
+}
 
 function platformDemand(config: Config): Demand[] {
   const { platform, network, ops } = config;
@@ -204,10 +197,12 @@ function platformDemand(config: Config): Demand[] {
     ...installedParts(config).flatMap((part) => {
       if (part.chart === undefined) return [];
       const { chart, namespace, values } = chartOf(part, config);
-      const [path, defaults = part.values] = chartSettings[chart] ?? [];
-      if (!path || !defaults)
-        throw new Error(`chart ${chart} is missing in components/capacity/demand.ts`);
-      return chartDemand(namespace, `${path}.values`, defaults(config), values);
+      const defaults = defaultsOf(part, config);
+      if (!part.sectionPath || !defaults)
+        throw new Error(
+          `the part of chart ${chart} needs a sectionPath, and values or plannedValues`,
+        );
+      return chartDemand(namespace, `${part.sectionPath}.values`, defaults, values);
     }),
     ...specs.flatMap((spec) => (spec ? appDemand(spec) : [])),
   ];
@@ -220,7 +215,7 @@ function dataDemand(config: Config): Demand[] {
   const accounts = [...databasesIn(config, "mariadb").keys()].map((name) =>
     withDefaults(name, accountSpec(mariadb, name, false)),
   );
-  const places = dataNamespaces(config);
+  const backedUpNamespaces = dataNamespaces(config);
   const restorer = { namespace: restorerNamespace(config), served: [] };
   return [
     ...(used.includes("postgres")
@@ -230,8 +225,8 @@ function dataDemand(config: Config): Demand[] {
       ? appDemand(withDefaults("mariadb", serverSpec(mariadb)), "services.mariadb.resources")
       : []),
     ...accounts.flatMap((account) => appDemand(account)),
-    ...(places.length > 0 ? appDemand(restorerSpec(restorer)) : []),
-    ...places.map(({ namespace, backedUp }) => ({
+    ...(backedUpNamespaces.length > 0 ? appDemand(restorerSpec(restorer)) : []),
+    ...backedUpNamespaces.map(({ namespace, backedUp }) => ({
       name: "backup",
       namespace,
       ...amountsOf([stepResources]),

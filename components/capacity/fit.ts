@@ -39,12 +39,12 @@ function shortages(demand: readonly Demand[], hosts: readonly HostMemory[]): Pro
   const daemons = (host: HostMemory) => (host.isTainted ? 0 : perHost);
   const room = (host: HostMemory) => host.memory - host.reserved;
   const beside = hosts.some(({ reserved }) => reserved > 0) ? " beside k3s" : "";
-  const shortage = (some: readonly Demand[], on: readonly HostMemory[], fix: string) => {
-    const [needed, has] = [requested(some).total + sum(on, daemons), sum(on, room)];
-    const top = largest(some.filter(({ path }) => path !== undefined));
-    if (top?.path === undefined || needed <= has) return [];
+  const shortage = (pods: readonly Demand[], on: readonly HostMemory[], fix: string) => {
+    const [needed, available] = [requested(pods).total + sum(on, daemons), sum(on, room)];
+    const top = largest(pods.filter(({ path }) => path !== undefined));
+    if (top?.path === undefined || needed <= available) return [];
     const where = on.map(({ name }) => name).join(", ") || "hosts without a taint";
-    const message = `pods request ${mi(needed)} of memory on ${where}, with room for ${mi(has)}${beside}: ${fix}, or request less; ${top.name} requests most, ${mi(top.memory)}`;
+    const message = `pods request ${mi(needed)} of memory on ${where}, with room for ${mi(available)}${beside}: ${fix}, or request less; ${top.name} requests most, ${mi(top.memory)}`;
     return [{ path: top.path, message }];
   };
   const open = hosts.filter(({ isTainted }) => !isTainted);
@@ -90,8 +90,8 @@ export function reportFit(config: Config, { problems, warnings }: Findings): voi
   const isRepair =
     config.hosts.some(({ state }) => state === "gone") ||
     process.env["BRAMBLE_SKIP_AWAIT"] === "true";
-  for (const one of [...(isRepair ? problems : []), ...warnings]) {
-    void pulumi.log.warn(problemLine(one));
+  for (const finding of [...(isRepair ? problems : []), ...warnings]) {
+    void pulumi.log.warn(problemLine(finding));
   }
   if (problems.length > 0 && !isRepair) throw runError(problems.map(problemLine).join("\n"));
 }
@@ -101,8 +101,10 @@ export function reportFit(config: Config, { problems, warnings }: Findings): voi
  * only the pods that are bound to it.
  */
 export function checkHosts(config: Config, found: readonly (readonly [HostConfig, number])[]) {
-  const away = found.find(([{ site }]) => site !== undefined)?.[0];
-  const demand = demandOf(config).filter(({ node }) => away === undefined || node === away.name);
+  const remoteHost = found.find(([{ site }]) => site !== undefined)?.[0];
+  const demand = demandOf(config).filter(
+    ({ node }) => remoteHost === undefined || node === remoteHost.name,
+  );
   const hosts = found.map(([host, memory]) => hostMemory(host, memory));
   // Mocks in a user's tests may leave the memory out of the hosts' facts.
   const isUnknown = hosts.some(({ memory }) => Number.isNaN(memory));

@@ -13,29 +13,31 @@ export function quotaSettings(config: Config): GuardSettings["quotas"] {
   const { platform, media } = config;
   const { enforceQuotas, quotas: changes } = platform.namespaces;
   if (!enforceQuotas) return {};
-  const asked = [...releasesByNamespace(config).keys()].filter((one) =>
-    Object.hasOwn(changes, one),
+  const releasesWithQuota = [...releasesByNamespace(config).keys()].filter((name) =>
+    Object.hasOwn(changes, name),
   );
   // A user's release may use the namespace of a backing service that no app uses. It does not get
   // that service's quota.
-  const own = Object.entries(quotas).filter(([one]) => !releasesByNamespace(config).has(one));
-  const usual: Readonly<Record<string, QuotaRow>> = {
+  const own = Object.entries(quotas).filter(([name]) => !releasesByNamespace(config).has(name));
+  const defaults: Readonly<Record<string, QuotaRow>> = {
     ...Object.fromEntries(own),
     [media.namespace]: mediaQuota,
-    ...Object.fromEntries(asked.map((namespace) => [namespace, ownQuota])),
+    ...Object.fromEntries(releasesWithQuota.map((namespace) => [namespace, ownQuota])),
   };
   return Object.fromEntries(
-    Object.entries(usual).map(([namespace, row]) => {
+    Object.entries(defaults).map(([namespace, row]) => {
       const { pods: most, cpu, memory, memoryLimit } = changes[namespace] ?? {};
-      const demand = demandOf(config).filter((one) => one.namespace === namespace);
+      const demand = demandOf(config).filter((workload) => workload.namespace === namespace);
       // Grow in multiples of the default quota, so that few edits of the stack file change the
       // quota.
-      const grown = (step: number, each: (one: Demand) => number) =>
-        step * Math.max(1, Math.ceil(usage(config, demand, each).peak / step));
+      const grown = (step: number, amountOf: (workload: Demand) => number) =>
+        step * Math.max(1, Math.ceil(usage(config, demand, amountOf).peak / step));
       // Count each pod of an app with at least 2Gi. If the quota shrank with the apps' limits, the
       // old pods would leave no room for their replacements.
       const least = namespace === appsNamespace ? 2048 : 0;
-      const limit = grown(mebibytesOf(row.memoryLimit), (one) => Math.max(least, one.memoryLimit));
+      const limit = grown(mebibytesOf(row.memoryLimit), (workload) =>
+        Math.max(least, workload.memoryLimit),
+      );
       const changed: QuotaRow = {
         pods: most ?? grown(row.pods, () => 1),
         memoryLimit: memoryLimit ?? `${String(limit / 1024)}Gi`,
@@ -51,23 +53,23 @@ export function quotaSettings(config: Config): GuardSettings["quotas"] {
  * How much of a quota the pods use: all the time, with the largest spare pod, and with all spare
  * pods.
  */
-function usage({ hosts }: Config, demand: readonly Demand[], each: (one: Demand) => number) {
-  const near = hosts.filter(({ state, site }) => state === "present" && site === undefined);
-  const count = ({ replicas }: Demand) => (replicas === "perHost" ? near.length : replicas);
-  const always = sum(demand, (one) => each(one) * count(one));
+function usage({ hosts }: Config, demand: readonly Demand[], amountOf: (pods: Demand) => number) {
+  const mainSite = hosts.filter(({ state, site }) => state === "present" && site === undefined);
+  const count = ({ replicas }: Demand) => (replicas === "perHost" ? mainSite.length : replicas);
+  const always = sum(demand, (pods) => amountOf(pods) * count(pods));
   return {
     always,
-    withOne: always + Math.max(0, ...demand.map((one) => (one.spare > 0 ? each(one) : 0))),
-    peak: always + sum(demand, (one) => each(one) * one.spare),
+    withOne: always + Math.max(0, ...demand.map((pods) => (pods.spare > 0 ? amountOf(pods) : 0))),
+    peak: always + sum(demand, (pods) => amountOf(pods) * pods.spare),
   };
 }
 
 /** The bounds of a quota: key, parser, formatter, and the amount that one pod uses. */
 const bounds = [
   ["pods", Number, String, () => 1],
-  ["cpu", millicoresOf, (amount: number) => String(amount / 1000), (one: Demand) => one.cpu],
-  ["memory", mebibytesOf, mi, (one: Demand) => one.memory],
-  ["memoryLimit", mebibytesOf, mi, (one: Demand) => one.memoryLimit],
+  ["cpu", millicoresOf, (amount: number) => String(amount / 1000), (pods: Demand) => pods.cpu],
+  ["memory", mebibytesOf, mi, (pods: Demand) => pods.memory],
+  ["memoryLimit", mebibytesOf, mi, (pods: Demand) => pods.memoryLimit],
 ] as const;
 
 /** Quotas of the stack file that cannot hold their pods, or leave no room for one more. */
@@ -76,15 +78,15 @@ export function quotaFindings(config: Config): Findings {
   const findings: Findings = { problems: [], warnings: [] };
   for (const [namespace, row] of Object.entries(enforceQuotas ? given : {})) {
     if (!Object.hasOwn(quotaSettings(config), namespace)) continue;
-    const demand = demandOf(config).filter((one) => one.namespace === namespace);
+    const demand = demandOf(config).filter((pods) => pods.namespace === namespace);
     const required = demand.filter(({ isRequired }) => isRequired);
-    for (const [key, read, write, each] of bounds) {
+    for (const [key, read, write, amountOf] of bounds) {
       if (row[key] === undefined) continue;
       const value = String(row[key]);
-      const { always, withOne, peak } = usage(config, demand, each);
+      const { always, withOne, peak } = usage(config, demand, amountOf);
       const path = `platform.namespaces.quotas.${namespace}.${key}`;
       const message = `${value} is too little: its pods take ${write(always)}, and up to ${write(peak)} during backups and updates: raise it, or remove it`;
-      if (usage(config, required, each).always > read(value)) {
+      if (usage(config, required, amountOf).always > read(value)) {
         findings.problems.push({ path, message });
       } else if (withOne > read(value)) findings.warnings.push({ path, message });
     }

@@ -1,7 +1,17 @@
 import { CustomResource } from "@pulumi/kubernetes/apiextensions";
 import { Secret } from "@pulumi/kubernetes/core/v1/secret";
 import { Role, RoleBinding } from "@pulumi/kubernetes/rbac/v1";
-import { ComponentResource, type Output, type Resource } from "@pulumi/pulumi";
+import {
+  ComponentResource,
+  type Input,
+  log,
+  output,
+  type Output,
+  type Resource,
+  unsecret,
+} from "@pulumi/pulumi";
+import type { Api } from "../cluster/api";
+import { readPause } from "./pause";
 import { childOptions, type ChildScope } from "../shared/options";
 import {
   checksumPatch,
@@ -51,6 +61,27 @@ export function createAccess(name: string, args: AccessArgs, parent: Resource) {
   const binding = new RoleBinding(`${name}-deliver`, rights.binding, after(role));
   const project = new CustomResource(`${name}-project`, renderProject(settings), after());
   return { here: after(repository, project, binding), elsewhere: after(repository, project) };
+}
+
+/**
+ * Reads from the cluster what the Application must declare to run. If that fails, it only warns.
+ *
+ * @param isOwnArgoCd whether Bramble installs Argo CD, whose version then has `automated.enabled`.
+ */
+export function resumedOf(
+  api: Input<Api | undefined>,
+  namespace: string,
+  isOwnArgoCd: boolean,
+): Output<Resumed> {
+  const warn = async (error: unknown): Promise<Resumed> => {
+    await log.warn(`Argo CD may be paused: its Application cannot be read (${String(error)})`);
+    return {};
+  };
+  const resumed = output(api).apply(async (found) => {
+    const live = found && (await readPause(found, namespace).catch(warn));
+    return { ...live, ...(isOwnArgoCd && { hasSwitch: true }) };
+  });
+  return unsecret(resumed);
 }
 
 /**

@@ -50,7 +50,7 @@ export interface DeliveredApps {
   readonly dataWaits: (app: string) => Promise<readonly Wait[]>;
 }
 
-export const isPaused = ({ spec: { syncPolicy } }: LiveApplication): boolean =>
+export const isPaused = ({ spec: { syncPolicy } }: Pick<LiveApplication, "spec">): boolean =>
   syncPolicy?.automated === undefined || syncPolicy.automated.enabled === false;
 
 /** Why an app does not yet run with the current manifests and secrets; undefined if it does. */
@@ -79,10 +79,13 @@ export async function undelivered(delivered: DeliveredApps): Promise<Wait[]> {
     const why = message ?? "does its ApplicationSet controller run?";
     return [{ line: `Argo CD has not read your apps from Git: ${why}`, patience: patience.away }];
   }
-  const all = await list<LiveApplication>(api, `${base}/applications?labelSelector=${appLabel}`);
+  const applications = await list<LiveApplication>(
+    api,
+    `${base}/applications?labelSelector=${appLabel}`,
+  );
   for (const app of delivered.disabled ?? []) {
     if (
-      all.some(
+      applications.some(
         ({ metadata }) => metadata.labels[appLabel] === app && !("deletionTimestamp" in metadata),
       )
     )
@@ -92,7 +95,7 @@ export async function undelivered(delivered: DeliveredApps): Promise<Wait[]> {
   }
   const waits: Wait[] = [];
   for (const [app, { node, isScheduled }] of apps) {
-    const live = all.find(({ metadata }) => metadata.labels[appLabel] === app);
+    const live = applications.find(({ metadata }) => metadata.labels[appLabel] === app);
     const trouble = live && troubleOf(live, set, isScheduled);
     if (live === undefined) {
       warn(`${app} is not in Git yet: run bramble gitops render --apps, then commit and push`);

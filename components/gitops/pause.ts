@@ -1,4 +1,5 @@
 import type { Api } from "../cluster/api";
+import { isPaused } from "./awaitApps";
 import { applicationName, type Resumed, resumedAt } from "./renderApplication";
 
 interface LiveApplication {
@@ -22,9 +23,8 @@ export async function readPause(api: Api, namespace: string): Promise<Resumed> {
   if (text === undefined) return {};
   const { metadata, spec } = JSON.parse(text) as LiveApplication;
   const { automated } = spec.syncPolicy ?? {};
-  const isPaused = automated === undefined || automated.enabled === false;
   return {
-    at: isPaused ? String(metadata.generation) : metadata.annotations?.[resumedAt],
+    at: isPaused({ spec }) ? String(metadata.generation) : metadata.annotations?.[resumedAt],
     hasSwitch: automated?.enabled !== undefined,
   };
 }

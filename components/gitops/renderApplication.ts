@@ -1,6 +1,7 @@
 import { charts } from "../../catalogue/charts";
 import { appKinds, type DeliveredKind, deliveredKinds, resourceOf } from "../../catalogue/kinds";
 import type { Config } from "../../config/schema";
+import { labelsOf } from "../shared/metadata";
 
 /** The namespace in which Argo CD looks for Applications. */
 export const argoCdNamespace = ({
@@ -109,11 +110,7 @@ function metadata(settings: DeliverySettings, name: string, description: string)
   return {
     name,
     namespace: settings.argoCdNamespace,
-    labels: {
-      "app.kubernetes.io/name": name,
-      "app.kubernetes.io/part-of": settings.subject.partOf,
-      "app.kubernetes.io/managed-by": "pulumi",
-    },
+    labels: labelsOf(name, undefined, settings.subject.partOf),
     annotations: { description },
   };
 }
@@ -142,11 +139,11 @@ export function checksumPatch(deployment: string, digest: string): string {
  */
 export function renderProject(settings: DeliverySettings) {
   const { environments, namespace, repository, subject } = settings;
-  const places = [{ server: ownServer, namespace }, ...environments];
+  const targets = [{ server: ownServer, namespace }, ...environments];
   const destinations = new Map(
-    places.map(({ server, namespace }) => [`${server} ${namespace}`, { server, namespace }]),
+    targets.map(({ server, namespace }) => [`${server} ${namespace}`, { server, namespace }]),
   );
-  const names = [...new Set(places.map((place) => place.namespace))];
+  const names = [...new Set(targets.map((place) => place.namespace))];
   return {
     apiVersion,
     kind: "AppProject",
@@ -278,9 +275,9 @@ export function renderRepositoryShell(settings: DeliverySettings) {
   };
 }
 
-const look = ["get", "list", "watch"];
+const readVerbs = ["get", "list", "watch"];
 
-const change = [...look, "create", "update", "patch", "delete"];
+const writeVerbs = [...readVerbs, "create", "update", "patch", "delete"];
 
 const rbacGroup = "rbac.authorization.k8s.io";
 
@@ -321,7 +318,11 @@ function binding(kind: "ClusterRole" | "Role", name: string, namespace: string) 
  * @param hasApps whether it delivers the user's own apps, which have more kinds.
  * @see https://argo-cd.readthedocs.io/en/stable/operator-manual/security/#cluster-rbac
  */
-export function renderWatchRights(home: string, delivered: string | undefined, hasApps = false) {
+export function renderWatchRights(
+  argoNamespace: string,
+  delivered: string | undefined,
+  hasApps = false,
+) {
   const name = "argocd-watch";
   const common = { apiVersion: `${rbacGroup}/v1`, metadata: { name } };
   const namespaceRule = {
@@ -335,32 +336,32 @@ export function renderWatchRights(home: string, delivered: string | undefined, h
       rules: [
         rule(
           [...new Set([...deliveredKinds, ...(hasApps ? appKinds : [])]), ...watchedKinds],
-          look,
+          readVerbs,
         ),
         ...(delivered === undefined ? [] : [namespaceRule]),
       ],
     },
-    { ...common, kind: "ClusterRoleBinding", ...binding("ClusterRole", name, home) },
+    { ...common, kind: "ClusterRoleBinding", ...binding("ClusterRole", name, argoNamespace) },
   ];
 }
 
 /** Gives Argo CD write access to the deployed kinds in the stack's namespace. */
-export function renderDeliverRights(home: string, namespace: string, kinds = deliveredKinds) {
+export function renderDeliverRights(
+  argoNamespace: string,
+  namespace: string,
+  kinds = deliveredKinds,
+) {
   const name = "argocd-deliver";
-  const metadata = {
-    name,
-    namespace,
-    labels: { "app.kubernetes.io/name": name, "app.kubernetes.io/managed-by": "pulumi" },
-  };
+  const metadata = { name, namespace, labels: labelsOf(name) };
   return {
     role: {
       metadata,
       rules: [
-        rule(kinds, change),
+        rule(kinds, writeVerbs),
         // For the events and logs in its web interface.
         { apiGroups: [""], resources: ["events", "pods/log"], verbs: ["get", "list"] },
       ],
     },
-    binding: { metadata, ...binding("Role", name, home) },
+    binding: { metadata, ...binding("Role", name, argoNamespace) },
   };
 }

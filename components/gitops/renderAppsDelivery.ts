@@ -62,7 +62,7 @@ export function renderAppsSet<Text>(
   const { retry, syncOptions } = syncPolicy({});
   const policy = {
     automated,
-    syncOptions: syncOptions.filter((one) => !one.startsWith("CreateNamespace")),
+    syncOptions: syncOptions.filter((option) => !option.startsWith("CreateNamespace")),
     // Few retries, because each runs `before` again. With `refresh`, a retry picks up a new commit,
     // so a fix need not wait for the last retry. Argo CD before 3.2 refuses that field.
     retry: { ...retry, limit: 2, ...(isOwnArgoCd && { refresh: true }) },

@@ -115,22 +115,22 @@ export class ChartRelease extends pulumi.ComponentResource {
       args.createNamespace === false
         ? undefined
         : createNamespace(namespace, podSecurity, inheritOptions(this, opts), args.keepsData);
-    const home = this.namespace ? [this.namespace] : [];
+    const ownNamespace = this.namespace ? [this.namespace] : [];
     // The namespace passes on the component's dependencies. Without one, each child needs them
     // itself.
     const after = (needs: readonly pulumi.Resource[]) =>
       pulumi.mergeOptions(inheritOptions(this, opts, needs), {
         dependsOn: this.namespace ? [] : (opts.dependsOn ?? []),
       });
-    const guard = args.guards ? createGuard(namespace, args.guards, after(home)) : [];
+    const guard = args.guards ? createGuard(namespace, args.guards, after(ownNamespace)) : [];
     const secrets = (args.secrets ?? []).map(({ name: secret, formerly, labels, stringData }) => {
       const metadata = { name: secret, namespace, ...(labels && { labels }) };
       // Delete the Secret with the former name first: the chart may be about to create one with
       // that name.
-      const options = { ...after(home), ...(formerly && { deleteBeforeReplace: true }) };
+      const options = { ...after(ownNamespace), ...(formerly && { deleteBeforeReplace: true }) };
       return new Secret(formerly ?? secret, { metadata, stringData }, options);
     });
-    const guarded = [...home, ...guard];
+    const guarded = [...ownNamespace, ...guard];
     const backups = args.backups?.protect(namespace, guarded) ?? [];
     const definitions =
       crds.from === "directory"

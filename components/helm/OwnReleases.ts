@@ -32,7 +32,7 @@ interface OwnReleasesArgs extends NamespaceServices {
 
 /** The releases of `bramble:releases`. Their namespaces and volumes stay when they are removed. */
 export class OwnReleases extends pulumi.ComponentResource {
-  private readonly homes = new Map<string, pulumi.Resource[]>();
+  private readonly namespaces = new Map<string, pulumi.Resource[]>();
   private readonly installed = new Map<string, pulumi.Resource>();
 
   constructor(
@@ -49,13 +49,13 @@ export class OwnReleases extends pulumi.ComponentResource {
     return inheritOptions(this, this.options, needs);
   }
 
-  private isClosed(namespace: string): boolean {
-    return this.args.releases.some((one) => one.namespace === namespace && one.isGated);
+  private hasGate(namespace: string): boolean {
+    return this.args.releases.some((other) => other.namespace === namespace && other.isGated);
   }
 
   /** Creates a namespace once, with all that its releases share. */
-  private home({ namespace, podSecurity }: OwnRelease): pulumi.Resource[] {
-    const known = this.homes.get(namespace);
+  private prepare({ namespace, podSecurity }: OwnRelease): pulumi.Resource[] {
+    const known = this.namespaces.get(namespace);
     if (known !== undefined) return known;
     const { guards, ingress } = this.args;
     const place = placeIn(namespace, "releases");
@@ -64,7 +64,7 @@ export class OwnReleases extends pulumi.ComponentResource {
         namespace: createNamespace(namespace, podSecurity, this.after(), true),
         place,
         // The namespace already depends on the ingress.
-        gate: ingress && this.isClosed(namespace) ? { ...ingress, ready: [] } : undefined,
+        gate: ingress && this.hasGate(namespace) ? { ...ingress, ready: [] } : undefined,
         guard: (options) => [
           ...createPolicies(guards.network ? renderPolicies(place, guards.network) : [], options),
           // Limits only if the stack file has a quota for the namespace: the default memory limit
@@ -78,9 +78,9 @@ export class OwnReleases extends pulumi.ComponentResource {
       this,
       this.options,
     );
-    const home = [...ready, ...gate];
-    this.homes.set(namespace, home);
-    return home;
+    const prepared = [...ready, ...gate];
+    this.namespaces.set(namespace, prepared);
+    return prepared;
   }
 
   private install(row: OwnRelease): pulumi.Resource {
@@ -88,10 +88,10 @@ export class OwnReleases extends pulumi.ComponentResource {
     const known = this.installed.get(name);
     if (known !== undefined) return known;
     const { releases, secrets, mirror, ingress, kubectl } = this.args;
-    const home = this.home(row);
+    const prepared = this.prepare(row);
     const before = releases
-      .filter((one) => row.after.includes(one.name))
-      .map((one) => this.install(one));
+      .filter((other) => row.after.includes(other.name))
+      .map((other) => this.install(other));
     const onVolumes = (dependsOn: pulumi.Resource[]) => {
       const { provider: _ofKubernetes, ...options } = this.after(dependsOn);
       return options;
@@ -99,16 +99,16 @@ export class OwnReleases extends pulumi.ComponentResource {
     const rebound = volumesCommand(
       `${name}-rebind`,
       { namespace, kubectl, create: "rebind" },
-      onVolumes(home),
+      onVolumes(prepared),
     );
     const values = Object.entries(row.secrets).reduce<Readonly<Record<string, unknown>>>(
-      (all, [path, key]) => withValue(all, stepsOf(path), secrets[key]),
+      (merged, [path, key]) => withValue(merged, stepsOf(path), secrets[key]),
       row.values,
     );
     const { release } = new ChartRelease(
       name,
       { chart, repository, version, values, namespace, mirror, createNamespace: false },
-      this.after([...home, rebound, ...before]),
+      this.after([...prepared, rebound, ...before]),
     );
     // Helm deletes a chart's claims with the release. When Pulumi replaces the release, that
     // happens before this command's `delete` runs. So the command also protects the volumes after
@@ -128,7 +128,7 @@ export class OwnReleases extends pulumi.ComponentResource {
       if (!(await valueOf(release.id))) return;
       for (const line of row.backup ? await startedEmpty(api, row, this.args.restorer) : [])
         warn(line);
-      const problems = await checkRelease(api, row, this.isClosed(namespace));
+      const problems = await checkRelease(api, row, this.hasGate(namespace));
       if (problems.length > 0) throw runError(problems.join("\n"));
     });
     this.installed.set(name, release);

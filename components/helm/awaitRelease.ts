@@ -18,8 +18,8 @@ interface Installed {
 }
 
 async function ofRelease<Kind>(api: Api, { namespace, name }: Installed, plural: string) {
-  const all = await list<StoredObject<Kind>>(api, `/api/v1/namespaces/${namespace}/${plural}`);
-  return all.filter((one) => isOfRelease(one, name));
+  const objects = await list<StoredObject<Kind>>(api, `/api/v1/namespaces/${namespace}/${plural}`);
+  return objects.filter((object) => isOfRelease(object, name));
 }
 
 /**
@@ -41,8 +41,8 @@ async function leavingClaims(api: Api, release: Installed): Promise<Wait[]> {
 async function missingAddresses(api: Api, release: Installed): Promise<Wait[]> {
   const services = await ofRelease<core.v1.Service>(api, release, "services");
   return services.flatMap(({ metadata: { name }, spec, status }) => {
-    const has = spec?.externalIPs?.length ?? status?.loadBalancer?.ingress?.length;
-    if (spec?.type !== "LoadBalancer" || has) return [];
+    const addressCount = spec?.externalIPs?.length ?? status?.loadBalancer?.ingress?.length;
+    if (spec?.type !== "LoadBalancer" || addressCount) return [];
     const line = `the Service ${name} gets no address: see kubectl describe service --namespace ${release.namespace} ${name}`;
     return { line, patience: patience.away };
   });
@@ -52,13 +52,15 @@ type Job = StoredObject<batch.v1.Job>;
 
 const jobsOf = ({ namespace }: Installed) => `/apis/batch/v1/namespaces/${namespace}/jobs`;
 
-const eventsOf = ({ metadata }: Job) => metadata.annotations?.["helm.sh/hook"] ?? "";
+const hookEventsOf = ({ metadata }: Job) => metadata.annotations?.["helm.sh/hook"] ?? "";
 
 /** Why the pod of a hook does not start. Crashes are left to the Job's own `backoffLimit`. */
 async function hookTroubles(api: Api, { metadata: { namespace = "", name } }: Job) {
   const { pods } = await progressOf(api, { kind: "Job", namespace, name });
-  const all = await Promise.all(((await pods?.()) ?? []).map((pod) => diagnose(api, pod, false)));
-  return all.flatMap((trouble) =>
+  const troubles = await Promise.all(
+    ((await pods?.()) ?? []).map((pod) => diagnose(api, pod, false)),
+  );
+  return troubles.flatMap((trouble) =>
     trouble && !trouble.ended
       ? { ...trouble, line: `${namespace}/${name} does not start: ${trouble.line}` }
       : [],
@@ -75,16 +77,16 @@ async function hookTroubles(api: Api, { metadata: { namespace = "", name } }: Jo
 async function watchHooks(rollouts: Rollouts, release: Installed, clock: Clock) {
   const { api } = rollouts;
   const { namespace, name, timeout } = release;
-  const earlier = new Set((await list<Job>(api, jobsOf(release))).map((one) => one.metadata.uid));
+  const earlier = new Set((await list<Job>(api, jobsOf(release))).map((job) => job.metadata.uid));
   const running = async () =>
     (await list<Job>(api, jobsOf(release))).filter(
-      (job) => eventsOf(job) && job.status?.active && !earlier.has(job.metadata.uid),
+      (job) => hookEventsOf(job) && job.status?.active && !earlier.has(job.metadata.uid),
     );
   let [hooks, verdict]: [Job[], Wait[]] = [[], []];
   let isAwaited = false;
-  const look = async () => {
+  const poll = async () => {
     hooks = await running();
-    if (!isAwaited && hooks.some((job) => !eventsOf(job).includes("pre-"))) {
+    if (!isAwaited && hooks.some((job) => !hookEventsOf(job).includes("pre-"))) {
       isAwaited = true;
       rollouts.releaseReady(namespace, name, timeout).catch((error: unknown) => {
         verdict = [{ line: (error as Error).message, patience: 0 }];
@@ -94,7 +96,7 @@ async function watchHooks(rollouts: Rollouts, release: Installed, clock: Clock) 
     const waits = hooks.length > 0 ? [...verdict, ...troubles.flat()] : [];
     return waits.length > 0 ? waits : [{ line: "", patience: Infinity }];
   };
-  const [late] = await waitUntil(`the state of the hooks of ${name}`, look, clock);
+  const [late] = await waitUntil(`the state of the hooks of ${name}`, poll, clock);
   // Report the reason first, because the run ends as soon as Helm fails.
   await outside()?.announce(late?.line ?? "", "error");
   for (const job of await running()) {

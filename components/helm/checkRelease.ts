@@ -21,37 +21,39 @@ const routers = [
 export async function checkRelease(
   api: Api,
   release: OwnRelease,
-  isClosed: boolean,
+  hasGate: boolean,
 ): Promise<string[]> {
   const { name, namespace, host, service, port, backup } = release;
-  const all = (group: string, kinds: string) =>
+  const listInNamespace = (group: string, kinds: string) =>
     list<Found>(api, `${group}/namespaces/${namespace}/${kinds}`);
   const problems: string[] = [];
-  const need = (key: string, wanted: readonly string[], found: readonly string[]) => {
+  const requireAll = (key: string, wanted: readonly string[], found: readonly string[]) => {
     const fix =
       found.length > 0
         ? `choose from ${found.join(", ")}`
         : "there is none: see the chart's values";
-    for (const one of wanted.filter((each) => !found.includes(each)))
-      problems.push(`${key}: ${one} is not in the namespace ${namespace}: ${fix}`);
+    for (const missing of wanted.filter((each) => !found.includes(each)))
+      problems.push(`${key}: ${missing} is not in the namespace ${namespace}: ${fix}`);
   };
   if (host !== undefined) {
-    const ports = (await all("/api/v1", "services")).flatMap(
+    const ports = (await listInNamespace("/api/v1", "services")).flatMap(
       ({ metadata, spec }) =>
-        spec?.ports?.map((one) => `${metadata.name} with port ${String(one.port)}`) ?? [],
+        spec?.ports?.map(
+          (servicePort) => `${metadata.name} with port ${String(servicePort.port)}`,
+        ) ?? [],
     );
-    need("service", [`${service} with port ${port}`], ports);
+    requireAll("service", [`${service} with port ${port}`], ports);
   }
   if (backup !== undefined) {
-    const claims = await all("/api/v1", "persistentvolumeclaims");
-    need(
+    const claims = await listInNamespace("/api/v1", "persistentvolumeclaims");
+    requireAll(
       "backup.claims",
       backup.claims,
       claims.map(({ metadata }) => metadata.name),
     );
   }
-  for (const [kind, group, kinds] of isClosed ? routers : []) {
-    for (const { metadata } of await all(`/apis/${group}`, kinds)) {
+  for (const [kind, group, kinds] of hasGate ? routers : []) {
+    for (const { metadata } of await listInNamespace(`/apis/${group}`, kinds)) {
       if (metadata.annotations?.["meta.helm.sh/release-name"] !== name) continue;
       problems.push(
         `values: the chart's ${kind} ${metadata.name} leads past the login: turn it off, or set \`login: none\``,

@@ -41,7 +41,7 @@ function fromIndex({ chart, repository, version }: ChartSource): Download {
     entries?: Record<string, { version?: string; urls?: string[]; digest?: string }[] | undefined>;
   } | null;
   const plain = (text = "") => text.replace(/^v/, "");
-  const entry = index?.entries?.[chart]?.find((one) => plain(one.version) === plain(version));
+  const entry = index?.entries?.[chart]?.find((listed) => plain(listed.version) === plain(version));
   const [url] = entry?.urls ?? [];
   if (url === undefined) throw new Error("its repository does not list it");
   return { archive: get(new URL(url, `${repository}/`).href), digest: entry?.digest };

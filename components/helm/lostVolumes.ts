@@ -19,9 +19,11 @@ export async function onGoneHosts(
 ): Promise<string[]> {
   const volumes = await list<Sparse<core.v1.PersistentVolume>>(api, "/api/v1/persistentvolumes");
   return volumes.flatMap(({ spec: { claimRef, nodeAffinity } = {}, status }) => {
-    const claim = backup?.claims.find((one) => one === claimRef?.name);
+    const claim = backup?.claims.find((candidate) => candidate === claimRef?.name);
     if (!claim || claimRef?.namespace !== namespace || status?.phase !== "Bound") return [];
-    const host = gone.find((one) => JSON.stringify(nodeAffinity ?? {}).includes(`["${one}"]`));
+    const host = gone.find((candidate) =>
+      JSON.stringify(nodeAffinity ?? {}).includes(`["${candidate}"]`),
+    );
     return host === undefined
       ? []
       : `${name} starts empty: its volume ${claim} is on ${host}, which is gone. After pulumi up, and before the next backup: bramble apps restore ${name}`;
@@ -38,7 +40,7 @@ export async function startedEmpty(
   const claims = await list<Sparse<core.v1.PersistentVolumeClaim>>(api, path);
   const ledger = await readLedger(api, restorer);
   return (backup?.claims ?? []).flatMap((claim) => {
-    const { metadata, spec } = claims.find((one) => one.metadata?.name === claim) ?? {};
+    const { metadata, spec } = claims.find((candidate) => candidate.metadata?.name === claim) ?? {};
     const tag = `releases.${namespace}.${claim}`;
     const [saved = "", emptied = ""] = [ledger?.[`saved.${tag}`], ledger?.[`emptied.${tag}`]];
     // A volume that was kept or found has the UID of an earlier claim in its name.

@@ -33,11 +33,16 @@ export function releaseRoutes({
  * behind the gate.
  */
 export function releaseFlows(namespace: string, releases: readonly OwnRelease[]): Flow[] {
-  const all = { name: "releases", namespace, labels: {} };
+  const everyPod = { name: "releases", namespace, labels: {} };
   return [
-    flow(all, "anywhere", [], "whatever the chart calls"),
-    flow(releases.some(({ isGated }) => isGated) ? all : "anywhere", all, [], "its callers"),
-    flow(pods.traefik, all, [], "its web interfaces"),
-    flow(pods.prometheus, all, [], "metrics, if the chart has a monitor"),
+    flow(everyPod, "anywhere", [], "whatever the chart calls"),
+    flow(
+      releases.some(({ isGated }) => isGated) ? everyPod : "anywhere",
+      everyPod,
+      [],
+      "its callers",
+    ),
+    flow(pods.traefik, everyPod, [], "its web interfaces"),
+    flow(pods.prometheus, everyPod, [], "metrics, if the chart has a monitor"),
   ];
 }

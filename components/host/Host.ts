@@ -74,9 +74,9 @@ export class Host extends pulumi.ComponentResource {
    *
    * @param dependsOn the preflight checks of all hosts, and anything else that must come first.
    */
-  prepare(fit: readonly pulumi.Input<pulumi.Resource>[]): remote.Command {
+  prepare(dependsOn: readonly pulumi.Input<pulumi.Resource>[]): remote.Command {
     const { host, packages, upkeep } = this.args;
-    return step(this, `${host.name}-prepare`, [...fit], {
+    return step(this, `${host.name}-prepare`, [...dependsOn], {
       host,
       create: {
         script: "prepare.sh",

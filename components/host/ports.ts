@@ -52,12 +52,16 @@ const backupPorts = (config: Config, host: HostConfig, among = searchedHosts): H
  */
 function servicePorts(config: Config, { name, role, site }: HostConfig): HostPort[] {
   const { k3s, platform, storage, ups } = config;
-  const only = (isThere: boolean, ...ports: HostPort[]) => (isThere ? ports : []);
-  const isNear = site === undefined;
+  const only = (isUsed: boolean, ...ports: HostPort[]) => (isUsed ? ports : []);
+  const isAtMainSite = site === undefined;
   return [
     ...only(k3s.embeddedRegistry, tcp(5001, "images"), tcp(6443, "images")),
-    ...only(isNear && platform.metallb.enabled, tcp(7946, "MetalLB"), udp(7946, "MetalLB")),
-    ...only(isNear && platform.monitoring.enabled, tcp(9100, "metrics"), tcp(9120, "metrics")),
+    ...only(isAtMainSite && platform.metallb.enabled, tcp(7946, "MetalLB"), udp(7946, "MetalLB")),
+    ...only(
+      isAtMainSite && platform.monitoring.enabled,
+      tcp(9100, "metrics"),
+      tcp(9120, "metrics"),
+    ),
     ...only(role === "server" && platform.monitoring.enabled, tcp(2381, "metrics")),
     ...only(storage.nfs?.host === name, tcp(2049, "NFS")),
     ...only(ups.host === name, tcp(3493, "the UPS")),
@@ -72,22 +76,22 @@ function servicePorts(config: Config, { name, role, site }: HostConfig): HostPor
   ];
 }
 
-const isFor = ({ from }: HostPort, peer: HostConfig) =>
+const isOpenTo = ({ from }: HostPort, peer: HostConfig) =>
   from !== "servers" || peer.role === "server";
 
 /** Renders the input of `ports.sh converge`: what a host's firewall must let in, one rule a line. */
 export function renderFirewall(config: Config, host: HostConfig): string {
   const { clusterCidr, serviceCidr } = config.k3s;
-  const all = [nodePorts, backupPorts, servicePorts].flatMap((of) => of(config, host));
+  const needed = [nodePorts, backupPorts, servicePorts].flatMap((of) => of(config, host));
   const rules = (source: string, ports: readonly HostPort[]) =>
     (["tcp", "udp"] as const).flatMap((protocol) => {
       const numbers = ports.flatMap((port) => (port.protocol === protocol ? port.number : []));
       const list = [...new Set(numbers)].sort((a, b) => a - b).join();
       return list === "" ? [] : `${source} ${protocol} ${list}`;
     });
-  const open = all.filter(({ from }) => from === "anywhere");
-  const closed = all.filter((port) => !open.includes(port));
-  const peers = config.hosts.filter((one) => one !== host && one.state === "present");
+  const open = needed.filter(({ from }) => from === "anywhere");
+  const closed = needed.filter((port) => !open.includes(port));
+  const peers = config.hosts.filter((other) => other !== host && other.state === "present");
   return [
     `${clusterCidr} pods`,
     `${serviceCidr} services`,
@@ -95,7 +99,7 @@ export function renderFirewall(config: Config, host: HostConfig): string {
     ...peers.flatMap((peer) =>
       rules(
         peer.address,
-        closed.filter((port) => isFor(port, peer)),
+        closed.filter((port) => isOpenTo(port, peer)),
       ),
     ),
     "",
@@ -103,11 +107,11 @@ export function renderFirewall(config: Config, host: HostConfig): string {
 }
 
 /** Renders the input of `ports.sh try`: the ports of its peers that a host must reach, one a line. */
-export function renderTrials(config: Config, host: HostConfig, peers: readonly HostConfig[]) {
+export function renderPortTests(config: Config, host: HostConfig, peers: readonly HostConfig[]) {
   return peers
     .flatMap((peer) =>
       [...nodePorts(config, peer), ...backupPorts(config, peer, keepers)]
-        .filter((port) => isFor(port, host))
+        .filter((port) => isOpenTo(port, host))
         .map((port) => [peer.name, peer.address, port.protocol, port.number, port.what].join(" ")),
     )
     .map((line) => `${line}\n`)
@@ -125,8 +129,10 @@ export function openPorts(
   host: HostTarget,
   opts: pulumi.CustomResourceOptions,
 ): remote.Command {
-  const own = nodePorts(config, row).map(({ protocol, number }) => `${protocol}:${String(number)}`);
-  const args = ["converge", "--address", row.address, "--listen", own.join(" ")];
+  const listeners = nodePorts(config, row).map(
+    ({ protocol, number }) => `${protocol}:${String(number)}`,
+  );
+  const args = ["converge", "--address", row.address, "--listen", listeners.join(" ")];
   return remoteScript(
     `${host.name}-firewall`,
     {
@@ -142,9 +148,9 @@ export function openPorts(
 export function tryPorts(
   name: string,
   host: HostTarget,
-  trials: string,
+  tests: string,
   opts: pulumi.CustomResourceOptions,
 ): remote.Command {
   const create = { script: "ports.sh", args: ["try", "--address", host.address] } as const;
-  return remoteScript(name, { host, create, stdin: trials }, opts);
+  return remoteScript(name, { host, create, stdin: tests }, opts);
 }

@@ -19,15 +19,20 @@ const privateRanges = [
 
 /** What hosts reach without the proxy. */
 function withoutProxy({ network, k3s, hosts }: Config): string[] {
-  const isPrivate = (one: string) =>
+  const isPrivate = (entry: string) =>
     privateRanges
       .flatMap((text) => parseRange(text) ?? [])
-      .some((range) => holds(range, one.replace(/\/.*/, "")));
-  const own = [k3s.clusterCidr, k3s.serviceCidr, k3s.virtualIp ?? [], hosts.map((h) => h.address)];
+      .some((range) => holds(range, entry.replace(/\/.*/, "")));
+  const clusterAddresses = [
+    k3s.clusterCidr,
+    k3s.serviceCidr,
+    k3s.virtualIp ?? [],
+    hosts.map((h) => h.address),
+  ];
   return [
     ...["localhost", "127.0.0.1", ".svc", ".cluster.local", `.${network.domain}`],
     ...privateRanges,
-    ...own.flat().filter((one) => !isPrivate(one)),
+    ...clusterAddresses.flat().filter((entry) => !isPrivate(entry)),
     ...(network.proxy?.noProxy ?? []),
   ];
 }
@@ -56,7 +61,7 @@ export function renderProxyVariables(config: Config, url: string): string {
  * ranges.
  */
 export function renderAptProxy({ network }: Config, url: string): string {
-  const direct = (network.proxy?.noProxy ?? []).filter((one) => !/^\.|\//.test(one));
+  const direct = (network.proxy?.noProxy ?? []).filter((entry) => !/^\.|\//.test(entry));
   return ["http", "https"]
     .flatMap((scheme) => [
       `Acquire::${scheme}::Proxy "${url}";\n`,
@@ -80,13 +85,14 @@ export function setProxy(
 ): Pick<PreparedHost, "proxyFile"> & { readonly written: pulumi.Resource[] } {
   const url = proxyOf(config, host);
   if (url === undefined) return { written: [] };
-  const given = url === config.network.proxy?.url ? login : undefined;
+  const proxyLogin = url === config.network.proxy?.url ? login : undefined;
   const fileOf = (render: typeof renderAptProxy) => ({
-    content: given?.apply((text) => render(config, withLogin(url, text))) ?? render(config, url),
-    secret: given !== undefined,
+    content:
+      proxyLogin?.apply((text) => render(config, withLogin(url, text))) ?? render(config, url),
+    secret: proxyLogin !== undefined,
   });
   const proxyFile = fileOf(renderProxyVariables);
-  const apt = { path: "/etc/apt/apt.conf.d/90bramble-proxy", mode: given ? "0600" : "0644" };
+  const apt = { path: "/etc/apt/apt.conf.d/90bramble-proxy", mode: proxyLogin ? "0600" : "0644" };
   return {
     proxyFile,
     written: [

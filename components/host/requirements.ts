@@ -51,7 +51,7 @@ export function packagesOf(config: Config, { name, site, packages = [] }: HostCo
  * Seconds by which a host delays its shutdown when the UPS runs low. The NFS server stops after its
  * clients. The host with the UPS cable stops last, because it tells the UPS to cut the power.
  */
-const outlives = { export: 60, cable: 120 } as const;
+const shutdownDelay = { export: 60, cable: 120 } as const;
 
 /** The hours of a window, such as `4,5` for 04:00-06:00. */
 export function hoursOf(window: string): string {
@@ -75,7 +75,11 @@ export function upkeepArgs(config: Config, name: string): string[] {
   const address = hosts.find((host) => host.name === ups.host)?.address ?? "";
   const hasCable = ups.host === name;
   const source = ups.server ?? `ups@${hasCable ? "localhost" : address}`;
-  const wait = hasCable ? outlives.cable : storage.nfs?.host === name ? outlives.export : 0;
+  const wait = hasCable
+    ? shutdownDelay.cable
+    : storage.nfs?.host === name
+      ? shutdownDelay.export
+      : 0;
   return [
     ...(k3s.flannelBackend === "vxlan" ? ["--modules", "vxlan"] : []),
     ...diskArgs(row ?? {}),

@@ -84,8 +84,8 @@ export function createRoute(
   settings: IngressSettings,
   options: ResourceOptions,
 ): pulumi.Resource[] {
-  for (const one of [renderHostHeader(route), renderStripPath(route), renderTransport(route)]) {
-    if (one !== undefined) new CustomResource(one.metadata.name, one, options);
+  for (const object of [renderHostHeader(route), renderStripPath(route), renderTransport(route)]) {
+    if (object !== undefined) new CustomResource(object.metadata.name, object, options);
   }
   if (route.backend === "dashboard") {
     const certificate = renderRouteCertificate(route, settings);
@@ -151,8 +151,12 @@ export class Routes extends pulumi.ComponentResource {
 
     const certificate = renderDefaultCertificate([...routes, ...others], settings);
     if (certificate !== undefined) {
-      const made = new CustomResource("default-certificate", certificate, options);
-      new CustomResource("default-tls-store", renderTlsStore(), inheritOptions(this, opts, [made]));
+      const issued = new CustomResource("default-certificate", certificate, options);
+      new CustomResource(
+        "default-tls-store",
+        renderTlsStore(),
+        inheritOptions(this, opts, [issued]),
+      );
     }
     const gated = routes.filter(({ authentication }) => authentication === "gate");
     for (const namespace of new Set(gated.map((route) => route.namespace))) {

@@ -293,7 +293,7 @@ export const isAuthorization = (header: string): boolean => /^authorization$/i.t
  * The Middlewares that keep the gate's password and session from an app. Traefik can only remove
  * all cookies of a request, so an app that needs its own cookies gets the session too.
  */
-function removals(route: Route, { gate }: IngressSettings, gated: boolean): string[] {
+function headerRemovals(route: Route, { gate }: IngressSettings, gated: boolean): string[] {
   // Browsers send a host name's login to all its paths, also to those that bypass the gate.
   const isKeyed = route.authentication === "gate" && !gated;
   return [
@@ -307,7 +307,7 @@ function removals(route: Route, { gate }: IngressSettings, gated: boolean): stri
 function middlewares(route: Route, settings: IngressSettings, gated: boolean): string[] {
   return [
     ...(gated ? [reference(route.namespace, gateName)] : []),
-    ...removals(route, settings, gated),
+    ...headerRemovals(route, settings, gated),
     ...(route.stripPath ? [reference(route.namespace, stripName(route))] : []),
     ...(route.hostHeader === undefined ? [] : [reference(route.namespace, hostHeaderName(route))]),
   ];
@@ -352,7 +352,7 @@ function renderIngress(route: Route, settings: IngressSettings, part: Part) {
         ...annotations(route, middlewares(route, settings, gated), issuer),
         ...(route.path !== undefined && {
           "traefik.ingress.kubernetes.io/router.priority": String(
-            aboveIngress(route, settings) - 1,
+            priorityAboveIngress(route, settings) - 1,
           ),
         }),
       },
@@ -440,7 +440,7 @@ function ingressRoute(route: Route, settings: IngressSettings, target: Target) {
   ].join(" && ");
   const used = [
     ...(gated ? [gateName] : []),
-    ...(tokens ? [] : removals(route, settings, gated)),
+    ...(tokens ? [] : headerRemovals(route, settings, gated)),
     ...(route.stripPath ? [stripName(route)] : []),
   ];
   return traefikObject("IngressRoute", metadataOf(route, name), {
@@ -450,7 +450,7 @@ function ingressRoute(route: Route, settings: IngressSettings, target: Target) {
         kind: "Rule",
         match,
         priority,
-        middlewares: used.length > 0 ? used.map((one) => ({ name: one })) : undefined,
+        middlewares: used.length > 0 ? used.map((middleware) => ({ name: middleware })) : undefined,
         services: [
           port === undefined
             ? { kind: "TraefikService", name: service, port }
@@ -480,7 +480,7 @@ export function renderDashboardRoute(route: Route, settings: IngressSettings) {
  * Encrypt's HTTP-01 challenge. Each level of the path adds three, for the three rules of the level
  * above: Ingress, traffic split and tokens.
  */
-function aboveIngress(route: Route, settings: IngressSettings): number {
+function priorityAboveIngress(route: Route, settings: IngressSettings): number {
   return hostName(route, settings).length + 40 + 3 * (route.path?.match(/\//g)?.length ?? 0);
 }
 
@@ -492,13 +492,13 @@ export function renderTokenRoute(route: Route, settings: IngressSettings) {
   const { authentication, hasTokens, backend, host } = route;
   const { gate } = settings;
   if (!hasTokens || backend === "dashboard") return undefined;
-  if (!removals(route, settings, authentication === "gate").includes(without.password))
+  if (!headerRemovals(route, settings, authentication === "gate").includes(without.password))
     return undefined;
   const split = renderSplit(route, settings);
   return ingressRoute(route, settings, {
     ...(split === undefined ? backend : { service: split.name }),
     name: `${host}-tokens`,
-    priority: aboveIngress(route, settings) + 1,
+    priority: priorityAboveIngress(route, settings) + 1,
     tokens: gate.type === "basic" ? isNotLoginOf(gate.user) : hasToken,
   });
 }
@@ -555,7 +555,7 @@ export function renderSplit(route: Route, settings: IngressSettings) {
     weight: canary?.percent ?? 0,
     ...transportOf(route),
   };
-  const target = { service: name, priority: aboveIngress(route, settings) };
+  const target = { service: name, priority: priorityAboveIngress(route, settings) };
   if (route.isFurther) {
     const own = ingressRoute(route, settings, { ...target, name: `${name}.${route.host}` });
     return { name, customResources: [own] };

@@ -7,7 +7,7 @@ import { localPath } from "../../config/rules/localFiles";
 import type { K3sConfig } from "../../config/sections/k3s";
 import type { PreparedHost } from "../host/Host";
 import { connectionOf } from "../remote/connection";
-import { unlessSilent } from "../remote/silence";
+import { withAnswerCheck } from "../remote/silence";
 import { step } from "../remote/step";
 
 /** Every file that an air-gap directory can hold. A host only gets those for its architecture. */
@@ -28,7 +28,7 @@ const releaseFiles = [
 ] as const;
 
 /** An image tarball has several hundred megabytes, which takes a Pi a while to receive. */
-const bringSeconds = 1800;
+const installSeconds = 1800;
 
 /** Writable by the login user. The script then moves the files from here as root. */
 const uploadDirectory = "/var/tmp";
@@ -72,7 +72,7 @@ export class K3sBinary extends pulumi.ComponentResource {
       create: {
         script: "k3s-install.sh",
         args: ["converge", "--version", source.version, ...options],
-        timeoutSeconds: bringSeconds,
+        timeoutSeconds: installSeconds,
       },
     });
     this.registerOutputs({});
@@ -90,7 +90,7 @@ export class K3sBinary extends pulumi.ComponentResource {
         // new disk.
         triggers: [host.generation, host.hostKey ?? ""],
       },
-      unlessSilent(host, { parent: this, dependsOn: [host.prepared] }),
+      withAnswerCheck(host, { parent: this, dependsOn: [host.prepared] }),
     );
   }
 }

@@ -226,10 +226,10 @@ export class K3sCluster extends pulumi.ComponentResource {
   private readKubeconfig(
     name: string,
     { rotation, virtualIp }: K3sConfig,
-    begun: readonly K3sNode[],
+    firstNodes: readonly K3sNode[],
   ): pulumi.Output<string> {
     const rotated = raisedCounters(rotation, ["certificates", "certificateAuthority"]);
-    const after = rotated.length === 0 ? begun.map(({ serving }) => serving) : [this.ready];
+    const after = rotated.length === 0 ? firstNodes.map(({ serving }) => serving) : [this.ready];
     const command = step(this, `${this.prefix}kubeconfig`, after, {
       host: { ...this.first, generation: 1 },
       create: { script: "k3s-kubeconfig.sh", args: [], timeoutSeconds: 60 },

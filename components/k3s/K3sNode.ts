@@ -97,15 +97,15 @@ export class K3sNode extends pulumi.ComponentResource {
     this.settings = { ...shared.k3s, ...host };
     this.remover = others[0];
     const staged = stagedFiles(this.settings, args);
-    const away = this.aboutAgent("away", args, [...prepared, ...args.turn]);
-    const turn = [...args.turn, ...away];
+    const drained = this.drainOrUncordon("away", args, [...prepared, ...args.turn]);
+    const turn = [...args.turn, ...drained];
     const back = rebootIfNeeded(host, drainTimeout, {
       parent: this,
       dependsOn: [...prepared, ...turn],
     });
     const virtualIp =
       host.role === "server" && address !== undefined ? ["--virtual-ip", address] : [];
-    const room = this.makeRoom(host, back);
+    const room = this.replaceOldNode(host, back);
     const secrets = staged.flatMap(({ content, secret }) => (secret ? [content] : []));
     // The digest is safe to show: the secrets include a random token, which nobody can guess.
     const digest = pulumi.unsecret(pulumi.all(secrets)).apply((texts) => revisionOf(...texts));
@@ -153,7 +153,8 @@ export class K3sNode extends pulumi.ComponentResource {
       stdin: pulumi.interpolate`${identity.clusterId}\n${teardown.stdout}`,
       revision,
     });
-    this.last = this.aboutAgent("home", args, [this.serving], teardown.stdout)[0] ?? this.serving;
+    this.last =
+      this.drainOrUncordon("home", args, [this.serving], teardown.stdout)[0] ?? this.serving;
     this.registerOutputs({});
   }
 
@@ -186,7 +187,7 @@ export class K3sNode extends pulumi.ComponentResource {
    * Each generation has its own commands, which run once. If they ran again for another reason,
    * they would use an outdated status and remove a node that has joined since.
    */
-  private makeRoom(host: PreparedHost, back: pulumi.Resource): pulumi.Resource[] {
+  private replaceOldNode(host: PreparedHost, back: pulumi.Resource): pulumi.Resource[] {
     if (host.generation === 1 || this.remover === undefined) return [];
     const generation = `generation-${String(host.generation)}`;
     const standing = step(this, `${host.name}-${generation}-standing`, [back], {
@@ -224,7 +225,7 @@ export class K3sNode extends pulumi.ComponentResource {
    * `away` drains the agent before k3s changes, `home` uncordons it afterwards. The Node object
    * records the revision it runs, so pods are only evicted when the revision changes.
    */
-  private aboutAgent(
+  private drainOrUncordon(
     verb: "away" | "home",
     { host, shared }: K3sNodeArgs,
     dependsOn: readonly pulumi.Resource[],

@@ -5,3 +5,6 @@ export const k3sConfigDirectory = "/etc/rancher/k3s";
 export function minorOf(version: string): number {
   return Number(/^v1\.(\d+)\./.exec(version)?.[1] ?? 0);
 }
+
+/** The name of an argument such as `--max-pods=50`. */
+export const argumentName = (argument: string) => argument.replace(/^--/, "").replace(/=.*/s, "");

@@ -9,7 +9,7 @@ import {
   plainKey,
 } from "../../config/sections/k3sKeys";
 import type { HostConfig } from "../../config/schema";
-import { k3sConfigDirectory, minorOf } from "./installation";
+import { argumentName, k3sConfigDirectory, minorOf } from "./installation";
 import { hardenedArguments } from "./renderHardening";
 
 /** A node's name, labels and taints. */
@@ -119,19 +119,25 @@ function serverOnly(settings: K3sNodeSettings): K3sKeys {
   };
 }
 
-const nameOf = (argument: string) => argument.replace(/^--/, "").replace(/=.*/s, "");
-
 /**
  * A later argument replaces an earlier one of the same name. Lists of admission plugins are merged
  * instead.
  */
 function withArguments(earlier: readonly string[], later: readonly string[]): string[] {
   const plugins = "enable-admission-plugins";
-  const all = [...earlier, ...later].filter((one) => nameOf(one) === plugins);
-  const names = new Set(all.flatMap((one) => one.replace(/^[^=]*=/, "").split(",")));
+  const pluginArguments = [...earlier, ...later].filter(
+    (argument) => argumentName(argument) === plugins,
+  );
+  const names = new Set(
+    pluginArguments.flatMap((argument) => argument.replace(/^[^=]*=/, "").split(",")),
+  );
   return [
-    ...earlier.filter((one) => !later.some((other) => nameOf(other) === nameOf(one))),
-    ...later.map((one) => (nameOf(one) === plugins ? `${plugins}=${[...names].join()}` : one)),
+    ...earlier.filter(
+      (argument) => !later.some((other) => argumentName(other) === argumentName(argument)),
+    ),
+    ...later.map((argument) =>
+      argumentName(argument) === plugins ? `${plugins}=${[...names].join()}` : argument,
+    ),
   ];
 }
 
@@ -160,11 +166,13 @@ export function k3sKeysOf(settings: K3sNodeSettings): K3sKeys {
   const shared = Object.entries(config).filter(
     ([key]) => role === "server" || isAgentKey(plainKey(key)),
   );
-  const all = [Object.fromEntries(shared), k3sConfig].reduce(withKeys, own);
-  return Object.fromEntries(Object.entries(all).filter(([, value]) => [value].flat().length > 0));
+  const merged = [Object.fromEntries(shared), k3sConfig].reduce(withKeys, own);
+  return Object.fromEntries(
+    Object.entries(merged).filter(([, value]) => [value].flat().length > 0),
+  );
 }
 
-const toldToAgents = [
+const keysFromServer = [
   "disable-kube-proxy",
   "egress-selector-mode",
   "flannel-external-ip",
@@ -188,13 +196,13 @@ export function renderK3sConfig(settings: K3sNodeSettings): string {
   const { role, flannelBackend, config = {} } = settings;
   // Agents read these settings from a server when they start. As comments in an agent's file, they
   // make the agent restart when they change.
-  const told = [
+  const fromServer = [
     ...(flannelBackend === "vxlan" ? [] : [`flannel-backend: ${flannelBackend}`]),
-    ...toldToAgents.flatMap((key) =>
+    ...keysFromServer.flatMap((key) =>
       key in config ? `${key}: ${JSON.stringify(config[key])}` : [],
     ),
   ];
-  const notes = role === "agent" ? told.map((line) => `# ${line}\n`).join("") : "";
+  const notes = role === "agent" ? fromServer.map((line) => `# ${line}\n`).join("") : "";
   // k3s reads YAML 1.1, in which an unquoted `on` or `no` is a boolean.
   return notes + stringify(k3sKeysOf(settings), { compat: "yaml-1.1" });
 }

@@ -71,13 +71,13 @@ export async function newerKubeconfig<Server>(
   servers: readonly Server[],
   read: (server: Server) => Promise<string | undefined>,
 ): Promise<string> {
-  const [own] = parse(stored)?.clusters ?? [];
-  if (own === undefined || daysLeft(stored) > renewalDays) return stored;
+  const [cluster] = parse(stored)?.clusters ?? [];
+  if (cluster === undefined || daysLeft(stored) > renewalDays) return stored;
   let best = stored;
   for (const server of servers) {
     const text = await read(server);
     if (text && daysLeft(text) > Math.max(0, daysLeft(best) + 1))
-      best = renderKubeconfig(text, own.name, new URL(own.cluster.server).hostname);
+      best = renderKubeconfig(text, cluster.name, new URL(cluster.cluster.server).hostname);
     if (daysLeft(best) > renewalDays) break;
   }
   return best;

@@ -26,12 +26,12 @@ export interface K3sClusterArgs {
 
 /** Finds settings that a standalone `K3sCluster` does not support, or whose secret is missing. */
 function unmetSettings({ k3s, ssh }: Config, hasLogins: boolean): Problem[] {
-  const whole = "needs the whole of Bramble: remove it, or use a folder of bramble init";
+  const unsupported = "needs the whole of Bramble: remove it, or use a folder of bramble init";
   const needsLogins = Object.values(k3s.registries.configs).some(({ auth }) => auth);
   return [
-    ...(k3s.snapshots.offHost ? [{ path: "k3s.snapshots.offHost", message: whole }] : []),
-    ...(ssh.sudo === "password" ? [{ path: "ssh.sudo", message: whole }] : []),
-    ...(ssh.userCa.enabled ? [{ path: "ssh.userCa", message: whole }] : []),
+    ...(k3s.snapshots.offHost ? [{ path: "k3s.snapshots.offHost", message: unsupported }] : []),
+    ...(ssh.sudo === "password" ? [{ path: "ssh.sudo", message: unsupported }] : []),
+    ...(ssh.userCa.enabled ? [{ path: "ssh.userCa", message: unsupported }] : []),
     ...(needsLogins && !hasLogins
       ? [{ path: "registryLogins", message: "is missing: set it for each registry with `auth`" }]
       : []),
@@ -53,12 +53,12 @@ export function configOf(name: string, args: K3sClusterArgs): Config {
     platform: { metallb: off },
     media: off,
   });
-  const all = config
+  const found = config
     ? [...localFileProblems(config), ...unmetSettings(config, registryLogins !== undefined)]
     : problems;
-  if (config !== undefined && all.length === 0) return config;
-  const lines = all.map((one) =>
-    problemLine(one).replace(/^bramble:/, () => `K3sCluster ${name}: `),
+  if (config !== undefined && found.length === 0) return config;
+  const lines = found.map((problem) =>
+    problemLine(problem).replace(/^bramble:/, () => `K3sCluster ${name}: `),
   );
   throw new pulumi.RunError(lines.join("\n").replaceAll("<stack>", pulumi.getStack()));
 }

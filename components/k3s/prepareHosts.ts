@@ -4,7 +4,7 @@ import type { Config, HostConfig } from "../../config/schema";
 import { sudoPasswordOf } from "../../config/secrets/values";
 import { siteKey } from "../../config/rules/sites";
 import { forgetHost, Host, limitSudo, nfsExport, type PreparedHost } from "../host/Host";
-import { openPorts, renderTrials, tryPorts } from "../host/ports";
+import { openPorts, renderPortTests, tryPorts } from "../host/ports";
 import { setProxy } from "../host/proxy";
 import { packagesOf, upkeepArgs } from "../host/requirements";
 import { requirementsOf } from "./hostRequirements";
@@ -74,20 +74,20 @@ export function prepareHosts(
         hosts.map(({ row }, index) => [row, memory[index] ?? NaN]),
       );
     });
-  const together = checked.filter(({ site }) => site === undefined);
-  const hasRoom = measured(together);
+  const atMainSite = checked.filter(({ site }) => site === undefined);
+  const memoryCheck = measured(atMainSite);
   const exported: pulumi.Resource[] = [];
   const opened = checked.map((host) => {
     const parent = host.component;
-    const rooms = [hasRoom, ...(host.site === undefined ? [] : [measured([host])])];
-    const fit = [
-      ...[...new Set([...together, host])].map(({ component }) => component.preflight),
+    const memoryChecks = [memoryCheck, ...(host.site === undefined ? [] : [measured([host])])];
+    const checks = [
+      ...[...new Set([...atMainSite, host])].map(({ component }) => component.preflight),
       // The memory check is a dependency and not an input, so that a change in the stack's memory
       // requests does not run the commands again.
-      pulumi.all(rooms).apply(() => parent.preflight),
+      pulumi.all(memoryChecks).apply(() => parent.preflight),
     ];
-    const proxy = setProxy(config, host, secrets.proxyLogin, { parent, dependsOn: fit });
-    const prepared = parent.prepare([...fit, ...proxy.written]);
+    const proxy = setProxy(config, host, secrets.proxyLogin, { parent, dependsOn: checks });
+    const prepared = parent.prepare([...checks, ...proxy.written]);
     const options = { parent, dependsOn: [prepared] };
     if (ssh.sudo === "scripts") limitSudo(host, options);
     if (storage.nfs?.host === host.name) {
@@ -97,19 +97,19 @@ export function prepareHosts(
     const firewall = openPorts(config, host.row, host, options);
     return { ...host, prepared, firewall, proxyFile: proxy.proxyFile };
   });
-  const near = opened.filter(({ site }) => site === undefined);
-  const server = near.find(({ role }) => role === "server");
+  const mainSite = opened.filter(({ site }) => site === undefined);
+  const server = mainSite.find(({ role }) => role === "server");
   const prepared = opened.map((host): PreparedHost => {
-    const peers = near.filter((one) => one !== host);
+    const peers = mainSite.filter((other) => other !== host);
     const dependsOn = [host, ...peers].map(({ firewall }) => firewall);
-    const trial = (name: string, from: typeof host, to: readonly (typeof host)[]) => {
+    const testPorts = (name: string, from: typeof host, to: readonly (typeof host)[]) => {
       const rows = to.map(({ row }) => row);
-      const trials = renderTrials(config, from.row, rows);
-      return tryPorts(`${host.name}-${name}`, from, trials, { parent: host.component, dependsOn });
+      const tests = renderPortTests(config, from.row, rows);
+      return tryPorts(`${host.name}-${name}`, from, tests, { parent: host.component, dependsOn });
     };
     const reachable = [
-      ...(peers.length === 0 ? [] : [trial("ports", host, peers)]),
-      ...(host.site === undefined || !server ? [] : [trial("ports-back", server, [host])]),
+      ...(peers.length === 0 ? [] : [testPorts("ports", host, peers)]),
+      ...(host.site === undefined || !server ? [] : [testPorts("ports-back", server, [host])]),
     ];
     return { ...host, reachable: reachable.length === 0 ? dependsOn : reachable };
   });

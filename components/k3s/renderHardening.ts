@@ -2,7 +2,7 @@ import { stringify } from "yaml";
 import { type ChartRow, charts } from "../../catalogue/charts";
 import type { K3sConfig } from "../../config/sections/k3s";
 import type { HostConfig } from "../../config/schema";
-import { k3sConfigDirectory, minorOf } from "./installation";
+import { argumentName, k3sConfigDirectory, minorOf } from "./installation";
 
 const chartRows: readonly ChartRow[] = Object.values(charts);
 
@@ -108,7 +108,7 @@ const reads = ["get", "list", "watch"] as const;
 const core = "";
 
 /** Users of the control plane. Their reads are most of the requests in an idle cluster. */
-const machinery = [
+const controlPlaneUsers = [
   "system:apiserver",
   "system:kube-controller-manager",
   "system:kube-scheduler",
@@ -119,7 +119,7 @@ const machinery = [
 ] as const;
 
 /** Groups of nodes and controllers. */
-const machineryGroups = ["system:nodes", "system:serviceaccounts:kube-system"] as const;
+const controlPlaneGroups = ["system:nodes", "system:serviceaccounts:kube-system"] as const;
 
 /**
  * The rules in order. Rules for resources that hold secrets come first, so that no later rule can
@@ -150,8 +150,8 @@ export const auditRules: readonly AuditRule[] = [
       { group: "events.k8s.io", resources: ["events"] },
     ],
   },
-  { level: "None", verbs: reads, users: machinery },
-  { level: "None", verbs: reads, userGroups: machineryGroups },
+  { level: "None", verbs: reads, users: controlPlaneUsers },
+  { level: "None", verbs: reads, userGroups: controlPlaneGroups },
   {
     level: "None",
     userGroups: ["system:nodes"],
@@ -247,8 +247,6 @@ function hardeningTable({ version, audit }: HardeningSettings) {
   };
 }
 
-const nameOf = (argument: string) => argument.replace(/^--/, "").replace(/=.*$/, "");
-
 /**
  * Arguments of a component as `name=value`: the hardening arguments, then the user's. A user
  * argument overrides a hardening argument of the same name.
@@ -256,13 +254,13 @@ const nameOf = (argument: string) => argument.replace(/^--/, "").replace(/=.*$/,
 export function hardenedArguments(
   component: keyof ReturnType<typeof hardeningTable>,
   settings: HardeningSettings,
-  users: readonly string[] = [],
+  userArguments: readonly string[] = [],
 ): string[] {
-  const named = new Set(users.map(nameOf));
+  const named = new Set(userArguments.map(argumentName));
   const own = Object.entries(hardeningTable(settings)[component])
     .filter(([name]) => !named.has(name))
     .map(([name, value]) => `${name}=${String(value)}`);
-  return [...own, ...users];
+  return [...own, ...userArguments];
 }
 
 /** Files that the server arguments refer to, by name in the k3s configuration directory. */

@@ -29,21 +29,21 @@ const expired = "the admin kubeconfig has expired, and no server gives a newer o
  * them and the result is the new kubeconfig.
  */
 export function renewedKubeconfig(
-  found: pulumi.Output<string>,
+  stored: pulumi.Output<string>,
   hosts: readonly PreparedHost[],
 ): pulumi.Output<string> {
-  const world = outside();
-  const near = hosts.filter(({ site }) => site === undefined);
+  const engine = outside();
+  const mainSite = hosts.filter(({ site }) => site === undefined);
   const renew = async () => {
-    const text = await valueOf(found);
+    const text = await valueOf(stored);
     if (text === undefined || !isExpired(text)) return;
     // Restart all hosts at once: etcd has no quorum until a majority has valid certificates.
     const restart = (host: PreparedHost) =>
       run(host, "k3s-certificates.sh", "renew", "--days", "0");
-    const answers = await Promise.all(near.map(restart));
+    const answers = await Promise.all(mainSite.map(restart));
     // Wait for the server that later runs will read from. With another server's kubeconfig, the
     // next preview would show a change.
-    const first = near.find(({ role }, at) => role === "server" && answers[at] !== undefined);
+    const first = mainSite.find(({ role }, at) => role === "server" && answers[at] !== undefined);
     if (first === undefined) return;
     await waitUntil(expired, async () =>
       isExpired(await currentKubeconfig(text, [first])) ? [{ line: expired, patience: 300 }] : [],
@@ -51,13 +51,13 @@ export function renewedKubeconfig(
   };
   const task = new Task(
     "certificates",
-    { isDue: () => found.apply(isExpired), run: renew },
-    { dependsOn: near.map(({ prepared }) => prepared) },
+    { isDue: () => stored.apply(isExpired), run: renew },
+    { dependsOn: mainSite.map(({ prepared }) => prepared) },
   );
-  return found.apply(async (text) => {
-    if (world === undefined || !isExpired(text)) return text;
-    if (world.isPreview) {
-      world.warn(`${expired}: pulumi up restarts k3s, which renews it`);
+  return stored.apply(async (text) => {
+    if (engine === undefined || !isExpired(text)) return text;
+    if (engine.isPreview) {
+      engine.warn(`${expired}: pulumi up restarts k3s, which renews it`);
       return text;
     }
     await valueOf(task.urn);

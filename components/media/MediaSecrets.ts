@@ -5,8 +5,7 @@ import { type MediaSecretConfigKey, mediaSecrets } from "./mediaApps";
 import { loginSecret } from "./mediaSettings";
 import type { MediaConfig } from "../../config/schema";
 import { type InUseSince, keepersOf } from "../shared/keepers";
-import { inheritOptions } from "../shared/options";
-import { groupOptions } from "../app/groupOptions";
+import { groupOptions, inheritOptions } from "../shared/options";
 import { renderLoginShell, renderSecretShell } from "./renderShared";
 import { encoded, secretChecksum } from "../app/secretData";
 
@@ -57,8 +56,11 @@ export class MediaSecrets extends ComponentResource {
       const fromConfig = given[configKey];
       if (fromConfig !== undefined) values.set(key, secret(fromConfig));
       else if (generated !== "never") {
-        const generation = String(media.apps[app].secretGeneration);
-        const random = { ...formats[generated], ...keepersOf(since[configKey], { generation }) };
+        const rotation = String(media.apps[app].secretGeneration);
+        const random = {
+          ...formats[generated],
+          ...keepersOf(since[configKey], { generation: rotation }),
+        };
         values.set(key, new RandomPassword(key, random, { parent: this }).result);
       }
     }

@@ -20,8 +20,7 @@ import {
   type ResourceOptions,
 } from "@pulumi/pulumi";
 import type { MediaConfig } from "../../config/schema";
-import { inheritOptions } from "../shared/options";
-import { groupOptions } from "../app/groupOptions";
+import { groupOptions, inheritOptions } from "../shared/options";
 import {
   commonConfigName,
   exportersName,
@@ -167,8 +166,13 @@ export class MediaStack extends ComponentResource {
     );
     const volumes = media.storage.discardVolumes ? "discard" : "keep";
     const place = placeOf(media);
-    const home = prepareNamespace({ namespace, place, volumes, gate: ingress }, args, this, opts);
-    const inNamespace = home.options;
+    const prepared = prepareNamespace(
+      { namespace, place, volumes, gate: ingress },
+      args,
+      this,
+      opts,
+    );
+    const inNamespace = prepared.options;
 
     this.secrets = new MediaSecrets(mediaSecretName, { media, given: secrets, since }, inNamespace);
     this.login = hasLogin(media)
@@ -190,8 +194,8 @@ export class MediaStack extends ComponentResource {
       return [{ app: row.name, values, object }];
     });
     const needs = [
-      ...home.ready,
-      ...home.gate,
+      ...prepared.ready,
+      ...prepared.gate,
       ...tunnels.map(({ object }) => object),
       this.secrets.object,
       ...(this.login === undefined ? [] : [this.login.object]),

@@ -11,7 +11,7 @@ interface Props extends Fields {
 }
 
 /** Specs without effect, for the kinds that would otherwise act on the adopted pods too. */
-const idle: Readonly<Record<string, Fields>> = {
+const inertSpecs: Readonly<Record<string, Fields>> = {
   NetworkPolicy: { podSelector: { matchLabels: { "bramble.dev/adopted": "never" } } },
   // One empty limit, because the API drops an empty list, and every preview would show that as a
   // change.
@@ -32,8 +32,8 @@ export function keepAdopted({ adopted }: MediaConfig): ResourceTransformation[] 
       const { apiVersion, kind = "", metadata } = props as Props;
       const retained = { ...opts, retainOnDelete: true };
       if (kind === "Secret") return { props, opts: retained };
-      if (!adopted[metadata?.name ?? ""]?.some((one) => one === kind)) {
-        const spec = idle[kind];
+      if (!adopted[metadata?.name ?? ""]?.some((adoptedKind) => adoptedKind === kind)) {
+        const spec = inertSpecs[kind];
         return spec && { props: { ...props, spec }, opts };
       }
       const { name, namespace, labels } = metadata ?? {};

@@ -174,7 +174,7 @@ function scriptContainer(
  * Init containers that secure an app before it starts. They write its key and login into its
  * settings file, or keep running as a proxy in front of it.
  */
-function preparations(media: MediaConfig, row: MediaAppRow, config: MountedVolume) {
+function setupContainers(media: MediaConfig, row: MediaAppRow, config: MountedVolume) {
   const { name, configPath, firstVisitor, ports, secrets } = row;
   const login = row.access.authentication === "gate" && hasLogin(media) && loginVariable;
   const files = secrets
@@ -215,7 +215,7 @@ function trafficOf(media: MediaConfig, rows: readonly MediaAppRow[], row: MediaA
       ...appProbers,
     ],
     to: [
-      ...rows.filter(({ name }) => calls(row.name, name)).map((one) => peerOf(media, one)),
+      ...rows.filter(({ name }) => calls(row.name, name)).map((called) => peerOf(media, called)),
       "internet" as const,
     ],
   };
@@ -244,7 +244,7 @@ function specOf(media: MediaConfig, rows: readonly MediaAppRow[], row: MediaAppR
   };
   const transcoding = row.transcodes && media.transcoding;
   const { device, resource, nodeLabels = {} } = transcoding ?? {};
-  const initContainers = preparations(media, row, config);
+  const initContainers = setupContainers(media, row, config);
   const { requests, limits } = resourcesOf(resources, row);
   return {
     name,

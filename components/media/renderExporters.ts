@@ -14,7 +14,7 @@ import { exportersName, type MediaApp, mediaSecretName, toolOf } from "./mediaSe
 /** User ID for images that do not define one. */
 const nobody = 65532;
 
-const amounts = {
+const exporterResources = {
   requests: { cpu: "5m", memory: "16Mi" },
   limits: { cpu: "200m", memory: "64Mi" },
 };
@@ -37,7 +37,7 @@ function container(app: string, row: Exporter, webPort: number) {
       ...row.environment,
       [row.secretVariable]: { secret: mediaSecretName, key: row.secretKey },
     },
-    ...amounts,
+    ...exporterResources,
     security: leastPrivilege,
   });
 }
@@ -64,13 +64,13 @@ export function renderExporters(
     ...tool,
     image: imageReference(images.exportarr),
     ports: rows.map(({ app: name, port }) => ({ name, number: port })),
-    ...amounts,
+    ...exporterResources,
     user: nobody,
     traffic: { ...tool.traffic, from: [{ labels: { "app.kubernetes.io/name": "prometheus" } }] },
-    containers: rows.flatMap((one) =>
+    containers: rows.flatMap((exporter) =>
       exported
-        .filter(({ row }) => row.name === one.app)
-        .map(({ row }) => container(one.app, one, row.ports[0].number)),
+        .filter(({ row }) => row.name === exporter.app)
+        .map(({ row }) => container(exporter.app, exporter, row.ports[0].number)),
     ),
   };
   const metadata = appMetadata(app);

@@ -26,7 +26,7 @@ export function withTunnel(media: MediaConfig, name: MediaAppName, app: AppSpec)
     fileData: Object.fromEntries(sidecars.flatMap(({ data }) => Object.entries(data))),
     volumes: [
       ...volumes,
-      ...sidecars.flatMap((one) => one.volumes.map(({ volume }) => ({ volume }))),
+      ...sidecars.flatMap((sidecar) => sidecar.volumes.map(({ volume }) => ({ volume }))),
     ],
     traffic: {
       ...traffic,

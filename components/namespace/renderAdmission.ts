@@ -20,7 +20,7 @@ function grantsOf(pods: readonly unknown[]): Record<string, string[]> {
     }
   }
   const accounts = [...grants.keys()].sort();
-  return Object.fromEntries(accounts.map((one) => [one, [...(grants.get(one) ?? [])].sort()]));
+  return Object.fromEntries(accounts.map((name) => [name, [...(grants.get(name) ?? [])].sort()]));
 }
 
 /**
@@ -35,11 +35,11 @@ function every(from: string, path: string, test: string): string {
 
 function expressionOf(name: string, { pod = [], container = [], allowed, unless }: Limit): string {
   const test = `string(v) in ${JSON.stringify(allowed)} || "${name}=" + string(v) in variables.granted`;
-  const all = [
+  const checks = [
     ...pod.map((path) => every("object.spec", path, test)),
     ...container.map((path) => `variables.containers.all(c, ${every("c", path, test)})`),
   ].join(" && ");
-  return unless === undefined ? all : `object.spec.?${unless}.orValue(false) || ${all}`;
+  return unless === undefined ? checks : `object.spec.?${unless}.orValue(false) || ${checks}`;
 }
 
 const writesWhereGranted = `object.spec.?volumes.orValue([]).all(v, ${[

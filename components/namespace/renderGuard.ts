@@ -225,8 +225,10 @@ export function renderFlows(place: GuardPlace, network: NetworkSettings): Policy
         ...(incoming.length > 0 ? ["Ingress"] : []),
         ...(outgoing.length > 0 ? ["Egress"] : []),
       ],
-      ...(incoming.length > 0 && { ingress: incoming.map((one) => ingressRule(one, network)) }),
-      ...(outgoing.length > 0 && { egress: outgoing.flatMap((one) => egressRules(one, network)) }),
+      ...(incoming.length > 0 && { ingress: incoming.map((flow) => ingressRule(flow, network)) }),
+      ...(outgoing.length > 0 && {
+        egress: outgoing.flatMap((flow) => egressRules(flow, network)),
+      }),
     }),
   );
 }

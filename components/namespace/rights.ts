@@ -10,7 +10,7 @@ export interface Limit {
   readonly unless?: string;
 }
 
-const ofBoth = (field: string) => ({
+const onPodAndContainer = (field: string) => ({
   pod: [`securityContext.${field}`],
   container: [`securityContext.${field}`],
 });
@@ -41,7 +41,10 @@ export const limits = {
   hostPort: { container: ["ports[].hostPort"], allowed: ["0"], unless: "hostNetwork" },
   hostPath: { pod: ["volumes[].hostPath.path"], allowed: [] },
   probeHost: {
-    container: handlers.flatMap((one) => [`${one}.httpGet.host`, `${one}.tcpSocket.host`]),
+    container: handlers.flatMap((handler) => [
+      `${handler}.httpGet.host`,
+      `${handler}.tcpSocket.host`,
+    ]),
     allowed: [""],
   },
   sysctl: {
@@ -56,15 +59,21 @@ export const limits = {
     ],
   },
   procMount: { container: ["securityContext.procMount"], allowed: ["Default"] },
-  seccompProfile: { ...ofBoth("seccompProfile.type"), allowed: ["RuntimeDefault", "Localhost"] },
-  appArmorProfile: { ...ofBoth("appArmorProfile.type"), allowed: ["RuntimeDefault", "Localhost"] },
+  seccompProfile: {
+    ...onPodAndContainer("seccompProfile.type"),
+    allowed: ["RuntimeDefault", "Localhost"],
+  },
+  appArmorProfile: {
+    ...onPodAndContainer("appArmorProfile.type"),
+    allowed: ["RuntimeDefault", "Localhost"],
+  },
   seLinuxType: {
-    ...ofBoth("seLinuxOptions.type"),
+    ...onPodAndContainer("seLinuxOptions.type"),
     allowed: ["", "container_t", "container_init_t", "container_kvm_t", "container_engine_t"],
   },
-  seLinuxUser: { ...ofBoth("seLinuxOptions.user"), allowed: [""] },
-  seLinuxRole: { ...ofBoth("seLinuxOptions.role"), allowed: [""] },
-  hostProcess: { ...ofBoth("windowsOptions.hostProcess"), allowed: ["false"] },
+  seLinuxUser: { ...onPodAndContainer("seLinuxOptions.user"), allowed: [""] },
+  seLinuxRole: { ...onPodAndContainer("seLinuxOptions.role"), allowed: [""] },
+  hostProcess: { ...onPodAndContainer("windowsOptions.hostProcess"), allowed: ["false"] },
 } satisfies Record<string, Limit>;
 
 export const limitEntries = Object.entries(limits) as [keyof typeof limits, Limit][];
@@ -81,8 +90,8 @@ export interface Right {
 export function valuesAt(from: unknown, path: string): unknown[] {
   return path.split(".").reduce(
     (found, step) =>
-      found.flatMap((one) => {
-        const value = (one as Record<string, unknown> | undefined)?.[step.replace("[]", "")];
+      found.flatMap((parent) => {
+        const value = (parent as Record<string, unknown> | undefined)?.[step.replace("[]", "")];
         return [value].flat().filter((item) => item !== undefined && item !== null);
       }),
     [from],
@@ -118,7 +127,9 @@ export function rightsOf(pod: unknown): Right[] {
         .map((value) => ({ name, value, container }));
     return [
       ...found(pod, limit.pod),
-      ...containersIn(pod).flatMap((one) => found(one, limit.container, textsAt(one, "name")[0])),
+      ...containersIn(pod).flatMap((container) =>
+        found(container, limit.container, textsAt(container, "name")[0]),
+      ),
     ];
   });
   const written = valuesAt(pod, "volumes")
@@ -129,7 +140,7 @@ export function rightsOf(pod: unknown): Right[] {
 
 /** A field of a container's security context, or else of its pod's. */
 const inherited = (pod: unknown, container: unknown, field: string): string | undefined =>
-  [container, pod].flatMap((one) => textsAt(one, `securityContext.${field}`))[0];
+  [container, pod].flatMap((owner) => textsAt(owner, `securityContext.${field}`))[0];
 
 export const mayBeRoot = (pod: unknown, container: unknown): boolean =>
   inherited(pod, container, "runAsNonRoot") !== "true" ||
@@ -150,12 +161,14 @@ function isRestricted(pod: unknown): boolean {
     !isSet(pod, "securityContext.runAsNonRoot", "false") &&
     !isSet(pod, "securityContext.runAsUser", "0") &&
     containersIn(pod).every(
-      (one) =>
-        !mayBeRoot(pod, one) &&
-        inherited(pod, one, "seccompProfile.type") !== undefined &&
-        isSet(one, "securityContext.allowPrivilegeEscalation", "false") &&
-        isSet(one, "securityContext.capabilities.drop", "ALL") &&
-        textsAt(one, "securityContext.capabilities.add").every((add) => add === "NET_BIND_SERVICE"),
+      (container) =>
+        !mayBeRoot(pod, container) &&
+        inherited(pod, container, "seccompProfile.type") !== undefined &&
+        isSet(container, "securityContext.allowPrivilegeEscalation", "false") &&
+        isSet(container, "securityContext.capabilities.drop", "ALL") &&
+        textsAt(container, "securityContext.capabilities.add").every(
+          (add) => add === "NET_BIND_SERVICE",
+        ),
     )
   );
 }

@@ -75,7 +75,7 @@ export function blackboxService(rows: readonly Endpoint[]): AppSpec {
 }
 
 /** Metrics to keep. The exporter returns about thirty more for each check. */
-const keptFigures =
+const keptMetrics =
   "probe_success|probe_duration_seconds|probe_http_status_code|probe_ssl_earliest_cert_expiry|up";
 
 /**
@@ -99,7 +99,7 @@ export function renderProbe({ name, app, group, check }: Endpoint) {
       ...(hostName === undefined ? {} : { params: [{ name: "hostname", values: [hostName] }] }),
       prober: { url: `${blackboxName}.${opsNamespace}.svc:${String(port)}` },
       targets: { staticConfig: { static: [target], labels: { probe: name, app, group } } },
-      metricRelabelings: [{ sourceLabels: ["__name__"], regex: keptFigures, action: "keep" }],
+      metricRelabelings: [{ sourceLabels: ["__name__"], regex: keptMetrics, action: "keep" }],
     },
   };
 }

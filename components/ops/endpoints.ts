@@ -43,7 +43,7 @@ export interface Endpoint {
 
 /** Input for the list of endpoints. */
 interface EndpointInput {
-  readonly config: Config;
+  readonly config: Pick<Config, "apps" | "cluster" | "hosts" | "k3s" | "media" | "network" | "ops">;
   /** The web interfaces behind the ingress. */
   readonly served: readonly Pick<Route, "host" | "name" | "path" | "webPath" | "authentication">[];
   /** NFS server of the shared volumes. */
@@ -73,15 +73,15 @@ function appCheck(spec: AppSpec): Check | undefined {
   const port = (checked ?? served[0])?.number;
   if (port === undefined) return undefined;
   const host = address === undefined || gated === true ? `${name}.${namespace}.svc` : address;
-  const isElsewhere = typeof health?.port === "number" && checked === undefined;
-  if (health?.path === undefined || isElsewhere) return { kind: "tcp", host, port };
+  const hasOwnHealthPort = typeof health?.port === "number" && checked === undefined;
+  if (health?.path === undefined || hasOwnHealthPort) return { kind: "tcp", host, port };
   const scheme = (port === served[0]?.number ? spec.scheme : undefined) ?? "http";
   const url = `${scheme}://${host}:${String(port)}${health.path}`;
   // The same `Host` header as in the kubelet's probes.
   return { ...answers(url), hostName: "localhost", publicCertificate: scheme === "http" };
 }
 
-function apps({ media, apps: own }: Config): Endpoint[] {
+function apps({ media, apps: ownApps }: EndpointInput["config"]): Endpoint[] {
   const endpoint = (spec: AppSpec, name: string): Endpoint[] => {
     const check = appCheck(spec);
     return check === undefined ? [] : [{ name, app: spec.name, group: "apps", check }];
@@ -90,7 +90,7 @@ function apps({ media, apps: own }: Config): Endpoint[] {
   return [
     ...shipped.flatMap(({ spec }) => endpoint(spec, spec.name)),
     // With a prefix, because users may name an app `api` or `nfs`, like other endpoints.
-    ...ownAppSpecs(own).flatMap((spec) => endpoint(spec, `app-${spec.name}`)),
+    ...ownAppSpecs(ownApps).flatMap((spec) => endpoint(spec, `app-${spec.name}`)),
   ];
 }
 
@@ -98,7 +98,7 @@ function apps({ media, apps: own }: Config): Endpoint[] {
 function platform({ served }: EndpointInput): Endpoint[] {
   return routes.flatMap(({ host, namespace, backend, health }) => {
     if (health === undefined || backend === "dashboard") return [];
-    if (!served.some((one) => one.host === host)) return [];
+    if (!served.some((route) => route.host === host)) return [];
     const url = `http://${backend.service}.${namespace}.svc:${String(backend.port)}${health}`;
     return [{ name: host, app: host, group: "cluster", check: answers(url) }];
   });
@@ -133,7 +133,7 @@ function api(name: string, address: string): Endpoint {
   };
 }
 
-function cluster({ cluster: { source }, hosts, k3s }: Config): Endpoint[] {
+function cluster({ cluster: { source }, hosts, k3s }: EndpointInput["config"]): Endpoint[] {
   if (source === "existing") return [];
   const servers = hosts.filter(({ role, state }) => role === "server" && state === "present");
   return [

@@ -23,7 +23,7 @@ function statusCondition(codes: readonly number[]): string {
     : `[STATUS] == any(${codes.join(", ")})`;
 }
 
-function asked(check: Check) {
+function gatusCheckOf(check: Check) {
   switch (check.kind) {
     case "http":
       return {
@@ -87,7 +87,7 @@ export function statusPageConfig(
       name: row.name,
       group: headings[row.group],
       interval: "1m",
-      ...asked(row.check),
+      ...gatusCheckOf(row.check),
       // Do not expose internal addresses to people who only want to know whether Plex works.
       ui: { "hide-hostname": true, "hide-port": true, "hide-url": true, "hide-errors": true },
     })),

@@ -20,12 +20,11 @@ import {
   placeIn,
 } from "../appNamespace/prepareNamespace";
 import { renderDefaultDeny } from "../namespace/renderGuard";
-import { inheritOptions } from "../shared/options";
-import { groupOptions } from "../app/groupOptions";
+import { groupOptions, inheritOptions } from "../shared/options";
 import { createNamespaceFor } from "../namespace/createNamespace";
 import { accountOf } from "../namespace/renderAdmission";
 import { rightsOf } from "../namespace/rights";
-import { App, keepOfApp } from "../app/App";
+import { App, createLastingObjects } from "../app/App";
 import { DeliveredByPulumi } from "../gitops/DeliveredByPulumi";
 import { nodeOf } from "../../config/rules/sites";
 import { type BackingServices, ownAppSpec, pullSecret, type Surroundings } from "./spec";
@@ -70,19 +69,22 @@ function siteOf({ apps, elsewhere }: OwnAppsArgs, app: string): Resource[] {
 function createNamedClaims(args: OwnAppsArgs, options: ComponentResourceOptions) {
   const named = [...ownClaims(args.apps).values()].filter(({ isNamed }) => isNamed);
   return new Map(
-    named.map((one) => {
+    named.map((ownClaim) => {
       const metadata = {
-        name: one.claim,
+        name: ownClaim.claim,
         namespace: appsNamespace,
-        labels: { "app.kubernetes.io/name": one.app, "app.kubernetes.io/part-of": appsNamespace },
+        labels: {
+          "app.kubernetes.io/name": ownClaim.app,
+          "app.kubernetes.io/part-of": appsNamespace,
+        },
         annotations: {},
       };
-      const claim = renderClaim(metadata, claimSpec(one));
-      const kept = mergeOptions(options, {
+      const claim = renderClaim(metadata, claimSpec(ownClaim));
+      const retained = mergeOptions(options, {
         retainOnDelete: true,
-        dependsOn: siteOf(args, one.app),
+        dependsOn: siteOf(args, ownClaim.app),
       });
-      return [one.claim, new PersistentVolumeClaimPatch(one.claim, claim, kept)];
+      return [ownClaim.claim, new PersistentVolumeClaimPatch(ownClaim.claim, claim, retained)];
     }),
   );
 }
@@ -115,7 +117,7 @@ export class OwnApps extends ComponentResource {
     const { apps, secrets, services, monitoring, ingress } = args;
     const backedUp = args.backups.volumesIn(appsNamespace);
     const routes = ingress && routesByApp(apps, ingress.settings.domain);
-    const all = Object.entries(apps).map(([app, row]) => {
+    const prepared = Object.entries(apps).map(([app, row]) => {
       const backings = row.uses.flatMap(
         (used) => services[used]?.(databaseName(app, row), row.uses) ?? [],
       );
@@ -127,7 +129,7 @@ export class OwnApps extends ComponentResource {
       };
       return { app, row, backings, spec, aliases: row.aliases };
     });
-    const pods = all.flatMap(({ spec }) => podsToAdmit(apps, spec));
+    const pods = prepared.flatMap(({ spec }) => podsToAdmit(apps, spec));
     const ready = this.prepareNamespace(args, pods, opts);
     const salt = new RandomPassword(
       `${name}-salt`,
@@ -140,14 +142,14 @@ export class OwnApps extends ComponentResource {
     // The salt is also stored in the cluster, so that `cluster adopt` does not restart the apps.
     const metadata = { name: "checksum-salt", namespace: appsNamespace };
     new Secret(`${name}-salt`, { metadata, data: { salt: encoded(salt) } }, options);
-    const names = createNetworks(all, options);
+    const names = createNetworks(prepared, options);
     const claims = createNamedClaims(args, options);
-    for (const { app, row, backings, spec } of all) {
-      const told = backings.flatMap((backing) => Object.entries(backing.secrets));
+    for (const { app, row, backings, spec } of prepared) {
+      const serviceSecrets = backings.flatMap((backing) => Object.entries(backing.secrets));
       const { values, data, annotations } = secretOf(
         containersOf(row),
         secrets,
-        Object.fromEntries(told),
+        Object.fromEntries(serviceSecrets),
       );
       const needs =
         Object.keys(data).length === 0
@@ -156,17 +158,17 @@ export class OwnApps extends ComponentResource {
       const [route, ...further] = routes?.get(app) ?? [];
       const checksum = secretChecksum(salt, values);
       if (checksum !== undefined) this.secretChecksums.set(app, checksum);
-      const whole = {
+      const appArgs = {
         ...spec,
         secretChecksum: checksum,
         monitoring,
         ingress: ingress && route && { ...ingress, route, further },
       };
-      const first = [...needs, ...backings.flatMap((backing) => backing.ready)];
-      this.ready.push(...first);
+      const prerequisites = [...needs, ...backings.flatMap((backing) => backing.ready)];
+      this.ready.push(...prerequisites);
       const after = mergeOptions(options, {
         dependsOn: [
-          ...first,
+          ...prerequisites,
           ...siteOf(args, app),
           ...claimsOf(apps, app, row).flatMap(({ claim }) => claims.get(claim) ?? []),
           // Only the app's own names. With the names of all members of a network, the state would
@@ -175,8 +177,8 @@ export class OwnApps extends ComponentResource {
         ],
       });
       if (marker && row.enabled)
-        this.workloads.push(new App(app, whole, { ...after, deletedWith: marker }).workload);
-      else keepOfApp(app, whole, after);
+        this.workloads.push(new App(app, appArgs, { ...after, deletedWith: marker }).workload);
+      else createLastingObjects(app, appArgs, after);
     }
     this.registerOutputs();
   }
@@ -202,7 +204,7 @@ export class OwnApps extends ComponentResource {
       ...createPolicies([renderDefaultDeny(place)], options),
       ...createStackGuard(place, guards, options),
     ];
-    const home = prepareNamespace(
+    const namespaceObjects = prepareNamespace(
       { namespace, place, volumes: "keep", gate, guard },
       args,
       this,
@@ -213,6 +215,9 @@ export class OwnApps extends ComponentResource {
       type: "kubernetes.io/dockerconfigjson",
       data: { ".dockerconfigjson": encoded(registryLogins) },
     };
-    return [...home.ready, ...(logins ? [new Secret(pullSecret, logins, home.options)] : [])];
+    return [
+      ...namespaceObjects.ready,
+      ...(logins ? [new Secret(pullSecret, logins, namespaceObjects.options)] : []),
+    ];
   }
 }

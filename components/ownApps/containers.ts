@@ -10,7 +10,7 @@ import {
   variablesOf,
 } from "../../config/apps/container";
 import type { NamedContainer, OwnAppConfig } from "../../config/apps/schema";
-import { type FirstFile, secretKey } from "./files";
+import { type WritableFile, secretKey } from "./files";
 import { renderServer, renderTask, rootCapabilities } from "../app/renderPod";
 import { type ContainerSpec, defaultRequests, type Health, type SecretKey } from "../app/spec";
 
@@ -20,7 +20,7 @@ const dockerCapabilities = [
   ...["SYS_CHROOT", "AUDIT_WRITE", "FSETID", "MKNOD", "NET_BIND_SERVICE", "SETFCAP", "SETPCAP"],
 ];
 
-const usualResources = { requests: defaultRequests, limits: { memory: defaultRequests.memory } };
+const defaultResources = { requests: defaultRequests, limits: { memory: defaultRequests.memory } };
 
 /** For the init containers that prepare a pod. */
 const smallResources = { requests: { cpu: "10m", memory: "8Mi" }, limits: { memory: "32Mi" } };
@@ -33,8 +33,8 @@ function securityOf({ user, capabilities, devices, privileged }: ContainerConfig
   // iptables needs NET_ADMIN and NET_RAW. Compose files name only NET_ADMIN, because Docker grants
   // NET_RAW by default.
   const raw = capabilities.includes("NET_ADMIN") ? ["NET_RAW"] : [];
-  const usual = user === "root" ? [...dockerCapabilities, ...raw] : [];
-  const add = [...new Set([...usual, ...capabilities])];
+  const forRoot = user === "root" ? [...dockerCapabilities, ...raw] : [];
+  const add = [...new Set([...forRoot, ...capabilities])];
   if (add.length === 0) return undefined;
   // Without privilege escalation, sudo fails and programs do not get their file capabilities.
   return { allowPrivilegeEscalation: true, capabilities: { drop: ["ALL"], add } };
@@ -54,7 +54,7 @@ function healthOf({ health }: ContainerConfig): Health | undefined {
 }
 
 /** The variables that a backing service gives to the containers of an app. */
-export interface Told {
+export interface ServiceVariables {
   readonly environment: Readonly<Record<string, string>>;
   readonly secrets: Readonly<Record<string, unknown>>;
 }
@@ -63,7 +63,7 @@ export interface Told {
 export function ownContainer(
   app: string,
   [sidecar, container]: NamedContainer,
-  backings: readonly Told[],
+  backings: readonly ServiceVariables[],
   hasSidecars: boolean,
 ): ContainerSpec {
   const { image, command, args } = container;
@@ -86,7 +86,7 @@ export function ownContainer(
     args,
     health: healthOf(container),
     environment: Object.fromEntries(variables),
-    ...resourcesOf(container.resources, usualResources),
+    ...resourcesOf(container.resources, defaultResources),
     security: hasSidecars ? { ...security, ...runAs(container) } : security,
   };
 }
@@ -119,8 +119,8 @@ const safeSysctls = [
  * kubelet could only allow those for all pods at once.
  */
 export function sysctlsOf({ sysctls }: OwnAppConfig) {
-  const all = Object.entries(sysctls).map(([name, value]) => ({ name, value: String(value) }));
-  const unsafe = all.filter(({ name }) => !safeSysctls.includes(name));
+  const wanted = Object.entries(sysctls).map(([name, value]) => ({ name, value: String(value) }));
+  const unsafe = wanted.filter(({ name }) => !safeSysctls.includes(name));
   const setter = renderTask({
     name: "sysctls",
     image: imageReference(images.busybox),
@@ -135,7 +135,7 @@ export function sysctlsOf({ sysctls }: OwnAppConfig) {
     },
   });
   return {
-    safe: all.filter(({ name }) => safeSysctls.includes(name)),
+    safe: wanted.filter(({ name }) => safeSysctls.includes(name)),
     containers: unsafe.length === 0 ? [] : [setter],
   };
 }
@@ -158,11 +158,13 @@ done`;
  * The init container that creates an app's writable files. All users in the pod may write to them,
  * because only the image may know which user will.
  */
-export function fileWriter(row: OwnAppConfig, files: readonly FirstFile[]): core.v1.Container[] {
+export function fileWriter(row: OwnAppConfig, files: readonly WritableFile[]): core.v1.Container[] {
   if (files.length === 0) return [];
-  const at = ({ name }: core.v1.Volume) => `/${name as string}`;
+  const mountPathOf = ({ name }: core.v1.Volume) => `/${name as string}`;
   const volumes = new Map(
-    files.flatMap(({ source, target }) => [source, target].map((one) => [at(one), one])),
+    files.flatMap(({ source, target }) =>
+      [source, target].map((volume) => [mountPathOf(volume), volume]),
+    ),
   );
   const { user, group } = Object.keys(row.sidecars).length === 0 ? idsOf(row) : {};
   const asRoot = {
@@ -175,9 +177,9 @@ export function fileWriter(row: OwnAppConfig, files: readonly FirstFile[]): core
     image: imageReference(images.busybox),
     command: ["sh", "-c", writeScript, "write-files"],
     args: files.flatMap(({ source, key, target, path, executable }) => [
-      `${at(source)}/${key}`,
+      `${mountPathOf(source)}/${key}`,
       // Kubernetes would read `$(NAME)` as a variable.
-      `${at(target)}/${path.split("$").join("$$")}`,
+      `${mountPathOf(target)}/${path.split("$").join("$$")}`,
       executable ? "777" : "666",
     ]),
     volumes: [...volumes].map(([mountPath, volume]) => ({ volume, mount: { mountPath } })),

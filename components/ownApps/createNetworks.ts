@@ -19,7 +19,7 @@ export function createNetworks(
   options: ResourceOptions,
 ): ReadonlyMap<string, readonly Resource[]> {
   const networks = new Set(apps.flatMap(({ spec }) => spec.networks?.names ?? []));
-  const homes = new Map(
+  const optionsByNamespace = new Map(
     [...networks].map(networkNamespace).map((namespace) => {
       const dependsOn = [createNamespace(namespace, "restricted", options)];
       const inside = mergeOptions(options, { dependsOn });
@@ -32,7 +32,11 @@ export function createNetworks(
     const metadata = { name, namespace, labels, annotations: { ...annotations, ...unawaited } };
     const externalName = `${networkServiceName(app)}.${app.namespace}.svc.cluster.local`;
     const spec = { type: "ExternalName", externalName };
-    return new Service(`${namespace}.${name}`, { metadata, spec }, homes.get(namespace));
+    return new Service(
+      `${namespace}.${name}`,
+      { metadata, spec },
+      optionsByNamespace.get(namespace),
+    );
   };
   return new Map(
     apps

@@ -61,7 +61,7 @@ export function plainFiles({ files }: ContainerConfig): Texts {
 }
 
 /** A writable file. It is copied to a volume unless it already exists there. */
-export interface FirstFile {
+export interface WritableFile {
   readonly source: core.v1.Volume;
   readonly key: string;
   readonly target: core.v1.Volume;
@@ -83,7 +83,7 @@ export function ownFiles(
   const plain = sidecar === undefined ? plainFiles(container) : {};
   const data: Record<string, string> = {};
   const mounted: MountedVolume[] = [];
-  const first: FirstFile[] = [];
+  const writable: WritableFile[] = [];
   for (const [mountPath, given] of Object.entries(container.files)) {
     if (mountPath in plain) continue;
     const file =
@@ -97,16 +97,19 @@ export function ownFiles(
         : { name: `secret-${kind}`, secret: { secretName: app, defaultMode } };
     if ("text" in file) data[key] = file.text;
     const folder = folderOf(container, mountPath);
-    const home = volumes.find(({ of }) => of.mountPath === (folder ?? filesFolder));
-    if (!file.writable || home === undefined) {
+    const targetVolume = volumes.find(({ of }) => of.mountPath === (folder ?? filesFolder));
+    if (!file.writable || targetVolume === undefined) {
       mounted.push({ volume: source, mount: { mountPath, subPath: key, readOnly: true } });
       continue;
     }
-    const path = posix.join(home.of.volume.subPath ?? "", posix.relative(folder ?? "/", mountPath));
-    first.push({ source, key, target: home.volume, path, executable });
+    const path = posix.join(
+      targetVolume.of.volume.subPath ?? "",
+      posix.relative(folder ?? "/", mountPath),
+    );
+    writable.push({ source, key, target: targetVolume.volume, path, executable });
     mounted.push({ volume: source });
     if (folder === undefined)
-      mounted.push({ volume: home.volume, mount: { mountPath, subPath: path } });
+      mounted.push({ volume: targetVolume.volume, mount: { mountPath, subPath: path } });
   }
-  return { data, mounted, first };
+  return { data, mounted, writable };
 }

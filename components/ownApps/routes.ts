@@ -20,18 +20,20 @@ function objectName(app: string, title: string): string {
  */
 export function routesByApp(apps: Config["apps"], domain: string): Map<string, Route[]> {
   const rows = Object.entries(enabledApps(apps));
-  const all = rows.flatMap(([, row]) => placesOf(row, domain).map((one) => ({ ...one, row })));
+  const locations = rows.flatMap(([, row]) =>
+    placesOf(row, domain).map((location) => ({ ...location, row })),
+  );
   return new Map(
     rows.map(([app, row]) => {
-      const [usual] = ownRoutes({ [app]: row });
-      if (usual === undefined) return [app, []];
-      const own = all.filter((one) => one.row === row);
+      const [common] = ownRoutes({ [app]: row });
+      if (common === undefined) return [app, []];
+      const own = locations.filter((location) => location.row === row);
       const routes = own.map((place, index): Route => {
         const { name, path } = place;
-        const beside = all.filter((one) => one.name === name);
+        const sameName = locations.filter((location) => location.name === name);
         const title = shortName(name, domain) + (path === "/" ? "" : path);
         return {
-          ...usual,
+          ...common,
           host: /[./]/.test(title) ? objectName(app, title) : title,
           title,
           name,
@@ -43,8 +45,10 @@ export function routesByApp(apps: Config["apps"], domain: string): Map<string, R
             webPath: row.stripPath ? `${path}/` : path,
           }),
           isFurther: index > 0,
-          sharesCertificate: place !== (beside.find((one) => one.path === "/") ?? beside[0]),
-          isBesideGate: row.login !== "gate" && beside.some((one) => one.row.login === "gate"),
+          sharesCertificate:
+            place !== (sameName.find((location) => location.path === "/") ?? sameName[0]),
+          isBesideGate:
+            row.login !== "gate" && sameName.some((location) => location.row.login === "gate"),
         };
       });
       return [app, routes];

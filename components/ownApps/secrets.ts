@@ -34,6 +34,8 @@ export function secretOf(
       ...(sources.length > 0 && { [sourcesNote]: JSON.stringify(Object.fromEntries(sources)) }),
     } satisfies Texts,
     values: Object.fromEntries(entries.map(({ key, value }) => [key, value])),
-    data: Object.fromEntries(entries.map((one) => [one.key, encoded(one.value, one.isBase64)])),
+    data: Object.fromEntries(
+      entries.map((entry) => [entry.key, encoded(entry.value, entry.isBase64)]),
+    ),
   };
 }

@@ -82,14 +82,14 @@ export const networkNamespace = (network: string): string => `network-${network}
 function networksOf(apps: Config["apps"], row: OwnAppConfig) {
   const names = [...new Set(row.networks)];
   const exposed = numbered(row.expose);
-  const all = containerPorts({ ports: [...portsOf(row), ...exposed] }).map((port) => ({
+  const allPorts = containerPorts({ ports: [...portsOf(row), ...exposed] }).map((port) => ({
     ...port,
     name: `${port.protocol.toLowerCase()}-${port.number}`,
   }));
   const members = Object.keys(apps).filter(
-    (app) => apps[app] !== row && apps[app]?.networks.some((one) => names.includes(one)),
+    (app) => apps[app] !== row && apps[app]?.networks.some((network) => names.includes(network)),
   );
-  return { names, ports: exposed.length === 0 ? [] : all, members };
+  return { names, ports: exposed.length === 0 ? [] : allPorts, members };
 }
 
 /**
@@ -101,13 +101,13 @@ function resolverOf({ networks, hostNetwork }: OwnAppConfig, { dns = "" }: Surro
   if (hostNetwork) return { hostNetwork, dnsPolicy: "ClusterFirstWithHostNet" };
   if (networks.length === 0) return {};
   const own = [...new Set(networks.map(networkNamespace)), appsNamespace].map(
-    (one) => `${one}.svc.`,
+    (domain) => `${domain}.svc.`,
   );
   return {
     dnsPolicy: "None",
     dnsConfig: {
       nameservers: [dns],
-      searches: [...own, "svc.", ""].map((one) => `${one}cluster.local`),
+      searches: [...own, "svc.", ""].map((domain) => `${domain}cluster.local`),
       options: [{ name: "ndots", value: "5" }],
     },
   };
@@ -140,7 +140,9 @@ function trafficOf(
   const callsHosts = rows.some(([used, { host }]) => row.uses.includes(used) && host !== undefined);
   return {
     from: [
-      ...rows.flatMap(([caller, one]) => (one.uses.includes(name) ? podsOf(caller, one) : [])),
+      ...rows.flatMap(([caller, other]) =>
+        other.uses.includes(name) ? podsOf(caller, other) : [],
+      ),
       ...(row.host === undefined ? [] : [pods.traefik]),
       ...(row.metrics === undefined ? [] : [pods.prometheus]),
       ...backings.flatMap(({ callers: forwarding = [] }) => forwarding),
@@ -149,12 +151,12 @@ function trafficOf(
     to: [
       ...rows
         .filter(([used]) => row.uses.includes(used))
-        .flatMap(([used, one]): (Peer | Destination)[] => {
+        .flatMap(([used, other]): (Peer | Destination)[] => {
           const ports = containerPorts({
-            ports: [...portsOf(one), ...numbered(impliedPorts(used, one))],
+            ports: [...portsOf(other), ...numbered(impliedPorts(used, other))],
           });
-          const address = hosts.find(({ name: host }) => host === one.node)?.address;
-          if (one.hostNetwork) return address ? ports.map((port) => ({ ...port, address })) : [];
+          const address = hosts.find(({ name: host }) => host === other.node)?.address;
+          if (other.hostNetwork) return address ? ports.map((port) => ({ ...port, address })) : [];
           // A rule without ports would allow all ports.
           return ports.length === 0 ? [] : podsOf(used, {}).map((peer) => ({ ...peer, ports }));
         }),
@@ -174,19 +176,19 @@ function containersWithVolumes(
   backings: readonly Backing[],
   { library }: Surroundings,
 ) {
-  const all = ownVolumes(mountsOf(name, row), library);
+  const podVolumes = ownVolumes(mountsOf(name, row), library);
   const others = Object.entries(row.sidecars);
   const withVolumes = (named: NamedContainer) => {
     const [sidecar, container] = named;
-    const own = all.filter(({ of }) => of.sidecar === sidecar);
-    const { data, mounted, first } = ownFiles(name, sidecar, container, own);
+    const own = podVolumes.filter(({ of }) => of.sidecar === sidecar);
+    const { data, mounted, writable } = ownFiles(name, sidecar, container, own);
     const volumes = [
       ...own.filter(({ of }) => of.mountPath !== filesFolder || filesFolder in container.volumes),
       ...mounted,
       ...deviceVolumes(container),
     ].map(({ volume, mount }) => (mount ? { volume, mount } : { volume }));
     const spec = { ...ownContainer(name, named, backings, others.length > 0), volumes };
-    return { spec, data, first };
+    return { spec, data, writable };
   };
   return [withVolumes([undefined, row]), ...others.map(withVolumes)] as const;
 }
@@ -194,11 +196,11 @@ function containersWithVolumes(
 /** Whether only one pod of the app may run at a time. */
 function isExclusive(row: OwnAppConfig, claims: readonly OwnClaim[]): boolean {
   const isSingle = row.replicas === 1 && row.canary === undefined;
-  const holdsSomething = containersOf(row).some(
+  const holdsDeviceOrFolder = containersOf(row).some(
     ([, { devices, volumes }]) =>
       devices.some((device) => deviceOf(device).onHost !== tunDevice) ||
       Object.values(volumes).some(
-        (one) => (one.hostPath ?? one.nfs) !== undefined && !one.readOnly,
+        (volume) => (volume.hostPath ?? volume.nfs) !== undefined && !volume.readOnly,
       ),
   );
   // A VPN server accepts only one connection for each key.
@@ -206,7 +208,7 @@ function isExclusive(row: OwnAppConfig, claims: readonly OwnClaim[]): boolean {
   return (
     row.hostNetwork ||
     claims.some(({ volume }) => !volume.shared) ||
-    (isSingle && (holdsSomething || hasTunnel))
+    (isSingle && (holdsDeviceOrFolder || hasTunnel))
   );
 }
 
@@ -249,7 +251,7 @@ export function ownAppSpec(
   const claims = claimsOf(apps, name, row);
   const companions = companionsOf(claims);
   const node = nodeOf(apps, name, row);
-  const isAway = siteOf(surroundings.hosts ?? [], node) !== undefined;
+  const isAtOtherSite = siteOf(surroundings.hosts ?? [], node) !== undefined;
   const isUsed = Object.values(apps).some(({ uses }) => uses.includes(name));
   const sysctls = sysctlsOf(row);
   const { user, group } = idsOf(row);
@@ -291,13 +293,13 @@ export function ownAppSpec(
     pod: {
       ...resolverOf(row, surroundings),
       ...(node !== undefined && { nodeSelector: { "kubernetes.io/hostname": node } }),
-      ...(isAway && { tolerations: [...siteTolerations] }),
+      ...(isAtOtherSite && { tolerations: [...siteTolerations] }),
       ...(companions.affinity && { affinity: companions.affinity }),
       initContainers: [
         ...sysctls.containers,
         ...fileWriter(
           row,
-          containers.flatMap(({ first }) => first),
+          containers.flatMap(({ writable }) => writable),
         ),
         ...sidecars.map(renderSidecar),
       ],

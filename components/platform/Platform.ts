@@ -70,11 +70,11 @@ export class Platform extends pulumi.ComponentResource {
         ...cluster,
         dependsOn: [...ready, ...needs.filter((need) => need !== undefined)],
       });
-    const made = new Map<Part, pulumi.Resource>();
+    const created = new Map<Part, pulumi.Resource>();
     const component = <T extends pulumi.Resource>(part: Part, create: () => T): T | undefined => {
-      const one = part.isInstalled(config) ? create() : undefined;
-      if (one !== undefined) made.set(part, one);
-      return one;
+      const resource = part.isInstalled(config) ? create() : undefined;
+      if (resource !== undefined) created.set(part, resource);
+      return resource;
     };
     const releaseOf = (part: Part, needs: readonly pulumi.Resource[] = []) => ({
       ...chartOf(part, config),
@@ -84,7 +84,7 @@ export class Platform extends pulumi.ComponentResource {
     });
     const install = (part: Part): pulumi.Resource | undefined => {
       const { values, after: before = [] } = part;
-      if (values === undefined || made.has(part)) return made.get(part);
+      if (values === undefined || created.has(part)) return created.get(part);
       return component(part, () => {
         const release = releaseOf(
           part,
@@ -107,7 +107,7 @@ export class Platform extends pulumi.ComponentResource {
     // Charts with large CRDs are installed one at a time: Helm gives CRDs one minute, whatever its
     // timeout.
     const inTurn = () =>
-      [issuers, this.argoCd, this.monitoring].flatMap((one) => one?.chart.release ?? []);
+      [issuers, this.argoCd, this.monitoring].flatMap((resource) => resource?.chart.release ?? []);
     this.argoCd = component(argoCd, () => {
       const settings = argoCdSettings(config, notifications.token !== undefined);
       const [release, clientSecret] = [releaseOf(argoCd, inTurn()), this.login?.clients.argocd];
@@ -123,14 +123,16 @@ export class Platform extends pulumi.ComponentResource {
     parts.forEach(install);
 
     const nfs = config.storage.nfs && renderNfsClass(config.storage.nfs, args.nfsServer);
-    this.nfsClass = nfs && new StorageClass(nfsStorageClass, nfs, after(made.get(csiDriverNfs)));
+    this.nfsClass = nfs && new StorageClass(nfsStorageClass, nfs, after(created.get(csiDriverNfs)));
     this.gate =
       ingress?.settings.gate.type === "basic"
         ? new GateCredentials("ingress-gate", ingress.settings.gate, after())
         : undefined;
-    this.ingressReady = [made.get(traefik), issuers, this.login].filter((one) => one !== undefined);
+    this.ingressReady = [created.get(traefik), issuers, this.login].filter(
+      (resource) => resource !== undefined,
+    );
     if (ingress !== undefined) {
-      const owners = [...made].flatMap(([{ quotas }, owner]) =>
+      const owners = [...created].flatMap(([{ quotas }, owner]) =>
         Object.keys(quotas).map((namespace) => [namespace, owner] as const),
       );
       new Routes(

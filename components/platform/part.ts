@@ -12,8 +12,15 @@ export interface Part {
   readonly isInstalled: (config: Config) => boolean;
   /** The section of the stack file that overrides the chart's version and values. */
   readonly section?: (config: Config) => Partial<Pick<ChartRow, "version" | "values">> | undefined;
-  /** Bramble's values. Unset if more than a release is made: a component then installs it. */
+  /** Path of that section, such as `platform.traefik`, for messages. */
+  readonly sectionPath?: string;
+  /** Bramble's values. Unset if the part needs more than a release: a component then installs it. */
   readonly values?: (config: Config) => Readonly<Record<string, unknown>>;
+  /**
+   * For a chart that a component installs: Bramble's values, as far as they decide which pods run.
+   * The checks of memory and quotas count those pods.
+   */
+  readonly plannedValues?: (config: Config) => Readonly<Record<string, unknown>>;
   /** Parts that the release waits for, if they are installed. */
   readonly after?: readonly Part[];
   /** The part's namespaces, each with a quota well above the needs of a cluster with ten nodes. */

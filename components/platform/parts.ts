@@ -59,14 +59,14 @@ export function wantedCharts(config: Config): ChartRow[] {
  * Moves some parts to the front, to keep the order that running clusters have. Another order would
  * renew certificates and restart pods.
  */
-const startingWith = (first: readonly Part[], some: readonly Part[]) =>
-  [...new Set([...first, ...some])].filter((part) => some.includes(part));
+const startingWith = (first: readonly Part[], selected: readonly Part[]) =>
+  [...new Set([...first, ...selected])].filter((part) => selected.includes(part));
 
-export const partRoutes = (some: readonly Part[]): RouteRow[] =>
-  startingWith([monitoring, argoCd], some).flatMap((part) => part.routes ?? []);
+export const partRoutes = (selected: readonly Part[]): RouteRow[] =>
+  startingWith([monitoring, argoCd], selected).flatMap((part) => part.routes ?? []);
 
-export const partAlerts = (some: readonly Part[]) =>
-  startingWith([metallb], some).flatMap((part) => part.alerts ?? []);
+export const partAlerts = (selected: readonly Part[]) =>
+  startingWith([metallb], selected).flatMap((part) => part.alerts ?? []);
 
 /** All web interfaces of the platform. */
 export const routes = partRoutes(parts);

@@ -12,10 +12,10 @@ export interface EndingProcess extends NodeJS.EventEmitter {
 }
 
 /** Signal handlers that only delete a private folder. */
-const stops = new WeakSet<object>();
+const cleanupHandlers = new WeakSet<object>();
 
 /** Prefers a RAM-backed folder, so that secrets are never written to disk. */
-function place(): string {
+function temporaryRoot(): string {
   return existsSync("/dev/shm") ? "/dev/shm" : tmpdir();
 }
 
@@ -27,31 +27,31 @@ function place(): string {
  */
 export async function withPrivateFolder<T>(
   work: (folder: string) => T | Promise<T>,
-  ending: EndingProcess = process,
+  owner: EndingProcess = process,
 ): Promise<T> {
-  const folder = mkdtempSync(join(place(), "bramble-"));
+  const folder = mkdtempSync(join(temporaryRoot(), "bramble-"));
   const remove = (): void => {
     rmSync(folder, { recursive: true, force: true });
   };
   const stop = (signal: NodeJS.Signals): void => {
     // Another signal handler still has work to finish: delete the folder when the process exits.
-    if (ending.listeners(signal).some((one) => !stops.has(one))) return;
+    if (owner.listeners(signal).some((listener) => !cleanupHandlers.has(listener))) return;
     remove();
-    ending.removeListener(signal, stop);
-    if (ending.listeners(signal).length === 0) ending.kill(ending.pid, signal);
+    owner.removeListener(signal, stop);
+    if (owner.listeners(signal).length === 0) owner.kill(owner.pid, signal);
   };
-  stops.add(stop);
+  cleanupHandlers.add(stop);
   // Each host has its own folder while commands run in parallel, and Node warns of a leak above ten
   // listeners.
-  ending.setMaxListeners(ending.getMaxListeners() + 1);
-  ending.on("exit", remove);
-  for (const signal of signals) ending.on(signal, stop);
+  owner.setMaxListeners(owner.getMaxListeners() + 1);
+  owner.on("exit", remove);
+  for (const signal of signals) owner.on(signal, stop);
   try {
     return await work(folder);
   } finally {
     remove();
-    ending.removeListener("exit", remove);
-    for (const signal of signals) ending.removeListener(signal, stop);
-    ending.setMaxListeners(ending.getMaxListeners() - 1);
+    owner.removeListener("exit", remove);
+    for (const signal of signals) owner.removeListener(signal, stop);
+    owner.setMaxListeners(owner.getMaxListeners() - 1);
   }
 }

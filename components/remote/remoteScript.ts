@@ -13,7 +13,7 @@ import {
   withSudoPassword,
 } from "./render";
 import { send } from "./send";
-import { unlessSilent } from "./silence";
+import { withAnswerCheck } from "./silence";
 
 interface ScriptRun {
   readonly script: ScriptName;
@@ -55,7 +55,7 @@ interface RemoteScriptArgs {
 }
 
 /** Arguments that all remote commands share. */
-function common(host: HostTarget, secret: boolean, dialErrorLimit?: number) {
+function commonInputs(host: HostTarget, secret: boolean, dialErrorLimit?: number) {
   return {
     connection: connectionOf(host, dialErrorLimit),
     // If the host has a sudo password, the standard input of every command contains it.
@@ -111,7 +111,7 @@ export function remoteScript(
   return new remote.Command(
     name,
     {
-      ...common(host, secret || args.quiet === true, args.dialErrorLimit),
+      ...commonInputs(host, secret || args.quiet === true, args.dialErrorLimit),
       ...withPassword(host, {
         create: renderCall(call(args.create), reasons(args.create)),
         ...(args.update === undefined
@@ -126,7 +126,7 @@ export function remoteScript(
       }),
     },
     {
-      ...unlessSilent(host, opts, args.dialErrorLimit),
+      ...withAnswerCheck(host, opts, args.dialErrorLimit),
       ...(secret ? { additionalSecretOutputs: ["stdout", "stderr"] } : {}),
     },
   );
@@ -153,12 +153,12 @@ export function installScripts(
   return new remote.Command(
     name,
     {
-      ...common(host, false),
+      ...commonInputs(host, false),
       ...withPassword(host, {
         create: host.generation > 1 ? `${check}\n# generation-${String(host.generation)}` : check,
       }),
     },
-    withHook(unlessSilent(host, opts), "before", hook),
+    withHook(withAnswerCheck(host, opts), "before", hook),
   );
 }
 
@@ -229,10 +229,10 @@ export function sentFile(
     const command = renderCall({ ...run("--sha256", sum), user: host.user }, []);
     return (await send(host, { what, command, stdin })) ? sum : undefined;
   };
-  let sent: Promise<string | undefined> | undefined;
-  const once = () => (sent ??= upload());
+  let uploaded: Promise<string | undefined> | undefined;
+  const uploadOnce = () => (uploaded ??= upload());
   const hook = outside()?.hook(name, async () => {
-    await once();
+    await uploadOnce();
   });
   const stdin = content.apply((text) => text.split("\n", 1).join(""));
   const file = remoteScript(
@@ -241,6 +241,10 @@ export function sentFile(
     withHook(pulumi.mergeOptions(opts, { dependsOn: [after] }), "before", hook),
   );
   const isDue = (last: string | undefined) => digest.apply((sum) => sum !== last);
-  new Task(`${name}-upload`, { isDue, run: once }, { parent: opts.parent, dependsOn: [file] });
+  new Task(
+    `${name}-upload`,
+    { isDue, run: uploadOnce },
+    { parent: opts.parent, dependsOn: [file] },
+  );
   return file;
 }

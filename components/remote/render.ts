@@ -85,9 +85,9 @@ export function renderCleanup(call: ScriptCall, host: string): string {
 const limited = `${scriptDirectory}/limited`;
 
 /** Runs one command if sudo is limited to Bramble's scripts, and another one if not. */
-function whereLimited(there: readonly string[], elsewhere: string): string {
-  const words = ["sudo", "-n", `${scriptDirectory}/bundle.sh`, ...there].map(shellQuote);
-  return `if test -e ${limited}; then\n  ${words.join(" ")}\nelse\n${elsewhere}\nfi`;
+function whereLimited(bundleArgs: readonly string[], unlimited: string): string {
+  const words = ["sudo", "-n", `${scriptDirectory}/bundle.sh`, ...bundleArgs].map(shellQuote);
+  return `if test -e ${limited}; then\n  ${words.join(" ")}\nelse\n${unlimited}\nfi`;
 }
 
 /** Splits a script bundle on standard input into files in the current directory, if it is complete. */

@@ -85,12 +85,13 @@ export function scriptRevision(name: ScriptName): string {
 }
 
 /** Adds a missing final newline, as awk does when it unpacks the bundle on the host. */
-const ended = (text: string): string => (text === "" || text.endsWith("\n") ? text : `${text}\n`);
+const withFinalNewline = (text: string): string =>
+  text === "" || text.endsWith("\n") ? text : `${text}\n`;
 
 /** SHA-256 of all installed scripts, one after the other. */
 export function scriptsDigest(): string {
   const hash = createHash("sha256");
-  for (const name of scriptNames) hash.update(ended(scriptText(name)));
+  for (const name of scriptNames) hash.update(withFinalNewline(scriptText(name)));
   return hash.digest("hex");
 }
 
@@ -108,7 +109,7 @@ export function scriptBundle(more: Readonly<Record<string, string>> = {}): strin
     [...own, ...Object.entries(more)]
       // The last entry marks the bundle as complete, because a connection may break halfway.
       .concat([["complete", ""]])
-      .map(([name, text]) => `${separator} ${name}\n${ended(text)}`)
+      .map(([name, text]) => `${separator} ${name}\n${withFinalNewline(text)}`)
       .join("")
   );
 }

@@ -49,13 +49,13 @@ export async function deliver(
 }
 
 /** Like {@link deliver}, with the host's key and sudo password. */
-async function withSecrets(host: HostTarget, upload: Omit<Upload, "what">, how?: Delivery) {
+async function withSecrets(host: HostTarget, upload: Omit<Upload, "what">, options?: Delivery) {
   const [key, password] = await Promise.all([valueOf(host.privateKey), valueOf(host.sudoPassword)]);
   const sent =
     password === undefined
       ? upload
       : { command: withSudoPassword(upload.command, host), stdin: `${password}\n${upload.stdin}` };
-  return deliver(host, sent, key, how);
+  return deliver(host, sent, key, options);
 }
 
 /**
@@ -64,8 +64,10 @@ async function withSecrets(host: HostTarget, upload: Omit<Upload, "what">, how?:
  */
 export async function ask(host: HostTarget, command: string): Promise<string | undefined> {
   let text = "";
-  const how = { attempts: 1, seconds: 60, onOutput: (part: string) => (text += part) };
-  return (await withSecrets(host, { command, stdin: "" }, how)) === undefined ? text : undefined;
+  const options = { attempts: 1, seconds: 60, onOutput: (part: string) => (text += part) };
+  return (await withSecrets(host, { command, stdin: "" }, options)) === undefined
+    ? text
+    : undefined;
 }
 
 /**

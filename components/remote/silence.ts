@@ -11,7 +11,7 @@ import { deliver } from "./send";
  * OpenSSH's errors for a connection that was accepted and then got no answer. The error for a
  * connection that was never accepted has `connect to host`.
  */
-const silent = /^Connection to .* timed out|banner exchange|not responding|has not finished/;
+const noAnswer = /^Connection to .* timed out|banner exchange|not responding|has not finished/;
 
 /**
  * Checks that a host's SSH server answers. Other failures are left to the provider, which retries
@@ -24,7 +24,7 @@ export async function refuseSilence(host: HostTarget, key: string | undefined, a
   for (let left = attempts; left > 0; left--) {
     const once = { attempts: 1, seconds: 60 };
     const problem = await deliver(host, { command: "true", stdin: "" }, key, once);
-    if (!silent.test(problem ?? "")) return;
+    if (!noAnswer.test(problem ?? "")) return;
   }
   const who = host.bastion ? `${host.name} or its bastion` : host.name;
   throw new Error(`${who} accepts the connection, but SSH does not answer: restart it`);
@@ -37,20 +37,20 @@ const trustedSeconds = 10;
  * Adds a hook that fails a resource if its host does not answer. Deletions are not checked, because
  * `pulumi destroy` refuses hooks unless it runs the program.
  */
-export function unlessSilent(
+export function withAnswerCheck(
   host: HostTarget,
   opts: pulumi.CustomResourceOptions,
   dialErrorLimit: number = patience.firstContact,
 ): pulumi.CustomResourceOptions {
-  let asked: Promise<void> | undefined;
-  const ask = async () => {
+  let lastCheck: Promise<void> | undefined;
+  const check = async () => {
     await refuseSilence(host, await valueOf(host.privateKey), Math.ceil(dialErrorLimit / 4));
-    setTimeout(() => (asked = undefined), trustedSeconds * 1000).unref();
+    setTimeout(() => (lastCheck = undefined), trustedSeconds * 1000).unref();
   };
   const name = `${host.name}-at-${host.address}-answers-within-${dialErrorLimit}`;
   return withHook(
     opts,
     "before",
-    outside()?.hook(name, () => (asked ??= ask())),
+    outside()?.hook(name, () => (lastCheck ??= check())),
   );
 }

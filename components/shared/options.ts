@@ -1,5 +1,5 @@
 import type { Provider } from "@pulumi/kubernetes/provider";
-import type { Resource, ResourceOptions } from "@pulumi/pulumi";
+import type { ComponentResourceOptions, Resource, ResourceOptions } from "@pulumi/pulumi";
 
 /** The cluster that a resource is in. */
 export interface ClusterScope {
@@ -61,4 +61,12 @@ export function inheritOptions(
     ...(given.deletedWith && { deletedWith: given.deletedWith }),
     ...(dependsOn && { dependsOn }),
   };
+}
+
+/**
+ * Options for a component that passes `dependsOn` and `deletedWith` only to its Kubernetes objects.
+ * Its generated passwords must inherit neither, because they exist before the cluster does.
+ */
+export function groupOptions(given: ComponentResourceOptions): ComponentResourceOptions {
+  return { ...componentOptions(given), deletedWith: undefined };
 }

@@ -45,14 +45,14 @@ const stackKeys = /^PULUMI_(CONFIG_PASSPHRASE|ACCESS_TOKEN)/;
  */
 export function environmentOf(
   program: string,
-  more: RunOptions["environment"] = {},
-  own: NodeJS.ProcessEnv = process.env,
+  added: RunOptions["environment"] = {},
+  inherited: NodeJS.ProcessEnv = process.env,
 ): NodeJS.ProcessEnv {
-  const isCli = program === "pulumi" || program === own["BRAMBLE_ENGINE"];
-  const kept = Object.entries(own).filter(([name]) =>
-    isCli ? name !== "SSH_AUTH_SOCK" || !isAgentStale(own) : !stackKeys.test(name),
+  const isCli = program === "pulumi" || program === inherited["BRAMBLE_ENGINE"];
+  const passed = Object.entries(inherited).filter(([name]) =>
+    isCli ? name !== "SSH_AUTH_SOCK" || !isAgentStale(inherited) : !stackKeys.test(name),
   );
-  return { ...Object.fromEntries(kept), ...more };
+  return { ...Object.fromEntries(passed), ...added };
 }
 
 /**

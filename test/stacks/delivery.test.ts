@@ -99,12 +99,12 @@ describe("stacks/delivery", () => {
   });
 
   it("restarts just the consumer of a rotated secret", async () => {
-    const outputs = (generation: string) => (one: Registration) =>
-      one.name === "radarr-api-key" ? { result: generation } : plausibleOutputs(one);
+    const outputs = (apiKey: string) => (one: Registration) =>
+      one.name === "radarr-api-key" ? { result: apiKey } : plausibleOutputs(one);
     const sections = { ...ownCluster, delivery: https };
     const runs: Map<string, string>[] = [];
-    for (const generation of ["one", "two"]) {
-      const { registrations } = await runProgram(sections, { outputs: outputs(generation) });
+    for (const apiKey of ["one", "two"]) {
+      const { registrations } = await runProgram(sections, { outputs: outputs(apiKey) });
       runs.push(patchesOf(registrations));
     }
     const [before, after] = runs;

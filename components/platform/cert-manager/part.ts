@@ -3,6 +3,7 @@ import { flow, of, toIngress, webhook } from "../../../catalogue/network";
 import { quota } from "../../../catalogue/quotas";
 import type { Part } from "../part";
 import { certificateAlerts } from "./alerts";
+import { certManagerValues } from "./values";
 
 const chart = charts.certManager;
 const controller = of(chart, "cert-manager");
@@ -13,9 +14,11 @@ export const certManager: Part = {
   chart,
   isInstalled: ({ platform }) => platform.certManager.enabled,
   section: ({ platform }) => platform.certManager,
+  sectionPath: "platform.certManager",
+  plannedValues: () => certManagerValues(),
   quotas: { [chart.namespace]: quota(20, "4Gi") },
   apiClients: [controller, hook, injector, of(chart, "startupapicheck")],
-  scraped: [controller, hook, injector].map((one) => [one, 9402]),
+  scraped: [controller, hook, injector].map((target) => [target, 9402]),
   flows: [
     webhook(hook, 10250),
     flow(controller, "outside", [443], "Let's Encrypt, and the DNS provider's API"),

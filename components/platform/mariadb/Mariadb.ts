@@ -41,15 +41,20 @@ export class Mariadb extends pulumi.ComponentResource {
     const { settings, databases, passwordsSince: since, keyring, backups, guards } = args;
     const { namespace } = pods.mariadb;
     const after = (resources: pulumi.Resource[]) => inheritOptions(this, opts, resources);
-    const [home, ...guard] = createGuardedNamespace(namespace, guards, after([]), true);
-    const jobs = backups.protect(namespace, [home, ...guard]);
+    const [namespaceResource, ...guard] = createGuardedNamespace(
+      namespace,
+      guards,
+      after([]),
+      true,
+    );
+    const jobs = backups.protect(namespace, [namespaceResource, ...guard]);
     const createLogin = (owner: string) => {
       const random = { length: 32, special: false, ...keepersOf(since) };
       const generated = new RandomPassword(owner, random, { parent: this }).result;
       // The keyring keeps the password, because some apps write it into their own files at setup.
       const password = keyring.keep(owner, since, generated).value;
       const manifest = { metadata: { name: owner, namespace }, stringData: { password } };
-      return { password, secret: new Secret(owner, manifest, after([home])) };
+      return { password, secret: new Secret(owner, manifest, after([namespaceResource])) };
     };
     const root = createLogin(mariadbName);
     const restartedBy = ({ password }: typeof root) => ({
@@ -72,16 +77,22 @@ export class Mariadb extends pulumi.ComponentResource {
     this.registerOutputs({});
   }
 
-  /** The variables for the apps that use a database, and the resource that they wait for. */
-  access(database: string) {
+  /**
+   * The variables for an app that uses a database, and the resource that the app waits for.
+   *
+   * @param uses the app's services. If PostgreSQL is among them, it sets `DATABASE_URL`.
+   */
+  access(database: string, uses: readonly string[]) {
     const { password = pulumi.secret(""), ready = this } = this.accounts.get(database) ?? {};
     const { MYSQL_HOST: host, MYSQL_PORT: port } = mariadbAddress;
+    const url = pulumi.interpolate`mysql://${database}:${password}@${host}:${port}/${database}`;
     return {
       ready: [ready],
       environment: { ...mariadbAddress, MYSQL_USER: database, MYSQL_DATABASE: database },
       secrets: {
         MYSQL_PASSWORD: password,
-        MYSQL_URL: pulumi.interpolate`mysql://${database}:${password}@${host}:${port}/${database}`,
+        MYSQL_URL: url,
+        ...(!uses.includes("postgres") && { DATABASE_URL: url }),
       },
     };
   }

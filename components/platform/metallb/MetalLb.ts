@@ -30,7 +30,7 @@ export class MetalLb extends pulumi.ComponentResource {
     );
 
     const { namespace } = charts.metallb;
-    const makesRoom = formerPoolsHook(args.pools, opts);
+    const deletesFormerPools = formerPoolsHook(args.pools, opts);
     const pools = args.pools.map(
       (pool) =>
         new CustomResource(
@@ -41,7 +41,7 @@ export class MetalLb extends pulumi.ComponentResource {
             metadata: { name: pool.name, namespace },
             spec: { addresses: [...pool.addresses] },
           },
-          withHook(inheritOptions(this, opts, [this.chart.release]), "before", makesRoom),
+          withHook(inheritOptions(this, opts, [this.chart.release]), "before", deletesFormerPools),
         ),
     );
     if (pools.length > 0) {

@@ -6,10 +6,14 @@ import type { Inputs } from "../../engine/past";
 import { patience } from "../../cluster/rollout/pods";
 
 const rangesOf = ({ spec }: Inputs) =>
-  spec?.addresses?.flatMap((one) => parseRange(one) ?? []) ?? [];
+  spec?.addresses?.flatMap((range) => parseRange(range) ?? []) ?? [];
 
 /** The pools that were removed from the stack file and overlap this one. */
-export function inTheWay(pool: Inputs, recorded: readonly Inputs[], wanted: readonly string[]) {
+export function overlappingPools(
+  pool: Inputs,
+  recorded: readonly Inputs[],
+  wanted: readonly string[],
+) {
   return recorded.filter(
     (former) =>
       !wanted.includes(former.metadata?.name ?? "") &&
@@ -29,9 +33,9 @@ export function formerPoolsHook(pools: readonly { name: string }[], opts: pulumi
     /:MetalLb\$.*:IPAddressPool::/.test(urn) ? (inputs ?? []) : [],
   );
   const wanted = pools.map(({ name }) => name);
-  const makeRoom = async ({ newInputs }: pulumi.ResourceHookArgs) => {
+  const deleteOverlapping = async ({ newInputs }: pulumi.ResourceHookArgs) => {
     const [pool, rollouts] = [newInputs as Inputs, await readiness.rollouts];
-    for (const former of inTheWay(pool, recorded, wanted)) {
+    for (const former of overlappingPools(pool, recorded, wanted)) {
       const [old, next] = [former, pool].map(({ metadata }) => metadata?.name ?? "");
       await outside.announce(
         `IPAddressPool ${old} overlaps ${next}, which takes its place: deleting it first`,
@@ -47,5 +51,5 @@ export function formerPoolsHook(pools: readonly { name: string }[], opts: pulumi
       );
     }
   };
-  return outside.hook("makes-room-for-pool", makeRoom, { onDryRun: true });
+  return outside.hook("makes-room-for-pool", deleteOverlapping, { onDryRun: true });
 }

@@ -3,6 +3,7 @@ import { of, webhook } from "../../../catalogue/network";
 import { quota } from "../../../catalogue/quotas";
 import type { Part } from "../part";
 import { addressAlerts } from "./alerts";
+import { metallbValues } from "./values";
 
 const controller = of(charts.metallb, "metallb", "controller");
 
@@ -10,6 +11,8 @@ export const metallb: Part = {
   chart: charts.metallb,
   isInstalled: ({ platform }) => platform.metallb.enabled,
   section: ({ platform }) => platform.metallb,
+  sectionPath: "platform.metallb",
+  plannedValues: metallbValues,
   quotas: { [controller.namespace]: quota(30, "6Gi") },
   apiClients: [controller],
   scraped: [[controller, 9120]],

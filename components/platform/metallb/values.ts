@@ -15,7 +15,7 @@ const webhookPort = 9443;
  * @see https://github.com/metallb/metallb/blob/v0.16.1/internal/k8s/k8s.go (`AddReadyzCheck`)
  * @see https://github.com/metallb/metallb/issues/1597
  */
-function webhookGate() {
+function webhookReadiness() {
   return {
     name: "webhook-gate",
     image: imageReference(images.pause),
@@ -37,7 +37,7 @@ export function metallbValues() {
       resources: resources("10m", "32Mi", "128Mi"),
       // Added to the chart's defaults, because Helm merges maps.
       securityContext: runtimeSeccomp,
-      extraContainers: [webhookGate()],
+      extraContainers: [webhookReadiness()],
     },
     speaker: {
       frr: { enabled: false },

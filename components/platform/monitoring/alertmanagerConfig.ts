@@ -197,7 +197,7 @@ const routes = {
 const routedSeverities = Object.keys(routes) as RoutedSeverity[];
 
 /** Alerts that are a consequence of a lost node. */
-const wakeOfLostNode =
+const causedByLostNode =
   "KubeNodeNotReady|KubeNodeUnreachable|KubeNodeReadinessFlapping|TargetDown|KubeDaemonSetRolloutStuck";
 
 /** Inhibition rules: a firing source alert mutes the target alerts. */
@@ -219,7 +219,7 @@ const inhibitions = [
   },
   {
     source_matchers: ['alertname="BrambleNodeDown"'],
-    target_matchers: [`alertname=~"${wakeOfLostNode}"`],
+    target_matchers: [`alertname=~"${causedByLostNode}"`],
   },
 ];
 
@@ -301,7 +301,7 @@ interface SecretKey {
 
 /** All secrets that the configuration refers to by file. */
 export function secretKeys({ receivers, heartbeat }: AlertingSettings): SecretKey[] {
-  const all = receivers.flatMap((row) =>
+  const ofReceivers = receivers.flatMap((row) =>
     receiverSecretKeys(row).map((what) => ({
       key: secretKey(row.name, what),
       receiver: row.name,
@@ -309,7 +309,7 @@ export function secretKeys({ receivers, heartbeat }: AlertingSettings): SecretKe
       ...(row.type === "discord" && { suffix: "/slack" }),
     })),
   );
-  return heartbeat ? [...all, { key: heartbeatKey, what: "url" }] : all;
+  return heartbeat ? [...ofReceivers, { key: heartbeatKey, what: "url" }] : ofReceivers;
 }
 
 /** Files in the Secret {@link alertmanagerConfigSecret}. */

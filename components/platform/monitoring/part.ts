@@ -20,6 +20,7 @@ export const monitoring: Part = {
   chart,
   isInstalled: ({ platform }) => platform.monitoring.enabled,
   section: ({ platform }) => platform.monitoring,
+  sectionPath: "platform.monitoring",
   quotas: { [namespace]: quota(50, "16Gi") },
   apiClients: [prometheus, grafana, stateMetrics, operator, certificates, definitions],
   scraped: [

@@ -13,7 +13,7 @@ function drop(regex: string, ...labels: string[]) {
 }
 
 /** The chart's default relabelings, repeated here because a custom list replaces them. */
-const chartOwn = {
+const chartDefaults = {
   kubelet: drop(
     "(csi_operations|storage_operation_duration)_seconds_bucket;(0.25|2.5|15|25|120|600)(\\.0)?",
     "le",
@@ -31,7 +31,7 @@ const chartOwn = {
  *
  * @see https://github.com/k3s-io/k3s/issues/12917
  */
-const partsOfOthers = {
+const duplicates = {
   kubelet: drop(
     "(aggregator|apiextensions|apiserver|attachdetach|authentication|authorization|cronjob|endpoint_slice|etcd|job_controller|k3s|kubernetes_feature|loadbalancer|node_authorizer|node_collector|node_ipam|pod_gc|pod_scheduling|pv_collector|replicaset|root_ca|scheduler|service_controller|taint_eviction|ttl_after|watch_cache|workqueue)_.+",
   ),
@@ -41,7 +41,7 @@ const partsOfOthers = {
 } as const;
 
 /** API server metrics that no rule or dashboard of the chart uses, mostly large histograms. */
-const unread = drop(
+const unusedMetrics = drop(
   "apiserver_(request_duration_seconds|request_body_size_bytes|response_sizes|watch_events_sizes|watch_list_duration_seconds|watch_cache_.+|storage_list_duration_seconds|admission_.+|flowcontrol_.+|cel_.+)_bucket|etcd_request_duration_seconds_bucket|workqueue_work_duration_seconds_bucket|kubernetes_feature_enabled",
 );
 
@@ -52,12 +52,12 @@ export const controlPlaneTargets = {
       interval: "60s",
       // The default is 10 seconds, and cAdvisor returns more series than any other target.
       cAdvisorInterval: "60s",
-      metricRelabelings: [chartOwn.kubelet, partsOfOthers.kubelet],
+      metricRelabelings: [chartDefaults.kubelet, duplicates.kubelet],
     },
   },
   kubeApiServer: {
     serviceMonitor: {
-      metricRelabelings: [chartOwn.apiServer, partsOfOthers.apiServer, unread],
+      metricRelabelings: [chartDefaults.apiServer, duplicates.apiServer, unusedMetrics],
     },
   },
 } as const;
@@ -92,12 +92,12 @@ export function podMonitors(rows: readonly ChartRow[], services: readonly Scrape
  * @see https://metallb.io/prometheus-metrics/
  */
 function metallbScrape() {
-  const kept = (sourceLabels: readonly string[], regex: string) => ({
+  const keep = (sourceLabels: readonly string[], regex: string) => ({
     action: "keep",
     source_labels: sourceLabels,
     regex,
   });
-  const copied = (from: string, to: string) => ({
+  const copy = (from: string, to: string) => ({
     action: "replace",
     source_labels: [from],
     target_label: to,
@@ -109,10 +109,10 @@ function metallbScrape() {
     tls_config: { insecure_skip_verify: true },
     kubernetes_sd_configs: [{ role: "pod", namespaces: { names: [charts.metallb.namespace] } }],
     relabel_configs: [
-      kept(["__meta_kubernetes_pod_container_port_name"], "metricshttps"),
-      copied("__meta_kubernetes_namespace", "namespace"),
-      copied("__meta_kubernetes_pod_name", "pod"),
-      copied("__meta_kubernetes_pod_node_name", "node"),
+      keep(["__meta_kubernetes_pod_container_port_name"], "metricshttps"),
+      copy("__meta_kubernetes_namespace", "namespace"),
+      copy("__meta_kubernetes_pod_name", "pod"),
+      copy("__meta_kubernetes_pod_node_name", "node"),
     ],
   };
 }

@@ -3,11 +3,14 @@ import { flow, of, pods } from "../../../catalogue/network";
 import { quota } from "../../../catalogue/quotas";
 import { usedServices } from "../../../config/derived";
 import type { Part } from "../part";
+import { hydraValues, oathkeeperValues } from "./values";
 
 export const hydra: Part = {
   chart: charts.hydra,
   isInstalled: (config) => usedServices(config).includes("hydra"),
   section: ({ services }) => services.hydra,
+  sectionPath: "services.hydra",
+  plannedValues: () => hydraValues(""),
   quotas: { [charts.hydra.namespace]: quota(10, "2Gi") },
   flows: [
     flow(pods.hydra, pods.postgres, [5432], "its database"),
@@ -19,6 +22,8 @@ export const oathkeeper: Part = {
   chart: charts.oathkeeper,
   isInstalled: (config) => usedServices(config).includes("oathkeeper"),
   section: ({ services }) => services.oathkeeper,
+  sectionPath: "services.oathkeeper",
+  plannedValues: () => oathkeeperValues([], false),
   quotas: { [charts.oathkeeper.namespace]: quota(10, "2Gi") },
   scraped: [[pods.oathkeeper, 9000]],
   flows: [

@@ -4,10 +4,10 @@ import { resources } from "../../shared/resources";
 /** Name of the Secret that Hydra's chart reads. */
 export const hydraSecret = "hydra-secrets";
 
-const bounds = resources("20m", "64Mi", "256Mi");
+const podResources = resources("20m", "64Mi", "256Mi");
 
 const deployment = {
-  resources: bounds,
+  resources: podResources,
   // The charts give a pod 6 seconds to start, which a Pi often exceeds.
   startupProbe: { failureThreshold: 60 },
   // Both servers send usage statistics to Ory by default.
@@ -30,7 +30,7 @@ export function hydraValues(issuer: string, rotated?: string) {
     hydra: { automigration: { enabled: true }, config: { urls: { self: { issuer } } } },
     maester: { enabled: false },
     deployment: { ...deployment, ...(podMetadata && { podMetadata }) },
-    job: { resources: bounds, automountServiceAccountToken: false },
+    job: { resources: podResources, automountServiceAccountToken: false },
   };
 }
 

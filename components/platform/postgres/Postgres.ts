@@ -51,17 +51,17 @@ export class Postgres extends pulumi.ComponentResource {
     const defaults = cloudNativePgValues();
     const operator = new ChartRelease(release.chart, { ...release, defaults }, first);
     const { namespace } = pods.postgres;
-    const [home, ...guard] = createGuardedNamespace(namespace, guards, first, true);
-    const jobs = backups.protect(namespace, [home, ...guard]);
+    const [namespaceResource, ...guard] = createGuardedNamespace(namespace, guards, first, true);
+    const jobs = backups.protect(namespace, [namespaceResource, ...guard]);
     const isBackedUp = jobs.length > 0;
     const cluster = new CustomResourcePatch(name, renderCluster(settings, isBackedUp), {
-      ...inheritOptions(this, opts, [operator, home, ...guard]),
+      ...inheritOptions(this, opts, [operator, namespaceResource, ...guard]),
       retainOnDelete: true,
       customTimeouts,
     });
     // Roles do not wait for the database cluster. An instance that starts before its role exists
     // may not read the role's Secret yet, and retries only after 30 s.
-    const options = inheritOptions(this, opts, [operator, home]);
+    const options = inheritOptions(this, opts, [operator, namespaceResource]);
     this.passwords = new Map(
       databases.map((database) => [
         database.name,

@@ -3,6 +3,7 @@ import { flow, of, pods, webhook } from "../../../catalogue/network";
 import { quota } from "../../../catalogue/quotas";
 import { usedServices } from "../../../config/derived";
 import type { Part } from "../part";
+import { cloudNativePgValues } from "./renderPostgres";
 
 const operator = of(charts.cloudNativePg, "cloudnative-pg");
 
@@ -10,6 +11,8 @@ export const postgres: Part = {
   chart: charts.cloudNativePg,
   isInstalled: (config) => usedServices(config).includes("postgres"),
   section: ({ services }) => services.postgres.operator,
+  sectionPath: "services.postgres.operator",
+  plannedValues: cloudNativePgValues,
   quotas: { [operator.namespace]: quota(10, "2Gi"), [pods.postgres.namespace]: quota(20, "16Gi") },
   apiClients: [operator, pods.postgres],
   scraped: [

@@ -18,6 +18,7 @@ export const traefik: Part = {
   chart,
   isInstalled: ({ platform }) => platform.traefik.enabled,
   section: ({ platform }) => platform.traefik,
+  sectionPath: "platform.traefik",
   values: ({ platform, network, apps }) =>
     traefikValues({
       address: network.ingressAddress,

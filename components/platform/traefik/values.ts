@@ -21,7 +21,7 @@ export interface TraefikSettings {
 const ownPods = { matchLabels: { "app.kubernetes.io/name": "traefik" } };
 
 /** Spreads the replicas across hosts if possible. */
-const apart = {
+const spreadAcrossHosts = {
   maxSkew: 1,
   topologyKey: "kubernetes.io/hostname",
   whenUnsatisfiable: "ScheduleAnyway",
@@ -31,7 +31,7 @@ const apart = {
 /**
  * Starts a new pod on the host of the old one, so that the address need not move to another host.
  */
-const inPlace = {
+const onSameHost = {
   podAffinity: {
     preferredDuringSchedulingIgnoredDuringExecution: [
       {
@@ -65,11 +65,11 @@ export function traefikValues(settings: TraefikSettings) {
   return {
     deployment: { replicas },
     readinessProbe,
-    ...(replicas === 1 && { affinity: inPlace }),
+    ...(replicas === 1 && { affinity: onSameHost }),
     // With a single replica, a PodDisruptionBudget would only block draining its host.
     ...(replicas > 1 && {
       podDisruptionBudget: { enabled: true, minAvailable: 1 },
-      topologySpreadConstraints: [apart],
+      topologySpreadConstraints: [spreadAcrossHosts],
     }),
     ports: {
       web: {

@@ -16,7 +16,7 @@ function run(text: string, other = "") {
     writeFileSync(join(folder, "other.sh"), other);
     const options = { cwd: folder, input: secret, encoding: "utf8" } as const;
     const { status, stdout, stderr } = spawnSync("bash", ["own.sh"], options);
-    return { code: status, stdout, said: stderr.replace(/^(bramble: )?\S+: /gm, "") };
+    return { code: status, stdout, stderrText: stderr.replace(/^(bramble: )?\S+: /gm, "") };
   });
 }
 
@@ -47,8 +47,8 @@ describe("lib.sh", () => {
   } as const;
   for (const [what, [text, place]] of Object.entries(unexpected)) {
     it(`names script and line once, and nothing else, when ${what} fails`, async () => {
-      const { code, stdout, said } = await run(`${text}\nsay late`, "g() { false; }");
-      assert.equal(said, `unexpected exit with code 1 at ${place}\n`);
+      const { code, stdout, stderrText } = await run(`${text}\nsay late`, "g() { false; }");
+      assert.equal(stderrText, `unexpected exit with code 1 at ${place}\n`);
       assert.equal(code, 1);
       assert.doesNotMatch(stdout, /late/);
     });
@@ -66,13 +66,13 @@ describe("lib.sh", () => {
   ]) {
     it(`adds nothing to the reason of ${text}`, async () => {
       const ended = await run(text, "source ./lib.sh; fail why");
-      assert.deepEqual(ended, { code: 1, stdout: "", said: "why\n" });
+      assert.deepEqual(ended, { code: 1, stdout: "", stderrText: "why\n" });
     });
   }
 
   it("is silent about failures that the script expects", async () => {
     const ended = await run("x=$(false; say a); (false) || :; cat < <(false); ! false; say $x");
-    assert.deepEqual(ended, { code: 0, stdout: "a\n", said: "" });
+    assert.deepEqual(ended, { code: 0, stdout: "a\n", stderrText: "" });
   });
 
   it("leaves a process in the background nothing that would keep the session open", async () => {
@@ -89,6 +89,6 @@ describe("lib.sh", () => {
 
   it("counts a change at the end of a pipeline", async () => {
     const ended = await run("set_mode check; say text | install_text new 0644; finish");
-    assert.deepEqual(ended, { code: 10, stdout: "would change: write new\n", said: "" });
+    assert.deepEqual(ended, { code: 10, stdout: "would change: write new\n", stderrText: "" });
   });
 });

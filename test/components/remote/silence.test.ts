@@ -13,9 +13,9 @@ function ask(words: string) {
     writeFileSync(join(folder, "ssh"), script, { mode: 0o755 });
     const path = process.env["PATH"];
     process.env["PATH"] = folder;
-    const said = await refuseSilence(host, undefined, 3).catch(String);
+    const outcome = await refuseSilence(host, undefined, 3).catch(String);
     process.env["PATH"] = path;
-    return [said, readFileSync(join(folder, "calls"), "utf8").length];
+    return [outcome, readFileSync(join(folder, "calls"), "utf8").length];
   });
 }
 

@@ -171,20 +171,20 @@ describe("wiring of the media apps", () => {
     const { url, close } = stack.apps.overseerr;
     await close();
     let late: ReturnType<typeof startOverseerr> | undefined;
-    const told: string[] = [];
+    const logged: string[] = [];
     const results = await stack.run({
       patienceSeconds: 20,
       print: (line) => {
         if (!line.startsWith("overseerr: waiting")) return;
-        told.push(line);
+        logged.push(line);
         late = startOverseerr(stack.world, false, { port: Number(new URL(url).port) });
       },
     });
     const overseerr = await late;
     await overseerr?.close();
     assert.deepEqual(failuresOf(results), []);
-    assert.equal(told.length, 1);
-    assert.match(told[0] ?? "", /does not answer: \w+$/);
+    assert.equal(logged.length, 1);
+    assert.match(logged[0] ?? "", /does not answer: \w+$/);
     assert.equal(overseerr?.settings.initialized, true);
   });
 

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { inTheWay } from "../../../../components/platform/metallb/formerPools";
+import { overlappingPools } from "../../../../components/platform/metallb/formerPools";
 
 const pool = (name: string, ...addresses: string[]) => ({
   metadata: { name },
@@ -14,6 +14,8 @@ describe("the pools that go before a pool is applied", () => {
       pool("staying", "192.0.2.20-192.0.2.21"),
     ];
     const home = pool("home", "192.0.2.10-192.0.2.31");
-    assert.deepEqual(inTheWay(home, [renamed, apart, staying], ["home", "staying"]), [renamed]);
+    assert.deepEqual(overlappingPools(home, [renamed, apart, staying], ["home", "staying"]), [
+      renamed,
+    ]);
   });
 });

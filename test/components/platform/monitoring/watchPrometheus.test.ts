@@ -25,10 +25,10 @@ function sent(...answers: [string, number][]) {
   const { command, args } = prometheusWatcher("home", "https://example.org/it's");
   const files = { answers: answers.map(([line, times]) => `${line}\n`.repeat(times)).join("") };
   return withFiles(files, async (cwd) => {
-    const said = await outputOf("sh", ["-c", standIns + (command[2] ?? ""), "sh", ...args], {
+    const output = await outputOf("sh", ["-c", standIns + (command[2] ?? ""), "sh", ...args], {
       cwd,
     });
-    return (said.match(/^\[.*/gm) ?? [])
+    return (output.match(/^\[.*/gm) ?? [])
       .flatMap((line) => JSON.parse(line) as object[])
       .map((alert) => ("endsAt" in alert ? "over" : "down"));
   });

@@ -1,0 +1,18 @@
+import type { Resource } from "@pulumi/pulumi";
+import { pods } from "../../catalogue/network";
+import { type ServiceName, type ServiceRow, services } from "../../catalogue/services";
+import type { Backing } from "./spec";
+
+/**
+ * What every app that uses a backing service gets, before credentials of its own.
+ *
+ * @param hasRoute whether the service has a public name, which apps reach through Traefik.
+ */
+export function backingOf(name: ServiceName, service: Resource, hasRoute: boolean): Backing {
+  const { pods: servers, ports, environment = {} }: ServiceRow = services[name];
+  const peers = [
+    { ...servers, ports: ports.map((number) => ({ number })) },
+    ...(hasRoute ? [{ ...pods.traefik, ports: [{ number: 8443 }] }] : []),
+  ];
+  return { peers, environment, secrets: {}, ready: [service] };
+}

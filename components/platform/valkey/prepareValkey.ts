@@ -1,0 +1,35 @@
+import { interpolate } from "@pulumi/pulumi";
+import { RandomPassword } from "@pulumi/random/randomPassword";
+import type { Config } from "../../../config/schema";
+import type { Keyring } from "../../backup/Keyring";
+import type { BackedUpVolume } from "../../backup/settings";
+import { keepersOf } from "../../shared/keepers";
+import { valkeyHost, valkeyUsersSecret, valkeyValues } from "./values";
+
+/**
+ * Generates Valkey's password.
+ *
+ * @param volume Valkey's volume, if it is backed up.
+ * @returns the values and Secrets of its release, and the variables of the apps that use it.
+ */
+export function prepareValkey(
+  config: Pick<Config, "secrets" | "services">,
+  keyring: Keyring,
+  volume: BackedUpVolume | undefined,
+) {
+  const since = config.secrets.rotated.valkeyPassword;
+  const random = { length: 32, special: false, ...keepersOf(since) };
+  const generated = new RandomPassword("valkey-password", random).result;
+  const password = keyring.keep("valkeyPassword", since, generated).value;
+  // The URL names the user, because some clients would log in with an empty name.
+  const server = interpolate`redis://default:${password}@${valkeyHost}:6379`;
+  const url = interpolate`${server}/0`;
+  return {
+    release: {
+      defaults: valkeyValues(config.services.valkey.storage, since, volume),
+      secrets: [{ name: valkeyUsersSecret, stringData: { default: password } }],
+    },
+    // The server comes first, so that an app can use `$(VALKEY_SERVER)/1` for another database.
+    variables: { secrets: { VALKEY_SERVER: server, REDIS_URL: url, VALKEY_URL: url } },
+  };
+}
