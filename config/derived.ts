@@ -8,7 +8,10 @@ import type { Config } from "./schema";
 import { standardExtensions } from "../catalogue/extensions";
 import { type DatabaseServer, type ServiceName, serviceNames } from "../catalogue/services";
 
-/** The apps that use a backing service. An app of the user that is named `mariadb` takes its place. */
+/**
+ * The apps that use a backing service. There are none if an own app has the service's name, which
+ * only `mariadb` may have.
+ */
 export function appsUsing({ apps }: Config, service: ServiceName): string[] {
   if (Object.hasOwn(apps, service)) return [];
   return Object.keys(apps).filter((name) => apps[name]?.uses.includes(service));
@@ -27,7 +30,10 @@ export function databasesIn(config: Config, server: DatabaseServer): Map<string,
   return databases;
 }
 
-/** The extensions that these apps ask for. CloudNativePG does not add the ones that they need. */
+/**
+ * The extensions that these apps ask for. CloudNativePG does not install an extension's
+ * dependencies, so this adds `cube` for `earthdistance`.
+ */
 export function extensionsOf({ apps }: Config, users: readonly string[]): string[] {
   const asked = users.flatMap((app) => apps[app]?.database.extensions ?? []);
   return [...new Set(asked.flatMap((one) => (one === "earthdistance" ? ["cube", one] : one)))];
@@ -51,7 +57,7 @@ export function usedServices(config: Config): ServiceName[] {
   );
 }
 
-/** Address of the cluster's DNS server; `undefined` if it is not known. k3s takes the tenth. */
+/** The address of the cluster's DNS server, if known. k3s uses the tenth of the Service range. */
 export function clusterDns({ cluster, k3s }: Pick<Config, "cluster" | "k3s">): string | undefined {
   if (cluster.source === "existing") return cluster.dnsAddress;
   const range = parseRange(k3s.serviceCidr);
@@ -72,7 +78,10 @@ export function deliveryPath({
   return path ?? `gitops/${cluster.name}`;
 }
 
-/** The same for the user's own apps. Beside it, because rendering empties a folder. */
+/**
+ * The directory of the own apps' manifests. It is beside {@link deliveryPath} and not inside it,
+ * because rendering empties its directory.
+ */
 export const appsDeliveryPath = (config: Pick<Config, "delivery" | "cluster">): string =>
   `${deliveryPath(config)}-apps`;
 
@@ -81,12 +90,14 @@ export function isSshRepository(repository: string): boolean {
   return !/^https?:/.test(repository);
 }
 
-/** Whether all objects are backed up, because the cluster's etcd is somebody else's. */
+/**
+ * Whether Kubernetes objects are backed up. On an existing cluster, Bramble cannot snapshot etcd.
+ */
 export function hasObjectBackups({ cluster, ops }: Config): boolean {
   return cluster.source === "existing" && ops.appBackups.objects;
 }
 
-/** Whether the stack has something that is to be backed up besides etcd. */
+/** Whether the stack has anything to back up besides etcd. */
 export function wantsAppBackups(config: Config): boolean {
   const { apps, media, ops } = config;
   return (
@@ -112,7 +123,9 @@ const ignoredHosts = ({ hosts, ops }: Config): string[] =>
     !site && ops.appBackups.ignoredPlaces.includes(name) ? name : [],
   );
 
-/** The hosts that backup jobs can reach, by name, so that the order of the list decides nothing. */
+/**
+ * The hosts that backup jobs can reach. Sorted by name, so that reordering `hosts` changes nothing.
+ */
 function reachableHosts({ hosts, ops }: Config): HostConfig[] {
   return hosts
     .filter(({ site, state, hostKey }) => site === undefined && state === "present" && hostKey)
@@ -121,26 +134,26 @@ function reachableHosts({ hosts, ops }: Config): HostConfig[] {
 }
 
 /**
- * The hosts of which two keep all backups when the configuration names no place for them; see
- * `choose_keepers` in repository.sh. Empty: there is a place, or no second host.
+ * The candidates for the two keepers; `choose_keepers` in repository.sh picks them. Empty if the
+ * stack has a destination, or no second host.
  */
 export function keepers(config: Config): HostConfig[] {
   const { cluster, hosts, k3s } = config;
   if (cluster.source !== "k3s" || k3s.snapshots.offHost !== undefined) return [];
   const able = reachableHosts(config);
-  // The last host keeps the backups of those that are dead or ignored.
+  // One host is enough if the others are gone or ignored: it still holds their backups.
   const isLast =
     ignoredHosts(config).length > 0 ||
     hosts.some(({ site, state }) => site === undefined && state === "gone");
   return able.length < 2 && !isLast ? [] : able;
 }
 
-/** The hosts on which backups are looked for: each may have been a keeper once. */
+/** The hosts to search for backups. Any of them may have been a keeper before. */
 export function searchedHosts(config: Config): HostConfig[] {
   return hasSnapshotCopies(config) || hasAppBackups(config) ? reachableHosts(config) : [];
 }
 
-/** Whether snapshots leave their host. */
+/** Whether etcd snapshots are uploaded to a destination or to the keepers. */
 export function hasSnapshotCopies(config: Config): boolean {
   const { cluster, k3s } = config;
   return (
@@ -157,9 +170,9 @@ export function hasAppBackups(config: Config): boolean {
 }
 
 /**
- * What is wrong with the place of the backups, in one line; `undefined` if one is named.
+ * A one-line warning if the backups have no destination; `undefined` if they have one.
  *
- * @param page how the line names the runbook.
+ * @param page the path or URL of the runbook, for the warning.
  */
 export function backupWarning(
   config: Config,

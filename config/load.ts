@@ -40,15 +40,15 @@ export interface Settings {
 
 const fullKey = (key: string) => `${pulumi.getProject()}:${key}`;
 
-/** The text of a key of the stack's config. */
+/** The raw value of a key of the stack's config. */
 const given = (key: string) => pulumi.runtime.allConfig()[fullKey(key)];
 
-/** The keyring as plain data, for what decides which resources exist. */
+/** The keyring as plain data, not as an output, because it decides which resources exist. */
 export const keptKeys = () => readKeyring(given("keyring"));
 
 const namedByApps = () => secretsOfApps(given("apps"), given("releases"), given("media"));
 
-/** Why an encrypted value is refused that is no known secret. */
+/** The message for an encrypted value whose key is not a known secret. */
 function strayMessage(key: string): string {
   if (configKeys.includes(key)) {
     return "is encrypted, but decides what is made and would be printed: remove the `secure:` value inside it; apps name theirs under `secrets`";
@@ -98,7 +98,7 @@ function* secretProblems(stack: string, config: Config | undefined): Problems {
   }
 }
 
-/** Plex belongs to whoever claims it first, and only the token lets it start claimed. */
+/** Plex belongs to whoever claims it first. Only with a claim token does it start as claimed. */
 function plexWarnings(config: Config | undefined): Problem[] {
   if (config === undefined || !secretRows.plexClaimToken.used(config)) return [];
   const { address } = config.media.apps.plex;
@@ -113,12 +113,12 @@ function linesOf(problems: readonly Problem[], stack: string): string {
   return problems.map(problemLine).join("\n").replaceAll("<stack>", stack);
 }
 
-/** The stack file itself, for what Pulumi drops or changes before the program sees it. */
+/** Reads the stack file directly, to find what Pulumi drops or changes before the program runs. */
 function fileOf(stack: string, directory: string): PulumiConfig | undefined {
   try {
     return readPulumiConfig(stack, directory);
   } catch (error) {
-    // Pulumi has read it, and its parser forgives a little more.
+    // Only a warning: Pulumi has accepted the file, and its parser is slightly more lenient.
     const reason = error instanceof Error ? error.message : String(error);
     void pulumi.log.warn(`${reason}; until then its numbers and indentation are not checked`);
     return undefined;

@@ -17,13 +17,13 @@ import { mebibytesOf } from "../values/quantity";
 
 const text = checkedValue<string | number | boolean>(() => true, "text (put it in quotes)");
 
-/** Variables with plain text, which people and previews see. */
+/** Variables in plain text, which the stack file and previews show. */
 export const environment = z
   .record(variableName, text)
   .default({})
   .describe("Environment variables, in plain text.");
 
-/** The error does not repeat the text, which may be the secret itself. */
+/** A key of the encrypted config. The error omits the rejected text, which may be the secret. */
 export const configKey = z
   .string()
   .regex(
@@ -53,7 +53,7 @@ export const resources = z.strictObject({
     .describe("Memory limit: above it, the container is killed. Default: `memory`."),
 });
 
-/** The text of plain variables: YAML reads some as numbers. */
+/** The plain variables as strings. YAML reads some values as numbers or booleans. */
 export function variablesOf(given: z.output<typeof environment>): Record<string, string> {
   return Object.fromEntries(Object.entries(given).map(([name, value]) => [name, String(value)]));
 }
@@ -63,7 +63,7 @@ interface Resources {
   readonly limits: { readonly cpu?: string; readonly memory: string };
 }
 
-/** Requests and limits of an app: those of the stack file, or else the usual ones. */
+/** The requests and limits of an app: those of the stack file, or else the defaults. */
 export function resourcesOf(
   { cpu, memory, memoryLimit = memory }: z.output<typeof resources>,
   usual: Resources,
@@ -76,7 +76,8 @@ export function resourcesOf(
       memory: memory ?? (isLess ? memoryLimit : usual.requests.memory),
     },
     limits: {
-      // A request above the usual limit would be refused.
+      // Drop the default CPU limit if the user sets a request: Kubernetes refuses a request above
+      // it.
       ...(cpu === undefined && usual.limits),
       memory: memoryLimit ?? usual.limits.memory,
     },
@@ -245,7 +246,7 @@ export const containerKeys = {
     .describe("Run it privileged, which is as good as root on its host."),
 };
 
-/** A sidecar. The reference lists its keys once, with those of an app. */
+/** A sidecar. docs/configuration.md lists these keys only once, under `apps`. */
 export const container = z.strictObject(containerKeys).meta({ isUnlisted: true });
 
 /** A container of an app, with its defaults. */
@@ -261,7 +262,7 @@ export function idsOf({ user }: Pick<ContainerConfig, "user">): { user?: number;
 /** The one device that container runtimes let every container open. */
 export const tunDevice = "/dev/net/tun";
 
-/** An entry of `devices`. Names of devices may have colons too. */
+/** Splits an entry of `devices`. Only `:/` separates, because a device name may contain a colon. */
 export function deviceOf(given: string): { readonly onHost: string; readonly inApp: string } {
   const [onHost = given, inApp = onHost] = given.split(/:(?=\/)/);
   return { onHost, inApp };

@@ -1,11 +1,14 @@
-// What is known of the images of database servers. The rules of the stack file and the import share it.
+// Facts about the images of database servers, for the rules of the stack file and for the import.
 import type { dumpPresets } from "./container";
 
 export type ServerKind = (typeof dumpPresets)[number];
 
 const mysql = { folder: "/var/lib/mysql", port: 3306 };
 
-/** For each kind: the last part of its images' names, and its folder and port in the official one. */
+/**
+ * For each kind of server: a pattern for the last part of the image name, and the data folder and
+ * port of the official image.
+ */
 export const serverKinds = {
   postgres: {
     name: /^(postg(res|resql|is)|pgvect.*|timescaledb.*|pgautoupgrade|paradedb|vchord-.*)$/,
@@ -39,8 +42,8 @@ export interface Layout {
 }
 
 /**
- * The layouts that an image may have: none unless it is like the official one, and two if its tag does
- * not tell the version of PostgreSQL.
+ * The layouts that an image may have. None is known unless the image is official or built on an
+ * official one. There are two if the tag does not give the version of PostgreSQL.
  */
 export function layoutsOf(image: string): Layout[] {
   const [kind, { repository, tag }] = [kindOfImage(image), partsOf(image)];

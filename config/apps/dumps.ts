@@ -8,7 +8,7 @@ import type { Config } from "../schema";
 
 const serverProgram = /^(\S*\/)?(postgres|mariadbd|mysqld|mongod)$/;
 
-/** The options that a container gives its server; none if a script of its own starts that. */
+/** The options that a container passes to its server; none if its own script starts the server. */
 export function serverOptions({ command = [], args = [] }: ContainerConfig): string[] {
   const words = [...command, ...args];
   if (words[0]?.startsWith("-")) return words;
@@ -43,7 +43,7 @@ export const givenFolder = (container: ContainerConfig, kind: ServerKind): strin
 
 function dataFolder(container: ContainerConfig, dump: NonNullable<ContainerConfig["dump"]>) {
   if (typeof dump !== "string") return dump.folder;
-  // From version 18 on, the folder has the version in its name.
+  // From PostgreSQL 18 on, the path of the data folder contains the major version.
   const versioned = Object.keys(container.volumes).find(
     (one) => dump === "postgres" && /^\/var\/lib\/postgresql\/\d/.test(one),
   );
@@ -62,7 +62,8 @@ export function dumpsOf(app: string, row: OwnAppConfig) {
     const { dump } = container;
     if (dump === undefined) return [];
     const folder = posix.resolve("/", dataFolder(container, dump));
-    // dump.sh takes the folder of PostgreSQL from the image, whose tag may tell it here.
+    // dump.sh reads PostgreSQL's data folder from the image. Here, only the image's tag can tell
+    // it.
     const [layout, other] =
       dump === "postgres" && !givenFolder(container, dump) ? layoutsOf(container.image) : [];
     const mountPath = folderOf(container, `${layout && !other ? layout.folder : folder}/`);
@@ -82,9 +83,10 @@ export const allDumps = (apps: Config["apps"]) =>
   Object.entries(apps).flatMap(([app, row]) => dumpsOf(app, row));
 
 /**
- * Dumps that could not be made, or not be loaded.
+ * Reports each `dump` that Bramble could not make, or could not load again.
  *
- * @param reported paths that have a problem already. A dump adds none to that of its volume.
+ * @param reported paths that already have a problem. If a container's volume is among them, its
+ * dump is not checked.
  */
 export function* dumpProblems({ apps }: Config, reported: readonly string[] = []): Problems {
   const firsts = new Map<string, string>();

@@ -6,9 +6,9 @@ import { problem, type Problems } from "../problems/problems";
 import type { Config } from "../schema";
 
 /**
- * Names and paths at which an app cannot be served.
+ * Reports the host names and paths at which an app cannot be served.
  *
- * @param taken the first owner of each name.
+ * @param taken the owner of each host name, from `takenHosts`.
  */
 export function* appNameProblems(
   { apps, network: { domain }, platform: { certManager, ingress } }: Config,

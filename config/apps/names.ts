@@ -44,7 +44,7 @@ export function fullName(host: string, domain: string): string {
   return host.includes(".") ? host : `${host}.${domain}`;
 }
 
-/** An app's DNS names. The first is its own. */
+/** An app's DNS names. The first one makes the app's own URL. */
 export const namesOf = ({ host = [] }: { readonly host?: Given }, domain: string): string[] => [
   ...new Set([host].flat().map((one) => fullName(one, domain))),
 ];
@@ -54,7 +54,7 @@ export const pathsOf = ({ path = "/" }: { readonly path?: Given }): string[] => 
   ...new Set([path].flat().map((one) => one.replace(/(?<=.)\/$/, ""))),
 ];
 
-/** A name as short as `host` can have it: a label if it is directly below the domain. */
+/** The shortest way to write a DNS name in `host`: one label if it is directly below the domain. */
 export function shortName(name: string, domain: string): string {
   const [label = name, ...rest] = name.split(".");
   return rest.join(".") === domain ? label : name;

@@ -14,7 +14,7 @@ import type { Config } from "../schema";
 const mostReplicas = ({ replicas }: OwnAppConfig): number =>
   typeof replicas === "number" ? replicas : replicas.max;
 
-/** Problems of a volume that Bramble keeps. */
+/** Checks a volume for which Bramble creates a claim. */
 function* claimProblems(config: Config, row: OwnAppConfig, mount: Mount): Problems {
   const { app, mountPath, volume, claim = "", path } = mount;
   const owner = ownClaims(config.apps).get(claim);
@@ -64,7 +64,7 @@ function* claimProblems(config: Config, row: OwnAppConfig, mount: Mount): Proble
     );
 }
 
-/** Problems of a volume whose files Bramble does not keep. */
+/** Checks a volume without a claim: `nfs`, `hostPath`, `media` or `tmpfs`. */
 function* folderProblems(config: Config, row: OwnAppConfig, { volume, path }: Mount): Problems {
   const [source = "", ...others] = foreignSources.filter((key) => volume[key]);
   const ofClaims = (["size", "name", "storageClass", "shared"] as const).filter(
@@ -81,7 +81,7 @@ function* folderProblems(config: Config, row: OwnAppConfig, { volume, path }: Mo
     );
 }
 
-/** Secrets are keys of the same config as the sections. */
+/** Refuses a secret that is named like a section: both are top-level keys of the stack's config. */
 export function* sectionsAsSecrets(config: Config, keys: string[], path: string): Problems {
   for (const key of keys.filter((one) => one in config))
     yield problem(
@@ -143,7 +143,10 @@ function* nodeProblems({ cluster, hosts }: Config, { node }: OwnAppConfig, path:
     );
 }
 
-/** No network policy knows a pod on its host's network, so nothing that needs one would work. */
+/**
+ * Network policies cannot select a pod with `hostNetwork`, so this refuses the keys that rely on
+ * them.
+ */
 function* hostNetworkProblems(row: OwnAppConfig, path: string): Problems {
   if (!row.hostNetwork) return;
   const refused = {
@@ -181,7 +184,7 @@ function* networkProblems(config: Config, row: OwnAppConfig, path: string): Prob
     );
 }
 
-/** Names that two apps of a network have. */
+/** Reports an alias that leads to two apps in the same network. */
 export function* aliasProblems(apps: Config["apps"]): Problems {
   const rows = Object.entries(apps);
   const owners = new Map(
@@ -213,7 +216,9 @@ function* portProblems({ port, ports }: OwnAppConfig, path: string): Problems {
   }
 }
 
-/** A container of a patch that the pod lacks is added, and so needs an image. */
+/**
+ * A patch adds each container that the pod does not have yet, so such a container needs an image.
+ */
 function* patchProblems(name: string, { patch, sidecars }: OwnAppConfig): Problems {
   const known = { containers: [name], initContainers: Object.keys(sidecars) };
   for (const [key, names] of Object.entries(known)) {

@@ -1,7 +1,7 @@
 import type { ContainerConfig } from "./container";
 import { manualPage } from "../problems/manual";
 
-/** Where a refusal sends the user. */
+/** The end of each message that refuses a new major version of PostgreSQL. */
 export const postgresUpgrade = `see ${manualPage("updates.md#a-new-major-version-of-postgresql")}`;
 
 /** Whether the name of an image is that of a PostgreSQL server. */
@@ -31,7 +31,7 @@ export function postgresFolders(container: ContainerConfig): string[] {
   const given = `${String(environment["PGDATA"] ?? "")}/`;
   const named = kept.filter((at) => given.startsWith(at.replace(/\/*$/, "/")));
   const usual = kept.filter((at) => usualFolder.test(at) && !/backup|dump/.test(at));
-  // With another command, the image may be there for psql or pg_dump.
+  // A container with another command may use the image only for psql or pg_dump.
   const isServer = isDumped || /^-|(^|\/)postgres$|entrypoint/.test(command?.[0] ?? "postgres");
   return [named, usual].find((some) => some.length > 0) ?? (isServer ? kept : []);
 }

@@ -14,10 +14,10 @@ import { nearest, type Problem, problem, type Problems } from "../problems/probl
 import { neverRuns } from "../values/schedules";
 import type { Config } from "../schema";
 
-/** Stacks had apps named `mariadb` before there was that service. */
+/** An app may be named `mariadb`, because stacks had such apps before Bramble had that service. */
 const reservedNames: string[] = serviceNames.filter((name) => name !== "mariadb");
 
-/** Names at `https://<name>.<network.domain>` that an app cannot have, and what they belong to. */
+/** The host names that are in use below `network.domain`, each with its owner. */
 export function takenHosts(config: Config): Map<string, string> {
   const { media, apps, platform } = config;
   const { domain } = config.network;
@@ -35,7 +35,7 @@ export function takenHosts(config: Config): Map<string, string> {
       namesOf({ host }, domain).map((one) => [shortName(one, domain), `apps.${name}`] as const),
     ),
   ];
-  // The first one has it.
+  // Reversed, so that the first owner of a name wins.
   return new Map(owners.reverse());
 }
 
@@ -123,7 +123,7 @@ function* appProblems(config: Config, name: string, app: OwnAppConfig): Problems
   if (typeof replicas !== "number" && replicas.min > replicas.max)
     yield problem(`${path}.replicas`, "has a `min` above its `max`: swap them");
   for (const [index, used] of uses.entries()) {
-    // By its own name, an app may call its public URL.
+    // An app with a `host` may list itself, to call its own public URL.
     if ((used !== name || host !== undefined) && Object.hasOwn(config.apps, used)) continue;
     if (serviceNames.some((service) => service === used)) continue;
     const known = [...serviceNames, ...Object.keys(config.apps).filter((one) => one !== name)];
@@ -151,7 +151,10 @@ export function* scheduleWarnings({ apps, media }: Config): Problems {
   }
 }
 
-/** Objects of apps that would get the same name, which is put together from several. */
+/**
+ * Reports Kubernetes objects whose generated names collide, such as the app `a-before` and the
+ * `before` Job of the app `a`.
+ */
 export function sharedNameProblems(config: Config): Problem[] {
   const { apps, platform } = config;
   const hasBackups = hasAppBackups(config) && hasBackedUpVolume(apps);
@@ -179,7 +182,7 @@ export function sharedNameProblems(config: Config): Problem[] {
         : []),
       ...mountsOf(name, row).flatMap(({ claim, volume, path }) => {
         const owner = claim === undefined ? undefined : ownClaims(apps).get(claim);
-        // A `name` asks for the volume of another.
+        // Entries with the same `name` share a claim on purpose, so count that claim only once.
         const isNamed = (volume.name ?? owner?.volume.name) !== undefined;
         if (owner === undefined || (isNamed && owner.path !== path)) return [];
         const isTried = dumpsOf(name, row).some(({ mount }) => mount?.claim === claim);

@@ -28,7 +28,7 @@ import {
 } from "../values/fields";
 import { cron } from "../values/schedules";
 
-/** At least daily, or the alert for old backups would fire. */
+/** A backup must run at least daily, or the alert for old backups would fire. */
 export const backupSchedule = checkedString((text) => {
   const hour = String.raw`([01]?\d|2[0-3])`;
   const hours = String.raw`(${hour}|(\*|${hour}-${hour})(/([1-9]|1\d|2[0-3]))?)`;
@@ -65,7 +65,7 @@ const replicas = z
 
 const isPort = (text: string): boolean => /^\d+$/.test(text) && port.safeParse(+text).success;
 
-/** `53:5353/udp` in its parts. What is before the colon may be missing. */
+/** Splits a port such as `53:5353/udp`. The part before the colon is optional. */
 export function portOf(given: number | string) {
   const [, before, number = "", udp] =
     /^(?:(.+):)?(.*?)(?:\/tcp|(\/udp))?$/s.exec(String(given)) ?? [];
@@ -82,7 +82,7 @@ const anyPort = portWith(isPort, "a port (such as 6881 or 53/udp)");
 
 const ownPort = portWith(() => false, "a port (such as 3000 or 53/udp)");
 
-/** What of the Internet an app may call. */
+/** Which connections an app may open to the Internet. */
 export const internet = z
   .union(
     [
@@ -109,7 +109,7 @@ const alias = checkedString(
   "a name for DNS (lower-case letters, digits and '-', the first a letter)",
 );
 
-/** Others would change the whole host. */
+/** Only namespaced sysctls: any other would change the whole host. */
 const sysctl = checkedString(
   (text) => /^(net\.[\w.-]+|kernel\.(shm\w+|msg\w+|sem)|fs\.mqueue\.\w+)$/.test(text),
   "a sysctl of a pod (net.*, kernel.shm*, kernel.msg*, kernel.sem or fs.mqueue.*)",
@@ -286,7 +286,7 @@ export const enabledApps = (all: Readonly<Record<string, OwnAppConfig>>) =>
 export const formerNames = ({ formerly = [] }: Pick<OwnAppConfig, "formerly">): string[] =>
   [formerly].flat();
 
-/** The name that an app's volumes, database and backups go by. */
+/** The name under which an app's volumes, database and backups are stored: its first name. */
 export const dataName = (name: string, row: Pick<OwnAppConfig, "formerly">): string =>
   formerNames(row)[0] ?? name;
 
@@ -303,7 +303,7 @@ export const containersOf = (row: OwnAppConfig): NamedContainer[] => [
   ...Object.entries(row.sidecars),
 ];
 
-/** Where the stack file has a container. */
+/** The path of a container in the stack file. */
 export const containerPath = (app: string, sidecar: string | undefined): string =>
   sidecar === undefined ? `apps.${app}` : `apps.${app}.sidecars.${sidecar}`;
 
@@ -322,7 +322,7 @@ const rowsOf = freeForm.catch({});
 /**
  * Keys of the encrypted config that apps name.
  *
- * @param input `bramble:apps` as written; other mistakes in it do not matter here.
+ * @param input `bramble:apps` before validation. Invalid parts are skipped.
  */
 export function appSecretKeys(input: unknown): string[] {
   const keys = Object.values(rowsOf.parse(input))

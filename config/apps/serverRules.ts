@@ -36,14 +36,17 @@ function serversIn(apps: Config["apps"]) {
   );
 }
 
-/** The entry of `volumes` that has the data. The image's own `VOLUME` covers one that is further up. */
+/**
+ * The mount path of the volume that gets the data. A volume above the image's own `VOLUME` does not
+ * count, because the container runtime mounts that `VOLUME` over it.
+ */
 function holderOf(container: ContainerConfig, { volume, folder }: Layout): string | undefined {
   const holder = folderOf(container, `${folder}/`);
   const isCovered = holder !== undefined && isWithin(folder, volume) && !isWithin(holder, volume);
   return isCovered ? undefined : holder;
 }
 
-/** The entry of `volumes` that is meant for the data, and does not get it. */
+/** The mount path of a volume that is meant for the data, but does not get it. */
 function misplacedVolume(container: ContainerConfig, layouts: readonly Layout[]) {
   if (layouts.some((one) => holderOf(container, one) !== undefined)) return undefined;
   return Object.entries(container.volumes).find(
@@ -55,7 +58,10 @@ function misplacedVolume(container: ContainerConfig, layouts: readonly Layout[])
   )?.[0];
 }
 
-/** Whether PostgreSQL could not set up a new volume: it changes the mode of its folder, which root owns. */
+/**
+ * Whether PostgreSQL must start as root. It changes the mode of its data folder, and if that folder
+ * is the top of a new volume, root owns it.
+ */
 export const needsRootForFolder = (
   image: string,
   given: string | undefined,
@@ -110,7 +116,7 @@ export function* serverProblems(config: Config): Problems {
   );
 }
 
-/** Servers whose data is not safe, which may be on purpose. */
+/** Warns of a server without a volume or without a dump. The user may want it that way. */
 export function* serverWarnings({ apps }: Config): Problems {
   for (const { path, container, kind, layouts } of serversIn(apps)) {
     if (container.dump !== undefined || misplacedVolume(container, layouts) !== undefined) continue;

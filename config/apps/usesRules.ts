@@ -1,4 +1,5 @@
-// Places where one app names another, and no connection is opened. Releases accepted all of them.
+// Warns where one app names another, but the network policies open no connection. These are only
+// warnings, because earlier releases accepted such stack files.
 import { variablesOf } from "./container";
 import { impliedPorts } from "./dumps";
 import { containerPath, containersOf, enabledApps, type OwnAppConfig } from "./schema";
@@ -10,7 +11,7 @@ import { spelledLike } from "../problems/unknownKeys";
 const shareNetwork = (one: OwnAppConfig, other: OwnAppConfig) =>
   one.networks.some((network) => other.networks.includes(network));
 
-/** Why an entry of `uses` opens nothing, with the fix; undefined if it opens something. */
+/** Why an entry of `uses` opens no connection, with the fix; undefined if it opens one. */
 function whyClosed({ apps, cluster }: Config, caller: OwnAppConfig, used: string) {
   const row = Object.hasOwn(apps, used) ? apps[used] : undefined;
   if (row === undefined) return undefined;
@@ -33,7 +34,7 @@ const hostIn = (text: string): string | undefined =>
     text,
   )?.[1];
 
-/** Variables with the address of an app that may not be called. */
+/** Warns of variables that name an app which the network policies do not let this app call. */
 function* variableWarnings({ apps }: Config, name: string, row: OwnAppConfig): Problems {
   const neighbours = Object.values(apps).filter((other) => shareNetwork(row, other));
   const isOwn = (host: string) =>
@@ -53,11 +54,11 @@ function* variableWarnings({ apps }: Config, name: string, row: OwnAppConfig): P
   }
 }
 
-/** Networks with one member whose name is nearly that of another. */
+/** Warns of a network with only one member, if its name looks like a misspelling of another. */
 function* networkWarnings({ apps }: Config, name: string, row: OwnAppConfig): Problems {
   const others = Object.values(apps).flatMap((other) => (other === row ? [] : other.networks));
   for (const [index, network] of row.networks.entries()) {
-    // Numbered names are alike on purpose.
+    // Names such as `net1` and `net2` are alike on purpose.
     const meant =
       others.includes(network) || /\d/.test(network) ? undefined : spelledLike(network, others);
     if (meant !== undefined && !row.networks.includes(meant))
@@ -79,7 +80,7 @@ function* gatewayWarnings({ apps, services }: Config): Problems {
   }
 }
 
-/** Entries of `uses`, variables, networks and rules of the gateway that lead nowhere. */
+/** Warns of entries of `uses`, variables, networks and Oathkeeper rules that lead nowhere. */
 export function* usesWarnings(config: Config): Problems {
   for (const [name, row] of Object.entries(enabledApps(config.apps))) {
     for (const [index, used] of row.uses.entries()) {

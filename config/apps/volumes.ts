@@ -6,7 +6,7 @@ import type { Config } from "../schema";
 export const claimName = (app: string, path: string): string =>
   `${app}${path.toLowerCase().replaceAll(/[^a-z0-9]+/g, "-")}`.replace(/-$/, "");
 
-/** The keys of which each names a place for a volume's files that Bramble does not keep. */
+/** The keys that give a volume another source than a claim of Bramble. */
 export const foreignSources = ["nfs", "hostPath", "media", "tmpfs"] as const;
 
 /** An entry of `volumes`, of an app or of one of its sidecars. */
@@ -15,13 +15,16 @@ export interface Mount {
   readonly sidecar: string | undefined;
   readonly mountPath: string;
   readonly volume: VolumeConfig;
-  /** Unset: Bramble does not keep its files. */
+  /** Unset if the volume has one of the {@link foreignSources}. */
   readonly claim: string | undefined;
-  /** Where the stack file has it. */
+  /** The path of this entry in the stack file. */
   readonly path: string;
 }
 
-/** The volume that keeps writable files which are in no other one. Only they are mounted from it. */
+/**
+ * Names the extra volume for writable files that lie in no other volume. The container mounts only
+ * those files from it.
+ */
 export const filesFolder = "/writable-files";
 
 const filesVolume: VolumeConfig = {
@@ -57,20 +60,23 @@ export function mountsOf(app: string, row: OwnAppConfig): Mount[] {
   });
 }
 
-/** A volume that Bramble keeps, with the first entry that gives its size. */
+/** A claim that Bramble creates, with the first entry of `volumes` that gives its size. */
 export interface OwnClaim extends Mount {
   readonly claim: string;
   readonly size: string;
   readonly row: OwnAppConfig;
   /** All apps that mount it. */
   readonly users: readonly string[];
-  /** Whether an entry gives its name, so that it may belong to several apps. */
+  /** Whether an entry sets `name`, which lets several apps share the claim. */
   readonly isNamed: boolean;
-  /** The same for all claims that have to be on one host: the first of their apps by name. */
+  /**
+   * Groups the claims that must be on one host: the alphabetically first of the apps that they
+   * link.
+   */
   readonly movesWith: string;
 }
 
-/** An app and all that are in a group with it, also by way of others. */
+/** An app and all apps that share a group with it, directly or through other apps. */
 export function linkedApps(app: string, groups: readonly (readonly string[])[]): string[] {
   const all = new Set([app]);
   for (const one of all)
@@ -80,7 +86,7 @@ export function linkedApps(app: string, groups: readonly (readonly string[])[]):
 
 const known = new WeakMap<Config["apps"], ReadonlyMap<string, OwnClaim>>();
 
-/** The volumes that Bramble keeps for the user's apps, by the names of their claims. */
+/** The claims that Bramble creates for the user's apps, by name. */
 export function ownClaims(apps: Config["apps"]): ReadonlyMap<string, OwnClaim> {
   const cached = known.get(apps);
   if (cached !== undefined) return cached;
@@ -109,7 +115,7 @@ export function ownClaims(apps: Config["apps"]): ReadonlyMap<string, OwnClaim> {
   return claims;
 }
 
-/** The kept volumes that an app mounts, its own and those of others. */
+/** The claims that an app mounts, including those that it shares with other apps. */
 export function claimsOf(apps: Config["apps"], app: string, row: OwnAppConfig): OwnClaim[] {
   const names = new Set(mountsOf(app, row).flatMap(({ claim }) => claim ?? []));
   return [...names].flatMap((claim) => ownClaims(apps).get(claim) ?? []);
@@ -128,6 +134,6 @@ export function mediaLibrary({
   const server = nfs?.server ?? hosts.find(({ name }) => name === nfs?.host)?.address;
   if (nfs === undefined || server === undefined) return undefined;
   if (!media.enabled || media.storage.mediaClass !== "nfs-client") return undefined;
-  // As the storage class names its folders.
+  // The storage class `nfs-client` names its folders `<namespace>/<claim>`.
   return `${server}:${nfs.path.replace(/\/$/, "")}/${media.namespace}/media-storage`;
 }

@@ -10,11 +10,13 @@ const kinds = [
   [/[‐-―−]/, "a typographic dash: replace it with -"],
 ] as const;
 
-/** Completes "… has " with the first such character of a text and the fix. */
+/**
+ * Describes an odd character in a text, with the fix. The result completes the sentence "… has ".
+ */
 export const oddCharacterIn = (text: string): string | undefined =>
   kinds.find(([pattern]) => pattern.test(text))?.[1];
 
-/** A text on one line, with codes such as `\u00a0` for what cannot be seen. */
+/** Puts a text on one line, and writes invisible characters as codes such as `\u00a0`. */
 export const visible = (text: string): string =>
   text.replaceAll(invisible, (one) =>
     one === "\n" ? "\\n" : `\\u${(one.codePointAt(0) ?? 0).toString(16).padStart(4, "0")}`,

@@ -66,7 +66,7 @@ export function valueAt(input: unknown, path: readonly PropertyKey[]): unknown {
   );
 }
 
-/** The index of the form that a map or a list was written in, among those of a union; or -1. */
+/** The index of the union's option that a map or list resembles most; -1 if it resembles none. */
 function nearestForm({ options }: z.ZodUnion, value: unknown): number {
   const scores = options.map((option): number => {
     if (Array.isArray(value)) return option instanceof z.ZodArray ? 1 : 0;
@@ -76,7 +76,10 @@ function nearestForm({ options }: z.ZodUnion, value: unknown): number {
   return scores.indexOf(Math.max(1, ...scores));
 }
 
-/** The schemas from the root down to a path. Above its end, a union is its nearest form. */
+/**
+ * The schemas from the root down to a path. A union on the way is replaced by the option that the
+ * input resembles most; a union at the end stays.
+ */
 function schemasTo(root: Schema, input: unknown, path: readonly PropertyKey[]): Schema[] {
   const [key, ...rest] = path;
   if (key === undefined) return [root];
@@ -87,7 +90,10 @@ function schemasTo(root: Schema, input: unknown, path: readonly PropertyKey[]): 
 const formOf = (schema: Schema, value: unknown): Schema =>
   (schema instanceof z.ZodUnion ? schema.options[nearestForm(schema, value)] : schema) ?? schema;
 
-/** YAML takes `key:value` and `KEY=value` for a key without a value. That value may be a secret. */
+/**
+ * The problem for a wrong key. YAML reads `key:value` and `KEY=value` as a key without a value, so
+ * the message omits the part after the sign, which may be a secret.
+ */
 function keyProblem(
   path: readonly PropertyKey[],
   value: unknown,
@@ -140,7 +146,7 @@ export function problemsOf(
     }
     if (parent instanceof z.ZodRecord && keysOf(schema).includes(key) && !hasKeys(value))
       return [problem(formatPath(path), "is a key, where a name belongs: indent it below one")];
-    // The line of the mistyped key says it already.
+    // Do not report a key as missing if it is only mistyped: the unknown key is reported already.
     const isMistyped = (one: string) =>
       !keysOf(parent).includes(one) && resembledKey(one, parent) === key;
     if (value === undefined && Object.keys(around ?? {}).some(isMistyped)) return [];
@@ -151,7 +157,7 @@ export function problemsOf(
   return error.issues.flatMap(describe);
 }
 
-/** Keys and texts that the schema takes, although they are hardly meant with such a character. */
+/** Warns of keys and values that pass the schema, but begin or end with an odd character. */
 export function* oddCharacterWarnings(value: unknown, path: readonly PropertyKey[] = []): Problems {
   const text = [path.at(-1), value].find((one) => typeof one === "string" && hasOddEnds(one));
   const odd = typeof text === "string" && oddCharacterIn(text);

@@ -45,8 +45,8 @@ function emptyIsDefault(field: Schema): boolean {
 }
 
 /**
- * Leaves out maps and lists that have nothing below their key, such as `environment:` after its last
- * variable was removed. Not those that say something by being there, such as a release's `backup:`.
+ * Removes keys that have nothing below them, such as `environment:` without variables. A key stays
+ * if its presence alone means something, as with a release's `backup:`.
  */
 export function withoutEmptySections(schema: Schema, value: unknown): unknown {
   if (schema instanceof z.ZodArray && Array.isArray(value))

@@ -5,7 +5,10 @@ import { accepts, childOf, hasKeys, keysOf, type Schema } from "./schemaTree";
 
 const plain = (word: string) => word.toLowerCase().replaceAll(/[^a-z0-9]/g, "");
 
-/** The known word that differs in case, separators or a few letters only. */
+/**
+ * The known word that differs only in case, separators or up to two letters. This is stricter than
+ * `closestName`, because its callers choose among several kinds of fixes.
+ */
 export function spelledLike(word: string, known: readonly string[]): string | undefined {
   const typed = plain(word);
   const letters = (text: string) => text.split("").sort().join("");
@@ -20,7 +23,10 @@ export function spelledLike(word: string, known: readonly string[]): string | un
 
 const wordsOf = (key: string) => key.split(/[^A-Za-z0-9]+|(?<=[a-z])(?=[A-Z])/).map(plain);
 
-/** The known word that begins or ends the other, or shares most of its words, if only one does. */
+/**
+ * The known word that is a prefix or suffix of this word, or the reverse, or shares the most parts
+ * with it. Undefined if several match equally well.
+ */
 export function partlyLike(word: string, known: readonly string[]): string | undefined {
   const score = (one: string) => {
     const [short = "", long = ""] = [plain(word), plain(one)].sort((a, b) => a.length - b.length);
@@ -34,8 +40,8 @@ export function partlyLike(word: string, known: readonly string[]): string | und
 }
 
 /**
- * Names from Compose, Kubernetes, Helm and Ansible, by the key that has their meaning here. The first
- * row counts whose key exists at the place.
+ * For each key of Bramble, the names that Compose, Kubernetes, Helm and Ansible have for it. The
+ * first row wins whose key exists in the map that has the unknown key.
  */
 const otherNames: Readonly<Record<string, string>> = {
   enabled: "active enable install",
@@ -105,7 +111,10 @@ const otherNames: Readonly<Record<string, string>> = {
     "securityContext affinity tolerations workingDir hostAliases extraHosts dns dnsConfig capDrop readOnly groupAdd imagePullPolicy pullPolicy stopGracePeriod terminationGracePeriodSeconds serviceAccountName priorityClassName lifecycle tty stdinOpen",
 };
 
-/** Keys of Compose and Kubernetes for what Bramble decides itself, by a key of the same place. */
+/**
+ * Keys of Compose and Kubernetes for things that Bramble decides itself. A row applies to the maps
+ * that have the row's key.
+ */
 const decided: Readonly<Record<string, string>> = {
   image: "restart restartPolicy containerName name namespace logging labels apiVersion kind",
   command: "interval timeout retries startPeriod periodSeconds initialDelaySeconds",
@@ -130,7 +139,7 @@ function placesBelow(schema: Schema, path: readonly string[] = []): Place[] {
 
 const written = (path: readonly string[]) => path.join(".").replaceAll(".[]", "[]");
 
-/** The key of a map that a word names: by its spelling, or by its name in another tool. */
+/** The known key that an unknown key stands for, by its spelling or by its name in another tool. */
 function meantKey(key: string, schema: Schema): string | undefined {
   const known = keysOf(schema);
   const isHere = (path: string) => !(path.split(".").reduce(childOf, schema) instanceof z.ZodNever);
@@ -153,13 +162,13 @@ export interface UnknownKey {
   readonly schemas: readonly Schema[];
   /** The path of that map. */
   readonly at: string;
-  /** The keys beside it that have nothing below them. */
+  /** The sibling keys that have no value. */
   readonly blankKeys: readonly string[];
-  /** The page of the reference. */
+  /** The path of docs/configuration.md, with the anchor of the section. */
   readonly page: string;
 }
 
-/** Where the key would be right as it is: indented more or less, or in another section. */
+/** The fix for a key that is valid elsewhere: at another indentation, or in another section. */
 function misplaced({ key, value, schemas, at, blankKeys }: UnknownKey): string | undefined {
   const [schema = z.never(), ...above] = [...schemas].reverse();
   const blank = blankKeys.find((one) => accepts(childOf(schema, one), { [key]: value }));
@@ -177,7 +186,8 @@ function misplaced({ key, value, schemas, at, blankKeys }: UnknownKey): string |
     places.length === 0 || places.length > 3
       ? undefined
       : `move it to ${places.map(({ path }) => `\`bramble:${prefix}${written(path)}\``).join(" or ")}`;
-  // A map of names takes any key, so only a whole entry, such as an app, tells that it belongs there.
+  // A map of names, such as `apps`, accepts any key. So the key belongs there only if its value is
+  // a whole valid entry.
   const isAbove = above.some((one) =>
     one instanceof z.ZodRecord
       ? hasKeys(value) && Object.keys(value).length > 0 && accepts(one, { [key]: value })

@@ -14,7 +14,7 @@ export interface WrongValue {
   readonly schema: Schema;
   /** Whether its key may be left out. */
   readonly isOptional: boolean;
-  /** The page of the reference. */
+  /** The path of docs/configuration.md, with the anchor of the section. */
   readonly page: string;
 }
 
@@ -52,7 +52,7 @@ function asYaml(value: unknown): string {
   return isPlain ? value : JSON.stringify(value);
 }
 
-/** A line of text as the entries of a list. */
+/** Splits a string into the list that the user probably meant. */
 function entriesOf(text: string, key: string): string[] {
   if (!/^(command|args|before|save|load)$/.test(key)) return text.trim().split(/\s*,\s*|\s+/);
   return /[|&;<>$*'"`\n]/.test(text) && key !== "args"
@@ -60,7 +60,7 @@ function entriesOf(text: string, key: string): string[] {
     : text.trim().split(/,?\s+/);
 }
 
-/** What a word such as `yes` or `off` says; undefined for any other value. */
+/** The boolean that a word such as `yes` or `off` stands for; undefined for any other value. */
 function switchOf(value: unknown): boolean | undefined {
   if (/^(y|yes|on|true|enabled?)$/i.test(shown(value))) return true;
   return /^(n|no|off|false|disabled?|none)$/i.test(shown(value)) ? false : undefined;
@@ -68,7 +68,7 @@ function switchOf(value: unknown): boolean | undefined {
 
 const formsOf = (schema: Schema) => (schema instanceof z.ZodUnion ? schema.options : [schema]);
 
-/** Other ways to write a text, a number or a switch, the likeliest first. */
+/** Other ways to write a string, number or boolean, the likeliest first. */
 function rewritings({ path, value, schema }: WrongValue): unknown[] {
   const text = shown(value);
   const forms = formsOf(schema);
@@ -78,9 +78,9 @@ function rewritings({ path, value, schema }: WrongValue): unknown[] {
     return [on, { enabled: on }, choices.find((one) => one === (on ? "gate" : "none"))];
   if (schema instanceof z.ZodBoolean) return [{ 0: false, 1: true }[text]];
   const [, amount, unit = ""] = /^([\d.]+) ?([kmgt])i?b?$/i.exec(text) ?? [];
-  // Compose has the port on the host before that in the container.
+  // Compose writes a port as `<host>:<container>`.
   const [, inContainer] = /^[\d.:]+:(\d+)$/.exec(text) ?? [];
-  // A key that takes any text says nothing about what was meant.
+  // Skip keys that accept any string: they would match every value.
   const keys = forms.flatMap((one) =>
     keysOf(one).filter((key) => !accepts(childOf(one, key), "?")),
   );
@@ -98,7 +98,7 @@ function rewritings({ path, value, schema }: WrongValue): unknown[] {
   ];
 }
 
-/** Lists that Compose and Kubernetes have, where Bramble has a map. */
+/** Fixes for keys that are lists in Compose and Kubernetes, but maps in Bramble. */
 const insteadOfList = new Map([
   ["environment", "write each variable as `NAME: value`, without a dash"],
   ["volumes", "write each as `/data: { size: 1Gi }`, without a dash"],
@@ -107,7 +107,7 @@ const insteadOfList = new Map([
 
 /** The fix for a list in place of something else, and the other way round. */
 function fixOfShape({ path, value, schema }: WrongValue): string | undefined {
-  // Without quotes, `a: b` and `[a]` are no text.
+  // Without quotes, YAML reads `a: b` as a map and `[a]` as a list.
   if (schema instanceof z.ZodString && accepts(schema, "[a: b]") && typeof path.at(-1) === "number")
     return "put it in quotes";
   if (!Array.isArray(value))
@@ -140,7 +140,7 @@ function fixOf(wrong: WrongValue): string | undefined {
   return isSeveral ? "make each part an entry of its own" : undefined;
 }
 
-/** The fix for a value of another type, if there is no better one. */
+/** The fallback fix for a value of the wrong type. */
 function fixOfType(expected: string, page: string): string[] {
   if (expected === "number" || expected === "int") return ["write it in digits only"];
   if (expected === "array") return [`begin each entry with a dash and a space; see ${page}`];
@@ -148,7 +148,7 @@ function fixOfType(expected: string, page: string): string[] {
   return isMap ? [`write \`key: value\` on the lines below it; see ${page}`] : [];
 }
 
-/** The problem, without its value, and the fix that is left if there is no better one. */
+/** The message for an issue without the rejected value, followed by its fallback fix. */
 function complaintOf(issue: z.core.$ZodIssue, wrong: WrongValue, wanted: string): string[] {
   switch (issue.code) {
     case "invalid_type":
@@ -164,7 +164,7 @@ function complaintOf(issue: z.core.$ZodIssue, wrong: WrongValue, wanted: string)
   }
 }
 
-/** Whether a text is a number or a switch but for its quotes, where one of those is wanted. */
+/** Whether a string would be a valid number or boolean without its quotes. */
 function isQuoted(issue: z.core.$ZodIssue, { value, schema }: WrongValue): boolean {
   if (typeof value !== "string" || !/^(true|false|-?(0|[1-9]\d*)(\.\d+)?)$/.test(value))
     return false;
@@ -173,7 +173,7 @@ function isQuoted(issue: z.core.$ZodIssue, { value, schema }: WrongValue): boole
   return isWanted || accepts(schema, unquoted);
 }
 
-/** The value, the problem and the fix. */
+/** The message for a rejected value: the value, the problem and the fix. */
 export function describeValue(issue: z.core.$ZodIssue, wrong: WrongValue): string {
   const { value, schema } = wrong;
   const type = issue.code === "invalid_type" ? typeNames[issue.expected] : undefined;
@@ -196,7 +196,7 @@ export function describeValue(issue: z.core.$ZodIssue, wrong: WrongValue): strin
   if (odd !== undefined) return `${subject} has ${odd}`;
   if (quoted) return `${subject} is text: remove the quotes`;
   const [complaint = "", usual] = complaintOf(issue, wrong, wanted);
-  // Some checks have their own fix, or leave the value out because a secret may stand in its place.
+  // Some messages already contain a fix. Others omit the value, because it may be a secret.
   const fix = /^[^(]*: /.test(complaint) ? undefined : (fixOf(wrong) ?? usual);
   const problem = complaint === issue.message ? complaint : `${subject} ${complaint}`;
   return fix === undefined ? problem : `${problem}: ${fix}`;

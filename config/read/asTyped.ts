@@ -16,7 +16,7 @@ const isMode = (path: ChangedAt["path"]) => /mode$/i.test(String(path.at(-1)));
 /** Whether a number has more digits than JavaScript keeps. */
 const isLong = (typed: string) => /^-?\d{16,}$/.test(typed);
 
-/** Whether a place in an app holds text, although its schema takes more or does not know it. */
+/** Whether a path in an app expects a string, although its schema also accepts other types. */
 function isTextOfApp(path: ChangedAt["path"]): boolean {
   const [parent, key] = [String(path.at(-2)), String(path.at(-1))];
   // The keys of `files` are paths.
@@ -25,9 +25,9 @@ function isTextOfApp(path: ChangedAt["path"]): boolean {
   );
 }
 
-/** What a value without quotes is meant as. */
+/** Whether the user meant an unquoted value as text, or as the value that YAML makes of it. */
 function meaningOf({ path, typed, value }: ChangedAt): "text" | "value" | "unclear" {
-  // The schema reads the dates of secrets in Go's format too.
+  // Only a date becomes another string. The schema of `secrets.rotated` accepts it in Go's format.
   if (typeof value === "string") return path[0] === "secrets" ? "value" : "text";
   if (path[0] === "apps") {
     if (isTextOfApp(path.slice(2)) || isLong(typed)) return "text";
@@ -45,9 +45,9 @@ function meaningOf({ path, typed, value }: ChangedAt): "text" | "value" | "uncle
 }
 
 /**
- * Checks values without quotes whose text Pulumi changes. What it makes something else is refused:
- * `022` is not 18. Other text, such as `True`, is kept as typed, with a warning: Pulumi puts its
- * own spelling there whenever it writes the file.
+ * Checks the unquoted values whose text Pulumi changes. A change of meaning is an error: `022`
+ * becomes 18. A change of spelling, such as `True` to `true`, is undone here with a warning,
+ * because Pulumi saves its own spelling whenever it writes the stack file.
  *
  * @param given the config as Pulumi passes it, without the `bramble:` prefix.
  */
@@ -64,9 +64,9 @@ export function asTyped(
   } of changed) {
     const path = [String(key).replace(/^bramble:/, ""), ...rest];
     const found = valueAt(values, path);
-    // Go names a date's zone after this machine's, if their offsets are equal.
+    // Compare dates without the zone's name: Go uses this machine's zone if the offsets are equal.
     const bare = (one: unknown) => String(one).replace(/ \S+$/, "");
-    // Another value comes from elsewhere, such as `--config-file`.
+    // Pulumi got a different value from elsewhere, such as `--config-file`.
     if (typeof found !== typeof value || bare(found) !== bare(value)) continue;
     const report = (list: keyof Findings, fix: string) => {
       const message = `Pulumi reads ${typed} as ${String(value)}: ${fix}`;

@@ -11,7 +11,7 @@ import {
 } from "yaml";
 import { oddCharacterIn } from "../problems/oddCharacters";
 
-/** A value without quotes that becomes another text when it is read and written again. */
+/** An unquoted value whose text changes when Go reads it and writes it again. */
 export class Changed {
   constructor(
     readonly typed: string,
@@ -22,7 +22,7 @@ export class Changed {
 /** A document of a YAML file. */
 export interface YamlDocument {
   readonly value: unknown;
-  /** Its top-level keys, but for those whose value, or a part of it, an alias uses. */
+  /** Its top-level keys, except those whose value holds an anchor that an alias refers to. */
   readonly unanchoredKeys: readonly string[];
 }
 
@@ -66,11 +66,14 @@ function numberOf(text: string): number | undefined {
   return Math.abs(whole) <= 2 ** 64 ? whole : floatOf(text);
 }
 
-/** The CLI writes each text and reads it again. Whether it writes this one as a block. */
+/**
+ * Whether the Pulumi CLI writes a string as a block scalar. The CLI writes each string as YAML and
+ * reads it back before it passes it on.
+ */
 const becomesBlock = (text: string): boolean =>
   text.includes("\n") && !/ \n| $|[^\t\n -~\x85\u00a0-\ud7ff\ue000-\ufefe\uff00-\ufffd]/.test(text);
 
-/** A block loses an empty first line. */
+/** A string that becomes a block scalar loses an empty first line. */
 const rewritten = (text: string) => (becomesBlock(text) ? text.replace(/^\n/, "") : text);
 
 type Source = Pick<Scalar, "source" | "type" | "tag">;
@@ -78,7 +81,7 @@ type Source = Pick<Scalar, "source" | "type" | "tag">;
 /**
  * The value of a scalar.
  *
- * @param other reads what has no quotes, and is neither null nor a boolean.
+ * @param other reads an unquoted value that is neither null nor a boolean.
  * @see https://github.com/go-yaml/yaml/blob/v3.0.1/resolve.go
  */
 export function resolveScalar<T>({ source = "", type, tag }: Source, other: (text: string) => T) {
@@ -92,10 +95,10 @@ export function resolveScalar<T>({ source = "", type, tag }: Source, other: (tex
 const valueOf = (node: Source) =>
   resolveScalar(node, (text) => dateOf(text) ?? numberOf(text) ?? text);
 
-/** What Go refuses in a file, or takes for the end of a line. */
+/** Characters that Go refuses in a YAML file, or reads as a line break. */
 const unprintable = /[^\t\n -~\u00a0-\u2027\u202a-\ufefe\uff00-\ufffd]/g;
 
-/** A text in quotes, if Go might read it as something else without them or as a block. */
+/** The string in quotes, if Go might misread it unquoted or as a block scalar; else undefined. */
 export function quotedForGo(text: string): string | undefined {
   const isUnsafe = text.includes("\n")
     ? /^\s|[ \t]$|\n\n$/.test(text)
@@ -105,7 +108,10 @@ export function quotedForGo(text: string): string | undefined {
   return JSON.stringify(text).replaceAll(unprintable, escaped);
 }
 
-/** Whether the CLI passes a text on as it is. If not, no quotes help; as a secret it would. */
+/**
+ * Whether the Pulumi CLI passes a string on unchanged. If not, quotes do not help: only a secret
+ * keeps it intact.
+ */
 export const survivesPulumi = (text: string): boolean =>
   !(becomesBlock(text) && /^[\n\t]|[\x85\u2028\u2029]/.test(text));
 
@@ -124,11 +130,11 @@ export function decoded(bytes: Buffer, what: string): string {
 const isRefused = ({ message }: Error) => !message.startsWith("Comments must be");
 
 /**
- * Parses YAML into nodes with text. Inside brackets and quotes, Go takes any indentation: such lines
- * are indented until they parse.
+ * Parses YAML and leaves all scalars as strings. Go accepts any indentation inside brackets and
+ * quotes, and the `yaml` package does not, so this indents such lines until the text parses.
  *
- * @param rounds for how many lines at most. Each one parses the whole text again.
- * @returns with the first error of the text as it was given, if it cannot be made to parse.
+ * @param rounds the most lines to indent. Each costs one more parse of the whole text.
+ * @returns the result for the original text, with its first error, if indenting does not help.
  */
 export function parseLeniently(
   given: string,
@@ -181,20 +187,23 @@ const traps: readonly (readonly [RegExp, string])[] = [
   [/^ *[\w.-]+[:=]\S+$(?<!:)/, "no colon and space after its key: write `key: value`"],
 ];
 
-/** A line without its comment, and with § for each text in quotes. */
+/** A line without its comment, and with § in place of each quoted string. */
 const skeleton = (line = "") =>
   line
     .replaceAll(/(?<=(^|[:[{,-]) *)("([^"\\]|\\.)*"|'([^']|'')*')/g, "§")
     .replace(/(^|\s)#.*/, "");
 
-/** What is wrong with a line, and the fix. Repeats nothing of it but a character that YAML reserves. */
+/**
+ * What is wrong with a line, and the fix. The line may hold a secret, so the result quotes at most
+ * one character that YAML reserves.
+ */
 function trapIn(line: string): string | undefined {
   const [pattern, trap] = traps.find(([one]) => one.test(line)) ?? [];
   const [, first, , other] = pattern?.exec(line) ?? [];
   return oddCharacterIn(line) ?? trap?.replace("$", () => (first ?? other ?? "").charAt(0));
 }
 
-/** The line to look at for an error of the parser, and what to say of it. */
+/** For an error of the parser: the line that probably causes it, and the rest of the message. */
 function causeOf({ code, message }: YAMLError, text: string, line: number): [number, string] {
   if (code === "DUPLICATE_KEY") return [line, ", which repeats a key: keep one"];
   if (code === "BAD_DQ_ESCAPE")
@@ -202,7 +211,7 @@ function causeOf({ code, message }: YAMLError, text: string, line: number): [num
   const lines = text.split("\n").slice(0, line).map(skeleton);
   const trap = trapIn(lines.at(-1) ?? "");
   if (trap !== undefined) return [line, `, which has ${trap}`];
-  // The parser notices these only further down.
+  // The parser reports an unclosed quote or bracket only at a later line.
   const lastWith = (pattern: RegExp) => lines.map((one) => pattern.test(one)).lastIndexOf(true) + 1;
   const quote = /closing .quote/.test(message) ? lastWith(/(: |- |[[{,]) *["']/) : 0;
   if (quote > 0) return [quote, ", which has a quote that is not closed: close it"];
@@ -220,7 +229,10 @@ const parsed = (text: string) =>
     uniqueKeys: (left, right) => isScalar(left) && isScalar(right) && left.source === right.source,
   });
 
-/** The same YAML, as a strict parser takes it. The CLI itself writes a closing quote unindented. */
+/**
+ * Indents YAML so that a strict parser accepts it. The Pulumi CLI itself writes unindented closing
+ * quotes.
+ */
 export const strictlyIndented = (text: string): string => parsed(text).text;
 
 /**
@@ -240,7 +252,7 @@ export function parseGoYaml(bytes: Buffer, what: string): YamlDocument[] {
     if (error !== undefined) throw refusal(...causeOf(error, text, lineAt(error.pos[0])));
     const startOf = (node: Node) => node.range?.[0] ?? 0;
     const anchors: number[] = [];
-    // The library would search the whole document for each alias.
+    // Collect the anchors here: the `yaml` package would search the whole document for each alias.
     const anchored = new Map<string | undefined, Node>();
     visit(document, {
       Collection: (_key, node) => void anchored.set(node.anchor, node),
@@ -263,7 +275,8 @@ export function parseGoYaml(bytes: Buffer, what: string): YamlDocument[] {
           throw invalid(startOf(node), ": Pulumi cannot read lines of text that begin with a tab");
         }
         if (key !== "key") {
-          // A lost first line is not `Changed`: no quotes would keep it.
+          // Do not mark a lost first line as `Changed`: the fix for `Changed` is quotes, which do
+          // not help here.
           if (value === typed) node.value = rewritten(typed);
           else
             node.value =

@@ -34,7 +34,7 @@ function falseSecrets(value: unknown, path: readonly PropertyKey[]): string[] {
 
 const bare = (key: string) => key.replace(/^bramble:/, "");
 
-/** Finds settings in places where Pulumi or a chart ignores them without a word. */
+/** Finds settings that Pulumi would silently ignore or misread because of where they stand. */
 export function misplacedKeys({ documents: [first, ...later], values }: PulumiConfig): Findings {
   const all = (keys: readonly string[], message: string): Problem[] =>
     keys.map((key) => ({ path: bare(key), message }));
@@ -49,7 +49,8 @@ export function misplacedKeys({ documents: [first, ...later], values }: PulumiCo
       return all([key], `is not below \`config:\`, so Pulumi ignores it: ${why}`);
     });
   const own = Object.fromEntries(Object.entries(values).map(([key, one]) => [bare(key), one]));
-  // They may be all that an empty section was to hold, and a run would delete what they name.
+  // If a section is empty, the stray keys may be its entries, indented too little. A run would then
+  // delete the resources of those entries, so the strays are errors and not warnings.
   const areMissed = !isDeepStrictEqual(withoutEmptySections(configSchema, own), own);
   return {
     problems: [

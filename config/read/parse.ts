@@ -33,7 +33,7 @@ export function readValue(text: string): unknown {
 export interface Parsed {
   /** Set if there are no problems. */
   readonly config?: Config;
-  /** Set if the configuration matches the schema, even if it violates other rules. */
+  /** Set if the configuration matches the schema, even if it breaks a rule. */
   readonly draft?: Config;
   readonly problems: readonly Problem[];
   readonly warnings: readonly Problem[];

@@ -48,7 +48,7 @@ function entriesOf(document: unknown, file: string): [string, unknown][] {
   const seen = new Set<string>();
   for (const [key] of entries) {
     if (key.split(":").length !== 2) throw new Error(`${file}: ${key} has more than one colon`);
-    // Pulumi would take either, by chance.
+    // Pulumi would pick one of the two at random.
     if (seen.has(key)) {
       throw new Error(`${file} has ${key} twice, with and without its namespace: keep one`);
     }
@@ -57,14 +57,14 @@ function entriesOf(document: unknown, file: string): [string, unknown][] {
   return entries;
 }
 
-/** Sets a value unless there is one, and makes the maps above it. */
+/** Sets a value unless the path has one, and creates the maps above it. */
 function setDefault(values: Values, [key = "", ...rest]: readonly string[], value: unknown): void {
   if (!Object.hasOwn(values, key)) values[key] = rest.length === 0 ? value : {};
   const inner = values[key];
   if (rest.length > 0 && isMap(inner)) setDefault(inner, rest, value);
 }
 
-/** Adds what `config` of Pulumi.yaml gives to all stacks. There, a key may be a path. */
+/** Adds the defaults that `config` in Pulumi.yaml sets for all stacks. Its keys may be paths. */
 function addProjectConfig(values: Values, directory: string): void {
   const file = join(directory, "Pulumi.yaml");
   if (!existsSync(file)) return;

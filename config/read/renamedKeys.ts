@@ -31,8 +31,8 @@ export const renamedKeys: readonly RenamedKey[] = [
 type Values = Readonly<Record<string, unknown>>;
 
 /**
- * The old keys that a configuration contains. Not one whose new path is set too: only a person
- * knows which value is right, and the schema reports the old key.
+ * The old keys that a configuration contains. An old key is skipped if its new key is set too: only
+ * the user knows which value is right, so the schema reports the old key as unknown.
  */
 export function oldKeysIn(values: Values, table = renamedKeys): readonly RenamedKey[] {
   const isSet = (path: string) => valueAt(values, path.split(".")) !== undefined;

@@ -102,8 +102,7 @@ function poolRanges(config: Config): NamedRange[] {
 }
 
 /**
- * Reports names and addresses that are used more than once. The problem is reported at the later
- * setting and names both owners.
+ * Reports an address that two settings claim. The problem is at the later setting, and names both.
  */
 function* duplicates(claims: readonly Claim[]): Problems {
   for (const one of claims) {
@@ -197,7 +196,7 @@ function checkNeighbours(layout: Layout, config: Config, { problems, warnings }:
   }
 }
 
-/** Kinds of addresses that no machine of a network has, by the library's names. */
+/** Kinds of addresses that no machine in a network has, by their names in ipaddr.js. */
 const specialKinds: Readonly<Record<string, string>> = {
   unspecified: "reserved (0.0.0.0/8)",
   loopback: "for loopback",
@@ -207,7 +206,10 @@ const specialKinds: Readonly<Record<string, string>> = {
   future: "reserved (240.0.0.0/4)",
 };
 
-/** Why an address is no use. The library's `reserved` also has ranges that work in a LAN. */
+/**
+ * Why no machine can have an address; undefined if one can. Of the ranges that ipaddr.js calls
+ * `reserved`, only 240.0.0.0/4 counts, because the others work in a LAN.
+ */
 function specialKind(address: string, allowed: readonly string[]): string | undefined {
   if (!isIPv4(address)) return "no IPv4 address";
   const parsed = IPv4.parse(address);
@@ -234,7 +236,7 @@ function specialProblems(layout: Layout): Problem[] {
   return [
     ...ofAddresses([...hosts, ...virtualIp, ...services, ...previous]),
     ...ofAddresses(routers, "linkLocal"),
-    // The end of a tunnel, or a server on the host itself.
+    // Such an address may be the end of a tunnel, or a server on the host itself.
     ...ofAddresses([...servers, ...resolvers], "linkLocal", "loopback"),
     ...ofRanges([...layout.pools, ...layout.dhcp, ...layout.subnet]),
     ...ofRanges(layout.inner, "future", "broadcast"),
@@ -242,8 +244,8 @@ function specialProblems(layout: Layout): Problem[] {
 }
 
 /**
- * kube-vip and MetalLB announce addresses by ARP, which ends at the router, and from any host that
- * wins their election.
+ * Checks that hosts and announced addresses share one subnet. kube-vip and MetalLB announce by ARP,
+ * which does not cross a router, from whichever host wins their election.
  */
 function checkSubnet(layout: Layout, config: Config, { problems, warnings }: Findings): void {
   const { hosts, k3s, platform, network } = config;
@@ -274,7 +276,8 @@ function checkSubnet(layout: Layout, config: Config, { problems, warnings }: Fin
     .filter(({ address }) => ends.includes(address))
     .map(({ path, address }) => problem(path, `${address} is ${endName(address)}: choose another`));
   (isKnown ? problems : warnings).push(...unusable);
-  // A second interface may be in another network, and `subnet` may be that of some agents only.
+  // Refuse only if the subnet is surely the servers': `virtualIpInterface` may be in another
+  // network, and `subnet` may be that of some agents only.
   const isSure =
     isKnown &&
     k3s.virtualIpInterface === undefined &&
@@ -323,12 +326,15 @@ function checkSizes({ k3s, hosts }: Config, { problems, warnings }: Findings): v
   if (podBits < 8) refuse("is too large: Kubernetes takes a /8 at most");
   if (serviceBits > 25) {
     const message = `${k3s.serviceCidr} is too small: each Service takes an address, so use a /24 or larger`;
-    // The DNS server gets the tenth address.
+    // The DNS server gets the tenth address, which a range smaller than a /28 does not have.
     (serviceBits > 28 ? problems : warnings).push(problem("k3s.serviceCidr", message));
   }
 }
 
-/** Checks all addresses and ranges. What could work with a route or a larger network only warns. */
+/**
+ * Checks all addresses and ranges. A setting that could work with a route or in a larger network
+ * gets only a warning.
+ */
 export function addressFindings(config: Config): Findings {
   const layout = layoutOf(config);
   const found = { problems: [...specialProblems(layout), ...ownerProblems(layout)], warnings: [] };

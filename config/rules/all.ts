@@ -114,7 +114,7 @@ function placeWarnings(config: Config): Problem[] {
   return message === undefined ? [] : [{ path, message }];
 }
 
-/** Pods do not get the proxy, and these need the internet. */
+/** Pods do not use the proxy, so this warns of features whose pods need the Internet. */
 function proxyWarnings({ network, cluster, platform, k3s, ops }: Config): Problem[] {
   const path = "network.proxy";
   if (network.proxy === undefined) return [];

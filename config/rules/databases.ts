@@ -4,7 +4,7 @@ import { databasesIn, usedServices } from "../derived";
 import { nearest, problem, type Problems } from "../problems/problems";
 import type { Config } from "../schema";
 
-/** Names of databases and users that the servers have themselves. */
+/** Names of the databases and users that each server reserves for itself. */
 const ownNames: Record<DatabaseServer, readonly string[]> = {
   postgres: ["postgres", "template0", "template1", "public", "none"],
   mariadb: ["mysql", "sys", "root"],
@@ -16,7 +16,7 @@ function* extensionProblems(
   wanted: readonly string[],
 ): Problems {
   const { spec = {} } = services.postgres;
-  // Only the user knows what these bring.
+  // Bramble cannot know the extensions of an image that the user has chosen in `spec`.
   if (/"(imageName|imageCatalogRef|extensions)"/.test(JSON.stringify(spec))) return;
   const known = [...standardExtensions, ...suppliedExtensions];
   for (const [index, name] of wanted.entries()) {

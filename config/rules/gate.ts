@@ -12,7 +12,10 @@ export function gatedMediaApps({ media }: Config): MediaAppName[] {
   );
 }
 
-/** Those with an address. Bramble does not change a Service that it has adopted. */
+/**
+ * The gated media apps that have an address. Adopted Services do not count: Bramble leaves them as
+ * they are.
+ */
 function addressed(config: Config): MediaAppName[] {
   const { apps, adopted } = config.media;
   return gatedMediaApps(config).filter(
@@ -20,7 +23,10 @@ function addressed(config: Config): MediaAppName[] {
   );
 }
 
-/** Takes their addresses from the media apps behind the gate: they have only the port it guards. */
+/**
+ * Removes the addresses of the gated media apps, which would let anybody bypass the gate. These
+ * apps have no other port than the one that the gate guards.
+ */
 export function withoutGatedAddresses(config: Config): Config {
   if (!config.platform.traefik.enabled) return config;
   const apps = { ...config.media.apps };
@@ -34,7 +40,7 @@ function mediaWarnings(config: Config): Problem[] {
   const [path, value, fix] = media.wiring.enabled
     ? ["media.login.method", "external", "set it to forms"]
     : ["media.wiring.enabled", "false", "set it to true"];
-  // Without wiring, people give the apps a login by hand.
+  // Without the wiring, users set up each app's login by hand.
   if (names === "" || (!platform.traefik.enabled && !media.wiring.enabled)) return [];
   const message = platform.traefik.enabled
     ? `${value} closes the addresses of ${names}, which would lead past the login: use https://<app>.${network.domain} and remove the addresses, or ${fix}`
@@ -42,7 +48,10 @@ function mediaWarnings(config: Config): Problem[] {
   return [{ path, message }];
 }
 
-/** A list in the chart's values replaces Bramble's. */
+/**
+ * A list of middlewares in Traefik's values replaces Bramble's list, and so can drop the middleware
+ * that removes a forged Remote-User header.
+ */
 function middlewareWarnings({ platform: { traefik } }: Config): Problem[] {
   const key = "ports.websecure.http.middlewares";
   const own = valueAt(traefik.values, key.split("."));
@@ -51,7 +60,7 @@ function middlewareWarnings({ platform: { traefik } }: Config): Problem[] {
   return [{ path: `platform.traefik.values.${key}`, message }];
 }
 
-/** Tells of settings that would lead past the gate. */
+/** Warns of settings that would bypass the gate. */
 export function gateWarnings(config: Config): Problem[] {
   const own = Object.entries(config.apps).flatMap(([name, { login, address, host, port }]) => {
     if (login !== "gate" || address === undefined || host === undefined) return [];

@@ -14,7 +14,7 @@ function unknownPlaces({ ops, hosts }: Config) {
   });
 }
 
-/** Entries that mean a host, which would stay in use. */
+/** Refuses a misspelled host: the host that the user meant would go on getting backups. */
 export function* ignoredPlaceProblems(config: Config): Problems {
   for (const { path, place, meant } of unknownPlaces(config))
     if (meant)

@@ -50,7 +50,7 @@ function* airGapProblems({ k3s: { airGapDirectory: directory, checksums } }: Con
   }
 }
 
-/** Checks that a file is there, and then its text. */
+/** Checks that a file exists, and then checks its text. */
 function fileProblems(path: string, file: string, check: (text: string) => readonly string[]) {
   const mistakes = statAt(file)?.isFile()
     ? check(readFileSync(localPath(file), "utf8"))

@@ -11,11 +11,17 @@ import { nearest, problem, type Problems, valueAt } from "../problems/problems";
 import { type OwnRelease, ownReleases, stepsOf } from "../sections/releases";
 import type { Config } from "../schema";
 
-/** Stacks had releases and namespaces of this name before there was that service. */
+/**
+ * `mariadb` stays free while no app uses that service, because stacks had releases and namespaces
+ * of this name before Bramble had the service.
+ */
 const isFree = (config: Config, name: string): boolean =>
   name === "mariadb" && !usedServices(config).includes(name);
 
-/** Also those of parts that are off: turning one off later would delete the namespace. */
+/**
+ * Whether a namespace belongs to Bramble or Kubernetes. Namespaces of disabled parts count too: if
+ * the part were turned on and off again, Pulumi would delete the namespace with the user's release.
+ */
 function isReserved(config: Config, namespace: string): boolean {
   const { media } = config;
   if (isFree(config, namespace) && media.namespace !== namespace) return false;
@@ -23,7 +29,10 @@ function isReserved(config: Config, namespace: string): boolean {
   return own.includes(namespace) || /^(default$|kube-|restorer($|-))/.test(namespace);
 }
 
-/** A network's namespace goes with its last member, and would take along whatever else is in it. */
+/**
+ * Refuses the namespace of an app network. Pulumi deletes that namespace, with everything in it,
+ * when the last app leaves the network.
+ */
 function* networkProblems({ apps }: Config, namespace: string, path: string): Problems {
   const [member] =
     Object.entries(apps).find(([, { networks }]) =>
@@ -73,7 +82,7 @@ function* orderProblems({ releases }: Config, { name, after }: OwnRelease): Prob
     yield problem(path, `${after.join(", ")} makes ${name} wait for itself: remove one entry`);
 }
 
-/** The values by which most charts open a way of their own into their pods. */
+/** The values with which most charts expose their pods themselves, and so would bypass the gate. */
 function openings(value: unknown, path: readonly string[] = []): string[] {
   if (typeof value === "object" && value !== null) {
     if (valueAt(value, ["enabled"]) === false) return [];
@@ -148,12 +157,12 @@ export function* releasesProblems(config: Config): Problems {
   for (const release of ownReleases(config)) yield* releaseProblems(config, release);
 }
 
-/** The media stack's namespace, if it is that of a network. */
+/** Refuses a `media.namespace` that is the namespace of an app network. */
 export function mediaNamespaceProblems(config: Config): Problems {
   return networkProblems(config, config.media.namespace, "media.namespace");
 }
 
-/** The paths of texts whose key says that they are secret. */
+/** The paths of the strings whose key suggests a secret. */
 function passwordsIn(value: unknown, path: string): string[] {
   if (typeof value === "object" && value !== null)
     return Object.entries(value).flatMap(([key, part]) => passwordsIn(part, `${path}.${key}`));

@@ -14,7 +14,10 @@ export function siteOf(
   return hosts.find(({ name }) => name === node)?.site;
 }
 
-/** The host that an app is bound to. The first pod to start decides which host gets a volume. */
+/**
+ * The host that an app is pinned to: its own `node`, or that of an app with which it shares a local
+ * volume. The pod that starts first decides which host gets the volume.
+ */
 export function nodeOf(apps: Config["apps"], name: string, row = apps[name]): string | undefined {
   const claims = row === undefined ? [] : claimsOf(apps, name, row);
   const others = claims.flatMap(({ users, volume }) => (volume.shared ? [] : users));
@@ -26,7 +29,7 @@ export function withoutSites(config: Config): Config {
   return { ...config, hosts: config.hosts.filter(({ site }) => site === undefined) };
 }
 
-/** Refuses what the servers' site would need from another one, or another one from it. */
+/** Refuses settings with which one site would depend on another, whose link may be down. */
 export function* siteProblems({ hosts, storage, ups, apps }: Config): Problems {
   const needed = { "storage.nfs.host": storage.nfs?.host, "ups.host": ups.host };
   for (const [index, { role, site }] of hosts.entries()) {
@@ -55,6 +58,6 @@ export function* siteProblems({ hosts, storage, ups, apps }: Config): Problems {
   }
 }
 
-/** Whether a host runs only the pods that are sent to it. */
+/** Whether a host runs only the pods that tolerate its taints. */
 export const isTainted = ({ site, taints }: HostConfig): boolean =>
   site !== undefined || taints.some(({ effect }) => effect !== "PreferNoSchedule");

@@ -1,11 +1,11 @@
 import { type Problem, when } from "../problems/problems";
 
-/** Pulumi hands the whole configuration to the program in one variable, and Linux allows this much. */
+/** Pulumi passes the whole config in one environment variable, which Linux limits to this size. */
 const mostKibibytes = 128;
 
 /**
- * Warns before `pulumi up` cannot even start the program. Encrypted values count as they are in the
- * stack file, which is a little more.
+ * Warns when the config nears the size at which Pulumi cannot start the program. Encrypted values
+ * count with their size in the stack file, which is slightly more than their real size.
  */
 export function sizeWarnings(values: Readonly<Record<string, unknown>>): Problem[] {
   const texts = Object.entries(values).map(([key, value]) => [key, JSON.stringify(value)]);

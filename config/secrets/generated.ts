@@ -44,7 +44,8 @@ export const generatedSecrets = {
     ...ofK3s("certificates"),
     description: "The certificates of every node, and of the admin kubeconfig.",
     consumers: ["k3s on every host", "Kubernetes provider", "people"],
-    // k3s renews its own. The kubeconfig in Pulumi's state ends after 365 days.
+    // k3s renews the nodes' certificates itself, but the kubeconfig in Pulumi's state expires after
+    // 365 days.
     rotationDays: 300,
   },
   certificateAuthority: {

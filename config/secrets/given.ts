@@ -30,7 +30,7 @@ const given = { kind: "given", rotation: { by: "value" }, rotationDays: 365 } as
 /** A secret that has to be set wherever it is used. */
 const requiredIf = (used: SecretRow["used"]) => ({ ...given, used, required: used });
 
-/** One that a stack may use, and can do without. */
+/** A secret that a stack may use, but does not require. */
 const optionalIf = (used: SecretRow["used"]) => ({ ...given, used, required: never });
 
 /** Defaults for keys that `pulumi up` generates and writes into the stack file. */

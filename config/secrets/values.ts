@@ -101,7 +101,10 @@ export function registryCredentialMistakes(text: string, wanted: readonly string
 /** The secret `sudoPassword` by host; undefined if it is one password for all. */
 const sudoPasswords = (text: string) => jsonAs(z.record(z.string(), z.string()), text);
 
-/** A host's line of the secret `sudoPassword`. One that the secret leaves out needs none. */
+/**
+ * A host's password from the secret `sudoPassword`. A host that the secret omits needs no password,
+ * and gets a placeholder.
+ */
 export function sudoPasswordOf(text: string, host: string): string {
   const byHost = sudoPasswords(text);
   const own = byHost === undefined ? text : (new Map(Object.entries(byHost)).get(host) ?? "");

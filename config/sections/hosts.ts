@@ -26,7 +26,10 @@ const taint = z.strictObject({
     .describe("What the taint does to pods that do not tolerate it."),
 });
 
-/** It goes into a systemd unit, and must not be in the folder that it is mounted on. */
+/**
+ * The path is written into a systemd unit, so it must be plain. It must lie outside
+ * /var/lib/rancher, because a folder of this disk is mounted there.
+ */
 const mountPoint = checkedString(
   (text) => /^(\/[\w@+-][\w.@+-]*)+\/?$/.test(text) && !/^\/var\/lib\/rancher(\/|$)/.test(text),
   "a mount point (such as /mnt/ssd: without spaces, and outside /var/lib/rancher)",
@@ -104,7 +107,7 @@ export const host = z.strictObject({
 /** One host. */
 export type HostConfig = z.output<typeof host>;
 
-/** Where SSH from this machine goes. */
+/** The address and port at which this machine reaches a host by SSH. */
 export function sshEndpoint(host: Pick<HostConfig, "address" | "sshAddress"> & { port: number }) {
   const [name = host.address, forwarded] = host.sshAddress?.split(":") ?? [];
   return { address: name, port: forwarded === undefined ? host.port : Number(forwarded) };
@@ -116,7 +119,7 @@ export function isBastion({ bastion }: SshConfig, host: HostConfig): boolean {
   return bastion?.address === name && bastion.port === number;
 }
 
-/** The bastion in front of a host, or of any host. */
+/** The bastion to connect through; undefined if there is none, or if `host` is the bastion. */
 export function bastionOf({ ssh }: { readonly ssh: SshConfig }, host?: HostConfig) {
   if (ssh.bastion === undefined || (host && isBastion(ssh, host))) return undefined;
   const { address, port, hostKey, user = ssh.user } = ssh.bastion;
@@ -181,7 +184,7 @@ export function* sudoProblems({ ssh, hosts }: Sections): Problems {
   }
 }
 
-/** Two rows for one machine would each take it over. */
+/** Refuses two hosts with the same SSH endpoint: both entries would set up the same machine. */
 export function* sshAddressProblems({ ssh, hosts }: Sections): Problems {
   const present = hosts.filter(({ state }) => state === "present");
   const endOf = (row: HostConfig) =>

@@ -157,7 +157,7 @@ const offHost = z.strictObject({
     .describe("Age of the newest verified off-host snapshot at which an alert fires."),
 });
 
-/** How snapshots are copied when the configuration names no place for them. */
+/** The settings for uploading snapshots to the keepers, when the stack has no destination. */
 export const usualCopies = offHost.parse({});
 
 /** etcd snapshots: `bramble:k3s.snapshots`. */
@@ -287,7 +287,9 @@ export function* registryWarnings(k3s: K3sConfig): Problems {
     );
 }
 
-/** Settings with which an image would run unchecked, or never. */
+/**
+ * Refuses settings with which an image would run without a check of its signature, or never run.
+ */
 export function* signatureProblems({ signedImages, version, registries }: K3sConfig): Problems {
   if (signedImages.length === 0) return;
   const [, minor, patch] = /^v1\.(\d+)\.(\d+)/.exec(version) ?? [];

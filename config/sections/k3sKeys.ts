@@ -26,7 +26,7 @@ export const k3sKeys = z.record(
 
 export type K3sKeys = Readonly<Record<string, K3sValue>>;
 
-/** A key without the `+` with which k3s's own files add to a list. */
+/** A key without the trailing `+`, which tells k3s to append to a list. */
 export const plainKey = (key: string): string => key.replace(/\+$/, "");
 
 const words = (text: string): string[] => text.trim().split(/\s+/);
@@ -55,7 +55,7 @@ const serversOnly = [
   system-default-registry tls-san tls-san-security write-kubeconfig-group`),
 ];
 
-/** Whether an agent has this key. */
+/** Whether k3s accepts this key on an agent. */
 export const isAgentKey = (key: string): boolean => everyNode.includes(key);
 
 /** Whether a key takes a list, also when it is written with one value. */
@@ -101,7 +101,7 @@ const owned: readonly (readonly [RegExp, string])[] = [
   [/ipv6/, "IPv6 is not supported: remove it"],
 ];
 
-/** Why a key cannot be set there. Without a role, it is set for all hosts. */
+/** Why Bramble refuses a key; undefined if it does not. `role` is unset for `k3s.config`. */
 function refusalOf(key: string, value: K3sValue, role?: "server" | "agent"): string | undefined {
   const [, instead] = owned.find(([keys]) => keys.test(key)) ?? [];
   if (instead !== undefined) return instead;

@@ -59,7 +59,7 @@ export function* poolProblems({ network, platform }: Sections): Problems {
     );
 }
 
-/** Names and routes need an address to lead to, and a record needs a token. */
+/** DNS and remote access need the ingress address, and the DNS record needs Cloudflare's token. */
 export function* nameProblems({ network, platform: { certManager } }: Sections): Problems {
   const wanted = (["dnsRecord", "dnsAddress", "remote"] as const).filter((key) => network[key]);
   const message = "has no address to lead to: set network.ingressAddress to an address of a pool";

@@ -88,13 +88,13 @@ export function ownReleases(config: { readonly releases: z.output<typeof release
     ...row,
     name,
     namespace: row.namespace ?? name,
-    // The rule of `helm create`.
+    // Charts made by `helm create` name their Service this way.
     service: row.service ?? (name.includes(row.chart) ? name : `${name}-${row.chart}`),
     isGated: row.host !== undefined && row.login === "gate",
   }));
 }
 
-/** Those releases by their namespace. */
+/** The user's releases by namespace. */
 export function releasesByNamespace(config: Parameters<typeof ownReleases>[0]) {
   const all = ownReleases(config);
   return new Map(
@@ -107,7 +107,7 @@ const named = z.object({ secrets: z.record(z.string(), configKey) }).catch({ sec
 /**
  * Keys of the encrypted config that releases name.
  *
- * @param input `bramble:releases` as written; other mistakes in it do not matter here.
+ * @param input `bramble:releases` before validation. Invalid parts are skipped.
  */
 export function releaseSecretKeys(input: unknown): string[] {
   const rows = Object.values(z.record(z.string(), named).catch({}).parse(input));

@@ -52,7 +52,7 @@ export function* storageProblems({ storage: { nfs }, media, cluster, hosts }: Se
   }
 }
 
-/** The folder for k3s is directly on the data disk, and holds the cluster's keys. */
+/** Refuses to export a whole data disk: k3s keeps the cluster's keys in a folder at its top. */
 export function* exportProblems({ storage: { nfs }, hosts }: Sections): Problems {
   const disk = hosts.find(({ name }) => name === nfs?.host)?.dataDisk;
   if (nfs === undefined || disk === undefined) return;

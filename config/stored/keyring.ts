@@ -32,7 +32,10 @@ export function keyringMistakes(text: string): string[] {
   }
 }
 
-/** A saved key as Pulumi had it, without what editors and paper do to its lines. */
+/**
+ * Restores a key that the user has saved: removes the spaces and line breaks that editors or typing
+ * from paper add.
+ */
 export function tidyKey(text: string): string {
   const lines = text
     .split(/[\r\n]+/)
@@ -42,10 +45,11 @@ export function tidyKey(text: string): string {
 }
 
 /**
- * Chooses a key: one that the user has set, else the kept one until it is rotated. No value that may
- * have been in use is ever dropped.
+ * Chooses the value of a key: the one that the user has set, or else the keyring's until the key is
+ * rotated. Every value that may have been in use stays in `former`.
  *
- * @param given the value under the key's own name, which Bramble writes too.
+ * @param given the secret of the same name in the stack's config. The user or Bramble may have set
+ * it.
  * @param generated the value for this revision, then those of earlier ones.
  */
 export function keyInUse(
@@ -67,8 +71,9 @@ const pkcs8Start = Buffer.from("302e020100300506032b657004220420", "hex");
 /** Converts an ED25519 key from OpenSSH's format to the forms that Pulumi's state needs. */
 export function formsOf(privateKey: string): { readonly open: string; readonly pem: string } {
   const body = Buffer.from(privateKey.replaceAll(/-----.*?-----|\s/g, ""), "base64");
-  // Before the public key: the format's name, and that nothing is encrypted. After it: lengths, a
-  // random number, the type and the public key again.
+  // The public key starts at byte 43, after the format's name and the fields for "no encryption".
+  // 67 bytes lie between it and the private key: lengths, a random number, the type and the public
+  // key again.
   const start = 43;
   const end = start + body.readUInt32BE(start - 4);
   const secretStart = end + 67;
@@ -85,12 +90,12 @@ export function recoveryKeyMistakes(text: string): string[] {
     if (text === closedSecret || formsOf(text).open.startsWith("ssh-ed25519 AAAAC3NzaC1lZDI1NTE5"))
       return [];
   } catch {
-    // As for another kind of key.
+    // A key that cannot be parsed gets the same message as a key of another type.
   }
   return ["is no ED25519 key in OpenSSH's format, without a passphrase"];
 }
 
-/** Tells the backups of one stack and recovery key from all others at a destination. */
+/** An ID that tells the backups of one stack and recovery key from all others at a destination. */
 export function ownerOf(stack: string, publicKey: string): string {
   return createHash("sha256").update(`${stack} ${publicKey.trim()}`).digest("hex").slice(0, 8);
 }

@@ -33,18 +33,22 @@ export function ownProgram(directory: string): string | undefined {
   return lines.every((line) => startsBramble.test(line.trim())) ? undefined : file;
 }
 
-/** Files in base64 by path; null for one that had no room. */
+/** Files in base64 by path; null for a file that exceeded the size limit. */
 export type OwnCode = Record<string, string | null>;
 
-/** The files travel through Pulumi's state with every change of the stack file. */
+/**
+ * The limit for all files together. They pass through Pulumi's state with each change of the stack
+ * file.
+ */
 const mostBytes = 256 * 1024;
 
-/** What is no code: it is installed again, or changes with every run. */
+/** Paths to skip: they can be installed again, or they change with every run. */
 const notCode =
   /(^|\/)(node_modules|\.git|\.pulumi)(\/|$)|^(records|docs\/runbooks)(\/|$)|^Pulumi\..+\.yaml$/;
 
 /**
- * The user's own program, and the files and folders of the project that it names in quotes.
+ * Collects the user's own program, and the files and folders of the project that its string
+ * literals name.
  *
  * @returns undefined if the folder has no code of its own.
  */
@@ -55,7 +59,7 @@ export function ownCode(directory: string): OwnCode | undefined {
   const paths = new Set([program, ...project.map((name) => resolve(directory, name))]);
   const files = new Map<string, string | null>();
   let room = mostBytes;
-  // The loop also visits what it adds.
+  // The loop also visits the paths that it adds to the set.
   for (const path of paths) {
     const name = relative(directory, path);
     const stat = statOf(path);
@@ -68,7 +72,7 @@ export function ownCode(directory: string): OwnCode | undefined {
     files.set(name, content?.toString("base64") ?? null);
     room -= content?.length ?? 0;
     if (content === undefined || !/\.[cm]?[jt]s$/.test(name)) continue;
-    // Also the fixed parts of `${__dirname}/site/${page}` and of "manifests/*.yaml".
+    // This also matches the fixed parts of `${__dirname}/site/${page}` and of "manifests/*.yaml".
     for (const [text] of content.toString().matchAll(/(?<=["'`}])[^"'`{}$*\n]+(?=["'`$*])/g)) {
       for (const named of [join(dirname(path), text), resolve(directory, text)]) {
         paths.add(moduleAt(named) ?? named).add(named.replace(/\/$/, ""));

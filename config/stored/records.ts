@@ -29,7 +29,7 @@ const time = z.iso.datetime();
 const count = z.number().int().min(0);
 const text = z.string().min(1);
 
-/** A type of record, with its name and description in the contract. */
+/** Defines a type of record, with the name and description that its JSON schema gets. */
 function record<Type extends string, Fields extends z.core.$ZodLooseShape>(
   type: Type,
   id: string,
@@ -161,11 +161,11 @@ export function operatorName(): string {
 }
 
 /**
- * Records beside the stack file that somebody started a change by Pulumi. The change goes on where
- * that cannot be written.
+ * Logs who started a change with Pulumi. If the log cannot be written, this only warns, and the
+ * change goes on.
  */
 export function recordChange(stack: string, directory: string): void {
-  // A rehearsal has its stack file elsewhere.
+  // A rehearsal keeps its stack file in a temporary folder, and is not logged as a change.
   if (!existsSync(join(directory, `Pulumi.${stack}.yaml`))) return;
   const change = { type: "change", kind: "update", outcome: "running" } as const;
   try {

@@ -22,7 +22,9 @@ export type RecoveryContents = z.output<typeof contents>;
 const cipher = "aes-256-gcm";
 const [nonceBytes, tagBytes] = [12, 16];
 
-/** Line breaks do not count: a key may have been copied from paper. */
+/**
+ * Derives the encryption key. White space is ignored, because the user may type the key from paper.
+ */
 function keyOf(recoveryKey: string): Buffer {
   const secret = recoveryKey.replaceAll(/\s/g, "");
   return Buffer.from(hkdfSync("sha256", secret, "", "bramble recovery file", 32));
@@ -39,7 +41,7 @@ export function recoveryContents(
   const code = ownCode(directory);
   return {
     stack,
-    // Tests have none.
+    // Stacks in unit tests have no stack file.
     stackFile: existsSync(stackFile) ? readFileSync(stackFile, "utf8") : "",
     passphrase:
       environment["PULUMI_CONFIG_PASSPHRASE"] ??
@@ -49,10 +51,11 @@ export function recoveryContents(
 }
 
 /**
- * Encrypts the recovery file. Equal contents give equal text, so that a host has nothing to write:
- * the nonce is derived from them. The first line changes only with a key or an encrypted value.
+ * Encrypts the recovery file. The nonce is derived from the contents, so equal contents give equal
+ * text and hosts have nothing to rewrite. The header line changes only when a key, the passphrase
+ * or an encrypted value changes.
  *
- * @param owner see `ownerOf`. It ends the first line, by which a host knows its own file.
+ * @param owner see `ownerOf`. It ends the header line, so that a host recognises its stack's file.
  */
 export function sealRecovery(given: RecoveryContents, recoveryKey: string, owner = ""): string {
   const key = keyOf(recoveryKey);
@@ -60,7 +63,7 @@ export function sealRecovery(given: RecoveryContents, recoveryKey: string, owner
   const nonce = createHmac("sha256", key).update(text).digest().subarray(0, nonceBytes);
   const sealing = createCipheriv(cipher, key, nonce);
   const sealed = [sealing.update(text, "utf8"), sealing.final()];
-  // Each is `v1:<nonce>:<data>` under a passphrase, and a long word in base64 otherwise.
+  // An encrypted value is `v1:<nonce>:<data>` with a passphrase, and base64 with other providers.
   const encrypted = given.stackFile.match(/(?<=secure["']?:\s+["']?)[\w+/=:]+/g) ?? [];
   const keys = createHmac("sha256", key)
     .update(JSON.stringify([given.passphrase, encrypted.sort()]))

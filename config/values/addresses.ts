@@ -13,7 +13,7 @@ export interface AddressRange {
  * @returns the address as a number, or `undefined` if the text is not an IPv4 address.
  */
 export function parseAddress(text: string): number | undefined {
-  // The library also takes forms such as 010.0.0.1, which Go refuses.
+  // ipaddr.js also accepts forms such as 010.0.0.1, which Go refuses.
   return isIPv4(text) ? numberOf(IPv4.parse(text)) : undefined;
 }
 

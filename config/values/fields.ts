@@ -13,7 +13,10 @@ export const complaint = (text: string) => ({
   error: ({ input }: { readonly input?: unknown }) => `${shown(input)} ${text}`,
 });
 
-/** A string of this pattern, which editors are not told. Any other gets the {@link complaint}. */
+/**
+ * A string that matches a pattern; any other gets the {@link complaint}. Unlike with `.regex()`,
+ * the pattern does not appear in stack.schema.json.
+ */
 export const matching = (pattern: RegExp, otherwise: string) =>
   z.string().refine((text) => pattern.test(text), complaint(otherwise));
 
@@ -84,13 +87,12 @@ export const machine = ipv4String(
   "an address or name of a machine (such as 192.168.1.20 or gate.example.org)",
 );
 
-/** A machine, and perhaps a port. */
+/** A {@link machine} with an optional port. */
 export const machineWithPort = ipv4String((text) => {
   const [, name = "", number = "22"] = /^([^:]*)(?::([1-9]\d{0,4}))?$/.exec(text) ?? [];
   return isMachine(name) && Number(number) <= 65535;
 }, "an address or name, perhaps with a port (such as pi-1.example.org or 203.0.113.7:2201)");
 
-/** An email address. */
 export const email = checkedString(
   (text) => z.email().safeParse(text).success,
   "an e-mail address (such as me@example.org)",
@@ -275,13 +277,11 @@ export const keptFor = z
   )
   .meta({ expected: `a time (${example})` });
 
-/** An integer of at least `least`. */
 export const atLeast = (least: number) => z.number().int().min(least);
 
 /** An integer from `least` to `most`. */
 export const between = (least: number, most: number) => atLeast(least).max(most);
 
-/** Any text but the empty one. */
 export const nonEmpty = z.string().min(1);
 
 /** Keys and values that Bramble passes on without knowing them. */
@@ -290,7 +290,7 @@ export const freeForm = z.record(z.string(), z.unknown());
 /** A level of the Pod Security Standards. */
 export const podSecurityLevel = z.enum(["privileged", "baseline", "restricted"]);
 
-/** Characters of a path or key that need no quoting in a shell or a URL. */
+/** A path or name that needs no quoting in a shell or a URL. */
 export const plain = (expected: string) =>
   z
     .string()

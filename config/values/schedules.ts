@@ -5,8 +5,8 @@ import { checkedString, shown } from "./fields";
 const zoneNames = Intl.supportedValuesOf("timeZone");
 
 /**
- * The spelling of a zone's other names, such as Asia/Kolkata. Intl gives no list of them, ignores
- * case, and also knows some that the tz database has not, such as PST.
+ * The forms of a time zone's aliases, such as Asia/Kolkata. Intl cannot check them: it does not
+ * list aliases, ignores case, and accepts names that the tz database lacks, such as PST.
  */
 const zoneAlias = new RegExp(
   [
@@ -52,8 +52,8 @@ const cronFields = [
 ];
 
 /**
- * Reads the fields of a schedule as robfig/cron does, which Kubernetes and k3s use. Croner has
- * extensions that it refuses (L, W, #, 7 for Sunday), and refuses long steps and empty list items.
+ * Parses the fields of a schedule as robfig/cron does, which Kubernetes and k3s use. Croner
+ * differs: it accepts L, W, # and 7 for Sunday, and it refuses long steps and empty list items.
  */
 function cronOf(fields: readonly string[]): Cron | undefined {
   const lists = fields.map((field) => field.split(",").filter((item) => item !== ""));
@@ -121,8 +121,8 @@ const calendarForm = new RegExp(
 );
 
 /**
- * A calendar event of systemd. This finds what people get wrong, such as cron's form or hour 25;
- * the host asks systemd itself.
+ * A calendar event of systemd. This catches the usual mistakes, such as cron's form or hour 25. The
+ * full check is systemd's own, on the host.
  */
 export const calendar = checkedString((text) => {
   const match = calendarForm.exec(`${fieldsOf(text).join(" ")} `);

@@ -14,7 +14,7 @@ export interface Reached {
   readonly health: MediaApp["row"]["health"];
 }
 
-/** The ways into a cluster. */
+/** Reaches a cluster: through its API, and through forwarded ports. */
 export interface Inside {
   readonly kubectl: Kubectl;
   readonly forward: Forward;
@@ -47,7 +47,10 @@ async function askHealth(url: string, { health }: Reached): Promise<string> {
   return found;
 }
 
-/** Takes the kubelet's word, since qBittorrent refuses every request through a forwarded port. */
+/**
+ * Forwards a port to an app that is ready. Readiness stands in for the health request, because
+ * qBittorrent refuses every request through a forwarded port.
+ */
 async function enter({ app, namespace, port }: Reached, inside: Inside): Promise<string> {
   const deployments = await listObjects(inside.kubectl, "deployments", namespace);
   const { status } = deployments.find(({ metadata }) => metadata.name === app) ?? {};
@@ -55,7 +58,10 @@ async function enter({ app, namespace, port }: Reached, inside: Inside): Promise
   return inside.forward(namespace, app, port);
 }
 
-/** Checks that an app answers: at its address or, without one, in the cluster. Tells where. */
+/**
+ * Checks that an app answers at its address or, if it has none, in the cluster. Also returns the
+ * URL.
+ */
 export async function checkAddress(
   one: Reached,
   inside: Inside | undefined,

@@ -50,7 +50,10 @@ const mounts = (workload: Workload): string[] =>
     ({ mountPath, claim, folder }) => `${mountPath} in ${claim}${folder ? `/${folder}` : ""}`,
   );
 
-/** Where the adopted apps really have their settings, for their backups. */
+/**
+ * Finds the claim and folder in which each adopted app has its settings, so that they are backed
+ * up.
+ */
 function settingsOf(kept: readonly Workload[], { apps }: MediaConfig) {
   return kept.flatMap((live) => {
     const { kind, metadata: { name = "" } = {}, spec } = live;
@@ -89,7 +92,10 @@ function foreign(live: Workload, wish: Workload, applied: LiveObject | undefined
   return { live, change: change ?? "is made anew" };
 }
 
-/** Kinds of custom resources are left out: their definitions may come with a chart. */
+/**
+ * Custom resources are not adopted: their CRDs may only come with a chart that is not installed
+ * yet.
+ */
 const isBuiltIn = ({ apiVersion }: { readonly apiVersion: string }): boolean =>
   /^(v1|apps\/|batch\/|policy\/|autoscaling\/|[a-z.]+\.k8s\.io\/)/.test(apiVersion);
 
@@ -100,18 +106,18 @@ interface Access {
   readonly context: string | undefined;
 }
 
-/** What the program and the cluster have in common, and what each has alone. */
+/** How the objects of the program compare with those in the cluster. */
 interface Inventory {
   readonly foreign: readonly Foreign[];
   /** Names of existing Secrets in the namespace of the stack that the program creates too. */
   readonly secrets: readonly string[];
   /** Objects of the namespace that Bramble leaves alone. */
   readonly left: readonly string[];
-  /** Why nothing can be adopted, one line each. */
+  /** The reasons to refuse the adoption, one line each. */
   readonly problems: readonly string[];
 }
 
-/** Words for kubectl that list the installed Helm releases. */
+/** Arguments for kubectl that list the installed Helm releases. */
 const listReleases = [
   ...["get", "secrets", "--all-namespaces", "--selector", "owner=helm", "--output"],
   'jsonpath={range .items[*]}{.metadata.namespace}/{.metadata.labels.name}{"\\n"}{end}',
@@ -177,7 +183,7 @@ async function takeInventory(
           ({ live, change = "" }) =>
             `${labelOf(live)}: ${change}: set its class and size at media.storage`,
         ),
-      // Two processes would share a database.
+      // The app already runs under another name. A second Deployment would use the same database.
       ...created.flatMap(({ metadata: { name }, body }) =>
         left
           .filter((one) => imagesOf(one).some((image) => imagesOf(body).includes(image)))
@@ -192,7 +198,10 @@ async function takeInventory(
 /** Kinds by name, as in `media.adopted`. */
 type Adopted = MediaConfig["adopted"];
 
-/** The objects that stay as they are: those of the media stack, except claims, which are the same. */
+/**
+ * The objects in the media namespace that stay as they are. Claims are not among them: they must
+ * already match Bramble's.
+ */
 function keptObjects(found: readonly Foreign[], own: string): readonly LiveObject[] {
   return found
     .map(({ live }) => live)
@@ -226,7 +235,7 @@ function save(objects: readonly LiveObject[], folder: string): void {
     files.set(file, `${files.get(file) ?? ""}---\n${stringify(comparable({ ...object }))}`);
   }
   for (const [file, text] of files) {
-    // After an interrupted run, the first copy is the whole one.
+    // Keep a file from an interrupted run: it has the objects as they were before any change.
     if (!existsSync(file)) writeFileSync(file, text, { mode: 0o600 });
   }
 }

@@ -8,7 +8,7 @@ import type { RunningApp } from "./findApp";
 /** Shares of the requests that a new version gets, one after the other, before it gets all. */
 const steps = [10, 25, 50];
 
-/** Answers of the new version that it takes to judge it. */
+/** How many answers the new version must give before it is judged. */
 const enough = 100;
 
 /** What Traefik measured for one version of an app. */
@@ -16,14 +16,14 @@ interface Answers {
   readonly requests: number;
   /** Answers with a status of 500 or more. */
   readonly errors: number;
-  /** 95 % of the answers took less. */
+  /** The 95th percentile of the response time. */
   readonly seconds: number;
 }
 
 /** What is wrong with a new version, compared with the old one; undefined if nothing is. */
 function troubleOf(next: Answers, old: Answers): string | undefined {
   const rate = ({ requests, errors }: Answers) => errors / Math.max(1, requests);
-  // One error proves nothing, and neither does twice as many as almost none.
+  // Require five errors and a margin of 1 %, so that a few stray errors do not end the canary.
   if (next.errors >= 5 && rate(next) > 2 * rate(old) + 0.01) return "fails more often";
   return next.requests >= enough && next.seconds > 2 * old.seconds ? "is slower" : undefined;
 }
@@ -34,8 +34,8 @@ function line(version: string, { requests, errors, seconds }: Answers): string {
 }
 
 /**
- * Seconds for which a new version has had its present share of the requests; undefined if the
- * cluster does not have them yet.
+ * For how many seconds the new version has had its share of the requests; undefined if the cluster
+ * does not have this image and share yet.
  */
 async function secondsDeployed(
   { kubectl, namespace }: RunningApp,
@@ -63,8 +63,8 @@ async function secondsDeployed(
 }
 
 /**
- * Asks Prometheus for a value of each of Traefik's services. In its own pod, because network
- * policies let only few others in.
+ * Asks Prometheus for one value per Traefik service. The query runs inside the Prometheus pod,
+ * because network policies admit few other clients.
  */
 async function valuesOf(kubectl: Kubectl, expression: string): Promise<Map<string, number>> {
   const { namespace } = charts.kubePrometheusStack;

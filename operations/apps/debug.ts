@@ -7,7 +7,7 @@ import { appOf, type RunningApp } from "./findApp";
 /** Events that only repeat what the pod's status says. */
 const repeating = ["BackOff", "Failed", "FailedScheduling"];
 
-/** Returns what a container says of itself: why it waits, how it ended. */
+/** Returns why a container waits, and how it last ended. */
 function containerMessages({ name, restartCount, reason, message, last }: Container): string[] {
   return [
     ...(/^(|CrashLoopBackOff|PodInitializing)$/.test(reason) ? [] : [`${reason} ${message}`]),
@@ -49,7 +49,7 @@ async function messagesOf(pod: Pod, { kubectl, namespace }: RunningApp): Promise
 export async function explainApp(context: RunningApp): Promise<number> {
   const { app, kubectl, namespace, print } = context;
   const all = await listObjects(kubectl, "pods,persistentvolumeclaims,events", namespace);
-  // Its objects, and the Job that runs before it.
+  // The app's objects, and those of its `before` Job.
   const own = all.filter((one) => [app, `${app}-before`].includes(appOf(one)));
   const created = ({ metadata }: StoredObject) => metadata.creationTimestamp ?? "";
   const pods = ofKind(own, "Pod").sort((a, b) => created(b).localeCompare(created(a)));

@@ -14,8 +14,8 @@ interface Program {
 }
 
 /**
- * Restarts the program for each line of its input, and ends with it: then the command that sends the
- * lines is gone, or its connection.
+ * A script that restarts the program for each line on stdin. When stdin closes, the command on the
+ * user's machine has ended or lost its connection, and the script stops the program.
  */
 const supervisor = `while read -r _; do
   [ -z "$pid" ] || { kill -9 "-$pid"; wait "$pid"; } 2>/dev/null
@@ -23,7 +23,9 @@ const supervisor = `while read -r _; do
 done
 kill -9 "-$pid"`;
 
-/** Reads what an app runs from its first process: the image's entrypoint is not in the cluster. */
+/**
+ * Reads the command and directory of an app's first process. The API does not show an entrypoint.
+ */
 async function programOf(app: RunningApp, command: readonly string[]): Promise<Program> {
   const read = "readlink /proc/1/cwd && cat /proc/1/cmdline";
   const place = ["--namespace", app.namespace, reference(app)];
@@ -66,7 +68,8 @@ function renderDevelopment(
   const isWritten = ({ name }: core.v1.Volume) =>
     name.startsWith("data-") && volumeMounts.some((one) => one.name === name && !one.readOnly);
   const source = { name: "bramble-source", emptyDir: {} };
-  // An app that replaces its pod before it starts another may not run twice on the same files.
+  // An app with the strategy Recreate must not run twice on the same files, so this pod gets empty
+  // volumes.
   const volumes = given.map((volume) =>
     strategy?.type === "Recreate" && ("persistentVolumeClaim" in volume || isWritten(volume))
       ? { name: volume.name, emptyDir: {} }
@@ -85,14 +88,15 @@ function renderDevelopment(
     readinessGates: [{ conditionType: "bramble.dev/gets-requests" }],
     volumes: [...volumes, source],
     initContainers: [
-      // Its sidecars and files, but no waiting for data that this pod never gets.
+      // Keep the app's sidecars and files, but not its await containers: they would wait for data
+      // that this pod never gets.
       ...initContainers.filter(({ name }) => !name.startsWith("await-")),
       {
         name: "source",
         image,
         securityContext,
         resources,
-        // What its user may not read, the app does without.
+        // Skip the files that the app's user cannot read: the app cannot use them either.
         command: ["sh", "-c", 'cp -R "$0/." /bramble-source || true', directory],
         volumeMounts: [{ name: source.name, mountPath: "/bramble-source" }],
       },
@@ -110,7 +114,7 @@ function renderDevelopment(
       },
     ],
   };
-  // With the component of the app, its PodDisruptionBudget would count this pod.
+  // Change the label `component`, or the app's PodDisruptionBudget would count this pod.
   const labels = { ...template.metadata.labels, "app.kubernetes.io/component": "development" };
   return {
     apiVersion: "batch/v1",
@@ -126,8 +130,8 @@ function renderDevelopment(
 }
 
 /**
- * The files saved in a folder since a time, among those that Git has or would add. All where it
- * ignores the folder, as with build output.
+ * The files in a folder that were saved since a time. Files that Git ignores do not count, unless
+ * it ignores the whole folder, as with build output.
  */
 async function savedFiles(folder: string, since: number): Promise<string[]> {
   const which = ["-z", "--cached", "--others", "--exclude-standard"];
@@ -139,7 +143,9 @@ async function savedFiles(folder: string, since: number): Promise<string[]> {
   });
 }
 
-/** Copies a folder on each save. Yields a line when the program is to start anew. */
+/**
+ * Sends the saved files of a folder to the pod. Yields a line whenever the program must restart.
+ */
 async function* saves(
   folder: string,
   print: (text: string) => void,
@@ -181,7 +187,8 @@ export async function developApp(
   }
   const manifest = renderDevelopment(app, await programOf(app, command));
   const create = ["create", "--filename", "-", "--output", "name"];
-  // Ctrl+C ends each kubectl; what is below still runs.
+  // Ctrl+C ends the kubectl processes. Catch it here, so that the `finally` block still deletes the
+  // Job.
   const interruption = new AbortController();
   const interrupt = () => {
     interruption.abort();
@@ -196,7 +203,7 @@ export async function developApp(
     await awaitPod(kubectl, app.namespace, selector, { signal: interruption.signal });
     const port = portOf(app);
     const local = String(await freePort());
-    // It ends whenever the program is not there for a moment.
+    // `kubectl port-forward` exits whenever the program is briefly down, so start it again.
     const forward = async () => {
       const ports = `${local}:${String(port)}`;
       while (isOpen) await kubectl(["port-forward", ...job, ports]).catch(() => sleep(200));

@@ -150,7 +150,7 @@ export function renderApps(
       const [address] = ofKind(objects, "Service")
         .filter(belongs(namespace, appOf(one)))
         .flatMap(({ spec, status }) => {
-          // Only a Service of type LoadBalancer has one.
+          // Only a Service of type LoadBalancer has such an address.
           const ip = status?.loadBalancer?.ingress?.[0]?.ip;
           return ip === undefined ? [] : `${ip}:${String(spec?.ports?.[0]?.port)}`;
         });

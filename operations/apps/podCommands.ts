@@ -7,7 +7,7 @@ import { served } from "./list";
 import { nameLabel, reference, type RunningApp } from "./findApp";
 import type { Sparse } from "../../components/shared/sparse";
 
-/** Prints what all pods of an app say. */
+/** Prints the logs of all pods of an app. */
 export function showLogs({ attached, namespace, app }: RunningApp, follow: boolean) {
   return attached([
     ...["logs", "--namespace", namespace, "--selector", `${nameLabel}=${app}`],
@@ -16,7 +16,10 @@ export function showLogs({ attached, namespace, app }: RunningApp, follow: boole
   ]);
 }
 
-/** Without a history file: `HOME` may be in the app's volume, where its backup cannot read root's files. */
+/**
+ * Starts bash or else sh, without a history file: `HOME` may be in the app's volume, and the backup
+ * cannot read a file that root leaves there.
+ */
 const anyShell = ["sh", "-c", "export HISTFILE=; command -v bash >/dev/null && exec bash; exec sh"];
 
 /**

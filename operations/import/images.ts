@@ -17,7 +17,7 @@ const tagOf = (image: string) => image.slice(repositoryOf(image).length);
 const isFixed = (image: string): boolean =>
   imageName.safeParse(image).success && (image.includes("@") || !moving.test(tagOf(image)));
 
-/** An image with a fixed version, and what its registry tells of it. */
+/** An image with a fixed version, and the facts from its registry. */
 export interface Image {
   readonly name: string;
   readonly facts?: ImageFacts | undefined;
@@ -30,7 +30,7 @@ export function imagesWith(inspect: typeof inspectImage | undefined, ask: Ask) {
   /** Why nothing is known of some images, each reason once. */
   const problems = new Set(inspect === undefined ? ["because of --offline"] : []);
 
-  /** Begins to ask for an image, so that slow registries are waited for together. */
+  /** Starts the request for an image, so that the requests to slow registries run in parallel. */
   function lookUp(image: string) {
     const found = known.get(image) ?? (image === "" ? undefined : inspect?.(image));
     if (found !== undefined) known.set(image, found);
@@ -72,7 +72,7 @@ export function imagesWith(inspect: typeof inspectImage | undefined, ask: Ask) {
   async function imageOf(source: Source, id: string, before?: string): Promise<Image> {
     const { image, note } = source;
     const facts = await factsOf(image, source);
-    // Where no registry is asked, an owner in its name speaks for a published image.
+    // With `--offline`, an image whose name has an owner, as in `acme/notes`, counts as published.
     const mayBeLocal = inspect ? image !== "" : /^localhost|^[^/]+$/.test(image);
     if (mayBeLocal && facts === undefined && "build" in source.service.values)
       note("build", `unless a registry has ${image}, build and push it`, "stops");

@@ -66,7 +66,7 @@ function readProjects(files: readonly string[]): Project[] {
 const refusal = (title: string, lines: readonly string[]) =>
   new Error([`${title}; no changes made`, ...new Set(lines)].join("\n  "));
 
-/** Changes only what differs, so that the owner's comments stay. */
+/** Changes only what differs in an entry, so that the user's comments stay. */
 function edited(node: unknown, old: Fields, now: Fields): Node {
   const fresh = inShortLines(now);
   if (!isMap(node) || !isMap(fresh)) return fresh;
@@ -209,7 +209,7 @@ export async function importApps(options: ImportAppsOptions): Promise<number> {
   const editsWith = (encrypted: ReadonlyMap<string, string>) =>
     Object.fromEntries(
       fresh.map(({ app, old, row, wanted, origin }) => {
-        // Of the encrypted text: a checksum of the secret itself would help to guess it.
+        // Hash the encrypted text: a checksum of the secret itself would help to guess it.
         const sealed = appSecretKeys({ wanted })
           .filter(isImported)
           .map((key) => markOf([key], encrypted.get(key)));

@@ -6,8 +6,8 @@ export interface Service {
   readonly name: string;
   /**
    * Its keys as `docker compose config --format json` prints them: merged, in their long form, with
-   * absolute paths and with `env_file` read into `environment`. Unlike there, `$` is not doubled, and a
-   * variable without a value is left out.
+   * absolute paths and with `env_file` read into `environment`. Unlike in that output, `$` is not
+   * doubled, and a variable without a value is left out.
    */
   readonly values: Fields;
   /** Where a key is written, such as `compose.yaml:12 web.ports`. */
@@ -23,18 +23,18 @@ export interface Project {
   /** Its top-level sections, as Compose prints them. Each network and volume has its `name`. */
   readonly networks: Readonly<Record<string, Fields>>;
   readonly volumes: Readonly<Record<string, Fields>>;
-  /** One that comes from a variable has that variable's value as `content`. */
+  /** A secret that comes from a variable has the variable's value as `content`. */
   readonly secrets: Readonly<Record<string, Fields>>;
   readonly configs: Readonly<Record<string, Fields>>;
-  /** The variables that were put into its text, by name. One of them may be a secret. */
+  /** The variables that were substituted into its files, by name. Any of them may be a secret. */
   readonly variables: Readonly<Record<string, string>>;
   /** One line for each part that was not read, with its place and what to do. */
   readonly notes: readonly string[];
 }
 
-/** What a registry tells of an image. */
+/** The facts about an image that its registry gives. */
 export interface ImageFacts {
-  /** `sha256:…` of what the name leads to, for all architectures. */
+  /** The digest of the manifest or, for several architectures, of their index. */
   readonly digest: string;
   /** Such as `arm64`. */
   readonly architectures: readonly string[];

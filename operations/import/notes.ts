@@ -5,7 +5,7 @@ const titles = {
   minor: "Needs no action in most cases",
 } as const;
 
-/** What became of a part of the files. */
+/** Tells the user what the import did with a part of the files. */
 export interface Note {
   /** Such as `compose.yaml:12 web.ports`. */
   readonly place: string;
@@ -13,7 +13,7 @@ export interface Note {
   readonly weight: keyof typeof titles;
 }
 
-/** Tells the user what became of a key. The default weight is `check`. */
+/** Adds a note about a key of a service. The default weight is `check`. */
 export type Tell = (key: string, text: string, weight?: Note["weight"]) => void;
 
 export const tellInto =
@@ -30,7 +30,10 @@ export function few(items: Iterable<string | number>, room = 90): string {
   return shown.join(", ") + (more > 0 ? ` and ${more} more` : "");
 }
 
-/** One line of at most 300 characters when indented. It keeps its place and its fix: both ends. */
+/**
+ * Shortens a note to one line of 300 characters with its indentation. It cuts the middle, because
+ * the file and line are at the start and the fix is at the end.
+ */
 export const shortLine = (text: string): string =>
   text.replaceAll(/[\r\n]+/g, " ").replace(/^(.{117}).{2,}(.{180})$/su, "$1…$2");
 
@@ -40,7 +43,7 @@ export const section = (title: string, lines: readonly string[]): string =>
     ? ""
     : `\n${title}:\n${[...new Set(lines)].map((line) => `  ${shortLine(line)}\n`).join("")}`;
 
-/** The notes of one weight. What is said of several places or variables is said once. */
+/** Renders the notes of one weight. Notes that differ only in their line or variable are joined. */
 export function renderNotes(notes: readonly Note[], weight: Note["weight"]): string {
   const groups = new Map<string, { places: Set<string>; names: Set<string> }>();
   for (const { place, text } of notes.filter((one) => one.weight === weight)) {

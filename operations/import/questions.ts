@@ -4,9 +4,9 @@ import { answerTo } from "../lib/terminal";
 export interface Expected {
   /** What is wrong with an answer; `undefined` if nothing is. */
   readonly problem?: (answer: string) => string | undefined;
-  /** It is neither shown nor taken from the command line. */
+  /** The answer is not echoed, and `--answer` must not give it. */
   readonly isSecret?: boolean;
-  /** Only `--answer` answers it: it is neither asked nor listed. */
+  /** The question is neither asked nor listed; only `--answer` changes its default. */
   readonly isOptional?: boolean;
 }
 

@@ -6,7 +6,7 @@ import { certificatesOf, forwardsOf } from "./network/proxyFiles";
 import { type Ask, isYes } from "./questions";
 import { hostNames, linkExtraHosts, programOf, type Source, sourceOf } from "./source";
 
-/** Programs that work on Docker itself, and what does their work here. */
+/** Programs that manage Docker itself, and what replaces each of them in Bramble. */
 const helpers: readonly (readonly [program: RegExp, instead: string])[] = [
   [/^(watchtower|diun|wud|whats-up-docker|ouroboros)$/, "`bramble apps update` finds new versions"],
   [/^((docker-)?autoheal|deunhealth|docker-gc.*)$/, "the cluster looks after containers"],
@@ -32,7 +32,7 @@ function helperOf(source: Source, hasRoutes: boolean): string | undefined {
   return (found ?? (isProxy ? helpers.at(-1) : undefined))?.[1];
 }
 
-/** Whether a proxy has a certificate that is made for its name, which Traefik has from now on. */
+/** Whether a proxy needs a certificate for its own name, which it cannot get behind Traefik. */
 function needsCertificate(proxy: Source, renewers: readonly Source[]): boolean {
   const paths = certificatesOf(proxy);
   const names = Object.values(proxy.environment).filter((one) => /^\w[\w-]*\.\w/.test(one));
@@ -47,7 +47,7 @@ function needsCertificate(proxy: Source, renewers: readonly Source[]): boolean {
   );
 }
 
-/** Where a proxy's own settings lead, in the project or not. */
+/** The targets in a proxy's configuration, each with its container if that is in the project. */
 function targetsOf(proxy: Source, all: readonly Source[]) {
   const names = hostNames(all);
   return forwardsOf(proxy).map(({ to, ...route }) => {
@@ -93,7 +93,8 @@ export async function selectionOf(project: Project, without: readonly string[], 
     const instead = helperOf(source, hasLabels);
     const targets = targetsOf(source, all);
     const own = routes.get(source) ?? [];
-    // Its certificates are for the old names, and it cannot get new ones behind Traefik.
+    // A proxy that only forwards is replaced by Traefik: its certificates are for the old names,
+    // and behind Traefik it cannot get new ones.
     const isEdge =
       own.length === 0 &&
       targets.some(({ route }) => route.isHttps ?? route.domain !== "") &&

@@ -89,7 +89,7 @@ const carried = z.object({
   "x-runs-once": flag,
 });
 
-/** Keys that mounts.ts carries over. */
+/** Keys that mounts/mounts.ts carries over. */
 const mounted = /^(configs|secrets|shm_size|tmpfs|volumes_from)$/;
 
 /** Keys that the readers have applied, or whose work the cluster does anyway. */
@@ -201,7 +201,7 @@ export const hasProxyLabels = ({ labels }: Source): boolean =>
 export const networksOf = ({ network_mode: mode, networks }: Source): string[] =>
   mode === "" && Object.keys(networks).length === 0 ? ["default"] : Object.keys(networks);
 
-/** Whether nothing leads from a container to the outside. */
+/** Whether a container has no route out: it has no network, or only internal ones. */
 export function isCutOff(source: Source, { networks }: Project): boolean {
   const own = networksOf(source);
   const isInternal = (key: string) => networks[key]?.["internal"] === true;
@@ -214,7 +214,7 @@ export const repositoryOf = (image: string): string => image.replace(/(:[^/@]*)?
 /** `notes` for `ghcr.io/acme/notes:1`. */
 export const programOf = ({ image }: Source): string => repositoryOf(image).replace(/.*\//, "");
 
-/** Leaves out what is empty, as nobody would write it. */
+/** Removes the keys whose value is unset, an empty list or an empty map. */
 export function withoutEmpty<T extends object>(fields: T): T {
   const isEmpty = (value: unknown) => ["{}", "[]", "null"].includes(JSON.stringify(value ?? null));
   return Object.fromEntries(Object.entries(fields).filter(([, value]) => !isEmpty(value))) as T;

@@ -14,11 +14,13 @@ export interface MediaLook {
   readonly media: MediaConfig;
   /** Addresses of the apps. Default: those in the configuration. */
   readonly reached?: readonly Reached[];
-  /** Calls a function with the ways into the cluster. */
+  /** Calls a function with access to the cluster. */
   readonly inCluster: (work: (inside: Inside) => Promise<Examined[]>) => Promise<Examined[]>;
 }
 
-/** Checks every app, then the connections between them. What cannot be seen fails. Read-only. */
+/**
+ * Checks every app, then the connections between them. A check that cannot run fails. Read-only.
+ */
 export async function examineMedia({ media, inCluster, ...look }: MediaLook): Promise<Examined[]> {
   const reached = look.reached ?? reachedFrom(media);
   if (reached.length === 0) throw new Error("bramble:media.apps: no app is enabled");

@@ -25,7 +25,7 @@ FROM pg_tables WHERE schemaname NOT IN ('pg_catalog', 'information_schema')
 ORDER BY schemaname, tablename \\gexec
 `;
 
-/** Changes nothing if it fails. */
+/** Loads the dump in one transaction, so that a failure leaves the database as it was. */
 async function copyPostgres(move: DatabaseMove): Promise<string[]> {
   const { kubectl, from, own } = move;
   const { execute, environment } = move.old;
@@ -42,7 +42,8 @@ async function copyPostgres(move: DatabaseMove): Promise<string[]> {
     ...["--no-align", "--tuples-only", own],
   ];
   const searchPath = join(__dirname, "../../../components/backup/container/search-path.sed");
-  // The extensions in `database.extensions` belong to the superuser.
+  // Drop the comments on extensions: the superuser owns those of `database.extensions`, so the
+  // app's role may not change them.
   const edit = `1,/^COPY /{/^COMMENT ON EXTENSION /d;}\n${readFileSync(searchPath, "utf8")}`;
   await stream(move, dump, load, { edit });
   return Promise.all([
@@ -52,8 +53,8 @@ async function copyPostgres(move: DatabaseMove): Promise<string[]> {
 }
 
 /**
- * Runs the first of two clients that the old container has, on its database. The password is read
- * there, from the variables of MariaDB's and MySQL's images.
+ * A script for the old container. It runs the first of two clients that is installed, and takes
+ * login and database from the variables of the MariaDB or MySQL image.
  */
 const oldClient = `value() { printenv "MARIADB_$1" || printenv "MYSQL_$1" || cat "$(printenv "MARIADB_$1_FILE" || printenv "MYSQL_$1_FILE")" 2>/dev/null; }
 client=$(command -v "$1" || command -v "$2") user=root MYSQL_PWD=$(value ROOT_PASSWORD)
@@ -64,7 +65,7 @@ case $("$client" --help) in *set-gtid-purged*) set -- "$@" --set-gtid-purged=OFF
 export MYSQL_PWD
 exec "$client" --user="$user" --default-character-set=utf8mb4 --max-allowed-packet=1G "$@" "$database"`;
 
-/** As the app's user, so that a dump reaches no other database. */
+/** Connects as the app's user, so that a dump cannot write to another database. */
 const newClient = `MYSQL_PWD=$PASSWORD exec mariadb --no-defaults --host="$MYSQL_HOST" --port="$MYSQL_PORT" --user="$DATABASE" --skip-ssl \\
   --default-character-set=utf8mb4 --max-allowed-packet=1G --binary-mode --skip-print-query-on-error --batch --raw --skip-column-names "$DATABASE"`;
 
@@ -77,7 +78,7 @@ async function copyMariadb(move: DatabaseMove): Promise<string[]> {
   const ask = (sql: string) =>
     onOldHost(from, `${client} mariadb mysql --batch --raw --skip-column-names`, sql);
   const counts = await ask(listTables);
-  // New tables take these from the database.
+  // Keep the old database's character set and collation, which new tables inherit.
   const defaults = await ask(
     "SELECT CONCAT('CHARACTER SET ', @@character_set_database, ' COLLATE ', @@collation_database)",
   );
@@ -89,7 +90,8 @@ async function copyMariadb(move: DatabaseMove): Promise<string[]> {
     ...["--namespace", pods.mariadb.namespace, `deployment/${accountName(own)}`],
     ...["--container", "watch", "--", "bash", "-c", newClient],
   ];
-  // The old users and the old name do not exist here. Rows are on lines that begin otherwise.
+  // Remove the old users and the old database name, which do not exist here. The patterns match no
+  // line that holds rows.
   const definer = "s/DEFINER=`[^`]*`@`[^`]*`/DEFINER=CURRENT_USER/";
   const edit = `/^\\/\\*!/${definer};/^CREATE /${definer};s/^ALTER DATABASE \`[^\`]*\`/ALTER DATABASE/`;
   await stream(move, dump, load, { edit });

@@ -15,7 +15,9 @@ import { copyDatabase, type DatabaseMove } from "./databases";
 import { findOldApp, named, oldServerOf, onOldHost } from "./oldHost";
 import { copyFiles, podOf, renderPod, volumesOf } from "./volumes";
 
-/** An app and all that share data with it. Moving them one by one would overwrite newer data. */
+/**
+ * An app and all apps that share data with it. Moving them one by one would overwrite newer data.
+ */
 function movingWith(config: Config, app: string): string[] {
   const groups = [
     ...databaseServers.flatMap((server) => [...databasesIn(config, server).values()]),
@@ -24,7 +26,10 @@ function movingWith(config: Config, app: string): string[] {
   return linkedApps(app, groups);
 }
 
-/** Finds the apps that move on both sides. Each folder is copied by the first that has it. */
+/**
+ * Finds each app that moves, in the cluster and on the old host. A shared folder is copied once,
+ * with the first app that mounts it.
+ */
 async function findMoves(first: RunningApp, from: string) {
   const { config, kubectl, stack, directory } = first;
   let origins: ReadonlyMap<string, string> | undefined;
@@ -42,7 +47,7 @@ async function findMoves(first: RunningApp, from: string) {
     const containers = [
       [undefined, old] as const,
       ...Object.keys(sidecars).flatMap((one) =>
-        // The import may have put a letter before its name, for the order.
+        // The import may have prefixed the sidecar's name with a letter, to set the start order.
         named(old.beside, one, [one, one.replace(/^[a-z]-/, "")]).map(
           (found) => [one, found] as const,
         ),
@@ -167,7 +172,8 @@ export async function migrateApp(
   }
   const databases = findDatabases(app, from, moves);
   for (const one of names.filter((each) => config.apps[each]?.previous !== undefined)) {
-    // Fails now rather than after the stop if `pulumi up` has not made it yet.
+    // If `pulumi up` has not created the TraefikService yet, fail now and not after the old app
+    // stops.
     await kubectl(["get", sharing, `${one}-previous`, "--namespace", namespace]);
   }
   print(await planOf(moves, databases));

@@ -3,7 +3,7 @@ import { shellQuote } from "../../../components/remote/render";
 import { outputOf } from "../../../components/shared/run";
 import { appNameOf } from "../../import/translate/names";
 
-/** What Podman and Docker both tell of a container. */
+/** The fields of `inspect` that Podman and Docker have in common. */
 interface Inspected {
   readonly Name: string;
   readonly State: { readonly Running: boolean };
@@ -15,14 +15,17 @@ interface Inspected {
   readonly Mounts: readonly { readonly Source: string; readonly Destination: string }[];
 }
 
-/** Container engines, with what runs a program that sees files as their containers do. */
+/**
+ * The container engines to try. `inside` is the prefix with which a command can read the files of
+ * their containers.
+ */
 const engines = [
   { engine: "sudo -n podman", inside: "sudo -n", systemctl: "sudo -n systemctl" },
   { engine: "sudo -n docker", inside: "sudo -n", systemctl: "sudo -n systemctl" },
   { engine: "podman", inside: "podman unshare", systemctl: "systemctl --user" },
 ] as const;
 
-/** root needs no sudo, and often has none. */
+/** Lets the commands run as root on a host that has no sudo installed. */
 const withoutSudo = '[ "$(id -u)" != 0 ] || sudo() { shift; "$@"; }; ';
 
 /** The ssh command that runs a shell command on a host. It never asks for a password. */
@@ -42,7 +45,7 @@ export const quoted = (words: readonly string[]): string => words.map(shellQuote
 /**
  * Sends the output of a command on the old host to a command in the cluster.
  *
- * @param edit a script for sed, for what passes.
+ * @param edit a sed script that edits the stream.
  */
 export function stream(
   { cluster, from }: { readonly cluster: readonly string[]; readonly from: string },
@@ -77,7 +80,7 @@ function containerOf(
     /** Folders and files on the host, by their path in the container. */
     volumes: new Map(Mounts.map((one) => [one.Destination, one.Source])),
     inside,
-    // systemd would start it again.
+    // Stop a Quadlet container through its unit, or systemd would start it again.
     ...(unit === undefined
       ? { start: `${engine} start ${name}`, stop: `${engine} stop ${name}` }
       : { start: `${systemctl} start ${unit}`, stop: `${systemctl} stop ${unit}` }),
@@ -93,7 +96,7 @@ export type OldApp = OldContainer & { readonly beside: readonly OldContainer[] }
 /** Reads the comment that the import has left at an app. It ends with `project/service`. */
 type Origin = () => string | undefined;
 
-/** The containers that have a name, by the first rule that finds any. */
+/** The containers that belong to an app, by the first rule that matches any. */
 export function named(
   all: readonly OldContainer[],
   app: string,

@@ -26,8 +26,8 @@ function podSpecOf({ workload: { spec } }: RunningApp) {
 }
 
 /**
- * What a container of the app has in claims and the old one had on its host: folders, and the files
- * that the app may write. Existing folders are no claims, and the media library is elsewhere.
+ * Pairs the folders and writable files that a container has in claims with their paths on the old
+ * host. Skips existing folders (`nfs`, `hostPath`) and the media library, which do not move.
  */
 export function volumesOf(app: RunningApp, sidecar: string | undefined, old: OldContainer) {
   const { containers = [], initContainers = [], volumes = [] } = podSpecOf(app);
@@ -79,7 +79,7 @@ export function renderPod({ app, volumes }: Migration) {
       containers: [
         {
           name: "files",
-          // Has GNU's find and tar.
+          // This image has GNU find and GNU tar.
           image: imageReference(images.postgres),
           command: ["sleep", "infinity"],
           resources: { requests: { cpu: "10m", memory: "64Mi" }, limits: { memory: "512Mi" } },
@@ -99,8 +99,8 @@ export function renderPod({ app, volumes }: Migration) {
 }
 
 /**
- * Arguments of GNU's find that print each file, and what its copy must have in common with it. Each
- * file system has its own idea of the size of a folder.
+ * Arguments for GNU find that print each file with the attributes that its copy must have. The size
+ * of a folder is omitted, because it differs between file systems.
  */
 const listing = (owner: string): string[] => [
   ...["-name", "lost+found", "-prune", "-o", "-type", "s", "-o"],
@@ -116,7 +116,7 @@ function filesIn(list: string): ReadonlyMap<string, string> {
 /**
  * Makes a claim equal to the old volume. Files that are equal already are not copied again.
  *
- * @param all what moves; some of it may be copied into this folder.
+ * @param all all volumes that move. Some may be mounted inside this one.
  * @returns the number of files that differed.
  */
 export async function copyFiles(
@@ -142,7 +142,7 @@ export async function copyFiles(
     return 1;
   }
 
-  // The old volume has only the empty mount points of these.
+  // Skip the volumes inside this one: the old volume has only their empty mount points.
   const inner = all.flatMap(({ target }) =>
     target !== folder && isWithin(folder, target) ? `./${posix.relative(folder, target)}` : [],
   );
@@ -155,7 +155,7 @@ export async function copyFiles(
   const list = keepsOwner ? listing(" %U:%G") : ["-mindepth", "1", ...listing("")];
   const [there, here] = await Promise.all([
     onOldHost(from, `${old.inside} find -H ${source} ${quoted(list)}`).then(ownFiles),
-    // By its path: a shell of BusyBox would take its own, which lacks -printf.
+    // Call find by its path: a BusyBox shell would run its built-in find, which lacks -printf.
     wholeOutput(app.kubectl, pod, ["/usr/bin/find", folder, ...list]).then(ownFiles),
   ]);
   const typeOf = (file: string | undefined) => file?.charAt(0);
@@ -169,10 +169,11 @@ export async function copyFiles(
     await onClaim(["sh", "-c", 'cd "$0" && xargs -0 rm -rf', folder], gone.join("\0"));
   }
   if (changed.length > 0) {
-    // A file that is replaced changes the time of its folder, which is `./` for the first one.
+    // Replacing a file changes the time of its folder, so pack that folder too. The top folder is
+    // `./`.
     const packed = new Set([...changed, ...changed.map(dirname)]);
     const names = [...there.keys()].filter((path) => packed.has(path.replace(/\/$/, "")));
-    // 1: a file changed meanwhile. The next copy gets it.
+    // tar exits with 1 if a file changed while it was read. The next copy gets that file.
     const options = "--format=posix --no-recursion --ignore-failed-read --null -T -";
     const pack = `${old.inside} tar -c -C ${source} ${options} || [ $? = 1 ]`;
     const owner = keepsOwner ? "--same-owner" : "--no-same-owner";

@@ -41,7 +41,8 @@ export function withPulumiRehearsal<T>(
     writeFileSync(join(folder, "Pulumi.yaml"), stringify({ ...project, main }));
     mkdirSync(join(folder, "state"));
     const environment = {
-      // The namespace exists: it says whose rehearsal this is.
+      // Pulumi has to take over the namespace, which the rehearsal creates and annotates
+      // beforehand.
       ...takeOver,
       PULUMI_BACKEND_URL: `file://${join(folder, "state")}`,
       PULUMI_CONFIG_PASSPHRASE: randomBytes(24).toString("base64"),

@@ -5,8 +5,8 @@ import type { Config } from "../../../config/schema";
 export const rehearsalNamespace = "media-test";
 
 /**
- * The app whose API key is rotated and whose configuration is backed up and restored. A rehearsal
- * has it also if the real stack does not.
+ * The app whose API key is rotated, and whose configuration is backed up and restored. A rehearsal
+ * deploys it even if the real stack does not.
  */
 export const tried = "prowlarr";
 
@@ -43,7 +43,7 @@ export function rehearsalSections(config: Config, cluster: RehearsalCluster): Se
   }
   const apps = Object.entries(media.apps).map(([name, row]) => [
     name,
-    // Those two belong to the running app.
+    // `address` and `adoptedSettings` belong to the real app.
     {
       ...row,
       enabled: row.enabled || name === tried,

@@ -9,7 +9,10 @@ export interface Listed {
   readonly versions: readonly Version[];
 }
 
-/** Makers build their lines on different days, so two builds are of one age within this many. */
+/**
+ * Two builds within this many days count as equally old, because projects build their release lines
+ * on different days.
+ */
 export const daysApart = 60;
 
 const day = 86_400_000;
@@ -36,7 +39,7 @@ function likelyTags(versions: readonly Version[], like: Version | undefined): Ve
   return [...new Set([...near.slice(0, 40), ...longestFirst])];
 }
 
-/** Questions about the builds in one repository. The answer is undefined where there is no build. */
+/** Looks up the builds of one repository. A result is undefined if the build does not exist. */
 export function buildsOf(ask: AskRepository) {
   const digest = (tag: string) => ask((repository) => repository.digest(tag)).catch(unlessGone);
   const config = (name: string) => ask((one) => configOf(one, name)).catch(unlessGone);
@@ -59,11 +62,13 @@ export function buildsOf(ask: AskRepository) {
     digest,
     summary: (name: string) => ask((one) => summaryOf(one, name)).catch(unlessGone),
 
-    /** How many days the first was built after the second. NaN if one of them does not tell. */
+    /** How many days the first was built after the second; NaN if one of them has no date. */
     daysBetween: async (later: string, earlier: string) =>
       ((await builtAt(later)) - (await builtAt(earlier))) / day,
 
-    /** The version whose tag has a digest. This costs no pull. */
+    /**
+     * The version whose tag has this digest. The registry does not count these requests as pulls.
+     */
     async versionWith(wanted: string, versions: readonly Version[], like?: Version) {
       for (const one of likelyTags(versions, like)) {
         if ((await digest(one.tag)) === wanted) return one;

@@ -5,7 +5,7 @@ import { NoImage } from "../../lib/registry/manifests";
 import { Missing, problemOf, type Repository, repositoryAt } from "../../lib/registry/repository";
 import { registryUrl } from "../../lib/registry/requests";
 
-/** Asks the first server that answers for a repository. Its error names the problem of each. */
+/** Asks a repository's servers in turn, until one answers. The error names the problem of each. */
 export type AskRepository = <T>(question: (repository: Repository) => Promise<T>) => Promise<T>;
 
 function rewritten(repository: string, rules: Readonly<Record<string, string>>): string {
@@ -26,7 +26,10 @@ export function repositoriesOf(
   stackLogins: () => Promise<Logins>,
 ) {
   let decrypted: Promise<Logins> | undefined;
-  /** Servers that would make each request wait again, with the reason. */
+  /**
+   * Servers that timed out, with the message. They are skipped, so that later requests do not wait
+   * too.
+   */
   const slow = new Map<string, string>();
   const answered = new Set<string>();
 
@@ -44,7 +47,7 @@ export function repositoriesOf(
     const servers = endpoints.map((endpoint): [URL, string] => {
       const url = new URL(endpoint);
       url.pathname = url.pathname.replace(/\/$/, "") || "/v2";
-      // Tells a mirror of several registries which one is meant.
+      // `ns` tells a mirror of several registries which one is meant.
       if (url.host !== host) url.searchParams.set("ns", host);
       return [url, rewritten(repository, rewrite)];
     });
@@ -64,7 +67,7 @@ export function repositoriesOf(
         } catch (error) {
           ({ problem } = problemOf(withoutAlias(url.host), error));
           isGone ||= error instanceof Missing || error instanceof NoImage;
-          // The last server gets another chance if it has answered before.
+          // After a timeout, keep trying only the last server, and only if it has answered before.
           const isSpare = at < servers.length - 1 || !answered.has(url.host);
           if (error instanceof Error && error.name === "TimeoutError" && isSpare)
             slow.set(url.host, problem);

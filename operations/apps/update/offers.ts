@@ -7,26 +7,32 @@ import { isBeyond, type Recommended, releasedOf } from "./recommended";
 import { isTooShort, type Needs, stepsOf } from "./steps";
 import { compareReleases, newerInAnyForm, newerVersions, type Version, versionOf } from "./tags";
 
-/** What can replace an image, each as the end of its name: `:1.9.0`, or with `@sha256:…`. */
+/**
+ * The versions that can replace an image, each as the end of its name: `:1.9.0`, or with
+ * `@sha256:…`.
+ */
 export interface Offers {
   readonly minor?: string | undefined;
-  /** It is another major version, or may be one. */
+  /** The offer that is, or may be, a new major version. */
   readonly major?: string | undefined;
   /** Without an offer and a note, the image is known to be up to date. */
   readonly notes: readonly string[];
 }
 
-/** An image of the stack file, its repository, and the notes that looking at both has left. */
+/** An image of the stack file, the builds in its repository, and the notes collected so far. */
 interface Search extends NonNullable<ReturnType<typeof partsOf>> {
   readonly needs: Needs;
   readonly builds: Builds;
   readonly notes: string[];
 }
 
-/** Each version that is looked at counts against a registry's limit, which the hosts share. */
+/** Each version that is checked counts against the registry's rate limit, which the hosts share. */
 const mostTries = 20;
 
-/** A high number says little: it may stem from an earlier scheme, or from a mistake. */
+/**
+ * Whether a tag is an older build than the current image. A higher number alone proves nothing: it
+ * may come from an earlier numbering scheme, or from a mistake.
+ */
 async function isOlder({ builds, tag, digest }: Search, name: string, recommended?: Recommended) {
   const releaseOf = (one = "") => versionOf(one)?.release.join();
   const isRebuild = releaseOf(name) === releaseOf(tag);
@@ -34,7 +40,7 @@ async function isOlder({ builds, tag, digest }: Search, name: string, recommende
   return (await builds.daysBetween(digest ?? tag, name)) > (isRebuild ? 0 : daysApart);
 }
 
-/** The first of some tags that the hosts can run, and that is no older build. */
+/** The first of these tags that the hosts can run, and that is not an older build. */
 async function firstThatRuns(search: Search, names: readonly string[], recommended?: Recommended) {
   const { tag, digest, builds, notes } = search;
   const all = ["amd64", "arm64"];
@@ -57,14 +63,17 @@ async function firstThatRuns(search: Search, names: readonly string[], recommend
     else if (lacking.length > 0) refuse(`does not exist for ${lacking.join(" and ")}`);
     else if (await isOlder(search, name, recommended)) {
       refuse("is an older build");
-      // The rest of another major version is older still.
+      // The remaining tags of that major version are even older.
       if (versionOf(name)?.major !== versionOf(tag)?.major) break;
     } else return `:${name}${digest ? `@${found.digest}` : ""}`;
   }
   return undefined;
 }
 
-/** Whether the digest that a tag has now is known to be at most one step from the pinned one. */
+/**
+ * Whether the digest that a tag has now is known to be at most one upgrade step from the pinned
+ * one.
+ */
 async function isOneStep(search: Search, pinned: string, now: string): Promise<boolean> {
   const { builds, repository, needs } = search;
   const { versions } = await builds.listed();
@@ -115,7 +124,7 @@ async function doubtOf(search: Search, current: Version, recommended: Recommende
   if (other && !(await isOlder(search, other.tag)))
     return [`${other.tag} is newer, but has another form: set it yourself if it is the right one`];
   if (!recommended) return [];
-  // The makers may have gone on with lower numbers, or with another scheme.
+  // The project may have continued with lower numbers, or with another numbering scheme.
   const { version } = recommended;
   if (compareReleases(version.release, current.release) === 0) return [];
   if (!((await builds.daysBetween(version.tag, digest ?? tag)) > daysApart)) return [];

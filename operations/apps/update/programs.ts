@@ -1,4 +1,4 @@
-// All that `apps update` knows of single programs, from their makers' upgrade guides.
+// What `apps update` knows about upgrading particular programs, from their upgrade guides.
 import { kindOfImage } from "../../../config/apps/databaseImages";
 
 /** How a program must be upgraded, where that differs from "one major version at a time". */
@@ -9,7 +9,7 @@ export interface Program {
   readonly majorSince?: string;
   /** Versions that must have run before any later one. `each`: each pair of first two numbers. */
   readonly stops?: readonly string[] | "each";
-  /** A major version opens no files of another. */
+  /** A major version cannot open the files of another. */
   readonly needsDump?: boolean;
   /** What the user must do before a major version. */
   readonly beforeMajor?: string;

@@ -1,20 +1,23 @@
-// Many makers tag a test release like any other, and move `latest` to it once it has proven itself.
+// Many projects tag a test release like any other, and move `latest` to it only once it is stable.
 import { type Builds, daysApart, type Listed } from "./builds";
 import { compareReleases, isAlike, type Version } from "./tags";
 
-/** The tag that the makers move, and the version that it points to. */
+/** The moving tag, such as `latest`, and the version that it points to. */
 export interface Recommended {
   readonly tag: string;
   readonly version: Version;
 }
 
-/** After this many days without a move, `latest` has been given up. */
+/** If `latest` is this many days older than a version, the project no longer moves it. */
 const daysAbandoned = 365;
 
-/** Each version whose date is read costs a pull. */
+/** Reading a version's build date counts as a pull at the registry. */
 const mostDates = 5;
 
-/** @param mayPull whether the answer is worth a pull, where no version has the same digest. */
+/**
+ * @param mayPull whether to spend a pull on the image's version label, if no version tag has the
+ * same digest.
+ */
 async function recommendedOf(
   builds: Builds,
   pointers: readonly string[],
@@ -34,8 +37,8 @@ async function recommendedOf(
 }
 
 /**
- * Whether a version comes after the recommended one. That says nothing to a user who has chosen a
- * later major version: some makers leave `latest` at the old one, so that nobody is surprised.
+ * Whether a version is newer than the recommended one. Always false if the user already runs a
+ * later major version than `latest`: some projects leave that tag at the old one on purpose.
  */
 export function isBeyond(one: Version, recommended: Recommended | undefined, current: Version) {
   const version = recommended?.version;
@@ -44,7 +47,9 @@ export function isBeyond(one: Version, recommended: Recommended | undefined, cur
   return compareReleases(one.release, version.release) > 0;
 }
 
-/** Where `latest` is a build of its own, the newest versions that were built after it are beyond it. */
+/**
+ * The versions that were built after `latest`. This is for a `latest` that matches no version tag.
+ */
 async function builtAfter(builds: Builds, pointer: string, newer: readonly Version[]) {
   for (const [at, one] of newer.slice(0, mostDates).entries()) {
     if (!((await builds.daysBetween(one.tag, pointer)) > 1)) return newer.slice(0, at);
@@ -53,9 +58,9 @@ async function builtAfter(builds: Builds, pointer: string, newer: readonly Versi
 }
 
 /**
- * Leaves out the versions beyond `latest`, or beyond `stable` or `release`.
+ * Leaves out the versions that are newer than `latest`, `stable` or `release`.
  *
- * @param newer than the current one, the newest first.
+ * @param newer the versions above the current one, the newest first.
  */
 export async function releasedOf(
   builds: Builds,
@@ -64,7 +69,7 @@ export async function releasedOf(
   newer: readonly Version[],
 ): Promise<{ released: readonly Version[]; recommended?: Recommended | undefined; note?: string }> {
   const pointers = ["latest", "stable", "release"].filter((one) => listed.tags.includes(one));
-  // Whoever follows a channel for testers has asked for test releases.
+  // A user whose tag is of a channel such as `nightly` wants test releases.
   if (pointers[0] === undefined || current.isChannel) return { released: newer };
   const recommended = await recommendedOf(builds, pointers, listed, current, newer.length > 0);
   const pointer = recommended?.tag ?? pointers[0];

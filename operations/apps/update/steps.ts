@@ -2,9 +2,12 @@ import { postgresMajor, postgresUpgrade } from "../../../config/apps/postgresIma
 import { type Program, programOf } from "./programs";
 import { compareReleases, type Version } from "./tags";
 
-/** What is known of an image's use, beside its name. */
+/** What the containers that use an image require of a newer one. */
 export interface Needs {
-  /** Of the hosts that may run it. None: those that the image has now. */
+  /**
+   * The architectures of the hosts that may run it. If empty, those of the current image are
+   * required.
+   */
   readonly architectures: readonly string[];
   /** It is a PostgreSQL server with data. */
   readonly isPostgres: boolean;
@@ -24,7 +27,7 @@ function majorOf({ release, major }: Version, { hasLongMajor, majorSince }: Prog
 export const isTooShort = ({ release }: Version, program: Program = {}): boolean =>
   release.length < 2 && (program.hasLongMajor === true || program.stops === "each");
 
-/** The highest version that can follow `from`, as its first numbers; none if any can. */
+/** The highest version that may follow `from`, as its first numbers; empty if there is no limit. */
 function reachFrom(from: Version, newer: readonly Version[], program: Program): readonly number[] {
   const next = (numbers: (one: Version) => readonly number[]) =>
     newer.map(numbers).findLast((one) => compareReleases(one, numbers(from)) > 0) ?? [];
@@ -37,9 +40,9 @@ function reachFrom(from: Version, newer: readonly Version[], program: Program): 
 }
 
 /**
- * Sorts out the versions that can follow the current one in one step.
+ * Selects the versions that can follow the current one in one upgrade step.
  *
- * @param newer than the current one, the newest first.
+ * @param newer the versions above the current one, the newest first.
  * @returns those of the same major version, those of the next, and why others are left out.
  */
 export function stepsOf(
@@ -68,12 +71,13 @@ export function stepsOf(
     keep(isSame, "cannot open the present files: export them, and import them");
   if (program.lastOnPi4 && (architectures.length === 0 || architectures.includes("arm64"))) {
     const last = numbersOf(program.lastOnPi4);
-    // A tag without its last number is that of the newest of its versions.
+    // A tag such as `4.4` stands for the newest `4.4.x`.
     const runs = ({ release }: Version) => compareReleases([...release, Infinity], last) <= 0;
     const why = `does not run on a Raspberry Pi 4, for which ${program.lastOnPi4} is the last`;
     if (compareReleases(current.release, last) <= 0) keep(runs, why);
   }
-  // Two updates without a deployment between them would be one long step.
+  // Start from the version that runs: two updates without a deployment between them are one long
+  // step.
   const reach = reachFrom(running, [...left, current], program);
   const how = running === current ? "deploy that, and update again" : "run pulumi up first";
   const why = `is more than one step away, and ${reach.join(".")} comes first: ${how}`;

@@ -5,9 +5,9 @@ export interface Version {
   readonly flavour: string;
   /** The numbers of the program's version. */
   readonly release: readonly number[];
-  /** Of the version, then of its build. */
+  /** The numbers of the version, followed by those of the build. */
   readonly numbers: readonly number[];
-  /** Dates have none. */
+  /** The major version; undefined if the version is a date. */
   readonly major: number | undefined;
   readonly isPreRelease: boolean;
   /** It belongs to a line of builds for testers, such as `nightly-5.3.0`. */
@@ -24,10 +24,13 @@ const preRelease =
 const channel =
   /(?<![a-z])(nightly|dev|develop|unstable|test|testing|canary|edge|next|snapshot|main|master)(?![a-z])/i;
 
-/** A commit may consist of digits only; a date is none. */
+/** A commit hash. It may consist of digits only, so a date must be told from it. */
 const commit = /(?<=^|[-._])(?!20\d\d[01]\d[0-3]\d+(?![a-z\d]))g?[0-9a-f]{7,40}(?![a-z\d])/g;
 
-/** Numbers that count builds: `-3`, `-r5`, `-20260131`. Others, as in `-debian-12`, are flavour. */
+/**
+ * Build numbers: `-3`, `-r5`, `-20260131`. Other numbers, as in `-debian-12`, belong to the
+ * flavour.
+ */
 const build = /(?<=^[-_]|[-_.](?:r|p|build)\.?)\d+(?:\.\d+)*(?![a-z\d])|\d{8,}/g;
 
 /** Reads a tag; undefined if it names no version, as `latest` and `sha-4f2a9c1` do. */
@@ -37,11 +40,12 @@ export function versionOf(tag: string): Version | undefined {
   if ((version + rest).search(commit) === 0) return undefined;
   const suffix = rest.replaceAll(commit, "@");
   const stable = suffix.replace(preRelease, "");
-  // linuxserver.io builds one line, whatever its base and libraries are: `5.2.4_v2.0.15-ls479`.
+  // linuxserver.io has only one flavour, so all numbers in `5.2.4_v2.0.15-ls479` count as build
+  // numbers.
   const counters = /-ls\d+$/.test(stable) ? /\d+/g : build;
   const counted = [version, ...(stable.match(counters) ?? [])].join();
   const numbers = (counted.match(/\d+/g) ?? []).map(Number);
-  // Many repositories have dates beside versions.
+  // Many repositories have both dates and versions as tags. `%` in the flavour keeps them apart.
   const [date] = /^(20\d\d(?=[.-])|\d{6,})/.exec(version) ?? [];
   const masked = (text: string) => text.replaceAll(/\d+/g, "#");
   return {
@@ -91,8 +95,8 @@ export function newerVersions(current: Version, tags: readonly string[]) {
 }
 
 /**
- * The later releases, whatever form their tags have: of the nearest major version, then those that
- * are most like the current tag, then the newest first.
+ * The later releases whose tags have another form. Sorted by the nearest major version, then by
+ * likeness to the current tag, then the newest first.
  */
 export function newerInAnyForm(current: Version, versions: readonly Version[]): Version[] {
   const wordsOf = ({ flavour }: Version) => new Set(flavour.match(/[a-z]{2,}/gi));
@@ -102,7 +106,7 @@ export function newerInAnyForm(current: Version, versions: readonly Version[]): 
     const shared = [...words].filter((word) => own.has(word)).length;
     return words.size - 3 * shared + Number(one.release.length !== current.release.length) / 2;
   };
-  // linuxserver.io counts its builds on, also when only the form of its tags changes.
+  // linuxserver.io keeps counting its builds when the form of its tags changes.
   const buildOf = ({ tag }: Version) => Number(/-ls(\d+)$/.exec(tag)?.[1]);
   const isSameLine = (one: Version) => /^v?\d/.test(one.tag) && /^v?\d/.test(current.tag);
   const isLater = (one: Version) =>

@@ -20,7 +20,7 @@ import { type Use, usesOf } from "./uses";
 /** Options of `bramble apps update`. */
 export interface UpdateAppsOptions extends StackTarget {
   readonly app?: string | undefined;
-  /** Asks nothing, and takes the newest of each major version. */
+  /** Asks nothing, and takes the newest image of the current major version. */
   readonly yes: boolean;
   /** With `yes`, takes the next major version too. */
   readonly major: boolean;
@@ -37,7 +37,7 @@ const lineOf = (error: unknown) => String(error).replace(/^Error: |\n.*/gs, "");
 const short = (image: string) => image.replace(/^:/, "").replace(/(@sha256:.{12}).*/, "$1");
 const namesOf = ({ uses }: Row) => uses.map(({ name }) => name).join(", ");
 
-/** The nodes and Deployments of the cluster; none of what it does not tell. */
+/** The nodes and Deployments of the cluster. A list is empty if the cluster does not answer. */
 async function readObjects({ stack, directory, print }: StackTarget, config: Config) {
   let nodes: StoredObject<core.v1.Node>[] = [];
   let deployments: StoredObject<apps.v1.Deployment>[] = [];
@@ -59,7 +59,7 @@ async function readObjects({ stack, directory, print }: StackTarget, config: Con
   return { nodes, deployments };
 }
 
-/** Gives what the uses of an image need of a newer one. */
+/** Returns a function that tells what the containers with an image require of a newer one. */
 async function readNeeds(target: StackTarget, config: Config) {
   const { nodes, deployments } = await readObjects(target, config);
   const apart = config.hosts.filter(isTainted).map(({ name }) => name);

@@ -11,7 +11,7 @@ export interface Use {
   readonly namespace: string;
   /** `notes`, or `notes/vpn` for a sidecar. */
   readonly name: string;
-  /** Of its image in the stack file. */
+  /** The path of its image in the stack file. */
   readonly path: string;
   readonly image: string;
   readonly node?: string | undefined;
@@ -19,7 +19,7 @@ export interface Use {
   readonly isPostgres?: boolean;
   /** The image is Bramble's default. */
   readonly isShipped?: boolean;
-  /** Why its image must stay. */
+  /** Why its image must not be updated; undefined if it may be. */
   readonly held: string | undefined;
 }
 

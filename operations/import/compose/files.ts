@@ -9,10 +9,10 @@ import { type Document, parseYaml } from "./yaml";
 /** Whether something other than a folder is at this path. */
 export const isFile = (path: string): boolean => statsOf(path)?.isDirectory() === false;
 
-/** The files of one project, and what reading them has turned up. */
+/** Reads the files of one project, and collects the notes and the variables that they use. */
 export type Files = ReturnType<typeof openFiles>;
 
-/** @param root messages name files from this folder. */
+/** @param root the folder to which the file names in messages are relative. */
 export function openFiles(root: string, home: string = homedir()) {
   const notes = new Set<string>();
   const unset = new Set<string>();
@@ -23,7 +23,10 @@ export function openFiles(root: string, home: string = homedir()) {
   const note = (line: string) => void notes.add(line);
   const nameOf = (path: string) => relative(root, path);
 
-  /** A name from a file, for a message: the value of a variable may be a secret. */
+  /**
+   * A name from a file, made safe for a message. If it contains the value of a variable, which may
+   * be a secret, this names the variable instead.
+   */
   function shown(name: string): string {
     const found = [...variables].find(
       ([, value]) => value === name || (value.length > 3 && name.includes(value)),
@@ -88,7 +91,7 @@ export function openFiles(root: string, home: string = homedir()) {
     peek: (path: string): Document[] =>
       parse(path)({ text: (one) => one, changed: () => undefined }),
 
-    /** The same with the values of their variables. */
+    /** The documents of a Compose file, with their variables replaced. */
     documents(path: string, lookup: Lookup, place?: string): Document[] {
       if (++reads > 10_000) throw new Error(`${place ?? path}: too many files: include each once`);
       return parse(
@@ -102,7 +105,10 @@ export function openFiles(root: string, home: string = homedir()) {
       });
     },
 
-    /** Adds the variables of a file to `found`. In its values, those of `outer` come first. */
+    /**
+     * Adds the variables of a file to `found`. A reference in a value is looked up in `outer`
+     * first.
+     */
     readVariables(
       path: string,
       outer: Lookup,
@@ -116,7 +122,9 @@ export function openFiles(root: string, home: string = homedir()) {
   };
 }
 
-/** The variables of `outer`, and then those of these files, or else of the folder's `.env`. */
+/**
+ * Looks a variable up in `outer`, then in these files. Without files, it uses the folder's `.env`.
+ */
 export function withEnvFiles(
   files: Files,
   outer: Lookup,

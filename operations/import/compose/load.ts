@@ -26,13 +26,15 @@ interface Scope {
   readonly lookup: Lookup;
 }
 
-/** Such as `compose.yaml:12 web.ports`. A key below another has the line of that one. */
+/**
+ * Where a key is written, such as `compose.yaml:12 web.ports`. A nested key gets its parent's line.
+ */
 export function placeIn({ places }: Entry, name: string, key: string): string {
   const place = places.get(key) ?? places.get(key.split(/[.[]/)[0] ?? "") ?? places.get("") ?? "";
   return `${place} ${key === "" ? name : `${name}.${key}`}`;
 }
 
-/** Changes the keys one by one, so that an error has the place of its key. */
+/** Converts an entry key by key, so that an error can name the line of its key. */
 export const mapKeys = (entry: Entry, name: string, change: (one: Fields) => Fields): Fields =>
   Object.fromEntries(
     Object.entries(entry.values).flatMap(([key, value]) =>
@@ -55,7 +57,7 @@ function mergeEntry(base: Entry | undefined, later: Entry, name: string): Entry 
   return { values: mapping(merged), places };
 }
 
-/** Merges `later` into `model`, from which it first removes these paths. */
+/** Merges `later` into `model`, after removing the paths in `resets` from `model`. */
 function mergeInto(model: Model, later: Model, resets: readonly Path[]): Model {
   for (const [top, name, ...path] of resets) {
     const entries = Object.entries(model).find(([section]) => section === top)?.[1];
@@ -150,7 +152,10 @@ function applyExtends(own: Source, scope: Scope): void {
   for (const name of own.services.keys()) extended(name, own);
 }
 
-/** A secret or config has the value of its variable, and a variable that is only named has its own. */
+/**
+ * Fills in values from the project's variables: for a secret or config with `environment`, and for
+ * an entry of `environment` that has only a name.
+ */
 function takeVariables(model: Model, lookup: Lookup): void {
   for (const [name, entry] of model.services) {
     const given = entry.values["environment"];
@@ -207,7 +212,8 @@ function included({ value, placeOf }: Document, scope: Scope, outer: readonly st
 /**
  * Reads and merges the files of a project, with all that they include and extend.
  *
- * @param outer the files that include these, and `place` where the last of them does.
+ * @param outer the files that include these files.
+ * @param place the line of the last `include`, for messages.
  */
 export function load(
   paths: readonly string[],

@@ -81,11 +81,11 @@ function device(entry: unknown): Fields {
   return { source, target: target || source, permissions };
 }
 
-/** Takes a text as the value of this key. */
+/** Expands the short syntax: a string becomes a mapping with this one key. */
 export const orOnly = (key: string, value: unknown): Fields =>
   isFields(value) ? value : { [key]: text(value) };
 
-/** Takes a list of names as a mapping that gives each this value. */
+/** Expands the short syntax: a list of names becomes a mapping that gives each name this value. */
 const orNames = (value: Fields | null) => (given: unknown) =>
   Array.isArray(given)
     ? Object.fromEntries(given.map((name) => [text(name), value]))
@@ -122,7 +122,7 @@ export function longService(absolute: Absolute): Record<string, Shape> {
   };
 }
 
-/** The same for a network, volume, secret or config. */
+/** The long syntax of a network, volume, secret or config. */
 export function longResource(given: Fields, absolute: Absolute): Fields {
   const { external, driver, driver_opts: options } = given;
   const isBind = driver === "local" && isFields(options) && options["o"] === "bind";

@@ -7,8 +7,8 @@ const keyed = /^(configs|devices|ports|secrets|volumes)$/;
 const lined = /^(annotations|environment|sysctls|(deploy\.|build\.)?labels|build\.args)$/;
 
 /**
- * Merges a later file's keys of a service or resource into the earlier ones. Lists are joined; which
- * of two entries with one target stays is settled at the end.
+ * Merges a later file's keys of a service or resource into the earlier ones. Lists are joined;
+ * `unique` in printed.ts later keeps one entry for each target.
  *
  * @see https://github.com/compose-spec/compose-spec/blob/main/13-merge.md
  */

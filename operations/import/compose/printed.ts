@@ -18,7 +18,7 @@ import {
 } from "./shapes";
 import { splitCommand } from "./words";
 
-/** Compose prints no empty text, list or mapping, no 0 and no `false`, unless they differ from none. */
+/** Omits an empty string, list or mapping, 0 and `false`, as Compose does for most keys. */
 const filled =
   (shape: Shape): Shape =>
   (value) => {
@@ -76,7 +76,7 @@ export const nanosecondsOf = (given = ""): number =>
     .map(([, count, unit]) => Number(count) * nanoseconds[unit as keyof typeof nanoseconds])
     .reduce((sum, one) => sum + Math.round(one), 0);
 
-/** As Go prints it, such as `1m30s`. */
+/** A duration as Go prints it, such as `1m30s`. */
 function duration(value: unknown): string {
   const total = nanosecondsOf(text(value));
   if (text(value).replace(part, "") !== "" && text(value) !== "0")
@@ -115,7 +115,7 @@ function test(value: unknown): string[] {
     : refuse("has a test without a type: start it with CMD, CMD-SHELL or NONE");
 }
 
-/** An entry of a list that is nothing without these keys. */
+/** Refuses an entry of a list that lacks one of these keys. */
 const needing =
   (keys: readonly string[], shape: (entry: unknown) => Fields) => (entry: unknown) => {
     const result = shape(entry);
@@ -161,7 +161,10 @@ const dependency = record(
 );
 const connection = record({ aliases: names });
 
-/** A merged service, as `docker compose config --format json` prints the keys that are of use. */
+/**
+ * A merged service as `docker compose config --format json` prints it, for the keys that the import
+ * reads.
+ */
 export const printedService = record({
   ...all("container_name domainname hostname image ipc mac_address network_mode pid", word),
   ...all("platform restart runtime stop_signal user working_dir", word),
@@ -210,7 +213,7 @@ export const printedService = record({
   volumes: unique(mount, (one) => one["target"]),
 });
 
-/** The same for a network, volume, secret or config. */
+/** A merged network, volume, secret or config as Compose prints it. */
 export const printedResource = record({
   ...all("name driver file environment content", word),
   ...all("external internal", flag),

@@ -52,7 +52,7 @@ function labelsOf({ values, at }: Service, { files }: Context): Fields {
   return { ...Object.fromEntries(found), ...mapping(values["labels"]) };
 }
 
-/** Its `depends_on`, with the services whose network, volumes or name it uses. */
+/** A service's `depends_on`, plus the services whose namespaces, volumes or links it uses. */
 function dependenciesOf(values: Fields): Fields {
   const started = { condition: "service_started", required: true };
   const shared = ["network_mode", "ipc", "pid", "uts", "cgroup"].flatMap(
@@ -111,7 +111,7 @@ function isActive(name: string, entry: Entry, { files, lookup }: Context): boole
   return false;
 }
 
-/** Refuses a dependency that is missing or that leads back. */
+/** Refuses a missing dependency, and a cycle of dependencies. */
 function checkDependencies(services: readonly Service[], model: Model, files: Files): void {
   const active = new Map(services.map((one) => [one.name, one]));
   const isDone = new Map<Service, boolean>();

@@ -125,7 +125,7 @@ export function readCompose(
     let group = groups.get(folder);
     if (group === undefined) {
       const files = openFiles(hasSeveral ? join(folder, "..") : folder, environment["HOME"]);
-      // Where the import runs says nothing about where Compose ran.
+      // `PWD` is the project's folder: Compose need not have run where the import runs.
       const outer: Lookup = (name) => (name === "PWD" ? folder : own(environment, name));
       group =
         last !== undefined && path !== folder && overrides(path, files, last)

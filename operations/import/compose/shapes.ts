@@ -3,7 +3,10 @@ import type { Fields } from "../model";
 /** Checks a value and returns it in another form; undefined leaves it out. */
 export type Shape = (value: unknown) => unknown;
 
-/** Throws a problem and its fix; {@link shaped} adds the place. The value may be a secret. */
+/**
+ * Throws a problem with its fix; {@link shaped} adds the file and line. The problem must not quote
+ * the value, which may be a secret.
+ */
 export function refuse(problem: string): never {
   throw new Error(problem);
 }
@@ -11,7 +14,7 @@ export function refuse(problem: string): never {
 export const isFields = (value: unknown): value is Fields =>
   typeof value === "object" && value !== null && !Array.isArray(value);
 
-/** The value of a key, which may be one such as `constructor`. */
+/** The value of an own key, so that a name such as `constructor` finds nothing inherited. */
 export const own = <T>(from: Readonly<Record<string, T>>, key: string): T | undefined =>
   Object.hasOwn(from, key) ? from[key] : undefined;
 
@@ -64,11 +67,11 @@ export const fields =
       }),
     );
 
-/** Gives each of these keys, which spaces separate, the same shape. */
+/** Gives the same shape to each key of a space-separated list. */
 export const all = (keys: string, shape: Shape): Record<string, Shape> =>
   Object.fromEntries(keys.split(/\s+/).map((key) => [key, shape]));
 
-/** Runs `work`, and starts its error with the place. */
+/** Runs `work`, and puts `place` before the message of its error. */
 export function shaped<T>(place: string, work: () => T): T {
   try {
     return work();
@@ -85,7 +88,7 @@ export function lines(value: unknown): string[] {
   );
 }
 
-/** The names and values of such lines. The last of a name wins. */
+/** The names and values of {@link lines}. If a name repeats, its last value wins. */
 export const pairs = (value: unknown): Map<string, string | undefined> =>
   new Map(
     lines(value).map((line) => {

@@ -1,7 +1,7 @@
 /** The value of a variable; undefined if it is not set. */
 export type Lookup = (name: string) => string | undefined;
 
-/** Where a text is written, and who hears of a variable that it needs in vain. */
+/** Where a text is written, and what to call if it uses a variable that is not set. */
 interface Origin {
   readonly place: string;
   readonly onUnset: (name: string) => void;
@@ -12,7 +12,10 @@ interface Origin {
 /** Variables that double each other would fill the memory within thirty lines. */
 const maxLength = 5_000_000;
 
-/** The brace that ends a default. Like Compose, it stays in the line, and skips what follows a `{`. */
+/**
+ * Finds the brace that ends a default value. Like Compose, this searches only the current line, and
+ * skips the character after a `{`.
+ */
 function closingBrace(text: string, start: number): number | undefined {
   let last;
   for (let index = start, depth = 1; index < text.length && text[index] !== "\n"; index++) {
@@ -143,7 +146,7 @@ export function readEnvFile(file: EnvFile, found: Map<string, string>): void {
   }
 }
 
-/** The same for `format: raw`, where the rest of a line is the value. */
+/** Like {@link readEnvFile}, for `format: raw`, where the rest of a line is the value. */
 export function readRawEnvFile(file: EnvFile, found: Map<string, string>): void {
   for (const [index, line] of file.text.split(/\r\n?|\n/).entries()) {
     if (/^\s*(#|$)/.test(line)) continue;

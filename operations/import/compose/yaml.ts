@@ -32,13 +32,16 @@ export interface Document {
   readonly placeOf: (...path: Path) => string;
 }
 
-/** Gets each text, and each value that does not stay as it is typed. */
+/** Callbacks for each string, and for each variable whose unquoted value Compose changes. */
 export interface Reader {
   readonly text: (text: string, place: string) => string;
   readonly changed: (place: string) => void;
 }
 
-/** Far more than any project has, and far less than nested aliases make of ten lines. */
+/**
+ * Stops nested aliases, which can expand ten lines into billions of values. No real project is near
+ * it.
+ */
 const maxValues = 500_000;
 
 /** A number as Go prints one with a point or an exponent. */
@@ -48,7 +51,10 @@ function floatText(value: number): string {
   return isPlain ? String(value) : value.toExponential().replace(/e([-+])(\d)$/, "e$10$2");
 }
 
-/** What Compose makes of a number or a date, as text. Unlike there, no whole number loses digits. */
+/**
+ * The text that Compose makes of a number or a date. Unlike in Compose, a long integer keeps all
+ * digits.
+ */
 function printed(source: string): string {
   const float = floatOf(source);
   return dateOf(source) ?? digitsOf(source) ?? (float === undefined ? source : floatText(float));
@@ -71,7 +77,7 @@ function scalarOf(node: Scalar, path: Path, place: string, reader: Reader): unkn
 export function parseYaml(given: string, name: string): (reader: Reader) => Document[] {
   const text = given.replace(/\r\n?/g, "\n");
   const rounds = 2 + 2_000_000 / (text.length + 5000);
-  // The library's own search for repeated keys takes quadratic time.
+  // The `yaml` package takes quadratic time to find repeated keys, so `entriesOf` finds them.
   const { documents, error, lineAt } = parseLeniently(text, { uniqueKeys: false }, rounds);
   if (error !== undefined) {
     const line = lineAt(error.pos[0]);
@@ -117,7 +123,7 @@ export function parseYaml(given: string, name: string): (reader: Reader) => Docu
       const merged = resolved(keys.get("<<")?.value);
       const sources = isSeq(merged) ? merged.items : keys.has("<<") ? [merged] : [];
       keys.delete("<<");
-      // What comes later wins.
+      // Later entries win, so reverse the merged maps: in YAML, the first of them has precedence.
       const entries = sources.toReversed().flatMap((one) => entriesOf(one, path, depth + 1));
       for (const [key, pair] of keys) {
         if (path.length < 3) places.set([...path, key].join("\n"), at(pair.key));

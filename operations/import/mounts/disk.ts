@@ -4,12 +4,12 @@ import { posix } from "node:path";
 import { statsOf } from "../input";
 
 /**
- * How much the files of all apps may have. Pulumi hands the whole config to the program in one
- * variable, to which Linux allows 128 KiB: far less than a ConfigMap holds.
+ * The size limit for the files of all apps together. Pulumi passes the whole config in one
+ * environment variable, which Linux limits to 128 KiB: far less than a ConfigMap holds.
  */
 export const bytesOfFiles = 90_000;
 
-/** More than this in a folder is data, not settings. */
+/** A folder with more entries or bytes than this holds data, not settings. */
 const settings = { entries: 50, bytes: 40_000 };
 
 export const tooLarge = "is too large for the stack file";
@@ -28,7 +28,10 @@ const isMissing = (error: unknown): boolean =>
 const fileName =
   /[^/]\.(conf|cfg|cnf|ini|toml|ya?ml|json|xml|env|txt|sh|js|py|php|sql|db|sqlite3?|pem|crt|key|ovpn|html|css|properties|log)$|\/(Caddyfile|Corefile|\.env|\.htpasswd|\.htaccess)$/;
 
-/** What a mount leads to. Docker creates a folder where there is nothing. */
+/**
+ * What the source of a bind mount is. If it is missing, its name decides; Docker would create a
+ * folder.
+ */
 export function kindOf(source: string, target: string): "file" | "folder" | "socket" {
   const stats = statsOf(source);
   if (stats !== undefined)
@@ -44,7 +47,9 @@ export const isText = (bytes: Buffer): boolean =>
 
 const databaseName = /\.(db|sqlite3?|rdb|aof)(-wal|-shm)?$|\/(PG_VERSION|ibdata1)$/;
 
-/** Reads a file as it is, byte by byte. A text says why it was not read. */
+/**
+ * Reads a file byte for byte. Returns the reason as a string if the import cannot carry it over.
+ */
 export function readContent(path: string): Content | string {
   try {
     const stats = statSync(path);
@@ -53,7 +58,7 @@ export function readContent(path: string): Content | string {
     if (stats.size > 0 && databaseName.test(path)) return "is a database";
     if (stats.size > bytesOfFiles) return tooLarge;
     const bytes = readFileSync(path);
-    // A copy of one that is in use may be broken, and is soon out of date.
+    // A copy of a database that is in use may be broken, and is soon out of date.
     if (bytes.toString("latin1", 0, 15) === "SQLite format 3") return "is a database";
     // Windows and archives lose the execute bit; some file systems give it to every file.
     const isScript = bytes.toString("latin1", 0, 2) === "#!";
@@ -65,14 +70,17 @@ export function readContent(path: string): Content | string {
   }
 }
 
-/** Reads a small folder of settings, all or nothing. A text says why it was not read. */
+/**
+ * Reads a small folder of settings, all files or none. Returns the reason as a string if it reads
+ * none.
+ */
 export function readFolder(folder: string): Content[] | string {
   const found: Content[] = [];
   const folders = [folder];
   const left = { ...settings };
   try {
     for (const one of folders) {
-      // A library may have millions of entries.
+      // Read entry by entry, because a media library may have millions of them.
       const listing = opendirSync(one);
       try {
         for (let entry = listing.readSync(); entry !== null; entry = listing.readSync()) {

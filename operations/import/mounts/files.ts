@@ -17,11 +17,14 @@ export interface Storage {
   readonly volumes: Row["volumes"];
   readonly files: Row["files"];
   readonly devices: string[];
-  /** Variables that stand for a mount, such as TZ. The service has none of them. */
+  /**
+   * Variables that replace a mount, such as TZ for /etc/localtime. The service does not set them
+   * itself.
+   */
   readonly environment: Record<string, string>;
   /** Exact values to encrypt, by config key. `undefined`: the files do not have it. */
   readonly secrets: Map<string, string | undefined>;
-  /** Whether the app has to name its host. */
+  /** Whether the app must set `node`, because it uses a folder or a device of its host. */
   needsNode: boolean;
   /** Whether there is something to copy from the old host. */
   hasData: boolean;
@@ -36,7 +39,10 @@ export interface Target {
   readonly storage: Storage;
   /** All paths at which the service mounts something. */
   readonly paths: ReadonlySet<string>;
-  /** What the files of all apps take so far, and the keys of the encrypted ones, by source. */
+  /**
+   * The bytes that the files of all apps take so far, and the config keys of the encrypted files by
+   * source.
+   */
   readonly room: { bytes: number; readonly keys: Map<string, string> };
   readonly taken: Set<string>;
   readonly hidden: readonly string[];
@@ -57,9 +63,12 @@ export const neverWritten =
 export const migrateStep = ({ app }: Target): string =>
   `copy it with \`bramble apps migrate ${app} --from <old host>\``;
 
-/** Takes room in the stack file for all of these files, or for none. */
+/**
+ * Reserves room in the stack file for all of these files. Returns false, and reserves none, if they
+ * do not fit.
+ */
 export function fits({ room }: Target, contents: readonly Content[], most = bytesOfFiles): boolean {
-  // As JSON in JSON, with its path.
+  // Pulumi passes the config as JSON inside JSON, so path and content are escaped twice.
   const sizeOf = ({ path, bytes }: Content) =>
     JSON.stringify(JSON.stringify(path + bytes.toString(isText(bytes) ? "utf8" : "base64"))).length;
   const bytes = contents
@@ -69,7 +78,7 @@ export function fits({ room }: Target, contents: readonly Content[], most = byte
   return bytes <= most;
 }
 
-/** Adds a file, as a secret unless it is clearly none. */
+/** Adds a file. It becomes a secret unless it clearly holds none. */
 export function addFile(
   { app, storage, taken, hidden, room }: Target,
   path: string,
@@ -94,7 +103,7 @@ export function addFile(
   storage.files[path] = { secret: key, ...(base64 && { base64 }), ...mode };
 }
 
-/** Adds a file that a service mounts by itself. Its volumes have to be there already. */
+/** Adds a file that a service mounts on its own. Call it after the service's volumes are added. */
 export function mountFile({ to, key, source, target: path, readOnly }: Use): void {
   const { storage } = to;
   const note = (text: string, weight: Note["weight"] = "stops") => {

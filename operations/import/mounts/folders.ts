@@ -21,20 +21,23 @@ import type { Ask } from "../questions";
 /** What the translation of mounts needs to know. */
 export interface MountsContext {
   readonly config: Config;
-  /** Where each service goes. The others, such as a database that Bramble runs, are left out. */
+  /**
+   * The app and sidecar that each service becomes. A service that is not listed, such as a database
+   * that Bramble replaces, is skipped.
+   */
   readonly places: ReadonlyMap<Service, { readonly app: string; readonly sidecar?: string }>;
   /** The folders that a service's image declares as volumes, if they are known. */
   readonly imageVolumes?: (service: Service) => readonly string[] | undefined;
   /** Config keys in use. New keys and names of volumes are added: pass one set for all projects. */
   readonly taken: Set<string>;
   readonly ask: Ask;
-  /** The room that other apps take in the stack file. */
+  /** The bytes that other apps already take in the stack file. */
   readonly bytes?: number;
 }
 
 const size = "5Gi";
 
-/** Where an image is unlikely to have files of its own. */
+/** Paths that an app fills at run time, so that its image probably has no files there. */
 export const filledByApp =
   /^\/(var\/lib\/|config$)|(data|media|(up|down)loads?|shared|storage|logs?|cache|backups?|files|tmp|db)(\/|$)/;
 
@@ -42,13 +45,13 @@ const holdsCode = ({ target }: Use) =>
   /\/(app|srv|code|src|www|html|site|static\w*|public|assets|dist)(\/|$)/.test(target) &&
   !filledByApp.test(target);
 
-/** People put files there, which they cannot do in a volume. */
+/** Folders into which users drop files from outside, which they cannot do with a volume. */
 const dropFolder = /[/-](consume|watch|inbox|ingest|import)$/;
 
 const isValid = (volume: Volume): boolean =>
   container.shape.volumes.safeParse({ "/": volume }).success;
 
-/** Asks where a folder is from now on; `undefined`: on a volume that Bramble keeps. */
+/** Asks where a folder will be. Returns `undefined` for a new volume that Bramble creates. */
 async function askForFolder(
   { ask, config }: MountsContext,
   id: string,
@@ -58,7 +61,7 @@ async function askForFolder(
   const row = config.apps[to.app];
   const { nfs, hostPath, media } =
     (to.sidecar ? row?.sidecars[to.sidecar] : row)?.volumes[target] ?? {};
-  // Its folder in the library stays as it is in the entry.
+  // The default `media` has no subfolder, because the merge keeps the entry's existing volume.
   const before = nfs ?? (hostPath ? `host:${hostPath}` : media ? "media" : "volume");
   const hasMedia = mediaLibrary(config) !== undefined;
   const choices = [
@@ -97,7 +100,7 @@ async function existingFolder(project: Project, context: MountsContext, root: st
       return { nfs };
     }
   }
-  // The options of a share may hold its password.
+  // Do not show the options of a share: they may hold its password.
   const what =
     type === "bind" ? root : `the ${device && kind ? kind : textOf(driver)} volume ${root}`;
   const folder = await askForFolder(context, root, `${what} (${target} of ${to.app})`, use);
@@ -112,7 +115,7 @@ async function existingFolder(project: Project, context: MountsContext, root: st
 
 const labelOf = (text: string): string => claimName("", text).slice(0, 40).replaceAll(/^-|-$/g, "");
 
-/** The keys of a volume that Bramble keeps. It has a name only if it needs one. */
+/** The keys of a volume that Bramble creates. It gets a `name` only if it needs one. */
 function keptVolume(
   project: Project,
   context: MountsContext,
@@ -128,7 +131,7 @@ function keptVolume(
   };
   const isFree = (claim: string) => !taken.has(`claim ${claim}`) && others(claim).length === 0;
   const usual = claimName([app, sidecar ?? []].flat().join("-"), use.target);
-  // An app that is imported again keeps the volume that has its data, as large as it is by now.
+  // An app that is imported again keeps the claim that has its data, with its present size.
   const row = config.apps[app];
   const { claim: former = "" } =
     (row &&
@@ -147,7 +150,8 @@ function keptVolume(
     };
   }
   const { name: given, external } = project.volumes[root] ?? {};
-  // Other projects find a volume by a name that is not this project's.
+  // Keep a name that Compose did not derive from the project: other projects may share the volume
+  // by it.
   const known = given === `${project.name}_${root}` ? "" : labelOf(textOf(given));
   if (known !== "") {
     const fix = "all apps that give its `name` share it";
@@ -165,7 +169,7 @@ function keptVolume(
 }
 
 /**
- * Adds the files of a small folder, all or none. A text says why none.
+ * Adds the files of a small folder, all or none. Returns the reason as a string if it adds none.
  *
  * @param written the files that another mount writes to the same volume. Unset: they are read-only.
  */
@@ -174,13 +178,14 @@ function addFolder(use: Use, written?: Set<string>): Content[] | string {
   const read = readFolder(source);
   if (typeof read === "string") return read;
   const pathOf = ({ path }: Content) => posix.join(target, posix.relative(source, path));
-  // Another mount may hide a part of it.
+  // Another mount may hide a part of the folder.
   const isSeen = (one: Content) =>
     pathsTo(pathOf(one)).findLast((at) => to.paths.has(at)) === target;
   const contents = read.filter((one) => written?.has(one.path) !== true && isSeen(one));
   if (contents.length === 0) return contents;
   if (written !== undefined && readOnly) return "is read-only here";
-  // Single files come first, because a volume is no way out for them.
+  // Leave a third of the room to files that are mounted on their own: unlike a folder, they cannot
+  // become a volume.
   if (!fits(to, contents, (bytesOfFiles * 2) / 3)) return tooLarge;
   for (const content of contents) {
     addFile(to, pathOf(content), content, { writable: written !== undefined });
@@ -193,7 +198,8 @@ function addFolder(use: Use, written?: Set<string>): Content[] | string {
 function mountSettings(use: Use): boolean {
   const added = addFolder(use);
   if (typeof added === "string" || added.length === 0) return false;
-  // The mount hid what the image has there, such as a default site.
+  // The old mount hid the image's own files there, such as a default site. An empty tmpfs does the
+  // same.
   use.to.storage.volumes[use.target] = { tmpfs: "1Mi" };
   use.to.note(use.key, `${use.target}: has read-only \`files\` now`, "minor");
   return true;
@@ -212,7 +218,8 @@ export async function mountFolder(
     uses.every((one) => one.type === "bind" && (one.readOnly || neverWritten.test(one.target)));
   const rest = uses.filter((use) => !(isSettings && mountSettings(use)));
   const written = new Set<string>();
-  // Docker fills a new volume from the image, and so one image hands its pages or code to another.
+  // Docker fills a new volume from the image. Projects use that to hand pages or code to another
+  // image.
   const isHandedOver =
     new Set(rest.map(({ service }) => service.values["image"])).size > 1 &&
     !rest.some(({ service }) => "x-fills" in service.values);

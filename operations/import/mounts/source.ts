@@ -109,7 +109,7 @@ export function sourceMounts(
   function mountsOf(service: Service): readonly SourceMount[] {
     const cached = known.get(service);
     if (cached !== undefined) return cached;
-    // Ends a circle of `volumes_from`.
+    // Stops the recursion if `volumes_from` has a cycle.
     known.set(service, []);
     const { volumes, volumes_from: from } = service.values;
     const given = [
@@ -118,11 +118,13 @@ export function sourceMounts(
       ...listOf(volumes).map((one) => volumeOf(project, service, fieldsOf(one))),
     ];
     const byTarget = new Map(given.map((one) => [one.target, one]));
-    // A volume would hide the files that it copies.
+    // A filler (see `withFillers`) gets none of its image's volumes: they would hide the files that
+    // it copies.
     const declared = "x-fills" in service.values ? [] : (imageVolumes(service) ?? []);
     for (const target of declared.map(cleanPath)) {
       const isPassing = /^(\/var)?\/(tmp|run|cache|log)(\/|$)/.test(target);
-      // Even inside another volume: containerd would put a folder there that it does not keep.
+      // A `VOLUME` needs its own mount even inside another volume: containerd would otherwise mount
+      // a temporary folder there.
       if (isPassing || byTarget.has(target)) continue;
       const mount = volumeOf(project, service, { type: "volume", target });
       byTarget.set(target, { ...mount, key: "image" });

@@ -10,7 +10,7 @@ const engine = [
   /^\/var\/lib\/(docker|containerd|containers)(\/(containers|volumes|storage))?$/,
 ];
 
-/** What every host has, or has with the same software. */
+/** Paths of the operating system, which the new host has too if it runs the same software. */
 const systemPaths = [
   ["Socket", /^\/dev\/log$|^(\/var)?\/run\/.*(socket|\/pulse\/native|\/bus)$/],
   ["File", /^\/etc\/(passwd|group|hosts|hostname|resolv\.conf|os-release)$|^\/proc\/\w+info$/],
@@ -54,7 +54,7 @@ export function mountSystem(use: Use, config: Config): boolean {
   } else if (source === "/dev/shm") {
     storage.volumes[target] = { tmpfs: "1Gi" };
   } else if (/^\/dev\/u?random$/.test(source)) {
-    // Every container has its own, and naming it as a device would make the container privileged.
+    // Every container has these already, and listing one under `devices` would make it privileged.
   } else if (/^\/dev\/(?!shm\/)/.test(source)) {
     storage.devices.push(source === target ? source : `${source}:${target}`);
     storage.needsNode ||= source !== "/dev/net/tun";

@@ -15,7 +15,10 @@ export interface Site {
   readonly published: readonly string[];
 }
 
-/** Settings for other services, and names that must never change, such as that of a Matrix server. */
+/**
+ * Settings that stay as they are: those for other services, and names that must never change, such
+ * as that of a Matrix server.
+ */
 const foreign =
   /mail|smtp|imap|ldap|ssh|ftp|(?<!re)turn_|stun|dns|redis|database|(^|_)(db|wg)_|listen|bind|internal|health|(synapse|matrix|con\w+uit\w*)_server_name/i;
 const thirdParty = /s3|aws|bucket|storage|cdn|oidc|oauth|openid|saml|sso|issuer/;
@@ -44,7 +47,10 @@ const sampleHost = /(^|\.)(example|(my|your)?-?domain)\.\w+$|^localhost$|^127\./
 const address =
   /(?<![\w@.-])(?<!\/)(?:(http|ws)s?:\/\/)?([a-z\d][\w-]*(?:\.[\w-]+)*)(?::(\d+))?(?![\w@:-]|\.\w)/gi;
 
-/** Whether a setting is named as the address of the app itself: `MEALIE_URL` in Mealie only. */
+/**
+ * Whether a setting's name says that it holds the app's own address. `MEALIE_URL` does so only in
+ * Mealie.
+ */
 function isOwn({ image, environment }: Source, name: string): boolean {
   if (/^(site|app|web)_?root$/i.test(name)) return /^https?:/.test(environment[name] ?? "");
   const programs = repositoryOf(image)
@@ -54,7 +60,7 @@ function isOwn({ image, environment }: Source, name: string): boolean {
     .map((one) => one.replaceAll(/[^a-z\d]/g, ""));
   const words = name.toLowerCase().split(/[^a-z\d]+/);
   const [whole, first = ""] = [words.join(""), words[0]];
-  // As `KC_` for Keycloak.
+  // A prefix may abbreviate the program's name, as `KC_` does for Keycloak.
   const short = first.length <= 3 && new RegExp(`^${first.replaceAll(/\B/g, ".*")}`);
   const prefixes = [
     "",
@@ -76,11 +82,11 @@ const pairs = ({ value }: Text) => [
   ...value.matchAll(/^[ \t"'$]*([\w.-]+)["']? *(?:=>?|:) *(\S.*)/gm),
 ];
 
-/** The DNS names that a container takes for its own, each with its port if it has one. */
+/** The DNS names that a container's settings give as its own, each with its port if it has one. */
 export const ownNames = (source: Source, files: readonly Text[] = []): string[] =>
   [
     ...Object.entries(source.environment),
-    // A bare `url` or `base_url` in a file is mostly that of something else.
+    // A bare `url` or `base_url` in a file usually names another service.
     ...files
       .filter((one) => one.source === source)
       .flatMap(pairs)
@@ -103,7 +109,7 @@ function withEntry(list: string, entry: string): string {
 /** What the addresses in a container's settings depend on. */
 export interface Neighbourhood {
   readonly sites: readonly Site[];
-  /** Where people open this container, or the app that it works for. */
+  /** The site at which users open this container, or the app that it works for. */
   readonly front: Site | undefined;
   /** The names of the project's containers. */
   readonly inner: ReadonlySet<string>;
@@ -111,7 +117,7 @@ export interface Neighbourhood {
   readonly podRange?: string | undefined;
 }
 
-/** A text with the new addresses, and the sites that they belong to. */
+/** Replaces the old addresses in a text. Also returns the sites whose URLs it now has. */
 export function withAddresses(text: Text, { sites, front, inner }: Neighbourhood) {
   const { source, name, kind } = text;
   const named = new Set<Site>();
@@ -130,7 +136,8 @@ export function withAddresses(text: Text, { sites, front, inner }: Neighbourhood
     const near = [front ?? [], sites].flat();
     const atPort = near.find(({ published }) => published.includes(port ?? ""));
     const isLocal = placeholder.test(host);
-    // A pod may well call itself at `localhost`.
+    // Leave `localhost` at one of the pod's own ports, unless the setting is meant for browsers or
+    // other callers.
     const isOuter =
       /public|redirect|callback|origin|webhook|browser|(^|_)ping/i.test(name) ||
       !(near.find((one) => one.members.includes(source))?.members ?? [source]).some(({ ports }) =>
@@ -146,7 +153,7 @@ export function withAddresses(text: Text, { sites, front, inner }: Neighbourhood
       (own && index === 0 && isName && (isLocal || isIPv4(host) || !host.includes("."))
         ? (atPort ?? front)
         : undefined);
-    // A bare `example.org` also stands for mail and cookies.
+    // A bare `example.org` may also be a mail domain or a cookie domain.
     const isVague = !scheme && !isLocal && !/\..*\./.test(host) && !own && !isList;
     if (site === undefined || (isVague && !site.members.includes(source))) return all;
     if (scheme !== undefined && !isList) named.add(site);
@@ -169,9 +176,13 @@ export function withAddresses(text: Text, { sites, front, inner }: Neighbourhood
 
 const dockerRange = /(?<![\d.])172\.(1[6-9]|2\d|3[01])\.\d+\.0\/(1\d|2[0-4])\b/;
 
-/** Whether a variable trusts any proxy in Docker's network, and not to tell who is logged in. */
+/**
+ * Whether a variable trusts proxies in Docker's network, and can safely trust the cluster's pods
+ * instead. It cannot if the app takes the logged-in user from a proxy's header.
+ */
 function trustsDocker(name: string, { environment }: Source, front: Site | undefined): boolean {
-  // At an `address`, all senders come from the range of pods.
+  // With an `address`, outside clients also appear to come from the pod range, and would be
+  // trusted.
   const isOnlyRouted = front?.members.every(({ ports }) =>
     ports.every(({ published }) => front.published.includes(published)),
   );
@@ -185,7 +196,9 @@ function trustsDocker(name: string, { environment }: Source, front: Site | undef
         !takesLogins.test(JSON.stringify(environment));
 }
 
-/** Names what may still lead to the old place. No value is shown, as it may be a secret. */
+/**
+ * Notes the settings that may still hold an old address. It shows no value, which may be a secret.
+ */
 function noteLeftovers(source: Source, files: readonly Text[], around: Neighbourhood): void {
   const { sites, front, inner } = around;
   const parents = sites.flatMap(({ moved }) =>
@@ -216,7 +229,7 @@ function noteLeftovers(source: Source, files: readonly Text[], around: Neighbour
     source.note("environment", `check ${few(left)} for an old address: ${fix}`, "stops");
 }
 
-/** Tells what a new name and Traefik may break that no variable can set right. */
+/** Notes what the new name and Traefik may break, where no variable can fix it. */
 function noteNewAddress(source: Source, front: Site, former: string | undefined): void {
   const { environment, image, ports, note } = source;
   const settings = Object.entries(environment)
@@ -263,7 +276,7 @@ export function followAddresses(source: Source, files: readonly Text[], around: 
   );
   const texts = files.map((file) => ({ ...file, value: follow(file) }));
   for (const [name, value] of Object.entries(front ? environment : {})) {
-    // A name without a scheme has that in a variable beside it.
+    // Some apps have the host in one variable and the scheme in another.
     const [, start] = /^(.*)(SCHEME|SERVER_PROTO|HTTP_TYPE)$/.exec(name) ?? [];
     const isBeside = (one: string) =>
       /(DOMAIN|HOST|FQDN)$/.test(one) && one.startsWith(start ?? "=");

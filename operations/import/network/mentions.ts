@@ -1,7 +1,7 @@
 import { isIPv4 } from "node:net";
 import type { Source } from "../source";
 
-/** A text that a container is given. */
+/** A variable, argument, health check or file of a container. */
 export interface Text {
   readonly source: Source;
   readonly kind: "variable" | "argument" | "health" | "file";
@@ -15,7 +15,10 @@ export interface Word {
   readonly word: string;
   readonly index: number;
   readonly port: number | undefined;
-  /** Otherwise it may as well be something else, as in `DB_ENGINE: postgres`. */
+  /**
+   * Whether the word surely names a host. If not, it may mean something else, as in `DB_ENGINE:
+   * postgres`.
+   */
   readonly isHost: boolean;
 }
 
@@ -76,12 +79,12 @@ export function textsOf(source: Source): Text[] {
   ];
 }
 
-/** A place at which a container's name stands. */
+/** An occurrence of a container's name in a text. */
 export type Mention = Word & { readonly text: Text };
 
 type Mentions = (source: Source) => readonly Mention[];
 
-/** Where each container is named. */
+/** Returns a function that lists the mentions of a container. */
 export function mentionsOf(names: ReadonlyMap<Source, readonly string[]>, texts: readonly Text[]) {
   const found = new Map<string, Mention[]>([...names.values()].flat().map((name) => [name, []]));
   for (const text of texts) {
@@ -96,7 +99,7 @@ export function mentionsOf(names: ReadonlyMap<Source, readonly string[]>, texts:
     (names.get(source) ?? []).flatMap((name) => found.get(name) ?? []);
 }
 
-/** Where the other containers name one of these as a host. */
+/** The mentions in which other containers name one of `members` as a host. */
 export const callsTo = (members: readonly Source[], mentions: Mentions) =>
   members.flatMap(mentions).filter(({ isHost, text }) => isHost && !members.includes(text.source));
 

@@ -14,11 +14,11 @@ export interface Membership {
 const isAlias = (name: string) => /^[a-z]([-a-z0-9]{0,61}[a-z0-9])?$/.test(name);
 
 /**
- * Keeps the networks of a project and the names in them.
+ * Translates the networks of a project, and the names that its containers have in them.
  *
- * @param pods with the names of their apps.
- * @param foreign the names in the networks of other projects; those of this one are added.
- * @returns also the replacements of the names that DNS cannot carry.
+ * @param pods the name of each pod's app.
+ * @param foreign the names in each network of the other projects. This project's names are added.
+ * @returns the networks of each pod, and a replacement for each name that is not valid in DNS.
  */
 export function networksFor(
   project: Project,
@@ -66,7 +66,8 @@ export function networksFor(
       const gone = lost.find((one) => !found.some(({ word }) => word === one));
       if (gone === undefined || (pods.size === 1 && !isOuter)) continue;
       const isCalled = mentions(source).some(({ isHost }) => isHost);
-      // Where no setting leads to a container, the image of its proxy or its caller does.
+      // If no setting names a container, the image of its proxy or caller probably has the name
+      // built in.
       const isNeeded = [...pods.keys()].some(({ main }) =>
         isGateway(main.name) && source.expose.length > 0
           ? main !== source
@@ -89,7 +90,7 @@ export function networksFor(
     }
     const outer = plainName(typeof given === "string" ? given : key);
     const all = [...members].flatMap((pod) => [pods.get(pod) ?? "", ...(wanted.get(pod) ?? [])]);
-    // Other projects find such a network by its name.
+    // Other projects can join a network that is external or has an explicit name.
     const isShared =
       Boolean(external) || (given !== undefined && given !== `${project.name}_${key}`);
     const clash = isShared ? all.find((name) => foreign.get(outer)?.has(name)) : undefined;
@@ -104,7 +105,8 @@ export function networksFor(
     const own = key === "default" ? plainName(base) : longName(key, base);
     // Earlier releases cut a long name at its end.
     const usual = [own, ...(key === "default" ? [] : [plainName(`${base}-${key}`)])];
-    // Its owner may have let other apps join, or the project may have a new name.
+    // Keep the name from an earlier import: the user may have added other apps to that network, or
+    // renamed the project.
     const had = [...members]
       .flatMap((pod) => before[pods.get(pod) ?? ""]?.networks ?? [])
       .filter((one) => !chosen.has(one));

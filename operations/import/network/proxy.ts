@@ -8,20 +8,20 @@ export interface Route {
   readonly strips?: boolean | undefined;
   readonly port: number | undefined;
   readonly isHttps?: boolean | undefined;
-  /** What kept people out. */
+  /** The setting that restricted access, such as a middleware for basic auth. */
   readonly guard?: string | undefined;
 }
 
 const labelsOf = ({ labels, deploy }: Source) => Object.entries({ ...labels, ...deploy.labels });
 
-/** Middlewares of Traefik that keep nobody out. */
+/** Middlewares of Traefik that do not restrict access. */
 const harmless =
   /^traefik\.http\.middlewares\.([^.]+)\.(redirect\w+|headers|compress|buffering|retry|ratelimit|\w+prefix\w*|replacepath\w*)\b/i;
 
-/** A middleware of another file whose name leaves no doubt. */
+/** A middleware that is defined elsewhere, but whose name shows that it only redirects to HTTPS. */
 const toHttps = /^(redirect[-_]?(to[-_]?)?https|https[-_]?redirect)(@|$)/i;
 
-/** Labels that are read here, or that only describe. */
+/** Labels that this file reads, or that have no effect. Any other label gets a note. */
 const known =
   /^(traefik\.(enable|docker\.network)$|traefik\.http\.routers\.[^.]+\.(rule|entrypoints|tls|service|middlewares|priority)|traefik\.http\.services\..*\.server\.(port|scheme)$|traefik\..*\.(stripprefix|redirectscheme)\.|caddy(_\d+)?(\.reverse_proxy)?$|org\.opencontainers\.|io\.containers\.autoupdate|com\.centurylinklabs\.watchtower)/i;
 
@@ -69,7 +69,7 @@ function traefikRoutes(source: Source, all: readonly Source[]): Route[] {
   });
 }
 
-/** What a container asks of Traefik, Caddy or nginx-proxy. */
+/** The routes that a container's labels or variables request from Traefik, Caddy or nginx-proxy. */
 export function labelledRoutes(source: Source, all: readonly Source[]): Route[] {
   const { VIRTUAL_HOST, VIRTUAL_PORT, VIRTUAL_PROTO, VIRTUAL_PATH, VIRTUAL_DEST } =
     source.environment;
@@ -103,7 +103,7 @@ export function labelledRoutes(source: Source, all: readonly Source[]): Route[] 
   return [traefikRoutes(source, all), ofCaddy, ofNginx].find((one) => one.length > 0) ?? [];
 }
 
-/** The routes that one entry can have: one port, and the same paths at each name. */
+/** Reduces routes to what one app can have: one port, and the same paths at each name. */
 export function servedOf(routes: readonly Route[], { note }: Source) {
   const first = routes.find(({ path }) => path === "/") ?? routes[0];
   if (first === undefined) return undefined;
@@ -126,7 +126,7 @@ export function servedOf(routes: readonly Route[], { note }: Source) {
 /** How a proxy served a pod. */
 export type Proxied = NonNullable<ReturnType<typeof servedOf>>;
 
-/** What a project says of the protection of all its containers. */
+/** Returns a function that finds what restricted access to a container of the project. */
 export function guardsOf(sources: readonly Source[]) {
   const open = new Set(sources.flatMap(labelsOf).flatMap(([key]) => harmless.exec(key)?.[1] ?? []));
   const paths = new Set(sources.flatMap(labelsOf).flatMap(([, one]) => matched(one, "Path\\w*")));
@@ -139,12 +139,12 @@ export function guardsOf(sources: readonly Source[]) {
     const atEntry = /entrypoints\.\S+\.middlewares[= ](\S+)/i.exec(command?.join(" ") ?? "")?.[1];
     return isGuard(atEntry ?? "") || JSON.stringify(service.values).includes("/etc/nginx/htpasswd");
   });
-  /** What kept people out of a container. In doubt, a label did. */
+  /** The label or setting that restricted access. A label that might have done so counts. */
   return (source: Source): string | undefined => {
     const guard = labelsOf(source).find(([key, value]) => {
       if (/\.routers\..*\.middlewares$/i.test(key)) return isGuard(value);
       if (/\.rule$/i.test(key)) {
-        // A path that another container serves is not closed.
+        // Excluding a path restricts nothing if another container serves that path.
         const rule = value.replaceAll(/!(Path\w*\(.*?\))/g, (all, path: string) =>
           paths.has(matched(path, "Path\\w*")[0] ?? "") ? "" : all,
         );

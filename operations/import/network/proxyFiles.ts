@@ -10,7 +10,10 @@ interface Directive {
   readonly inner: Directive[];
 }
 
-/** Never fails: the proxy itself has checked its file. */
+/**
+ * Parses the configuration of Caddy or nginx. It reports no errors, because the proxy has checked
+ * it.
+ */
 export function directivesOf(text: string, end: "\n" | ";"): Directive[] {
   const levels: Directive[][] = [[]];
   let words: string[] = [];
@@ -35,7 +38,7 @@ const everyOne = (list: readonly Directive[]): Directive[] =>
 const valuesOf = (list: readonly Directive[], name: string): string[] =>
   list.flatMap(({ words }) => (words[0] === name ? words.slice(1) : []));
 
-/** Both `{$NAME:default}` of Caddy and `${NAME}` of nginx's templates. */
+/** Replaces variables: `{$NAME:default}` of Caddy, and `${NAME}` of nginx's templates. */
 const filledIn = (text: string, { environment }: Source): string =>
   text.replaceAll(
     /(?:\{\$|\$\{)(\w+)(?::([^}]*))?\}/g,
@@ -61,7 +64,7 @@ export const certificatesOf = (source: Source): string[] =>
     valuesOf(everyOne(directivesOf(text, ";")), "ssl_certificate"),
   );
 
-/** A name that a proxy answers to. Without `to`, it does more there than forward requests. */
+/** A name and path that a proxy serves. `to` is unset if the proxy does more there than forward. */
 type Forward = Omit<Route, "port"> & { readonly to?: string | undefined };
 
 const ownWork =
@@ -133,7 +136,7 @@ function nginxForwards(files: ReturnType<typeof settingsOf>): Forward[] {
       return { domain, path: prefix, strips: rest === "/", isHttps, guard: guardIn(all), to };
     });
     const usual = found.find(({ path }) => path === "/")?.to;
-    // A pattern matters only if it leads somewhere else.
+    // A location with a regular expression matters only if it leads elsewhere than `/` does.
     return found.map((one) =>
       one.path === "" ? { ...one, path: "/", to: one.to === usual ? usual : undefined } : one,
     );
@@ -152,7 +155,10 @@ export function forwardsOf(source: Source): Forward[] {
   return (files.some(([path]) => path.includes("caddy")) ? caddyForwards : nginxForwards)(files);
 }
 
-/** A file of a proxy that stays: it leaves certificates to Traefik, and tells its apps of HTTPS. */
+/**
+ * Adapts the file of a proxy that stays behind Traefik: the proxy no longer handles TLS, and tells
+ * its apps that the request came by HTTPS.
+ */
 export function behindTraefik(
   { source, name: path, value: text }: Text,
   domains: readonly string[],

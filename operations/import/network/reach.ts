@@ -59,7 +59,10 @@ export function serverPort({ command, environment }: Source, image: string): num
 
 type Published = Source["ports"][number];
 
-/** Others are this host itself, Docker's bridge or a VPN. */
+/**
+ * Whether the home network reached a port. Other addresses belong to loopback, Docker's bridge or a
+ * VPN.
+ */
 const isOpen = ({ host_ip: address }: Published): boolean =>
   /^(|0\.0\.0\.0|\[?::\]?)$/.test(address) ||
   (isPrivateAddress(address) && address !== "172.17.0.1");
@@ -75,7 +78,8 @@ function webPorts(ports: readonly Published[], image: string, checked: number | 
     likely.includes(port) ? likely.indexOf(port) : securePorts.includes(port) ? 20 : 10;
   const web = ports.filter(({ target, published, protocol, app_protocol: spoken }) => {
     if (protocol !== "tcp" || spoken !== undefined) return spoken?.startsWith("http") === true;
-    // Peers and games use both protocols at one port, and so does HTTP/3.
+    // A port with both TCP and UDP is for peers or games, unless it is a usual web port, which may
+    // be HTTP/3.
     return rank(target) !== 10 || !(nameOf(target) ?? nameOf(Number(published)) ?? hasUdp(target));
   });
   return [...new Set(web.map(({ target }) => target))].sort((a, b) => rank(a) - rank(b));
@@ -87,9 +91,9 @@ export interface Surroundings {
   readonly image: string;
   readonly facts: ImageFacts | undefined;
   readonly proxied: Proxied | undefined;
-  /** What kept people out. */
+  /** The setting that restricted access on the old host. */
   readonly guard: string | undefined;
-  /** Docker publishes no ports of such a container. */
+  /** It has no route out, so Docker did not publish its ports. */
   readonly isCutOff: boolean;
   readonly ask: Ask;
   /** Its entry in the stack file. */
@@ -99,9 +103,9 @@ export interface Surroundings {
   /** Signs of a proxy outside of the project: a DNS name in its settings, a network with others. */
   readonly hasOwnName: boolean;
   readonly hasOuterNetwork: boolean;
-  /** The project publishes nothing, and all its other containers are called by some. */
+  /** It is the only container that no other calls, and the project publishes no port. */
   readonly isOnlyFront: boolean;
-  /** Takes the names for its route. */
+  /** Reserves the host names for its route. */
   readonly hostsFor: (chosen?: string) => string[];
   /** Asks for an address in the home network. */
   readonly addressFor: (ports: string) => Promise<string | undefined>;
@@ -201,11 +205,12 @@ export async function reachOf(pod: Pod, around: Surroundings) {
   const chosen =
     (isLocal ? await around.ask(`${app}.host`, question, usual ?? "none", label) : undefined) ??
     "none";
-  // Nothing says that it was meant for everybody.
+  // Nothing shows that the app was public, so it gets the gate.
   const isGuess = chosen !== "none" && hasOuterNetwork && !hasOwnName;
   if (chosen !== "none") note("ports", "its old proxy is unknown: check `login` and `path`");
   const wasServed = wasOpen || chosen !== "none";
-  // An address opens all ports, and no login can stand before the network of a host.
+  // An `address` opens all ports, so `port` stays unset if it was closed. The gate cannot protect a
+  // pod with `hostNetwork`, so a guarded one gets no route.
   const port = wasServed || address === undefined ? web : undefined;
   const isRouted = port !== undefined && wasServed && !(guard !== undefined && mode === "host");
   const hosts = isRouted ? around.hostsFor(chosen === "none" ? undefined : chosen) : [];
@@ -250,7 +255,10 @@ export async function reachOf(pod: Pod, around: Surroundings) {
 
 export type Reach = Awaited<ReturnType<typeof reachOf>>;
 
-/** A fixed address leads to a pod only once that is ready, so not from its own health check. */
+/**
+ * Whether a pod may call itself by name before it is ready. It then gets no `expose`: a ClusterIP
+ * leads to a pod only once the pod is ready, so its own health check would never pass.
+ */
 export const callsItself = (pod: Pod, all: readonly Mention[]): boolean =>
   all.some(
     ({ isHost, text }) =>
@@ -264,11 +272,11 @@ export const callsItself = (pod: Pod, all: readonly Mention[]): boolean =>
 /** The ports at which a pod's networks call it, if all of them are known. */
 export function exposeOf(pod: Pod, all: readonly Mention[], more: readonly (number | string)[]) {
   const given = membersOf(pod).flatMap(({ expose }) => expose);
-  // Its command may well begin with its own name.
+  // Ignore the pod's own mentions that are not hosts: its command may begin with its name.
   const found = all.filter(({ isHost, text }) => isHost || !membersOf(pod).includes(text.source));
   const named = found.flatMap(({ port }) => port ?? []);
   const isKnown = given.length > 0 || (named.length > 0 && named.length === found.length);
-  // A range is served by the pod itself.
+  // `expose` cannot hold a range of ports. Without `expose`, the name resolves to the pod itself.
   if (!isKnown || given.some((one) => one.includes("-"))) return [];
   const isUdp = ({ text, index }: Mention) => text.value.slice(0, index).endsWith("udp://");
   const udp = found.filter(isUdp).flatMap(({ port }) => (port ? `${port}/udp` : []));

@@ -35,7 +35,10 @@ function suggested(old: string, domain: string): string[] {
   return isTelling ? [plainName(old.split(".")[0] ?? "")] : [];
 }
 
-/** Decides how each pod is reached, before any text is translated: those name each other's URLs. */
+/**
+ * Decides how each pod is reached. This comes before any setting is translated, because the
+ * settings of one app contain the URLs of others.
+ */
 export async function sitesOf(
   pods: ReadonlyMap<Pod, string>,
   routes: ReadonlyMap<Source, readonly Route[]>,
@@ -51,7 +54,7 @@ export async function sitesOf(
     (pod) =>
       pod.owner.ports.length + routesOf(pod).length > 0 || !(isCalled(pod) || isDatabase(pod.main)),
   );
-  // The app at `/` chooses the name that it shares.
+  // Handle the app at `/` first, so that it chooses the name that the apps at other paths share.
   const isBelow = (pod: Pod) =>
     Number(routesOf(pod).every(({ path }) => path !== "/") && routesOf(pod).length > 0);
   for (const [pod, app] of [...pods].sort(([one], [other]) => isBelow(one) - isBelow(other))) {
@@ -120,7 +123,8 @@ export async function sitesOf(
       .map((isRelated) => sites.find(({ members }) => members.some(isRelated)))
       .find(Boolean);
   const routed = [...taken.routes.keys()];
-  // Of those that share a variable, the pages have the name, and not the API that they call.
+  // If several containers have the same name in a variable, the frontend gets it, not the API that
+  // it calls.
   const callers = (source: Source) =>
     sites.filter(({ members }) => members.some((one) => one !== source && calls(one, source)))
       .length;
@@ -135,7 +139,7 @@ export async function sitesOf(
         [frontOf(source) ?? [], sites].flat().find((one) => one.published.includes(port)) ??
         frontOf(source);
       if (sites.some(({ moved }) => moved.has(old))) continue;
-      // A homelab's `DOMAIN` is what all its names end with.
+      // Skip a name that routed names end with: such a `DOMAIN` is the whole zone, not one app.
       if (!routed.some((one) => `.${one}`.endsWith(`.${old}`))) site?.moved.set(old, site.name);
     }
   }

@@ -8,7 +8,9 @@ import { bytesOf, storageOf } from "./storage";
 import { cut, settingsOf } from "./syntax";
 import type { Fields, Service } from "../model";
 
-/** Options that are a key of Compose as they are: one text, a list, a size or a switch. */
+/**
+ * Podman's options that map directly to a key of Compose, by type: string, list, size or switch.
+ */
 const texts = {
   hostname: "hostname",
   ipc: "ipc",
@@ -27,7 +29,7 @@ const lists = {
 const sizes = { mem_limit: "memory", mem_reservation: "memory-reservation", shm_size: "shm-size" };
 const switches = { init: "init", privileged: "privileged", read_only: "read-only" };
 
-/** The options from which each key of Compose comes, for its place. */
+/** For each key of Compose, the options that it comes from, so that a note can name their line. */
 const origins = new Map(
   Object.entries({
     ...texts,
@@ -72,7 +74,10 @@ function healthOf({ one, isOn }: Reader): Fields {
   });
 }
 
-/** Podman takes the rest of a line as it is, with quotes, `$` and `#`. Files come first. */
+/**
+ * The variables of a container. In an env file, Podman takes the rest of a line literally, with
+ * quotes, `$` and `#`. `Environment` overrides the files.
+ */
 function environmentOf(reader: Reader, { environment }: Command, findings: Findings): Fields {
   const { all, isOn } = reader;
   const lines = all("env-file").flatMap(({ unit, value, place }) =>
@@ -154,7 +159,8 @@ export function serviceOf(
     environment: environmentOf(reader, command, findings),
     healthcheck: healthOf(reader),
     user: userOf(reader, findings),
-    // Those are the groups of whoever ran Podman, which a rootless container needs for devices.
+    // `keep-groups` passes on the groups of the user who ran Podman. Only a rootless container
+    // needs that.
     group_add: values("group-add").filter((group) => group !== "keep-groups"),
     security_opt: [
       ...values("security-opt"),

@@ -5,7 +5,7 @@ import { readInput, statsOf } from "../input";
 import { cut, wordsOf } from "./syntax";
 import type { Unit } from "./unit";
 
-/** What all units of a project add to while they are read. */
+/** The notes and variables that are collected while a project's units are read. */
 export interface Findings {
   readonly notes: Set<string>;
   readonly variables: Map<string, string>;
@@ -50,9 +50,11 @@ function specifiersOf({ folder, prefix, instance = "", service }: Unit): Record<
 }
 
 /**
- * The text of a file of variables. Units are often copied from their host, so it may be beside them.
+ * The text of an env file. If the path does not exist, this looks beside the unit, because users
+ * often copy both from the old host into one folder.
  *
- * @throws Error if it is missing, unless `-` is before its name: it may hold the app's password.
+ * @throws Error if the file is missing, because it may hold the app's password. A `-` before its
+ * name makes it optional.
  */
 export function variablesText(
   unit: Unit,
@@ -89,7 +91,7 @@ function systemdVariables(text: string): [string, string][] {
   });
 }
 
-/** What systemd gives to all units of a user: see environment.d(5). */
+/** The variables that systemd gives to all units of a user: see environment.d(5). */
 function managerVariables(unit: Unit, { h: home, t: runtime }: Record<string, string>) {
   const found = new Map(Object.entries({ HOME: home, XDG_RUNTIME_DIR: runtime }));
   const folder = unit.folder.replace(/(\/containers\/systemd(\/.*)?)?$/, "/environment.d");
@@ -138,7 +140,7 @@ export function expansionOf(unit: Unit, findings: Findings) {
     const value = environment.get(name) ?? manager.get(name);
     if (value !== undefined) variables.set(name, value);
     else {
-      // Anything but a usual name may be a part of a password.
+      // Show only a usual variable name: anything else may be a part of a password.
       const shown = /^[A-Z_][A-Z\d_]*$/.test(name) ? name : "a variable";
       notes.add(`${place}: ${shown} is empty: set it in [Service], or write $$ for a $`);
     }

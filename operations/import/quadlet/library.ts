@@ -36,13 +36,14 @@ export function libraryOf(paths: readonly string[]) {
     commands.set(unit, made);
     return made;
   };
-  /** The units in the folder of this one, then those that were named. */
+  /** The units in a unit's folder, then those from the command line. */
   const near = ({ folder }: Unit): Unit[] => {
     const read = (file: string) => {
       try {
         return [unitAt(join(folder, file))];
       } catch {
-        // Podman skips a broken unit too. If one is referred to by its file name, that fails.
+        // Podman also skips a broken unit. It is still an error if another unit refers to it by
+        // file name.
         return [];
       }
     };
@@ -74,7 +75,7 @@ export function libraryOf(paths: readonly string[]) {
 
   const fieldsOf = (unit: Unit): Fields => {
     const { all, one, isOn, reportRest } = readerOf(command(unit).options, findings);
-    // The cluster gives a volume to the user of its app.
+    // Ignore labels and owner without a note: the cluster gives a volume to the user of its app.
     all("label", "user", "group", "uid", "gid");
     const settings = unit.kind === "volume" && {
       type: one("type"),

@@ -35,13 +35,13 @@ export function joinedBy(option: Option, { need, maker }: Library): Unit | undef
   return kind === "container" ? maker(kind, name, option.unit) : undefined;
 }
 
-/** Podman's default network, on which containers have no names for each other. */
+/** Podman's default networks, on which containers cannot resolve each other's names. */
 const unnamed = /^(bridge|default|podman|private|pasta|slirp4netns)$/;
 
 /**
  * The ports and networks of a container.
  *
- * @param names by which others on its networks call it.
+ * @param names the names by which other containers on its networks call it.
  */
 export function networkOf(reader: Reader, names: readonly string[], library: Library): Fields {
   const { all, values } = reader;
@@ -54,7 +54,7 @@ export function networkOf(reader: Reader, names: readonly string[], library: Lib
     const joined = joinedBy(option, library);
     if (joined !== undefined) mode = `service:${joined.name}`;
     else if (/^(host|none|container|ns)$/.test(list)) mode = option.value;
-    // Beside an internal network, the default one is the way out.
+    // Keep the default network if there are several: beside an internal one, it is the route out.
     else if (several || !unnamed.test(list)) {
       const pairs = settings.split(",").map((pair) => cut(pair, "="));
       const own = (key: string) =>

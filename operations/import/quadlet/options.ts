@@ -55,7 +55,10 @@ const flags = new Map(
   }),
 );
 
-/** Keys that hold words with escapes, words without, or one of several values. Of others, the last counts. */
+/**
+ * Keys that may repeat: with words that have escapes, with words that have none, and with one value
+ * each. For any other key, the last line wins.
+ */
 const wordKeys = /^(Annotation|Environment(File)?|Exec|Label|Mount|PodmanArgs|Secret)$/;
 const plainWordKeys = /^((Add|Drop)Capability|AddDevice|Sysctl)$/;
 const listKeys =
@@ -65,7 +68,10 @@ const listKeys =
 const switches =
   /^(env-host|init|internal|no-healthcheck|no-new-privileges|privileged|read-only(-tmpfs)?|volatile-tmp)$/;
 
-/** Options about Podman's own work, logs, SELinux and addresses: the cluster has its own ways. */
+/**
+ * Options that the import drops without a note: the cluster handles lifecycle, logs, SELinux and
+ * addresses itself.
+ */
 const irrelevant =
   /^(-[dit]+|auto-update|cgroups(-mode)?|cidfile|conmon-pidfile|copy|detach|disable-dns|exit-policy|gateway|health-(interval|retries|log|max-log|on-failure|startup).*|http-proxy|image-tag|infra.*|interactive|interface-name|ipam-?driver|ip-?range|ipv6|log-.*|network-delete-on-stop|notify|policy|pull|quiet|reload-.*|replace|restart|retry.*|rm|sdnotify|security-label.*|service-name|start-with-pod|subnet|tty)$/;
 
@@ -126,7 +132,10 @@ export function commandOf(unit: Unit, findings: Findings): Command {
   return { unit, options: all, environment };
 }
 
-/** Hands out the options of a command, and reports those that nobody asked for. */
+/**
+ * Gives access to the options of a command. `reportRest` adds a note for each option that was not
+ * read.
+ */
 export function readerOf(options: readonly Option[], { notes }: Findings) {
   const asked = new Set<string>();
   const all = (...names: readonly string[]) => {

@@ -21,7 +21,9 @@ export const membersOf = (pod: Unit, { near }: Library): Unit[] =>
 const textOf = ({ options }: Command, flags: RegExp) =>
   options.flatMap(({ flag, value }) => (flags.test(flag) ? [value] : [])).join("\n");
 
-/** How likely a member is the one that answers at the ports of its pod. Units do not say. */
+/**
+ * How likely a member is the one that listens at its pod's published ports. The units do not say.
+ */
 function likelihood(member: Command, pod: Command): number {
   const ports = textOf(pod, /^publish$/).match(/\d+(?=(\/\w+)?$)/gm) ?? [];
   const own = textOf(member, /^(expose|health-cmd|exec)$/).split(/\D+/);

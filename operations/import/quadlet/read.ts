@@ -31,7 +31,7 @@ function awaitedBy(unit: Unit, { near }: Library): Unit[] {
 
 const runsOnce = ({ entries }: Unit) => valueOf(entries, "Service", "Type") === "oneshot";
 
-/** Whether a unit is a template for which one of the others stands. */
+/** Whether a unit is a template, and another of the units is a link to it for an instance. */
 const hasLink = ({ file, prefix, instance }: Unit, others: readonly Unit[]) =>
   file.includes("@.") &&
   others.some(
@@ -46,7 +46,7 @@ function containersOf(library: Library): Map<Unit, Unit | undefined> {
   const { notes } = library.findings;
   const containers = new Map<Unit, Unit | undefined>();
   const units = new Set(library.named);
-  // A set also visits what is added on the way.
+  // The loop also visits the units that it adds to the set.
   for (const unit of units) {
     if (unit.kind === "kube") {
       notes.add(`${unit.file}: is not carried over: write a .container unit or a Compose file`);
@@ -71,7 +71,8 @@ function containersOf(library: Library): Map<Unit, Unit | undefined> {
 }
 
 /**
- * Reads Podman Quadlet units, or folders of them, as one project. It has no name, as they have none.
+ * Reads Podman Quadlet units, or folders of them, as one project. Quadlet has no project names, so
+ * its name is empty.
  *
  * @throws Error with one line for what Podman would not start either.
  * @see https://docs.podman.io/en/latest/markdown/podman-systemd.unit.5.html

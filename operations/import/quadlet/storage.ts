@@ -9,7 +9,7 @@ import type { Option, Reader } from "./options";
 const knownSettings =
   /^(type|source|src|target|dst|dest|destination|ro|readonly|rw|(volume-)?subpath|tmpfs-(size|mode)|z|Z|U|chown|relabel|idmap|consistency|cached|delegated|(no)?(copy|dev|exec|suid|tmpcopyup)|r?(bind|private)|(bind-)?(nonrecursive|propagation)|r?(shared|slave))$/;
 
-/** Writes `Volume` in the words of `Mount`. */
+/** Converts the value of `Volume` to the settings of `Mount`. */
 function volumeSettings(value: string): Map<string, string> {
   const [first, rest] = cut(value, ":");
   const [target, more] = cut(rest ?? first, ":");
@@ -44,7 +44,7 @@ function mountOf(option: Option, library: Library): Fields[] {
       source &&
       (type === "bind" ? resolve(unit.folder, source) : library.declare("volume", source, option)),
     target: posix.resolve(target),
-    // Changes to an overlay never reach its source.
+    // An overlay (`O`) counts as read-only, because changes to it never reach its source.
     read_only: isTrue(any("ro", "readonly", "O")) || any("rw") === "false" || undefined,
     volume: defined({ subpath: any("subpath", "volume-subpath")?.replace(/^\/+/, "") }),
     tmpfs: defined({ size: bytesOf(any("tmpfs-size"), place) }),

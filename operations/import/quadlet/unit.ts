@@ -16,7 +16,7 @@ export interface Unit {
   readonly instance: string | undefined;
   /** Its name in systemd, without `.service`. */
   readonly service: string;
-  /** Without those that a later empty value resets. */
+  /** Its lines, without those that a later empty value resets. */
   readonly entries: readonly Entry[];
 }
 

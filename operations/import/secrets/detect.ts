@@ -11,18 +11,18 @@ const wordsIn = (name: string): string[] =>
     .toLowerCase()
     .match(/[a-z]+/g) ?? [];
 
-/** Ends of words after which anything is a secret, even a number. */
+/** If a name ends in one of these, its value is a secret, even if it is a number. */
 const sureWord =
   /((?<!by|com)pass|passw(or)?d|pass(phrase|code)|pwd|pw|secret|token|credential|(?<!mon|hot|val|tur)key|psk|^pin)s?$/;
 
 const likelyWord =
   /(auth|authorization|salt|pepper|dsn|hash|cookie|licen[cs]e|seed|jwt|otp|signature|^(pat|sig|sk|creds?|code|claim|private|community))s?$|password|secret/;
 
-/** Last words of names that say something about a secret, as in `TOKEN_LIFETIME`. */
+/** If a name ends in one of these, it is a setting about a secret, as `TOKEN_LIFETIME` is. */
 const settingWord =
   /^(file(name)?|path|dir(ectory)?|folder|(en|dis)abled?|required|length|size|ttl|age|expir\w+|timeout|lifetime|interval|type|method|mode|provider|backend|header|name|algorithm|ur[il]|endpoint|host|domain|port|user(name)?|scopes?|policy)$/;
 
-/** Names of URLs that let in whoever knows them. */
+/** Names of URLs that are secrets themselves, such as webhooks. */
 const hookName = /hook|notif|apprise|shoutrrr|heartbeat|healthchecks|secret|(\b|_)(ping|push)/i;
 
 const isSwitch = (value: string): boolean =>
@@ -53,7 +53,8 @@ const secretTexts = [
   /[?&]u=[^&\s]+&p=[^&$\s]/,
   // A login in a URL, unless the password is a variable.
   /:\/\/(?![^\s/@]{0,200}(?:\$\(\w+\)|\$\{\w+\})@)[^\s/@]{1,2000}@/,
-  // Only `$(NAME)` is a variable to the check of the stack file.
+  // The stack file's own check accepts only `$(NAME)` as a variable, so hide whatever it would
+  // refuse.
   secretForms["url-password"].form,
   secretForms["heartbeat-url"].form,
   /:\/\/[^\s/:@]{0,200}:(?!\d+\/|\$\(\w+\)@)[^\s@]{1,200}@/,
@@ -76,10 +77,13 @@ function looksRandom(word: string): boolean {
 const assignment =
   /(?<![\w.-])([\w.-]+)["'\]]{0,2}(?=([ \t]{0,80}(?:=>?[ \t]*|:(?!\/\/)\s*)|>|(?<=["']), *|[ \t]+)["']?([^\s"']{1,200}))/g;
 
-/** What stands for a value that is elsewhere: in a shell, Kubernetes or Frigate. */
+/** A reference to a value, as a shell, Kubernetes or Frigate writes it. */
 const reference = /^(\$\{\w+\}|\$\(\w+\)|\$[A-Z_]+\b|\{[A-Z_]+\})/;
 
-/** A digest, a variable without a default, a reference of Home Assistant, and a backend of nginx. */
+/**
+ * Texts that only look like secrets: a digest, a variable without a default, Home Assistant's
+ * `!secret`, and nginx's `proxy_pass`.
+ */
 const lookAlikes =
   /sha256:[\da-f]{64}|\$\{\w+:?[-?+]\}|!secret \w+|\b(proxy|fastcgi|uwsgi|grpc)_pass (?=[\w$])/g;
 
@@ -95,7 +99,8 @@ export function holdsSecret(text: string, hidden: readonly string[] = []): boole
     hidden.some((value) => text.includes(value)) ||
     [/[A-Za-z\d]{14,}/g, /[\w+/-]{20,}/g].some((word) => rest.match(word)?.some(looksRandom)) ||
     [...rest.matchAll(assignment)].some(([, name = "", between = "", value = ""]) => {
-      // Any two words of a sentence have a space between them.
+      // A space alone does not make a pair, or every sentence would be one. It does after an option
+      // or a word such as `password`.
       const isPair =
         between.trim() !== "" || name.startsWith("-") || sureWord.test(wordsIn(name).at(-1) ?? "");
       const bare = value.replace(/[,;]$/, "");
@@ -116,14 +121,14 @@ export function isSecret(name: string, value: string, hidden: readonly string[] 
 
 const keyName = /(SECRET(_?KEY(_BASE)?)?|(APP|ENCRYPTION|JWT|MASTER|SESSION|SIGNING)_KEY|SALT)$/i;
 
-/** Words in the name of a key that belongs to no other service. */
+/** Words that may be in the name of an app's own key. Any other word may name another service. */
 const keyWord =
   /^(app|auth|base|cookie|django|encryption|flask|jwt|key|master|nextauth|rails|salt|secret(key)?|security|server|session|signing|token|web)$/;
 
 /** Whether a variable is a key with which an app signs or encrypts, as `NOTES_SECRET_KEY` in Notes. */
 export function isOwnKey(name: string, image: string): boolean {
   const program = image.replaceAll(/^[^/]*\.[^/]*\/|[-_]/g, "");
-  // Two letters may be short for it, as `GF_` is for Grafana.
+  // Two letters may abbreviate the program's name, as `GF_` does for Grafana.
   const isOfApp = (word: string) =>
     new RegExp(word.replace(/^(.)(.)$/, "\\b$1\\w*$2")).test(program);
   const words = name.toLowerCase().match(/[a-z\d]+/g) ?? [];
@@ -139,13 +144,17 @@ export const isSecretFile = (path: string): boolean =>
     (word) => sureWord.test(word) || likelyWord.test(word),
   );
 
-/** The values of variables that are secrets by their names, so that they are found elsewhere. */
+/**
+ * The values of the variables that are secrets by name, to recognise the same values in other
+ * settings.
+ */
 export function hiddenValues(all: readonly Fields[]): string[] {
   const values = all
     .flatMap((variables) => Object.entries(variables))
     .flatMap(([name, value]) => (isSecretByName(name, textOf(value)) ? textOf(value) : []))
     .filter((value) => !reference.test(value));
-  // `postgres` as a password would make a secret of everything that has to do with PostgreSQL.
+  // Skip short, plain values: the password `postgres` would turn every mention of PostgreSQL into a
+  // secret.
   return [...new Set(values)].filter((value) => value.length >= 6 && !/^[a-z]{1,10}$/.test(value));
 }
 

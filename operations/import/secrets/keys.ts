@@ -10,7 +10,10 @@ import type { Source } from "../source";
 import type { Stack } from "../stackFile/read";
 import type { Translation } from "../translate/translation";
 
-/** Gives the secrets of a project their keys. Equal values share one only if they mean the same. */
+/**
+ * Returns a function that gives a secret its config key. Equal values share a key only if they
+ * serve the same purpose, such as the password of one database.
+ */
 export function keysFor(
   project: Project,
   sources: readonly Source[],
@@ -44,7 +47,9 @@ export function keysFor(
   };
 }
 
-/** Gives secrets the keys that they have in the stack file already, whoever chose those. */
+/**
+ * Gives secrets the keys that they already have in the stack file, even if the user chose those.
+ */
 export function keepKeys({ apps, secrets }: Translation, { config }: Stack): void {
   const slots = [...apps].flatMap(([app, { row }]) =>
     [[undefined, row] as const, ...Object.entries(row.sidecars ?? {})].flatMap(([name, now]) => {
@@ -74,9 +79,9 @@ export function keepKeys({ apps, secrets }: Translation, { config }: Stack): voi
 }
 
 /**
- * Sorts the secrets whose values in the stack file are not those of the files.
+ * Compares the secrets of the files with those of the stack file.
  *
- * @returns those that get the files' value, and those that keep theirs.
+ * @returns the keys that differ: those that get the files' value, and those that keep their own.
  */
 export async function differingSecrets(
   given: ReadonlyMap<string, string>,
@@ -86,7 +91,7 @@ export async function differingSecrets(
   if (given.size === 0) return { replaced: [], kept: [] };
   const values = await readConfigSecrets([...given.keys()], use);
   const differing = [...given].filter(([key, value]) => values.get(key) !== value);
-  // A database server reads its passwords at its first start only.
+  // Never replace a database server's password: the server reads it only at its first start.
   const fixed = Object.values(stack.config.apps)
     .flatMap(containersOf)
     .flatMap(([, one]) => (one.dump ? Object.values(secretVariables(one)) : []));

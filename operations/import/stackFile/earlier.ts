@@ -8,11 +8,11 @@ import { normalImage } from "../registry";
 import { repositoryOf } from "../source";
 import type { Context } from "../translate/translation";
 
-/** The comment by which the next import knows an app. */
+/** The comment by which the next import recognises an app. */
 export const originOf = ({ folder, name }: Project, directory: string, service = ""): string =>
   `from ${relative(directory, folder) || "."}: ${name}/${service}`.replaceAll(/\s+/g, " ");
 
-/** What many projects have. */
+/** Images and folder names that are too common to identify a project. */
 const commonImage = /postgres|mariadb|mysql|mongo|redis|valkey|memcached|busybox/;
 const commonFolder = /^(docker|compose|docker-compose|deploy(ment)?|prod(uction)?|app|stack|src)$/;
 
@@ -50,7 +50,8 @@ export async function earlierApps(project: Project, all: readonly Project[], con
     const isAlike = isNamesake || twins.length > group.size / 2;
     if (!app || !isAlike || all.some((one) => originOf(one, directory) === origin)) continue;
     const old = resolve(directory, folder);
-    // People also run the same files twice, side by side; --replace speaks against that.
+    // Users also run the same files twice, side by side, so the default is no. With `--replace` and
+    // a new project name there is no default.
     const beside = context.replace === true && name !== project.name ? undefined : false;
     const isLikely = isNamesake || old === project.folder || !existsSync(old) || beside;
     const question = `${app} was imported from ${folder}. Is this the same project, and not a second one?`;
@@ -64,7 +65,7 @@ export async function earlierApps(project: Project, all: readonly Project[], con
     const renamed = [...found].filter(
       ([old, app]) => isKnown && isGone(old) && hasImage(app, service),
     );
-    // Without the comment, only its name and image tell.
+    // Without the import's comment, only name and image identify the app.
     const [usual, cut] = [appNameOf(service.name, project.name), `${project.name}-${service.name}`];
     // Earlier releases cut a long name at its end.
     const app = cut.length > 36 && plainName(cut) in apps ? plainName(cut) : usual;
@@ -80,6 +81,7 @@ export async function earlierApps(project: Project, all: readonly Project[], con
       found.set(service.name, app);
     }
   }
-  // Other files of the same folder may have been imported by themselves.
+  // Drop the services that are gone, unless the project is known: they may come from other files of
+  // the same folder, imported separately.
   return new Map([...found].filter(([service]) => isKnown || !isGone(service)));
 }

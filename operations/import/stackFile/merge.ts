@@ -10,7 +10,7 @@ type Path = readonly string[];
 /** A path without `sidecars.<name>`: a sidecar has the keys of an app. */
 const inContainer = (path: Path) => (path[0] === "sidecars" ? path.slice(2) : path).join(" ");
 
-/** The maps and lists whose entries are settings of their own. */
+/** The maps, and below them the lists, that are merged entry by entry. */
 const isMap = (path: Path) =>
   /^(|environment|secrets|volumes|files|ports|sysctls|resources|database|patch)$/.test(
     inContainer(path),
@@ -18,7 +18,10 @@ const isMap = (path: Path) =>
 const isSet = (path: Path) =>
   /^(uses|networks|aliases|expose|capabilities)$/.test(inContainer(path));
 
-/** A short checksum of a setting. Those of an entry tell the next import what the owner has changed. */
+/**
+ * A short checksum of a setting. The import stores those of an entry in its comment, so that the
+ * next import can tell which settings the user has changed.
+ */
 export function markOf(path: Path, value: unknown): string {
   // Neither the order of keys nor quotes are a change.
   const plain = (_key: string, one: unknown) =>
@@ -39,17 +42,19 @@ const isNewer = (image: string, old: string) =>
   repositoryOf(image) === repositoryOf(old) &&
   image.localeCompare(old, "en", { numeric: true }) > 0;
 
-/** Keys that open an app. Its owner may have removed them for a reason. */
+/** Keys that expose an app or give it more rights. The user may have removed them on purpose. */
 const opening = /^(host|path|stripPath|address|lan|privileged|devices|hostNetwork|ports .*)$/;
 
 const isKept = (volume: unknown) => isFields(volume) && !("tmpfs" in volume);
 const isClaim = (volume: unknown) => isFields(volume) && ("size" in volume || "name" in volume);
 
 /**
- * Brings the changes of the files into an entry, and keeps those of its owner.
+ * Merges the changes of the files into an entry, and keeps the user's own changes.
  *
- * @param marks of what the last import wrote. Without them, whatever is there may be the owner's.
- * @returns also a line for each setting that is not as the files say, and for each risk to data.
+ * @param checksums those of the settings that the last import wrote. Without them, any setting may
+ * be the user's.
+ * @returns the entry, a line for each setting that differs from the files, and a line for each risk
+ * to data.
  */
 export function merged(current: Fields, wanted: Fields, marks: readonly string[] | undefined) {
   const [kept, risks]: [string[], string[]] = [[], []];
@@ -58,7 +63,8 @@ export function merged(current: Fields, wanted: Fields, marks: readonly string[]
   function takesNew(path: Path, old: unknown, now: unknown): boolean {
     const key = inContainer(path);
     if (old === undefined) return marks ? !wasWritten(path, now) : !opening.test(key);
-    // Only an answer moves data, from a volume to an existing folder.
+    // A volume with data stays. The only exception is a claim that becomes an existing folder,
+    // which takes the user's answer.
     if (
       key.startsWith("volumes ") &&
       isKept(old) &&
@@ -113,7 +119,7 @@ export function merged(current: Fields, wanted: Fields, marks: readonly string[]
     if (inContainer(path) !== "" || path.length === 1)
       return { ...result, ...Object.fromEntries(entries.filter(([, one]) => one === null)) };
     if (old === undefined && "dump" in result) risks.push(`an empty database in ${path.join(".")}`);
-    // A variable stays where its owner has put it: a plain one would hide the secret.
+    // A variable stays where the user has put it: one in `environment` would override the secret.
     for (const [here, there] of [
       ["environment", "secrets"],
       ["secrets", "environment"],
@@ -125,7 +131,7 @@ export function merged(current: Fields, wanted: Fields, marks: readonly string[]
           Object.entries(result[here]).filter(([name]) => stays(name)),
         );
     }
-    // A sidecar goes as a whole.
+    // A sidecar that has lost its image is removed as a whole.
     return "image" in result ? withoutEmpty(result) : undefined;
   }
   return { row: fieldsOf(walk([], current, wanted)), kept, risks };

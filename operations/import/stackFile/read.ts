@@ -23,7 +23,7 @@ export interface Stack {
   readonly origins: ReadonlyMap<string, string>;
   /** The checksums of what the last import wrote, by app. */
   readonly marks: ReadonlyMap<string, readonly string[]>;
-  /** Its secrets as they are written. */
+  /** The encrypted text of its secrets, by key. */
   readonly encrypted: ReadonlyMap<string, string>;
 }
 
@@ -56,7 +56,9 @@ export function readStack(stack: string, directory: string): Stack {
   };
 }
 
-/** The room that settings and secrets take in the one variable in which Pulumi passes them on. */
+/**
+ * The bytes that settings and secrets take in the environment variable in which Pulumi passes them.
+ */
 const bytesOf = ({ encrypted }: Stack, settings: unknown, keys: readonly string[]): number =>
   keys.reduce(
     (sum, key) => sum + key.length + Buffer.byteLength(encrypted.get(key) ?? "", "base64"),
@@ -64,7 +66,7 @@ const bytesOf = ({ encrypted }: Stack, settings: unknown, keys: readonly string[
   );
 
 /**
- * What an import cannot have. It adds what it takes.
+ * The names, addresses and keys that are in use. The import adds those that it takes.
  *
  * @param own the apps of earlier imports of the same projects.
  */
@@ -98,7 +100,10 @@ export function takenIn(stack: Stack, own: ReadonlySet<string>) {
 
 export type Taken = ReturnType<typeof takenIn>;
 
-/** A free address of the pools. From their end, because MetalLB gives away the first ones. */
+/**
+ * A free address of the pools. It searches from the end, because MetalLB assigns the first ones
+ * itself.
+ */
 export function freeAddress({ network, platform }: Config, taken: ReadonlySet<string>) {
   const pools = platform.metallb.enabled ? network.pools : [];
   for (const { first, last } of pools

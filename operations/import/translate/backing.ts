@@ -37,7 +37,9 @@ const kinds = {
   },
 } as const;
 
-/** Stands for a variable of Bramble in a text, until the rest of that text is escaped. */
+/**
+ * A placeholder for one of Bramble's variables. `escaped` in variables.ts turns it into `$(NAME)`.
+ */
 export const reference = (variable: string): string => `\0${variable}\0`;
 
 /** A service of Bramble that takes the place of a container. */
@@ -46,11 +48,17 @@ export interface Backing {
   readonly kind: keyof typeof kinds;
   readonly source: Source;
   readonly extensions: readonly string[];
-  /** The containers that use it, with their changed variables. `undefined`: Bramble sets that one. */
+  /**
+   * The containers that use it, with their changed variables. `undefined` removes a variable that
+   * Bramble sets itself.
+   */
   readonly callers: ReadonlyMap<Source, Readonly<Record<string, string | undefined>>>;
 }
 
-/** Whether a caller creates roles, as one with a second login does, or extensions that only a superuser may. */
+/**
+ * Whether a caller needs a superuser: it creates extensions, or it has a second login and so
+ * creates roles.
+ */
 export const needsSuperuser = ({ image, environment }: Source, changed: object): boolean =>
   /teslamate|immich|lemmy|zitadel|windmill|logto|supabase|metabrainz/.test(image) ||
   Object.entries(environment).some(
@@ -66,7 +74,10 @@ const urlParts =
 /** Whether a part of a URL is this text. */
 const isEncoded = (part: string, text = "") => [text, encodeURIComponent(text)].includes(part);
 
-/** Whether a variable goes with the host of one of these, as `STATS_DB` does with `STATS_HOST`. */
+/**
+ * Whether a variable belongs to the connection to another container, as `STATS_DB` does if
+ * `STATS_HOST` names one.
+ */
 function isFor(others: readonly Source[], { environment, image }: Source, name: string): boolean {
   const prefix = name.replace(/_(DB|DATABASE|NAME|USER|PASS|PW).*/i, "");
   const words = ["HOST", "DB_HOST", "URL", "URI"].flatMap(
@@ -75,7 +86,10 @@ function isFor(others: readonly Source[], { environment, image }: Source, name: 
   return others.some((one) => one.image !== image && words.includes(one.name));
 }
 
-/** The changed variables of a caller, if they tell it host, login and database. */
+/**
+ * A caller's variables, changed to lead to Bramble's server. Undefined unless the caller gets all
+ * of host, user, password and database from variables.
+ */
 function connected(
   caller: Source,
   kind: Backing["kind"],
@@ -114,7 +128,8 @@ function connected(
       changed[name] = `${scheme}${who}${HOST}${number}${path ? `/${DATABASE}` : ""}${query}`;
     } else return undefined;
   }
-  // An app with its own names for the login sees those of the server only in a shared `env_file`.
+  // If an app has its own variables for the login, ignore the server's (`POSTGRES_*`): the app has
+  // those only because both share an `env_file`.
   const isOfServer = (name: string) => /^(POSTGRES|MYSQL|MARIADB)_/.test(name);
   const own = Object.entries(changed).flatMap(([name, one]) => (isOfServer(name) ? [] : one));
   const readsAll =
@@ -124,7 +139,7 @@ function connected(
   for (const name of variables.filter((one) => one in caller.environment)) {
     const isPort = reference(name) === PORT && caller.environment[name] === String(port);
     if (isPort || changed[name] === reference(name)) changed[name] = undefined;
-    // Bramble's variable of this name would take its place, or the other way round.
+    // Bramble sets a variable of this name too, and one would override the other.
     else if (!name.endsWith("_URL") || changed[name] === undefined) return undefined;
   }
   return changed;
@@ -137,7 +152,7 @@ const usualOption =
 const dataFolder =
   /^\/(var\/lib\/(postgresql|mysql)(\/|$)|etc\/(localtime|timezone)$|data\/(config)?db$|dev\/shm$|config$)/;
 
-/** What a server has that Bramble's has not. */
+/** Why Bramble's own server cannot simply replace this one; undefined if it can. */
 export function specialityOf(source: Source) {
   const { environment, ports, entrypoint, command, volumes } = source;
   const { configs, secrets } = source.service.values;
@@ -153,10 +168,11 @@ export function specialityOf(source: Source) {
 }
 
 /**
- * What takes the place of a database server, if its callers can be led there; otherwise why not.
+ * The service of Bramble that replaces a database server, or the reason as a string if the server
+ * must stay.
  *
  * @param others the other containers of its project.
- * @param found where its names stand.
+ * @param found the mentions of its names.
  * @param isReplaced an earlier import has put its data into Bramble's server.
  */
 export function backingOf(
@@ -186,7 +202,7 @@ export function backingOf(
   return { kind, source, callers, extensions: image.includes("pgvector") ? ["vector"] : [] };
 }
 
-/** For an image of another name: a variable that a server of each kind has. */
+/** Variables that show the kind of a server whose image has an unknown name. */
 const serverVariables = [
   ["postgres", /^POSTGRES_PASSWORD/],
   ["mysql", /^MYSQL_(RANDOM_)?ROOT_/],
@@ -210,7 +226,7 @@ export function serverKind(source: Source) {
         (Object.keys(environment).some((one) => variable.test(one)) ||
           (server === "mongodb" && /^mongod\b/.test(line))),
     )?.[0];
-  // Its image also has the clients, with which others set it up or dump it.
+  // A container with a server's image may only run a client, to set up or dump another.
   return (kind && holds(kind)) || /^(-|$|postgres\b)|\b(mysqld|mariadbd|mongod)\b/.test(line)
     ? kind
     : undefined;
@@ -226,7 +242,9 @@ export function serverVolumes(source: Source): string[] {
   return isKnown ? [layout.volume] : [];
 }
 
-/** Takes from a plain server what it has only because it shares an `env_file` with its app. */
+/**
+ * Removes the variables that a plain server has only because it shares an `env_file` with its app.
+ */
 export function dropForeignVariables(source: Source, all: readonly Source[]): void {
   const { environment, entrypoint, command, healthcheck, volumes, service } = source;
   const { configs, build } = service.values;

@@ -22,7 +22,10 @@ function helperOf({ service }: Source, name: string, values: object): Source {
   return sourceOf({ ...service, name, values: { networks, network_mode, ...values } }, []);
 }
 
-/** Whether a container ends by itself. `undefined`: nothing speaks for that. */
+/**
+ * Whether a container probably ends by itself. `false`: it might; `undefined`: no sign of it, so do
+ * not ask.
+ */
 function endsByItself(source: Source): boolean | undefined {
   const { name, restart = "", ports, expose, entrypoint, command } = source;
   const line = [entrypoint, command].flat().join(" ");
@@ -34,7 +37,10 @@ function endsByItself(source: Source): boolean | undefined {
   return restart !== "" || /sh -\w*c |\.sh\b/.test(line) ? false : undefined;
 }
 
-/** Whether it only lends its settings: others run its image with commands, the server among them. */
+/**
+ * Whether a service is only a template: it has no command, and other services run its image with
+ * one.
+ */
 function isTemplate(source: Source, all: readonly Source[]): boolean {
   const isOpen = (one: Source) => one.ports.length > 0 || hasProxyLabels(one);
   const lasts = ({ restart = "" }: Source) => /always|unless/.test(restart);
@@ -47,8 +53,9 @@ function isTemplate(source: Source, all: readonly Source[]): boolean {
 }
 
 /**
- * Finds the containers that run once although nothing waits for their end. An app is started again
- * when it ends, so each gets a pod in which it runs after what it needs, and before an idle container.
+ * Finds the containers that run once although nothing waits for their end. Kubernetes would restart
+ * such an app, so it becomes an init container: before the container that depends on it, or else in
+ * a pod of its own whose main container only sleeps.
  *
  * @param ranOnce what an earlier import decided.
  */
@@ -104,8 +111,9 @@ export async function withJobs(
 }
 
 /**
- * A hidden file does not count, and stays: Bramble may have written the app's `.env` by then. The mark
- * has a copy that was cut off begin again.
+ * A script that copies the image's folder `$1` into the volume `$0`, if that is empty. Hidden files
+ * do not count and are not overwritten, because Bramble may already have written the app's `.env`.
+ * The file `.filling` makes an interrupted copy start again.
  */
 const fill = [
   'set -e; mark="$0/.filling"; [ -e "$mark" ] || ! ls "$0" | grep -q . || exit 0; : >"$mark"',
@@ -124,11 +132,12 @@ const hasFilesIn = ({ volumes }: Source, folder: string) =>
     .some(({ source, target }) => kindOf(source, target) === "file");
 
 /**
- * Docker copies what an image has at a path into a new volume there. That takes the image's own shell
- * here, so it is done only where it matters: for what a web server gets from an app, for Laravel's
- * folders, and inside of a program's installation.
+ * Adds fillers: containers that copy an image's files into a new volume, as Docker does by itself.
+ * A filler needs a shell in the image, so it is added only where it matters: for files that a web
+ * server gets from an app, for Laravel's folders, and inside a program's installation.
  *
- * @param entryOf what an earlier import made of a service. Its volumes are in use, so it gets no new filler.
+ * @param entryOf what an earlier import made of a service. Its volumes are in use, so it gets no
+ * new filler.
  */
 export function withFillers(
   sources: readonly Source[],
@@ -150,7 +159,8 @@ export function withFillers(
       (isServed && /^\/(app|srv|code|usr\/src)(\/|$)/.test(target) && !filledByApp.test(target)) ||
       (target.startsWith(`/usr/share/${programOf(source)}/`) && !target.includes("search/"));
     const images = uses.filter((one) => !isWebServer(one.source));
-    // One that only reads the volume, or that starts after another with it, gets its files from that.
+    // Prefer the container that writes the volume and starts first: the others get their files from
+    // it.
     const lateness = ({ source, read_only }: (typeof uses)[number]) =>
       2 * Number(read_only) + Number(uses.some((one) => one.source.name in source.depends_on));
     const [first] = images

@@ -7,7 +7,7 @@ const itself = /^(app|main|server|service|web|webserver)$/;
 const helper =
   /^(api|backend|broker|cache|cron|db|database|front(end)?|nginx|proxy|scheduler|worker|.*sql|mariadb|mongo(db)?|mqtt|postgres|redis|valkey)$/;
 
-/** What an app is made with, and folders that tell only how it is run. */
+/** Names of frameworks, and of folders that say only how an app is run. */
 const vague =
   /^(django|rails|php(-fpm)?|fpm|node(js)?|flask|laravel|python|ruby|java|[gu]*unicorn|uwsgi|puma|tomcat|apache|httpd|caddy|core|site|ui|www|web-?app|application|(docker|compose|deploy(ment)?|prod(uction)?|self-?host(ed|ing)?|examples?|contrib|stack|src|install|setup|standalone|default|simple|basic|full|latest|stable|alpine|debian|ubuntu|sqlite|v?\d|[-_])+)$/;
 
@@ -29,14 +29,14 @@ export function titleOf({ name, services }: Project): string {
   return isTelling(name) ? name : (images.map(textOf).map(productOf).find(Boolean) ?? name);
 }
 
-/** A name as Kubernetes wants it. There is room for a number after it. */
+/** A valid Kubernetes name, short enough to append a number. */
 export function plainName(name: string): string {
   const plain = name.toLowerCase().replaceAll(/[^a-z0-9]+/g, "-");
   const short = (/^-?[a-z]/.test(plain) ? plain : `app-${plain}`).slice(0, 36);
   return short.replaceAll(/^-+|-+$/g, "");
 }
 
-/** The name of a service with that of its project before it. What is too long is cut from that. */
+/** `<project>-<service>`. If that is too long, the project's part is shortened. */
 export function longName(name: string, project: string): string {
   const [own, prefix] = [name.toLowerCase().replaceAll(/[^a-z0-9]+/g, "-"), plainName(project)];
   if (project === "" || own === prefix) return plainName(own.slice(-36));
@@ -45,7 +45,7 @@ export function longName(name: string, project: string): string {
   return plainName(start === "" ? end.slice(-36) : `${start}-${end}`);
 }
 
-/** The name that a service gets if people use it and no other app has that name. */
+/** The name that a service gets if users open it and no other app has that name. */
 export function appNameOf(name: string, project: string, image?: string): string {
   if (helper.test(name) || name.length > 36) return longName(name, project);
   if (itself.test(name)) return plainName(project || name);

@@ -8,7 +8,7 @@ export interface Pod {
   readonly owner: Source;
   /** The others, in the order in which they start. */
   readonly sidecars: Source[];
-  /** Those of them that end before the app starts. */
+  /** The sidecars that run to completion before the app starts. */
   readonly tasks: Source[];
   readonly isBehindVpn: boolean;
 }
@@ -16,13 +16,13 @@ export interface Pod {
 export const membersOf = ({ main, sidecars }: Pod): Source[] => [main, ...sidecars];
 
 function isVpn({ image, name, cap_add: added, devices }: Source): boolean {
-  // These add a way in, and do not carry what goes out.
+  // These let traffic in, but do not carry the outgoing traffic.
   if (/tailscale|zerotier|netbird|cloudflared/.test(image)) return false;
   const all = `${image} ${name} ${added.join()} ${JSON.stringify(devices)}`;
   return /vpn|gluetun|wireguard|tunnel|NET_ADMIN|\/dev\/net\/tun/i.test(all);
 }
 
-/** The containers for whose end one waits. */
+/** The services that must complete before this one starts. */
 export const awaited = ({ depends_on: all }: Source): string[] =>
   Object.keys(all).filter((name) => all[name]?.condition === "service_completed_successfully");
 
@@ -67,9 +67,9 @@ export function podsOf(sources: readonly Source[]): Pod[] {
         source.note("depends_on", `does not wait for ${name}, which runs before ${other} only`);
       }
       if (task === undefined || other !== undefined) return [];
-      // In this pod it would get past its VPN.
+      // Skip a task that uses another container's network: in this pod it would bypass its VPN.
       if (ownerOf(task) !== owner && !/^(|bridge|host|none)$/.test(task.network_mode)) return [];
-      // It would wait for the app, and the app for it.
+      // Skip a task that depends on the app: each would wait for the other.
       if (app in task.depends_on) return [];
       placed.set(name, app);
       if (name !== `run-${app}`) task.note("image", `runs before each start of ${app}`, "minor");

@@ -18,7 +18,8 @@ const hungry =
 function resourcesOf({ deploy, ...source }: Source, { volumes }: Mounted) {
   const { limits, reservations } = deploy.resources;
   const reserved = mebibytes(reservations.memory ?? source.mem_reservation);
-  // Without a limit, Compose lets a container use all memory.
+  // A tmpfs counts against the memory limit. Compose sets no limit by default, so ours must be
+  // generous.
   const inMemory = Object.values(volumes).reduce(
     (sum, one) => sum + (mebibytes(one.tmpfs) ?? 0),
     0,
@@ -61,7 +62,8 @@ async function userOf(source: Source, id: string, facts: ImageFacts | undefined,
   const [user = 0, group = user] =
     (text && ids.test(text) ? text : own)?.split(":").map(Number) ?? [];
   if (user > 0) return { user: group === user ? user : `${user}:${group}` };
-  // `root` starts an image as its own user, which the source may have overridden.
+  // `user: root` starts the image as its own user. If the service forced root, a patch must do that
+  // too.
   const isForced = /^0\b/.test(text ?? "") && facts?.user !== "";
   return { user: "root", runAsUser: isForced ? 0 : undefined, runAsGroup: group || undefined };
 }
@@ -77,7 +79,7 @@ function devicesOf({ devices, note }: Source): string[] {
   });
 }
 
-/** The user, rights and resources of a container, and what only a patch can say of it. */
+/** The user, rights and resources of a container, and its settings that need `patch`. */
 export async function rightsOf(
   source: Source,
   id: string,
@@ -108,7 +110,7 @@ export async function rightsOf(
     capabilities: drop.length > 0 && user === "root" && !hasAll ? fewer : undefined,
   });
   const { resources, limits } = resourcesOf(source, mounted);
-  // A check that takes longer than Bramble waits would never let the app start.
+  // Keep a timeout above Bramble's 10 seconds, or a slow check would never let the app start.
   const timeoutSeconds = Math.ceil(secondsOf(source.healthcheck?.timeout));
   const slow = timeoutSeconds > 10 && { timeoutSeconds };
   // Bramble tries 120 times, 5 seconds apart.
@@ -161,10 +163,10 @@ function resolver({ dns, dns_search: searches, dns_opt: given, note }: Source, i
 }
 
 /**
- * What only a patch can say of a pod.
+ * The settings of a pod that need `patch`.
  *
- * @param inNetwork it calls other apps or services by name.
- * @param keepsDots it may have `hostnameOverride`.
+ * @param inNetwork whether the pod calls other apps or services by name.
+ * @param keepsDots whether the pod may have `hostnameOverride`, which allows dots.
  */
 export function podPatch(
   owner: Source,
@@ -183,7 +185,7 @@ export function podPatch(
       note("group_add", `${name} is not carried over: name the group by its number`);
     }
   }
-  // RabbitMQ keeps its data under the host's name, and each new pod has another.
+  // RabbitMQ stores its data under its host name, so that name must not change with each new pod.
   const usual = members.map(programOf).find((one) => one === "rabbitmq");
   const { hostname: given = usual ?? "", domainname } = owner;
   const end = domainname && /^[^.]+$/.test(given) ? `.${domainname}` : "";

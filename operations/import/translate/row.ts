@@ -40,13 +40,13 @@ import { contentOf, type TextContext } from "./variables";
 /** A row of `bramble:apps` as written in the stack file. */
 export type Row = z.input<typeof apps>[string];
 
-/** Where a container goes. */
+/** The app, and the sidecar, that a container becomes. */
 export interface Place {
   readonly app: string;
   readonly sidecar?: string;
-  /** Begins the ids of its questions. */
+  /** The prefix of the ids of its questions. */
   readonly id: string;
-  /** What the stack file has there. */
+  /** The container's present entry in the stack file. */
   readonly before: ContainerConfig | undefined;
 }
 
@@ -64,11 +64,14 @@ export interface Shared {
   readonly mentions: (source: Source) => readonly Mention[];
   readonly guardOf: (source: Source) => string | undefined;
   readonly databases: readonly (Backing & { readonly apps: readonly string[] })[];
-  /** The answer to "which host", once there is one: all came from one host. */
+  /**
+   * The last answer to "which host". It is the default for the next pod, because a project ran on
+   * one host.
+   */
   node?: string | undefined;
 }
 
-/** Asks with the answer that the stack file shows, if it has one, as the default. */
+/** Offers the stack file's present value as the default, if there is one. */
 const recalling =
   (ask: Ask, before: string | undefined): Ask =>
   (id, question, fallback, expected) =>
@@ -150,14 +153,14 @@ async function containerOf(source: Source, pod: Pod, shared: Shared, probed?: nu
   };
 }
 
-/** The host of a pod that cannot run on any. */
+/** Asks for the `node` of a pod that cannot run on every host. */
 async function nodeOf(pod: Pod, app: string, needsNode: boolean, shared: Shared) {
   const { config, ask, images } = shared;
   const hosts = config.hosts.filter(({ state }) => state === "present").map(({ name }) => name);
   const isHost = (one: string) => config.cluster.source === "existing" || hosts.includes(one);
   const expected = expecting(isHost, `one of ${hosts.join(", ")}`);
   const before = config.apps[app]?.node;
-  // The stack file does not say what its hosts are.
+  // The stack file does not give the hosts' architectures, so ask for any image without arm64.
   const odd = membersOf(pod).find((one) => {
     const known = images.get(one)?.facts?.architectures ?? one.platform?.split("/") ?? ["arm64"];
     return !known.some((name) => /^(arm64|aarch64)$/.test(name));
@@ -173,7 +176,9 @@ async function nodeOf(pod: Pod, app: string, needsNode: boolean, shared: Shared)
   return shared.node;
 }
 
-/** Images that are made to call machines at home, which they are told of only later. */
+/**
+ * Apps that call devices in the home network, whose addresses users enter only in the app's pages.
+ */
 const callsDevices =
   /frigate|home-?assistant|uptime-kuma|syncthing|wg-easy|pihole|adguardhome|esphome|node-red|librenms|zabbix|homebridge|guacd|jellystat|tautulli|seerr|arr:|homepage/;
 
@@ -208,7 +213,7 @@ async function egressOf(
         isPrivateAddress,
       ),
   );
-  // People tell an app of such machines in its web pages, where no file shows it.
+  // Users may enter such machines in the app's pages, so the files need not show them.
   const question = `Does ${app} call machines in your network, such as a NAS, a media server or a camera?`;
   return {
     lan:
@@ -244,7 +249,7 @@ function replicasOf({ deploy, scale, note }: Source, row: Row): number | undefin
   return replicas > 1 && !isBound ? replicas : undefined;
 }
 
-/** Tells of what only Docker's network has. */
+/** Notes the settings that work only in Docker's network or on the old host. */
 function noteOldNetwork(pod: Pod, row: Row, { files, places }: Shared): void {
   for (const text of membersOf(pod).flatMap(textsOf)) {
     for (const { word, port } of wordsIn(text)) {
@@ -277,8 +282,8 @@ function noteOldNetwork(pod: Pod, row: Row, { files, places }: Shared): void {
 }
 
 /**
- * A VPN's firewall trusts the container's own subnet. Under Docker all callers were in that; here they
- * are on other hosts too.
+ * Variables that open a VPN's firewall to the cluster. The firewall trusts only the container's own
+ * subnet, which under Docker had all callers; here they run on other hosts too.
  */
 function vpnVariables({ owner }: Pod, { port, ports = {} }: Partial<Row>, { config }: Shared) {
   if (!owner.image.includes("gluetun")) {
@@ -299,7 +304,10 @@ function vpnVariables({ owner }: Pod, { port, ports = {} }: Partial<Row>, { conf
   );
 }
 
-/** `expose`. An image may have a callee's name built in, and look it up only once, as nginx does. */
+/**
+ * The ports for `expose`, which gives the app a fixed address. A caller such as nginx resolves a
+ * name only once, and would lose the app with its first new pod.
+ */
 async function exposedBy(
   pod: Pod,
   app: string,
@@ -346,10 +354,10 @@ async function exposedBy(
 }
 
 /**
- * Without a health check, the first port gets the probes. A port that is published beside the one
- * that the project calls may belong to a feature that is off.
+ * Chooses the port for the probes of an app without a health check. By default they use its first
+ * port, but a published port that the project does not call may belong to a feature that is off.
  *
- * @returns the port to probe instead, or `null` for none.
+ * @returns the port to probe instead, `null` for no probes, or `undefined` for the default.
  */
 function probedPort(pod: Pod, { port, ports }: Reach, { mentions, places }: Shared) {
   const [first] = Object.values(ports).filter((one) => !String(one).endsWith("/udp"));

@@ -37,7 +37,10 @@ export type { Context, Translation };
 
 type Earlier = ReadonlyMap<string, string>;
 
-/** Names the apps. One that people use gets a short name; the others have the project's before it. */
+/**
+ * Names the apps. An app that users open gets a short name; the others get the project's name as a
+ * prefix.
+ */
 async function named(
   project: Project,
   pods: readonly Pod[],
@@ -82,7 +85,7 @@ function sidecarNames({ sidecars, tasks }: Pod, app: string, before: readonly st
   return sidecars.map((one, index) => {
     const name = plainName(one.name);
     const letter = sidecars.some(overtakes) ? `${(index + 10).toString(36)}-` : "";
-    // Its volumes go by its name.
+    // Keep an existing sidecar's name, because its claims are named after it.
     const old = before.find((each) => [each, each.replace(/^[a-z]-/, "")].includes(name));
     const order = `sidecars start by name, but need the order ${few(sidecars.map(({ name }) => name))}`;
     if (letter && old === name) one.note("depends_on", order, "stops");
@@ -106,7 +109,10 @@ function replaceInFile({ files, secrets }: Storage, path: string, text: string):
   else secrets.set(file.secret, text);
 }
 
-/** Places the containers of a project. What it returns writes their rows, once all sites are known. */
+/**
+ * Decides which app each container of a project becomes. Call the returned `writeRows` once the
+ * sites of all projects are known.
+ */
 async function translateProject(
   project: Project,
   earlier: Earlier,
@@ -145,7 +151,10 @@ async function translateProject(
   }
 
   const images = new Map<Source, Image>();
-  /** Images and mounts of what stays. Only their files tell whether more has to stay. */
+  /**
+   * Finds the images and mounts of the containers that stay. It runs twice, because a mounted file
+   * may name a database server, which then has to stay too.
+   */
   async function without(backings: readonly Backing[], keys: Set<string>) {
     const pods = new Map(
       [...all].filter(([pod]) => !backings.some((one) => one.source === pod.main)),
@@ -242,7 +251,7 @@ async function translateProject(
       ...file,
       value: withHosts(file, hosts),
     }));
-    // Another project may have had the same port, on another host.
+    // Do not match other projects by port: on another host, they may have had the same one.
     const others = everywhere.map((site) => ({ ...site, published: [] }));
     const around = {
       sites: [...sites, ...others],
@@ -264,7 +273,7 @@ async function translateProject(
       const [members, reach] = [membersOf(pod), reaches.get(pod)];
       if (reach === undefined) continue;
       const called = [...new Set(members.flatMap((one) => follow(one, everywhere)))].filter(
-        // Its owner may have taken its `host` away.
+        // Skip an app whose `host` the user has removed.
         (one) => (stack.config.apps[one] ?? { host: one }).host !== undefined,
       );
       const isNeeded = (server: Source) => members.some((one) => needs(one, server, mentions));
@@ -278,7 +287,8 @@ async function translateProject(
       });
     }
     result.notes.push(
-      // Missing files and data are certain, while most other notes are guesses.
+      // The notes on mounts come first: missing files and data are certain, while most other notes
+      // are guesses.
       ...[...storages.values()].flatMap(({ notes }) => notes),
       ...selection.notes.flat(),
     );
@@ -286,7 +296,10 @@ async function translateProject(
   return { sites, writeRows };
 }
 
-/** A line of a reader. Compose itself skips other profiles; a missing password or file is a fault. */
+/**
+ * Gives a weight to a note from the reader of Compose or Quadlet. A skipped profile is minor,
+ * because Compose skips it too; a missing password or file may stop the app.
+ */
 function readerNote(line: string, { services }: Project): Note {
   const [place = "", text = ""] = line.split(/: (.*)/s);
   const { image } = services.find(({ at }) => at("environment") === place)?.values ?? {};

@@ -4,9 +4,12 @@ import type { Ask } from "../questions";
 import type { Row } from "./row";
 import type { Stack } from "../stackFile/read";
 
-/** What becomes of some projects. */
+/** The result of translating the projects of one import. */
 export interface Translation {
-  /** The rows of `bramble:apps`, each with the comment by which the next import knows it, and the apps that are its databases. */
+  /**
+   * The rows of `bramble:apps`. `origin` is the comment by which the next import recognises a row,
+   * and `servers` are the apps that run its databases.
+   */
   readonly apps: Map<string, { row: Row; origin: string; hasData: boolean; servers: string[] }>;
   /** Values for the encrypted config, by key. `undefined`: the files do not have it. */
   readonly secrets: Map<string, string | undefined>;

@@ -7,7 +7,7 @@ import type { Source } from "../source";
 
 /** What the containers of a project share while their texts are translated. */
 export interface TextContext {
-  /** New names for those that DNS cannot carry. */
+  /** Replacements for the host names that are not valid in DNS. */
   readonly hosts: ReadonlyMap<string, string>;
   /** Secrets that must not appear in anything else. */
   readonly hidden: readonly string[];
@@ -41,12 +41,12 @@ export function contentOf(
   changed: Readonly<Record<string, string | undefined>>,
   { hosts, hidden, encrypt }: TextContext,
 ) {
-  // Only as a secret does Pulumi pass on every text as it is.
+  // Pulumi changes some plain strings, so those become secrets too.
   const mustHide = (name: string, value: string) =>
     isSecret(name, value, hidden) || !survivesPulumi(value);
   const environment: Record<string, string> = {};
   const secrets: Record<string, string> = {};
-  /** Variables whose names only a patch can have. */
+  /** Variables whose names `environment` refuses, and that therefore go into `patch`. */
   const env: { name: string; value: string }[] = [];
   for (const [name, old] of Object.entries(source.environment)) {
     const value =
@@ -94,13 +94,13 @@ export function contentOf(
     if (line === "" || form === "NONE") return undefined;
     const isShell = form === "CMD-SHELL";
     if (holdsSecret(line, hidden)) {
-      // Kubernetes puts no secrets into the command of a probe.
+      // Kubernetes does not expand secret variables in a probe's command, so a shell must do it.
       const script = hide("HEALTH_COMMAND", isShell ? line : words.map(shellQuote).join(" "));
       return { command: ["/bin/sh", "-c", `eval "$${script}"`] };
     }
     return { command: (isShell ? ["/bin/sh", "-c", line] : words).map(escaped) };
   }
-  // An empty entrypoint takes away that of the image.
+  // An empty entrypoint removes the image's, so the arguments become the command.
   const start = source.entrypoint?.length === 0 ? { command: args } : { command, args };
   const found = pageOf(source);
   const page = found && !holdsSecret(found.path, hidden) ? found : undefined;
