@@ -35,8 +35,8 @@ export function databasesIn(config: Config, server: DatabaseServer): Map<string,
  * dependencies, so this adds `cube` for `earthdistance`.
  */
 export function extensionsOf({ apps }: Config, users: readonly string[]): string[] {
-  const asked = users.flatMap((app) => apps[app]?.database.extensions ?? []);
-  return [...new Set(asked.flatMap((one) => (one === "earthdistance" ? ["cube", one] : one)))];
+  const extensions = users.flatMap((app) => apps[app]?.database.extensions ?? []);
+  return [...new Set(extensions.flatMap((one) => (one === "earthdistance" ? ["cube", one] : one)))];
 }
 
 /**
@@ -45,8 +45,8 @@ export function extensionsOf({ apps }: Config, users: readonly string[]): string
  */
 export function postgresSettings(config: Config): Config["services"]["postgres"] {
   const { postgres } = config.services;
-  const asked = extensionsOf(config, appsUsing(config, "postgres"));
-  if (!asked.some((one) => standardExtensions.includes(one))) return postgres;
+  const extensions = extensionsOf(config, appsUsing(config, "postgres"));
+  if (!extensions.some((one) => standardExtensions.includes(one))) return postgres;
   return { ...postgres, version: postgres.version.replace("-minimal-", "-standard-") };
 }
 
@@ -140,12 +140,12 @@ function reachableHosts({ hosts, ops }: Config): HostConfig[] {
 export function keepers(config: Config): HostConfig[] {
   const { cluster, hosts, k3s } = config;
   if (cluster.source !== "k3s" || k3s.snapshots.offHost !== undefined) return [];
-  const able = reachableHosts(config);
+  const candidates = reachableHosts(config);
   // One host is enough if the others are gone or ignored: it still holds their backups.
   const isLast =
     ignoredHosts(config).length > 0 ||
     hosts.some(({ site, state }) => site === undefined && state === "gone");
-  return able.length < 2 && !isLast ? [] : able;
+  return candidates.length < 2 && !isLast ? [] : candidates;
 }
 
 /** The hosts to search for backups. Any of them may have been a keeper before. */
@@ -197,7 +197,7 @@ export function backupWarning(
 }
 
 /** Whether snapshots or app backups use a destination of this kind and need its credentials. */
-export function copiesGoTo(config: Config, kind: "s3" | "ssh"): boolean {
+export function backupsGoTo(config: Config, kind: "s3" | "ssh"): boolean {
   const places = [config.k3s.snapshots.offHost, appBackupDestination(config)];
   return places.some((place) => place?.[kind] !== undefined);
 }

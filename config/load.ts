@@ -8,7 +8,7 @@ import type { Config } from "./schema";
 import { asTyped } from "./read/asTyped";
 import { misplacedKeys } from "./read/misplacedKeys";
 import { passphraseProblems } from "./secrets/passphraseProblems";
-import { nearest, problem, type Problem, problemLine, type Problems } from "./problems/problems";
+import { didYouMean, problem, type Problem, problemLine, type Problems } from "./problems/problems";
 import { type PulumiConfig, readPulumiConfig } from "./read/pulumiConfig";
 import { renamedKeys } from "./read/renamedKeys";
 import type { SecretRow } from "./secrets/row";
@@ -41,20 +41,21 @@ export interface Settings {
 const fullKey = (key: string) => `${pulumi.getProject()}:${key}`;
 
 /** The raw value of a key of the stack's config. */
-const given = (key: string) => pulumi.runtime.allConfig()[fullKey(key)];
+const rawValue = (key: string) => pulumi.runtime.allConfig()[fullKey(key)];
 
 /** The keyring as plain data, not as an output, because it decides which resources exist. */
-export const keptKeys = () => readKeyring(given("keyring"));
+export const keptKeys = () => readKeyring(rawValue("keyring"));
 
-const namedByApps = () => secretsOfApps(given("apps"), given("releases"), given("media"));
+const appSecretNames = () =>
+  secretsOfApps(rawValue("apps"), rawValue("releases"), rawValue("media"));
 
 /** The message for an encrypted value whose key is not a known secret. */
-function strayMessage(key: string): string {
+function unknownSecretMessage(key: string): string {
   if (configKeys.includes(key)) {
     return "is encrypted, but decides what is made and would be printed: remove the `secure:` value inside it; apps name theirs under `secrets`";
   }
-  const hint = nearest(key, secretNames);
-  return hint.startsWith(":")
+  const hint = didYouMean(key, secretNames);
+  return hint !== undefined
     ? `is no secret${hint}`
     : `is used by nothing: name it under \`secrets\` in bramble:apps or bramble:releases, or remove it (pulumi config rm ${key} --stack <stack>)`;
 }
@@ -62,7 +63,7 @@ function strayMessage(key: string): string {
 function readValues(): { values: Record<string, unknown>; problems: Problem[] } {
   const values: Record<string, unknown> = {};
   const problems: Problem[] = [];
-  const secrets = new Set<string>([...secretNames, ...namedByApps()]);
+  const secrets = new Set<string>([...secretNames, ...appSecretNames()]);
   const prefix = fullKey("");
   for (const [name, text] of Object.entries(pulumi.runtime.allConfig())) {
     if (!name.startsWith(prefix)) continue;
@@ -70,7 +71,7 @@ function readValues(): { values: Record<string, unknown>; problems: Problem[] } 
     if (secrets.has(key)) continue;
     const wasRemoved = renamedKeys.some(({ from }) => from === key);
     if (isConfigSecret(name) && !wasRemoved) {
-      problems.push({ path: key, message: strayMessage(key) });
+      problems.push({ path: key, message: unknownSecretMessage(key) });
     } else {
       values[key] = readValue(text);
     }
@@ -79,11 +80,11 @@ function readValues(): { values: Record<string, unknown>; problems: Problem[] } 
 }
 
 function* secretProblems(stack: string, config: Config | undefined): Problems {
-  const ofApps = namedByApps();
+  const ofApps = appSecretNames();
   for (const name of new Set<string>([...secretNames, ...ofApps])) {
     const command = setSecretCommand(stack, name);
     const row: SecretRow | undefined = isSecretName(name) ? secretRows[name] : undefined;
-    const text = given(name);
+    const text = rawValue(name);
     if (text === undefined) {
       const isRequired = config !== undefined && row?.required(config) === true;
       if (isRequired || ofApps.includes(name)) yield problem(name, `is missing: ${command}`);
@@ -102,7 +103,7 @@ function* secretProblems(stack: string, config: Config | undefined): Problems {
 function plexWarnings(config: Config | undefined): Problem[] {
   if (config === undefined || !secretRows.plexClaimToken.used(config)) return [];
   const { address } = config.media.apps.plex;
-  const isGiven = given("plexClaimToken") !== undefined;
+  const isGiven = rawValue("plexClaimToken") !== undefined;
   if (address === undefined || isGiven || config.media.adopted.plex !== undefined) return [];
   const message = `is not set, so anyone who reaches ${address} can claim a new Plex: get a token from https://plex.tv/claim (if Plex is claimed already, any text will do), then ${setSecretCommand("<stack>", "plexClaimToken")}`;
   return [{ path: "plexClaimToken", message }];
@@ -139,7 +140,7 @@ export function loadSettings(directory: string = process.cwd()): Settings {
   const misplaced = file === undefined ? { problems: [], warnings: [] } : misplacedKeys(file);
   const parsed = parseConfig(typed.values);
   const passphrase = passphraseProblems(stack);
-  const mustBeKept = parsed.draft?.secrets.requirePassphrase ?? false;
+  const requiresPassphrase = parsed.draft?.secrets.requirePassphrase ?? false;
   const problems = [
     ...encrypted,
     ...misplaced.problems,
@@ -147,11 +148,11 @@ export function loadSettings(directory: string = process.cwd()): Settings {
     ...parsed.problems,
     ...(parsed.draft === undefined ? [] : localFileProblems(parsed.draft)),
     // A kubeconfig in the encrypted config takes precedence over the file.
-    ...(parsed.draft && given("kubeconfig") === undefined
+    ...(parsed.draft && rawValue("kubeconfig") === undefined
       ? kubeconfigFileProblems(parsed.draft)
       : []),
     ...secretProblems(stack, parsed.draft),
-    ...(mustBeKept ? passphrase : []),
+    ...(requiresPassphrase ? passphrase : []),
   ];
   const warnings = [
     ...misplaced.warnings,
@@ -160,7 +161,7 @@ export function loadSettings(directory: string = process.cwd()): Settings {
     ...plexWarnings(parsed.draft),
     ...sizeWarnings(file?.values ?? {}),
   ];
-  for (const warning of [...warnings, ...(mustBeKept ? [] : passphrase)]) {
+  for (const warning of [...warnings, ...(requiresPassphrase ? [] : passphrase)]) {
     void pulumi.log.warn(linesOf([warning], stack));
   }
   if (parsed.config === undefined || problems.length > 0) {
@@ -173,7 +174,7 @@ export function loadSettings(directory: string = process.cwd()): Settings {
     secretNames.map((name) => [name, config.getSecret(name)]),
   ) as Secrets;
   const appSecrets = Object.fromEntries(
-    namedByApps().map((key) => [key, config.requireSecret(key)]),
+    appSecretNames().map((key) => [key, config.requireSecret(key)]),
   );
   return { stack, config: parsed.config, secrets, appSecrets };
 }

@@ -66,20 +66,20 @@ interface Resources {
 /** The requests and limits of an app: those of the stack file, or else the defaults. */
 export function resourcesOf(
   { cpu, memory, memoryLimit = memory }: z.output<typeof resources>,
-  usual: Resources,
+  defaults: Resources,
 ): Resources {
   const isLess =
-    memoryLimit !== undefined && mebibytesOf(memoryLimit) < mebibytesOf(usual.requests.memory);
+    memoryLimit !== undefined && mebibytesOf(memoryLimit) < mebibytesOf(defaults.requests.memory);
   return {
     requests: {
-      cpu: String(cpu ?? usual.requests.cpu),
-      memory: memory ?? (isLess ? memoryLimit : usual.requests.memory),
+      cpu: String(cpu ?? defaults.requests.cpu),
+      memory: memory ?? (isLess ? memoryLimit : defaults.requests.memory),
     },
     limits: {
       // Drop the default CPU limit if the user sets a request: Kubernetes refuses a request above
       // it.
-      ...(cpu === undefined && usual.limits),
-      memory: memoryLimit ?? usual.limits.memory,
+      ...(cpu === undefined && defaults.limits),
+      memory: memoryLimit ?? defaults.limits.memory,
     },
   };
 }

@@ -50,10 +50,14 @@ function dataFolder(container: ContainerConfig, dump: NonNullable<ContainerConfi
   return givenFolder(container, dump) ?? versioned ?? serverKinds[dump].folder;
 }
 
-function serverPort(container: ContainerConfig, usual: number, exposed: readonly number[]): number {
+function serverPort(
+  container: ContainerConfig,
+  defaultPort: number,
+  exposed: readonly number[],
+): number {
   const { PGPORT, MYSQL_TCP_PORT } = variablesOf(container.environment);
   const given = Number(option(container, "--port|port|-p|-P") ?? PGPORT ?? MYSQL_TCP_PORT);
-  return given || (exposed.includes(usual) ? usual : (exposed[0] ?? usual));
+  return given || (exposed.includes(defaultPort) ? defaultPort : (exposed[0] ?? defaultPort));
 }
 
 /** The containers of an app that have `dump`, each with the volume that holds its data. */
@@ -89,29 +93,29 @@ export const allDumps = (apps: Config["apps"]) =>
  * dump is not checked.
  */
 export function* dumpProblems({ apps }: Config, reported: readonly string[] = []): Problems {
-  const firsts = new Map<string, string>();
+  const dumpOfClaim = new Map<string, string>();
   for (const { app, row, sidecar, container, dump, folder, mount } of allDumps(apps)) {
     if (reported.some((one) => one.startsWith(`${containerPath(app, sidecar)}.volumes.`))) continue;
     const path = `${containerPath(app, sidecar)}.dump`;
     const { claim = "", volume } = ownClaims(apps).get(mount?.claim ?? "") ?? {};
-    const first = firsts.get(claim);
-    firsts.set(claim, path);
+    const first = dumpOfClaim.get(claim);
+    dumpOfClaim.set(claim, path);
     const { image } = container;
     const kind = kindOfImage(image);
     const isPreset = typeof dump === "string";
-    const move =
+    const fix =
       "remove `dump`. It belongs to the app that runs the server, and Bramble's own servers need none";
     if (isPreset && kind !== undefined && kind !== dump)
       yield problem(path, `${dump} is not the server of ${image}: write \`dump: ${kind}\``);
     else if (isPreset && isClient(container))
       yield problem(
         path,
-        `this container runs ${otherProgram(container) ?? ""}, not a server: ${move}`,
+        `this container runs ${otherProgram(container) ?? ""}, not a server: ${fix}`,
       );
     else if (isPreset && kind === undefined && mount === undefined && !givenFolder(container, dump))
       yield problem(
         path,
-        `${image} is not known as a server, and has no volume at ${folder}: if it only uses a database, ${move}`,
+        `${image} is not known as a server, and has no volume at ${folder}: if it only uses a database, ${fix}`,
       );
     else if (volume?.backup !== true || mount?.volume.readOnly) {
       const at =

@@ -27,9 +27,9 @@ function* claimProblems(config: Config, row: OwnAppConfig, mount: Mount): Proble
     return;
   }
   const { shared, storageClass } = owner.volume;
-  const usual = { size: undefined, storageClass: undefined, shared: false, backup: true };
+  const defaults = { size: undefined, storageClass: undefined, shared: false, backup: true };
   const differing = (["size", "storageClass", "shared", "backup"] as const).find(
-    (key) => volume[key] !== owner.volume[key] && (volume.size ?? volume[key] !== usual[key]),
+    (key) => volume[key] !== owner.volume[key] && (volume.size ?? volume[key] !== defaults[key]),
   );
   const nodes = owner.users.flatMap((user) => config.apps[user]?.node ?? []);
   if (owner.isNamed && differing !== undefined)
@@ -67,10 +67,10 @@ function* claimProblems(config: Config, row: OwnAppConfig, mount: Mount): Proble
 /** Checks a volume without a claim: `nfs`, `hostPath`, `media` or `tmpfs`. */
 function* folderProblems(config: Config, row: OwnAppConfig, { volume, path }: Mount): Problems {
   const [source = "", ...others] = foreignSources.filter((key) => volume[key]);
-  const ofClaims = (["size", "name", "storageClass", "shared"] as const).filter(
+  const claimKeys = (["size", "name", "storageClass", "shared"] as const).filter(
     (key) => volume[key],
   );
-  for (const key of [...others, ...ofClaims])
+  for (const key of [...others, ...claimKeys])
     yield problem(`${path}.${key}`, `does not go with \`${source}\`: remove one of them`);
   if (volume.hostPath !== undefined && row.node === undefined)
     yield problem(`${path}.hostPath`, "is on one host: name that host in `node`");
@@ -97,7 +97,7 @@ function* containerProblems(
   path: string,
 ): Problems {
   const { files, volumes, devices } = container;
-  const places = [
+  const mountPoints = [
     ...Object.keys(volumes).map((at) => [`volumes.${at}`, at.replace(/\/+$/, "")] as const),
     ...Object.keys(files).map((at) => [`files.${at}`, at] as const),
     ...devices.map((one) => ["devices", deviceOf(one).inApp] as const),
@@ -108,8 +108,8 @@ function* containerProblems(
     if (typeof file !== "string" && "secret" in file)
       yield* sectionsAsSecrets(config, [file.secret], `${path}.files.${at}`);
   }
-  for (const [index, [key, at]] of places.entries()) {
-    if (places.findIndex(([, other]) => other === at) !== index)
+  for (const [index, [key, at]] of mountPoints.entries()) {
+    if (mountPoints.findIndex(([, other]) => other === at) !== index)
       yield problem(`${path}.${key}`, `${at} is mounted twice: remove one`);
   }
   for (const file of writableFiles(container)) {

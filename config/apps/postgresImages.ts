@@ -27,11 +27,13 @@ export function postgresFolders(container: ContainerConfig): string[] {
   const { image, volumes, environment, command = container.args } = container;
   const isDumped = container.dump === "postgres";
   if (!isDumped && !isPostgresImage(image)) return [];
-  const kept = Object.keys(volumes).filter((at) => !volumes[at]?.tmpfs && !volumes[at]?.readOnly);
+  const writable = Object.keys(volumes).filter(
+    (at) => !volumes[at]?.tmpfs && !volumes[at]?.readOnly,
+  );
   const given = `${String(environment["PGDATA"] ?? "")}/`;
-  const named = kept.filter((at) => given.startsWith(at.replace(/\/*$/, "/")));
-  const usual = kept.filter((at) => usualFolder.test(at) && !/backup|dump/.test(at));
+  const named = writable.filter((at) => given.startsWith(at.replace(/\/*$/, "/")));
+  const usual = writable.filter((at) => usualFolder.test(at) && !/backup|dump/.test(at));
   // A container with another command may use the image only for psql or pg_dump.
   const isServer = isDumped || /^-|(^|\/)postgres$|entrypoint/.test(command?.[0] ?? "postgres");
-  return [named, usual].find((some) => some.length > 0) ?? (isServer ? kept : []);
+  return [named, usual].find((some) => some.length > 0) ?? (isServer ? writable : []);
 }

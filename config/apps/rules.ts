@@ -55,7 +55,7 @@ function* appProblems(config: Config, name: string, app: OwnAppConfig): Problems
   const [host] = [app.host].flat();
   const path = `apps.${name}`;
   const isReachable = port !== undefined || Object.keys(app.ports).length > 0;
-  const lasting = {
+  const longRunningKeys = {
     port,
     ports: Object.keys(app.ports)[0],
     host,
@@ -84,7 +84,7 @@ function* appProblems(config: Config, name: string, app: OwnAppConfig): Problems
     yield problem(path, "PostgreSQL has a user of this name already: choose another name");
   if (reservedNames.includes(name))
     yield problem(path, `${name} is the name of a service that apps can use: choose another name`);
-  for (const [key, value] of Object.entries(lasting)) {
+  for (const [key, value] of Object.entries(longRunningKeys)) {
     if (schedule !== undefined && value !== undefined)
       yield problem(
         `${path}.${key}`,
@@ -95,8 +95,8 @@ function* appProblems(config: Config, name: string, app: OwnAppConfig): Problems
     if (typeof { ...app, host }[key] === "string" && port === undefined && schedule === undefined)
       yield problem(`${path}.${key}`, "needs an HTTP server: set `port` to the port it listens on");
   }
-  const isWatched = app.metrics !== undefined || Object.keys(app.alerts).length > 0;
-  if (isWatched && config.cluster.source === "k3s" && !config.platform.monitoring.enabled)
+  const isMonitored = app.metrics !== undefined || Object.keys(app.alerts).length > 0;
+  if (isMonitored && config.cluster.source === "k3s" && !config.platform.monitoring.enabled)
     yield problem(
       `${path}.${app.metrics === undefined ? "alerts" : "metrics"}`,
       "needs Prometheus: set platform.monitoring.enabled to true",
@@ -139,8 +139,6 @@ export function* appHostWarnings({ apps, platform }: Config): Problems {
       yield problem(`apps.${name}.host`, "has no effect without platform.traefik.enabled");
   }
 }
-
-export { usesWarnings } from "./usesRules";
 
 /** Only a warning, because 31 February is a known way to have a job that runs by hand only. */
 export function* scheduleWarnings({ apps, media }: Config): Problems {
@@ -185,16 +183,16 @@ export function sharedNameProblems(config: Config): Problem[] {
         // Entries with the same `name` share a claim on purpose, so count that claim only once.
         const isNamed = (volume.name ?? owner?.volume.name) !== undefined;
         if (owner === undefined || (isNamed && owner.path !== path)) return [];
-        const isTried = dumpsOf(name, row).some(({ mount }) => mount?.claim === claim);
-        const verbs = volume.backup && hasBackups ? ["backup", ...(isTried ? ["verify"] : [])] : [];
+        const hasDump = dumpsOf(name, row).some(({ mount }) => mount?.claim === claim);
+        const verbs = volume.backup && hasBackups ? ["backup", ...(hasDump ? ["verify"] : [])] : [];
         const jobs = verbs.map((verb) => `the CronJob ${verb}-${owner.claim}`);
         return [`the claim ${owner.claim}`, ...jobs].map((what) => ({ path, what }));
       }),
     ];
   });
-  const firsts = new Map([...reserved, ...objects].reverse().map((one) => [one.what, one]));
+  const firstByName = new Map([...reserved, ...objects].reverse().map((one) => [one.what, one]));
   const problems = objects.flatMap((object) => {
-    const first = firsts.get(object.what) ?? object;
+    const first = firstByName.get(object.what) ?? object;
     if (first === object) return [];
     return problem(
       object.path,

@@ -104,8 +104,11 @@ export const internet = z
     "Whether it may call the Internet. A list, such as `[203.0.113.5:51820/udp]`, allows only that: nothing then gets past a VPN.",
   );
 
+/** Whether a name is valid for a Service, as each of an app's `aliases` must be. */
+export const isAlias = (text: string): boolean => /^[a-z]([-a-z0-9]{0,61}[a-z0-9])?$/.test(text);
+
 const alias = checkedString(
-  (text) => /^[a-z]([-a-z0-9]{0,61}[a-z0-9])?$/.test(text),
+  isAlias,
   "a name for DNS (lower-case letters, digits and '-', the first a letter)",
 );
 

@@ -40,15 +40,16 @@ function serversIn(apps: Config["apps"]) {
  * The mount path of the volume that gets the data. A volume above the image's own `VOLUME` does not
  * count, because the container runtime mounts that `VOLUME` over it.
  */
-function holderOf(container: ContainerConfig, { volume, folder }: Layout): string | undefined {
-  const holder = folderOf(container, `${folder}/`);
-  const isCovered = holder !== undefined && isWithin(folder, volume) && !isWithin(holder, volume);
-  return isCovered ? undefined : holder;
+function dataMountOf(container: ContainerConfig, { volume, folder }: Layout): string | undefined {
+  const dataMount = folderOf(container, `${folder}/`);
+  const isCovered =
+    dataMount !== undefined && isWithin(folder, volume) && !isWithin(dataMount, volume);
+  return isCovered ? undefined : dataMount;
 }
 
 /** The mount path of a volume that is meant for the data, but does not get it. */
 function misplacedVolume(container: ContainerConfig, layouts: readonly Layout[]) {
-  if (layouts.some((one) => holderOf(container, one) !== undefined)) return undefined;
+  if (layouts.some((one) => dataMountOf(container, one) !== undefined)) return undefined;
   return Object.entries(container.volumes).find(
     ([at, { tmpfs }]) =>
       tmpfs === undefined &&
@@ -120,9 +121,9 @@ export function* serverProblems(config: Config): Problems {
 export function* serverWarnings({ apps }: Config): Problems {
   for (const { path, container, kind, layouts } of serversIn(apps)) {
     if (container.dump !== undefined || misplacedVolume(container, layouts) !== undefined) continue;
-    const holder = layouts.map((one) => holderOf(container, one)).find(Boolean);
-    const { size, backup } = container.volumes[holder ?? ""] ?? {};
-    if (holder === undefined)
+    const dataMount = layouts.map((one) => dataMountOf(container, one)).find(Boolean);
+    const { size, backup } = container.volumes[dataMount ?? ""] ?? {};
+    if (dataMount === undefined)
       yield problem(
         `${path}.volumes`,
         `none holds ${layouts[0]?.folder ?? ""}, so the database is empty after each restart: add one with a \`size\` to keep it, or with \`tmpfs\``,

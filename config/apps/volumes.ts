@@ -47,15 +47,19 @@ export function mountsOf(app: string, row: OwnAppConfig): Mount[] {
   return containersOf(row).flatMap(([sidecar, container]) => {
     const owner = [dataName(app, row), sidecar ?? []].flat().join("-");
     const mount = (mountPath: string, volume: VolumeConfig, key: string): Mount => {
-      const isKept = !foreignSources.some((source) => volume[source]);
-      const claim = isKept ? (volume.name ?? claimName(owner, mountPath)) : undefined;
+      const hasClaim = !foreignSources.some((source) => volume[source]);
+      const claim = hasClaim ? (volume.name ?? claimName(owner, mountPath)) : undefined;
       const path = `${containerPath(app, sidecar)}.${key}`;
       return { app, sidecar, mountPath, volume, claim, path };
     };
-    const loose = writableFiles(container).find((file) => folderOf(container, file) === undefined);
+    const fileWithoutVolume = writableFiles(container).find(
+      (file) => folderOf(container, file) === undefined,
+    );
     return [
       ...Object.entries(container.volumes).map(([at, one]) => mount(at, one, `volumes.${at}`)),
-      ...(loose === undefined ? [] : [mount(filesFolder, filesVolume, `files.${loose}`)]),
+      ...(fileWithoutVolume === undefined
+        ? []
+        : [mount(filesFolder, filesVolume, `files.${fileWithoutVolume}`)]),
     ];
   });
 }
@@ -84,11 +88,11 @@ export function linkedApps(app: string, groups: readonly (readonly string[])[]):
   return [...all];
 }
 
-const known = new WeakMap<Config["apps"], ReadonlyMap<string, OwnClaim>>();
+const claimsCache = new WeakMap<Config["apps"], ReadonlyMap<string, OwnClaim>>();
 
 /** The claims that Bramble creates for the user's apps, by name. */
 export function ownClaims(apps: Config["apps"]): ReadonlyMap<string, OwnClaim> {
-  const cached = known.get(apps);
+  const cached = claimsCache.get(apps);
   if (cached !== undefined) return cached;
   const groups = new Map<string, (Mount & { row: OwnAppConfig })[]>();
   for (const [app, row] of Object.entries(apps)) {
@@ -111,7 +115,7 @@ export function ownClaims(apps: Config["apps"]): ReadonlyMap<string, OwnClaim> {
       return [one.claim, { ...one, movesWith }];
     }),
   );
-  known.set(apps, claims);
+  claimsCache.set(apps, claims);
   return claims;
 }
 

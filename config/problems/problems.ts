@@ -46,13 +46,22 @@ export function formatPath(path: readonly PropertyKey[]): string {
   }, "");
 }
 
-/** A "did you mean …" suggestion if there is a known key with a similar name. */
-export function nearest(key: string, known: readonly string[]): string {
-  if (known.length === 0) return "";
-  const candidate = closest(key, known);
-  return distance(key, candidate) <= Math.max(2, Math.floor(key.length / 3))
-    ? `: did you mean \`${candidate}\`?`
-    : `. Known: ${known.join(", ")}`;
+/** The known name that a word is probably a misspelling of; undefined if none is close. */
+export function closestName(word: string, known: readonly string[]): string | undefined {
+  if (known.length === 0) return undefined;
+  const name = closest(word, known);
+  return distance(word, name) <= Math.max(2, Math.floor(word.length / 3)) ? name : undefined;
+}
+
+/** The end of a message that suggests the {@link closestName}; undefined if there is none. */
+export function didYouMean(word: string, known: readonly string[]): string | undefined {
+  const name = closestName(word, known);
+  return name === undefined ? undefined : `: did you mean \`${name}\`?`;
+}
+
+/** The end of a message about an unknown name: a suggestion, or else the known names. */
+export function nearest(word: string, known: readonly string[]): string {
+  return didYouMean(word, known) ?? (known.length === 0 ? "" : `. Known: ${known.join(", ")}`);
 }
 
 /** The value at a path of an input; `undefined` if there is none. */
@@ -67,7 +76,7 @@ export function valueAt(input: unknown, path: readonly PropertyKey[]): unknown {
 }
 
 /** The index of the union's option that a map or list resembles most; -1 if it resembles none. */
-function nearestForm({ options }: z.ZodUnion, value: unknown): number {
+function closestOption({ options }: z.ZodUnion, value: unknown): number {
   const scores = options.map((option): number => {
     if (Array.isArray(value)) return option instanceof z.ZodArray ? 1 : 0;
     if (!hasKeys(value) || !(option instanceof z.ZodObject)) return 0;
@@ -83,12 +92,12 @@ function nearestForm({ options }: z.ZodUnion, value: unknown): number {
 function schemasTo(root: Schema, input: unknown, path: readonly PropertyKey[]): Schema[] {
   const [key, ...rest] = path;
   if (key === undefined) return [root];
-  const form = formOf(root, input);
+  const form = optionOf(root, input);
   return [form, ...schemasTo(childOf(form, key), valueAt(input, [key]), rest)];
 }
 
-const formOf = (schema: Schema, value: unknown): Schema =>
-  (schema instanceof z.ZodUnion ? schema.options[nearestForm(schema, value)] : schema) ?? schema;
+const optionOf = (schema: Schema, value: unknown): Schema =>
+  (schema instanceof z.ZodUnion ? schema.options[closestOption(schema, value)] : schema) ?? schema;
 
 /**
  * The problem for a wrong key. YAML reads `key:value` and `KEY=value` as a key without a value, so
@@ -117,24 +126,24 @@ export function problemsOf(
     const { path } = issue;
     const schemas = schemasTo(root, input, path);
     const [schema = root, parent = root] = [...schemas].reverse();
-    const [value, around] = [valueAt(input, path), valueAt(input, path.slice(0, -1))];
+    const [value, siblings] = [valueAt(input, path), valueAt(input, path.slice(0, -1))];
     const anchor = path.length === 0 ? "" : `#bramble${String(path[0])}`;
     const page = manualPage(`configuration.md${anchor}`);
     if (issue.code === "invalid_union" && schema instanceof z.ZodUnion) {
-      const parts = issue.errors[nearestForm(schema, value)];
+      const parts = issue.errors[closestOption(schema, value)];
       if (parts) return parts.flatMap((one) => describe({ ...one, path: [...path, ...one.path] }));
     }
     if (issue.code === "unrecognized_keys") {
-      const map = formOf(schema, value);
+      const map = optionOf(schema, value);
       const blankKeys = keysOf(map).filter((key) => isBlank(valueAt(value, [key])));
-      const place = {
+      const location = {
         schemas: [...schemas.slice(0, -1), map],
         blankKeys,
         at: formatPath(path),
         page,
       };
       return issue.keys.map((key) => {
-        const unknown = { ...place, key, value: valueAt(value, [key]) };
+        const unknown = { ...location, key, value: valueAt(value, [key]) };
         return keyProblem([...path, key], unknown.value, () => `unknown key: ${fixOfKey(unknown)}`);
       });
     }
@@ -149,7 +158,7 @@ export function problemsOf(
     // Do not report a key as missing if it is only mistyped: the unknown key is reported already.
     const isMistyped = (one: string) =>
       !keysOf(parent).includes(one) && resembledKey(one, parent) === key;
-    if (value === undefined && Object.keys(around ?? {}).some(isMistyped)) return [];
+    if (value === undefined && Object.keys(siblings ?? {}).some(isMistyped)) return [];
     const isOptional = fieldsOf(parent).get(key) instanceof z.ZodOptional;
     const wrong = { path, value, schema, isOptional, page };
     return [problem(formatPath(path), describeValue(issue, wrong))];

@@ -3,25 +3,26 @@ import { distance } from "fastest-levenshtein";
 import { z } from "zod";
 import { accepts, childOf, hasKeys, keysOf, type Schema } from "./schemaTree";
 
-const plain = (word: string) => word.toLowerCase().replaceAll(/[^a-z0-9]/g, "");
+/** A word in lower case, without separators. */
+export const normalized = (word: string) => word.toLowerCase().replaceAll(/[^a-z0-9]/g, "");
 
 /**
  * The known word that differs only in case, separators or up to two letters. This is stricter than
  * `closestName`, because its callers choose among several kinds of fixes.
  */
 export function spelledLike(word: string, known: readonly string[]): string | undefined {
-  const typed = plain(word);
+  const typed = normalized(word);
   const letters = (text: string) => text.split("").sort().join("");
   const cost = (one: string) => {
-    const edits = distance(typed, plain(one));
+    const edits = distance(typed, normalized(one));
     // Two swapped letters are one mistake.
-    return edits === 2 && letters(typed) === letters(plain(one)) ? 1 : edits;
+    return edits === 2 && letters(typed) === letters(normalized(one)) ? 1 : edits;
   };
   const most = typed.length < 3 ? 0 : typed.length < 6 ? 1 : 2;
   return known.filter((one) => cost(one) <= most).sort((a, b) => cost(a) - cost(b))[0];
 }
 
-const wordsOf = (key: string) => key.split(/[^A-Za-z0-9]+|(?<=[a-z])(?=[A-Z])/).map(plain);
+const wordsOf = (key: string) => key.split(/[^A-Za-z0-9]+|(?<=[a-z])(?=[A-Z])/).map(normalized);
 
 /**
  * The known word that is a prefix or suffix of this word, or the reverse, or shares the most parts
@@ -29,7 +30,9 @@ const wordsOf = (key: string) => key.split(/[^A-Za-z0-9]+|(?<=[a-z])(?=[A-Z])/).
  */
 export function partlyLike(word: string, known: readonly string[]): string | undefined {
   const score = (one: string) => {
-    const [short = "", long = ""] = [plain(word), plain(one)].sort((a, b) => a.length - b.length);
+    const [short = "", long = ""] = [normalized(word), normalized(one)].sort(
+      (a, b) => a.length - b.length,
+    );
     const shared = wordsOf(one).filter((part) => part.length > 2 && wordsOf(word).includes(part));
     const isPart = short.length > 2 && long.startsWith(short);
     return shared.length + (isPart || (short.length > 4 && long.endsWith(short)) ? 1 : 0);
@@ -115,25 +118,26 @@ const otherNames: Readonly<Record<string, string>> = {
  * Keys of Compose and Kubernetes for things that Bramble decides itself. A row applies to the maps
  * that have the row's key.
  */
-const decided: Readonly<Record<string, string>> = {
+const decidedByBramble: Readonly<Record<string, string>> = {
   image: "restart restartPolicy containerName name namespace logging labels apiVersion kind",
   command: "interval timeout retries startPeriod periodSeconds initialDelaySeconds",
 };
 
-const lists = (names: string, key: string) => names.split(" ").map(plain).includes(plain(key));
+const includesKey = (names: string, key: string) =>
+  names.split(" ").map(normalized).includes(normalized(key));
 
 /** A key of the schema. `<name>` and `[]` in its path stand for any entry. */
-interface Place {
+interface SchemaKey {
   readonly path: readonly string[];
   readonly schema: Schema;
 }
 
-function placesBelow(schema: Schema, path: readonly string[] = []): Place[] {
-  if (schema instanceof z.ZodArray) return placesBelow(childOf(schema, 0), [...path, "[]"]);
-  if (schema instanceof z.ZodRecord) return placesBelow(childOf(schema, ""), [...path, "<name>"]);
+function keysBelow(schema: Schema, path: readonly string[] = []): SchemaKey[] {
+  if (schema instanceof z.ZodArray) return keysBelow(childOf(schema, 0), [...path, "[]"]);
+  if (schema instanceof z.ZodRecord) return keysBelow(childOf(schema, ""), [...path, "<name>"]);
   return keysOf(schema).flatMap((key) => {
-    const place = { path: [...path, key], schema: childOf(schema, key) };
-    return [place, ...placesBelow(place.schema, place.path)];
+    const entry = { path: [...path, key], schema: childOf(schema, key) };
+    return [entry, ...keysBelow(entry.schema, entry.path)];
   });
 }
 
@@ -144,8 +148,10 @@ function meantKey(key: string, schema: Schema): string | undefined {
   const known = keysOf(schema);
   const isHere = (path: string) => !(path.split(".").reduce(childOf, schema) instanceof z.ZodNever);
   return (
-    known.find((one) => plain(one) === plain(key)) ??
-    Object.entries(otherNames).find(([path, names]) => lists(names, key) && isHere(path))?.[0] ??
+    known.find((one) => normalized(one) === normalized(key)) ??
+    Object.entries(otherNames).find(
+      ([path, names]) => includesKey(names, key) && isHere(path),
+    )?.[0] ??
     spelledLike(key, known)
   );
 }
@@ -173,19 +179,19 @@ function misplaced({ key, value, schemas, at, blankKeys }: UnknownKey): string |
   const [schema = z.never(), ...above] = [...schemas].reverse();
   const blank = blankKeys.find((one) => accepts(childOf(schema, one), { [key]: value }));
   if (blank !== undefined) return `indent it below \`${blank}\``;
-  const having = (top: Schema) =>
-    placesBelow(top)
-      .filter(({ path }) => plain(path.at(-1) ?? "") === plain(key))
+  const sameNameBelow = (top: Schema) =>
+    keysBelow(top)
+      .filter(({ path }) => normalized(path.at(-1) ?? "") === normalized(key))
       .sort((a, b) => a.path.length - b.path.length)
       .filter(
         ({ schema: one }) => accepts(one, value) || (hasKeys(value) && keysOf(one).length > 0),
       );
-  const nearby = (places: readonly Place[]) =>
-    places.filter(({ path }) => path.length === places[0]?.path.length);
-  const moveTo = (places: readonly Place[], prefix: string) =>
-    places.length === 0 || places.length > 3
+  const nearby = (candidates: readonly SchemaKey[]) =>
+    candidates.filter(({ path }) => path.length === candidates[0]?.path.length);
+  const moveTo = (candidates: readonly SchemaKey[], prefix: string) =>
+    candidates.length === 0 || candidates.length > 3
       ? undefined
-      : `move it to ${places.map(({ path }) => `\`bramble:${prefix}${written(path)}\``).join(" or ")}`;
+      : `move it to ${candidates.map(({ path }) => `\`bramble:${prefix}${written(path)}\``).join(" or ")}`;
   // A map of names, such as `apps`, accepts any key. So the key belongs there only if its value is
   // a whole valid entry.
   const isAbove = above.some((one) =>
@@ -193,8 +199,10 @@ function misplaced({ key, value, schemas, at, blankKeys }: UnknownKey): string |
       ? hasKeys(value) && Object.keys(value).length > 0 && accepts(one, { [key]: value })
       : accepts(childOf(one, key), value),
   );
-  const below = nearby(having(schema)).filter(({ path }) => !path.includes("sidecars"));
-  const elsewhere = having(schemas[0] ?? schema).filter(({ path }) => !path.includes("<name>"));
+  const below = nearby(sameNameBelow(schema)).filter(({ path }) => !path.includes("sidecars"));
+  const elsewhere = sameNameBelow(schemas[0] ?? schema).filter(
+    ({ path }) => !path.includes("<name>"),
+  );
   return (
     moveTo(below, at === "" ? "" : `${at}.`) ??
     (isAbove ? "it belongs to a map further up, so indent it less" : undefined) ??
@@ -208,10 +216,10 @@ export function fixOfKey(unknown: UnknownKey): string {
   const schema = schemas.at(-1) ?? z.never();
   const known = keysOf(schema);
   const [outer = "", ...inner] = key.split(".");
-  const asked = (one: string | undefined) => one && `did you mean \`${one}\`?`;
+  const suggest = (one: string | undefined) => one && `did you mean \`${one}\`?`;
   const meant = meantKey(key, schema);
   const isSecret = /(password|token|secret|(api|access|private|secret|auth|ssh)key)$/.test(
-    plain(key),
+    normalized(key),
   );
   if (inner.length > 0 && known.includes(outer))
     return `write \`${inner.join(".")}\` on a line below \`${outer}\``;
@@ -219,19 +227,24 @@ export function fixOfKey(unknown: UnknownKey): string {
     return `write \`enabled: ${String(value === false)}\``;
   if (key === "replicas" && value === 0 && known.includes("enabled"))
     return "write `enabled: false`";
-  if (meant !== undefined && plain(meant) === plain(key)) return `did you mean \`${meant}\`?`;
-  if (Object.entries(decided).some(([by, names]) => known.includes(by) && lists(names, key)))
+  if (meant !== undefined && normalized(meant) === normalized(key))
+    return `did you mean \`${meant}\`?`;
+  if (
+    Object.entries(decidedByBramble).some(
+      ([by, names]) => known.includes(by) && includesKey(names, key),
+    )
+  )
     return "Bramble decides this itself, so remove it";
   if (/^[A-Z][A-Z0-9_]+$/.test(key) && known.includes("environment"))
     return "indent a variable below `environment`";
   if (meant === "patch") return `set it in \`patch\`, with its name in Kubernetes; see ${page}`;
   return (
-    asked(meant) ??
+    suggest(meant) ??
     misplaced(unknown) ??
     (isSecret || (key === "url" && known.includes("smarthost"))
       ? `secrets are set with \`pulumi config set --secret\`; see ${page.replace(/(#.*)?$/, "#secrets")}`
       : undefined) ??
-    asked(partlyLike(key, known)) ??
+    suggest(partlyLike(key, known)) ??
     (known.includes("values") ? "put a setting of the chart below `values`" : undefined) ??
     (known.includes("plex")
       ? "the media stack has no such app, so add it to `bramble:apps`"

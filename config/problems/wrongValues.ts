@@ -61,7 +61,7 @@ function entriesOf(text: string, key: string): string[] {
 }
 
 /** The boolean that a word such as `yes` or `off` stands for; undefined for any other value. */
-function switchOf(value: unknown): boolean | undefined {
+function booleanOf(value: unknown): boolean | undefined {
   if (/^(y|yes|on|true|enabled?)$/i.test(shown(value))) return true;
   return /^(n|no|off|false|disabled?|none)$/i.test(shown(value)) ? false : undefined;
 }
@@ -69,11 +69,11 @@ function switchOf(value: unknown): boolean | undefined {
 const formsOf = (schema: Schema) => (schema instanceof z.ZodUnion ? schema.options : [schema]);
 
 /** Other ways to write a string, number or boolean, the likeliest first. */
-function rewritings({ path, value, schema }: WrongValue): unknown[] {
+function alternativesTo({ path, value, schema }: WrongValue): unknown[] {
   const text = shown(value);
   const forms = formsOf(schema);
   const choices = forms.flatMap((one) => (one instanceof z.ZodEnum ? one.options.map(String) : []));
-  const on = switchOf(value);
+  const on = booleanOf(value);
   if (on !== undefined)
     return [on, { enabled: on }, choices.find((one) => one === (on ? "gate" : "none"))];
   if (schema instanceof z.ZodBoolean) return [{ 0: false, 1: true }[text]];
@@ -130,8 +130,8 @@ function fixOf(wrong: WrongValue): string | undefined {
     return "add its unit";
   if (keysOf(schema).some((key) => text.startsWith(`${key}:`)))
     return "put a space after the colon";
-  const meant = rewritings(wrong).find((one) => one !== undefined && accepts(schema, one));
-  if (meant === undefined && isOptional && switchOf(value) === false) return "remove it";
+  const meant = alternativesTo(wrong).find((one) => one !== undefined && accepts(schema, one));
+  if (meant === undefined && isOptional && booleanOf(value) === false) return "remove it";
   if (typeof value !== "string" && accepts(schema, text)) return "put it in quotes";
   if (meant !== undefined && !isPrivate(wrong)) return `write ${asYaml(meant)}`;
   if (Array.isArray(meant)) return "write it in brackets, with commas between its parts";

@@ -115,12 +115,14 @@ export function quotedForGo(text: string): string | undefined {
 export const survivesPulumi = (text: string): boolean =>
   !(becomesBlock(text) && /^[\n\t]|[\x85\u2028\u2029]/.test(text));
 
+/** The encoding of a file, by its BOM. Windows PowerShell writes UTF-16. */
+export const encodingOf = (bytes: Buffer): string =>
+  ({ fffe: "utf-16le", feff: "utf-16be" })[bytes.toString("hex", 0, 2)] ?? "utf-8";
+
 /** The text of a YAML file, without its BOM. */
 export function decoded(bytes: Buffer, what: string): string {
-  // Windows PowerShell writes UTF-16.
-  const encoding = { fffe: "utf-16le", feff: "utf-16be" }[bytes.toString("hex", 0, 2)] ?? "utf-8";
   try {
-    return new TextDecoder(encoding, { fatal: true }).decode(bytes);
+    return new TextDecoder(encodingOf(bytes), { fatal: true }).decode(bytes);
   } catch {
     throw new Error(`${what} is not valid YAML: save it as UTF-8`);
   }
@@ -154,14 +156,14 @@ export function parseLeniently(
     return { text, documents, error, lineAt: (offset: number) => lineCounter.linePos(offset).line };
   };
   const first = parse(given);
-  for (let tried = first, round = 0; round < rounds; round++) {
-    const { text, error } = tried;
-    if (error === undefined) return tried;
+  for (let attempt = first, round = 0; round < rounds; round++) {
+    const { text, error } = attempt;
+    if (error === undefined) return attempt;
     const rest = text.slice(error.pos[0]).trimStart();
     const before = text.slice(0, text.length - rest.length);
     const isShallow = /sufficiently indented|closing .quote/.test(error.message);
     if (!isShallow || !/\n *$/.test(before) || rest === "") break;
-    tried = parse(before + " ".repeat(40) + rest);
+    attempt = parse(before + " ".repeat(40) + rest);
   }
   return first;
 }
@@ -171,7 +173,7 @@ export const hasOddSpace = (text: string, line: number): boolean =>
   /^ *\t|\u00a0/.test(text.split("\n")[line - 1] ?? "");
 
 /** The usual mistakes in a line. `$` stands for the first character that the pattern captures. */
-const traps: readonly (readonly [RegExp, string])[] = [
+const commonMistakes: readonly (readonly [RegExp, string])[] = [
   [/^[ -]*\t/, "a tab: indent with spaces"],
   [/^```/, "a fence of Markdown: remove it"],
   [
@@ -197,10 +199,10 @@ const skeleton = (line = "") =>
  * What is wrong with a line, and the fix. The line may hold a secret, so the result quotes at most
  * one character that YAML reserves.
  */
-function trapIn(line: string): string | undefined {
-  const [pattern, trap] = traps.find(([one]) => one.test(line)) ?? [];
+function mistakeIn(line: string): string | undefined {
+  const [pattern, mistake] = commonMistakes.find(([one]) => one.test(line)) ?? [];
   const [, first, , other] = pattern?.exec(line) ?? [];
-  return oddCharacterIn(line) ?? trap?.replace("$", () => (first ?? other ?? "").charAt(0));
+  return oddCharacterIn(line) ?? mistake?.replace("$", () => (first ?? other ?? "").charAt(0));
 }
 
 /** For an error of the parser: the line that probably causes it, and the rest of the message. */
@@ -209,8 +211,8 @@ function causeOf({ code, message }: YAMLError, text: string, line: number): [num
   if (code === "BAD_DQ_ESCAPE")
     return [line, ", which has a backslash in double quotes: use single quotes"];
   const lines = text.split("\n").slice(0, line).map(skeleton);
-  const trap = trapIn(lines.at(-1) ?? "");
-  if (trap !== undefined) return [line, `, which has ${trap}`];
+  const mistake = mistakeIn(lines.at(-1) ?? "");
+  if (mistake !== undefined) return [line, `, which has ${mistake}`];
   // The parser reports an unclosed quote or bracket only at a later line.
   const lastWith = (pattern: RegExp) => lines.map((one) => pattern.test(one)).lastIndexOf(true) + 1;
   const quote = /closing .quote/.test(message) ? lastWith(/(: |- |[[{,]) *["']/) : 0;

@@ -36,38 +36,38 @@ const bare = (key: string) => key.replace(/^bramble:/, "");
 
 /** Finds settings that Pulumi would silently ignore or misread because of where they stand. */
 export function misplacedKeys({ documents: [first, ...later], values }: PulumiConfig): Findings {
-  const all = (keys: readonly string[], message: string): Problem[] =>
+  const problemsAt = (keys: readonly string[], message: string): Problem[] =>
     keys.map((key) => ({ path: bare(key), message }));
   const isSection = (key: string) => key.startsWith("bramble:") && configKeys.includes(bare(key));
   const isSetting = (key: string) => key.startsWith("bramble:") || configKeys.includes(key);
-  const beside = (first?.unanchoredKeys ?? []).filter((key) => !pulumiKeys.includes(key));
-  const strays = beside
+  const keysBesideConfig = (first?.unanchoredKeys ?? []).filter((key) => !pulumiKeys.includes(key));
+  const strays = keysBesideConfig
     .filter((key) => !isSetting(key))
     .flatMap((key) => {
       const odd = oddCharacterIn(key);
       const why = odd ? `it has ${odd}` : "indent it, or remove it";
-      return all([key], `is not below \`config:\`, so Pulumi ignores it: ${why}`);
+      return problemsAt([key], `is not below \`config:\`, so Pulumi ignores it: ${why}`);
     });
   const own = Object.fromEntries(Object.entries(values).map(([key, one]) => [bare(key), one]));
   // If a section is empty, the stray keys may be its entries, indented too little. A run would then
   // delete the resources of those entries, so the strays are errors and not warnings.
-  const areMissed = !isDeepStrictEqual(withoutEmptySections(configSchema, own), own);
+  const hasEmptySection = !isDeepStrictEqual(withoutEmptySections(configSchema, own), own);
   return {
     problems: [
-      ...(areMissed ? strays : []),
-      ...all(
-        beside.filter(isSetting),
+      ...(hasEmptySection ? strays : []),
+      ...problemsAt(
+        keysBesideConfig.filter(isSetting),
         "is not below `config:`: move it there, indented by two spaces",
       ),
-      ...all(
+      ...problemsAt(
         Object.values(values).flatMap(keysIn).filter(isSection),
         "is inside another setting: indent it by two spaces only",
       ),
-      ...all(
+      ...problemsAt(
         later.flatMap(({ value }) => keysIn(value)).filter(isSection),
         "is below a line `---`, where Pulumi stops reading: move it to `config:` above",
       ),
-      ...all(
+      ...problemsAt(
         Object.keys(values)
           .filter(isSection)
           .flatMap((key) => falseSecrets(values[key], [bare(key)])),
@@ -83,6 +83,6 @@ export function misplacedKeys({ documents: [first, ...later], values }: PulumiCo
         );
       }),
     ],
-    warnings: areMissed ? [] : strays,
+    warnings: hasEmptySection ? [] : strays,
   };
 }

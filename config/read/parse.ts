@@ -71,11 +71,13 @@ const readByRules: readonly (readonly [problem: RegExp, reads: readonly string[]
   [/^storage\.nfs\.host$/, ["hosts"]],
 ];
 
-function isJudged(found: Problem, broken: readonly string[]): boolean {
+function isReliable(found: Problem, invalidPaths: readonly string[]): boolean {
   return !readByRules.some(
     ([pattern, reads]) =>
       pattern.test(found.path) &&
-      reads.some((read) => broken.some((path) => path.startsWith(read) || read.startsWith(path))),
+      reads.some((read) =>
+        invalidPaths.some((path) => path.startsWith(read) || read.startsWith(path)),
+      ),
   );
 }
 
@@ -83,14 +85,14 @@ function isJudged(found: Problem, broken: readonly string[]): boolean {
  * Applies the rules to the valid parts of an invalid input. Invalid parts are removed until the rest
  * is valid; if a required value is missing, its whole parent object is removed.
  */
-function rulesOnTheRest(input: Values, issues: readonly z.core.$ZodIssue[]): Problem[] {
-  const broken = issues.map((issue) => formatPath(issue.path)).filter((path) => path !== "");
+function checkValidParts(input: Values, issues: readonly z.core.$ZodIssue[]): Problem[] {
+  const invalidPaths = issues.map((issue) => formatPath(issue.path)).filter((path) => path !== "");
   let { input: rest, kept } = prune(input, issues);
   for (let round = 0; round < 4; round++) {
     const { data, error } = configSchema.safeParse(rest);
     if (error === undefined) {
       return checkRules(data)
-        .problems.filter((one) => isJudged(one, broken))
+        .problems.filter((one) => isReliable(one, invalidPaths))
         .map(({ path, message }) =>
           problem(restoreIndices(path, kept), restoreIndices(message, kept)),
         );
@@ -115,7 +117,7 @@ export function parseConfig(given: Values): Parsed {
   if (!result.success) {
     const form = problemsOf(result.error, values, schemaAt);
     return {
-      problems: [...form, ...rulesOnTheRest(input, result.error.issues)],
+      problems: [...form, ...checkValidParts(input, result.error.issues)],
       warnings: renamed,
     };
   }
@@ -146,7 +148,7 @@ export function secretsOfApps(apps = "{}", releases = "{}", media = "{}"): strin
 /**
  * Lists from which invalid entries are removed individually, so that the others are still checked.
  */
-const lists = ["hosts", "network.pools", "platform.monitoring.receivers"] as const;
+const prunedLists = ["hosts", "network.pools", "platform.monitoring.receivers"] as const;
 
 /** An input without its invalid parts. */
 interface Pruned {
@@ -173,8 +175,8 @@ function remove(input: unknown, path: readonly PropertyKey[]): void {
  * The part to remove for an error: a whole list entry, the parent object if a required value is
  * missing, or otherwise only the invalid value.
  */
-function target(input: unknown, path: readonly PropertyKey[]): readonly PropertyKey[] {
-  for (const list of lists) {
+function partToRemove(input: unknown, path: readonly PropertyKey[]): readonly PropertyKey[] {
+  for (const list of prunedLists) {
     const prefix = list.split(".");
     const below = prefix.every((part, index) => path[index] === part);
     if (below && path.length > prefix.length) return path.slice(0, prefix.length + 1);
@@ -184,7 +186,7 @@ function target(input: unknown, path: readonly PropertyKey[]): readonly Property
 
 function compact(input: Record<string, unknown>): ReadonlyMap<string, readonly number[]> {
   const kept = new Map<string, readonly number[]>();
-  for (const list of lists) {
+  for (const list of prunedLists) {
     const [name, inner] = list.split(".") as [string, string?];
     const holder = inner === undefined ? input : input[name];
     const key = inner ?? name;
@@ -208,7 +210,7 @@ export function prune(input: Values, issues: readonly z.core.$ZodIssue[]): Prune
     const paths =
       issue.code === "unrecognized_keys"
         ? issue.keys.map((key) => [...issue.path, key])
-        : [target(input, issue.path)];
+        : [partToRemove(input, issue.path)];
     for (const path of paths) remove(copy, path);
   }
   return { input: copy, kept: compact(copy) };

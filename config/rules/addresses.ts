@@ -210,7 +210,7 @@ const specialKinds: Readonly<Record<string, string>> = {
  * Why no machine can have an address; undefined if one can. Of the ranges that ipaddr.js calls
  * `reserved`, only 240.0.0.0/4 counts, because the others work in a LAN.
  */
-function specialKind(address: string, allowed: readonly string[]): string | undefined {
+function whyUnusable(address: string, allowed: readonly string[]): string | undefined {
   if (!isIPv4(address)) return "no IPv4 address";
   const parsed = IPv4.parse(address);
   const isFuture = parsed.range() === "reserved" && parsed.match(IPv4.parseCIDR("240.0.0.0/4"));
@@ -222,13 +222,13 @@ function specialProblems(layout: Layout): Problem[] {
   const { hosts, virtualIp, services, routers, servers, previous, resolvers } = layout;
   function* ofAddresses(claims: readonly Claim[], ...allowed: string[]): Problems {
     for (const { path, address } of claims) {
-      const kind = specialKind(address, allowed);
+      const kind = whyUnusable(address, allowed);
       if (kind) yield problem(path, `${address} is ${kind}: write the one in your network`);
     }
   }
   function* ofRanges(ranges: readonly NamedRange[], ...allowed: string[]): Problems {
     for (const { path, text, range } of ranges) {
-      const kindAt = (end: number) => specialKind(formatAddress(end), allowed);
+      const kindAt = (end: number) => whyUnusable(formatAddress(end), allowed);
       const kind = kindAt(range.first) ?? kindAt(range.last);
       if (kind) yield problem(path, `${text} is ${kind}: choose a private range`);
     }
@@ -265,9 +265,10 @@ function checkSubnet(layout: Layout, config: Config, { problems, warnings }: Fin
       .map(({ path, address }) => problem(path, `${address} is outside ${name}: ${fix}`));
   const isServer = ({ address }: Claim) =>
     hosts.some((host) => host.address === address && host.role === "server");
-  const electors = virtualIp.length > 0 ? layout.hosts.filter(isServer) : [];
+  const vipServers = virtualIp.length > 0 ? layout.hosts.filter(isServer) : [];
   const announces = (one: Claim) =>
-    !electors.includes(one) && !hosts.some(({ address, site }) => address === one.address && site);
+    !vipServers.includes(one) &&
+    !hosts.some(({ address, site }) => address === one.address && site);
   const ends = range.last - range.first > 1 ? [range.first, range.last].map(formatAddress) : [];
   const endName = (address: string) =>
     `the ${address === ends[0] ? "network" : "broadcast"} address of ${name}`;
@@ -281,11 +282,11 @@ function checkSubnet(layout: Layout, config: Config, { problems, warnings }: Fin
   const isSure =
     isKnown &&
     k3s.virtualIpInterface === undefined &&
-    [...virtualIp, ...electors].some(({ address }) => holds(range, address));
+    [...virtualIp, ...vipServers].some(({ address }) => holds(range, address));
   (isSure ? problems : warnings).push(
     ...outside(virtualIp, "it is announced by ARP, so choose a free address beside the servers"),
     ...outside(
-      electors,
+      vipServers,
       "this server would announce k3s.virtualIp where nobody asks for it, so move it, make it an agent, or remove k3s.virtualIp",
     ),
   );

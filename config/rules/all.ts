@@ -1,12 +1,7 @@
 import { secretForm } from "../../catalogue/secretForms";
 import { addressFindings } from "./addresses";
-import {
-  appHostWarnings,
-  appsProblems,
-  scheduleWarnings,
-  sharedNameProblems,
-  usesWarnings,
-} from "../apps/rules";
+import { appHostWarnings, appsProblems, scheduleWarnings, sharedNameProblems } from "../apps/rules";
+import { usesWarnings } from "../apps/usesRules";
 import { serverWarnings } from "../apps/serverRules";
 import { peopleProblems } from "../sections/cluster";
 import { databaseProblems } from "./databases";
@@ -97,7 +92,7 @@ export function checkRules(config: Config): Findings {
       ...ingressAddressWarnings(config),
       ...registryWarnings(k3s),
       ...monitoringWarnings(platform.monitoring),
-      ...placeWarnings(config),
+      ...destinationWarnings(config),
       ...ignoredPlaceWarnings(config),
       ...serverWarnings(config),
       ...appHostWarnings(config),
@@ -108,7 +103,7 @@ export function checkRules(config: Config): Findings {
   };
 }
 
-function placeWarnings(config: Config): Problem[] {
+function destinationWarnings(config: Config): Problem[] {
   const message = backupWarning(config);
   const path = config.cluster.source === "existing" ? "ops.appBackups" : "k3s.snapshots.offHost";
   return message === undefined ? [] : [{ path, message }];
@@ -129,11 +124,14 @@ function proxyWarnings({ network, cluster, platform, k3s, ops }: Config): Proble
   return when(needs.length > 0, path, message);
 }
 
-function texts(value: unknown, path: readonly PropertyKey[]): [readonly PropertyKey[], string][] {
+function stringsIn(
+  value: unknown,
+  path: readonly PropertyKey[],
+): [readonly PropertyKey[], string][] {
   if (typeof value === "string") return [[path, value]];
   if (typeof value !== "object" || value === null) return [];
   return Object.entries(value).flatMap(([key, part]) =>
-    texts(part, [...path, Array.isArray(value) ? Number(key) : key]),
+    stringsIn(part, [...path, Array.isArray(value) ? Number(key) : key]),
   );
 }
 
@@ -142,7 +140,7 @@ function texts(value: unknown, path: readonly PropertyKey[]): [readonly Property
  * logs. The message does not contain the secret.
  */
 export function clearSecretProblems(config: object): Problem[] {
-  return texts(config, []).flatMap(([path, text]) => {
+  return stringsIn(config, []).flatMap(([path, text]) => {
     const what = secretForm(text, "configuration");
     if (what === undefined) return [];
     return {

@@ -1,11 +1,11 @@
 import { standardExtensions, suppliedExtensions } from "../../catalogue/extensions";
 import { type DatabaseServer, databaseServers } from "../../catalogue/services";
 import { databasesIn, usedServices } from "../derived";
-import { nearest, problem, type Problems } from "../problems/problems";
+import { didYouMean, problem, type Problems } from "../problems/problems";
 import type { Config } from "../schema";
 
 /** Names of the databases and users that each server reserves for itself. */
-const ownNames: Record<DatabaseServer, readonly string[]> = {
+const reservedNames: Record<DatabaseServer, readonly string[]> = {
   postgres: ["postgres", "template0", "template1", "public", "none"],
   mariadb: ["mysql", "sys", "root"],
 };
@@ -20,11 +20,11 @@ function* extensionProblems(
   if (/"(imageName|imageCatalogRef|extensions)"/.test(JSON.stringify(spec))) return;
   const known = [...standardExtensions, ...suppliedExtensions];
   for (const [index, name] of wanted.entries()) {
-    const hint = nearest(name, known);
+    const hint = didYouMean(name, known);
     if (!known.includes(name))
       yield problem(
         `${path}[${index}]`,
-        `${name} is not in PostgreSQL's image${hint.startsWith(":") ? hint : ": name an image that has it in services.postgres.spec.imageName"}`,
+        `${name} is not in PostgreSQL's image${hint ?? ": name an image that has it in services.postgres.spec.imageName"}`,
       );
   }
 }
@@ -50,7 +50,7 @@ export function* databaseProblems(config: Config): Problems {
     for (const [name, users] of databasesIn(config, server)) {
       const [first = "", ...others] = users.filter((app) => apps[app]?.backupSchedule);
       const schedule = apps[first]?.backupSchedule ?? "";
-      if (ownNames[server].includes(name))
+      if (reservedNames[server].includes(name))
         yield problem(
           `apps.${users[0] ?? ""}.database.name`,
           `${name} belongs to ${server} itself: set another name`,

@@ -16,7 +16,7 @@ export function gatedMediaApps({ media }: Config): MediaAppName[] {
  * The gated media apps that have an address. Adopted Services do not count: Bramble leaves them as
  * they are.
  */
-function addressed(config: Config): MediaAppName[] {
+function gatedWithAddress(config: Config): MediaAppName[] {
   const { apps, adopted } = config.media;
   return gatedMediaApps(config).filter(
     (name) => apps[name].address !== undefined && adopted[name]?.includes("Service") !== true,
@@ -30,13 +30,13 @@ function addressed(config: Config): MediaAppName[] {
 export function withoutGatedAddresses(config: Config): Config {
   if (!config.platform.traefik.enabled) return config;
   const apps = { ...config.media.apps };
-  for (const name of addressed(config)) apps[name] = { ...apps[name], address: undefined };
+  for (const name of gatedWithAddress(config)) apps[name] = { ...apps[name], address: undefined };
   return { ...config, media: { ...config.media, apps } };
 }
 
 function mediaWarnings(config: Config): Problem[] {
   const { media, network, platform } = config;
-  const names = addressed(config).join(", ");
+  const names = gatedWithAddress(config).join(", ");
   const [path, value, fix] = media.wiring.enabled
     ? ["media.login.method", "external", "set it to forms"]
     : ["media.wiring.enabled", "false", "set it to true"];

@@ -1,14 +1,14 @@
 import { nearest, problem, type Problems } from "../problems/problems";
+import { normalized } from "../problems/unknownKeys";
 import type { Config } from "../schema";
-
-const plain = (name: string) => name.toLowerCase().replaceAll(/[^a-z0-9]/g, "");
 
 /** The entries that are neither the name of a host nor in the form of a destination. */
 function unknownPlaces({ ops, hosts }: Config) {
   return ops.appBackups.ignoredPlaces.flatMap((place, index) => {
     if (place.includes(":/") || hosts.some(({ name }) => name === place)) return [];
     const meant = hosts.find(
-      ({ name, address }) => address === place || plain(name) === plain(place.split(".")[0] ?? ""),
+      ({ name, address }) =>
+        address === place || normalized(name) === normalized(place.split(".")[0] ?? ""),
     );
     return { path: `ops.appBackups.ignoredPlaces[${index}]`, place, meant };
   });

@@ -83,10 +83,10 @@ function* orderProblems({ releases }: Config, { name, after }: OwnRelease): Prob
 }
 
 /** The values with which most charts expose their pods themselves, and so would bypass the gate. */
-function openings(value: unknown, path: readonly string[] = []): string[] {
+function exposingValues(value: unknown, path: readonly string[] = []): string[] {
   if (typeof value === "object" && value !== null) {
     if (valueAt(value, ["enabled"]) === false) return [];
-    return Object.entries(value).flatMap(([key, part]) => openings(part, [...path, key]));
+    return Object.entries(value).flatMap(([key, part]) => exposingValues(part, [...path, key]));
   }
   const text = `${path.join(".")}: ${String(value)}`;
   const opens =
@@ -95,7 +95,7 @@ function openings(value: unknown, path: readonly string[] = []): string[] {
 }
 
 /** The paths at which a secret would take the place of other values, or leave a gap in a list. */
-function misfits({ values, secrets }: OwnRelease): string[] {
+function misfittingSecrets({ values, secrets }: OwnRelease): string[] {
   let all = values;
   return Object.keys(secrets).filter((path) => {
     const steps = stepsOf(path);
@@ -114,10 +114,10 @@ function misfits({ values, secrets }: OwnRelease): string[] {
 function* releaseProblems(config: Config, release: OwnRelease): Problems {
   const { name, namespace, podSecurity, values, secrets, backup } = release;
   const path = `releases.${name}`;
-  const beside = ownReleases(config).filter((one) => one.namespace === namespace);
-  const [first = release] = beside;
-  const gated = beside.find((one) => one.isGated)?.name;
-  const claims = beside.flatMap((one) => one.backup?.claims ?? []);
+  const neighbours = ownReleases(config).filter((one) => one.namespace === namespace);
+  const [first = release] = neighbours;
+  const gated = neighbours.find((one) => one.isGated)?.name;
+  const claims = neighbours.flatMap((one) => one.backup?.claims ?? []);
   yield* nameProblems(config, release);
   yield* orderProblems(config, release);
   if (podSecurity !== first.podSecurity)
@@ -126,14 +126,14 @@ function* releaseProblems(config: Config, release: OwnRelease): Problems {
       `${podSecurity} differs from ${first.podSecurity} of ${first.name} in the same namespace: set the same level`,
     );
   if (gated !== undefined) {
-    for (const opening of openings(values))
+    for (const exposure of exposingValues(values))
       yield problem(
         `${path}.values`,
-        `${opening} would lead past the login of ${gated}: remove it, or set \`login: none\` there`,
+        `${exposure} would lead past the login of ${gated}: remove it, or set \`login: none\` there`,
       );
   }
   yield* sectionsAsSecrets(config, Object.values(secrets), `${path}.secrets`);
-  for (const at of misfits(release))
+  for (const at of misfittingSecrets(release))
     yield problem(
       `${path}.secrets`,
       `${at} does not fit the maps and lists of the other values: correct the path`,

@@ -9,7 +9,7 @@ import {
 } from "./values";
 import { receiverSecretKeys } from "../sections/receivers";
 import { usesArgoCd } from "../sections/delivery";
-import { wantsAppBackups, copiesGoTo, isSshRepository } from "../derived";
+import { wantsAppBackups, backupsGoTo, isSshRepository } from "../derived";
 import type { Config } from "../schema";
 import { mediaSecretRows } from "./media";
 import { onOwnHosts, type SecretRow } from "./row";
@@ -34,10 +34,10 @@ const requiredIf = (used: SecretRow["used"]) => ({ ...given, used, required: use
 const optionalIf = (used: SecretRow["used"]) => ({ ...given, used, required: never });
 
 /** Defaults for keys that `pulumi up` generates and writes into the stack file. */
-const kept = { kind: "generated", isKept: true, required: never } as const;
+const writtenByUp = { kind: "generated", isKept: true, required: never } as const;
 
 /** Consumers of the credentials for backup destinations. */
-const copiers = ["backups of etcd", "backups of the apps"];
+const backupConsumers = ["backups of etcd", "backups of the apps"];
 
 const wantsCloudflare = ({ platform: { certManager } }: Config): boolean =>
   certManager.enabled && certManager.dns01?.provider === "cloudflare";
@@ -108,20 +108,20 @@ export const secretRows = {
     mistakes: (text, config) => registryCredentialMistakes(text, registriesWithLogin(config)),
   },
   snapshotS3AccessKey: {
-    ...requiredIf((config) => copiesGoTo(config, "s3")),
-    consumers: copiers,
+    ...requiredIf((config) => backupsGoTo(config, "s3")),
+    consumers: backupConsumers,
     description: "Access key id of the S3 store for backups.",
     source: "the access key id",
   },
   snapshotS3SecretKey: {
-    ...requiredIf((config) => copiesGoTo(config, "s3")),
-    consumers: copiers,
+    ...requiredIf((config) => backupsGoTo(config, "s3")),
+    consumers: backupConsumers,
     description: "Secret access key of that store.",
     source: "the secret access key",
   },
   snapshotSshKey: {
-    ...requiredIf((config) => copiesGoTo(config, "ssh")),
-    consumers: copiers,
+    ...requiredIf((config) => backupsGoTo(config, "ssh")),
+    consumers: backupConsumers,
     description:
       "Private key, in OpenSSH's format and without passphrase, for the machine that stores the backups.",
     source: "< ~/.ssh/bramble-copies",
@@ -208,7 +208,7 @@ export const secretRows = {
     source: "the token",
   },
   recoveryKey: {
-    ...kept,
+    ...writtenByUp,
     description:
       "Decrypts the recovery file, and the etcd snapshots at the destination of the backups.",
     consumers: ["bramble cluster restore"],
@@ -219,7 +219,7 @@ export const secretRows = {
     mistakes: recoveryKeyMistakes,
   },
   appBackupPassword: {
-    ...kept,
+    ...writtenByUp,
     description: "Decrypts the backups of the apps.",
     consumers: ["backup jobs"],
     used: wantsAppBackups,
@@ -229,7 +229,7 @@ export const secretRows = {
     mistakes: (text) => (tidyKey(text).includes("\n") ? ["has more than one line"] : []),
   },
   keyring: {
-    ...kept,
+    ...writtenByUp,
     description:
       "The keys of the backups with their earlier values, and the passwords that stored data depends on.",
     consumers: ["pulumi up after pulumi destroy"],

@@ -1,5 +1,5 @@
 import { generatedSecrets, type GeneratedSecretName } from "./generated";
-import { nearest, type Problem } from "../problems/problems";
+import { didYouMean, type Problem } from "../problems/problems";
 import type { Config } from "../schema";
 import type { InventoryRow } from "./row";
 import { type SecretName, secretRows } from "./given";
@@ -37,8 +37,7 @@ export function rotatedSince({ secrets }: Config, name: InventoryName): string |
 
 /** Suggests a secret with a similar name. */
 export function secretNameHint(word: string): string {
-  const hint = nearest(word, inventoryNames);
-  return hint.startsWith(":") ? hint : ": `bramble secrets list` shows their names";
+  return didYouMean(word, inventoryNames) ?? ": `bramble secrets list` shows their names";
 }
 
 const day = 86_400_000;

@@ -11,7 +11,7 @@ import type { SecretRow } from "./row";
 /**
  * Defaults for secrets of the media stack, which are generated unless the stack's config sets them.
  */
-const made = {
+const generatedDefaults = {
   kind: "generated",
   required: () => false,
   rotation: { by: "date" },
@@ -25,12 +25,14 @@ const made = {
  */
 function keyOf(app: MediaAppName, what: "API key" | "password"): SecretRow {
   const { title } = mediaApps[app];
-  const told = mediaLinks.filter(({ to }) => to === app).map(({ from }) => mediaApps[from].title);
+  const callers = mediaLinks
+    .filter(({ to }) => to === app)
+    .map(({ from }) => mediaApps[from].title);
   return {
-    ...made,
+    ...generatedDefaults,
     description: `The ${what} of ${title}. Generated unless set.`,
     source: `the ${what} of the running ${title}, to keep it`,
-    consumers: [...new Set([title, ...told, "media wiring", "media exporters"])],
+    consumers: [...new Set([title, ...callers, "media wiring", "media exporters"])],
     used: ({ media }) => media.enabled && media.apps[app].enabled,
   };
 }
@@ -54,7 +56,7 @@ const withLogin = [...new Set(mediaSecrets.map(({ app }) => mediaApps[app]))].fi
 export const mediaSecretRows = {
   ...generated,
   mediaLoginPassword: {
-    ...made,
+    ...generatedDefaults,
     description: `The password of \`media.login.user\` in ${titlesOf(withLogin)}. Generated unless set.`,
     source: "a password of your own",
     consumers: ["media wiring", "people"],

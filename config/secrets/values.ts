@@ -1,15 +1,15 @@
 import { z } from "zod";
 import { jsonAs, parseQuietly } from "../read/parseQuietly";
-import { receiverSecretKeys, type SecretiveReceiver } from "../sections/receivers";
+import { receiverSecretKeys, type ReceiverLogin } from "../sections/receivers";
 
 /** Placeholder for an encrypted value that cannot be decrypted, as in `bramble plan`. */
 export const closedSecret = "[encrypted]";
 
 /** Start of an OpenSSH private key without a passphrase: its cipher is `none`. */
-const openedByAnybody = /-----BEGIN OPENSSH PRIVATE KEY-----\s+b3BlbnNzaC1rZXktdjEAAAAABG5vbmU/;
+const unencryptedKey = /-----BEGIN OPENSSH PRIVATE KEY-----\s+b3BlbnNzaC1rZXktdjEAAAAABG5vbmU/;
 
 /** Markers of an encrypted private key in PEM format. */
-const lockedInPem = /-----BEGIN ENCRYPTED PRIVATE KEY-----|Proc-Type: 4,ENCRYPTED/;
+const encryptedPem = /-----BEGIN ENCRYPTED PRIVATE KEY-----|Proc-Type: 4,ENCRYPTED/;
 
 /**
  * Finds definite errors in an SSH private key, without quoting the key. Otherwise, the connection
@@ -21,10 +21,10 @@ export function sshKeyMistakes(text: string): readonly string[] {
   if (/^\s*(ssh|ecdsa|sk)-[\w@.-]+ AAAA/.test(text)) {
     return ["is a public key: the private one is in the file of that name without .pub"];
   }
-  const isLocked = text.includes("-----BEGIN OPENSSH PRIVATE KEY-----")
-    ? !openedByAnybody.test(text)
-    : lockedInPem.test(text);
-  return isLocked
+  const hasPassphrase = text.includes("-----BEGIN OPENSSH PRIVATE KEY-----")
+    ? !unencryptedKey.test(text)
+    : encryptedPem.test(text);
+  return hasPassphrase
     ? [
         "has a passphrase, and nobody is there to type it: make a key of its own with ssh-keygen -N ''",
       ]
@@ -129,10 +129,7 @@ export const readReceiverSecrets = (text: string) => jsonAs(entries, text) ?? {}
  *
  * @param wanted the configured receivers.
  */
-export function receiverSecretMistakes(
-  text: string,
-  wanted: readonly SecretiveReceiver[],
-): string[] {
+export function receiverSecretMistakes(text: string, wanted: readonly ReceiverLogin[]): string[] {
   if (text === closedSecret) return [];
   const given = jsonAs(entries, text);
   if (given === undefined) {
@@ -142,11 +139,11 @@ export function receiverSecretMistakes(
     const keys = receiverSecretKeys(receiver);
     const entry = given[receiver.name] ?? {};
     const missing = keys.filter((key) => entry[key] === undefined);
-    const strange = Object.keys(entry).filter((key) => !keys.some((known) => known === key));
+    const unexpected = Object.keys(entry).filter((key) => !keys.some((known) => known === key));
     const wrongUrl = entry["url"] !== undefined && !/^https?:\/\/[^\s]+$/.test(entry["url"]);
     return [
       ...missing.map((key) => `lacks "${key}" of the receiver ${receiver.name}`),
-      ...strange.map(
+      ...unexpected.map(
         (key) =>
           `has "${key}" for the receiver ${receiver.name}, which a ${receiver.type} does not take`,
       ),

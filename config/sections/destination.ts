@@ -53,8 +53,8 @@ export function* destinationProblems(
   need: "required" | "optional",
 ): Problems {
   if (settings === undefined) return;
-  const places = destinationKinds.filter((kind) => settings[kind] !== undefined);
-  if (need === "required" && places.length === 0)
+  const kinds = destinationKinds.filter((kind) => settings[kind] !== undefined);
+  if (need === "required" && kinds.length === 0)
     yield problem(path, `names no destination: set one of ${destinationKinds.join(", ")}`);
-  if (places.length > 1) yield problem(path, `names ${places.join(" and ")}: keep exactly one`);
+  if (kinds.length > 1) yield problem(path, `names ${kinds.join(" and ")}: keep exactly one`);
 }

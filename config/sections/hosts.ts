@@ -187,14 +187,14 @@ export function* sudoProblems({ ssh, hosts }: Sections): Problems {
 /** Refuses two hosts with the same SSH endpoint: both entries would set up the same machine. */
 export function* sshAddressProblems({ ssh, hosts }: Sections): Problems {
   const present = hosts.filter(({ state }) => state === "present");
-  const endOf = (row: HostConfig) =>
+  const endpointOf = (row: HostConfig) =>
     Object.values(sshEndpoint({ ...row, port: row.port ?? ssh.port })).join(":");
   for (const row of present) {
-    const other = present.find((one) => one !== row && endOf(one) === endOf(row));
+    const other = present.find((one) => one !== row && endpointOf(one) === endpointOf(row));
     if (row.sshAddress !== undefined && other !== undefined)
       yield problem(
         `hosts[${hosts.indexOf(row)}].sshAddress`,
-        `${endOf(row)} also leads to ${other.name}: give each host its own address or port`,
+        `${endpointOf(row)} also leads to ${other.name}: give each host its own address or port`,
       );
   }
 }

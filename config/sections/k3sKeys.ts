@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { checkedString } from "../values/fields";
-import { type Findings, nearest, type Problem } from "../problems/problems";
+import { closestName, type Findings, type Problem } from "../problems/problems";
 
 type Scalar = string | number | boolean;
 
@@ -62,38 +62,41 @@ export const isAgentKey = (key: string): boolean => everyNode.includes(key);
 export const isListKey = (key: string): boolean =>
   /-arg$|^(tls-san|disable|airgap-extra-registry|node-(ex|in)ternal-(ip|dns))$/.test(key);
 
-const kept = (what: string) => `Bramble needs ${what}: remove it`;
-const set = (setting: string) => `Bramble sets it: use ${setting} instead`;
+const needed = (what: string) => `Bramble needs ${what}: remove it`;
+const managedBy = (setting: string) => `Bramble sets it: use ${setting} instead`;
 
 /** Keys that Bramble sets or relies on, and what to do instead. */
 const owned: readonly (readonly [RegExp, string])[] = [
-  [/^(node-name|with-node-id)$/, set("hosts[].name")],
-  [/^node-ip$/, set("hosts[].address")],
-  [/^node-label$/, set("hosts[].labels")],
-  [/^node-taint$/, set("hosts[].taints")],
-  [/^(server|cluster-init)$/, set("hosts[].role")],
-  [/^disable-(agent|apiserver|etcd|scheduler|controller-manager)$/, set("hosts[].role or taints")],
-  [/^(data-dir|default-local-storage-path)$/, set("hosts[].dataDisk")],
+  [/^(node-name|with-node-id)$/, managedBy("hosts[].name")],
+  [/^node-ip$/, managedBy("hosts[].address")],
+  [/^node-label$/, managedBy("hosts[].labels")],
+  [/^node-taint$/, managedBy("hosts[].taints")],
+  [/^(server|cluster-init)$/, managedBy("hosts[].role")],
+  [
+    /^disable-(agent|apiserver|etcd|scheduler|controller-manager)$/,
+    managedBy("hosts[].role or taints"),
+  ],
+  [/^(data-dir|default-local-storage-path)$/, managedBy("hosts[].dataDisk")],
   [/^(agent-)?token(-file)?$/, "Bramble generates the tokens: replace them with k3s.rotation"],
-  [/^cluster-cidr$/, set("k3s.clusterCidr")],
-  [/^(service-cidr|cluster-dns)$/, set("k3s.serviceCidr")],
-  [/^flannel-backend$/, set("k3s.flannelBackend")],
-  [/^protect-kernel-defaults$/, set("k3s.protectKernelDefaults")],
-  [/^embedded-registry$/, set("k3s.embeddedRegistry")],
-  [/^private-registry$/, set("k3s.registries")],
-  [/^etcd-snapshot-schedule-cron$/, set("k3s.snapshots.schedule")],
-  [/^etcd-snapshot-retention$/, set("k3s.snapshots.retention")],
-  [/^etcd-(s3(-.*)?|snapshot-dir)$/, set("k3s.snapshots.offHost")],
-  [/^etcd-(snapshot-(name|compress)|disable-snapshots)$/, set("k3s.snapshots")],
-  [/^cluster-reset/, set("`bramble cluster restore`")],
-  [/^write-kubeconfig(-mode)?$/, set("`bramble cluster kubeconfig`")],
-  [/^disable-network-policy$/, set("platform.namespaces.networkPolicies")],
-  [/^(https-listen|advertise|supervisor|apiserver)-port$/, kept("the API on port 6443")],
-  [/^cluster-domain$/, kept("cluster.local (the apps' names are in network.domain)")],
-  [/^datastore-/, kept("embedded etcd")],
-  [/^etcd-expose-metrics$/, kept("etcd's metrics")],
-  [/^secrets-encryption$/, kept("Secrets to be encrypted")],
-  [/^(config|rootless)$/, kept("k3s to run as root, from /etc/rancher/k3s/config.yaml")],
+  [/^cluster-cidr$/, managedBy("k3s.clusterCidr")],
+  [/^(service-cidr|cluster-dns)$/, managedBy("k3s.serviceCidr")],
+  [/^flannel-backend$/, managedBy("k3s.flannelBackend")],
+  [/^protect-kernel-defaults$/, managedBy("k3s.protectKernelDefaults")],
+  [/^embedded-registry$/, managedBy("k3s.embeddedRegistry")],
+  [/^private-registry$/, managedBy("k3s.registries")],
+  [/^etcd-snapshot-schedule-cron$/, managedBy("k3s.snapshots.schedule")],
+  [/^etcd-snapshot-retention$/, managedBy("k3s.snapshots.retention")],
+  [/^etcd-(s3(-.*)?|snapshot-dir)$/, managedBy("k3s.snapshots.offHost")],
+  [/^etcd-(snapshot-(name|compress)|disable-snapshots)$/, managedBy("k3s.snapshots")],
+  [/^cluster-reset/, managedBy("`bramble cluster restore`")],
+  [/^write-kubeconfig(-mode)?$/, managedBy("`bramble cluster kubeconfig`")],
+  [/^disable-network-policy$/, managedBy("platform.namespaces.networkPolicies")],
+  [/^(https-listen|advertise|supervisor|apiserver)-port$/, needed("the API on port 6443")],
+  [/^cluster-domain$/, needed("cluster.local (the apps' names are in network.domain)")],
+  [/^datastore-/, needed("embedded etcd")],
+  [/^etcd-expose-metrics$/, needed("etcd's metrics")],
+  [/^secrets-encryption$/, needed("Secrets to be encrypted")],
+  [/^(config|rootless)$/, needed("k3s to run as root, from /etc/rancher/k3s/config.yaml")],
   [
     /^vpn-auth$/,
     "holds a key in clear text: put it into a file on the host, and use vpn-auth-file",
@@ -108,10 +111,9 @@ function refusalOf(key: string, value: K3sValue, role?: "server" | "agent"): str
   const known = [...everyNode, ...serversOnly];
   if (!known.includes(key)) {
     // k3s skips a key that it does not know, so a typing error would have no effect.
-    const hint = nearest(key, known);
-    const [, meant = ""] = /`(.*)`/.exec(hint) ?? [];
-    const isTypo = hint.startsWith(":") && Math.abs(meant.length - key.length) <= 2;
-    return isTypo && key.length > 3 ? `is no key of k3s${hint}` : undefined;
+    const meant = closestName(key, known);
+    const isTypo = meant !== undefined && Math.abs(meant.length - key.length) <= 2;
+    return isTypo && key.length > 3 ? `is no key of k3s: did you mean \`${meant}\`?` : undefined;
   }
   if (role === "agent" && !isAgentKey(key)) return "is for servers only: move it to k3s.config";
   if (role !== undefined && sameOnServers.includes(key))
@@ -129,7 +131,7 @@ interface Sections {
 
 /** Refuses keys that Bramble owns or that are misplaced, and warns of those that it does not know. */
 export function k3sKeyFindings({ k3s, hosts }: Sections): Findings {
-  const places = [
+  const sections = [
     { at: "k3s.config", keys: k3s.config, role: undefined },
     ...hosts.map(({ k3sConfig: keys, role }, index) => ({
       at: `hosts[${String(index)}].k3sConfig`,
@@ -139,7 +141,7 @@ export function k3sKeyFindings({ k3s, hosts }: Sections): Findings {
   ];
   const problems: Problem[] = [];
   const warnings: Problem[] = [];
-  for (const { at, keys = {}, role } of places) {
+  for (const { at, keys = {}, role } of sections) {
     for (const [written, value] of Object.entries(keys)) {
       const [key, path] = [plainKey(written), `${at}.${written}`];
       const refusal = refusalOf(key, value, role);

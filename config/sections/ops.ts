@@ -2,7 +2,7 @@ import { z } from "zod";
 import { destinationFields } from "./destination";
 import { address, atLeast, between, httpUrl, nonEmpty } from "../values/fields";
 
-const kept = (usual: number, what: string) =>
+const keepCount = (usual: number, what: string) =>
   atLeast(0).default(usual).describe(`Backups kept, the newest of each ${what}.`);
 
 /** Backups of the apps: `bramble:ops.appBackups`. */
@@ -32,8 +32,8 @@ const appBackups = z.strictObject({
   keep: z
     .strictObject({
       daily: atLeast(1).default(7).describe("Backups kept, the newest of each day."),
-      weekly: kept(4, "week"),
-      monthly: kept(6, "month"),
+      weekly: keepCount(4, "week"),
+      monthly: keepCount(6, "month"),
     })
     .prefault({})
     .describe("How many backups of each app are kept, besides all of the last 7 days."),

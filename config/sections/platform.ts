@@ -6,7 +6,7 @@ import {
   dnsLabel,
   email,
   httpUrl,
-  keptFor,
+  retentionPeriod,
   nameserver,
   nonEmpty,
   quantity,
@@ -102,11 +102,11 @@ const ingress = z.strictObject({
         .describe("Forward: headers of its answer that the service is given."),
     })
     .prefault({})
-    .describe("The gate before web interfaces without a login of their own."),
+    .describe("The gate in front of web interfaces without a login of their own."),
 });
 
 const quota = z.strictObject({
-  pods: atLeast(1).optional().describe("Most pods."),
+  pods: atLeast(1).optional().describe("Maximum number of pods."),
   cpu: z
     .number()
     .positive()
@@ -121,7 +121,7 @@ const namespaces = z.strictObject({
   networkPolicies: z
     .boolean()
     .default(true)
-    .describe("Refuse all traffic of the platform's pods but what they need."),
+    .describe("Allow the platform's pods only the traffic that they need."),
   enforceQuotas: z
     .boolean()
     .default(true)
@@ -129,7 +129,7 @@ const namespaces = z.strictObject({
   quotas: z
     .record(dnsLabel, quota)
     .default({})
-    .describe("Bounds in place of Bramble's own, by namespace."),
+    .describe("Quotas that replace Bramble's own, by namespace."),
 });
 
 const smarthost = z
@@ -147,7 +147,7 @@ const duration = z
 
 const receiver = z.strictObject({
   name: dnsLabel.describe("Its name; the secret `alertReceivers` has its entry under it."),
-  type: z.enum(receiverTypes).describe("What alerts are sent by."),
+  type: z.enum(receiverTypes).describe("The service through which it gets alerts."),
   severities: z
     .array(z.enum(severities))
     .min(1)
@@ -174,7 +174,7 @@ const monitoring = z.strictObject({
     .optional()
     .describe("Size of Prometheus' volume. Metrics stop growing at 85 % of it."),
   retention: duration.optional().describe("How long metrics are kept, such as `10d`."),
-  receivers: z.array(receiver).default([]).describe("Who is told of alerts."),
+  receivers: z.array(receiver).default([]).describe("Who gets alerts."),
   heartbeat: z
     .boolean()
     .default(false)
@@ -195,10 +195,10 @@ export type MonitoringConfig = z.output<typeof monitoring>;
 export type ReceiverConfig = MonitoringConfig["receivers"][number];
 
 /** A data store on a volume of the cluster's default storage class, with a retention period. */
-const sizedStore = (size: string, kept: string) => ({
+const sizedStore = (size: string, retention: string) => ({
   enabled: z.boolean().default(true).describe("Install it."),
   storage: quantity.default(size).describe("Size of its volume."),
-  retention: keptFor.default(kept).describe("How long it keeps data; at least a day."),
+  retention: retentionPeriod.default(retention).describe("How long it keeps data; at least a day."),
 });
 
 /** The platform's releases, one key each: `bramble:platform`. */
@@ -207,7 +207,7 @@ export const platform = z.strictObject({
     .strictObject({
       enabled: z.boolean().default(true).describe("Install Traefik."),
       ...chartOverrides,
-      replicas: atLeast(1).default(1).describe("How often it runs, on hosts apart."),
+      replicas: atLeast(1).default(1).describe("Number of Traefik pods, spread over the hosts."),
     })
     .prefault({})
     .describe("Ingress controller."),
@@ -219,8 +219,8 @@ export const platform = z.strictObject({
     .prefault({})
     .describe("Addresses for LoadBalancer Services."),
   certManager: certManager.prefault({}).describe("TLS certificates."),
-  ingress: ingress.prefault({}).describe("What people reach by name."),
-  namespaces: namespaces.prefault({}).describe("What keeps namespaces apart and in bounds."),
+  ingress: ingress.prefault({}).describe("The login in front of web interfaces."),
+  namespaces: namespaces.prefault({}).describe("Network policies and quotas of namespaces."),
   monitoring: monitoring.prefault({}).describe("kube-prometheus-stack. Defaults: 20Gi kept 10d."),
   logging: z
     .strictObject({

@@ -48,7 +48,7 @@ export function receiverKind(type: ReceiverType): ReceiverKind {
 }
 
 /** The settings that determine which secrets a receiver needs. */
-export interface SecretiveReceiver {
+export interface ReceiverLogin {
   readonly name: string;
   readonly type: ReceiverType;
   readonly auth?: boolean | undefined;
@@ -56,7 +56,7 @@ export interface SecretiveReceiver {
 }
 
 /** The keys that a receiver's entry in the secret `alertReceivers` must have. */
-export function receiverSecretKeys(receiver: SecretiveReceiver): ReceiverSecret[] {
+export function receiverSecretKeys(receiver: ReceiverLogin): ReceiverSecret[] {
   const { auth = false, username } = receiver;
   return [
     ...receiverKind(receiver.type).secrets,

@@ -11,16 +11,16 @@ function asWritten(text: string): string {
 }
 
 /** Whether the date exists. JavaScript would convert February 30 to a day in March. */
-function isOfCalendar(text: string): boolean {
+function isRealDate(text: string): boolean {
   const date = new Date(text);
   return !isNaN(date.getTime()) && date.toISOString().startsWith(text.slice(0, 10));
 }
 
 /** A date, or a timestamp for several rotations on the same day. */
-const since = z
+const rotationDate = z
   .string()
   .overwrite(asWritten)
-  .refine((text) => /^\d{4}-\d\d-\d\d(T\d\d:\d\d:\d\dZ)?$/.test(text) && isOfCalendar(text), {
+  .refine((text) => /^\d{4}-\d\d-\d\d(T\d\d:\d\d:\d\dZ)?$/.test(text) && isRealDate(text), {
     error: ({ input }) =>
       `${String(input)} is no date: write it as 2026-01-31 or 2026-01-31T12:00:00Z`,
   });
@@ -34,7 +34,7 @@ export const secrets = z.strictObject({
       "Refuse to run with an empty passphrase, or with one in a file that others can read. `false`: warn.",
     ),
   rotated: z
-    .record(z.string(), since)
+    .record(z.string(), rotationDate)
     .default({})
     .describe(
       "When each secret was last rotated, by its name in `bramble secrets list`. A generated value is replaced when its date changes. Written by `bramble secrets rotate`.",

@@ -40,7 +40,7 @@ export type OwnCode = Record<string, string | null>;
  * The limit for all files together. They pass through Pulumi's state with each change of the stack
  * file.
  */
-const mostBytes = 256 * 1024;
+const maxBytes = 256 * 1024;
 
 /** Paths to skip: they can be installed again, or they change with every run. */
 const notCode =
@@ -58,7 +58,7 @@ export function ownCode(directory: string): OwnCode | undefined {
   const project = ["Pulumi.yaml", "package.json", "tsconfig.json"];
   const paths = new Set([program, ...project.map((name) => resolve(directory, name))]);
   const files = new Map<string, string | null>();
-  let room = mostBytes;
+  let room = maxBytes;
   // The loop also visits the paths that it adds to the set.
   for (const path of paths) {
     const name = relative(directory, path);

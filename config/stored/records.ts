@@ -150,8 +150,8 @@ export function addRecord(stack: string, record: StoredRecord, directory: string
   const line = JSON.stringify({ ...storedRecord.parse(record), format });
   const file = recordsFile(stack, directory);
   mkdirSync(dirname(file), { recursive: true });
-  const isTorn = existsSync(file) && (readFileSync(file).at(-1) ?? 10) !== 10;
-  appendFileSync(file, `${isTorn ? "\n" : ""}${line}\n`);
+  const lacksNewline = existsSync(file) && (readFileSync(file).at(-1) ?? 10) !== 10;
+  appendFileSync(file, `${lacksNewline ? "\n" : ""}${line}\n`);
   return file;
 }
 

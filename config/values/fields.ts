@@ -266,7 +266,7 @@ const hoursIn: Readonly<Record<string, number>> = { h: 1, d: 24, w: 168 };
 const example = "such as 72h, 10d or 4w, at least 24h";
 
 /** A retention period in hours, days or weeks. Loki requires at least one day. */
-export const keptFor = z
+export const retentionPeriod = z
   .string()
   .refine(
     (text) => {

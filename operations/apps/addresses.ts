@@ -5,7 +5,7 @@ import { type Kubectl, listObjects } from "../lib/kubectl/kubectl";
 import type { Forward } from "../lib/kubectl/portForward";
 
 /** The address of an app, as reachable from this machine. */
-export interface Reached {
+export interface AppAddress {
   readonly app: string;
   readonly namespace: string;
   readonly port: number;
@@ -15,7 +15,7 @@ export interface Reached {
 }
 
 /** Reaches a cluster: through its API, and through forwarded ports. */
-export interface Inside {
+export interface ClusterAccess {
   readonly kubectl: Kubectl;
   readonly forward: Forward;
 }
@@ -23,7 +23,7 @@ export interface Inside {
 const answerSeconds = 10;
 
 /** Returns the addresses of the enabled apps, as reachable from this machine. */
-export function reachedFrom(media: MediaConfig): Reached[] {
+export function appAddresses(media: MediaConfig): AppAddress[] {
   return mediaAppSettings(media).map(({ row: { name, ports, health }, spec: { address } }) => ({
     app: name,
     namespace: media.namespace,
@@ -34,7 +34,7 @@ export function reachedFrom(media: MediaConfig): Reached[] {
 }
 
 /** Requests an app's health endpoint without an API key. @throws Error unless it is healthy. */
-async function askHealth(url: string, { health }: Reached): Promise<string> {
+async function checkHealth(url: string, { health }: AppAddress): Promise<string> {
   const { status, ok } = await fetch(`${url}${health.path}`, {
     redirect: "manual",
     signal: AbortSignal.timeout(answerSeconds * 1000),
@@ -51,11 +51,14 @@ async function askHealth(url: string, { health }: Reached): Promise<string> {
  * Forwards a port to an app that is ready. Readiness stands in for the health request, because
  * qBittorrent refuses every request through a forwarded port.
  */
-async function enter({ app, namespace, port }: Reached, inside: Inside): Promise<string> {
-  const deployments = await listObjects(inside.kubectl, "deployments", namespace);
+async function forwardIfReady(
+  { app, namespace, port }: AppAddress,
+  access: ClusterAccess,
+): Promise<string> {
+  const deployments = await listObjects(access.kubectl, "deployments", namespace);
   const { status } = deployments.find(({ metadata }) => metadata.name === app) ?? {};
   if (!status?.["readyReplicas"]) throw new Error("no pod of it is ready");
-  return inside.forward(namespace, app, port);
+  return access.forward(namespace, app, port);
 }
 
 /**
@@ -63,20 +66,20 @@ async function enter({ app, namespace, port }: Reached, inside: Inside): Promise
  * URL.
  */
 export async function checkAddress(
-  one: Reached,
-  inside: Inside | undefined,
+  target: AppAddress,
+  access: ClusterAccess | undefined,
 ): Promise<{ readonly finding: Diagnosis; readonly url?: string }> {
-  const { app, namespace, url } = one;
+  const { app, namespace, url } = target;
   const row = { id: `${app}-address`, title: url === undefined ? app : `${app} ${url}` };
   try {
     if (url !== undefined) {
-      return { url, finding: { ...row, state: "ok", found: await askHealth(url, one) } };
+      return { url, finding: { ...row, state: "ok", found: await checkHealth(url, target) } };
     }
-    if (inside === undefined) {
+    if (access === undefined) {
       const found = "it has no address, and the cluster cannot be asked";
       return { finding: { ...row, state: "unknown", found } };
     }
-    const forwarded = await enter(one, inside);
+    const forwarded = await forwardIfReady(target, access);
     const finding: Diagnosis =
       app === "plex"
         ? {

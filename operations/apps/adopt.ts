@@ -54,8 +54,8 @@ const mounts = (workload: Workload): string[] =>
  * Finds the claim and folder in which each adopted app has its settings, so that they are backed
  * up.
  */
-function settingsOf(kept: readonly Workload[], { apps }: MediaConfig) {
-  return kept.flatMap((live) => {
+function settingsOf(unchanged: readonly Workload[], { apps }: MediaConfig) {
+  return unchanged.flatMap((live) => {
     const { kind, metadata: { name = "" } = {}, spec } = live;
     if (kind !== "Deployment" || !(name in apps)) return [];
     const { claim, folder } =
@@ -78,14 +78,14 @@ interface Foreign {
 }
 
 /** @param applied the object after a dry run with Bramble's settings; `undefined` if refused. */
-function foreign(live: Workload, wish: Workload, applied: LiveObject | undefined): Foreign {
+function foreign(live: Workload, desired: Workload, applied: LiveObject | undefined): Foreign {
   const differences = applied && differencesOf(comparable({ ...live }), comparable({ ...applied }));
   const [first] = (differences ?? [])
     // Labels and annotations change nothing that runs, except those of a namespace.
     .filter(({ path }) => live.kind === "Namespace" || !path.startsWith("metadata."));
   if (differences !== undefined && first === undefined) return { live, change: undefined };
   const now = mounts(live);
-  const moved = mounts(wish).filter((one) => !now.includes(one));
+  const moved = mounts(desired).filter((one) => !now.includes(one));
   if (moved.length > 0) return { live, change: `other volumes: ${moved.join(", ")}` };
   // The API refuses some changes, for example of a Deployment's selector.
   const change = first && `${first.path}: ${first.found} → ${first.wanted}`;
@@ -158,8 +158,8 @@ async function takeInventory(
     ...all.secrets.map((secret) => keyOf({ kind: "Secret", metadata: secret })),
   ]);
   const kinds = "deployments,statefulsets,daemonsets,cronjobs,services,ingresses,pvc,secrets";
-  const beside: readonly Workload[] = await listObjects(kubectl, kinds, namespace);
-  const left = beside.filter((one) => !known.has(keyOf(one)));
+  const inNamespace: readonly Workload[] = await listObjects(kubectl, kinds, namespace);
+  const left = inNamespace.filter((one) => !known.has(keyOf(one)));
   const created = objects.filter(
     ({ kind, metadata, body }) =>
       kind === "Deployment" &&
@@ -202,7 +202,7 @@ type Adopted = MediaConfig["adopted"];
  * The objects in the media namespace that stay as they are. Claims are not among them: they must
  * already match Bramble's.
  */
-function keptObjects(found: readonly Foreign[], own: string): readonly LiveObject[] {
+function unchangedObjects(found: readonly Foreign[], own: string): readonly LiveObject[] {
   return found
     .map(({ live }) => live)
     .filter(({ kind }) => adoptedKinds.some((one) => one === kind))
@@ -211,9 +211,9 @@ function keptObjects(found: readonly Foreign[], own: string): readonly LiveObjec
     );
 }
 
-function withKept(before: Adopted, kept: readonly LiveObject[]): Adopted {
+function withAdopted(before: Adopted, unchanged: readonly LiveObject[]): Adopted {
   const all = { ...before };
-  for (const { kind, metadata: { name = "" } = {} } of kept) {
+  for (const { kind, metadata: { name = "" } = {} } of unchanged) {
     all[name] = [...new Set([...(all[name] ?? []), kind as AdoptedKind])];
   }
   return all;
@@ -278,9 +278,13 @@ export async function adoptApps(options: AdoptAppsOptions): Promise<number> {
       print("nothing to adopt: run pulumi up\n");
       return 0;
     }
-    const kept = keptObjects(found.foreign, namespace);
+    const unchanged = unchangedObjects(found.foreign, namespace);
     const fate = ({ live, change }: Foreign) =>
-      kept.includes(live) ? "stays as it is" : change === undefined ? "is the same" : "changes";
+      unchanged.includes(live)
+        ? "stays as it is"
+        : change === undefined
+          ? "is the same"
+          : "changes";
     print(
       renderTable([
         ["OBJECT", "NOW", "WITH BRAMBLE'S SETTINGS"],
@@ -289,7 +293,7 @@ export async function adoptApps(options: AdoptAppsOptions): Promise<number> {
         ...found.left.map((name) => [name, "is left alone", ""]),
       ]),
     );
-    const settings = settingsOf(kept, config.media);
+    const settings = settingsOf(unchanged, config.media);
     for (const { name, found: where } of settings) {
       if (where.claim === undefined)
         print(`${name} has no claim at /config, so it is not backed up\n`);
@@ -308,12 +312,12 @@ export async function adoptApps(options: AdoptAppsOptions): Promise<number> {
       folder,
     );
     await takeSecrets(false);
-    const edits = { "media.adopted": inShortLines(withKept(adopted, kept)) };
-    const places = settings.map(
+    const edits = { "media.adopted": inShortLines(withAdopted(adopted, unchanged)) };
+    const settingsEdits = settings.map(
       ({ name, found: where }) =>
         [`media.apps.${name}.adoptedSettings`, inShortLines(where)] as const,
     );
-    editStackFile(stack, { ...edits, ...Object.fromEntries(places) }, directory);
+    editStackFile(stack, { ...edits, ...Object.fromEntries(settingsEdits) }, directory);
     const before = await podsIn(kubectl, namespace);
     const up = ["up", "--stack", stack, "--yes", "--skip-preview"];
     const run = { stack, kind: "adopt", nodes: [], directory } as const;

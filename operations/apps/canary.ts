@@ -9,7 +9,7 @@ import type { RunningApp } from "./findApp";
 const steps = [10, 25, 50];
 
 /** How many answers the new version must give before it is judged. */
-const enough = 100;
+const minAnswers = 100;
 
 /** What Traefik measured for one version of an app. */
 interface Answers {
@@ -21,11 +21,11 @@ interface Answers {
 }
 
 /** What is wrong with a new version, compared with the old one; undefined if nothing is. */
-function troubleOf(next: Answers, old: Answers): string | undefined {
+function regressionOf(next: Answers, old: Answers): string | undefined {
   const rate = ({ requests, errors }: Answers) => errors / Math.max(1, requests);
   // Require five errors and a margin of 1 %, so that a few stray errors do not end the canary.
   if (next.errors >= 5 && rate(next) > 2 * rate(old) + 0.01) return "fails more often";
-  return next.requests >= enough && next.seconds > 2 * old.seconds ? "is slower" : undefined;
+  return next.requests >= minAnswers && next.seconds > 2 * old.seconds ? "is slower" : undefined;
 }
 
 function line(version: string, { requests, errors, seconds }: Answers): string {
@@ -44,8 +44,8 @@ async function secondsDeployed(
 ): Promise<number | undefined> {
   const read = async (kind: string, ...fields: readonly string[]) => {
     const output = `jsonpath=${fields.map((field) => `{${field}}`).join(" ")}`;
-    const place = ["--namespace", namespace, "--ignore-not-found"];
-    return (await kubectl(["get", kind, name, ...place, "--output", output])).split(" ");
+    const scope = ["--namespace", namespace, "--ignore-not-found"];
+    return (await kubectl(["get", kind, name, ...scope, "--output", output])).split(" ");
   };
   const [runs, rolledOut = ""] = await read(
     "deployment",
@@ -132,12 +132,12 @@ export async function judgeCanary(app: RunningApp): Promise<number> {
     return 0;
   };
   const row = `apps.${name}`;
-  const trouble = troubleOf(next, old);
-  if (trouble !== undefined) {
-    return write(`${trouble}. It gets no requests`, { [`${row}.canary`]: undefined });
+  const regression = regressionOf(next, old);
+  if (regression !== undefined) {
+    return write(`${regression}. It gets no requests`, { [`${row}.canary`]: undefined });
   }
-  if (next.requests < enough) {
-    print(`No changes: it takes ${String(enough)} answers of the new version to judge it.\n`);
+  if (next.requests < minAnswers) {
+    print(`No changes: it takes ${String(minAnswers)} answers of the new version to judge it.\n`);
     return 0;
   }
   const percent = steps.find((step) => step > canary.percent);

@@ -23,7 +23,7 @@ function containerMessages({ name, restartCount, reason, message, last }: Contai
 async function messagesOf(pod: Pod, { kubectl, namespace }: RunningApp): Promise<string[]> {
   const containers = containersOf(pod);
   const culprit = containers.find(({ ready, state }) => !ready && state.terminated?.exitCode !== 0);
-  const which = [
+  const target = [
     pod.metadata?.name ?? "",
     "--namespace",
     namespace,
@@ -31,13 +31,13 @@ async function messagesOf(pod: Pod, { kubectl, namespace }: RunningApp): Promise
     culprit?.name ?? "",
   ];
   const previous = culprit?.state.waiting && culprit.restartCount ? ["--previous"] : [];
-  const said =
-    culprit && (await kubectl(["logs", ...which, "--tail=5", ...previous]).catch(() => ""));
+  const log =
+    culprit && (await kubectl(["logs", ...target, "--tail=5", ...previous]).catch(() => ""));
   return [
     pod.status?.message ?? "",
     conditionOf(pod, "PodScheduled")?.message ?? "",
     ...containers.flatMap(containerMessages),
-    ...(said ?? "").split("\n"),
+    ...(log ?? "").split("\n"),
   ];
 }
 

@@ -28,8 +28,8 @@ kill -9 "-$pid"`;
  */
 async function programOf(app: RunningApp, command: readonly string[]): Promise<Program> {
   const read = "readlink /proc/1/cwd && cat /proc/1/cmdline";
-  const place = ["--namespace", app.namespace, reference(app)];
-  const text = await app.kubectl(["exec", ...place, "--", "sh", "-c", read]);
+  const target = ["--namespace", app.namespace, reference(app)];
+  const text = await app.kubectl(["exec", ...target, "--", "sh", "-c", read]);
   const [directory = "/"] = text.split("\n", 1);
   if (directory === "/") {
     throw new Error(
@@ -75,7 +75,7 @@ function renderDevelopment(
       ? { name: volume.name, emptyDir: {} }
       : volume,
   );
-  const without = {
+  const noProbes = {
     startupProbe: null,
     livenessProbe: null,
     readinessProbe: null,
@@ -104,7 +104,7 @@ function renderDevelopment(
     containers: [
       {
         ...container,
-        ...without,
+        ...noProbes,
         stdin: true,
         stdinOnce: true,
         workingDir: directory,
@@ -146,7 +146,7 @@ async function savedFiles(folder: string, since: number): Promise<string[]> {
 /**
  * Sends the saved files of a folder to the pod. Yields a line whenever the program must restart.
  */
-async function* saves(
+async function* syncOnSave(
   folder: string,
   print: (text: string) => void,
   send: (archive: string) => Promise<unknown>,
@@ -211,7 +211,7 @@ export async function developApp(
     if (port !== undefined) void forward();
     print(port === undefined ? "" : `http://localhost:${local} until you press Ctrl+C\n`);
     const unpack = ["exec", "--stdin", ...job, "--", "sh", "-c", "base64 -d | tar -xz"];
-    const lines = saves(folder, print, (archive) => kubectl(unpack, archive));
+    const lines = syncOnSave(folder, print, (archive) => kubectl(unpack, archive));
     await attached(["attach", "--stdin", "--quiet", ...job], lines);
   } finally {
     isOpen = false;

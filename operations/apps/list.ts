@@ -28,12 +28,12 @@ export async function listApps(options: {
 }): Promise<number> {
   const { stack, directory, hostsFile, print } = options;
   const config = readStackConfig(stack, directory);
-  const all = served(config);
+  const ingress = served(config);
   if (hostsFile) {
-    if (all === undefined) {
+    if (ingress === undefined) {
       throw new Error("nothing has a name: bramble:platform.traefik.enabled is false");
     }
-    print(renderHosts(all));
+    print(renderHosts(ingress));
     return 0;
   }
   let objects: StoredObject[] = [];
@@ -45,8 +45,8 @@ export async function listApps(options: {
   } catch (error) {
     problem = `\n${error instanceof Error ? error.message : String(error)}\n`;
   }
-  print(renderApps(config, all, objects));
-  if (all !== undefined) print(renderAccess(stack, all));
+  print(renderApps(config, ingress, objects));
+  if (ingress !== undefined) print(renderAccess(stack, ingress));
   print(problem);
   return 0;
 }
@@ -116,13 +116,13 @@ function stateOf(workload: StoredObject): string {
  */
 export function renderApps(
   config: Config,
-  all: Served | undefined,
+  ingress: Served | undefined,
   objects: readonly StoredObject[],
 ): string {
   const workloads = objects.filter(({ kind }) => kind !== "Service");
   const belongs = (namespace: string, app: string) => (one: StoredObject) =>
     one.metadata.namespace === namespace && appOf(one) === app;
-  const routed = (all?.routes ?? []).map((route) => {
+  const routed = (ingress?.routes ?? []).map((route) => {
     const app = route.pods.labels[nameLabel] ?? route.host;
     return { route, app, workload: workloads.find(belongs(route.namespace, app)) };
   });
@@ -141,7 +141,7 @@ export function renderApps(
     ...routed.map(({ route, app, workload }) => [
       app,
       workload === undefined ? "?" : stateOf(workload),
-      all === undefined ? "" : routeUrl(route, all.settings),
+      ingress === undefined ? "" : routeUrl(route, ingress.settings),
       loginBy[route.authentication],
       route.description,
     ]),
@@ -161,15 +161,15 @@ export function renderApps(
 }
 
 /** Renders how to log in, the required DNS records, and the certificate authority to trust. */
-export function renderAccess(stack: string, all: Served): string {
-  const { domain, ingressAddress = "<that address>", dnsAddress, dnsRecord } = all.network;
-  const unknown = dnsAddress && !dnsRecord ? [] : namesBeyond(all.routes, domain);
+export function renderAccess(stack: string, ingress: Served): string {
+  const { domain, ingressAddress = "<that address>", dnsAddress, dnsRecord } = ingress.network;
+  const unknown = dnsAddress && !dnsRecord ? [] : namesBeyond(ingress.routes, domain);
   const more = unknown.map((name) => `DNS: add the record ${name} A ${ingressAddress}`);
   const lines = [
-    gateLine(all.settings, stack),
-    ...dnsLines(all),
+    gateLine(ingress.settings, stack),
+    ...dnsLines(ingress),
     ...more,
-    ...authorityLines(all.settings),
+    ...authorityLines(ingress.settings),
   ];
   return `\n${lines.map((line) => `${line}\n`).join("")}`;
 }

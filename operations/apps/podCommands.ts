@@ -75,12 +75,12 @@ export function portOf({ workload }: RunningApp): number | undefined {
 /** Prints the URL of an app. Without a route, opens a tunnel to it. */
 export async function openApp(app: RunningApp): Promise<number> {
   const { config, namespace, attached, print } = app;
-  const all = served(config);
-  const route = all?.routes.find(
+  const ingress = served(config);
+  const route = ingress?.routes.find(
     (one) => one.namespace === namespace && one.pods.labels[nameLabel] === app.app,
   );
-  if (all !== undefined && route !== undefined) {
-    print(`${routeUrl(route, all.settings)}\n`);
+  if (ingress !== undefined && route !== undefined) {
+    print(`${routeUrl(route, ingress.settings)}\n`);
     return 0;
   }
   const port = portOf(app);

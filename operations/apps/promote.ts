@@ -19,10 +19,10 @@ export function promoteApps(options: {
   readonly print: (text: string) => void;
 }): number {
   const { stack, to, directory, print } = options;
-  const tried = readStackConfig(stack, directory).apps;
+  const sourceApps = readStackConfig(stack, directory).apps;
   const changed = Object.entries(readStackConfig(to, directory).apps).flatMap(
     ([name, { image }]) => {
-      const next = tried[name]?.image ?? image;
+      const next = sourceApps[name]?.image ?? image;
       return next === image || nameOf(next) !== nameOf(image) ? [] : [{ name, next }];
     },
   );

@@ -1,7 +1,8 @@
 import { imageName } from "../../config/values/fields";
+import { normalImage } from "../lib/registry/imageName";
 import type { ImageFacts } from "./model";
 import { type Ask, expecting } from "./questions";
-import { type inspectImage, normalImage } from "./registry";
+import type { inspectImage } from "./registry";
 import { repositoryOf, type Source } from "./source";
 
 /** Tags that are moved to newer images, also as a part such as `latest-alpine`. */

@@ -2,6 +2,7 @@ import { readdirSync, statSync } from "node:fs";
 import { isDeepStrictEqual } from "node:util";
 import { structuredPatch } from "diff";
 import { isMap, isScalar, type Node, stringify } from "yaml";
+import { hasKeys } from "../../config/problems/schemaTree";
 import { manualPage } from "../../config/problems/manual";
 import { nearest } from "../../config/problems/problems";
 import { setSecretCommand } from "../../config/secrets/given";
@@ -11,9 +12,8 @@ import { typedWord } from "../lib/terminal";
 import { writeWithSecrets } from "../secrets/write";
 import { appSecretKeys } from "../../config/apps/schema";
 import { readCompose } from "./compose/read";
-import { isFields } from "./compose/shapes";
 import { imagesWith } from "./images";
-import { markOf, marksOf, merged } from "./stackFile/merge";
+import { checksumOf, checksumsOf, merged } from "./stackFile/merge";
 import type { Fields, Project } from "./model";
 import { fieldsOf } from "./mounts/source";
 import { renderNotes, section, shortLine } from "./notes";
@@ -77,7 +77,7 @@ function edited(node: unknown, old: Fields, now: Fields): Node {
     else
       node.set(
         key,
-        isFields(before) && isFields(after) ? edited(inner, before, after) : fresh.get(key, true),
+        hasKeys(before) && hasKeys(after) ? edited(inner, before, after) : fresh.get(key, true),
       );
   }
   return node;
@@ -138,7 +138,7 @@ export async function importApps(options: ImportAppsOptions): Promise<number> {
     const isNew = !existing.has(app);
     const result = isNew
       ? { row: wanted, kept: [], risks: [] }
-      : merged(old, wanted, stack.marks.get(app));
+      : merged(old, wanted, stack.checksums.get(app));
     return { ...one, ...result, app, old, wanted, isNew };
   });
   const fresh = entries.filter(({ isNew }) => isNew || replace);
@@ -181,14 +181,14 @@ export async function importApps(options: ImportAppsOptions): Promise<number> {
   );
   if (shown.size > 0) print(stringify({ config: { "bramble:apps": shown } }, { lineWidth: 0 }));
   for (const { app, old, row } of known) print(differenceOf(app, old, row));
-  const yours = [
+  const keptLines = [
     ...known.flatMap(({ app, kept }) => kept.map((line) => `apps.${app}.${line}`)),
     ...differing.kept.map(
       (key) =>
         `${key}: the files give another secret; to change it, run \`${setSecretCommand(name, key)}\``,
     ),
   ];
-  print(section("Kept as it is in the stack file", yours));
+  print(section("Kept as it is in the stack file", keptLines));
   const untouched = replace ? [] : [...known.map(({ app }) => `apps.${app}`), ...present.keys()];
   print(section("Already there and kept; --replace makes the changes", untouched));
   if (fresh.length > 0) print(renderNotes(notes, "stops"));
@@ -210,14 +210,14 @@ export async function importApps(options: ImportAppsOptions): Promise<number> {
     Object.fromEntries(
       fresh.map(({ app, old, row, wanted, origin }) => {
         // Hash the encrypted text: a checksum of the secret itself would help to guess it.
-        const sealed = appSecretKeys({ wanted })
+        const secretChecksums = appSecretKeys({ wanted })
           .filter(isImported)
-          .map((key) => markOf([key], encrypted.get(key)));
+          .map((key) => checksumOf([key], encrypted.get(key)));
         const before = stackTextValue(text, `apps.${app}`);
         const node = edited(isMap(before) ? before.clone() : undefined, old, row);
         return [
           `apps.${app}`,
-          withComment(node, `${origin} [${[...marksOf(wanted), ...sealed].join("")}]`),
+          withComment(node, `${origin} [${[...checksumsOf(wanted), ...secretChecksums].join("")}]`),
         ];
       }),
     );

@@ -1,4 +1,5 @@
 import { readFileSync, type Stats, statSync } from "node:fs";
+import { encodingOf } from "../../config/read/goYaml";
 
 const maxBytes = 5_000_000;
 
@@ -46,8 +47,7 @@ export function readInput(path: string): string {
       cause,
     });
   }
-  const mark = bytes.toString("hex", 0, 2);
-  const encoding = { fffe: "utf-16le", feff: "utf-16be" }[mark] ?? "utf-8";
+  const encoding = encodingOf(bytes);
   try {
     return new TextDecoder(encoding, { fatal: true }).decode(bytes);
   } catch {

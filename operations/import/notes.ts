@@ -14,15 +14,15 @@ export interface Note {
 }
 
 /** Adds a note about a key of a service. The default weight is `check`. */
-export type Tell = (key: string, text: string, weight?: Note["weight"]) => void;
+export type AddNote = (key: string, text: string, weight?: Note["weight"]) => void;
 
-export const tellInto =
-  (notes: Note[], at: (key: string) => string): Tell =>
+export const noteAdder =
+  (notes: Note[], at: (key: string) => string): AddNote =>
   (key, text, weight = "check") =>
     void notes.push({ place: at(key), text, weight });
 
 /** Lists the first items, and counts those that take more than `room` characters. */
-export function few(items: Iterable<string | number>, room = 90): string {
+export function shortList(items: Iterable<string | number>, room = 90): string {
   const all = [...items];
   let length = 0;
   const shown = all.filter((one, index) => (length += `${one}, `.length) <= room || index === 0);
@@ -53,7 +53,7 @@ export function renderNotes(notes: readonly Note[], weight: Note["weight"]): str
     groups.set(text.slice(name.length), { places: places.add(place), names: names.add(name) });
   }
   const lines = [...groups].map(
-    ([rest, { places, names }]) => `${few(places, 80)}: ${few(names)}${rest}`,
+    ([rest, { places, names }]) => `${shortList(places, 80)}: ${shortList(names)}${rest}`,
   );
   return section(titles[weight], lines);
 }

@@ -26,7 +26,7 @@ export const expecting = (isRight: (answer: string) => boolean, what: string): E
 export const matching = (form: RegExp, what: string) => expecting((one) => form.test(one), what);
 
 /** Asks for yes or no. */
-export async function isYes(ask: Ask, id: string, question: string, usual?: boolean) {
+export async function askYesNo(ask: Ask, id: string, question: string, usual?: boolean) {
   const fallback = usual === undefined ? undefined : usual ? "yes" : "no";
   return (await ask(id, question, fallback, matching(/^(yes|no)$/, "yes or no"))) === "yes";
 }
@@ -48,7 +48,7 @@ function answersOf(given: readonly string[]): Map<string, string> {
  */
 export function questionsWith(given: readonly string[], isInteractive: boolean) {
   const answers = answersOf(given);
-  const asked = new Map<string, string | undefined>();
+  const answered = new Map<string, string | undefined>();
   /** Questions that got their default. */
   const assumed: string[] = [];
   const open: string[] = [];
@@ -75,8 +75,13 @@ export function questionsWith(given: readonly string[], isInteractive: boolean) 
     return fallback;
   };
   const ask: Ask = async (id, ...rest) => {
-    if (!asked.has(id)) asked.set(id, await answerOf(id, ...rest));
-    return asked.get(id);
+    if (!answered.has(id)) answered.set(id, await answerOf(id, ...rest));
+    return answered.get(id);
   };
-  return { ask, assumed, open, unasked: () => [...answers.keys()].filter((id) => !asked.has(id)) };
+  return {
+    ask,
+    assumed,
+    open,
+    unasked: () => [...answers.keys()].filter((id) => !answered.has(id)),
+  };
 }

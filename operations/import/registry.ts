@@ -5,14 +5,6 @@ import { type ImageProblem, problemOf, repositoryAt } from "../lib/registry/repo
 import { registryUrl } from "../lib/registry/requests";
 import type { ImageFacts } from "./model";
 
-// Earlier releases had the whole client in this file.
-export { normalImage, partsOf, withoutAlias } from "../lib/registry/imageName";
-export { type Logins, savedLogins } from "../lib/registry/logins";
-export { summaryOf } from "../lib/registry/manifests";
-export { problemOf, repositoryAt } from "../lib/registry/repository";
-export type { ImageProblem, Repository } from "../lib/registry/repository";
-export { type Endpoint, registryUrl } from "../lib/registry/requests";
-
 /** Asks an image's registry about it; of several architectures, about arm64. Never throws. */
 export async function inspectImage(
   image: string,

@@ -3,7 +3,7 @@ import type { Project } from "./model";
 import type { Note } from "./notes";
 import { guardsOf, labelledRoutes, type Route } from "./network/proxy";
 import { certificatesOf, forwardsOf } from "./network/proxyFiles";
-import { type Ask, isYes } from "./questions";
+import { type Ask, askYesNo } from "./questions";
 import { hostNames, linkExtraHosts, programOf, type Source, sourceOf } from "./source";
 
 /** Programs that manage Docker itself, and what replaces each of them in Bramble. */
@@ -81,14 +81,14 @@ export async function selectionOf(project: Project, without: readonly string[], 
   const routes = new Map(all.map((one) => [one, labelledRoutes(one, all)]));
   const hasLabels = [...routes.values()].flat().length > 0;
   const renewers = all.filter((one) => /certbot|^(acme\.sh|lego|dehydrated)$/.test(programOf(one)));
-  const gone = new Set<Source>();
-  const leave = (source: Source, why: string) => {
-    gone.add(source);
+  const leftOut = new Set<Source>();
+  const leaveOut = (source: Source, why: string) => {
+    leftOut.add(source);
     notes.get(source)?.splice(0);
     source.note("image", `is left out, ${why}`);
   };
-  const stays = ({ name }: Source) =>
-    isYes(ask, `${name}.keep`, `The cluster does the work of ${name}. Import it anyway?`, false);
+  const askToKeep = ({ name }: Source) =>
+    askYesNo(ask, `${name}.keep`, `The cluster does the work of ${name}. Import it anyway?`, false);
   for (const source of all) {
     const instead = helperOf(source, hasLabels);
     const targets = targetsOf(source, all);
@@ -100,15 +100,15 @@ export async function selectionOf(project: Project, without: readonly string[], 
       targets.some(({ route }) => route.isHttps ?? route.domain !== "") &&
       targets.some(({ target }) => target) &&
       targets.every(({ to, target, route }) => to && (target ?? route.path !== "/"));
-    if (without.includes(source.name)) leave(source, "as --without says");
+    if (without.includes(source.name)) leaveOut(source, "as --without says");
     else if ((source.deploy.replicas ?? source.scale) === "0")
-      leave(source, "as it has no replicas");
-    else if ((instead ?? isEdge) && !(await stays(source))) {
+      leaveOut(source, "as it has no replicas");
+    else if ((instead ?? isEdge) && !(await askToKeep(source))) {
       const routed = "as Bramble's Traefik has its routes now, without its headers and redirects";
-      leave(source, instead === undefined ? routed : `as it is a helper of Docker: ${instead}`);
-      for (const one of isEdge ? renewers : []) leave(one, "as Bramble gets the certificates");
+      leaveOut(source, instead === undefined ? routed : `as it is a helper of Docker: ${instead}`);
+      for (const one of isEdge ? renewers : []) leaveOut(one, "as Bramble gets the certificates");
     }
-    if (gone.has(source)) {
+    if (leftOut.has(source)) {
       for (const { target, route, onward } of targets) {
         if (target) routes.get(target)?.push({ ...route, ...onward });
         else
@@ -133,9 +133,9 @@ export async function selectionOf(project: Project, without: readonly string[], 
       }
     }
   }
-  const sources = all.filter((one) => !gone.has(one));
+  const sources = all.filter((one) => !leftOut.has(one));
   const mentions = mentionsOf(hostNames(all), sources.flatMap(textsOf));
-  for (const { text, word, isHost } of [...gone].flatMap(mentions)) {
+  for (const { text, word, isHost } of [...leftOut].flatMap(mentions)) {
     const what = `${text.name || "its command"} names ${word}, which is left out: change that`;
     if (isHost) text.source.note("environment", what, "stops");
   }

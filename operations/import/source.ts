@@ -1,6 +1,6 @@
 import { z } from "zod";
 import type { Project, Service } from "./model";
-import { type Note, type Tell, tellInto } from "./notes";
+import { type Note, type AddNote, noteAdder } from "./notes";
 
 const text = z.union([z.string(), z.number(), z.boolean()]).transform(String);
 const texts = z.array(text).default([]);
@@ -119,13 +119,13 @@ const advice: Readonly<Record<string, string>> = {
 export type Source = z.output<typeof carried> & {
   readonly name: string;
   readonly service: Service;
-  readonly note: Tell;
+  readonly note: AddNote;
 };
 
 /** Reads the keys of a service, and reports those that nothing carries over. */
 export function sourceOf(service: Service, notes: Note[]): Source {
   const { name, values, at } = service;
-  const note = tellInto(notes, at);
+  const note = noteAdder(notes, at);
   const { data, error } = carried.safeParse(values);
   if (data === undefined) {
     const key = String(error.issues[0]?.path[0]);

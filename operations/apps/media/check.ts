@@ -6,39 +6,43 @@ import { withPortForwards } from "../../lib/kubectl/portForward";
 import { readStackConfig } from "../../lib/stackFile/read";
 import type { DoctorOptions } from "../../doctor/doctor";
 import { type Examined, exitCodeOf, renderExamined } from "../../doctor/report";
-import { checkAddress, type Inside, type Reached, reachedFrom } from "../addresses";
-import { walkChain } from "./checkLinks";
+import { checkAddress, type ClusterAccess, type AppAddress, appAddresses } from "../addresses";
+import { checkLinks } from "./checkLinks";
 import { readKeys } from "./keys";
 
-export interface MediaLook {
+export interface MediaCheckOptions {
   readonly media: MediaConfig;
   /** Addresses of the apps. Default: those in the configuration. */
-  readonly reached?: readonly Reached[];
+  readonly reached?: readonly AppAddress[];
   /** Calls a function with access to the cluster. */
-  readonly inCluster: (work: (inside: Inside) => Promise<Examined[]>) => Promise<Examined[]>;
+  readonly inCluster: (work: (access: ClusterAccess) => Promise<Examined[]>) => Promise<Examined[]>;
 }
 
 /**
  * Checks every app, then the connections between them. A check that cannot run fails. Read-only.
  */
-export async function examineMedia({ media, inCluster, ...look }: MediaLook): Promise<Examined[]> {
-  const reached = look.reached ?? reachedFrom(media);
+export async function examineMedia({
+  media,
+  inCluster,
+  ...given
+}: MediaCheckOptions): Promise<Examined[]> {
+  const reached = given.reached ?? appAddresses(media);
   if (reached.length === 0) throw new Error("bramble:media.apps: no app is enabled");
-  const checkAll = async (inside?: Inside) => {
+  const checkAll = async (access?: ClusterAccess) => {
     const urls = new Map<string, string>();
     const findings = reached.map(async (one) => {
-      const { finding, url } = await checkAddress(one, inside);
+      const { finding, url } = await checkAddress(one, access);
       if (url !== undefined) urls.set(one.app, url);
       return finding;
     });
     return { urls, addresses: { subject: "addresses", findings: await Promise.all(findings) } };
   };
   try {
-    return await inCluster(async (inside) => {
-      const keys = await readKeys(inside.kubectl, media);
-      const { urls, addresses } = await checkAll(inside);
+    return await inCluster(async (access) => {
+      const keys = await readKeys(access.kubectl, media);
+      const { urls, addresses } = await checkAll(access);
       const { namespace } = media;
-      const findings = await walkChain({ spec: wiringSpec(media), namespace, keys, urls });
+      const findings = await checkLinks({ spec: wiringSpec(media), namespace, keys, urls });
       return [addresses, { subject: "chain", findings }];
     });
   } catch (error) {

@@ -70,7 +70,7 @@ function addressIn(entry: Fields): string {
  * Whether an app is connected to the next one. The app's own connection test verifies address and
  * API key.
  */
-async function knows({ spec }: Chain, client: Client, { from, to, as }: Link) {
+async function checkLink({ spec }: Chain, client: Client, { from, to, as }: Link) {
   const target = spec.apps[to];
   const list = lists[as];
   if (target === undefined || list === undefined || !isServarr(from)) return fail("no such link");
@@ -89,7 +89,7 @@ async function knows({ spec }: Chain, client: Client, { from, to, as }: Link) {
 }
 
 /** Whether Overseerr is connected to the next app. Its settings contain the API keys it uses. */
-async function overseerrKnows({ spec }: Chain, client: Client, { to, as }: Link) {
+async function checkOverseerrLink({ spec }: Chain, client: Client, { to, as }: Link) {
   const target = spec.apps[to];
   if (target === undefined) return fail("no such link");
   if (as === "mediaServer") {
@@ -107,7 +107,7 @@ async function overseerrKnows({ spec }: Chain, client: Client, { to, as }: Link)
   return ok(`${textOf(hostname)} answers, and takes the key`);
 }
 
-async function library(client: Client, app: string, folder: string) {
+async function checkLibrary(client: Client, app: string, folder: string) {
   if (!isServarr(app)) return fail("no library manager");
   const known = listOf(await client.ask(`${apiOf(app)}/rootfolder`));
   const found = known.find(({ path }) => trimmed(textOf(path)) === folder);
@@ -120,12 +120,12 @@ async function library(client: Client, app: string, folder: string) {
 }
 
 /** Reads the health issues that an app reports about itself. */
-async function ownHealth(client: Client, api: string) {
+async function checkHealth(client: Client, api: string) {
   const issues = listOf(await client.ask(`${api}/health`));
-  const told = issues.map(({ message }) => textOf(message)).join("; ");
+  const messages = issues.map(({ message }) => textOf(message)).join("; ");
   if (issues.length === 0) return ok("it has nothing to say against itself");
   const failed = issues.some(({ type }) => type === "error");
-  return { state: failed ? ("fail" as const) : ("warn" as const), found: told };
+  return { state: failed ? ("fail" as const) : ("warn" as const), found: messages };
 }
 
 /** The order in which a request for a film passes through the apps, up to the library. */
@@ -135,7 +135,7 @@ const order = ["overseerr", ...mediaAppNames.filter(isServarr)];
  * Checks the connection of each app to the next one through the app's own API. Read-only: the
  * connection test only sends a request to the next app.
  */
-export async function walkChain(chain: Chain): Promise<Diagnosis[]> {
+export async function checkLinks(chain: Chain): Promise<Diagnosis[]> {
   const { spec, urls, namespace } = chain;
   const rewire = `see what the wiring says: kubectl logs --namespace ${namespace} job/${wiringName}`;
   const steps = order
@@ -165,28 +165,28 @@ export async function walkChain(chain: Chain): Promise<Diagnosis[]> {
       const findings: Diagnosis[] = [];
       if (isServarr(app)) {
         const fix = `open its page, System, Status`;
-        findings.push(await step(`${app}-health`, app, fix, () => ownHealth(client, apiOf(app))));
+        findings.push(await step(`${app}-health`, app, fix, () => checkHealth(client, apiOf(app))));
       }
       for (const link of spec.links.filter(({ from }) => from === app)) {
         const title = `${app} → ${link.to}`;
-        const ask = app === "overseerr" ? overseerrKnows : knows;
+        const check = app === "overseerr" ? checkOverseerrLink : checkLink;
         findings.push(
-          await step(`${app}-${link.to}`, title, rewire, () => ask(chain, client, link)),
+          await step(`${app}-${link.to}`, title, rewire, () => check(chain, client, link)),
         );
       }
       for (const { folder } of spec.libraries.filter(({ manager }) => manager === app)) {
         const title = `${app} → ${folder}`;
         findings.push(
-          await step(`${app}-library`, title, rewire, () => library(client, app, folder)),
+          await step(`${app}-library`, title, rewire, () => checkLibrary(client, app, folder)),
         );
       }
       return findings;
     });
   const found = (await Promise.all(steps)).flat();
-  return [...found, ...(await plexClaim(chain))];
+  return [...found, ...(await checkPlexClaim(chain))];
 }
 
-async function plexClaim({ urls }: Chain): Promise<Diagnosis[]> {
+async function checkPlexClaim({ urls }: Chain): Promise<Diagnosis[]> {
   const url = urls.get("plex");
   if (url === undefined) return [];
   const fix = "get a token from https://plex.tv/claim, set plexClaimToken, and run pulumi up";

@@ -75,17 +75,17 @@ FROM information_schema.tables WHERE table_schema = DATABASE() AND table_type <>
 async function copyMariadb(move: DatabaseMove): Promise<string[]> {
   const { kubectl, from, own, old } = move;
   const client = `${old.execute} sh -c ${shellQuote(oldClient)} sh`;
-  const ask = (sql: string) =>
+  const query = (sql: string) =>
     onOldHost(from, `${client} mariadb mysql --batch --raw --skip-column-names`, sql);
-  const counts = await ask(listTables);
+  const counts = await query(listTables);
   // Keep the old database's character set and collation, which new tables inherit.
-  const defaults = await ask(
+  const defaults = await query(
     "SELECT CONCAT('CHARACTER SET ', @@character_set_database, ' COLLATE ', @@collation_database)",
   );
-  const afresh = `DROP DATABASE \`${own}\`; CREATE DATABASE \`${own}\` ${defaults.trim()}; USE \`${own}\`;`;
+  const recreate = `DROP DATABASE \`${own}\`; CREATE DATABASE \`${own}\` ${defaults.trim()}; USE \`${own}\`;`;
   const options =
     "--single-transaction --routines --events --hex-blob --no-tablespaces --skip-add-locks";
-  const dump = `echo ${shellQuote(afresh)} && ${client} mariadb-dump mysqldump ${options}`;
+  const dump = `echo ${shellQuote(recreate)} && ${client} mariadb-dump mysqldump ${options}`;
   const load = [
     ...["--namespace", pods.mariadb.namespace, `deployment/${accountName(own)}`],
     ...["--container", "watch", "--", "bash", "-c", newClient],
@@ -95,7 +95,7 @@ async function copyMariadb(move: DatabaseMove): Promise<string[]> {
   const definer = "s/DEFINER=`[^`]*`@`[^`]*`/DEFINER=CURRENT_USER/";
   const edit = `/^\\/\\*!/${definer};/^CREATE /${definer};s/^ALTER DATABASE \`[^\`]*\`/ALTER DATABASE/`;
   await stream(move, dump, load, { edit });
-  return Promise.all([ask(counts), kubectl(["exec", "--stdin", ...load], counts)]);
+  return Promise.all([query(counts), kubectl(["exec", "--stdin", ...load], counts)]);
 }
 
 /** Replaces a database in the cluster by the old one. */

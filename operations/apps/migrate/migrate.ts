@@ -12,8 +12,8 @@ import { findWorkload, reference, type RunningApp } from "../findApp";
 import { readStack } from "../../import/stackFile/read";
 import { whileStopped } from "../whileStopped";
 import { copyDatabase, type DatabaseMove } from "./databases";
-import { findOldApp, named, oldServerOf, onOldHost } from "./oldHost";
-import { copyFiles, podOf, renderPod, volumesOf } from "./volumes";
+import { findOldApp, containersOfApp, oldServerOf, onOldHost } from "./oldHost";
+import { copyFiles, copyPodName, renderPod, volumesOf } from "./volumes";
 
 /**
  * An app and all apps that share data with it. Moving them one by one would overwrite newer data.
@@ -48,7 +48,7 @@ async function findMoves(first: RunningApp, from: string) {
       [undefined, old] as const,
       ...Object.keys(sidecars).flatMap((one) =>
         // The import may have prefixed the sidecar's name with a letter, to set the start order.
-        named(old.beside, one, [one, one.replace(/^[a-z]-/, "")]).map(
+        containersOfApp(old.beside, one, [one, one.replace(/^[a-z]-/, "")]).map(
           (found) => [one, found] as const,
         ),
       ),
@@ -70,13 +70,13 @@ function findDatabases(
 ): DatabaseMove[] {
   return databaseServers.flatMap((server) =>
     [...databasesIn(config, server)].flatMap(([own, users]) => {
-      const olds = moves.flatMap(({ app, old }) => (users.includes(app.app) ? old : []));
-      if (olds[0] === undefined) return [];
-      const old = olds.map((one) => oldServerOf(one, server)).find(Boolean);
+      const oldContainers = moves.flatMap(({ app, old }) => (users.includes(app.app) ? old : []));
+      if (oldContainers[0] === undefined) return [];
+      const old = oldContainers.map((one) => oldServerOf(one, server)).find(Boolean);
       if (old !== undefined) return { cluster, kubectl, from, server, own, old };
       const fix = `add one, such as ${server === "postgres" ? "PGHOST" : "MYSQL_HOST"}`;
       throw new Error(
-        `${olds[0].name}: no variable names a container of ${serverNames[server]} on ${from}: ${fix}`,
+        `${oldContainers[0].name}: no variable names a container of ${serverNames[server]} on ${from}: ${fix}`,
       );
     }),
   );
@@ -85,7 +85,7 @@ function findDatabases(
 const serverNames = { postgres: "PostgreSQL", mariadb: "MariaDB or MySQL" };
 
 /** The objects that share the requests between an app and the system that it replaces. */
-const sharing = "traefikservices.traefik.io";
+const traefikServices = "traefikservices.traefik.io";
 
 /** Gives the old system a share of the requests to an app, in the cluster and in the stack file. */
 async function shareRequests({ app, namespace, kubectl, ...rest }: RunningApp, percent: number) {
@@ -96,7 +96,7 @@ async function shareRequests({ app, namespace, kubectl, ...rest }: RunningApp, p
     value,
   }));
   await kubectl([
-    ...["patch", sharing, `${app}-previous`, "--namespace", namespace],
+    ...["patch", traefikServices, `${app}-previous`, "--namespace", namespace],
     ...["--type=json", "--patch", JSON.stringify(patch)],
   ]);
   editStackFile(rest.stack, { [`apps.${app}.previous.percent`]: percent }, rest.directory);
@@ -149,12 +149,12 @@ export async function migrateApp(
   const { app: name, config, stack, directory, kubectl, namespace, print } = app;
   const moves = await findMoves(app, from);
   const names = moves.map((move) => move.app.app);
-  const olds = moves.flatMap(({ containers }) => containers);
+  const oldContainers = moves.flatMap(({ containers }) => containers);
   // Sidecars first: an app may be in the network of its VPN.
   const start = () =>
     onOldHost(
       from,
-      olds
+      oldContainers
         .map((one) => one.start)
         .reverse()
         .join(" && "),
@@ -174,7 +174,7 @@ export async function migrateApp(
   for (const one of names.filter((each) => config.apps[each]?.previous !== undefined)) {
     // If `pulumi up` has not created the TraefikService yet, fail now and not after the old app
     // stops.
-    await kubectl(["get", sharing, `${one}-previous`, "--namespace", namespace]);
+    await kubectl(["get", traefikServices, `${one}-previous`, "--namespace", namespace]);
   }
   print(await planOf(moves, databases));
   if (!(await confirm("Move it?", name))) return 1;
@@ -193,7 +193,7 @@ export async function migrateApp(
     try {
       await whileStopped(context, names, recorder, async () => {
         const pods = [
-          ...withVolumes.map((move) => `pod/${podOf(move.app)}`),
+          ...withVolumes.map((move) => `pod/${copyPodName(move.app)}`),
           "--namespace",
           namespace,
         ];
@@ -204,11 +204,15 @@ export async function migrateApp(
               JSON.stringify(renderPod(move)),
             );
           for (const move of withVolumes)
-            await awaitPod(kubectl, namespace, `--field-selector=metadata.name=${podOf(move.app)}`);
+            await awaitPod(
+              kubectl,
+              namespace,
+              `--field-selector=metadata.name=${copyPodName(move.app)}`,
+            );
           await phase("copy while the old app runs", copyAll);
           stopped = Date.now();
           await phase("stop the old app", () =>
-            onOldHost(from, olds.map(({ stop }) => stop).join(" && ")),
+            onOldHost(from, oldContainers.map(({ stop }) => stop).join(" && ")),
           );
           await phase("copy the rest", () =>
             Promise.all([copyAll(), ...databases.map(copyDatabase)]),

@@ -97,7 +97,7 @@ export type OldApp = OldContainer & { readonly beside: readonly OldContainer[] }
 type Origin = () => string | undefined;
 
 /** The containers that belong to an app, by the first rule that matches any. */
-export function named(
+export function containersOfApp(
   all: readonly OldContainer[],
   app: string,
   aliases: readonly string[] = [],
@@ -135,7 +135,7 @@ export async function findOldApp(
     const inspect = `names=$(${one.engine} ps --all --quiet) && ${one.engine} inspect $names`;
     const text = await onOldHost(host, inspect).catch(() => "[]");
     const containers = (JSON.parse(text) as Inspected[]).map((each) => containerOf(each, one));
-    const [found, ...more] = named(containers, app, aliases, origin);
+    const [found, ...more] = containersOfApp(containers, app, aliases, origin);
     if (found !== undefined && more.length > 0) {
       const names = [found, ...more].map(({ name }) => name).join(", ");
       throw new Error(

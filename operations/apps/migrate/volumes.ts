@@ -57,7 +57,7 @@ export function volumesOf(app: RunningApp, sidecar: string | undefined, old: Old
 const isWithin = (folder: string, path: string) =>
   `${path}/`.startsWith(folder.replace(/\/*$/, "/"));
 
-export const podOf = ({ app }: RunningApp): string => `migrate-${app}`;
+export const copyPodName = ({ app }: RunningApp): string => `migrate-${app}`;
 
 /** A pod with the app's claims that writes as the app's user, or as root for an app that starts so. */
 export function renderPod({ app, volumes }: Migration) {
@@ -68,7 +68,7 @@ export function renderPod({ app, volumes }: Migration) {
   return {
     apiVersion: "v1",
     kind: "Pod",
-    metadata: { name: podOf(app), namespace: app.namespace },
+    metadata: { name: copyPodName(app), namespace: app.namespace },
     spec: {
       automountServiceAccountToken: false,
       restartPolicy: "Never",
@@ -126,7 +126,7 @@ export async function copyFiles(
 ): Promise<number> {
   const { app, from, old } = migration;
   const [source, folder] = [shellQuote(volume.source), volume.target];
-  const pod = ["--namespace", app.namespace, podOf(app)];
+  const pod = ["--namespace", app.namespace, copyPodName(app)];
   const inPod = [...pod, "--"];
   const onClaim = (command: readonly string[], input?: string) =>
     app.kubectl(["exec", "--stdin", ...inPod, ...command], input);

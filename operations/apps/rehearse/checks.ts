@@ -14,11 +14,14 @@ export async function namespaceState(
   kubectl: Kubectl,
 ): Promise<{ readonly exists: boolean; readonly rehearsalOf: string | undefined }> {
   const found = await findObject(kubectl, "namespace", rehearsalNamespace);
-  return { exists: found !== undefined, rehearsalOf: found?.metadata.annotations?.[rehearsalMark] };
+  return {
+    exists: found !== undefined,
+    rehearsalOf: found?.metadata.annotations?.[rehearsalAnnotation],
+  };
 }
 
 /** Annotation of rehearsal namespaces. Cleanup deletes only a namespace that has it. */
-export const rehearsalMark = "bramble.dev/rehearsal-of";
+export const rehearsalAnnotation = "bramble.dev/rehearsal-of";
 
 /** Returns the pod templates of the namespace's Deployments by name, as text for comparison. */
 export async function podTemplates(kubectl: Kubectl): Promise<ReadonlyMap<string, string>> {

@@ -1,5 +1,5 @@
 import { parseConfig } from "../../../config/read/parse";
-import { copiesGoTo } from "../../../config/derived";
+import { backupsGoTo } from "../../../config/derived";
 import type { Config } from "../../../config/schema";
 import { problemLine } from "../../../config/problems/problems";
 import { kubectlWith, withKubeconfig } from "../../lib/kubectl/kubectl";
@@ -17,8 +17,8 @@ async function secretsOf(
   directory: string,
 ): Promise<RehearsalSecrets> {
   const names = [
-    ...(copiesGoTo(config, "s3") ? (["snapshotS3AccessKey", "snapshotS3SecretKey"] as const) : []),
-    ...(copiesGoTo(config, "ssh") ? (["snapshotSshKey"] as const) : []),
+    ...(backupsGoTo(config, "s3") ? (["snapshotS3AccessKey", "snapshotS3SecretKey"] as const) : []),
+    ...(backupsGoTo(config, "ssh") ? (["snapshotSshKey"] as const) : []),
   ];
   const values = names.map(async (name) => [
     name,

@@ -10,7 +10,7 @@ import {
   changedTemplates,
   namespaceState,
   podTemplates,
-  rehearsalMark,
+  rehearsalAnnotation,
   unavailable,
   usersOf,
 } from "./checks";
@@ -18,7 +18,7 @@ import {
   type RehearsalCluster,
   rehearsalNamespace,
   rehearsalSections,
-  tried,
+  sampleApp,
   withRotatedKey,
 } from "./stackSections";
 import type { RehearsalEngine } from "./engine";
@@ -33,10 +33,10 @@ export interface RehearseOptions extends StackTarget {
   readonly engine: RehearsalEngine;
 }
 
-const triedKey = `${tried}-api-key`;
+const sampleKey = `${sampleApp}-api-key`;
 const commonConfig = "media-common-config";
 
-const here = ["--namespace", rehearsalNamespace];
+const inNamespace = ["--namespace", rehearsalNamespace];
 
 /**
  * Removes what an interrupted rehearsal of this stack left.
@@ -59,7 +59,7 @@ async function clearLeftovers({ stack, kubectl, print }: RehearseOptions): Promi
 
 async function deploy({ stack, engine, kubectl, config }: RehearseOptions, sections: object) {
   await kubectl(["create", "namespace", rehearsalNamespace]);
-  await kubectl(["annotate", "namespace", rehearsalNamespace, `${rehearsalMark}=${stack}`]);
+  await kubectl(["annotate", "namespace", rehearsalNamespace, `${rehearsalAnnotation}=${stack}`]);
   await engine.up(sections as Parameters<RehearsalEngine["up"]>[0]);
   if (!config.media.awaitReady) return;
   const down = await unavailable(kubectl);
@@ -68,7 +68,7 @@ async function deploy({ stack, engine, kubectl, config }: RehearseOptions, secti
 
 /** Changes two objects by hand and checks that the drift is detected and reverted. */
 async function drift({ engine, kubectl }: RehearseOptions): Promise<void> {
-  const config = ["configmap", commonConfig, ...here];
+  const config = ["configmap", commonConfig, ...inNamespace];
   const zone = () => kubectl(["get", ...config, "--output", "jsonpath={.data.TZ}"]);
   const before = await zone();
   await kubectl([
@@ -79,11 +79,11 @@ async function drift({ engine, kubectl }: RehearseOptions): Promise<void> {
     "--patch",
     '{"data":{"TZ":"Mars/Phobos"}}',
   ]);
-  await kubectl(["delete", "service", tried, ...here]);
+  await kubectl(["delete", "service", sampleApp, ...inNamespace]);
   if (!(await engine.differs())) throw new Error("an edited object was not found");
   await engine.heal();
   if ((await zone()) !== before) throw new Error(`${commonConfig} is still as it was edited`);
-  await kubectl(["get", "service", tried, ...here]);
+  await kubectl(["get", "service", sampleApp, ...inNamespace]);
   if (await engine.differs())
     throw new Error("something still differs after the changes were undone");
 }
@@ -94,16 +94,17 @@ async function rotate(
   sections: ReturnType<typeof rehearsalSections>,
 ): Promise<void> {
   const before = await podTemplates(kubectl);
-  const expected = usersOf(triedKey, before);
-  await engine.up(withRotatedKey(sections, tried));
+  const expected = usersOf(sampleKey, before);
+  await engine.up(withRotatedKey(sections, sampleApp));
   const changed = changedTemplates(before, await podTemplates(kubectl));
   const wrong = changed.filter((name) => !expected.includes(name));
-  if (!changed.includes(tried)) throw new Error(`${tried} was not restarted with its new key`);
+  if (!changed.includes(sampleApp))
+    throw new Error(`${sampleApp} was not restarted with its new key`);
   if (wrong.length > 0) throw new Error(`${wrong.join(", ")} restarted without using the key`);
 }
 
 /** Why backup and restore cannot be tested here; undefined if they can. */
-function noCopies({ config }: RehearseOptions): string | undefined {
+function whyNoBackups({ config }: RehearseOptions): string | undefined {
   if (!config.media.awaitReady) return "media.awaitReady is false: pods do not run here";
   try {
     requiredSettings(config);
@@ -113,9 +114,9 @@ function noCopies({ config }: RehearseOptions): string | undefined {
   }
 }
 
-async function copyAndRestore(options: RehearseOptions, derived: Config, recorder: RunRecorder) {
-  const why = noCopies(options);
-  const [backup, restore] = [`copy ${tried}`, `restore ${tried}`];
+async function backUpAndRestore(options: RehearseOptions, derived: Config, recorder: RunRecorder) {
+  const why = whyNoBackups(options);
+  const [backup, restore] = [`copy ${sampleApp}`, `restore ${sampleApp}`];
   if (why !== undefined) {
     recorder.skip(backup, why);
     recorder.skip(restore, why);
@@ -123,12 +124,12 @@ async function copyAndRestore(options: RehearseOptions, derived: Config, recorde
   }
   const { kubectl } = options;
   await recorder.phase(backup, () =>
-    runNow(kubectl, rehearsalNamespace, backupJobName(tried), 3600),
+    runNow(kubectl, rehearsalNamespace, backupJobName(sampleApp), 3600),
   );
   await recorder.phase(restore, async () => {
     const agreed = () => Promise.resolve(true);
     const rehearsal = { ...options, stack: `${options.stack}-rehearsal`, config: derived };
-    await restoreAppConfig({ ...rehearsal, app: tried, confirm: agreed });
+    await restoreAppConfig({ ...rehearsal, app: sampleApp, confirm: agreed });
   });
 }
 
@@ -155,13 +156,13 @@ export async function rehearse(options: RehearseOptions, derived: Config): Promi
       });
       await phase("drift", () => drift(options));
       await phase("rotation", () => rotate(options, sections));
-      await copyAndRestore(options, derived, recorder);
+      await backUpAndRestore(options, derived, recorder);
     } catch (error) {
       failures.push(error);
     }
     await phase("removal", async () => {
       // A PersistentVolumeClaim is not deleted while a pod uses it, even a completed one.
-      await kubectl(["delete", "jobs", "--all", ...here]);
+      await kubectl(["delete", "jobs", "--all", ...inNamespace]);
       await engine.destroy();
       measure("volumesLeftByTheirClass", await awaitRemoval(kubectl));
     }).catch((error: unknown) => failures.push(error));

@@ -8,7 +8,7 @@ export const rehearsalNamespace = "media-test";
  * The app whose API key is rotated, and whose configuration is backed up and restored. A rehearsal
  * deploys it even if the real stack does not.
  */
-export const tried = "prowlarr";
+export const sampleApp = "prowlarr";
 
 /** The cluster that a rehearsal deploys to. */
 export interface RehearsalCluster {
@@ -46,7 +46,7 @@ export function rehearsalSections(config: Config, cluster: RehearsalCluster): Se
     // `address` and `adoptedSettings` belong to the real app.
     {
       ...row,
-      enabled: row.enabled || name === tried,
+      enabled: row.enabled || name === sampleApp,
       address: undefined,
       adoptedSettings: undefined,
       // A second connection with the same key would end the VPN of the real app.
@@ -54,12 +54,19 @@ export function rehearsalSections(config: Config, cluster: RehearsalCluster): Se
     },
   ]);
   const { [media.namespace]: quota } = platform.namespaces.quotas;
-  const place = appBackupDestination(config);
+  const destination = appBackupDestination(config);
   const { hour, keep } = ops.appBackups;
-  const copies =
-    place === undefined
+  const appBackups =
+    destination === undefined
       ? off
-      : { s3: place.s3, nfs: place.nfs, ssh: place.ssh, hour, keep, objects: false };
+      : {
+          s3: destination.s3,
+          nfs: destination.nfs,
+          ssh: destination.ssh,
+          hour,
+          keep,
+          objects: false,
+        };
   return {
     cluster: { name: `${config.cluster.name}-rehearsal-${run}`, source: "existing", ...cluster },
     network: { domain: network.domain },
@@ -72,7 +79,7 @@ export function rehearsalSections(config: Config, cluster: RehearsalCluster): Se
       ),
       namespaces: { ...platform.namespaces, quotas: quota && { [rehearsalNamespace]: quota } },
     },
-    ops: { probes: off, statusPage: off, appBackups: copies },
+    ops: { probes: off, statusPage: off, appBackups: appBackups },
     media: {
       ...media,
       namespace: rehearsalNamespace,

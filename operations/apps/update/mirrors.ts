@@ -30,7 +30,7 @@ export function repositoriesOf(
    * Servers that timed out, with the message. They are skipped, so that later requests do not wait
    * too.
    */
-  const slow = new Map<string, string>();
+  const timedOut = new Map<string, string>();
   const answered = new Set<string>();
 
   async function open(url: URL, repository: string): Promise<Repository> {
@@ -57,7 +57,7 @@ export function repositoriesOf(
       const problems: string[] = [];
       let isGone = false;
       for (const [at, [url, name]] of servers.entries()) {
-        let problem = slow.get(url.host);
+        let problem = timedOut.get(url.host);
         try {
           if (problem === undefined) {
             const answer = await question((opened[at] ??= await open(url, name)));
@@ -68,9 +68,9 @@ export function repositoriesOf(
           ({ problem } = problemOf(withoutAlias(url.host), error));
           isGone ||= error instanceof Missing || error instanceof NoImage;
           // After a timeout, keep trying only the last server, and only if it has answered before.
-          const isSpare = at < servers.length - 1 || !answered.has(url.host);
-          if (error instanceof Error && error.name === "TimeoutError" && isSpare)
-            slow.set(url.host, problem);
+          const maySkip = at < servers.length - 1 || !answered.has(url.host);
+          if (error instanceof Error && error.name === "TimeoutError" && maySkip)
+            timedOut.set(url.host, problem);
         }
         problems.push(problem);
       }

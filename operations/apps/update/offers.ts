@@ -4,7 +4,7 @@ import { type Builds, buildsOf, daysApart } from "./builds";
 import type { repositoriesOf } from "./mirrors";
 import { programOf } from "./programs";
 import { isBeyond, type Recommended, releasedOf } from "./recommended";
-import { isTooShort, type Needs, stepsOf } from "./steps";
+import { isTooShort, type ImageRequirements, stepsOf } from "./steps";
 import { compareReleases, newerInAnyForm, newerVersions, type Version, versionOf } from "./tags";
 
 /**
@@ -21,13 +21,13 @@ export interface Offers {
 
 /** An image of the stack file, the builds in its repository, and the notes collected so far. */
 interface Search extends NonNullable<ReturnType<typeof partsOf>> {
-  readonly needs: Needs;
+  readonly needs: ImageRequirements;
   readonly builds: Builds;
   readonly notes: string[];
 }
 
 /** Each version that is checked counts against the registry's rate limit, which the hosts share. */
-const mostTries = 20;
+const maxTries = 20;
 
 /**
  * Whether a tag is an older build than the current image. A higher number alone proves nothing: it
@@ -46,7 +46,7 @@ async function firstThatRuns(search: Search, names: readonly string[], recommend
   const all = ["amd64", "arm64"];
   let needed = search.needs.architectures;
   for (const [tried, name] of names.entries()) {
-    if (tried === mostTries) {
+    if (tried === maxTries) {
       notes.push(`${name} and older versions were not checked`);
       break;
     }
@@ -110,7 +110,11 @@ async function offersForMovingTag(search: Search): Promise<Offers> {
 }
 
 /** Why an image without newer versions of its own form may still be out of date. */
-async function doubtOf(search: Search, current: Version, recommended: Recommended | undefined) {
+async function outdatedNotes(
+  search: Search,
+  current: Version,
+  recommended: Recommended | undefined,
+) {
   const { repository, tag, digest, needs, builds, notes } = search;
   const { tags, versions } = await builds.listed();
   const candidates = [
@@ -161,7 +165,8 @@ async function offersForVersion(search: Search, current: Version): Promise<Offer
   );
   const newest = released[0] ?? current;
   const isBehind = recommended && compareReleases(recommended.version.release, newest.release) > 0;
-  if (isBehind || (!minor && !major)) notes.push(...(await doubtOf(search, newest, recommended)));
+  if (isBehind || (!minor && !major))
+    notes.push(...(await outdatedNotes(search, newest, recommended)));
   return { minor, major, notes };
 }
 
@@ -172,7 +177,7 @@ async function offersForVersion(search: Search, current: Version): Promise<Offer
  */
 export async function offersFor(
   image: string,
-  needs: Needs,
+  needs: ImageRequirements,
   repositories: ReturnType<typeof repositoriesOf>,
 ): Promise<Offers> {
   const parts = partsOf(image);

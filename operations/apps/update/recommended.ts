@@ -12,7 +12,7 @@ export interface Recommended {
 const daysAbandoned = 365;
 
 /** Reading a version's build date counts as a pull at the registry. */
-const mostDates = 5;
+const maxDates = 5;
 
 /**
  * @param mayPull whether to spend a pull on the image's version label, if no version tag has the
@@ -20,12 +20,12 @@ const mostDates = 5;
  */
 async function recommendedOf(
   builds: Builds,
-  pointers: readonly string[],
+  movingTags: readonly string[],
   { versions }: Listed,
   current: Version,
   mayPull: boolean,
 ): Promise<Recommended | undefined> {
-  for (const tag of pointers) {
+  for (const tag of movingTags) {
     const digest = await builds.digest(tag);
     if (digest === undefined) continue;
     const version =
@@ -50,9 +50,9 @@ export function isBeyond(one: Version, recommended: Recommended | undefined, cur
 /**
  * The versions that were built after `latest`. This is for a `latest` that matches no version tag.
  */
-async function builtAfter(builds: Builds, pointer: string, newer: readonly Version[]) {
-  for (const [at, one] of newer.slice(0, mostDates).entries()) {
-    if (!((await builds.daysBetween(one.tag, pointer)) > 1)) return newer.slice(0, at);
+async function builtAfter(builds: Builds, movingTag: string, newer: readonly Version[]) {
+  for (const [at, one] of newer.slice(0, maxDates).entries()) {
+    if (!((await builds.daysBetween(one.tag, movingTag)) > 1)) return newer.slice(0, at);
   }
   return newer;
 }
@@ -68,21 +68,25 @@ export async function releasedOf(
   current: Version,
   newer: readonly Version[],
 ): Promise<{ released: readonly Version[]; recommended?: Recommended | undefined; note?: string }> {
-  const pointers = ["latest", "stable", "release"].filter((one) => listed.tags.includes(one));
+  const movingTags = ["latest", "stable", "release"].filter((one) => listed.tags.includes(one));
   // A user whose tag is of a channel such as `nightly` wants test releases.
-  if (pointers[0] === undefined || current.isChannel) return { released: newer };
-  const recommended = await recommendedOf(builds, pointers, listed, current, newer.length > 0);
-  const pointer = recommended?.tag ?? pointers[0];
+  if (movingTags[0] === undefined || current.isChannel) return { released: newer };
+  const recommended = await recommendedOf(builds, movingTags, listed, current, newer.length > 0);
+  const movingTag = recommended?.tag ?? movingTags[0];
   const beyond = recommended
     ? newer.filter((one) => isBeyond(one, recommended, current))
-    : await builtAfter(builds, pointer, newer);
+    : await builtAfter(builds, movingTag, newer);
   const released = newer.slice(beyond.length);
   // The nearest major version is the least likely to stem from an earlier scheme.
   const named = beyond.find(({ major }) => major === beyond.at(-1)?.major);
   if (named === undefined) return { released, recommended };
-  const days = await builds.daysBetween(named.tag, pointer);
+  const days = await builds.daysBetween(named.tag, movingTag);
   if (days > daysAbandoned) return { released: newer };
   if (days < -daysApart) return { released, recommended };
   const where = recommended ? `is ${recommended.version.tag}` : "was built before it";
-  return { released, recommended, note: `${named.tag} may be a test release: ${pointer} ${where}` };
+  return {
+    released,
+    recommended,
+    note: `${named.tag} may be a test release: ${movingTag} ${where}`,
+  };
 }

@@ -3,7 +3,7 @@ import { type Program, programOf } from "./programs";
 import { compareReleases, type Version } from "./tags";
 
 /** What the containers that use an image require of a newer one. */
-export interface Needs {
+export interface ImageRequirements {
   /**
    * The architectures of the hosts that may run it. If empty, those of the current image are
    * required.
@@ -28,7 +28,11 @@ export const isTooShort = ({ release }: Version, program: Program = {}): boolean
   release.length < 2 && (program.hasLongMajor === true || program.stops === "each");
 
 /** The highest version that may follow `from`, as its first numbers; empty if there is no limit. */
-function reachFrom(from: Version, newer: readonly Version[], program: Program): readonly number[] {
+function highestNext(
+  from: Version,
+  newer: readonly Version[],
+  program: Program,
+): readonly number[] {
   const next = (numbers: (one: Version) => readonly number[]) =>
     newer.map(numbers).findLast((one) => compareReleases(one, numbers(from)) > 0) ?? [];
   const { stops = [], hasLongMajor } = program;
@@ -49,7 +53,7 @@ export function stepsOf(
   repository: string,
   { current, running = current }: { current: Version; running?: Version | undefined },
   newer: readonly Version[],
-  { architectures, isPostgres }: Needs,
+  { architectures, isPostgres }: ImageRequirements,
 ) {
   const program = programOf(repository) ?? {};
   const notes: string[] = [];
@@ -78,10 +82,10 @@ export function stepsOf(
   }
   // Start from the version that runs: two updates without a deployment between them are one long
   // step.
-  const reach = reachFrom(running, [...left, current], program);
+  const highest = highestNext(running, [...left, current], program);
   const how = running === current ? "deploy that, and update again" : "run pulumi up first";
-  const why = `is more than one step away, and ${reach.join(".")} comes first: ${how}`;
-  keep((one) => compareReleases(one.release, reach) <= 0, why);
+  const why = `is more than one step away, and ${highest.join(".")} comes first: ${how}`;
+  keep((one) => compareReleases(one.release, highest) <= 0, why);
 
   const next = left.filter((one) => !isSame(one));
   if (next[0] && program.beforeMajor) notes.push(`before ${next[0].tag}, ${program.beforeMajor}`);

@@ -14,8 +14,8 @@ import { normalImage, partsOf } from "../../lib/registry/imageName";
 import { readConfigSecret } from "../../secrets/read";
 import { repositoriesOf } from "./mirrors";
 import { type Offers, offersFor } from "./offers";
-import type { Needs } from "./steps";
-import { type Use, usesOf } from "./uses";
+import type { ImageRequirements } from "./steps";
+import { type ImageUse, usesOf } from "./uses";
 
 /** Options of `bramble apps update`. */
 export interface UpdateAppsOptions extends StackTarget {
@@ -29,7 +29,7 @@ export interface UpdateAppsOptions extends StackTarget {
 /** An image, with all containers that have it: an app and its worker stay at one version. */
 interface Row extends Offers {
   readonly image: string;
-  readonly uses: readonly Use[];
+  readonly uses: readonly ImageUse[];
   readonly hasFailed?: boolean;
 }
 
@@ -62,12 +62,12 @@ async function readObjects({ stack, directory, print }: StackTarget, config: Con
 /** Returns a function that tells what the containers with an image require of a newer one. */
 async function readNeeds(target: StackTarget, config: Config) {
   const { nodes, deployments } = await readObjects(target, config);
-  const apart = config.hosts.filter(isTainted).map(({ name }) => name);
-  const architecturesOf = ({ node }: Use) =>
+  const tainted = config.hosts.filter(isTainted).map(({ name }) => name);
+  const architecturesOf = ({ node }: ImageUse) =>
     nodes
-      .filter(({ metadata: { name } }) => (node ? name === node : !apart.includes(name)))
+      .filter(({ metadata: { name } }) => (node ? name === node : !tainted.includes(name)))
       .flatMap(({ status }) => status?.nodeInfo?.architecture ?? []);
-  function deployedFor({ app, namespace, image }: Use) {
+  function deployedFor({ app, namespace, image }: ImageUse) {
     const pod = deployments.find(
       ({ metadata }) => metadata.name === app && metadata.namespace === namespace,
     )?.spec?.template?.spec;
@@ -77,7 +77,7 @@ async function readNeeds(target: StackTarget, config: Config) {
     if (images.includes(normalImage(image))) return undefined;
     return images.find((one) => partsOf(one)?.repository === partsOf(image)?.repository);
   }
-  return (uses: readonly Use[]): Needs => ({
+  return (uses: readonly ImageUse[]): ImageRequirements => ({
     architectures: [...new Set(uses.flatMap(architecturesOf))],
     isPostgres: uses.some((use) => use.isPostgres),
     deployed: uses.map(deployedFor).find(Boolean),
@@ -149,7 +149,7 @@ export async function updateApps(options: UpdateAppsOptions): Promise<number> {
   const config = readStackConfig(stack, directory);
   const rows = await lookUp(options, config);
   print(rows.length > 0 ? `${render(rows)}\n` : `Pulumi.${stack}.yaml has no apps.\n`);
-  const changed: Use[] = [];
+  const changed: ImageUse[] = [];
   for (const row of rows) {
     const chosen = await choose(row, options);
     if (chosen === undefined) continue;

@@ -6,7 +6,7 @@ import { nodeOf } from "../../../config/rules/sites";
 import { appsNamespace } from "../../../catalogue/network";
 
 /** A container with its image. */
-export interface Use {
+export interface ImageUse {
   readonly app: string;
   readonly namespace: string;
   /** `notes`, or `notes/vpn` for a sidecar. */
@@ -33,7 +33,7 @@ const byHold = (hold: boolean | undefined, app: string) =>
   hold ? `${app} has \`hold: true\`` : undefined;
 
 /** The containers of the user's apps and of the media apps. */
-export function usesOf({ apps, media }: Config): Use[] {
+export function usesOf({ apps, media }: Config): ImageUse[] {
   const own = Object.entries(apps).flatMap(([app, row]) =>
     containersOf(row).map(([sidecar, container]) => ({
       ...named(app, sidecar),

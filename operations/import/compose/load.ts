@@ -141,10 +141,10 @@ function applyExtends(own: Source, scope: Scope): void {
     if (base === undefined) {
       throw new Error(`${place}: there is no service ${files.shown(service)}: correct the name`);
     }
-    const kept = resets
+    const inherited = resets
       .filter((path) => path[0] === "services" && path[1] === name)
       .reduce((from, path) => without(from, path.slice(2)), base.values);
-    const result = mergeEntry({ ...base, values: kept }, { ...entry, values }, name);
+    const result = mergeEntry({ ...base, values: inherited }, { ...entry, values }, name);
     services.set(name, result);
     return result;
   }

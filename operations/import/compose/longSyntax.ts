@@ -1,18 +1,8 @@
 import { isIP } from "node:net";
 import { posix } from "node:path";
+import { hasKeys } from "../../../config/problems/schemaTree";
 import type { Fields } from "../model";
-import {
-  all,
-  each,
-  fields,
-  isFields,
-  list,
-  mapping,
-  oneOrList,
-  refuse,
-  type Shape,
-  text,
-} from "./shapes";
+import { all, each, fields, list, mapping, oneOrList, refuse, type Shape, text } from "./shapes";
 
 function portRange(range: string): number[] {
   const [, first = "", last = first] = /^(\d+)(?:-(\d+))?$/.exec(range) ?? [];
@@ -24,7 +14,7 @@ function portRange(range: string): number[] {
 }
 
 function ports(entry: unknown): Fields[] {
-  if (isFields(entry)) return [entry];
+  if (hasKeys(entry)) return [entry];
   const parts = text(entry).split(":");
   const [inside = "", named = ""] = (parts.pop() ?? "").split("/");
   const [outside = "", protocol] = [parts.pop(), named.toLowerCase() || "tcp"];
@@ -52,7 +42,7 @@ export const cleanPath = (path: unknown): string =>
   posix.normalize(text(path)).replace(/(?<=.)\/$/, "");
 
 function volume(entry: unknown): Fields {
-  if (isFields(entry)) return entry;
+  if (hasKeys(entry)) return entry;
   const spec = text(entry);
   if (spec.length === 1 || spec.length === 2) return { type: "volume", target: cleanPath(spec) };
   // One letter before a colon is a drive of Windows.
@@ -75,7 +65,7 @@ function volume(entry: unknown): Fields {
 }
 
 function device(entry: unknown): Fields {
-  if (isFields(entry)) return entry;
+  if (hasKeys(entry)) return entry;
   const [source, target = "", permissions = "rwm", ...rest] = text(entry).split(":");
   if (rest.length > 0) refuse("has an entry with too many colons: write `source` and `target`");
   return { source, target: target || source, permissions };
@@ -83,7 +73,7 @@ function device(entry: unknown): Fields {
 
 /** Expands the short syntax: a string becomes a mapping with this one key. */
 export const orOnly = (key: string, value: unknown): Fields =>
-  isFields(value) ? value : { [key]: text(value) };
+  hasKeys(value) ? value : { [key]: text(value) };
 
 /** Expands the short syntax: a list of names becomes a mapping that gives each name this value. */
 const orNames = (value: Fields | null) => (given: unknown) =>
@@ -125,7 +115,7 @@ export function longService(absolute: Absolute): Record<string, Shape> {
 /** The long syntax of a network, volume, secret or config. */
 export function longResource(given: Fields, absolute: Absolute): Fields {
   const { external, driver, driver_opts: options } = given;
-  const isBind = driver === "local" && isFields(options) && options["o"] === "bind";
+  const isBind = driver === "local" && hasKeys(options) && options["o"] === "bind";
   const shapes = { file: absolute, driver_opts: fields(isBind ? { device: absolute } : {}) };
-  return fields(shapes)(isFields(external) ? { ...external, ...given, external: true } : given);
+  return fields(shapes)(hasKeys(external) ? { ...external, ...given, external: true } : given);
 }

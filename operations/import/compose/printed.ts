@@ -1,3 +1,4 @@
+import { hasKeys } from "../../../config/problems/schemaTree";
 import type { Fields } from "../model";
 import { cleanPath } from "./longSyntax";
 import {
@@ -6,7 +7,6 @@ import {
   each,
   eachValue,
   fields,
-  isFields,
   lines,
   list,
   mapping,
@@ -19,7 +19,7 @@ import {
 import { splitCommand } from "./words";
 
 /** Omits an empty string, list or mapping, 0 and `false`, as Compose does for most keys. */
-const filled =
+const unlessEmpty =
   (shape: Shape): Shape =>
   (value) => {
     const result = shape(value);
@@ -36,7 +36,7 @@ const record = (shapes: Readonly<Record<string, Shape>>, defaults: Fields = {}) 
 
 /** Of entries with the same key, the last takes the place of the first. */
 const unique = <T>(shape: (entry: unknown) => T, keyOf: (entry: T) => unknown) =>
-  filled((value) => [
+  unlessEmpty((value) => [
     ...new Map(
       list(value)
         .map(shape)
@@ -44,10 +44,10 @@ const unique = <T>(shape: (entry: unknown) => T, keyOf: (entry: T) => unknown) =
     ).values(),
   ]);
 
-const [word, flag, amount] = [filled(text), filled(boolean), filled(number)];
+const [word, flag, amount] = [unlessEmpty(text), unlessEmpty(boolean), unlessEmpty(number)];
 const names = unique(text, (name) => name.split("=")[0]);
-const options = filled(eachValue(text));
-const labels = filled((value) =>
+const options = unlessEmpty(eachValue(text));
+const labels = unlessEmpty((value) =>
   Object.fromEntries([...pairs(value)].map(([name, one]) => [name, one ?? ""])),
 );
 
@@ -116,14 +116,14 @@ function test(value: unknown): string[] {
 }
 
 /** Refuses an entry of a list that lacks one of these keys. */
-const needing =
+const requiring =
   (keys: readonly string[], shape: (entry: unknown) => Fields) => (entry: unknown) => {
     const result = shape(entry);
     const missing = keys.find((key) => result[key] === undefined);
     return missing === undefined ? result : refuse(`has an entry without \`${missing}\`: add it`);
   };
 
-const port = needing(
+const port = requiring(
   ["target"],
   record(
     { target: amount, ...all("published host_ip", word) },
@@ -131,7 +131,7 @@ const port = needing(
   ),
 );
 
-const mount = needing(
+const mount = requiring(
   ["type", "target"],
   record({
     source: word,
@@ -143,7 +143,10 @@ const mount = needing(
   }),
 );
 
-const file = needing(["source"], record({ ...all("source target uid gid", word), mode: fileMode }));
+const file = requiring(
+  ["source"],
+  record({ ...all("source target uid gid", word), mode: fileMode }),
+);
 
 const secret = (entry: unknown): Fields => ({
   target: `/run/secrets/${text(file(entry)["source"])}`,
@@ -171,45 +174,45 @@ export const printedService = record({
   ...all("privileged read_only stdin_open tty", flag),
   ...all("mem_limit mem_reservation shm_size", bytes),
   ...all("cap_add cap_drop dns_opt dns_search expose links profiles tmpfs", names),
-  ...all("group_add security_opt volumes_from", filled(each(text))),
+  ...all("group_add security_opt volumes_from", unlessEmpty(each(text))),
   ...all("labels sysctls", labels),
   ...all("command entrypoint", command),
   build: record({}, { dockerfile: "Dockerfile" }),
   configs: unique(file, (one) => one["target"] ?? `/${text(one["source"])}`),
   cpus: amount,
-  depends_on: filled(eachValue(dependency)),
+  depends_on: unlessEmpty(eachValue(dependency)),
   deploy: record({
     replicas: number,
     labels,
     resources: record(all("limits reservations", resources)),
   }),
   devices: unique(
-    needing(["source"], record(all("source target permissions", word))),
+    requiring(["source"], record(all("source target permissions", word))),
     (one) => one["target"] ?? one,
   ),
   dns: (value) => names(list(value).filter(Boolean)),
   env_file: unique(
-    needing(["path"], record({ path: word, required: boolean })),
+    requiring(["path"], record({ path: word, required: boolean })),
     (one) => one["path"],
   ),
   environment: lines,
-  extra_hosts: filled(hosts),
+  extra_hosts: unlessEmpty(hosts),
   healthcheck: record({
-    test: filled(test),
+    test: unlessEmpty(test),
     ...all("interval timeout start_period start_interval", duration),
     retries: number,
     disable: flag,
   }),
   init: boolean,
   logging: record({ options }),
-  networks: filled(eachValue((value) => (value === null ? null : connection(value)))),
+  networks: unlessEmpty(eachValue((value) => (value === null ? null : connection(value)))),
   ports: unique(port, ({ host_ip = "0.0.0.0", published, target, protocol }) =>
     JSON.stringify([host_ip, published, target, protocol]),
   ),
   scale: number,
   secrets: unique(secret, (one) => one["target"]),
   stop_grace_period: duration,
-  ulimits: filled(eachValue((one) => (isFields(one) ? eachValue(number)(one) : number(one)))),
+  ulimits: unlessEmpty(eachValue((one) => (hasKeys(one) ? eachValue(number)(one) : number(one)))),
   volumes: unique(mount, (one) => one["target"]),
 });
 

@@ -59,9 +59,9 @@ function dependenciesOf(values: Fields): Fields {
     (key) => /^service:(.*)/.exec(text(values[key]))?.[1] ?? [],
   );
   const named = (key: string) => list(values[key]).map((one) => text(one).split(":")[0] ?? "");
-  const lenders = named("volumes_from").filter((name) => name !== "container");
+  const volumeSources = named("volumes_from").filter((name) => name !== "container");
   return {
-    ...Object.fromEntries(lenders.map((name) => [name, started])),
+    ...Object.fromEntries(volumeSources.map((name) => [name, started])),
     ...Object.fromEntries(
       [...named("links"), ...shared].map((name) => [name, { ...started, restart: true }]),
     ),

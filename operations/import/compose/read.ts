@@ -1,10 +1,11 @@
 import { existsSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
+import { hasKeys } from "../../../config/problems/schemaTree";
 import type { Fields, Project } from "../model";
 import { type Files, isFile, openFiles, withEnvFiles } from "./files";
 import { load } from "./load";
 import { projectOf } from "./project";
-import { isFields, own } from "./shapes";
+import { own } from "./shapes";
 import type { Lookup } from "./variables";
 
 /** In Compose's order of preference. */
@@ -39,18 +40,16 @@ function defaultFiles(group: Group): string[] {
   return [main, ...present(folder, overrideNames).slice(0, 1)];
 }
 
-const servicesOf = ({ services }: Fields) => Object.entries(isFields(services) ? services : {});
+const servicesOf = ({ services }: Fields) => Object.entries(hasKeys(services) ? services : {});
 
 /** Whether a file of another folder changes a service of this project, and cannot stand alone. */
 function overrides(path: string, files: Files, group: Group): boolean {
   const partial = files
     .peek(path)
     .flatMap(({ value }) => servicesOf(value))
-    .filter(
-      ([, one]) => !isFields(one) || !["image", "build", "extends"].some((key) => key in one),
-    );
+    .filter(([, one]) => !hasKeys(one) || !["image", "build", "extends"].some((key) => key in one));
   if (partial.length === 0) return false;
-  const { services } = load(group.paths, named(group));
+  const { services } = load(group.paths, withName(group));
   return partial.some(([name]) => services.has(name));
 }
 
@@ -76,7 +75,7 @@ function nameOf({ folder, paths, files, lookup }: Group): string {
 }
 
 /** The group with the name of its project, which its files may use as a variable. */
-function named(group: Group) {
+function withName(group: Group) {
   const name = nameOf(group);
   const lookup: Lookup = (one) => (one === "COMPOSE_PROJECT_NAME" ? name : group.lookup(one));
   return { ...group, name, lookup };
@@ -84,7 +83,7 @@ function named(group: Group) {
 
 function readGroup(group: Group): Project {
   const { folder, paths, files } = group;
-  const context = named(group);
+  const context = withName(group);
   const model = load(paths, context);
   if (model.services.size === 0) {
     throw new Error(

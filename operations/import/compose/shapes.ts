@@ -1,4 +1,7 @@
+import { hasKeys } from "../../../config/problems/schemaTree";
 import type { Fields } from "../model";
+
+export { hasKeys as isFields };
 
 /** Checks a value and returns it in another form; undefined leaves it out. */
 export type Shape = (value: unknown) => unknown;
@@ -11,16 +14,13 @@ export function refuse(problem: string): never {
   throw new Error(problem);
 }
 
-export const isFields = (value: unknown): value is Fields =>
-  typeof value === "object" && value !== null && !Array.isArray(value);
-
 /** The value of an own key, so that a name such as `constructor` finds nothing inherited. */
 export const own = <T>(from: Readonly<Record<string, T>>, key: string): T | undefined =>
   Object.hasOwn(from, key) ? from[key] : undefined;
 
 export function mapping(value: unknown): Fields {
   const given = value ?? {};
-  return isFields(given) ? given : refuse("is no mapping: write lines of `key: value`");
+  return hasKeys(given) ? given : refuse("is no mapping: write lines of `key: value`");
 }
 
 export function list(value: unknown): readonly unknown[] {
@@ -82,7 +82,7 @@ export function shaped<T>(place: string, work: () => T): T {
 
 /** `NAME=value` and `NAME`, from a list of these or from a mapping. */
 export function lines(value: unknown): string[] {
-  if (!isFields(value)) return list(value).map(text);
+  if (!hasKeys(value)) return list(value).map(text);
   return Object.entries(value).flatMap(([name, given]) =>
     given === null ? [name] : oneOrList(given).map((one) => `${name}=${text(one)}`),
   );

@@ -9,6 +9,7 @@ import {
   type Scalar,
   visit,
 } from "yaml";
+import { hasKeys } from "../../../config/problems/schemaTree";
 import {
   dateOf,
   digitsOf,
@@ -18,7 +19,6 @@ import {
   resolveScalar,
 } from "../../../config/read/goYaml";
 import type { Fields } from "../model";
-import { isFields } from "./shapes";
 
 /** Keys that lead to a value. */
 export type Path = readonly string[];
@@ -156,7 +156,7 @@ export function parseYaml(given: string, name: string): (reader: Reader) => Docu
     }
 
     const value = valueOf(contents, [], 0) ?? {};
-    if (!isFields(value)) throw new Error(`${at(contents)}: is no Compose file: name another file`);
+    if (!hasKeys(value)) throw new Error(`${at(contents)}: is no Compose file: name another file`);
     return { value, resets, placeOf: (...path) => places.get(path.join("\n")) ?? name };
   }
 

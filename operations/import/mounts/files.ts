@@ -5,7 +5,7 @@ import { survivesPulumi } from "../../../config/read/goYaml";
 import type { Fields, Project, Service } from "../model";
 import { bytesOfFiles, type Content, isText, readContent, tooLarge } from "./disk";
 import { cleanPath, fieldsOf, listOf, pathsTo, type SourceMount, textOf } from "./source";
-import type { Note, Tell } from "../notes";
+import type { Note, AddNote } from "../notes";
 import { holdsSecret, isSecretFile, newConfigKey } from "../secrets/detect";
 
 type Row = Required<z.input<typeof container>>;
@@ -46,11 +46,11 @@ export interface Target {
   readonly room: { bytes: number; readonly keys: Map<string, string> };
   readonly taken: Set<string>;
   readonly hidden: readonly string[];
-  readonly note: Tell;
+  readonly note: AddNote;
 }
 
 /** A mount, and the container that gets it. */
-export interface Use extends SourceMount {
+export interface MountUse extends SourceMount {
   readonly to: Target;
 }
 
@@ -89,11 +89,11 @@ export function addFile(
   const base64 = !isText(bytes);
   const text = bytes.toString(base64 ? "base64" : "utf8");
   // One word alone is most likely a password.
-  const isHidden = () =>
+  const looksSecret = () =>
     [`/${posix.basename(source)}`, path].some(isSecretFile) ||
     /^\S+$/.test(text.trim()) ||
     holdsSecret(text, hidden);
-  if (text === "" || !(secret || base64 || !survivesPulumi(text) || isHidden())) {
+  if (text === "" || !(secret || base64 || !survivesPulumi(text) || looksSecret())) {
     storage.files[path] = executable || writable ? { text, ...mode } : text;
     return;
   }
@@ -104,7 +104,7 @@ export function addFile(
 }
 
 /** Adds a file that a service mounts on its own. Call it after the service's volumes are added. */
-export function mountFile({ to, key, source, target: path, readOnly }: Use): void {
+export function mountFile({ to, key, source, target: path, readOnly }: MountUse): void {
   const { storage } = to;
   const note = (text: string, weight: Note["weight"] = "stops") => {
     to.note(key, `${path}: ${text}`, weight);
@@ -113,8 +113,9 @@ export function mountFile({ to, key, source, target: path, readOnly }: Use): voi
   const content = typeof read === "string" || fits(to, [read]) ? read : tooLarge;
   const above = pathsTo(path).findLast((one) => one in storage.volumes);
   const { size, name, readOnly: isLocked } = storage.volumes[above ?? ""] ?? {};
-  const isKept = above === undefined || ((size ?? name) !== undefined && isLocked !== true);
-  const mayWrite = !readOnly && isKept;
+  const isInWritableClaim =
+    above === undefined || ((size ?? name) !== undefined && isLocked !== true);
+  const mayWrite = !readOnly && isInWritableClaim;
   if (content === "is missing here") {
     note(`left out, because ${source} ${content}: put it there and import again with --replace`);
   } else if (typeof content === "string" && !mayWrite) {

@@ -10,12 +10,12 @@ import {
   fits,
   migrateStep,
   neverWritten,
-  type Use,
+  type MountUse,
   type Volume,
   writtenOnce,
 } from "./files";
 import { fieldsOf, optionOf, pathsTo, textOf } from "./source";
-import { few } from "../notes";
+import { shortList } from "../notes";
 import type { Ask } from "../questions";
 
 /** What the translation of mounts needs to know. */
@@ -25,7 +25,7 @@ export interface MountsContext {
    * The app and sidecar that each service becomes. A service that is not listed, such as a database
    * that Bramble replaces, is skipped.
    */
-  readonly places: ReadonlyMap<Service, { readonly app: string; readonly sidecar?: string }>;
+  readonly placements: ReadonlyMap<Service, { readonly app: string; readonly sidecar?: string }>;
   /** The folders that a service's image declares as volumes, if they are known. */
   readonly imageVolumes?: (service: Service) => readonly string[] | undefined;
   /** Config keys in use. New keys and names of volumes are added: pass one set for all projects. */
@@ -41,7 +41,7 @@ const size = "5Gi";
 export const filledByApp =
   /^\/(var\/lib\/|config$)|(data|media|(up|down)loads?|shared|storage|logs?|cache|backups?|files|tmp|db)(\/|$)/;
 
-const holdsCode = ({ target }: Use) =>
+const holdsCode = ({ target }: MountUse) =>
   /\/(app|srv|code|src|www|html|site|static\w*|public|assets|dist)(\/|$)/.test(target) &&
   !filledByApp.test(target);
 
@@ -56,7 +56,7 @@ async function askForFolder(
   { ask, config }: MountsContext,
   id: string,
   what: string,
-  { to, target }: Use,
+  { to, target }: MountUse,
 ) {
   const row = config.apps[to.app];
   const { nfs, hostPath, media } =
@@ -83,7 +83,12 @@ async function askForFolder(
 }
 
 /** The existing folder that a volume or a path stands for, if there is one. */
-async function existingFolder(project: Project, context: MountsContext, root: string, use: Use) {
+async function existingFolder(
+  project: Project,
+  context: MountsContext,
+  root: string,
+  use: MountUse,
+) {
   const { to, key, type, target } = use;
   const { driver = "local", driver_opts: given } = project.volumes[root] ?? {};
   const options = fieldsOf(given);
@@ -116,11 +121,11 @@ async function existingFolder(project: Project, context: MountsContext, root: st
 const labelOf = (text: string): string => claimName("", text).slice(0, 40).replaceAll(/^-|-$/g, "");
 
 /** The keys of a volume that Bramble creates. It gets a `name` only if it needs one. */
-function keptVolume(
+function claimVolume(
   project: Project,
   context: MountsContext,
   root: string,
-  use: Use,
+  use: MountUse,
   uses: number,
 ) {
   const { config, taken } = context;
@@ -137,13 +142,13 @@ function keptVolume(
     (row &&
       mountsOf(app, row).find((one) => one.sidecar === sidecar && one.mountPath === use.target)) ??
     {};
-  const kept = ownClaims(config.apps).get(former);
-  if (kept !== undefined && !taken.has(`claim ${former}`)) {
+  const existingClaim = ownClaims(config.apps).get(former);
+  if (existingClaim !== undefined && !taken.has(`claim ${former}`)) {
     taken.add(`claim ${former}`);
-    const { shared, storageClass, backup } = kept.volume;
+    const { shared, storageClass, backup } = existingClaim.volume;
     return {
       ...((uses > 1 || former !== usual) && { name: former }),
-      size: kept.size,
+      size: existingClaim.size,
       ...(shared && { shared }),
       ...(storageClass && { storageClass }),
       ...(!backup && { backup }),
@@ -173,15 +178,15 @@ function keptVolume(
  *
  * @param written the files that another mount writes to the same volume. Unset: they are read-only.
  */
-function addFolder(use: Use, written?: Set<string>): Content[] | string {
+function addFolder(use: MountUse, written?: Set<string>): Content[] | string {
   const { to, source, target, readOnly } = use;
   const read = readFolder(source);
   if (typeof read === "string") return read;
   const pathOf = ({ path }: Content) => posix.join(target, posix.relative(source, path));
   // Another mount may hide a part of the folder.
-  const isSeen = (one: Content) =>
+  const isVisible = (one: Content) =>
     pathsTo(pathOf(one)).findLast((at) => to.paths.has(at)) === target;
-  const contents = read.filter((one) => written?.has(one.path) !== true && isSeen(one));
+  const contents = read.filter((one) => written?.has(one.path) !== true && isVisible(one));
   if (contents.length === 0) return contents;
   if (written !== undefined && readOnly) return "is read-only here";
   // Leave a third of the room to files that are mounted on their own: unlike a folder, they cannot
@@ -195,7 +200,7 @@ function addFolder(use: Use, written?: Set<string>): Content[] | string {
 }
 
 /** Gives a container the files of a small folder that nobody changes, in place of a volume. */
-function mountSettings(use: Use): boolean {
+function mountSettings(use: MountUse): boolean {
   const added = addFolder(use);
   if (typeof added === "string" || added.length === 0) return false;
   // The old mount hid the image's own files there, such as a default site. An empty tmpfs does the
@@ -210,7 +215,7 @@ export async function mountFolder(
   project: Project,
   context: MountsContext,
   root: string,
-  uses: readonly Use[],
+  uses: readonly MountUse[],
 ): Promise<void> {
   const folder = uses[0] && (await existingFolder(project, context, root, uses[0]));
   const isSettings =
@@ -226,13 +231,13 @@ export async function mountFolder(
   let volume: Volume | undefined = folder;
   const apps = [...new Set(rest.map(({ to }) => to.app))];
   if (!folder && apps.length > 1 && rest.some(({ source }) => source !== root)) {
-    rest[0]?.to.note("volumes", `${few(apps)} share one volume for ${root}, and so one host`);
+    rest[0]?.to.note("volumes", `${shortList(apps)} share one volume for ${root}, and so one host`);
   }
   // Only a container that may write can fill the volume.
   rest.sort((one, other) => Number(one.readOnly) - Number(other.readOnly));
   for (const use of rest) {
     const { to, key, type, source, target, readOnly } = use;
-    volume ??= keptVolume(project, context, root, use, rest.length);
+    volume ??= claimVolume(project, context, root, use, rest.length);
     const within = type === "bind" ? posix.relative(root, source) : use.subPath;
     const subPath = [volume.subPath, within].filter(Boolean).join("/");
     const part = { ...(subPath && { subPath }), ...(readOnly && { readOnly }) };

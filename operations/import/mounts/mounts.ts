@@ -1,21 +1,19 @@
 import type { Project, Service } from "../model";
 import { kindOf } from "./disk";
-import { mountDeclared, mountFile, type Storage, type Target, type Use } from "./files";
+import { mountDeclared, mountFile, type Storage, type Target, type MountUse } from "./files";
 import { mountFolder, type MountsContext } from "./folders";
 import { mountSystem } from "./system";
 import { fieldsOf, mebibytes, pathsTo, quantity, sourceMounts } from "./source";
-import { tellInto } from "../notes";
+import { noteAdder } from "../notes";
 import { hiddenValues } from "../secrets/detect";
 
-export type { MountsContext, Storage };
-
-function usesOf(project: Project, { places, taken, imageVolumes, bytes = 0 }: MountsContext) {
+function usesOf(project: Project, { placements, taken, imageVolumes, bytes = 0 }: MountsContext) {
   const room = { bytes, keys: new Map<string, string>() };
   const variables = project.services.map(({ values }) => fieldsOf(values["environment"]));
   const hidden = hiddenValues([project.variables, ...variables]);
   const mountsOf = sourceMounts(project, imageVolumes ?? (() => undefined));
   return project.services.flatMap((service) => {
-    const { app, sidecar } = places.get(service) ?? {};
+    const { app, sidecar } = placements.get(service) ?? {};
     if (app === undefined) return [];
     const storage: Storage = {
       volumes: {},
@@ -27,15 +25,18 @@ function usesOf(project: Project, { places, taken, imageVolumes, bytes = 0 }: Mo
       hasData: false,
       notes: [],
     };
-    const note = tellInto(storage.notes, service.at);
+    const note = noteAdder(storage.notes, service.at);
     const paths = new Set(mountsOf(service).map(({ target }) => target));
     const to: Target = { service, app, sidecar, storage, paths, room, taken, hidden, note };
-    return { to, uses: mountsOf(service).map((one): Use => ({ ...one, to })) };
+    return { to, uses: mountsOf(service).map((one): MountUse => ({ ...one, to })) };
   });
 }
 
-function groupedBy(uses: readonly Use[], keyOf: (use: Use) => string): Map<string, Use[]> {
-  const groups = new Map(uses.map((use): [string, Use[]] => [keyOf(use), []]));
+function groupedBy(
+  uses: readonly MountUse[],
+  keyOf: (use: MountUse) => string,
+): Map<string, MountUse[]> {
+  const groups = new Map(uses.map((use): [string, MountUse[]] => [keyOf(use), []]));
   for (const use of uses) groups.get(keyOf(use))?.push(use);
   return groups;
 }
@@ -55,7 +56,7 @@ export async function translateMounts(
     mountDeclared(to, project, "secrets");
     mountDeclared(to, project, "configs");
   }
-  const [files, folders]: [Use[], Use[]] = [[], []];
+  const [files, folders]: [MountUse[], MountUse[]] = [[], []];
   for (const use of containers.flatMap(({ uses }) => uses)) {
     const { to, key, type, source, target, readOnly, propagation = "" } = use;
     if (/shared|slave/.test(propagation)) {
@@ -80,7 +81,7 @@ export async function translateMounts(
     to.note(key, `${target}: no longer shows other apps' folders: share them by \`name\``, "stops");
   }
   const sources = new Set(folders.flatMap((one) => (overviews.includes(one) ? [] : one.source)));
-  const rootOf = ({ type, source }: Use) =>
+  const rootOf = ({ type, source }: MountUse) =>
     (type === "bind" ? pathsTo(source).find((path) => sources.has(path)) : undefined) ?? source;
   for (const [root, uses] of groupedBy(folders, rootOf))
     await mountFolder(project, context, root, uses);

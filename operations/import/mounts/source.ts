@@ -122,10 +122,10 @@ export function sourceMounts(
     // it copies.
     const declared = "x-fills" in service.values ? [] : (imageVolumes(service) ?? []);
     for (const target of declared.map(cleanPath)) {
-      const isPassing = /^(\/var)?\/(tmp|run|cache|log)(\/|$)/.test(target);
+      const isTemporary = /^(\/var)?\/(tmp|run|cache|log)(\/|$)/.test(target);
       // A `VOLUME` needs its own mount even inside another volume: containerd would otherwise mount
       // a temporary folder there.
-      if (isPassing || byTarget.has(target)) continue;
+      if (isTemporary || byTarget.has(target)) continue;
       const mount = volumeOf(project, service, { type: "volume", target });
       byTarget.set(target, { ...mount, key: "image" });
     }

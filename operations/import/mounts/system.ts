@@ -1,6 +1,7 @@
+import { tunDevice } from "../../../config/apps/container";
 import type { Config } from "../../../config/schema";
 import { kindOf } from "./disk";
-import type { Use } from "./files";
+import type { MountUse } from "./files";
 import { fieldsOf, textOf } from "./source";
 
 /** The sockets of container engines, and the folders that hold them or all containers. */
@@ -23,7 +24,10 @@ const systemPaths = [
   ["Directory", /^\/(dev(\/(disk|mapper|hugepages))?|var\/log(\/journal)?|etc\/ssl\/certs)$/],
 ] as const;
 
-function setZone({ to: { service, storage, note }, key, source }: Use, { media }: Config): void {
+function setZone(
+  { to: { service, storage, note }, key, source }: MountUse,
+  { media }: Config,
+): void {
   if (textOf(fieldsOf(service.values["environment"])["TZ"]).trim() !== "") {
     note(key, `${source}: left out, because TZ gives the time zone`, "minor");
   } else if (!("TZ" in storage.environment)) {
@@ -35,7 +39,7 @@ function setZone({ to: { service, storage, note }, key, source }: Use, { media }
 }
 
 /** Translates a mount of a part of the host's system. Returns false for any other path. */
-export function mountSystem(use: Use, config: Config): boolean {
+export function mountSystem(use: MountUse, config: Config): boolean {
   const { to, key, source, target, readOnly } = use;
   const { storage, note } = to;
   const isSocket = !source.startsWith("/dev/") && kindOf(source, target) === "socket";
@@ -57,7 +61,7 @@ export function mountSystem(use: Use, config: Config): boolean {
     // Every container has these already, and listing one under `devices` would make it privileged.
   } else if (/^\/dev\/(?!shm\/)/.test(source)) {
     storage.devices.push(source === target ? source : `${source}:${target}`);
-    storage.needsNode ||= source !== "/dev/net/tun";
+    storage.needsNode ||= source !== tunDevice;
   } else return false;
   return true;
 }

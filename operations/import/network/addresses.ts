@@ -1,6 +1,6 @@
 import { isIPv4 } from "node:net";
 import { optionsOf, type Text } from "./mentions";
-import { few } from "../notes";
+import { shortList } from "../notes";
 import { repositoryOf, type Source } from "../source";
 
 /** An app that Traefik serves now, and how people reached it before. */
@@ -19,12 +19,12 @@ export interface Site {
  * Settings that stay as they are: those for other services, and names that must never change, such
  * as that of a Matrix server.
  */
-const foreign =
+const unchangedSetting =
   /mail|smtp|imap|ldap|ssh|ftp|(?<!re)turn_|stun|dns|redis|database|(^|_)(db|wg)_|listen|bind|internal|health|(synapse|matrix|con\w+uit\w*)_server_name/i;
 const thirdParty = /s3|aws|bucket|storage|cdn|oidc|oauth|openid|saml|sso|issuer/;
-const ownEnd =
+const ownAddressSuffix =
   /(root|site|external|public|app|canonical|frontend|(public|full)base)(url|uri)$|externalhost$/;
-const ownWhole =
+const ownAddressName =
   /^(next|nextauth|app|application|base|root|sites?|public|external|server|web|ui|webui|webapp|frontend|client|default|main|instance|http|host|domain|overwrite|cli)*(url|uri|domain|domainname|hostname|host|origin|fqdn|site)$/;
 const ownDomain =
   /^(?!cookie|proxy|base|local|user|login|auth|search|session|ad_)[a-z\d]+_(domain|fqdn|server_hostname)$/i;
@@ -51,7 +51,7 @@ const address =
  * Whether a setting's name says that it holds the app's own address. `MEALIE_URL` does so only in
  * Mealie.
  */
-function isOwn({ image, environment }: Source, name: string): boolean {
+function isOwnAddress({ image, environment }: Source, name: string): boolean {
   if (/^(site|app|web)_?root$/i.test(name)) return /^https?:/.test(environment[name] ?? "");
   const programs = repositoryOf(image)
     .split("/")
@@ -68,12 +68,12 @@ function isOwn({ image, environment }: Source, name: string): boolean {
     ...(short && programs.some((one) => short.test(one)) ? [first] : []),
   ];
   const isWhole = prefixes.some(
-    (one) => whole.startsWith(one) && ownWhole.test(whole.slice(one.length)),
+    (one) => whole.startsWith(one) && ownAddressName.test(whole.slice(one.length)),
   );
   return (
-    !foreign.test(name) &&
+    !unchangedSetting.test(name) &&
     !thirdParty.test(whole) &&
-    (isWhole || ownDomain.test(name) || ownEnd.test(whole))
+    (isWhole || ownDomain.test(name) || ownAddressSuffix.test(whole))
   );
 }
 
@@ -97,7 +97,9 @@ export const ownNames = (source: Source, files: readonly Text[] = []): string[] 
       ),
   ].flatMap(([name, value]) => {
     const found = /^(?:https?:\/\/)?([\w.-]+\.[a-z]+(?::\d+)?)(\/|$)/i.exec(value)?.[1];
-    return found !== undefined && isOwn(source, name) && !found.includes(".internal") ? found : [];
+    return found !== undefined && isOwnAddress(source, name) && !found.includes(".internal")
+      ? found
+      : [];
   });
 
 function withEntry(list: string, entry: string): string {
@@ -107,7 +109,7 @@ function withEntry(list: string, entry: string): string {
 }
 
 /** What the addresses in a container's settings depend on. */
-export interface Neighbourhood {
+export interface AddressContext {
   readonly sites: readonly Site[];
   /** The site at which users open this container, or the app that it works for. */
   readonly front: Site | undefined;
@@ -118,12 +120,15 @@ export interface Neighbourhood {
 }
 
 /** Replaces the old addresses in a text. Also returns the sites whose URLs it now has. */
-export function withAddresses(text: Text, { sites, front, inner }: Neighbourhood) {
+export function withAddresses(text: Text, { sites, front, inner }: AddressContext) {
   const { source, name, kind } = text;
   const named = new Set<Site>();
   const isSetting = kind !== "file";
-  if (isSetting && foreign.test(name)) return { value: text.value, named };
-  const [own, isList] = [isSetting && isOwn(source, name), isSetting && allowList.test(name)];
+  if (isSetting && unchangedSetting.test(name)) return { value: text.value, named };
+  const [own, isList] = [
+    isSetting && isOwnAddress(source, name),
+    isSetting && allowList.test(name),
+  ];
   const moved = (
     all: string,
     scheme: string | undefined,
@@ -199,20 +204,21 @@ function trustsDocker(name: string, { environment }: Source, front: Site | undef
 /**
  * Notes the settings that may still hold an old address. It shows no value, which may be a secret.
  */
-function noteLeftovers(source: Source, files: readonly Text[], around: Neighbourhood): void {
-  const { sites, front, inner } = around;
+function noteLeftovers(source: Source, files: readonly Text[], context: AddressContext): void {
+  const { sites, front, inner } = context;
   const parents = sites.flatMap(({ moved }) =>
     [...moved.keys()].map((one) => one.replace(/^[^.]*(?=\..*\.)/, "")),
   );
   const isOld = (name: string, value: string) =>
-    !foreign.test(name) &&
+    !unchangedSetting.test(name) &&
     !sites.some((site) => value.includes(site.name)) &&
     [...value.matchAll(address)].some(([, scheme, host = "", port = ""]) => {
       const isAddress = scheme ?? /ur[il]$|domain$|hostname$|hosts$|server_name$/i.test(name);
       const wasHere =
         parents.some((one) => `.${host}`.endsWith(one)) ||
         sites.some(({ published }) => published.includes(port));
-      const isItself = name.length > 4 && isOwn(source, name) && !/^(true|false)$/i.test(host);
+      const isItself =
+        name.length > 4 && isOwnAddress(source, name) && !/^(true|false)$/i.test(host);
       return isAddress && !inner.has(host) && (sampleHost.test(host) || wasHere || isItself);
     });
   const left = [
@@ -226,7 +232,7 @@ function noteLeftovers(source: Source, files: readonly Text[], around: Neighbour
   ];
   const fix = front ? `the app is now at https://${front.name}` : "apps have new addresses";
   if (left.length > 0 && sites.length > 0)
-    source.note("environment", `check ${few(left)} for an old address: ${fix}`, "stops");
+    source.note("environment", `check ${shortList(left)} for an old address: ${fix}`, "stops");
 }
 
 /** Notes what the new name and Traefik may break, where no variable can fix it. */
@@ -257,13 +263,13 @@ function noteNewAddress(source: Source, front: Site, former: string | undefined)
  *
  * @returns the new texts of its files, and the apps whose URLs it has.
  */
-export function followAddresses(source: Source, files: readonly Text[], around: Neighbourhood) {
+export function followAddresses(source: Source, files: readonly Text[], context: AddressContext) {
   const { environment, command, note } = source;
-  const { front, podRange } = around;
+  const { front, podRange } = context;
   const [former] = ownNames(source);
   const [changed, apps] = [new Set<string>(), new Set<string>()];
   const follow = (text: Text): string => {
-    const { value, named } = withAddresses(text, around);
+    const { value, named } = withAddresses(text, context);
     if (value !== text.value) changed.add(text.name || "its command");
     for (const { app } of named) apps.add(app);
     return value;
@@ -293,7 +299,7 @@ export function followAddresses(source: Source, files: readonly Text[], around: 
     ) {
       note("environment", `${name} has to admit the cluster's pods, where Traefik runs`, "stops");
     } else if (
-      !foreign.test(name) &&
+      !unchangedSetting.test(name) &&
       /(protocol|scheme)=http$|(https(_urls)?|usessl)=(false|0)$/i.test(`${name}=${value}`)
     ) {
       note("environment", `check ${name}: browsers now come by HTTPS at port 443, through Traefik`);
@@ -311,7 +317,7 @@ export function followAddresses(source: Source, files: readonly Text[], around: 
   }
   if (front) noteNewAddress(source, front, former);
   const now = front ? `; the app is at https://${front.name}` : "";
-  if (changed.size > 0) note("environment", `the new address is in ${few(changed)}${now}`);
-  noteLeftovers(source, texts, around);
+  if (changed.size > 0) note("environment", `the new address is in ${shortList(changed)}${now}`);
+  noteLeftovers(source, texts, context);
   return { texts, apps: [...apps] };
 }

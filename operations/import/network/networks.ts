@@ -1,3 +1,4 @@
+import { isAlias } from "../../../config/apps/schema";
 import type { Config } from "../../../config/schema";
 import type { Mention } from "./mentions";
 import type { Project } from "../model";
@@ -10,8 +11,6 @@ export interface Membership {
   readonly networks: string[];
   readonly aliases: string[];
 }
-
-const isAlias = (name: string) => /^[a-z]([-a-z0-9]{0,61}[a-z0-9])?$/.test(name);
 
 /**
  * Translates the networks of a project, and the names that its containers have in them.
@@ -33,8 +32,8 @@ export function networksFor(
   const groups = new Map<string, Set<Pod>>();
   const wanted = new Map<Pod, string[]>();
   for (const [pod, app] of pods) {
-    const lasting = membersOf(pod).filter((one) => !pod.tasks.includes(one));
-    const names = lasting.flatMap(namesOf).filter((name) => name !== app);
+    const longRunning = membersOf(pod).filter((one) => !pod.tasks.includes(one));
+    const names = longRunning.flatMap(namesOf).filter((name) => name !== app);
     wanted.set(pod, [...new Set(names)].filter(isAlias));
     memberships.set(pod, { networks: [], aliases: [] });
     if (pod.owner.network_mode === "host") continue;
@@ -42,14 +41,14 @@ export function networksFor(
       groups.set(key, (groups.get(key) ?? new Set()).add(pod));
     }
     const isOuter = networksOf(pod.owner).some((key) => project.networks[key]?.["external"]);
-    for (const source of lasting) {
+    for (const source of longRunning) {
       // A `hostname` with dots is a public name.
-      const lost = namesOf(source).filter(
+      const invalidNames = namesOf(source).filter(
         (one) =>
           !isAlias(one) &&
           (!one.includes(".") || [source.name, source.container_name].includes(one)),
       );
-      const found = mentions(source).filter(({ word }) => lost.includes(word));
+      const found = mentions(source).filter(({ word }) => invalidNames.includes(word));
       for (const { word, isHost, text } of found.filter(
         (one) => one.isHost || one.text.source !== source,
       )) {
@@ -63,7 +62,7 @@ export function networksFor(
         if (isHost) text.source.note(key, `the host ${what} is now ${app}`, "minor");
         else text.source.note(key, `if ${what} is a host, write ${app} instead`, "stops");
       }
-      const gone = lost.find((one) => !found.some(({ word }) => word === one));
+      const gone = invalidNames.find((one) => !found.some(({ word }) => word === one));
       if (gone === undefined || (pods.size === 1 && !isOuter)) continue;
       const isCalled = mentions(source).some(({ isHost }) => isHost);
       // If no setting names a container, the image of its proxy or caller probably has the name
@@ -107,13 +106,13 @@ export function networksFor(
     const usual = [own, ...(key === "default" ? [] : [plainName(`${base}-${key}`)])];
     // Keep the name from an earlier import: the user may have added other apps to that network, or
     // renamed the project.
-    const had = [...members]
+    const earlierNames = [...members]
       .flatMap((pod) => before[pods.get(pod) ?? ""]?.networks ?? [])
       .filter((one) => !chosen.has(one));
-    const kept =
-      had.find((one) => usual.includes(one) || usual.includes(one.replace(/-\d+$/, ""))) ??
-      (groups.size === 1 ? had[0] : undefined);
-    const network = isJoined ? outer : (kept ?? claim([own], taken));
+    const earlierName =
+      earlierNames.find((one) => usual.includes(one) || usual.includes(one.replace(/-\d+$/, ""))) ??
+      (groups.size === 1 ? earlierNames[0] : undefined);
+    const network = isJoined ? outer : (earlierName ?? claim([own], taken));
     chosen.add(network);
     const names = foreign.get(network) ?? new Set<string>();
     foreign.set(network, names);

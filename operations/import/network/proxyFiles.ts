@@ -32,8 +32,8 @@ export function directivesOf(text: string, end: "\n" | ";"): Directive[] {
   return levels[0] ?? [];
 }
 
-const everyOne = (list: readonly Directive[]): Directive[] =>
-  list.flatMap((one) => [one, ...everyOne(one.inner)]);
+const flattened = (list: readonly Directive[]): Directive[] =>
+  list.flatMap((one) => [one, ...flattened(one.inner)]);
 
 const valuesOf = (list: readonly Directive[], name: string): string[] =>
   list.flatMap(({ words }) => (words[0] === name ? words.slice(1) : []));
@@ -61,21 +61,21 @@ function settingsOf(source: Source): (readonly [path: string, text: string])[] {
 /** The paths of the certificates in the files of an nginx. */
 export const certificatesOf = (source: Source): string[] =>
   settingsOf(source).flatMap(([, text]) =>
-    valuesOf(everyOne(directivesOf(text, ";")), "ssl_certificate"),
+    valuesOf(flattened(directivesOf(text, ";")), "ssl_certificate"),
   );
 
 /** A name and path that a proxy serves. `to` is unset if the proxy does more there than forward. */
 type Forward = Omit<Route, "port"> & { readonly to?: string | undefined };
 
-const ownWork =
+const servingDirective =
   /^(file_server|abort|respond|php_fastcgi|rewrite|try_files|alias|(fastcgi|uwsgi|grpc)_pass)$/;
-const guarding =
+const accessDirective =
   /^(basic_?auth|forward_auth|authorize|auth_(basic|request)|deny|(remote|client)_ip|client_auth|ssl_verify_client)$/;
 
 const guardIn = (list: readonly Directive[]) =>
-  everyOne(list)
+  flattened(list)
     .flatMap(({ words }) => words)
-    .find((word) => guarding.test(word));
+    .find((word) => accessDirective.test(word));
 
 function caddyForwards(files: ReturnType<typeof settingsOf>): Forward[] {
   const read = (end: string) =>
@@ -90,10 +90,10 @@ function caddyForwards(files: ReturnType<typeof settingsOf>): Forward[] {
     });
   const walk = (list: readonly Directive[], at: Forward, site: Directive[]): Forward[] =>
     list.flatMap(({ words: [name = "", ...rest], inner }) => {
-      if (ownWork.test(name) || name === "import") return at;
+      if (servingDirective.test(name) || name === "import") return at;
       if (!/^(reverse_proxy|handle|handle_path|route)$/.test(name)) return [];
       const matcher = /^[/@*]/.test(rest[0] ?? "") ? rest.shift() : undefined;
-      const tests = everyOne(site)
+      const tests = flattened(site)
         .filter(({ words }) => words[0] === matcher)
         .flatMap((one) => (one.words[1] ? { ...one, words: one.words.slice(1) } : one.inner));
       const [domain = at.domain] = valuesOf(tests, "host");
@@ -118,7 +118,7 @@ function caddyForwards(files: ReturnType<typeof settingsOf>): Forward[] {
 }
 
 function nginxForwards(files: ReturnType<typeof settingsOf>): Forward[] {
-  const all = files.flatMap(([, text]) => everyOne(directivesOf(text, ";")));
+  const all = files.flatMap(([, text]) => flattened(directivesOf(text, ";")));
   const named = (list: readonly Directive[], name: string) =>
     list.filter(({ words }) => words[0] === name);
   return named(all, "server").flatMap(({ inner: server }) => {
@@ -130,7 +130,8 @@ function nginxForwards(files: ReturnType<typeof settingsOf>): Forward[] {
       if (isRedirect || (url === "" && path.includes("well-known"))) return [];
       const [, scheme = "", host, rest] = /^(\w+:\/\/)([^/$]+)(\/?)$/.exec(url) ?? [];
       const group = named(all, "upstream").find((one) => one.words[1] === host)?.inner ?? [];
-      const isOwn = host === undefined || inner.some((one) => ownWork.test(one.words[0] ?? ""));
+      const isOwn =
+        host === undefined || inner.some((one) => servingDirective.test(one.words[0] ?? ""));
       const to = isOwn ? undefined : scheme + (valuesOf(group, "server")[0] ?? host);
       const prefix = /^[~@]/.test(words[1] ?? "") ? "" : prefixOf(path);
       return { domain, path: prefix, strips: rest === "/", isHttps, guard: guardIn(all), to };

@@ -3,7 +3,7 @@ import type { OwnAppConfig } from "../../../config/apps/schema";
 import { isPrivateAddress, type Mention } from "./mentions";
 import type { ImageFacts } from "../model";
 import { claim } from "../translate/names";
-import { few } from "../notes";
+import { shortList } from "../notes";
 import { membersOf, type Pod } from "../translate/pods";
 import type { Proxied } from "./proxy";
 import { type Ask, expecting, matching } from "../questions";
@@ -86,7 +86,7 @@ function webPorts(ports: readonly Published[], image: string, checked: number | 
 }
 
 /** What the ports of a pod depend on. */
-export interface Surroundings {
+export interface ReachContext {
   readonly app: string;
   readonly image: string;
   readonly facts: ImageFacts | undefined;
@@ -111,8 +111,8 @@ export interface Surroundings {
   readonly addressFor: (ports: string) => Promise<string | undefined>;
 }
 
-async function webPort({ main, owner }: Pod, ports: readonly Published[], around: Surroundings) {
-  const { app, image, facts, proxied, ask } = around;
+async function webPort({ main, owner }: Pod, ports: readonly Published[], context: ReachContext) {
+  const { app, image, facts, proxied, ask } = context;
   const checked = pageOf(main)?.port;
   if (proxied?.port !== undefined) return proxied.port;
   // A worker has the image of its app, and does not listen.
@@ -125,14 +125,14 @@ async function webPort({ main, owner }: Pod, ports: readonly Published[], around
     host_ip: "",
   }));
   const mayBeServed =
-    (around.hasOwnName || around.hasOuterNetwork) &&
-    !around.isCalled &&
+    (context.hasOwnName || context.hasOuterNetwork) &&
+    !context.isCalled &&
     webPorts(ports, image, checked).length === 0;
   const isServed = proxied !== undefined || owner.network_mode === "host" || mayBeServed;
   const found = webPorts(isServed ? [...ports, ...inner] : ports, image, checked);
   const plain = found.filter((one) => !securePorts.includes(one));
   const likeliest = found[0] ?? (proxied && checked);
-  const isExpected = proxied !== undefined || (mayBeServed && around.isOnlyFront);
+  const isExpected = proxied !== undefined || (mayBeServed && context.isOnlyFront);
   if (plain.length < 2 && (likeliest !== undefined || !isExpected)) return likeliest;
   const named =
     main.environment["PORT"] ??
@@ -142,21 +142,21 @@ async function webPort({ main, owner }: Pod, ports: readonly Published[], around
   const answer = await ask(
     `${app}.port`,
     `At which port does ${main.name} always serve its web pages?`,
-    (around.before?.port ?? likeliest)?.toString() ??
-      (proxied ? ofRoute : ((around.before ? undefined : named) ?? "none")),
+    (context.before?.port ?? likeliest)?.toString() ??
+      (proxied ? ofRoute : ((context.before ? undefined : named) ?? "none")),
     matching(/^([1-9]\d{0,4}|none)$/, "a port, or none"),
   );
   return Number(answer) || undefined;
 }
 
 /** The ports, route and address of a pod. */
-export async function reachOf(pod: Pod, around: Surroundings) {
-  const { app, image, proxied, guard, isCutOff } = around;
+export async function reachOf(pod: Pod, context: ReachContext) {
+  const { app, image, proxied, guard, isCutOff } = context;
   const { note, network_mode: mode } = pod.owner;
   const given = membersOf(pod).flatMap((one) => one.ports);
   const all = given.filter(({ protocol }) => /^(tcp|udp)$/.test(protocol));
   if (all.length < given.length) note("ports", "only TCP and UDP are carried over");
-  const web = await webPort(pod, all, around);
+  const web = await webPort(pod, all, context);
   const isWeb = ({ target, protocol }: Published) => target === web && protocol === "tcp";
   const open = mode === "host" || isCutOff ? [] : all.filter(isOpen);
   const first = serverPort(pod.main, image);
@@ -181,7 +181,7 @@ export async function reachOf(pod: Pod, around: Surroundings) {
     const value = outer === target ? (udp ? served : target) : `${outer}:${target}${udp}`;
     ports.set(served, [name, value]);
   }
-  const address = ports.size > 0 ? await around.addressFor(few(ports.keys())) : undefined;
+  const address = ports.size > 0 ? await context.addressFor(shortList(ports.keys())) : undefined;
   if (ports.size > 0 && address === undefined) {
     note("ports", "only apps reach them now: set `address` to a free one of a pool");
   } else if (ports.size > 0) {
@@ -196,14 +196,14 @@ export async function reachOf(pod: Pod, around: Surroundings) {
     "a name such as notes, or none",
   );
   const isLocal = !wasOpen && !isCutOff && mode !== "host" && web !== undefined;
-  const { before, hasOwnName, hasOuterNetwork } = around;
+  const { before, hasOwnName, hasOuterNetwork } = context;
   const usual = before
     ? [before.host].flat()[0]
-    : (hasOwnName || hasOuterNetwork) && !around.isCalled
+    : (hasOwnName || hasOuterNetwork) && !context.isCalled
       ? app
       : undefined;
   const chosen =
-    (isLocal ? await around.ask(`${app}.host`, question, usual ?? "none", label) : undefined) ??
+    (isLocal ? await context.ask(`${app}.host`, question, usual ?? "none", label) : undefined) ??
     "none";
   // Nothing shows that the app was public, so it gets the gate.
   const isGuess = chosen !== "none" && hasOuterNetwork && !hasOwnName;
@@ -213,7 +213,7 @@ export async function reachOf(pod: Pod, around: Surroundings) {
   // pod with `hostNetwork`, so a guarded one gets no route.
   const port = wasServed || address === undefined ? web : undefined;
   const isRouted = port !== undefined && wasServed && !(guard !== undefined && mode === "host");
-  const hosts = isRouted ? around.hostsFor(chosen === "none" ? undefined : chosen) : [];
+  const hosts = isRouted ? context.hostsFor(chosen === "none" ? undefined : chosen) : [];
   const paths = isRouted ? (proxied?.paths.filter((one) => one !== "/") ?? []) : [];
   if (guard !== undefined && wasServed) {
     const now = isRouted ? "Traefik asks for a login now" : "it gets no route";
@@ -226,7 +226,7 @@ export async function reachOf(pod: Pod, around: Surroundings) {
     mode === "host" ? [] : all.filter((one) => !open.includes(one) && !(isRouted && isWeb(one)));
   if (closed.length > 0) {
     const fix = port === undefined ? "list it in `ports`" : `use \`bramble apps open ${app}\``;
-    const list = few(closed.map(({ target }) => target));
+    const list = shortList(closed.map(({ target }) => target));
     note("ports", `${list} stays closed to your network, as it was: to reach it, ${fix}`);
   }
   const numbers = [port, ...all.filter(isWeb).map(({ published }) => published)].filter(Boolean);

@@ -9,11 +9,11 @@ import { membersOf, type Pod } from "../translate/pods";
 import { type Route, servedOf } from "./proxy";
 import { expecting } from "../questions";
 import { type Reach, reachOf } from "./reach";
-import type { Shared } from "../translate/row";
+import type { ProjectContext } from "../translate/row";
 import { isCutOff, networksOf, repositoryOf, type Source } from "../source";
 import { freeAddress } from "../stackFile/read";
 
-async function addressOf(app: string, ports: string, { config, taken, ask }: Shared) {
+async function addressOf(app: string, ports: string, { config, taken, ask }: ProjectContext) {
   const { address, ports: before = {} } = config.apps[app] ?? {};
   const free = Object.keys(before).length > 0 ? undefined : freeAddress(config, taken.addresses);
   const answer = await ask(
@@ -30,9 +30,9 @@ async function addressOf(app: string, ports: string, { config, taken, ask }: Sha
 /** The `host` that an old name suggests. `example.org` and `localhost` say nothing of the app. */
 function suggested(old: string, domain: string): string[] {
   if (old === domain) return ["@"];
-  const isTelling =
+  const isDistinctive =
     /^\w[\w-]*\.(.*\.|(lan|local|localhost|home|internal)$)/.test(old) && !isIPv4(old);
-  return isTelling ? [plainName(old.split(".")[0] ?? "")] : [];
+  return isDistinctive ? [plainName(old.split(".")[0] ?? "")] : [];
 }
 
 /**
@@ -42,7 +42,7 @@ function suggested(old: string, domain: string): string[] {
 export async function sitesOf(
   pods: ReadonlyMap<Pod, string>,
   routes: ReadonlyMap<Source, readonly Route[]>,
-  shared: Shared,
+  shared: ProjectContext,
 ) {
   const { project, config, taken, ask, mentions } = shared;
   const { domain } = config.network;
@@ -128,7 +128,7 @@ export async function sitesOf(
   const callers = (source: Source) =>
     sites.filter(({ members }) => members.some((one) => one !== source && calls(one, source)))
       .length;
-  for (const source of [...shared.places.keys()].sort(
+  for (const source of [...shared.placements.keys()].sort(
     (one, other) => callers(one) - callers(other),
   )) {
     for (const old of ownNames(source, shared.files).map((one) =>

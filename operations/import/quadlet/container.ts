@@ -1,7 +1,8 @@
 import { z } from "zod";
 import { jsonAs } from "../../../config/read/parseQuietly";
 import { type Findings, variablesText } from "./expand";
-import { defined, type Library, podmanName } from "./library";
+import { type Library, podmanName } from "./library";
+import { withoutEmpty } from "../source";
 import { networkOf } from "./network";
 import { type Command, type Option, type Reader, readerOf } from "./options";
 import { bytesOf, storageOf } from "./storage";
@@ -67,7 +68,7 @@ function healthOf({ one, isOn }: Reader): Fields {
   else if (kind === "CMD-SHELL") test = [kind, ...(list?.slice(1) ?? [rest])];
   else if (list !== undefined && list.length > 1) test = ["CMD", ...list];
   if (isOn("no-healthcheck") || kind === "NONE") test = ["NONE"];
-  return defined({
+  return withoutEmpty({
     test: kind === "" && test[0] !== "NONE" ? undefined : test,
     timeout: one("health-timeout"),
     start_period: one("health-start-period"),
@@ -146,7 +147,7 @@ export function serviceOf(
   const name = podmanName(unit, one("name"));
   const [entrypoint, stop] = [one("entrypoint"), one("stop-timeout")];
   all("pod", "annotation");
-  const fields = defined({
+  const fields = withoutEmpty({
     ...imageOf(reader, command, library),
     ...each(texts, one),
     ...each(lists, values),

@@ -82,12 +82,12 @@ const assignment = new RegExp(
 
 /** Reads `EnvironmentFile` of `[Service]`. Unlike Podman, systemd knows quotes and backslashes. */
 function systemdVariables(text: string): [string, string][] {
-  const kept = (_all: string, next: string) => (next === "\n" ? "" : next);
+  const unescape = (_all: string, next: string) => (next === "\n" ? "" : next);
   return [...text.replaceAll("\r\n", "\n").matchAll(assignment)].map(({ groups }) => {
     const { name = "", start = "", rest = "" } = groups ?? {};
     const inner = (_all: string, single?: string, double?: string) =>
-      single ?? double?.replaceAll(/\\(["\\`$\n])/g, kept) ?? "";
-    return [name, start.replaceAll(quoted, inner) + rest.trim().replaceAll(/\\(.)/gs, kept)];
+      single ?? double?.replaceAll(/\\(["\\`$\n])/g, unescape) ?? "";
+    return [name, start.replaceAll(quoted, inner) + rest.trim().replaceAll(/\\(.)/gs, unescape)];
   });
 }
 

@@ -87,10 +87,10 @@ export function libraryOf(paths: readonly string[]) {
       name: podmanName(unit, one("name")),
       driver: one("driver"),
       internal: isOn("internal") || undefined,
-      driver_opts: settings ? defined(settings) : undefined,
+      driver_opts: settings ? withoutEmpty(settings) : undefined,
     };
     reportRest();
-    return defined(fields);
+    return withoutEmpty(fields);
   };
   /** Adds a volume or a network to the project, by its unit or its name, and returns its key. */
   const declare = (kind: "volume" | "network", name: string, option: Option): string => {
@@ -114,6 +114,3 @@ export function libraryOf(paths: readonly string[]) {
 }
 
 export type Library = ReturnType<typeof libraryOf>;
-
-/** Leaves out what is not set or empty, as Compose does. */
-export const defined = (fields: Fields): Fields => withoutEmpty(fields);

@@ -1,4 +1,5 @@
-import { defined, type Library } from "./library";
+import type { Library } from "./library";
+import { withoutEmpty } from "../source";
 import { cut } from "./syntax";
 import type { Fields } from "../model";
 import type { Option, Reader } from "./options";
@@ -18,7 +19,7 @@ function portsOf({ value, place }: Option): Fields[] {
     );
   }
   return Array.from({ length: last - first + 1 }, (_, index) =>
-    defined({
+    withoutEmpty({
       host_ip: v4 ?? v6,
       target: first + index,
       published: from > 0 ? String(from + index) : undefined,
@@ -64,7 +65,7 @@ export function networkOf(reader: Reader, names: readonly string[], library: Lib
           aliases: unnamed.test(name) ? [] : [...new Set([...aliases, ...own("alias")])],
           ipv4_address: [...values("ip"), ...own("ip")].at(-1),
         };
-        networks.set(library.declare("network", name, option), defined(fields));
+        networks.set(library.declare("network", name, option), withoutEmpty(fields));
       }
     }
   }

@@ -137,15 +137,15 @@ export function commandOf(unit: Unit, findings: Findings): Command {
  * read.
  */
 export function readerOf(options: readonly Option[], { notes }: Findings) {
-  const asked = new Set<string>();
+  const readFlags = new Set<string>();
   const all = (...names: readonly string[]) => {
-    for (const name of names) asked.add(name);
+    for (const name of names) readFlags.add(name);
     return options.filter(({ flag }) => names.includes(flag));
   };
   const values = (flag: string) => all(flag).map(({ value }) => value);
   const one = (flag: string) => values(flag).at(-1);
   const reportRest = () => {
-    for (const { place } of options.filter(({ flag }) => !asked.has(flag))) {
+    for (const { place } of options.filter(({ flag }) => !readFlags.has(flag))) {
       notes.add(`${place}: has no equivalent: try without, or say it in the app's \`patch\``);
     }
   };

@@ -56,8 +56,8 @@ export function podServices(
     serviceOf(member, { options: member === first ? options : shared, names: [name] }, library),
   );
   // Podman writes the names of a pod and its members into their /etc/hosts.
-  const said = services.map(({ values }) => [values["environment"], values["command"]]);
-  const words = new Set(JSON.stringify(said).split(/[^\w.-]+/));
+  const settings = services.map(({ values }) => [values["environment"], values["command"]]);
+  const words = new Set(JSON.stringify(settings).split(/[^\w.-]+/));
   const local = [name, ...services.map(({ values }) => String(values["container_name"]))]
     .filter((host) => words.has(host))
     .map((host) => `${host}=127.0.0.1`);

@@ -1,7 +1,8 @@
 import { statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { serviceOf } from "./container";
-import { defined, type Library, libraryOf } from "./library";
+import { type Library, libraryOf } from "./library";
+import { withoutEmpty } from "../source";
 import { joinedBy } from "./network";
 import { membersOf, podOf, podServices } from "./pod";
 import { type Unit, unitFile, unitsBelow, valueOf } from "./unit";
@@ -105,7 +106,7 @@ export function readQuadlet(files: readonly string[]): Project {
       return [other.name, { condition, required: true }] as const;
     });
     const unit = units.get(service.name);
-    const order = defined({
+    const order = withoutEmpty({
       depends_on: Object.fromEntries(others),
       "x-runs-once": (unit && runsOnce(unit)) === true || undefined,
     });

@@ -1,5 +1,6 @@
 import { posix, resolve } from "node:path";
-import { defined, type Library } from "./library";
+import type { Library } from "./library";
+import { withoutEmpty } from "../source";
 import { cut, isTrue, settingsOf } from "./syntax";
 import { sizeOf } from "../compose/printed";
 import type { Fields } from "../model";
@@ -46,10 +47,10 @@ function mountOf(option: Option, library: Library): Fields[] {
     target: posix.resolve(target),
     // An overlay (`O`) counts as read-only, because changes to it never reach its source.
     read_only: isTrue(any("ro", "readonly", "O")) || any("rw") === "false" || undefined,
-    volume: defined({ subpath: any("subpath", "volume-subpath")?.replace(/^\/+/, "") }),
-    tmpfs: defined({ size: bytesOf(any("tmpfs-size"), place) }),
+    volume: withoutEmpty({ subpath: any("subpath", "volume-subpath")?.replace(/^\/+/, "") }),
+    tmpfs: withoutEmpty({ size: bytesOf(any("tmpfs-size"), place) }),
   };
-  return [defined(mount)];
+  return [withoutEmpty(mount)];
 }
 
 /** A size such as `512m` in bytes, as the text that Compose prints. */
@@ -80,7 +81,7 @@ export function storageOf({ all, values, one, isOn }: Reader, library: Library):
     secrets: secrets
       .filter(({ type }) => type !== "env")
       .map(({ type, target, ...rest }) =>
-        defined({ ...rest, target: posix.resolve("/run/secrets", target) }),
+        withoutEmpty({ ...rest, target: posix.resolve("/run/secrets", target) }),
       ),
     "x-secret-environment": Object.fromEntries(
       secrets.filter(({ type }) => type === "env").map(({ source, target }) => [target, source]),

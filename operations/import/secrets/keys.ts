@@ -2,7 +2,7 @@ import { secretVariables } from "../../../config/apps/container";
 import { containersOf } from "../../../config/apps/schema";
 import { readConfigSecrets } from "../../secrets/read";
 import type { SecretsUse } from "../../secrets/record";
-import { markOf } from "../stackFile/merge";
+import { checksumOf } from "../stackFile/merge";
 import type { Project } from "../model";
 import { plainName } from "../translate/names";
 import { newConfigKey } from "./detect";
@@ -96,9 +96,9 @@ export async function differingSecrets(
     .flatMap(containersOf)
     .flatMap(([, one]) => (one.dump ? Object.values(secretVariables(one)) : []));
   const passwords = differing.flatMap(([key, value]) => (fixed.includes(key) ? value : []));
-  const marks = [...stack.marks.values()].flat();
+  const checksums = [...stack.checksums.values()].flat();
   const replaced = differing
-    .filter(([key]) => marks.includes(markOf([key], stack.encrypted.get(key))))
+    .filter(([key]) => checksums.includes(checksumOf([key], stack.encrypted.get(key))))
     .filter(([, value]) => !passwords.some((one) => value.includes(one)))
     .map(([key]) => key);
   return { replaced, kept: differing.flatMap(([key]) => (replaced.includes(key) ? [] : key)) };

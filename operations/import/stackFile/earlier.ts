@@ -3,8 +3,8 @@ import { relative, resolve } from "node:path";
 import type { Project, Service } from "../model";
 import { textOf } from "../mounts/source";
 import { appNameOf, longName, plainName } from "../translate/names";
-import { isYes } from "../questions";
-import { normalImage } from "../registry";
+import { askYesNo } from "../questions";
+import { normalImage } from "../../lib/registry/imageName";
 import { repositoryOf } from "../source";
 import type { Context } from "../translate/translation";
 
@@ -37,25 +37,25 @@ export async function earlierApps(project: Project, all: readonly Project[], con
   const found = new Map(groups.get(originOf(project, directory)));
   for (const [origin, group] of groups) {
     const [, folder = "", name = ""] = /^from (.*): (.*)\/$/.exec(origin) ?? [];
-    const isNamesake = name === project.name && !commonFolder.test(name);
-    const twins = project.services.filter(
+    const hasSameName = name === project.name && !commonFolder.test(name);
+    const matching = project.services.filter(
       (one) =>
         !found.has(one.name) &&
         group.has(one.name) &&
-        (isNamesake || hasImage(group.get(one.name) ?? "", one)),
+        (hasSameName || hasImage(group.get(one.name) ?? "", one)),
     );
     const app = group.get(
-      twins.find(({ values }) => !commonImage.test(textOf(values["image"])))?.name ?? "",
+      matching.find(({ values }) => !commonImage.test(textOf(values["image"])))?.name ?? "",
     );
-    const isAlike = isNamesake || twins.length > group.size / 2;
+    const isAlike = hasSameName || matching.length > group.size / 2;
     if (!app || !isAlike || all.some((one) => originOf(one, directory) === origin)) continue;
     const old = resolve(directory, folder);
     // Users also run the same files twice, side by side, so the default is no. With `--replace` and
     // a new project name there is no default.
     const beside = context.replace === true && name !== project.name ? undefined : false;
-    const isLikely = isNamesake || old === project.folder || !existsSync(old) || beside;
+    const isLikely = hasSameName || old === project.folder || !existsSync(old) || beside;
     const question = `${app} was imported from ${folder}. Is this the same project, and not a second one?`;
-    if (await isYes(ask, `${app}.same`, question, isLikely)) {
+    if (await askYesNo(ask, `${app}.same`, question, isLikely)) {
       for (const [service, one] of group) if (!found.has(service)) found.set(service, one);
     }
   }

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
-import { isFields } from "../compose/shapes";
+import { hasKeys } from "../../../config/problems/schemaTree";
 import type { Fields } from "../model";
 import { fieldsOf, listOf, textOf } from "../mounts/source";
 import { repositoryOf, withoutEmpty } from "../source";
@@ -10,7 +10,7 @@ type Path = readonly string[];
 /** A path without `sidecars.<name>`: a sidecar has the keys of an app. */
 const inContainer = (path: Path) => (path[0] === "sidecars" ? path.slice(2) : path).join(" ");
 
-/** The maps, and below them the lists, that are merged entry by entry. */
+/** The maps (`isMap`) and lists (`isSet`) that are merged entry by entry. */
 const isMap = (path: Path) =>
   /^(|environment|secrets|volumes|files|ports|sysctls|resources|database|patch)$/.test(
     inContainer(path),
@@ -22,20 +22,20 @@ const isSet = (path: Path) =>
  * A short checksum of a setting. The import stores those of an entry in its comment, so that the
  * next import can tell which settings the user has changed.
  */
-export function markOf(path: Path, value: unknown): string {
+export function checksumOf(path: Path, value: unknown): string {
   // Neither the order of keys nor quotes are a change.
   const plain = (_key: string, one: unknown) =>
-    isFields(one) ? Object.entries(one).sort(([a], [b]) => (a < b ? -1 : 1)) : textOf(one) || one;
+    hasKeys(one) ? Object.entries(one).sort(([a], [b]) => (a < b ? -1 : 1)) : textOf(one) || one;
   return createHash("sha256")
     .update(JSON.stringify([path, value], plain))
     .digest("base64url")
     .slice(0, 4);
 }
 
-export function marksOf(value: unknown, path: Path = []): string[] {
-  if (isSet(path)) return listOf(value).map((one) => markOf(path, one));
-  if (!isMap(path) || !isFields(value)) return [markOf(path, value)];
-  return Object.entries(value).flatMap(([key, one]) => marksOf(one, [...path, key]));
+export function checksumsOf(value: unknown, path: Path = []): string[] {
+  if (isSet(path)) return listOf(value).map((one) => checksumOf(path, one));
+  if (!isMap(path) || !hasKeys(value)) return [checksumOf(path, value)];
+  return Object.entries(value).flatMap(([key, one]) => checksumsOf(one, [...path, key]));
 }
 
 const isNewer = (image: string, old: string) =>
@@ -43,10 +43,10 @@ const isNewer = (image: string, old: string) =>
   image.localeCompare(old, "en", { numeric: true }) > 0;
 
 /** Keys that expose an app or give it more rights. The user may have removed them on purpose. */
-const opening = /^(host|path|stripPath|address|lan|privileged|devices|hostNetwork|ports .*)$/;
+const exposingKey = /^(host|path|stripPath|address|lan|privileged|devices|hostNetwork|ports .*)$/;
 
-const isKept = (volume: unknown) => isFields(volume) && !("tmpfs" in volume);
-const isClaim = (volume: unknown) => isFields(volume) && ("size" in volume || "name" in volume);
+const isPersistent = (volume: unknown) => hasKeys(volume) && !("tmpfs" in volume);
+const isClaim = (volume: unknown) => hasKeys(volume) && ("size" in volume || "name" in volume);
 
 /**
  * Merges the changes of the files into an entry, and keeps the user's own changes.
@@ -56,19 +56,20 @@ const isClaim = (volume: unknown) => isFields(volume) && ("size" in volume || "n
  * @returns the entry, a line for each setting that differs from the files, and a line for each risk
  * to data.
  */
-export function merged(current: Fields, wanted: Fields, marks: readonly string[] | undefined) {
+export function merged(current: Fields, wanted: Fields, checksums: readonly string[] | undefined) {
   const [kept, risks]: [string[], string[]] = [[], []];
-  const wasWritten = (path: Path, value: unknown) => marks?.includes(markOf(path, value)) === true;
+  const wasWritten = (path: Path, value: unknown) =>
+    checksums?.includes(checksumOf(path, value)) === true;
 
   function takesNew(path: Path, old: unknown, now: unknown): boolean {
     const key = inContainer(path);
-    if (old === undefined) return marks ? !wasWritten(path, now) : !opening.test(key);
+    if (old === undefined) return checksums ? !wasWritten(path, now) : !exposingKey.test(key);
     // A volume with data stays. The only exception is a claim that becomes an existing folder,
     // which takes the user's answer.
     if (
       key.startsWith("volumes ") &&
-      isKept(old) &&
-      !(isClaim(old) && isKept(now) && !isClaim(now))
+      isPersistent(old) &&
+      !(isClaim(old) && isPersistent(now) && !isClaim(now))
     )
       return false;
     if (key === "database name") return false;
@@ -81,10 +82,10 @@ export function merged(current: Fields, wanted: Fields, marks: readonly string[]
     const key = inContainer(path);
     if (takesNew(path, old, now)) {
       const isServer = key === "uses" && /^(postgres|mariadb)$/.test(textOf(old ?? now));
-      const isPlace = / (PGDATA|POSTGRES_DB|(MYSQL|MARIADB)_DATABASE)$/.test(key);
+      const isDataLocation = / (PGDATA|POSTGRES_DB|(MYSQL|MARIADB)_DATABASE)$/.test(key);
       if (
         isServer ||
-        (isPlace && (key.endsWith("PGDATA") || (old !== undefined && now !== undefined)))
+        (isDataLocation && (key.endsWith("PGDATA") || (old !== undefined && now !== undefined)))
       )
         risks.push(`an empty database, as ${path.join(".")} changes`);
       return now;
@@ -108,7 +109,7 @@ export function merged(current: Fields, wanted: Fields, marks: readonly string[]
         (one) => !(one in before) && isClaim(after[one]) && !wasWritten([...path, one], after[one]),
       );
       const left = keys.find(
-        (one) => (!(one in after) || added?.startsWith(`${one}/`)) && isKept(before[one]),
+        (one) => (!(one in after) || added?.startsWith(`${one}/`)) && isPersistent(before[one]),
       );
       if (added && left) risks.push(`an empty volume at ${added}, while its data is at ${left}`);
     }
@@ -126,7 +127,7 @@ export function merged(current: Fields, wanted: Fields, marks: readonly string[]
     ] as const) {
       const stays = (name: string) =>
         name in fieldsOf(before[here]) || !(name in fieldsOf(result[there]));
-      if (isFields(result[here]))
+      if (hasKeys(result[here]))
         result[here] = Object.fromEntries(
           Object.entries(result[here]).filter(([name]) => stays(name)),
         );

@@ -6,6 +6,7 @@ import { takenHosts } from "../../../config/apps/rules";
 import { appSecretKeys, databaseName, formerNames } from "../../../config/apps/schema";
 import { parseConfig, readValue } from "../../../config/read/parse";
 import { problemLine } from "../../../config/problems/problems";
+import { maxConfigKibibytes } from "../../../config/rules/size";
 import { releaseSecretKeys } from "../../../config/sections/releases";
 import type { Config } from "../../../config/schema";
 import { projectName, readStackConfig, readStackFile } from "../../lib/stackFile/read";
@@ -22,7 +23,7 @@ export interface Stack {
   /** The apps that were imported, by the comment after their `image`. */
   readonly origins: ReadonlyMap<string, string>;
   /** The checksums of what the last import wrote, by app. */
-  readonly marks: ReadonlyMap<string, readonly string[]>;
+  readonly checksums: ReadonlyMap<string, readonly string[]>;
   /** The encrypted text of its secrets, by key. */
   readonly encrypted: ReadonlyMap<string, string>;
 }
@@ -41,15 +42,17 @@ export function readStack(stack: string, directory: string): Stack {
   const origins = (isMap(apps) ? apps.items : []).flatMap(({ key, value }) => {
     const image = isMap(value) ? value.get("image", true) : undefined;
     const comment = isScalar(image) ? image.comment?.trim() : undefined;
-    const [, origin, marks] = /^(from .*?)(?: \[([\w.-]+)\].*)?$/.exec(comment ?? "") ?? [];
-    return origin ? { origin, app: String(key), marks: marks?.match(/.{4}/g) } : [];
+    const [, origin, checksums] = /^(from .*?)(?: \[([\w.-]+)\].*)?$/.exec(comment ?? "") ?? [];
+    return origin ? { origin, app: String(key), checksums: checksums?.match(/.{4}/g) } : [];
   });
   return {
     config,
     values: Object.fromEntries(values),
     secretKeys,
     origins: new Map(origins.map(({ origin, app }) => [origin, app])),
-    marks: new Map(origins.flatMap(({ app, marks }) => (marks ? [[app, marks]] : []))),
+    checksums: new Map(
+      origins.flatMap(({ app, checksums }) => (checksums ? [[app, checksums]] : [])),
+    ),
     encrypted: new Map(
       secretKeys.map((key) => [key, String(stackTextValue(text, `${key}.secure`))]),
     ),
@@ -132,10 +135,10 @@ export function effectOf(
   const unused = appSecretKeys(old).filter((key) => !used.has(key) && secretKeys.includes(key));
   const staying = secretKeys.filter((key) => !secrets.has(key) && !unused.includes(key));
   const size = Math.ceil(bytesOf(stack, [{ ...values, apps }, ...secrets], staying) / 1024);
-  if (size >= 128) {
+  if (size >= maxConfigKibibytes) {
     const fix = "put large files into a volume, or leave out a service with --without";
     problems.push(
-      `the configuration is too large: it has ${size} KiB, and Pulumi takes 128: ${fix}`,
+      `the configuration is too large: it has ${size} KiB, and Pulumi takes ${maxConfigKibibytes}: ${fix}`,
     );
   }
   return { problems: problems.filter((line) => !known.has(line)), unused };

@@ -78,7 +78,11 @@ const isEncoded = (part: string, text = "") => [text, encodeURIComponent(text)].
  * Whether a variable belongs to the connection to another container, as `STATS_DB` does if
  * `STATS_HOST` names one.
  */
-function isFor(others: readonly Source[], { environment, image }: Source, name: string): boolean {
+function belongsToOther(
+  others: readonly Source[],
+  { environment, image }: Source,
+  name: string,
+): boolean {
   const prefix = name.replace(/_(DB|DATABASE|NAME|USER|PASS|PW).*/i, "");
   const words = ["HOST", "DB_HOST", "URL", "URI"].flatMap(
     (end) => environment[`${prefix}_${end}`]?.split(/[/@:]/) ?? [],
@@ -90,7 +94,7 @@ function isFor(others: readonly Source[], { environment, image }: Source, name: 
  * A caller's variables, changed to lead to Bramble's server. Undefined unless the caller gets all
  * of host, user, password and database from variables.
  */
-function connected(
+function redirectedVariables(
   caller: Source,
   kind: Backing["kind"],
   server: Source,
@@ -108,7 +112,7 @@ function connected(
     const [, scheme, login, secret, at, number = "", path, query = ""] = urlParts.exec(value) ?? [];
     if (host === undefined) {
       if (!ofDatabase.test(name) || /root|engine|type|driver|client|dialect/i.test(name)) continue;
-      if (isFor(others, caller, name)) continue;
+      if (belongsToOther(others, caller, name)) continue;
       if (/user/i.test(name)) {
         if (value === user) changed[name] = USER;
       } else if (/pass|pw/i.test(name)) {
@@ -134,8 +138,8 @@ function connected(
   const own = Object.entries(changed).flatMap(([name, one]) => (isOfServer(name) ? [] : one));
   const readsAll =
     isReplaced || hosts.some(({ text }) => isOfServer(text.name)) || !own.join().includes(PASSWORD);
-  const told = (readsAll ? Object.values(changed) : own).join();
-  if (![HOST, USER, PASSWORD, DATABASE].every((one) => told.includes(one))) return undefined;
+  const references = (readsAll ? Object.values(changed) : own).join();
+  if (![HOST, USER, PASSWORD, DATABASE].every((one) => references.includes(one))) return undefined;
   for (const name of variables.filter((one) => one in caller.environment)) {
     const isPort = reference(name) === PORT && caller.environment[name] === String(port);
     if (isPort || changed[name] === reference(name)) changed[name] = undefined;
@@ -153,7 +157,7 @@ const dataFolder =
   /^\/(var\/lib\/(postgresql|mysql)(\/|$)|etc\/(localtime|timezone)$|data\/(config)?db$|dev\/shm$|config$)/;
 
 /** Why Bramble's own server cannot simply replace this one; undefined if it can. */
-export function specialityOf(source: Source) {
+export function customizationOf(source: Source) {
   const { environment, ports, entrypoint, command, volumes } = source;
   const { configs, secrets } = source.service.values;
   const setting = Object.keys(environment).find((one) =>
@@ -192,7 +196,7 @@ export function backingOf(
   const naming = new Set(outside.filter(({ isHost }) => isHost).map(({ text }) => text.source));
   const callers = new Map<Source, Record<string, string | undefined>>();
   for (const caller of others.filter((one) => naming.has(one) || source.name in one.depends_on)) {
-    const changed = connected(caller, kind, source, outside, others, isReplaced);
+    const changed = redirectedVariables(caller, kind, source, outside, others, isReplaced);
     if (changed === undefined || caller.network_mode === "host") {
       return `${caller.name} does not get host, user, password and database from variables`;
     }
@@ -256,11 +260,11 @@ export function dropForeignVariables(source: Source, all: readonly Source[]): vo
   const own = isDatabase(source)
     ? /^(POSTGRES|PG|MYSQL|MARIADB|MONGO|DB_STORAGE)/
     : /^(REDIS|VALKEY)/;
-  const said = JSON.stringify([entrypoint, command, healthcheck]);
+  const commands = JSON.stringify([entrypoint, command, healthcheck]);
   const isForeign = ([name, value]: [string, string]) =>
     !own.test(name) &&
     !/^(TZ|LANG|LC_|ALLOW_EMPTY|P[UG]ID)/.test(name) &&
-    !said.includes(name) &&
+    !commands.includes(name) &&
     all.some((one) => one.image !== source.image && one.environment[name] === value);
   source.environment = Object.fromEntries(
     Object.entries(environment).filter((one) => !isForeign(one)),

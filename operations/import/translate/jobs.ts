@@ -4,8 +4,8 @@ import { callsTo, mentionsOf, textsOf } from "../network/mentions";
 import { kindOf } from "../mounts/disk";
 import { filledByApp } from "../mounts/folders";
 import { plainName } from "./names";
-import { awaited } from "./pods";
-import { type Ask, isYes } from "../questions";
+import { awaitedTasks } from "./pods";
+import { type Ask, askYesNo } from "../questions";
 import { serverPort } from "../network/reach";
 import { hasProxyLabels, hostNames, programOf, type Source, sourceOf } from "../source";
 
@@ -43,13 +43,13 @@ function endsByItself(source: Source): boolean | undefined {
  */
 function isTemplate(source: Source, all: readonly Source[]): boolean {
   const isOpen = (one: Source) => one.ports.length > 0 || hasProxyLabels(one);
-  const lasts = ({ restart = "" }: Source) => /always|unless/.test(restart);
+  const restartsAlways = ({ restart = "" }: Source) => /always|unless/.test(restart);
   const isIdle = ({ command }: Source) =>
     /^(|(\/bin\/)?true|echo .*)$/.test(command?.join(" ") ?? "");
-  const heirs = all.filter((one) => one.image === source.image && !isIdle(one));
+  const derived = all.filter((one) => one.image === source.image && !isIdle(one));
   if (!isIdle(source) || isOpen(source) || all.some((one) => source.name in one.depends_on))
     return false;
-  return heirs.some((one) => isOpen(one) || (lasts(one) && !lasts(source)));
+  return derived.some((one) => isOpen(one) || (restartsAlways(one) && !restartsAlways(source)));
 }
 
 /**
@@ -68,13 +68,16 @@ export async function withJobs(
   const all = [...sources];
   for (const job of sources) {
     const { name } = job;
-    const ends = sources.flatMap(awaited).includes(name) ? undefined : endsByItself(job);
+    const ends = sources.flatMap(awaitedTasks).includes(name) ? undefined : endsByItself(job);
     if (mentions(job).some(({ isHost }) => isHost)) continue;
     const fix = `if it ends at once, import with --without ${name}`;
     if (!ends && isTemplate(job, sources))
       job.note("image", `may be only a template: ${fix}`, "stops");
     const question = `Does ${name} do its work and end?`;
-    if (ends === undefined || !(await isYes(ask, `${name}.once`, question, ranOnce(name) ?? ends)))
+    if (
+      ends === undefined ||
+      !(await askYesNo(ask, `${name}.once`, question, ranOnce(name) ?? ends))
+    )
       continue;
     const next =
       sources.find((one) => name in one.depends_on) ??
@@ -169,8 +172,8 @@ export function withFillers(
       .sort((a, b) => lateness(a) - lateness(b) || Number(isNeeded(b)) - Number(isNeeded(a)));
     const { source, target } = first ?? {};
     const name = plainName(`fill-${volume}`);
-    const had = Object.keys(entryOf(source?.name ?? "")?.sidecars ?? { [name]: true });
-    if (source === undefined || !had.some((one) => one.endsWith(name))) return [];
+    const earlierSidecars = Object.keys(entryOf(source?.name ?? "")?.sidecars ?? { [name]: true });
+    if (source === undefined || !earlierSidecars.some((one) => one.endsWith(name))) return [];
     source.depends_on[name] = ended;
     source.note("volumes", `the sidecar ${name} fills ${volume}, with the image's \`sh\``);
     return helperOf(source, name, {

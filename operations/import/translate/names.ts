@@ -3,30 +3,31 @@ import { textOf } from "../mounts/source";
 import { repositoryOf } from "../source";
 
 /** Names that say nothing in a cluster with many apps: of the app itself, and of its helpers. */
-const itself = /^(app|main|server|service|web|webserver)$/;
-const helper =
+const genericAppName = /^(app|main|server|service|web|webserver)$/;
+const genericHelperName =
   /^(api|backend|broker|cache|cron|db|database|front(end)?|nginx|proxy|scheduler|worker|.*sql|mariadb|mongo(db)?|mqtt|postgres|redis|valkey)$/;
 
 /** Names of frameworks, and of folders that say only how an app is run. */
 const vague =
   /^(django|rails|php(-fpm)?|fpm|node(js)?|flask|laravel|python|ruby|java|[gu]*unicorn|uwsgi|puma|tomcat|apache|httpd|caddy|core|site|ui|www|web-?app|application|(docker|compose|deploy(ment)?|prod(uction)?|self-?host(ed|ing)?|examples?|contrib|stack|src|install|setup|standalone|default|simple|basic|full|latest|stable|alpine|debian|ubuntu|sqlite|v?\d|[-_])+)$/;
 
-const isTelling = (name: string) => ![itself, helper, vague].some((form) => form.test(name));
+const isDistinctive = (name: string) =>
+  ![genericAppName, genericHelperName, vague].some((form) => form.test(name));
 
 /** `notes` for `acme/notes-web:1` and `notes/server:1`, if that says what it is. */
 function productOf(image: string): string | undefined {
   const product = repositoryOf(image)
     .replace(/(?<!\.\w+)[-/](server|app|web|(back|front)end)$/, "")
     .replace(/.*\//, "");
-  return product !== "" && isTelling(product) ? product : undefined;
+  return product !== "" && isDistinctive(product) ? product : undefined;
 }
 
 /** The name of a project; where that says nothing, the name of its app's image. */
 export function titleOf({ name, services }: Project): string {
   const rank = ({ name: one, values }: Project["services"][number]) =>
-    Number(itself.test(one) || vague.test(one)) * 2 + Number("ports" in values);
+    Number(genericAppName.test(one) || vague.test(one)) * 2 + Number("ports" in values);
   const images = services.toSorted((a, b) => rank(b) - rank(a)).map((one) => one.values["image"]);
-  return isTelling(name) ? name : (images.map(textOf).map(productOf).find(Boolean) ?? name);
+  return isDistinctive(name) ? name : (images.map(textOf).map(productOf).find(Boolean) ?? name);
 }
 
 /** A valid Kubernetes name, short enough to append a number. */
@@ -47,10 +48,10 @@ export function longName(name: string, project: string): string {
 
 /** The name that a service gets if users open it and no other app has that name. */
 export function appNameOf(name: string, project: string, image?: string): string {
-  if (helper.test(name) || name.length > 36) return longName(name, project);
-  if (itself.test(name)) return plainName(project || name);
+  if (genericHelperName.test(name) || name.length > 36) return longName(name, project);
+  if (genericAppName.test(name)) return plainName(project || name);
   if (image === undefined || !vague.test(name) || isGateway(name)) return plainName(name);
-  return plainName(productOf(image) ?? (project !== "" && isTelling(project) ? project : name));
+  return plainName(productOf(image) ?? (project !== "" && isDistinctive(project) ? project : name));
 }
 
 /** Whether a service is named as the proxy in front of its project. */

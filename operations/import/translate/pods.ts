@@ -23,7 +23,7 @@ function isVpn({ image, name, cap_add: added, devices }: Source): boolean {
 }
 
 /** The services that must complete before this one starts. */
-export const awaited = ({ depends_on: all }: Source): string[] =>
+export const awaitedTasks = ({ depends_on: all }: Source): string[] =>
   Object.keys(all).filter((name) => all[name]?.condition === "service_completed_successfully");
 
 /** Each sidecar waits for the one before it, so what it needs has to come first. */
@@ -50,7 +50,7 @@ export function podsOf(sources: readonly Source[]): Pod[] {
     const next = named.get(source.network_mode);
     return next && depth < 10 ? ownerOf(next, depth + 1) : undefined;
   };
-  const once = new Set(sources.flatMap(awaited));
+  const once = new Set(sources.flatMap(awaitedTasks));
   const groups = new Map<Source, Source[]>();
   for (const source of sources.filter(({ name }) => !once.has(name))) {
     const owner = ownerOf(source);
@@ -61,7 +61,7 @@ export function podsOf(sources: readonly Source[]): Pod[] {
   }
   const placed = new Map<string, string>();
   const tasksOf = (source: Source, app: string, owner: Source): Source[] =>
-    awaited(source).flatMap((name) => {
+    awaitedTasks(source).flatMap((name) => {
       const [task, other] = [named.get(`service:${name}`), placed.get(name)];
       if (other !== undefined && other !== app) {
         source.note("depends_on", `does not wait for ${name}, which runs before ${other} only`);

@@ -1,6 +1,8 @@
+import { tunDevice } from "../../../config/apps/container";
+import { dnsLabel } from "../../../config/values/fields";
 import { nanosecondsOf } from "../compose/printed";
 import type { ImageFacts } from "../model";
-import type { Storage } from "../mounts/mounts";
+import type { Storage } from "../mounts/files";
 import { mebibytes, quantity } from "../mounts/source";
 import { type Ask, matching } from "../questions";
 import { extraHost, programOf, type Source, withoutEmpty } from "../source";
@@ -12,7 +14,7 @@ const capabilities = (names: readonly string[]) =>
 
 const millicores = (cpus: string | undefined) => Math.round(Number(cpus) * 1000) || undefined;
 
-const hungry =
+const memoryHungry =
   /gitlab-[ce]e|ollama|immich-(server|machine)|photoprism|frigate|clamav|documentserver/;
 
 function resourcesOf({ deploy, ...source }: Source, { volumes }: Mounted) {
@@ -27,7 +29,7 @@ function resourcesOf({ deploy, ...source }: Source, { volumes }: Mounted) {
   const heap = /(?:-Xmx|MEMORY":")(\d+[mg])/i.exec(
     JSON.stringify([source.environment, source.command]),
   )?.[1];
-  const least = hungry.test(source.image) ? 6144 : 2048;
+  const least = memoryHungry.test(source.image) ? 6144 : 2048;
   const usual =
     Math.max(least, 2 * (reserved ?? 0), 2 * (mebibytes(heap) ?? 0)) +
     1024 * Math.floor(inMemory / 1024);
@@ -91,26 +93,27 @@ export async function rightsOf(
   const [add, drop] = [capabilities(source.cap_add), capabilities(source.cap_drop)];
   const devices = [...new Set([...devicesOf(source), ...mounted.devices])];
   const privileged = source.privileged || add.includes("ALL");
-  const hasAll = privileged || devices.some((one) => one !== "/dev/net/tun");
-  if (hasAll && !source.privileged) {
+  const runsPrivileged = privileged || devices.some((one) => one !== tunDevice);
+  if (runsPrivileged && !source.privileged) {
     source.note(privileged ? "cap_add" : "devices", "makes the container privileged");
   }
-  const closed = /^no-new-privileges([:=]true)?$/;
+  const noNewPrivileges = /^no-new-privileges([:=]true)?$/;
   for (const option of source.security_opt) {
-    if (closed.test(option) || /^label[:=]/.test(option)) continue;
+    if (noNewPrivileges.test(option) || /^label[:=]/.test(option)) continue;
     source.note("security_opt", `${option} is not carried over: the runtime's default applies`);
   }
-  const isClosed = source.security_opt.some((one) => closed.test(one));
+  const forbidsEscalation = source.security_opt.some((one) => noNewPrivileges.test(one));
   // The runtime drops single capabilities after it has added the others.
   const fewer = drop.includes("ALL") ? { add } : { drop: ["ALL", ...drop] };
   const securityContext = withoutEmpty({
     ...runAs,
     readOnlyRootFilesystem: source.read_only || undefined,
-    allowPrivilegeEscalation: isClosed && !hasAll && !add.includes("SYS_ADMIN") ? false : undefined,
-    capabilities: drop.length > 0 && user === "root" && !hasAll ? fewer : undefined,
+    allowPrivilegeEscalation:
+      forbidsEscalation && !runsPrivileged && !add.includes("SYS_ADMIN") ? false : undefined,
+    capabilities: drop.length > 0 && user === "root" && !runsPrivileged ? fewer : undefined,
   });
   const { resources, limits } = resourcesOf(source, mounted);
-  // Keep a timeout above Bramble's 10 seconds, or a slow check would never let the app start.
+  // Keep a timeout of over 10 seconds, or a slow check would never let the app start.
   const timeoutSeconds = Math.ceil(secondsOf(source.healthcheck?.timeout));
   const slow = timeoutSeconds > 10 && { timeoutSeconds };
   // Bramble tries 120 times, 5 seconds apart.
@@ -191,16 +194,16 @@ export function podPatch(
   const end = domainname && /^[^.]+$/.test(given) ? `.${domainname}` : "";
   const full = (given + end).toLowerCase();
   const [hostname = "", domain] = full.split(".");
-  const isLabel = (one: string) => /^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/.test(one);
-  const isKept = keepsDots && full.length <= 64 && full.split(".").every(isLabel);
-  if (domain !== undefined && !isKept)
+  const isLabel = (one: string) => dnsLabel.safeParse(one).success;
+  const keepsFullName = keepsDots && full.length <= 64 && full.split(".").every(isLabel);
+  if (domain !== undefined && !keepsFullName)
     owner.note("hostname", `loses its domain: set ${full} in the app's settings`, "stops");
   else if (full !== "" && !isLabel(hostname)) owner.note("hostname", "is that of the pod now");
   const groups = members.flatMap((one) => one.group_add).filter((one) => /^\d+$/.test(one));
   const grace = Math.max(...members.map((one) => secondsOf(one.stop_grace_period)));
   return {
     hostname: isLabel(hostname) ? hostname : undefined,
-    hostnameOverride: domain !== undefined && isKept ? full : undefined,
+    hostnameOverride: domain !== undefined && keepsFullName ? full : undefined,
     hostAliases: members.flatMap(hostAliases),
     ...resolver(owner, inNetwork),
     hostPID: members.some(({ pid }) => pid === "host") || undefined,

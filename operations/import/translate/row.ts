@@ -1,6 +1,6 @@
 import type { z } from "zod";
 import { networkNamespace } from "../../../components/ownApps/spec";
-import type { ContainerConfig } from "../../../config/apps/container";
+import { type ContainerConfig, tunDevice } from "../../../config/apps/container";
 import { type apps, databaseName, portOf } from "../../../config/apps/schema";
 import { manualPage } from "../../../config/problems/manual";
 import type { Config } from "../../../config/schema";
@@ -19,11 +19,11 @@ import {
   wordsIn,
 } from "../network/mentions";
 import type { Project, Service } from "../model";
-import type { Storage } from "../mounts/mounts";
+import type { Storage } from "../mounts/files";
 import { isGateway, plainName } from "./names";
 import type { Membership } from "../network/networks";
 import { membersOf, type Pod } from "./pods";
-import { type Ask, expecting, isYes, matching } from "../questions";
+import { type Ask, expecting, askYesNo, matching } from "../questions";
 import { callsItself, exposeOf, type Reach, serverPort, vpnPorts } from "../network/reach";
 import { podPatch, rightsOf } from "./rights";
 import {
@@ -41,7 +41,7 @@ import { contentOf, type TextContext } from "./variables";
 export type Row = z.input<typeof apps>[string];
 
 /** The app, and the sidecar, that a container becomes. */
-export interface Place {
+export interface Placement {
   readonly app: string;
   readonly sidecar?: string;
   /** The prefix of the ids of its questions. */
@@ -51,12 +51,12 @@ export interface Place {
 }
 
 /** What the pods of a project share while they are translated. */
-export interface Shared {
+export interface ProjectContext {
   readonly project: Project;
   readonly config: Config;
   readonly ask: Ask;
   readonly taken: Taken;
-  readonly places: ReadonlyMap<Source, Place>;
+  readonly placements: ReadonlyMap<Source, Placement>;
   readonly images: ReadonlyMap<Source, Image>;
   readonly storages: ReadonlyMap<Service, Storage>;
   readonly files: readonly Text[];
@@ -72,7 +72,7 @@ export interface Shared {
 }
 
 /** Offers the stack file's present value as the default, if there is one. */
-const recalling =
+const withEarlierAnswer =
   (ask: Ask, before: string | undefined): Ask =>
   (id, question, fallback, expected) =>
     ask(id, question, before ?? fallback, expected);
@@ -111,8 +111,13 @@ function dumpOf(source: Source, storage: Storage | undefined) {
 
 const noProbes = { startupProbe: null, livenessProbe: null, readinessProbe: null };
 
-async function containerOf(source: Source, pod: Pod, shared: Shared, probed?: number | null) {
-  const { app = "", sidecar, id = "", before } = shared.places.get(source) ?? {};
+async function containerOf(
+  source: Source,
+  pod: Pod,
+  shared: ProjectContext,
+  probed?: number | null,
+) {
+  const { app = "", sidecar, id = "", before } = shared.placements.get(source) ?? {};
   const { name: image = "", facts } = shared.images.get(source) ?? {};
   const storage = shared.storages.get(source.service);
   const isTask = pod.tasks.includes(source);
@@ -121,7 +126,7 @@ async function containerOf(source: Source, pod: Pod, shared: Shared, probed?: nu
   );
   const owner = sidecar === undefined ? app : `${app}-${plainName(source.name)}`;
   const content = contentOf(source, owner, Object.fromEntries(changed), shared.texts);
-  const ask = recalling(shared.ask, /^\d.*/.exec(String(before?.user))?.[0]);
+  const ask = withEarlierAnswer(shared.ask, /^\d.*/.exec(String(before?.user))?.[0]);
   const rights = await rightsOf(source, id, facts, storage ?? { volumes: {}, devices: [] }, ask);
   const port = serverPort(source, image) ?? probed;
   const patch = {
@@ -148,25 +153,24 @@ async function containerOf(source: Source, pod: Pod, shared: Shared, probed?: nu
     name: sidecar ?? app,
     page: content.page,
     patch: Object.keys(patch).length === 0 ? [] : [{ name: sidecar ?? app, ...patch }],
-    needsNode:
-      storage?.needsNode === true || rights.keys.devices.some((one) => one !== "/dev/net/tun"),
+    needsNode: storage?.needsNode === true || rights.keys.devices.some((one) => one !== tunDevice),
   };
 }
 
 /** Asks for the `node` of a pod that cannot run on every host. */
-async function nodeOf(pod: Pod, app: string, needsNode: boolean, shared: Shared) {
+async function nodeOf(pod: Pod, app: string, needsNode: boolean, shared: ProjectContext) {
   const { config, ask, images } = shared;
   const hosts = config.hosts.filter(({ state }) => state === "present").map(({ name }) => name);
   const isHost = (one: string) => config.cluster.source === "existing" || hosts.includes(one);
   const expected = expecting(isHost, `one of ${hosts.join(", ")}`);
   const before = config.apps[app]?.node;
   // The stack file does not give the hosts' architectures, so ask for any image without arm64.
-  const odd = membersOf(pod).find((one) => {
+  const notForArm = membersOf(pod).find((one) => {
     const known = images.get(one)?.facts?.architectures ?? one.platform?.split("/") ?? ["arm64"];
     return !known.some((name) => /^(arm64|aarch64)$/.test(name));
   });
-  if (odd !== undefined) {
-    const question = `${odd.image} is not for arm64, so not for a Raspberry Pi. Which host can run it?`;
+  if (notForArm !== undefined) {
+    const question = `${notForArm.image} is not for arm64, so not for a Raspberry Pi. Which host can run it?`;
     return ask(`${app}.node`, question, before, expected);
   }
   if (!needsNode) return undefined;
@@ -187,7 +191,7 @@ async function egressOf(
   pod: Pod,
   app: string,
   isServed: boolean,
-  { project, files, ask, config }: Shared,
+  { project, files, ask, config }: ProjectContext,
 ) {
   const { owner, isBehindVpn } = pod;
   const textsIn = (one: Source) => [
@@ -202,7 +206,7 @@ async function egressOf(
     );
     const { internet } = config.apps[app] ?? {};
     const before = Array.isArray(internet) ? internet.join() : undefined;
-    return { internet: await vpnPorts(pod, app, texts, recalling(ask, before)) };
+    return { internet: await vpnPorts(pod, app, texts, withEarlierAnswer(ask, before)) };
   }
   const lan = membersOf(pod).some(
     (one) =>
@@ -218,12 +222,12 @@ async function egressOf(
   return {
     lan:
       lan ||
-      (isServed && (await isYes(ask, `${app}.lan`, question, config.apps[app]?.lan ?? false))) ||
+      (isServed && (await askYesNo(ask, `${app}.lan`, question, config.apps[app]?.lan ?? false))) ||
       undefined,
   };
 }
 
-function databasesOf(app: string, { databases, config }: Shared) {
+function databasesOf(app: string, { databases, config }: ProjectContext) {
   const used = databases.filter(({ apps: users }) => users.includes(app));
   const { apps: all = [], kind: server = "" } = used[0] ?? {};
   const first = all.find((one) => config.apps[one]?.uses.includes(server)) ?? all[0] ?? app;
@@ -250,10 +254,10 @@ function replicasOf({ deploy, scale, note }: Source, row: Row): number | undefin
 }
 
 /** Notes the settings that work only in Docker's network or on the old host. */
-function noteOldNetwork(pod: Pod, row: Row, { files, places }: Shared): void {
+function noteOldNetwork(pod: Pod, row: Row, { files, placements }: ProjectContext): void {
   for (const text of membersOf(pod).flatMap(textsOf)) {
     for (const { word, port } of wordsIn(text)) {
-      const other = [...places].find(
+      const other = [...placements].find(
         ([one]) =>
           !membersOf(pod).includes(one) &&
           one.ports.some(({ published }) => published === String(port)),
@@ -265,7 +269,7 @@ function noteOldNetwork(pod: Pod, row: Row, { files, places }: Shared): void {
       if (other && isHost) text.source.note("environment", what, "stops");
     }
   }
-  const gone = ["172.17.0.1", "127.0.0.11", ...[...places.keys()].flatMap(fixedAddresses)];
+  const gone = ["172.17.0.1", "127.0.0.11", ...[...placements.keys()].flatMap(fixedAddresses)];
   for (const { source, name, value } of [...membersOf(pod).flatMap(textsOf), ...files]) {
     const word = value
       .match(/host\.(docker|containers)\.internal|(\d+\.){3}\d+/g)
@@ -285,7 +289,11 @@ function noteOldNetwork(pod: Pod, row: Row, { files, places }: Shared): void {
  * Variables that open a VPN's firewall to the cluster. The firewall trusts only the container's own
  * subnet, which under Docker had all callers; here they run on other hosts too.
  */
-function vpnVariables({ owner }: Pod, { port, ports = {} }: Partial<Row>, { config }: Shared) {
+function vpnVariables(
+  { owner }: Pod,
+  { port, ports = {} }: Partial<Row>,
+  { config }: ProjectContext,
+) {
   if (!owner.image.includes("gluetun")) {
     owner.note("image", "if it has a firewall, let that admit the cluster's pods");
     return {};
@@ -313,7 +321,7 @@ async function exposedBy(
   app: string,
   network: string,
   listening: readonly (number | string)[],
-  { mentions, places, files, ask, config }: Shared,
+  { mentions, placements, files, ask, config }: ProjectContext,
 ) {
   const { main } = pod;
   const found = membersOf(pod).flatMap(mentions);
@@ -322,7 +330,7 @@ async function exposedBy(
   const isServer = (one: Source) =>
     isDatabase(one) || serverPort({ ...one, command: undefined }, `${one.image}:`) !== undefined;
   if (isServer(main)) return known;
-  const fronts = [...places.keys()].filter(
+  const fronts = [...placements.keys()].filter(
     (one) =>
       !membersOf(pod).includes(one) &&
       (one.ports.length > 0 || hasProxyLabels(one)) &&
@@ -359,14 +367,14 @@ async function exposedBy(
  *
  * @returns the port to probe instead, `null` for no probes, or `undefined` for the default.
  */
-function probedPort(pod: Pod, { port, ports }: Reach, { mentions, places }: Shared) {
+function probedPort(pod: Pod, { port, ports }: Reach, { mentions, placements }: ProjectContext) {
   const [first] = Object.values(ports).filter((one) => !String(one).endsWith("/udp"));
   const usual = port ?? (first && Number(portOf(first).number));
   const calls = callsTo(membersOf(pod), mentions);
   if (!usual || calls.some((one) => one.port === usual)) return undefined;
   const web = calls.find((one) => one.port && one.text.value.endsWith("http://", one.index));
   const isNeeded =
-    calls.length > 0 || [...places.keys()].some((one) => pod.main.name in one.depends_on);
+    calls.length > 0 || [...placements.keys()].some((one) => pod.main.name in one.depends_on);
   return web?.port ?? (isNeeded && port === undefined ? null : undefined);
 }
 
@@ -376,7 +384,7 @@ export async function rowOf(
   app: string,
   membership: Membership | undefined,
   { called, ...reach }: Reach & { readonly called: readonly string[] },
-  shared: Shared,
+  shared: ProjectContext,
 ): Promise<Row> {
   const { main, owner } = pod;
   const members = membersOf(pod);

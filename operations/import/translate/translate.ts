@@ -9,22 +9,23 @@ import {
   needsSuperuser,
   serverKind,
   serverVolumes,
-  specialityOf,
+  customizationOf,
 } from "./backing";
 import { earlierApps, originOf } from "../stackFile/earlier";
 import type { Image } from "../images";
 import { withFillers, withJobs } from "./jobs";
 import { mentionsOf, needs, type Text, textsOf, withHosts } from "../network/mentions";
 import type { Project } from "../model";
-import { type Storage, translateMounts } from "../mounts/mounts";
+import type { Storage } from "../mounts/files";
+import { translateMounts } from "../mounts/mounts";
 import { textOf } from "../mounts/source";
 import { appNameOf, claim, longName, plainName, titleOf } from "./names";
 import { networksFor } from "../network/networks";
-import { few, type Note } from "../notes";
+import { shortList, type Note } from "../notes";
 import { membersOf, type Pod, podsOf } from "./pods";
 import { behindTraefik } from "../network/proxyFiles";
-import { type Ask, expecting, isYes } from "../questions";
-import { type Place, rowOf } from "./row";
+import { type Ask, expecting, askYesNo } from "../questions";
+import { type Placement, rowOf } from "./row";
 import { hiddenValues, inventedKey, isOwnKey } from "../secrets/detect";
 import { keepKeys, keysFor } from "../secrets/keys";
 import { selectionOf } from "../selection";
@@ -33,15 +34,13 @@ import { hostNames, type Source } from "../source";
 import { type Taken, takenIn } from "../stackFile/read";
 import type { Context, Translation } from "./translation";
 
-export type { Context, Translation };
-
 type Earlier = ReadonlyMap<string, string>;
 
 /**
  * Names the apps. An app that users open gets a short name; the others get the project's name as a
  * prefix.
  */
-async function named(
+async function nameApps(
   project: Project,
   pods: readonly Pod[],
   { earlier, taken, ask }: { earlier: Earlier; taken: Taken; ask: Ask },
@@ -87,7 +86,7 @@ function sidecarNames({ sidecars, tasks }: Pod, app: string, before: readonly st
     const letter = sidecars.some(overtakes) ? `${(index + 10).toString(36)}-` : "";
     // Keep an existing sidecar's name, because its claims are named after it.
     const old = before.find((each) => [each, each.replace(/^[a-z]-/, "")].includes(name));
-    const order = `sidecars start by name, but need the order ${few(sidecars.map(({ name }) => name))}`;
+    const order = `sidecars start by name, but need the order ${shortList(sidecars.map(({ name }) => name))}`;
     if (letter && old === name) one.note("depends_on", order, "stops");
     return [one, claim([old ?? letter + name], taken)] as const;
   });
@@ -127,9 +126,11 @@ async function translateProject(
   const ranOnce = (name: string) => entryOf(name) && entryOf(name)?.command?.[0] === "sleep";
   const sources = withFillers(await withJobs(selection.sources, ask, ranOnce), entryOf);
   const names = hostNames(sources);
-  const all = await named(project, podsOf(sources), { earlier, taken, ask }, routes);
+  const appNames = await nameApps(project, podsOf(sources), { earlier, taken, ask }, routes);
   const texts = sources.flatMap(textsOf);
-  const servers = [...all.keys()].filter(({ main, sidecars }) => isDatabase(main) && !sidecars[0]);
+  const servers = [...appNames.keys()].filter(
+    ({ main, sidecars }) => isDatabase(main) && !sidecars[0],
+  );
   /** Why servers stay containers. */
   const reasons = new Map<Source, string>();
   function backingsWith(files: readonly Text[]): Backing[] {
@@ -141,7 +142,11 @@ async function translateProject(
       const isMoved = mentions(main).some((one) =>
         entryOf(one.text.source.name)?.uses.includes(kind),
       );
-      const why = entryOf(main.name) ? "it has the data" : isMoved ? undefined : specialityOf(main);
+      const why = entryOf(main.name)
+        ? "it has the data"
+        : isMoved
+          ? undefined
+          : customizationOf(main);
       const backing = reasons.get(main) ?? why ?? backingOf(main, others, mentions(main), isMoved);
       if (typeof backing === "string") reasons.set(main, backing);
       else if (found.has(backing.kind)) reasons.set(main, "the project has another one");
@@ -155,19 +160,24 @@ async function translateProject(
    * Finds the images and mounts of the containers that stay. It runs twice, because a mounted file
    * may name a database server, which then has to stay too.
    */
-  async function without(backings: readonly Backing[], keys: Set<string>) {
+  async function placeRemaining(backings: readonly Backing[], keys: Set<string>) {
     const pods = new Map(
-      [...all].filter(([pod]) => !backings.some((one) => one.source === pod.main)),
+      [...appNames].filter(([pod]) => !backings.some((one) => one.source === pod.main)),
     );
-    const places = new Map<Source, Place>();
+    const placements = new Map<Source, Placement>();
     for (const [pod, app] of pods) {
       const row = stack.config.apps[app];
-      places.set(pod.main, { app, id: app, before: row });
+      placements.set(pod.main, { app, id: app, before: row });
       for (const [one, sidecar] of sidecarNames(pod, app, Object.keys(row?.sidecars ?? {})))
-        places.set(one, { app, sidecar, id: `${app}.${sidecar}`, before: row?.sidecars[sidecar] });
+        placements.set(one, {
+          app,
+          sidecar,
+          id: `${app}.${sidecar}`,
+          before: row?.sidecars[sidecar],
+        });
     }
-    for (const { image } of places.keys()) void context.images.lookUp(image);
-    for (const [one, { id, before }] of places)
+    for (const { image } of placements.keys()) void context.images.lookUp(image);
+    for (const [one, { id, before }] of placements)
       if (!images.has(one)) images.set(one, await context.images.imageOf(one, id, before?.image));
     const volumes = new Map(
       [...images].map(([one, { facts }]) => [one.service, facts?.volumes ?? serverVolumes(one)]),
@@ -177,27 +187,29 @@ async function translateProject(
       {
         bytes: taken.bytes,
         config: stack.config,
-        places: new Map([...places].map(([{ service }, place]) => [service, place])),
+        placements: new Map(
+          [...placements].map(([{ service }, placement]) => [service, placement]),
+        ),
         imageVolumes: (service) => volumes.get(service),
         taken: keys,
         ask,
       },
     );
     const files = sources.flatMap((one) => filesOf(one, storages.get(one.service)));
-    return { pods, places, storages, files };
+    return { pods, placements, storages, files };
   }
-  const tried = await without(backingsWith([]), new Set(taken.keys));
-  for (const { source, kind, callers } of backingsWith(tried.files)) {
+  const firstPass = await placeRemaining(backingsWith([]), new Set(taken.keys));
+  for (const { source, kind, callers } of backingsWith(firstPass.files)) {
     if (kind !== "postgres") continue;
     const question = `Keep ${source.name} as a container, where its apps are superuser?`;
     const usual = [...callers].some(
       ([one, changed]) => !entryOf(one.name) && needsSuperuser(one, changed),
     );
-    if (await isYes(ask, `${source.name}.keep`, question, usual))
+    if (await askYesNo(ask, `${source.name}.keep`, question, usual))
       reasons.set(source, "its apps need a superuser");
   }
-  const backings = backingsWith(tried.files);
-  const { pods, places, storages, files } = await without(backings, taken.keys);
+  const backings = backingsWith(firstPass.files);
+  const { pods, placements, storages, files } = await placeRemaining(backings, taken.keys);
   const mentions = mentionsOf(names, [...texts, ...files]);
   const { memberships, hosts } = networksFor(
     project,
@@ -208,17 +220,17 @@ async function translateProject(
     stack.config.apps,
   );
   taken.bytes += files.reduce((sum, { value }) => sum + value.length, 0);
-  const encrypt = keysFor(project, [...places.keys()], taken.keys, result.secrets);
+  const encrypt = keysFor(project, [...placements.keys()], taken.keys, result.secrets);
   const hidden = hiddenValues([project.variables, ...sources.map((one) => one.environment)]);
   const appsOf = ({ callers }: Backing) => [
-    ...new Set([...callers.keys()].flatMap((one) => places.get(one)?.app ?? [])),
+    ...new Set([...callers.keys()].flatMap((one) => placements.get(one)?.app ?? [])),
   ];
   const shared = {
     project,
     config: stack.config,
     ask,
     taken,
-    places,
+    placements,
     images,
     storages,
     files,
@@ -229,10 +241,10 @@ async function translateProject(
   };
   const { reaches, sites, frontOf } = await sitesOf(pods, routes, shared);
   for (const { source, kind, apps } of shared.databases) {
-    const lost = specialityOf(source);
+    const lost = customizationOf(source);
     if (lost) source.note("image", `${lost}, which is not carried over to Bramble's server`);
     const fix = `; if it needs a superuser ("permission denied"), import with --answer ${source.name}.keep=yes`;
-    const now = `is now \`uses: [${kind}]\` of ${few(apps)}, in Bramble's version`;
+    const now = `is now \`uses: [${kind}]\` of ${shortList(apps)}, in Bramble's version`;
     source.note("image", now + (kind === "postgres" ? fix : ""));
   }
   for (const [source, why] of reasons)

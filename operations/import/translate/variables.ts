@@ -20,13 +20,13 @@ const escaped = (text: string): string =>
   text.replaceAll(/\$(?=[$(\0])/g, "$$$$").replaceAll(/\0(\w+)\0/g, "$$($1)");
 
 /** A check that only fetches a page of its own container. */
-const fetched =
+const pageCheck =
   /^(?:curl|wget)(?: -(?:[fsSLq]+|-(?:fail|silent|spider|quiet|no-verbose)|-(?:max-time|tries|timeout)[ =]\d+))* http:\/\/(?:localhost|127\.0\.0\.1)(?::(\d+))?(\/[\w./-]*)?(?: \|\| exit 1)?$/;
 
 /** The page that a container's health check fetches, if it does nothing else. */
 export function pageOf({ healthcheck }: Source) {
   const line = healthcheck?.disable === false ? healthcheck.test.slice(1).join(" ") : "";
-  const [isPage, port = "80", path = "/"] = fetched.exec(line) ?? [];
+  const [isPage, port = "80", path = "/"] = pageCheck.exec(line) ?? [];
   return isPage ? { port: Number(port), path } : undefined;
 }
 
@@ -73,7 +73,7 @@ export function contentOf(
     secrets[name] = encrypt(owner, name, value);
     return name;
   };
-  const concealed = (words: readonly string[]): string[] =>
+  const withSecretsHidden = (words: readonly string[]): string[] =>
     optionsOf(words).map(({ start, name, value: old }, index) => {
       const value = withHosts({ kind: "argument", name, value: old }, hosts);
       // `-a <password>` is a secret only after `redis-cli`.
@@ -84,7 +84,10 @@ export function contentOf(
       }
       return `${start}$(${hide(`ARGUMENT_${name || index}`, value)})`;
     });
-  const [command, args] = [concealed(source.entrypoint ?? []), concealed(source.command ?? [])];
+  const [command, args] = [
+    withSecretsHidden(source.entrypoint ?? []),
+    withSecretsHidden(source.command ?? []),
+  ];
 
   const { test = [], disable = false } = source.healthcheck ?? {};
   const [form, ...given] = disable ? [] : test;

@@ -9,7 +9,7 @@ function pruned(input: Record<string, unknown>) {
 
 const sound = { name: "pi-2", address: "10.0.0.2", role: "server" };
 
-describe("config/prune", () => {
+describe("config/read/parse: prune", () => {
   it("sets a broken row aside as a whole and remembers where the others stood", () => {
     const { input, kept } = pruned({ hosts: [{ name: "Pi 1" }, sound, 7, sound] });
     assert.deepEqual(input, { hosts: [sound, sound] });

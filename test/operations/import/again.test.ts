@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import fc from "fast-check";
-import { marksOf, merged } from "../../../operations/import/stackFile/merge";
+import { checksumsOf, merged } from "../../../operations/import/stackFile/merge";
 import { withoutEmpty } from "../../../operations/import/source";
 import {
   editStackFile,
@@ -206,8 +206,8 @@ describe("a second import", () => {
       })
       .map((one) => structuredClone(withoutEmpty(one)));
     const property = fc.property(row, row, (base, other) => {
-      assert.deepEqual(merged(base, other, marksOf(base)).row, other);
-      assert.deepEqual(merged(other, base, marksOf(base)).row, other);
+      assert.deepEqual(merged(base, other, checksumsOf(base)).row, other);
+      assert.deepEqual(merged(other, base, checksumsOf(base)).row, other);
     });
     fc.assert(property, { seed: 41, numRuns: 200 });
   });

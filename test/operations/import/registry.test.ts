@@ -6,12 +6,10 @@ import { createServer, type RequestListener, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import {
-  inspectImage,
-  normalImage,
-  registryUrl,
-  repositoryAt,
-} from "../../../operations/import/registry";
+import { inspectImage } from "../../../operations/import/registry";
+import { normalImage } from "../../../operations/lib/registry/imageName";
+import { repositoryAt } from "../../../operations/lib/registry/repository";
+import { registryUrl } from "../../../operations/lib/registry/requests";
 
 const documents = new Map<string, string>();
 function stored(value: object, tag?: string): string {

@@ -2,9 +2,9 @@ import assert from "node:assert/strict";
 import { mediaAppNames, mediaSecrets } from "../../../../components/media/mediaApps";
 import { configSchema } from "../../../../config/schema";
 import type { Kubectl } from "../../../../operations/lib/kubectl/kubectl";
-import { type Inside, reachedFrom } from "../../../../operations/apps/addresses";
+import { type ClusterAccess, appAddresses } from "../../../../operations/apps/addresses";
 import { readKeys } from "../../../../operations/apps/media/keys";
-import { examineMedia, type MediaLook } from "../../../../operations/apps/media/check";
+import { examineMedia, type MediaCheckOptions } from "../../../../operations/apps/media/check";
 import { exitCodeOf, renderExamined } from "../../../../operations/doctor/report";
 import { requiredAddresses } from "../../../support/media";
 import { startStack } from "../../../support/wiring/stack";
@@ -22,7 +22,7 @@ const config = configSchema.parse({
 const isRunning = (stack: Stack, app: string): app is keyof Stack["apps"] => app in stack.apps;
 
 /** A cluster in which the given apps are ready, and whose Secret has the stack's keys. */
-function clusterOf(stack: Stack, ready: readonly string[] = mediaAppNames): Inside {
+function clusterOf(stack: Stack, ready: readonly string[] = mediaAppNames): ClusterAccess {
   const data = Object.fromEntries(
     mediaSecrets.map(({ key, app }) => [key, btoa(stack.secrets[app] ?? "")]),
   );
@@ -37,14 +37,17 @@ function clusterOf(stack: Stack, ready: readonly string[] = mediaAppNames): Insi
   };
 }
 
-async function report(look: MediaLook) {
+async function report(look: MediaCheckOptions) {
   const examined = await examineMedia(look);
   return { text: renderExamined(examined, true), code: exitCodeOf(examined) };
 }
 
 /** The check of apps that run here at addresses of their own. */
-function look(stack: Stack, inCluster: MediaLook["inCluster"] = (work) => work(clusterOf(stack))) {
-  const reached = reachedFrom(config.media).map(({ app, ...one }) => ({
+function look(
+  stack: Stack,
+  inCluster: MediaCheckOptions["inCluster"] = (work) => work(clusterOf(stack)),
+) {
+  const reached = appAddresses(config.media).map(({ app, ...one }) => ({
     ...one,
     app,
     url: isRunning(stack, app) ? stack.apps[app].url : undefined,

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { offersFor } from "../../../../operations/apps/update/offers";
-import type { Needs } from "../../../../operations/apps/update/steps";
+import type { ImageRequirements } from "../../../../operations/apps/update/steps";
 import { digestOf, Missing, type Repository } from "../../../../operations/lib/registry/repository";
 
 /**
@@ -40,7 +40,7 @@ function repositoryWith(history: string) {
 }
 
 /** What `--yes` and `--yes --major` would write. An image that ends in `@` is pinned to the first build. */
-async function offers(image: string, history: string, needs: Partial<Needs> = {}) {
+async function offers(image: string, history: string, needs: Partial<ImageRequirements> = {}) {
   const { repository, digests } = repositoryWith(history);
   const { minor, major, notes } = await offersFor(
     image.replace(/@$/, `@${String(digests[0])}`),

@@ -65,7 +65,7 @@ function translated(services: Services, given: Given = {}) {
     const asked: string[] = [];
     const result = await translateMounts(project, {
       config,
-      places: new Map(project.services.map((service) => [service, { app: service.name }])),
+      placements: new Map(project.services.map((service) => [service, { app: service.name }])),
       imageVolumes: () => imageVolumes,
       taken: new Set(),
       ask: (id, question, fallback, expected) => {
