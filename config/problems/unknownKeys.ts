@@ -7,8 +7,8 @@ import { accepts, childOf, hasKeys, keysOf, type Schema } from "./schemaTree";
 export const normalized = (word: string) => word.toLowerCase().replaceAll(/[^a-z0-9]/g, "");
 
 /**
- * The known word that differs only in case, separators or up to two letters. This is stricter than
- * `closestName`, because its callers choose among several kinds of fixes.
+ * The known word that differs only in case, separators or up to two letters. Unlike `closestName`,
+ * this ignores case and separators, and allows fewer edits in very short and in long words.
  */
 export function spelledLike(word: string, known: readonly string[]): string | undefined {
   const typed = normalized(word);

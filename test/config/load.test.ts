@@ -156,16 +156,16 @@ describe("loadSettings", () => {
   it("warns of a Plex that anyone at its address could claim", async () => {
     const storage = { nfs: { server: "192.168.1.5", path: "/export" } };
     const warningsOf = async (media: object, token: Record<string, string> = {}) => {
-      const said: string[] = [];
+      const logged: string[] = [];
       const { warn } = pulumi.log;
-      Object.assign(pulumi.log, { warn: (line: string) => said.push(line) });
+      Object.assign(pulumi.log, { warn: (line: string) => logged.push(line) });
       const { lines } = await load(
         { ...sound, storage, media },
         { sshPrivateKey: "key", ...token },
       );
       Object.assign(pulumi.log, { warn });
       assert.deepEqual(lines, []);
-      return said.filter((line) => line.startsWith("bramble:plexClaimToken")).join();
+      return logged.filter((line) => line.startsWith("bramble:plexClaimToken")).join();
     };
     const apps = { plex: { address: "192.168.1.151" } };
     assert.match(await warningsOf({ apps }), /anyone who reaches 192\.168\.1\.151 can claim/);

@@ -114,12 +114,12 @@ export function servedOf(routes: readonly Route[], { note }: Source) {
     return paths.includes("/") ? ["/"] : [...new Set(paths)].sort();
   };
   const paths = pathsAt(first.domain);
-  const kept = alike.filter(({ domain }) => pathsAt(domain).join() === paths.join());
-  for (const { domain, path, port = "?" } of routes.filter((one) => !kept.includes(one))) {
+  const served = alike.filter(({ domain }) => pathsAt(domain).join() === paths.join());
+  for (const { domain, path, port = "?" } of routes.filter((one) => !served.includes(one))) {
     const fix = "list it in `ports`, and set `address`";
     note("labels", `${domain}${path} no longer leads to port ${port}: ${fix}`, "stops");
   }
-  const domains = [...new Set(kept.map(({ domain }) => domain.toLowerCase()))];
+  const domains = [...new Set(served.map(({ domain }) => domain.toLowerCase()))];
   return { ...first, strips: strips(first), domains, paths };
 }
 

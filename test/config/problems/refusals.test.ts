@@ -24,7 +24,7 @@ const sound = {
 
 const read = (text: string) => parseGoYaml(Buffer.from(text), "it")[0]?.value as Values;
 
-/** The lines for these sections, in a stack that is otherwise sound. */
+/** The messages for these sections, in a stack that is otherwise valid. */
 const linesOf = (text: string) =>
   parseConfig({ ...sound, ...read(text) }).problems.map(problemLine);
 
@@ -248,15 +248,15 @@ describe("N7: a mistake in any setting", () => {
   });
 
   it("of snake case, or of two swapped letters, gets the key", () => {
-    const asked = (key: string) => `did you mean \`${key}\`?`;
+    const didYouMean = (key: string) => `did you mean \`${key}\`?`;
     const camel = settings.filter(({ key }) => /[A-Z]/.test(key));
     check(camel, ({ key, value }) => [
       key.replaceAll(/[A-Z]/g, "_$&").toLowerCase(),
       value,
-      asked(key),
+      didYouMean(key),
     ]);
     const long = settings.filter(({ key }) => /^.(.)(?!\1).../.test(key));
-    check(long, ({ key, value }) => [key.replace(/^(.)(.)(.)/, "$1$3$2"), value, asked(key)]);
+    check(long, ({ key, value }) => [key.replace(/^(.)(.)(.)/, "$1$3$2"), value, didYouMean(key)]);
   });
 
   it("of any value gives lines with a path, and no exception", () => {

@@ -5,14 +5,14 @@ import { parse } from "yaml";
 import { parseConfig, type Parsed } from "../../../config/read/parse";
 import { problemLine } from "../../../config/problems/problems";
 
-/** A file of `test/config/<kind>`: what it expects stands in comments at its top. */
+/** A file of `test/config/<kind>`. The comments at its top list the expected messages. */
 interface Fixture {
   readonly name: string;
   readonly expected: readonly string[];
   readonly result: Parsed;
 }
 
-/** A sound stack. A file in `invalid` holds only the sections that it replaces. */
+/** A valid stack. A file in `invalid` holds only the sections that it replaces. */
 const sound = {
   hosts: [{ name: "pi-1", address: "192.168.1.21", role: "server" }],
   ssh: { requireHostKeys: false },

@@ -36,9 +36,10 @@ describe("config/read/renamedKeys", () => {
   });
 
   it("tells a stack of the deployer that it runs as admin", () => {
-    const told = (access: string) => withNewKeys({ cluster: { access } }).warnings[0]?.message;
-    assert.match(told("deployer") ?? "", /this stack now runs as admin, with all rights/);
-    assert.doesNotMatch(told("admin") ?? "", /now runs/);
+    const warningFor = (access: string) =>
+      withNewKeys({ cluster: { access } }).warnings[0]?.message;
+    assert.match(warningFor("deployer") ?? "", /this stack now runs as admin, with all rights/);
+    assert.doesNotMatch(warningFor("admin") ?? "", /now runs/);
   });
 
   it("accepts a stack file of before with its removed keys", () => {

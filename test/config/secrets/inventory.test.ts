@@ -21,7 +21,7 @@ describe("the inventory of secrets", () => {
     for (const name of inventoryNames) {
       const { rotation, rotationDays } = inventory[name];
       if (rotation.by === "never") assert.equal(rotationDays, undefined, name);
-      // Of certificates an alert knows when they expire.
+      // Certificates have an alert of their own, which knows when they expire.
       else if (name !== "certificates") assert.ok((rotationDays ?? 0) > 0, name);
     }
   });

@@ -16,10 +16,10 @@ const notesIn = (folder: string) => recordsOf("note", "home", folder).map(({ tex
 const newer = /has format 4, and this Bramble reads up to 3: update Bramble/;
 
 describe("stored files", () => {
-  let said: string;
+  let printed: string;
   beforeEach(() => {
-    said = "";
-    mock.method(process.stderr, "write", (text: string) => (said += text));
+    printed = "";
+    mock.method(process.stderr, "write", (text: string) => (printed += text));
   });
   afterEach(() => {
     mock.restoreAll();
@@ -39,12 +39,12 @@ describe("stored files", () => {
       "access|admin|hosts|SHA256:example|pi|1",
       "access|admin|cluster|guest|view in media|0A",
     ]);
-    assert.equal(said, "");
+    assert.equal(printed, "");
   });
 
   it("give all records of format 2, also the one in the line of a torn one", () => {
     assert.deepEqual(notesIn(fixture("format-2")), ["before the power cut", "after the power cut"]);
-    assert.match(said, /home\.jsonl:2 has something that is no record/);
+    assert.match(printed, /home\.jsonl:2 has something that is no record/);
     assert.equal(recordsOf("run", "home", fixture("format-2"))[0]?.outcome, "succeeded");
   });
 

@@ -19,7 +19,7 @@ function servedBy(sections: object): Served {
   return served(configOf(sections)) ?? assert.fail("nothing is served");
 }
 
-/** What it prints where the cluster does not answer. */
+/** What `apps list` prints if the cluster does not answer. */
 function listed(sections: object): string {
   const config = configOf(sections);
   const all = served(config) ?? assert.fail("nothing is served");

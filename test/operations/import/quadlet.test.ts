@@ -20,7 +20,7 @@ describe("the reader of Quadlet units", () => {
     rmSync(home, { recursive: true });
   });
 
-  /** Writes the files, and names the first. */
+  /** Writes the files, and passes the first to the reader. */
   function read(files: Files, named = Object.keys(files).slice(0, 1)) {
     for (const [name, text] of Object.entries(files)) {
       mkdirSync(dirname(join(folder, name)), { recursive: true });

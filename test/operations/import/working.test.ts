@@ -401,7 +401,7 @@ describe("an import that works without an edit", () => {
           [`${name}/a.key`]: "k".repeat(70_000),
         });
         await imported(project("one"), fake);
-        // As long as the real CLI makes it.
+        // The encrypted text is as long as the real CLI makes it.
         writeFileSync(
           join(fake.directory, "Pulumi.home.yaml"),
           stackText(fake).replace("BBBB", "B".repeat(93_356)),

@@ -60,7 +60,7 @@ describe("doctor of the media stack", () => {
   beforeEach(async () => {
     stack = await startStack();
     await stack.run();
-    // In a cluster the links carry the apps' names there.
+    // In a cluster, the links use the names of the apps' Services.
     for (const app of ["prowlarr", "radarr", "sonarr", "lidarr"] as const) {
       for (const entries of Object.values(stack.apps[app].entries)) {
         for (const { fields, implementation } of entries) {

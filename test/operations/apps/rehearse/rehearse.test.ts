@@ -99,11 +99,11 @@ interface Behaviour {
   readonly notices?: boolean;
   /** Deployments whose pods restart when prowlarr's key is replaced. */
   readonly restarts?: readonly string[];
-  /** Marks of a namespace that is there already; null without one. */
+  /** The rehearsal annotation of a namespace that exists already; null if it has none. */
   readonly present?: string | null;
 }
 
-/** A cluster and an engine that act as told; notes what was done. */
+/** A fake cluster and engine that behave as configured, and record what was done. */
 function stage({ notices = true, restarts = ["prowlarr"], present }: Behaviour = {}) {
   const done: string[] = [];
   let exists = present !== undefined;
