@@ -1,26 +1,20 @@
 // `pulumi preview` and `bramble plan` of the stack production, each against the least that Pulumi
-// itself needs. The stack is empty, so nothing is dialled.
+// itself needs. The stack is empty and its charts are in a folder, so nothing is dialled.
 // Usage: npm run benchmark:speed [-- --runs 3] [--engine path] [--only plan|preview]
 //        [--bramble <launcher of an installed package>]
-import {
-  copyFileSync,
-  mkdirSync,
-  mkdtempSync,
-  realpathSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from "node:fs";
+// BRAMBLE_LAB_PLUGINS names a folder of real plugins, which replace the lab's.
+import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { parseArgs } from "node:util";
+import { chartArchive, charts } from "../../catalogue/charts";
 import { closedSecret } from "../../config/secrets/values";
-import { installEngine } from "../../lab/pulumi/engine";
+import { engineParts, installEngine } from "../../lab/pulumi/engine";
 import { type LabStack, pulumi, pulumiEnvironment, writeValues } from "../../lab/pulumi/stack";
 import { environmentOf, run } from "../../components/shared/run";
-import { readStackFile } from "../../operations/lib/stackFile/read";
+import { projectName, readStackFile } from "../../operations/lib/stackFile/read";
 import { runMain } from "../../operations/lib/terminal";
-import { testedEngine } from "../tiers/support/engine";
+import { testedEngine, testedPlugins } from "../tiers/support/engine";
 import { projectDirectory } from "../../operations/lib/ownPackage";
 
 const { values: options } = parseArgs({
@@ -74,11 +68,14 @@ async function compare(aim: number, ...cases: [ours: Case, least: Case]): Promis
   line(`ratio (aim: ${aim})`, "  ", (key) => median(0, key) / median(1, key));
 }
 
-/** An empty stack with the project file of this repository. */
+/** As `bramble init` writes it. The project file of a clone would load tsx for a compiled package too. */
+const projectFile = `name: ${projectName}\nruntime: { name: nodejs, options: { typescript: false } }\n`;
+
+/** Makes an empty stack, and returns a function that times its preview. */
 async function project(stack: LabStack, program: string): Promise<() => Promise<Timed>> {
   const inside = (name: string) => join(stack.folder, name);
   mkdirSync(inside("state"), { recursive: true });
-  copyFileSync(join(projectDirectory, "Pulumi.yaml"), inside("Pulumi.yaml"));
+  writeFileSync(inside("Pulumi.yaml"), projectFile);
   symlinkSync(join(projectDirectory, "node_modules"), inside("node_modules"));
   writeFileSync(inside("package.json"), "{}");
   writeFileSync(inside("index.js"), program);
@@ -95,7 +92,10 @@ for (let n = 0; n < ${count}; n++)
 `;
 
 async function previews(folder: string, count: number): Promise<void> {
-  const engine = await installEngine(options.engine === "path" ? "path" : await testedEngine());
+  const source = options.engine === "path" ? "path" : await testedEngine();
+  const plugins = testedPlugins();
+  const engine = await installEngine(source, plugins);
+  for (const [part, what] of engineParts(source, plugins)) console.log(`${part.padEnd(12)}${what}`);
   const stack = { folder: join(folder, "bramble"), name: "production", engine };
   const program = JSON.stringify(join(dirname(realpathSync(options.bramble)), "index.cjs"));
   const ours = await project(stack, `module.exports = require(${program});`);
@@ -105,8 +105,16 @@ async function previews(folder: string, count: number): Promise<void> {
     ...host,
     hostKey,
   }));
+  // Without a cluster, the provider opens no chart.
+  const mirror = join(folder, "charts");
+  mkdirSync(mirror);
+  for (const row of Object.values(charts)) writeFileSync(join(mirror, chartArchive(row)), "");
   writeValues(stack, {
-    config: { ...config, "bramble:hosts": JSON.stringify(hosts) },
+    config: {
+      ...config,
+      "bramble:hosts": JSON.stringify(hosts),
+      "bramble:charts": JSON.stringify({ mirror }),
+    },
     secretKeys: [],
   });
   await pulumi(stack, ["config", "set", "--secret", "sshPrivateKey"], { input: closedSecret });
