@@ -76,7 +76,7 @@ export function deploy({ config, secrets, appSecrets }: Settings): {
   readonly handles: Handles;
 } {
   const changes = guardChanges(config);
-  const resumption = resume(changes.versions);
+  const resumption = resume(changes.versions, config.cluster.source);
   const keyring = new Keyring(secrets);
   const target = cluster(config, secrets, keyring, resumption, changes.beforeChanges);
   const installed = { ...target, ...platform(config, target, secrets) };

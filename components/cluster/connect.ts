@@ -6,16 +6,24 @@ import { providerName } from "../engine/past";
 import { Readiness } from "./rollout/Readiness";
 import { runError } from "./runError";
 import { waitUntil } from "./waiting";
-import { outside, valueOf } from "../engine/outside";
+import { type Outside, outside, valueOf } from "../engine/outside";
 import { Task } from "../engine/Task";
 import type { Config } from "../../config/schema";
 
+type Source = Config["cluster"]["source"];
+
 const isSet = (variable: string): boolean => process.env[variable] === "true";
+
+/** Whether this is a preview of a k3s cluster that no run has begun, so its kubeconfig is unknown. */
+export const isFirstPreview = (
+  source: Source | undefined,
+  { isPreview, past }: Pick<Outside, "isPreview" | "past">,
+): boolean => isPreview && source === "k3s" && past?.resources.length === 0;
 
 /**
  * Sets up the repair of what interrupted runs have left. Call it before the first resource is made.
  */
-export function resume(versions?: Versions): Resumption | undefined {
+export function resume(versions?: Versions, source?: Source): Resumption | undefined {
   const world = outside();
   if (world?.past === undefined) return undefined;
   const resumption = new Resumption(
@@ -24,7 +32,9 @@ export function resume(versions?: Versions): Resumption | undefined {
     isSet("PULUMI_K8S_UPSERT_EXISTING_OBJECTS"),
     versions,
   );
-  pulumi.runtime.registerStackTransformation(resumption.transformation);
+  // The engine would send each object back to a hook that has no cluster to look at.
+  if (!isFirstPreview(source, world))
+    pulumi.runtime.registerStackTransformation(resumption.transformation);
   return resumption;
 }
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { Outside } from "../../../components/engine/outside";
 import { run } from "../../../components/shared/run";
-import { compare } from "../../../components/cluster/connect";
+import { compare, isFirstPreview } from "../../../components/cluster/connect";
 import { projectDirectory } from "../../../operations/lib/ownPackage";
 
 const api = () => Promise.resolve(undefined);
@@ -36,6 +36,17 @@ describe("the guard of the volumes", () => {
   it("says in a preview that it could not look", async () => {
     const [warning = ""] = await compared(true, away, away);
     assert.match(warning, /volumes .* is unknown: Error: connection refused$/);
+  });
+});
+
+describe("the guard against overwriting objects", () => {
+  it("is left out only in a preview of a k3s cluster with an empty state", () => {
+    const past = { resources: [], pending: [], isIncomplete: false };
+    const begun = { ...past, resources: [{ urn: "kubeconfig", type: "command:remote:Command" }] };
+    assert.equal(isFirstPreview("k3s", { isPreview: true, past }), true);
+    assert.equal(isFirstPreview("k3s", { isPreview: false, past }), false);
+    assert.equal(isFirstPreview("k3s", { isPreview: true, past: begun }), false);
+    assert.equal(isFirstPreview("existing", { isPreview: true, past }), false);
   });
 });
 
