@@ -14,7 +14,7 @@ export interface Part {
   readonly section?: (config: Config) => Partial<Pick<ChartRow, "version" | "values">> | undefined;
   /** Path of that section, such as `platform.traefik`, for messages. */
   readonly sectionPath?: string;
-  /** Bramble's values. Unset if the part needs more than a release: a component then installs it. */
+  /** Bramble's values. Unset if a component installs the part, with more than a release. */
   readonly values?: (config: Config) => Readonly<Record<string, unknown>>;
   /**
    * For a chart that a component installs: Bramble's values, as far as they decide which pods run.
