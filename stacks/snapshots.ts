@@ -2,13 +2,12 @@ import * as pulumi from "@pulumi/pulumi";
 import { Snapshots } from "../components/backup/Snapshots";
 import type { Secrets } from "../config/load";
 import { keepers } from "../config/derived";
-import { recoveryContents, sealRecovery } from "../config/stored/recoveryFile";
 import { usualCopies } from "../config/sections/k3s";
 import type { Config } from "../config/schema";
 import type { PreparedHost } from "../components/host/Host";
 import { datedKey, type Keyring } from "../components/backup/Keyring";
-import { formsOf, ownerOf } from "../config/stored/keyring";
-import { destinationOf, keeperOf, keptByHosts } from "../components/backup/places";
+import { destinationOf, keeperOf, hostPlaces } from "../components/backup/places";
+import { recoveryKeys } from "../components/backup/recoveryKeys";
 
 /** Keys that open the copies off the hosts. */
 export interface CopyKeys {
@@ -31,37 +30,27 @@ export function snapshots(
   parent: pulumi.Resource,
   keyring: Keyring,
 ): CopyKeys {
-  const { recoveryKey: since, keepersKey: keepersSince } = config.secrets.rotated;
-  const original = datedKey("recovery-key", undefined, parent);
-  const key = since === undefined ? original : datedKey("recovery-key", since, parent);
-  const recoveryKey = keyring.keep(
-    "recoveryKey",
-    since,
-    key.privateKeyOpenssh,
-    original.privateKeyOpenssh,
-  ).value;
-  const recipient = pulumi.unsecret(
-    pulumi
-      .all([recoveryKey, key.privateKeyOpenssh, key.publicKeyOpenssh])
-      .apply(([used, made, open]) => (used === made ? open : `${formsOf(used).open}\n`)),
+  const { rotated } = config.secrets;
+  const { recoveryKey, recipient, owner, sealRecoveryFile } = recoveryKeys(
+    rotated.recoveryKey,
+    keyring,
+    parent,
   );
-  const stack = pulumi.getStack();
-  const owner = recipient.apply((open) => ownerOf(stack, open));
   const { offHost } = config.k3s.snapshots;
-  const kept = keptByHosts(config);
-  const [first] = kept;
+  const places = hostPlaces(config);
+  const [first] = places;
   const isCopied = offHost !== undefined || keepers(config).length > 0;
   const gone = config.hosts.filter(({ state }) => state === "gone").map(({ name }) => name);
   if (!isCopied && !first && gone.length === 0) return { recoveryKey, keepersKey: undefined };
-  const account = first && datedKey("copies-key", keepersSince, parent);
+  const account = first && datedKey("copies-key", rotated.keepersKey, parent);
   const keepersKey = account && pulumi.secret(account.privateKeyOpenssh);
   const { retention, schedule } = offHost ?? usualCopies;
   new Snapshots(`${config.cluster.name}-snapshots`, {
     settings: { cluster: config.cluster.name, retention },
     destinationOf: (server) =>
-      (offHost ? undefined : keeperOf(server, kept)) ?? destinationOf(offHost ?? {}),
-    searched: kept,
-    keepers: hosts.filter(({ address }) => kept.some(({ host }) => host === address)),
+      (offHost ? undefined : keeperOf(server, places)) ?? destinationOf(offHost ?? {}),
+    searched: places,
+    keepers: hosts.filter(({ address }) => places.some(({ host }) => host === address)),
     keepersKey: account?.publicKeyOpenssh,
     secrets: {
       "ssh-key": offHost ? offHost.ssh && secrets.snapshotSshKey : keepersKey,
@@ -71,10 +60,7 @@ export function snapshots(
     },
     recipient,
     owner,
-    // Wait for `keyring.stored`, so that the recovery file has the stack file with its keys.
-    recoveryFile: pulumi
-      .all([recoveryKey, owner, keyring.stored])
-      .apply(([secret, id]) => sealRecovery(recoveryContents(stack), secret, id)),
+    recoveryFile: sealRecoveryFile(),
     schedule,
     gone,
     survivor: hosts.find(({ site }) => site === undefined),

@@ -24,6 +24,7 @@ import { Restorer } from "./Restorer";
 import { type AppBackupSettings, type BackedUpVolume, sharedName } from "./settings";
 import { appsNamespace, pods } from "../../catalogue/network";
 import { inheritOptions } from "../shared/options";
+import { asFile } from "./destination";
 
 export interface AppBackupsArgs {
   /** What to back up, by namespace. `prefix` starts the names of that namespace's resources. */
@@ -44,9 +45,6 @@ export interface AppBackupsArgs {
     readonly former?: Readonly<Record<string, pulumi.Output<string> | undefined>>;
   };
 }
-
-/** ssh rejects a key file without a trailing newline. */
-const asFile = (text: string): string => `${text.trimEnd()}\n`;
 
 /**
  * Encrypted backups of the apps' volumes and databases, a weekly restore test, and the restorer.
@@ -98,11 +96,13 @@ export class AppBackups extends pulumi.ComponentResource {
     };
     // A database is backed up in its server's namespace, but the restorer must also be able to
     // start its app. Every database except Hydra's belongs to one of the user's apps.
-    const withData = namespaces.flatMap(({ settings: { namespace, backedUp } }) => {
+    const withDataOrApps = namespaces.flatMap(({ settings: { namespace, backedUp } }) => {
       const hasOwnApp = backedUp.some((one) => "server" in one && one.app !== "hydra");
       return hasOwnApp ? [namespace, appsNamespace] : namespace;
     });
-    const served = [...new Set(withData)].filter((one) => one !== pods.objectBackups.namespace);
+    const served = [...new Set(withDataOrApps)].filter(
+      (one) => one !== pods.objectBackups.namespace,
+    );
     this.served = served;
     const restorer = { namespace: args.restorer, served, isFirst: keyring.isNew, guards };
     this.restorer =
@@ -112,7 +112,7 @@ export class AppBackups extends pulumi.ComponentResource {
 
   /** The backed-up volumes of a namespace. Each needs an await container. */
   volumesIn(namespace: string): BackedUpVolume[] {
-    return this.placeOf(namespace)?.settings.backedUp.filter((one) => "claim" in one) ?? [];
+    return this.entryOf(namespace)?.settings.backedUp.filter((one) => "claim" in one) ?? [];
   }
 
   /** Lets the restorer resume Applications of Argo CD that an interrupted run has paused. */
@@ -121,7 +121,7 @@ export class AppBackups extends pulumi.ComponentResource {
     this.restorer?.letResume(namespace, applications, inheritOptions(this, this.options, argoCd));
   }
 
-  private placeOf(namespace: string) {
+  private entryOf(namespace: string) {
     return this.args.namespaces.find(({ settings }) => settings.namespace === namespace);
   }
 
@@ -132,34 +132,34 @@ export class AppBackups extends pulumi.ComponentResource {
    * @returns the resources that the namespace's apps must depend on to be able to start.
    */
   protect(namespace: string, home: readonly pulumi.Resource[]): pulumi.Resource[] {
-    const place = this.placeOf(namespace);
+    const entry = this.entryOf(namespace);
     const after = (resources: readonly pulumi.Resource[]) =>
       inheritOptions(this, this.options, resources);
-    if (place === undefined)
+    if (entry === undefined)
       return this.restorer && this.served.includes(namespace)
         ? [this.restorer.serve(namespace, after(home))]
         : [];
-    const { prefix, settings } = place;
+    const { prefix, settings } = entry;
     const stringData = { ...this.passwords, ...secretData(this.args.credentials) };
     const options = after(home);
     const exported = renderExport(settings);
     const { metadata } = renderServiceAccount(settings);
     const name = `${prefix}${sharedName}`;
 
-    const needs: pulumi.Resource[] = [
+    const prerequisites: pulumi.Resource[] = [
       new ServiceAccount(name, renderServiceAccount(settings), options),
       new ConfigMap(name, renderConfigMap(settings, pulumi.getStack()), options),
       new Secret(name, { metadata, stringData }, options),
     ];
     // These namespaces have network policies of their own that cover the backup jobs.
-    const guarded: readonly string[] = [
+    const withOwnPolicies: readonly string[] = [
       pods.databaseBackups.namespace,
       pods.mariadbBackups.namespace,
       pods.objectBackups.namespace,
       pods.valkeyBackups.namespace,
     ];
-    if (!guarded.includes(settings.namespace)) {
-      needs.push(new NetworkPolicy(name, renderNetworkPolicy(settings), options));
+    if (!withOwnPolicies.includes(settings.namespace)) {
+      prerequisites.push(new NetworkPolicy(name, renderNetworkPolicy(settings), options));
     }
     if (exported !== undefined) {
       const volume = new PersistentVolume(name, exported.volume, options);
@@ -175,24 +175,28 @@ export class AppBackups extends pulumi.ComponentResource {
         },
         { parent: this, dependsOn: [...home] },
       );
-      needs.push(new PersistentVolumeClaim(name, exported.claim, after([volume, released])));
+      prerequisites.push(
+        new PersistentVolumeClaim(name, exported.claim, after([volume, released])),
+      );
     }
     for (const [claim, nfs] of Object.entries(settings.repository.formerNfs)) {
       const former = renderExport(settings, claim, nfs);
       if (former === undefined) continue;
       const volume = new PersistentVolume(`${name}-${claim}`, former.volume, options);
-      needs.push(new PersistentVolumeClaim(`${name}-${claim}`, former.claim, after([volume])));
+      prerequisites.push(
+        new PersistentVolumeClaim(`${name}-${claim}`, former.claim, after([volume])),
+      );
     }
     for (const volume of this.volumesIn(namespace)) {
       if (volume.dump === undefined) continue;
       const { service, policies } = renderDumpAccess(settings, volume, volume.dump);
-      needs.push(
+      prerequisites.push(
         new Service(service.metadata.name, service, options),
         ...policies.map((one) => new NetworkPolicy(one.metadata.name, one, options)),
       );
     }
     const jobs = renderBackups(settings).map(
-      (job) => new CronJob(`${prefix}${job.metadata.name}`, job, after(needs)),
+      (job) => new CronJob(`${prefix}${job.metadata.name}`, job, after(prerequisites)),
     );
     // Depend on the backup jobs: their hook checks that a new image can be pulled.
     const trials = renderTrials(settings).map(
@@ -222,13 +226,13 @@ function secretData({
   sshKey,
   former = {},
 }: AppBackupsArgs["credentials"]): Record<string, pulumi.Output<string>> {
-  const all = {
+  const values = {
     ...Object.fromEntries(Object.entries(former).map(([key, text]) => [key, text?.apply(asFile)])),
     [secretKeys.s3AccessKey]: s3AccessKey,
     [secretKeys.s3SecretKey]: s3SecretKey,
     [secretKeys.sshKey]: sshKey?.apply(asFile),
   };
   return Object.fromEntries(
-    Object.entries(all).flatMap(([key, value]) => (value === undefined ? [] : [[key, value]])),
+    Object.entries(values).flatMap(([key, value]) => (value === undefined ? [] : [[key, value]])),
   );
 }

@@ -19,7 +19,7 @@ const run = (...args: string[]) =>
   ({ script: "found-volumes.sh", args, timeoutSeconds: 1800 }) as const;
 
 /** The default `update`: a list of folders is soon outdated, so no script may act on it twice. */
-const nothing = { script: "k3s-node.sh", args: ["none"], timeoutSeconds: 60 } as const;
+const doNothing = { script: "k3s-node.sh", args: ["none"], timeoutSeconds: 60 } as const;
 
 /**
  * Turns the folders that `pulumi destroy` has left on the hosts into volumes of the new cluster.
@@ -36,8 +36,8 @@ export class FoundVolumes extends pulumi.ComponentResource {
   constructor(name: string, args: FoundVolumesArgs) {
     super("bramble:backup:FoundVolumes", name);
     const { hosts, cluster } = args;
-    const near = hosts.filter(({ site }) => site === undefined);
-    this.bound = this.bind("found-volumes", near, [cluster.ready], args);
+    const atMainSite = hosts.filter(({ site }) => site === undefined);
+    this.bound = this.bind("found-volumes", atMainSite, [cluster.ready], args);
     for (const host of hosts) {
       const ready = cluster.elsewhere.get(host.name);
       if (ready === undefined) continue;
@@ -63,9 +63,9 @@ export class FoundVolumes extends pulumi.ComponentResource {
         (one) => one.namespace,
       ),
     ]);
-    const once = (host: PreparedHost) => ({
+    const common = (host: PreparedHost) => ({
       host: { ...host, generation: 1 },
-      update: nothing,
+      update: doNothing,
       constant: true,
     });
     const options = { parent: this, dependsOn, ignoreChanges: ["create"] };
@@ -81,7 +81,7 @@ export class FoundVolumes extends pulumi.ComponentResource {
       // The hosts' names are an input, so that each host reports its epoch again when the hosts
       // change. The first server alone cannot tell it: that server may be new, or was down for
       // long.
-      const args = { ...once(host), create, update, stdin: members };
+      const args = { ...common(host), create, update, stdin: members };
       return { host, list: remoteScript(`${host.name}-folders`, args, options).stdout };
     });
     const sizes = claims.map(
@@ -91,7 +91,7 @@ export class FoundVolumes extends pulumi.ComponentResource {
     const bound = remoteScript(
       name,
       {
-        ...once(cluster.first),
+        ...common(cluster.first),
         create: run("bind", "--hosts", members, "--claims", wanted),
         update: run("used", "--hosts", members),
         stdin: pulumi.all(found.map(({ list }) => list)).apply((lists) => `${lists.join("\n")}\n`),
@@ -102,7 +102,7 @@ export class FoundVolumes extends pulumi.ComponentResource {
       remoteScript(
         `${host.name}-unused-folders`,
         {
-          ...once(host),
+          ...common(host),
           create: run("retire", "--saved", saved.join(" ")),
           update: run("stamp"),
           stdin: pulumi.interpolate`${list}\n${bound.stdout}\n`,

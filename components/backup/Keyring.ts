@@ -8,10 +8,10 @@ import { runsOf } from "../engine/Task";
 import { keyInUse, type KeptKey, readKeyring, writeKeyring } from "../../config/stored/keyring";
 
 /** The keys that users keep a copy of, and can set again as secrets of these names. */
-const named = ["recoveryKey", "appBackupPassword"] as const;
+const exportedKeys = ["recoveryKey", "appBackupPassword"] as const;
 
-type Given = Readonly<
-  Record<(typeof named)[number] | "keyring", pulumi.Output<string> | undefined>
+type GivenKeys = Readonly<
+  Record<(typeof exportedKeys)[number] | "keyring", pulumi.Output<string> | undefined>
 >;
 
 /** Name of the resource that writes the keys into the stack file. */
@@ -24,17 +24,17 @@ export const keyringResource = "keyring";
  */
 export class Keyring extends pulumi.ComponentResource {
   private readonly keys: Record<string, pulumi.Output<KeptKey>> = {};
-  private readonly kept: pulumi.Output<Record<string, KeptKey>>;
+  private readonly inStackFile: pulumi.Output<Record<string, KeptKey>>;
   private readonly resolve: (source: pulumi.Output<unknown>) => void;
   /** Resolves once the keys are written to the stack file. */
   readonly stored: pulumi.Output<unknown>;
   /** Whether the stack file has no key yet, so that no earlier cluster can have left backups. */
   readonly isNew: boolean;
 
-  constructor(private readonly given: Given) {
+  constructor(private readonly given: GivenKeys) {
     super("bramble:backup:Keyring", "keys");
     [this.stored, this.resolve] = pulumi.deferredOutput();
-    this.kept = pulumi.output(given.keyring).apply(readKeyring);
+    this.inStackFile = pulumi.output(given.keyring).apply(readKeyring);
     this.isNew = given.keyring === undefined && given.appBackupPassword === undefined;
   }
 
@@ -49,15 +49,15 @@ export class Keyring extends pulumi.ComponentResource {
     revision: pulumi.Input<string | undefined>,
     ...generated: pulumi.Output<string>[]
   ): pulumi.Output<KeptKey> {
-    const own = named.find((one) => one === name);
+    const secretName = exportedKeys.find((one) => one === name);
     const parts = pulumi.all([
-      this.kept,
-      pulumi.output(own && this.given[own]),
+      this.inStackFile,
+      pulumi.output(secretName && this.given[secretName]),
       pulumi.all(generated),
       pulumi.output(revision),
     ]);
-    const key = parts.apply(([kept, given, values, current = ""]) =>
-      keyInUse(kept[name], given, current, values),
+    const key = parts.apply(([inStackFile, given, values, current = ""]) =>
+      keyInUse(inStackFile[name], given, current, values),
     );
     return (this.keys[name] = pulumi.secret(key));
   }
@@ -69,21 +69,22 @@ export class Keyring extends pulumi.ComponentResource {
   store(): void {
     const line = (name: string, value: string) =>
       `${name} ${Buffer.from(value.trimEnd()).toString("base64")}\n`;
-    const all = pulumi.all([this.kept, pulumi.all(this.keys)]);
-    const stdin = all.apply(([kept, keys]) =>
+    const all = pulumi.all([this.inStackFile, pulumi.all(this.keys)]);
+    const stdin = all.apply(([inStackFile, keys]) =>
       [
-        line("keyring", writeKeyring({ ...kept, ...keys })),
-        ...named.flatMap((name) => (keys[name] ? line(name, keys[name].value) : [])),
+        line("keyring", writeKeyring({ ...inStackFile, ...keys })),
+        ...exportedKeys.flatMap((name) => (keys[name] ? line(name, keys[name].value) : [])),
       ].join(""),
     );
     const isLacking = all.apply(
-      ([kept, keys]) =>
-        existsSync(stackFile()) && writeKeyring({ ...kept, ...keys }) !== writeKeyring(kept),
+      ([inStackFile, keys]) =>
+        existsSync(stackFile()) &&
+        writeKeyring({ ...inStackFile, ...keys }) !== writeKeyring(inStackFile),
     );
     const environment = { STACK: pulumi.getStack() };
     // `RUNS` goes up, and the command runs again, in each checkout that lacks the keys, as on CI.
-    const last = outside()?.recorded("command:local:Command", keyringResource);
-    const runs = last && runsOf(last.inputs?.environment?.["RUNS"], isLacking);
+    const recorded = outside()?.recorded("command:local:Command", keyringResource);
+    const runs = recorded && runsOf(recorded.inputs?.environment?.["RUNS"], isLacking);
     const script = readFileSync(join(__dirname, "store-keys.sh"), "utf8");
     const command = new local.Command(
       keyringResource,
@@ -100,7 +101,8 @@ export class Keyring extends pulumi.ComponentResource {
       },
       { parent: this, additionalSecretOutputs: ["stdout", "stderr"] },
     );
-    if (outside()?.isPreview === false) pulumi.all([isLacking, command.stdout]).apply(tell);
+    if (outside()?.isPreview === false)
+      pulumi.all([isLacking, command.stdout]).apply(reportWrittenKeys);
     this.resolve(command.stdout);
     this.registerOutputs();
   }
@@ -109,10 +111,10 @@ export class Keyring extends pulumi.ComponentResource {
 const stackFile = () => `Pulumi.${pulumi.getStack()}.yaml`;
 
 /** Tells the user whether the keys that the stack file lacked have been written to it. */
-async function tell([wasLacking, said]: readonly [boolean, string]): Promise<void> {
+async function reportWrittenKeys([wasLacking, stdout]: readonly [boolean, string]): Promise<void> {
   if (!wasLacking) return;
   const file = stackFile();
-  if (said === "not written" || !readFileSync(file, "utf8").includes("bramble:keyring")) {
+  if (stdout === "not written" || !readFileSync(file, "utf8").includes("bramble:keyring")) {
     await pulumi.log.warn(
       `${file} lacks keys of the backups: with PULUMI_CONFIG_PASSPHRASE_FILE set, run pulumi up again, and commit the file`,
     );

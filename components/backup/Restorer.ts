@@ -64,7 +64,7 @@ export function restorerSpec({
   };
 }
 
-const read = ["list", "watch"];
+const readVerbs = ["list", "watch"];
 
 /**
  * The pod that decides whether an empty volume is new or has lost its data, and restores it; see
@@ -96,7 +96,7 @@ export class Restorer extends ComponentResource {
       new ConfigMap(name, renderConfigMap(app), options),
       new ConfigMap(ledgerName, ledger, { ...options, ignoreChanges: ["data.first"] }),
       this.grant(namespace, options, [
-        { apiGroups: [""], resources: ["configmaps"], verbs: read },
+        { apiGroups: [""], resources: ["configmaps"], verbs: readVerbs },
         {
           apiGroups: [""],
           resources: ["configmaps"],
@@ -116,10 +116,10 @@ export class Restorer extends ComponentResource {
   /** Gives the restorer its rights in a namespace. */
   serve(namespace: string, options: ResourceOptions): Resource {
     return this.grant(namespace, options, [
-      { apiGroups: [""], resources: ["pods"], verbs: [...read, "patch"] },
+      { apiGroups: [""], resources: ["pods"], verbs: [...readVerbs, "patch"] },
       { apiGroups: [""], resources: ["pods/log"], verbs: ["get"] },
-      { apiGroups: ["batch"], resources: ["jobs"], verbs: [...read, "create", "delete"] },
-      { apiGroups: ["batch"], resources: ["cronjobs"], verbs: [...read, "patch"] },
+      { apiGroups: ["batch"], resources: ["jobs"], verbs: [...readVerbs, "create", "delete"] },
+      { apiGroups: ["batch"], resources: ["cronjobs"], verbs: [...readVerbs, "patch"] },
       {
         apiGroups: ["apps"],
         resources: ["deployments/scale", "statefulsets/scale"],
@@ -129,7 +129,7 @@ export class Restorer extends ComponentResource {
       {
         apiGroups: ["postgresql.cnpg.io"],
         resources: ["databases", "databaseroles"],
-        verbs: [...read, "patch"],
+        verbs: [...readVerbs, "patch"],
       },
     ]);
   }
@@ -145,11 +145,11 @@ export class Restorer extends ComponentResource {
     namespace: string,
     options: ResourceOptions,
     rules: rbac.v1.PolicyRule[],
-    own: string = name,
+    roleName: string = name,
   ): Resource {
-    const metadata = { ...appMetadata(this.app), namespace, name: own };
+    const metadata = { ...appMetadata(this.app), namespace, name: roleName };
     const role = new Role(`${namespace}-${name}`, { metadata, rules }, options);
-    const roleRef = { apiGroup: "rbac.authorization.k8s.io", kind: "Role", name: own };
+    const roleRef = { apiGroup: "rbac.authorization.k8s.io", kind: "Role", name: roleName };
     const subjects = [{ kind: "ServiceAccount", name, namespace: this.app.namespace }];
     return new RoleBinding(
       `${namespace}-${name}`,

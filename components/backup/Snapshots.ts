@@ -1,7 +1,12 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { PreparedHost, StagedFile } from "../host/Host";
 import { remoteFile, remoteScript, sentFile } from "../remote/remoteScript";
-import { type Destination, type DestinationSettings, renderDestination } from "./destination";
+import {
+  asFile,
+  type Destination,
+  type DestinationSettings,
+  renderDestination,
+} from "./destination";
 
 /** Secret files of a destination, by name; see offhost.sh. */
 type DestinationSecrets = Readonly<Record<string, pulumi.Output<string> | undefined>>;
@@ -37,7 +42,7 @@ interface SnapshotsArgs {
   readonly survivor: PreparedHost | undefined;
 }
 
-const nothing = { script: "k3s-snapshot.sh", args: ["none"], timeoutSeconds: 120 } as const;
+const doNothing = { script: "k3s-snapshot.sh", args: ["none"], timeoutSeconds: 120 } as const;
 
 const directory = "/etc/bramble/snapshots";
 
@@ -53,8 +58,8 @@ const staggerSeconds = 600;
 export class Snapshots extends pulumi.ComponentResource {
   constructor(name: string, args: SnapshotsArgs, opts?: pulumi.ComponentResourceOptions) {
     super("bramble:k3s:Snapshots", name, {}, opts);
-    args.servers.forEach((host, turn) => {
-      this.copies(host, turn, args);
+    args.servers.forEach((host, index) => {
+      this.setUpServer(host, index, args);
     });
     for (const host of args.keepers) {
       remoteScript(
@@ -74,7 +79,7 @@ export class Snapshots extends pulumi.ComponentResource {
     this.registerOutputs({});
   }
 
-  private copies(host: PreparedHost, turn: number, args: SnapshotsArgs): void {
+  private setUpServer(host: PreparedHost, index: number, args: SnapshotsArgs): void {
     const options = { parent: this, dependsOn: [host.prepared] };
     const destination = renderDestination({
       ...args.settings,
@@ -99,13 +104,13 @@ export class Snapshots extends pulumi.ComponentResource {
     const names = files.map(({ name }) => name);
     const [after] = written;
     // Only the first server uploads the recovery file.
-    if (turn === 0 && after !== undefined) {
+    if (index === 0 && after !== undefined) {
       const file = { host, path: `${directory}/recovery`, content: args.recoveryFile, after };
       const what = "the current recovery file";
       written.push(sentFile(`${host.name}-snapshot-recovery`, { ...file, what }, options));
       names.push("recovery");
     }
-    const delay = String(turn * staggerSeconds);
+    const delay = String(index * staggerSeconds);
     remoteScript(
       `${host.name}-snapshots`,
       {
@@ -132,13 +137,8 @@ export class Snapshots extends pulumi.ComponentResource {
     if (survivor === undefined) return;
     remoteScript(
       name,
-      { host: survivor, create: nothing },
+      { host: survivor, create: doNothing },
       { parent: this, dependsOn: [survivor.prepared] },
     );
   }
-}
-
-/** ssh rejects a key file without a trailing newline. */
-function asFile(secret: string): string {
-  return `${secret.trimEnd()}\n`;
 }

@@ -3,7 +3,10 @@ import { imageReference, images } from "../../catalogue/images";
 import type { AppSpec } from "../app/spec";
 import type { awaitVariable } from "../cluster/rollout/pods";
 import { leastPrivilege } from "../shared/podSecurity";
-import { gateAnnotation, gateVariable } from "./restorer/objects.ts";
+import {
+  gateAnnotation as messageAnnotation,
+  gateVariable as tagVariable,
+} from "./restorer/objects.ts";
 import type { BackedUpVolume } from "./settings";
 
 /**
@@ -26,7 +29,7 @@ while :; do
     [ -z "$found" ] && [ -r "$volume" ] || exit 0
     case $said in "$before") ;; "new "*) exit 0 ;; esac
   fi
-  [ "$said" = "$shown" ] || echo "$${gateVariable} waits for its data. $said"
+  [ "$said" = "$shown" ] || echo "$${tagVariable} waits for its data. $said"
   shown=$said
   sleep 1
 done`;
@@ -45,7 +48,7 @@ export function renderAwaitContainer(
   user: number,
 ) {
   const name = `await-${source}`;
-  const fieldPath = `metadata.annotations['${gateAnnotation(name)}']`;
+  const fieldPath = `metadata.annotations['${messageAnnotation(name)}']`;
   return {
     volume: {
       name,
@@ -59,7 +62,7 @@ export function renderAwaitContainer(
       env: [
         // The restorer imports nothing outside its folder, so it repeats this constant. `satisfies`
         // keeps the two equal.
-        { name: gateVariable satisfies typeof awaitVariable, value: tag },
+        { name: tagVariable satisfies typeof awaitVariable, value: tag },
         ...(ignored.length > 0 ? [{ name: "IGNORED", value: ignored.join(" ") }] : []),
       ],
       resources: { requests: { cpu: "10m", memory: "8Mi" }, limits: { memory: "32Mi" } },
@@ -82,7 +85,7 @@ export function renderAwaitContainer(
 export function withAwaitContainers(app: AppSpec, backedUp: readonly BackedUpVolume[]): AppSpec {
   const { name, volumes = [], user } = app;
   const sources = new Map(volumes.map(({ volume }) => [volume.name, volume]));
-  const gates = [...sources.values()].flatMap((volume) => {
+  const awaiting = [...sources.values()].flatMap((volume) => {
     const { claimName } = (volume.persistentVolumeClaim ?? {}) as { claimName?: string };
     return backedUp
       .filter(
@@ -98,7 +101,7 @@ export function withAwaitContainers(app: AppSpec, backedUp: readonly BackedUpVol
   });
   return {
     ...app,
-    gates: gates.map(({ container }) => container),
-    volumes: [...volumes, ...gates.map(({ volume }) => ({ volume }))],
+    gates: awaiting.map(({ container }) => container),
+    volumes: [...volumes, ...awaiting.map(({ volume }) => ({ volume }))],
   };
 }

@@ -67,3 +67,6 @@ export function renderDestination({
 export function pinned(hostKey: string): string {
   return hostKey.trim().split(/\s+/).slice(0, 2).join(" ");
 }
+
+/** Ends a secret with exactly one newline: ssh rejects a key file without it. */
+export const asFile = (secret: string): string => `${secret.trimEnd()}\n`;

@@ -19,8 +19,8 @@ import {
 /** The container of the database server, and its pod, after the app's `patch` is applied. */
 function serverIn(app: AppSpec, { container }: Dump) {
   const pod = renderDeployment(app).spec.template.spec as Unwrap<core.v1.PodSpec>;
-  const all = [...pod.containers, ...(pod.initContainers ?? [])];
-  const server = all.find(({ name }) => name === container);
+  const containers = [...pod.containers, ...(pod.initContainers ?? [])];
+  const server = containers.find(({ name }) => name === container);
   if (server !== undefined) return { pod, server };
   throw new Error(`bramble:apps.${app.name}.patch: removes ${container}, which has \`dump\``);
 }
@@ -38,7 +38,7 @@ function serverStep(
   { claim }: BackedUpVolume,
   dump: Dump,
   verb: "save" | "load",
-  inPlace: (mount: Unwrap<core.v1.VolumeMount>) => Unwrap<core.v1.VolumeMount>,
+  dataMount: (mount: Unwrap<core.v1.VolumeMount>) => Unwrap<core.v1.VolumeMount>,
 ) {
   const { pod, server } = serverIn(dump.spec, dump);
   const { volumes = [], imagePullSecrets } = pod;
@@ -48,7 +48,7 @@ function serverStep(
     // The job mounts volumes of its own at these paths.
     .filter(({ mountPath }) => !/^\/(backup|scripts)(\/|$)|^\/tmp\/?$/.test(mountPath))
     .flatMap((mount) => {
-      if (mount.name === data?.name) return inPlace(mount);
+      if (mount.name === data?.name) return dataMount(mount);
       return files.some((one) => one.name === mount.name)
         ? { ...mount, name: `app-${mount.name}` }
         : [];
@@ -69,28 +69,28 @@ function serverStep(
 
 /** The step of a backup job that makes the dump. */
 export function dumpStep(volume: BackedUpVolume, dump: Dump) {
-  const made = serverStep(volume, dump, "save", (mount) => ({ ...mount, name: "config" }));
+  const parts = serverStep(volume, dump, "save", (mount) => ({ ...mount, name: "config" }));
   const step: Step = {
-    ...made.step,
+    ...parts.step,
     variables: {
       DUMP_HOST: backupJobName(volume.name),
       DUMP_DISABLED: dump.isDisabled ? "yes" : undefined,
     },
   };
   const hasSubPath = step.mounts.some((one) => one.name === "config" && one.subPath !== undefined);
-  return { ...made, step, hasSubPath };
+  return { ...parts, step, hasSubPath };
 }
 
 /** The step of the weekly check that loads the dump into a scratch folder, as the server's user. */
 export function trialStep(volume: BackedUpVolume, dump: Dump) {
   // See `trial` in container/verify.sh.
-  const made = serverStep(volume, dump, "load", ({ mountPath, subPath = "" }) => ({
+  const parts = serverStep(volume, dump, "load", ({ mountPath, subPath = "" }) => ({
     name: "copies",
     mountPath,
     subPath: posix.join("trial/databases", subPath),
   }));
-  const { fsGroup, ...ofPod } = made.pod.securityContext ?? {};
-  const { runAsUser, runAsGroup, runAsNonRoot } = { ...ofPod, ...made.server.securityContext };
+  const { fsGroup, ...ofPod } = parts.pod.securityContext ?? {};
+  const { runAsUser, runAsGroup, runAsNonRoot } = { ...ofPod, ...parts.server.securityContext };
   const isRoot = runAsUser === undefined ? runAsNonRoot !== true : runAsUser === 0;
   // The job gets none of the app's privileges, such as its devices.
   const securityContext = {
@@ -98,8 +98,8 @@ export function trialStep(volume: BackedUpVolume, dump: Dump) {
     capabilities: { drop: ["ALL"], ...(isRoot && { add: [...rootCapabilities, "SYS_CHROOT"] }) },
     ...(isRoot ? { runAsUser: 0, runAsNonRoot: false } : { runAsUser, runAsGroup }),
   };
-  const step: Step = { ...made.step, variables: {}, securityContext };
-  return { ...made, step, fsGroup };
+  const step: Step = { ...parts.step, variables: {}, securityContext };
+  return { ...parts, step, fsGroup };
 }
 
 /**
@@ -108,13 +108,13 @@ export function trialStep(volume: BackedUpVolume, dump: Dump) {
  */
 export function renderDumpAccess(settings: AppBackupSettings, volume: BackedUpVolume, dump: Dump) {
   const name = backupJobName(volume.name);
-  const about = metadata(settings, name, `Lets a backup make a dump of ${dump.spec.name}`);
+  const shared = metadata(settings, name, `Lets a backup make a dump of ${dump.spec.name}`);
   const job = { podSelector: { matchLabels: selectorLabels({ name, partOf: sharedName }) } };
   const server = { podSelector: { matchLabels: selectorLabels(dump.spec) } };
   const to = dump.address === undefined ? server : { ipBlock: { cidr: `${dump.address}/32` } };
   return {
     service: {
-      metadata: { ...about, annotations: { ...about.annotations, ...unawaited } },
+      metadata: { ...shared, annotations: { ...shared.annotations, ...unawaited } },
       spec: {
         clusterIP: "None",
         // A server in a sidecar must be reachable even while its app keeps the pod from being
@@ -125,11 +125,11 @@ export function renderDumpAccess(settings: AppBackupSettings, volume: BackedUpVo
     } satisfies core.v1.Service,
     policies: [
       {
-        metadata: { ...about, name: `${name}.out` },
+        metadata: { ...shared, name: `${name}.out` },
         spec: { ...job, policyTypes: ["Egress"], egress: [toClusterDns, { to: [to] }] },
       },
       {
-        metadata: { ...about, name: `${name}.in` },
+        metadata: { ...shared, name: `${name}.in` },
         spec: { ...server, policyTypes: ["Ingress"], ingress: [{ from: [job] }] },
       },
     ] satisfies networking.v1.NetworkPolicy[],
@@ -161,10 +161,10 @@ export function withLoaders(app: AppSpec, backedUp: readonly BackedUpVolume[]): 
     };
   });
   const others = app.pod?.initContainers ?? [];
-  const tasks = others.filter(({ restartPolicy }) => restartPolicy === undefined).length;
+  const beforeSidecars = others.filter(({ restartPolicy }) => restartPolicy === undefined).length;
   return {
     ...app,
     volumes: [...(app.volumes ?? []), { volume }],
-    pod: { ...app.pod, initContainers: others.toSpliced(tasks, 0, ...loaders) },
+    pod: { ...app.pod, initContainers: others.toSpliced(beforeSidecars, 0, ...loaders) },
   };
 }

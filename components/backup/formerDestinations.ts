@@ -8,15 +8,16 @@ import { formerId, locationOf, lookupOf, secretKeys } from "./repository";
 // The keyring keeps the destination and its credentials under this name, with their earlier values.
 // So the backups at a former destination can still be read, even after `pulumi destroy`.
 
-const entry = "destination";
+const keyringEntry = "destination";
 
 /** @property login the SSH key, or the two keys of S3. */
-interface Remembered {
+interface RememberedDestination {
   readonly destination: Destination;
   readonly login: string;
 }
 
-type Kept = Readonly<Record<string, KeptKey | undefined>>;
+/** The entries of the keyring in the stack file, by name. */
+export type Kept = Readonly<Record<string, KeptKey | undefined>>;
 
 /** Adds the destination to the keyring. A stack that has never had one gets no entry. */
 export function rememberDestination(
@@ -25,13 +26,15 @@ export function rememberDestination(
   destination: Destination | undefined,
   secrets: readonly (pulumi.Output<string> | undefined)[],
 ): void {
-  if (destination === undefined && kept[entry] === undefined) return;
+  if (destination === undefined && kept[keyringEntry] === undefined) return;
   const text = pulumi.all(secrets.flatMap((one) => (one ? [one] : []))).apply((all) => {
     const login = all.map((one) => one.trim()).join(" ");
-    return destination ? JSON.stringify({ destination, login } satisfies Remembered) : "";
+    return destination
+      ? JSON.stringify({ destination, login } satisfies RememberedDestination)
+      : "";
   });
   keyring.keep(
-    entry,
+    keyringEntry,
     text.apply((value) => checksum({ value })),
     text,
   );
@@ -42,17 +45,22 @@ export function rememberDestination(
  *
  * @param except the names of destinations to leave out.
  */
-export function formerDestinations(kept: Kept, except: readonly string[]): Remembered[] {
-  const { value = "", former = [] } = kept[entry] ?? {};
-  const all = [value, ...former].filter(Boolean).map((text) => JSON.parse(text) as Remembered);
-  const last = new Map(all.reverse().map((one) => [nameOf(one.destination), one]));
-  return [...last.keys()]
+export function formerDestinations(kept: Kept, except: readonly string[]): RememberedDestination[] {
+  const { value = "", former = [] } = kept[keyringEntry] ?? {};
+  const all = [value, ...former]
+    .filter(Boolean)
+    .map((text) => JSON.parse(text) as RememberedDestination);
+  const newest = new Map(all.reverse().map((one) => [nameOf(one.destination), one]));
+  return [...newest.keys()]
     .sort()
-    .flatMap((name) => (except.includes(name) ? [] : (last.get(name) ?? [])));
+    .flatMap((name) => (except.includes(name) ? [] : (newest.get(name) ?? [])));
 }
 
 /** The credentials of former destinations, by their keys in the jobs' Secret. */
-export function formerLogins(all: readonly Remembered[], cluster: string): Record<string, string> {
+export function formerLogins(
+  all: readonly RememberedDestination[],
+  cluster: string,
+): Record<string, string> {
   const files: Record<string, string> = {};
   for (const { destination: place, login } of all) {
     if (place.kind === "ssh") files[formerId(place)] = login;

@@ -1,12 +1,8 @@
-import type { core } from "@pulumi/kubernetes/types/output";
-import { manualPage } from "../../config/problems/manual";
-import { mebibytesOf } from "../../config/values/quantity";
 import { type Api, list } from "../cluster/api";
-import { hostsOf } from "../cluster/nodes";
 import type { Wait } from "../cluster/waiting";
 import { actionLabel, type Restored, tagOf } from "./restorer/jobs.ts";
 import {
-  closedGates,
+  closedGates as awaitingContainers,
   type Database,
   databaseTag,
   isDatabaseTag,
@@ -20,124 +16,14 @@ import {
 } from "./restorer/objects.ts";
 import { hostOf } from "./repository";
 import { appsIn, type Stopped, stoppedIn } from "./restorer/stopped.ts";
-import { copySeconds, type WantedClaim } from "./settings";
-import type { Sparse } from "../shared/sparse";
+import { copySeconds } from "./settings";
+import { isTrue } from "../cluster/objects";
 
 // Reads the state of volumes, databases and restores for `pulumi preview` and `pulumi up`.
 
 export async function readLedger(api: Api, namespace: string): Promise<Ledger | undefined> {
   const text = await api(pathOf("configmaps", namespace, ledgerName));
   return (JSON.parse(text ?? "{}") as { data?: Ledger }).data;
-}
-
-type Claim = Stored & Sparse<Pick<core.v1.PersistentVolumeClaim, "metadata" | "spec">>;
-
-const howToMove = `or move its data: see ${manualPage("runbooks/restore.md#move-a-volume")}`;
-
-/**
- * Refuses another storage class: Kubernetes cannot change a claim's class, not even to the default.
- */
-function classErrors({ metadata, spec }: Claim, wanted: WantedClaim | undefined): string[] {
-  if (wanted?.classPath === undefined) return [];
-  const has = spec?.storageClassName ?? "";
-  const wasNamed = metadata.managedFields?.some(
-    ({ manager = "", fieldsV1 }) =>
-      manager.startsWith("pulumi") && JSON.stringify(fieldsV1 ?? {}).includes("f:storageClassName"),
-  );
-  if (wanted.storageClass === undefined ? !wasNamed : wanted.storageClass === has) return [];
-  return [
-    `bramble:${wanted.classPath}: the volume ${metadata.name} has the class ${has}, which cannot change: set it as it was, ${howToMove}`,
-  ];
-}
-
-type Volume = Sparse<Pick<core.v1.PersistentVolume, "spec" | "status">>;
-
-/** Refuses to pin an app to a host that lacks its volume: the pod would never be scheduled. */
-function hostErrors(volume: Volume, wanted: WantedClaim | undefined, gone: readonly string[]) {
-  const { status } = volume;
-  const hosts = hostsOf(volume).filter((host) => !gone.includes(host));
-  const { node, name = "" } = wanted ?? {};
-  if (!node || hosts.length === 0 || hosts.includes(node.name) || status?.phase === "Released")
-    return [];
-  return [
-    `bramble:${node.path}: ${node.name} does not have the volume ${name}, which is on the disk of ${hosts.join(", ")}: name that host, ${howToMove}`,
-  ];
-}
-
-/**
- * Compares the data in the cluster with the stack file. Errors are changes that the volumes cannot
- * take. Warnings name data that no app uses any more.
- */
-export async function compareData(
-  api: Api,
-  wanted: readonly WantedClaim[],
-  databaseTags: readonly string[],
-  goneHosts: readonly string[] = [],
-) {
-  const [claims, volumes, databases, accounts] = await Promise.all([
-    list<Claim>(api, "/api/v1/persistentvolumeclaims"),
-    list<Sparse<core.v1.PersistentVolume>>(api, "/api/v1/persistentvolumes"),
-    list<Database>(api, pathOf("databases", "postgres")),
-    list<Stored>(api, "/apis/apps/v1/namespaces/mariadb/deployments"),
-  ]);
-  const wish = (one: Sparse<core.v1.ObjectReference>) =>
-    wanted.find(({ namespace, name }) => namespace === one.namespace && name === one.name);
-  const sizeErrors = claims.flatMap(({ metadata, spec }) => {
-    const { storage = "0" } = spec?.resources?.requests ?? {};
-    const { path = "", size = storage } = wish(metadata) ?? {};
-    return mebibytesOf(size) < mebibytesOf(storage)
-      ? [
-          `bramble:${path}: ${size} is less than the ${storage} that the volume has, and volumes cannot shrink: set ${storage} or more`,
-        ]
-      : [];
-  });
-  const errors = [
-    ...sizeErrors,
-    ...claims.flatMap((claim) => classErrors(claim, wish(claim.metadata))),
-    ...volumes.flatMap((one) => hostErrors(one, wish(one.spec?.claimRef ?? {}), goneHosts)),
-  ];
-  const left = (kind: string, name: string, app?: string) => {
-    const first = app !== undefined && name.startsWith(app) ? app : "<its first name>";
-    return `The ${kind} ${name} belongs to no app and is not backed up any more. Renamed the app? Add \`formerly: ${first}\` to it.`;
-  };
-  const unused = claims
-    .filter(({ metadata }) => metadata.labels?.["app.kubernetes.io/part-of"] === "media-stack")
-    .flatMap(({ metadata }) => (wish(metadata) ? [] : metadata.name));
-  const warnings = [
-    ...(unused.length > 0
-      ? [
-          `The media stack no longer uses ${unused.join(", ")}. These volumes are not backed up any more; they stay, unless the stack is turned off with media.storage.discardVolumes.`,
-        ]
-      : []),
-    ...claims
-      .filter(
-        ({ metadata }) =>
-          metadata.labels?.["app.kubernetes.io/part-of"] === "apps" && !wish(metadata),
-      )
-      .map(
-        ({ metadata: { name, labels } }) =>
-          `${left("volume", name, labels?.["app.kubernetes.io/name"])} To delete it: kubectl -n apps delete pvc ${name}`,
-      ),
-    ...volumes.flatMap(({ spec: { claimRef } = {}, status }) =>
-      status?.phase !== "Bound" && claimRef?.namespace === "apps" && !wish(claimRef)
-        ? left("volume", claimRef.name ?? "")
-        : [],
-    ),
-    ...databases
-      .filter(
-        ({ metadata }) =>
-          metadata.annotations?.["pulumi.com/waitFor"] &&
-          !databaseTags.includes(databaseTag(metadata.name)),
-      )
-      .map(({ metadata: { name } }) => left("database", name, name)),
-    ...accounts.flatMap(({ metadata: { name: tag, labels } }) => {
-      const name = tag.slice(databaseTag("", "mariadb").length);
-      return labels?.["app.kubernetes.io/component"] === "account" && !databaseTags.includes(tag)
-        ? left("database", name, name)
-        : [];
-    }),
-  ];
-  return { errors: [...new Set(errors)], warnings };
 }
 
 /** Refuses to remove the last hosts that have the newest backup of one of these tags. */
@@ -207,7 +93,7 @@ export interface Observed {
   readonly tell: (line: string) => void;
 }
 
-function fillLine(fill: Restored): string {
+function restoredLine(fill: Restored): string {
   if (fill.result !== "kept") return `restored from the backup of ${fill.time}, ${ageOf(fill)} old`;
   const why = fill.time === "" ? "it has no backup" : `the backup of ${fill.time} is not newer`;
   return `kept the data that was found on the host: ${why}`;
@@ -217,7 +103,7 @@ function fillLine(fill: Restored): string {
  * Advice for the error of a failed run. Warnings omit it: they are still shown when the app has its
  * data.
  */
-const waysOut = (app: string) =>
+const advice = (app: string) =>
   `→ A place that is lost for good goes into ops.appBackups.ignoredPlaces. To give the data up: bramble apps restore ${app} --empty`;
 
 /** Whether the restorer still has to check that a database is not older than its newest backup. */
@@ -232,7 +118,7 @@ export async function reportData(api: Api, observed: Observed) {
   for (const { app, tag } of backedUp) {
     const [fill, why] = [restored.get(tag), ledger?.[`waits.${tag}`]];
     const name = tag === app ? app : `${app} (${tag})`;
-    if (fill) tell([`${name}: ${fillLine(fill)}`, ...fill.notes].join("; "));
+    if (fill) tell([`${name}: ${restoredLine(fill)}`, ...fill.notes].join("; "));
     if (why) tell(`${name} has had to wait for its data: ${why}`);
   }
   return { ledger, restored };
@@ -256,7 +142,7 @@ export const stoppedWaits = (ledger: Ledger | undefined, app: string) =>
   );
 
 /** A wait for each app that lacks its data, or has not started yet with its restored data. */
-export async function unfinished(
+export async function dataWaits(
   api: Api,
   observed: Observed,
 ): Promise<(Wait & { readonly app: string })[]> {
@@ -267,7 +153,7 @@ export async function unfinished(
   const databases = await list<Database>(api, pathOf("databases", "postgres"));
   const { ledger, restored } = await reportData(api, observed);
   const noLedger = `the ConfigMap ${observed.restorer}/${ledgerName} is missing: run pulumi up --refresh`;
-  const gates = pods.flatMap(closedGates);
+  const awaiting = pods.flatMap(awaitingContainers);
   const missing = pods.flatMap(missingDatabase);
   return observed.backedUp.flatMap(({ app, sharedWith = [], tag, isAwaited }) => {
     const why = ledger ? ledger[`waits.${tag}`] : noLedger;
@@ -276,17 +162,17 @@ export async function unfinished(
       ({ metadata, spec }) =>
         metadata.labels?.[actionLabel] && !metadata.deletionTimestamp && tagOf(spec) === tag,
     );
-    const lacks =
+    const lacksData =
       isUncompared(ledger, tag) ||
-      gates.some(
-        (gate) => gate.tag === tag && (isAwaited || !ledger || `saved.${tag}` in ledger),
+      awaiting.some(
+        (container) => container.tag === tag && (isAwaited || !ledger || `saved.${tag}` in ledger),
       ) ||
       missing.some((one) => one.tag === tag) ||
       databases.some(
         ({ metadata, status }) => databaseTag(metadata.name) === tag && !status?.applied,
       );
-    const line = `${app} waits for its data: ${why ?? ""}${ledger ? `\n${waysOut(app)}` : ""}`;
-    if (lacks && why) return { app, line, patience: 240 };
+    const line = `${app} waits for its data: ${why ?? ""}${ledger ? `\n${advice(app)}` : ""}`;
+    if (lacksData && why) return { app, line, patience: 240 };
     const isAtWork = job && statusesOf(job).some(({ state }) => state.running);
     const isStarting = pods.some(
       ({ metadata, status }) =>
@@ -294,9 +180,9 @@ export async function unfinished(
         metadata.labels?.["pod-template-hash"] &&
         !metadata.deletionTimestamp &&
         !["Failed", "Succeeded"].includes(status.phase ?? "") &&
-        !status.conditions?.some(({ type, status: is }) => type === "Ready" && is === "True"),
+        !isTrue({ status }, "Ready"),
     );
-    if (!lacks && !job && !(restored.has(tag) && isStarting)) return [];
+    if (!lacksData && !job && !(restored.has(tag) && isStarting)) return [];
     return {
       app,
       line: `${app} has not started with its data: see bramble apps debug ${app}`,

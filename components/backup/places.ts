@@ -13,13 +13,13 @@ export function destinationOf({ s3, nfs, ssh }: DestinationConfig): Destination 
 }
 
 /** The account and the folder with which a keeper stores backups and snapshots. See copies.sh. */
-const keptAt = { user: "bramble-copies", path: "/var/lib/bramble-copies/store" } as const;
+const keeperAccount = { user: "bramble-copies", path: "/var/lib/bramble-copies/store" } as const;
 
 /** The hosts that keep backups or may have kept some, as places. */
-export function keptByHosts(config: Config): Extract<Place, { kind: "ssh" }>[] {
+export function hostPlaces(config: Config): Extract<Place, { kind: "ssh" }>[] {
   return searchedHosts(config).map(({ name, address, port = config.ssh.port, hostKey = "" }) => ({
     ...{ kind: "ssh", host: address, port, hostKey, hostName: name },
-    ...keptAt,
+    ...keeperAccount,
   }));
 }
 
@@ -27,10 +27,10 @@ export function keptByHosts(config: Config): Extract<Place, { kind: "ssh" }>[] {
  * The host to which a server copies its snapshots: the same as in the last run, or else another
  * host. A server copies to itself only if there is no other.
  */
-export function keeperOf(server: string, kept: ReturnType<typeof keptByHosts>) {
-  const others = kept.filter(({ hostName }) => hostName !== server);
+export function keeperOf(server: string, places: ReturnType<typeof hostPlaces>) {
+  const others = places.filter(({ hostName }) => hostName !== server);
   const { inputs } =
     outside()?.recorded("command:remote:Command", `${server}-snapshot-destination`) ?? {};
   const before = JSON.stringify(inputs ?? {});
-  return others.find(({ host }) => before.includes(`\\nhost=${host}\\n`)) ?? others[0] ?? kept[0];
+  return others.find(({ host }) => before.includes(`\\nhost=${host}\\n`)) ?? others[0] ?? places[0];
 }

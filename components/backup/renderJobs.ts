@@ -13,17 +13,13 @@ import {
   resticStep,
 } from "./renderPod";
 import { labels, metadata } from "./renderShared";
-import {
-  appAnnotation,
-  destinationAnnotation,
-  verifyJobName,
-  versionAnnotation,
-} from "./restorer/jobs.ts";
+import { appAnnotation, destinationAnnotation, versionAnnotation } from "./restorer/jobs.ts";
 import {
   type AppBackupSettings,
-  backupJobName,
   type BackedUpVolume,
+  backupJobName,
   copySeconds,
+  maintenanceJobName,
   trialJobName,
   triedDumps,
 } from "./settings";
@@ -38,14 +34,14 @@ interface JobParts<Pod> {
 
 function cronJob<Pod extends core.v1.PodSpec>(settings: AppBackupSettings, parts: JobParts<Pod>) {
   const { name, description, annotations, schedule, pod } = parts;
-  const about = metadata(settings, name, description);
+  const shared = metadata(settings, name, description);
   return {
     apiVersion: "batch/v1" as const,
     kind: "CronJob" as const,
     metadata: {
-      ...about,
-      labels: { ...about.labels, "bramble.dev/format": String(format) },
-      annotations: { ...about.annotations, ...annotations },
+      ...shared,
+      labels: { ...shared.labels, "bramble.dev/format": String(format) },
+      annotations: { ...shared.annotations, ...annotations },
     },
     spec: {
       schedule,
@@ -77,10 +73,10 @@ const minutesApart = 5;
  * The gap between the last backup and the weekly check, in steps of {@link minutesApart}. The check
  * needs the repository for itself.
  */
-const testAfter = 36;
+const checkAfter = 36;
 
-function startOf({ hour, turn }: AppBackupSettings, index: number) {
-  const minutes = (turn + index) * minutesApart;
+function startOf({ hour, startOffset }: AppBackupSettings, index: number) {
+  const minutes = (startOffset + index) * minutesApart;
   return { minute: minutes % 60, hour: (hour + Math.floor(minutes / 60)) % 24 };
 }
 
@@ -196,17 +192,17 @@ export function renderBackups(settings: AppBackupSettings) {
  * The check of the first namespace also prunes the shared repository, and reads back a tenth of it.
  */
 export function renderVerify(settings: AppBackupSettings) {
-  const { backedUp, keep, turn, repository, rotation, disks } = settings;
+  const { backedUp, keep, startOffset, repository, rotation, disks } = settings;
   const database = backedUp.find((one) => "image" in one);
   const task = { ACTION: "verify", TAGS: backedUp.map(({ tag }) => tag).join(" ") };
-  const KEEP = turn === 0 ? `${keep.daily} ${keep.weekly} ${keep.monthly}` : undefined;
+  const KEEP = startOffset === 0 ? `${keep.daily} ${keep.weekly} ${keep.monthly}` : undefined;
   const steps = [
     resticStep(settings, { ...task, KIND: database ? "database" : "volume", KEEP }),
     database ? databaseStep(database, task) : pythonStep("databases", ["check"]),
   ];
-  const { minute, hour } = startOf(settings, backedUp.length + testAfter);
+  const { minute, hour } = startOf(settings, backedUp.length + checkAfter);
   return cronJob(settings, {
-    name: verifyJobName,
+    name: maintenanceJobName,
     description: "Restores the newest backups for a trial",
     annotations: {
       [destinationAnnotation]: checksum({
@@ -231,7 +227,7 @@ export function renderTrials(settings: AppBackupSettings) {
     const user = { user: settings.userId, fsGroup };
     const pod = renderPod(settings, steps, [copiesVolume, ...volumes], user);
     // Half an hour after the namespace's own check, which may prune.
-    const { minute, hour } = startOf(settings, settings.backedUp.length + testAfter + 6 + index);
+    const { minute, hour } = startOf(settings, settings.backedUp.length + checkAfter + 6 + index);
     return cronJob(settings, {
       name: trialJobName(volume.name),
       description: `Loads the newest dump of ${dump.spec.name} for a trial`,

@@ -140,7 +140,10 @@ export const resticLimits = { GOMEMLIMIT: "900MiB", GOGC: "50", GOMAXPROCS: "2" 
 /** They let root read and restore the files of any owner. The `baseline` level allows them. */
 export const ownerCapabilities = ["CHOWN", "DAC_OVERRIDE", "FOWNER", "FSETID"];
 
-const ofOwner = { ...leastPrivilege, capabilities: { drop: ["ALL"], add: ownerCapabilities } };
+const ownerSecurity = {
+  ...leastPrivilege,
+  capabilities: { drop: ["ALL"], add: ownerCapabilities },
+};
 
 function container(step: Step, isRoot: boolean): core.v1.Container {
   const env = Object.entries(step.variables).flatMap(([name, value]): core.v1.EnvVar[] => {
@@ -156,7 +159,7 @@ function container(step: Step, isRoot: boolean): core.v1.Container {
     ...(env.length > 0 && { env: [...(step.inherited?.env ?? []), ...env] }),
     terminationMessagePolicy: "FallbackToLogsOnError",
     resources: stepResources,
-    securityContext: step.securityContext ?? (isRoot ? ofOwner : leastPrivilege),
+    securityContext: step.securityContext ?? (isRoot ? ownerSecurity : leastPrivilege),
     volumeMounts: [
       { name: "copies", mountPath: backupPath },
       ...step.mounts,
@@ -168,12 +171,12 @@ function container(step: Step, isRoot: boolean): core.v1.Container {
 
 function sharedVolumes(settings: AppBackupSettings, isRoot: boolean): core.v1.Volume[] {
   const { repository } = settings;
-  const ofMap = (name: string, ...keys: string[]) => ({
+  const configMapVolume = (name: string, ...keys: string[]) => ({
     name,
     configMap: { name: sharedName, items: keys.map((key) => ({ key, path: key })) },
   });
   const { formerPasswords } = secretKeys;
-  const opening = [
+  const items = [
     { key: passwordKey(settings.rotation), path: "password" },
     ...[formerPasswords, ...repository.files].map((key) => ({ key, path: key })),
   ];
@@ -183,14 +186,14 @@ function sharedVolumes(settings: AppBackupSettings, isRoot: boolean): core.v1.Vo
     {
       name: "secrets",
       // ssh refuses a key of its own user that a group can read.
-      secret: { secretName: sharedName, defaultMode: isRoot ? 0o400 : 0o440, items: opening },
+      secret: { secretName: sharedName, defaultMode: isRoot ? 0o400 : 0o440, items },
     },
     ...(repository.nfs === undefined
       ? []
       : [{ name: "repository", persistentVolumeClaim: { claimName: sharedName } }]),
     ...(repository.ssh === undefined
       ? []
-      : [ofMap("ssh", "config", "known_hosts"), ofMap("users", "users")]),
+      : [configMapVolume("ssh", "config", "known_hosts"), configMapVolume("users", "users")]),
   ];
 }
 

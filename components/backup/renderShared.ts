@@ -80,12 +80,12 @@ export function renderExport(
 ) {
   if (nfs === undefined) return undefined;
   // The name depends on the export, because a bound volume can be neither changed nor deleted.
-  const place = checksum({ server: nfs.server, path: nfs.path }).slice(0, 6);
-  const name = `${settings.namespace}-${claim}-${place}`;
+  const suffix = checksum({ server: nfs.server, path: nfs.path }).slice(0, 6);
+  const name = `${settings.namespace}-${claim}-${suffix}`;
   const size = { storage: "1Gi" };
   const accessModes = ["ReadWriteMany"];
-  const about = metadata(settings, claim, "Where the apps' configurations are copied to");
-  const { namespace: _none, ...clusterWide } = { ...about, name };
+  const shared = metadata(settings, claim, "Where the apps' configurations are copied to");
+  const { namespace: _none, ...clusterWide } = { ...shared, name };
   return {
     volume: {
       apiVersion: "v1" as const,
@@ -105,8 +105,8 @@ export function renderExport(
       apiVersion: "v1" as const,
       kind: "PersistentVolumeClaim" as const,
       metadata: {
-        ...about,
-        annotations: { ...about.annotations, "pulumi.com/skipAwait": "true" },
+        ...shared,
+        annotations: { ...shared.annotations, "pulumi.com/skipAwait": "true" },
       },
       spec: {
         accessModes,

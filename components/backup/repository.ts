@@ -127,7 +127,7 @@ export function repositoryAt(
   cluster: string,
   former: readonly Place[] = [],
 ): Repository {
-  const [first, ...more] = places;
+  const [first, ...others] = places;
   if (first === undefined) throw new Error("there is no destination for backups");
   const listed = (all: readonly Place[], isFormer: boolean) =>
     all.map((one) => locationOf(one, cluster, isFormer)).join(" ") || undefined;
@@ -137,7 +137,7 @@ export function repositoryAt(
   const isBucket = first.kind === "s3";
   return {
     location: locationOf(first, cluster, false),
-    mirror: listed(more, false),
+    mirror: listed(others, false),
     former: listed(former, true),
     formerNfs: Object.fromEntries(
       former.flatMap((one) => (one.kind === "nfs" ? [[formerId(one), exportOf(one)]] : [])),

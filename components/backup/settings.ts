@@ -4,6 +4,7 @@ import type { DatabaseServer } from "../../catalogue/services";
 import { checksum } from "../shared/checksum";
 import type { AppSpec, Texts } from "../app/spec";
 import type { Repository } from "./repository";
+import { verifyJobName } from "./restorer/jobs.ts";
 
 /** Data that has a backup job of its own, such as a volume or a database. */
 interface BackedUp {
@@ -89,7 +90,7 @@ export interface AppBackupSettings {
   readonly backedUp: readonly (BackedUpVolume | BackedUpDatabase | BackedUpObjects)[];
   readonly namespace: string;
   /** When the first of these backups starts, in five-minute steps after `hour`. */
-  readonly turn: number;
+  readonly startOffset: number;
   /** Cluster name, used in the path of the repository. */
   readonly cluster: string;
   readonly repository: Repository;
@@ -114,12 +115,19 @@ export interface AppBackupSettings {
 /** Name of the objects that all backup jobs share. */
 export const sharedName = "app-backups";
 
+/**
+ * Name of a namespace's weekly CronJob, which checks and prunes the backups. The Jobs that list, read
+ * and sync backups are made from it too. The object keeps its first name, `app-configs-verify`,
+ * because the restorer finds it by that name in users' clusters.
+ */
+export const maintenanceJobName = verifyJobName;
+
 /** A Job's name may have 63 characters, and a CronJob adds the start time to its own name. */
 const longestName = 50;
 
 /** Name of the job that backs up a volume or a database. */
-export function backupJobName(thing: string): string {
-  const name = `backup-${thing}`;
+export function backupJobName(dataName: string): string {
+  const name = `backup-${dataName}`;
   if (name.length <= longestName) return name;
   return `${name.slice(0, longestName - 9)}-${checksum({ name }).slice(0, 8)}`;
 }

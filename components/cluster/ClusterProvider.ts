@@ -55,10 +55,10 @@ export function leftToBramble<T extends Annotated>(
   // With `waitFor`, the provider records the object from a cache, and tells old from new by
   // `metadata.generation`. A Service has no generation, so the state could keep it as it was before
   // an update. `skipAwait` is safe here: a Service's deletion is awaited either way.
-  const mark = kind === "Service" ? { [skipAwait]: "true" } : { [waitFor]: exists };
+  const annotation = kind === "Service" ? { [skipAwait]: "true" } : { [waitFor]: exists };
   return {
     ...object,
-    metadata: { ...metadata, annotations: { ...metadata.annotations, ...mark } },
+    metadata: { ...metadata, annotations: { ...metadata.annotations, ...annotation } },
   };
 }
 

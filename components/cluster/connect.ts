@@ -24,16 +24,16 @@ export const isFirstPreview = (
  * Sets up the repair of what interrupted runs have left. Call it before the first resource is made.
  */
 export function resume(versions?: Versions, source?: Source): Resumption | undefined {
-  const world = outside();
-  if (world?.past === undefined) return undefined;
+  const run = outside();
+  if (run?.past === undefined) return undefined;
   const resumption = new Resumption(
-    world,
-    world.past,
+    run,
+    run.past,
     isSet("PULUMI_K8S_UPSERT_EXISTING_OBJECTS"),
     versions,
   );
   // The engine would send each object back to a hook that has no cluster to look at.
-  if (!isFirstPreview(source, world))
+  if (!isFirstPreview(source, run))
     pulumi.runtime.registerStackTransformation(resumption.transformation);
   return resumption;
 }
@@ -61,7 +61,7 @@ export async function compare(
   readiness: Pick<Readiness, "outside" | "isDown">,
 ): Promise<void> {
   const { isPreview, warn } = readiness.outside;
-  const survey = (found?: Api) => resumption?.survey(found, (key) => readiness.isDown(key));
+  const survey = (reached?: Api) => resumption?.survey(reached, (key) => readiness.isDown(key));
   if (api === undefined) return survey();
   const refuse = (lines: readonly string[] = []) => {
     if (lines.length > 0) throw runError(lines.join("\n"));
@@ -69,18 +69,18 @@ export async function compare(
   let refused = await refusals(api).catch(() => undefined);
   refuse(refused);
   await hosts;
-  const look = async () => {
+  const poll = async () => {
     refused ??= await refusals(api);
     await survey(api);
     return [];
   };
   const question = "whether the cluster's volumes and objects allow this change";
   if (isPreview) {
-    await look().catch((error: unknown) => {
+    await poll().catch((error: unknown) => {
       warn(`${question} is unknown: ${String(error)}`);
       return survey();
     });
-  } else refuse((await waitUntil(question, look)).map(({ line }) => line));
+  } else refuse((await waitUntil(question, poll)).map(({ line }) => line));
   refuse(refused);
 }
 
@@ -101,19 +101,19 @@ export function connect(
   dependsOn: readonly pulumi.Resource[],
   comparisons: Comparisons,
 ): Connected {
-  const world = outside();
-  const api = Promise.resolve(world && valueOf(kubeconfig)).then((text) => {
+  const run = outside();
+  const api = Promise.resolve(run && valueOf(kubeconfig)).then((text) => {
     if (text) return source === "k3s" ? ownApi(text) : foreignApi(text, context);
-    if (world?.recorded("pulumi:providers:kubernetes", providerName))
-      world.warn("the cluster was not looked at: its kubeconfig is not known yet");
+    if (run?.recorded("pulumi:providers:kubernetes", providerName))
+      run.warn("the cluster was not looked at: its kubeconfig is not known yet");
     return undefined;
   });
-  const readiness = world && new Readiness(world, api, isSet("BRAMBLE_SKIP_AWAIT"));
+  const readiness = run && new Readiness(run, api, isSet("BRAMBLE_SKIP_AWAIT"));
   if (readiness) pulumi.runtime.registerStackTransformation(readiness.transformation);
   // This promise is an input of the provider, so a refusal comes before any change in the cluster.
-  const upserts = api.then(async (found) => {
+  const upserts = api.then(async (reached) => {
     if (readiness === undefined) return true;
-    await compare(found, valueOf(dependsOn.map(({ urn }) => urn)), comparisons, readiness);
+    await compare(reached, valueOf(dependsOn.map(({ urn }) => urn)), comparisons, readiness);
     await comparisons.beforeChanges?.(readiness);
     // Without the state, Bramble cannot tell its own objects from those of others. Upserts then
     // stay off, and the provider refuses to create any object that exists.

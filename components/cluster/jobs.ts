@@ -60,11 +60,11 @@ export function notStarting({ line, patience }: Wait, subject = ""): Wait {
 
 async function newestPod(api: Api, { namespace, name }: AwaitedJob, job: Job) {
   const path = `/api/v1/namespaces/${namespace}/pods?labelSelector=job-name%3D${name}`;
-  const madeAt = ({ metadata }: Pod) => metadata?.creationTimestamp ?? "";
+  const createdAt = ({ metadata }: Pod) => metadata?.creationTimestamp ?? "";
   // The pod of an earlier Job of this name may still be there.
   return (await list<Pod>(api, path))
     .filter((pod) => pod.metadata?.labels?.[uidLabel] === job.metadata.uid)
-    .sort((one, other) => madeAt(one).localeCompare(madeAt(other)))
+    .sort((one, other) => createdAt(one).localeCompare(createdAt(other)))
     .at(-1);
 }
 
@@ -98,7 +98,7 @@ export async function awaitJob(watch: Watch, awaited: AwaitedJob): Promise<JobEn
   } = awaited;
   let end: JobEnd = { state: "unknown", problem: "", pod: undefined };
   let nodesReadAt = -Infinity;
-  const look = async (): Promise<Wait[]> => {
+  const poll = async (): Promise<Wait[]> => {
     const job = await read<Job>(api, `/apis/batch/v1/namespaces/${namespace}/jobs/${name}`);
     if (job === undefined) {
       end = { state: "unknown", problem: "was deleted", pod: undefined };
@@ -110,8 +110,10 @@ export async function awaitJob(watch: Watch, awaited: AwaitedJob): Promise<JobEn
       end = { state: ended, problem: ended === "failed" ? ended : "", pod };
       return [];
     }
-    const isAtWork = containersOf(pod ?? {}).some(({ state }) => state.running ?? state.terminated);
-    end = { state: isAtWork ? "unknown" : "idle", problem: "", pod };
+    const hasStarted = containersOf(pod ?? {}).some(
+      ({ state }) => state.running ?? state.terminated,
+    );
+    end = { state: hasStarted ? "unknown" : "idle", problem: "", pod };
     if (clock.now() - nodesReadAt >= 5000) {
       const dead = await deadHost(api, hosts, [pod?.spec?.nodeName]);
       if (dead) {
@@ -126,13 +128,15 @@ export async function awaitJob(watch: Watch, awaited: AwaitedJob): Promise<JobEn
     const trouble = pod && (await troubleWith(api, pod));
     // If a container has ended, the Job's controller decides whether to retry or to fail.
     if (trouble && !trouble.ended) return [notStarting(trouble), slow];
-    if (isAtWork) return [slow];
-    const said = pod?.status?.conditions?.findLast(({ message }) => message)?.message;
-    const line = said ?? (pod ? "its pod is pending" : "it has no pod");
+    if (hasStarted) return [slow];
+    const reason = pod?.status?.conditions?.findLast(({ message }) => message)?.message;
+    const line = reason ?? (pod ? "its pod is pending" : "it has no pod");
     return [notStarting({ line, patience: pod ? startSeconds : podSeconds }), slow];
   };
-  const late = await until(watch, `whether ${awaited.what ?? `job ${name}`} succeeds`, look).catch(
-    (error: unknown) => (error as Error).message,
-  );
-  return late === undefined ? end : { ...end, problem: late };
+  const timedOut = await until(
+    watch,
+    `whether ${awaited.what ?? `job ${name}`} succeeds`,
+    poll,
+  ).catch((error: unknown) => (error as Error).message);
+  return timedOut === undefined ? end : { ...end, problem: timedOut };
 }

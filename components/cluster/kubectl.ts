@@ -20,8 +20,11 @@ export const clusterOptions = (kubeconfig: string, context?: string): string[] =
 /** Returns a kubectl that uses the given kubeconfig file. */
 export function kubectlWith(kubeconfig: string, context?: string): Kubectl {
   const common = clusterOptions(kubeconfig, context);
-  return async (args, input, more) => {
-    const { code, stdout, stderr } = await run("kubectl", [...common, ...args], { input, ...more });
+  return async (args, input, options) => {
+    const { code, stdout, stderr } = await run("kubectl", [...common, ...args], {
+      input,
+      ...options,
+    });
     if (code === 0) return stdout;
     // Without a connection, kubectl logs each attempt, and may say several times why it failed.
     const lines = stderr

@@ -23,11 +23,13 @@ export async function deadHost(
   api: Api,
   ...groups: readonly (readonly (string | undefined)[])[]
 ): Promise<string | undefined> {
-  const known = groups.map((hosts) => [...new Set(hosts.flatMap((one) => one ?? []))]);
-  if (known.flat().length === 0) return undefined;
+  const hostGroups = groups.map((hosts) => [...new Set(hosts.flatMap((one) => one ?? []))]);
+  if (hostGroups.flat().length === 0) return undefined;
   const nodes = await list<StoredObject<core.v1.Node>>(api, "/api/v1/nodes");
   const down = nodes.flatMap((node) => (isTrue(node, "Ready") ? [] : node.metadata.name));
-  const dead = known.find((hosts) => hosts.length > 0 && hosts.every((one) => down.includes(one)));
+  const dead = hostGroups.find(
+    (hosts) => hosts.length > 0 && hosts.every((one) => down.includes(one)),
+  );
   return (
     dead &&
     `its host ${dead.join(", ")} is down. Start it, or see ${manualPage("runbooks/rebuild.md#the-host-is-dead")}`

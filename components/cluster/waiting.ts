@@ -41,7 +41,7 @@ const apiPatience = 120;
  */
 export async function waitUntil(
   question: string,
-  look: () => Promise<readonly Wait[]>,
+  poll: () => Promise<readonly Wait[]>,
   clock = realClock,
 ): Promise<Wait[]> {
   const isOver = (since: number, seconds: number) => clock.now() - since > seconds * 1000;
@@ -51,7 +51,7 @@ export async function waitUntil(
   for (; ; await clock.pause()) {
     let waits: readonly Wait[];
     try {
-      waits = await look();
+      waits = await poll();
       unansweredSince = undefined;
     } catch (error) {
       unansweredSince ??= clock.now();
@@ -82,13 +82,13 @@ export interface Watch {
 export async function until(
   { clock, tell }: Omit<Watch, "api">,
   question: string,
-  look: () => Promise<readonly Wait[]>,
+  poll: () => Promise<readonly Wait[]>,
 ): Promise<void> {
-  let looks = 0;
-  const telling = () => {
-    if ((looks += 1) === 2) tell(`waiting to see ${question}`);
-    return look();
+  let polls = 0;
+  const pollAndPrint = () => {
+    if ((polls += 1) === 2) tell(`waiting to see ${question}`);
+    return poll();
   };
-  const [late] = await waitUntil(question, telling, clock);
+  const [late] = await waitUntil(question, pollAndPrint, clock);
   if (late) throw new Error(late.line);
 }

@@ -1,6 +1,6 @@
 import type { Api } from "../cluster/api";
 import type { Config } from "../../config/schema";
-import { compareData, strandedBackups } from "../backup/observe";
+import { strandedBackups } from "../backup/observe";
 import { onGoneHosts } from "../helm/lostVolumes";
 import { outside } from "../engine/outside";
 import { ownReleases } from "../../config/sections/releases";
@@ -9,6 +9,7 @@ import { comparePostgres } from "./postgresMajors";
 import { databasesOf, stackWorkloads, wantedClaims } from "../workloads/workloads";
 import { restorerNamespace } from "../workloads/backups";
 import { backedUpData } from "./observeData";
+import { compareData } from "./compareData";
 
 /**
  * Compares the cluster's data and memory with the stack file. Logs warnings, and returns errors.

@@ -6,7 +6,7 @@ import {
   readLedger,
   reportData,
   stoppedWaits,
-  unfinished,
+  dataWaits,
 } from "../backup/observe";
 import type { Api } from "../cluster/api";
 import { withHook } from "../engine/outside";
@@ -46,7 +46,7 @@ export function afterComparison(config: Config): pulumi.ResourceTransformation {
       const observed = { restorer, backedUp, since: Infinity, tell: () => undefined };
       await rollouts?.until(`whether ${name} has its newest data`, async () =>
         isUncompared(await readLedger(rollouts.api, restorer), name)
-          ? unfinished(rollouts.api, observed)
+          ? dataWaits(rollouts.api, observed)
           : [],
       );
     });
@@ -80,7 +80,7 @@ export function observeData(
       .filter(({ app, sharedWith = [], tag }) => [app, ...sharedWith, tag].includes(name))
       .map(({ app }) => app);
     // Include any running restore: this app's restore may be queued behind it.
-    return (await unfinished(api, observed)).filter(
+    return (await dataWaits(api, observed)).filter(
       ({ app, patience }) => owners.includes(app) || patience === Infinity,
     );
   };
@@ -89,8 +89,8 @@ export function observeData(
   let isDeployed = false;
   readiness.add(workloads, (rollouts) => {
     isDeployed = true;
-    const look = () => unfinished(rollouts.api, observed);
-    return rollouts.until("whether the apps have their data", look);
+    const poll = () => dataWaits(rollouts.api, observed);
+    return rollouts.until("whether the apps have their data", poll);
   });
   // Report restores while the provider waits for a database. The timer keeps no failed run alive.
   const report = async (api: Api | undefined) => {

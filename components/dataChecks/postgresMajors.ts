@@ -58,10 +58,10 @@ async function sharedServer(config: Config, api: Api): Promise<string[]> {
 }
 
 /** Names a folder in the same way for the stack file and for a pod. */
-const place = (source = "", subPath = "") => posix.join(source, subPath, ".");
+const folderId = (source = "", subPath = "") => posix.join(source, subPath, ".");
 
-const placeOf = ({ claim, volume }: Mount) =>
-  place(claim ?? volume.hostPath ?? volume.nfs, volume.subPath);
+const folderIdOf = ({ claim, volume }: Mount) =>
+  folderId(claim ?? volume.hostPath ?? volume.nfs, volume.subPath);
 
 const sourceOf = ({ persistentVolumeClaim, hostPath, nfs }: Sparse<core.v1.Volume> = {}) =>
   persistentVolumeClaim?.claimName ?? hostPath?.path ?? [nfs?.server, nfs?.path].join(":");
@@ -78,7 +78,7 @@ async function deployedContainers(api: Api) {
       name,
       image,
       places: volumeMounts.map((mount) =>
-        place(sourceOf(volumes.find((one) => one.name === mount.name)), mount.subPath),
+        folderId(sourceOf(volumes.find((one) => one.name === mount.name)), mount.subPath),
       ),
     }));
   });
@@ -98,8 +98,8 @@ export async function comparePostgres(config: Config, api: Api) {
       const mounts = mountsOf(app, row).filter(
         (mount) => mount.sidecar === sidecar && folders.includes(mount.mountPath),
       );
-      const places = mounts.map(placeOf);
-      const holders = deployed.filter((one) => one.places.some((at) => places.includes(at)));
+      const folderIds = mounts.map(folderIdOf);
+      const holders = deployed.filter((one) => one.places.some((at) => folderIds.includes(at)));
       const names = [app, ...formerNames(row)];
       const itself = deployed.find(
         (one) => names.includes(one.app) && one.name === (sidecar ?? one.app),
@@ -114,10 +114,10 @@ export async function comparePostgres(config: Config, api: Api) {
       if (holder === undefined) {
         // The images of PostgreSQL 18 need another mount path, and a claim is named after its path.
         // So an upgrade can get a new, empty claim by accident.
-        const isUnmeant =
+        const isAccidental =
           Number(wanted) > Number(found) &&
           mounts.every(({ claim, volume }) => claim && !volume.name);
-        (isUnmeant ? errors : warnings).push(
+        (isAccidental ? errors : warnings).push(
           `bramble:${path}: ${image} gets another volume, without the databases of ${before}: to move them, ${postgresUpgrade}`,
         );
       } else if (wanted !== undefined && found !== undefined) {

@@ -31,15 +31,15 @@ export function runsOf(recorded: unknown, isDue: pulumi.Input<boolean>): pulumi.
  */
 export class Task extends pulumi.ComponentResource {
   constructor(name: string, args: TaskArgs, opts: pulumi.ComponentResourceOptions = {}) {
-    const world = outside();
-    const { inputs, outputs } = world?.recorded(type, name) ?? {};
+    const run = outside();
+    const { inputs, outputs } = run?.recorded(type, name) ?? {};
     let result = outputs?.result;
     const work = async () => {
       const text = await args.run();
       if (typeof text === "string") result = text;
     };
-    const hook = world?.hook(name, work, { onDryRun: args.isPreviewed });
-    const runs = world ? runsOf(inputs?.runs, args.isDue(result)) : 0;
+    const hook = run?.hook(name, work, { onDryRun: args.isPreviewed });
+    const runs = run ? runsOf(inputs?.runs, args.isDue(result)) : 0;
     super(type, name, { runs }, withHook(opts, "before", hook));
     this.registerOutputs({ result: this.urn.apply(() => result) });
   }

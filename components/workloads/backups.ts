@@ -2,11 +2,11 @@ import type { AppBackupsArgs } from "../backup/AppBackups";
 import type { Destination } from "../backup/destination";
 import type { AppBackupSettings } from "../backup/settings";
 import type { Config } from "../../config/schema";
-import { pods } from "../../catalogue/network";
+import { appsNamespace, pods } from "../../catalogue/network";
 import { repositoryAt } from "../backup/repository";
 import { appBackupDestination, hasAppBackups, searchedHosts } from "../../config/derived";
 import { stackWorkloads } from "./workloads";
-import { destinationOf, keptByHosts } from "../backup/places";
+import { destinationOf, hostPlaces } from "../backup/places";
 
 /**
  * Stacks that share an existing cluster each need their own restorer. Their media namespaces
@@ -23,6 +23,14 @@ export function dataNamespaces(config: Config): AppBackupSettings[] {
     .filter(({ namespace }) => namespace !== pods.objectBackups.namespace);
 }
 
+/** The namespaces that the backup before a destroy works in. Empty if nothing is backed up. */
+export function namespacesBeforeDestroy(config: Config): string[] {
+  const withData = dataNamespaces(config).map(({ namespace }) => namespace);
+  if (withData.length === 0 || Object.keys(config.apps).length === 0) return withData;
+  // An app whose only data is a database has no backup job in its own namespace.
+  return [...new Set([...withData, appsNamespace])];
+}
+
 /**
  * What is backed up, by namespace, with a prefix for the names of resources.
  *
@@ -34,19 +42,22 @@ export function backupsByNamespace(
   former: readonly Destination[] = [],
 ): AppBackupsArgs["namespaces"] {
   if (!hasAppBackups(config)) return [];
-  const place = appBackupDestination(config);
+  const destination = appBackupDestination(config);
   const { media, ops, cluster } = config;
   const { hour, keep, rotation } = ops.appBackups;
   const shared = {
     cluster: cluster.name,
     repository:
-      place === undefined
-        ? repositoryAt(keptByHosts(config), cluster.name, former)
-        : repositoryAt([destinationOf(place)], cluster.name, [...former, ...keptByHosts(config)]),
+      destination === undefined
+        ? repositoryAt(hostPlaces(config), cluster.name, former)
+        : repositoryAt([destinationOf(destination)], cluster.name, [
+            ...former,
+            ...hostPlaces(config),
+          ]),
     isOnHost:
-      place === undefined ||
+      destination === undefined ||
       config.hosts.some(({ name, address }) =>
-        [name, address].includes(place.ssh?.host ?? place.nfs?.server ?? ""),
+        [name, address].includes(destination.ssh?.host ?? destination.nfs?.server ?? ""),
       ),
     disks: searchedHosts(config)
       .map((host) => host.generation)
@@ -59,15 +70,15 @@ export function backupsByNamespace(
     groupId: media.pgid,
   };
   const workloads = stackWorkloads(config);
-  let turn = 0;
+  let startOffset = 0;
   // Releases may share a namespace.
   const prefixes = new Map(workloads.map(({ namespace, prefix }) => [namespace, prefix]));
   return [...prefixes].flatMap(([namespace, prefix]) => {
     const backedUp = workloads.flatMap((one) => (one.namespace === namespace ? one.backedUp : []));
     if (backedUp.length === 0) return [];
-    const settings = { ...shared, namespace, backedUp, turn };
+    const settings = { ...shared, namespace, backedUp, startOffset };
     // Leave an hour between namespaces, so that one weekly check ends before the next starts.
-    turn += backedUp.length + 12;
+    startOffset += backedUp.length + 12;
     return { prefix, settings };
   });
 }

@@ -25,17 +25,17 @@ export function databaseApps(apps: Config["apps"]): Map<string, string[]> {
       JSON.stringify([environment, command, args]).split(/[^\w-]+/),
     );
   const found = new Map(rows.map(([name]) => [name, new Array<string>()]));
-  for (const [server, own] of rows.filter(([, { dump }]) => dump !== undefined)) {
-    const signs = [server, ...own.aliases, ...secretsOf(own)];
-    const near = rows.filter(
+  for (const [server, serverRow] of rows.filter(([, { dump }]) => dump !== undefined)) {
+    const identifiers = [server, ...serverRow.aliases, ...secretsOf(serverRow)];
+    const reaching = rows.filter(
       ([, { dump, uses, networks }]) =>
         dump === undefined &&
-        (uses.includes(server) || networks.some((one) => own.networks.includes(one))),
+        (uses.includes(server) || networks.some((one) => serverRow.networks.includes(one))),
     );
-    const sure = near.filter(([, row]) =>
-      [...row.uses, ...wordsOf(row), ...secretsOf(row)].some((one) => signs.includes(one)),
+    const naming = reaching.filter(([, row]) =>
+      [...row.uses, ...wordsOf(row), ...secretsOf(row)].some((one) => identifiers.includes(one)),
     );
-    for (const [name] of sure.length > 0 ? sure : near) found.get(name)?.push(server);
+    for (const [name] of naming.length > 0 ? naming : reaching) found.get(name)?.push(server);
   }
   return found;
 }

@@ -33,7 +33,7 @@ export interface Traffic {
 }
 
 /** Namespaces that exist without Bramble. */
-const given = ["kube-system"];
+const builtInNamespaces = ["kube-system"];
 
 /** Prometheus to the media stack's exporters. */
 function exporterFlows({ media }: Config): Flow[] {
@@ -176,9 +176,11 @@ function apiService(serviceCidr: string): string | undefined {
 
 export function networkSettings(config: Config, traffic: Traffic): NetworkSettings {
   const { namespaces, ingress, routes, apiServers } = traffic;
-  const own = config.cluster.source === "k3s";
+  const isK3s = config.cluster.source === "k3s";
   const installed = (party: Party): boolean =>
-    typeof party === "string" || namespaces.has(party.namespace) || given.includes(party.namespace);
+    typeof party === "string" ||
+    namespaces.has(party.namespace) ||
+    builtInNamespaces.includes(party.namespace);
   const releases = releasesByNamespace(config);
   const ofReleases = [...releases].flatMap((entry) => releaseFlows(...entry));
   return {
@@ -199,10 +201,10 @@ export function networkSettings(config: Config, traffic: Traffic): NetworkSettin
       ...gateFlows(ingress?.gate),
     ],
     apiServers,
-    apiService: own ? apiService(config.k3s.serviceCidr) : undefined,
-    nodes: own
+    apiService: isK3s ? apiService(config.k3s.serviceCidr) : undefined,
+    nodes: isK3s
       ? config.hosts.filter(({ state }) => state === "present").map(({ address }) => address)
       : [],
-    clusterRanges: own ? [config.k3s.clusterCidr, config.k3s.serviceCidr] : [],
+    clusterRanges: isK3s ? [config.k3s.clusterCidr, config.k3s.serviceCidr] : [],
   };
 }

@@ -248,7 +248,7 @@ function serviceWorkload(config: Config, service: ServiceName): Workload {
       authentication: "public",
       description,
     });
-  const usual = { ...bare(namespace, service), service, routes: route ? [route] : [] };
+  const usual = { ...emptyWorkload(namespace, service), service, routes: route ? [route] : [] };
   const claimOf = (name: string, { storage: size }: { readonly storage: string }) => [
     { namespace, name, size, path: `services.${service}.storage` },
   ];
@@ -272,24 +272,24 @@ function serviceWorkload(config: Config, service: ServiceName): Workload {
   }
 }
 
-function bare(namespace: string, name: string): Workload {
+function emptyWorkload(namespace: string, name: string): Workload {
   return { namespace, prefix: `${name}-`, pods: [], routes: [], claims: [], backedUp: [] };
 }
 
 /** The backup of all objects of an existing cluster, of whose etcd Bramble takes no snapshots. */
 const objectsWorkload: Workload = {
-  ...bare(pods.objectBackups.namespace, "objects"),
+  ...emptyWorkload(pods.objectBackups.namespace, "objects"),
   backedUp: [{ app: "cluster", name: "cluster", tag: "cluster-objects" }],
 };
 
-const known = new WeakMap<Config, readonly Workload[]>();
+const cache = new WeakMap<Config, readonly Workload[]>();
 
 /**
  * All that a stack runs on top of the platform. The order matters: it decides when each backup
  * starts, and the order of the names in the default certificate.
  */
 export function stackWorkloads(config: Config): readonly Workload[] {
-  const cached = known.get(config);
+  const cached = cache.get(config);
   if (cached !== undefined) return cached;
   const used = usedServices(config);
   const ifUsed = (...names: ServiceName[]) =>
@@ -303,7 +303,7 @@ export function stackWorkloads(config: Config): readonly Workload[] {
     ...ownReleases(config).map(releaseWorkload),
     ...ifUsed("hydra", "oathkeeper"),
   ];
-  known.set(config, all);
+  cache.set(config, all);
   return all;
 }
 

@@ -1,13 +1,14 @@
 import { readFileSync } from "node:fs";
 import { regularJob } from "../../components/backup/changes/lastBackup";
-import { mayCreateBucket, runJob, sideBySide } from "../../components/backup/changes/runJobs";
-import { templateOf, verifyJobName } from "../../components/backup/restorer/jobs.ts";
+import { mayCreateBucket, runJob, inParallel } from "../../components/backup/changes/runJobs";
+import { templateOf } from "../../components/backup/restorer/jobs.ts";
 import {
   type AppBackupSettings,
   backupJobName,
   copySeconds,
-  triedDumps,
+  maintenanceJobName,
   trialJobName,
+  triedDumps,
 } from "../../components/backup/settings";
 import { ownApi } from "../../components/cluster/api";
 import type { Config } from "../../config/schema";
@@ -16,18 +17,22 @@ import { kubectlWith, withKubeconfig } from "../lib/kubectl/kubectl";
 import { recordRun, type RunRecorder } from "../lib/records/records";
 import { readStackConfig } from "../lib/stackFile/read";
 import type { StackTarget } from "../lib/pulumi/stackTarget";
-import { deployedIn, type Reached } from "./whileStopped";
+import { deployedIn, type ReachedCluster } from "./whileStopped";
 import { dataNamespaces } from "../../components/workloads/backups";
 import { guardedStack } from "../../components/workloads/declaredApps";
 
 /** Options shared by the commands that back up and restore apps. */
-export type AppConfigsContext = StackTarget & Reached;
+export type AppDataContext = StackTarget & ReachedCluster;
 
 /** A volume or a database with a backup. */
 export interface BackedUp {
   readonly settings: AppBackupSettings;
   readonly item: AppBackupSettings["backedUp"][number];
 }
+
+/** How tables name a volume or a database. */
+export const labelOf = (item: BackedUp["item"]): string =>
+  `${"image" in item ? "database" : "volume"} ${item.name}`;
 
 /**
  * Returns the backup settings of a stack, one for each namespace.
@@ -43,7 +48,7 @@ export function requiredSettings(config: Config): AppBackupSettings[] {
 }
 
 /** The backed-up volumes and databases of an app, or of all apps. */
-export function chosen(config: Config, app: string | undefined): BackedUp[] {
+export function backedUpOf(config: Config, app: string | undefined): BackedUp[] {
   const all = requiredSettings(config).flatMap((settings) =>
     settings.backedUp.map((item) => ({ settings, item })),
   );
@@ -58,7 +63,7 @@ export function chosen(config: Config, app: string | undefined): BackedUp[] {
 }
 
 function recorded<T>(
-  { stack, directory }: AppConfigsContext,
+  { stack, directory }: AppDataContext,
   kind: "backup" | "restore",
   work: (recorder: RunRecorder) => Promise<T>,
 ): Promise<T> {
@@ -70,22 +75,22 @@ function recorded<T>(
  *
  * @returns the exit code: 1 if a backup failed.
  */
-export async function backupAppConfigs(
-  context: AppConfigsContext,
+export async function backUpAppData(
+  context: AppDataContext,
   app: string | undefined,
 ): Promise<number> {
-  return backUp(context, chosen(context.config, app));
+  return backUp(context, backedUpOf(context.config, app));
 }
 
 export const lacksJob = (name: string): string =>
   `${name} has no backup job, or one of an earlier Bramble: run pulumi up first`;
 
 /** Returns whether the work has succeeded. If not, adds its error message to `errors`. */
-const hasSucceeded = (work: Promise<void>, troubles: string[]): Promise<boolean> =>
+const hasSucceeded = (work: Promise<void>, errors: string[]): Promise<boolean> =>
   work.then(
     () => true,
     (error: unknown) => {
-      troubles.push(error instanceof Error ? error.message : String(error));
+      errors.push(error instanceof Error ? error.message : String(error));
       return false;
     },
   );
@@ -95,12 +100,9 @@ const hasSucceeded = (work: Promise<void>, troubles: string[]): Promise<boolean>
  *
  * @throws Error with a line for each backup that has failed.
  */
-export async function backUp(
-  context: AppConfigsContext,
-  items: readonly BackedUp[],
-): Promise<number> {
+export async function backUp(context: AppDataContext, items: readonly BackedUp[]): Promise<number> {
   const { cluster, data } = await deployedIn(context);
-  const troubles: string[] = [];
+  const errors: string[] = [];
   await recorded(context, "backup", async ({ phase }) => {
     const work = async ({ item: { name, tag } }: BackedUp) => {
       const one = data.find((known) => known.tag === tag);
@@ -112,45 +114,43 @@ export async function backUp(
         if (result === "failed") throw new Error(`${name}${how}: ${notes.join("; ")}`);
         cluster.tell(`${name}: ${["backed up", ...notes].join("; ")}`);
       };
-      return hasSucceeded(phase(`back up ${name}`, job), troubles);
+      return hasSucceeded(phase(`back up ${name}`, job), errors);
     };
-    await sideBySide(
+    await inParallel(
       items,
       work,
       data.some(({ cronJob }) => mayCreateBucket(templateOf(cronJob))),
     );
-    if (troubles.length > 0)
-      throw new Error(
-        [...troubles, `${troubles.length} of ${items.length} backups failed`].join("\n"),
-      );
+    if (errors.length > 0)
+      throw new Error([...errors, `${errors.length} of ${items.length} backups failed`].join("\n"));
   });
   return 0;
 }
 
 /** Restores the newest backup of every app into a scratch folder or database. */
-export async function verifyAppConfigs(context: AppConfigsContext): Promise<number> {
+export async function verifyAppConfigs(context: AppDataContext): Promise<number> {
   const { kubectl, clock, print } = context;
   const jobs = requiredSettings(context.config).flatMap((settings) => {
     const trials = triedDumps(settings).map(({ volume }) => trialJobName(volume.name));
-    return [verifyJobName, ...trials].map((name) => ({ namespace: settings.namespace, name }));
+    return [maintenanceJobName, ...trials].map((name) => ({ namespace: settings.namespace, name }));
   });
   await recorded(context, "backup", async ({ phase }) => {
-    const troubles: string[] = [];
+    const errors: string[] = [];
     const work = async ({ namespace, name }: (typeof jobs)[number]) => {
       const job = () => runNow(kubectl, namespace, name, copySeconds, clock).then(print);
-      await hasSucceeded(phase(`trial restore by ${namespace}/${name}`, job), troubles);
+      await hasSucceeded(phase(`trial restore by ${namespace}/${name}`, job), errors);
       return true;
     };
     // The first job runs alone: it prunes, which would delete data that the others are reading.
-    await sideBySide(jobs, work, true);
-    if (troubles.length > 0) throw new Error(troubles.join("\n"));
+    await inParallel(jobs, work, true);
+    if (errors.length > 0) throw new Error(errors.join("\n"));
   });
   return 0;
 }
 
 export function withApps(
   { stack, directory, print }: StackTarget,
-  work: (context: AppConfigsContext) => Promise<number>,
+  work: (context: AppDataContext) => Promise<number>,
 ): Promise<number> {
   const config = readStackConfig(stack, directory);
   return withKubeconfig(stack, config, directory, (path, context) => {
@@ -165,7 +165,7 @@ export function withApps(
  */
 export function backupApps(options: StackTarget & { readonly app?: string }): Promise<number> {
   return withApps(options, async (context) => {
-    await backupAppConfigs(context, options.app);
+    await backUpAppData(context, options.app);
     return options.app === undefined ? verifyAppConfigs(context) : 0;
   });
 }

@@ -1,16 +1,16 @@
 import { randomBytes } from "node:crypto";
 import { nameOf } from "../../components/backup/destination";
 import { hostOf } from "../../components/backup/repository";
-import { type Action, jobFrom, verifyJobName } from "../../components/backup/restorer/jobs.ts";
+import { type Action, jobFrom } from "../../components/backup/restorer/jobs.ts";
 import type { CronJob } from "../../components/backup/restorer/objects.ts";
-import type { AppBackupSettings } from "../../components/backup/settings";
+import { type AppBackupSettings, maintenanceJobName } from "../../components/backup/settings";
 import { appBackupDestination } from "../../config/derived";
 import type { Config } from "../../config/schema";
 import { awaitJob, withJob } from "../lib/kubectl/jobs";
 import { findObject } from "../lib/kubectl/kubectl";
 import type { StackTarget } from "../lib/pulumi/stackTarget";
 import { renderTable } from "../lib/table";
-import { type AppConfigsContext, chosen, requiredSettings, withApps } from "./backup";
+import { type AppDataContext, backedUpOf, labelOf, requiredSettings, withApps } from "./backup";
 import { destinationOf } from "../../components/backup/places";
 
 /**
@@ -25,6 +25,7 @@ export interface Inventory {
     readonly tag: string;
     /** `tag` without `-before-update`, and with `-empty` for such a backup of an empty volume. */
     readonly of: string;
+    /** Its sequence number. */
     readonly generation: number;
     readonly time: string;
     readonly version: string;
@@ -38,7 +39,7 @@ export interface Inventory {
 export interface Backup {
   readonly tag: string;
   readonly ids: readonly string[];
-  readonly generation: number;
+  readonly sequence: number;
   readonly time: string;
   readonly reason: "regular" | "before update" | "before restore" | "empty";
   /** The version of the app; empty if it is unknown. */
@@ -67,15 +68,16 @@ export function backupsIn({ snapshots }: Inventory, tags: readonly string[]): Ba
       .flatMap(([suffix, reason]) => tags.map((tag) => [tag + suffix, { tag, reason }] as const)),
   );
   const backups = new Map<string, Backup>();
-  for (const { id, of, generation, time, version, bytes, whole, repository, ...one } of snapshots) {
-    const kind = known.get(of.endsWith("-empty") ? of : one.tag);
+  for (const snapshot of snapshots) {
+    const { id, tag, of, generation: sequence, time, version, bytes, whole, repository } = snapshot;
+    const kind = known.get(of.endsWith("-empty") ? of : tag);
     if (kind === undefined) continue;
-    const key = `${one.tag} ${generation} ${whole}`;
+    const key = `${tag} ${sequence} ${whole}`;
     const { ids = [], places = [] } = backups.get(key) ?? {};
     backups.set(key, {
       tag: kind.tag,
       ids: [...ids, id],
-      generation,
+      sequence,
       time,
       reason: kind.reason,
       version,
@@ -84,15 +86,15 @@ export function backupsIn({ snapshots }: Inventory, tags: readonly string[]): Ba
       places: [...new Set([...places, repository])],
     });
   }
-  return [...backups.values()].sort((one, other) => other.generation - one.generation);
+  return [...backups.values()].sort((one, other) => other.sequence - one.sequence);
 }
 
-export const isId = (copy: string): boolean => /^[0-9a-f]{4,64}$/.test(copy);
+export const isBackupId = (copy: string): boolean => /^[0-9a-f]{4,64}$/.test(copy);
 
 /** @throws Error with one line unless `--copy` has the form of a day, a time or an ID. */
 export function refuseUnknownCopy(copy: string): void {
   const isDay = /^\d{4}-\d\d-\d\d(T\d\d:\d\d(:\d\dZ?)?)?$/.test(copy) && !isNaN(Date.parse(copy));
-  if (isDay || isId(copy) || copy === "latest") return;
+  if (isDay || isBackupId(copy) || copy === "latest") return;
   throw new Error(
     `--copy: ${copy} names no backup: write a day (2026-01-31), a time in UTC (2026-01-31T14:00) or its ID`,
   );
@@ -105,7 +107,7 @@ export function refuseUnknownCopy(copy: string): void {
  * @returns a value for restic.sh's `COPY`, by tag. Empty if no backup has the ID.
  * @throws Error if the ID is the start of several.
  */
-export function copiesAt(
+export function backupsNear(
   backups: readonly Backup[],
   id: string,
   tags: readonly string[],
@@ -123,18 +125,18 @@ export function copiesAt(
   return new Map(
     tags.flatMap((tag) => {
       const found = [named, ...partners].find((one) => one.tag === tag);
-      return found ? [[tag, `@${found.generation}`]] : [];
+      return found ? [[tag, `@${found.sequence}`]] : [];
     }),
   );
 }
 
 /** A Job that reaches the backups of all apps. It mounts no volume, so any host can run it. */
-export async function readerJob({ config, kubectl }: AppConfigsContext, action: Action) {
+export async function readerJob({ config, kubectl }: AppDataContext, action: Action) {
   for (const { namespace } of requiredSettings(config)) {
     const verify = await findObject<CronJob>(
       kubectl,
       "cronjob",
-      verifyJobName,
+      maintenanceJobName,
       "--namespace",
       namespace,
     );
@@ -148,10 +150,10 @@ export async function readerJob({ config, kubectl }: AppConfigsContext, action: 
 }
 
 /** Reads the one line of JSON among the warnings of ssh and restic. */
-export const answerIn = (output: string): unknown =>
+export const jsonIn = (output: string): unknown =>
   JSON.parse(output.split("\n").findLast((line) => line.startsWith("{")) ?? output);
 
-async function readInventory(context: AppConfigsContext): Promise<Inventory> {
+async function readInventory(context: AppDataContext): Promise<Inventory> {
   const { kubectl } = context;
   const job = await readerJob(context, "backups");
   const { name, namespace } = job.metadata;
@@ -159,11 +161,11 @@ async function readInventory(context: AppConfigsContext): Promise<Inventory> {
     await awaitJob(kubectl, namespace, name, job.spec.activeDeadlineSeconds);
     // Read the log again: `awaitJob` returns only its end.
     const log = await kubectl(["logs", `job/${name}`, "--namespace", namespace, "--tail=-1"]);
-    return answerIn(log) as Inventory;
+    return jsonIn(log) as Inventory;
   });
 }
 
-const tagsOf = (config: Config) => chosen(config, undefined).map(({ item }) => item.tag);
+const tagsOf = (config: Config) => backedUpOf(config, undefined).map(({ item }) => item.tag);
 
 /** The name of the host or the destination that has the repository at a location. */
 function placeName(config: Config, location: string): string {
@@ -183,7 +185,7 @@ export const unreadLines = (config: Config, unread: Inventory["unread"]): string
     .join("");
 
 /** The backups of all apps, the newest first. It prints which places cannot be read. */
-export async function listBackups(context: AppConfigsContext): Promise<Backup[]> {
+export async function listBackups(context: AppDataContext): Promise<Backup[]> {
   const inventory = await readInventory(context);
   const backups = backupsIn(inventory, tagsOf(context.config));
   const unread = unreadLines(context.config, inventory.unread);
@@ -199,15 +201,15 @@ function sizeOf(bytes: number | undefined): string {
 }
 
 /** Prints the table of an app's backups, or of all. */
-export async function printBackups(context: AppConfigsContext, app: string | undefined) {
+export async function printBackups(context: AppDataContext, app: string | undefined) {
   const { config, print } = context;
-  const items = new Map(chosen(config, app).map(({ item }) => [item.tag, item]));
+  const items = new Map(backedUpOf(config, app).map(({ item }) => [item.tag, item]));
   const rows = (await listBackups(context)).flatMap((backup) => {
     const item = items.get(backup.tag);
     if (item === undefined) return [];
     const row = [
       app ?? item.app,
-      `${"image" in item ? "database" : "volume"} ${item.name}`,
+      labelOf(item),
       backup.ids[0]?.slice(0, 8) ?? "",
       backup.time,
       backup.isWhole ? backup.reason : `${backup.reason}, incomplete`,

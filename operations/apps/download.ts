@@ -1,13 +1,7 @@
-import { spawn } from "node:child_process";
-import { randomUUID } from "node:crypto";
-import { once } from "node:events";
-import { createWriteStream, existsSync, lstatSync, readdirSync, statSync } from "node:fs";
+import { existsSync, lstatSync, readdirSync, statSync } from "node:fs";
 import { chmod, mkdir, rename, rm } from "node:fs/promises";
 import { dirname, join, posix, resolve } from "node:path";
-import { text } from "node:stream/consumers";
-import { pipeline } from "node:stream/promises";
-import type { core } from "@pulumi/kubernetes/types/output";
-import { environmentOf, outputOf } from "../../components/shared/run";
+import { outputOf } from "../../components/shared/run";
 import { awaitPod, withJob } from "../lib/kubectl/jobs";
 import {
   clusterOptions,
@@ -18,20 +12,21 @@ import {
 } from "../lib/kubectl/kubectl";
 import { readStackConfig } from "../lib/stackFile/read";
 import type { StackTarget } from "../lib/pulumi/stackTarget";
-import { type AppConfigsContext, chosen } from "./backup";
+import { type AppDataContext, type BackedUp, backedUpOf } from "./backup";
 import {
-  answerIn,
+  jsonIn,
   backupsIn,
-  copiesAt,
+  backupsNear,
   type Inventory,
   readerJob,
   unreadLines,
-  isId,
+  isBackupId,
   refuseUnknownCopy,
 } from "./backups";
-import type { Sparse } from "../../components/shared/sparse";
+import { type Controller, podTemplate } from "../../components/backup/changes/deployed";
+import { receive } from "./receiveFromPod";
 
-interface Wish {
+interface DownloadOptions {
   readonly app?: string | undefined;
   /** A day, a time or an ID. Default: the newest. */
   readonly copy?: string | undefined;
@@ -40,20 +35,18 @@ interface Wish {
   readonly path?: string | undefined;
 }
 
-interface Context extends AppConfigsContext {
+interface Context extends AppDataContext {
   /**
    * kubectl's options for the cluster. A download starts its own kubectl, to stream binary output.
    */
   readonly cluster: readonly string[];
 }
 
-type Thing = ReturnType<typeof chosen>[number];
-
 /** A backup has the volume's files in `config`, and copies of its databases in `databases`. */
 const parts = ["config", "databases"] as const;
 
 /** See `inspect` in components/backup/container/restic.sh. */
-interface Found {
+interface Inspection {
   readonly id: string;
   readonly time: string;
   readonly whole: boolean;
@@ -62,7 +55,7 @@ interface Found {
 }
 
 /** @throws Error with one line if the options do not go together, or the folder is in use. */
-function checked({ app, copy = "latest", empty, to, path }: Wish) {
+function checkOptions({ app, copy = "latest", empty, to, path }: DownloadOptions) {
   if (to === undefined)
     throw new Error("--path needs --to: a part of a backup can only be downloaded");
   if (empty)
@@ -77,19 +70,10 @@ function checked({ app, copy = "latest", empty, to, path }: Wish) {
   return { app, copy, folder, path };
 }
 
-interface Template {
-  readonly spec?: Sparse<Pick<core.v1.PodSpec, "volumes" | "containers" | "initContainers">>;
-}
-
-interface Controller {
-  readonly metadata: { readonly name: string };
-  readonly spec: { readonly template?: Template; readonly jobTemplate?: Controller };
-}
-
 /**
  * The paths at which an app mounts a volume, each with the matching folder of the volume's backups.
  */
-async function mountsOf({ kubectl }: Context, app: string, { settings, item }: Thing) {
+async function mountsOf({ kubectl }: Context, app: string, { settings, item }: BackedUp) {
   if (!("claim" in item)) return [];
   const all = await listObjects<Controller>(
     kubectl,
@@ -97,9 +81,9 @@ async function mountsOf({ kubectl }: Context, app: string, { settings, item }: T
     settings.namespace,
   );
   // A chart names its controllers as it likes, so search all if none has the app's name.
-  const own = all.filter(({ metadata }) => metadata.name === app);
-  return (own.length > 0 ? own : all).flatMap(({ spec }) => {
-    const pod = (spec.jobTemplate?.spec ?? spec).template?.spec ?? {};
+  const destination = all.filter(({ metadata }) => metadata.name === app);
+  return (destination.length > 0 ? destination : all).flatMap((controller) => {
+    const pod = podTemplate(controller).spec ?? {};
     const volume = pod.volumes?.find((one) => one.persistentVolumeClaim?.claimName === item.claim);
     return [...(pod.containers ?? []), ...(pod.initContainers ?? [])]
       .flatMap(({ volumeMounts = [] }) => volumeMounts)
@@ -116,7 +100,7 @@ async function mountsOf({ kubectl }: Context, app: string, { settings, item }: T
  * Translates `--path` into a path in each volume that may have it, by tag. That path starts with a
  * slash, or is empty for the whole volume.
  */
-async function entriesOf(context: Context, app: string, items: readonly Thing[], path?: string) {
+async function entriesOf(context: Context, app: string, items: readonly BackedUp[], path?: string) {
   const entry = (...names: string[]) =>
     posix.resolve("/", posix.join(...names)).replace(/^\/$/, "");
   if (path === undefined) return new Map(items.map(({ item }) => [item.tag, ""]));
@@ -138,73 +122,6 @@ const script = (variables: Readonly<Record<string, string>>) => [
   "/scripts/restic.sh",
 ];
 
-/**
- * Runs a command in a pod, and writes its output to a file or unpacks it into a folder. As in
- * `wholeOutput`, a random marker at the end shows that the output was not cut off.
- */
-async function receive(
-  exec: readonly string[],
-  command: readonly string[],
-  target: string,
-  isFolder: boolean,
-) {
-  const mark = randomUUID();
-  const shell = ["sh", "-c", '"$@" && printf %s "$0" && cat >/dev/null', mark];
-  await mkdir(isFolder ? target : dirname(target), { recursive: true });
-  const kubectl = spawn("kubectl", [...exec, "--", ...shell, ...command], {
-    env: environmentOf("kubectl"),
-  });
-  const errors = text(kubectl.stderr);
-  kubectl.stdin.on("error", () => undefined);
-  const seen = { isWhole: false };
-  async function* untilMark() {
-    let held = Buffer.alloc(0);
-    for await (const chunk of kubectl.stdout) {
-      const all = Buffer.concat([held, chunk as Buffer]);
-      held = all.subarray(-mark.length);
-      seen.isWhole = held.toString() === mark;
-      yield all.subarray(0, all.length - held.length);
-      if (seen.isWhole) return;
-    }
-  }
-  try {
-    await once(kubectl, "spawn");
-    if (isFolder) await unpack(untilMark(), target);
-    else await pipeline(untilMark(), createWriteStream(target));
-    if (!seen.isWhole) throw new Error("the connection broke off");
-  } catch (error) {
-    kubectl.kill();
-    const said = (await errors)
-      .split("\n")
-      .findLast((line) => line && !line.startsWith("command terminated"));
-    throw new Error(
-      `the download failed: ${[(error as Error).message, said].filter(Boolean).join("; ")}`,
-      { cause: error },
-    );
-  } finally {
-    kubectl.stdin.end();
-  }
-}
-
-/** Ignores write errors: tar may exit at the end of the archive, before the end marker has come. */
-async function unpack(archive: AsyncIterable<Buffer>, folder: string): Promise<void> {
-  const options = ["-x", "-f", "-", "--no-same-owner", "--no-same-permissions", "-C", folder];
-  const tar = spawn("tar", options, {
-    env: environmentOf("tar"),
-    stdio: ["pipe", "ignore", "pipe"],
-  });
-  await once(tar, "spawn");
-  const [errors, closed] = [text(tar.stderr), once(tar, "close")];
-  tar.stdin.on("error", () => undefined);
-  for await (const chunk of archive) {
-    if (tar.exitCode) break;
-    await new Promise((done) => tar.stdin.write(chunk, done));
-  }
-  tar.stdin.end();
-  await closed;
-  if (tar.exitCode !== 0) throw new Error((await errors).split("\n")[0]);
-}
-
 /** Replaces SQLite files with their consistent copies, as `assemble` in fetch.sh does. */
 async function overlay(from: string, to: string): Promise<void> {
   const isFolder = (path: string) => lstatSync(path, { throwIfNoEntry: false })?.isDirectory();
@@ -225,7 +142,7 @@ async function fetch(
   exec: readonly string[],
   TAG: string,
   entry: string,
-  found: Found,
+  found: Inspection,
   staging: string,
 ) {
   const { id: COPY, repository: KEEPER, types } = found;
@@ -244,30 +161,30 @@ async function fetch(
 }
 
 /** Downloads a backup of an app into a folder, with a subfolder for each volume and database. */
-export async function download(context: Context, wish: Wish): Promise<number> {
+export async function download(context: Context, options: DownloadOptions): Promise<number> {
   const { config, kubectl, print } = context;
-  const { app, copy, folder, path } = checked(wish);
-  const items = chosen(config, app);
+  const { app, copy, folder, path } = checkOptions(options);
+  const items = backedUpOf(config, app);
   const entries = await entriesOf(context, app, items, path);
   const job = await readerJob(context, "hold");
   const { name, namespace } = job.metadata;
   const pod = [`job/${name}`, "--namespace", namespace];
-  const ask = async (variables: Record<string, string>) =>
-    answerIn(await wholeOutput(kubectl, pod, script(variables)));
+  const runScript = async (variables: Record<string, string>) =>
+    jsonIn(await wholeOutput(kubectl, pod, script(variables)));
   return withJob(kubectl, job, async () => {
     await awaitPod(kubectl, namespace, `--selector=job-name=${name}`);
-    const inventory = (await ask({ ACTION: "backups" })) as Inventory;
+    const inventory = (await runScript({ ACTION: "backups" })) as Inventory;
     print(unreadLines(config, inventory.unread));
     const tags = items.map(({ item }) => item.tag);
-    const copies = isId(copy)
-      ? copiesAt(backupsIn(inventory, tags), copy, tags)
+    const copies = isBackupId(copy)
+      ? backupsNear(backupsIn(inventory, tags), copy, tags)
       : new Map(tags.map((tag) => [tag, copy]));
     const wanted = [];
     for (const { item } of items) {
       const [COPY, ENTRY] = [copies.get(item.tag), entries.get(item.tag)];
       if (COPY === undefined || ENTRY === undefined) continue;
-      const found = (await ask({ ACTION: "inspect", TAG: item.tag, COPY, ENTRY })) as
-        Found | { id?: never };
+      const found = (await runScript({ ACTION: "inspect", TAG: item.tag, COPY, ENTRY })) as
+        Inspection | { id?: never };
       // A volume and a database may have the same name.
       const subfolder = "image" in item ? item.tag : item.name;
       if (found.id !== undefined) wanted.push({ tag: item.tag, subfolder, entry: ENTRY, found });
@@ -288,23 +205,23 @@ export async function download(context: Context, wish: Wish): Promise<number> {
       const exec = [...context.cluster, "exec", "--stdin", ...pod];
       const fetched = [];
       for (const { tag, subfolder, entry, found } of present) {
-        const own = join(staging, subfolder);
+        const destination = join(staging, subfolder);
         print(
           `${subfolder}: downloading the backup of ${found.time}${found.whole ? "" : ", which lacks files that could not be read"}\n`,
         );
-        fetched.push({ subfolder, files: await fetch(exec, tag, entry, found, own) });
+        fetched.push({ subfolder, files: await fetch(exec, tag, entry, found, destination) });
         // An SQLite file that was not in use may have its last changes in a journal.
         const part = found.types.databases ? "databases" : "config";
         for (const suffix of found.types[part] === "file" ? ["-wal", "-journal"] : []) {
           const ENTRY = entry + suffix;
-          const { types } = (await ask({
+          const { types } = (await runScript({
             ACTION: "inspect",
             TAG: tag,
             COPY: found.id,
             ENTRY,
-          })) as Found;
+          })) as Inspection;
           if (types[part] === "file")
-            await fetch(exec, tag, ENTRY, { ...found, types: { [part]: "file" } }, own);
+            await fetch(exec, tag, ENTRY, { ...found, types: { [part]: "file" } }, destination);
         }
       }
       for (const { subfolder, files } of fetched) await rename(files, join(folder, subfolder));
@@ -320,9 +237,9 @@ export async function download(context: Context, wish: Wish): Promise<number> {
 }
 
 /** `bramble apps restore --to`. */
-export function downloadApp(options: StackTarget & Wish): Promise<number> {
+export function downloadApp(options: StackTarget & DownloadOptions): Promise<number> {
   const { stack, directory, print } = options;
-  checked(options);
+  checkOptions(options);
   const config = readStackConfig(stack, directory);
   return withKubeconfig(stack, config, directory, (path, name) => {
     const [kubectl, cluster] = [kubectlWith(path, name), clusterOptions(path, name)];

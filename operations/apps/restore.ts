@@ -1,4 +1,8 @@
-import { closed, readHistory, writeHistory } from "../../components/backup/changes/checkpoints";
+import {
+  withUpdateClosed,
+  readHistory,
+  writeHistory,
+} from "../../components/backup/changes/checkpoints";
 import {
   type App,
   type Cluster,
@@ -8,7 +12,7 @@ import {
   namesOf,
   savedFolder,
 } from "../../components/backup/changes/deployed";
-import { type Copies, replaceData } from "../../components/backup/changes/replaceData";
+import { type ChosenBackups, replaceData } from "../../components/backup/changes/replaceData";
 import { runJob } from "../../components/backup/changes/runJobs";
 import { awaitStarted, Stops } from "../../components/backup/changes/Stops";
 import {
@@ -27,17 +31,18 @@ import type { StackTarget } from "../lib/pulumi/stackTarget";
 import { renderTable } from "../lib/table";
 import { typedWord } from "../lib/terminal";
 import {
-  type AppConfigsContext,
+  type AppDataContext,
   type BackedUp,
+  backedUpOf,
   backUp,
-  chosen,
+  labelOf,
   lacksJob,
   withApps,
 } from "./backup";
-import { copiesAt, isId, listBackups, refuseUnknownCopy } from "./backups";
+import { backupsNear, isBackupId, listBackups, refuseUnknownCopy } from "./backups";
 import { deployedIn } from "./whileStopped";
 
-interface Wish {
+interface RestoreChoice {
   /** Default: all apps. */
   readonly app?: string | undefined;
   /** restic snapshot ID, a day or a time, or the name of an archive of format 1. Default: the newest. */
@@ -50,7 +55,7 @@ interface Wish {
   readonly filled?: ReadonlyMap<string, Outcome>;
 }
 
-export interface RestoreAppOptions extends AppConfigsContext, Wish {
+export interface RestoreAppOptions extends AppDataContext, RestoreChoice {
   /** Asks the user to type a word. */
   readonly confirm: (question: string, word: string) => Promise<boolean>;
 }
@@ -83,8 +88,8 @@ const archiveName =
   /^[\w-]+\.volume\.[\w-]+\.([\w-]+)\.([\w.-]+)\.(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z\.age$/;
 
 /** Unpacks an archive of format 1 into its volume. */
-async function putArchiveBack(
-  { stack, directory, config }: AppConfigsContext,
+async function restoreArchive(
+  { stack, directory, config }: AppDataContext,
   cluster: Cluster,
   { cronJob, hosts }: Data,
   name: string,
@@ -107,22 +112,25 @@ async function putArchiveBack(
 }
 
 /** The backup that each volume and database of some apps gets. */
-async function copiesFor(options: RestoreAppOptions, apps: readonly App[]): Promise<Copies> {
+async function chooseBackups(
+  options: RestoreAppOptions,
+  apps: readonly App[],
+): Promise<ChosenBackups> {
   const { app, snapshot = "latest", empty, filled } = options;
   const all = dataOf(apps).filter(({ tag }) => !filled?.has(tag));
   if (empty)
     return new Map(dataOf(apps.filter(({ name }) => name === app)).map((one) => [one, undefined]));
   if (archiveName.test(snapshot)) {
-    const isIt = ({ cronJob }: Data) =>
+    const isArchived = ({ cronJob }: Data) =>
       snapshot.replace(archiveName, "$1/$2") ===
       `${cronJob.metadata.namespace}/${savedFolder(cronJob)?.claim ?? ""}`;
-    return new Map(all.filter(isIt).map((one) => [one, snapshot]));
+    return new Map(all.filter(isArchived).map((one) => [one, snapshot]));
   }
-  if (!isId(snapshot)) return new Map(all.map((one) => [one, snapshot]));
+  if (!isBackupId(snapshot)) return new Map(all.map((one) => [one, snapshot]));
   const backups = await listBackups(options);
   // An ID restores only the group of apps whose data that backup is of.
   const found = groupsOf(apps, apps).flatMap((group) => [
-    ...copiesAt(
+    ...backupsNear(
       backups,
       snapshot,
       dataOf(group).map(({ tag }) => tag),
@@ -140,18 +148,18 @@ async function restoreGroup(
   options: RestoreAppOptions,
   cluster: Cluster,
   group: readonly App[],
-  copies: Copies,
+  chosenBackups: ChosenBackups,
 ) {
   const stops = new Stops(cluster);
   const work = async (): Promise<ReadonlyMap<string, Outcome>> => {
-    const [[data, copy = ""] = []] = copies;
+    const [[data, copy = ""] = []] = chosenBackups;
     if (data && archiveName.test(copy))
-      return new Map([[data.tag, await putArchiveBack(options, cluster, data, copy)]]);
+      return new Map([[data.tag, await restoreArchive(options, cluster, data, copy)]]);
     const {
       outcomes,
       problem = "",
       staysStopped,
-    } = await replaceData(cluster, stops, group, copies);
+    } = await replaceData(cluster, stops, group, chosenBackups);
     if (staysStopped) cluster.tell(problem);
     return outcomes;
   };
@@ -162,9 +170,9 @@ async function restoreGroup(
     const history = await readHistory(cluster, name);
     const isReplaced = [...outcomes.values()].every(({ result }) => result !== "failed");
     if (isReplaced && history.update?.state === "tried")
-      await writeHistory(cluster, name, closed(history));
+      await writeHistory(cluster, name, withUpdateClosed(history));
   }
-  for (const [{ tag, cronJob }, copy] of copies) {
+  for (const [{ tag, cronJob }, copy] of chosenBackups) {
     if (copy !== undefined || isDatabaseTag(tag) || outcomes.get(tag)?.result !== "empty") continue;
     // Record in the backups that the volume was given up, or they would fail until the app writes a
     // file. This may fail if the destination is gone, which must not fail the command.
@@ -187,28 +195,28 @@ export async function restoreAppConfig(options: RestoreAppOptions): Promise<numb
   if (!archiveName.test(snapshot)) refuseUnknownCopy(snapshot);
   if (empty && (app === undefined || snapshot !== "latest"))
     throw new Error("--empty needs the name of one app, and no --copy");
-  const wanted = chosen(config, app).map(({ item }) => item);
-  const known = chosen(config, undefined);
+  const wanted = backedUpOf(config, app).map(({ item }) => item);
+  const known = backedUpOf(config, undefined);
   const { cluster, apps, data } = await deployedIn(options);
   const lacking = wanted.find(({ tag }) => !data.some((one) => one.tag === tag));
   if (lacking) throw new Error(lacksJob(lacking.name));
   const named = apps.filter((one) => one.tags.length > 0 && (app ?? one.name) === one.name);
-  const copies = await copiesFor(options, groupsOf(named, apps).flat());
-  const items = (some: Copies) =>
-    known.filter(({ item }) => [...some.keys()].some(({ tag }) => tag === item.tag));
-  const names = (some: readonly BackedUp["item"][]) => some.map(({ name }) => name).join(", ");
-  if (copies.size === 0 && !filled?.size)
+  const chosenBackups = await chooseBackups(options, groupsOf(named, apps).flat());
+  const items = (subset: ChosenBackups) =>
+    known.filter(({ item }) => [...subset.keys()].some(({ tag }) => tag === item.tag));
+  const names = (subset: readonly BackedUp["item"][]) => subset.map(({ name }) => name).join(", ");
+  if (chosenBackups.size === 0 && !filled?.size)
     throw new Error(`${snapshot} is no backup of ${names(wanted)}; no changes made`);
   const groups = groupsOf(named, apps).filter((group) =>
-    dataOf(group).some((one) => copies.has(one)),
+    dataOf(group).some((one) => chosenBackups.has(one)),
   );
-  const what = names(items(copies).map(({ item }) => item));
-  const fate = empty
+  const what = names(items(chosenBackups).map(({ item }) => item));
+  const consequence = empty
     ? `started again without the data of ${what}`
     : `replaced by backup ${snapshot} of ${what}`;
   if (
     !(await confirm(
-      `${namesOf(groups.flat())}: stopped, and ${fate}; what is there now is kept.`,
+      `${namesOf(groups.flat())}: stopped, and ${consequence}; what is there now is kept.`,
       app ?? "all",
     ))
   )
@@ -217,8 +225,7 @@ export async function restoreAppConfig(options: RestoreAppOptions): Promise<numb
   const add = (outcomes: ReadonlyMap<string, Outcome> | undefined) => {
     for (const { item } of known) {
       const outcome = outcomes?.get(item.tag);
-      if (outcome)
-        rows.push([item.app, `${"image" in item ? "database" : "volume"} ${item.name}`, outcome]);
+      if (outcome) rows.push([item.app, labelOf(item), outcome]);
     }
   };
   const hasFailed = ([, , { result }]: (typeof rows)[number]) => result === "failed";
@@ -226,13 +233,13 @@ export async function restoreAppConfig(options: RestoreAppOptions): Promise<numb
   await recordRun({ ...options, kind: "restore", nodes: [] }, async ({ phase }) => {
     const restored: App[][] = [];
     for (const group of groups) {
-      const own = new Map([...copies].filter(([one]) => dataOf(group).includes(one)));
-      const first = rows.length;
+      const ofGroup = new Map([...chosenBackups].filter(([one]) => dataOf(group).includes(one)));
+      const firstRow = rows.length;
       print(`restoring ${namesOf(group)} …\n`);
       await phase(`restore ${namesOf(group)}`, () =>
-        restoreGroup(options, cluster, group, own),
+        restoreGroup(options, cluster, group, ofGroup),
       ).then(add, (error: unknown) => rows.push([group[0]?.name ?? "", "-", failure(error)]));
-      if (!rows.slice(first).some(hasFailed)) restored.push(group);
+      if (!rows.slice(firstRow).some(hasFailed)) restored.push(group);
     }
     for (const group of restored)
       await awaitStarted(cluster, group).catch((error: unknown) =>
@@ -245,17 +252,17 @@ export async function restoreAppConfig(options: RestoreAppOptions): Promise<numb
       [result === "failed" ? "FAILED" : result, notes.join("; ")].filter(Boolean).join(": "),
     ]);
     print(renderTable([["APP", "DATA", "BACKUP OF", "RESULT"], ...lines]));
-    const wrong = new Set(rows.filter(hasFailed).map(([name]) => name));
-    if (wrong.size > 0) throw new Error(`not restored: ${[...wrong].join(", ")}`);
+    const failedApps = new Set(rows.filter(hasFailed).map(([name]) => name));
+    if (failedApps.size > 0) throw new Error(`not restored: ${[...failedApps].join(", ")}`);
   });
   // Back the restored data up. Otherwise the restorer would fill a lost volume from the newest
   // backup, which the user has just rejected.
-  return snapshot === "latest" || filled ? 0 : backUp(options, items(copies));
+  return snapshot === "latest" || filled ? 0 : backUp(options, items(chosenBackups));
 }
 
 /** `bramble apps restore`: one app, or all. */
 export function restoreApp(
-  options: StackTarget & Wish & { readonly yes: boolean },
+  options: StackTarget & RestoreChoice & { readonly yes: boolean },
 ): Promise<number> {
   const confirm = options.yes ? () => Promise.resolve(true) : typedWord;
   return withApps(options, (context) => restoreAppConfig({ ...options, ...context, confirm }));

@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { basename } from "node:path";
-import { readHistory, waysBack } from "../../components/backup/changes/checkpoints";
+import { readHistory, rollbackTargets } from "../../components/backup/changes/checkpoints";
 import { type Controller, podTemplate } from "../../components/backup/changes/deployed";
-import { checkReturn, differs, imageOf, returnTo } from "../../components/backup/changes/version";
+import { checkRevert, differs, imageOf, revertTo } from "../../components/backup/changes/version";
 import { list } from "../../components/cluster/api";
 import { applicationOf } from "../../components/gitops/renderAppsDelivery";
 import { pause } from "../gitops/applications";
@@ -49,29 +49,29 @@ export async function rollBack(
     .find((one) => differs(one, current, ["pod", "files"]));
   if (template === undefined) throw new Error(`the cluster has no earlier version of ${name}`);
   const history = await readHistory(cluster, name);
-  const recorded = waysBack(history)
+  const recorded = rollbackTargets(history)
     .flatMap((checkpoint) => checkpoint.apps)
     .find((one) => one.name === name && !differs(one.template, template, ["program", "files"]));
   const previous = { ...recorded, name: live.metadata.name, namespace, template };
   const image = imageOf(previous);
-  await checkReturn(cluster, previous, live);
+  await checkRevert(cluster, previous, live);
   const isPaused = isOwn && config.delivery.apps === "argocd";
   if (isPaused) await pause(app, applicationOf(name));
-  await returnTo(cluster, previous, live);
+  await revertTo(cluster, previous, live);
   print(`${name} returns to ${image}. Its data stays as it is.\n`);
 
   const path = stackFilePath(stack, directory);
   const key = `${isOwn ? "apps" : "media.apps"}.${name}.image`;
   const line = stackTextLine(readFileSync(path, "utf8"), key);
   // Line 1 means that the key is missing, as for a media app that runs the image Bramble ships.
-  const place = line === 1 ? basename(path) : `${basename(path)}:${String(line)}`;
+  const position = line === 1 ? basename(path) : `${basename(path)}:${String(line)}`;
   if (!isOwn && !(name in config.media.apps)) {
     print("The next pulumi up may undo this: its version comes with Bramble.\n");
   } else if (image === imageOf({ template: current })) {
-    print(`The next pulumi up undoes this, unless you change its settings back: ${place}\n`);
+    print(`The next pulumi up undoes this, unless you change its settings back: ${position}\n`);
   } else {
     const cost = isOwn ? "" : " Bramble updates it again once you remove that line.";
-    const question = `The next pulumi up undoes this. Write that image to ${place}, too?${cost}`;
+    const question = `The next pulumi up undoes this. Write that image to ${position}, too?${cost}`;
     if (await confirm(question, "yes")) {
       editStackFile(stack, { [key]: image }, directory);
     }

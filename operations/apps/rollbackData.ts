@@ -1,4 +1,8 @@
-import { readHistory, waysBack, writeHistory } from "../../components/backup/changes/checkpoints";
+import {
+  readHistory,
+  rollbackTargets,
+  writeHistory,
+} from "../../components/backup/changes/checkpoints";
 import {
   containersIn,
   groupOf,
@@ -7,7 +11,11 @@ import {
   tagsOf,
   type Template,
 } from "../../components/backup/changes/deployed";
-import { copiesOf, goBack, returningTo } from "../../components/backup/changes/replaceData";
+import {
+  checkpointBackups,
+  revertApps,
+  planReverts,
+} from "../../components/backup/changes/replaceData";
 import { awaitStarted, Stops } from "../../components/backup/changes/Stops";
 import { differs, imageOf, type Version } from "../../components/backup/changes/version";
 import type { Config } from "../../config/schema";
@@ -19,7 +27,7 @@ import {
   type StackEdits,
 } from "../lib/stackFile/edit";
 import { typedWord } from "../lib/terminal";
-import { backUp, chosen } from "./backup";
+import { backUp, backedUpOf } from "./backup";
 import type { RunningApp } from "./findApp";
 import { deployedIn } from "./whileStopped";
 
@@ -39,16 +47,16 @@ export function editsBack(
   config: Config,
   app: string,
   earlier: Template,
-  now: Template,
+  deployed: Template,
 ): StackEdits {
   const own = config.apps[app];
   const row = own ?? Object.entries(config.media.apps).find(([name]) => name === app)?.[1];
-  const edits = containersIn(earlier).flatMap((then) => {
-    const { name = "" } = then;
+  const edits = containersIn(earlier).flatMap((earlierContainer) => {
+    const { name = "" } = earlierContainer;
     const given = name === app ? row : row?.sidecars[name];
-    const current = containersIn(now).find((one) => one.name === name);
+    const current = containersIn(deployed).find((one) => one.name === name);
     if (given === undefined || current === undefined) return [];
-    const [old, present] = [variablesIn(then), variablesIn(current)];
+    const [old, present] = [variablesIn(earlierContainer), variablesIn(current)];
     const changed = [...old.keys(), ...present.keys()].filter(
       (key) => old.get(key) !== present.get(key),
     );
@@ -57,12 +65,18 @@ export function editsBack(
       ...Object.fromEntries(changed.map((key) => [key, old.get(key)])),
     };
     const words = (["command", "args"] as const).filter(
-      (key) => (own ?? name !== app) && JSON.stringify(then[key]) !== JSON.stringify(current[key]),
+      (key) =>
+        (own ?? name !== app) &&
+        JSON.stringify(earlierContainer[key]) !== JSON.stringify(current[key]),
     );
     const path = `${own ? "" : "media."}apps.${app}${name === app ? "" : `.sidecars.${name}`}`;
     return Object.entries({
-      ...((given.image ?? current.image) !== then.image && { image: then.image }),
-      ...Object.fromEntries(words.map((key) => [key, then[key] && inShortLines(then[key])])),
+      ...((given.image ?? current.image) !== earlierContainer.image && {
+        image: earlierContainer.image,
+      }),
+      ...Object.fromEntries(
+        words.map((key) => [key, earlierContainer[key] && inShortLines(earlierContainer[key])]),
+      ),
       // The path of an edit cannot name a variable that has a dot, so replace the whole
       // `environment`.
       ...(changed.some((key) => key.includes("."))
@@ -74,7 +88,7 @@ export function editsBack(
 }
 
 /** The edit that gives an app its earlier `before`, if that is known. */
-function beforeBack(config: Config, { name, before }: Version): StackEdits {
+function beforeEdit(config: Config, { name, before }: Version): StackEdits {
   const row = config.apps[name];
   const texts = (words: readonly unknown[] = []) => JSON.stringify(words.map(String));
   if (row === undefined || before === undefined || texts(row.before) === texts(before)) return {};
@@ -91,13 +105,13 @@ export async function rollBackData(
 ): Promise<number> {
   const { app: name, config, print, stack, directory } = app;
   const { cluster, apps, data } = await deployedIn(app);
-  const [checkpoint] = waysBack(await readHistory(cluster, name));
+  const [checkpoint] = rollbackTargets(await readHistory(cluster, name));
   const tags = Object.keys(checkpoint?.backups ?? {});
   if (checkpoint === undefined || tags.length === 0)
     throw new Error(
       `${name} has no backup from before an update: roll back without --data, then use bramble apps restore`,
     );
-  const items = chosen(config, undefined).filter(({ item }) => tags.includes(item.tag));
+  const items = backedUpOf(config, undefined).filter(({ item }) => tags.includes(item.tag));
   const lacking = tags.find(
     (tag) => !items.some(({ item }) => item.tag === tag) || !data.some((one) => one.tag === tag),
   );
@@ -121,35 +135,41 @@ export async function rollBackData(
   // again.
   const updated = [];
   for (const one of group)
-    if (waysBack(await readHistory(cluster, one.name)).some(({ time }) => time >= checkpoint.time))
+    if (
+      rollbackTargets(await readHistory(cluster, one.name)).some(
+        ({ time }) => time >= checkpoint.time,
+      )
+    )
       updated.push(one.name);
-  const returning = await returningTo(cluster, checkpoint, group, updated);
-  const copies = copiesOf(checkpoint, group);
+  const reverts = await planReverts(cluster, checkpoint, group, updated);
+  const chosenBackups = checkpointBackups(checkpoint, group);
   const edits = Object.fromEntries(
-    returning.flatMap(({ live, version }) =>
+    reverts.flatMap(({ live, version }) =>
       Object.entries({
         ...editsBack(config, version.name, version.template, podTemplate(live)),
-        ...beforeBack(config, version),
+        ...beforeEdit(config, version),
       }),
     ),
   );
   checkStackEdits(stack, edits, directory);
-  for (const { version } of returning) print(`${version.name} returns to ${imageOf(version)}\n`);
+  for (const { version } of reverts) print(`${version.name} returns to ${imageOf(version)}\n`);
   print(
-    `${tagsOf([...copies.keys()])}: as of ${checkpoint.time.slice(0, 19)}Z; what is there now is kept\n`,
+    `${tagsOf([...chosenBackups.keys()])}: as of ${checkpoint.time.slice(0, 19)}Z; what is there now is kept\n`,
   );
   for (const key of Object.keys(edits)) print(`Pulumi.${stack}.yaml: ${key} is set back\n`);
   if (!(await confirm(`This stops ${namesOf(group)}.`, name))) return 1;
 
   const outcomes = await recordRun({ stack, directory, kind: "restore", nodes: [] }, ({ phase }) =>
-    phase(`roll ${name} back`, () => goBack(cluster, new Stops(cluster), group, returning, copies)),
+    phase(`roll ${name} back`, () =>
+      revertApps(cluster, new Stops(cluster), group, reverts, chosenBackups),
+    ),
   ).catch((error: unknown) => {
     throw new Error(`${name} is not rolled back: ${(error as Error).message}`);
   });
   for (const [tag, { result, notes }] of outcomes)
     print(`${tag}: ${[result, ...notes].join("; ")}\n`);
   editStackFile(stack, edits, directory);
-  for (const { live, version } of returning) {
+  for (const { live, version } of reverts) {
     const { checkpoints } = await readHistory(cluster, version.name);
     await writeHistory(cluster, version.name, {
       checkpoints: checkpoints.filter(({ time }) => time < checkpoint.time),

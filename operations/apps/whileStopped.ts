@@ -11,7 +11,7 @@ import { restorerNamespace } from "../../components/workloads/backups";
 import { guardedStack } from "../../components/workloads/declaredApps";
 
 /** A stack whose cluster a command has reached. */
-export interface Reached extends Pick<StackTarget, "print"> {
+export interface ReachedCluster extends Pick<StackTarget, "print"> {
   readonly config: Config;
   readonly kubectl: Kubectl;
   /** Default: through kubectl, which starts a process for each request. */
@@ -19,7 +19,7 @@ export interface Reached extends Pick<StackTarget, "print"> {
   readonly clock?: Clock | undefined;
 }
 
-export function clusterOf(reached: Reached): Cluster {
+export function clusterOf(reached: ReachedCluster): Cluster {
   const { config, kubectl, api = apiThrough(kubectl), print, clock = realClock } = reached;
   const tell = (line: string) => {
     print(`${line}\n`);
@@ -28,14 +28,14 @@ export function clusterOf(reached: Reached): Cluster {
 }
 
 /** The cluster of a command, with its apps and their data. */
-export async function deployedIn(reached: Reached) {
+export async function deployedIn(reached: ReachedCluster) {
   const cluster = clusterOf(reached);
   return { cluster, ...(await readDeployed(cluster.api, guardedStack(reached.config))) };
 }
 
 /** Stops apps, does work on their data, and starts them again. */
 export async function whileStopped<T>(
-  reached: Reached,
+  reached: ReachedCluster,
   names: readonly string[],
   { phase }: Pick<RunRecorder, "phase">,
   work: () => Promise<T>,

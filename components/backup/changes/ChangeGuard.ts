@@ -6,9 +6,8 @@ import { runError } from "../../cluster/runError";
 import { until, type Watch } from "../../cluster/waiting";
 import { type Outside, valueOf, withHook } from "../../engine/outside";
 import { readLedger, stoppedWaits } from "../observe";
-import { verifyJobName } from "../restorer/jobs.ts";
-import { copySeconds, sharedName } from "../settings";
-import { deleteHistory, savedData, staysUp } from "./checkpoints";
+import { copySeconds, maintenanceJobName, sharedName } from "../settings";
+import { deleteHistory, existingData, staysUp } from "./checkpoints";
 import {
   type App,
   type Controller,
@@ -19,7 +18,7 @@ import {
   groupOf,
   groupsOf,
   keyOf,
-  nameIn,
+  appNameIn,
   namesOf,
   podTemplate,
   readDeployed,
@@ -47,7 +46,7 @@ type Inputs = Partial<Controller> & { readonly spec?: { readonly imageName?: str
  * The part of an app that Pulumi is about to change: its ConfigMap or Secret (`config`), its
  * `before` Job, or its Deployment or CronJob (`pod`).
  */
-type Part = "keys" | "before" | "pod";
+type AppPart = "config" | "before" | "pod";
 
 const serverImage = ({ spec = {} }: Inputs) =>
   spec.imageName ?? podTemplate({ spec }).spec?.containers?.[0]?.image;
@@ -67,7 +66,7 @@ export class ChangeGuard {
   private readonly isSkipped = process.env[skipVariable] === "true";
   private queue: Promise<unknown> = Promise.resolve();
   /** The keys of the controllers that this run has stopped in order to remove them. */
-  private leaving: readonly string[] = [];
+  private stoppedForRemoval: readonly string[] = [];
   private run: Run | undefined;
   private rollouts: Rollouts | undefined;
 
@@ -104,7 +103,7 @@ export class ChangeGuard {
     const { kind = "", metadata: { name, namespace = "" } = {} } = inputs;
     if (typeof name !== "string" || !this.stack.namespaces.includes(namespace)) return undefined;
     const [key, owner] = [keyOf(inputs), ownerOf(inputs)];
-    if (name === verifyJobName) this.backupJobs.push(resource);
+    if (name === maintenanceJobName) this.backupJobs.push(resource);
     this.apps.add(type, inputs);
     // A cluster without apps has no data to lose.
     if (this.isNew) return undefined;
@@ -122,16 +121,16 @@ export class ChangeGuard {
       return { props, opts: withHook(opts, "before", pull) };
     }
     if (!this.apps.isOfApp(inputs)) return undefined;
-    const before = (part: Part) => () => this.beforeUpdate(owner, part);
-    if (kind === "Secret") return hooked(before("keys"));
+    const before = (part: AppPart) => () => this.beforeUpdate(owner, part);
+    if (kind === "Secret") return hooked(before("config"));
     if (kind === "ConfigMap") {
-      const files = { areOther: false };
+      const files = { areOutdated: false };
       const first = async () => {
-        await this.beforeUpdate(owner, "keys");
+        await this.beforeUpdate(owner, "config");
         const api = this.outside.isPreview || this.begun.has(owner) ? undefined : this.run?.api;
-        files.areOther = api !== undefined && (await lacksFiles(api, inputs));
+        files.areOutdated = api !== undefined && (await lacksFiles(api, inputs));
       };
-      return hooked(first, async () => (files.areOther ? this.restart(owner) : undefined));
+      return hooked(first, async () => (files.areOutdated ? this.restart(owner) : undefined));
     }
     if (kind === "Job") return hooked(before("before"), () => this.afterMigration(owner));
     // An adopted app has no `spec`: Pulumi never changes its pod, so it needs no hook.
@@ -142,15 +141,15 @@ export class ChangeGuard {
     const removed = this.apps.removed();
     if (removed.length === 0) return;
     const names = namesOf(removed.map(({ metadata }) => metadata));
-    await this.guard(`${names} is not removed`, async (run) => {
+    await this.whenConnected(`${names} is not removed`, async (run) => {
       const isRemoved = (app: Controller) => removed.map(keyOf).includes(keyOf(app));
-      if (!(await this.goesWithout(names))) {
+      if (!(await this.skipsBackup(names))) {
         const namespaces = [
           ...this.stack.namespaces,
           ...removed.map((one) => one.metadata.namespace),
         ];
         const { apps } = await readDeployed(run.api, { ...this.stack, namespaces });
-        const data = savedData(apps.filter(({ controllers }) => controllers.some(isRemoved)));
+        const data = existingData(apps.filter(({ controllers }) => controllers.some(isRemoved)));
         const users = apps.filter(
           (app) => app.controllers.length > 0 && app.data.some((one) => data.includes(one)),
         );
@@ -158,7 +157,7 @@ export class ChangeGuard {
         await this.outside.announce(
           `backup before the removal: ${tagsOf(data)}; this stops ${namesOf(users)}`,
         );
-        this.leaving = removed.map(keyOf);
+        this.stoppedForRemoval = removed.map(keyOf);
         if (this.outside.isPreview) return;
         const stops = new Stops(run);
         await lastBackup(run, stops, users, data);
@@ -170,10 +169,10 @@ export class ChangeGuard {
   }
 
   /** The apps in the cluster, except those that this run has stopped in order to remove them. */
-  private async staying({ api }: Run): Promise<App[]> {
+  private async remainingApps({ api }: Run): Promise<App[]> {
     const { apps } = await readDeployed(api, this.stack);
     return apps.filter(
-      ({ controllers }) => !controllers.some((one) => this.leaving.includes(keyOf(one))),
+      ({ controllers }) => !controllers.some((one) => this.stoppedForRemoval.includes(keyOf(one))),
     );
   }
 
@@ -183,46 +182,52 @@ export class ChangeGuard {
    *
    * @param key the key of the app or of its canary.
    */
-  private beforeUpdate(key: string, part: Part): Promise<void> {
-    const name = nameIn(key);
-    return this.guard(`${name} is not updated`, async (run) => {
+  private beforeUpdate(key: string, part: AppPart): Promise<void> {
+    const name = appNameIn(key);
+    return this.whenConnected(`${name} is not updated`, async (run) => {
       const wanted = this.apps.wanted.get(key);
       if (!wanted?.spec) return;
       if (!this.outside.isPreview) await awaitRestore(run, this.stack, name);
       const live = await this.apps.liveOf(run.api, wanted);
       if (live === undefined) return;
       const template = (await valueOf<object>(podTemplate(wanted))) ?? {};
-      const isNew =
+      const isNewVersion =
         part === "before" ||
         differs(template, podTemplate(live)) ||
         this.begun.get(key)?.update.isDone === false;
-      if (!isNew && (part === "keys" || this.outside.isPreview)) return;
-      const update = await this.updateFor(run, live, isNew);
-      if (isNew) await this.announce(update, live);
+      if (!isNewVersion && (part === "config" || this.outside.isPreview)) return;
+      const update = await this.updateFor(run, live, isNewVersion);
+      if (isNewVersion) await this.announce(update, live);
       if (this.outside.isPreview) return;
       // Pull the images of the whole group, so that a typo shows before any app is stopped.
-      for (const app of isNew ? update.group : []) await this.pull(run, app, live, wanted);
+      for (const app of isNewVersion ? update.group : []) await this.pull(run, app, live, wanted);
       this.begun.set(key, { update, live });
       await update.prepare(live, await this.apps.secretOf(key));
-      if (part !== "keys") await update.begin(key, live, part === "pod" ? "applying" : "stopped");
+      if (part !== "config") await update.begin(key, live, part === "pod" ? "applying" : "stopped");
     });
   }
 
-  private async updateFor(run: Run, live: Controller, isNew: boolean): Promise<Update> {
-    const name = nameIn(keyOf(live));
-    const open = () =>
+  private async updateFor(run: Run, live: Controller, isNewVersion: boolean): Promise<Update> {
+    const name = appNameIn(keyOf(live));
+    const openUpdate = () =>
       this.updates.find((one) => one.scope !== "pod" && !one.isDone && one.has(name));
     // Wait for a backup that is under way: Pulumi's step would start the app in the middle of it.
-    if (!isNew) await open()?.saved();
-    const known = isNew && open();
-    if (known) return known;
-    const apps = await this.staying(run);
-    const own = apps.filter((app) => app.name === name);
-    const group = groupOf(own, apps);
-    const hasData = hasStorage(live) || own.some(({ servers }) => servers.length > 0);
-    const isUnsaved = isNew && hasData && (await this.goesWithout(name));
-    const scope: Scope = isNew ? (isUnsaved ? "unsaved" : "version") : "pod";
-    const update = (isNew ? open() : undefined) ?? new Update(run, isUnsaved ? own : group, scope);
+    if (!isNewVersion) await openUpdate()?.saved();
+    const existing = isNewVersion && openUpdate();
+    if (existing) return existing;
+    const apps = await this.remainingApps(run);
+    const named = apps.filter((app) => app.name === name);
+    const group = groupOf(named, apps);
+    const hasData = hasStorage(live) || named.some(({ servers }) => servers.length > 0);
+    const isWithoutBackup = isNewVersion && hasData && (await this.skipsBackup(name));
+    const scope: Scope = isNewVersion
+      ? isWithoutBackup
+        ? "versionWithoutBackup"
+        : "version"
+      : "pod";
+    const update =
+      (isNewVersion ? openUpdate() : undefined) ??
+      new Update(run, isWithoutBackup ? named : group, scope);
     if (!this.updates.includes(update)) this.updates.push(update);
     return update;
   }
@@ -288,7 +293,7 @@ export class ChangeGuard {
       return rollouts?.trial(workload, peers, () => update.isUndone);
     };
     // A canary gets no trial: its requests show whether it works, and its app serves beside it.
-    const isTried = this.isAwaited(key) && !wanted.spec.jobTemplate && name === nameIn(key);
+    const isTried = this.isAwaited(key) && !wanted.spec.jobTemplate && name === appNameIn(key);
     const secret = await this.apps.secretOf(key);
     const error = await update.start(wanted, secret, isTried ? trial : undefined);
     if (error !== undefined) await this.report(error);
@@ -326,11 +331,11 @@ export class ChangeGuard {
   private async beforeServer(server: string, step: pulumi.ResourceHookArgs): Promise<void> {
     const { oldInputs, newInputs = {} } = step;
     if (oldInputs === undefined || serverImage(oldInputs) === serverImage(newInputs)) return;
-    await this.guard(`${server} is not updated`, async (run) => {
-      if (await this.goesWithout(server)) return;
-      const apps = await this.staying(run);
+    await this.whenConnected(`${server} is not updated`, async (run) => {
+      if (await this.skipsBackup(server)) return;
+      const apps = await this.remainingApps(run);
       const users = apps.filter((app) =>
-        savedData([app]).some(({ cronJob }) => cronJob.metadata.namespace === server),
+        existingData([app]).some(({ cronJob }) => cronJob.metadata.namespace === server),
       );
       for (const group of groupsOf(users, apps)) {
         await this.announceBackup(group, ` of ${server}`);
@@ -341,8 +346,8 @@ export class ChangeGuard {
 
   private async announce(update: Update, live: Controller): Promise<void> {
     const { outside, stack } = this;
-    if (update.scope === "unsaved") return;
-    if (dataOf(update.group).length > 0 && (await update.isSpoilt(live))) {
+    if (update.scope === "versionWithoutBackup") return;
+    if (dataOf(update.group).length > 0 && (await update.hasDataOfFailedVersion(live))) {
       const data = stack.undoes ? "starts from the backup before that" : "gets no new backup";
       await outside.announce(
         `${live.metadata.name} has not started since its last update, and ${data}`,
@@ -355,15 +360,18 @@ export class ChangeGuard {
     );
   }
 
-  private async announceBackup(group: readonly App[], of = ""): Promise<void> {
-    const [data, running] = [savedData(group), group.filter((app) => app.controllers.length > 0)];
+  private async announceBackup(group: readonly App[], ofServer = ""): Promise<void> {
+    const [data, running] = [
+      existingData(group),
+      group.filter((app) => app.controllers.length > 0),
+    ];
     if (data.length === 0) return;
     const stop = staysUp(group) ? "this does not stop" : "this briefly stops";
     const cost = running.length > 0 ? `; ${stop} ${namesOf(running)}` : "";
-    await this.outside.announce(`backup before the update${of}: ${tagsOf(data)}${cost}`);
+    await this.outside.announce(`backup before the update${ofServer}: ${tagsOf(data)}${cost}`);
   }
 
-  private async goesWithout(what: string): Promise<boolean> {
+  private async skipsBackup(what: string): Promise<boolean> {
     if (this.stack.hasBackups && !this.isSkipped) return false;
     const why = this.isSkipped
       ? `${skipVariable} is set`
@@ -372,7 +380,7 @@ export class ChangeGuard {
     return true;
   }
 
-  private async guard(refusal: string, work: (run: Run) => Promise<void>) {
+  private async whenConnected(refusal: string, work: (run: Run) => Promise<void>) {
     if (this.run === undefined) return;
     await work(this.run).catch((error: unknown) => {
       if (pulumi.RunError.isInstance(error)) throw error;
@@ -391,15 +399,17 @@ export class ChangeGuard {
   private afterBackupJobs(opts: pulumi.ResourceOptions): pulumi.ResourceOptions {
     const [first, ...others] = [opts.dependsOn ?? []].flat() as pulumi.Resource[];
     if (first === undefined) return opts;
-    const later = Promise.resolve().then(() => valueOf(this.backupJobs.map(({ urn }) => urn)));
-    return { ...opts, dependsOn: [first, ...others, later.then(() => first)] };
+    const jobsUpdated = Promise.resolve().then(() =>
+      valueOf(this.backupJobs.map(({ urn }) => urn)),
+    );
+    return { ...opts, dependsOn: [first, ...others, jobsUpdated.then(() => first)] };
   }
 }
 
 /** Waits for an unfinished restore: Pulumi's step would start the app on half of its data. */
 function awaitRestore(run: Run, stack: DeclaredStack, app: string): Promise<void> {
   let deployed: ReturnType<typeof readDeployed> | undefined;
-  const look = async () => {
+  const poll = async () => {
     const waits = stoppedWaits(await readLedger(run.api, run.restorer), app);
     if (!waits.some(({ isRestoring }) => isRestoring)) return [];
     const { apps } = await (deployed ??= readDeployed(run.api, stack));
@@ -412,7 +422,7 @@ function awaitRestore(run: Run, stack: DeclaredStack, app: string): Promise<void
     const dead = await deadHost(run.api, ...data.map(({ hosts }) => hosts));
     return dead ? [{ line: `${app} stays stopped for its restore: ${dead}`, patience: 0 }] : waits;
   };
-  return until(run, `whether the restore of ${app} has ended`, look).catch((error: unknown) => {
+  return until(run, `whether the restore of ${app} has ended`, poll).catch((error: unknown) => {
     throw runError((error as Error).message);
   });
 }

@@ -1,10 +1,17 @@
 import { type Api, read } from "../../cluster/api";
-import { returnedNote } from "../../cluster/resume/objects";
+import { revertedAnnotation } from "../../cluster/resume/objects";
 import type { Past, Recorded } from "../../engine/past";
 import { valueOf } from "../../engine/outside";
 import { pathOf } from "../restorer/objects.ts";
-import { type Controller, controllerPath, keyOf, podTemplate, storageOf } from "./deployed";
-import { differs, type Keys } from "./version";
+import {
+  type Controller,
+  controllerPath,
+  keyOf,
+  podTemplate,
+  storageOf,
+  withoutCanary,
+} from "./deployed";
+import { differs, type ConfigMapOrSecret } from "./version";
 
 type Named = Pick<NonNullable<Recorded["inputs"]>, "kind" | "metadata">;
 
@@ -15,7 +22,7 @@ export const isController = (type: string): boolean =>
  * Matches the URNs of the objects of own apps and media apps. It leaves out the media stack's
  * tools, and the user's own code, where names may be outputs.
  */
-const ofApp = /:(OwnApps|MediaStack)\$bramble:workload:(?!MediaTools)/;
+const appUrn = /:(OwnApps|MediaStack)\$bramble:workload:(?!MediaTools)/;
 
 /** The key of the app or canary that an object belongs to. */
 export const ownerOf = (object: Named): string =>
@@ -30,9 +37,12 @@ export function hasStorage(app: Controller): boolean {
  * Whether a ConfigMap exists in the cluster and lacks one of these files, or has another text in
  * it.
  */
-export async function lacksFiles(api: Api, map: Named): Promise<boolean> {
-  const { metadata, data = {} } = map as Keys;
-  const live = await read<Keys>(api, pathOf("configmaps", metadata.namespace, metadata.name));
+export async function lacksFiles(api: Api, configMap: Named): Promise<boolean> {
+  const { metadata, data = {} } = configMap as ConfigMapOrSecret;
+  const live = await read<ConfigMapOrSecret>(
+    api,
+    pathOf("configmaps", metadata.namespace, metadata.name),
+  );
   return (
     live !== undefined && Object.entries(data).some(([key, text]) => live.data?.[key] !== text)
   );
@@ -41,30 +51,30 @@ export async function lacksFiles(api: Api, map: Named): Promise<boolean> {
 /** The apps as the program wants them, and as Pulumi's state has them. Keys are `<namespace>/<name>`. */
 export class ProgramApps {
   readonly wanted = new Map<string, Controller>();
-  private readonly secrets = new Map<string, Keys>();
+  private readonly secrets = new Map<string, ConfigMapOrSecret>();
   private readonly recorded: readonly Recorded[];
 
   /** @param appKeys the keys of the user's own apps and of the media apps. */
   constructor(
     private readonly past: Past | undefined,
-    private readonly keys: readonly string[],
+    private readonly appKeys: readonly string[],
   ) {
     this.recorded = (past?.resources ?? []).filter(
-      ({ urn, inputs }) => ofApp.test(urn) && inputs?.spec,
+      ({ urn, inputs }) => appUrn.test(urn) && inputs?.spec,
     );
   }
 
   /** Registers a resource of the program, if it is a controller or a Secret. */
   add(type: string, inputs: Named): void {
     if (isController(type)) this.wanted.set(keyOf(inputs), inputs as Controller);
-    if (inputs.kind === "Secret") this.secrets.set(keyOf(inputs), inputs as Keys);
+    if (inputs.kind === "Secret") this.secrets.set(keyOf(inputs), inputs as ConfigMapOrSecret);
   }
 
   /** Whether an object is part of an app's version. */
   isOfApp(object: Named): boolean {
     return (
       /^(Deployment|CronJob|Job|ConfigMap|Secret)$/.test(object.kind ?? "") &&
-      this.keys.includes(ownerOf(object).replace(/-canary$/, ""))
+      this.appKeys.includes(withoutCanary(ownerOf(object)))
     );
   }
 
@@ -78,7 +88,7 @@ export class ProgramApps {
     const { inputs, outputs } = this.recordedAs(key) ?? {};
     const live = inputs && (await read<Controller>(api, controllerPath(inputs as Controller)));
     if (!live) return false;
-    if (live.metadata.annotations?.[returnedNote] !== undefined) return true;
+    if (live.metadata.annotations?.[revertedAnnotation] !== undefined) return true;
     if (object.kind === "ConfigMap" && (await lacksFiles(api, object))) return true;
     // Prefer the outputs, which include the changes of admission webhooks. Skip a template that has
     // a secret in it: the state has only its ciphertext.
@@ -105,9 +115,9 @@ export class ProgramApps {
   }
 
   /** The Secret that the program wants for an app, with its `data` resolved from an output. */
-  async secretOf(key: string): Promise<Keys | undefined> {
+  async secretOf(key: string): Promise<ConfigMapOrSecret | undefined> {
     const secret = this.secrets.get(key);
-    const data = await valueOf<Keys["data"]>(secret?.data);
+    const data = await valueOf<ConfigMapOrSecret["data"]>(secret?.data);
     return secret && data && { metadata: secret.metadata, data };
   }
 
@@ -117,7 +127,7 @@ export class ProgramApps {
   async liveOf(api: Api, wanted: Controller): Promise<Controller | undefined> {
     const live = await read<Controller>(api, controllerPath(wanted));
     // An app that gains or loses its schedule changes its kind, so try the recorded kind too.
-    const recorded = this.recordedAs(keyOf(wanted).replace(/-canary$/, ""))?.inputs;
+    const recorded = this.recordedAs(withoutCanary(keyOf(wanted)))?.inputs;
     return live ?? (recorded && read<Controller>(api, controllerPath(recorded as Controller)));
   }
 

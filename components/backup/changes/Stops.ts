@@ -7,7 +7,7 @@ import { every, until } from "../../cluster/waiting";
 import { automatedNote } from "../../gitops/renderApplication";
 import { waitOf } from "../observe";
 import {
-  closedGates,
+  closedGates as awaitingContainers,
   type Kinds,
   ledgerName,
   pathOf,
@@ -23,6 +23,7 @@ import {
   type Controller,
   controllerPath,
   controllersOf,
+  isCanary,
   livePods,
   namesOf,
   savedFolder,
@@ -30,11 +31,11 @@ import {
 } from "./deployed";
 
 /** An object through which an app is stopped: a Deployment's scale, a CronJob or an Application. */
-interface Switch extends Stored {
+interface Stoppable extends Stored {
   readonly spec: Running;
 }
 
-interface Work {
+interface WorkOptions {
   /** The work replaces the apps' data, so it need not wait for an unfinished restore. */
   readonly isRestore?: boolean;
   /** Runs if the work fails, before the apps start again. */
@@ -42,12 +43,13 @@ interface Work {
 }
 
 /** In a cluster without a ledger, this annotation keeps a stopped workload's number of replicas. */
-const replicasNote = "bramble.dev/replicas-before-copy";
+const replicasAnnotation = "bramble.dev/replicas-before-copy";
 
 /** Seconds without a heartbeat after which another run counts as ended. */
 const silentSeconds = 15;
 
-const switchOf = (app: Controller) => controllerPath(app) + (app.spec.jobTemplate ? "" : "/scale");
+const stopPathOf = (app: Controller) =>
+  controllerPath(app) + (app.spec.jobTemplate ? "" : "/scale");
 
 export const runningOf = ({ spec }: Controller): Running =>
   spec.jobTemplate ? { suspend: spec.suspend ?? false } : { replicas: spec.replicas ?? 1 };
@@ -84,7 +86,7 @@ export class Stops {
   async during<T>(
     apps: readonly App[],
     work: () => Promise<T>,
-    { isRestore = false, onFailure }: Work = {},
+    { isRestore = false, onFailure }: WorkOptions = {},
   ): Promise<T> {
     try {
       if (apps.length > 0) await this.stop(apps, isRestore);
@@ -107,7 +109,7 @@ export class Stops {
    * @param running how they are to run instead of as before.
    */
   async start(only?: readonly Controller[], running?: Running): Promise<void> {
-    const paths = only?.map(switchOf) ?? [...this.apps.keys()];
+    const paths = only?.map(stopPathOf) ?? [...this.apps.keys()];
     if (this.restoring?.steps.length) {
       this.abandon();
       return;
@@ -115,7 +117,7 @@ export class Stops {
     for (const path of paths) {
       const before = this.apps.get(path);
       if (before === undefined) continue;
-      await this.set(path, running ?? before);
+      await this.setRunning(path, running ?? before);
       this.apps.delete(path);
     }
     await this.save();
@@ -123,7 +125,7 @@ export class Stops {
 
   /** Drops a controller from the record, so that nothing starts it again. */
   async leave(app: Controller): Promise<void> {
-    if (this.apps.delete(switchOf(app))) await this.save();
+    if (this.apps.delete(stopPathOf(app))) await this.save();
   }
 
   /** Ends the heartbeat, so that the restorer takes over. */
@@ -138,24 +140,24 @@ export class Stops {
    * @param entries other keys of the ledger to write with it. `null` deletes a key.
    * @throws Error if the restorer or another run has taken the apps over.
    */
-  async save(notes: Readonly<Record<string, string | null>> = {}): Promise<void> {
+  async save(entries: Readonly<Record<string, string | null>> = {}): Promise<void> {
     const write = async () => {
       const { clock } = this.cluster;
       const [apps, { seconds, restoring }] = [Object.fromEntries(this.apps), this];
       const record: Stopped = { heartbeat: clock.now(), seconds, apps, restoring };
       const isNeeded = this.apps.size > 0 || Boolean(restoring?.steps.length);
-      if (!isNeeded && !this.isRecorded && Object.keys(notes).length === 0) return;
-      const seen = { isTaken: false };
+      if (!isNeeded && !this.isRecorded && Object.keys(entries).length === 0) return;
+      const outcome = { isTaken: false };
       const hasLedger = await change<Kinds["configmaps"]>(this.cluster, this.ledger, (live) => {
-        seen.isTaken = this.isRecorded && isNeeded && live.data?.[this.key] === undefined;
-        const own = isNeeded && !seen.isTaken ? JSON.stringify(record) : null;
-        const all = Object.entries({ ...live.data, ...notes, [this.key]: own });
+        outcome.isTaken = this.isRecorded && isNeeded && live.data?.[this.key] === undefined;
+        const recordText = isNeeded && !outcome.isTaken ? JSON.stringify(record) : null;
+        const merged = Object.entries({ ...live.data, ...entries, [this.key]: recordText });
         return {
           ...live,
-          data: Object.fromEntries(all.map(([key, text]) => [key, text ?? undefined])),
+          data: Object.fromEntries(merged.map(([key, text]) => [key, text ?? undefined])),
         };
       });
-      if (seen.isTaken) throw new Error("the restorer has taken the stopped apps over: repeat");
+      if (outcome.isTaken) throw new Error("the restorer has taken the stopped apps over: repeat");
       this.isRecorded = hasLedger && isNeeded;
       if (!this.isRecorded) this.abandon();
       // A failed heartbeat is harmless: the next write notices if the restorer has taken over.
@@ -169,30 +171,44 @@ export class Stops {
    */
   private async stop(apps: readonly App[], isRestore: boolean): Promise<void> {
     const { api } = this.cluster;
-    const all = controllersOf(apps);
+    const controllers = controllersOf(apps);
     const applications = apps.flatMap(({ application }) => application ?? []);
-    const taken = await this.takeOver(apps, [...applications, ...all.map(switchOf)], isRestore);
+    const deletions = await this.takeOver(
+      apps,
+      [...applications, ...controllers.map(stopPathOf)],
+      isRestore,
+    );
     const paths = [
-      ...all.map((one) => [controllerPath(one), switchOf(one)] as const),
+      ...controllers.map((one) => [controllerPath(one), stopPathOf(one)] as const),
       ...applications.map((path) => [path, path] as const),
     ];
-    for (const [path, own] of paths) {
-      const live = await read<Controller & Switch>(api, path);
-      if (live && !this.apps.has(own)) this.apps.set(own, runningBefore(live, path));
+    for (const [path, stopPath] of paths) {
+      const live = await read<Controller & Stoppable>(api, path);
+      if (live && !this.apps.has(stopPath)) this.apps.set(stopPath, runningBefore(live, path));
     }
-    await this.save(taken);
-    for (const one of all.filter((one) => !isScheduled(one))) await this.note(one);
-    for (const path of applications) await this.set(path, { syncPolicy: { automated: null } });
-    for (const one of all.filter(isScheduled)) await this.set(switchOf(one), { suspend: true });
-    await this.ended(`whether the jobs of ${namesOf(apps)} have ended`, copySeconds, async () => {
-      const migrations = apps.map(({ namespace, name }) => migrating(api, namespace, name));
-      return [
-        ...(await this.pods(all.filter(isScheduled))),
-        ...(await Promise.all(migrations)).flat(),
-      ];
-    });
-    for (const one of all) if (!isScheduled(one)) await this.set(switchOf(one), { replicas: 0 });
-    await this.ended(`whether ${namesOf(apps)} has stopped`, 180, () => this.pods(all));
+    await this.save(deletions);
+    for (const one of controllers.filter((one) => !isScheduled(one)))
+      await this.annotateReplicas(one);
+    for (const path of applications)
+      await this.setRunning(path, { syncPolicy: { automated: null } });
+    for (const one of controllers.filter(isScheduled))
+      await this.setRunning(stopPathOf(one), { suspend: true });
+    await this.awaitPodsEnded(
+      `whether the jobs of ${namesOf(apps)} have ended`,
+      copySeconds,
+      async () => {
+        const migrations = apps.map(({ namespace, name }) => migrating(api, namespace, name));
+        return [
+          ...(await this.pods(controllers.filter(isScheduled))),
+          ...(await Promise.all(migrations)).flat(),
+        ];
+      },
+    );
+    for (const one of controllers)
+      if (!isScheduled(one)) await this.setRunning(stopPathOf(one), { replicas: 0 });
+    await this.awaitPodsEnded(`whether ${namesOf(apps)} has stopped`, 180, () =>
+      this.pods(controllers),
+    );
     for (const app of apps) if (app.isRelease) await refuseOtherPods(this.cluster, app);
   }
 
@@ -202,7 +218,7 @@ export class Stops {
    */
   private async takeOver(apps: readonly App[], paths: readonly string[], isRestore: boolean) {
     const { api, clock } = this.cluster;
-    const beats = new Map<string, { heartbeat: number; since: number }>();
+    const heartbeats = new Map<string, { heartbeat: number; since: number }>();
     let others: [string, Stopped][] = [];
     await until(this.cluster, `whether another run has stopped ${namesOf(apps)}`, async () => {
       others = stoppedIn((await read<Kinds["configmaps"]>(api, this.ledger))?.data).filter(
@@ -211,9 +227,9 @@ export class Stops {
       return others.flatMap(([key, record]) => {
         const { heartbeat, restoring } = record;
         if (restoring?.steps.length && !isRestore) return waitOf(record, namesOf(apps));
-        if (beats.get(key)?.heartbeat !== heartbeat)
-          beats.set(key, { heartbeat, since: clock.now() });
-        if (clock.now() - (beats.get(key)?.since ?? 0) >= silentSeconds * 1000) return [];
+        if (heartbeats.get(key)?.heartbeat !== heartbeat)
+          heartbeats.set(key, { heartbeat, since: clock.now() });
+        if (clock.now() - (heartbeats.get(key)?.since ?? 0) >= silentSeconds * 1000) return [];
         const line = `another run has stopped ${namesOf(apps)}: repeat when it has ended`;
         return { line, patience: patience.away };
       });
@@ -225,7 +241,11 @@ export class Stops {
     return Object.fromEntries(others.map(([key]) => [key, null]));
   }
 
-  private ended(question: string, seconds: number, pods: () => Promise<Pod[]>): Promise<void> {
+  private awaitPodsEnded(
+    question: string,
+    seconds: number,
+    pods: () => Promise<Pod[]>,
+  ): Promise<void> {
     return until(this.cluster, question, async () => {
       const left = await pods();
       const dead = await deadHost(this.cluster.api, ...left.map(({ spec }) => [spec.nodeName]));
@@ -242,20 +262,20 @@ export class Stops {
    */
   private async pods(apps: readonly Controller[]): Promise<Pod[]> {
     const all = await Promise.all(apps.map((app) => livePods(this.cluster.api, app)));
-    return all.flat().filter((pod) => !closedGates(pod).some(({ isRunning }) => isRunning));
+    return all.flat().filter((pod) => !awaitingContainers(pod).some(({ isRunning }) => isRunning));
   }
 
   /** Sets {@link replicasAnnotation} if the ledger has no record, and removes it otherwise. */
-  private async note(app: Controller): Promise<void> {
-    const replicas = this.isRecorded ? undefined : this.apps.get(switchOf(app))?.replicas;
-    if (app.metadata.annotations?.[replicasNote] === replicas?.toString()) return;
+  private async annotateReplicas(app: Controller): Promise<void> {
+    const replicas = this.isRecorded ? undefined : this.apps.get(stopPathOf(app))?.replicas;
+    if (app.metadata.annotations?.[replicasAnnotation] === replicas?.toString()) return;
     await change<Controller>(this.cluster, controllerPath(app), (live) =>
-      annotated(live, replicasNote, replicas?.toString()),
+      annotated(live, replicasAnnotation, replicas?.toString()),
     );
   }
 
-  private async set(path: string, running: Running): Promise<void> {
-    await change<Switch>(this.cluster, path, (live) => {
+  private async setRunning(path: string, running: Running): Promise<void> {
+    await change<Stoppable>(this.cluster, path, (live) => {
       // Pulumi has started the app meanwhile: keep the stack file's number of replicas.
       if (running.replicas && live.spec.replicas) return live;
       if (!running.syncPolicy) return { ...live, spec: { ...live.spec, ...running } };
@@ -276,11 +296,12 @@ export function annotated<T extends Stored>(object: T, key: string, value: strin
  * How an object ran before it was stopped. If an interrupted run has stopped it without a record in
  * the ledger, as earlier releases did, an annotation says how.
  */
-function runningBefore(live: Controller & Switch, path: string): Running {
-  const { [replicasNote]: replicas, [automatedNote]: noted = "null" } =
+function runningBefore(live: Controller & Stoppable, path: string): Running {
+  const { [replicasAnnotation]: replicas, [automatedNote]: annotatedPolicy = "null" } =
     live.metadata.annotations ?? {};
   if (path.includes("/applications/")) {
-    const automated = live.spec.syncPolicy?.automated ?? (JSON.parse(noted) as object | null);
+    const automated =
+      live.spec.syncPolicy?.automated ?? (JSON.parse(annotatedPolicy) as object | null);
     return { syncPolicy: { automated } };
   }
   return replicas && live.spec.replicas === 0 ? { replicas: Number(replicas) } : runningOf(live);
@@ -306,7 +327,7 @@ async function refuseOtherPods({ api }: Cluster, { namespace, data }: App): Prom
 export async function awaitStarted({ api, tell, clock }: Cluster, apps: readonly App[]) {
   const rollouts = new Rollouts(api, tell, clock);
   const awaited = controllersOf(apps).filter(
-    (one) => !isScheduled(one) && !one.metadata.name.endsWith("-canary"),
+    (one) => !isScheduled(one) && !isCanary(one.metadata.name),
   );
   const peers = awaited.map(({ metadata }) => metadata.name);
   const ready = ({ kind, metadata: { namespace, name } }: Controller) =>

@@ -9,26 +9,28 @@ import { migrating } from "../restorer/stopped.ts";
 import {
   beginBackup,
   type Checkpoint,
-  closed,
+  withUpdateClosed,
   type History,
   readHistory,
-  savedData,
+  existingData,
   staysUp,
   writeHistory,
 } from "./checkpoints";
 import {
   type App,
+  appNameIn,
   type Cluster,
   type Controller,
   controllerPath,
   controllersOf,
+  isCanary,
   keyOf,
-  nameIn,
   namesOf,
   podTemplate,
+  withoutCanary,
 } from "./deployed";
 import { regularJob } from "./lastBackup";
-import { copiesOf, goBack, replaceData, returningTo } from "./replaceData";
+import { checkpointBackups, revertApps, replaceData, planReverts } from "./replaceData";
 import { runJobs } from "./runJobs";
 import { awaitStarted, runningOf, Stops } from "./Stops";
 import {
@@ -36,10 +38,10 @@ import {
   dropSecrets,
   imageOf,
   keepSecrets,
-  type Keys,
+  type ConfigMapOrSecret,
   leavingSecrets,
   readVersion,
-  returnTo,
+  revertTo,
   type Version,
 } from "./version";
 
@@ -63,7 +65,7 @@ export interface Run extends Cluster {
  * - `versionWithoutBackup`: their version, although their data gets no backup.
  * - `pod`: only limits, probes and the like, which need neither a backup nor a checkpoint.
  */
-export type Scope = "version" | "unsaved" | "pod";
+export type Scope = "version" | "versionWithoutBackup" | "pod";
 
 /**
  * - `serving`: the earlier versions run, while images are pulled and most of the data is backed up.
@@ -74,7 +76,7 @@ export type Scope = "version" | "unsaved" | "pod";
  */
 type State = "serving" | "trying" | "done" | "undone" | "left";
 
-const next: Readonly<Record<State, readonly State[]>> = {
+const transitions: Readonly<Record<State, readonly State[]>> = {
   serving: ["trying"],
   trying: ["done", "undone", "left"],
   done: [],
@@ -143,8 +145,8 @@ export class Update {
   }
 
   /** Whether only a version that never became ready has written an app's data since its backup. */
-  async isSpoilt(live: Controller): Promise<boolean> {
-    return this.isAlone() && (await this.failedTry(live)) !== undefined;
+  async hasDataOfFailedVersion(live: Controller): Promise<boolean> {
+    return this.hasSingleWriter() && (await this.failedAttempt(live)) !== undefined;
   }
 
   /**
@@ -152,12 +154,12 @@ export class Update {
    *
    * @param secret the Secret that the app is about to get.
    */
-  async prepare(live: Controller, secret: Keys | undefined): Promise<void> {
+  async prepare(live: Controller, secret: ConfigMapOrSecret | undefined): Promise<void> {
     this.refuseIfFailed(live);
     const key = keyOf(live);
-    if (!this.earlier.has(key)) this.earlier.set(key, this.remember(live, secret));
+    if (!this.earlier.has(key)) this.earlier.set(key, this.recordVersion(live, secret));
     await this.earlier.get(key);
-    if (this.needsBackup()) await this.firstHalf();
+    if (this.needsBackup()) await this.startBackup();
   }
 
   /**
@@ -201,33 +203,34 @@ export class Update {
    */
   async start(
     wanted: Controller,
-    secret: Keys | undefined,
+    secret: ConfigMapOrSecret | undefined,
     trial?: () => Promise<Failure | undefined>,
   ): Promise<string | undefined> {
     const key = keyOf(wanted);
-    const own = this.changing.get(key);
-    if (own === undefined) return undefined;
-    const isReplaced = controllerPath(own.live) !== controllerPath(wanted);
+    const change = this.changing.get(key);
+    if (change === undefined) return undefined;
+    const isReplaced = controllerPath(change.live) !== controllerPath(wanted);
     // An app has become a CronJob, or the reverse. Pulumi deletes the old controller only at the
     // end of the run, and it must not start until then.
-    if (isReplaced && keyOf(own.live) === key) await this.stops.leave(own.live);
+    if (isReplaced && keyOf(change.live) === key) await this.stops.leave(change.live);
     // Pulumi's step neither scales up an app that has an autoscaler, nor resumes a CronJob.
     else if (!isReplaced && this.ending === undefined)
-      await this.stops.start([own.live], runningOf(wanted));
-    own.step = "starting";
-    const failure = !isReplaced && (await this.isTried(own.live)) ? await trial?.() : undefined;
+      await this.stops.start([change.live], runningOf(wanted));
+    change.step = "starting";
+    const failure =
+      !isReplaced && (await this.needsTrial(change.live)) ? await trial?.() : undefined;
     if (this.isUndone) return this.ending?.then(() => undefined);
     if (failure) return this.fail(key, failure);
-    own.step = "ready";
+    change.step = "ready";
     // An app and its canary share one history. If both change, the app updates it.
-    const main = key.replace(/-canary$/, "");
-    if (main === key || !this.changing.has(main))
-      await this.close(own.live, main === key ? secret : undefined);
+    const appKey = withoutCanary(key);
+    if (appKey === key || !this.changing.has(appKey))
+      await this.recordSuccess(change.live, appKey === key ? secret : undefined);
     if (
       this.state === "trying" &&
       [...this.changing.values()].every(({ step }) => step === "ready")
     ) {
-      this.move("done");
+      this.moveTo("done");
       await this.stops.start();
     }
     return undefined;
@@ -243,8 +246,8 @@ export class Update {
     return `${failure.message}\n${await this.ending}`.trim();
   }
 
-  private move(to: State): void {
-    if (!next[this.state].includes(to))
+  private moveTo(to: State): void {
+    if (!transitions[this.state].includes(to))
       throw new Error(`an update cannot go from ${this.state} to ${to}`);
     this.state = to;
   }
@@ -266,7 +269,7 @@ export class Update {
   /**
    * Whether a single controller writes the data, and its old pods stop before the new ones start.
    */
-  private isAlone(): boolean {
+  private hasSingleWriter(): boolean {
     const servers = this.group.flatMap((app) => app.servers);
     const users = this.group.filter(({ name }) => !servers.includes(name));
     return controllersOf(users).length === 1 && !staysUp(this.group);
@@ -279,12 +282,12 @@ export class Update {
   private needsBackup(): boolean {
     return (
       this.scope === "version" &&
-      savedData(this.group).length > 0 &&
-      !(this.retried && this.isAlone())
+      existingData(this.group).length > 0 &&
+      !(this.retried && this.hasSingleWriter())
     );
   }
 
-  private firstHalf(): ReturnType<typeof beginBackup> {
+  private startBackup(): ReturnType<typeof beginBackup> {
     return (this.backup ??= this.run.inTurn(() => beginBackup(this.run, this.group)));
   }
 
@@ -300,7 +303,7 @@ export class Update {
   }
 
   /** An app's open update, if its new version is in the cluster and has never been ready. */
-  private async failedTry(live: Controller): Promise<Checkpoint | undefined> {
+  private async failedAttempt(live: Controller): Promise<Checkpoint | undefined> {
     const { history, isApplied } = await this.openUpdate(live);
     if (!isApplied || history.update?.state !== "tried" || live.spec.jobTemplate) return undefined;
     // The version has been ready: Kubernetes keeps this reason even if the pods crash later.
@@ -319,18 +322,22 @@ export class Update {
       : readVersion(this.run.api, live, this.run.beforeOf(keyOf(live)));
   }
 
-  private async remember(live: Controller, secret: Keys | undefined): Promise<Version> {
+  private async recordVersion(
+    live: Controller,
+    secret: ConfigMapOrSecret | undefined,
+  ): Promise<Version> {
     const { name } = this.appOf(live);
     const [{ history, isApplied, ...open }, failed] = [
       await this.openUpdate(live),
-      await this.failedTry(live),
+      await this.failedAttempt(live),
     ];
     this.retried ??= failed;
     const version = (failed && open.version) ?? (await this.versionOf(live));
     if (this.scope === "pod" || name !== version.name) return version;
     const { update } = history;
     // The open update has succeeded if its version became ready after its run had ended.
-    const past = isApplied && update?.state === "tried" ? succeeded(history) : closed(history);
+    const closedHistory =
+      isApplied && update?.state === "tried" ? succeeded(history) : withUpdateClosed(history);
     const time = new Date(this.run.clock.now()).toISOString();
     const prepared = {
       time,
@@ -339,29 +346,41 @@ export class Update {
       state: "prepared" as const,
     };
     const lost = await leavingSecrets(this.run.api, version, secret);
-    await writeHistory(this.run, name, failed ? history : { ...past, update: prepared }, lost);
+    await writeHistory(
+      this.run,
+      name,
+      failed ? history : { ...closedHistory, update: prepared },
+      lost,
+    );
     await keepSecrets(this.run, secret);
     return version;
   }
 
   private async stopAndSave(): Promise<Checkpoint> {
     const { run, group, stops } = this;
-    this.move("trying");
+    this.moveTo("trying");
     const apps: Checkpoint["apps"][number][] = [];
     for (const app of group) {
       for (const known of app.controllers) {
         const live = (await read<Controller>(run.api, controllerPath(known))) ?? known;
         const version = await (this.earlier.get(keyOf(live)) ?? this.versionOf(live));
-        apps.push({ ...version, tags: savedData([app]).map(({ tag }) => tag) });
+        apps.push({ ...version, tags: existingData([app]).map(({ tag }) => tag) });
       }
     }
-    const finish = this.needsBackup() ? await this.firstHalf() : undefined;
-    const backups = finish ? await run.inTurn(() => finish(stops, () => this.returnKeys())) : {};
-    const copies = this.retried && copiesOf(this.retried, group);
+    const finish = this.needsBackup() ? await this.startBackup() : undefined;
+    const backups = finish
+      ? await run.inTurn(() => finish(stops, () => this.revertUnappliedConfig()))
+      : {};
+    const backupsToRestore = this.retried && checkpointBackups(this.retried, group);
     // Restore the checkpoint: the next version must not start on data that the failed one has left.
-    if (copies?.size && run.undoes && this.scope === "version" && this.isAlone()) {
+    if (
+      backupsToRestore?.size &&
+      run.undoes &&
+      this.scope === "version" &&
+      this.hasSingleWriter()
+    ) {
       await stops.during(group, async () => {
-        const { problem } = await replaceData(run, stops, group, copies);
+        const { problem } = await replaceData(run, stops, group, backupsToRestore);
         if (problem !== undefined) throw new Error(problem);
       });
     }
@@ -372,11 +391,11 @@ export class Update {
    * Gives the apps that Pulumi has not applied their earlier files and secrets, so that they can
    * start again.
    */
-  private async returnKeys(): Promise<void> {
+  private async revertUnappliedConfig(): Promise<void> {
     for (const live of this.retried ? [] : controllersOf(this.group)) {
       const { step = "stopped" } = this.changing.get(keyOf(live)) ?? {};
       const version = await this.earlier.get(keyOf(live));
-      if (version && step === "stopped") await returnTo(this.run, version, live);
+      if (version && step === "stopped") await revertTo(this.run, version, live);
     }
   }
 
@@ -385,8 +404,8 @@ export class Update {
    * stopped until the update is done, because undoing it would lose what they write.
    */
   private async startNeeded(live: Controller): Promise<void> {
-    const own = this.appOf(live);
-    const needed = new Set([own]);
+    const changed = this.appOf(live);
+    const needed = new Set([changed]);
     for (const { calls, servers } of needed)
       for (const app of this.group) if ([...calls, ...servers].includes(app.name)) needed.add(app);
     await this.stops.start(
@@ -394,15 +413,15 @@ export class Update {
     );
     // Wait for the servers: an app that crashes without its database would count as a failed
     // update.
-    const servers = controllersOf(this.group.filter(({ name }) => own.servers.includes(name)));
-    await until(this.run, `whether the database of ${own.name} has started`, async () => {
-      const all = servers.map(async (one) => {
+    const servers = controllersOf(this.group.filter(({ name }) => changed.servers.includes(name)));
+    await until(this.run, `whether the database of ${changed.name} has started`, async () => {
+      const waits = servers.map(async (one) => {
         const wanted = {
           template: podTemplate((await read<Controller>(this.run.api, controllerPath(one))) ?? one),
         };
         return (await progressOf(this.run.api, { ...workloadOf(one), wanted })).waits;
       });
-      const isAwaited = this.ending === undefined && (await Promise.all(all)).flat().length > 0;
+      const isAwaited = this.ending === undefined && (await Promise.all(waits)).flat().length > 0;
       return isAwaited ? [{ line: "it has not", patience: 300 }] : [];
     }).catch(String);
   }
@@ -411,37 +430,41 @@ export class Update {
    * Whether to wait for the app's start, and undo the update if it fails: yes for a new version, a
    * changed pod, or a pod that an earlier run has left failing.
    */
-  private async isTried(live: Controller): Promise<boolean> {
+  private async needsTrial(live: Controller): Promise<boolean> {
     if (this.scope !== "pod" || this.retried) return true;
-    const now = await read<Controller>(this.run.api, controllerPath(live));
-    return now !== undefined && differs(podTemplate(live), podTemplate(now), ["pod"]);
+    const current = await read<Controller>(this.run.api, controllerPath(live));
+    return current !== undefined && differs(podTemplate(live), podTemplate(current), ["pod"]);
   }
 
-  private async close(live: Controller, secret: Keys | undefined): Promise<void> {
+  private async recordSuccess(
+    live: Controller,
+    secret: ConfigMapOrSecret | undefined,
+  ): Promise<void> {
     if (this.scope === "pod" && !this.retried) return;
     const { name } = this.appOf(live);
     const history = await readHistory(this.run, name);
     // This update has no backup, so drop the older checkpoints: `apps rollback --data` would
     // mistake the newest for this update's.
-    const past = this.scope === "unsaved" ? { ...history, checkpoints: [] } : history;
-    if (history.update) await writeHistory(this.run, name, succeeded(past));
+    const remaining =
+      this.scope === "versionWithoutBackup" ? { ...history, checkpoints: [] } : history;
+    if (history.update) await writeHistory(this.run, name, succeeded(remaining));
     await dropSecrets(this.run, secret);
   }
 
   private async undo(key: string, failure: Failure): Promise<string> {
     const { run, group, stops } = this;
-    const name = nameIn(key);
-    const members = [...this.changing.values()];
+    const name = appNameIn(key);
+    const changes = [...this.changing.values()];
     // Wait for the steps under way, but not for ever: a step that the provider refuses runs no
     // hook.
     await until(run, "whether Pulumi has applied the other apps", () =>
       Promise.resolve(
-        members.some(({ step }) => step === "applying")
+        changes.some(({ step }) => step === "applying")
           ? [{ line: "it has not", patience: 30 }]
           : [],
       ),
     ).catch(String);
-    const started = members.filter(({ step }) => step !== "stopped");
+    const started = changes.filter(({ step }) => step !== "stopped");
     const stages = await Promise.all(
       started.map(async ({ live, step }) =>
         step === "ready" || live.spec.jobTemplate ? "ready" : stageOf(run.api, workloadOf(live)),
@@ -450,59 +473,67 @@ export class Update {
     const ready = started
       .filter((_, index) => stages[index] === "ready")
       .map(({ live }) => live.metadata);
-    const why = key.endsWith("-canary")
+    const obstacle = isCanary(key)
       ? "its app serves beside a canary"
-      : this.whyLeft(failure, ready);
-    this.move(why === undefined ? "undone" : "left");
+      : this.whyNotUndone(failure, ready);
+    this.moveTo(obstacle === undefined ? "undone" : "left");
     const checkpoint = await (this.checkpoint ??= this.stopAndSave());
-    const hasBackups = copiesOf(checkpoint, group).size > 0;
+    const hasBackups = checkpointBackups(checkpoint, group).size > 0;
     const byHand = `bramble apps rollback ${name}${hasBackups ? " --data" : ""}`;
-    if (why !== undefined) {
-      await this.returnKeys();
+    if (obstacle !== undefined) {
+      await this.revertUnappliedConfig();
       const isMigrating = await Promise.all(
         group.map((app) => migrating(run.api, app.namespace, app.name)),
       );
       if (isMigrating.flat().length > 0) stops.abandon();
       else await stops.start();
-      return `The update is not undone, because ${why}. To go back: ${byHand}`;
+      return `The update is not undone, because ${obstacle}. To go back: ${byHand}`;
     }
     const names = (await Promise.all(this.earlier.values())).map((version) => version.name);
-    const all = await returningTo(run, checkpoint, group, names);
+    const reverts = await planReverts(run, checkpoint, group, names);
     const hasRun = this.hasMigrated || this.retried !== undefined || stages.includes("started");
     // If the earlier version has served throughout, keep the data: it has acknowledged writes
     // since.
     const hasServed = hasBackups && staysUp(group);
-    const copies = hasRun && !hasServed ? copiesOf(checkpoint, group) : new Map<never, never>();
-    for (const { live } of members) await removeIdleMigration(run, live);
-    run.tell(`undoing the update of ${namesOf(all.map(({ version }) => version))}`);
-    const outcomes = await goBack(run, stops, group, all, copies);
-    for (const { version } of hasServed || (this.scope === "pod" && !this.retried) ? [] : all) {
+    const backupsToRestore =
+      hasRun && !hasServed ? checkpointBackups(checkpoint, group) : new Map<never, never>();
+    for (const { live } of changes) await removeIdleMigration(run, live);
+    run.tell(`undoing the update of ${namesOf(reverts.map(({ version }) => version))}`);
+    const outcomes = await revertApps(run, stops, group, reverts, backupsToRestore);
+    for (const { version } of hasServed || (this.scope === "pod" && !this.retried) ? [] : reverts) {
       const { checkpoints } = await readHistory(run, version.name);
       await writeHistory(run, version.name, { checkpoints });
     }
-    const versions = all.map(({ version }) => `${version.name} is back at ${imageOf(version)}`);
-    const data = copies.size > 0 ? `, with the data of ${checkpoint.time.slice(0, 19)}Z` : "";
-    const trouble = (error: unknown) => [`But ${(error as Error).message}`];
+    const versions = reverts.map(({ version }) => `${version.name} is back at ${imageOf(version)}`);
+    const data =
+      backupsToRestore.size > 0 ? `, with the data of ${checkpoint.time.slice(0, 19)}Z` : "";
+    const asWarning = (error: unknown) => [`But ${(error as Error).message}`];
     return [
       `The update is undone: ${versions.join(", ")}${data}.`,
       ...[...outcomes].flatMap(([tag, { notes }]) => notes.map((note) => `  ${tag}: ${note}`)),
       ...(hasServed
         ? [`It has served meanwhile, so its data stays. To put that back too: ${byHand}`]
         : []),
-      ...(await awaitStarted(run, group).then(() => [], trouble)),
+      ...(await awaitStarted(run, group).then(() => [], asWarning)),
       // Back the restored data up: a scheduled backup may have saved what the new version has left.
-      ...(await runJobs(run, [...copies.keys()], (one) => regularJob(one)).then(() => [], trouble)),
+      ...(await runJobs(run, [...backupsToRestore.keys()], (one) => regularJob(one)).then(
+        () => [],
+        asWarning,
+      )),
       "→ the stack file still has the new version: correct it, or change it back",
     ].join("\n");
   }
 
   /** Why a failed update cannot be undone; undefined if it can. */
-  private whyLeft({ isCertain }: Failure, ready: readonly { name: string }[]): string | undefined {
+  private whyNotUndone(
+    { isCertain }: Failure,
+    ready: readonly { name: string }[],
+  ): string | undefined {
     if (!this.run.undoes) return "ops.undoFailedUpdates is false";
-    if (this.scope === "unsaved") return "it got no backup";
+    if (this.scope === "versionWithoutBackup") return "it got no backup";
     if (ready.length > 0) return `the new version of ${namesOf(ready)} has been ready`;
     if (!isCertain) return "the new version may still start";
-    const isShared = this.retried && savedData(this.group).length > 0 && !this.isAlone();
+    const isShared = this.retried && existingData(this.group).length > 0 && !this.hasSingleWriter();
     return isShared ? "other pods have written to its data since its first try" : undefined;
   }
 }

@@ -3,7 +3,7 @@ import { local } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import { outside, valueOf } from "../../engine/outside";
 import { shellQuote } from "../../remote/render";
-import type { Destroyed } from "./beforeDestroy";
+import type { DestroyedStack } from "./beforeDestroy";
 import { skipVariable } from "./lastBackup";
 
 const name = "backup-before-destroy";
@@ -16,7 +16,7 @@ const name = "backup-before-destroy";
  * @param others all resources of the program. The list may still grow.
  */
 export function backUpBeforeDestroy(
-  stack: pulumi.Output<Destroyed> | undefined,
+  stack: pulumi.Output<DestroyedStack> | undefined,
   hasData: boolean,
   others: readonly pulumi.Resource[],
   parent: pulumi.Resource,
@@ -25,18 +25,18 @@ export function backUpBeforeDestroy(
   // which stops and backs up all apps, in an ordinary `pulumi up`.
   if (!hasData && !outside()?.recorded("command:local:Command", name)) return;
   // `bramble plan` must print the same in every folder, so it shows the path inside the package.
-  const inside = "cli/load.cjs";
-  const fromProject = relative(process.cwd(), join(__dirname, "../../..", inside));
-  const loader = shellQuote(outside() ? fromProject : inside);
+  const loaderInPackage = "cli/load.cjs";
+  const fromProject = relative(process.cwd(), join(__dirname, "../../..", loaderInPackage));
+  const loader = shellQuote(outside() ? fromProject : loaderInPackage);
   const backUp = `[ "$${skipVariable}" = true ] || node ${loader} components/backup/changes/beforeDestroy`;
   const warn = hasData
     ? "echo 'warning: this stack has no backups, so none is made now' >&2"
     : "true";
   // Depend on the stack's root, which stands for every resource that is registered before. If the
   // Command named those resources, none of them could be removed with `--target`.
-  const everything = async () => {
-    const [project, own] = [pulumi.getProject(), pulumi.getStack()];
-    const root = await valueOf(pulumi.createUrn(`${project}-${own}`, "pulumi:pulumi:Stack"));
+  const stackRoot = async () => {
+    const [project, stackName] = [pulumi.getProject(), pulumi.getStack()];
+    const root = await valueOf(pulumi.createUrn(`${project}-${stackName}`, "pulumi:pulumi:Stack"));
     for (const one of others) if (one !== command) await valueOf(one.urn);
     return new pulumi.DependencyResource(root ?? "");
   };
@@ -50,7 +50,7 @@ export function backUpBeforeDestroy(
     },
     {
       parent,
-      dependsOn: outside() ? [everything()] : [],
+      dependsOn: outside() ? [stackRoot()] : [],
       additionalSecretOutputs: stack && ["stdout", "stderr"],
     },
   );

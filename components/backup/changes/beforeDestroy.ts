@@ -8,7 +8,7 @@ import { lastBackup, notBackedUp } from "./lastBackup";
 import { Stops } from "./Stops";
 
 /** The script's standard input, as JSON. */
-export interface Destroyed {
+export interface DestroyedStack {
   readonly kubeconfig: string;
   readonly source: "k3s" | "existing";
   readonly context?: string | undefined;
@@ -24,7 +24,7 @@ const stoppedSeconds = 300;
 async function main(): Promise<void> {
   const { kubeconfig, source, context, restorer, namespaces } = JSON.parse(
     await text(process.stdin),
-  ) as Destroyed;
+  ) as DestroyedStack;
   const api = source === "k3s" ? ownApi(kubeconfig) : foreignApi(kubeconfig, context);
   const cluster = { api, restorer, clock: realClock, tell: console.log };
   const { apps, data } = await readDeployed(api, { namespaces });

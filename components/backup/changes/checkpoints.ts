@@ -7,11 +7,19 @@ import {
   controllersOf,
   type Data,
   dataOf,
+  isCanary,
   runsBesideApp,
 } from "./deployed";
 import { runJobs } from "./runJobs";
 import type { Stops } from "./Stops";
-import { historyName, type Keys, putKeys, savedKey, secretPath, type Version } from "./version";
+import {
+  historyName,
+  type ConfigMapOrSecret,
+  upsert,
+  historyKey,
+  secretPath,
+  type Version,
+} from "./version";
 
 /**
  * The versions of a group of apps, and the backups of their data, from right before an update.
@@ -42,16 +50,17 @@ export interface History {
   readonly checkpoints: readonly Checkpoint[];
 }
 
-const kept = 5;
+const maxCheckpoints = 5;
 
 /** A ConfigMap holds 1 MiB. */
-const mostBytes = 1_000_000;
+const maxBytes = 1_000_000;
 
-const pathFor = (restorer: string, app: string) => pathOf("configmaps", restorer, historyName(app));
+const historyPath = (restorer: string, app: string) =>
+  pathOf("configmaps", restorer, historyName(app));
 
 export async function readHistory({ api, restorer }: Cluster, app: string): Promise<History> {
   const { update, checkpoints = "[]" } =
-    (await read<Keys>(api, pathFor(restorer, app)))?.data ?? {};
+    (await read<ConfigMapOrSecret>(api, historyPath(restorer, app)))?.data ?? {};
   return {
     update: update === undefined ? undefined : (JSON.parse(update) as Checkpoint),
     checkpoints: JSON.parse(checkpoints) as Checkpoint[],
@@ -59,16 +68,16 @@ export async function readHistory({ api, restorer }: Cluster, app: string): Prom
 }
 
 /** The checkpoints that an app can go back to, the newest first. */
-export const waysBack = ({ update, checkpoints }: History): Checkpoint[] =>
+export const rollbackTargets = ({ update, checkpoints }: History): Checkpoint[] =>
   update?.state === "tried" ? [update, ...checkpoints] : [...checkpoints];
 
 /**
  * Closes the open update of a history without counting it as a success. Of several failed updates
  * in a row, only the first keeps its checkpoint: that has the data from before all of them.
  */
-export function closed(history: History): History {
+export function withUpdateClosed(history: History): History {
   const { checkpoints } = history;
-  return { checkpoints: checkpoints[0]?.state ? checkpoints : waysBack(history) };
+  return { checkpoints: checkpoints[0]?.state ? checkpoints : rollbackTargets(history) };
 }
 
 /**
@@ -81,18 +90,18 @@ export async function writeHistory(
   cluster: Cluster,
   app: string,
   { update, checkpoints: all }: History,
-  lostSecrets: Keys["data"] = {},
+  lostSecrets: ConfigMapOrSecret["data"] = {},
 ): Promise<void> {
-  const checkpoints = all.slice(0, kept);
+  const checkpoints = all.slice(0, maxCheckpoints);
   const data = { checkpoints: JSON.stringify(checkpoints), update: JSON.stringify(update) };
-  if (Buffer.byteLength(Object.values(data).join()) > mostBytes) {
-    const ways = waysBack({ update, checkpoints });
+  if (Buffer.byteLength(Object.values(data).join()) > maxBytes) {
+    const targets = rollbackTargets({ update, checkpoints });
     const withoutFiles = (one: Checkpoint) => ({
       ...one,
       apps: one.apps.map((version) => ({ ...version, files: undefined })),
     });
     const smaller =
-      ways.length > 1 || (update && checkpoints.length > 0)
+      targets.length > 1 || (update && checkpoints.length > 0)
         ? { update, checkpoints: checkpoints.slice(0, -1) }
         : { update: update && withoutFiles(update), checkpoints: checkpoints.map(withoutFiles) };
     if (JSON.stringify(smaller) !== JSON.stringify({ update, checkpoints }))
@@ -100,24 +109,24 @@ export async function writeHistory(
   }
   const needed = [...checkpoints, ...(update ? [update] : [])]
     .flatMap(({ apps }) => apps.filter(({ name }) => name === app))
-    .flatMap(({ secrets = {} }) => Object.entries(secrets).map((one) => savedKey(...one)));
+    .flatMap(({ secrets = {} }) => Object.entries(secrets).map((one) => historyKey(...one)));
   const path = secretPath(cluster.restorer, historyName(app));
   if (Object.keys(lostSecrets).length > 0 || (await cluster.api(path)) !== undefined) {
-    await putKeys(cluster, path, (live) => {
+    await upsert(cluster, path, (live) => {
       const values = Object.entries({ ...live.data, ...lostSecrets });
       return { ...live, data: Object.fromEntries(values.filter(([key]) => needed.includes(key))) };
     });
   }
-  await putKeys(cluster, pathFor(cluster.restorer, app), (live) => ({ ...live, data }));
+  await upsert(cluster, historyPath(cluster.restorer, app), (live) => ({ ...live, data }));
 }
 
 export async function deleteHistory(api: Api, restorer: string, app: string): Promise<void> {
-  await api(pathFor(restorer, app), "DELETE");
+  await api(historyPath(restorer, app), "DELETE");
   await api(secretPath(restorer, historyName(app)), "DELETE");
 }
 
 /** The volumes and databases of these apps that exist, and so can be backed up. */
-export const savedData = (apps: readonly App[]): Data[] =>
+export const existingData = (apps: readonly App[]): Data[] =>
   dataOf(apps).filter(({ exists }) => exists);
 
 /**
@@ -126,12 +135,12 @@ export const savedData = (apps: readonly App[]): Data[] =>
  * downtime.
  */
 export function staysUp(group: readonly App[]): boolean {
-  const [first, ...more] = savedData(group);
+  const [first, ...more] = existingData(group);
   return (
     more.length === 0 &&
     isDatabaseTag(first?.tag ?? "") &&
     controllersOf(group).some(
-      ({ spec, metadata }) => (spec.replicas ?? 1) > 1 || metadata.name.endsWith("-canary"),
+      ({ spec, metadata }) => (spec.replicas ?? 1) > 1 || isCanary(metadata.name),
     )
   );
 }
@@ -143,24 +152,24 @@ export function staysUp(group: readonly App[]): boolean {
  *   since the draft, and leaves them stopped.
  */
 export async function beginBackup(cluster: Cluster, group: readonly App[]) {
-  const save = (keepersOf: (tag: string) => readonly string[] | undefined) =>
-    runJobs(cluster, savedData(group), ({ tag, cronJob, hosts }) =>
+  const save = (placesOf: (tag: string) => readonly string[] | undefined) =>
+    runJobs(cluster, existingData(group), ({ tag, cronJob, hosts }) =>
       jobFrom(cronJob, "checkpoint", {
         nodeName: runsBesideApp(cronJob) ? hosts[0] : undefined,
-        variables: { KEEPER: keepersOf(tag)?.join(" ") ?? "" },
+        variables: { KEEPER: placesOf(tag)?.join(" ") ?? "" },
       }),
     );
-  const first = await save(() => undefined);
+  const drafts = await save(() => undefined);
   return (stops: Stops, onFailure: () => Promise<void>): Promise<Checkpoint["backups"]> =>
     stops.during(
       staysUp(group) ? [] : group,
       async () => {
-        const last = [...(await save((tag) => first.get(tag)?.places))];
-        const made = last.filter(([, { result }]) => result !== "empty");
+        const finals = [...(await save((tag) => drafts.get(tag)?.places))];
+        const made = finals.filter(([, { result }]) => result !== "empty");
         await stops.save(
           Object.fromEntries(made.map(([tag, one]) => [`made.${tag}`, JSON.stringify(one)])),
         );
-        return Object.fromEntries(last.map(([tag, { generation }]) => [tag, generation]));
+        return Object.fromEntries(finals.map(([tag, { generation: sequence }]) => [tag, sequence]));
       },
       { onFailure },
     );

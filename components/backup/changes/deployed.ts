@@ -8,18 +8,19 @@ import { hasLabels } from "../../cluster/objects";
 import type { Watch } from "../../cluster/waiting";
 import { tagOf, templateOf } from "../restorer/jobs.ts";
 import {
-  closedGates,
+  closedGates as awaitingContainers,
   type CronJob,
   type Database,
   databaseTag,
-  gateVariable,
   pathOf,
   type Pod,
   type Stored,
-  withheld,
+  withheld as missingDatabaseLocale,
 } from "../restorer/objects.ts";
 import { sharedName } from "../settings";
 import type { Sparse } from "../../shared/sparse";
+import { awaitVariable } from "../../cluster/rollout/pods";
+import { isOfRelease } from "../../cluster/rollout/workloads";
 
 /** A cluster in which apps are backed up, stopped and restored. */
 export interface Cluster extends Watch {
@@ -80,8 +81,14 @@ export const keyOf = ({
   readonly metadata?: Partial<Stored["metadata"]> | undefined;
 }): string => `${metadata?.namespace ?? ""}/${metadata?.name ?? ""}`;
 
+/** Whether a name or a key is that of a canary. */
+export const isCanary = (name: string): boolean => name.endsWith("-canary");
+
+/** Turns the name or key of a canary into that of its app, and leaves any other as it is. */
+export const withoutCanary = (name: string): string => name.replace(/-canary$/, "");
+
 /** The app's name in a key, `<namespace>/<name>`. The key may be that of its canary. */
-export const nameIn = (key: string): string => key.split("/")[1]?.replace(/-canary$/, "") ?? "";
+export const appNameIn = (key: string): string => withoutCanary(key.split("/")[1] ?? "");
 
 export const podTemplate = ({ spec }: Pick<Controller, "spec">): Template =>
   spec.template ?? spec.jobTemplate?.spec?.template ?? {};
@@ -97,24 +104,24 @@ export function controllerPath({ kind, metadata: { namespace, name }, spec }: Co
  */
 export const containersIn = ({ spec }: Template) =>
   [...(spec?.containers ?? []), ...(spec?.initContainers ?? [])].filter(
-    ({ name: own, env }) =>
-      !own?.startsWith("load-dump-") && !env?.some(({ name }) => name === gateVariable),
+    ({ name: containerName, env }) =>
+      !containerName?.startsWith("load-dump-") && !env?.some(({ name }) => name === awaitVariable),
   );
 
-const servers: Readonly<Record<string, string>> = {
+const serverByVariable: Readonly<Record<string, string>> = {
   PGDATABASE: "postgres",
   MYSQL_DATABASE: "mariadb",
 };
 
 /** The databases and the folders of claims that a pod uses. */
 export function storageOf(template: Template) {
-  const all = containersIn(template);
-  const databases = all
+  const containers = containersIn(template);
+  const databases = containers
     .flatMap(({ env = [] }) => env)
     .flatMap(({ name = "", value = "" }) =>
-      servers[name] ? databaseTag(value, servers[name]) : [],
+      serverByVariable[name] ? databaseTag(value, serverByVariable[name]) : [],
     );
-  const folders = all
+  const folders = containers
     .flatMap(({ volumeMounts = [] }) => volumeMounts)
     .flatMap(({ name, subPath, readOnly }) => {
       const volume = template.spec?.volumes?.find((one) => one.name === name);
@@ -153,14 +160,16 @@ const runsIn = ({ metadata, spec }: Controller, pod: Pod): boolean =>
 
 /** The pods of a controller that have not ended. */
 export async function livePods(api: Api, app: Controller): Promise<Pod[]> {
-  const all = await list<Pod>(api, pathOf("pods", app.metadata.namespace));
-  return all.filter((pod) => runsIn(app, pod));
+  const pods = await list<Pod>(api, pathOf("pods", app.metadata.namespace));
+  return pods.filter((pod) => runsIn(app, pod));
 }
 
-function isOf({ name, namespace, isRelease }: DeclaredApp, { metadata, spec }: Controller) {
+function isControllerOf(
+  { name, namespace, isRelease }: DeclaredApp,
+  { metadata, spec }: Controller,
+) {
   if (metadata.namespace !== namespace) return false;
-  if (isRelease)
-    return !spec.jobTemplate && metadata.annotations?.["meta.helm.sh/release-name"] === name;
+  if (isRelease) return !spec.jobTemplate && isOfRelease({ metadata }, name);
   return [name, `${name}-canary`].includes(metadata.name);
 }
 
@@ -169,14 +178,14 @@ export async function readDeployed(
   api: Api,
   { namespaces, declared = [] }: DeclaredStack,
 ): Promise<{ apps: App[]; data: Data[] }> {
-  const all = async <T extends Stored>(path: string) =>
+  const listInStack = async <T extends Stored>(path: string) =>
     (await list<T>(api, path)).filter(({ metadata }) => namespaces.includes(metadata.namespace));
   const [cronJobs, deployments, sets, pods, databases, volumes] = await Promise.all([
-    all<CronJob & Controller>("/apis/batch/v1/cronjobs"),
-    all<Controller>("/apis/apps/v1/deployments"),
-    all<Controller>("/apis/apps/v1/statefulsets"),
-    all<Pod>("/api/v1/pods"),
-    all<Database>(pathOf("databases", "postgres")),
+    listInStack<CronJob & Controller>("/apis/batch/v1/cronjobs"),
+    listInStack<Controller>("/apis/apps/v1/deployments"),
+    listInStack<Controller>("/apis/apps/v1/statefulsets"),
+    listInStack<Pod>("/api/v1/pods"),
+    listInStack<Database>(pathOf("databases", "postgres")),
     list<Sparse<core.v1.PersistentVolume>>(api, "/api/v1/persistentvolumes"),
   ]);
   const partOf = ({ metadata }: Stored) => metadata.labels?.["app.kubernetes.io/part-of"] ?? "";
@@ -186,10 +195,13 @@ export async function readDeployed(
     ...sets.map((one) => ({ ...one, kind: "StatefulSet" })),
     ...cronJobs.filter((one) => partOf(one) !== sharedName),
   ];
-  const awaited = pods.flatMap(closedGates).flatMap(({ tag, isRunning }) => (isRunning ? tag : []));
+  const awaited = pods
+    .flatMap(awaitingContainers)
+    .flatMap(({ tag, isRunning }) => (isRunning ? tag : []));
+  // PostgreSQL lacks this locale, so CloudNativePG's error names it until a database is restored.
   const created = [
     ...databases.flatMap(({ metadata, status }) =>
-      status && !status.message?.includes(withheld) ? databaseTag(metadata.name) : [],
+      status && !status.message?.includes(missingDatabaseLocale) ? databaseTag(metadata.name) : [],
     ),
     // Each MariaDB database has a Deployment that is named like its tag.
     ...deployments.flatMap(({ metadata }) =>
@@ -210,20 +222,20 @@ export async function readDeployed(
         (saved === undefined || claimRef.name === saved.claim),
     );
     const users = controllers.filter((one) => isUsedBy(one, { tag, cronJob }));
-    const beside = (runsBesideApp(cronJob) ? pods : []).flatMap((pod) =>
+    const attachedTo = (runsBesideApp(cronJob) ? pods : []).flatMap((pod) =>
       users.some((one) => runsIn(one, pod)) ? (pod.spec.nodeName ?? []) : [],
     );
     const exists = saved ? own.length > 0 && !awaited.includes(tag) : created.includes(tag);
-    return { tag, cronJob, exists, hosts: [...beside, ...own.flatMap(hostsOf)] };
+    return { tag, cronJob, exists, hosts: [...attachedTo, ...own.flatMap(hostsOf)] };
   });
-  const others = controllers
+  const undeclared = controllers
     .filter((one) => ["apps", "media-stack"].includes(partOf(one)))
-    .filter((one) => !declared.some((app) => isOf(app, one)))
-    .map(({ metadata: { name, namespace } }) => ({ name: name.replace(/-canary$/, ""), namespace }))
+    .filter((one) => !declared.some((app) => isControllerOf(app, one)))
+    .map(({ metadata: { name, namespace } }) => ({ name: withoutCanary(name), namespace }))
     .filter((one, index, list) => list.findIndex(({ name }) => name === one.name) === index)
     .map((one): DeclaredApp => ({ ...one, tags: [], servers: [], calls: [] }));
-  const apps = [...declared, ...others].map((app) => {
-    const own = controllers.filter((one) => isOf(app, one));
+  const apps = [...declared, ...undeclared].map((app) => {
+    const own = controllers.filter((one) => isControllerOf(app, one));
     const isUsed = (one: Data) => app.tags.includes(one.tag) || own.some((by) => isUsedBy(by, one));
     return { ...app, controllers: own, data: data.filter(isUsed) };
   });
@@ -241,25 +253,25 @@ export const controllersOf = (apps: readonly App[]): Controller[] =>
  * These apps and all that share data with them, directly or not. Their data is consistent only if
  * they are stopped and backed up together.
  */
-export function groupOf(some: readonly App[], all: readonly App[]): App[] {
-  const shared = dataOf(some);
+export function groupOf(members: readonly App[], all: readonly App[]): App[] {
+  const shared = dataOf(members);
   const group = all.filter(
-    (app) => some.includes(app) || app.data.some((one) => shared.includes(one)),
+    (app) => members.includes(app) || app.data.some((one) => shared.includes(one)),
   );
-  return group.length > some.length ? groupOf(group, all) : group;
+  return group.length > members.length ? groupOf(group, all) : group;
 }
 
 /** The groups that these apps belong to, each group once. */
-export function groupsOf(some: readonly App[], all: readonly App[]): App[][] {
-  return some.reduce<App[][]>(
+export function groupsOf(members: readonly App[], all: readonly App[]): App[][] {
+  return members.reduce<App[][]>(
     (groups, app) => (groups.flat().includes(app) ? groups : [...groups, groupOf([app], all)]),
     [],
   );
 }
 
-const sorted = (names: readonly string[]) => names.toSorted().join(", ");
+const joinSorted = (names: readonly string[]) => names.toSorted().join(", ");
 
 export const namesOf = (apps: readonly Pick<App, "name">[]): string =>
-  sorted(apps.map(({ name }) => name));
+  joinSorted(apps.map(({ name }) => name));
 
-export const tagsOf = (data: readonly Data[]): string => sorted(data.map(({ tag }) => tag));
+export const tagsOf = (data: readonly Data[]): string => joinSorted(data.map(({ tag }) => tag));

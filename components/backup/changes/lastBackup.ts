@@ -11,11 +11,11 @@ export const notBackedUp = (what: string, error: unknown): string =>
   `${what}, because the backup before it has failed: ${(error as Error).message}\n→ fix that, or go on without a backup: ${skipVariable}=true`;
 
 /** Whether Pulumi deletes this controller. Adopted apps and those of Argo CD outlast the stack. */
-const isPulumis = ({ metadata: { labels, annotations } }: Controller) =>
+const isDeployedByPulumi = ({ metadata: { labels, annotations } }: Controller) =>
   labels?.["app.kubernetes.io/managed-by"] === "pulumi" &&
   !annotations?.["argocd.argoproj.io/tracking-id"];
 
-interface Kind {
+interface JobOptions {
   readonly name?: string;
   /** The apps are stopped: the Job has no pod to run beside, and no database server to dump. */
   readonly isStopped?: boolean;
@@ -24,17 +24,20 @@ interface Kind {
 }
 
 /** A Job like those that the backup's CronJob starts. The CronJob owns it, and cleans it up. */
-export function regularJob({ cronJob }: Data, { name: own, isStopped, isRetried }: Kind = {}) {
+export function regularJob(
+  { cronJob }: Data,
+  { name: jobName, isStopped, isRetried }: JobOptions = {},
+) {
   const { name, namespace, uid, labels } = cronJob.metadata;
   const pod = templateOf(cronJob);
-  const told = (step: Container) => ({
+  const withStoppedVariable = (step: Container) => ({
     ...step,
     env: [...(step.env ?? []), { name: "STOPPED", value: "yes" }],
   });
   const stopped = {
     affinity: undefined,
-    initContainers: pod.initContainers?.map(told),
-    containers: pod.containers.map(told),
+    initContainers: pod.initContainers?.map(withStoppedVariable),
+    containers: pod.containers.map(withStoppedVariable),
   };
   const ownerReferences = [
     { apiVersion: "batch/v1", kind: "CronJob", name, uid, controller: true },
@@ -44,7 +47,7 @@ export function regularJob({ cronJob }: Data, { name: own, isStopped, isRetried 
   return {
     apiVersion: "batch/v1",
     kind: "Job",
-    metadata: { name: own ?? `${name}-last`, namespace, labels, ownerReferences },
+    metadata: { name: jobName ?? `${name}-last`, namespace, labels, ownerReferences },
     spec: { ...spec, ...(!isRetried && { backoffLimit: 0 }), template },
   };
 }
@@ -56,16 +59,17 @@ export async function lastBackup(
   apps: readonly App[],
   data: readonly Data[],
 ) {
-  const saved = data.filter(({ exists }) => exists);
+  const existing = data.filter(({ exists }) => exists);
   const stopped = apps.filter(
-    (app) => app.controllers.every(isPulumis) && app.data.some((one) => saved.includes(one)),
+    (app) =>
+      app.controllers.every(isDeployedByPulumi) && app.data.some((one) => existing.includes(one)),
   );
   const isStopped = (one: Data) => stopped.some((app) => app.data.includes(one));
   await stops.during(stopped, async () => {
     const jobOf = (one: Data) => regularJob(one, { isStopped: isStopped(one) });
     // An incomplete backup will do for an update, which keeps the volume. Here the files that it
     // lacks may be deleted.
-    for (const [tag, { isIncomplete, notes }] of await runJobs(cluster, saved, jobOf))
+    for (const [tag, { isIncomplete, notes }] of await runJobs(cluster, existing, jobOf))
       if (isIncomplete) throw new Error(`${tag}: ${notes.join("; ")}`);
   });
 }

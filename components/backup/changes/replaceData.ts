@@ -19,10 +19,10 @@ import {
 } from "./deployed";
 import { runJob } from "./runJobs";
 import type { Stops } from "./Stops";
-import { checkReturn, differs, readVersion, returnTo, type Version } from "./version";
+import { checkRevert, differs, readVersion, revertTo, type Version } from "./version";
 
 /** The backup that each volume or database gets, as `copy` in `Target`. Undefined empties it. */
-export type Copies = ReadonlyMap<Data, string | undefined>;
+export type ChosenBackups = ReadonlyMap<Data, string | undefined>;
 
 export interface Replaced {
   /** By tag. */
@@ -44,56 +44,70 @@ export async function replaceData(
   cluster: Cluster,
   stops: Stops,
   group: readonly App[],
-  copies: Copies,
+  chosenBackups: ChosenBackups,
   begin?: () => Promise<void>,
 ): Promise<Replaced> {
-  const targets = [...copies].map(([{ tag, cronJob, exists }, copy]) => {
+  const targets = [...chosenBackups].map(([{ tag, cronJob, exists }, copy]) => {
     const { name, namespace } = cronJob.metadata;
     return { tag, namespace, cronJob: name, copy, isMissing: !exists };
   });
-  const { steps: left = [], replaced = [], isMixed, problem: stuck } = stops.restoring ?? {};
-  const own = restoring(targets);
-  let now: Restoring = (stops.restoring = {
-    ...own,
+  const {
+    steps: leftoverSteps = [],
+    replaced = [],
+    isMixed,
+    problem: leftoverProblem,
+  } = stops.restoring ?? {};
+  const planned = restoring(targets);
+  let progress: Restoring = (stops.restoring = {
+    ...planned,
     // Also take over the other steps of a restore that an earlier run has left unfinished.
-    steps: [...own.steps, ...left.filter(({ tag }) => !targets.some((one) => one.tag === tag))],
-    isMixed: left.length > 0 && (isMixed === true || replaced.length > 0 || stuck !== undefined),
+    steps: [
+      ...planned.steps,
+      ...leftoverSteps.filter(({ tag }) => !targets.some((one) => one.tag === tag)),
+    ],
+    isMixed:
+      leftoverSteps.length > 0 &&
+      (isMixed === true || replaced.length > 0 || leftoverProblem !== undefined),
   });
   await stops.save();
   await begin?.();
   const outcomes = new Map<string, Outcome>();
   let problem: string | undefined;
-  for (let [step] = now.steps; step && now.problem === undefined; [step] = now.steps) {
+  for (
+    let [step] = progress.steps;
+    step && progress.problem === undefined;
+    [step] = progress.steps
+  ) {
     const { tag, namespace, cronJob: name, action } = step;
     const cronJob = await read<CronJob>(cluster.api, pathOf("cronjobs", namespace, name));
     const hosts = dataOf(group).find((one) => one.tag === tag)?.hosts;
     const { isLost, ...outcome } = cronJob
-      ? await runJob(cluster, jobOf(cronJob, step, now), hosts)
+      ? await runJob(cluster, jobOf(cronJob, step, progress), hosts)
       : { ...failed(`the CronJob ${name} is missing: run pulumi up`), isLost: false };
-    const next = advance(now, outcome, isLost);
+    const next = advance(progress, outcome, isLost);
     const earlier = outcomes.get(tag)?.notes ?? [];
-    if (next.state !== now.state || next.problem !== undefined) {
+    if (next.state !== progress.state || next.problem !== undefined) {
       problem ??= `${tag}: ${outcome.notes.join("; ")}`;
       outcomes.set(tag, outcome);
-    } else if (now.state === "returning") {
+    } else if (progress.state === "returning") {
       outcomes.set(tag, { result: "unchanged", time: "", notes: ["put back as it was"] });
     } else if (action !== "safety" || outcome.result === "saved") {
       outcomes.set(tag, { ...outcome, notes: [...outcome.notes, ...earlier] });
     }
-    now = stops.restoring = next;
+    progress = stops.restoring = next;
     await stops.save(notesOf(step, outcome, cluster.clock.now()));
   }
-  if (now.problem !== undefined)
+  if (progress.problem !== undefined)
     return {
       outcomes,
-      problem: unfinishedRestore(namesOf(group), now.problem),
+      problem: unfinishedRestore(namesOf(group), progress.problem),
       staysStopped: true,
     };
   return { outcomes, problem, staysStopped: false };
 }
 
 /** A controller, and the version that it goes back to. */
-export interface Returning {
+export interface Revert {
   readonly live: Controller;
   readonly version: Version;
 }
@@ -104,26 +118,26 @@ export interface Returning {
  * @param names the apps that go back even if their pod is the same as in the checkpoint.
  * @throws Error with one line if an earlier version could not start.
  */
-export async function returningTo(
+export async function planReverts(
   cluster: Cluster,
   { apps }: Checkpoint,
   group: readonly App[],
   names: readonly string[],
-): Promise<Returning[]> {
-  const returning: Returning[] = [];
-  for (const known of controllersOf(group)) {
-    const version = apps.find((one) => keyOf({ metadata: one }) === keyOf(known));
-    const live = version && (await read<Controller>(cluster.api, controllerPath(known)));
+): Promise<Revert[]> {
+  const reverts: Revert[] = [];
+  for (const controller of controllersOf(group)) {
+    const version = apps.find((one) => keyOf({ metadata: one }) === keyOf(controller));
+    const live = version && (await read<Controller>(cluster.api, controllerPath(controller)));
     if (!version || !live) continue;
     if (!names.includes(version.name) && !differs(version.template, podTemplate(live))) continue;
-    await checkReturn(cluster, version, live);
-    returning.push({ live, version });
+    await checkRevert(cluster, version, live);
+    reverts.push({ live, version });
   }
-  return returning;
+  return reverts;
 }
 
 /** The backups that a checkpoint has for the data of a group. `@<n>` names a sequence number. */
-export const copiesOf = ({ backups }: Checkpoint, group: readonly App[]): Copies =>
+export const checkpointBackups = ({ backups }: Checkpoint, group: readonly App[]): ChosenBackups =>
   new Map(
     dataOf(group).flatMap((one) =>
       one.tag in backups ? [[one, `@${backups[one.tag] ?? ""}`]] : [],
@@ -136,27 +150,29 @@ export const copiesOf = ({ backups }: Checkpoint, group: readonly App[]): Copies
  * @throws Error if the data cannot be restored. The apps then keep their present versions, unless
  *   they stay stopped for the restorer to finish.
  */
-export async function goBack(
+export async function revertApps(
   cluster: Cluster,
   stops: Stops,
   group: readonly App[],
-  returning: readonly Returning[],
-  copies: Copies,
+  reverts: readonly Revert[],
+  chosenBackups: ChosenBackups,
 ): Promise<Replaced["outcomes"]> {
-  const present: Returning[] = [];
-  for (const { live } of returning)
-    present.push({ live, version: await readVersion(cluster.api, live) });
-  const give = async (all: readonly Returning[]) => {
-    for (const { live, version } of all) await returnTo(cluster, version, live);
+  const presentVersions: Revert[] = [];
+  for (const { live } of reverts)
+    presentVersions.push({ live, version: await readVersion(cluster.api, live) });
+  const applyVersions = async (all: readonly Revert[]) => {
+    for (const { live, version } of all) await revertTo(cluster, version, live);
   };
   const outcomes = await stops.during(
-    copies.size > 0 ? group : [],
+    chosenBackups.size > 0 ? group : [],
     async () => {
       // Revert the versions first: if this process ends, the restorer can finish only the data.
-      const ended = await replaceData(cluster, stops, group, copies, () => give(returning));
-      if (ended.problem === undefined) return ended.outcomes;
-      if (!ended.staysStopped) await give(present);
-      throw new Error(ended.problem);
+      const replaced = await replaceData(cluster, stops, group, chosenBackups, () =>
+        applyVersions(reverts),
+      );
+      if (replaced.problem === undefined) return replaced.outcomes;
+      if (!replaced.staysStopped) await applyVersions(presentVersions);
+      throw new Error(replaced.problem);
     },
     { isRestore: true },
   );

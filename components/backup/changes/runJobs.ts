@@ -17,7 +17,7 @@ import { copySeconds } from "../settings";
 import type { Data } from "./deployed";
 
 /** How a Job has ended. `isLost`: it was cut off, so nobody knows how much it has changed. */
-export type Ended = Outcome & { readonly isLost?: boolean };
+export type JobOutcome = Outcome & { readonly isLost?: boolean };
 
 /**
  * What to call a Job in messages, by its action. The Job's own name, `restore-<data>`, misleads
@@ -40,12 +40,13 @@ export async function runJob(
   watch: Watch,
   job: Job,
   hosts: readonly string[] = [],
-): Promise<Ended> {
+): Promise<JobOutcome> {
   const { api } = watch;
   const { namespace, name, labels } = job.metadata;
   const action = labels?.[actionLabel];
   const path = pathOf("jobs", namespace, name);
-  const remove = (how = "Background") => api(`${path}?propagationPolicy=${how}`, "DELETE");
+  const remove = (propagation = "Background") =>
+    api(`${path}?propagationPolicy=${propagation}`, "DELETE");
   try {
     await until(watch, `whether job ${name} can start`, async () => {
       const dead = await deadHost(api, hosts);
@@ -92,7 +93,7 @@ export async function runJob(
  * @param work returns whether it has succeeded, and must not throw.
  * @param isFirstAlone work on one item at a time until one has succeeded.
  */
-export async function sideBySide<T>(
+export async function inParallel<T>(
   items: readonly T[],
   work: (item: T) => Promise<boolean>,
   isFirstAlone: boolean,
@@ -111,8 +112,10 @@ export async function sideBySide<T>(
  */
 export function mayCreateBucket(pod: PodSpec): boolean {
   const restic = stepsOf(pod).find(({ name }) => name === "restic");
-  const place = restic && variableOf(restic, "RESTIC_REPOSITORY");
-  return place?.startsWith("s3:") === true && restic !== undefined && !variableOf(restic, "KEEPER");
+  const location = restic && variableOf(restic, "RESTIC_REPOSITORY");
+  return (
+    location?.startsWith("s3:") === true && restic !== undefined && !variableOf(restic, "KEEPER")
+  );
 }
 
 /**
@@ -123,7 +126,7 @@ export function mayCreateBucket(pod: PodSpec): boolean {
  */
 export async function runJobs(
   watch: Watch,
-  all: readonly Data[],
+  items: readonly Data[],
   jobOf: (data: Data) => Job & { readonly spec: { readonly template: { readonly spec: PodSpec } } },
 ) {
   const outcomes = new Map<string, Outcome>();
@@ -138,10 +141,10 @@ export async function runJobs(
     if (outcome.isIncomplete) watch.tell(line);
     return outcomes.has(data.tag);
   };
-  await sideBySide(
-    all,
+  await inParallel(
+    items,
     work,
-    all.some((data) => mayCreateBucket(jobOf(data).spec.template.spec)),
+    items.some((data) => mayCreateBucket(jobOf(data).spec.template.spec)),
   );
   if (failures.length > 0) throw new Error(failures[0]);
   return outcomes;

@@ -1,7 +1,7 @@
 // Reads, compares and reverts the version of an app: its pod, files, secrets and `before`.
 import { isDeepStrictEqual } from "node:util";
 import { type Api, change, create, read } from "../../cluster/api";
-import { returnedNote } from "../../cluster/resume/objects";
+import { revertedAnnotation } from "../../cluster/resume/objects";
 import { sourcesNote } from "../../app/renderMetadata";
 import { pathOf, type Stored } from "../restorer/objects.ts";
 import {
@@ -16,7 +16,7 @@ import { annotated } from "./Stops";
 
 type Texts = Readonly<Record<string, string | undefined>>;
 
-export interface Keys extends Stored {
+export interface ConfigMapOrSecret extends Stored {
   readonly data?: Texts;
 }
 
@@ -84,9 +84,11 @@ export const secretPath = (namespace: string, name: string): string =>
   `/api/v1/namespaces/${namespace}/secrets/${name}`;
 
 /** For each key of a Secret, the secret of the stack file that it comes from, or else "". */
-export function sourcesOf(secret: Pick<Keys, "data" | "metadata"> | undefined): Texts {
-  const named = JSON.parse(secret?.metadata.annotations?.[sourcesNote] ?? "{}") as Texts;
-  return Object.fromEntries(Object.keys(secret?.data ?? {}).map((key) => [key, named[key] ?? ""]));
+export function sourcesOf(secret: Pick<ConfigMapOrSecret, "data" | "metadata"> | undefined): Texts {
+  const sources = JSON.parse(secret?.metadata.annotations?.[sourcesNote] ?? "{}") as Texts;
+  return Object.fromEntries(
+    Object.keys(secret?.data ?? {}).map((key) => [key, sources[key] ?? ""]),
+  );
 }
 
 /**
@@ -99,14 +101,16 @@ export async function readVersion(
   before?: readonly string[],
 ): Promise<Version> {
   const { name, namespace, annotations } = live.metadata;
-  const returned = JSON.parse(annotations?.[returnedNote] ?? "null") as Partial<Version> | null;
+  const reverted = JSON.parse(
+    annotations?.[revertedAnnotation] ?? "null",
+  ) as Partial<Version> | null;
   return {
     name,
     namespace,
     template: podTemplate(live),
-    files: (await read<Keys>(api, pathOf("configmaps", namespace, name)))?.data,
-    secrets: sourcesOf(await read<Keys>(api, secretPath(namespace, name))),
-    before: returned ? returned.before : before,
+    files: (await read<ConfigMapOrSecret>(api, pathOf("configmaps", namespace, name)))?.data,
+    secrets: sourcesOf(await read<ConfigMapOrSecret>(api, secretPath(namespace, name))),
+    before: reverted ? reverted.before : before,
   };
 }
 
@@ -114,7 +118,7 @@ export async function readVersion(
 export const historyName = (app: string): string => `before-update-${app}`;
 
 /** The key under which the history's Secret keeps a value that the app's own Secret has lost. */
-export const savedKey = (key: string, source = ""): string => (source ? `${key}.${source}` : key);
+export const historyKey = (key: string, source = ""): string => (source ? `${key}.${source}` : key);
 
 /**
  * The keys that a version needs and that the app's Secret lacks, with their values. A value that
@@ -124,24 +128,25 @@ export const savedKey = (key: string, source = ""): string => (source ? `${key}.
  */
 async function lostKeys({ api, restorer }: Cluster, version: Version): Promise<Texts> {
   const { name, namespace, template } = version;
-  const named = containersIn(template)
+  const referenced = containersIn(template)
     .flatMap(({ env = [] }) => env.flatMap(({ valueFrom }) => valueFrom?.secretKeyRef ?? []))
     .flatMap((one) => (one.name === name && !one.optional ? [[one.key ?? "", ""] as const] : []));
-  const present = sourcesOf(await read<Keys>(api, secretPath(namespace, name)));
-  const lacking = Object.entries(version.secrets ?? Object.fromEntries(named)).filter(
+  const present = sourcesOf(await read<ConfigMapOrSecret>(api, secretPath(namespace, name)));
+  const lacking = Object.entries(version.secrets ?? Object.fromEntries(referenced)).filter(
     ([key, source]) => present[key] === undefined || (source && present[key] !== source),
   );
   if (lacking.length === 0) return {};
   const { items = [] } =
-    (await read<{ items?: Keys[] }>(api, `/api/v1/namespaces/${namespace}/secrets`)) ?? {};
-  const saved = await read<Keys>(api, secretPath(restorer, historyName(name)));
+    (await read<{ items?: ConfigMapOrSecret[] }>(api, `/api/v1/namespaces/${namespace}/secrets`)) ??
+    {};
+  const saved = await read<ConfigMapOrSecret>(api, secretPath(restorer, historyName(name)));
   const entries = lacking.map(([key, source]) => {
     const [current] = items.flatMap((one) =>
       Object.entries(sourcesOf(one)).flatMap(([other, from]) =>
         source && from === source ? (one.data?.[other] ?? []) : [],
       ),
     );
-    const value = current ?? saved?.data?.[savedKey(key, source)];
+    const value = current ?? saved?.data?.[historyKey(key, source)];
     if (value !== undefined) return [key, value] as const;
     throw new Error(
       `the earlier version of ${name} needs the secret ${key}, which the cluster no longer has: add it to the app's \`secrets\` again, and run pulumi up`,
@@ -151,7 +156,7 @@ async function lostKeys({ api, restorer }: Cluster, version: Version): Promise<T
 }
 
 /** @throws Error with one line if a version's secrets or files are gone. It changes nothing. */
-export async function checkReturn(cluster: Cluster, version: Version, live: Controller) {
+export async function checkRevert(cluster: Cluster, version: Version, live: Controller) {
   await lostKeys(cluster, version);
   if (version.files === undefined && differs(version.template, podTemplate(live), ["files"])) {
     const hasFiles = version.template.spec?.volumes?.some(
@@ -168,20 +173,24 @@ export async function checkReturn(cluster: Cluster, version: Version, live: Cont
  * Changes a ConfigMap or a Secret, or creates it. A new one gets {@link revertedAnnotation}, which
  * lets Pulumi take it over later.
  */
-export async function putKeys(cluster: Cluster, path: string, edit: (live: Keys) => Keys) {
+export async function upsert(
+  cluster: Cluster,
+  path: string,
+  edit: (live: ConfigMapOrSecret) => ConfigMapOrSecret,
+) {
   if (await change(cluster, path, edit)) return true;
   const [, namespace = "", plural, name = ""] = /namespaces\/(.+)\/(.+)\/(.+)/.exec(path) ?? [];
   const kind = plural === "secrets" ? "Secret" : "ConfigMap";
-  const metadata = { name, namespace, annotations: { [returnedNote]: "{}" } };
+  const metadata = { name, namespace, annotations: { [revertedAnnotation]: "{}" } };
   const object = { apiVersion: "v1", kind, ...edit({ metadata }) };
   return create(cluster.api, path.slice(0, -name.length - 1), object);
 }
 
 /** Gives an app's Secret the keys that a version needs, and keeps its other keys. */
-async function returnSecrets(cluster: Cluster, version: Version): Promise<void> {
+async function revertSecrets(cluster: Cluster, version: Version): Promise<void> {
   const lost = await lostKeys(cluster, version);
   if (Object.keys(lost).length === 0) return;
-  await putKeys(cluster, secretPath(version.namespace, version.name), (live) => {
+  await upsert(cluster, secretPath(version.namespace, version.name), (live) => {
     const sources = JSON.stringify({ ...sourcesOf(live), ...version.secrets });
     return { ...annotated(live, sourcesNote, sources), data: { ...live.data, ...lost } };
   });
@@ -193,15 +202,15 @@ async function returnSecrets(cluster: Cluster, version: Version): Promise<void> 
  */
 async function withUnusedKeys(
   cluster: Cluster,
-  wanted: Keys | undefined,
-  edit: (live: Keys, unused: readonly string[]) => Keys,
+  wanted: ConfigMapOrSecret | undefined,
+  edit: (live: ConfigMapOrSecret, unused: readonly string[]) => ConfigMapOrSecret,
 ): Promise<void> {
   if (wanted === undefined) return;
   const path = secretPath(wanted.metadata.namespace, wanted.metadata.name);
-  const unusedIn = (live?: Keys) =>
+  const unusedIn = (live?: ConfigMapOrSecret) =>
     Object.keys(live?.data ?? {}).filter((key) => !(key in (wanted.data ?? {})));
-  if (unusedIn(await read<Keys>(cluster.api, path)).length > 0)
-    await change<Keys>(cluster, path, (live) => edit(live, unusedIn(live)));
+  if (unusedIn(await read<ConfigMapOrSecret>(cluster.api, path)).length > 0)
+    await change<ConfigMapOrSecret>(cluster, path, (live) => edit(live, unusedIn(live)));
 }
 
 /**
@@ -210,10 +219,10 @@ async function withUnusedKeys(
  *
  * @see https://kubernetes.io/docs/reference/using-api/server-side-apply/#field-management
  */
-export const keepSecrets = (cluster: Cluster, wanted: Keys | undefined) =>
+export const keepSecrets = (cluster: Cluster, wanted: ConfigMapOrSecret | undefined) =>
   withUnusedKeys(cluster, wanted, (live, unused) => {
     const fieldsV1 = { "f:data": Object.fromEntries(unused.map((key) => [`f:${key}`, {}])) };
-    const own = {
+    const entry = {
       manager: "bramble",
       operation: "Update",
       apiVersion: "v1",
@@ -221,13 +230,13 @@ export const keepSecrets = (cluster: Cluster, wanted: Keys | undefined) =>
       fieldsV1,
     };
     const others = (live.metadata.managedFields ?? []).filter(
-      ({ manager }) => manager !== own.manager,
+      ({ manager }) => manager !== entry.manager,
     );
-    return { ...live, metadata: { ...live.metadata, managedFields: [...others, own] } };
+    return { ...live, metadata: { ...live.metadata, managedFields: [...others, entry] } };
   });
 
 /** Removes the keys that only earlier versions have needed. */
-export const dropSecrets = (cluster: Cluster, wanted: Keys | undefined) =>
+export const dropSecrets = (cluster: Cluster, wanted: ConfigMapOrSecret | undefined) =>
   withUnusedKeys(cluster, wanted, (live, unused) => ({
     ...live,
     data: Object.fromEntries(
@@ -235,9 +244,13 @@ export const dropSecrets = (cluster: Cluster, wanted: Keys | undefined) =>
     ),
   }));
 
-/** The values that a version needs and its Secret is about to lose, by {@link savedKey}. */
-export async function leavingSecrets(api: Api, version: Version, next: Keys | undefined) {
-  const live = await read<Keys>(api, secretPath(version.namespace, version.name));
+/** The values that a version needs and its Secret is about to lose, by {@link historyKey}. */
+export async function leavingSecrets(
+  api: Api,
+  version: Version,
+  next: ConfigMapOrSecret | undefined,
+) {
+  const live = await read<ConfigMapOrSecret>(api, secretPath(version.namespace, version.name));
   const [present, staying] = [sourcesOf(live), sourcesOf(next)];
   const leaving = Object.entries(version.secrets ?? {}).filter(
     ([key, source]) =>
@@ -245,25 +258,26 @@ export async function leavingSecrets(api: Api, version: Version, next: Keys | un
       [source, ""].includes(present[key]) &&
       (staying[key] === undefined || (source !== "" && staying[key] !== source)),
   );
-  return Object.fromEntries(leaving.map((one) => [savedKey(...one), live?.data?.[one[0]]]));
+  return Object.fromEntries(leaving.map((one) => [historyKey(...one), live?.data?.[one[0]]]));
 }
 
 /**
  * Gives an app an earlier version without Pulumi. {@link revertedAnnotation} makes the next
  * `pulumi up` apply the stack file again, and run `before` again.
  */
-export async function returnTo(cluster: Cluster, version: Version, app: Controller): Promise<void> {
+export async function revertTo(cluster: Cluster, version: Version, app: Controller): Promise<void> {
   const { name, namespace, template, files, before } = version;
-  const noted = (live: Controller) => annotated(live, returnedNote, JSON.stringify({ before }));
-  await change(cluster, controllerPath(app), noted);
-  await returnSecrets(cluster, version);
+  const withAnnotation = (live: Controller) =>
+    annotated(live, revertedAnnotation, JSON.stringify({ before }));
+  await change(cluster, controllerPath(app), withAnnotation);
+  await revertSecrets(cluster, version);
   const path = pathOf("configmaps", namespace, name);
-  if (files) await putKeys(cluster, path, (live) => ({ ...live, data: files }));
+  if (files) await upsert(cluster, path, (live) => ({ ...live, data: files }));
   await change<Controller>(cluster, controllerPath(app), ({ spec, ...live }) => {
     const { jobTemplate } = spec;
-    const own = jobTemplate
+    const withTemplate = jobTemplate
       ? { jobTemplate: { ...jobTemplate, spec: { ...jobTemplate.spec, template } } }
       : { template };
-    return { ...live, spec: { ...spec, ...own } };
+    return { ...live, spec: { ...spec, ...withTemplate } };
   });
 }

@@ -1,5 +1,5 @@
 import type { Outside } from "../../engine/outside";
-import { type Objects, returnedNote, writtenAt } from "./objects";
+import { type Objects, revertedAnnotation, writtenAt } from "./objects";
 import { type Inputs, keyOf, type Metadata } from "../../engine/past";
 
 interface Creation {
@@ -46,7 +46,7 @@ export async function checkCreation(
   });
   if (live === undefined) return;
   if (live.deletionTimestamp) throw new Error(`${key} is being deleted: try again when it is gone`);
-  if (live.annotations?.[returnedNote] !== undefined) return;
+  if (live.annotations?.[revertedAnnotation] !== undefined) return;
   if (isLeftover) await objects.releaseFields(inputs);
   else if (!retainOnDelete || !wasRetained(live, inputs))
     throw new Error(`${key} exists, and is not of this stack: delete it, or choose another name`);

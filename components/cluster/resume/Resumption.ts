@@ -16,8 +16,8 @@ import {
   releaseType,
 } from "../../engine/past";
 
-const annotation = "bramble.dev/applied-again";
-const commandMark = / # again (\d+)$/;
+const markerAnnotation = "bramble.dev/applied-again";
+const commandMarker = / # again (\d+)$/;
 
 /** Components whose children the provider registers itself, so transformations never see them. */
 const remoteComponent = /^kubernetes:(helm\.sh\/v4|yaml\/v2|kustomize\/v2):/;
@@ -31,7 +31,7 @@ export interface Versions {
   readonly isOutdated: (api: Api, recorded: Inputs) => Promise<boolean>;
 }
 
-interface Found {
+interface SurveyResult {
   /** Unset if there is no cluster, or if the run takes over every object that it finds. */
   readonly objects?: Objects | undefined;
   readonly repairs: ReadonlyMap<string, Repair>;
@@ -49,8 +49,8 @@ interface Found {
 export class Resumption {
   private readonly wanted = new Map<string, Inputs>();
   private readonly recorded: ReadonlyMap<string | undefined, Recorded>;
-  private finish: (found: Found) => void = () => undefined;
-  private readonly found = new Promise<Found>((resolve) => (this.finish = resolve));
+  private finish: (found: SurveyResult) => void = () => undefined;
+  private readonly found = new Promise<SurveyResult>((resolve) => (this.finish = resolve));
 
   /**
    * @param takesAll the run takes over every object that it finds, so none counts as a leftover.
@@ -76,7 +76,7 @@ export class Resumption {
     if (isAdopted && Object.keys(props).every((key) => /^(apiVersion|kind|metadata)$/.test(key)))
       return undefined;
     return {
-      props: isAdopted ? props : this.annotated(type, inputs),
+      props: isAdopted ? props : this.withObjectMarker(type, inputs),
       opts: this.hooked(type, opts),
     };
   };
@@ -146,21 +146,21 @@ export class Resumption {
     await checkCreation(objects, { type, inputs, retainOnDelete, ...known }, this.outside);
   }
 
-  private annotated(type: string, inputs: Inputs): pulumi.Inputs {
+  private withObjectMarker(type: string, inputs: Inputs): pulumi.Inputs {
     const key = keyOf({ type, inputs });
     if (key === undefined) return inputs;
     this.wanted.set(key, inputs);
     const { inputs: before, outputs } = this.recorded.get(key) ?? {};
     if (before === undefined) return inputs;
-    const kept =
-      type === releaseType ? before.description : before.metadata?.annotations?.[annotation];
+    const recordedMarker =
+      type === releaseType ? before.description : before.metadata?.annotations?.[markerAnnotation];
     // Whether another field manager still owns fields, as for an adopted object, which is recorded
     // without a `spec`. An object that has a marker has been updated, and Pulumi owns it since.
     const hasFormerOwner =
-      kept === undefined &&
+      recordedMarker === undefined &&
       inputs.spec !== undefined &&
       (before.spec === undefined || awaitsHandOver(outputs?.metadata));
-    const mark = this.found.then(async ({ repairs }) => {
+    const marker = this.found.then(async ({ repairs }) => {
       const repair = repairs.get(key);
       const spec = hasFormerOwner ? await valueOf(inputs.spec) : undefined;
       const isEdited = spec !== undefined && !isRecordedAs(before.spec, spec);
@@ -168,20 +168,20 @@ export class Resumption {
       // the same name, and fail. An unknown input makes the provider skip the dry run.
       if (this.outside.isPreview && (isEdited || repair?.failsDryRun))
         return pulumi.runtime.unknownValue;
-      return isEdited ? "to own its fields" : (repair?.mark ?? kept);
+      return isEdited ? "to own its fields" : (repair?.marker ?? recordedMarker);
     });
-    if (type === releaseType) return { ...inputs, description: inputs.description ?? mark };
+    if (type === releaseType) return { ...inputs, description: inputs.description ?? marker };
     const isCompared = isUnsettled(this.past) || this.versions?.isOfApp(inputs) === true;
-    if (kept === undefined && !hasFormerOwner && !isCompared) return inputs;
+    if (recordedMarker === undefined && !hasFormerOwner && !isCompared) return inputs;
     const { metadata } = inputs;
-    const marked = mark.then((value) =>
+    const markedMetadata = marker.then((value) =>
       value === undefined
         ? metadata
         : pulumi
             .output(metadata?.annotations)
-            .apply((all) => ({ ...metadata, annotations: { ...all, [annotation]: value } })),
+            .apply((all) => ({ ...metadata, annotations: { ...all, [markerAnnotation]: value } })),
     );
-    return { ...inputs, metadata: marked };
+    return { ...inputs, metadata: markedMetadata };
   }
 
   /**
@@ -189,14 +189,16 @@ export class Resumption {
    * again. That is safe for Bramble's own scripts, which are all idempotent.
    */
   private marked(name: string, inputs: Inputs): Inputs {
-    const isIt = ({ type, urn }: Recorded) =>
+    const isThisCommand = ({ type, urn }: Recorded) =>
       type === "command:remote:Command" && urn.endsWith(`::${name}`);
     const verb = inputs.update === undefined ? "create" : "update";
-    const before = commandMark.exec(this.past.resources.find(isIt)?.inputs?.[verb] ?? "");
-    const wasCut = this.past.pending.some(
-      ({ type, resource }) => type !== "creating" && isIt(resource),
+    const before = commandMarker.exec(
+      this.past.resources.find(isThisCommand)?.inputs?.[verb] ?? "",
     );
-    const count = Number(before?.[1] ?? 0) + Number(wasCut);
+    const wasInterrupted = this.past.pending.some(
+      ({ type, resource }) => type !== "creating" && isThisCommand(resource),
+    );
+    const count = Number(before?.[1] ?? 0) + Number(wasInterrupted);
     const text = inputs[verb];
     return count === 0 || typeof text !== "string" || !text.includes(scriptDirectory)
       ? inputs

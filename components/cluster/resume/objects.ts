@@ -1,7 +1,7 @@
 import { type Api, read } from "../api";
 import type { Inputs, Metadata } from "../../engine/past";
 
-interface Served {
+interface ApiResource {
   readonly name: string;
   readonly kind: string;
   readonly namespaced: boolean;
@@ -9,26 +9,26 @@ interface Served {
 
 /** Finds, creates and deletes objects of any kind, with the help of API discovery. */
 export class Objects {
-  private readonly served = new Map<string, Promise<readonly Served[]>>();
+  private readonly served = new Map<string, Promise<readonly ApiResource[]>>();
 
   constructor(readonly api: Api) {}
 
   /** The path of an object's list; undefined if the cluster does not know its kind. */
   private async listOf({ apiVersion = "", kind, metadata }: Inputs): Promise<string | undefined> {
     const group = `/${apiVersion.includes("/") ? "apis" : "api"}/${apiVersion}`;
-    const among = async (kinds: Promise<readonly Served[]> | undefined) =>
+    const among = async (kinds: Promise<readonly ApiResource[]> | undefined) =>
       (await kinds)?.find((one) => one.kind === kind && !one.name.includes("/"));
     let found = await among(this.served.get(group)?.catch(() => []));
     // Ask again: a chart of this run may have defined the kind since.
     if (found === undefined) {
-      const kinds = read<{ resources: Served[] }>(this.api, group).then(
+      const kinds = read<{ resources: ApiResource[] }>(this.api, group).then(
         (all) => all?.resources ?? [],
       );
       this.served.set(group, kinds);
       found = await among(kinds);
     }
-    const place = found?.namespaced ? `/namespaces/${metadata?.namespace ?? "default"}` : "";
-    return found && `${group}${place}/${found.name}`;
+    const scope = found?.namespaced ? `/namespaces/${metadata?.namespace ?? "default"}` : "";
+    return found && `${group}${scope}/${found.name}`;
   }
 
   async find(object: Inputs): Promise<Metadata | undefined> {
@@ -60,8 +60,8 @@ export class Objects {
   /** Creates an object by POST. The provider takes its fields over at its next update. */
   async create(object: Inputs): Promise<void> {
     const list = await this.listOf(object);
-    const made = list && (await this.api(`${list}?fieldManager=${manager}`, "POST", object));
-    if (made === undefined) throw new Error(`${object.kind ?? ""} cannot be created yet`);
+    const created = list && (await this.api(`${list}?fieldManager=${manager}`, "POST", object));
+    if (created === undefined) throw new Error(`${object.kind ?? ""} cannot be created yet`);
   }
 
   /** @returns whether the object existed. */
@@ -80,7 +80,7 @@ const manager = "pulumi-kubernetes";
  * Annotation of an object that Bramble has written without Pulumi, to revert an app. On the app's
  * controller, its value has the `before` of the reverted version.
  */
-export const returnedNote = "bramble.dev/returned";
+export const revertedAnnotation = "bramble.dev/returned";
 
 const writersOf = ({ managedFields = [] }: Metadata) =>
   managedFields.filter(({ subresource }) => !subresource);

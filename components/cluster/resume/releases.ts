@@ -58,15 +58,15 @@ export async function lastRevision(api: Api, inputs: Inputs): Promise<Revision |
 export function isMadeFrom({ release }: Revision, { version = "", values = {} }: Inputs): boolean {
   return (
     release.chart.metadata.version.replace(/^v/, "") === version.replace(/^v/, "") &&
-    agree(values, release.config ?? {})
+    valuesMatch(values, release.config ?? {})
   );
 }
 
 /** Whether Helm has stored these values. A value that is encrypted in the state counts as equal. */
-function agree(given: unknown, stored: unknown): boolean {
+function valuesMatch(given: unknown, stored: unknown): boolean {
   if (isObject(given) && "ciphertext" in given) return true;
   if (!isObject(given) || !isObject(stored)) return (given ?? null) === (stored ?? null);
-  return Object.keys({ ...given, ...stored }).every((key) => agree(given[key], stored[key]));
+  return Object.keys({ ...given, ...stored }).every((key) => valuesMatch(given[key], stored[key]));
 }
 
 /**
@@ -76,9 +76,9 @@ function agree(given: unknown, stored: unknown): boolean {
  * revision whose change the user has taken back is set to `deployed`: otherwise the objects that it
  * added would stay. A revision that is about to be repeated is set to `failed`.
  */
-export async function close(api: Api, last: Revision, wanted: Inputs): Promise<void> {
-  const was = last.release.info.status;
-  const isRepeated = was !== "deployed" && was !== "uninstalling" && isMadeFrom(last, wanted);
+export async function settleRevision(api: Api, last: Revision, wanted: Inputs): Promise<void> {
+  const status = last.release.info.status;
+  const isRepeated = status !== "deployed" && status !== "uninstalling" && isMadeFrom(last, wanted);
   await setStatus(api, last, isRepeated ? "failed" : "deployed");
   if (isRepeated) return;
   // Helm supersedes only the newest deployed revision. An older one would stay `deployed` for ever.

@@ -1,6 +1,6 @@
 import type { Wait } from "../waiting";
 import { holdsData, isOnlyOfPulumi, type Objects, writtenAt } from "./objects";
-import { close, isMadeFrom, isPending, lastRevision, removeContent } from "./releases";
+import { settleRevision, isMadeFrom, isPending, lastRevision, removeContent } from "./releases";
 import { type Inputs, keyOf, type Past, type Recorded, releaseType } from "../../engine/past";
 
 // Pulumi compares the program with its state, never with the cluster. A step that was interrupted
@@ -14,7 +14,7 @@ export interface Repair {
    * A new value for the inputs, which makes Pulumi update a resource that has not changed
    * otherwise.
    */
-  readonly mark?: string;
+  readonly marker?: string;
   /** The state lacks the object, so Pulumi is allowed to create it although it exists. */
   readonly isLeftover?: boolean;
   /**
@@ -45,13 +45,13 @@ export interface Survey {
 }
 
 /** The wait for a deletion. Pods get a minute to end, and a namespace waits for all of its pods. */
-const leaving = (key: string): Wait[] => [
+const deletionWait = (key: string): Wait[] => [
   { line: `${key} is still being deleted: run pulumi up again when it is gone`, patience: 300 },
 ];
 
-const left = "is left from an interrupted run";
-const changed = "was changed by a run that did not finish";
-const down = "has not started in an earlier run";
+const leftoverText = "is left from an interrupted run";
+const changedText = "was changed by a run that did not finish";
+const downText = "has not started in an earlier run";
 
 /** Whether the cluster may have changes of earlier steps that the state lacks. */
 export const isUnsettled = ({ isIncomplete, pending }: Past): boolean =>
@@ -69,11 +69,13 @@ async function leftoverObject(
   const live = type.endsWith("Patch") ? undefined : await objects.find(inputs);
   if (live === undefined || writtenAt(live) === undefined) return undefined;
   if (holdsData(inputs) || retainOnDelete || !isOnlyOfPulumi(live))
-    return wanted.has(key) ? { line: `${left}: taking it over`, isLeftover: true } : undefined;
+    return wanted.has(key)
+      ? { line: `${leftoverText}: taking it over`, isLeftover: true }
+      : undefined;
   return {
-    line: `${left}: ${wanted.has(key) ? "creating it anew" : "deleting it"}`,
+    line: `${leftoverText}: ${wanted.has(key) ? "creating it anew" : "deleting it"}`,
     isLeftover: true,
-    fix: async () => ((await objects.remove(inputs)) ? leaving(key) : []),
+    fix: async () => ((await objects.remove(inputs)) ? deletionWait(key) : []),
   };
 }
 
@@ -95,10 +97,10 @@ async function leftoverRelease(
   if (!isBegun && (wanted === undefined || last.release.info.status === "deployed"))
     return undefined;
   return {
-    line: `${left}: ${wanted ? "installing it anew" : "deleting it"}`,
+    line: `${leftoverText}: ${wanted ? "installing it anew" : "deleting it"}`,
     fix: async ({ inputs }) => {
       const isSame = inputs !== undefined && isMadeFrom(last, inputs);
-      if (!isSame && !(await removeContent(objects, last))) return leaving(key);
+      if (!isSame && !(await removeContent(objects, last))) return deletionWait(key);
       await objects.api(last.path, "DELETE");
       return [];
     },
@@ -117,17 +119,21 @@ async function recordedRelease(
   if (last === undefined) {
     const refusal = [{ line: `${key} is gone: run pulumi refresh, then pulumi up`, patience: 0 }];
     const fix = ({ isUpdate }: Step) => Promise.resolve(isUpdate ? refusal : []);
-    return { line: "is gone", mark: `Gone after revision ${outputs?.status?.revision ?? 0}`, fix };
+    return {
+      line: "is gone",
+      marker: `Gone after revision ${outputs?.status?.revision ?? 0}`,
+      fix,
+    };
   }
   const { version, info } = last.release;
   const isRecorded = info.status === "deployed" && version === outputs?.status?.revision;
   if (isRecorded && !(await isDown(key))) return undefined;
   return {
-    line: `${isRecorded ? down : changed}: upgrading it again`,
-    mark: `Upgrade after revision ${version}`,
+    line: `${isRecorded ? downText : changedText}: upgrading it again`,
+    marker: `Upgrade after revision ${version}`,
     fix: async ({ inputs = {}, isUpdate }) => {
       // If Pulumi replaces the release, it has uninstalled this revision already.
-      if (isUpdate) await close(objects.api, last, inputs);
+      if (isUpdate) await settleRevision(objects.api, last, inputs);
       return [];
     },
   };
@@ -138,12 +144,12 @@ function outdatedObject(objects: Objects, key: string, object: Inputs): Repair {
   let isRemoved = object.kind !== "Job";
   return {
     line: "is not what runs: applying it again",
-    mark: `outdated ${new Date().toISOString()}`,
+    marker: `outdated ${new Date().toISOString()}`,
     failsDryRun: true,
     fix: async ({ inputs = {}, isUpdate }) => {
       if (!isUpdate) return [];
       // The data is back to before the migration, and only a new `before` Job runs that again.
-      if (!isRemoved && (await objects.remove(object))) return leaving(key);
+      if (!isRemoved && (await objects.remove(object))) return deletionWait(key);
       isRemoved = true;
       if ((await objects.find(object)) === undefined) await objects.create(inputs);
       return [];
@@ -164,22 +170,22 @@ async function interruptedObject(
     const isRecorded = isJob || writtenAt(live) === writtenAt(outputs?.metadata);
     if (isRecorded && !(await isDown(key))) return undefined;
     return {
-      line: `${isRecorded ? down : changed}: applying it again`,
-      mark: live.resourceVersion,
+      line: `${isRecorded ? downText : changedText}: applying it again`,
+      marker: live.resourceVersion,
     };
   }
   // A retained object that is missing was deleted by somebody else, not by an interrupted run.
   if (isJob || retainOnDelete === true) return undefined;
   return {
     line: "is missing after a run that did not finish: creating it again",
-    mark: `created again ${new Date().toISOString()}`,
+    marker: `created again ${new Date().toISOString()}`,
     failsDryRun: true,
     fix: async ({ inputs = {}, isUpdate }) => {
-      const now = await objects.find(object);
-      if (now?.deletionTimestamp) return leaving(key);
+      const current = await objects.find(object);
+      if (current?.deletionTimestamp) return deletionWait(key);
       // An update needs an existing object. After a refresh, Pulumi's step creates the object
       // itself.
-      if (isUpdate && now === undefined) await objects.create(inputs);
+      if (isUpdate && current === undefined) await objects.create(inputs);
       return [];
     },
   };

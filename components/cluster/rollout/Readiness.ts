@@ -25,7 +25,7 @@ interface Check extends Pick<Tracked<unknown>, "workloads"> {
 }
 
 /** A clock that turns a wait into a single check: the wait fails where it would have paused. */
-const impatient: Clock = { now: Date.now, pause: () => Promise.reject(new Error("not yet")) };
+const singlePoll: Clock = { now: Date.now, pause: () => Promise.reject(new Error("not yet")) };
 
 /**
  * Decides which workloads a run waits for. A hook reports each resource that the engine has
@@ -114,16 +114,16 @@ export class Readiness {
   async isDown(key: string): Promise<boolean> {
     const [api, ready] = [await this.api, this.byKey.get(key)];
     if (api === undefined || ready === undefined || this.isSkipped) return false;
-    const rollouts = this.rolloutsOf(api, () => undefined, impatient);
+    const rollouts = this.rolloutsOf(api, () => undefined, singlePoll);
     return !(await succeeds(ready(rollouts)));
   }
 
   /** Waits for all that this run has changed. Then returns whether anything else is not ready. */
   async isLastCheckDue(): Promise<boolean> {
-    const [api, left] = [await this.api, await this.left()];
+    const [api, remainingChecks] = [await this.api, await this.remainingChecks()];
     if (api === undefined || this.isSkipped) return false;
-    const rollouts = this.rolloutsOf(api, (line) => this.reasons.add(line), impatient);
-    const all = await Promise.all(left.map(({ ready }) => succeeds(ready(rollouts))));
+    const rollouts = this.rolloutsOf(api, (line) => this.reasons.add(line), singlePoll);
+    const all = await Promise.all(remainingChecks.map(({ ready }) => succeeds(ready(rollouts))));
     return all.includes(false);
   }
 
@@ -139,14 +139,14 @@ export class Readiness {
       await this.restart(rollouts.api, check);
       await check.ready(rollouts);
     };
-    await Promise.all((await this.left()).map(finish));
+    await Promise.all((await this.remainingChecks()).map(finish));
   }
 
-  private async left(): Promise<Check[]> {
-    const left: Check[] = [];
+  private async remainingChecks(): Promise<Check[]> {
+    const remainingChecks: Check[] = [];
     // Await one at a time, because the user's own code may add more checks meanwhile.
-    for (const check of this.checks) if (await check.isLeft) left.push(check);
-    return left;
+    for (const check of this.checks) if (await check.isLeft) remainingChecks.push(check);
+    return remainingChecks;
   }
 
   private rolloutsOf(api: Api, tell: (line: string) => void, clock: Clock): Rollouts {

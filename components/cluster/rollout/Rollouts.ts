@@ -18,7 +18,7 @@ interface Rollout {
    * By pod, the restarts that do not count: those from before this run, or before a peer was ready.
    */
   oldRestarts?: Map<string | undefined, number>;
-  host?: { askedAt: number; trouble?: string | undefined };
+  host?: { readAt: number; trouble?: string | undefined };
   /** The pod with the most urgent trouble at the last poll. */
   culprit?: { readonly pod: Pod; readonly trouble: Trouble };
 }
@@ -75,15 +75,15 @@ export class Rollouts {
    * @throws RunError with the waits that have timed out. All other waits then end with the same
    *   error.
    */
-  async until(question: string, look: () => Promise<readonly Wait[]>): Promise<void> {
-    let told = false;
-    const telling = async () => {
-      const waits = this.failure ? [] : await look();
-      if (waits.length > 0 && !told) this.tell(`waiting to see ${question}`);
-      told ||= waits.length > 0;
+  async until(question: string, poll: () => Promise<readonly Wait[]>): Promise<void> {
+    let hasPrinted = false;
+    const pollAndPrint = async () => {
+      const waits = this.failure ? [] : await poll();
+      if (waits.length > 0 && !hasPrinted) this.tell(`waiting to see ${question}`);
+      hasPrinted ||= waits.length > 0;
       return waits;
     };
-    const late = await waitUntil(question, telling, this.clock);
+    const late = await waitUntil(question, pollAndPrint, this.clock);
     if (late.length > 0) this.failure ??= runError(late.map(({ line }) => line).join("\n"));
     if (this.failure) throw this.failure;
   }
@@ -96,8 +96,8 @@ export class Rollouts {
       line: `the cluster has no DNS: ${line}\n→ ${fixFor([line]) ?? "check the pod network between the hosts: bramble doctor"}`,
       patience,
     });
-    const look = async () => (await this.dnsWaits()).map(described);
-    return (this.dns ??= this.until("whether the cluster has DNS", look));
+    const poll = async () => (await this.dnsWaits()).map(described);
+    return (this.dns ??= this.until("whether the cluster has DNS", poll));
   }
 
   /**
@@ -133,15 +133,16 @@ export class Rollouts {
 
   private async watch(rollout: Rollout, isOver: () => boolean): Promise<Failure | undefined> {
     const name = `${rollout.workload.namespace}/${rollout.workload.name}`;
-    let told = "";
-    const look = async () => {
-      const waits = isOver() ? [] : await this.look(rollout);
-      const said = rollout.host?.trouble ?? rollout.culprit?.trouble.line ?? "it starts";
-      if (waits.length > 0 && said !== told) this.tell(`waiting for ${name}: ${(told = said)}`);
+    let lastPrinted = "";
+    const poll = async () => {
+      const waits = isOver() ? [] : await this.poll(rollout);
+      const status = rollout.host?.trouble ?? rollout.culprit?.trouble.line ?? "it starts";
+      if (waits.length > 0 && status !== lastPrinted)
+        this.tell(`waiting for ${name}: ${(lastPrinted = status)}`);
       return waits;
     };
     this.running.add(rollout);
-    const [late] = await waitUntil("its state", look, this.clock);
+    const [late] = await waitUntil("its state", poll, this.clock);
     this.running.delete(rollout);
     if (late === undefined) return undefined;
     return {
@@ -161,14 +162,14 @@ export class Rollouts {
     await Promise.all(workloads.map((one) => this.ready({ ...one, timeout }, peers)));
   }
 
-  private async look(rollout: Rollout): Promise<readonly Wait[]> {
+  private async poll(rollout: Rollout): Promise<readonly Wait[]> {
     const { waits, pods, hasFailed } = await progressOf(this.api, rollout.workload);
     if (pods === undefined) {
       const isStopped = waits.some(({ line }) => line.includes(" was scaled to 0 "));
       const stopped = isStopped ? await this.stoppedWaits(rollout.workload.name) : [];
       return stopped.length > 0 ? stopped : waits;
     }
-    if (await this.isOutOfSight(rollout.workload)) return [];
+    if (await this.isAtCutOffSite(rollout.workload)) return [];
     const all = await pods();
     const staying = all.filter(({ metadata }) => !metadata?.deletionTimestamp);
     const oldRestarts = (rollout.oldRestarts ??= new Map(
@@ -206,9 +207,9 @@ export class Rollouts {
 
   /** Reads the nodes only every ten seconds, because a run may wait for dozens of workloads. */
   private async deadHostOf(rollout: Rollout, pods: readonly Pod[]): Promise<string | undefined> {
-    const host = (rollout.host ??= { askedAt: this.clock.now() });
-    if (this.clock.now() - host.askedAt < 10_000) return host.trouble;
-    host.askedAt = this.clock.now();
+    const host = (rollout.host ??= { readAt: this.clock.now() });
+    if (this.clock.now() - host.readAt < 10_000) return host.trouble;
+    host.readAt = this.clock.now();
     return (host.trouble = await deadHost(this.api, ...pods.map(({ spec }) => [spec?.nodeName])));
   }
 
@@ -216,7 +217,7 @@ export class Rollouts {
    * Whether a workload runs at a site that is cut off, and is not waited for. A Job has no
    * `wanted`, so it is always waited for: what depends on it must not start before it has ended.
    */
-  private async isOutOfSight({ namespace, name, wanted }: Workload): Promise<boolean> {
+  private async isAtCutOffSite({ namespace, name, wanted }: Workload): Promise<boolean> {
     const { tolerations = [], nodeSelector } = wanted?.template?.spec ?? {};
     const node = nodeSelector?.["kubernetes.io/hostname"];
     if (!tolerations.some(({ key }) => key === siteKey) || !(await isCutOff(this.api, node)))
@@ -245,9 +246,9 @@ export class Rollouts {
             // The pod's host may be down. The message is then still right, only without the log.
             .catch(() => undefined)
         : undefined;
-    const said = [...new Set([line, host?.trouble ?? line, culprit?.trouble.line ?? line])];
-    const lines = [...said, ...(output ?? "").split("\n").filter((one) => one.trim() !== "")];
-    const more = `see kubectl describe pods --namespace ${workload.namespace} ${culprit?.pod.metadata?.name ?? workload.name}`;
-    return `${lines.join("\n  ")}\n→ ${fixFor(lines) ?? more}`;
+    const reasons = [...new Set([line, host?.trouble ?? line, culprit?.trouble.line ?? line])];
+    const lines = [...reasons, ...(output ?? "").split("\n").filter((one) => one.trim() !== "")];
+    const fallback = `see kubectl describe pods --namespace ${workload.namespace} ${culprit?.pod.metadata?.name ?? workload.name}`;
+    return `${lines.join("\n  ")}\n→ ${fixFor(lines) ?? fallback}`;
   }
 }

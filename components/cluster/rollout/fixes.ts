@@ -43,5 +43,5 @@ const fixes: readonly (readonly [says: RegExp, fix: string])[] = [
 
 /** The advice for a pod with these messages; undefined if there is none. */
 export function fixFor(messages: readonly string[]): string | undefined {
-  return fixes.find(([says]) => messages.some((line) => says.test(line)))?.[1];
+  return fixes.find(([pattern]) => messages.some((line) => pattern.test(line)))?.[1];
 }

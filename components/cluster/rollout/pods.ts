@@ -97,23 +97,23 @@ type Event = Sparse<core.v1.Event>;
 
 /** Why the kubelet cannot mount a pod's volumes or create its sandbox. Only events report that. */
 async function setupTrouble(api: Api, { metadata }: Pod): Promise<Trouble | undefined> {
-  const place = `/api/v1/namespaces/${metadata?.namespace ?? ""}`;
+  const namespacePath = `/api/v1/namespaces/${metadata?.namespace ?? ""}`;
   const selector = `fieldSelector=involvedObject.uid%3D${metadata?.uid ?? ""}`;
-  const all = await list<Event>(api, `${place}/events?${selector}`);
+  const events = await list<Event>(api, `${namespacePath}/events?${selector}`);
   // A later event about an image means that the kubelet has got past the failure.
   const isOver = ({ lastTimestamp: time = "" }: Event) =>
-    all.some(
+    events.some(
       ({ reason = "", lastTimestamp = "" }) => reason.startsWith("Pull") && lastTimestamp >= time,
     );
   const lacking = /hostPath type check failed|access denied by server|No such file or directory/;
-  for (const { reason, message: line = "" } of all.filter((one) => !isOver(one))) {
+  for (const { reason, message: line = "" } of events.filter((one) => !isOver(one))) {
     if (reason === "FailedCreatePodSandBox")
       return { line, patience: line.includes("pull") ? patience.away : patience.starting };
     if (reason !== "FailedMount") continue;
     if (lacking.test(line)) return { line, patience: patience.settling };
     const [, kind, name] = /(secret|configmap) "(.+)" not found/.exec(line) ?? [];
     // The kubelet takes up to two minutes to try again, so the event may be out of date.
-    if (kind && name && (await api(`${place}/${kind}s/${name}`)) === undefined)
+    if (kind && name && (await api(`${namespacePath}/${kind}s/${name}`)) === undefined)
       return { line, patience: patience.starting };
   }
   return undefined;

@@ -78,8 +78,10 @@ function changedByHand({ wanted }: Workload, live: Live | undefined): string | u
   if (wanted === undefined) return undefined;
   if (live === undefined) return "was deleted";
   if (live.spec.replicas === 0 && wanted.replicas !== 0) return "was scaled to 0";
-  const [is, should] = [imagesOf(live.spec), imagesOf(wanted)];
-  return is === should ? undefined : `was changed from ${should ?? ""} to ${is ?? ""}`;
+  const [liveImages, wantedImages] = [imagesOf(live.spec), imagesOf(wanted)];
+  return liveImages === wantedImages
+    ? undefined
+    : `was changed from ${wantedImages ?? ""} to ${liveImages ?? ""}`;
 }
 
 /** The same rule as that of `kubectl rollout status`. */

@@ -1,8 +1,9 @@
 import assert from "node:assert/strict";
 import { imageReference, images } from "../../../catalogue/images";
-import { compareData, unfinished } from "../../../components/backup/observe";
+import { dataWaits } from "../../../components/backup/observe";
 import { waitUntil } from "../../../components/cluster/waiting";
 import { scriptText } from "../../../components/remote/scripts";
+import { compareData } from "../../../components/dataChecks/compareData";
 
 /** An API that answers by the last word of a path. */
 const apiWith = (answers: Record<string, object | undefined>) => (path: string) => {
@@ -10,9 +11,12 @@ const apiWith = (answers: Record<string, object | undefined>) => (path: string) 
   return Promise.resolve(answer && JSON.stringify(answer));
 };
 
-const gate = { name: "await-data-0", env: [{ name: "WAITS_FOR", value: "apps.notes-data" }] };
+const awaitContainer = {
+  name: "await-data-0",
+  env: [{ name: "WAITS_FOR", value: "apps.notes-data" }],
+};
 const pods = {
-  items: [{ metadata: {}, spec: { containers: [], initContainers: [gate] }, status: {} }],
+  items: [{ metadata: {}, spec: { containers: [], initContainers: [awaitContainer] }, status: {} }],
 };
 const backedUp = [{ app: "notes", tag: "apps.notes-data", namespace: "apps", isAwaited: true }];
 const notes = { restorer: "restorer", backedUp, since: 0, tell: () => undefined };
@@ -27,7 +31,7 @@ async function waitFor(
     return answers ? apiWith(answers)(path) : Promise.reject(new Error("connection refused"));
   };
   const clock = { now: () => second * 1000, pause: () => Promise.resolve((second += 10)) };
-  const late = await waitUntil("its data", () => unfinished(api, { ...notes }), clock);
+  const late = await waitUntil("its data", () => dataWaits(api, { ...notes }), clock);
   return { second, problems: late.map(({ line }) => line).join() };
 }
 
@@ -79,13 +83,13 @@ describe("what `pulumi up` says of the data", () => {
     const ledger = { data: { "waits.apps.notes-data": "no route to host" } };
     const told: string[] = [];
     const observed = { ...notes, tell: (line: string) => told.push(line) };
-    const [wait, ...more] = await unfinished(apiWith({ pods, ledger }), observed);
+    const [wait, ...more] = await dataWaits(apiWith({ pods, ledger }), observed);
     assert.deepEqual([wait?.app, wait?.patience, more], ["notes", 240, []]);
     assert.match(
       wait?.line ?? "",
       /^notes waits for its data: no route to host\n.*ignoredPlaces.*bramble apps restore notes --empty$/,
     );
-    assert.deepEqual(await unfinished(apiWith({ ledger }), observed), []);
+    assert.deepEqual(await dataWaits(apiWith({ ledger }), observed), []);
     // A run that succeeds shows these at its end.
     assert.deepEqual(
       [...new Set(told)],
@@ -98,7 +102,7 @@ describe("what `pulumi up` says of the data", () => {
     const observed = { ...notes, since: Date.now(), tell: (line: string) => told.push(line) };
     for (const result of ["restored", "kept"]) {
       const fill = JSON.stringify({ result, time: "2001", at: "2002", notes: [] });
-      await unfinished(
+      await dataWaits(
         apiWith({ ledger: { data: { "restored.apps.notes-data": fill } } }),
         observed,
       );
@@ -112,7 +116,7 @@ describe("what `pulumi up` says of the data", () => {
       backedUp: backedUp.map((one) => ({ ...one, tag: "postgres-notes" })),
     };
     const waits = async (data: object) =>
-      (await unfinished(apiWith({ ledger: { data } }), observed)).length;
+      (await dataWaits(apiWith({ ledger: { data } }), observed)).length;
     assert.deepEqual([await waits({}), await waits({ "compared.postgres-notes": "true" })], [1, 0]);
   });
 
@@ -142,13 +146,13 @@ describe("what `pulumi up` says of the data", () => {
 });
 
 describe("what `pulumi up` refuses for a volume", () => {
-  const place = { namespace: "apps", name: "notes-data" };
-  const wanted = { ...place, size: "1Gi", path: "size", classPath: "storageClass" };
+  const claim = { namespace: "apps", name: "notes-data" };
+  const wanted = { ...claim, size: "1Gi", path: "size", classPath: "storageClass" };
 
   it("is another host than the one with its disk, unless that one is gone", async () => {
     const matchExpressions = [{ key: "kubernetes.io/hostname", operator: "In", values: ["pi-1"] }];
     const spec = {
-      claimRef: place,
+      claimRef: claim,
       nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions }] } },
     };
     const api = apiWith({ persistentvolumes: { items: [{ spec, status: { phase: "Bound" } }] } });
@@ -165,7 +169,7 @@ describe("what `pulumi up` refuses for a volume", () => {
 
   it("is another class, or none in place of a named one", async () => {
     const refuses = async (storageClass: string | undefined, fieldsV1: object = {}) => {
-      const metadata = { ...place, managedFields: [{ manager: "pulumi-kubernetes-1", fieldsV1 }] };
+      const metadata = { ...claim, managedFields: [{ manager: "pulumi-kubernetes-1", fieldsV1 }] };
       const items = [{ metadata, spec: { storageClassName: "local-path" } }];
       const api = apiWith({ persistentvolumeclaims: { items } });
       return (await compareData(api, [{ ...wanted, storageClass }], [])).errors.length;

@@ -99,7 +99,7 @@ describe("the restorer", () => {
     assert.deepEqual(touched, ["new", "new"]);
   });
 
-  it("fills a lost volume once, on the node where its app waits, and does not open the gate", async () => {
+  it("fills a lost volume once, on the node where its app waits, and holds the app back", async () => {
     const name = "await-data-0";
     const pod: Pod = {
       metadata: { name: "notes-1", namespace: "apps" },

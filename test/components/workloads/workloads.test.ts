@@ -26,7 +26,7 @@ describe("components/workloads/workloads", () => {
 
   it("keep the names and the order of the backups that stacks have", () => {
     assert.deepEqual(
-      backupsByNamespace(config).map(({ prefix, settings: { turn, backedUp } }) => [
+      backupsByNamespace(config).map(({ prefix, settings: { startOffset: turn, backedUp } }) => [
         prefix,
         turn,
         backedUp.length,

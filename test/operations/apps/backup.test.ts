@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { configSchema } from "../../../config/schema";
-import { backupAppConfigs, verifyAppConfigs } from "../../../operations/apps/backup";
+import { backUpAppData, verifyAppConfigs } from "../../../operations/apps/backup";
 import type { RunningApp } from "../../../operations/apps/findApp";
 import { restoreAppConfig } from "../../../operations/apps/restore";
 import type { Kubectl } from "../../../operations/lib/kubectl/kubectl";
@@ -35,7 +35,7 @@ const file = {
 const agreed = () => Promise.resolve(true);
 
 const backUp = (stack: FakeStack, app?: string, trouble?: Trouble) =>
-  stack.command("shop", (context) => backupAppConfigs(context, app), trouble);
+  stack.command("shop", (context) => backUpAppData(context, app), trouble);
 
 const restore = (stack: FakeStack, wish: object, trouble?: Trouble) =>
   stack.command(
@@ -137,7 +137,7 @@ describe("bramble apps backup", () => {
     from(file, async (stack) => {
       const config = configSchema.parse({ ...ownCluster, hosts: ownCluster.hosts.slice(0, 1) });
       const nowhere = await stack.command("shop", (app) =>
-        backupAppConfigs({ ...app, config }, undefined),
+        backUpAppData({ ...app, config }, undefined),
       );
       assert.match(nowhere.error, /set a destination at ops\.appBackups/);
       assert.match(

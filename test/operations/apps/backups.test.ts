@@ -3,7 +3,7 @@ import { renderVerify } from "../../../components/backup/renderJobs";
 import { configSchema } from "../../../config/schema";
 import {
   backupsIn,
-  copiesAt,
+  backupsNear,
   type Inventory,
   printBackups,
 } from "../../../operations/apps/backups";
@@ -85,7 +85,7 @@ notes  volume notes-data  aaaa1  2026-01-31T10:00:00Z  regular              1.2 
   it("pairs the backup of an ID with the nearest ones, also incomplete ones, and a safety copy with none", () => {
     const tags = [files, rows];
     const at = (id: string) =>
-      Object.fromEntries(copiesAt(backupsIn(inventory, [...tags, "radarr"]), id, tags));
+      Object.fromEntries(backupsNear(backupsIn(inventory, [...tags, "radarr"]), id, tags));
     assert.deepEqual(at("bbbb"), { [files]: "@10", [rows]: "@12" });
     assert.deepEqual(at("9999"), { [files]: "@20", [rows]: "@21" });
     assert.deepEqual(at("cccc"), { [rows]: "@11" });

@@ -98,8 +98,8 @@ async function repaired({ wanted = [], live, isLeftOut, isRefreshed, isDown, ...
   });
   assert.deepEqual(changes, [], "looking changes nothing");
   const waits = [];
-  for (const [key, { fix, mark }] of isLeftOut ? [] : repairs) {
-    const step = { inputs: program.get(key), isUpdate: mark !== undefined && !isRefreshed };
+  for (const [key, { fix, marker }] of isLeftOut ? [] : repairs) {
+    const step = { inputs: program.get(key), isUpdate: marker !== undefined && !isRefreshed };
     waits.push(...((await fix?.(step)) ?? []));
   }
   const all = [...repairs];
@@ -108,7 +108,7 @@ async function repaired({ wanted = [], live, isLeftOut, isRefreshed, isDown, ...
     changes,
     bodies,
     leftovers: all.flatMap(([key, { isLeftover }]) => (isLeftover ? key : [])),
-    marks: Object.fromEntries(all.flatMap(([key, { mark }]) => (mark ? [[key, mark]] : []))),
+    marks: Object.fromEntries(all.flatMap(([key, { marker }]) => (marker ? [[key, marker]] : []))),
   };
 }
 

@@ -248,9 +248,9 @@ describe("how `pulumi up` waits for an app", () => {
   });
 
   it("waits as long as its data is being restored", async () => {
-    const gate = { initContainerStatuses: [{ name: "await-data-0", state: { running: {} } }] };
+    const awaiting = { initContainerStatuses: [{ name: "await-data-0", state: { running: {} } }] };
     const { rollouts, outcome } = cluster((second) =>
-      second < 5000 ? withPod(gate) : { notes: workload(ready) },
+      second < 5000 ? withPod(awaiting) : { notes: workload(ready) },
     );
     rollouts.dataWaits = () => Promise.resolve([{ line: "", patience: Infinity }]);
     assert.deepEqual(await outcome(rollouts.ready(notes)), { second: 5000, error: "" });

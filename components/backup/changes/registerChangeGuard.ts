@@ -1,0 +1,55 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import * as pulumi from "@pulumi/pulumi";
+import type { Readiness } from "../../cluster/rollout/Readiness";
+import { outside, valueOf } from "../../engine/outside";
+import { Task } from "../../engine/Task";
+import { backUpBeforeDestroy } from "./backUpBeforeDestroy";
+import type { DestroyedStack } from "./beforeDestroy";
+import { ChangeGuard, type GuardedStack } from "./ChangeGuard";
+
+/** Polls more often than `realClock`, because an app is down during some waits of an update. */
+const eager = { now: Date.now, pause: () => sleep(250) };
+
+/** Registers the hooks of a {@link ChangeGuard}, and the resources that back up before a deletion. */
+export function registerChangeGuard(stack: GuardedStack) {
+  const run = outside();
+  const guard = run && new ChangeGuard(run, stack);
+  const resources: pulumi.Resource[] = [];
+  if (guard) {
+    pulumi.runtime.registerStackTransformation(guard.transformation);
+    pulumi.runtime.registerStackTransformation(({ resource }) => void resources.push(resource));
+  }
+  const parent = new pulumi.ComponentResource("bramble:backup:Changes", "changes");
+  let decide: (isDue: boolean) => void;
+  const isDue = new Promise<boolean>((resolve) => (decide = resolve));
+  const removal = new Task(
+    "backup-before-removal",
+    {
+      isDue: () => isDue,
+      run: async () => guard?.beforeRemoval(),
+      isPreviewed: true,
+    },
+    { parent },
+  );
+  return {
+    versions: guard?.apps,
+    /**
+     * Runs before any change in the cluster: removing an app also removes the rights of its backup
+     * job.
+     */
+    beforeChanges: async (readiness: Readiness): Promise<void> => {
+      const rollouts = await readiness.rollouts;
+      const watch = rollouts && { api: rollouts.api, tell: rollouts.tell, clock: eager };
+      guard?.connect(watch, readiness.isSkipped ? undefined : rollouts);
+      decide(watch !== undefined && guard !== undefined && guard.apps.removed().length > 0);
+      await valueOf(removal.urn);
+    },
+    /** @param destroyed unset if the stack has no backups. */
+    beforeDestroy: (
+      destroyed: pulumi.Output<DestroyedStack> | undefined,
+      hasData: boolean,
+    ): void => {
+      backUpBeforeDestroy(destroyed, hasData, resources, parent);
+    },
+  };
+}
