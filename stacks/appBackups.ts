@@ -30,7 +30,7 @@ export function appBackups(
   keyring: Keyring,
 ): AppBackups {
   const { provider, anchor, keepersKey, kubectl, guards, ready } = base;
-  const access = { secrets, keepersKey, keyring, kept: keptKeys() };
+  const access = { secrets, keepersKey, keyring, storedKeys: keptKeys() };
   const { former, credentials } = destinationAccess(config, access);
   const namespaces = backupsByNamespace(config, former);
   const options = childOptions(undefined, { provider, anchor, dependsOn: ready });

@@ -64,6 +64,7 @@ export class FoundVolumes extends pulumi.ComponentResource {
       ),
     ]);
     const common = (host: PreparedHost) => ({
+      // A rebuilt host must not run these scripts again, so its generation is no input.
       host: { ...host, generation: 1 },
       update: doNothing,
       constant: true,

@@ -8,7 +8,7 @@ import { type Destination, nameOf } from "./destination";
 import {
   formerDestinations,
   formerLogins,
-  type Kept,
+  type StoredKeys,
   rememberDestination,
 } from "./formerDestinations";
 import type { Keyring } from "./Keyring";
@@ -31,7 +31,7 @@ interface AccessArgs {
   readonly keepersKey: Output<string> | undefined;
   readonly keyring: Keyring;
   /** The keyring as the stack file has it. */
-  readonly kept: Kept;
+  readonly storedKeys: StoredKeys;
 }
 
 /**
@@ -40,24 +40,26 @@ interface AccessArgs {
  */
 export function destinationAccess(
   config: Config,
-  { secrets, keepersKey, keyring, kept }: AccessArgs,
+  { secrets, keepersKey, keyring, storedKeys }: AccessArgs,
 ): { former: Destination[]; credentials: AppBackupsArgs["credentials"] } {
   const configured = appBackupDestination(config);
   const destination = configured && destinationOf(configured);
   const { ignoredPlaces } = config.ops.appBackups;
   const present = destination ? nameOf(destination) : "";
-  const former = hasAppBackups(config) ? formerDestinations(kept, [...ignoredPlaces, present]) : [];
+  const former = hasAppBackups(config)
+    ? formerDestinations(storedKeys, [...ignoredPlaces, present])
+    : [];
   const login = {
     s3AccessKey: configured?.s3 && secrets.snapshotS3AccessKey,
     s3SecretKey: configured?.s3 && secrets.snapshotS3SecretKey,
     sshKey: configured?.ssh && secrets.snapshotSshKey,
   };
-  rememberDestination(keyring, kept, destination, Object.values(login));
+  rememberDestination(keyring, storedKeys, destination, Object.values(login));
   for (const one of former)
     outside()?.warn(
       `Backups are still read from ${nameOf(one.destination)}. When it is lost or no longer needed, add it to ops.appBackups.ignoredPlaces: a restore can wait for it.`,
     );
-  const known = formerDestinations(kept, [present]).map((one) => nameOf(one.destination));
+  const known = formerDestinations(storedKeys, [present]).map((one) => nameOf(one.destination));
   for (const place of ignoredPlaces.filter((one) => one.includes(":/") && !known.includes(one)))
     outside()?.warn(
       `bramble:ops.appBackups.ignoredPlaces: ${place} has no effect, because it is no former destination${nearest(place, known)}`,

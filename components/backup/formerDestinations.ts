@@ -17,16 +17,16 @@ interface RememberedDestination {
 }
 
 /** The entries of the keyring in the stack file, by name. */
-export type Kept = Readonly<Record<string, KeptKey | undefined>>;
+export type StoredKeys = Readonly<Record<string, KeptKey | undefined>>;
 
 /** Adds the destination to the keyring. A stack that has never had one gets no entry. */
 export function rememberDestination(
   keyring: Keyring,
-  kept: Kept,
+  storedKeys: StoredKeys,
   destination: Destination | undefined,
   secrets: readonly (pulumi.Output<string> | undefined)[],
 ): void {
-  if (destination === undefined && kept[keyringEntry] === undefined) return;
+  if (destination === undefined && storedKeys[keyringEntry] === undefined) return;
   const text = pulumi.all(secrets.flatMap((one) => (one ? [one] : []))).apply((all) => {
     const login = all.map((one) => one.trim()).join(" ");
     return destination
@@ -45,8 +45,11 @@ export function rememberDestination(
  *
  * @param except the names of destinations to leave out.
  */
-export function formerDestinations(kept: Kept, except: readonly string[]): RememberedDestination[] {
-  const { value = "", former = [] } = kept[keyringEntry] ?? {};
+export function formerDestinations(
+  storedKeys: StoredKeys,
+  except: readonly string[],
+): RememberedDestination[] {
+  const { value = "", former = [] } = storedKeys[keyringEntry] ?? {};
   const all = [value, ...former]
     .filter(Boolean)
     .map((text) => JSON.parse(text) as RememberedDestination);

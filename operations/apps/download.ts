@@ -176,12 +176,12 @@ export async function download(context: Context, options: DownloadOptions): Prom
     const inventory = (await runScript({ ACTION: "backups" })) as Inventory;
     print(unreadLines(config, inventory.unread));
     const tags = items.map(({ item }) => item.tag);
-    const copies = isBackupId(copy)
+    const chosenBackups = isBackupId(copy)
       ? backupsNear(backupsIn(inventory, tags), copy, tags)
       : new Map(tags.map((tag) => [tag, copy]));
     const wanted = [];
     for (const { item } of items) {
-      const [COPY, ENTRY] = [copies.get(item.tag), entries.get(item.tag)];
+      const [COPY, ENTRY] = [chosenBackups.get(item.tag), entries.get(item.tag)];
       if (COPY === undefined || ENTRY === undefined) continue;
       const found = (await runScript({ ACTION: "inspect", TAG: item.tag, COPY, ENTRY })) as
         Inspection | { id?: never };

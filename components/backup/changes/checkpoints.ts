@@ -84,7 +84,7 @@ export function withUpdateClosed(history: History): History {
  * Stores an app's history in the restorer's namespace. A stack without backups lacks that
  * namespace, and then nothing is written.
  *
- * @param lostSecrets the values that the app's Secret is about to lose, by `savedKey`.
+ * @param lostSecrets the values that the app's Secret is about to lose, by `historyKey`.
  */
 export async function writeHistory(
   cluster: Cluster,
