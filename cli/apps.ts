@@ -40,10 +40,10 @@ const backup = stackCommand(
   .option("--verify-only", "make no new backup; only test the newest one of every app")
   .action(
     action(async (app, { verifyOnly, ...options }) => {
-      const { backupApps, verifyAppConfigs, withApps } =
+      const { backupApps, verifyAppBackups, withApps } =
         await import("../operations/apps/backup.ts");
       const target = await targetOf(options);
-      return verifyOnly ? withApps(target, verifyAppConfigs) : backupApps({ ...target, app });
+      return verifyOnly ? withApps(target, verifyAppBackups) : backupApps({ ...target, app });
     }),
   );
 

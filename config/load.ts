@@ -44,7 +44,7 @@ const fullKey = (key: string) => `${pulumi.getProject()}:${key}`;
 const rawValue = (key: string) => pulumi.runtime.allConfig()[fullKey(key)];
 
 /** The keyring as plain data, not as an output, because it decides which resources exist. */
-export const keptKeys = () => readKeyring(rawValue("keyring"));
+export const keyringKeys = () => readKeyring(rawValue("keyring"));
 
 const appSecretNames = () =>
   secretsOfApps(rawValue("apps"), rawValue("releases"), rawValue("media"));

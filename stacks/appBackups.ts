@@ -7,7 +7,7 @@ import { argoCdNamespace } from "../components/gitops/renderApplication";
 import type { NamespaceServices } from "../components/appNamespace/prepareNamespace";
 import { childOptions, type ClusterScope } from "../components/shared/options";
 import { hasObjectBackups } from "../config/derived";
-import { keptKeys } from "../config/load";
+import { keyringKeys } from "../config/load";
 import type { Config } from "../config/schema";
 import type { CopyKeys } from "./snapshots";
 import { stackWorkloads } from "../components/workloads/workloads";
@@ -30,7 +30,7 @@ export function appBackups(
   keyring: Keyring,
 ): AppBackups {
   const { provider, anchor, keepersKey, kubectl, guards, ready } = base;
-  const access = { secrets, keepersKey, keyring, storedKeys: keptKeys() };
+  const access = { secrets, keepersKey, keyring, storedKeys: keyringKeys() };
   const { former, credentials } = destinationAccess(config, access);
   const namespaces = backupsByNamespace(config, former);
   const options = childOptions(undefined, { provider, anchor, dependsOn: ready });

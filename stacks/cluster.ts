@@ -24,7 +24,7 @@ import type { Resumption } from "../components/cluster/resume/Resumption";
 import { stackWorkloads, wantedClaims } from "../components/workloads/workloads";
 import { FoundVolumes } from "../components/backup/FoundVolumes";
 import { quotaFindings } from "../components/capacity/quotas";
-import { dataNamespaces } from "../components/workloads/backups";
+import { backedUpClaims } from "../components/workloads/backups";
 import { checkData } from "../components/dataChecks/checkData";
 
 /** A cluster to deploy to. */
@@ -59,15 +59,6 @@ interface ClusterHandle extends Omit<ClusterScope, "provider">, Connected {
   readonly keepersKey: pulumi.Output<string> | undefined;
   /** Cluster Node Profile of each host. */
   readonly nodes: readonly pulumi.Output<unknown>[];
-}
-
-/** The claims that are backed up, as `<namespace>/<claim>=<folder>`. */
-function backedUpClaims(config: Config): string[] {
-  return dataNamespaces(config).flatMap(({ namespace, backedUp }) =>
-    backedUp.flatMap((data) =>
-      "claim" in data ? `${namespace}/${data.claim}=${data.folder ?? ""}` : [],
-    ),
-  );
 }
 
 function existingCluster(

@@ -2,58 +2,18 @@ import type { Input, Resource } from "@pulumi/pulumi";
 import type { Api } from "../components/cluster/api";
 import type { OwnApps } from "../components/ownApps/OwnApps";
 import { AppsDelivery } from "../components/gitops/AppsDelivery";
-import {
-  appsSubject,
-  argoCdNamespace,
-  type DeliverySettings,
-  mediaSubject,
-} from "../components/gitops/renderApplication";
 import { Delivery, resumedOf } from "../components/gitops/Delivery";
 import type { ClusterScope } from "../components/shared/options";
 import type { MediaStack } from "../components/media/MediaStack";
-import { podSecurityLabels } from "../components/shared/podSecurity";
-import { appsDeliveryPath, deliveryPath } from "../config/derived";
 import { enabledApps } from "../config/apps/schema";
 import { nodeOf } from "../config/rules/sites";
 import type { PlatformHandle } from "./platform";
-import { appsNamespace } from "../catalogue/network";
 import {
+  deliveries,
   type DeliverySections,
   type GitSecrets,
   repositoryLogin,
 } from "../components/gitops/settings";
-
-/**
- * Source and destination of the media stack (`by`) and of the user's apps (`apps`), named like
- * their settings in `delivery`.
- */
-export function deliveries(config: DeliverySections): Record<"by" | "apps", DeliverySettings> {
-  const { delivery, media } = config;
-  const { repository = "", revision } = delivery;
-  const common = { argoCdNamespace: argoCdNamespace(config), repository, revision };
-  return {
-    by: {
-      ...common,
-      subject: mediaSubject,
-      path: deliveryPath(config),
-      namespace: media.namespace,
-      namespaceLabels: podSecurityLabels(media.podSecurity),
-      environments: delivery.environments.map((environment) => ({
-        ...environment,
-        path: environment.path ?? `gitops/${environment.name}`,
-        revision: environment.revision ?? revision,
-      })),
-    },
-    apps: {
-      ...common,
-      subject: appsSubject,
-      path: appsDeliveryPath(config),
-      namespace: appsNamespace,
-      namespaceLabels: {},
-      environments: [],
-    },
-  };
-}
 
 /**
  * Creates the Argo CD Application for the media stack; does nothing when Pulumi deploys it.

@@ -19,7 +19,7 @@ import {
   type Resource,
   type ResourceOptions,
 } from "@pulumi/pulumi";
-import { createRollout, leftToBramble } from "../cluster/ClusterProvider";
+import { createRollout, withoutProviderWait } from "../cluster/ClusterProvider";
 import { createRoute } from "../ingress/Routes";
 import {
   type IngressSettings,
@@ -169,7 +169,10 @@ export class App extends ComponentResource {
     // The provider would wait for the Service's pods, which Bramble already does.
     this.service =
       objects.service &&
-      new Service(name, leftToBramble(objects.service, options), { ...options, customTimeouts });
+      new Service(name, withoutProviderWait(objects.service, options), {
+        ...options,
+        customTimeouts,
+      });
     for (const object of [objects.addressService, objects.networkService]) {
       if (object !== undefined) new Service(object.metadata.name, object, options);
     }

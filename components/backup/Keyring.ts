@@ -5,7 +5,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { PrivateKey } from "@pulumi/tls/privateKey";
 import { outside } from "../engine/outside";
 import { runsOf } from "../engine/Task";
-import { keyInUse, type KeptKey, readKeyring, writeKeyring } from "../../config/stored/keyring";
+import { keyInUse, type KeyringKey, readKeyring, writeKeyring } from "../../config/stored/keyring";
 
 /** The keys that users keep a copy of, and can set again as secrets of these names. */
 const exportedKeys = ["recoveryKey", "appBackupPassword"] as const;
@@ -23,8 +23,8 @@ export const keyringResource = "keyring";
  * on, the value in the stack file wins over a newly generated one.
  */
 export class Keyring extends pulumi.ComponentResource {
-  private readonly keys: Record<string, pulumi.Output<KeptKey>> = {};
-  private readonly inStackFile: pulumi.Output<Record<string, KeptKey>>;
+  private readonly keys: Record<string, pulumi.Output<KeyringKey>> = {};
+  private readonly inStackFile: pulumi.Output<Record<string, KeyringKey>>;
   private readonly resolve: (source: pulumi.Output<unknown>) => void;
   /** Resolves once the keys are written to the stack file. */
   readonly stored: pulumi.Output<unknown>;
@@ -48,7 +48,7 @@ export class Keyring extends pulumi.ComponentResource {
     name: string,
     revision: pulumi.Input<string | undefined>,
     ...generated: pulumi.Output<string>[]
-  ): pulumi.Output<KeptKey> {
+  ): pulumi.Output<KeyringKey> {
     const secretName = exportedKeys.find((one) => one === name);
     const parts = pulumi.all([
       this.inStackFile,

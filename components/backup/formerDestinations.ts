@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import type { KeptKey } from "../../config/stored/keyring";
+import type { KeyringKey } from "../../config/stored/keyring";
 import { checksum } from "../shared/checksum";
 import { type Destination, nameOf } from "./destination";
 import type { Keyring } from "./Keyring";
@@ -17,7 +17,7 @@ interface RememberedDestination {
 }
 
 /** The entries of the keyring in the stack file, by name. */
-export type StoredKeys = Readonly<Record<string, KeptKey | undefined>>;
+export type StoredKeys = Readonly<Record<string, KeyringKey | undefined>>;
 
 /** Adds the destination to the keyring. A stack that has never had one gets no entry. */
 export function rememberDestination(

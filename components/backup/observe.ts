@@ -16,7 +16,7 @@ import {
 } from "./restorer/objects.ts";
 import { hostOf } from "./repository";
 import { appsIn, type Stopped, stoppedIn } from "./restorer/stopped.ts";
-import { copySeconds } from "./settings";
+import { backupJobSeconds } from "./settings";
 import { isTrue } from "../cluster/objects";
 
 // Reads the state of volumes, databases and restores for `pulumi preview` and `pulumi up`.
@@ -133,7 +133,7 @@ export function waitOf({ restoring }: Stopped, apps: string) {
   const isRestoring = steps.length > 0;
   if (problem) return { line: unfinishedRestore(apps, problem), patience: 240, isRestoring };
   const line = `${apps} is stopped for a backup or a restore that has not ended: see kubectl get jobs --all-namespaces`;
-  return { line, patience: isRestoring ? copySeconds : 900, isRestoring };
+  return { line, patience: isRestoring ? backupJobSeconds : 900, isRestoring };
 }
 
 export const stoppedWaits = (ledger: Ledger | undefined, app: string) =>

@@ -18,7 +18,7 @@ import {
   type AppBackupSettings,
   type BackedUpVolume,
   backupJobName,
-  copySeconds,
+  backupJobSeconds,
   maintenanceJobName,
   trialJobName,
   triedDumps,
@@ -57,7 +57,7 @@ function cronJob<Pod extends core.v1.PodSpec>(settings: AppBackupSettings, parts
         metadata: { labels: labels(name) },
         spec: {
           backoffLimit: 2,
-          activeDeadlineSeconds: copySeconds,
+          activeDeadlineSeconds: backupJobSeconds,
           ttlSecondsAfterFinished: 3 * 24 * 3600,
           template: { metadata: { labels: labels(name) }, spec: pod },
         },

@@ -145,7 +145,7 @@ export const triedDumps = ({ backedUp }: AppBackupSettings) =>
   );
 
 /** How long a backup or a restore may take. The first backup of many photos takes a night. */
-export const copySeconds = 8 * 3600;
+export const backupJobSeconds = 8 * 3600;
 
 /** A claim that the stack file asks for. */
 export interface WantedClaim {

@@ -46,7 +46,7 @@ interface Annotated {
 }
 
 /** Turns the provider's wait for an object off, if Bramble does the waiting. */
-export function leftToBramble<T extends Annotated>(
+export function withoutProviderWait<T extends Annotated>(
   object: T,
   { provider }: pulumi.ResourceOptions,
 ): T {
@@ -81,7 +81,8 @@ export function createRollout<Args extends Annotated, T extends Runner>(
 ): T {
   const { kind, metadata } = object;
   const { namespace, name } = metadata;
-  const create = (options: typeof opts) => new Kind(name, leftToBramble(object, opts), options);
+  const create = (options: typeof opts) =>
+    new Kind(name, withoutProviderWait(object, opts), options);
   const readiness = readinessOf(opts);
   if (readiness === undefined || skipAwait in metadata.annotations) return create(opts);
   const workload = { kind, namespace, name };

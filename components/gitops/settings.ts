@@ -1,6 +1,14 @@
 import type { Config } from "../../config/schema";
 import type { Secrets } from "../../config/load";
-import { isSshRepository } from "../../config/derived";
+import { appsDeliveryPath, deliveryPath, isSshRepository } from "../../config/derived";
+import {
+  appsSubject,
+  argoCdNamespace,
+  type DeliverySettings,
+  mediaSubject,
+} from "./renderApplication";
+import { podSecurityLabels } from "../shared/podSecurity";
+import { appsNamespace } from "../../catalogue/network";
 
 export type GitSecrets = Pick<Secrets, "gitRepositoryToken" | "gitRepositorySshKey">;
 
@@ -14,4 +22,36 @@ export function repositoryLogin(
   return isSshRepository(repository)
     ? { username, sshKey: secrets.gitRepositorySshKey }
     : { username, token: secrets.gitRepositoryToken };
+}
+
+/**
+ * Source and destination of the media stack (`by`) and of the user's apps (`apps`), named like
+ * their settings in `delivery`.
+ */
+export function deliveries(config: DeliverySections): Record<"by" | "apps", DeliverySettings> {
+  const { delivery, media } = config;
+  const { repository = "", revision } = delivery;
+  const common = { argoCdNamespace: argoCdNamespace(config), repository, revision };
+  return {
+    by: {
+      ...common,
+      subject: mediaSubject,
+      path: deliveryPath(config),
+      namespace: media.namespace,
+      namespaceLabels: podSecurityLabels(media.podSecurity),
+      environments: delivery.environments.map((environment) => ({
+        ...environment,
+        path: environment.path ?? `gitops/${environment.name}`,
+        revision: environment.revision ?? revision,
+      })),
+    },
+    apps: {
+      ...common,
+      subject: appsSubject,
+      path: appsDeliveryPath(config),
+      namespace: appsNamespace,
+      namespaceLabels: {},
+      environments: [],
+    },
+  };
 }

@@ -1,4 +1,4 @@
-import { placesOf, shortName } from "../../config/apps/names";
+import { namesAndPathsOf, shortName } from "../../config/apps/names";
 import { enabledApps } from "../../config/apps/schema";
 import type { Config } from "../../config/schema";
 import type { Route } from "../ingress/renderIngress";
@@ -21,7 +21,7 @@ function objectName(app: string, title: string): string {
 export function routesByApp(apps: Config["apps"], domain: string): Map<string, Route[]> {
   const rows = Object.entries(enabledApps(apps));
   const locations = rows.flatMap(([, row]) =>
-    placesOf(row, domain).map((location) => ({ ...location, row })),
+    namesAndPathsOf(row, domain).map((location) => ({ ...location, row })),
   );
   return new Map(
     rows.map(([app, row]) => {

@@ -82,3 +82,12 @@ export function backupsByNamespace(
     return { prefix, settings };
   });
 }
+
+/** The claims that are backed up, as `<namespace>/<claim>=<folder>`. */
+export function backedUpClaims(config: Config): string[] {
+  return dataNamespaces(config).flatMap(({ namespace, backedUp }) =>
+    backedUp.flatMap((data) =>
+      "claim" in data ? `${namespace}/${data.claim}=${data.folder ?? ""}` : [],
+    ),
+  );
+}

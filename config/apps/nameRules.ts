@@ -1,5 +1,5 @@
 import { serverOf } from "../values/addresses";
-import { isInDomain, namesOf, pathsOf, placesOf, shortName } from "./names";
+import { isInDomain, namesOf, pathsOf, namesAndPathsOf, shortName } from "./names";
 import type { OwnAppConfig } from "./schema";
 import { isPrivateName } from "../sections/platform";
 import { problem, type Problems } from "../problems/problems";
@@ -43,7 +43,7 @@ export function* appNameProblems(
         `${name} is in a private zone, for which ${certManager.issuer} signs nothing: use a domain you own`,
       );
   }
-  for (const { name, path } of placesOf(row, domain)) {
+  for (const { name, path } of namesAndPathsOf(row, domain)) {
     const [first = app] =
       Object.entries(apps).find(
         ([, one]) => namesOf(one, domain).includes(name) && pathsOf(one).includes(path),

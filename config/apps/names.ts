@@ -65,5 +65,7 @@ export const isInDomain = (name: string, domain: string): boolean =>
   `.${name}`.endsWith(`.${domain}`);
 
 /** Each path of an app at each of its names. */
-export const placesOf = (row: { readonly host?: Given; readonly path?: Given }, domain: string) =>
-  namesOf(row, domain).flatMap((name) => pathsOf(row).map((path) => ({ name, path })));
+export const namesAndPathsOf = (
+  row: { readonly host?: Given; readonly path?: Given },
+  domain: string,
+) => namesOf(row, domain).flatMap((name) => pathsOf(row).map((path) => ({ name, path })));

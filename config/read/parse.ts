@@ -39,8 +39,6 @@ export interface Parsed {
   readonly warnings: readonly Problem[];
 }
 
-export { unwrapped } from "../problems/schemaTree";
-
 /** Finds the schema at a path, unwrapping defaults and optionals. */
 export function schemaAt(path: readonly PropertyKey[]): z.core.$ZodType {
   return path.reduce(childOf, configSchema);

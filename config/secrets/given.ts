@@ -1,6 +1,6 @@
 import { charts } from "../../catalogue/charts";
 import {
-  closedSecret,
+  encryptedPlaceholder,
   kubeconfigMistakes,
   receiverSecretMistakes,
   registryCredentialMistakes,
@@ -86,7 +86,9 @@ export const secretRows = {
     description: "`<user>:<password>`, if `network.proxy.url` asks for a login.",
     source: "user and password, with a colon between them",
     mistakes: (text) =>
-      text === closedSecret || /^[^:\n]+:.*\s*$/.test(text) ? [] : ["is not <user>:<password>"],
+      text === encryptedPlaceholder || /^[^:\n]+:.*\s*$/.test(text)
+        ? []
+        : ["is not <user>:<password>"],
   },
   kubeconfig: {
     ...given,
@@ -164,7 +166,7 @@ export const secretRows = {
       "URL that `platform.monitoring.heartbeat` calls, such as one of https://healthchecks.io.",
     source: "the ping URL of that service",
     mistakes: (text) =>
-      text === closedSecret || /^https?:\/\/\S/.test(text) ? [] : ["is no http(s) URL"],
+      text === encryptedPlaceholder || /^https?:\/\/\S/.test(text) ? [] : ["is no http(s) URL"],
   },
   plexClaimToken: {
     kind: "given",

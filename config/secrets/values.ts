@@ -3,7 +3,7 @@ import { jsonAs, parseQuietly } from "../read/parseQuietly";
 import { receiverSecretKeys, type ReceiverLogin } from "../sections/receivers";
 
 /** Placeholder for an encrypted value that cannot be decrypted, as in `bramble plan`. */
-export const closedSecret = "[encrypted]";
+export const encryptedPlaceholder = "[encrypted]";
 
 /** Start of an OpenSSH private key without a passphrase: its cipher is `none`. */
 const unencryptedKey = /-----BEGIN OPENSSH PRIVATE KEY-----\s+b3BlbnNzaC1rZXktdjEAAAAABG5vbmU/;
@@ -51,7 +51,7 @@ const relativeFile =
  * @param context name of the context to use. Default: the current context.
  */
 export function kubeconfigMistakes(text: string, context?: string): readonly string[] {
-  if (text === closedSecret) return [];
+  if (text === encryptedPlaceholder) return [];
   let content: unknown;
   try {
     content = parseQuietly(text, "it");
@@ -88,7 +88,7 @@ export const readRegistryCredentials = (text: string) => jsonAs(credentials, tex
  * @param wanted registries that need credentials.
  */
 export function registryCredentialMistakes(text: string, wanted: readonly string[]): string[] {
-  if (text === closedSecret) return [];
+  if (text === encryptedPlaceholder) return [];
   const given = jsonAs(credentials, text);
   if (given === undefined) {
     return ['is not JSON of the form {"<registry>": {"username": "…", "password": "…"}}'];
@@ -130,7 +130,7 @@ export const readReceiverSecrets = (text: string) => jsonAs(entries, text) ?? {}
  * @param wanted the configured receivers.
  */
 export function receiverSecretMistakes(text: string, wanted: readonly ReceiverLogin[]): string[] {
-  if (text === closedSecret) return [];
+  if (text === encryptedPlaceholder) return [];
   const given = jsonAs(entries, text);
   if (given === undefined) {
     return ['is not JSON of the form {"<receiver>": {"url": "…", "token": "…", "password": "…"}}'];

@@ -1,20 +1,22 @@
 import { createHash, createPrivateKey } from "node:crypto";
 import { z } from "zod";
 import { format, newerFormat } from "../format";
-import { closedSecret } from "../secrets/values";
+import { encryptedPlaceholder } from "../secrets/values";
 
 const key = z.object({ revision: z.string(), value: z.string(), former: z.array(z.string()) });
 
 /** A key in the secret `keyring`, with the values that it has replaced, the newest first. */
-export type KeptKey = z.output<typeof key>;
+export type KeyringKey = z.output<typeof key>;
 
 const keyring = z.object({ format: z.number().max(format), keys: z.record(z.string(), key) });
 
-export function readKeyring(text: string | undefined): Record<string, KeptKey> {
-  return text === undefined || text === closedSecret ? {} : keyring.parse(JSON.parse(text)).keys;
+export function readKeyring(text: string | undefined): Record<string, KeyringKey> {
+  return text === undefined || text === encryptedPlaceholder
+    ? {}
+    : keyring.parse(JSON.parse(text)).keys;
 }
 
-export function writeKeyring(keys: Readonly<Record<string, KeptKey>>): string {
+export function writeKeyring(keys: Readonly<Record<string, KeyringKey>>): string {
   const sorted = Object.entries(keys).sort(([left], [right]) => (left < right ? -1 : 1));
   return JSON.stringify(keyring.parse({ format, keys: Object.fromEntries(sorted) }));
 }
@@ -53,12 +55,12 @@ export function tidyKey(text: string): string {
  * @param generated the value for this revision, then those of earlier ones.
  */
 export function keyInUse(
-  kept: KeptKey | undefined,
+  kept: KeyringKey | undefined,
   given: string | undefined,
   revision: string,
   generated: readonly string[],
-): KeptKey {
-  const own = given === undefined || given === closedSecret ? undefined : tidyKey(given);
+): KeyringKey {
+  const own = given === undefined || given === encryptedPlaceholder ? undefined : tidyKey(given);
   const usual = kept?.revision === revision ? kept.value : (generated[0] ?? "");
   const value = own === undefined || own === kept?.value ? usual : own;
   const earlier = kept ? [kept.value, ...kept.former] : generated;
@@ -87,7 +89,10 @@ export function formsOf(privateKey: string): { readonly open: string; readonly p
 
 export function recoveryKeyMistakes(text: string): string[] {
   try {
-    if (text === closedSecret || formsOf(text).open.startsWith("ssh-ed25519 AAAAC3NzaC1lZDI1NTE5"))
+    if (
+      text === encryptedPlaceholder ||
+      formsOf(text).open.startsWith("ssh-ed25519 AAAAC3NzaC1lZDI1NTE5")
+    )
       return [];
   } catch {
     // A key that cannot be parsed gets the same message as a key of another type.

@@ -3,6 +3,7 @@ import type { MediaConfig } from "../../config/schema";
 import type { Diagnosis } from "../doctor/report";
 import { type Kubectl, listObjects } from "../lib/kubectl/kubectl";
 import type { Forward } from "../lib/kubectl/portForward";
+import { messageOf } from "../lib/messageOf";
 
 /** The address of an app, as reachable from this machine. */
 export interface AppAddress {
@@ -91,7 +92,7 @@ export async function checkAddress(
         : { ...row, state: "ok", found: "ready; it has no address of its own" };
     return { url: forwarded, finding };
   } catch (error) {
-    const found = error instanceof Error ? error.message : String(error);
+    const found = messageOf(error);
     const fix = `kubectl get pods,services --namespace ${namespace} --selector app.kubernetes.io/name=${app}`;
     return { finding: { ...row, state: "fail", found, fix } };
   }

@@ -5,7 +5,7 @@ import { templateOf } from "../../components/backup/restorer/jobs.ts";
 import {
   type AppBackupSettings,
   backupJobName,
-  copySeconds,
+  backupJobSeconds,
   maintenanceJobName,
   trialJobName,
   triedDumps,
@@ -20,6 +20,7 @@ import type { StackTarget } from "../lib/pulumi/stackTarget";
 import { deployedIn, type ReachedCluster } from "./whileStopped";
 import { dataNamespaces } from "../../components/workloads/backups";
 import { guardedStack } from "../../components/workloads/declaredApps";
+import { messageOf } from "../lib/messageOf";
 
 /** Options shared by the commands that back up and restore apps. */
 export type AppDataContext = StackTarget & ReachedCluster;
@@ -90,7 +91,7 @@ const hasSucceeded = (work: Promise<void>, errors: string[]): Promise<boolean> =
   work.then(
     () => true,
     (error: unknown) => {
-      errors.push(error instanceof Error ? error.message : String(error));
+      errors.push(messageOf(error));
       return false;
     },
   );
@@ -128,7 +129,7 @@ export async function backUp(context: AppDataContext, items: readonly BackedUp[]
 }
 
 /** Restores the newest backup of every app into a scratch folder or database. */
-export async function verifyAppConfigs(context: AppDataContext): Promise<number> {
+export async function verifyAppBackups(context: AppDataContext): Promise<number> {
   const { kubectl, clock, print } = context;
   const jobs = requiredSettings(context.config).flatMap((settings) => {
     const trials = triedDumps(settings).map(({ volume }) => trialJobName(volume.name));
@@ -137,7 +138,7 @@ export async function verifyAppConfigs(context: AppDataContext): Promise<number>
   await recorded(context, "backup", async ({ phase }) => {
     const errors: string[] = [];
     const work = async ({ namespace, name }: (typeof jobs)[number]) => {
-      const job = () => runNow(kubectl, namespace, name, copySeconds, clock).then(print);
+      const job = () => runNow(kubectl, namespace, name, backupJobSeconds, clock).then(print);
       await hasSucceeded(phase(`trial restore by ${namespace}/${name}`, job), errors);
       return true;
     };
@@ -166,6 +167,6 @@ export function withApps(
 export function backupApps(options: StackTarget & { readonly app?: string }): Promise<number> {
   return withApps(options, async (context) => {
     await backUpAppData(context, options.app);
-    return options.app === undefined ? verifyAppConfigs(context) : 0;
+    return options.app === undefined ? verifyAppBackups(context) : 0;
   });
 }

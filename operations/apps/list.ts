@@ -14,6 +14,7 @@ import { withKubectl } from "../lib/kubectl/kubectl";
 import { readStackConfig } from "../lib/stackFile/read";
 import { renderTable } from "../lib/table";
 import { appNamespaces, appObjects, appOf, nameLabel, workloadKinds } from "./findApp";
+import { messageOf } from "../lib/messageOf";
 
 /**
  * Prints each app of a stack: how many of its pods are ready, its address, how it authenticates
@@ -43,7 +44,7 @@ export async function listApps(options: {
       appObjects(kubectl, `${workloadKinds},services`),
     );
   } catch (error) {
-    problem = `\n${error instanceof Error ? error.message : String(error)}\n`;
+    problem = `\n${messageOf(error)}\n`;
   }
   print(renderApps(config, ingress, objects));
   if (ingress !== undefined) print(renderAccess(stack, ingress));

@@ -41,6 +41,7 @@ import {
 } from "./backup";
 import { backupsNear, isBackupId, listBackups, refuseUnknownCopy } from "./backups";
 import { deployedIn } from "./whileStopped";
+import { messageOf } from "../lib/messageOf";
 
 interface RestoreChoice {
   /** Default: all apps. */
@@ -60,8 +61,7 @@ export interface RestoreAppOptions extends AppDataContext, RestoreChoice {
   readonly confirm: (question: string, word: string) => Promise<boolean>;
 }
 
-const failure = (error: unknown) =>
-  failed((error instanceof Error ? error.message : String(error)).split("\n")[0] ?? "");
+const failure = (error: unknown) => failed(messageOf(error).split("\n")[0] ?? "");
 
 /** The Job for an action, made from the backup job as it is deployed. */
 export async function renderAction(
@@ -190,7 +190,7 @@ async function restoreGroup(
  * @returns the exit code: 1 if the user did not confirm.
  * @throws Error with one line, after the table, if something was not restored or does not start.
  */
-export async function restoreAppConfig(options: RestoreAppOptions): Promise<number> {
+export async function restoreAppData(options: RestoreAppOptions): Promise<number> {
   const { config, print, app, snapshot = "latest", empty, filled, confirm } = options;
   if (!archiveName.test(snapshot)) refuseUnknownCopy(snapshot);
   if (empty && (app === undefined || snapshot !== "latest"))
@@ -265,5 +265,5 @@ export function restoreApp(
   options: StackTarget & RestoreChoice & { readonly yes: boolean },
 ): Promise<number> {
   const confirm = options.yes ? () => Promise.resolve(true) : typedWord;
-  return withApps(options, (context) => restoreAppConfig({ ...options, ...context, confirm }));
+  return withApps(options, (context) => restoreAppData({ ...options, ...context, confirm }));
 }

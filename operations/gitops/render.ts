@@ -3,7 +3,6 @@ import { dirname, join, relative } from "node:path";
 import { stringify } from "yaml";
 import { formerNames } from "../../config/apps/schema";
 import type { Config } from "../../config/schema";
-import { deliveries } from "../../stacks/delivery";
 import { stackRegistrations } from "../plan/plan";
 import { projectName, readStackConfig } from "../lib/stackFile/read";
 import { renderTable } from "../lib/table";
@@ -11,6 +10,7 @@ import type { StackTarget } from "../lib/pulumi/stackTarget";
 import { appObjects } from "./appObjects";
 import { repositoryOf } from "./git";
 import { type GitObject, gitObjects } from "./objects";
+import { deliveries } from "../../components/gitops/settings";
 
 function yaml(stack: string, value: unknown): string {
   const header = `# Written by \`bramble gitops render --stack ${stack}\`: change the stack file instead.\n`;

@@ -3,7 +3,7 @@ import { isFields } from "../lib/program/values";
 import { loadSettings } from "../../config/load";
 import { ownProgram } from "../../config/stored/ownCode";
 import type { Config } from "../../config/schema";
-import { closedSecret } from "../../config/secrets/values";
+import { encryptedPlaceholder } from "../../config/secrets/values";
 import type { SecretName } from "../../config/secrets/given";
 import { environment } from "../../stacks/environment";
 import { compare } from "../lib/compare";
@@ -41,8 +41,8 @@ export interface Plan {
 
 /** Placeholders for the secrets of a stack, so that it can be planned without them. */
 const placeholders: Partial<Record<SecretName, string>> = {
-  sshPrivateKey: closedSecret,
-  kubeconfig: closedSecret,
+  sshPrivateKey: encryptedPlaceholder,
+  kubeconfig: encryptedPlaceholder,
 };
 
 /** Not a real key. It shows in the plan if a host has no pinned key yet. */

@@ -8,7 +8,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { parseArgs } from "node:util";
 import { chartArchive, charts } from "../../catalogue/charts";
-import { closedSecret } from "../../config/secrets/values";
+import { encryptedPlaceholder } from "../../config/secrets/values";
 import { engineParts, installEngine } from "../../lab/pulumi/engine";
 import { type LabStack, pulumi, pulumiEnvironment, writeValues } from "../../lab/pulumi/stack";
 import { environmentOf, run } from "../../components/shared/run";
@@ -117,7 +117,9 @@ async function previews(folder: string, count: number): Promise<void> {
     },
     secretKeys: [],
   });
-  await pulumi(stack, ["config", "set", "--secret", "sshPrivateKey"], { input: closedSecret });
+  await pulumi(stack, ["config", "set", "--secret", "sshPrivateKey"], {
+    input: encryptedPlaceholder,
+  });
   const plain = await project({ ...stack, folder: join(folder, "plain") }, configMaps(count));
   await compare(1.25, ["pulumi preview", ours], [`preview of ${count} ConfigMaps`, plain]);
 }

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { expectedForm } from "../../config/values/fields";
-import { unwrapped } from "../../config/read/parse";
+import { unwrapped } from "../../config/problems/schemaTree";
 
 /** Returns the expected format of a string without article and examples: `IPv4 address`. */
 function checkedForm(schema: z.core.$ZodType): string | undefined {

@@ -6,7 +6,7 @@ import { runError } from "../../cluster/runError";
 import { until, type Watch } from "../../cluster/waiting";
 import { type Outside, valueOf, withHook } from "../../engine/outside";
 import { readLedger, stoppedWaits } from "../observe";
-import { copySeconds, maintenanceJobName, sharedName } from "../settings";
+import { backupJobSeconds, maintenanceJobName, sharedName } from "../settings";
 import { deleteHistory, existingData, staysUp } from "./checkpoints";
 import {
   type App,
@@ -272,7 +272,7 @@ export class ChangeGuard {
     const [{ update, live } = {}, wanted] = [this.begun.get(key), this.apps.wanted.get(key)];
     if (!update || !live || !wanted) return;
     const [namespace = "", name = ""] = `${key}-before`.split("/");
-    const job = { kind: "Job", namespace, name, timeout: copySeconds } as const;
+    const job = { kind: "Job", namespace, name, timeout: backupJobSeconds } as const;
     const failure =
       this.isAwaited(key) && (await this.rollouts?.trial(job, [], () => update.isUndone));
     if (failure) return this.report(await update.fail(key, failure));

@@ -16,7 +16,7 @@ import {
 } from "../restorer/objects.ts";
 import type { Restoring } from "../restorer/restoring.ts";
 import { migrating, type Running, type Stopped, stoppedIn } from "../restorer/stopped.ts";
-import { copySeconds, sharedName } from "../settings";
+import { backupJobSeconds, sharedName } from "../settings";
 import {
   type App,
   type Cluster,
@@ -195,7 +195,7 @@ export class Stops {
       await this.setRunning(stopPathOf(one), { suspend: true });
     await this.awaitPodsEnded(
       `whether the jobs of ${namesOf(apps)} have ended`,
-      copySeconds,
+      backupJobSeconds,
       async () => {
         const migrations = apps.map(({ namespace, name }) => migrating(api, namespace, name));
         return [

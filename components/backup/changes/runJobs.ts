@@ -13,7 +13,7 @@ import {
   variableOf,
 } from "../restorer/objects.ts";
 import { mostJobs } from "../restorer/reconcile.ts";
-import { copySeconds } from "../settings";
+import { backupJobSeconds } from "../settings";
 import type { Data } from "./deployed";
 
 /** How a Job has ended. `isLost`: it was cut off, so nobody knows how much it has changed. */
@@ -70,7 +70,7 @@ export async function runJob(
     namespace,
     name,
     hosts,
-    seconds: copySeconds,
+    seconds: backupJobSeconds,
     podSeconds: patience.starting,
     startSeconds,
   });

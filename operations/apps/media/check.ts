@@ -9,6 +9,7 @@ import { type Examined, exitCodeOf, renderExamined } from "../../doctor/report";
 import { checkAddress, type ClusterAccess, type AppAddress, appAddresses } from "../addresses";
 import { checkLinks } from "./checkLinks";
 import { readKeys } from "./keys";
+import { messageOf } from "../../lib/messageOf";
 
 export interface MediaCheckOptions {
   readonly media: MediaConfig;
@@ -47,7 +48,7 @@ export async function examineMedia({
     });
   } catch (error) {
     if (runsNothing(error)) throw error;
-    const found = error instanceof Error ? error.message : String(error);
+    const found = messageOf(error);
     const fix = "no connection is checked without them: fix that first";
     const finding = { id: "keys", title: "the apps' keys", state: "fail", found, fix } as const;
     return [(await checkAll()).addresses, { subject: "chain", findings: [finding] }];

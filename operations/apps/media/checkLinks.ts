@@ -11,6 +11,7 @@ import type { Keys, Link, WiringSpec } from "../../../components/media/wiring/sp
 import { mediaAppNames } from "../../../components/media/mediaApps";
 import { wiringName } from "../../../components/media/mediaSettings";
 import type { Diagnosis } from "../../doctor/report";
+import { messageOf } from "../../lib/messageOf";
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -34,7 +35,7 @@ async function step(
     const finding = await work();
     return { id, title, ...(finding.state !== "ok" && { fix }), ...finding };
   } catch (error) {
-    const found = error instanceof Error ? error.message : String(error);
+    const found = messageOf(error);
     return { id, title, state: "fail", found, fix };
   }
 }

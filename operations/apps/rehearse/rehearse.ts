@@ -23,7 +23,7 @@ import {
 } from "./stackSections";
 import type { RehearsalEngine } from "./engine";
 import type { StackTarget } from "../../lib/pulumi/stackTarget";
-import { restoreAppConfig } from "../restore";
+import { restoreAppData } from "../restore";
 
 /** Options of a rehearsal. */
 export interface RehearseOptions extends StackTarget {
@@ -129,7 +129,7 @@ async function backUpAndRestore(options: RehearseOptions, derived: Config, recor
   await recorder.phase(restore, async () => {
     const agreed = () => Promise.resolve(true);
     const rehearsal = { ...options, stack: `${options.stack}-rehearsal`, config: derived };
-    await restoreAppConfig({ ...rehearsal, app: sampleApp, confirm: agreed });
+    await restoreAppData({ ...rehearsal, app: sampleApp, confirm: agreed });
   });
 }
 

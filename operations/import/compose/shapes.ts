@@ -1,8 +1,6 @@
 import { hasKeys } from "../../../config/problems/schemaTree";
 import type { Fields } from "../model";
 
-export { hasKeys as isFields };
-
 /** Checks a value and returns it in another form; undefined leaves it out. */
 export type Shape = (value: unknown) => unknown;
 

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { closedSecret } from "../../../config/secrets/values";
+import { encryptedPlaceholder } from "../../../config/secrets/values";
 import { parseConfig, readValue, secretsOfApps } from "../../../config/read/parse";
 import type { Config, HostConfig } from "../../../config/schema";
 import { problemLine } from "../../../config/problems/problems";
@@ -50,7 +50,7 @@ export function readStackFile(
   for (const [key, value] of Object.entries(configOf(stack, directory).values)) {
     const encrypted = holdsEncrypted(value);
     config[key] = encrypted
-      ? closedSecret
+      ? encryptedPlaceholder
       : typeof value === "string"
         ? value
         : JSON.stringify(value);

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import {
-  closedSecret,
+  encryptedPlaceholder,
   readRegistryCredentials,
   registryCredentialMistakes,
 } from "../../../config/secrets/values";
@@ -33,7 +33,7 @@ describe("the secret registryCredentials", () => {
   }
 
   it("is not judged where it cannot be opened", () => {
-    assert.deepEqual(registryCredentialMistakes(closedSecret, ["registry.lan"]), []);
-    assert.deepEqual(readRegistryCredentials(closedSecret), {});
+    assert.deepEqual(registryCredentialMistakes(encryptedPlaceholder, ["registry.lan"]), []);
+    assert.deepEqual(readRegistryCredentials(encryptedPlaceholder), {});
   });
 });

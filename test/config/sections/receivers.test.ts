@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import {
-  closedSecret,
+  encryptedPlaceholder,
   readReceiverSecrets,
   receiverSecretMistakes,
 } from "../../../config/secrets/values";
@@ -20,7 +20,7 @@ describe("the secret alertReceivers", () => {
     const text = '{"phone":{"url":"https://ntfy.sh/c4nary","token":"c4nary"}}';
     assert.deepEqual(receiverSecretMistakes(text, [phone]), []);
     assert.equal(readReceiverSecrets(text)["phone"]?.["token"], "c4nary");
-    assert.deepEqual(receiverSecretMistakes(closedSecret, [phone]), []);
+    assert.deepEqual(receiverSecretMistakes(encryptedPlaceholder, [phone]), []);
   });
 
   for (const [what, text, expected] of [

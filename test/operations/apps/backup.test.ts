@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { configSchema } from "../../../config/schema";
-import { backUpAppData, verifyAppConfigs } from "../../../operations/apps/backup";
+import { backUpAppData, verifyAppBackups } from "../../../operations/apps/backup";
 import type { RunningApp } from "../../../operations/apps/findApp";
-import { restoreAppConfig } from "../../../operations/apps/restore";
+import { restoreAppData } from "../../../operations/apps/restore";
 import type { Kubectl } from "../../../operations/lib/kubectl/kubectl";
 import { recordsOf } from "../../../operations/lib/records/records";
 import {
@@ -40,7 +40,7 @@ const backUp = (stack: FakeStack, app?: string, trouble?: Trouble) =>
 const restore = (stack: FakeStack, wish: object, trouble?: Trouble) =>
   stack.command(
     "shop",
-    (context) => restoreAppConfig({ ...context, app: undefined, confirm: agreed, ...wish }),
+    (context) => restoreAppData({ ...context, app: undefined, confirm: agreed, ...wish }),
     trouble,
   );
 
@@ -162,7 +162,7 @@ describe("bramble apps backup", () => {
         );
       };
       const { said } = await stack.command("shop", (app: RunningApp) =>
-        verifyAppConfigs({ ...app, kubectl }),
+        verifyAppBackups({ ...app, kubectl }),
       );
       assert.match(said, /2 file\(s\) restored/);
       assert.match(asked[0] ?? "", /--from=cronjob\/app-configs-verify /);

@@ -5,7 +5,7 @@ import { inspect, isDeepStrictEqual } from "node:util";
 import fc from "fast-check";
 import { installCompose } from "../../../lab/conda";
 import { readCompose } from "../../../operations/import/compose/read";
-import { isFields } from "../../../operations/import/compose/shapes";
+import { hasKeys } from "../../../config/problems/schemaTree";
 import { withFiles } from "../../support/files";
 import { assignment, command, project, template, type Tree } from "./projects";
 
@@ -24,14 +24,14 @@ function revive(key: string, value: unknown): unknown {
 /** One line for each value that differs. */
 function differences(ours: unknown, theirs: unknown, path = ""): string[] {
   if (isDeepStrictEqual(ours, theirs)) return [];
-  if (!isFields(ours) || !isFields(theirs)) {
+  if (!hasKeys(ours) || !hasKeys(theirs)) {
     const [one, other] = [ours, theirs].map((value) =>
       inspect(value, { breakLength: Infinity, compact: true, depth: path === "" ? 0 : 3 }),
     );
     return [`${path}: ${one ?? ""}, but Compose has ${other ?? ""}`];
   }
   const input =
-    isFields(ours["labels"]) && typeof ours["labels"]["given"] === "string"
+    hasKeys(ours["labels"]) && typeof ours["labels"]["given"] === "string"
       ? inspect(ours["labels"]["given"])
       : "";
   return Object.keys({ ...ours, ...theirs }).flatMap((key) =>

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import * as fc from "fast-check";
-import { restoreAppConfig } from "../../../../operations/apps/restore";
+import { restoreAppData } from "../../../../operations/apps/restore";
 import { rollBackData } from "../../../../operations/apps/rollbackData";
 import type { Workload } from "../../../support/cluster/FakeCluster";
 import {
@@ -41,7 +41,7 @@ function perform(stack: FakeStack, { what, trouble }: Step, others: object): Pro
   if (what === "rollback")
     return stack.command("shop", (app) => rollBackData(app, agreed), trouble);
   if (what === "restore")
-    return stack.command("shop", (app) => restoreAppConfig({ ...app, confirm: agreed }), trouble);
+    return stack.command("shop", (app) => restoreAppData({ ...app, confirm: agreed }), trouble);
   const row = rows[what as keyof typeof rows] as object | undefined;
   // A rollback writes only a part of a version to the stack file, and the user writes the rest.
   const image = stack.config.apps["shop"]?.image;
@@ -127,7 +127,7 @@ async function story(folder: string, steps: readonly Step[], isShared: boolean):
     return;
   cluster.isWritten = false;
   const { said } = await stack.command("shop", (app) =>
-    restoreAppConfig({ ...app, confirm: agreed }),
+    restoreAppData({ ...app, confirm: agreed }),
   );
   assert.doesNotMatch(said, /(volume|database) \S+ +\S+ +FAILED/);
   if (!JSON.stringify(cluster.all("deployments")).includes("shop:crash"))
