@@ -75,6 +75,17 @@ export function valueAt(input: unknown, path: readonly PropertyKey[]): unknown {
   );
 }
 
+/** A value and all values inside it, each with its path. A map or list comes before its entries. */
+export function* valuesIn(
+  value: unknown,
+  path: readonly PropertyKey[] = [],
+): Iterable<readonly [path: readonly PropertyKey[], value: unknown]> {
+  yield [path, value];
+  if (typeof value !== "object" || value === null) return;
+  for (const [key, one] of Object.entries(value))
+    yield* valuesIn(one, [...path, Array.isArray(value) ? Number(key) : key]);
+}
+
 /** The index of the union's option that a map or list resembles most; -1 if it resembles none. */
 function closestOption({ options }: z.ZodUnion, value: unknown): number {
   const scores = options.map((option): number => {
@@ -167,13 +178,12 @@ export function problemsOf(
 }
 
 /** Warns of keys and values that pass the schema, but begin or end with an odd character. */
-export function* oddCharacterWarnings(value: unknown, path: readonly PropertyKey[] = []): Problems {
-  const text = [path.at(-1), value].find((one) => typeof one === "string" && hasOddEnds(one));
-  const odd = typeof text === "string" && oddCharacterIn(text);
-  if (odd) yield problem(formatPath(path), `has ${odd}`);
-  if (typeof value !== "object" || value === null) return;
-  for (const [key, one] of Object.entries(value))
-    yield* oddCharacterWarnings(one, [...path, Array.isArray(value) ? Number(key) : key]);
+export function* oddCharacterWarnings(input: unknown): Problems {
+  for (const [path, value] of valuesIn(input)) {
+    const text = [path.at(-1), value].find((one) => typeof one === "string" && hasOddEnds(one));
+    const odd = typeof text === "string" && oddCharacterIn(text);
+    if (odd) yield problem(formatPath(path), `has ${odd}`);
+  }
 }
 
 /** Reports list entries with the same name as an earlier one. */

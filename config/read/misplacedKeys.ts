@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import { distance } from "fastest-levenshtein";
 import { oddCharacterIn } from "../problems/oddCharacters";
 import { configKeys } from "./parse";
-import { type Findings, formatPath, type Problem, when } from "../problems/problems";
+import { type Findings, formatPath, type Problem, valuesIn, when } from "../problems/problems";
 import { isMap, type PulumiConfig } from "./pulumiConfig";
 import { configSchema } from "../schema";
 import { withoutEmptySections } from "../problems/schemaTree";
@@ -23,13 +23,13 @@ function keysIn(value: unknown): string[] {
 }
 
 /** Maps that are not meant as encrypted values, but look like one to Pulumi. */
-function falseSecrets(value: unknown, path: readonly PropertyKey[]): string[] {
-  if (Array.isArray(value)) return value.flatMap((one, at) => falseSecrets(one, [...path, at]));
-  if (!isMap(value)) return [];
-  const { secure, ...rest } = value;
-  const isPlain = typeof secure === "string" && !/^v1:|^[\w+/=]{32,}$/.test(secure);
-  if (isPlain && Object.keys(rest).length === 0) return [formatPath(path)];
-  return Object.entries(value).flatMap(([key, one]) => falseSecrets(one, [...path, key]));
+function falseSecrets(section: unknown, key: string): string[] {
+  return [...valuesIn(section, [key])].flatMap(([path, value]) => {
+    if (!isMap(value)) return [];
+    const { secure, ...rest } = value;
+    const isPlain = typeof secure === "string" && !/^v1:|^[\w+/=]{32,}$/.test(secure);
+    return isPlain && Object.keys(rest).length === 0 ? formatPath(path) : [];
+  });
 }
 
 const bare = (key: string) => key.replace(/^bramble:/, "");
@@ -70,7 +70,7 @@ export function misplacedKeys({ documents: [first, ...later], values }: PulumiCo
       ...problemsAt(
         Object.keys(values)
           .filter(isSection)
-          .flatMap((key) => falseSecrets(values[key], [bare(key)])),
+          .flatMap((key) => falseSecrets(values[key], bare(key))),
         "has only the key `secure`, so Pulumi takes it for an encrypted value: rename that key, or add a second one",
       ),
       ...Object.keys(values).flatMap((key) => {

@@ -13,7 +13,7 @@ import {
 import { withoutGatedAddresses } from "../rules/gate";
 import { withNewKeys } from "./renamedKeys";
 import { checkRules } from "../rules/all";
-import { childOf, withoutEmptySections } from "../problems/schemaTree";
+import { childOf, hasKeys, withoutEmptySections } from "../problems/schemaTree";
 
 type Values = Readonly<Record<string, unknown>>;
 
@@ -157,16 +157,12 @@ interface Pruned {
   readonly kept: ReadonlyMap<string, readonly number[]>;
 }
 
-function isRecord(value: unknown): value is Record<PropertyKey, unknown> {
-  return typeof value === "object" && value !== null;
-}
-
 function remove(input: unknown, path: readonly PropertyKey[]): void {
   const last = path.at(-1);
   const parent = valueAt(input, path.slice(0, -1));
-  if (last === undefined || !isRecord(parent)) return;
+  if (last === undefined) return;
   if (Array.isArray(parent)) parent[Number(last)] = undefined;
-  else Reflect.deleteProperty(parent, last);
+  else if (hasKeys(parent)) Reflect.deleteProperty(parent, last);
 }
 
 /**
@@ -188,7 +184,7 @@ function compact(input: Record<string, unknown>): ReadonlyMap<string, readonly n
     const [name, inner] = list.split(".") as [string, string?];
     const holder = inner === undefined ? input : input[name];
     const key = inner ?? name;
-    if (!isRecord(holder)) continue;
+    if (!hasKeys(holder)) continue;
     const rows = holder[key];
     if (!Array.isArray(rows) || !rows.includes(undefined)) continue;
     const indices = rows.flatMap((row, index) => (row === undefined ? [] : [index]));

@@ -1,7 +1,8 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { Changed, parseGoYaml, type YamlDocument } from "./goYaml";
-import { valueAt } from "../problems/problems";
+import { valueAt, valuesIn } from "../problems/problems";
+import { hasKeys } from "../problems/schemaTree";
 
 type Values = Record<string, unknown>;
 
@@ -21,18 +22,14 @@ export interface PulumiConfig {
 
 /** Whether a value is a map of keys. */
 export const isMap = (value: unknown): value is Values =>
-  typeof value === "object" &&
-  value !== null &&
-  !Array.isArray(value) &&
-  !(value instanceof Changed);
+  hasKeys(value) && !(value instanceof Changed);
 
 /** Whether a value contains an encrypted value: the CLI then treats the whole value as secret. */
-export function holdsEncrypted(value: unknown): boolean {
-  if (typeof value !== "object" || value === null) return false;
-  const isSecret =
-    Object.keys(value).join() === "secure" && typeof valueAt(value, ["secure"]) === "string";
-  return isSecret || Object.values(value).some(holdsEncrypted);
-}
+export const holdsEncrypted = (value: unknown): boolean =>
+  [...valuesIn(value)].some(
+    ([, one]) =>
+      hasKeys(one) && Object.keys(one).join() === "secure" && typeof one["secure"] === "string",
+  );
 
 /** The entries below `config:` of a file, by full key. */
 function entriesOf(document: unknown, file: string): [string, unknown][] {

@@ -139,15 +139,14 @@ function* within(claims: Claim[], ranges: NamedRange[], report: typeof inPool): 
   }
 }
 
-const inPool = ({ path, address, what }: Claim, pool: NamedRange): Problem => ({
-  path,
-  message: `${address} (${what}) lies in MetalLB's range ${pool.text} (${pool.path}): move one of them`,
-});
+const inPool = ({ path, address, what }: Claim, pool: NamedRange): Problem =>
+  problem(
+    path,
+    `${address} (${what}) lies in MetalLB's range ${pool.text} (${pool.path}): move one of them`,
+  );
 
-const inCluster = ({ address, what }: Claim, { path, text }: NamedRange): Problem => ({
-  path,
-  message: `${text} contains ${what} (${address}): choose a range your network does not use`,
-});
+const inCluster = ({ address, what }: Claim, { path, text }: NamedRange): Problem =>
+  problem(path, `${text} contains ${what} (${address}): choose a range your network does not use`);
 
 /** Checks that each address has only one owner and that ranges do not overlap. */
 function* ownerProblems({ hosts, virtualIp, services, pools, dhcp, inner }: Layout): Problems {

@@ -34,7 +34,14 @@ import {
   monitoringWarnings,
   receiverProblems,
 } from "../sections/platform";
-import { type Findings, formatPath, type Problem, repeatedNames, when } from "../problems/problems";
+import {
+  type Findings,
+  formatPath,
+  type Problem,
+  repeatedNames,
+  valuesIn,
+  when,
+} from "../problems/problems";
 import { mediaNamespaceProblems, releaseWarnings, releasesProblems } from "./releases";
 import type { Config } from "../schema";
 import { siteProblems } from "./sites";
@@ -124,24 +131,13 @@ function proxyWarnings({ network, cluster, platform, k3s, ops }: Config): Proble
   return when(needs.length > 0, path, message);
 }
 
-function stringsIn(
-  value: unknown,
-  path: readonly PropertyKey[],
-): [readonly PropertyKey[], string][] {
-  if (typeof value === "string") return [[path, value]];
-  if (typeof value !== "object" || value === null) return [];
-  return Object.entries(value).flatMap(([key, part]) =>
-    stringsIn(part, [...path, Array.isArray(value) ? Number(key) : key]),
-  );
-}
-
 /**
  * Reports unencrypted secrets in any setting, because they would be visible in Git, previews and
  * logs. The message does not contain the secret.
  */
 export function clearSecretProblems(config: object): Problem[] {
-  return stringsIn(config, []).flatMap(([path, text]) => {
-    const what = secretForm(text, "configuration");
+  return [...valuesIn(config)].flatMap(([path, text]) => {
+    const what = typeof text === "string" ? secretForm(text, "configuration") : undefined;
     if (what === undefined) return [];
     return {
       path: formatPath(path),

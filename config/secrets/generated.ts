@@ -60,12 +60,11 @@ export const generatedSecrets = {
     consumers: ["API servers"],
   },
   sshAuthority: {
-    kind: "generated",
+    ...yearly,
     description: "The authority that signs short-lived SSH certificates.",
     consumers: ["sshd on every host", "bramble hosts certificate"],
     used: (config) => onOwnHosts(config) && config.ssh.userCa.enabled,
     rotation: { by: "counter", path: "ssh.userCa.rotation" },
-    rotationDays: 365,
   },
   keepersKey: {
     ...yearly,

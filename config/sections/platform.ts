@@ -14,10 +14,14 @@ import {
 import { type Problem, problem, type Problems, repeatedNames } from "../problems/problems";
 import { receiverFields, receiverKind, receiverTypes, severities } from "./receivers";
 
-/** cert-manager: `bramble:platform.certManager`. */
-const certManager = z.strictObject({
-  enabled: z.boolean().default(true).describe("Install cert-manager."),
+/** The keys of a release that a stack can turn off. */
+const optionalRelease = (title: string) => ({
+  enabled: z.boolean().default(true).describe(`Install ${title}.`),
   ...chartOverrides,
+});
+
+const certManager = z.strictObject({
+  ...optionalRelease("cert-manager"),
   issuer: z
     .enum(["bramble-ca", "letsencrypt-staging", "letsencrypt-production"])
     .default("bramble-ca")
@@ -168,8 +172,7 @@ const receiver = z.strictObject({
 
 /** Metrics, alerts and dashboards: `bramble:platform.monitoring`. */
 const monitoring = z.strictObject({
-  enabled: z.boolean().default(true).describe("Install this release."),
-  ...chartOverrides,
+  ...optionalRelease("this release"),
   storage: quantity
     .optional()
     .describe("Size of Prometheus' volume. Metrics stop growing at 85 % of it."),
@@ -205,17 +208,13 @@ const sizedStore = (size: string, retention: string) => ({
 export const platform = z.strictObject({
   traefik: z
     .strictObject({
-      enabled: z.boolean().default(true).describe("Install Traefik."),
-      ...chartOverrides,
+      ...optionalRelease("Traefik"),
       replicas: atLeast(1).default(1).describe("Number of Traefik pods, spread over the hosts."),
     })
     .prefault({})
     .describe("Ingress controller."),
   metallb: z
-    .strictObject({
-      enabled: z.boolean().default(true).describe("Install MetalLB."),
-      ...chartOverrides,
-    })
+    .strictObject(optionalRelease("MetalLB"))
     .prefault({})
     .describe("Addresses for LoadBalancer Services."),
   certManager: certManager.prefault({}).describe("TLS certificates."),
@@ -235,10 +234,7 @@ export const platform = z.strictObject({
     .prefault({})
     .describe("Jaeger, which takes traces by OTLP."),
   argocd: z
-    .strictObject({
-      enabled: z.boolean().default(true).describe("Install Argo CD."),
-      ...chartOverrides,
-    })
+    .strictObject(optionalRelease("Argo CD"))
     .prefault({})
     .describe("GitOps for the workloads."),
 });

@@ -22,7 +22,6 @@ export const receiverFields = [
   "auth",
 ] as const;
 
-/** A setting that only applies to some kinds of receivers. */
 type ReceiverField = (typeof receiverFields)[number];
 
 /** A key of an entry in the secret `alertReceivers`. */
