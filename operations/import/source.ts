@@ -197,6 +197,10 @@ export function hostNames(sources: readonly Source[]): Map<Source, string[]> {
 export const hasProxyLabels = ({ labels }: Source): boolean =>
   /traefik|caddy/.test(Object.keys(labels).join());
 
+/** Whether a container is reached from outside its project. */
+export const isOpen = (source: Source): boolean =>
+  source.ports.length > 0 || hasProxyLabels(source);
+
 /** The keys of a container's networks in its project. */
 export const networksOf = ({ network_mode: mode, networks }: Source): string[] =>
   mode === "" && Object.keys(networks).length === 0 ? ["default"] : Object.keys(networks);

@@ -94,10 +94,8 @@ export function openFiles(root: string, home: string = homedir()) {
     /** The documents of a Compose file, with their variables replaced. */
     documents(path: string, lookup: Lookup, place?: string): Document[] {
       if (++reads > 10_000) throw new Error(`${place ?? path}: too many files: include each once`);
-      return parse(
-        path,
-        place,
-      )({
+      const documentsWith = parse(path, place);
+      return documentsWith({
         text: (given, at) => expand(given, lookup, at),
         changed: (at) => {
           note(`${at}: Compose reads it as a number or date, which changes it: put it in quotes`);

@@ -1,5 +1,6 @@
 import { hasKeys } from "../../../config/problems/schemaTree";
 import type { Fields } from "../model";
+import { cut } from "../quadlet/syntax";
 
 /** Checks a value and returns it in another form; undefined leaves it out. */
 export type Shape = (value: unknown) => unknown;
@@ -88,9 +89,4 @@ export function lines(value: unknown): string[] {
 
 /** The names and values of {@link lines}. If a name repeats, its last value wins. */
 export const pairs = (value: unknown): Map<string, string | undefined> =>
-  new Map(
-    lines(value).map((line) => {
-      const sign = line.indexOf("=");
-      return sign < 0 ? [line, undefined] : [line.slice(0, sign), line.slice(sign + 1)];
-    }),
-  );
+  new Map(lines(value).map((line) => cut(line, "=")));

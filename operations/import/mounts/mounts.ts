@@ -32,10 +32,7 @@ function usesOf(project: Project, { placements, taken, imageVolumes, bytes = 0 }
   });
 }
 
-function groupedBy(
-  uses: readonly MountUse[],
-  keyOf: (use: MountUse) => string,
-): Map<string, MountUse[]> {
+function groupedBy(uses: readonly MountUse[], keyOf: (use: MountUse) => string) {
   const groups = new Map(uses.map((use): [string, MountUse[]] => [keyOf(use), []]));
   for (const use of uses) groups.get(keyOf(use))?.push(use);
   return groups;

@@ -65,24 +65,20 @@ export function optionsOf(words: readonly string[]) {
 /** The variables, arguments and health check of a container. */
 export function textsOf(source: Source): Text[] {
   const { environment, entrypoint, command, healthcheck } = source;
-  const of = (kind: Text["kind"], words: readonly string[]) =>
-    optionsOf(words).map(({ name, value }) => ({ source, kind, name, value }));
+  const of = (kind: Text["kind"], pairs: readonly Pick<Text, "name" | "value">[]) =>
+    pairs.map(({ name, value }) => ({ source, kind, name, value }));
+  const variables = Object.entries(environment).map(([name, value]) => ({ name, value }));
   return [
-    ...Object.entries(environment).map(([name, value]): Text => ({
-      source,
-      kind: "variable",
-      name,
-      value,
-    })),
-    ...of("argument", [...(entrypoint ?? []), ...(command ?? [])]),
-    ...of("health", healthcheck?.test ?? []),
+    ...of("variable", variables),
+    ...of("argument", optionsOf([...(entrypoint ?? []), ...(command ?? [])])),
+    ...of("health", optionsOf(healthcheck?.test ?? [])),
   ];
 }
 
 /** An occurrence of a container's name in a text. */
 export type Mention = Word & { readonly text: Text };
 
-type Mentions = (source: Source) => readonly Mention[];
+export type Mentions = (source: Source) => readonly Mention[];
 
 /** Returns a function that lists the mentions of a container. */
 export function mentionsOf(names: ReadonlyMap<Source, readonly string[]>, texts: readonly Text[]) {

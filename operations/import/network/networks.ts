@@ -1,6 +1,6 @@
 import { isAlias } from "../../../config/apps/schema";
 import type { Config } from "../../../config/schema";
-import type { Mention } from "./mentions";
+import type { Mentions } from "./mentions";
 import type { Project } from "../model";
 import { claim, isGateway, longName, plainName } from "../translate/names";
 import { membersOf, type Pod } from "../translate/pods";
@@ -23,7 +23,7 @@ export function networksFor(
   project: Project,
   pods: ReadonlyMap<Pod, string>,
   namesOf: (source: Source) => readonly string[],
-  mentions: (source: Source) => readonly Mention[],
+  mentions: Mentions,
   foreign: Map<string, Set<string>>,
   before: Config["apps"] = {},
 ) {

@@ -28,6 +28,9 @@ const known =
 /** `/api/*` and `/api/` are `/api`. */
 export const prefixOf = (path: string): string => path.replace(/\/?\*?$/, "") || "/";
 
+/** `notes.example.com` for Caddy's address `https://notes.example.com:443`. */
+export const domainIn = (address: string): string => address.replaceAll(/^\w+:\/\/|:\d+$/g, "");
+
 /** The arguments of a matcher in a rule of Traefik. */
 const matched = (rule: string, matcher: string): string[] =>
   [...rule.matchAll(new RegExp(String.raw`(?<!!)\b${matcher}(?:\((.*?)\)|:([^;]*))`, "g"))].flatMap(
@@ -87,7 +90,7 @@ export function labelledRoutes(source: Source, all: readonly Source[]): Route[] 
     const [, to = ""] =
       [...labels].find(([one]) => one.startsWith(`${key}.`) && one.endsWith("reverse_proxy")) ?? [];
     return (/^caddy(_\d+)?$/.test(key) ? sites.split(/[\s,]+/) : []).map((site) => ({
-      domain: site.replace(/^\w+:\/\/|:\d+$/g, ""),
+      domain: domainIn(site),
       path: prefixOf(/^\/\S*/.exec(to)?.[0] ?? "/"),
       port: Number(/upstreams(?: https?)? (\d+)/.exec(to)?.[1]) || undefined,
       isHttps: to.includes("upstreams https"),

@@ -1,7 +1,7 @@
 import { posix } from "node:path";
 import type { Text } from "./mentions";
 import { kindOf, readContent, readFolder } from "../mounts/disk";
-import { prefixOf, type Route } from "./proxy";
+import { domainIn, prefixOf, type Route } from "./proxy";
 import { programOf, type Source } from "../source";
 
 /** A directive of Caddy or nginx, with those in its braces. */
@@ -35,8 +35,11 @@ export function directivesOf(text: string, end: "\n" | ";"): Directive[] {
 const flattened = (list: readonly Directive[]): Directive[] =>
   list.flatMap((one) => [one, ...flattened(one.inner)]);
 
+const named = (list: readonly Directive[], name: string | undefined) =>
+  list.filter(({ words }) => words[0] === name);
+
 const valuesOf = (list: readonly Directive[], name: string): string[] =>
-  list.flatMap(({ words }) => (words[0] === name ? words.slice(1) : []));
+  named(list, name).flatMap(({ words }) => words.slice(1));
 
 /** Replaces variables: `{$NAME:default}` of Caddy, and `${NAME}` of nginx's templates. */
 const filledIn = (text: string, { environment }: Source): string =>
@@ -93,9 +96,9 @@ function caddyForwards(files: ReturnType<typeof settingsOf>): Forward[] {
       if (servingDirective.test(name) || name === "import") return at;
       if (!/^(reverse_proxy|handle|handle_path|route)$/.test(name)) return [];
       const matcher = /^[/@*]/.test(rest[0] ?? "") ? rest.shift() : undefined;
-      const tests = flattened(site)
-        .filter(({ words }) => words[0] === matcher)
-        .flatMap((one) => (one.words[1] ? { ...one, words: one.words.slice(1) } : one.inner));
+      const tests = named(flattened(site), matcher).flatMap((one) =>
+        one.words[1] ? { ...one, words: one.words.slice(1) } : one.inner,
+      );
       const [domain = at.domain] = valuesOf(tests, "host");
       const paths = matcher?.startsWith("/") ? [matcher] : valuesOf(tests, "path");
       const isPlain = tests.every(({ words }) => /^(host|path)$/.test(words[0] ?? ""));
@@ -110,17 +113,15 @@ function caddyForwards(files: ReturnType<typeof settingsOf>): Forward[] {
   // One site needs no braces.
   const single = sites[0]?.inner.length === 0 && [{ words: sites[0].words, inner: sites.slice(1) }];
   return (single || sites).flatMap(({ words, inner }) =>
-    words.flatMap((address) => {
-      const domain = address.replaceAll(/^\w+:\/\/|:\d+$/g, "");
-      return walk(inner, { domain, path: "/", guard: guardIn(inner) }, inner);
-    }),
+    words.flatMap((address) =>
+      walk(inner, { domain: domainIn(address), path: "/", guard: guardIn(inner) }, inner),
+    ),
   );
 }
 
 function nginxForwards(files: ReturnType<typeof settingsOf>): Forward[] {
   const all = files.flatMap(([, text]) => flattened(directivesOf(text, ";")));
-  const named = (list: readonly Directive[], name: string) =>
-    list.filter(({ words }) => words[0] === name);
+
   return named(all, "server").flatMap(({ inner: server }) => {
     const [domain = ""] = valuesOf(server, "server_name").filter((one) => /^\w.*\./.test(one));
     const isHttps = valuesOf(server, "listen").includes("ssl");
@@ -149,9 +150,8 @@ export function forwardsOf(source: Source): Forward[] {
   const [from, to] = ["from", "to"].map(
     (option) => new RegExp(`-${option}[= ](\\S+)`).exec(source.command?.join(" ") ?? "")?.[1],
   );
-  if (programOf(source) === "caddy" && to !== undefined) {
-    return [{ domain: from?.replaceAll(/^\w+:\/\/|:\d+$/g, "") ?? "", path: "/", to }];
-  }
+  if (programOf(source) === "caddy" && to !== undefined)
+    return [{ domain: domainIn(from ?? ""), path: "/", to }];
   const files = settingsOf(source);
   return (files.some(([path]) => path.includes("caddy")) ? caddyForwards : nginxForwards)(files);
 }
@@ -174,12 +174,9 @@ export function behindTraefik(
     .replaceAll(/^([ \t]*)tls\b(.*\{\s*$[^]*?^\1\}|.*)\r?\n/gm, "")
     .replaceAll(/^[^\s#].*/gm, (line) =>
       line.replaceAll(/[^\s,]+/g, (word) => {
-        const name = filledIn(word, source).replaceAll(/^\w+:\/\/|:\d+$/g, "");
-        return name !== "" && domains.includes(name)
-          ? /\.[a-z]/.test(name)
-            ? `http://${name}`
-            : ":80"
-          : word;
+        const name = domainIn(filledIn(word, source));
+        if (name === "" || !domains.includes(name)) return word;
+        return /\.[a-z]/.test(name) ? `http://${name}` : ":80";
       }),
     );
   if (/^\s*servers\b/m.test(plain)) return plain;

@@ -7,7 +7,7 @@ import { plainName } from "./names";
 import { awaitedTasks } from "./pods";
 import { type Ask, askYesNo } from "../questions";
 import { serverPort } from "../network/reach";
-import { hasProxyLabels, hostNames, programOf, type Source, sourceOf } from "../source";
+import { hostNames, isOpen, programOf, type Source, sourceOf } from "../source";
 
 const jobName =
   /(^|[-_])((db)?init\w*|generate|setup|migrat\w+|create\w*|make|seed\w*|bootstrap|permissions?|configurator|install(er)?|provision\w*)($|[-_])/i;
@@ -15,6 +15,8 @@ const lastStep =
   /(?<![\w-])(exit 0|db:\w+|db (init|upgrade)|collectstatic|chown|chmod|mkdir|migrate|rs\.initiate|mc (mb|anonymous|policy))\b[^;&\n]*[;\s]*$/;
 
 const ended = { condition: "service_completed_successfully" };
+
+const restartsAlways = ({ restart = "" }: Source) => /always|unless/.test(restart);
 
 /** A container that the import adds, in the networks of another. */
 function helperOf({ service }: Source, name: string, values: object): Source {
@@ -27,11 +29,10 @@ function helperOf({ service }: Source, name: string, values: object): Source {
  * not ask.
  */
 function endsByItself(source: Source): boolean | undefined {
-  const { name, restart = "", ports, expose, entrypoint, command } = source;
+  const { name, restart = "", expose, entrypoint, command } = source;
   const line = [entrypoint, command].flat().join(" ");
   if (source["x-runs-once"]) return true;
-  if (/always|unless/.test(restart) || ports.length + expose.length > 0) return undefined;
-  if (hasProxyLabels(source)) return undefined;
+  if (restartsAlways(source) || isOpen(source) || expose.length > 0) return undefined;
   if (/sleep inf|tail -f|while (true|:)/.test(line)) return undefined;
   if (jobName.test(name) || lastStep.test(line)) return true;
   return restart !== "" || /sh -\w*c |\.sh\b/.test(line) ? false : undefined;
@@ -42,8 +43,6 @@ function endsByItself(source: Source): boolean | undefined {
  * one.
  */
 function isTemplate(source: Source, all: readonly Source[]): boolean {
-  const isOpen = (one: Source) => one.ports.length > 0 || hasProxyLabels(one);
-  const restartsAlways = ({ restart = "" }: Source) => /always|unless/.test(restart);
   const isIdle = ({ command }: Source) =>
     /^(|(\/bin\/)?true|echo .*)$/.test(command?.join(" ") ?? "");
   const derived = all.filter((one) => one.image === source.image && !isIdle(one));

@@ -11,7 +11,7 @@ import type { Image } from "../images";
 import {
   callsTo,
   isPrivateAddress,
-  type Mention,
+  type Mentions,
   namesLan,
   needs,
   type Text,
@@ -26,14 +26,7 @@ import { membersOf, type Pod } from "./pods";
 import { type Ask, expecting, askYesNo, matching } from "../questions";
 import { callsItself, exposeOf, type Reach, serverPort, vpnPorts } from "../network/reach";
 import { podPatch, rightsOf } from "./rights";
-import {
-  fixedAddresses,
-  hasProxyLabels,
-  isCutOff,
-  networksOf,
-  type Source,
-  withoutEmpty,
-} from "../source";
+import { fixedAddresses, isCutOff, isOpen, networksOf, type Source, withoutEmpty } from "../source";
 import type { Taken } from "../stackFile/read";
 import { contentOf, type TextContext } from "./variables";
 
@@ -61,7 +54,7 @@ export interface ProjectContext {
   readonly storages: ReadonlyMap<Service, Storage>;
   readonly files: readonly Text[];
   readonly texts: TextContext;
-  readonly mentions: (source: Source) => readonly Mention[];
+  readonly mentions: Mentions;
   readonly guardOf: (source: Source) => string | undefined;
   readonly databases: readonly (Backing & { readonly apps: readonly string[] })[];
   /**
@@ -333,7 +326,7 @@ async function exposedBy(
   const fronts = [...placements.keys()].filter(
     (one) =>
       !membersOf(pod).includes(one) &&
-      (one.ports.length > 0 || hasProxyLabels(one)) &&
+      isOpen(one) &&
       !isServer(one) &&
       networksOf(one).some((key) => networksOf(pod.owner).includes(key)),
   );
