@@ -85,7 +85,6 @@ export function deliveryPath({
 export const appsDeliveryPath = (config: Pick<Config, "delivery" | "cluster">): string =>
   `${deliveryPath(config)}-apps`;
 
-/** Whether the repository URL uses SSH. */
 export function isSshRepository(repository: string): boolean {
   return !/^https?:/.test(repository);
 }
@@ -161,7 +160,6 @@ export function hasSnapshotCopies(config: Config): boolean {
   );
 }
 
-/** Whether the apps' data is backed up. */
 export function hasAppBackups(config: Config): boolean {
   return (
     appBackupDestination(config) !== undefined ||

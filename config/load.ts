@@ -40,7 +40,6 @@ export interface Settings {
 
 const fullKey = (key: string) => `${pulumi.getProject()}:${key}`;
 
-/** The raw value of a key of the stack's config. */
 const rawValue = (key: string) => pulumi.runtime.allConfig()[fullKey(key)];
 
 /** The keyring as plain data, not as an output, because it decides which resources exist. */

@@ -82,7 +82,6 @@ export function dumpsOf(app: string, row: OwnAppConfig) {
   });
 }
 
-/** The dumps of all apps. */
 export const allDumps = (apps: Config["apps"]) =>
   Object.entries(apps).flatMap(([app, row]) => dumpsOf(app, row));
 

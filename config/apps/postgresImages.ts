@@ -4,7 +4,6 @@ import { manualPage } from "../problems/manual";
 /** The end of each message that refuses a new major version of PostgreSQL. */
 export const postgresUpgrade = `see ${manualPage("updates.md#a-new-major-version-of-postgresql")}`;
 
-/** Whether the name of an image is that of a PostgreSQL server. */
 export const isPostgresImage = (image: string): boolean =>
   /(^|\/)(postg(res|resql|is)|pgvect(or|o-rs)|pgrouting|timescaledb(-ha)?|vchord-(postgres|suite)|paradedb)[:@][^/]*$/.test(
     image,

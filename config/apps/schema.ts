@@ -282,7 +282,6 @@ export const apps = z.record(appName, app);
 /** A row of `bramble:apps` with its defaults. */
 export type OwnAppConfig = z.output<typeof app>;
 
-/** The apps that run. */
 export const enabledApps = (all: Readonly<Record<string, OwnAppConfig>>) =>
   Object.fromEntries(Object.entries(all).filter(([, { enabled }]) => enabled));
 

@@ -6,7 +6,6 @@ import { childOf, fieldsOf, hasKeys, isBlank, keysOf, type Schema } from "./sche
 import { fixOfKey, resembledKey } from "./unknownKeys";
 import { describeValue } from "./wrongValues";
 
-/** A problem in the configuration. */
 export interface Problem {
   /** Path of the setting, such as `hosts[2].address`. */
   readonly path: string;
@@ -25,7 +24,6 @@ export type Problems = Iterable<Problem>;
 
 export const problem = (path: string, message: string): Problem => ({ path, message });
 
-/** Returns the problem if the condition is true. */
 export function when(condition: boolean, path: string, message: string): Problem[] {
   return condition ? [{ path, message }] : [];
 }

@@ -28,7 +28,6 @@ export function childOf(schema: Schema, key: PropertyKey): Schema {
 export const accepts = (schema: Schema, value: unknown): boolean =>
   z.safeParse(schema, value).success;
 
-/** Whether a value is a map of keys. */
 export const hasKeys = (value: unknown): value is Record<string, unknown> =>
   typeof value === "object" && value !== null && !Array.isArray(value);
 

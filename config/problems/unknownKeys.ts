@@ -210,7 +210,6 @@ function misplaced({ key, value, schemas, at, blankKeys }: UnknownKey): string |
   );
 }
 
-/** The fix for an unknown key. */
 export function fixOfKey(unknown: UnknownKey): string {
   const { key, value, schemas, page } = unknown;
   const schema = schemas.at(-1) ?? z.never();

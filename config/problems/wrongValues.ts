@@ -140,7 +140,6 @@ function fixOf(wrong: WrongValue): string | undefined {
   return isSeveral ? "make each part an entry of its own" : undefined;
 }
 
-/** The fallback fix for a value of the wrong type. */
 function fixOfType(expected: string, page: string): string[] {
   if (expected === "number" || expected === "int") return ["write it in digits only"];
   if (expected === "array") return [`begin each entry with a dash and a space; see ${page}`];

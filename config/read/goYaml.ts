@@ -19,7 +19,6 @@ export class Changed {
   ) {}
 }
 
-/** A document of a YAML file. */
 export interface YamlDocument {
   readonly value: unknown;
   /** Its top-level keys, except those whose value holds an anchor that an alias refers to. */

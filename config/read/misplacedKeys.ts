@@ -16,7 +16,6 @@ export const pulumiKeys = [
   "encryptionsalt",
 ];
 
-/** The keys of all maps in a value. */
 function keysIn(value: unknown): string[] {
   if (Array.isArray(value)) return value.flatMap(keysIn);
   return isMap(value) ? [...Object.keys(value), ...Object.values(value).flatMap(keysIn)] : [];

@@ -29,7 +29,6 @@ export function readValue(text: string): unknown {
   }
 }
 
-/** A parsed configuration, or its problems. */
 export interface Parsed {
   /** Set if there are no problems. */
   readonly config?: Config;
@@ -126,7 +125,6 @@ export function parseConfig(given: Values): Parsed {
   return { config: withoutGatedAddresses(draft), draft, problems, warnings };
 }
 
-/** The top-level keys of the configuration. */
 export const configKeys = Object.keys(configSchema.shape);
 
 /**
@@ -148,7 +146,6 @@ export function secretsOfApps(apps = "{}", releases = "{}", media = "{}"): strin
  */
 const prunedLists = ["hosts", "network.pools", "platform.monitoring.receivers"] as const;
 
-/** An input without its invalid parts. */
 interface Pruned {
   readonly input: Record<string, unknown>;
   /**

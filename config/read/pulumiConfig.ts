@@ -20,7 +20,6 @@ export interface PulumiConfig {
   readonly documents: readonly YamlDocument[];
 }
 
-/** Whether a value is a map of keys. */
 export const isMap = (value: unknown): value is Values =>
   hasKeys(value) && !(value instanceof Changed);
 

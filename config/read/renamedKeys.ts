@@ -39,7 +39,6 @@ export function oldKeysIn(values: Values, table = renamedKeys): readonly Renamed
   return table.filter(({ from, to }) => isSet(from) && (to === undefined || !isSet(to)));
 }
 
-/** Says what happened to a key. */
 export function fateOf({ from, to, since, effect }: RenamedKey, values: Values): string {
   const fate = to === undefined ? `was removed in ${since}` : `is called ${to} since ${since}`;
   const result = effect?.(valueAt(values, from.split(".")));

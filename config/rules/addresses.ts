@@ -30,7 +30,6 @@ function hostClaims({ hosts }: Config): Claim[] {
   );
 }
 
-/** LoadBalancer addresses of the Services. */
 function serviceClaims({ network, media, apps, ops: { statusPage: page } }: Config): Claim[] {
   return [
     ...claim("network.ingressAddress", "the ingress", network.ingressAddress),
@@ -112,7 +111,6 @@ function* duplicates(claims: readonly Claim[]): Problems {
   }
 }
 
-/** The addresses and ranges of a configuration. */
 function layoutOf(config: Config) {
   const { network, k3s } = config;
   return {
@@ -313,7 +311,6 @@ function checkSubnet(layout: Layout, config: Config, { problems, warnings }: Fin
   }
 }
 
-/** Checks that the ranges of k3s are large enough. */
 function checkSizes({ k3s, hosts }: Config, { problems, warnings }: Findings): void {
   const [, podBits] = IPv4.parseCIDR(k3s.clusterCidr);
   const [, serviceBits] = IPv4.parseCIDR(k3s.serviceCidr);

@@ -67,7 +67,6 @@ function* caFileProblems({ k3s }: Config): Problems {
   }
 }
 
-/** Problems with the kubeconfig file of an existing cluster. */
 export function kubeconfigFileProblems({ cluster }: Config): Problem[] {
   const { source, kubeconfigPath, context } = cluster;
   if (source !== "existing" || kubeconfigPath === undefined) return [];
@@ -76,13 +75,11 @@ export function kubeconfigFileProblems({ cluster }: Config): Problem[] {
   );
 }
 
-/** Problems with local files that the configuration refers to. */
 export function localFileProblems(config: Config): Problem[] {
   if (config.cluster.source === "existing") return chartFileProblems(config);
   return [...airGapProblems(config), ...caFileProblems(config), ...chartFileProblems(config)];
 }
 
-/** Charts that are missing from a local chart directory. */
 function chartFileProblems(config: Config): Problem[] {
   const { mirror } = config.charts;
   if (mirror === undefined || !isChartDirectory(mirror)) return [];

@@ -162,7 +162,6 @@ export function mediaNamespaceProblems(config: Config): Problems {
   return networkProblems(config, config.media.namespace, "media.namespace");
 }
 
-/** Whether a value is a string whose key suggests a secret. */
 function isPassword(path: string, value: unknown): boolean {
   const isText = typeof value === "string" && !/^(true|false|[./].*|\$[({].*|\{\{.*|)$/.test(value);
   return isText && /(password|passphrase|token|api_?key)$/i.test(path);

@@ -24,7 +24,6 @@ export function nodeOf(apps: Config["apps"], name: string, row = apps[name]): st
   return row?.node ?? others.flatMap((user) => apps[user]?.node ?? [])[0];
 }
 
-/** The stack without the hosts at other sites. */
 export function withoutSites(config: Config): Config {
   return { ...config, hosts: config.hosts.filter(({ site }) => site === undefined) };
 }

@@ -126,5 +126,4 @@ export const generatedSecrets = {
   },
 } as const satisfies Record<string, InventoryRow>;
 
-/** Name of a generated credential. */
 export type GeneratedSecretName = keyof typeof generatedSecrets;

@@ -17,7 +17,6 @@ import { keyringMistakes, recoveryKeyMistakes, tidyKey } from "../stored/keyring
 
 const never = (): boolean => false;
 
-/** Registries that need an entry in the secret `registryCredentials`. */
 function registriesWithLogin({ k3s }: Config): string[] {
   return Object.entries(k3s.registries.configs)
     .filter(([, { auth }]) => auth)
@@ -27,7 +26,6 @@ function registriesWithLogin({ k3s }: Config): string[] {
 /** Defaults for secrets that the user sets and rotates. */
 const given = { kind: "given", rotation: { by: "value" }, rotationDays: 365 } as const;
 
-/** A secret that has to be set wherever it is used. */
 const requiredIf = (used: SecretRow["used"]) => ({ ...given, used, required: used });
 
 /** A secret that a stack may use, but does not require. */
@@ -36,7 +34,6 @@ const optionalIf = (used: SecretRow["used"]) => ({ ...given, used, required: nev
 /** Defaults for keys that `pulumi up` generates and writes into the stack file. */
 const writtenByUp = { kind: "generated", isKept: true, required: never } as const;
 
-/** Consumers of the credentials for backup destinations. */
 const backupConsumers = ["backups of etcd", "backups of the apps"];
 
 const wantsCloudflare = ({ platform: { certManager } }: Config): boolean =>
@@ -246,7 +243,6 @@ export const secretRows = {
 /** Config key of a secret. */
 export type SecretName = keyof typeof secretRows;
 
-/** The names of all secrets that can be set, in order. */
 export const secretNames = Object.keys(secretRows) as SecretName[];
 
 /** Whether a key is one of Bramble's own secrets, and not one that an app of the user names. */

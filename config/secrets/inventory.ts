@@ -17,10 +17,8 @@ export const inventory: Readonly<Record<InventoryName, InventoryRow>> = {
   ...generatedSecrets,
 };
 
-/** The names of all secrets, in the order of the inventory. */
 export const inventoryNames = Object.keys(inventory) as InventoryName[];
 
-/** Whether a text is the name of a secret. */
 export function isInventoryName(word: string): word is InventoryName {
   return Object.hasOwn(inventory, word);
 }
@@ -35,7 +33,6 @@ export function rotatedSince({ secrets }: Config, name: InventoryName): string |
   return secrets.rotated[name];
 }
 
-/** Suggests a secret with a similar name. */
 export function secretNameHint(word: string): string {
   return didYouMean(word, inventoryNames) ?? ": `bramble secrets list` shows their names";
 }

@@ -3,7 +3,6 @@ import { readFileSync, statSync } from "node:fs";
 /** Environment variables, in the format of `process.env`. */
 export type Environment = Readonly<Record<string, string | undefined>>;
 
-/** A problem with the passphrase. */
 export interface PassphraseMistake {
   readonly what: string;
   readonly fix: string;

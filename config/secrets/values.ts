@@ -8,7 +8,6 @@ export const encryptedPlaceholder = "[encrypted]";
 /** Start of an OpenSSH private key without a passphrase: its cipher is `none`. */
 const unencryptedKey = /-----BEGIN OPENSSH PRIVATE KEY-----\s+b3BlbnNzaC1rZXktdjEAAAAABG5vbmU/;
 
-/** Markers of an encrypted private key in PEM format. */
 const encryptedPem = /-----BEGIN ENCRYPTED PRIVATE KEY-----|Proc-Type: 4,ENCRYPTED/;
 
 /**

@@ -2,7 +2,6 @@ import { z } from "zod";
 import { address, dnsLabel, matching, nonEmpty } from "../values/fields";
 import { problem, type Problems } from "../problems/problems";
 
-/** Roles that people can get client certificates for: `bramble:cluster.people`. */
 const people = z
   .array(
     z.strictObject({
@@ -42,7 +41,6 @@ export const cluster = z.strictObject({
   people,
 });
 
-/** Settings of the cluster. */
 export type ClusterConfig = z.output<typeof cluster>;
 
 /** A role for which no client certificates are issued, and the reason. */

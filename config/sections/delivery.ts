@@ -64,7 +64,6 @@ interface Sections {
   readonly media: MediaConfig;
 }
 
-/** Whether Argo CD delivers anything. */
 export const usesArgoCd = ({ delivery: { by, apps } }: Pick<Sections, "delivery">): boolean =>
   by === "argocd" || apps === "argocd";
 

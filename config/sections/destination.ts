@@ -40,10 +40,8 @@ export const destinationFields = {
   ssh: sshDestination.optional().describe("A machine with SSH."),
 };
 
-/** A backup destination. */
 export type DestinationConfig = z.output<z.ZodObject<typeof destinationFields>>;
 
-/** The supported kinds of backup destinations. */
 export const destinationKinds = ["s3", "nfs", "ssh"] as const;
 
 /** Each kind of backup has at most one destination, and a required one exactly one. */

@@ -17,7 +17,6 @@ import { problem, type Problems } from "../problems/problems";
 import { hostProxy } from "./proxy";
 import type { SshConfig } from "./ssh";
 
-/** A Kubernetes node taint. */
 const taint = z.strictObject({
   key: labelKey.describe("Key of the taint."),
   value: labelValue.default("").describe("Value of the taint."),
@@ -40,7 +39,6 @@ const debianPackage = checkedString(
   "a package name (such as open-iscsi)",
 );
 
-/** One entry of `bramble:hosts`. */
 export const host = z.strictObject({
   name: dnsLabel.describe("Host name; also the name of its Kubernetes node."),
   address: address.describe(
@@ -104,7 +102,6 @@ export const host = z.strictObject({
     ),
 });
 
-/** One host. */
 export type HostConfig = z.output<typeof host>;
 
 /** The address and port at which this machine reaches a host by SSH. */

@@ -21,10 +21,7 @@ import { k3sKeys } from "./k3sKeys";
 import { problem, type Problems } from "../problems/problems";
 import { calendar, snapshotCron } from "../values/schedules";
 
-/**
- * The API server's audit log: `bramble:k3s.audit`. The defaults use at most 220 MB of disk space on
- * each server.
- */
+/** The defaults use at most 220 MB of disk space on each server. */
 const audit = z.strictObject({
   enabled: z.boolean().default(true).describe("Record who did what at the API, on each server."),
   maxAgeDays: atLeast(1).default(30).describe("Days after which a file is deleted."),
@@ -32,7 +29,6 @@ const audit = z.strictObject({
   maxSizeMegabytes: atLeast(1).default(20).describe("Size in MB at which a new file starts."),
 });
 
-/** Pod Security defaults for namespaces without labels of their own: `bramble:k3s.podSecurity`. */
 const podSecurity = z.strictObject({
   enforce: podSecurityLevel
     .default("baseline")
@@ -80,11 +76,7 @@ const access = z.strictObject({
     .describe("Log in with this registry's entry of the secret `registryCredentials`."),
 });
 
-/**
- * Mirrors and credentials of image registries: `bramble:k3s.registries`.
- *
- * @see https://docs.k3s.io/installation/private-registry
- */
+/** @see https://docs.k3s.io/installation/private-registry */
 const registries = z.strictObject({
   mirrors: z
     .record(registryName, mirror)
@@ -98,7 +90,6 @@ const registries = z.strictObject({
     ),
 });
 
-/** Images that must be signed: one entry of `bramble:k3s.signedImages`. */
 const signedImages = z.strictObject({
   images: imagePattern.describe("Images by name, without tag; `*` stands for any text."),
   repository: z
@@ -120,14 +111,12 @@ const signedImages = z.strictObject({
 /** Images that must be signed, and by whom. */
 export type SignedImages = z.output<typeof signedImages>;
 
-/** A rotation counter. Increase it by one to rotate the credential. */
 function counter(what: string) {
   return atLeast(1)
     .default(1)
     .describe(`Raise it by one to replace ${what} at the next \`pulumi up\`.`);
 }
 
-/** Rotation counters of the k3s credentials: `bramble:k3s.rotation`. */
 const rotation = z.strictObject({
   serverToken: counter("the token servers join with; servers restart one by one"),
   agentToken: counter("the token agents join with; every node restarts, servers one by one"),
@@ -138,7 +127,6 @@ const rotation = z.strictObject({
   secretsKey: counter("the key that Secrets are encrypted with in etcd"),
 });
 
-/** Rotation counters of the k3s credentials. */
 export type RotationConfig = z.output<typeof rotation>;
 
 /** A credential that can be rotated. */
@@ -160,7 +148,6 @@ const offHost = z.strictObject({
 /** The settings for uploading snapshots to the keepers, when the stack has no destination. */
 export const usualCopies = offHost.parse({});
 
-/** etcd snapshots: `bramble:k3s.snapshots`. */
 const snapshots = z.strictObject({
   schedule: snapshotCron.default("0 */6 * * *").describe("Cron schedule of etcd snapshots."),
   retention: atLeast(1).default(12).describe("Snapshots kept on each server."),
@@ -171,7 +158,6 @@ const snapshots = z.strictObject({
     ),
 });
 
-/** The k3s cluster: `bramble:k3s`. */
 export const k3s = z.strictObject({
   version: k3sVersion.default(k3sDefaults.version).describe("k3s release to run."),
   checksums: z
@@ -258,7 +244,6 @@ export const k3s = z.strictObject({
     .describe("etcd snapshots, in `/var/lib/rancher/k3s/server/db/snapshots` on each server."),
 });
 
-/** Settings of k3s. */
 export type K3sConfig = z.output<typeof k3s>;
 
 /** Registry settings that k3s would silently ignore. */

@@ -24,7 +24,6 @@ import type { PlatformConfig } from "./platform";
 import { problem, type Problems } from "../problems/problems";
 import { cron, timeZone } from "../values/schedules";
 
-/** Connections between the media apps: `bramble:media.wiring`. */
 const wiring = z.strictObject({
   enabled: z
     .boolean()
@@ -35,7 +34,6 @@ const wiring = z.strictObject({
     .describe("Cron schedule on which the wiring is checked and repaired."),
 });
 
-/** Login to the web interfaces that have no accounts of their own: `bramble:media.login`. */
 const login = z.strictObject({
   method: z
     .enum(["forms", "external"])
@@ -56,7 +54,6 @@ const login = z.strictObject({
     .describe("Raise it by one to replace the generated password; no app restarts."),
 });
 
-/** Metrics exporters for the apps: `bramble:media.exporters`. */
 const exporters = z.strictObject({
   enabled: z
     .boolean()
@@ -70,7 +67,6 @@ const exporters = z.strictObject({
     .describe("Labels of the PodMonitor, for a Prometheus that selects by label."),
 });
 
-/** Hardware transcoding for Plex: `bramble:media.transcoding`. */
 const transcoding = z
   .strictObject({
     device: absolutePath
@@ -124,7 +120,6 @@ const mediaApp = z.strictObject({
   internet,
 });
 
-/** All media apps with their defaults. A stack file only needs to set what differs. */
 const mediaApps = z.strictObject(
   Object.fromEntries(
     mediaAppNames.map((name) => [name, mediaApp.prefault({}).describe(`Settings of ${name}.`)]),
@@ -142,7 +137,6 @@ export const adoptedKinds = [
   "NetworkPolicy",
 ] as const;
 
-/** See {@link adoptedKinds}. */
 export type AdoptedKind = (typeof adoptedKinds)[number];
 
 /** The media stack: `bramble:media`. */
@@ -200,7 +194,6 @@ export const media = z.strictObject({
     ),
 });
 
-/** Settings of the media stack. */
 export type MediaConfig = z.output<typeof media>;
 
 function* sidecarProblems(media: MediaConfig, app: MediaAppName): Problems {

@@ -5,7 +5,6 @@ import { address, atLeast, between, httpUrl, nonEmpty } from "../values/fields";
 const keepCount = (usual: number, what: string) =>
   atLeast(0).default(usual).describe(`Backups kept, the newest of each ${what}.`);
 
-/** Backups of the apps: `bramble:ops.appBackups`. */
 const appBackups = z.strictObject({
   enabled: z
     .boolean()

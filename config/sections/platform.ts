@@ -50,7 +50,6 @@ const certManager = z.strictObject({
     ),
 });
 
-/** Settings of cert-manager. */
 export type CertManagerConfig = z.output<typeof certManager>;
 
 /** Somebody who signs in at the login page. */
@@ -70,7 +69,6 @@ const loginUser = z.strictObject({
     .describe("`user`: your apps, and Grafana as a viewer. `admin`: everything."),
 });
 
-/** Names, certificates and authentication of web interfaces: `bramble:platform.ingress`. */
 const ingress = z.strictObject({
   authentication: z
     .strictObject({
@@ -120,7 +118,6 @@ const quota = z.strictObject({
   memoryLimit: quantity.optional().describe("Memory that all limits may sum up to."),
 });
 
-/** Network policies and quotas of namespaces: `bramble:platform.namespaces`. */
 const namespaces = z.strictObject({
   networkPolicies: z
     .boolean()
@@ -170,7 +167,6 @@ const receiver = z.strictObject({
   auth: z.boolean().optional().describe("Webhook, ntfy: send the secret `token` as bearer token."),
 });
 
-/** Metrics, alerts and dashboards: `bramble:platform.monitoring`. */
 const monitoring = z.strictObject({
   ...optionalRelease("this release"),
   storage: quantity
@@ -191,10 +187,8 @@ const monitoring = z.strictObject({
     ),
 });
 
-/** Settings of monitoring. */
 export type MonitoringConfig = z.output<typeof monitoring>;
 
-/** An alert receiver. */
 export type ReceiverConfig = MonitoringConfig["receivers"][number];
 
 /** A data store on a volume of the cluster's default storage class, with a retention period. */
@@ -239,7 +233,6 @@ export const platform = z.strictObject({
     .describe("GitOps for the workloads."),
 });
 
-/** Settings of the platform's releases. */
 export type PlatformConfig = z.output<typeof platform>;
 
 /** Whether the issuer can sign wildcard certificates. Let's Encrypt requires DNS-01 for them. */
@@ -247,7 +240,6 @@ export function signsWildcards({ issuer, dns01 }: CertManagerConfig): boolean {
   return issuer === "bramble-ca" || dns01 !== undefined;
 }
 
-/** Whether a single wildcard certificate is used for all host names. */
 export function usesWildcard(config: CertManagerConfig): boolean {
   return config.certificates === undefined
     ? signsWildcards(config)

@@ -27,7 +27,6 @@ type ReceiverField = (typeof receiverFields)[number];
 /** A key of an entry in the secret `alertReceivers`. */
 export type ReceiverSecret = "url" | "token" | "password";
 
-/** All supported kinds of receivers. */
 const receiverKinds = {
   webhook: { needs: [], takes: ["auth"], secrets: ["url"] },
   ntfy: { needs: [], takes: ["auth"], secrets: ["url"] },

@@ -94,7 +94,6 @@ export function ownReleases(config: { readonly releases: z.output<typeof release
   }));
 }
 
-/** The user's releases by namespace. */
 export function releasesByNamespace(config: Parameters<typeof ownReleases>[0]) {
   const all = ownReleases(config);
   return new Map(

@@ -41,5 +41,4 @@ export const secrets = z.strictObject({
     ),
 });
 
-/** Settings and rotation dates of secrets. */
 export type SecretsConfig = z.output<typeof secrets>;

@@ -1,10 +1,7 @@
 import { z } from "zod";
 import { atLeast, between, hostKey, machine, matching, nonEmpty, port } from "../values/fields";
 
-/**
- * A jump host for all hosts: `bramble:ssh.bastion`. Preferably not a cluster host, because those
- * reboot. If it is one, it is reached directly.
- */
+/** Preferably not a cluster host, because those reboot. If it is one, it is reached directly. */
 const bastion = z.strictObject({
   address: machine.describe("Address or name of the bastion, as this machine reaches it."),
   port: port.default(22).describe("SSH port of the bastion."),
@@ -21,7 +18,6 @@ const linuxUser = matching(
   "is not a Linux user (lower-case letters, digits, '-' and '_', such as pi)",
 );
 
-/** SSH certificate authority for people and for Bramble itself: `bramble:ssh.userCa`. */
 const userCa = z.strictObject({
   enabled: z
     .boolean()
@@ -63,5 +59,4 @@ export const ssh = z.strictObject({
     .describe("Refuse hosts without a pinned `hostKey`. Without a pin any host key is accepted."),
 });
 
-/** How hosts are reached. */
 export type SshConfig = z.output<typeof ssh>;

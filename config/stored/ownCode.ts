@@ -5,7 +5,6 @@ import { z } from "zod";
 
 const statOf = (path: string) => (existsSync(path) ? statSync(path) : undefined);
 
-/** The `main` of Pulumi.yaml or package.json. */
 function mainOf(file: string): string {
   const content: unknown = existsSync(file) ? parse(readFileSync(file, "utf8")) : undefined;
   return z.object({ main: z.string() }).safeParse(content).data?.main ?? ".";

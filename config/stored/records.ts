@@ -22,7 +22,6 @@ export const runKinds = [
   "manual",
 ] as const;
 
-/** See {@link runKinds}. */
 export type RunKind = (typeof runKinds)[number];
 
 const time = z.iso.datetime();
@@ -121,19 +120,15 @@ const acknowledgement = record(
 /** A line of `records/<stack>.jsonl`. Never contains a secret value. */
 export const storedRecord = z.discriminatedUnion("type", stored);
 
-/** See {@link storedRecord}. */
 export type StoredRecord = z.output<typeof storedRecord>;
 
 /** An entry of `bramble log --json`. */
 export const logRecord = z.discriminatedUnion("type", [...stored, acknowledgement]);
 
-/** See {@link logRecord}. */
 export type LogRecord = z.output<typeof logRecord>;
 
-/** A record of one type. */
 export type RecordOf<Type extends LogRecord["type"]> = Extract<LogRecord, { type: Type }>;
 
-/** A run of a command. */
 export type ProvisioningRun = RecordOf<"run">;
 
 /** The log of a stack. */

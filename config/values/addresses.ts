@@ -7,11 +7,7 @@ export interface AddressRange {
   readonly last: number;
 }
 
-/**
- * Parses an IPv4 address.
- *
- * @returns the address as a number, or `undefined` if the text is not an IPv4 address.
- */
+/** An IPv4 address as a number; undefined if the text is none. */
 export function parseAddress(text: string): number | undefined {
   // ipaddr.js also accepts forms such as 010.0.0.1, which Go refuses.
   return isIPv4(text) ? numberOf(IPv4.parse(text)) : undefined;
@@ -19,7 +15,6 @@ export function parseAddress(text: string): number | undefined {
 
 const numberOf = ({ octets }: IPv4): number => Buffer.from(octets).readUInt32BE();
 
-/** Formats a number as a dotted IPv4 address. */
 export function formatAddress(value: number): string {
   const bytes = Buffer.alloc(4);
   bytes.writeUInt32BE(value);
@@ -52,7 +47,6 @@ export function canonicalCidr(text: string): string {
   return bits && range ? `${formatAddress(range.first)}/${Number(bits)}` : text;
 }
 
-/** Whether the range includes the address. */
 export function contains(range: AddressRange, address: number): boolean {
   return address >= range.first && address <= range.last;
 }
@@ -62,7 +56,6 @@ export function holds(range: AddressRange, address: string): boolean {
   return contains(range, parseAddress(address) ?? -1);
 }
 
-/** Whether two ranges overlap. */
 export function overlaps(left: AddressRange, right: AddressRange): boolean {
   return left.first <= right.last && right.first <= left.last;
 }

@@ -46,13 +46,11 @@ function ipv4String(test: (text: string) => boolean, expected: string) {
   return z.string().refine(test, { error }).meta({ expected });
 }
 
-/** An IPv4 address such as `192.168.1.20`. */
 export const address = ipv4String(
   (text) => parseAddress(text) !== undefined,
   "an IPv4 address (four numbers from 0 to 255, such as 192.168.1.20)",
 );
 
-/** A CIDR block or a range of IPv4 addresses. */
 export const addressRange = ipv4String(
   (text) => parseRange(text) !== undefined,
   "an address range (write 192.168.1.150-192.168.1.180 or 192.168.1.160/28)",
@@ -70,7 +68,6 @@ export const dnsLabel = checkedString(
   "a Kubernetes name (lower-case letters, digits and '-', at most 63, such as pi-1)",
 );
 
-/** A DNS name with at least one dot, such as `home.example.org`. */
 export const dnsName = checkedString(
   (text) => dnsNamePattern.test(text),
   "a DNS name (such as home.example.org)",
@@ -81,13 +78,11 @@ const isMachine = (text: string) =>
     ? parseAddress(text) !== undefined
     : dnsLabelPattern.test(text) || dnsNamePattern.test(text);
 
-/** An IPv4 address or a host name, with or without a domain. */
 export const machine = ipv4String(
   isMachine,
   "an address or name of a machine (such as 192.168.1.20 or gate.example.org)",
 );
 
-/** A {@link machine} with an optional port. */
 export const machineWithPort = ipv4String((text) => {
   const [, name = "", number = "22"] = /^([^:]*)(?::([1-9]\d{0,4}))?$/.exec(text) ?? [];
   return isMachine(name) && Number(number) <= 65535;
@@ -98,7 +93,6 @@ export const email = checkedString(
   "an e-mail address (such as me@example.org)",
 );
 
-/** An absolute path on a host. */
 export const absolutePath = checkedString(
   (text) => /^\/[^\0]*$/.test(text),
   "an absolute path (such as /srv/media)",
@@ -120,7 +114,6 @@ export function checkedValue<T>(test: (text: string) => boolean, expected: strin
     .meta({ expected });
 }
 
-/** A Kubernetes quantity for CPU time. */
 export const cpuQuantity = checkedValue<string | number>(
   (text) => /^(\d+m|\d+(\.\d+)?)$/.test(text),
   "an amount of CPU (such as 250m or 2)",
@@ -132,7 +125,6 @@ export const appName = checkedString(
   "an app's name (lower-case letters, digits and '-', at most 40, the first a letter)",
 );
 
-/** A container image with a fixed version. */
 export const imageName = checkedString(
   (text) =>
     /^[a-z0-9][a-z0-9.:/_-]*?(:(?!latest\b)\w[\w.-]*|(:\w[\w.-]*)?@sha256:[0-9a-f]{64})$/.test(
@@ -147,19 +139,16 @@ export const imagePattern = checkedString(
   "images with their registry and without a tag (such as ghcr.io/me/* or docker.io/library/redis)",
 );
 
-/** Name of an environment variable. */
 export const variableName = checkedString(
   (text) => /^[A-Za-z_][A-Za-z0-9_.]*$/.test(text),
   "an environment variable (letters, digits, '_' and '.', such as LOG_LEVEL)",
 );
 
-/** A SHA-256 digest: 64 hexadecimal digits. */
 export const sha256 = checkedString(
   (text) => /^[0-9a-f]{64}$/.test(text),
   "a SHA-256 digest (64 hexadecimal digits, as in sha256sum-<arch>.txt of the release)",
 );
 
-/** A download URL. */
 export const url = checkedString(
   (text) => /^(https?|oci):\/\/[^\s]+$/.test(text),
   "a URL (such as https://mirror.example.org/k3s)",
@@ -186,13 +175,11 @@ export const gitRepository = checkedString(
   "a Git repository (such as https://github.com/me/home.git or git@github.com:me/home.git)",
 );
 
-/** A relative path of a directory in a repository. */
 export const relativePath = checkedString(
   (text) => text.split("/").every((part) => /^[\w.-]+$/.test(part) && !/^\.+$/.test(part)),
   "a folder inside the repository (such as gitops/home)",
 );
 
-/** A registry as in image names, with an optional port. `*` matches all registries. */
 export const registryName = checkedString(
   (text) => /^(\*|[a-z0-9]([a-z0-9.-]*[a-z0-9])?(:[0-9]{1,5})?)$/.test(text),
   'a registry (such as docker.io, registry.lan:5000, or "*" for every one)',
@@ -200,7 +187,6 @@ export const registryName = checkedString(
 
 const labelName = /^[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$/;
 
-/** The key of a node label or taint. */
 export const labelKey = checkedString((text) => {
   const [name = "", prefix, ...more] = text.split("/").reverse();
   const domain =
@@ -208,7 +194,6 @@ export const labelKey = checkedString((text) => {
   return more.length === 0 && domain && labelName.test(name);
 }, "a label key (such as disk or example.org/rack)");
 
-/** The value of a node label or taint. */
 export const labelValue = checkedString(
   (text) => text === "" || labelName.test(text),
   "a label value (letters, digits, '-', '_' and '.', at most 63)",
@@ -220,7 +205,6 @@ export function expectedForm(schema: z.core.$ZodType): string | undefined {
   return typeof expected === "string" ? expected : undefined;
 }
 
-/** A DNS server with a port, such as `1.1.1.1:53`. */
 export const nameserver = checkedString((text) => {
   const [host = "", port = "", ...more] = text.split(":");
   return more.length === 0 && parseAddress(host) !== undefined && /^\d{1,5}$/.test(port);
@@ -228,7 +212,6 @@ export const nameserver = checkedString((text) => {
 
 const noPort = complaint("is not a port (1 to 65535)");
 
-/** A TCP port. */
 export const port = z.number(noPort).int().min(1, noPort).max(65535, noPort);
 
 /**
@@ -279,7 +262,6 @@ export const retentionPeriod = z
 
 export const atLeast = (least: number) => z.number().int().min(least);
 
-/** An integer from `least` to `most`. */
 export const between = (least: number, most: number) => atLeast(least).max(most);
 
 export const nonEmpty = z.string().min(1);
@@ -287,7 +269,6 @@ export const nonEmpty = z.string().min(1);
 /** Keys and values that Bramble passes on without knowing them. */
 export const freeForm = z.record(z.string(), z.unknown());
 
-/** A level of the Pod Security Standards. */
 export const podSecurityLevel = z.enum(["privileged", "baseline", "restricted"]);
 
 /** A path or name that needs no quoting in a shell or a URL. */

@@ -11,7 +11,6 @@ const mebibytes: Readonly<Record<string, number>> = {
   "": 2 ** -20,
 };
 
-/** Converts a Kubernetes quantity such as `512Mi` to mebibytes. */
 export function mebibytesOf(quantity: string): number {
   const [, figure = "0", unit = ""] = /^([\d.]+)([A-Za-z]*)$/.exec(quantity) ?? [];
   return Number(figure) * (mebibytes[unit] ?? 0);

@@ -101,7 +101,6 @@ function schedule(mistakeOf: (text: string) => string | undefined) {
     .meta({ expected: "a cron schedule (such as 23 * * * *)" });
 }
 
-/** The schedule of a CronJob. */
 export const cron = schedule(cronMistake);
 
 /** The schedule of etcd snapshots. Unlike a CronJob, it may begin with its time zone. */

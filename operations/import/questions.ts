@@ -1,6 +1,5 @@
 import { answerTo } from "../lib/terminal";
 
-/** What a question expects. */
 export interface Expected {
   /** What is wrong with an answer; `undefined` if nothing is. */
   readonly problem?: (answer: string) => string | undefined;
@@ -18,14 +17,12 @@ export type Ask = (
   expected?: Expected,
 ) => Promise<string | undefined>;
 
-/** Expects an answer that passes a test. */
 export const expecting = (isRight: (answer: string) => boolean, what: string): Expected => ({
   problem: (answer) => (isRight(answer) ? undefined : `${answer} is not ${what}`),
 });
 
 export const matching = (form: RegExp, what: string) => expecting((one) => form.test(one), what);
 
-/** Asks for yes or no. */
 export async function askYesNo(ask: Ask, id: string, question: string, usual?: boolean) {
   const fallback = usual === undefined ? undefined : usual ? "yes" : "no";
   return (await ask(id, question, fallback, matching(/^(yes|no)$/, "yes or no"))) === "yes";

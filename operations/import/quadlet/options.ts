@@ -79,7 +79,6 @@ const irrelevant =
 const systemdKeys =
   /^(Install\..*|Quadlet\.DefaultDependencies|X-.*|.*\.X-.*|Unit\.(After|Before|BindsTo|DefaultDependencies|Description|Documentation|PartOf|Requires|Requisite|SourcePath|StartLimit.*|Upholds|Wants|.*MountsFor)|Service\.(Delegate|Environment(File)?|ExecReload|Kill.*|NotifyAccess|RemainAfterExit|Restart.*|Slice|Standard(Output|Error)|StartLimit.*|SuccessExitStatus|Syslog.*|Timeout.*|Type|WorkingDirectory))$/;
 
-/** Reads the words of `PodmanArgs`. */
 function argumentsOf(words: readonly Omit<Option, "flag">[]): Option[] {
   return words.flatMap((word, index) => {
     if (!/^--?[a-z]/i.test(word.value)) return [];

@@ -4,7 +4,6 @@ import { type Unit, valueOf } from "./unit";
 import type { Service } from "../model";
 import type { Command } from "./options";
 
-/** The pod of a container. */
 export function podOf({ options }: Command, { need, maker }: Library): Unit | undefined {
   const option = options.findLast(({ flag }) => flag === "pod");
   if (option === undefined) return undefined;

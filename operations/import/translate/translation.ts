@@ -24,7 +24,6 @@ export interface Context {
   readonly directory: string;
   readonly ask: Ask;
   readonly images: ReturnType<typeof imagesWith>;
-  /** Services to leave out. */
   readonly without?: readonly string[];
   readonly replace?: boolean;
 }
