@@ -4,7 +4,6 @@ import { EndpointSlice } from "@pulumi/kubernetes/discovery/v1/endpointSlice";
 import { Ingress } from "@pulumi/kubernetes/networking/v1/ingress";
 import * as pulumi from "@pulumi/pulumi";
 import type { Input, ResourceOptions } from "@pulumi/pulumi";
-import { RandomPassword } from "@pulumi/random/randomPassword";
 import {
   gateMetadata,
   gateName,
@@ -25,8 +24,8 @@ import {
   renderTransport,
   type Route,
 } from "./renderIngress";
-import { keepersOf } from "../shared/keepers";
 import { componentOptions, inheritOptions } from "../shared/options";
+import { newPassword } from "../shared/password";
 
 /** The basic auth user, with a generated password. */
 export class GateCredentials extends pulumi.ComponentResource {
@@ -36,13 +35,11 @@ export class GateCredentials extends pulumi.ComponentResource {
 
   constructor(
     name: string,
-    { user, rotation, passwordSince }: Extract<GateSettings, { type: "basic" }>,
+    { user, rotation, passwordSince: since }: Extract<GateSettings, { type: "basic" }>,
     opts: pulumi.ResourceOptions,
   ) {
     super("bramble:ingress:GateCredentials", name, {}, componentOptions(opts));
-    const keepers = keepersOf(passwordSince, { generation: String(rotation) });
-    const random = { length: 24, special: false, ...keepers };
-    const password = new RandomPassword(name, random, { parent: this });
+    const password = newPassword(name, 24, { parent: this, since, rotation });
     this.password = password.result;
     this.users = pulumi.secret(pulumi.interpolate`${user}:${password.bcryptHash}`);
     this.registerOutputs({});

@@ -8,6 +8,7 @@ import { type InUseSince, keepersOf } from "../shared/keepers";
 import { groupOptions, inheritOptions } from "../shared/options";
 import { renderLoginShell, renderSecretShell } from "./renderShared";
 import { encoded, secretChecksum } from "../app/secretData";
+import { newPassword } from "../shared/password";
 
 /** Values from the stack's encrypted config that replace generated ones. */
 export type GivenMediaSecrets = Readonly<
@@ -65,13 +66,8 @@ export class MediaSecrets extends ComponentResource {
       }
     }
     this.values = values;
-    this.salt = new RandomPassword(
-      `${name}-salt`,
-      { length: 43, special: false },
-      { parent: this },
-    ).result;
+    this.salt = newPassword(`${name}-salt`, 43, { parent: this }).result;
 
-    // Not `stringData`: a removed key would remain in the Secret.
     const data = Object.fromEntries([...values].map(([key, value]) => [key, encoded(value)]));
     this.object = new Secret(
       name,
@@ -117,21 +113,11 @@ export class MediaLogin extends ComponentResource {
 
   constructor(name: string, { media, given, since }: MediaLoginArgs, opts: ResourceOptions) {
     super("bramble:workload:MediaLogin", name, {}, groupOptions(opts));
-    const random = {
-      length: 24,
-      special: false,
-      ...keepersOf(since, { generation: String(media.login.generation) }),
-    };
-    this.password =
-      given === undefined
-        ? new RandomPassword(name, random, { parent: this }).result
-        : secret(given);
+    const random = { parent: this, since, rotation: media.login.generation };
+    this.password = given === undefined ? newPassword(name, 24, random).result : secret(given);
     this.object = new Secret(
       name,
-      {
-        ...renderLoginShell(media),
-        data: { [loginSecret.key]: encoded(this.password) },
-      },
+      { ...renderLoginShell(media), data: { [loginSecret.key]: encoded(this.password) } },
       inheritOptions(this, opts),
     );
     this.registerOutputs();

@@ -9,7 +9,6 @@ import {
   type ResourceOptions,
   RunError,
 } from "@pulumi/pulumi";
-import { RandomPassword } from "@pulumi/random/randomPassword";
 import { containersOf, databaseName } from "../../config/apps/schema";
 import { claimsOf, hasBackedUpVolume, ownClaims } from "../../config/apps/volumes";
 import type { Config } from "../../config/schema";
@@ -41,6 +40,7 @@ import { withAwaitContainers } from "../backup/awaitContainer";
 import { sharedName } from "../backup/settings";
 import { secretOf } from "./secrets";
 import { appsNamespace } from "../../catalogue/network";
+import { newPassword } from "../shared/password";
 
 export interface OwnAppsArgs extends NamespaceServices {
   readonly apps: Config["apps"];
@@ -131,11 +131,7 @@ export class OwnApps extends ComponentResource {
     });
     const pods = prepared.flatMap(({ spec }) => podsToAdmit(apps, spec));
     const ready = this.prepareNamespace(args, pods, opts);
-    const salt = new RandomPassword(
-      `${name}-salt`,
-      { length: 43, special: false },
-      { parent: this },
-    ).result;
+    const salt = newPassword(`${name}-salt`, 43, { parent: this }).result;
     const options = inheritOptions(this, opts, ready);
     this.ready = [...ready];
     const marker = args.delivery === "pulumi" && new DeliveredByPulumi(`${name}-delivery`, this);

@@ -1,11 +1,11 @@
 import * as pulumi from "@pulumi/pulumi";
-import { RandomPassword } from "@pulumi/random/randomPassword";
 import { RandomUuid7 } from "@pulumi/random/randomUuid7";
 import { ChartRelease, type ChartReleaseArgs, type ReleaseSecret } from "../../helm/ChartRelease";
 import type { Login } from "../login/Login";
 import { keepersOf } from "../../shared/keepers";
 import { componentOptions, inheritOptions } from "../../shared/options";
 import { type ArgoCdSettings, argoCdValues, notificationsSecret } from "./values";
+import { newPassword } from "../../shared/password";
 
 /**
  * `passwordMtime` for a password that was never rotated. It is constant, so previews show no
@@ -47,13 +47,10 @@ export class ArgoCd extends pulumi.ComponentResource {
 
   constructor(name: string, args: ArgoCdArgs, opts: pulumi.ResourceOptions) {
     super("bramble:platform:ArgoCd", name, {}, componentOptions(opts));
-    const password = new RandomPassword(
-      `${name}-admin`,
-      { length: 24, special: false, ...keepersOf(args.settings.passwordSince) },
-      { parent: this },
-    );
+    const since = args.settings.passwordSince;
+    const password = newPassword(`${name}-admin`, 24, { parent: this, since });
     this.adminPassword = password.result;
-    const inUse = this.inUseSince(name, args.settings.passwordSince, opts);
+    const inUse = this.inUseSince(name, since, opts);
     this.chart = new ChartRelease(
       name,
       {

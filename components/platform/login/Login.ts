@@ -1,12 +1,11 @@
 import { Secret } from "@pulumi/kubernetes/core/v1/secret";
 import * as pulumi from "@pulumi/pulumi";
-import { RandomPassword } from "@pulumi/random/randomPassword";
 import { App } from "../../app/App";
 import { appMetadata } from "../../app/renderMetadata";
 import { secretChecksum } from "../../app/secretData";
-import { keepersOf } from "../../shared/keepers";
 import { componentOptions, inheritOptions } from "../../shared/options";
 import { clientSecretKey, loginService, type LoginSettings } from "./renderLogin";
+import { newPassword } from "../../shared/password";
 
 /** The login server with a generated password for each user. */
 export class Login extends pulumi.ComponentResource {
@@ -18,10 +17,8 @@ export class Login extends pulumi.ComponentResource {
   constructor(name: string, settings: LoginSettings, opts: pulumi.ResourceOptions) {
     super("bramble:ingress:Login", name, {}, componentOptions(opts));
     const { users, rotated } = settings;
-    const generate = (what: string, since: string | undefined) => {
-      const random = { length: 24, special: false, ...keepersOf(since) };
-      return new RandomPassword(`${name}-${what}`, random, { parent: this });
-    };
+    const generate = (what: string, since: string | undefined) =>
+      newPassword(`${name}-${what}`, 24, { parent: this, since });
     // A client secret is rotated with the app's admin password, because the app restarts for that
     // anyway.
     const grafana = generate("client-grafana", rotated["grafanaPassword"]).result;

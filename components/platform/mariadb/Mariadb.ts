@@ -1,17 +1,16 @@
 import { Secret } from "@pulumi/kubernetes/core/v1/secret";
 import * as pulumi from "@pulumi/pulumi";
-import { RandomPassword } from "@pulumi/random/randomPassword";
 import { pods } from "../../../catalogue/network";
 import { App } from "../../app/App";
 import { secretChecksum } from "../../app/secretData";
 import type { Backups } from "../../backup/AppBackups";
 import type { Keyring } from "../../backup/Keyring";
-import { keepersOf } from "../../shared/keepers";
 import { createGuardedNamespace } from "../../namespace/createGuard";
 import type { GuardSettings } from "../../namespace/renderGuard";
 import { componentOptions, inheritOptions } from "../../shared/options";
 import { accountName, accountSpec, type MariadbSettings, serverSpec } from "./renderMariadb";
 import { mariadbAddress, mariadbName } from "../../../catalogue/services";
+import { newPassword } from "../../shared/password";
 
 interface MariadbArgs {
   readonly settings: MariadbSettings;
@@ -49,8 +48,7 @@ export class Mariadb extends pulumi.ComponentResource {
     );
     const jobs = backups.protect(namespace, [namespaceResource, ...guard]);
     const createLogin = (owner: string) => {
-      const random = { length: 32, special: false, ...keepersOf(since) };
-      const generated = new RandomPassword(owner, random, { parent: this }).result;
+      const generated = newPassword(owner, 32, { parent: this, since }).result;
       // The keyring keeps the password, because some apps write it into their own files at setup.
       const password = keyring.keep(owner, since, generated).value;
       const manifest = { metadata: { name: owner, namespace }, stringData: { password } };

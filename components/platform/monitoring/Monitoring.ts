@@ -1,9 +1,7 @@
 import { ConfigMap } from "@pulumi/kubernetes/core/v1/configMap";
 import * as pulumi from "@pulumi/pulumi";
-import { RandomPassword } from "@pulumi/random/randomPassword";
 import { ChartRelease, type ChartReleaseArgs, type ReleaseSecret } from "../../helm/ChartRelease";
 import type { Login } from "../login/Login";
-import { keepersOf } from "../../shared/keepers";
 import { componentOptions, inheritOptions } from "../../shared/options";
 import {
   alertmanagerConfigSecret,
@@ -14,6 +12,7 @@ import {
 import type { Dashboard } from "./dashboards/types";
 import { dashboardConfigMap } from "./renderDashboard";
 import { grafanaSecretName, type MonitoringSettings, monitoringValues } from "./values";
+import { newPassword } from "../../shared/password";
 
 export interface MonitoringArgs {
   readonly release: ChartReleaseArgs;
@@ -62,11 +61,8 @@ export class Monitoring extends pulumi.ComponentResource {
 
   constructor(name: string, args: MonitoringArgs, opts: pulumi.ResourceOptions) {
     super("bramble:platform:Monitoring", name, {}, componentOptions(opts));
-    this.adminPassword = new RandomPassword(
-      `${name}-grafana-admin`,
-      { length: 24, special: false, ...keepersOf(args.settings.passwordSince) },
-      { parent: this },
-    ).result;
+    const since = args.settings.passwordSince;
+    this.adminPassword = newPassword(`${name}-grafana-admin`, 24, { parent: this, since }).result;
     this.chart = new ChartRelease(
       name,
       {

@@ -1,19 +1,15 @@
 import type { Output } from "@pulumi/pulumi";
-import { RandomPassword } from "@pulumi/random/randomPassword";
 import { services } from "../../../catalogue/services";
 import type { Config } from "../../../config/schema";
 import type { Keyring } from "../../backup/Keyring";
-import { keepersOf } from "../../shared/keepers";
 import { hydraSecret, hydraValues } from "./values";
+import { newPassword } from "../../shared/password";
 
 /** Hydra's system secrets as a list. Hydra encrypts with the first, and decrypts with all. */
 function systemSecrets(keyring: Keyring, since: string | undefined): Output<string> {
-  const random = { length: 48, special: false };
-  const first = new RandomPassword("hydra-system", random).result;
+  const first = newPassword("hydra-system", 48).result;
   const rotated =
-    since === undefined
-      ? []
-      : [new RandomPassword("hydra-system-rotated", { ...random, ...keepersOf(since) }).result];
+    since === undefined ? [] : [newPassword("hydra-system-rotated", 48, { since }).result];
   return keyring
     .keep("hydraSystemSecret", since, ...rotated, first)
     .apply(({ value, former }) => [value, ...former].join());

@@ -2,10 +2,8 @@ import { CustomResource } from "@pulumi/kubernetes/apiextensions/customResource"
 import { CustomResourcePatch } from "@pulumi/kubernetes/apiextensions/customResourcePatch";
 import { Secret } from "@pulumi/kubernetes/core/v1/secret";
 import * as pulumi from "@pulumi/pulumi";
-import { RandomPassword } from "@pulumi/random/randomPassword";
 import { pods } from "../../../catalogue/network";
 import { ChartRelease, type ChartReleaseArgs } from "../../helm/ChartRelease";
-import { keepersOf } from "../../shared/keepers";
 import { createGuardedNamespace } from "../../namespace/createGuard";
 import { componentOptions, inheritOptions } from "../../shared/options";
 import {
@@ -18,6 +16,7 @@ import {
 import type { Backups } from "../../backup/AppBackups";
 import type { Keyring } from "../../backup/Keyring";
 import { postgresHost } from "../../../catalogue/services";
+import { newPassword } from "../../shared/password";
 
 interface PostgresArgs {
   /** The operator's release. */
@@ -80,8 +79,7 @@ export class Postgres extends pulumi.ComponentResource {
     options: pulumi.ResourceOptions,
   ): pulumi.Output<string> {
     const name = `postgres-${app}`;
-    const random = { length: 32, special: false, ...keepersOf(since) };
-    const generated = new RandomPassword(name, random, { parent: this }).result;
+    const generated = newPassword(name, 32, { parent: this, since }).result;
     // The keyring keeps the password, because some apps write it into their own files at setup.
     const password = keyring.keep(name, since, generated).value;
     const { role, database } = renderAccount(app, isBackedUp, extensions);

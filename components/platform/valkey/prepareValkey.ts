@@ -1,10 +1,9 @@
 import { interpolate } from "@pulumi/pulumi";
-import { RandomPassword } from "@pulumi/random/randomPassword";
 import type { Config } from "../../../config/schema";
 import type { Keyring } from "../../backup/Keyring";
 import type { BackedUpVolume } from "../../backup/settings";
-import { keepersOf } from "../../shared/keepers";
 import { valkeyHost, valkeyUsersSecret, valkeyValues } from "./values";
+import { newPassword } from "../../shared/password";
 
 /**
  * Generates Valkey's password.
@@ -18,8 +17,7 @@ export function prepareValkey(
   volume: BackedUpVolume | undefined,
 ) {
   const since = config.secrets.rotated.valkeyPassword;
-  const random = { length: 32, special: false, ...keepersOf(since) };
-  const generated = new RandomPassword("valkey-password", random).result;
+  const generated = newPassword("valkey-password", 32, { since }).result;
   const password = keyring.keep("valkeyPassword", since, generated).value;
   // The URL names the user, because some clients would log in with an empty name.
   const server = interpolate`redis://default:${password}@${valkeyHost}:6379`;
