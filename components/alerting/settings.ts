@@ -2,7 +2,7 @@ import { awayFromSites } from "../app/sitePlacement";
 import { alertGroups } from "./alerts";
 import { dashboards } from "./dashboards";
 import type { Dashboard } from "../platform/monitoring/dashboards/types";
-import type { AlertingSettings, Receiver } from "../platform/monitoring/alertmanagerConfig";
+import type { AlertingSettings } from "../platform/monitoring/alertmanagerConfig";
 import type { AlertSecrets } from "../platform/monitoring/Monitoring";
 import type { MonitoringSettings } from "../platform/monitoring/values";
 import { loginSettings } from "../platform/login/renderLogin";
@@ -12,7 +12,6 @@ import { postgresScrape } from "../platform/postgres/renderPostgres";
 import { jaegerScrape, tracingAddresses } from "../platform/tracing/jaeger";
 import { hasAppBackups, hasSnapshotCopies, usedServices } from "../../config/derived";
 import { usualCopies } from "../../config/sections/k3s";
-import type { ReceiverConfig } from "../../config/sections/platform";
 import { valueAt } from "../../config/problems/problems";
 import type { Config } from "../../config/schema";
 import { readReceiverSecrets } from "../../config/secrets/values";
@@ -21,38 +20,8 @@ import type { Secrets } from "../../config/load";
 import { secretAges } from "./secretAges";
 import type { AlertGroup } from "../platform/monitoring/alerts/types";
 
-function receiverOf(row: ReceiverConfig): Receiver {
-  const { name, severities, auth = false, username, channel } = row;
-  const common = { name, severities };
-  const needed = <Value>(value: Value | undefined, field: string): Value => {
-    if (value === undefined) throw new Error(`the rules let ${name} through without ${field}`);
-    return value;
-  };
-  switch (row.type) {
-    case "webhook":
-    case "ntfy":
-      return { ...common, type: row.type, auth };
-    case "email":
-      return {
-        ...common,
-        type: "email",
-        to: needed(row.to, "to"),
-        from: needed(row.from, "from"),
-        smarthost: needed(row.smarthost, "smarthost"),
-        username,
-      };
-    case "slack":
-      return { ...common, type: "slack", channel };
-    case "discord":
-      return { ...common, type: "discord" };
-    case "telegram":
-      return { ...common, type: "telegram", chatId: needed(row.chatId, "chatId") };
-  }
-}
-
-/** Alertmanager's routing settings. */
 export function alertingSettings({ platform: { monitoring } }: Config): AlertingSettings {
-  return { receivers: monitoring.receivers.map(receiverOf), heartbeat: monitoring.heartbeat };
+  return { receivers: monitoring.receivers, heartbeat: monitoring.heartbeat };
 }
 
 /** Alert rules for the components that this stack installs. */

@@ -10,9 +10,7 @@ import type { Dashboard } from "./monitoring/dashboards/types";
 export interface Part {
   readonly chart?: ChartRow;
   readonly isInstalled: (config: Config) => boolean;
-  /** The section of the stack file that overrides the chart's version and values. */
-  readonly section?: (config: Config) => Partial<Pick<ChartRow, "version" | "values">> | undefined;
-  /** Path of that section, such as `platform.traefik`, for messages. */
+  /** The section of the stack file that overrides the chart's version and values: `platform.argocd`. */
   readonly sectionPath?: string;
   /** Bramble's values. Unset if a component installs the part, with more than a release. */
   readonly values?: (config: Config) => Readonly<Record<string, unknown>>;

@@ -18,6 +18,7 @@ import { postgres } from "./postgres/part";
 import { tracing } from "./tracing/part";
 import { traefik } from "./traefik/part";
 import { valkey } from "./valkey/part";
+import { valueAt } from "../../config/problems/problems";
 
 /**
  * All parts of the platform. Add a new part at the end: this order is also that of the rules in
@@ -44,9 +45,10 @@ export const parts: readonly Part[] = [
 export const installedParts = (config: Config) => parts.filter((part) => part.isInstalled(config));
 
 /** The chart of a part, with the version and the values of the stack file. */
-export function chartOf({ chart, section }: Part, config: Config): ChartRow {
+export function chartOf({ chart, sectionPath }: Part, config: Config): ChartRow {
   if (chart === undefined) throw new Error("this part of the platform is no chart");
-  const { version = chart.version, values } = section?.(config) ?? {};
+  const section = sectionPath && valueAt(config, sectionPath.split("."));
+  const { version = chart.version, values } = (section ?? {}) as Partial<ChartRow>;
   return { ...chart, release: releaseName(chart), version, values };
 }
 

@@ -15,7 +15,6 @@ const agent = of(charts.alloy, "alloy");
 export const alloy: Part = {
   chart: charts.alloy,
   isInstalled: loki.isInstalled,
-  section: ({ platform }) => platform.logging.alloy,
   sectionPath: "platform.logging.alloy",
   values: (config) =>
     mergeValues(alloyValues({ lokiUrl, ownHosts: config.cluster.source === "k3s" }), {

@@ -15,7 +15,6 @@ const redisSecret = of(chart, "argocd-redis-secret-init");
 export const argoCd: Part = {
   chart,
   isInstalled: ({ platform }) => platform.argocd.enabled,
-  section: ({ platform }) => platform.argocd,
   sectionPath: "platform.argocd",
   quotas: { [chart.namespace]: quota(30, "12Gi") },
   apiClients: [controller, server, repository, sets, notifications, redisSecret],

@@ -13,7 +13,6 @@ const injector = of(chart, "cainjector");
 export const certManager: Part = {
   chart,
   isInstalled: ({ platform }) => platform.certManager.enabled,
-  section: ({ platform }) => platform.certManager,
   sectionPath: "platform.certManager",
   plannedValues: () => certManagerValues(),
   quotas: { [chart.namespace]: quota(20, "4Gi") },

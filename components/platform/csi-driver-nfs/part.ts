@@ -8,7 +8,6 @@ import { csiDriverNfsValues } from "./values";
 export const csiDriverNfs: Part = {
   chart: charts.csiDriverNfs,
   isInstalled: ({ storage }) => storage.nfs !== undefined,
-  section: ({ storage }) => storage.nfs?.driver,
   sectionPath: "storage.nfs.driver",
   values: (config) => mergeValues(csiDriverNfsValues(), { node: awayFromSites(config) }),
   quotas: { [charts.csiDriverNfs.namespace]: quota(40, "20Gi") },

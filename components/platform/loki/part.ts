@@ -8,7 +8,6 @@ import { lokiValues } from "./values";
 export const loki: Part = {
   chart: charts.loki,
   isInstalled: ({ platform }) => platform.logging.enabled,
-  section: ({ platform }) => platform.logging.loki,
   sectionPath: "platform.logging.loki",
   values: ({ platform }) => lokiValues(platform.logging),
   quotas: { [charts.loki.namespace]: quota(10, "6Gi") },

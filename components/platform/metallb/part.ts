@@ -10,7 +10,6 @@ const controller = of(charts.metallb, "metallb", "controller");
 export const metallb: Part = {
   chart: charts.metallb,
   isInstalled: ({ platform }) => platform.metallb.enabled,
-  section: ({ platform }) => platform.metallb,
   sectionPath: "platform.metallb",
   plannedValues: metallbValues,
   quotas: { [controller.namespace]: quota(30, "6Gi") },

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { stringify } from "yaml";
 import { type AlertGroup, runbookOf } from "./alerts/types";
 import { receiverSecretKeys } from "../../../config/sections/receivers";
+import type { ReceiverConfig } from "../../../config/sections/platform";
 
 /**
  * Bramble's alerts as Prometheus rule groups.
@@ -27,26 +28,10 @@ export function alertRules(groups: readonly AlertGroup[], runbookBase?: string) 
   }));
 }
 
-/**
- * An alert receiver; see `config/sections/platform.ts`. Secrets are not included: Alertmanager reads them from
- * files.
- */
-export type Receiver = {
-  readonly name: string;
+/** An alert receiver, without its secrets. Config validation ensures the fields that its type needs. */
+export type Receiver = Omit<ReceiverConfig, "severities"> & {
   readonly severities: readonly RoutedSeverity[];
-} & (
-  | { readonly type: "webhook" | "ntfy"; readonly auth: boolean }
-  | {
-      readonly type: "email";
-      readonly to: string;
-      readonly from: string;
-      readonly smarthost: string;
-      readonly username?: string | undefined;
-    }
-  | { readonly type: "slack"; readonly channel?: string | undefined }
-  | { readonly type: "discord" }
-  | { readonly type: "telegram"; readonly chatId: number }
-);
+};
 
 /** Name of the Secret that contains the receivers' URLs, tokens and passwords. */
 export const receiverSecretName = "alertmanager-receivers";
@@ -79,9 +64,9 @@ const message = '{{ template "bramble.message" . }}';
 /** The default `fallback` has all common labels, however long they are. */
 const slackMessage = { send_resolved: true, title, text: message, fallback: title };
 
-function bearer(name: string, auth: boolean) {
-  return auth ? { authorization: { credentials_file: secretFile(name, "token") } } : {};
-}
+const bearer = (name: string) => ({
+  authorization: { credentials_file: secretFile(name, "token") },
+});
 
 /**
  * A webhook for an ntfy topic. Alertmanager renders title and message into the JSON payload, and
@@ -93,7 +78,7 @@ function ntfy(name: string, auth: boolean, severity: RoutedSeverity) {
   return {
     url_file: secretFile(name, "url"),
     http_config: {
-      ...bearer(name, auth),
+      ...(auth && bearer(name)),
       http_headers: {
         "X-Priority": { values: [priorities[severity]] },
         "X-Template": { values: ["yes"] },
@@ -107,26 +92,23 @@ function ntfy(name: string, auth: boolean, severity: RoutedSeverity) {
 
 /** The notifier of a receiver for alerts of one severity: its key in Alertmanager, and its settings. */
 function renderReceiver(row: Receiver, severity: RoutedSeverity): [string, object] {
-  const { name } = row;
+  const { name, auth = false, from = "" } = row;
   const url = secretFile(name, "url");
   switch (row.type) {
     case "webhook":
-      return [
-        "webhook_configs",
-        { url_file: url, ...(row.auth && { http_config: bearer(name, true) }) },
-      ];
+      return ["webhook_configs", { url_file: url, ...(auth && { http_config: bearer(name) }) }];
     case "ntfy":
-      return ["webhook_configs", ntfy(name, row.auth, severity)];
+      return ["webhook_configs", ntfy(name, auth, severity)];
     case "email":
       return [
         "email_configs",
         {
           to: row.to,
-          from: row.from,
+          from,
           smarthost: row.smarthost,
           // Greet with the sender's domain. Strict mail servers refuse the default, `localhost`,
           // and names without a public DNS record, which the cluster's domain may lack.
-          hello: /@([\w.-]+)>?$/.exec(row.from)?.[1],
+          hello: /@([\w.-]+)>?$/.exec(from)?.[1],
           require_tls: true,
           send_resolved: true,
           headers: { Subject: title },
@@ -223,12 +205,10 @@ const inhibitions = [
   },
 ];
 
-function heartbeatReceiver() {
-  return {
-    name: "heartbeat",
-    webhook_configs: [{ url_file: secretPath(heartbeatKey), send_resolved: false, max_alerts: 1 }],
-  };
-}
+const heartbeatReceiver = {
+  name: "heartbeat",
+  webhook_configs: [{ url_file: secretPath(heartbeatKey), send_resolved: false, max_alerts: 1 }],
+};
 
 /** Combines all receivers of a severity into one, so that each alert belongs to a single group. */
 function severityReceiver(severity: RoutedSeverity, receivers: readonly Receiver[]) {
@@ -282,7 +262,7 @@ export function alertmanagerConfig({ receivers, heartbeat }: AlertingSettings) {
     inhibit_rules: inhibitions,
     receivers: [
       { name: nobody },
-      ...(heartbeat ? [heartbeatReceiver()] : []),
+      ...(heartbeat ? [heartbeatReceiver] : []),
       ...served.map((severity) => severityReceiver(severity, receivers)),
     ],
   };

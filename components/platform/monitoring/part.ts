@@ -19,7 +19,6 @@ const coreDns = { name: "coredns", namespace: "kube-system", labels: { "k8s-app"
 export const monitoring: Part = {
   chart,
   isInstalled: ({ platform }) => platform.monitoring.enabled,
-  section: ({ platform }) => platform.monitoring,
   sectionPath: "platform.monitoring",
   quotas: { [namespace]: quota(50, "16Gi") },
   apiClients: [prometheus, grafana, stateMetrics, operator, certificates, definitions],

@@ -8,7 +8,6 @@ import { hydraValues, oathkeeperValues } from "./values";
 export const hydra: Part = {
   chart: charts.hydra,
   isInstalled: (config) => usedServices(config).includes("hydra"),
-  section: ({ services }) => services.hydra,
   sectionPath: "services.hydra",
   plannedValues: () => hydraValues(""),
   quotas: { [charts.hydra.namespace]: quota(10, "2Gi") },
@@ -21,7 +20,6 @@ export const hydra: Part = {
 export const oathkeeper: Part = {
   chart: charts.oathkeeper,
   isInstalled: (config) => usedServices(config).includes("oathkeeper"),
-  section: ({ services }) => services.oathkeeper,
   sectionPath: "services.oathkeeper",
   plannedValues: () => oathkeeperValues([], false),
   quotas: { [charts.oathkeeper.namespace]: quota(10, "2Gi") },

@@ -10,7 +10,6 @@ const operator = of(charts.cloudNativePg, "cloudnative-pg");
 export const postgres: Part = {
   chart: charts.cloudNativePg,
   isInstalled: (config) => usedServices(config).includes("postgres"),
-  section: ({ services }) => services.postgres.operator,
   sectionPath: "services.postgres.operator",
   plannedValues: cloudNativePgValues,
   quotas: { [operator.namespace]: quota(10, "2Gi"), [pods.postgres.namespace]: quota(20, "16Gi") },

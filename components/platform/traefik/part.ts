@@ -17,7 +17,6 @@ const definitions = of(chart, "traefik-definitions", "definitions");
 export const traefik: Part = {
   chart,
   isInstalled: ({ platform }) => platform.traefik.enabled,
-  section: ({ platform }) => platform.traefik,
   sectionPath: "platform.traefik",
   values: ({ platform, network, apps }) =>
     traefikValues({

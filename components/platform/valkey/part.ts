@@ -7,7 +7,6 @@ import { valkeyValues } from "./values";
 export const valkey: Part = {
   chart: charts.valkey,
   isInstalled: (config) => usedServices(config).includes("valkey"),
-  section: ({ services }) => services.valkey,
   sectionPath: "services.valkey",
   plannedValues: ({ services }) => valkeyValues(services.valkey.storage),
   quotas: { [charts.valkey.namespace]: quota(10, "8Gi") },
