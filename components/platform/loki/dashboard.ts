@@ -1,5 +1,5 @@
 import type { Dashboard } from "../monitoring/dashboards/types";
-import { curve, figure, logs } from "../monitoring/dashboards/panels";
+import { curve, figure, logs, row } from "../monitoring/dashboards/panels";
 
 const chosen = '{namespace=~"$namespace"}';
 
@@ -9,38 +9,32 @@ export const logsDashboard: Dashboard = {
   title: "Logs",
   choices: [{ name: "namespace", metric: "kube_namespace_created", label: "namespace" }],
   rows: [
-    {
-      title: "On their way",
-      panels: [
-        curve("Sent", {
-          query: "sum by (pod) (rate(loki_write_sent_bytes_total[$__rate_interval]))",
-          unit: "Bps",
-        }),
-        figure("Lost in an hour", {
-          query: "sum(increase(loki_write_dropped_entries_total[1h])) or vector(0)",
-          legend: "lines",
-          from: { green: 0, red: 1 },
-        }),
-        curve("Lines by namespace", {
-          query: `sum by (namespace) (count_over_time(${chosen}[$__auto]))`,
-          asks: "loki",
-          unit: "short",
-          width: 12,
-        }),
-      ],
-    },
-    {
-      title: "Lines",
-      panels: [
-        logs("With an error", {
-          query: `${chosen} |~ "(?i)(error|fatal|panic|exception)"`,
-          asks: "loki",
-        }),
-        logs("All", {
-          query: chosen,
-          asks: "loki",
-        }),
-      ],
-    },
+    row("On their way", [
+      curve("Sent", {
+        query: "sum by (pod) (rate(loki_write_sent_bytes_total[$__rate_interval]))",
+        unit: "Bps",
+      }),
+      figure("Lost in an hour", {
+        query: "sum(increase(loki_write_dropped_entries_total[1h])) or vector(0)",
+        legend: "lines",
+        from: { green: 0, red: 1 },
+      }),
+      curve("Lines by namespace", {
+        query: `sum by (namespace) (count_over_time(${chosen}[$__auto]))`,
+        asks: "loki",
+        unit: "short",
+        width: 12,
+      }),
+    ]),
+    row("Lines", [
+      logs("With an error", {
+        query: `${chosen} |~ "(?i)(error|fatal|panic|exception)"`,
+        asks: "loki",
+      }),
+      logs("All", {
+        query: chosen,
+        asks: "loki",
+      }),
+    ]),
   ],
 };

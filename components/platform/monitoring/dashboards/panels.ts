@@ -1,9 +1,9 @@
-import type { Panel } from "./types";
+import type { Panel, Unit } from "./types";
 
 const colours = ["green", "orange", "red"] as const;
 
 /** A panel with one query. */
-interface Row extends Partial<Pick<Panel, "asks" | "unit" | "words" | "width" | "hint">> {
+interface PanelOptions extends Partial<Pick<Panel, "asks" | "unit" | "words" | "width" | "hint">> {
   readonly query: string;
   /** Default: the labels of the query's first `by (…)`, with spaces between them. */
   readonly legend?: string;
@@ -17,8 +17,8 @@ function legendOf(query: string): string {
 }
 
 function panelOf(shows: Panel["shows"]) {
-  return (title: string, row: Row): Panel => {
-    const { query, legend = legendOf(query), unit = "none", from = {}, ...rest } = row;
+  return (title: string, options: PanelOptions): Panel => {
+    const { query, legend = legendOf(query), unit = "none", from = {}, ...rest } = options;
     const thresholds = colours
       .flatMap((colour) => (from[colour] === undefined ? [] : [[from[colour], colour] as const]))
       .sort(([one], [other]) => one - other);
@@ -30,3 +30,15 @@ export const curve = panelOf("curve");
 export const figure = panelOf("figure");
 export const list = panelOf("list");
 export const logs = panelOf("logs");
+
+/** A curve with several queries, by their legends. */
+export function curves(
+  title: string,
+  unit: Unit,
+  byLegend: Readonly<Record<string, string>>,
+): Panel {
+  const queries = Object.entries(byLegend).map(([legend, expression]) => ({ expression, legend }));
+  return { title, shows: "curve", unit, queries };
+}
+
+export const row = (title: string, panels: readonly Panel[]) => ({ title, panels });
