@@ -1,9 +1,6 @@
-import type { Output, Resource } from "@pulumi/pulumi";
+import type { Resource } from "@pulumi/pulumi";
 import { createDnsRecord } from "../components/ingress/dnsRecord";
-import type { Route } from "../components/ingress/renderIngress";
-import type { StackIngress } from "../components/ingress/Routes";
 import type { NamespaceServices } from "../components/appNamespace/prepareNamespace";
-import type { GuardSettings } from "../components/namespace/renderGuard";
 import type { ClusterScope } from "../components/shared/options";
 import { Platform } from "../components/platform/Platform";
 import type { Secrets } from "../config/load";
@@ -25,58 +22,13 @@ export interface PlatformCluster extends ClusterScope {
 }
 
 /** Outputs of the platform that the rest of the program uses. */
-export interface PlatformHandle {
-  /** What workloads need first: nodes, load balancer and storage classes. */
-  readonly dependsOn: readonly Resource[];
-  /** Chart mirror. Unset: the repository of each chart. */
-  readonly mirror: string | undefined;
-  /** Ready when Prometheus accepts probes and rules from other releases. */
-  readonly monitoring: Resource | undefined;
-  /** Ready when LoadBalancer Services get addresses. */
-  readonly loadBalancer: Resource | undefined;
-  /** See {@link Platform.largeDefinitions}. */
-  readonly largeDefinitions: readonly Resource[];
-  /** Password of Grafana's `admin` user; secret. */
-  readonly grafanaPassword: Output<string> | undefined;
-  /** Ready when Argo CD accepts Applications. */
-  readonly argoCd: Resource | undefined;
-  /** Password of Argo CD's `admin` user; secret. */
-  readonly argoCdPassword: Output<string> | undefined;
-  /** Ingress for app stacks; `undefined` without an ingress controller. */
-  readonly ingress: StackIngress | undefined;
-  /** Network policies and quotas for each namespace. */
-  readonly guards: GuardSettings;
-  /** Every web interface that the ingress serves. */
-  readonly routes: readonly Route[];
-  /** URL of each web interface, by name. */
-  readonly urls: Readonly<Record<string, string>>;
-  /** Basic auth password for web interfaces without a login of their own; secret. */
-  readonly ingressPassword: Output<string> | undefined;
-  /** Passwords of the users of the login page, by name; secret. */
-  readonly loginPasswords: Output<Record<string, string>> | undefined;
-}
+export type PlatformHandle = ReturnType<typeof platform>;
 
 /** What workloads run on: the cluster, the platform and the backups. */
 export type WorkloadBase = PlatformCluster & PlatformHandle & NamespaceServices;
 
-/** Secrets that the platform can use. */
-type PlatformSecrets = Partial<
-  Pick<
-    Secrets,
-    | "cloudflareApiToken"
-    | "alertReceivers"
-    | "heartbeatUrl"
-    | "gitopsNotificationUrl"
-    | "gitopsNotificationToken"
-  >
->;
-
 /** Installs the platform on a k3s cluster of Bramble or on an existing cluster. */
-export function platform(
-  config: Config,
-  cluster: PlatformCluster,
-  secrets: PlatformSecrets = {},
-): PlatformHandle {
+export function platform(config: Config, cluster: PlatformCluster, secrets: Partial<Secrets> = {}) {
   const { provider, anchor, ready } = cluster;
   const served = ingressSettings(config);
   const own = platformRoutes(config);
@@ -110,6 +62,7 @@ export function platform(
     notifications: { url: secrets.gitopsNotificationUrl, token: secrets.gitopsNotificationToken },
   });
   return {
+    /** What workloads need first: nodes, load balancer and storage classes. */
     dependsOn: [ready, installed.metallb ?? [], installed.nfsClass ?? []].flat(),
     mirror,
     monitoring: installed.monitoring,

@@ -4,6 +4,7 @@ import { patience } from "../cluster/rollout/pods";
 import { cutOffWarning, isCutOff } from "../cluster/rollout/sites";
 import type { Wait } from "../cluster/waiting";
 import { appLabel } from "./renderAppsDelivery";
+import type { Metadata } from "../cluster/objects";
 
 interface Condition {
   readonly type: string;
@@ -17,7 +18,7 @@ interface Source {
 
 /** What Bramble reads of an Application. */
 export interface LiveApplication {
-  readonly metadata: { readonly name: string; readonly labels: Readonly<Record<string, string>> };
+  readonly metadata: Metadata & { readonly labels: Readonly<Record<string, string>> };
   readonly spec: Source & {
     readonly syncPolicy?: { readonly automated?: { readonly enabled?: boolean } };
   };

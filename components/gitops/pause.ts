@@ -1,14 +1,6 @@
-import type { Api } from "../cluster/api";
-import { isPaused } from "./awaitApps";
+import { type Api, read } from "../cluster/api";
+import { isPaused, type LiveApplication } from "./awaitApps";
 import { applicationName, type Resumed, resumedAt } from "./renderApplication";
-
-interface LiveApplication {
-  readonly metadata: {
-    readonly generation: number;
-    readonly annotations?: Readonly<Record<string, string>>;
-  };
-  readonly spec: { readonly syncPolicy?: { readonly automated?: { readonly enabled?: boolean } } };
-}
 
 export const applicationPath = (namespace: string, name: string): string =>
   `/apis/argoproj.io/v1alpha1/namespaces/${namespace}/applications/${name}`;
@@ -19,9 +11,9 @@ export const applicationPath = (namespace: string, name: string): string =>
  * Application is paused, and keeps its value otherwise.
  */
 export async function readPause(api: Api, namespace: string): Promise<Resumed> {
-  const text = await api(applicationPath(namespace, applicationName));
-  if (text === undefined) return {};
-  const { metadata, spec } = JSON.parse(text) as LiveApplication;
+  const live = await read<LiveApplication>(api, applicationPath(namespace, applicationName));
+  if (live === undefined) return {};
+  const { metadata, spec } = live;
   const { automated } = spec.syncPolicy ?? {};
   return {
     at: isPaused({ spec }) ? String(metadata.generation) : metadata.annotations?.[resumedAt],

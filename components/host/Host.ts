@@ -168,11 +168,6 @@ export function rebootIfNeeded(
   );
 }
 
-interface UserAuthorityArgs {
-  /** Increase by one to create a new authority. The previous one stays trusted. */
-  readonly rotation: number;
-}
-
 /**
  * The stack's SSH certificate authority. Hosts accept the certificates it signs. Its private key is
  * kept in the encrypted Pulumi state and never copied to a host.
@@ -182,7 +177,8 @@ export class UserAuthority extends pulumi.ComponentResource {
   readonly privateKey: pulumi.Output<string>;
   private readonly publicKeys: pulumi.Output<string>;
 
-  constructor(name: string, { rotation }: UserAuthorityArgs, opts?: pulumi.ResourceOptions) {
+  /** @param rotation increase by one to create a new authority. The previous one stays trusted. */
+  constructor(name: string, { rotation }: { rotation: number }, opts?: pulumi.ResourceOptions) {
     super("bramble:host:UserAuthority", name, {}, opts);
     const make = (number: number) =>
       new PrivateKey(`ssh-user-ca-${String(number)}`, { algorithm: "ED25519" }, { parent: this });

@@ -1,30 +1,15 @@
 import type { types } from "@pulumi/command";
 import type * as pulumi from "@pulumi/pulumi";
 import { sshEndpoint } from "../../config/sections/hosts";
-
-/** A jump host. */
-export interface Bastion {
-  readonly address: string;
-  readonly port: number;
-  readonly user: string;
-  /** Pinned host key, `<type> <base64>`. Without one any host key is accepted. */
-  readonly hostKey?: string;
-}
+import type { SshEnd, SshTarget } from "./openSsh";
 
 /** Connection settings of a host. */
-export interface HostTarget {
+export interface HostTarget extends SshTarget {
   /** Host name, also used in the names of its resources. */
   readonly name: string;
-  readonly address: string;
   /** Address for SSH, optionally with a port. Default: `address`. */
   readonly sshAddress?: string | undefined;
-  readonly user: string;
-  readonly port: number;
-  /** Pinned host key, `<type> <base64>`. Without one any host key is accepted. */
-  readonly hostKey?: string;
-  /** Jump host, used with the same SSH key. */
-  readonly bastion?: Bastion;
-  /** SSH private key. Default: the running ssh-agent. */
+  /** SSH private key, also for the bastion. Default: the running ssh-agent. */
   readonly privateKey?: pulumi.Output<string>;
   /** Password for sudo; secret. Default: passwordless sudo. */
   readonly sudoPassword?: pulumi.Output<string> | undefined;
@@ -55,7 +40,7 @@ export function connectionOf(
   host: HostTarget,
   dialErrorLimit: number = patience.firstContact,
 ): types.input.remote.ConnectionArgs {
-  const end = ({ address, port, user, hostKey }: Bastion) => ({
+  const end = ({ address, port, user, hostKey }: SshEnd) => ({
     host: address,
     port,
     user,

@@ -3,7 +3,7 @@ import { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import { outside, valueOf, withHook } from "../engine/outside";
 import { Task } from "../engine/Task";
-import { scriptBundle, type ScriptName, scriptRevision } from "./scripts";
+import { scriptBundle, scriptRevision } from "./scripts";
 import { connectionOf, type HostTarget } from "./connection";
 import {
   renderCall,
@@ -11,17 +11,13 @@ import {
   renderInstall,
   renderInstalled,
   withSudoPassword,
+  type ScriptCall,
 } from "./render";
 import { send } from "./send";
 import { withAnswerCheck } from "./silence";
 
-interface ScriptRun {
-  readonly script: ScriptName;
-  /** Arguments. Never secret, because they are visible in the host's process list. */
-  readonly args: readonly string[];
-  /** Timeout in seconds; the provider cannot cancel a running command. Default: 300. */
-  readonly timeoutSeconds?: number;
-}
+/** `timeoutSeconds` is 300 by default. */
+type ScriptRun = Pick<ScriptCall, "script" | "args"> & Partial<Pick<ScriptCall, "timeoutSeconds">>;
 
 interface RemoteScriptArgs {
   readonly host: HostTarget;
@@ -102,10 +98,9 @@ export function remoteScript(
     ...(host.generation > 1 ? [`generation-${String(host.generation)}`] : []),
     ...(args.revision === undefined ? [] : [args.revision]),
   ];
-  const call = (run: ScriptRun) => ({
-    script: run.script,
-    args: run.args,
-    timeoutSeconds: run.timeoutSeconds ?? 300,
+  const call = ({ timeoutSeconds = 300, ...run }: ScriptRun) => ({
+    ...run,
+    timeoutSeconds,
     user: host.user,
   });
   return new remote.Command(
@@ -114,15 +109,9 @@ export function remoteScript(
       ...commonInputs(host, secret || args.quiet === true, args.dialErrorLimit),
       ...withPassword(host, {
         create: renderCall(call(args.create), reasons(args.create)),
-        ...(args.update === undefined
-          ? {}
-          : { update: renderCall(call(args.update), reasons(args.update)) }),
-        ...(args.delete === undefined
-          ? {}
-          : { delete: renderCleanup(call(args.delete), host.name) }),
-        ...(args.stdin === undefined
-          ? {}
-          : { stdin: secret ? pulumi.secret(args.stdin) : args.stdin }),
+        update: args.update && renderCall(call(args.update), reasons(args.update)),
+        delete: args.delete && renderCleanup(call(args.delete), host.name),
+        stdin: secret && args.stdin !== undefined ? pulumi.secret(args.stdin) : args.stdin,
       }),
     },
     {
@@ -173,29 +162,21 @@ interface RemoteFileArgs {
   readonly secret?: boolean;
 }
 
+function writeFile(path: string, mode: string, ...more: string[]) {
+  const args = ["converge", "--path", path, "--mode", mode, ...more];
+  return { script: "file.sh", args, timeoutSeconds: 60 } as const;
+}
+
 /**
  * Writes a file on a host atomically, owned by root. The content is passed on standard input. A
  * preview shows its changes unless it is secret.
  */
 export function remoteFile(
   name: string,
-  args: RemoteFileArgs,
+  { host, path, content, mode = "0600", secret }: RemoteFileArgs,
   opts: pulumi.CustomResourceOptions,
 ): remote.Command {
-  return remoteScript(
-    name,
-    {
-      host: args.host,
-      create: {
-        script: "file.sh",
-        args: ["converge", "--path", args.path, "--mode", args.mode ?? "0600"],
-        timeoutSeconds: 60,
-      },
-      stdin: args.content,
-      secret: args.secret ?? false,
-    },
-    opts,
-  );
+  return remoteScript(name, { host, create: writeFile(path, mode), stdin: content, secret }, opts);
 }
 
 interface SentFileArgs extends Pick<RemoteFileArgs, "host" | "path"> {
@@ -217,12 +198,7 @@ export function sentFile(
   { host, path, what, content, after }: SentFileArgs,
   opts: pulumi.CustomResourceOptions,
 ): remote.Command {
-  const run = (...more: string[]) =>
-    ({
-      script: "file.sh",
-      args: ["converge", "--path", path, "--mode", "0600", ...more],
-      timeoutSeconds: 60,
-    }) as const;
+  const run = (...more: string[]) => writeFile(path, "0600", ...more);
   const digest = content.apply((text) => createHash("sha256").update(text).digest("hex"));
   const upload = async () => {
     const [stdin = "", sum = ""] = (await valueOf([content, digest])) ?? [];

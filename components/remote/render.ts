@@ -7,7 +7,7 @@ export function shellQuote(word: string): string {
   return plainWord.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
 }
 
-interface ScriptCall {
+export interface ScriptCall {
   readonly script: ScriptName;
   /** Arguments. Never secret, because they are visible in the host's process list. */
   readonly args: readonly string[];

@@ -6,7 +6,6 @@ import { renderWatchRights } from "../../gitops/renderApplication";
 import { argoCdLogin, type LoginSettings, loginSettings } from "../login/renderLogin";
 import { resources } from "../../shared/resources";
 
-/** Settings of Argo CD. */
 export interface ArgoCdSettings {
   /** DNS name of the web interface. */
   readonly domain: string;

@@ -2,7 +2,7 @@ import { CustomResource } from "@pulumi/kubernetes/apiextensions/customResource"
 import * as pulumi from "@pulumi/pulumi";
 import { charts } from "../../../catalogue/charts";
 import type { Config } from "../../../config/schema";
-import { ChartRelease, type ChartReleaseArgs, type ReleaseSecret } from "../../helm/ChartRelease";
+import { ChartRelease, type ChartReleaseArgs } from "../../helm/ChartRelease";
 import { inheritOptions } from "../../shared/options";
 import {
   certManagerValues,
@@ -19,11 +19,6 @@ interface CertManagerArgs {
   readonly dnsToken?: pulumi.Input<string> | undefined;
 }
 
-function dnsSecrets({ dnsToken }: CertManagerArgs): ReleaseSecret[] {
-  const { name, key } = dnsTokenSecret;
-  return dnsToken === undefined ? [] : [{ name, stringData: { [key]: dnsToken } }];
-}
-
 /**
  * cert-manager with its cluster issuers: a private CA and, if an email address is set, Let's
  * Encrypt.
@@ -33,15 +28,14 @@ export class CertManager extends pulumi.ComponentResource {
 
   constructor(name: string, args: CertManagerArgs, opts: pulumi.ResourceOptions) {
     super("bramble:platform:CertManager", name, {}, opts);
-    this.chart = new ChartRelease(
-      name,
-      {
-        ...args.release,
-        defaults: certManagerValues(args.settings.dns01?.nameservers),
-        secrets: dnsSecrets(args),
-      },
-      inheritOptions(this, opts),
-    );
+    const { release, settings, dnsToken } = args;
+    const { email, dns01 } = settings;
+    const secrets =
+      dnsToken === undefined
+        ? []
+        : [{ name: dnsTokenSecret.name, stringData: { [dnsTokenSecret.key]: dnsToken } }];
+    const chart = { ...release, defaults: certManagerValues(dns01?.nameservers), secrets };
+    this.chart = new ChartRelease(name, chart, inheritOptions(this, opts));
 
     const apply = (object: IssuerObject, after: pulumi.Resource): CustomResource =>
       new CustomResource(
@@ -53,7 +47,6 @@ export class CertManager extends pulumi.ComponentResource {
       (previous, object) => apply(object, previous),
       this.chart.release,
     );
-    const { email, dns01 } = args.settings;
     for (const issuer of email === undefined ? [] : letsEncryptIssuers(email, dns01?.provider)) {
       apply(issuer, this.chart.release);
     }
