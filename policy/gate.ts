@@ -55,7 +55,7 @@ function routersOf({ kind, metadata, spec = {} }: KubernetesObject): Router[] {
   ];
 }
 
-const selects = (selector: object, labels: Texts): boolean =>
+export const selects = (selector: object, labels: Texts): boolean =>
   Object.entries(selector).every(([key, value]) => labels[key] === value);
 
 const isSame = (one: Listener, other: Listener): boolean =>

@@ -2,7 +2,7 @@ import { readsPassword } from "../components/remote/render";
 import { secretForm } from "../catalogue/secretForms";
 import { without } from "../components/ingress/headers";
 import { valueAt } from "../config/problems/problems";
-import { gateProblems } from "./gate";
+import { gateProblems, selects } from "./gate";
 import {
   type Container,
   type KubernetesObject,
@@ -245,10 +245,7 @@ export const rules = {
       const labels = podOf(object)?.metadata?.labels ?? {};
       const hasBudget = inNamespace.some(
         ({ kind, spec: budget }) =>
-          kind === "PodDisruptionBudget" &&
-          Object.entries(budget?.selector?.matchLabels ?? {}).every(
-            ([key, value]) => labels[key] === value,
-          ),
+          kind === "PodDisruptionBudget" && selects(budget?.selector?.matchLabels ?? {}, labels),
       );
       const isMany = isScaled || (spec?.replicas ?? 1) > 1;
       return isMany && !hasBudget ? ["has no PodDisruptionBudget"] : [];

@@ -1,9 +1,7 @@
 import type { AppSpec } from "./spec";
+import { isMap } from "../helm/mergeValues";
 
 type Fields = Readonly<Record<string, unknown>>;
-
-const isMap = (value: unknown): value is Fields =>
-  typeof value === "object" && value !== null && !Array.isArray(value);
 
 /** The field by which entries of a list are matched, as in a strategic merge patch. */
 const mergeKeys: Readonly<Record<string, string>> = {

@@ -4,6 +4,7 @@ import type { PreparedHost } from "../host/Host";
 import type { K3sCluster } from "../k3s/K3sCluster";
 import { remoteScript } from "../remote/remoteScript";
 import type { WantedClaim } from "./settings";
+import { nothing } from "../remote/step";
 
 interface FoundVolumesArgs {
   readonly hosts: readonly PreparedHost[];
@@ -17,9 +18,6 @@ interface FoundVolumesArgs {
 
 const run = (...args: string[]) =>
   ({ script: "found-volumes.sh", args, timeoutSeconds: 1800 }) as const;
-
-/** The default `update`: a list of folders is soon outdated, so no script may act on it twice. */
-const doNothing = { script: "k3s-node.sh", args: ["none"], timeoutSeconds: 60 } as const;
 
 /**
  * Turns the folders that `pulumi destroy` has left on the hosts into volumes of the new cluster.
@@ -66,7 +64,8 @@ export class FoundVolumes extends pulumi.ComponentResource {
     const common = (host: PreparedHost) => ({
       // A rebuilt host must not run these scripts again, so its generation is no input.
       host: { ...host, generation: 1 },
-      update: doNothing,
+      // A list of folders is soon outdated, so no script may act on it twice.
+      update: nothing,
       constant: true,
     });
     const options = { parent: this, dependsOn, ignoreChanges: ["create"] };

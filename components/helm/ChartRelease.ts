@@ -194,16 +194,13 @@ class DefinitionsJob extends pulumi.ComponentResource {
     const account = new ServiceAccount(name, renderDefinitionsAccount(settings), options);
     const files = new ConfigMap(name, renderDefinitionsConfigMap(settings), options);
     const role = new ClusterRole(name, renderDefinitionsRole(settings), options);
+    const after = (...needs: pulumi.Resource[]) => inheritOptions(this, opts, needs);
     const binding = new ClusterRoleBinding(
       name,
       renderDefinitionsBinding(settings),
-      inheritOptions(this, opts, [role, account]),
+      after(role, account),
     );
-    new Job(
-      name,
-      renderDefinitionsJob(settings),
-      inheritOptions(this, opts, [account, files, binding]),
-    );
+    new Job(name, renderDefinitionsJob(settings), after(account, files, binding));
     this.registerOutputs({});
   }
 }

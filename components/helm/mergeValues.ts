@@ -1,6 +1,6 @@
 type Values = Readonly<Record<string, unknown>>;
 
-function isMap(value: unknown): value is Values {
+export function isMap(value: unknown): value is Values {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 

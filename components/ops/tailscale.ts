@@ -3,6 +3,7 @@ import { pods } from "../../catalogue/network";
 import { selectorLabels } from "../app/renderMetadata";
 import type { AppSpec } from "../app/spec";
 import { opsNamespace } from "./blackbox";
+import { preferred } from "../shared/affinity";
 
 /** The Secret with the auth key, and its key there. */
 export const authKey = { secret: "tailscale", key: "authKey" } as const;
@@ -69,21 +70,7 @@ export function subnetRouters(
         ...nameServer,
       ],
     },
-    pod: {
-      affinity: {
-        podAntiAffinity: {
-          preferredDuringSchedulingIgnoredDuringExecution: [
-            {
-              weight: 100,
-              podAffinityTerm: {
-                topologyKey: "kubernetes.io/hostname",
-                labelSelector: { matchLabels: { "app.kubernetes.io/component": component } },
-              },
-            },
-          ],
-        },
-      },
-    },
+    pod: { affinity: { podAntiAffinity: preferred({ "app.kubernetes.io/component": component }) } },
     requests: { cpu: "10m", memory: "48Mi" },
     limits: { memory: "128Mi" },
   }));

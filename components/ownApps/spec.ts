@@ -23,6 +23,7 @@ import { internetOf, networkLabel, routeOf } from "../app/renderNetwork";
 import { containerPorts } from "../app/renderPod";
 import { siteTolerations } from "../app/sitePlacement";
 import type { AppPort, AppSpec, Destination, Peer } from "../app/spec";
+import { besidePods } from "../shared/affinity";
 
 /** Name of the Secret with the logins of private registries. */
 export const pullSecret = "registry-logins";
@@ -220,10 +221,7 @@ function companionsOf(claims: readonly OwnClaim[]) {
   const labels = claims
     .filter(({ users, volume }) => users.length > 1 && !volume.shared && volume.storageClass)
     .map(({ claim }) => ({ [`volume.bramble.dev/${checksum({ claim })}`]: "user" }));
-  const terms = labels.map((matchLabels) => ({
-    topologyKey: "kubernetes.io/hostname",
-    labelSelector: { matchLabels },
-  }));
+  const terms = labels.map(besidePods);
   return {
     labels: Object.fromEntries(labels.flatMap((one) => Object.entries(one))),
     affinity: listed(terms) && {

@@ -30,31 +30,22 @@ export class MetalLb extends pulumi.ComponentResource {
     );
 
     const { namespace } = charts.metallb;
-    const deletesFormerPools = formerPoolsHook(args.pools, opts);
-    const pools = args.pools.map(
-      (pool) =>
-        new CustomResource(
-          `${name}-pool-${pool.name}`,
-          {
-            apiVersion: "metallb.io/v1beta1",
-            kind: "IPAddressPool",
-            metadata: { name: pool.name, namespace },
-            spec: { addresses: [...pool.addresses] },
-          },
-          withHook(inheritOptions(this, opts, [this.chart.release]), "before", deletesFormerPools),
-        ),
-    );
+    const manifest = (kind: string, objectName: string, spec: object) => ({
+      apiVersion: "metallb.io/v1beta1",
+      kind,
+      metadata: { name: objectName, namespace },
+      spec,
+    });
+    const afterRelease = inheritOptions(this, opts, [this.chart.release]);
+    const options = withHook(afterRelease, "before", formerPoolsHook(args.pools, opts));
+    const pools = args.pools.map((pool) => {
+      const object = manifest("IPAddressPool", pool.name, { addresses: [...pool.addresses] });
+      return new CustomResource(`${name}-pool-${pool.name}`, object, options);
+    });
     if (pools.length > 0) {
-      new CustomResource(
-        `${name}-l2`,
-        {
-          apiVersion: "metallb.io/v1beta1",
-          kind: "L2Advertisement",
-          metadata: { name: "layer2", namespace },
-          spec: { ipAddressPools: args.pools.map((pool) => pool.name) },
-        },
-        inheritOptions(this, opts, pools),
-      );
+      const ipAddressPools = args.pools.map((pool) => pool.name);
+      const object = manifest("L2Advertisement", "layer2", { ipAddressPools });
+      new CustomResource(`${name}-l2`, object, inheritOptions(this, opts, pools));
     }
     this.registerOutputs({});
   }

@@ -1,6 +1,7 @@
 import { charts } from "../../../catalogue/charts";
 import { headerMiddlewares, without } from "../../ingress/headers";
 import { resources } from "../../shared/resources";
+import { preferred } from "../../shared/affinity";
 
 /** Settings of Traefik. */
 export interface TraefikSettings {
@@ -31,16 +32,7 @@ const spreadAcrossHosts = {
 /**
  * Starts a new pod on the host of the old one, so that the address need not move to another host.
  */
-const onSameHost = {
-  podAffinity: {
-    preferredDuringSchedulingIgnoredDuringExecution: [
-      {
-        weight: 100,
-        podAffinityTerm: { topologyKey: "kubernetes.io/hostname", labelSelector: ownPods },
-      },
-    ],
-  },
-};
+const onSameHost = { podAffinity: preferred(ownPods.matchLabels) };
 
 /**
  * MetalLB keeps the address on a host until the stopping pod there fails its readiness probe.
