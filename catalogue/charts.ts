@@ -1,6 +1,5 @@
 import { images } from "./images";
 
-/** Pod Security level of a namespace. */
 export type PodSecurityLevel = "privileged" | "baseline" | "restricted";
 
 /**
@@ -204,13 +203,11 @@ export const charts = {
   },
 } as const satisfies Record<string, ChartRow>;
 
-/** Key of a chart in the catalogue. */
 export type ChartName = keyof typeof charts;
 
 /** The chart keys, in the catalogue's order. */
 export const chartNames = Object.keys(charts) as ChartName[];
 
-/** Name of the Helm release of a chart. */
 export function releaseName(row: ChartRow): string {
   return row.release ?? row.chart;
 }

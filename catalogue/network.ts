@@ -5,7 +5,6 @@ export interface Pods {
   /** Name of their policy, unique in the namespace. */
   readonly name: string;
   readonly namespace: string;
-  /** Pod selector labels. */
   readonly labels: Readonly<Record<string, string>>;
 }
 
@@ -34,7 +33,6 @@ export interface Flow {
   readonly to: Party;
   /** Ports of the pods, not of their Services. Empty: all ports and protocols. */
   readonly ports: readonly FlowPort[];
-  /** Purpose of the connection. */
   readonly why: string;
 }
 

@@ -20,5 +20,4 @@ export function quota(pods: number, memoryLimit: string): QuotaRow {
 /** Quota of the media stack's namespace. The memory limits of its eight apps add up to 16 GB. */
 export const mediaQuota = quota(60, "48Gi");
 
-/** Quota of the namespace of the user's apps. */
 export const ownQuota = quota(100, "48Gi");

@@ -42,7 +42,6 @@ export const services = {
 /** Name of a backing service under `uses`. */
 export type ServiceName = keyof typeof services;
 
-/** The names of all backing services. */
 export const serviceNames = Object.keys(services) as ServiceName[];
 
 /** The services that give each app a database. */

@@ -2,7 +2,6 @@ import { isAbout, exemptions } from "./exemptions";
 import { placeOf, type Resource } from "./resource";
 import { type Rule, ruleEntries, type RuleId } from "./rules";
 
-/** A violation of a rule by a resource. */
 export interface Violation {
   readonly rule: RuleId;
   readonly urn: string;
@@ -24,7 +23,6 @@ export function checkRule(
   });
 }
 
-/** Violations of all rules. */
 export function violationsOf(resources: readonly Resource[]): Violation[] {
   return ruleEntries.flatMap((entry) => checkRule(entry, resources));
 }

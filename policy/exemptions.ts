@@ -1,6 +1,5 @@
 import type { RuleId } from "./rules";
 
-/** Exempts one resource from a rule. */
 export interface Exemption {
   readonly rule: RuleId;
   /** Namespace, kind and name: `traefik/Job/traefik-definitions`. */
@@ -8,7 +7,6 @@ export interface Exemption {
   readonly reason: string;
 }
 
-/** All exemptions. */
 export const exemptions: readonly Exemption[] = [
   {
     rule: "service-account-token",

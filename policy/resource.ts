@@ -69,7 +69,6 @@ export function objectOf({ type, inputs }: Resource): KubernetesObject | undefin
   return type.startsWith("kubernetes:") && isObject(inputs) ? inputs : undefined;
 }
 
-/** The pod template of an object. */
 export function podOf({ spec }: KubernetesObject): PodTemplate | undefined {
   return spec?.template ?? spec?.jobTemplate?.spec?.template;
 }

@@ -16,7 +16,6 @@ import {
 export interface Rule {
   /** The requirement and its reason. */
   readonly description: string;
-  /** How to fix a violation. */
   readonly fix: string;
   /** Whether the rule compares resources with each other and therefore needs all of them. */
   readonly needsAll?: true;
@@ -308,7 +307,6 @@ export const rules = {
 
 export type RuleId = keyof typeof rules;
 
-/** All rules with their names. */
 export const ruleEntries = Object.entries(rules) as readonly (readonly [RuleId, Rule])[];
 
 /** Whether a path is equal to one of the others or inside one of them. */

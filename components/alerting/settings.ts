@@ -87,7 +87,6 @@ export function monitoringSettings(
   };
 }
 
-/** Credentials for Alertmanager's receivers. */
 export function alertSecrets(
   secrets: Partial<Pick<Secrets, "alertReceivers" | "heartbeatUrl">>,
 ): AlertSecrets {

@@ -80,8 +80,6 @@ export function canaryOf(app: AppSpec): AppSpec | undefined {
 
 /**
  * All objects of an app except its Secret and its route, in the order in which they are created.
- *
- * @param secretChecksum checksum of the secrets that it uses.
  */
 export function renderApp(app: AppSpec, secretChecksum?: Input<string>) {
   const { owner, files = {}, claims = [], keptClaims = [], schedule } = app;

@@ -132,11 +132,7 @@ export function renderServer(spec: ContainerSpec): core.v1.Container {
   return container(spec, probes(spec));
 }
 
-/**
- * The pod template.
- *
- * @param secretChecksum restarts the app when a secret changes.
- */
+/** The pod template. `secretChecksum` restarts the app when a secret changes. */
 export function template(
   app: AppSpec,
   secretChecksum: Input<string> | undefined,

@@ -40,7 +40,6 @@ export interface MountedVolume {
   readonly mount?: Omit<core.v1.VolumeMount, "name">;
 }
 
-/** A claim for a volume. */
 export interface ClaimSpec {
   readonly name: string;
   /** Default: the cluster's default class. */

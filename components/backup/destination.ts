@@ -1,4 +1,3 @@
-/** A backup destination. */
 export type Destination =
   | {
       readonly kind: "s3";

@@ -21,7 +21,6 @@ export interface Repository {
   readonly formerNfs: Readonly<Record<string, Export>>;
   /** Keys of the Secret that the pod needs as files, besides the passwords. */
   readonly files: readonly string[];
-  /** Additional environment variables. */
   readonly environment: Readonly<Record<string, string>>;
   /** Environment variables that are set from keys of the Secret. */
   readonly secretVariables: Readonly<Record<string, string>>;
@@ -56,7 +55,6 @@ export function passwordKey(rotation: number): string {
 /** Mount path of the repository's passwords and the SSH key. */
 export const secretsPath = "/secrets";
 
-/** Mount path of the NFS export. */
 export const exportPath = "/repository";
 
 /** Home directory of the pod's user, where ssh looks for its configuration. */

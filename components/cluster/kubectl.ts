@@ -11,7 +11,6 @@ export type Kubectl = (
   options?: Pick<RunOptions, "input" | "onOutput" | "environment">,
 ) => Promise<string>;
 
-/** Options of kubectl for a cluster. */
 export const clusterOptions = (kubeconfig: string, context?: string): string[] => [
   ...["--kubeconfig", kubeconfig],
   ...(context === undefined ? [] : ["--context", context]),

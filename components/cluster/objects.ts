@@ -59,7 +59,6 @@ export function conditionOf<T extends Condition>({ status }: WithConditions<T>, 
   return status?.conditions?.find((one) => one.type === type);
 }
 
-/** Whether a condition of an object holds. */
 export const isTrue = (object: WithConditions<Condition>, type: string): boolean =>
   conditionOf(object, type)?.status === "True";
 

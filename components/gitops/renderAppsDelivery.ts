@@ -11,10 +11,8 @@ import {
 /** Label of the Applications of the user's apps; the value is the app's name. */
 export const appLabel = "bramble.dev/app";
 
-/** Name of the Application of one of the user's apps. */
 export const applicationOf = (app: string): string => `apps-${app}`;
 
-/** Name of the ApplicationSet of an environment. */
 export const applicationSetOf = (environment: string): string => `apps-${environment}`;
 
 /** `syncPolicy.automated` of an Application that is not paused. */

@@ -15,7 +15,6 @@ interface HostArgs extends HostRequirements {
    * cluster.
    */
   readonly clusterId: pulumi.Input<string>;
-  /** Debian packages to install. */
   readonly packages: readonly string[];
   /** See {@link upkeepArgs}. */
   readonly upkeep: readonly string[];

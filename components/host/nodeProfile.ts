@@ -18,5 +18,4 @@ export const nodeProfile = z
   })
   .meta({ id: "ClusterNodeProfile", description: "A host, as in `pulumi stack output nodes`" });
 
-/** See {@link nodeProfile}. */
 export type NodeProfile = z.output<typeof nodeProfile>;

@@ -121,7 +121,6 @@ export interface StackIngress {
 
 interface RoutesArgs {
   readonly settings: IngressSettings;
-  /** Routes of the platform. */
   readonly routes: readonly Route[];
   /**
    * The release that creates the namespace of each route. A route only depends on its own release.

@@ -25,7 +25,6 @@ export type GateSettings =
       readonly responseHeaders: readonly string[];
     };
 
-/** Settings of the ingress. */
 export interface IngressSettings {
   /** DNS domain of all host names. */
   readonly domain: string;
@@ -65,7 +64,6 @@ export interface Route extends RouteRow {
   readonly canary?: { readonly app: string; readonly percent: number } | undefined;
 }
 
-/** Ingress class of Traefik. */
 const ingressClass = "traefik";
 
 /** The DNS name of a route. */
@@ -82,7 +80,6 @@ export function namesBeyond(routes: readonly Route[], domain: string): string[] 
   return [...names].filter((name) => !name.endsWith(`.${domain}`));
 }
 
-/** The URL of a route. */
 export function routeUrl(route: Route, settings: IngressSettings): string {
   return `https://${hostName(route, settings)}${route.webPath ?? "/"}`;
 }
@@ -113,7 +110,6 @@ function traefikObject<Kind extends string, Metadata extends meta.v1.ObjectMeta,
   return { apiVersion: "traefik.io/v1alpha1", kind, metadata, spec } as const;
 }
 
-/** Metadata of one of a route's objects. */
 function metadataOf({ namespace, labels, annotations }: Route, name: string) {
   return { name, namespace, labels: { ...labels }, annotations: { ...annotations } };
 }
@@ -143,7 +139,6 @@ export function renderGate(gate: GateSettings, place: GatePlace) {
   );
 }
 
-/** Name of the Middleware that sets a route's `Host` header. */
 const hostHeaderName = ({ host }: Route): string => `${host}-host`;
 
 /** A Middleware for services that only accept one specific host name; `undefined` for most. */
@@ -162,7 +157,6 @@ export function renderStripPath(route: Route) {
   return traefikObject("Middleware", metadataOf(route, stripName(route)), { stripPrefix });
 }
 
-/** Name of the ServersTransport for an app that speaks HTTPS. */
 const transportName = (host: string): string => `${host}-https`;
 
 /** The ServersTransport for an app that speaks HTTPS; `undefined` for other apps. */

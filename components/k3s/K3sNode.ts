@@ -26,7 +26,6 @@ export interface K3sShared {
   readonly servers: readonly HostTarget[];
 }
 
-/** Arguments of {@link K3sNode}. */
 interface K3sNodeArgs {
   readonly host: PreparedHost;
   readonly shared: K3sShared;

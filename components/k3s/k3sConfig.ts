@@ -12,7 +12,6 @@ import type { HostConfig } from "../../config/schema";
 import { argumentName, k3sConfigDirectory, minorOf } from "./installation";
 import { hardenedArguments } from "./renderHardening";
 
-/** A node's name, labels and taints. */
 export type NodeMarks = Pick<HostConfig, "name" | "labels" | "taints">;
 
 /**

@@ -2,7 +2,6 @@ import { stringify } from "yaml";
 import { kubeVip } from "../../catalogue/k3s";
 import { resources } from "../shared/resources";
 
-/** Settings of kube-vip. */
 interface KubeVipSettings {
   /** Virtual IP of the Kubernetes API. */
   readonly address: string;

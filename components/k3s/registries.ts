@@ -39,7 +39,6 @@ export function registryCaFiles({ configs }: Registries): Record<string, string>
   );
 }
 
-/** Whether any registry is configured. */
 export function hasRegistries({ mirrors, configs }: Registries): boolean {
   return Object.keys(mirrors).length + Object.keys(configs).length > 0;
 }

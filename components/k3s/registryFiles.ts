@@ -10,7 +10,6 @@ import {
 } from "./registries";
 import type { StagedFile } from "../host/Host";
 
-/** Arguments of {@link registryFiles}. */
 interface RegistryFilesArgs {
   readonly registries: Registries;
   readonly logins: pulumi.Output<RegistryLogins> | undefined;

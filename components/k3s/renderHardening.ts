@@ -195,7 +195,6 @@ export function renderAuditPolicy(): string {
   });
 }
 
-/** Settings that determine the hardening of a node. */
 export type HardeningSettings = Pick<HostConfig, "role"> &
   Pick<K3sConfig, "version" | "audit" | "podSecurity">;
 

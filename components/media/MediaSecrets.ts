@@ -45,7 +45,6 @@ const formats = { apiKey, password: { length: 32, special: false } };
 export class MediaSecrets extends ComponentResource {
   /** All values, by key in the Secret. Each is a secret output. */
   readonly values: ReadonlyMap<string, Output<string>>;
-  /** The Kubernetes Secret that contains them. */
   readonly object: Secret;
   private readonly salt: Output<string>;
 
@@ -79,12 +78,7 @@ export class MediaSecrets extends ComponentResource {
     this.registerOutputs();
   }
 
-  /**
-   * Checksum of the values of some keys; undefined if there are none. Used as a pod annotation, it
-   * restarts an app only when one of its own values changes.
-   *
-   * @param more additional values that the app uses.
-   */
+  /** {@link secretChecksum} of the values of some keys, and of `more` values that an app uses. */
   checksum(
     keys: readonly string[],
     more: Readonly<Record<string, Output<string>>> = {},
@@ -108,7 +102,6 @@ interface MediaLoginArgs {
  */
 export class MediaLogin extends ComponentResource {
   readonly password: Output<string>;
-  /** The Kubernetes Secret that contains it. */
   readonly object: Secret;
 
   constructor(name: string, { media, given, since }: MediaLoginArgs, opts: ResourceOptions) {

@@ -15,7 +15,6 @@ export const ofAnyApp = (what: string, apps = managers): string =>
 /**
  * Alerts for the media apps, from Kubernetes and exportarr metrics.
  *
- * @param namespace namespace of the media stack.
  * @see https://github.com/onedr0p/exportarr
  */
 export function mediaAlerts(namespace: string): readonly AlertRow[] {

@@ -3,11 +3,6 @@ import type { Dashboard } from "../platform/monitoring/dashboards/types";
 import { ofAnyApp, servarrApps } from "./alerts";
 import { mediaApps } from "./mediaApps";
 
-/**
- * The media apps.
- *
- * @param namespace namespace of the media stack.
- */
 export function mediaDashboard(namespace: string): Dashboard {
   const here = `namespace="${namespace}"`;
   return {

@@ -50,7 +50,6 @@ export interface MediaAppDefinition<Name = string, ConfigKey = string> {
   readonly component: string;
   /** A one-sentence description. */
   readonly description: string;
-  /** Project page. */
   readonly website: string;
   /** Only the tags `<version>-ls<build>` of linuxserver.io are immutable. */
   readonly image: Image;

@@ -25,7 +25,6 @@ export interface MediaApp {
     /** Directory in the claim. Unset if the app has its own claim. */
     readonly folder: string | undefined;
   };
-  /** The route to its web interface. */
   readonly route: Route;
 }
 
@@ -56,7 +55,6 @@ export function hasLogin({ wiring, login }: MediaConfig): boolean {
   return wiring.enabled && login.method === "forms";
 }
 
-/** Mount path of the wiring scripts. */
 export const scriptsPath = "/wiring";
 
 /** Claim with the media library. */
@@ -64,7 +62,6 @@ export const mediaClaim = "media-storage";
 
 const configClaim = "media-configs";
 
-/** Environment variables for all apps. */
 export function commonEnvironment({ puid, pgid, timeZone }: MediaConfig) {
   return { PUID: String(puid), PGID: String(pgid), TZ: timeZone };
 }
@@ -370,7 +367,6 @@ export function mediaAppSettings(media: MediaConfig): MediaApp[] {
   });
 }
 
-/** A claim of the stack. */
 export interface MediaClaim extends ClaimSpec {
   readonly description: string;
 }

@@ -19,7 +19,6 @@ const exporterResources = {
   limits: { cpu: "200m", memory: "64Mi" },
 };
 
-/** Exporters of the enabled apps. */
 export function enabledExporters(media: MediaConfig) {
   return mediaExporters.filter(({ app }) => media.apps[app].enabled);
 }

@@ -3,7 +3,6 @@ import type { Unwrap } from "@pulumi/pulumi";
 import type { Flow, FlowPort, Other, Party, Pods } from "../../catalogue/network";
 import type { QuotaRow } from "../../catalogue/quotas";
 
-/** Input of the network policies. */
 export interface NetworkSettings {
   /** Allowed traffic of all installed components. */
   readonly flows: readonly Flow[];
@@ -46,7 +45,6 @@ export interface GuardSettings {
   readonly quotas: Readonly<Record<string, QuotaRow>>;
 }
 
-/** Egress to the cluster's DNS. */
 export const toClusterDns: Egress = {
   to: [{ namespaceSelector: { matchLabels: { "kubernetes.io/metadata.name": "kube-system" } } }],
   ports: [
@@ -103,7 +101,6 @@ type Peer = Unwrap<networking.v1.NetworkPolicyPeer>;
 
 type Port = Unwrap<networking.v1.NetworkPolicyPort>;
 
-/** A NetworkPolicy manifest. */
 export type Policy = ReturnType<typeof policy>;
 
 const namespaceLabel = "kubernetes.io/metadata.name";

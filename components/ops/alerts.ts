@@ -4,7 +4,6 @@ const day = 24 * 3600;
 
 const answers = 'probe_success{group!="network"}';
 
-/** Alerts for endpoint probes. */
 export const probeAlerts: readonly AlertRow[] = [
   {
     name: "BrambleAddressDown",

@@ -31,7 +31,6 @@ export type Check =
  */
 export const untraced = { traceparent: `00-${"1".repeat(32)}-${"1".repeat(16)}-00` };
 
-/** A monitored endpoint. */
 export interface Endpoint {
   /** Unique name, used for its Probe and on the status page. */
   readonly name: string;
@@ -41,7 +40,6 @@ export interface Endpoint {
   readonly check: Check;
 }
 
-/** Input for the list of endpoints. */
 interface EndpointInput {
   readonly config: Pick<Config, "apps" | "cluster" | "hosts" | "k3s" | "media" | "network" | "ops">;
   /** The web interfaces behind the ingress. */

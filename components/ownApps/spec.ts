@@ -25,7 +25,6 @@ import { siteTolerations } from "../app/sitePlacement";
 import type { AppPort, AppSpec, Destination, Peer } from "../app/spec";
 import { besidePods } from "../shared/affinity";
 
-/** Name of the Secret with the logins of private registries. */
 export const pullSecret = "registry-logins";
 
 /** What an app gets for the name of a backing service under `uses`. */

@@ -54,7 +54,6 @@ export function ownVolumes(mounts: readonly Mount[], library: string | undefined
   });
 }
 
-/** The devices of a container. */
 export function deviceVolumes({ devices }: ContainerConfig): MountedVolume[] {
   return devices.map(deviceOf).map(({ onHost: path, inApp }) => ({
     volume: {

@@ -50,7 +50,6 @@ interface RemoteScriptArgs {
   readonly dialErrorLimit?: number;
 }
 
-/** Arguments that all remote commands share. */
 function commonInputs(host: HostTarget, secret: boolean, dialErrorLimit?: number) {
   return {
     connection: connectionOf(host, dialErrorLimit),

@@ -2,7 +2,6 @@ import { scriptDirectory, type ScriptName, scriptNames, scriptsDigest } from "./
 
 const plainWord = /^[A-Za-z0-9_@%+=:,./-]+$/;
 
-/** Quotes a word for a POSIX shell. */
 export function shellQuote(word: string): string {
   return plainWord.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
 }

@@ -6,8 +6,6 @@ export type InUseSince = Readonly<Record<string, string | undefined>>;
  *
  * @param since date of the last rotation. If unset, there is no keeper for it, so that values that
  * were never rotated stay unchanged.
- * @param others additional keepers.
- * @returns an empty object if there are no keepers.
  */
 export function keepersOf(
   since: string | undefined,

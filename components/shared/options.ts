@@ -3,7 +3,6 @@ import type { ComponentResourceOptions, Resource, ResourceOptions } from "@pulum
 
 /** The cluster that a resource is in. */
 export interface ClusterScope {
-  /** Kubernetes provider for the cluster. */
   readonly provider: Provider;
   /**
    * The resource whose deletion also deletes everything in the cluster. Unset on an existing

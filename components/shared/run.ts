@@ -18,7 +18,6 @@ export interface RunOptions {
   readonly onOutput?: (text: string) => void;
 }
 
-/** The result of a finished program. */
 export interface Finished {
   /** Exit code; 255 if the program was ended by a signal. */
   readonly code: number;

@@ -318,7 +318,6 @@ export function wantedClaims(workloads: readonly Workload[]): WantedClaim[] {
     .flatMap(({ claims }) => claims);
 }
 
-/** The databases of these workloads. */
 export function databasesOf(workloads: readonly Workload[]): BackedUpDatabase[] {
   return workloads.flatMap(({ backedUp }) => backedUp.filter((one) => "server" in one));
 }

@@ -12,7 +12,6 @@ interface Secret {
   readonly data: { readonly release: string };
 }
 
-/** A revision of a Helm release. */
 export interface Revision {
   readonly path: string;
   readonly secret: Secret;

@@ -13,6 +13,5 @@ export async function isCutOff(api: Api, node: string | undefined): Promise<bool
   return metadata?.labels?.[siteKey] !== undefined && ready?.status === "Unknown";
 }
 
-/** The warning for an app whose node is cut off. */
 export const cutOffWarning = (app: string, node = ""): string =>
   `${app} was not checked: ${node} is at another site and does not answer. It gets its changes when the link is back`;

@@ -6,9 +6,7 @@ import { resources } from "../../shared/resources";
 
 const hostDirectory = "/var/lib/alloy";
 
-/** Settings of Alloy. */
 export interface AlloySettings {
-  /** Base URL of Loki. */
   readonly lokiUrl: string;
   /** Whether Bramble manages the hosts, so that their journal and audit log are where it expects. */
   readonly ownHosts: boolean;

@@ -1,6 +1,5 @@
 import type { AlertRow } from "../monitoring/alerts/types";
 
-/** Alerts for Argo CD Applications. */
 export const deliveryAlerts: readonly AlertRow[] = [
   {
     name: "BrambleApplicationOutOfSync",

@@ -2,7 +2,6 @@ import type { AlertRow } from "../monitoring/alerts/types";
 
 const day = 24 * 3600;
 
-/** Alerts for certificates of cert-manager. */
 export const certificateAlerts: readonly AlertRow[] = [
   {
     name: "BrambleCertificateExpiring",

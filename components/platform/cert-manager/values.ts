@@ -25,7 +25,6 @@ export function certManagerValues(nameservers: readonly string[] = []) {
   };
 }
 
-/** A cert-manager manifest. */
 export interface IssuerObject {
   readonly apiVersion: "cert-manager.io/v1";
   readonly kind: "ClusterIssuer" | "Certificate";

@@ -5,7 +5,6 @@ import { resources } from "../../shared/resources";
 /** Name of the storage class for shared volumes. */
 export const nfsStorageClass = "nfs-client";
 
-/** Values of the NFS CSI driver chart. */
 export function csiDriverNfsValues() {
   const container = resources("5m", "8Mi", "100Mi");
   const driver = resources("5m", "16Mi", "300Mi");

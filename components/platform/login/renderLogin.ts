@@ -8,7 +8,6 @@ import type { AppSpec, SecretKey } from "../../app/spec";
 import { routes } from "../parts";
 import { leastPrivilege } from "../../shared/podSecurity";
 
-/** Settings of the login server. */
 export interface LoginSettings {
   readonly domain: string;
   readonly users: Config["platform"]["ingress"]["authentication"]["users"];
@@ -95,7 +94,6 @@ export function loginService(settings: LoginSettings): AppSpec {
   };
 }
 
-/** Route of the login page. */
 export const loginRoute = routeOf(loginService({ domain: "", users: [], rotated: {} }), name, {
   authentication: "own",
 });

@@ -1,6 +1,5 @@
 import type { AlertRow } from "../monitoring/alerts/types";
 
-/** Alerts for MetalLB's address pools. */
 export const addressAlerts: readonly AlertRow[] = [
   {
     name: "BrambleNoAddressLeft",

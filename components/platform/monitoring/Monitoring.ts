@@ -22,7 +22,6 @@ export interface MonitoringArgs {
   readonly clientSecret: Login["clients"]["grafana"] | undefined;
 }
 
-/** Credentials for Alertmanager's receivers. */
 export interface AlertSecrets {
   /** URLs, tokens and passwords; secret. */
   readonly receivers?: pulumi.Output<ReceiverSecretValues> | undefined;

@@ -5,11 +5,7 @@ import { type AlertGroup, runbookOf } from "./alerts/types";
 import { receiverSecretKeys } from "../../../config/sections/receivers";
 import type { ReceiverConfig } from "../../../config/sections/platform";
 
-/**
- * Bramble's alerts as Prometheus rule groups.
- *
- * @param runbookBase see `runbookOf`.
- */
+/** Bramble's alerts as Prometheus rule groups. */
 export function alertRules(groups: readonly AlertGroup[], runbookBase?: string) {
   return groups.map(({ name, alerts }) => ({
     name,
@@ -140,7 +136,6 @@ function renderReceiver(row: Receiver, severity: RoutedSeverity): [string, objec
   }
 }
 
-/** Alert receivers and heartbeat. */
 export interface AlertingSettings {
   readonly receivers: readonly Receiver[];
   /** Whether the always-firing Watchdog alert is sent to an external service. */
@@ -152,7 +147,6 @@ export interface AlertingSettings {
  */
 export const alertmanagerConfigSecret = "alertmanager-config";
 
-/** File name of the message templates in that Secret. */
 const templateFile = "bramble.tmpl";
 
 /** Path at which the Prometheus operator mounts the configuration Secret. */

@@ -23,7 +23,6 @@ import type { AlertGroup } from "./alerts/types";
 
 /** URLs of Grafana's data sources for logs and traces. The chart configures Prometheus itself. */
 interface SignalAddresses {
-  /** Base URL of Loki. */
   readonly lokiUrl?: string | undefined;
   /** Base URL of Jaeger's query service. */
   readonly tracesUrl?: string | undefined;
@@ -95,10 +94,8 @@ export function dataSources({ lokiUrl, tracesUrl }: SignalAddresses) {
   ];
 }
 
-/** Name of the Secret with Grafana's admin credentials. */
 export const grafanaSecretName = "grafana-admin";
 
-/** Settings of the monitoring release. */
 export interface MonitoringSettings extends SignalAddresses {
   /** How long metrics are kept, such as `10d`. */
   readonly retention: string;
@@ -132,7 +129,6 @@ export interface MonitoringSettings extends SignalAddresses {
   readonly alerts: readonly AlertGroup[];
   /** Base URL of the repository's files, for links to runbooks. */
   readonly runbookBase?: string | undefined;
-  /** Alert receivers. */
   readonly alerting: AlertingSettings;
 }
 

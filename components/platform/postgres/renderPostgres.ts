@@ -15,7 +15,6 @@ const { name: clusterName, namespace } = pods.postgres;
 
 const apiVersion = "postgresql.cnpg.io/v1";
 
-/** Scrape target for the metrics of the instances. */
 export const postgresScrape = { name: clusterName, namespace, port: "metrics" } as const;
 
 /** The image that the instances run, and that has the matching `pg_dump`. */

@@ -4,7 +4,6 @@ import type { Config } from "../../../config/schema";
 import type { AppSpec } from "../../app/spec";
 import { leastPrivilege } from "../../shared/podSecurity";
 
-/** Namespace of Jaeger. */
 export const tracingNamespace = "tracing";
 
 const jaegerName = "jaeger";
@@ -19,7 +18,6 @@ export const tracingAddresses = {
   query: `http://${jaegerName}.${tracingNamespace}.svc:16686`,
 } as const;
 
-/** Scrape target for Jaeger's own metrics. */
 export const jaegerScrape = {
   name: jaegerName,
   namespace: tracingNamespace,

@@ -1,6 +1,5 @@
 import type { AlertRow } from "../monitoring/alerts/types";
 
-/** Alerts for requests through Traefik. */
 export const ingressAlerts: readonly AlertRow[] = [
   {
     name: "BrambleIngressErrors",

@@ -3,7 +3,6 @@ import { headerMiddlewares, without } from "../../ingress/headers";
 import { resources } from "../../shared/resources";
 import { preferred } from "../../shared/affinity";
 
-/** Settings of Traefik. */
 export interface TraefikSettings {
   /** LoadBalancer address of the ingress. Default: the first free address of the pools. */
   readonly address?: string | undefined;

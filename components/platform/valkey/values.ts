@@ -32,7 +32,6 @@ const timeoutSeconds = 5;
 /**
  * Values of Valkey's chart.
  *
- * @param requestedSize size of the volume.
  * @param rotated date of the password's last rotation. A change restarts Valkey, which reads the
  *   password only at startup.
  * @param volume the volume, if it is backed up.

@@ -21,7 +21,6 @@ export interface AlertRow {
   readonly description: string;
 }
 
-/** Path of the runbook with a section for each alert. */
 export const alertRunbook = "docs/runbooks/alerts.md";
 
 /**
@@ -34,7 +33,6 @@ export function runbookOf({ name }: Pick<AlertRow, "name">, base?: string): stri
   return base === undefined ? path : `${base.replace(/\/+$/, "")}/${path}`;
 }
 
-/** A named group of alert rules. */
 export interface AlertGroup {
   readonly name: string;
   readonly alerts: readonly AlertRow[];
