@@ -2,11 +2,14 @@ import type { core } from "@pulumi/kubernetes/types/output";
 import { readLedger } from "../backup/observe";
 import { type Api, list } from "../cluster/api";
 import type { Sparse } from "../shared/sparse";
-import type { OwnRelease } from "../../config/sections/releases";
 
 // A user's chart has no await container, so the user has to restore its volumes.
 
-type BackedUp = Pick<OwnRelease, "name" | "namespace" | "backup">;
+interface BackedUp {
+  readonly name: string;
+  readonly namespace: string;
+  readonly backup?: { readonly claims: readonly string[] } | undefined;
+}
 
 /** Warnings for the backed-up volumes of a release that this run replaces with empty ones. */
 export async function onGoneHosts(
