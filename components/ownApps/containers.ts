@@ -13,7 +13,6 @@ import type { NamedContainer, OwnAppConfig } from "../../config/apps/schema";
 import { type WritableFile, secretKey } from "./files";
 import { renderServer, renderTask, rootCapabilities } from "../app/renderPod";
 import { type ContainerSpec, defaultRequests, type Health, type SecretKey } from "../app/spec";
-import type { Backing } from "./spec";
 
 /** Docker's default capabilities except NET_RAW, the only one that the `baseline` level forbids. */
 const dockerCapabilities = [
@@ -54,11 +53,17 @@ function healthOf({ health }: ContainerConfig): Health | undefined {
   return typeof health === "string" ? { path: health } : health;
 }
 
+/** The variables that a backing service gives to the containers of an app. */
+export interface ServiceVariables {
+  readonly environment: Readonly<Record<string, string>>;
+  readonly secrets: Readonly<Record<string, unknown>>;
+}
+
 /** A container of an app, without its ports, volumes and files. */
 export function ownContainer(
   app: string,
   [sidecar, container]: NamedContainer,
-  backings: readonly Backing[],
+  backings: readonly ServiceVariables[],
   hasSidecars: boolean,
 ): ContainerSpec {
   const { image, command, args } = container;
