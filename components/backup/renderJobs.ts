@@ -23,7 +23,6 @@ import {
   trialJobName,
   triedDumps,
 } from "./settings";
-import { besidePods, preferred } from "../shared/affinity";
 
 interface JobParts<Pod> {
   readonly name: string;
@@ -86,6 +85,11 @@ const appVersion = {
 };
 
 const copiesVolume = { name: "copies", emptyDir: {} };
+
+const besidePods = (matchLabels: Readonly<Record<string, string>>) => ({
+  labelSelector: { matchLabels },
+  topologyKey: "kubernetes.io/hostname",
+});
 
 /**
  * The pod that backs up a volume while its app runs. It copies SQLite databases with SQLite's
@@ -216,7 +220,10 @@ export function renderTrials(settings: AppBackupSettings) {
     const { step, volumes, imagePullSecrets, fsGroup = settings.groupId } = trialStep(volume, dump);
     const steps = [resticStep(settings, { ACTION: "trial", TAGS: volume.tag }), step];
     // Prefer the app's host: it has the image already, and the processor to run it.
-    const podAffinity = preferred(selectorLabels(dump.spec));
+    const podAffinityTerm = besidePods(selectorLabels(dump.spec));
+    const podAffinity = {
+      preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, podAffinityTerm }],
+    };
     const user = { user: settings.userId, fsGroup };
     const pod = renderPod(settings, steps, [copiesVolume, ...volumes], user);
     // Half an hour after the namespace's own check, which may prune.
