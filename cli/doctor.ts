@@ -1,4 +1,4 @@
-import { action, hostCommand, targetOf } from "./command";
+import { hostCommand, targetOf } from "./command";
 
 export const doctor = hostCommand(
   "doctor",
@@ -8,9 +8,7 @@ export const doctor = hostCommand(
   .option("-a, --all", "also show the checks that pass")
   .option("-j, --json", "as JSON")
   .addHelpText("after", "\nExit code: 0, or 1 when something is wrong.")
-  .action(
-    action(async ({ identity, all = false, json = false, ...options }) => {
-      const { doctor: run } = await import("../operations/doctor/doctor.ts");
-      return run({ ...(await targetOf(options)), identity, all, json });
-    }),
-  );
+  .action(async ({ all = false, json = false, ...options }) => {
+    const { doctor: run } = await import("../operations/doctor/doctor.ts");
+    process.exitCode = await run({ ...(await targetOf(options)), all, json });
+  });

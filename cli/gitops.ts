@@ -1,5 +1,5 @@
 import { Option } from "@commander-js/extra-typings";
-import { action, command, hostCommand, stackCommand, targetOf } from "./command";
+import { command, hostCommand, stackCommand, targetOf } from "./command";
 
 const render = stackCommand(
   "render",
@@ -9,12 +9,10 @@ const render = stackCommand(
   .option("--apps", "render your own apps; the media stack is rendered too if it is already in Git")
   .option("--check", "write nothing, only list the files that differ")
   .addHelpText("after", "\nExit code: 0, or 2 when --check finds a difference.")
-  .action(
-    action(async ({ check = false, apps = false, ...options }) => {
-      const { render: run } = await import("../operations/gitops/render.ts");
-      return run({ ...(await targetOf(options)), check, apps });
-    }),
-  );
+  .action(async ({ check = false, apps = false, ...options }) => {
+    const { render: run } = await import("../operations/gitops/render.ts");
+    process.exitCode = await run({ ...(await targetOf(options)), check, apps });
+  });
 
 const handover = stackCommand(
   "handover",
@@ -29,12 +27,10 @@ const handover = stackCommand(
       .choices(["argocd", "pulumi"] as const)
       .default("argocd" as const),
   )
-  .action(
-    action(async ({ to, apps = false, ...options }) => {
-      const { handover: run } = await import("../operations/gitops/handover.ts");
-      return run({ ...(await targetOf(options)), to, apps });
-    }),
-  );
+  .action(async ({ apps = false, ...options }) => {
+    const { handover: run } = await import("../operations/gitops/handover.ts");
+    process.exitCode = await run({ ...(await targetOf(options)), apps });
+  });
 
 const score = hostCommand(
   "score",
@@ -43,12 +39,10 @@ const score = hostCommand(
 )
   .option("-j, --json", "as JSON")
   .addHelpText("after", "\nExit code: 0 from 6 points on, 2 below.")
-  .action(
-    action(async ({ identity, json, ...options }) => {
-      const { score: run } = await import("../operations/gitops/score.ts");
-      return run({ ...(await targetOf(options)), identity, json });
-    }),
-  );
+  .action(async (options) => {
+    const { score: run } = await import("../operations/gitops/score.ts");
+    process.exitCode = await run(await targetOf(options));
+  });
 
 export const gitops = command(
   "gitops",

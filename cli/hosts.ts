@@ -1,4 +1,4 @@
-import { action, command, hostCommand, stackCommand, targetOf } from "./command";
+import { command, hostCommand, stackCommand, targetOf } from "./command";
 
 const trust = hostCommand(
   "trust",
@@ -7,12 +7,10 @@ const trust = hostCommand(
 )
   .option("-y, --yes", "pin without asking")
   .option("--replace <hosts...>", "hosts whose pinned key may be replaced by another one")
-  .action(
-    action(async ({ replace = [], yes = false, identity, ...options }) => {
-      const { trust: run } = await import("../operations/hosts/trust.ts");
-      return run({ ...(await targetOf(options)), identity, yes, replace });
-    }),
-  );
+  .action(async ({ replace = [], yes = false, ...options }) => {
+    const { trust: run } = await import("../operations/hosts/trust.ts");
+    process.exitCode = await run({ ...(await targetOf(options)), yes, replace });
+  });
 
 const card = hostCommand(
   "card",
@@ -22,23 +20,19 @@ const card = hostCommand(
   .argument("<host>")
   .option("-y, --yes", "write without asking")
   .option("--overwrite", "also write to the card of another host, or to one that has booted")
-  .action(
-    action(async (host, { yes = false, overwrite, identity, ...options }) => {
-      const { card: run } = await import("../operations/hosts/card.ts");
-      return run({ ...(await targetOf(options)), identity, yes, overwrite, host });
-    }),
-  );
+  .action(async (host, { yes = false, ...options }) => {
+    const { card: run } = await import("../operations/hosts/card.ts");
+    process.exitCode = await run({ ...(await targetOf(options)), yes, host });
+  });
 
 const check = hostCommand(
   "check",
   "show what `pulumi up` would change on the hosts; changes nothing",
   "hosts check --stack production",
-).action(
-  action(async ({ identity, ...options }) => {
-    const { check: run } = await import("../operations/hosts/check.ts");
-    return run({ ...(await targetOf(options)), identity });
-  }),
-);
+).action(async (options) => {
+  const { check: run } = await import("../operations/hosts/check.ts");
+  process.exitCode = await run(await targetOf(options));
+});
 
 const ssh = hostCommand(
   "ssh",
@@ -48,12 +42,10 @@ const ssh = hostCommand(
 )
   .argument("<host>")
   .argument("[command...]")
-  .action(
-    action(async (host, words, { identity, ...options }) => {
-      const { connect } = await import("../operations/hosts/ssh.ts");
-      return connect({ ...(await targetOf(options)), identity, host, command: words });
-    }),
-  );
+  .action(async (host, words, options) => {
+    const { connect } = await import("../operations/hosts/ssh.ts");
+    process.exitCode = await connect({ ...(await targetOf(options)), host, command: words });
+  });
 
 const certificate = stackCommand(
   "certificate",
@@ -62,12 +54,10 @@ const certificate = stackCommand(
 )
   .option("--hours <number>", "how long it is valid (default: ssh.userCa.hours)", Number)
   .option("--public-key <file>", "the key to sign (default: ~/.ssh/id_ed25519.pub)")
-  .action(
-    action(async ({ hours, publicKey, ...options }) => {
-      const { signKey } = await import("../operations/hosts/certificate.ts");
-      return signKey({ ...(await targetOf(options)), hours, publicKey });
-    }),
-  );
+  .action(async (options) => {
+    const { signKey } = await import("../operations/hosts/certificate.ts");
+    process.exitCode = await signKey(await targetOf(options));
+  });
 
 export const hosts = command("hosts", "set up, check and log in to the machines", "hosts check")
   .addCommand(card)

@@ -1,7 +1,7 @@
 import { Option } from "@commander-js/extra-typings";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { action, command } from "./command";
+import { command } from "./command";
 
 /** The lab is part of the repository, not of the package. */
 export const hasLab = existsSync(join(__dirname, "..", "lab"));
@@ -44,25 +44,31 @@ const up = labCommand(
       "use the Pulumi plugins in this directory, such as pulumi-resource-command",
     ).env("BRAMBLE_LAB_PLUGINS"),
   )
-  .action(
-    action(async ({ name, engine, k3s, k3sDirectory, charts, plugins, full }) => {
-      const { labUp } = await import("../lab/lab.ts");
-      return labUp({ name, engine, k3s, k3sDirectory, mirror: charts, plugins, full });
-    }),
-  );
+  .action(async ({ name, engine, k3s, k3sDirectory, charts, plugins, full }) => {
+    const { labUp } = await import("../lab/lab.ts");
+    process.exitCode = await labUp({
+      name,
+      engine,
+      k3s,
+      k3sDirectory,
+      mirror: charts,
+      plugins,
+      full,
+    });
+  });
 
 const down = labCommand("down", "remove the lab and everything in it", "lab down").action(
-  action(async ({ name }) => {
+  async ({ name }) => {
     const { labDown } = await import("../lab/lab.ts");
-    return labDown(name);
-  }),
+    process.exitCode = await labDown(name);
+  },
 );
 
 const status = labCommand("status", "show the lab's nodes and apps", "lab status").action(
-  action(async ({ name }) => {
+  async ({ name }) => {
     const { labStatus } = await import("../lab/lab.ts");
-    return labStatus(name);
-  }),
+    process.exitCode = await labStatus(name);
+  },
 );
 
 const run = labCommand(
@@ -74,12 +80,10 @@ const run = labCommand(
 )
   .argument("<command...>")
   .passThroughOptions()
-  .action(
-    action(async (words, { name }) => {
-      const { runCommandInLab } = await import("../lab/command.ts");
-      return runCommandInLab(name, words);
-    }),
-  );
+  .action(async (words, { name }) => {
+    const { runCommandInLab } = await import("../lab/command.ts");
+    process.exitCode = await runCommandInLab(name, words);
+  });
 
 export const lab = command("lab", "a whole cluster on one Linux machine, to try and test", "lab up")
   .enablePositionalOptions()

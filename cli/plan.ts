@@ -1,4 +1,4 @@
-import { action, stackCommand, targetOf } from "./command";
+import { stackCommand, targetOf } from "./command";
 
 export const plan = stackCommand(
   "plan",
@@ -13,9 +13,7 @@ export const plan = stackCommand(
     "after",
     "\nExit code: 0; with --against, 2 for changes, and 3 if they remove resources, lose data or need a new cluster.",
   )
-  .action(
-    action(async (options) => {
-      const { showPlan } = await import("../operations/plan/show.ts");
-      return showPlan({ ...options, ...(await targetOf(options)) });
-    }),
-  );
+  .action(async (options) => {
+    const { showPlan } = await import("../operations/plan/show.ts");
+    process.exitCode = await showPlan(await targetOf(options));
+  });

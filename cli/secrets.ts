@@ -1,4 +1,4 @@
-import { action, command, stackCommand, targetOf } from "./command";
+import { command, stackCommand, targetOf } from "./command";
 
 const list = stackCommand(
   "list",
@@ -6,12 +6,10 @@ const list = stackCommand(
   "secrets list --stack production",
 )
   .addHelpText("after", "\nExit code: 0, or 2 when a secret is missing, in clear text or due.")
-  .action(
-    action(async (options) => {
-      const { listSecrets } = await import("../operations/secrets/list.ts");
-      return listSecrets(await targetOf(options));
-    }),
-  );
+  .action(async (options) => {
+    const { listSecrets } = await import("../operations/secrets/list.ts");
+    process.exitCode = await listSecrets(await targetOf(options));
+  });
 
 const show = stackCommand(
   "show",
@@ -20,12 +18,10 @@ const show = stackCommand(
 )
   .argument("<name>", "as `secrets list` names it")
   .option("--reason <text>", "why, for the record", "shown to a person")
-  .action(
-    action(async (name, { reason, ...options }) => {
-      const { showSecret } = await import("../operations/secrets/show.ts");
-      return showSecret({ ...(await targetOf(options)), name, reason });
-    }),
-  );
+  .action(async (name, options) => {
+    const { showSecret } = await import("../operations/secrets/show.ts");
+    process.exitCode = await showSecret({ ...(await targetOf(options)), name });
+  });
 
 const importing = stackCommand(
   "import",
@@ -39,15 +35,13 @@ const importing = stackCommand(
   .option("--replace", "replace values that are already set", false)
   .option("--dry-run", "show what would be set", false)
   .addHelpText("after", "  sops -d secrets.yaml | bramble secrets import -")
-  .action(
-    action(async (file, { fromCluster = false, ...options }) => {
-      if (fromCluster === (file !== undefined)) {
-        throw new Error("name a file, or - for standard input, or --from-cluster");
-      }
-      const { importSecrets } = await import("../operations/secrets/import.ts");
-      return importSecrets({ ...options, ...(await targetOf(options)), file });
-    }),
-  );
+  .action(async (file, { fromCluster = false, ...options }) => {
+    if (fromCluster === (file !== undefined)) {
+      throw new Error("name a file, or - for standard input, or --from-cluster");
+    }
+    const { importSecrets } = await import("../operations/secrets/import.ts");
+    process.exitCode = await importSecrets({ ...(await targetOf(options)), file });
+  });
 
 const rotate = stackCommand(
   "rotate",
@@ -60,12 +54,10 @@ const rotate = stackCommand(
   .option("--except <names...>", "with --due: not these")
   .option("--reason <text>", "why, for the record", "a planned rotation")
   .option("-y, --yes", "do not ask", false)
-  .action(
-    action(async (names, { yes, ...options }) => {
-      const { rotateSecrets } = await import("../operations/secrets/rotate.ts");
-      return rotateSecrets({ ...options, ...(await targetOf(options)), names, yes });
-    }),
-  );
+  .action(async (names, options) => {
+    const { rotateSecrets } = await import("../operations/secrets/rotate.ts");
+    process.exitCode = await rotateSecrets({ ...(await targetOf(options)), names });
+  });
 
 export const secrets = command("secrets", "list, show, import and rotate secrets", "secrets list")
   .addCommand(list)
