@@ -99,13 +99,6 @@ function foreign(live: Workload, desired: Workload, applied: LiveObject | undefi
 const isBuiltIn = ({ apiVersion }: { readonly apiVersion: string }): boolean =>
   /^(v1|apps\/|batch\/|policy\/|autoscaling\/|[a-z.]+\.k8s\.io\/)/.test(apiVersion);
 
-/** How to reach the cluster. */
-interface Access {
-  readonly kubectl: Kubectl;
-  readonly kubeconfig: string;
-  readonly context: string | undefined;
-}
-
 /** How the objects of the program compare with those in the cluster. */
 interface Inventory {
   readonly foreign: readonly Foreign[];
@@ -131,8 +124,10 @@ async function takeInventory(
   all: WantedCluster,
   { namespace, apps }: MediaConfig,
   state: string,
-  { kubectl, kubeconfig, context }: Access,
+  kubeconfig: string,
+  context: string | undefined,
 ): Promise<Inventory> {
+  const kubectl = kubectlWith(kubeconfig, context);
   const present = (await kubectl(["get", "namespaces", "--output", "name"])).split("\n");
   const isNew = ({ urn }: { readonly urn: string }) => !state.includes(`"${urn}"`);
   const objects = all.objects
@@ -269,8 +264,7 @@ export async function adoptApps(options: AdoptAppsOptions): Promise<number> {
   const state = (await stackState(stack, directory)).text;
   return withKubeconfig(stack, config, directory, async (kubeconfig, context) => {
     const kubectl = kubectlWith(kubeconfig, context);
-    const access = { kubectl, kubeconfig, context };
-    const found = await takeInventory(wanted, config.media, state, access);
+    const found = await takeInventory(wanted, config.media, state, kubeconfig, context);
     if (found.problems.length > 0) {
       throw new Error(["no changes made", ...found.problems].join("\n"));
     }

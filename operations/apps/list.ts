@@ -15,18 +15,16 @@ import { readStackConfig } from "../lib/stackFile/read";
 import { renderTable } from "../lib/table";
 import { appNamespaces, appObjects, appOf, nameLabel, workloadKinds } from "./findApp";
 import { messageOf } from "../lib/messageOf";
+import type { StackTarget } from "../lib/pulumi/stackTarget";
 
 /**
  * Prints each app of a stack: how many of its pods are ready, its address, how it authenticates
  * users; and the DNS records. If the cluster does not answer, it prints what the stack file tells.
+ * With `hostsFile`, it prints lines for `/etc/hosts` instead.
  */
-export async function listApps(options: {
-  readonly stack: string;
-  readonly directory: string;
-  /** Prints lines for `/etc/hosts` instead. */
-  readonly hostsFile: boolean;
-  readonly print: (text: string) => void;
-}): Promise<number> {
+export async function listApps(
+  options: StackTarget & { readonly hostsFile: boolean },
+): Promise<number> {
   const { stack, directory, hostsFile, print } = options;
   const config = readStackConfig(stack, directory);
   const ingress = served(config);

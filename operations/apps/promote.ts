@@ -1,5 +1,6 @@
 import { readStackConfig } from "../lib/stackFile/read";
 import { editStackFile } from "../lib/stackFile/edit";
+import type { StackTarget } from "../lib/pulumi/stackTarget";
 
 /** Returns the name of an image without its tag and digest. */
 function nameOf(image: string): string {
@@ -12,13 +13,7 @@ function nameOf(image: string): string {
  *
  * @param to the stack whose file is changed.
  */
-export function promoteApps(options: {
-  readonly stack: string;
-  readonly to: string;
-  readonly directory: string;
-  readonly print: (text: string) => void;
-}): number {
-  const { stack, to, directory, print } = options;
+export function promoteApps({ stack, to, directory, print }: StackTarget & { to: string }): number {
   const sourceApps = readStackConfig(stack, directory).apps;
   const changed = Object.entries(readStackConfig(to, directory).apps).flatMap(
     ([name, { image }]) => {

@@ -1,15 +1,10 @@
 import type { Config } from "../../config/schema";
 import type { InspectedHost, Inspection } from "../lib/inspect/inspect";
-import type { State } from "./report";
+import type { Diagnosis } from "./report";
 import type { HostFacts } from "../lib/inspect/facts";
 
-/** The result of a check. */
-export interface Finding {
-  readonly state: State;
-  readonly found: string;
-  /** Overrides the default fix of the check. */
-  readonly fix?: string;
-}
+/** The result of a check. Its `fix` overrides the default fix of the check. */
+export type Finding = Pick<Diagnosis, "state" | "found" | "fix">;
 
 interface Check {
   readonly id: string;

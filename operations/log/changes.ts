@@ -9,6 +9,7 @@ import { maskedValue } from "../lib/program/values";
 import { pulumiCli } from "../lib/pulumi/cli";
 import type { RecordOf } from "../lib/records/records";
 import { projectName } from "../lib/stackFile/read";
+import type { StateResource } from "../../components/engine/state";
 
 /** An entry of `pulumi stack history --json`. */
 const pulumiUpdate = z.object({
@@ -27,14 +28,7 @@ type Update = z.output<typeof pulumiUpdate>;
 interface StateFile {
   readonly checkpoint: {
     readonly latest?: {
-      readonly resources?: readonly {
-        readonly urn: string;
-        readonly type: string;
-        readonly custom: boolean;
-        readonly delete?: boolean;
-        readonly deletedWith?: string;
-        readonly inputs?: Readonly<Record<string, unknown>>;
-      }[];
+      readonly resources?: readonly (StateResource & { readonly custom: boolean })[];
     };
   };
 }

@@ -3,6 +3,7 @@ import { textsAt } from "../../components/namespace/rights";
 import { canonicalCidr } from "../../config/values/addresses";
 import { manualPage } from "../../config/problems/manual";
 import type { Plan, PlannedResource } from "./plan";
+import type { ChangedValue } from "./flatten";
 
 // This file reads only the types, inputs and options of the resources in two plans. It does not
 // predict what a script does to a host or to data: the script itself decides that.
@@ -63,7 +64,7 @@ const revisionOfK3s = (command: unknown): string | undefined =>
  */
 export function restartBy(
   { type, name, parent }: PlannedResource,
-  { path, from, to }: { readonly path: string; readonly from: unknown; readonly to: unknown },
+  { path, from, to }: ChangedValue,
 ): string | undefined {
   if (type.startsWith("kubernetes:apps/v1:") && path.startsWith("spec.template.")) return name;
   const isOfK3s = path === "create" && revisionOfK3s(from) !== revisionOfK3s(to);

@@ -1,13 +1,10 @@
 import { isTakenOver, lossOf, refusalsOf, replaces, restartBy } from "./consequences";
-import { changedValues } from "./flatten";
+import { changedValues, type ChangedValue } from "./flatten";
 import type { Plan, PlannedResource } from "./plan";
 import { type AppRight, newRights } from "./rights";
 
-/** One changed input. `undefined` means that the input is missing on that side. */
-export interface PropertyChange {
-  readonly path: string;
-  readonly from: unknown;
-  readonly to: unknown;
+/** One changed input. */
+export interface PropertyChange extends ChangedValue {
   /** Whether the change is known to replace the resource. */
   readonly replaces: boolean;
 }

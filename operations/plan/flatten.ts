@@ -34,7 +34,7 @@ export function flatten(value: unknown, path = ""): Map<string, unknown> {
 }
 
 /** A value that differs. `undefined` means that it is missing on that side. */
-interface ChangedValue {
+export interface ChangedValue {
   readonly path: string;
   readonly from: unknown;
   readonly to: unknown;

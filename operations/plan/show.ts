@@ -5,12 +5,10 @@ import { renderMarkdown } from "./markdown";
 import { ownAmong, plannedConfig, planStack } from "./plan";
 import { rightsIn } from "./rights";
 import { renderSummary } from "./summary";
+import type { StackTarget } from "../lib/pulumi/stackTarget";
 
 /** Options of `bramble plan`. */
-export interface PlanOptions {
-  readonly stack: string;
-  /** Folder of the stack file. */
-  readonly directory: string;
+export interface PlanOptions extends StackTarget {
   /** A Git revision to compare with. */
   readonly against?: string;
   readonly markdown?: true;
@@ -24,8 +22,7 @@ export interface PlanOptions {
  * or the change needs a new cluster.
  */
 export async function showPlan(options: PlanOptions): Promise<number> {
-  const { stack, directory, against, json } = options;
-  const print = (text: string) => process.stdout.write(text);
+  const { stack, directory, against, json, print } = options;
   const plan = await planStack(stack, directory);
   if (against === undefined) {
     if (json) print(`${JSON.stringify({ ...plan, rights: rightsIn(plan) }, null, 2)}\n`);

@@ -1,13 +1,8 @@
 import { addRecord, operatorName, recordsOf, type RecordOf } from "../lib/records/records";
+import type { StackTarget } from "../lib/pulumi/stackTarget";
 
-/** The stack whose secrets are used, and the reason. */
-export interface SecretsUse {
-  readonly stack: string;
-  /** Folder of the stack file. */
-  readonly directory: string;
-  /** A short reason. */
-  readonly reason: string;
-}
+/** The stack whose secrets are used, and a short reason. */
+export type SecretsUse = Pick<StackTarget, "stack" | "directory"> & { readonly reason: string };
 
 /** Records who used which secrets, when and why. */
 export function recordSecrets(

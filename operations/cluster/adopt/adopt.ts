@@ -56,34 +56,28 @@ async function askOverSsh(
   const { stack, directory, identity } = options;
   const config = readStackConfig(stack, directory);
   const [firstServer] = presentServers(config);
+  const ofFirstServer = [
+    "--secrets",
+    secrets.join(" "),
+    "--prepare",
+    jobs ? "yes" : "no",
+    "--delete-jobs",
+    (jobs ?? []).join(" "),
+  ];
   const argsOf = (host: HostConfig) => [
     "--role",
     host.role,
-    ...(host === firstServer
-      ? [
-          "--secrets",
-          secrets.join(" "),
-          "--prepare",
-          jobs ? "yes" : "no",
-          "--delete-jobs",
-          (jobs ?? []).join(" "),
-        ]
-      : []),
+    ...(host === firstServer ? ofFirstServer : []),
   ];
+  const access = { stack, directory, config, identity };
   const answers = await runOnHosts(
-    {
-      stack,
-      directory,
-      config,
-      identity,
-      scripts: { [script]: readFileSync(join(__dirname, script), "utf8") },
-    },
+    { ...access, scripts: { [script]: readFileSync(join(__dirname, script), "utf8") } },
     presentHosts(config).map((host) => ({ host, script, args: argsOf(host), timeoutSeconds: 120 })),
   );
   // Keep standard output out of the message: it contains secrets.
   const failures = answers.flatMap((answer) => problemOf({ ...answer, stdout: "" }) ?? []);
   if (failures.length > 0) {
-    const { states, lost } = await lookAtHosts({ stack, directory, config, identity });
+    const { states, lost } = await lookAtHosts(access);
     if (lost.length === 0 && states.every(({ role }) => role === "none")) {
       throw new Error(`nothing to adopt, since no host has k3s: run pulumi up -s ${stack}`);
     }
@@ -106,16 +100,9 @@ function table(hosts: readonly ObservedHost[]): string {
   ]);
 }
 
-/** An existing cluster, and the program's resources for it. */
-interface RunningCluster {
-  readonly hosts: readonly ObservedHost[];
-  readonly registrations: readonly Registration[];
-  readonly values: ReadonlyMap<string, string>;
-  readonly releases: readonly string[];
-}
-
-async function readCluster(options: AdoptOptions): Promise<RunningCluster> {
-  const { stack, directory, askHosts = askOverSsh.bind(undefined, options) } = options;
+/** Reads an existing cluster, and the program's resources for it. */
+async function readCluster(options: AdoptOptions, askHosts: AskHosts) {
+  const { stack, directory } = options;
   readHostConfig(stack, directory);
   const registrations = await stackRegistrations(stack, directory, marked);
   const places = secretPlaces(registrations);
@@ -147,18 +134,9 @@ function generatedValuesText(
   known: ReadonlyMap<string, string>,
 ) {
   const names = registrations.filter(isGenerated).map(({ name }) => name);
-  const row = (title: string, found: readonly string[]) =>
-    `${title}: ${found.length === 0 ? "nothing" : found.join(", ")}\n`;
-  return (
-    row(
-      "taken over",
-      names.filter((name) => known.has(name)),
-    ) +
-    row(
-      "generated again",
-      names.filter((name) => !known.has(name)),
-    )
-  );
+  const listed = (isKnown: boolean) =>
+    names.filter((name) => known.has(name) === isKnown).join(", ") || "nothing";
+  return `taken over: ${listed(true)}\ngenerated again: ${listed(false)}\n`;
 }
 
 /** Writes a secret to a private temporary file for the CLI. */
@@ -191,7 +169,7 @@ export async function adopt(options: AdoptOptions): Promise<number> {
   const { cli = (args) => pulumiCli(args, directory) } = options;
   const { watch = (args, environment) => runPulumi(args, directory, environment) } = options;
   const { askHosts = askOverSsh.bind(undefined, options) } = options;
-  const { hosts, registrations, values, releases } = await readCluster(options);
+  const { hosts, registrations, values, releases } = await readCluster(options, askHosts);
   print(generatedValuesText(registrations, values));
   if (dryRun) return 0;
   const exported = await readState(cli, stack);

@@ -21,7 +21,7 @@ import { readProviderKubeconfig } from "../../secrets/read";
 import { messageOf } from "../../lib/messageOf";
 import { type ClusterParts, compareCluster, compareNodes } from "./cluster";
 import { type Finding, inCluster } from "./finding";
-import { compareHost } from "./hosts";
+import { compareHost, type Comparison } from "./hosts";
 import { renderRate } from "./rate";
 import { readCluster } from "./read";
 import {
@@ -34,11 +34,7 @@ import {
 import type { StackTarget, StackTargetWithIdentity } from "../../lib/pulumi/stackTarget";
 
 /** The differences between the program and the real hosts and cluster. */
-export interface Drift {
-  /** Hosts first, then the cluster. */
-  readonly findings: readonly Finding[];
-  /** Checks that could not run, with the reason, one line each. */
-  readonly failures: readonly string[];
+export interface Drift extends Comparison {
   /** What is never compared, with the reason, one line each. */
   readonly notCompared: readonly string[];
   /** Names of the hosts that answered. */

@@ -2,10 +2,10 @@ import type { InspectedHost } from "../../lib/inspect/inspect";
 import { type Finding, healFix, inCluster } from "./finding";
 import type { HostCheck } from "./wanted";
 
-/** The differences on a host, and the checks that failed. */
+/** The differences on a host or in the cluster. */
 export interface Comparison {
   readonly findings: readonly Finding[];
-  /** One line each. */
+  /** Checks that could not run, with the reason, one line each. */
   readonly failures: readonly string[];
 }
 

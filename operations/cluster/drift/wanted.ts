@@ -186,26 +186,15 @@ export function wantedCluster(registrations: readonly Registration[]): WantedClu
   const objects: WantedObject[] = [];
   const secrets: WantedSecret[] = [];
   const releases: WantedRelease[] = [];
-  for (const {
-    urn,
-    type,
-    custom,
-    inputs,
-    shown,
-    ignoreChanges,
-    secretInputs,
-  } of registrations.filter(isNamed)) {
+  for (const registration of registrations.filter(isNamed)) {
+    const { urn, type, custom, inputs, shown, ignoreChanges, secretInputs } = registration;
     if (!custom || !type.startsWith("kubernetes:")) continue;
     if (type === releaseType) {
       const {
         name,
         namespace = "default",
         version,
-      } = inputs as {
-        name: string;
-        namespace?: string;
-        version?: string;
-      };
+      } = inputs as Partial<WantedRelease> & { name: string };
       releases.push({
         urn,
         name,

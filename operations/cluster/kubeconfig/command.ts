@@ -7,12 +7,10 @@ import { readStackConfig } from "../../lib/stackFile/read";
 import { mergeIntoFile } from "./file";
 import { currentContext } from "./merge";
 import { issuePersonAccess, personMistake } from "./person";
+import type { StackTarget } from "../../lib/pulumi/stackTarget";
 
-const print = (text: string): void => {
-  process.stdout.write(text);
-};
-
-function merge(path: string, added: string): void {
+/** Merges a kubeconfig into a file, and returns the report for the user. */
+function merge(path: string, added: string): string {
   const context = currentContext(added);
   const merged = mergeIntoFile(path, added);
   const lines = [
@@ -22,10 +20,13 @@ function merge(path: string, added: string): void {
       ? "try: kubectl get nodes"
       : `your current context stays; try: kubectl --context ${context} get nodes`,
   ];
-  print(`${lines.join("\n")}\n`);
+  return `${lines.join("\n")}\n`;
 }
 
-async function administrator(stack: string, path: string, directory: string): Promise<number> {
+async function administrator(
+  { stack, directory, print }: StackTarget,
+  path: string,
+): Promise<number> {
   const config = readStackConfig(stack, directory);
   if (config.cluster.source === "existing") {
     throw new Error(`${stack} runs on a cluster of yours: use the kubeconfig that you have`);
@@ -35,14 +36,12 @@ async function administrator(stack: string, path: string, directory: string): Pr
   if (currentContext(added) === "") {
     throw new Error(`stack ${stack} has no kubeconfig: run pulumi up first`);
   }
-  merge(path, await validKubeconfig(added, { stack, directory, config }));
+  print(merge(path, await validKubeconfig(added, { stack, directory, config })));
   return 0;
 }
 
 /** Options of `bramble cluster kubeconfig`. */
-export interface KubeconfigOptions {
-  readonly stack: string;
-  readonly directory: string;
+export interface KubeconfigOptions extends StackTarget {
   /** Default: `~/.kube/config`. */
   readonly file?: string;
   /** Issues a certificate for this person instead of using the admin certificate. */
@@ -53,9 +52,9 @@ export interface KubeconfigOptions {
 }
 
 export async function kubeconfigCommand(options: KubeconfigOptions): Promise<number> {
-  const { stack, directory, file, role, namespace, hours } = options;
+  const { stack, directory, print, file, role, namespace, hours } = options;
   const path = file === undefined ? join(homedir(), ".kube", "config") : resolve(file);
-  if (options.for === undefined) return administrator(stack, path, directory);
+  if (options.for === undefined) return administrator(options, path);
   if (role === undefined) throw new Error("--for needs --role <role>, one of cluster.people");
   const request = { name: options.for, role, namespace, hours };
   const config = readStackConfig(stack, directory);
@@ -79,7 +78,7 @@ export async function kubeconfigCommand(options: KubeconfigOptions): Promise<num
     },
     directory,
   );
-  merge(path, access.kubeconfig);
+  print(merge(path, access.kubeconfig));
   print(`valid until ${until}, and cannot be revoked; recorded in ${noted}\n`);
   return 0;
 }

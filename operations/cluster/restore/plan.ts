@@ -21,15 +21,11 @@ export interface RestorePlan {
   readonly without: readonly string[];
 }
 
-export interface PlanInput {
-  readonly snapshot: string;
-  readonly from: RestorePlan["from"];
+export interface PlanInput extends Pick<RestorePlan, "snapshot" | "from" | "without"> {
   /** Name of the server to restore first. */
   readonly on: string;
   readonly states: readonly HostState[];
   readonly lost: readonly LostHost[];
-  /** Names of lost hosts to skip. */
-  readonly without: readonly string[];
 }
 
 /**

@@ -1,18 +1,14 @@
-import type { HostConfig } from "../../../config/schema";
 import { isSilence } from "../ssh/connectionProblem";
 import { NoCluster, whyNotDeployed } from "../pulumi/deployment";
 import type { HostAccess } from "../ssh/run";
 import { projectDirectory } from "../ownPackage";
+import type { HostState, LostHost } from "../../cluster/restore/hosts";
 
 /** The hosts of a stack, as they were found over SSH. */
 export interface SeenHosts {
-  /** The hosts that answer. `role` is the role of the installed k3s. */
-  readonly states: readonly {
-    readonly host: HostConfig;
-    readonly role: "server" | "agent" | "none";
-    readonly active: boolean;
-  }[];
-  readonly lost: readonly { readonly host: HostConfig; readonly reason: string }[];
+  /** The hosts that answer. */
+  readonly states: readonly Pick<HostState, "host" | "role" | "active">[];
+  readonly lost: readonly LostHost[];
 }
 
 /**
