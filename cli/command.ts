@@ -64,16 +64,11 @@ export async function targetOf<T extends StackOptions>(options: T): Promise<T & 
 export async function hostsOf<T extends StackOptions & { identity?: string }>(options: T) {
   const { identity } = options;
   const { readHostConfig } = await import("../operations/lib/stackFile/read.ts");
-  const { typedWord } = await import("../operations/lib/terminal.ts");
+  const { confirmUnless } = await import("../operations/lib/terminal.ts");
   const target = await targetOf(options);
   const config = readHostConfig(target.stack, target.directory);
-  return {
-    ...target,
-    config,
-    access: { stack: target.stack, directory: target.directory, config, identity },
-    /** Asks the user to type a word before a destructive action, unless `--yes` is set. */
-    confirmUnless: (yes: boolean) => (yes ? () => Promise.resolve(true) : typedWord),
-  };
+  const access = { stack: target.stack, directory: target.directory, config, identity };
+  return { ...target, config, access, confirmUnless };
 }
 
 /** Parses an option in seconds. */

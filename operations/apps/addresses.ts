@@ -4,6 +4,7 @@ import type { Diagnosis } from "../doctor/report";
 import { type Kubectl, listObjects } from "../lib/kubectl/kubectl";
 import type { Forward } from "../lib/kubectl/portForward";
 import { messageOf } from "../lib/messageOf";
+import { fail, ok, warn } from "../doctor/check";
 
 /** The address of an app, as reachable from this machine. */
 export interface AppAddress {
@@ -36,15 +37,15 @@ export function appAddresses(media: MediaConfig): AppAddress[] {
 
 /** Requests an app's health endpoint without an API key. @throws Error unless it is healthy. */
 async function checkHealth(url: string, { health }: AppAddress): Promise<string> {
-  const { status, ok } = await fetch(`${url}${health.path}`, {
+  const response = await fetch(`${url}${health.path}`, {
     redirect: "manual",
     signal: AbortSignal.timeout(answerSeconds * 1000),
   }).catch((error: unknown) => {
     const { cause, name } = error as { name: string; cause?: { code?: string } };
     throw new Error(`no answer: ${cause?.code ?? name}`);
   });
-  const found = `HTTP ${String(status)} on ${health.path}`;
-  if (!ok) throw new Error(found);
+  const found = `HTTP ${String(response.status)} on ${health.path}`;
+  if (!response.ok) throw new Error(found);
   return found;
 }
 
@@ -74,26 +75,21 @@ export async function checkAddress(
   const row = { id: `${app}-address`, title: url === undefined ? app : `${app} ${url}` };
   try {
     if (url !== undefined) {
-      return { url, finding: { ...row, state: "ok", found: await checkHealth(url, target) } };
+      return { url, finding: { ...row, ...ok(await checkHealth(url, target)) } };
     }
     if (access === undefined) {
       const found = "it has no address, and the cluster cannot be asked";
       return { finding: { ...row, state: "unknown", found } };
     }
     const forwarded = await forwardIfReady(target, access);
-    const finding: Diagnosis =
+    const plexFix = "set media.apps.plex.address to a free address of a pool";
+    const finding =
       app === "plex"
-        ? {
-            ...row,
-            state: "warn",
-            found: "ready, but it has no address to offer to TVs and phones",
-            fix: "set media.apps.plex.address to a free address of a pool",
-          }
-        : { ...row, state: "ok", found: "ready; it has no address of its own" };
-    return { url: forwarded, finding };
+        ? warn("ready, but it has no address to offer to TVs and phones", plexFix)
+        : ok("ready; it has no address of its own");
+    return { url: forwarded, finding: { ...row, ...finding } };
   } catch (error) {
-    const found = messageOf(error);
     const fix = `kubectl get pods,services --namespace ${namespace} --selector app.kubernetes.io/name=${app}`;
-    return { finding: { ...row, state: "fail", found, fix } };
+    return { finding: { ...row, ...fail(messageOf(error), fix) } };
   }
 }

@@ -14,7 +14,7 @@ import { ownApi } from "../../components/cluster/api";
 import type { Config } from "../../config/schema";
 import { freshName, runNow } from "../lib/kubectl/jobs";
 import { kubectlWith, withKubeconfig } from "../lib/kubectl/kubectl";
-import { recordRun, type RunRecorder } from "../lib/records/records";
+import { recordRun } from "../lib/records/records";
 import { readStackConfig } from "../lib/stackFile/read";
 import type { StackTarget } from "../lib/pulumi/stackTarget";
 import { deployedIn, type ReachedCluster } from "./whileStopped";
@@ -63,14 +63,6 @@ export function backedUpOf(config: Config, app: string | undefined): BackedUp[] 
   );
 }
 
-function recorded<T>(
-  { stack, directory }: AppDataContext,
-  kind: "backup" | "restore",
-  work: (recorder: RunRecorder) => Promise<T>,
-): Promise<T> {
-  return recordRun({ stack, kind, nodes: [], directory }, work);
-}
-
 /**
  * Backs up the volumes and databases of an app or of all now.
  *
@@ -104,7 +96,7 @@ const hasSucceeded = (work: Promise<void>, errors: string[]): Promise<boolean> =
 export async function backUp(context: AppDataContext, items: readonly BackedUp[]): Promise<number> {
   const { cluster, data } = await deployedIn(context);
   const errors: string[] = [];
-  await recorded(context, "backup", async ({ phase }) => {
+  await recordRun({ ...context, kind: "backup", nodes: [] }, async ({ phase }) => {
     const work = async ({ item: { name, tag } }: BackedUp) => {
       const one = data.find((known) => known.tag === tag);
       const job = async () => {
@@ -135,7 +127,7 @@ export async function verifyAppBackups(context: AppDataContext): Promise<number>
     const trials = triedDumps(settings).map(({ volume }) => trialJobName(volume.name));
     return [maintenanceJobName, ...trials].map((name) => ({ namespace: settings.namespace, name }));
   });
-  await recorded(context, "backup", async ({ phase }) => {
+  await recordRun({ ...context, kind: "backup", nodes: [] }, async ({ phase }) => {
     const errors: string[] = [];
     const work = async ({ namespace, name }: (typeof jobs)[number]) => {
       const job = () => runNow(kubectl, namespace, name, backupJobSeconds, clock).then(print);

@@ -26,10 +26,10 @@ import { backupJobName } from "../../components/backup/settings";
 import { findObject, type Kubectl } from "../lib/kubectl/kubectl";
 import { recordRun } from "../lib/records/records";
 import { recoveryKey } from "../lib/pulumi/recoveryKey";
-import { presentHosts, runOnHost } from "../lib/ssh/run";
+import { presentServers, runOnHost } from "../lib/ssh/run";
 import type { StackTarget } from "../lib/pulumi/stackTarget";
 import { renderTable } from "../lib/table";
-import { typedWord } from "../lib/terminal";
+import { confirmUnless, type typedWord } from "../lib/terminal";
 import {
   type AppDataContext,
   type BackedUp,
@@ -57,8 +57,7 @@ interface RestoreChoice {
 }
 
 export interface RestoreAppOptions extends AppDataContext, RestoreChoice {
-  /** Asks the user to type a word. */
-  readonly confirm: (question: string, word: string) => Promise<boolean>;
+  readonly confirm: typeof typedWord;
 }
 
 const failure = (error: unknown) => failed(messageOf(error).split("\n")[0] ?? "");
@@ -94,7 +93,7 @@ async function restoreArchive(
   { cronJob, hosts }: Data,
   name: string,
 ): Promise<Outcome> {
-  const host = presentHosts(config).find(({ role }) => role === "server");
+  const host = presentServers(config)[0];
   if (host === undefined) return failed("only a server of Bramble's own cluster reads archives");
   const call = {
     host,
@@ -264,6 +263,6 @@ export async function restoreAppData(options: RestoreAppOptions): Promise<number
 export function restoreApp(
   options: StackTarget & RestoreChoice & { readonly yes: boolean },
 ): Promise<number> {
-  const confirm = options.yes ? () => Promise.resolve(true) : typedWord;
+  const confirm = confirmUnless(options.yes);
   return withApps(options, (context) => restoreAppData({ ...options, ...context, confirm }));
 }

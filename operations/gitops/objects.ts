@@ -3,7 +3,7 @@ import { markerType } from "../../components/gitops/DeliveredByPulumi";
 import { mediaSubject, type Subject } from "../../components/gitops/renderApplication";
 import { compare } from "../lib/compare";
 import type { Registration } from "../lib/program/inProcess";
-import { type Fields, isFields, shownAs, withSortedKeys } from "../lib/program/values";
+import { type Fields, fieldsOf, isMasked, pathsWhere, withSortedKeys } from "../lib/program/values";
 
 /** A Kubernetes manifest in Git. */
 export interface GitObject extends Fields {
@@ -41,20 +41,6 @@ function withoutChecksums(value: unknown): unknown {
   return JSON.parse(JSON.stringify(value, replacer));
 }
 
-/** Returns the paths of values that only the Pulumi state contains. */
-function unwritable(value: unknown, path: string): string[] {
-  if (value === shownAs.secret || value === shownAs.unknown) return [path];
-  if (Array.isArray(value)) {
-    return value.flatMap((item, index) => unwritable(item, `${path}[${String(index)}]`));
-  }
-  if (!isFields(value)) return [];
-  return Object.entries(value).flatMap(([key, item]) => unwritable(item, `${path}.${key}`));
-}
-
-function texts(value: unknown): Record<string, string> {
-  return isFields(value) ? (value as Record<string, string>) : {};
-}
-
 /**
  * Converts a resource to its manifest in Git: without Pulumi's annotations, and without anything
  * computed from secrets.
@@ -84,7 +70,7 @@ export function gitObject(
       `${what} is outside of namespace ${namespace}, the only one Argo CD delivers to: keep it with Pulumi`,
     );
   }
-  const ours = Object.entries(texts(metadata["annotations"])).filter(
+  const ours = Object.entries(fieldsOf(metadata["annotations"])).filter(
     ([key]) => !key.startsWith("pulumi.com/"),
   );
   const object: GitObject = {
@@ -93,12 +79,12 @@ export function gitObject(
     metadata: {
       name: metadata.name,
       namespace,
-      labels: withSortedKeys({ ...texts(metadata["labels"]), [managedBy]: "argocd" }) as never,
+      labels: withSortedKeys({ ...fieldsOf(metadata["labels"]), [managedBy]: "argocd" }) as never,
       annotations: withSortedKeys({ ...Object.fromEntries(ours), ...added }) as never,
     },
     ...(withSortedKeys(rest) as Fields),
   };
-  const [first] = unwritable(object, what);
+  const [first] = pathsWhere(isMasked, object, what);
   if (first !== undefined) {
     throw new Error(`${first} exists in the state alone, so it cannot stand in Git`);
   }

@@ -112,6 +112,8 @@ function criteriaOf(
     const names = lacking.map(({ resource }) => resource.name);
     return { category, wanted, met, of: items.length, lacking: names };
   };
+  const keepingPolicy = (category: Category, wanted: string, items: readonly Planned[]) =>
+    share(category, wanted, items, (one) => keepsPolicy(category, one));
   const isTrue = (category: Category, wanted: string, met: boolean): Criterion => {
     return { category, wanted, met: met ? 1 : 0, of: 1, lacking: [] };
   };
@@ -144,16 +146,10 @@ function criteriaOf(
       of: found.checks,
       lacking: [...drifted],
     },
-    share("manifests", "workloads keep the policy", workloads, (one) =>
-      keepsPolicy("manifests", one),
-    ),
-    share("manifests", "namespaces keep the policy", namespaces, (one) =>
-      keepsPolicy("manifests", one),
-    ),
-    share("secrets", "Secrets are deployed, and encrypted in the state", ofKind("Secret"), (one) =>
-      keepsPolicy("secrets", one),
-    ),
-    share("secrets", "nothing else holds a secret", planned, (one) => keepsPolicy("secrets", one)),
+    keepingPolicy("manifests", "workloads keep the policy", workloads),
+    keepingPolicy("manifests", "namespaces keep the policy", namespaces),
+    keepingPolicy("secrets", "Secrets are deployed, and encrypted in the state", ofKind("Secret")),
+    keepingPolicy("secrets", "nothing else holds a secret", planned),
     share("configuration", "ConfigMaps are deployed", ofKind("ConfigMap")),
     share("configuration", "namespaces have a Pod Security level", namespaces, ({ object }) =>
       Object.keys(object?.metadata.labels ?? {}).includes("pod-security.kubernetes.io/enforce"),
@@ -181,9 +177,7 @@ function criteriaOf(
       ),
       ({ object }) => object?.metadata.annotations?.["argocd.argoproj.io/sync-wave"] !== undefined,
     ),
-    share("metadata", "workloads have the recommended labels", workloads, (one) =>
-      keepsPolicy("metadata", one),
-    ),
+    keepingPolicy("metadata", "workloads have the recommended labels", workloads),
   ];
 }
 

@@ -17,16 +17,14 @@ import { scanThrough } from "../lib/ssh/scanKeys";
 import { typedWord } from "../lib/terminal";
 import { presentHosts } from "../lib/ssh/run";
 import { judge, pinEdits, refusal, type Verdict } from "./pins";
-import type { StackTarget } from "../lib/pulumi/stackTarget";
+import type { StackTargetWithIdentity } from "../lib/pulumi/stackTarget";
 
 /** Options of `bramble hosts trust`. */
-export interface TrustOptions extends StackTarget {
+export interface TrustOptions extends StackTargetWithIdentity {
   /** Skips the confirmation. */
   readonly yes: boolean;
   /** Names of hosts whose pinned key may be replaced; `ssh.bastion` for the bastion. */
   readonly replace: readonly string[];
-  /** Private key file for the bastion. Default: the ssh-agent and your default keys. */
-  readonly identity?: string;
   /** Scans the keys of a host. */
   readonly scan?: (address: SshAddress) => Promise<HostKey[]>;
   /** Scans the keys of a host behind a bastion. */

@@ -58,6 +58,10 @@ export async function typedWord(question: string, word: string): Promise<boolean
   return (await answerTo(`${question} Type ${word}: `)) === word;
 }
 
+/** Like {@link typedWord}, but it agrees without a question if `--yes` is set. */
+export const confirmUnless = (yes: boolean): typeof typedWord =>
+  yes ? () => Promise.resolve(true) : typedWord;
+
 /**
  * Runs a program and exits with the code it returns. An error is printed as one line on standard
  * error.

@@ -12,8 +12,8 @@ import { mediaAppNames } from "../../../components/media/mediaApps";
 import { wiringName } from "../../../components/media/mediaSettings";
 import type { Diagnosis } from "../../doctor/report";
 import { messageOf } from "../../lib/messageOf";
-
-type Fields = Readonly<Record<string, unknown>>;
+import { fail, type Finding, ok, warn } from "../../doctor/check";
+import type { Fields } from "../../lib/program/values";
 
 /** Input for the connection checks. */
 export interface Chain {
@@ -29,19 +29,15 @@ async function step(
   id: string,
   title: string,
   fix: string,
-  work: () => Promise<Pick<Diagnosis, "state" | "found"> & { fix?: string }>,
+  work: () => Promise<Finding>,
 ): Promise<Diagnosis> {
   try {
-    const finding = await work();
-    return { id, title, ...(finding.state !== "ok" && { fix }), ...finding };
+    const { state, found } = await work();
+    return { id, title, ...(state !== "ok" && { fix }), state, found };
   } catch (error) {
-    const found = messageOf(error);
-    return { id, title, state: "fail", found, fix };
+    return { id, title, ...fail(messageOf(error), fix) };
   }
 }
-
-const ok = (found: string) => ({ state: "ok" as const, found });
-const fail = (found: string) => ({ state: "fail" as const, found });
 
 /**
  * Returns a client for an app; undefined if the app is unreachable from here or its API key is
@@ -79,10 +75,7 @@ async function checkLink({ spec }: Chain, client: Client, { from, to, as }: Link
   const entries = listOf(await client.ask(path));
   const entry = entries.find((one) => isTarget(target, addressIn(one)));
   if (entry === undefined && as === "notification") {
-    return {
-      state: "warn" as const,
-      found: `${to} is not told of new files: its token is missing`,
-    };
+    return warn(`${to} is not told of new files: its token is missing`);
   }
   if (entry === undefined) return fail(`it does not know ${to}`);
   await client.ask(`${path}/test`, { method: "POST", json: entry });
@@ -117,7 +110,7 @@ async function checkLibrary(client: Client, app: string, folder: string) {
   const management = fieldsOf(await client.ask(`${apiOf(app)}/config/mediamanagement`));
   return management["copyUsingHardlinks"] === true
     ? ok("a root folder, by hard links")
-    : { state: "warn" as const, found: "files are copied, which takes their space twice" };
+    : warn("files are copied, which takes their space twice");
 }
 
 /** Reads the health issues that an app reports about itself. */
@@ -125,8 +118,7 @@ async function checkHealth(client: Client, api: string) {
   const issues = listOf(await client.ask(`${api}/health`));
   const messages = issues.map(({ message }) => textOf(message)).join("; ");
   if (issues.length === 0) return ok("it has nothing to say against itself");
-  const failed = issues.some(({ type }) => type === "error");
-  return { state: failed ? ("fail" as const) : ("warn" as const), found: messages };
+  return issues.some(({ type }) => type === "error") ? fail(messages) : warn(messages);
 }
 
 /** The order in which a request for a film passes through the apps, up to the library. */
@@ -197,7 +189,7 @@ async function checkPlexClaim({ urls }: Chain): Promise<Diagnosis[]> {
       const { claimed } = fieldsOf(MediaContainer);
       return claimed === true || claimed === "1"
         ? ok("it belongs to an account")
-        : { state: "warn" as const, found: "it belongs to nobody yet" };
+        : warn("it belongs to nobody yet");
     }),
   ];
 }

@@ -28,7 +28,7 @@ async function secretsOf(
 }
 
 export function rehearseApps(options: StackTarget): Promise<number> {
-  const { stack, directory, print } = options;
+  const { stack, directory } = options;
   const config = readStackConfig(stack, directory);
   return withKubeconfig(stack, config, directory, async (kubeconfigPath, context) => {
     const kubectl = kubectlWith(kubeconfigPath, context);
@@ -40,18 +40,7 @@ export function rehearseApps(options: StackTarget): Promise<number> {
     const rehearsed = derived.config;
     const secrets = await secretsOf(stack, rehearsed, directory);
     return withPulumiRehearsal(secrets, (engine) =>
-      rehearse(
-        {
-          stack,
-          config,
-          cluster,
-          kubectl,
-          engine,
-          print,
-          directory,
-        },
-        rehearsed,
-      ),
+      rehearse({ ...options, config, cluster, kubectl, engine }, rehearsed),
     );
   });
 }

@@ -24,6 +24,7 @@ import {
 import type { RehearsalEngine } from "./engine";
 import type { StackTarget } from "../../lib/pulumi/stackTarget";
 import { restoreAppData } from "../restore";
+import { confirmUnless } from "../../lib/terminal";
 
 /** Options of a rehearsal. */
 export interface RehearseOptions extends StackTarget {
@@ -127,9 +128,8 @@ async function backUpAndRestore(options: RehearseOptions, derived: Config, recor
     runNow(kubectl, rehearsalNamespace, backupJobName(sampleApp), 3600),
   );
   await recorder.phase(restore, async () => {
-    const agreed = () => Promise.resolve(true);
     const rehearsal = { ...options, stack: `${options.stack}-rehearsal`, config: derived };
-    await restoreAppData({ ...rehearsal, app: sampleApp, confirm: agreed });
+    await restoreAppData({ ...rehearsal, app: sampleApp, confirm: confirmUnless(true) });
   });
 }
 

@@ -7,7 +7,7 @@ import { stackRegistrations } from "../../plan/plan";
 import { withPrivateFolder } from "../../../components/remote/privateFolder";
 import { recordRun } from "../../lib/records/records";
 import { readState } from "../../../components/engine/state";
-import { presentHosts, presentServers, problemOf, runOnHosts } from "../../lib/ssh/run";
+import { presentHosts, presentServers, problemOf, runOnHosts, namesOf } from "../../lib/ssh/run";
 import { readHostConfig, readStackConfig } from "../../lib/stackFile/read";
 import { renderTable } from "../../lib/table";
 import { lookAtHosts } from "../restore/hosts";
@@ -224,7 +224,7 @@ export async function adopt(options: AdoptOptions): Promise<number> {
     recorder.measure("restarted", restarted.map(({ name }) => name).join(" "));
     if (restarted.length > 0) {
       print(
-        `adopted, but k3s was restarted on ${restarted.map(({ name }) => name).join(", ")}: its configuration was different\n`,
+        `adopted, but k3s was restarted on ${namesOf(restarted)}: its configuration was different\n`,
       );
       return 1;
     }

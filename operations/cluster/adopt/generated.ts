@@ -1,5 +1,5 @@
 import type { Made, Registration } from "../../lib/program/inProcess";
-import type { Fields } from "../../lib/program/values";
+import { fieldsOf } from "../../lib/program/values";
 import type { ClusterFacts } from "./observed";
 
 /** Whether a resource is a generated value that only the Pulumi state contains. */
@@ -17,10 +17,6 @@ export function marked({ type, name }: Registration): Made {
   // timestamp.
   if (!/^random:index\/random(Password|Uuid):/.test(type)) return {};
   return { outputs: { result: markerOf(name) } };
-}
-
-function fieldsOf(value: unknown): Fields {
-  return typeof value === "object" && value !== null ? (value as Fields) : {};
 }
 
 /** The Secret key that stores a generated value: `namespace/secret/key`. */

@@ -14,6 +14,7 @@ import { readStackConfig } from "../../lib/stackFile/read";
 import { typedWord } from "../../lib/terminal";
 import type { StackTarget } from "../../lib/pulumi/stackTarget";
 import { backupsByNamespace } from "../../../components/workloads/backups";
+import { keyOf, labelOf } from "../drift/cluster";
 
 /** A backed-up object, with the fields that are needed to create it again. */
 export type SavedObject = StoredObject & { readonly apiVersion: string };
@@ -52,9 +53,6 @@ export function backupObjects(target: StackTarget): Promise<number> {
     return 0;
   });
 }
-
-const keyOf = ({ apiVersion, kind, metadata }: SavedObject): string =>
-  [apiVersion.replace(/\/?[^/]*$/, ""), kind, metadata.namespace ?? "", metadata.name].join(" ");
 
 /** Whether a PersistentVolume's data outlives the cluster: it is retained, and not on a node. */
 function outlivesCluster({ spec = {} }: SavedObject): boolean {
@@ -219,10 +217,7 @@ export function restoreObjects(
   return withObjects(target, async (kubectl, settings) => {
     const saved = await fetchObjects(kubectl, settings, snapshot);
     const missing = missingObjects(saved, await presentObjects(kubectl, saved));
-    for (const { kind, metadata } of missing) {
-      const { namespace, name } = metadata;
-      print(`+ ${kind} ${namespace === undefined ? "" : `${namespace}/`}${name}\n`);
-    }
+    for (const object of missing) print(`+ ${labelOf(object)}\n`);
     if (missing.length === 0) print("The cluster has every object of the backup.\n");
     if (dryRun || missing.length === 0) return 0;
     const question = `${String(missing.length)} objects are created; what exists stays as it is.`;

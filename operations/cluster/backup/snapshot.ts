@@ -4,6 +4,7 @@ import { recordRun } from "../../lib/records/records";
 import { type HostContext, runOnHost } from "../../lib/ssh/run";
 import { lookAtHosts } from "../restore/hosts";
 import { messageOf } from "../../lib/messageOf";
+import type { HostConfig } from "../../../config/schema";
 
 /** Options of `bramble cluster backup`. */
 export interface SnapshotOptions extends HostContext {
@@ -21,42 +22,33 @@ export async function backupSnapshot(options: SnapshotOptions): Promise<number> 
   const { access, print, host: only } = options;
   const seen = await lookAtHosts(access);
   const { states, lost } = seen;
-  if (!states.some(({ role, active }) => role === "server" && active)) {
-    throw await noClusterError(access, seen);
-  }
-  const servers = states
-    .filter(({ role, active }) => role === "server" && active)
-    .map(({ host }) => host)
-    .filter(({ name }) => only === undefined || name === only);
+  const running = states.filter(({ role, active }) => role === "server" && active);
+  if (running.length === 0) throw await noClusterError(access, seen);
+  const isWanted = ({ name }: HostConfig) => only === undefined || name === only;
+  const servers = running.map(({ host }) => host).filter(isWanted);
   if (servers.length === 0) {
     const reasons = lost.map(({ reason }) => reason);
     throw new Error([`no k3s server answers on ${only ?? ""}`, ...reasons].join("\n"));
   }
+  const run = { stack: access.stack, kind: "backup", directory: options.directory } as const;
   const offHost = hasSnapshotCopies(access.config);
   const args = offHost ? ["export", "--fresh", "yes"] : ["save"];
   const failures = lost
-    .filter(({ host }) => host.role === "server" && (only === undefined || host.name === only))
+    .filter(({ host }) => host.role === "server" && isWanted(host))
     .map(({ reason }) => reason);
-  await recordRun(
-    {
-      stack: access.stack,
-      kind: "backup",
-      nodes: servers.map(({ name }) => name),
-      directory: options.directory,
-    },
-    async ({ phase }) => {
-      for (const host of servers) {
-        const call = { host, script: "k3s-snapshot.sh", args, timeoutSeconds: 3600 };
-        await phase(`snapshot ${host.name}`, async () => {
-          print(`${host.name}: ${(await runOnHost(access, call)).trim()}\n`);
-        }).catch((error: unknown) => {
-          failures.push(messageOf(error));
-        });
-      }
-      const next = `not every server was backed up: run bramble doctor -s ${access.stack}`;
-      if (failures.length > 0) throw new Error([...failures, next].join("\n"));
-    },
-  );
+  const nodes = servers.map(({ name }) => name);
+  await recordRun({ ...run, nodes }, async ({ phase }) => {
+    for (const host of servers) {
+      const call = { host, script: "k3s-snapshot.sh", args, timeoutSeconds: 3600 };
+      await phase(`snapshot ${host.name}`, async () => {
+        print(`${host.name}: ${(await runOnHost(access, call)).trim()}\n`);
+      }).catch((error: unknown) => {
+        failures.push(messageOf(error));
+      });
+    }
+    const next = `not every server was backed up: run bramble doctor -s ${access.stack}`;
+    if (failures.length > 0) throw new Error([...failures, next].join("\n"));
+  });
   if (!offHost) {
     print("Nothing left the hosts: set k3s.snapshots.offHost for encrypted copies elsewhere.\n");
   }

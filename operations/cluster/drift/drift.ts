@@ -13,7 +13,7 @@ import { addRecord, operatorName, recordRun, recordsOf } from "../../lib/records
 import { run } from "../../../components/shared/run";
 import type { HostConfig } from "../../../config/schema";
 import { sshAddress } from "../../lib/ssh/hostKeys";
-import { type HostAccess, presentHosts } from "../../lib/ssh/run";
+import { type HostAccess, presentServers } from "../../lib/ssh/run";
 import { readStackConfig } from "../../lib/stackFile/read";
 import { renderTable } from "../../lib/table";
 import { stackRegistrations } from "../../plan/plan";
@@ -72,7 +72,7 @@ async function compareOwn(
   };
   const scripts = { ...access.scripts, [clusterScript]: readFileSync(scriptPath, "utf8") };
   const withScript = { ...access, scripts };
-  let server = presentHosts(config).find(({ role }) => role === "server");
+  let server = presentServers(config)[0];
   let inspection: Promise<Inspection> | undefined;
   const inspectAll = (input: string) =>
     (inspection ??= inspect(withScript, {

@@ -1,7 +1,7 @@
 import { scriptDirectory, scriptNames, scriptsDigest } from "../../../components/remote/scripts";
 import { runCheck, secretCheck } from "../../lib/inspect/inspect";
 import type { Registration } from "../../lib/program/inProcess";
-import { type Fields, isFields, isUnknown, shownAs } from "../../lib/program/values";
+import { type Fields, fieldsOf, isFields, isMasked, isUnknown } from "../../lib/program/values";
 
 /** One check of a host, derived from a resource of the program. */
 export interface HostCheck {
@@ -126,7 +126,7 @@ export interface WantedCluster {
 
 /** Returns a value without secrets and without unknown outputs of other resources. */
 function knownPart(value: unknown): unknown {
-  if (value === shownAs.secret || value === shownAs.unknown) return undefined;
+  if (isMasked(value)) return undefined;
   if (Array.isArray(value)) {
     const items = value.map(knownPart);
     return items.includes(undefined) ? undefined : items;
@@ -134,10 +134,6 @@ function knownPart(value: unknown): unknown {
   if (typeof value !== "object" || value === null) return value;
   const entries = Object.entries(value).map(([key, item]) => [key, knownPart(item)] as const);
   return Object.fromEntries(entries.filter(([, item]) => item !== undefined));
-}
-
-function keysOf(value: unknown): string[] {
-  return typeof value === "object" && value !== null ? Object.keys(value) : [];
 }
 
 /** Returns the Secret keys that an object's pods read, as `NAMESPACE/NAME` and key. */
@@ -210,7 +206,7 @@ export function wantedCluster(registrations: readonly Registration[]): WantedClu
     ) as WantedObject["body"] & Omit<WantedObject, "urn" | "body">;
     const { apiVersion, kind, metadata } = body;
     if (kind === "Secret") {
-      const keys = [...new Set([...keysOf(inputs["data"]), ...keysOf(inputs["stringData"])])];
+      const keys = Object.keys({ ...fieldsOf(inputs["data"]), ...fieldsOf(inputs["stringData"]) });
       const { name, namespace = "default" } = metadata;
       secrets.push({ urn, name, namespace, keys });
     } else {

@@ -5,8 +5,8 @@ import { noClusterError } from "../../lib/kubectl/noCluster";
 import { recordRun, runRows } from "../../lib/records/records";
 import { renderTable } from "../../lib/table";
 import { until } from "../../lib/until";
-import type { HostContext } from "../../lib/ssh/run";
-import { atHome, namesOf, type PowerRun, powerRun, settled } from "./power";
+import { type HostContext, namesOf } from "../../lib/ssh/run";
+import { atHome, type PowerRun, powerRun, settled } from "./power";
 
 const stopSeconds = 300;
 const haltPatience = { seconds: 120, everySeconds: 3 };

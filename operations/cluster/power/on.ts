@@ -10,11 +10,17 @@ import {
 } from "../../lib/inspect/inspect";
 import { whyNoCluster } from "../../lib/kubectl/noCluster";
 import { recordRun, runRows } from "../../lib/records/records";
-import { type HostAccess, type HostContext, presentHosts, runOnHost } from "../../lib/ssh/run";
+import {
+  type HostAccess,
+  type HostContext,
+  presentHosts,
+  runOnHost,
+  namesOf,
+} from "../../lib/ssh/run";
 import { renderTable } from "../../lib/table";
 import { until } from "../../lib/until";
 import { interruptedSnapshot, lookAtHosts } from "../restore/hosts";
-import { atHome, namesOf, type PowerRun, powerRun, settled } from "./power";
+import { atHome, type PowerRun, powerRun, settled } from "./power";
 
 const runbook = manualPage("runbooks/cold-start.md");
 const everySeconds = 5;

@@ -47,7 +47,3 @@ export async function settled(access: HostAccess): Promise<Inspection> {
   });
   return found ?? inspectNodes();
 }
-
-export function namesOf(hosts: readonly HostConfig[]): string {
-  return hosts.map(({ name }) => name).join(", ");
-}

@@ -18,6 +18,7 @@ import { readLedger, restoredSince } from "../../../components/backup/observe";
 import { replacedState } from "../../../components/engine/state";
 import { recoveryKeyMistakes, formsOf, ownerOf } from "../../../config/stored/keyring";
 import { backupsByNamespace, restorerNamespace } from "../../../components/workloads/backups";
+import { confirmUnless } from "../../lib/terminal";
 
 type Options = RestoreCommandOptions & { readonly recoveryKey: string };
 
@@ -94,14 +95,8 @@ async function restoreRest({ stack, directory, print, access: { config } }: Opti
   );
   const fills = [...restoredSince(ledger ?? {}, began.getTime())];
   const filled = new Map(fills.filter(([, { result }]) => result === "restored"));
-  return restoreApp({
-    stack,
-    directory,
-    print,
-    yes: true,
-    filled,
-    snapshot: began.toISOString().slice(0, 19),
-  });
+  const snapshot = began.toISOString().slice(0, 19);
+  return restoreApp({ stack, directory, print, yes: true, filled, snapshot });
 }
 
 /**
@@ -153,13 +148,18 @@ ${hasApps ? "4. restore the volumes and databases of all apps\n" : ""}`);
   const question = "What the hosts have now is replaced by the backups.";
   if (!(await options.confirmUnless(options.yes === true)(question, stack))) return 1;
   const began = new Date();
-  const yes = () => Promise.resolve(true);
   await recordRun({ stack, kind: "restore", nodes, directory }, async ({ phase }) => {
     if (running.length === 0 && !isBegun) await emptyState(options);
     if (!isBegun) await phase("hosts", () => startHosts(options));
     const snapshot = await chooseCopy(options);
     const recoveryKey = () => readFile(options.recoveryKey, "utf8");
-    const common = { ...options, snapshot, without: [], dryRun: false, confirm: yes };
+    const common = {
+      ...options,
+      snapshot,
+      without: [],
+      dryRun: false,
+      confirm: confirmUnless(true),
+    };
     await phase("cluster", () => restore({ ...common, recoveryKey, isAllLost: true }));
     // One app with a damaged backup fails `pulumi up`. Restore the other apps before that error is
     // thrown.

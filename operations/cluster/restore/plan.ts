@@ -1,6 +1,7 @@
 import { manualPage } from "../../../config/problems/manual";
 import type { HostConfig } from "../../../config/schema";
 import type { HostState, LostHost } from "./hosts";
+import { namesOf } from "../../lib/ssh/run";
 
 /** The role of each host in a restore. */
 export interface RestorePlan {
@@ -64,8 +65,6 @@ export function planRestore(input: PlanInput): RestorePlan {
     without,
   };
 }
-
-const namesOf = (hosts: readonly HostConfig[]): string => hosts.map(({ name }) => name).join(", ");
 
 /** Describes the steps of a plan, for the dry run and the confirmation. */
 export function describePlan(plan: RestorePlan): string[] {

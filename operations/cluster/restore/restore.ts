@@ -258,23 +258,22 @@ export async function restore(options: RestoreOptions): Promise<number> {
     print("Nothing was stopped.\n");
     return 1;
   }
-  await recordRun(
-    {
-      stack: access.stack,
-      kind: "restore",
-      nodes: [plan.first.host, ...plan.servers, ...plan.agents].map(({ name }) => name),
-      directory: options.directory,
-    },
-    async (recorder) => {
-      recorder.measure("snapshot", plan.snapshot);
-      try {
-        await runRestore(options, plan, recorder);
-      } finally {
-        print(renderTable(runRows(recorder.run)));
-        print(`record: ${recorder.file}\n`);
-      }
-    },
-  );
+  const nodes = [plan.first.host, ...plan.servers, ...plan.agents].map(({ name }) => name);
+  const run = {
+    stack: access.stack,
+    kind: "restore",
+    nodes,
+    directory: options.directory,
+  } as const;
+  await recordRun(run, async (recorder) => {
+    recorder.measure("snapshot", plan.snapshot);
+    try {
+      await runRestore(options, plan, recorder);
+    } finally {
+      print(renderTable(runRows(recorder.run)));
+      print(`record: ${recorder.file}\n`);
+    }
+  });
   for (const host of plan.blank) print(`${host.name} is blank: pulumi up makes it a node again\n`);
   return 0;
 }

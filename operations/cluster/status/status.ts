@@ -27,13 +27,8 @@ export interface ClusterStatus {
 }
 
 /** Renders nodes and backups as tables, followed by everything that is not ready. */
-export function renderStatus({
-  nodes,
-  notReady,
-  backups,
-  warning,
-  problems,
-}: ClusterStatus): string {
+export function renderStatus(status: ClusterStatus): string {
+  const { nodes, notReady, backups, warning, problems } = status;
   const shown = (value: boolean | undefined) => (value === undefined ? "-" : value ? "yes" : "no");
   const table = renderTable([
     ["NODE", "ROLE", "VERSION", "READY", "VOTES IN ETCD", "CORDONED"],

@@ -1,5 +1,6 @@
 import type { StoredObject } from "../../../components/cluster/objects";
 import { z } from "zod";
+import { jsonAs } from "../../../config/read/parseQuietly";
 
 const objectList = z
   .object({ items: z.array(z.custom<StoredObject>()) })
@@ -109,9 +110,5 @@ export type HostFacts = z.output<typeof hostFacts>;
 
 /** Parses the output of inspect.sh; undefined if it is incomplete. */
 export function parseFacts(output: string): HostFacts | undefined {
-  try {
-    return hostFacts.parse(JSON.parse(output));
-  } catch {
-    return undefined;
-  }
+  return jsonAs(hostFacts, output);
 }

@@ -12,12 +12,17 @@ const unknownText = "04da6b54-80e4-46f7-96ec-b56ff0331ba9";
 /** Placeholders for secrets and for values that are unknown until resources exist. */
 export const shownAs = { secret: "[secret]", unknown: "[computed]" } as const;
 
+/** Whether a masked value stands for one that only the Pulumi state contains. */
+export const isMasked = (value: unknown) => value === shownAs.secret || value === shownAs.unknown;
+
 /** An object of unknown type. */
 export type Fields = Readonly<Record<string, unknown>>;
 
 export function isFields(value: unknown): value is Fields {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
+
+export const fieldsOf = (value: unknown): Fields => (isFields(value) ? value : {});
 
 function isSecret(value: unknown): value is Fields {
   return isFields(value) && value[signatureKey] === secretSignature;
@@ -37,49 +42,45 @@ function isAsset(value: unknown): value is Fields {
   return isFields(value) && value[signatureKey] === assetSignature;
 }
 
-function mapValue(
-  value: unknown,
-  leaf: (value: unknown) => { result: unknown } | undefined,
-): unknown {
-  const mapped = leaf(value);
-  if (mapped !== undefined) return mapped.result;
-  if (Array.isArray(value)) return value.map((item) => mapValue(item, leaf));
+/** Replaces each item of a list, or each field of an object. */
+function mapParts(value: unknown, change: (part: unknown) => unknown): unknown {
+  if (Array.isArray(value)) return value.map((item) => change(item));
   if (!isFields(value)) return value;
-  return Object.fromEntries(
-    Object.entries(value).map(([key, item]) => [key, mapValue(item, leaf)]),
-  );
+  return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, change(item)]));
 }
 
 /** Returns the value with secrets and assets in plain text, for creating resources. */
 export function plainValue(value: unknown): unknown {
-  return mapValue(value, (item) => {
-    if (isSecret(item)) return { result: plainValue(item["value"]) };
-    if (isAsset(item)) return { result: { path: item["path"], text: item["text"] } };
-    return undefined;
-  });
+  if (isSecret(value)) return plainValue(value["value"]);
+  if (isAsset(value)) return { path: value["path"], text: value["text"] };
+  return mapParts(value, plainValue);
 }
 
 /** Returns the value in printable form: secrets masked, unknown values named. */
 export function maskedValue(value: unknown): unknown {
-  return mapValue(value, (item) => {
-    if (isSecret(item)) return { result: shownAs.secret };
-    if (isUnknown(item)) return { result: shownAs.unknown };
-    if (isAsset(item)) return { result: { file: item["path"] } };
-    return undefined;
-  });
+  if (isSecret(value)) return shownAs.secret;
+  if (isUnknown(value)) return shownAs.unknown;
+  if (isAsset(value)) return { file: value["path"] };
+  return mapParts(value, maskedValue);
 }
 
-/** Returns the paths of the secrets in a value, such as `connection.privateKey`. */
-export function secretPaths(value: unknown, path = ""): string[] {
-  if (isSecret(value)) return [path];
+/** Returns the paths of the parts of a value that match, such as `connection.privateKey`. */
+export function pathsWhere(
+  matches: (part: unknown) => boolean,
+  value: unknown,
+  path = "",
+): string[] {
+  if (matches(value)) return [path];
   if (Array.isArray(value)) {
-    return value.flatMap((item, index) => secretPaths(item, `${path}[${String(index)}]`));
+    return value.flatMap((item, index) => pathsWhere(matches, item, `${path}[${String(index)}]`));
   }
   if (!isFields(value)) return [];
   return Object.entries(value).flatMap(([key, item]) =>
-    secretPaths(item, path === "" ? key : `${path}.${key}`),
+    pathsWhere(matches, item, path === "" ? key : `${path}.${key}`),
   );
 }
+
+export const secretPaths = (value: unknown, path = "") => pathsWhere(isSecret, value, path);
 
 /** Copies a value with the keys of all its objects sorted. */
 export function withSortedKeys(value: unknown): unknown {

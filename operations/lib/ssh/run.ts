@@ -142,6 +142,10 @@ export function failureOf({ host, code, stderr, stdout }: HostAnswer): string {
   return (last ?? `${host.name}: ended with code ${code}`).replace(/^bramble: /, "");
 }
 
+/** The names of hosts, for a message. */
+export const namesOf = (hosts: readonly { readonly name: string }[]): string =>
+  hosts.map(({ name }) => name).join(", ");
+
 /** The hosts with `state: present`. */
 export function presentHosts({ hosts }: Config): HostConfig[] {
   return hosts.filter(({ state }) => state === "present");
