@@ -73,26 +73,14 @@ const restore = stackCommand(
     "with --to: only this file or folder, as the app sees it or in its volume",
   )
   .option("-y, --yes", "restore without asking")
-  .action(async (app, { copy, empty, to, path, yes = false, ...options }) => {
-    if (to !== undefined || path !== undefined) {
+  .action(async (app, { yes = false, ...options }) => {
+    const target = { ...(await targetOf(options)), app };
+    if (options.to !== undefined || options.path !== undefined) {
       const { downloadApp } = await import("../operations/apps/download.ts");
-      process.exitCode = await downloadApp({
-        ...(await targetOf(options)),
-        app,
-        copy,
-        empty,
-        to,
-        path,
-      });
+      process.exitCode = await downloadApp(target);
     } else {
       const { restoreApp } = await import("../operations/apps/restore.ts");
-      process.exitCode = await restoreApp({
-        ...(await targetOf(options)),
-        app,
-        snapshot: copy,
-        empty,
-        yes,
-      });
+      process.exitCode = await restoreApp({ ...target, snapshot: options.copy, yes });
     }
   });
 

@@ -44,17 +44,9 @@ const up = labCommand(
       "use the Pulumi plugins in this directory, such as pulumi-resource-command",
     ).env("BRAMBLE_LAB_PLUGINS"),
   )
-  .action(async ({ name, engine, k3s, k3sDirectory, charts, plugins, full }) => {
+  .action(async ({ charts, ...options }) => {
     const { labUp } = await import("../lab/lab.ts");
-    process.exitCode = await labUp({
-      name,
-      engine,
-      k3s,
-      k3sDirectory,
-      mirror: charts,
-      plugins,
-      full,
-    });
+    process.exitCode = await labUp({ ...options, mirror: charts });
   });
 
 const down = labCommand("down", "remove the lab and everything in it", "lab down").action(

@@ -23,13 +23,8 @@ function containerMessages({ name, restartCount, reason, message, last }: Contai
 async function messagesOf(pod: Pod, { kubectl, namespace }: RunningApp): Promise<string[]> {
   const containers = containersOf(pod);
   const culprit = containers.find(({ ready, state }) => !ready && state.terminated?.exitCode !== 0);
-  const target = [
-    pod.metadata?.name ?? "",
-    "--namespace",
-    namespace,
-    "--container",
-    culprit?.name ?? "",
-  ];
+  const container = ["--container", culprit?.name ?? ""];
+  const target = [pod.metadata?.name ?? "", "--namespace", namespace, ...container];
   const previous = culprit?.state.waiting && culprit.restartCount ? ["--previous"] : [];
   const log =
     culprit && (await kubectl(["logs", ...target, "--tail=5", ...previous]).catch(() => ""));

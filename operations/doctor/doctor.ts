@@ -9,7 +9,7 @@ import {
 } from "../lib/inspect/inspect";
 import { whyNoCluster } from "../lib/kubectl/noCluster";
 import { readStackConfig } from "../lib/stackFile/read";
-import { fail, type Finding, unknown } from "./check";
+import { fail, type Finding, ok, unknown } from "./check";
 import { clusterChecks } from "./clusterChecks";
 import { hostChecks } from "./hostChecks";
 import { type Diagnosis, type Examined, exitCodeOf, renderExamined } from "./report";
@@ -22,6 +22,12 @@ export interface DoctorOptions extends StackTargetWithIdentity {
   /** Also print passed checks. JSON output always includes them. */
   readonly all: boolean;
 }
+
+const reachable = {
+  id: "reachable",
+  title: "reachable by SSH",
+  fix: "switch it on, or run `bramble hosts check`",
+};
 
 function diagnosis(
   { id, title, fix }: Pick<Diagnosis, "id" | "title"> & { readonly fix: string },
@@ -62,25 +68,15 @@ export function examine(
   const hosts = inspection.hosts.map((one): Examined => {
     const { host, facts, problem = "no answer" } = one;
     const { name, role, address } = host;
-    const found = facts === undefined ? problem.replace(`${name}: `, "") : `answers at ${address}`;
-    const reachable: Diagnosis = {
-      id: "reachable",
-      title: "reachable by SSH",
-      state: facts === undefined ? "fail" : "ok",
-      found,
-      fix: facts === undefined ? "switch it on, or run `bramble hosts check`" : undefined,
-    };
-    const checks = facts === undefined ? [] : hostChecks;
+    const finding = facts ? ok(`answers at ${address}`) : fail(problem.replace(`${name}: `, ""));
+    const findings = (facts ? hostChecks : []).flatMap((check) =>
+      diagnosis(check, facts && check.run(facts, { ...one, ...context })),
+    );
     return {
       subject: name,
       role,
       address,
-      findings: [
-        reachable,
-        ...checks.flatMap((check) =>
-          diagnosis(check, facts && check.run(facts, { ...one, ...context })),
-        ),
-      ],
+      findings: [...diagnosis(reachable, finding), ...findings],
     };
   });
   return [{ subject: "cluster", findings: cluster }, ...hosts];

@@ -66,14 +66,11 @@ const keptByPulumi = ["kubernetes:core/v1:Namespace", "kubernetes:core/v1:Secret
 function unprotected(inState: readonly StateResource[], options: HandoverOptions): string[] {
   const owner = `bramble:workload:${partOf(options).owner}$`;
   return inState
-    .filter(({ urn, type }) => urn.includes(owner) && isObject(type))
+    .filter(({ urn, type }) => urn.includes(owner) && type.startsWith("kubernetes:"))
+    .filter(({ type }) => !keptByPulumi.includes(type))
     .filter(({ type }) => options.apps !== true || !isKeptByPulumi(type))
     .filter(({ deletedWith = "" }) => !deletedWith.includes("bramble:workload:DeliveredByPulumi"))
     .map(({ urn }) => urn.split("::").at(-1) ?? urn);
-}
-
-function isObject(type: string): boolean {
-  return type.startsWith("kubernetes:") && !keptByPulumi.includes(type);
 }
 
 /** Why Argo CD cannot take over yet, one line each with the fix. */

@@ -2,7 +2,7 @@ import { randomInt } from "node:crypto";
 import { copyFileSync, existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { join, resolve } from "node:path";
-import { addRecord, operatorName } from "../lib/records/records";
+import { logEvent, operatorName } from "../lib/records/records";
 import { outputOf } from "../../components/shared/run";
 import { readStackConfig } from "../lib/stackFile/read";
 import { readSecretOutput } from "../secrets/read";
@@ -11,8 +11,7 @@ import { fingerprint, parseHostKey } from "../lib/ssh/hostKeys";
 import type { StackTarget } from "../lib/pulumi/stackTarget";
 
 /** The content of a certificate. */
-export interface CertificateRequest {
-  readonly stack: string;
+export interface CertificateRequest extends Pick<StackTarget, "stack" | "directory"> {
   /** Private key of the SSH CA in OpenSSH format. Secret. */
   readonly authority: string;
   /** Path of the public key to sign. The certificate is written next to it. */
@@ -20,8 +19,6 @@ export interface CertificateRequest {
   readonly hours: number;
   /** Users that the certificate can log in as. */
   readonly principals: readonly string[];
-  /** Folder of the stack file. */
-  readonly directory: string;
 }
 
 /** An issued certificate. */
@@ -32,11 +29,6 @@ export interface Certificate {
   readonly until: Date;
 }
 
-/** Returns the path where ssh looks for the certificate of a key. */
-function certificatePath(publicKey: string): string {
-  return `${publicKey.replace(/\.pub$/, "")}-cert.pub`;
-}
-
 /**
  * Signs a short-lived certificate for a public key and records it. The private key
  * of the CA is in a temporary file with mode 0600 only while signing.
@@ -44,13 +36,12 @@ function certificatePath(publicKey: string): string {
  * @throws Error with one line if the public key does not exist or ssh-keygen fails.
  */
 export async function issueCertificate(request: CertificateRequest): Promise<Certificate> {
-  const { stack, authority, publicKey, hours, principals, directory } = request;
+  const { stack, authority, publicKey, hours, principals } = request;
   if (!existsSync(publicKey)) {
     throw new Error(
       `no ${publicKey}: make a key with ssh-keygen -t ed25519, or name one with --public-key`,
     );
   }
-  const operator = operatorName();
   const serial = String(randomInt(1, 2 ** 47));
   const now = new Date();
   const until = new Date(Math.floor(now.getTime() / 1000) * 1000 + hours * 3_600_000);
@@ -59,7 +50,7 @@ export async function issueCertificate(request: CertificateRequest): Promise<Cer
     const copy = join(folder, "key.pub");
     writeFileSync(authorityFile, `${authority.trimEnd()}\n`, { mode: 0o600 });
     copyFileSync(publicKey, copy);
-    const identity = `${stack}:${operator}`;
+    const identity = `${stack}:${operatorName()}`;
     const words = [
       ...["-q", "-s", authorityFile, "-I", identity, "-n", principals.join(",")],
       // Allow for clock skew, especially on a host that has just booted.
@@ -67,24 +58,12 @@ export async function issueCertificate(request: CertificateRequest): Promise<Cer
     ];
     await outputOf("ssh-keygen", words);
     // A rename fails across file systems. Copy next to the target first, then rename atomically.
-    const file = certificatePath(publicKey);
+    const file = `${publicKey.replace(/\.pub$/, "")}-cert.pub`;
     copyFileSync(join(folder, "key-cert.pub"), `${file}.new`);
     renameSync(`${file}.new`, file);
     const key = fingerprint(parseHostKey(readFileSync(publicKey, "utf8")));
-    addRecord(
-      stack,
-      {
-        type: "access",
-        time: now.toISOString(),
-        operator,
-        to: "hosts",
-        name: key,
-        as: principals.join(", "),
-        serial,
-        until: until.toISOString(),
-      },
-      directory,
-    );
+    const granted = { to: "hosts", name: key, as: principals.join(", "), serial } as const;
+    logEvent(request, { type: "access", ...granted, until: until.toISOString() }, now);
     return { file, serial, until };
   });
 }
@@ -99,12 +78,8 @@ export async function signKey(
     readonly publicKey?: string;
   },
 ): Promise<number> {
-  const {
-    stack,
-    directory,
-    publicKey = join(homedir(), ".ssh", "id_ed25519.pub"),
-    print,
-  } = options;
+  const { stack, directory, print } = options;
+  const { publicKey = join(homedir(), ".ssh", "id_ed25519.pub") } = options;
   const { ssh } = readStackConfig(stack, directory);
   const most = ssh.userCa.hours;
   const { hours = most } = options;

@@ -6,14 +6,12 @@ import { connectionProblem } from "../lib/ssh/connectionProblem";
 import { noSession } from "../lib/ssh/run";
 import { sshTarget } from "../lib/ssh/options";
 import { hostNamed, readHostConfig } from "../lib/stackFile/read";
+import type { StackTargetWithIdentity } from "../lib/pulumi/stackTarget";
 
-export interface ConnectOptions {
-  readonly stack: string;
-  readonly directory: string;
+export interface ConnectOptions extends Omit<StackTargetWithIdentity, "print"> {
   readonly host: string;
   /** Default: an interactive shell. */
   readonly command: readonly string[];
-  readonly identity?: string;
 }
 
 /**

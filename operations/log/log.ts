@@ -4,9 +4,8 @@ import { compare } from "../lib/compare";
 import { missingStack } from "../lib/pulumi/deployment";
 import { toReachCluster, withKubectl } from "../lib/kubectl/kubectl";
 import {
-  addRecord,
+  logEvent,
   type LogRecord,
-  operatorName,
   readRecords,
   type RecordOf,
   silence,
@@ -150,6 +149,5 @@ export async function showLog(options: LogOptions): Promise<number> {
 
 /** Adds a note to the log. */
 export function addNote(stack: string, directory: string, text: string): void {
-  const common = { time: new Date().toISOString(), operator: operatorName() };
-  addRecord(stack, { type: "note", ...common, text }, directory);
+  logEvent({ stack, directory }, { type: "note", text });
 }

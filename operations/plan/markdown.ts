@@ -5,11 +5,6 @@ import { rightLine } from "./rights";
 /** GitHub limits comments to 65,536 characters. This leaves room for the markup. */
 const longestComment = 60_000;
 
-/** The marker by which the next run finds the comment for a stack. */
-function commentMark(stack: string): string {
-  return `<!-- bramble-plan:${stack} -->`;
-}
-
 /** Renders a code block with a fence longer than any inside it. */
 function fenced(lines: readonly string[], language: string): string {
   const ticks = lines.flatMap((line) => line.match(/`{3,}/g) ?? []).map(({ length }) => length);
@@ -20,10 +15,6 @@ function fenced(lines: readonly string[], language: string): string {
 interface Section {
   readonly title: string;
   readonly items: readonly string[];
-}
-
-function details(title: string, items: readonly string[]): string {
-  return `<details><summary>${title}</summary>\n\n${items.join("\n\n")}\n\n</details>`;
 }
 
 const code = (text: string) => `\`${text.replaceAll("`", "'").replaceAll("\n", " ")}\``;
@@ -73,10 +64,9 @@ function fitting({ title, items }: Section, room: number): string {
   let length = title.length + 200;
   const kept = items.filter((item) => (length += item.length + 2) <= room);
   const left = items.length - kept.length;
-  return details(
-    title,
-    left === 0 ? kept : [...kept, `… and ${left} more: see the whole plan of this run.`],
-  );
+  const shown =
+    left === 0 ? kept : [...kept, `… and ${left} more: see the whole plan of this run.`];
+  return `<details><summary>${title}</summary>\n\n${shown.join("\n\n")}\n\n</details>`;
 }
 
 /**
@@ -90,22 +80,16 @@ export function renderMarkdown(
   against: string,
   longest: number = longestComment,
 ): string {
+  const losses = found.losses.slice(0, 50).map((loss) => `> - ${loss}`);
   const head = [
-    commentMark(found.stack),
+    // By this marker, the next run finds the stack's comment.
+    `<!-- bramble-plan:${found.stack} -->`,
     `### Plan of \`${found.stack}\``,
     isDifferent(found)
       ? `${summary(found)}, against \`${against}\`. Secrets are masked: a new value of one does not show.`
       : `No difference against \`${against}\`.`,
     ...found.refusals.map((refusal) => `> [!CAUTION]\n> **Refused.** ${refusal}`),
-    ...(found.losses.length === 0
-      ? []
-      : [
-          [
-            "> [!CAUTION]",
-            "> **Data is lost.**",
-            ...found.losses.slice(0, 50).map((loss) => `> - ${loss}`),
-          ].join("\n"),
-        ]),
+    ...(losses.length === 0 ? [] : [["> [!CAUTION]", "> **Data is lost.**", ...losses].join("\n")]),
     ...rightsWarning(found),
   ].join("\n\n");
   const parts: string[] = [head];

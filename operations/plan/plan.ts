@@ -7,27 +7,23 @@ import { encryptedPlaceholder } from "../../config/secrets/values";
 import type { SecretName } from "../../config/secrets/given";
 import { environment } from "../../stacks/environment";
 import { compare } from "../lib/compare";
-import { type Made, type Registration, runInProcess } from "../lib/program/inProcess";
-import { withoutStackTraces } from "../lib/program/inProcess";
+import {
+  type Made,
+  type Registration,
+  runInProcess,
+  withoutStackTraces,
+} from "../lib/program/inProcess";
 import { projectName, readStackConfig, readStackFile } from "../lib/stackFile/read";
 import { ownRegistrations } from "./ownProgram";
 import { projectDirectory } from "../lib/ownPackage";
 
+type Identity = "urn" | "aliases" | "type" | "name";
+type Relations = "parent" | "provider" | "dependsOn" | "deletedWith";
+
 /** A resource that a stack would create. */
-export interface PlannedResource {
-  /** Identifies the resource. `parent`, `provider`, `dependsOn` and `deletedWith` are URNs too. */
-  readonly urn: string;
-  /** Its URNs in earlier versions of the program. */
-  readonly aliases: readonly string[];
-  readonly type: string;
-  readonly name: string;
-  readonly parent: string | undefined;
-  readonly provider: string | undefined;
-  readonly dependsOn: readonly string[];
-  readonly deletedWith: string | undefined;
+export interface PlannedResource extends Pick<Registration, Identity | Relations | "secretInputs"> {
   /** Secrets are masked; outputs of other resources are shown as `[computed]`. */
   readonly inputs: Readonly<Record<string, unknown>>;
-  readonly secretInputs: readonly string[];
   /** Pulumi's options of these names, where they are set. */
   readonly retainOnDelete?: true;
   readonly replaceOnChanges?: readonly string[];

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { text as readAll } from "node:stream/consumers";
 import { secretNameHint } from "../../config/secrets/inventory";
-import { parseJsonQuietly, parseQuietly } from "../../config/read/parseQuietly";
+import { parseQuietly } from "../../config/read/parseQuietly";
 import type { Config } from "../../config/schema";
 import type { SecretRow } from "../../config/secrets/row";
 import { isSecretName, secretNames, type SecretName, secretRows } from "../../config/secrets/given";
@@ -13,6 +13,7 @@ import { type FoundValue, valuesIn } from "./documents";
 import { runningAppKeys } from "./mediaKeys";
 import { writeConfigSecret } from "./write";
 import type { StackTarget } from "../lib/pulumi/stackTarget";
+import { shownConfig } from "./read";
 
 /** Options of a secrets import. */
 export interface ImportOptions extends StackTarget {
@@ -54,9 +55,6 @@ function readMap(file: string | undefined): ReadonlyMap<string, SecretName> {
   );
 }
 
-/** The output of `pulumi config --json`. */
-type Shown = Readonly<Record<string, { readonly value?: string; readonly secret?: boolean }>>;
-
 const placeholder =
   /^(change[-_ ]?me|replace[-_ ]?me|to-?do|tbd|x{3,}|\*+|\.{3,}|<[^>]*>|your[-_ ].*|placeholder|null|~|\$\{\w+\}|\{\{.*\}\})$/i;
 
@@ -90,7 +88,7 @@ export async function importSecrets(options: ImportOptions): Promise<number> {
     ["config", "--show-secrets", "--json", "--stack", stack],
     directory,
   );
-  const present = parseJsonQuietly(shown, "what pulumi config printed") as Shown;
+  const present = shownConfig(shown);
   const judge = (name: SecretName, value: string): string => {
     const others = found.filter((one) => nameOf(one) === name && one.value !== value);
     if (others.length > 0) return `refused: ${others[0]?.path ?? ""} has another value for it`;

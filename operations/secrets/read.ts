@@ -55,13 +55,16 @@ export function readConfigSecret(name: SecretName, reading: SecretReading): Prom
   });
 }
 
+type Shown = Readonly<Record<string, { readonly value?: string; readonly secret?: boolean }>>;
+
+/** Parses the output of `pulumi config --json`. */
+export const shownConfig = (text: string) =>
+  parseJsonQuietly(text, "what pulumi config printed") as Shown;
+
 /** Like {@link readConfigSecret} for several secrets, with one call of the CLI. */
 export async function readConfigSecrets(names: readonly string[], reading: SecretReading) {
   const text = await read(names, ["config", "--show-secrets", "--json"], reading);
-  const all = parseJsonQuietly(text, "what pulumi config printed") as Record<
-    string,
-    { value?: string } | undefined
-  >;
+  const all = shownConfig(text);
   return new Map(names.map((name) => [name, all[`bramble:${name}`]?.value]));
 }
 

@@ -1,4 +1,4 @@
-import { addRecord, operatorName, recordsOf, type RecordOf } from "../lib/records/records";
+import { logEvent, type RecordOf, recordsOf } from "../lib/records/records";
 import type { StackTarget } from "../lib/pulumi/stackTarget";
 
 /** The stack whose secrets are used, and a short reason. */
@@ -6,14 +6,12 @@ export type SecretsUse = Pick<StackTarget, "stack" | "directory"> & { readonly r
 
 /** Records who used which secrets, when and why. */
 export function recordSecrets(
-  { stack, directory, reason }: SecretsUse,
+  use: SecretsUse,
   action: RecordOf<"secrets">["action"],
   names: readonly string[],
   time: Date = new Date(),
 ): void {
-  const common = { time: time.toISOString(), operator: operatorName() };
-  const record = { type: "secrets" as const, ...common, action, names: [...names], reason };
-  addRecord(stack, record, directory);
+  logEvent(use, { type: "secrets", action, names: [...names], reason: use.reason }, time);
 }
 
 /** Returns the start time of an unfinished rotation of a secret. */

@@ -20,6 +20,7 @@ import {
   rehearsalSections,
   sampleApp,
   withRotatedKey,
+  type Sections,
 } from "./stackSections";
 import type { RehearsalEngine } from "./engine";
 import type { StackTarget } from "../../lib/pulumi/stackTarget";
@@ -58,10 +59,10 @@ async function clearLeftovers({ stack, kubectl, print }: RehearseOptions): Promi
   await awaitRemoval(kubectl);
 }
 
-async function deploy({ stack, engine, kubectl, config }: RehearseOptions, sections: object) {
+async function deploy({ stack, engine, kubectl, config }: RehearseOptions, sections: Sections) {
   await kubectl(["create", "namespace", rehearsalNamespace]);
   await kubectl(["annotate", "namespace", rehearsalNamespace, `${rehearsalAnnotation}=${stack}`]);
-  await engine.up(sections as Parameters<RehearsalEngine["up"]>[0]);
+  await engine.up(sections);
   if (!config.media.awaitReady) return;
   const down = await unavailable(kubectl);
   if (down.length > 0) throw new Error(`not available: ${down.join(", ")}`);
@@ -72,14 +73,8 @@ async function drift({ engine, kubectl }: RehearseOptions): Promise<void> {
   const config = ["configmap", commonConfig, ...inNamespace];
   const zone = () => kubectl(["get", ...config, "--output", "jsonpath={.data.TZ}"]);
   const before = await zone();
-  await kubectl([
-    "patch",
-    ...config,
-    "--type",
-    "merge",
-    "--patch",
-    '{"data":{"TZ":"Mars/Phobos"}}',
-  ]);
+  const edit = '{"data":{"TZ":"Mars/Phobos"}}';
+  await kubectl(["patch", ...config, "--type", "merge", "--patch", edit]);
   await kubectl(["delete", "service", sampleApp, ...inNamespace]);
   if (!(await engine.differs())) throw new Error("an edited object was not found");
   await engine.heal();
@@ -90,10 +85,7 @@ async function drift({ engine, kubectl }: RehearseOptions): Promise<void> {
 }
 
 /** Rotates one key and checks that only the apps that use it restart. */
-async function rotate(
-  { engine, kubectl }: RehearseOptions,
-  sections: ReturnType<typeof rehearsalSections>,
-): Promise<void> {
+async function rotate({ engine, kubectl }: RehearseOptions, sections: Sections): Promise<void> {
   const before = await podTemplates(kubectl);
   const expected = usersOf(sampleKey, before);
   await engine.up(withRotatedKey(sections, sampleApp));

@@ -20,6 +20,15 @@ export interface RehearsalCluster {
 export type Sections = Readonly<Record<string, unknown>>;
 
 const off = { enabled: false };
+const platformParts = [
+  "traefik",
+  "metallb",
+  "certManager",
+  "monitoring",
+  "logging",
+  "tracing",
+  "argocd",
+];
 
 /** Each rehearsal has a password of its own, so it needs a repository of its own. */
 const run = Date.now().toString(36);
@@ -56,30 +65,16 @@ export function rehearsalSections(config: Config, cluster: RehearsalCluster): Se
   const { [media.namespace]: quota } = platform.namespaces.quotas;
   const destination = appBackupDestination(config);
   const { hour, keep } = ops.appBackups;
-  const appBackups =
-    destination === undefined
-      ? off
-      : {
-          s3: destination.s3,
-          nfs: destination.nfs,
-          ssh: destination.ssh,
-          hour,
-          keep,
-          objects: false,
-        };
+  const { s3, nfs, ssh } = destination ?? {};
+  const appBackups = destination ? { s3, nfs, ssh, hour, keep, objects: false } : off;
   return {
     cluster: { name: `${config.cluster.name}-rehearsal-${run}`, source: "existing", ...cluster },
     network: { domain: network.domain },
     platform: {
-      ...Object.fromEntries(
-        [
-          ...["traefik", "metallb", "certManager", "monitoring", "logging", "tracing"],
-          "argocd",
-        ].map((part) => [part, off]),
-      ),
+      ...Object.fromEntries(platformParts.map((part) => [part, off])),
       namespaces: { ...platform.namespaces, quotas: quota && { [rehearsalNamespace]: quota } },
     },
-    ops: { probes: off, statusPage: off, appBackups: appBackups },
+    ops: { probes: off, statusPage: off, appBackups },
     media: {
       ...media,
       namespace: rehearsalNamespace,

@@ -32,11 +32,7 @@ export function parseObserved(
 }
 
 /** Values that are the same on all hosts of a cluster. */
-export interface ClusterFacts {
-  readonly clusterId: string;
-  readonly serverToken: string;
-  readonly agentToken: string;
-}
+export type ClusterFacts = Readonly<Record<"clusterId" | "serverToken" | "agentToken", string>>;
 
 const differ = (values: readonly (string | null)[]): boolean => new Set(values).size > 1;
 

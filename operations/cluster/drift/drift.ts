@@ -9,7 +9,7 @@ import { withPrivateFolder } from "../../../components/remote/privateFolder";
 import { whyNoCluster } from "../../lib/kubectl/noCluster";
 import type { Registration } from "../../lib/program/inProcess";
 import { pulumiEngine } from "../../lib/pulumi/cli";
-import { addRecord, operatorName, recordRun, recordsOf } from "../../lib/records/records";
+import { logEvent, recordRun, recordsOf } from "../../lib/records/records";
 import { run } from "../../../components/shared/run";
 import type { HostConfig } from "../../../config/schema";
 import { sshAddress } from "../../lib/ssh/hostKeys";
@@ -233,22 +233,12 @@ async function compareAndPrint(
 ): Promise<Drift> {
   const { stack, directory, json, print } = options;
   const began = Date.now();
-  const drift = await findDrift(access, registrations, options.directory);
+  const drift = await findDrift(access, registrations, directory);
   const seconds = Math.round((Date.now() - began) / 100) / 10;
-  addRecord(
-    stack,
-    {
-      type: "drift",
-      time: new Date(began).toISOString(),
-      operator: operatorName(),
-      seconds,
-      hosts: drift.hosts.length,
-      checks: drift.checks,
-      drifted: Math.min(driftedCount(drift.findings), drift.checks),
-      unseen: drift.failures.length,
-    },
-    directory,
-  );
+  const { hosts, checks, findings, failures } = drift;
+  const drifted = Math.min(driftedCount(findings), checks);
+  const counts = { hosts: hosts.length, checks, drifted, unseen: failures.length };
+  logEvent(options, { type: "drift", seconds, ...counts }, new Date(began));
   print(json ? driftJson(stack, drift) : renderDrift(drift, seconds));
   return drift;
 }

@@ -153,7 +153,7 @@ function without(fields: Fields, [key = "", ...rest]: readonly string[]): Fields
   return rest.length > 0 && isFields(value) ? { ...others, [key]: without(value, rest) } : others;
 }
 
-const releaseType = "kubernetes:helm.sh/v3:Release";
+export const releaseType = "kubernetes:helm.sh/v3:Release";
 
 /**
  * Whether the plan knows the name and namespace of a resource. If the name is unset, Pulumi

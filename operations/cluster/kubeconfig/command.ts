@@ -1,7 +1,7 @@
 import { homedir } from "node:os";
 import { join, resolve } from "node:path";
 import { validKubeconfig, withKubectl } from "../../lib/kubectl/kubectl";
-import { addRecord, operatorName } from "../../lib/records/records";
+import { logEvent } from "../../lib/records/records";
 import { readSecretOutput } from "../../secrets/read";
 import { readStackConfig } from "../../lib/stackFile/read";
 import { mergeIntoFile } from "./file";
@@ -64,20 +64,14 @@ export async function kubeconfigCommand(options: KubeconfigOptions): Promise<num
     issuePersonAccess(kubectl, config.cluster.name, request),
   );
   const until = access.until.toISOString();
-  const noted = addRecord(
-    stack,
-    {
-      type: "access",
-      time: new Date().toISOString(),
-      operator: operatorName(),
-      to: "cluster",
-      name: request.name,
-      as: namespace === undefined ? role : `${role} in ${namespace}`,
-      serial: access.serial,
-      until,
-    },
-    directory,
-  );
+  const noted = logEvent(options, {
+    type: "access",
+    to: "cluster",
+    name: request.name,
+    as: namespace === undefined ? role : `${role} in ${namespace}`,
+    serial: access.serial,
+    until,
+  });
   print(merge(path, access.kubeconfig));
   print(`valid until ${until}, and cannot be revoked; recorded in ${noted}\n`);
   return 0;

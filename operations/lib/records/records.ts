@@ -12,6 +12,7 @@ import {
 } from "../../../config/stored/records";
 import { messageOf } from "../messageOf";
 import { formerRecords, linesIn } from "./former";
+import type { StackTarget } from "../pulumi/stackTarget";
 
 // The Pulumi program also writes records, so their format is in config/. Commands import it from
 // here.
@@ -55,6 +56,19 @@ export function recordsOf<Type extends StoredRecord["type"]>(
   return readRecords(stack, directory).filter(isWanted);
 }
 
+type Unstamped<Stored> = Stored extends unknown ? Omit<Stored, "time" | "operator"> : never;
+
+/** Records what the operator has done, and returns the path of the log. */
+export function logEvent(
+  { stack, directory }: Pick<StackTarget, "stack" | "directory">,
+  event: Unstamped<RecordOf<"access" | "drift" | "note" | "secrets">>,
+  time = new Date(),
+): string {
+  // `type` comes first: `linesIn` finds the start of a record by it.
+  const stamp = { type: event.type, time: time.toISOString(), operator: operatorName() };
+  return addRecord(stack, { ...stamp, ...event }, directory);
+}
+
 /** Records a run in progress. */
 export interface RunRecorder {
   /** Runs one phase and records its duration and result. */
@@ -68,13 +82,9 @@ export interface RunRecorder {
   readonly file: string;
 }
 
-/** Describes the run to record. */
-export interface RunStart {
-  readonly stack: string;
+export interface RunStart extends Pick<StackTarget, "stack" | "directory"> {
   readonly kind: RunKind;
   readonly nodes: readonly string[];
-  /** Folder of the stack file. */
-  readonly directory: string;
 }
 
 /**
