@@ -10,7 +10,6 @@ export const command = (name: string, description: string, ...examples: readonly
     .addHelpText("after", ["\nExample:", ...examples].join("\n  bramble "))
     .showHelpAfterError("(--help shows an example)");
 
-/** Creates a command for one stack. */
 export const stackCommand = (name: string, description: string, ...examples: readonly string[]) =>
   command(name, description, ...examples)
     .addOption(
@@ -71,14 +70,12 @@ export async function hostsOf<T extends StackOptions & { identity?: string }>(op
   return { ...target, config, access, confirmUnless };
 }
 
-/** Parses an option in seconds. */
 export function seconds(text: string): number {
   const value = Number(text);
   if (!(value >= 0)) throw new InvalidArgumentError("Use a number of seconds.");
   return value;
 }
 
-/** Parses an option that is a positive whole number. */
 export function count(text: string): number {
   const value = Number(text);
   if (!Number.isInteger(value) || value < 1) throw new InvalidArgumentError("Use 1 or more.");

@@ -29,7 +29,6 @@ const checkLines = Object.entries(checks).map(
   ([words, question]) => `  ${words.padEnd(25)}${question}`,
 );
 
-/** The whole command line. */
 export const program: Command = new Command("bramble")
   .description(
     `From bare Raspberry Pi and edge hosts to a running platform.

@@ -26,9 +26,7 @@ import { importSecrets } from "../secrets/import";
 import type { StackTarget } from "../lib/pulumi/stackTarget";
 import type { Sparse } from "../../components/shared/sparse";
 
-/** Options of `bramble apps adopt`. */
 export interface AdoptAppsOptions extends StackTarget {
-  /** Takes over without asking. */
   readonly yes: boolean;
 }
 

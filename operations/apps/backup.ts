@@ -22,7 +22,6 @@ import { dataNamespaces } from "../../components/workloads/backups";
 import { guardedStack } from "../../components/workloads/declaredApps";
 import { messageOf } from "../lib/messageOf";
 
-/** Options shared by the commands that back up and restore apps. */
 export type AppDataContext = StackTarget & ReachedCluster;
 
 /** A volume or a database with a backup. */

@@ -16,7 +16,6 @@ import { readStackConfig } from "../lib/stackFile/read";
 import type { StackTarget } from "../lib/pulumi/stackTarget";
 import { appsNamespace } from "../../catalogue/network";
 
-/** Options shared by the commands for one app. */
 export interface AppOptions extends StackTarget {
   /** The app's name, as in the label `app.kubernetes.io/name`. */
   readonly app: string;
@@ -49,7 +48,6 @@ export const appNamespaces = ({ media }: Config): string[] => [
   "ops",
 ];
 
-/** The app that an object belongs to. */
 export const appOf = ({ metadata }: StoredObject): string => metadata.labels?.[nameLabel] ?? "";
 
 /** Lists the objects of all apps in the cluster, by resource type, in kubectl syntax. */

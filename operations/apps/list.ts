@@ -50,7 +50,6 @@ export async function listApps(
   return 0;
 }
 
-/** The ingress routes of a stack. */
 export interface Served {
   readonly settings: IngressSettings;
   readonly routes: readonly Route[];

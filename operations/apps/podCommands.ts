@@ -7,7 +7,6 @@ import { served } from "./list";
 import { nameLabel, reference, type RunningApp } from "./findApp";
 import type { Sparse } from "../../components/shared/sparse";
 
-/** Prints the logs of all pods of an app. */
 export function showLogs({ attached, namespace, app }: RunningApp, follow: boolean) {
   return attached([
     ...["logs", "--namespace", namespace, "--selector", `${nameLabel}=${app}`],
@@ -53,7 +52,6 @@ export async function restartApp(app: RunningApp): Promise<number> {
   return 0;
 }
 
-/** Returns a free port of this machine. */
 export function freePort(): Promise<number> {
   return new Promise((resolve) => {
     const server = createServer().listen(0, "127.0.0.1", () => {

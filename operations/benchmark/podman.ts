@@ -114,7 +114,6 @@ const measures = {
   requests: ({ requests = 0 }: Phase) => requests,
 };
 
-/** Renders the results as a Markdown page. */
 export function renderBenchmark({ date, host, phases }: Benchmark): string {
   const values = (side: Phase["side"], phase: Phase["phase"], measure: keyof typeof measures) =>
     phases.filter((row) => row.side === side && row.phase === phase).map(measures[measure]);

@@ -12,7 +12,6 @@ interface Check {
   readonly fix: string;
 }
 
-/** Input that all checks share. */
 interface Context {
   readonly config: Config;
   /** Epoch seconds. */
@@ -27,7 +26,6 @@ export interface HostCheck extends Check {
   ) => Finding | undefined;
 }
 
-/** A check of the cluster as a whole. */
 export interface ClusterCheck extends Check {
   /** Runs only on clusters that Bramble created. */
   readonly ownOnly?: true;
@@ -44,7 +42,6 @@ export const unknown = (found: string): Finding => ({ state: "unknown", found })
 export const warn = (found: string, fix?: string): Finding => ({ state: "warn", found, fix });
 export const fail = (found: string, fix?: string): Finding => ({ state: "fail", found, fix });
 
-/** Compares a value with its upper limits. */
 export function judge(
   value: number,
   limits: { readonly warn: number; readonly fail: number },
@@ -68,7 +65,6 @@ export function span(seconds: number): string {
     : `${Math.floor(seconds / unit[1]).toFixed(0)} ${unit[0]}`;
 }
 
-/** Formats a size in GB or MB. */
 export function size(kilobytes: number): string {
   return kilobytes >= 1_000_000
     ? `${(kilobytes / 1_000_000).toFixed(1)} GB`

@@ -33,7 +33,6 @@ const readLogs = "see `sudo journalctl -u k3s -n 50` on the servers";
 
 const noServer = unknown("no server with k3s answers");
 
-/** The checks of the cluster as a whole. */
 export const clusterChecks: readonly ClusterCheck[] = [
   {
     id: "quorum",

@@ -16,7 +16,6 @@ import { type Diagnosis, type Examined, exitCodeOf, renderExamined } from "./rep
 import { examineIngress } from "./ingressChecks";
 import type { StackTargetWithIdentity } from "../lib/pulumi/stackTarget";
 
-/** Options of `bramble doctor`. */
 export interface DoctorOptions extends StackTargetWithIdentity {
   readonly json: boolean;
   /** Also print passed checks. JSON output always includes them. */

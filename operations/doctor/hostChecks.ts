@@ -20,7 +20,6 @@ const throttledBits = [
 
 const replaceDisk = `back up the disk, replace it and rebuild the host: see ${manualPage("runbooks/rebuild.md")}`;
 
-/** The checks of each host. */
 export const hostChecks: readonly HostCheck[] = [
   {
     id: "clock",

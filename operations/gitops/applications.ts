@@ -6,7 +6,6 @@ import { type Kubectl, listObjects } from "../lib/kubectl/kubectl";
 
 const kind = "applications.argoproj.io";
 
-/** The cluster in which Argo CD runs. */
 export interface ArgoCd {
   readonly config: Config;
   readonly kubectl: Kubectl;

@@ -22,7 +22,6 @@ import { changes, readFiles, renderApps, renderStack } from "./render";
 import type { StackTarget } from "../lib/pulumi/stackTarget";
 import { appsNamespace } from "../../catalogue/network";
 
-/** Options of a handover. */
 export interface HandoverOptions extends StackTarget {
   /** The tool that deploys the workloads after the handover. */
   readonly to: "pulumi" | "argocd";
@@ -128,7 +127,6 @@ async function publicationProblem(
 
 const up = (stack: string) => ["up", "--stack", stack, "--yes", "--skip-preview"];
 
-/** Runs work with kubectl for the stack's cluster. */
 function inCluster(
   { stack, directory }: HandoverOptions,
   { kubectl }: HandoverTools,

@@ -5,7 +5,6 @@ import { compare } from "../lib/compare";
 import type { Registration } from "../lib/program/inProcess";
 import { type Fields, fieldsOf, isMasked, pathsWhere, withSortedKeys } from "../lib/program/values";
 
-/** A Kubernetes manifest in Git. */
 export interface GitObject extends Fields {
   readonly apiVersion: string;
   readonly kind: string;

@@ -70,13 +70,11 @@ function filesWithList(
   return new Map([["kustomization.yaml", yaml(stack, kustomization)], ...files]);
 }
 
-/** The rendered files of a stack. */
 export interface Rendered {
   /** Folder of the files, relative to the repository. */
   readonly folder: string;
   /** File contents by path in the folder. */
   readonly files: ReadonlyMap<string, string>;
-  /** The objects in the files. */
   readonly objects: readonly GitObject[];
 }
 
@@ -156,7 +154,6 @@ export interface FileChange {
   readonly change: "new" | "changed" | "gone";
 }
 
-/** Returns the files that would change. */
 export function changes(
   wanted: ReadonlyMap<string, string>,
   present: ReadonlyMap<string, string>,

@@ -37,7 +37,6 @@ export function totalOf(scores: Scores): number {
   return rounded(sum((name) => scores[name] ?? 0) / sum(() => 1));
 }
 
-/** Returns the rating for a total score. */
 export function bandOf(total: number): "ready" | "conditional" | "not ready" | "blockers" {
   if (total >= 8) return "ready";
   if (total >= 6) return "conditional";
@@ -181,7 +180,6 @@ function criteriaOf(
   ];
 }
 
-/** A stack's readiness for GitOps. */
 export interface Score {
   readonly total: number;
   readonly band: ReturnType<typeof bandOf>;
@@ -203,7 +201,6 @@ export function scoreOf(...deployed: Parameters<typeof criteriaOf>): Score {
   return { total, band: bandOf(total), scores, criteria };
 }
 
-/** Renders the score with its criteria. */
 export function renderScore(stack: string, { total, band, scores, criteria }: Score): string {
   const rows = categories.flatMap((category) => [
     scores[category] === undefined

@@ -19,11 +19,8 @@ import { bootArguments, cardFiles, type CardSystem, debianVolume, hostOnCard } f
 import { pinEdits } from "./pins";
 import type { StackTarget } from "../lib/pulumi/stackTarget";
 
-/** Options of `bramble hosts card`. */
 export interface CardOptions extends StackTarget {
-  /** Name of the host that the card is for. */
   readonly host: string;
-  /** Skips the confirmation. */
   readonly yes: boolean;
   /** Writes to a card that is not freshly flashed, too. */
   readonly overwrite?: boolean;
@@ -31,7 +28,6 @@ export interface CardOptions extends StackTarget {
   readonly identity?: string;
   /** Mounted volumes, one of which is the card. Default: those of this machine. */
   readonly volumes?: readonly string[];
-  /** Finds the network of this machine. */
   readonly findNetwork?: typeof ownNetwork;
   /** Asks the operator to type a word; true if it was typed. */
   readonly confirm?: typeof typedWord;

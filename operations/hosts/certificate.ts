@@ -10,7 +10,6 @@ import { withPrivateFolder } from "../../components/remote/privateFolder";
 import { fingerprint, parseHostKey } from "../lib/ssh/hostKeys";
 import type { StackTarget } from "../lib/pulumi/stackTarget";
 
-/** The content of a certificate. */
 export interface CertificateRequest extends Pick<StackTarget, "stack" | "directory"> {
   /** Private key of the SSH CA in OpenSSH format. Secret. */
   readonly authority: string;
@@ -21,7 +20,6 @@ export interface CertificateRequest extends Pick<StackTarget, "stack" | "directo
   readonly principals: readonly string[];
 }
 
-/** An issued certificate. */
 export interface Certificate {
   /** Path of the certificate, next to the key, where ssh finds it. */
   readonly file: string;

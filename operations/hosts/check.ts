@@ -29,7 +29,6 @@ function checksOf(config: Config, host: HostConfig): string {
 /** Exit code of a script in check mode that found changes; see lib.sh. */
 const wouldChange = 10;
 
-/** Renders the table of hosts, and one line per change and problem. */
 export function renderChecks(
   hosts: readonly Omit<InspectedHost, "requestedAt" | "answeredAt">[],
 ): string {

@@ -19,15 +19,11 @@ import { presentHosts } from "../lib/ssh/run";
 import { judge, pinEdits, refusal, type Verdict } from "./pins";
 import type { StackTargetWithIdentity } from "../lib/pulumi/stackTarget";
 
-/** Options of `bramble hosts trust`. */
 export interface TrustOptions extends StackTargetWithIdentity {
-  /** Skips the confirmation. */
   readonly yes: boolean;
   /** Names of hosts whose pinned key may be replaced; `ssh.bastion` for the bastion. */
   readonly replace: readonly string[];
-  /** Scans the keys of a host. */
   readonly scan?: (address: SshAddress) => Promise<HostKey[]>;
-  /** Scans the keys of a host behind a bastion. */
   readonly scanBehind?: typeof scanThrough;
   /** Asks the operator to type a word; true if it was typed. */
   readonly confirm?: typeof typedWord;
@@ -79,7 +75,6 @@ function problemsOf(judged: readonly Judged[], through: string): string[] {
 /** The name of the bastion in `--replace` and in the table. */
 const bastionName = "ssh.bastion";
 
-/** Pins host keys after the operator confirms. */
 async function pin(
   options: TrustOptions,
   judged: readonly Judged[],

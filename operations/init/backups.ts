@@ -56,7 +56,6 @@ export function askForBackups(ask: Ask, { storage: { nfs }, hosts }: Config) {
 export const backupKey = ({ cluster }: Config): string =>
   cluster.source === "existing" ? "ops.appBackups" : "k3s.snapshots.offHost";
 
-/** The edits that write a destination to the stack file. */
 export const backupEdits = (config: Config, place: DestinationConfig): StackEdits =>
   Object.fromEntries(
     Object.entries(place).map(([kind, settings]) => [

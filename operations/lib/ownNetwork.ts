@@ -3,7 +3,6 @@ import { networkInterfaces, release } from "node:os";
 import { contains, formatAddress, parseAddress, parseRange } from "../../config/values/addresses";
 import { outputOf } from "../../components/shared/run";
 
-/** The network that this machine is on. */
 export interface OwnNetwork {
   /** Such as `192.168.1.0/24`. */
   readonly subnet: string;
@@ -12,7 +11,6 @@ export interface OwnNetwork {
   readonly address: string;
 }
 
-/** Whether a CIDR block includes an address. */
 export function isIn(subnet: string, address: string): boolean {
   const range = parseRange(subnet);
   return range !== undefined && contains(range, parseAddress(address) ?? -1);

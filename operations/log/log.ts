@@ -106,7 +106,6 @@ function renderLog(records: readonly LogRecord[], withDiffs: boolean): string {
     .join("");
 }
 
-/** Options of `bramble log`. */
 export interface LogOptions extends StackTarget {
   /** How many records to show, the newest ones. */
   readonly number: number;
@@ -147,7 +146,6 @@ export async function showLog(options: LogOptions): Promise<number> {
   return failures.length > 0 ? 1 : 0;
 }
 
-/** Adds a note to the log. */
 export function addNote(stack: string, directory: string, text: string): void {
   logEvent({ stack, directory }, { type: "note", text });
 }

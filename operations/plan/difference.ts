@@ -27,13 +27,11 @@ export interface Difference {
    * deleted with another resource or handed over.
    */
   readonly forgotten: readonly PlannedResource[];
-  /** Descriptions of what would be lost. */
   readonly losses: readonly string[];
   /** Descriptions of changes that an existing cluster cannot take. */
   readonly refusals: readonly string[];
   /** What apps may do that they could not before. */
   readonly rights: readonly AppRight[];
-  /** Names of what restarts. */
   readonly restarts: readonly string[];
 }
 

@@ -55,7 +55,6 @@ function patch(from: string, to: string): string[] {
     .filter((line) => !line.startsWith("\\"));
 }
 
-/** Renders a changed property as diff lines. */
 function propertyLines({ path, from, to, replaces }: PropertyChange): string[] {
   const note = replaces ? "  # replaces the resource" : "";
   if (isLong(from) && isLong(to)) {
@@ -83,7 +82,6 @@ export function changeLines({ properties }: ChangedResource, longest = longestPa
   return properties.flatMap((one) => cut(propertyLines(one), longest, "lines of difference"));
 }
 
-/** Renders the inputs of a new resource. */
 export function inputLines({ inputs }: PlannedResource): string[] {
   return Object.keys(inputs).length === 0 ? [] : cut(yamlLines(inputs), longestPatch);
 }

@@ -99,7 +99,6 @@ function planned(registration: Registration): PlannedResource {
   };
 }
 
-/** Builds a plan from the resources a program registered. */
 export function planOf(stack: string, registrations: readonly Registration[]): Plan {
   const resources = registrations.map(planned).sort((left, right) => compare(left.urn, right.urn));
   return { stack, resources };

@@ -7,7 +7,6 @@ import { rightsIn } from "./rights";
 import { renderSummary } from "./summary";
 import type { StackTarget } from "../lib/pulumi/stackTarget";
 
-/** Options of `bramble plan`. */
 export interface PlanOptions extends StackTarget {
   /** A Git revision to compare with. */
   readonly against?: string;

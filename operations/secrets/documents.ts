@@ -2,11 +2,9 @@ import { parseQuietly } from "../../config/read/parseQuietly";
 import { isSecretName } from "../../config/secrets/given";
 import { isFields } from "../lib/program/values";
 
-/** One value of a document. */
 export interface FoundValue {
   /** The keys that lead to the value, joined by dots. */
   readonly path: string;
-  /** The last key of the path. */
   readonly key: string;
   readonly value: string;
 }

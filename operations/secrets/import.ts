@@ -15,7 +15,6 @@ import { writeConfigSecret } from "./write";
 import type { StackTarget } from "../lib/pulumi/stackTarget";
 import { shownConfig } from "./read";
 
-/** Options of a secrets import. */
 export interface ImportOptions extends StackTarget {
   /**
    * The document, or `-` for standard input. Default: import the API keys of running media apps.
@@ -25,7 +24,6 @@ export interface ImportOptions extends StackTarget {
   readonly document?: string;
   /** YAML file that maps paths to secret names: `their.path: radarrApiKey`. */
   readonly map?: string | undefined;
-  /** Overwrites existing values. */
   readonly replace: boolean;
   /** Only prints what would be set. */
   readonly dryRun: boolean;

@@ -25,7 +25,6 @@ export interface SecretsInFile {
   readonly clear: readonly SecretName[];
 }
 
-/** Returns the state of a secret in a stack. */
 export function stateOf(name: InventoryName, config: Config, file: SecretsInFile): SecretState {
   if (isSecretName(name)) {
     if (file.clear.includes(name)) return "in clear text";
@@ -37,7 +36,6 @@ export function stateOf(name: InventoryName, config: Config, file: SecretsInFile
   return kind === "generated" ? "generated" : "optional";
 }
 
-/** Reads the names of the secrets in a stack file. */
 export function secretsInFile(stack: string, directory: string): SecretsInFile {
   const { config, secretKeys } = readStackFile(stack, {}, directory);
   const present = secretNames.filter((name) => config[`${projectName}:${name}`] !== undefined);
@@ -65,7 +63,6 @@ async function namespaceTimes(stack: string, directory: string): Promise<(name: 
 
 export interface SecretAge {
   readonly days: number;
-  /** Whether the secret is due for rotation. */
   readonly due: boolean;
 }
 

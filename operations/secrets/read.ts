@@ -11,7 +11,6 @@ export interface SecretReading {
   readonly stack: string;
   /** Folder of the stack file. Default: the project's. */
   readonly directory?: string | undefined;
-  /** A short reason. */
   readonly reason: string;
   /** Variables for the Pulumi CLI, such as the passphrase. Default: those of this process. */
   readonly environment?: Readonly<Record<string, string>>;

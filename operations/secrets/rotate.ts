@@ -20,7 +20,6 @@ import { agesOf, secretsInFile } from "./list";
 import { interruptedRotation, recordSecrets } from "./record";
 import type { StackTarget } from "../lib/pulumi/stackTarget";
 
-/** Options of a rotation. */
 export interface RotateOptions extends StackTarget {
   readonly names: readonly string[];
   /** Also rotates all secrets that are due. */
@@ -28,7 +27,6 @@ export interface RotateOptions extends StackTarget {
   /** Secrets that `due` leaves alone. */
   readonly except?: readonly string[];
   readonly reason: string;
-  /** Skips the confirmation. */
   readonly yes: boolean;
 }
 

@@ -7,7 +7,6 @@ import { run } from "../../components/shared/run";
 import { stackRegistrations } from "../../operations/plan/plan";
 import { messageOf } from "../../operations/lib/messageOf";
 
-/** Inputs of a Helm release. */
 interface Release {
   readonly name?: string;
   readonly namespace?: string;

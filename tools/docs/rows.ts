@@ -9,7 +9,6 @@ function checkedForm(schema: z.core.$ZodType): string | undefined {
     .replace(/ \(.*\)$/, "");
 }
 
-/** Describes the type of a value. */
 function typeName(schema: z.core.$ZodType): string {
   const inner = unwrapped(schema);
   if (inner instanceof z.ZodEnum) {

@@ -15,7 +15,6 @@ import { messageOf } from "../../lib/messageOf";
 import { fail, type Finding, ok, warn } from "../../doctor/check";
 import type { Fields } from "../../lib/program/values";
 
-/** Input for the connection checks. */
 export interface Chain {
   readonly spec: WiringSpec;
   readonly namespace: string;

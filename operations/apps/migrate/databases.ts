@@ -7,7 +7,6 @@ import { shellQuote } from "../../../components/remote/render";
 import type { Kubectl } from "../../lib/kubectl/kubectl";
 import { type OldContainer, onOldHost, stream } from "./oldHost";
 
-/** A database that moves. */
 export interface DatabaseMove {
   readonly cluster: readonly string[];
   readonly kubectl: Kubectl;

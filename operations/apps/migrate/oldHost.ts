@@ -34,7 +34,6 @@ export function sshTo(host: string, command: string): string[] {
   return ["ssh", "-o", "BatchMode=yes", "-o", "ConnectTimeout=10", "--", host, shell];
 }
 
-/** Runs a shell command on a host. */
 export function onOldHost(host: string, command: string, input?: string): Promise<string> {
   const [program = "", ...args] = sshTo(host, command);
   return outputOf(program, args, { input });

@@ -11,13 +11,10 @@ import { projectDirectory } from "../../lib/ownPackage";
 
 /** The engine for a rehearsal: the Pulumi CLI, or a mock in tests. */
 export interface RehearsalEngine {
-  /** Deploys the given config. */
   readonly up: (sections: Sections) => Promise<void>;
-  /** Whether there is drift. */
   readonly differs: () => Promise<boolean>;
   /** Reverts manual changes. */
   readonly heal: () => Promise<void>;
-  /** Deletes all resources of the rehearsal. */
   readonly destroy: () => Promise<void>;
 }
 

@@ -27,7 +27,6 @@ import type { StackTarget } from "../../lib/pulumi/stackTarget";
 import { restoreAppData } from "../restore";
 import { confirmUnless } from "../../lib/terminal";
 
-/** Options of a rehearsal. */
 export interface RehearseOptions extends StackTarget {
   readonly config: Config;
   readonly cluster: RehearsalCluster;

@@ -1,7 +1,6 @@
 import { appBackupDestination } from "../../../config/derived";
 import type { Config } from "../../../config/schema";
 
-/** The namespace for rehearsals. */
 export const rehearsalNamespace = "media-test";
 
 /**
@@ -10,7 +9,6 @@ export const rehearsalNamespace = "media-test";
  */
 export const sampleApp = "prowlarr";
 
-/** The cluster that a rehearsal deploys to. */
 export interface RehearsalCluster {
   readonly kubeconfigPath: string;
   readonly context: string | undefined;

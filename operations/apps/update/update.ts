@@ -17,7 +17,6 @@ import { type Offers, offersFor } from "./offers";
 import type { ImageRequirements } from "./steps";
 import { type ImageUse, usesOf } from "./uses";
 
-/** Options of `bramble apps update`. */
 export interface UpdateAppsOptions extends StackTarget {
   readonly app?: string | undefined;
   /** Asks nothing, and takes the newest image of the current major version. */

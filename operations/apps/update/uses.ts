@@ -5,7 +5,6 @@ import type { Config } from "../../../config/schema";
 import { nodeOf } from "../../../config/rules/sites";
 import { appsNamespace } from "../../../catalogue/network";
 
-/** A container with its image. */
 export interface ImageUse {
   readonly app: string;
   readonly namespace: string;

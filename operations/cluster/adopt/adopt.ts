@@ -18,7 +18,6 @@ import { adoptedState } from "./state";
 import type { StackTargetWithIdentity } from "../../lib/pulumi/stackTarget";
 import { tidyKey } from "../../../config/stored/keyring";
 
-/** Options of `bramble cluster adopt`. */
 export interface AdoptOptions extends StackTargetWithIdentity {
   /** File with the recovery key of the backups. Default: a new key. */
   readonly recoveryKey?: string | undefined;
@@ -148,7 +147,6 @@ function withSecretFile<T>(text: string, use: (path: string) => Promise<T>): Pro
   });
 }
 
-/** Returns the version of a provider that the program uses. */
 function versionOf(provider: "random" | "tls"): string {
   const path = require.resolve(`@pulumi/${provider}/package.json`);
   return (JSON.parse(readFileSync(path, "utf8")) as { version: string }).version;

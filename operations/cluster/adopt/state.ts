@@ -68,7 +68,6 @@ function withParents(
   return [...(above === undefined ? [] : withParents(above, byUrn)), urn];
 }
 
-/** Input for the state of an adopted stack. */
 export interface AdoptedState {
   readonly stack: string;
   /** The state that the stack has now. */

@@ -6,7 +6,6 @@ import { lookAtHosts } from "../restore/hosts";
 import { messageOf } from "../../lib/messageOf";
 import type { HostConfig } from "../../../config/schema";
 
-/** Options of `bramble cluster backup`. */
 export interface SnapshotOptions extends HostContext {
   /** Only this server. Default: all servers, since any of them may be lost. */
   readonly host?: string;

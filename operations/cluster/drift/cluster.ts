@@ -33,7 +33,6 @@ export interface LiveRelease extends Compared {
   readonly name: string;
   readonly status: string;
   readonly revision: number;
-  /** The version of the release's chart. */
   readonly version: string;
 }
 
@@ -67,7 +66,6 @@ function short(value: unknown): string {
   return line.length > longest ? `${line.slice(0, longest - 1)}…` : line;
 }
 
-/** Returns the fields that differ between two objects. */
 export function differencesOf(found: Fields, wanted: Fields): Difference[] {
   return changedValues(found, wanted).map(({ path, from, to }) => ({
     path,
@@ -266,7 +264,6 @@ export function compareNodes(
   return [...findings, ...unlisted];
 }
 
-/** Compares the cluster with the resources of the program. */
 export function compareCluster(parts: ClusterParts, wanted: WantedCluster): Comparison {
   const { objects, secrets, releases } = parts;
   const results = [

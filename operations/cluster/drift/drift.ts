@@ -37,9 +37,7 @@ import type { StackTarget, StackTargetWithIdentity } from "../../lib/pulumi/stac
 export interface Drift extends Comparison {
   /** What is never compared, with the reason, one line each. */
   readonly notCompared: readonly string[];
-  /** Names of the hosts that answered. */
   readonly hosts: readonly string[];
-  /** Number of checks. */
   readonly checks: number;
 }
 
@@ -214,7 +212,6 @@ export function driftJson(stack: string, drift: Drift): string {
   return `${JSON.stringify(document, null, 2)}\n`;
 }
 
-/** Options of `bramble cluster drift`. */
 export interface DriftOptions extends StackTargetWithIdentity {
   readonly json: boolean;
   /** Whether to fix the differences with Pulumi. */
@@ -295,7 +292,6 @@ export async function drift(options: DriftOptions): Promise<number> {
   });
 }
 
-/** Prints the share of checks without drift. */
 export function driftRate({ stack, directory, print }: StackTarget): Promise<number> {
   print(renderRate(stack, recordsOf("drift", stack, directory)));
   return Promise.resolve(0);

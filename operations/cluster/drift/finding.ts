@@ -6,7 +6,6 @@ export interface Finding {
   readonly what: string;
   readonly found: string;
   readonly wanted: string;
-  /** How to fix it. */
   readonly fix: string;
   /** The resource that fixes it: its command runs again, or it is refreshed and updated. */
   readonly heal?: { readonly urn: string; readonly by: "again" | "refresh" };

@@ -95,7 +95,6 @@ export interface WantedObject {
   readonly apiVersion: string;
   readonly kind: string;
   readonly metadata: { readonly name: string; readonly namespace?: string };
-  /** The whole object. */
   readonly body: Readonly<Record<string, unknown>>;
 }
 
@@ -117,7 +116,6 @@ export interface WantedRelease {
   readonly hasSecrets?: true;
 }
 
-/** The cluster resources of the program. */
 export interface WantedCluster {
   readonly objects: readonly WantedObject[];
   readonly secrets: readonly WantedSecret[];
@@ -177,7 +175,6 @@ export function unnamedObjects(registrations: readonly Registration[]): string[]
   });
 }
 
-/** Derives the expected cluster resources from the program. */
 export function wantedCluster(registrations: readonly Registration[]): WantedCluster {
   const objects: WantedObject[] = [];
   const secrets: WantedSecret[] = [];

@@ -18,7 +18,6 @@ import { renderTable } from "../../lib/table";
 import { until } from "../../lib/until";
 import type { StackTarget } from "../../lib/pulumi/stackTarget";
 
-/** Options that all drills share. */
 export interface DrillOptions extends StackTarget {
   readonly config: Config;
   readonly access: HostAccess;
@@ -29,7 +28,6 @@ export interface DrillOptions extends StackTarget {
   readonly confirm: (question: string, word: string) => Promise<boolean>;
 }
 
-/** A manual task at a host. */
 type HostTask = "reflash" | "power-on";
 
 /**
@@ -53,11 +51,9 @@ function hostTasks(
   };
 }
 
-/** Returns a present host by name. */
 export const presentHost = ({ stack, config }: DrillOptions, name: string): HostConfig =>
   hostNamed({ ...config, hosts: presentHosts(config) }, name, stack);
 
-/** Builds the options of a drill for the real CLI and hosts. */
 export function drillOf(
   context: Pick<DrillOptions, "stack" | "config" | "directory" | "access" | "print"> & {
     readonly confirmUnless: (yes: boolean) => DrillOptions["confirm"];
@@ -73,16 +69,13 @@ export function drillOf(
   };
 }
 
-/** The script that drills run on hosts. */
 export const drillScript = "drill.sh";
 
-/** Adds the drill script to the scripts that are sent to hosts. */
 export function withDrillScript(access: HostAccess): HostAccess {
   const text = readFileSync(join(__dirname, drillScript), "utf8");
   return { ...access, scripts: { ...access.scripts, [drillScript]: text } };
 }
 
-/** An address of an app. */
 export interface AppAddress {
   /** `<namespace>/<name>` of its Service or Ingress. */
   readonly name: string;
@@ -108,7 +101,6 @@ export interface ClusterState {
   readonly apps: readonly AppAddress[];
 }
 
-/** Derives the cluster state from an inspection. */
 export function clusterState(inspection: Inspection): ClusterState {
   const { hosts, objects = [] } = inspection;
   const named = (wanted: string, name: string) =>
@@ -137,7 +129,6 @@ export function clusterState(inspection: Inspection): ClusterState {
 const kinds =
   "nodes,namespaces,leases,deployments,statefulsets,daemonsets,services,ingresses.networking.k8s.io";
 
-/** Inspects hosts and cluster for a drill. */
 export const readCluster = async (access: HostAccess): Promise<ClusterState> =>
   clusterState(await inspect(access, { objects: kinds }));
 
@@ -205,7 +196,6 @@ export async function awaitRecovery(
   return after;
 }
 
-/** A measurement with its limit. */
 export interface Target {
   readonly name: string;
   /** Seconds. */
@@ -216,7 +206,6 @@ export interface Target {
 
 export const isMet = ({ measured, within }: Target): boolean => measured <= within;
 
-/** Renders the table of targets. */
 export function targetsTable(targets: readonly Target[]): string {
   return renderTable([
     ["TARGET", "SECONDS", "WITHIN", "RESULT"],
@@ -229,7 +218,6 @@ export function targetsTable(targets: readonly Target[]): string {
   ]);
 }
 
-/** The result of a drill. */
 export interface DrillResult {
   readonly targets: readonly Target[];
   /** What has not recovered, one line each. */

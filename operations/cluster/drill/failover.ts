@@ -19,7 +19,6 @@ import {
 import { type ClusterWatch, outageSeconds, outageTable, watchCluster } from "./outages";
 import { apiWithin } from "./rebuild";
 
-/** Options of `bramble cluster drill failover`. */
 export interface FailoverOptions extends DrillOptions {
   readonly server: string;
   /** How to stop the server: stop k3s, kill k3s, or power off the host. */

@@ -13,7 +13,6 @@ export interface Outage {
   readonly to: number;
 }
 
-/** One request. */
 export interface Attempt {
   readonly began: number;
   readonly ended: number;
@@ -145,7 +144,6 @@ function apiProbes(kubeconfig: string, addresses: readonly string[]): Probe[] {
 export interface ClusterWatch {
   /** API outages: of the virtual IP or, without one, of all servers at once. */
   readonly apiOutages: () => readonly Outage[];
-  /** Outages by endpoint. */
   readonly outages: () => ReadonlyMap<string, readonly Outage[]>;
   /**
    * Whether the API and all apps have responded without a failure for the given number of seconds.
@@ -209,7 +207,6 @@ export async function watchCluster(
   };
 }
 
-/** Renders the table of outages. */
 export function outageTable({ apiOutages, outages }: ClusterWatch): string {
   const rows = [["API", apiOutages()] as const, ...outages()].map(([name, list]) => {
     const longest = Math.max(0, ...list.map((one) => outageSeconds([one])));

@@ -28,7 +28,6 @@ import {
 } from "./drill";
 import { type ClusterWatch, outageSeconds, outageTable, watchCluster } from "./outages";
 
-/** Options of `bramble cluster drill rebuild`. */
 export interface RebuildOptions extends DrillOptions {
   readonly node: string;
   /** `reflash`: the disk is flashed by hand; `wipe`: a script removes k3s and Bramble's state. */

@@ -40,7 +40,6 @@ async function administrator(
   return 0;
 }
 
-/** Options of `bramble cluster kubeconfig`. */
 export interface KubeconfigOptions extends StackTarget {
   /** Default: `~/.kube/config`. */
   readonly file?: string;

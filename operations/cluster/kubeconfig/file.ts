@@ -12,7 +12,6 @@ import {
 import { dirname } from "node:path";
 import { mergeKubeconfig } from "./merge";
 
-/** The result of a merge. */
 export interface Merged {
   /** Path of the file with symbolic links resolved. */
   readonly path: string;

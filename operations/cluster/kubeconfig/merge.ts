@@ -57,7 +57,6 @@ export function mergeKubeconfig(existing: string | undefined, added: string): st
   return target.toString({ lineWidth: 0 });
 }
 
-/** Returns the current context of a kubeconfig. */
 export function currentContext(text: string): string {
   const context = read(text, "the kubeconfig").get("current-context");
   return typeof context === "string" ? context : "";

@@ -8,7 +8,6 @@ import type { Config } from "../../../config/schema";
 import { findObject, type Kubectl, type StoredObject } from "../../lib/kubectl/kubectl";
 import { until } from "../../lib/until";
 
-/** The person, role and lifetime for a certificate. */
 export interface PersonRequest {
   readonly name: string;
   /** A role of `cluster.people`. */
@@ -18,7 +17,6 @@ export interface PersonRequest {
   readonly hours: number;
 }
 
-/** An issued certificate with its kubeconfig. */
 export interface PersonAccess {
   /** Secret: contains the private key. */
   readonly kubeconfig: string;

@@ -73,13 +73,11 @@ async function switchOff(
   });
 }
 
-/** Options of `bramble cluster off`. */
 export interface PowerOffOptions extends HostContext {
   /** Stops only k3s and its pods; the hosts stay on. */
   readonly hostsStayOn: boolean;
   /** Continues even if the cluster is unhealthy. */
   readonly force: boolean;
-  /** Asks the operator to type a word. */
   readonly confirm: (question: string, word: string) => Promise<boolean>;
 }
 

@@ -27,7 +27,6 @@ const everySeconds = 5;
 const quorumSeconds = 600;
 const nodeSeconds = 700;
 
-/** Options of `bramble cluster on`. */
 export interface PowerOnOptions extends HostContext {
   /** Time to wait for hosts, in seconds. */
   readonly patienceSeconds: number;

@@ -13,7 +13,6 @@ export function atHome<Options extends HostContext>(options: Options): Options {
   return { ...options, access: { ...options.access, config: withoutSites(options.access.config) } };
 }
 
-/** A run in progress. */
 export interface PowerRun extends HostContext {
   readonly recorder: RunRecorder;
 }

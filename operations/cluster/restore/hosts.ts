@@ -13,7 +13,6 @@ export interface HostState {
   readonly restoring: string | undefined;
 }
 
-/** An unreachable host and the reason. */
 export interface LostHost {
   readonly host: HostConfig;
   readonly reason: string;

@@ -4,7 +4,6 @@ import { renderTable } from "../../lib/table";
 import { askHost, type HostAccess, problemOf } from "../../lib/ssh/run";
 import type { HostState } from "./hosts";
 
-/** One snapshot that can be restored. */
 export interface SnapshotRow {
   /** File name on a server, or name of the off-host copy. */
   readonly name: string;
@@ -69,7 +68,6 @@ export function ageOf(taken: string, now: number): string {
   return hours >= 48 ? `${Math.floor(hours / 24)} d` : `${hours} h ${minutes % 60} min`;
 }
 
-/** Renders the table of snapshots. */
 export function inventoryTable(rows: readonly SnapshotRow[], now: number): string {
   return renderTable([
     ["SNAPSHOT", "WHERE", "AGE", "KB", "STATE"],

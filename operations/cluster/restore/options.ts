@@ -1,6 +1,5 @@
 import type { HostContext } from "../../lib/ssh/run";
 
-/** Options of `bramble cluster restore`. */
 export interface RestoreCommandOptions extends HostContext {
   readonly stack: string;
   /** Snapshot to restore. If unset, snapshots are listed. */

@@ -40,7 +40,6 @@ export function backupAges(objects: readonly StoredObject[] | undefined, now: nu
   ];
 }
 
-/** The age in words. */
 export function ageOf({ seconds }: BackupAge): string {
   return seconds === undefined ? "none yet" : `${span(seconds)} ago`;
 }

@@ -37,7 +37,6 @@ const hostFacts = z.object({
   etcd: z
     .object({
       members: z.array(member),
-      /** Whether this server is the etcd leader. */
       leader: z.boolean(),
       bytes: z.number().nullable(),
       quota: z.number().nullable(),
@@ -88,7 +87,6 @@ const hostFacts = z.object({
   newestSnapshot: z.number().nullish(),
   /** Events for pods that could not be created. */
   failedCreations: objectList.nullish(),
-  /** Helm release revisions. */
   releases: z.array(releaseRevision).nullish(),
   /** The result of each check, in the order in which the checks were sent. */
   checks: z
@@ -105,7 +103,6 @@ const hostFacts = z.object({
   compared: z.unknown().optional(),
 });
 
-/** See {@link hostFacts}. */
 export type HostFacts = z.output<typeof hostFacts>;
 
 /** Parses the output of inspect.sh; undefined if it is incomplete. */

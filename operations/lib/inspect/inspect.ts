@@ -29,7 +29,6 @@ export interface InspectedHost {
   readonly answeredAt: number;
 }
 
-/** A node of the cluster. */
 export interface ClusterNode {
   readonly name: string;
   readonly role: "server" | "agent";
@@ -55,7 +54,6 @@ export interface ReplicaCount {
 /** The hosts, and the cluster as seen by the server with the most complete view. */
 export interface Inspection {
   readonly hosts: readonly InspectedHost[];
-  /** etcd members. */
   readonly members: readonly z.output<typeof member>[];
   /** Undefined if no API server answers. */
   readonly objects: readonly StoredObject[] | undefined;
@@ -152,7 +150,6 @@ export function inspectExisting(
   });
 }
 
-/** What to inspect. */
 export interface InspectOptions {
   /** Default: all present hosts. */
   readonly hosts?: readonly HostConfig[];

@@ -191,7 +191,6 @@ export async function requireCluster(stack: string, directory: string): Promise<
   );
 }
 
-/** Calls a function with a kubectl for a stack's cluster. */
 export function withKubectl<T>(
   stack: string,
   config: Config,

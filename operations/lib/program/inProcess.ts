@@ -38,14 +38,12 @@ export interface Registration {
   readonly retainOnDelete: boolean;
 }
 
-/** The result of creating a resource. */
 export interface Made {
   readonly id?: string;
   /** Outputs in addition to the inputs. */
   readonly outputs?: Readonly<Record<string, unknown>>;
 }
 
-/** Options for running a program without the Pulumi engine. */
 export interface InProcessOptions {
   readonly stack: string;
   /** Config values by full key (`bramble:hosts`), in the format the Pulumi CLI uses. */

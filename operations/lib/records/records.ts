@@ -73,12 +73,9 @@ export function logEvent(
 export interface RunRecorder {
   /** Runs one phase and records its duration and result. */
   readonly phase: <T>(name: string, work: () => Promise<T>) => Promise<T>;
-  /** Records a skipped phase and the reason. */
   readonly skip: (name: string, reason: string) => void;
-  /** Records a measurement. */
   readonly measure: (name: string, value: number | string) => void;
   readonly run: ProvisioningRun;
-  /** Path of the log. */
   readonly file: string;
 }
 
@@ -165,7 +162,6 @@ export async function recordRun<T>(
   }
 }
 
-/** Returns the phases of a run as table rows. */
 export function runRows(run: ProvisioningRun): string[][] {
   return [
     ["PHASE", "SECONDS", "OUTCOME"],

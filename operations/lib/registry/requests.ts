@@ -34,7 +34,6 @@ const accept = [
 
 const isLocal = ({ hostname }: URL) => ["localhost", "127.0.0.1"].includes(hostname);
 
-/** Returns the URL of the API for the registry in an image's name. */
 export function registryUrl(host: string): URL {
   const url = new URL(`https://${host === "docker.io" ? "registry-1.docker.io" : host}/v2`);
   return isLocal(url) ? new URL(`http://${url.host}/v2`) : url;

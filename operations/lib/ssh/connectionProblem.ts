@@ -1,4 +1,3 @@
-/** The target of an SSH connection. */
 export interface Destination {
   readonly name: string;
   readonly address: string;

@@ -9,7 +9,6 @@ export interface HostKey {
   readonly body: string;
 }
 
-/** The SSH address of a host. */
 export interface SshAddress {
   readonly address: string;
   readonly port: number;

@@ -11,7 +11,6 @@ import { readConfigSecret } from "../../secrets/read";
 import { connectionProblem } from "./connectionProblem";
 import { sshTarget } from "./options";
 
-/** Settings for SSH access to the hosts of a stack. */
 export interface HostAccess {
   readonly stack: string;
   readonly config: Config;
@@ -44,7 +43,6 @@ export interface HostCall {
   readonly timeoutSeconds?: number;
 }
 
-/** The output of a script. */
 export interface HostAnswer {
   readonly host: HostConfig;
   readonly code: number;
@@ -151,7 +149,6 @@ export function presentHosts({ hosts }: Config): HostConfig[] {
   return hosts.filter(({ state }) => state === "present");
 }
 
-/** The servers with `state: present`. */
 export function presentServers(config: Config): HostConfig[] {
   return presentHosts(config).filter(({ role }) => role === "server");
 }
