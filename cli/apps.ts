@@ -1,5 +1,5 @@
 import type { RunningApp } from "../operations/apps/findApp";
-import { command, stackCommand, type StackOptions, targetOf } from "./command";
+import { action, command, stackCommand, targetOf } from "./command";
 
 const list = stackCommand(
   "list",
@@ -8,10 +8,12 @@ const list = stackCommand(
   "apps list --hosts-file | sudo tee -a /etc/hosts",
 )
   .option("--hosts-file", "print the names as lines for /etc/hosts")
-  .action(async ({ hostsFile = false, ...options }) => {
-    const { listApps } = await import("../operations/apps/list.ts");
-    process.exitCode = await listApps({ ...(await targetOf(options)), hostsFile });
-  });
+  .action(
+    action(async ({ hostsFile = false, ...options }) => {
+      const { listApps } = await import("../operations/apps/list.ts");
+      return listApps({ ...(await targetOf(options)), hostsFile });
+    }),
+  );
 
 const check = stackCommand(
   "check",
@@ -21,10 +23,12 @@ const check = stackCommand(
   .option("-a, --all", "also show the checks that pass")
   .option("-j, --json", "as JSON")
   .addHelpText("after", "\nExit code: 0, or 1 when something is broken or cannot be checked.")
-  .action(async ({ all = false, json = false, ...options }) => {
-    const { checkApps } = await import("../operations/apps/media/check.ts");
-    process.exitCode = await checkApps({ ...(await targetOf(options)), all, json });
-  });
+  .action(
+    action(async ({ all = false, json = false, ...options }) => {
+      const { checkApps } = await import("../operations/apps/media/check.ts");
+      return checkApps({ ...(await targetOf(options)), all, json });
+    }),
+  );
 
 const backup = stackCommand(
   "backup",
@@ -34,13 +38,14 @@ const backup = stackCommand(
 )
   .argument("[app]", "only this app")
   .option("--verify-only", "make no new backup; only test the newest one of every app")
-  .action(async (app, { verifyOnly, ...options }) => {
-    const { backupApps, verifyAppBackups, withApps } = await import("../operations/apps/backup.ts");
-    const target = await targetOf(options);
-    process.exitCode = await (verifyOnly
-      ? withApps(target, verifyAppBackups)
-      : backupApps({ ...target, app }));
-  });
+  .action(
+    action(async (app, { verifyOnly, ...options }) => {
+      const { backupApps, verifyAppBackups, withApps } =
+        await import("../operations/apps/backup.ts");
+      const target = await targetOf(options);
+      return verifyOnly ? withApps(target, verifyAppBackups) : backupApps({ ...target, app });
+    }),
+  );
 
 const backups = stackCommand(
   "backups",
@@ -49,10 +54,12 @@ const backups = stackCommand(
   "apps backups notes",
 )
   .argument("[app]", "only those of this app")
-  .action(async (app, options) => {
-    const { showBackups } = await import("../operations/apps/backups.ts");
-    process.exitCode = await showBackups({ ...(await targetOf(options)), app });
-  });
+  .action(
+    action(async (app, options) => {
+      const { showBackups } = await import("../operations/apps/backups.ts");
+      return showBackups({ ...(await targetOf(options)), app });
+    }),
+  );
 
 const restore = stackCommand(
   "restore",
@@ -73,25 +80,27 @@ const restore = stackCommand(
     "with --to: only this file or folder, as the app sees it or in its volume",
   )
   .option("-y, --yes", "restore without asking")
-  .action(async (app, { yes = false, ...options }) => {
-    const target = { ...(await targetOf(options)), app };
-    if (options.to !== undefined || options.path !== undefined) {
-      const { downloadApp } = await import("../operations/apps/download.ts");
-      process.exitCode = await downloadApp(target);
-    } else {
+  .action(
+    action(async (app, { copy, empty, to, path, yes = false, ...options }) => {
+      if (to !== undefined || path !== undefined) {
+        const { downloadApp } = await import("../operations/apps/download.ts");
+        return downloadApp({ ...(await targetOf(options)), app, copy, empty, to, path });
+      }
       const { restoreApp } = await import("../operations/apps/restore.ts");
-      process.exitCode = await restoreApp({ ...target, snapshot: options.copy, yes });
-    }
-  });
+      return restoreApp({ ...(await targetOf(options)), app, snapshot: copy, empty, yes });
+    }),
+  );
 
 const rehearse = stackCommand(
   "rehearse",
   "deploy the media apps to the namespace media-test, test drift, rotation and removal there, and clean up",
   "apps rehearse --stack production",
-).action(async (options) => {
-  const { rehearseApps } = await import("../operations/apps/rehearse/command.ts");
-  process.exitCode = await rehearseApps(await targetOf(options));
-});
+).action(
+  action(async (options) => {
+    const { rehearseApps } = await import("../operations/apps/rehearse/command.ts");
+    return rehearseApps(await targetOf(options));
+  }),
+);
 
 const repeated = (one: string, before: string[] | undefined) => [...(before ?? []), one];
 
@@ -108,11 +117,15 @@ const importing = stackCommand(
   .option("--offline", "do not look the images up in their registries", false)
   .option("--replace", "replace apps and secrets that are there already", false)
   .option("-y, --yes", "take the default answers, and write without asking", false)
-  .action(async (files, { answer: answers = [], without = [], ...options }) => {
-    const { importApps } = await import("../operations/import/import.ts");
-    const target = await targetOf(options);
-    process.exitCode = await importApps({ ...target, files, answers, without });
-  });
+  .action(
+    action(
+      async (files, { replace, yes, answer: answers = [], without = [], offline, ...options }) => {
+        const { importApps } = await import("../operations/import/import.ts");
+        const target = await targetOf(options);
+        return importApps({ ...target, files, replace, yes, answers, without, offline });
+      },
+    ),
+  );
 
 const update = stackCommand(
   "update",
@@ -124,10 +137,12 @@ const update = stackCommand(
   .option("-y, --yes", "write all but new major versions, without asking", false)
   .option("--major", "with --yes: write the next major version too", false)
   .addHelpText("after", "\nExit code: 0, or 1 when an image could not be checked.")
-  .action(async (app, options) => {
-    const { updateApps } = await import("../operations/apps/update/update.ts");
-    process.exitCode = await updateApps({ ...(await targetOf(options)), app });
-  });
+  .action(
+    action(async (app, { yes, major, ...options }) => {
+      const { updateApps } = await import("../operations/apps/update/update.ts");
+      return updateApps({ ...(await targetOf(options)), app, yes, major });
+    }),
+  );
 
 const adopt = stackCommand(
   "adopt",
@@ -135,19 +150,21 @@ const adopt = stackCommand(
   "apps adopt",
 )
   .option("-y, --yes", "take over without asking", false)
-  .action(async (options) => {
-    const { adoptApps } = await import("../operations/apps/adopt.ts");
-    process.exitCode = await adoptApps(await targetOf(options));
-  });
+  .action(
+    action(async ({ yes, ...options }) => {
+      const { adoptApps } = await import("../operations/apps/adopt.ts");
+      return adoptApps({ ...(await targetOf(options)), yes });
+    }),
+  );
 
-/** Calls a function with an app that runs in the cluster, and exits with the code it returns. */
+/** Calls a function with an app that runs in the cluster. */
 async function onApp(
   app: string,
-  options: StackOptions,
+  options: { stack?: string; cwd: string },
   work: (app: RunningApp) => Promise<number>,
-): Promise<void> {
+): Promise<number> {
   const { withApp } = await import("../operations/apps/findApp.ts");
-  process.exitCode = await withApp({ ...(await targetOf(options)), app }, work);
+  return withApp({ ...(await targetOf(options)), app }, work);
 }
 
 const podCommands = () => import("../operations/apps/podCommands.ts");
@@ -158,15 +175,19 @@ const open = stackCommand(
   "apps open radarr",
 )
   .argument("<app>")
-  .action((name, options) =>
-    onApp(name, options, async (app) => (await podCommands()).openApp(app)),
+  .action(
+    action((name, options) =>
+      onApp(name, options, async (app) => (await podCommands()).openApp(app)),
+    ),
   );
 
 const logs = stackCommand("logs", "print an app's logs", "apps logs radarr --follow")
   .argument("<app>")
   .option("-f, --follow", "keep printing until Ctrl+C", false)
-  .action((name, { follow, ...options }) =>
-    onApp(name, options, async (app) => (await podCommands()).showLogs(app, follow)),
+  .action(
+    action((name, { follow, ...options }) =>
+      onApp(name, options, async (app) => (await podCommands()).showLogs(app, follow)),
+    ),
   );
 
 const shell = stackCommand(
@@ -177,8 +198,10 @@ const shell = stackCommand(
 )
   .argument("<app>")
   .argument("[command...]")
-  .action((name, words, options) =>
-    onApp(name, options, async (app) => (await podCommands()).openShell(app, words)),
+  .action(
+    action((name, words, options) =>
+      onApp(name, options, async (app) => (await podCommands()).openShell(app, words)),
+    ),
   );
 
 const restart = stackCommand(
@@ -187,8 +210,10 @@ const restart = stackCommand(
   "apps restart radarr",
 )
   .argument("<app>")
-  .action((name, options) =>
-    onApp(name, options, async (app) => (await podCommands()).restartApp(app)),
+  .action(
+    action((name, options) =>
+      onApp(name, options, async (app) => (await podCommands()).restartApp(app)),
+    ),
   );
 
 const rollback = stackCommand(
@@ -200,13 +225,15 @@ const rollback = stackCommand(
   .argument("<app>")
   .option("--data", "also put back its volumes and database from before the update", false)
   .option("-y, --yes", "do not ask", false)
-  .action((name, { data, yes, ...options }) =>
-    onApp(name, options, async (app) => {
-      const rollBack = data
-        ? (await import("../operations/apps/rollbackData.ts")).rollBackData
-        : (await import("../operations/apps/rollback.ts")).rollBack;
-      return rollBack(app, yes ? () => Promise.resolve(true) : undefined);
-    }),
+  .action(
+    action((name, { data, yes, ...options }) =>
+      onApp(name, options, async (app) => {
+        const rollBack = data
+          ? (await import("../operations/apps/rollbackData.ts")).rollBackData
+          : (await import("../operations/apps/rollback.ts")).rollBack;
+        return rollBack(app, yes ? () => Promise.resolve(true) : undefined);
+      }),
+    ),
   );
 
 const promote = stackCommand(
@@ -215,10 +242,12 @@ const promote = stackCommand(
   "apps promote production --stack staging",
 )
   .argument("<to>", "stack whose file changes")
-  .action(async (to, options) => {
-    const { promoteApps } = await import("../operations/apps/promote.ts");
-    process.exitCode = promoteApps({ ...(await targetOf(options)), to });
-  });
+  .action(
+    action(async (to, options) => {
+      const { promoteApps } = await import("../operations/apps/promote.ts");
+      return promoteApps({ ...(await targetOf(options)), to });
+    }),
+  );
 
 const dev = stackCommand(
   "dev",
@@ -229,11 +258,13 @@ const dev = stackCommand(
   .argument("<app>")
   .argument("[folder]", "folder with the source code", ".")
   .argument("[command...]", "what to run (default: what the app runs)")
-  .action((name, folder, words, options) =>
-    onApp(name, options, async (app) => {
-      const { developApp } = await import("../operations/apps/develop.ts");
-      return developApp(app, folder, words);
-    }),
+  .action(
+    action((name, folder, words, options) =>
+      onApp(name, options, async (app) => {
+        const { developApp } = await import("../operations/apps/develop.ts");
+        return developApp(app, folder, words);
+      }),
+    ),
   );
 
 const canary = stackCommand(
@@ -242,11 +273,13 @@ const canary = stackCommand(
   "apps canary backend",
 )
   .argument("<app>")
-  .action((name, options) =>
-    onApp(name, options, async (app) => {
-      const { judgeCanary } = await import("../operations/apps/canary.ts");
-      return judgeCanary(app);
-    }),
+  .action(
+    action((name, options) =>
+      onApp(name, options, async (app) => {
+        const { judgeCanary } = await import("../operations/apps/canary.ts");
+        return judgeCanary(app);
+      }),
+    ),
   );
 
 const migrate = stackCommand(
@@ -259,22 +292,26 @@ const migrate = stackCommand(
   .requiredOption("--from <host>", "the other host, as for ssh; its user needs sudo")
   .option("--back", "start the old app again, and send it the requests", false)
   .option("-y, --yes", "move without asking", false)
-  .action((name, { from, back, yes, ...options }) =>
-    onApp(name, options, async (app) => {
-      const { migrateApp } = await import("../operations/apps/migrate/migrate.ts");
-      const confirm = yes ? () => Promise.resolve(true) : undefined;
-      return migrateApp(app, { from, back, confirm });
-    }),
+  .action(
+    action((name, { from, back, yes, ...options }) =>
+      onApp(name, options, async (app) => {
+        const { migrateApp } = await import("../operations/apps/migrate/migrate.ts");
+        const confirm = yes ? () => Promise.resolve(true) : undefined;
+        return migrateApp(app, { from, back, confirm });
+      }),
+    ),
   );
 
 const debug = stackCommand("debug", "explain why an app does not run", "apps debug radarr")
   .argument("<app>")
   .addHelpText("after", "\nExit code: 0, or 1 when a pod is not ready.")
-  .action((name, options) =>
-    onApp(name, options, async (app) => {
-      const { explainApp } = await import("../operations/apps/debug.ts");
-      return explainApp(app);
-    }),
+  .action(
+    action((name, options) =>
+      onApp(name, options, async (app) => {
+        const { explainApp } = await import("../operations/apps/debug.ts");
+        return explainApp(app);
+      }),
+    ),
   );
 
 export const apps = command("apps", "list, inspect, import, back up and restore apps", "apps list")

@@ -1,4 +1,4 @@
-import { command, hostCommand, hostsOf } from "./command";
+import { action, command, hostCommand, hostsOf } from "./command";
 
 const podman = hostCommand(
   "podman",
@@ -6,11 +6,13 @@ const podman = hostCommand(
   "benchmark podman pi-1",
 )
   .argument("[host]", "a server with podman and apache2-utils (default: the first server)")
-  .action(async (name, options) => {
-    const { benchmarkPodman } = await import("../operations/benchmark/podman.ts");
-    const { access, print } = await hostsOf(options);
-    process.exitCode = await benchmarkPodman(access, name, print);
-  });
+  .action(
+    action(async (name, options) => {
+      const { benchmarkPodman } = await import("../operations/benchmark/podman.ts");
+      const { access, print } = await hostsOf(options);
+      return benchmarkPodman(access, name, print);
+    }),
+  );
 
 export const benchmark = command("benchmark", "measure a host", "benchmark podman").addCommand(
   podman,

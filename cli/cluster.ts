@@ -1,5 +1,5 @@
 import { Option } from "@commander-js/extra-typings";
-import { command, hostCommand, hostsOf, seconds, stackCommand, targetOf } from "./command";
+import { action, command, hostCommand, hostsOf, seconds, stackCommand, targetOf } from "./command";
 
 const kubeconfig = stackCommand(
   "kubeconfig",
@@ -12,10 +12,12 @@ const kubeconfig = stackCommand(
   .option("--role <role>", "with --for: a role from cluster.people")
   .option("--namespace <namespace>", "with --for: only in this namespace")
   .option("--hours <number>", "with --for: how long it is valid", Number, 8)
-  .action(async (options) => {
-    const { kubeconfigCommand } = await import("../operations/cluster/kubeconfig/command.ts");
-    process.exitCode = await kubeconfigCommand(await targetOf(options));
-  });
+  .action(
+    action(async (options) => {
+      const { kubeconfigCommand } = await import("../operations/cluster/kubeconfig/command.ts");
+      return kubeconfigCommand({ ...options, ...(await targetOf(options)) });
+    }),
+  );
 
 const status = hostCommand(
   "status",
@@ -24,10 +26,12 @@ const status = hostCommand(
 )
   .option("-j, --json", "as JSON")
   .addHelpText("after", "\nExit code: 0, 2 when a node or an app is not ready.")
-  .action(async ({ json = false, ...options }) => {
-    const { status: run } = await import("../operations/cluster/status/status.ts");
-    process.exitCode = await run({ ...(await targetOf(options)), json });
-  });
+  .action(
+    action(async ({ identity, json = false, ...options }) => {
+      const { status: run } = await import("../operations/cluster/status/status.ts");
+      return run({ ...(await targetOf(options)), identity, json });
+    }),
+  );
 
 const drift = hostCommand(
   "drift",
@@ -42,11 +46,13 @@ const drift = hostCommand(
     "after",
     "\nExit code: 0, 2 when something differs, 1 when something was not checked.",
   )
-  .action(async ({ heal = false, rate = false, json = false, ...options }) => {
-    const { drift: run, driftRate } = await import("../operations/cluster/drift/drift.ts");
-    const target = await targetOf(options);
-    process.exitCode = await (rate ? driftRate(target) : run({ ...target, heal, json }));
-  });
+  .action(
+    action(async ({ heal = false, rate = false, json = false, identity, ...options }) => {
+      const { drift: run, driftRate } = await import("../operations/cluster/drift/drift.ts");
+      const target = await targetOf(options);
+      return rate ? driftRate(target) : run({ ...target, identity, heal, json });
+    }),
+  );
 
 const rebuild = hostCommand(
   "rebuild",
@@ -57,12 +63,14 @@ const rebuild = hostCommand(
   .option("--wipe", "wipe k3s from the disk instead of waiting for a freshly flashed one")
   .option("--within <seconds>", "how long it may take", seconds, 3600)
   .option("-y, --yes", "start without asking")
-  .action(async (node, { wipe = false, within, yes = false, ...options }) => {
-    const { drillOf } = await import("../operations/cluster/drill/drill.ts");
-    const { rebuild: run } = await import("../operations/cluster/drill/rebuild.ts");
-    const drill = drillOf(await hostsOf(options), yes);
-    process.exitCode = await run({ ...drill, node, within, disk: wipe ? "wipe" : "reflash" });
-  });
+  .action(
+    action(async (node, { wipe = false, within, yes = false, ...options }) => {
+      const { drillOf } = await import("../operations/cluster/drill/drill.ts");
+      const { rebuild: run } = await import("../operations/cluster/drill/rebuild.ts");
+      const drill = drillOf(await hostsOf(options), yes);
+      return run({ ...drill, node, within, disk: wipe ? "wipe" : "reflash" });
+    }),
+  );
 
 const failover = hostCommand(
   "failover",
@@ -77,12 +85,13 @@ const failover = hostCommand(
   )
   .option("--watch <seconds>", "how long it stays off", seconds, 60)
   .option("-y, --yes", "start without asking")
-  .action(async (server, { kind, watch, yes = false, ...options }) => {
-    const { drillOf } = await import("../operations/cluster/drill/drill.ts");
-    const { failover: run } = await import("../operations/cluster/drill/failover.ts");
-    const drill = drillOf(await hostsOf(options), yes);
-    process.exitCode = await run({ ...drill, server, kind, watchSeconds: watch });
-  });
+  .action(
+    action(async (server, { kind, watch, yes = false, ...options }) => {
+      const { drillOf } = await import("../operations/cluster/drill/drill.ts");
+      const { failover: run } = await import("../operations/cluster/drill/failover.ts");
+      return run({ ...drillOf(await hostsOf(options), yes), server, kind, watchSeconds: watch });
+    }),
+  );
 
 const drill = command(
   "drill",
@@ -98,17 +107,16 @@ const backup = hostCommand(
   "cluster backup",
 )
   .option("--host <host>", "only this host")
-  .action(async ({ host, ...options }) => {
-    const { backupObjects, isExistingCluster } =
-      await import("../operations/cluster/backup/objects.ts");
-    const target = await targetOf(options);
-    if (host === undefined && isExistingCluster(target)) {
-      process.exitCode = await backupObjects(target);
-    } else {
+  .action(
+    action(async ({ host, ...options }) => {
+      const { backupObjects, isExistingCluster } =
+        await import("../operations/cluster/backup/objects.ts");
+      const target = await targetOf(options);
+      if (host === undefined && isExistingCluster(target)) return backupObjects(target);
       const { backupSnapshot } = await import("../operations/cluster/backup/snapshot.ts");
-      process.exitCode = await backupSnapshot({ ...(await hostsOf(options)), host });
-    }
-  });
+      return backupSnapshot({ ...(await hostsOf(options)), host });
+    }),
+  );
 
 const restore = hostCommand(
   "restore",
@@ -129,18 +137,19 @@ const restore = hostCommand(
     "after",
     "\nOn a cluster that Bramble did not create, it creates missing objects from the newest backup.\nGive a day in place of the snapshot for an older one.",
   )
-  .action(async (snapshot, flags) => {
-    const { isExistingCluster, restoreObjects } =
-      await import("../operations/cluster/backup/objects.ts");
-    const target = await targetOf(flags);
-    const { on, without, resetOnly, everything, dryRun = false, yes = false } = flags;
-    if (!(on ?? without ?? resetOnly ?? everything) && isExistingCluster(target)) {
-      process.exitCode = await restoreObjects({ ...target, snapshot, dryRun, yes });
-    } else {
+  .action(
+    action(async (snapshot, flags) => {
+      const { isExistingCluster, restoreObjects } =
+        await import("../operations/cluster/backup/objects.ts");
+      const target = await targetOf(flags);
+      const { on, without, resetOnly, everything, dryRun = false, yes = false } = flags;
+      if (!(on ?? without ?? resetOnly ?? everything) && isExistingCluster(target)) {
+        return restoreObjects({ ...target, snapshot, dryRun, yes });
+      }
       const { restoreCommand } = await import("../operations/cluster/restore/command.ts");
-      process.exitCode = await restoreCommand({ ...(await hostsOf(flags)), snapshot });
-    }
-  });
+      return restoreCommand({ ...flags, ...(await hostsOf(flags)), snapshot });
+    }),
+  );
 
 const adopt = hostCommand(
   "adopt",
@@ -151,10 +160,12 @@ const adopt = hostCommand(
   .option("--recovery-key <file>", "file with the recovery key (default: a new key)")
   .option("--dry-run", "only show what can be taken over")
   .option("--state-only", "fill the state, and change no host yet")
-  .action(async ({ dryRun = false, ...options }) => {
-    const { adopt: run } = await import("../operations/cluster/adopt/adopt.ts");
-    process.exitCode = await run({ ...(await targetOf(options)), dryRun });
-  });
+  .action(
+    action(async ({ identity, recoveryKey, dryRun = false, stateOnly, ...options }) => {
+      const { adopt: run } = await import("../operations/cluster/adopt/adopt.ts");
+      return run({ ...(await targetOf(options)), identity, recoveryKey, dryRun, stateOnly });
+    }),
+  );
 
 const off = hostCommand(
   "off",
@@ -164,12 +175,13 @@ const off = hostCommand(
   .option("--hosts-stay-on", "stop only k3s")
   .option("--force", "even when the cluster is not healthy")
   .option("-y, --yes", "start without asking")
-  .action(async ({ hostsStayOn = false, force = false, yes = false, ...options }) => {
-    const { powerOff } = await import("../operations/cluster/power/off.ts");
-    const { confirmUnless, ...context } = await hostsOf(options);
-    const confirm = confirmUnless(yes);
-    process.exitCode = await powerOff({ ...context, hostsStayOn, force, confirm });
-  });
+  .action(
+    action(async ({ hostsStayOn = false, force = false, yes = false, ...options }) => {
+      const { powerOff } = await import("../operations/cluster/power/off.ts");
+      const { confirmUnless, ...context } = await hostsOf(options);
+      return powerOff({ ...context, hostsStayOn, force, confirm: confirmUnless(yes) });
+    }),
+  );
 
 const on = hostCommand(
   "on",
@@ -178,14 +190,13 @@ const on = hostCommand(
 )
   .option("--patience <seconds>", "how long to wait for a majority of the servers", seconds, 900)
   .option("--grace <seconds>", "how long to wait for the other hosts", seconds, 180)
-  .action(async ({ patience: patienceSeconds, grace: graceSeconds, ...options }) => {
-    const { powerOn } = await import("../operations/cluster/power/on.ts");
-    process.exitCode = await powerOn({
-      ...(await hostsOf(options)),
-      patienceSeconds,
-      graceSeconds,
-    });
-  });
+  .action(
+    action(async ({ patience, grace, ...options }) => {
+      const { powerOn } = await import("../operations/cluster/power/on.ts");
+      const context = await hostsOf(options);
+      return powerOn({ ...context, patienceSeconds: patience, graceSeconds: grace });
+    }),
+  );
 
 export const cluster = command(
   "cluster",

@@ -32,22 +32,17 @@ export const hostCommand = (name: string, description: string, ...examples: read
     ).env("BRAMBLE_IDENTITY"),
   );
 
-export interface StackOptions {
-  readonly stack?: string;
-  readonly cwd: string;
-}
-
 const print = (text: string): void => {
   process.stdout.write(text);
 };
 
 /**
- * Adds the stack and the folder that `--stack` and `--cwd` name to a command's options.
+ * Reads `--stack` and `--cwd`.
  * @throws Error with one line if no stack is named or selected.
  */
-export async function targetOf<T extends StackOptions>(options: T): Promise<T & StackTarget> {
+export async function targetOf(options: { stack?: string; cwd: string }): Promise<StackTarget> {
   const directory = resolve(options.cwd);
-  if (options.stack !== undefined) return { ...options, stack: options.stack, directory, print };
+  if (options.stack !== undefined) return { stack: options.stack, directory, print };
   const fix = "add --stack <name>, or run pulumi stack select";
   const selected = await pulumiCli(["stack", "--show-name"], directory).catch((error: unknown) => {
     const reason = String(error).replace("Error: ", "");
@@ -56,12 +51,18 @@ export async function targetOf<T extends StackOptions>(options: T): Promise<T & 
       : ` (${reason})`;
     throw new Error(`no stack is selected: ${fix}${more}`);
   });
-  return { ...options, stack: selected.trim(), directory, print };
+  return { stack: selected.trim(), directory, print };
 }
 
 /** Like {@link targetOf}, with the stack's configuration and SSH access to its hosts. */
-export async function hostsOf<T extends StackOptions & { identity?: string }>(options: T) {
-  const { identity } = options;
+export async function hostsOf({
+  identity,
+  ...options
+}: {
+  stack?: string;
+  cwd: string;
+  identity?: string;
+}) {
   const { readHostConfig } = await import("../operations/lib/stackFile/read.ts");
   const { confirmUnless } = await import("../operations/lib/terminal.ts");
   const target = await targetOf(options);
@@ -81,3 +82,10 @@ export function count(text: string): number {
   if (!Number.isInteger(value) || value < 1) throw new InvalidArgumentError("Use 1 or more.");
   return value;
 }
+
+/** Wraps an action: the process exits with the code it returns. */
+export const action =
+  <Words extends unknown[]>(work: (...words: Words) => Promise<number>) =>
+  async (...words: Words): Promise<void> => {
+    process.exitCode = await work(...words);
+  };

@@ -1,4 +1,4 @@
-import { hostCommand, targetOf } from "./command";
+import { action, hostCommand, targetOf } from "./command";
 
 export const doctor = hostCommand(
   "doctor",
@@ -8,7 +8,9 @@ export const doctor = hostCommand(
   .option("-a, --all", "also show the checks that pass")
   .option("-j, --json", "as JSON")
   .addHelpText("after", "\nExit code: 0, or 1 when something is wrong.")
-  .action(async ({ all = false, json = false, ...options }) => {
-    const { doctor: run } = await import("../operations/doctor/doctor.ts");
-    process.exitCode = await run({ ...(await targetOf(options)), all, json });
-  });
+  .action(
+    action(async ({ identity, all = false, json = false, ...options }) => {
+      const { doctor: run } = await import("../operations/doctor/doctor.ts");
+      return run({ ...(await targetOf(options)), identity, all, json });
+    }),
+  );

@@ -1,5 +1,5 @@
 import { Option } from "@commander-js/extra-typings";
-import { command, hostCommand, stackCommand, targetOf } from "./command";
+import { action, command, hostCommand, stackCommand, targetOf } from "./command";
 
 const render = stackCommand(
   "render",
@@ -9,10 +9,12 @@ const render = stackCommand(
   .option("--apps", "render your own apps; the media stack is rendered too if it is already in Git")
   .option("--check", "write nothing, only list the files that differ")
   .addHelpText("after", "\nExit code: 0, or 2 when --check finds a difference.")
-  .action(async ({ check = false, apps = false, ...options }) => {
-    const { render: run } = await import("../operations/gitops/render.ts");
-    process.exitCode = await run({ ...(await targetOf(options)), check, apps });
-  });
+  .action(
+    action(async ({ check = false, apps = false, ...options }) => {
+      const { render: run } = await import("../operations/gitops/render.ts");
+      return run({ ...(await targetOf(options)), check, apps });
+    }),
+  );
 
 const handover = stackCommand(
   "handover",
@@ -27,10 +29,12 @@ const handover = stackCommand(
       .choices(["argocd", "pulumi"] as const)
       .default("argocd" as const),
   )
-  .action(async ({ apps = false, ...options }) => {
-    const { handover: run } = await import("../operations/gitops/handover.ts");
-    process.exitCode = await run({ ...(await targetOf(options)), apps });
-  });
+  .action(
+    action(async ({ to, apps = false, ...options }) => {
+      const { handover: run } = await import("../operations/gitops/handover.ts");
+      return run({ ...(await targetOf(options)), to, apps });
+    }),
+  );
 
 const score = hostCommand(
   "score",
@@ -39,10 +43,12 @@ const score = hostCommand(
 )
   .option("-j, --json", "as JSON")
   .addHelpText("after", "\nExit code: 0 from 6 points on, 2 below.")
-  .action(async (options) => {
-    const { score: run } = await import("../operations/gitops/score.ts");
-    process.exitCode = await run(await targetOf(options));
-  });
+  .action(
+    action(async ({ identity, json, ...options }) => {
+      const { score: run } = await import("../operations/gitops/score.ts");
+      return run({ ...(await targetOf(options)), identity, json });
+    }),
+  );
 
 export const gitops = command(
   "gitops",

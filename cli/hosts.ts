@@ -1,4 +1,4 @@
-import { command, hostCommand, stackCommand, targetOf } from "./command";
+import { action, command, hostCommand, stackCommand, targetOf } from "./command";
 
 const trust = hostCommand(
   "trust",
@@ -7,10 +7,12 @@ const trust = hostCommand(
 )
   .option("-y, --yes", "pin without asking")
   .option("--replace <hosts...>", "hosts whose pinned key may be replaced by another one")
-  .action(async ({ replace = [], yes = false, ...options }) => {
-    const { trust: run } = await import("../operations/hosts/trust.ts");
-    process.exitCode = await run({ ...(await targetOf(options)), yes, replace });
-  });
+  .action(
+    action(async ({ replace = [], yes = false, identity, ...options }) => {
+      const { trust: run } = await import("../operations/hosts/trust.ts");
+      return run({ ...(await targetOf(options)), identity, yes, replace });
+    }),
+  );
 
 const card = hostCommand(
   "card",
@@ -20,19 +22,23 @@ const card = hostCommand(
   .argument("<host>")
   .option("-y, --yes", "write without asking")
   .option("--overwrite", "also write to the card of another host, or to one that has booted")
-  .action(async (host, { yes = false, ...options }) => {
-    const { card: run } = await import("../operations/hosts/card.ts");
-    process.exitCode = await run({ ...(await targetOf(options)), yes, host });
-  });
+  .action(
+    action(async (host, { yes = false, overwrite, identity, ...options }) => {
+      const { card: run } = await import("../operations/hosts/card.ts");
+      return run({ ...(await targetOf(options)), identity, yes, overwrite, host });
+    }),
+  );
 
 const check = hostCommand(
   "check",
   "show what `pulumi up` would change on the hosts; changes nothing",
   "hosts check --stack production",
-).action(async (options) => {
-  const { check: run } = await import("../operations/hosts/check.ts");
-  process.exitCode = await run(await targetOf(options));
-});
+).action(
+  action(async ({ identity, ...options }) => {
+    const { check: run } = await import("../operations/hosts/check.ts");
+    return run({ ...(await targetOf(options)), identity });
+  }),
+);
 
 const ssh = hostCommand(
   "ssh",
@@ -42,10 +48,12 @@ const ssh = hostCommand(
 )
   .argument("<host>")
   .argument("[command...]")
-  .action(async (host, words, options) => {
-    const { connect } = await import("../operations/hosts/ssh.ts");
-    process.exitCode = await connect({ ...(await targetOf(options)), host, command: words });
-  });
+  .action(
+    action(async (host, words, { identity, ...options }) => {
+      const { connect } = await import("../operations/hosts/ssh.ts");
+      return connect({ ...(await targetOf(options)), identity, host, command: words });
+    }),
+  );
 
 const certificate = stackCommand(
   "certificate",
@@ -54,10 +62,12 @@ const certificate = stackCommand(
 )
   .option("--hours <number>", "how long it is valid (default: ssh.userCa.hours)", Number)
   .option("--public-key <file>", "the key to sign (default: ~/.ssh/id_ed25519.pub)")
-  .action(async (options) => {
-    const { signKey } = await import("../operations/hosts/certificate.ts");
-    process.exitCode = await signKey(await targetOf(options));
-  });
+  .action(
+    action(async ({ hours, publicKey, ...options }) => {
+      const { signKey } = await import("../operations/hosts/certificate.ts");
+      return signKey({ ...(await targetOf(options)), hours, publicKey });
+    }),
+  );
 
 export const hosts = command("hosts", "set up, check and log in to the machines", "hosts check")
   .addCommand(card)

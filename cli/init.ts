@@ -1,5 +1,5 @@
 import { resolve } from "node:path";
-import { command } from "./command";
+import { action, command } from "./command";
 
 export const init = command(
   "init",
@@ -22,8 +22,10 @@ export const init = command(
   .option("--from <file>", "bring back a lost folder: <cluster>.recovery from the backups")
   .option("--recovery-key <file>", "with --from: your copy of the recovery key")
   .addHelpText("after", "\nNothing is overwritten: a second run completes what is missing.")
-  .action(async (folder, options) => {
-    const { init: run } = await import("../operations/init/init.ts");
-    const print = (text: string) => process.stdout.write(text);
-    process.exitCode = await run({ directory: resolve(folder), ...options, print });
-  });
+  .action(
+    action(async (folder, options) => {
+      const { init: run } = await import("../operations/init/init.ts");
+      const print = (text: string) => process.stdout.write(text);
+      return run({ directory: resolve(folder), ...options, print });
+    }),
+  );

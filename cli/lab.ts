@@ -1,7 +1,7 @@
 import { Option } from "@commander-js/extra-typings";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { command } from "./command";
+import { action, command } from "./command";
 
 /** The lab is part of the repository, not of the package. */
 export const hasLab = existsSync(join(__dirname, "..", "lab"));
@@ -44,23 +44,25 @@ const up = labCommand(
       "use the Pulumi plugins in this directory, such as pulumi-resource-command",
     ).env("BRAMBLE_LAB_PLUGINS"),
   )
-  .action(async ({ charts, ...options }) => {
-    const { labUp } = await import("../lab/lab.ts");
-    process.exitCode = await labUp({ ...options, mirror: charts });
-  });
+  .action(
+    action(async ({ name, engine, k3s, k3sDirectory, charts, plugins, full }) => {
+      const { labUp } = await import("../lab/lab.ts");
+      return labUp({ name, engine, k3s, k3sDirectory, mirror: charts, plugins, full });
+    }),
+  );
 
 const down = labCommand("down", "remove the lab and everything in it", "lab down").action(
-  async ({ name }) => {
+  action(async ({ name }) => {
     const { labDown } = await import("../lab/lab.ts");
-    process.exitCode = await labDown(name);
-  },
+    return labDown(name);
+  }),
 );
 
 const status = labCommand("status", "show the lab's nodes and apps", "lab status").action(
-  async ({ name }) => {
+  action(async ({ name }) => {
     const { labStatus } = await import("../lab/lab.ts");
-    process.exitCode = await labStatus(name);
-  },
+    return labStatus(name);
+  }),
 );
 
 const run = labCommand(
@@ -72,10 +74,12 @@ const run = labCommand(
 )
   .argument("<command...>")
   .passThroughOptions()
-  .action(async (words, { name }) => {
-    const { runCommandInLab } = await import("../lab/command.ts");
-    process.exitCode = await runCommandInLab(name, words);
-  });
+  .action(
+    action(async (words, { name }) => {
+      const { runCommandInLab } = await import("../lab/command.ts");
+      return runCommandInLab(name, words);
+    }),
+  );
 
 export const lab = command("lab", "a whole cluster on one Linux machine, to try and test", "lab up")
   .enablePositionalOptions()

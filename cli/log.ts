@@ -1,4 +1,4 @@
-import { count, stackCommand, targetOf } from "./command";
+import { action, count, stackCommand, targetOf } from "./command";
 
 export const log = stackCommand(
   "log",
@@ -11,9 +11,12 @@ export const log = stackCommand(
   .option("-n, --number <count>", "how many records, the newest first", count, 20)
   .option("-d, --diff", "also show what each run of Pulumi changed")
   .option("-j, --json", "as JSON, with all fields")
-  .action(async ({ add, diff = false, json = false, ...options }) => {
-    const { addNote, showLog } = await import("../operations/log/log.ts");
-    const target = await targetOf(options);
-    if (add === undefined) process.exitCode = await showLog({ ...target, diff, json });
-    else addNote(target.stack, target.directory, add);
-  });
+  .action(
+    action(async ({ add, number, diff = false, json = false, ...options }) => {
+      const { addNote, showLog } = await import("../operations/log/log.ts");
+      const target = await targetOf(options);
+      if (add === undefined) return showLog({ ...target, number, diff, json });
+      addNote(target.stack, target.directory, add);
+      return 0;
+    }),
+  );

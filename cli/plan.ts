@@ -1,4 +1,4 @@
-import { stackCommand, targetOf } from "./command";
+import { action, stackCommand, targetOf } from "./command";
 
 export const plan = stackCommand(
   "plan",
@@ -13,7 +13,9 @@ export const plan = stackCommand(
     "after",
     "\nExit code: 0; with --against, 2 for changes, and 3 if they remove resources, lose data or need a new cluster.",
   )
-  .action(async (options) => {
-    const { showPlan } = await import("../operations/plan/show.ts");
-    process.exitCode = await showPlan(await targetOf(options));
-  });
+  .action(
+    action(async (options) => {
+      const { showPlan } = await import("../operations/plan/show.ts");
+      return showPlan({ ...options, ...(await targetOf(options)) });
+    }),
+  );

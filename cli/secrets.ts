@@ -1,4 +1,4 @@
-import { command, stackCommand, targetOf } from "./command";
+import { action, command, stackCommand, targetOf } from "./command";
 
 const list = stackCommand(
   "list",
@@ -6,10 +6,12 @@ const list = stackCommand(
   "secrets list --stack production",
 )
   .addHelpText("after", "\nExit code: 0, or 2 when a secret is missing, in clear text or due.")
-  .action(async (options) => {
-    const { listSecrets } = await import("../operations/secrets/list.ts");
-    process.exitCode = await listSecrets(await targetOf(options));
-  });
+  .action(
+    action(async (options) => {
+      const { listSecrets } = await import("../operations/secrets/list.ts");
+      return listSecrets(await targetOf(options));
+    }),
+  );
 
 const show = stackCommand(
   "show",
@@ -18,10 +20,12 @@ const show = stackCommand(
 )
   .argument("<name>", "as `secrets list` names it")
   .option("--reason <text>", "why, for the record", "shown to a person")
-  .action(async (name, options) => {
-    const { showSecret } = await import("../operations/secrets/show.ts");
-    process.exitCode = await showSecret({ ...(await targetOf(options)), name });
-  });
+  .action(
+    action(async (name, { reason, ...options }) => {
+      const { showSecret } = await import("../operations/secrets/show.ts");
+      return showSecret({ ...(await targetOf(options)), name, reason });
+    }),
+  );
 
 const importing = stackCommand(
   "import",
@@ -35,13 +39,15 @@ const importing = stackCommand(
   .option("--replace", "replace values that are already set", false)
   .option("--dry-run", "show what would be set", false)
   .addHelpText("after", "  sops -d secrets.yaml | bramble secrets import -")
-  .action(async (file, { fromCluster = false, ...options }) => {
-    if (fromCluster === (file !== undefined)) {
-      throw new Error("name a file, or - for standard input, or --from-cluster");
-    }
-    const { importSecrets } = await import("../operations/secrets/import.ts");
-    process.exitCode = await importSecrets({ ...(await targetOf(options)), file });
-  });
+  .action(
+    action(async (file, { fromCluster = false, ...options }) => {
+      if (fromCluster === (file !== undefined)) {
+        throw new Error("name a file, or - for standard input, or --from-cluster");
+      }
+      const { importSecrets } = await import("../operations/secrets/import.ts");
+      return importSecrets({ ...options, ...(await targetOf(options)), file });
+    }),
+  );
 
 const rotate = stackCommand(
   "rotate",
@@ -54,10 +60,12 @@ const rotate = stackCommand(
   .option("--except <names...>", "with --due: not these")
   .option("--reason <text>", "why, for the record", "a planned rotation")
   .option("-y, --yes", "do not ask", false)
-  .action(async (names, options) => {
-    const { rotateSecrets } = await import("../operations/secrets/rotate.ts");
-    process.exitCode = await rotateSecrets({ ...(await targetOf(options)), names });
-  });
+  .action(
+    action(async (names, { yes, ...options }) => {
+      const { rotateSecrets } = await import("../operations/secrets/rotate.ts");
+      return rotateSecrets({ ...options, ...(await targetOf(options)), names, yes });
+    }),
+  );
 
 export const secrets = command("secrets", "list, show, import and rotate secrets", "secrets list")
   .addCommand(list)
