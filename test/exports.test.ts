@@ -13,7 +13,7 @@ const exists = (file: string) => existsSync(join(projectDirectory, file));
 describe("the table of moves", () => {
   it("has each module of a release that is no longer at its path", () => {
     const moved = Object.keys(moves).map((from) => from.split("#")[0]);
-    assert.ok(releasedModules.includes("config/read/parse"));
+    assert.ok(releasedModules.includes("config/parse"));
     assert.deepEqual(
       releasedModules.filter((path) => !exists(`${path}.ts`) && !moved.includes(path)),
       [],
@@ -28,7 +28,7 @@ describe("the table of moves", () => {
       if (!exists(file)) return true;
       if (name === undefined) return exists(from.endsWith(".sh") ? from : `${from}.ts`);
       const text = readFileSync(join(projectDirectory, file), "utf8");
-      return !new RegExp(`^export (\\w+ )+${name}\\b`, "m").test(text);
+      return !new RegExp(`^export (\\w+\\*? )+${name}\\b`, "m").test(text);
     });
     assert.deepEqual(wrong, []);
   });

@@ -1,5 +1,5 @@
+import { hasKeys } from "../../config/problems/schemaTree";
 import type { AppSpec } from "./spec";
-import { isMap } from "../helm/mergeValues";
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -16,7 +16,7 @@ const mergeKeys: Readonly<Record<string, string>> = {
 
 function mergeLists(base: readonly unknown[], patch: readonly unknown[], key: string): unknown[] {
   const isSame = (entry: unknown, other: unknown) =>
-    isMap(entry) && isMap(other) && entry[key] === other[key];
+    hasKeys(entry) && hasKeys(other) && entry[key] === other[key];
   return [
     ...base.map((entry) => patch.filter((other) => isSame(entry, other)).reduce(merge, entry)),
     ...patch.filter((other) => !base.some((entry) => isSame(entry, other))),
@@ -24,8 +24,8 @@ function mergeLists(base: readonly unknown[], patch: readonly unknown[], key: st
 }
 
 function merge(base: unknown, patch: unknown): unknown {
-  if (!isMap(patch)) return patch ?? undefined;
-  const before = isMap(base) ? base : {};
+  if (!hasKeys(patch)) return patch ?? undefined;
+  const before = hasKeys(base) ? base : {};
   const changed = Object.entries(patch).map(([field, value]) => {
     const [old, key] = [before[field], Object.hasOwn(mergeKeys, field) && mergeKeys[field]];
     const isKeyed = typeof key === "string" && Array.isArray(old) && Array.isArray(value);
@@ -45,7 +45,7 @@ export function patched<Spec>({ name, owner = name, patch }: AppSpec, spec: Spec
   if (patch === undefined) return spec;
   const given: unknown[] = [patch["containers"] ?? []].flat();
   const containers = given.map((container) =>
-    isMap(container) && container["name"] === owner ? { ...container, name } : container,
+    hasKeys(container) && container["name"] === owner ? { ...container, name } : container,
   );
   return merge(spec, { ...patch, containers }) as Spec;
 }

@@ -1,8 +1,6 @@
-type Values = Readonly<Record<string, unknown>>;
+import { hasKeys } from "../../config/problems/schemaTree";
 
-export function isMap(value: unknown): value is Values {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
-}
+type Values = Readonly<Record<string, unknown>>;
 
 /**
  * Merges values like Helm: maps by key, everything else is replaced. A `null` stays, so that Helm
@@ -13,7 +11,7 @@ export function isMap(value: unknown): value is Values {
 export function mergeValues(base: Values, own: Values): Values {
   const merged = Object.entries(own).map(([key, value]) => {
     const before = base[key];
-    return [key, isMap(before) && isMap(value) ? mergeValues(before, value) : value];
+    return [key, hasKeys(before) && hasKeys(value) ? mergeValues(before, value) : value];
   });
   return { ...base, ...(Object.fromEntries(merged) as Values) };
 }
@@ -30,7 +28,7 @@ export function withValue(
   const put = (within: unknown, [next, ...more]: typeof rest): unknown => {
     if (next === undefined) return value;
     if (typeof next === "string")
-      return withValue(isMap(within) ? within : {}, [next, ...more], value);
+      return withValue(hasKeys(within) ? within : {}, [next, ...more], value);
     const list: unknown[] = Array.isArray(within) ? within.slice() : [];
     list[next] = put(list[next], more);
     return list;
