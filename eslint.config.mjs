@@ -93,7 +93,11 @@ export default defineConfig(
       "components/{app,ownApps,media,media/apps}/[a-z]*.ts",
       "components/**/*{Values,Config,Manifest,Settings}.ts",
     ],
-    ignores: ["components/app/secretData.ts", "components/ownApps/{createNetworks,secrets}.ts"],
+    ignores: [
+      "components/app/secretData.ts",
+      "components/ownApps/{createNetworks,secrets}.ts",
+      "components/platform/*/prepare*.ts",
+    ],
     rules: restrict(noLab, noPulumi, noUpwards),
   },
   {

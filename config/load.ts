@@ -14,9 +14,9 @@ import { renamedKeys } from "./read/renamedKeys";
 import type { SecretRow } from "./secrets/row";
 import {
   isSecretName,
-  type SecretName,
   secretNames,
   secretRows,
+  type Secrets,
   setSecretCommand,
 } from "./secrets/given";
 
@@ -24,9 +24,6 @@ declare module "@pulumi/pulumi/runtime/config" {
   /** Whether a full key (`project:name`) is encrypted. Missing in the SDK's published types. */
   export function isConfigSecret(key: string): boolean;
 }
-
-/** The secrets of a stack as secret outputs; `undefined` if they are not set. */
-export type Secrets = Readonly<Record<SecretName, pulumi.Output<string> | undefined>>;
 
 /** The complete configuration of a stack. */
 export interface Settings {

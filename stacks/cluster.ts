@@ -9,7 +9,6 @@ import { renewedKubeconfig } from "../components/k3s/renewedKubeconfig";
 import { renderRetainingClass, retainingClass } from "../components/k3s/storageClass";
 import type { KubectlPlace } from "../components/namespace/keepVolumes";
 import { childOptions, type ClusterScope } from "../components/shared/options";
-import type { Secrets } from "../config/load";
 import { localPath } from "../config/rules/localFiles";
 import { readRegistryCredentials } from "../config/secrets/values";
 import type { Config } from "../config/schema";
@@ -26,6 +25,7 @@ import { FoundVolumes } from "../components/backup/FoundVolumes";
 import { quotaFindings } from "../components/capacity/quotas";
 import { backedUpClaims } from "../components/workloads/backups";
 import { checkData } from "../components/dataChecks/checkData";
+import type { Secrets } from "../config/secrets/given";
 
 /** A cluster to deploy to. */
 interface ClusterHandle extends Omit<ClusterScope, "provider">, Connected {

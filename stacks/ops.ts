@@ -4,10 +4,10 @@ import { nameServer } from "../components/ops/nameServer";
 import { Ops } from "../components/ops/Ops";
 import { subnetRouters } from "../components/ops/tailscale";
 import { childOptions } from "../components/shared/options";
-import type { Secrets } from "../config/load";
 import { backupWarning } from "../config/derived";
 import type { Config } from "../config/schema";
 import type { WorkloadBase } from "./platform";
+import type { Secrets } from "../config/secrets/given";
 
 /** Probes the stack's services at the addresses that their users see. */
 export function ops(

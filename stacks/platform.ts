@@ -3,13 +3,13 @@ import { createDnsRecord } from "../components/ingress/dnsRecord";
 import type { NamespaceServices } from "../components/appNamespace/prepareNamespace";
 import type { ClusterScope } from "../components/shared/options";
 import { Platform } from "../components/platform/Platform";
-import type { Secrets } from "../config/load";
 import { localPath } from "../config/rules/localFiles";
 import type { Config } from "../config/schema";
 import { alertSecrets, monitoringSettings, stackDashboards } from "../components/alerting/settings";
 import { appRoutes, ingressSettings, platformRoutes, urlsOf } from "../components/workloads/routes";
 import { guardSettings } from "./namespaces";
 import { installedNamespaces } from "../components/workloads/namespaces";
+import type { Secrets } from "../config/secrets/given";
 
 /** What the platform needs from a cluster. */
 export interface PlatformCluster extends ClusterScope {

@@ -1,6 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
 import { Snapshots } from "../components/backup/Snapshots";
-import type { Secrets } from "../config/load";
 import { keepers } from "../config/derived";
 import { usualCopies } from "../config/sections/k3s";
 import type { Config } from "../config/schema";
@@ -8,6 +7,7 @@ import type { PreparedHost } from "../components/host/Host";
 import { datedKey, type Keyring } from "../components/backup/Keyring";
 import { destinationOf, keeperOf, hostPlaces } from "../components/backup/places";
 import { recoveryKeys } from "../components/backup/recoveryKeys";
+import type { Secrets } from "../config/secrets/given";
 
 /** Keys that open the copies off the hosts. */
 export interface CopyKeys {

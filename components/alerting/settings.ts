@@ -16,9 +16,9 @@ import { valueAt } from "../../config/problems/problems";
 import type { Config } from "../../config/schema";
 import { readReceiverSecrets } from "../../config/secrets/values";
 import { isTainted } from "../../config/rules/sites";
-import type { Secrets } from "../../config/load";
 import { secretAges } from "./secretAges";
 import type { AlertGroup } from "../platform/monitoring/alerts/types";
+import type { Secrets } from "../../config/secrets/given";
 
 export function alertingSettings({ platform: { monitoring } }: Config): AlertingSettings {
   return { receivers: monitoring.receivers, heartbeat: monitoring.heartbeat };

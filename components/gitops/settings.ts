@@ -1,5 +1,4 @@
 import type { Config } from "../../config/schema";
-import type { Secrets } from "../../config/load";
 import { appsDeliveryPath, deliveryPath, isSshRepository } from "../../config/derived";
 import {
   appsSubject,
@@ -9,6 +8,7 @@ import {
 } from "./renderApplication";
 import { podSecurityLabels } from "../shared/podSecurity";
 import { appsNamespace } from "../../catalogue/network";
+import type { Secrets } from "../../config/secrets/given";
 
 export type GitSecrets = Pick<Secrets, "gitRepositoryToken" | "gitRepositorySshKey">;
 

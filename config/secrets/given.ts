@@ -14,6 +14,7 @@ import type { Config } from "../schema";
 import { mediaSecretRows } from "./media";
 import { onOwnHosts, type SecretRow } from "./row";
 import { keyringMistakes, recoveryKeyMistakes, tidyKey } from "../stored/keyring";
+import type * as pulumi from "@pulumi/pulumi";
 
 const never = (): boolean => false;
 
@@ -256,3 +257,6 @@ export function setSecretCommand(stack: string, name: string): string {
   const redirect = source.startsWith("<") ? ` ${source}` : "";
   return `pulumi config set --secret ${name} --stack ${stack}${redirect}`;
 }
+
+/** The secrets of a stack as secret outputs; `undefined` if they are not set. */
+export type Secrets = Readonly<Record<SecretName, pulumi.Output<string> | undefined>>;
