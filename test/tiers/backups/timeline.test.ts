@@ -25,7 +25,10 @@ describe("the timeline of backups", () => {
       bench.sh("echo first >$V/file; truncate -s 200M $V/sparse");
       const { generation, places, time } = checkpoint(bench, "echo last >file");
       assert.deepEqual(places, [bench.repository("a"), bench.repository("b")]);
-      const id = bench.snapshots("b").at(-1)?.id ?? "";
+      // The backup and its draft may have the same second, and then restic lists them in any order.
+      const { id } =
+        bench.snapshots("b").find(({ tags }) => tags.includes("notes-before-update")) ??
+        assert.fail("keeper b lacks the backup");
       bench.sh("echo torn >$V/file");
       const draft = bench.succeeds("checkpoint");
       const { newest, heads = {} } = listed(bench);
