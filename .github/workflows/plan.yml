@@ -54,7 +54,7 @@ jobs:
             # A stack that stays as it is needs a comment only where it had one.
             printf '%s\n' "$code" >"plans/$stack.code"
           done
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: plans
           path: plans
@@ -83,7 +83,7 @@ jobs:
     permissions:
       pull-requests: write
     steps:
-      - uses: actions/download-artifact@v5
+      - uses: actions/download-artifact@v8
         with:
           name: plans
           path: plans
