@@ -43,6 +43,12 @@ ip -n "$lab" route replace default via 10.0.2.2
 for range in 10.0.0.0/8 100.64.0.0/10 169.254.0.0/16 172.16.0.0/12 192.168.0.0/16; do
   ip -n "$lab" route replace unreachable "$range"
 done
+# Pulumi runs in the lab's network with the machine's resolv.conf, which mostly names a loopback or
+# private address. Its queries need a route before the chain own_names can redirect them.
+ip -n "$lab" route replace default via 10.0.2.2 table 53
+ip -n "$lab" route replace throw 10.77.0.0/16 table 53
+[[ -n $(ip -n "$lab" rule list table 53) ]] || ip -n "$lab" rule add iif lo dport 53 table 53
+nsenter --net="/run/netns/$lab" sh -c 'echo 1 >/proc/sys/net/ipv4/conf/tap0/route_localnet'
 nsenter --net="/run/netns/$lab" chroot "$root" nft -f - <<'RULES'
 table ip uplink
 delete table ip uplink
@@ -50,6 +56,10 @@ table ip uplink {
   chain names {
     type nat hook prerouting priority dstnat
     ip daddr 10.77.0.1 meta l4proto { tcp, udp } th dport 53 dnat to 10.0.2.3
+  }
+  chain own_names {
+    type nat hook output priority -100
+    ip daddr != 10.77.0.0/16 meta l4proto { tcp, udp } th dport 53 dnat to 10.0.2.3
   }
   chain out {
     type nat hook postrouting priority srcnat
