@@ -19,6 +19,11 @@ export interface LabK3s {
 }
 
 const releases = "https://github.com/k3s-io/k3s/releases/download";
+const arch = process.arch === "arm64" ? "arm64" : "amd64";
+const sumsFile = `sha256sum-${arch}.txt`;
+const binaryFile = arch === "arm64" ? "k3s-arm64" : "k3s";
+/** The checksums come first, because they verify the others. */
+const releaseFiles = [sumsFile, binaryFile, `k3s-airgap-images-${arch}.tar.zst`];
 
 /** The k3s to install on lab hosts. */
 export interface ChosenK3s extends LabK3s {
@@ -33,9 +38,8 @@ export interface ChosenK3s extends LabK3s {
  */
 export function k3sIn(directory: string): ChosenK3s {
   const folder = resolve(directory);
-  const arch = process.arch === "arm64" ? "arm64" : "amd64";
-  const binary = join(folder, arch === "arm64" ? "k3s-arm64" : "k3s");
-  for (const file of [binary, join(folder, `sha256sum-${arch}.txt`)]) {
+  const binary = join(folder, binaryFile);
+  for (const file of [binary, join(folder, sumsFile)]) {
     if (!existsSync(file)) throw new Error(`${file} is missing`);
   }
   const { stdout } = spawnSync(binary, ["--version"], { encoding: "utf8" });
@@ -53,12 +57,6 @@ export async function chosenK3s(): Promise<ChosenK3s> {
   return given === "" ? { ...(await buildStandin()), real: false } : k3sIn(given);
 }
 
-function releaseFiles(): string[] {
-  const arm = process.arch === "arm64";
-  const arch = arm ? "arm64" : "amd64";
-  return [`sha256sum-${arch}.txt`, arm ? "k3s-arm64" : "k3s", `k3s-airgap-images-${arch}.tar.zst`];
-}
-
 function releaseUrl(file: string): string {
   return `${releases}/${encodeURIComponent(k3sDefaults.version)}/${file}`;
 }
@@ -69,11 +67,10 @@ function releaseFolder(): string {
 
 /** Whether the pinned k3s release is cached or can be downloaded. */
 export async function canReachRelease(): Promise<boolean> {
-  const files = releaseFiles();
-  if (files.every((file) => existsSync(join(releaseFolder(), file)))) return true;
+  if (releaseFiles.every((file) => existsSync(join(releaseFolder(), file)))) return true;
   try {
     const signal = AbortSignal.timeout(4000);
-    return (await fetch(releaseUrl(files[0] ?? ""), { method: "HEAD", signal })).ok;
+    return (await fetch(releaseUrl(sumsFile), { method: "HEAD", signal })).ok;
   } catch {
     return false;
   }
@@ -93,9 +90,8 @@ async function digestOf(path: string): Promise<string> {
 export async function downloadRelease(log: (line: string) => void): Promise<ChosenK3s> {
   const directory = releaseFolder();
   mkdirSync(directory, { recursive: true });
-  const files = releaseFiles();
-  const sums = join(directory, files[0] ?? "");
-  for (const file of files) {
+  const sums = join(directory, sumsFile);
+  for (const file of releaseFiles) {
     const target = join(directory, file);
     if (existsSync(target)) continue;
     log(`downloading ${file}`);
@@ -104,7 +100,8 @@ export async function downloadRelease(log: (line: string) => void): Promise<Chos
       throw new Error(`${releaseUrl(file)}: HTTP ${String(response.status)}`);
     }
     const part = `${target}.part`;
-    await pipeline(Readable.fromWeb(response.body), createWriteStream(part));
+    const mode = file === binaryFile ? 0o755 : 0o644;
+    await pipeline(Readable.fromWeb(response.body), createWriteStream(part, { mode }));
     if (target !== sums) {
       const wanted = readFileSync(sums, "utf8")
         .split("\n")
