@@ -97,8 +97,9 @@ function missingPackages(): string[] {
  * requirements} reports anything that is still missing.
  */
 export async function installMissingPackages(log: (line: string) => void): Promise<void> {
-  // Without this one, the lab has no internet access.
-  const missing = [...missingPackages(), ...(onPath("slirp4netns") ? [] : ["slirp4netns"])];
+  // Only a lab with internet access needs these: for its uplink, and for Pulumi's installer.
+  const online = ["slirp4netns", "curl"].filter((program) => !onPath(program));
+  const missing = [...missingPackages(), ...online];
   if (missing.length === 0 || process.getuid?.() !== 0 || !onPath("apt-get")) return;
   log(`installing Debian packages: ${missing.join(" ")}`);
   for (const words of [["update"], ["install", "--no-install-recommends", ...missing]]) {
