@@ -83,6 +83,8 @@ jobs:
       - run: npm ci --no-audit --no-fund
       - name: Write the images to the next stack file
         id: promote
+        # Named, it has pipefail.
+        shell: bash
         run: npx bramble apps promote "$NEXT" --stack "$STACK" | tee "$RUNNER_TEMP/images"
       - name: Open or renew the pull request
         env:
