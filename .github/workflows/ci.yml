@@ -69,7 +69,8 @@ jobs:
     name: ${{ matrix.slot }}
     needs: slots
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    # Each job first builds the lab. A build or a slot that hangs ends sooner, with its reason.
+    timeout-minutes: 120
     strategy:
       fail-fast: false
       matrix:
@@ -77,7 +78,7 @@ jobs:
     steps:
       - uses: actions/checkout@v5
         with:
-          # Two slots update from earlier releases.
+          # Some slots update from earlier releases.
           fetch-depth: 0
           persist-credentials: false
       - uses: mamba-org/setup-micromamba@v3
@@ -86,6 +87,8 @@ jobs:
           node-version: 22
       - if: matrix.slot == 'signatures'
         uses: sigstore/cosign-installer@6f9f17788090df1f26f669e9d70d6ae9567deba6 # v4.1.2
+      - name: Make room for Go's caches, the hosts and their saved copy
+        run: sudo rm -rf /usr/local/lib/android /usr/share/dotnet /usr/local/.ghcup
       - name: Load the kernel modules that lab hosts cannot load
         run: sudo modprobe --all overlay br_netfilter vxlan
       - name: Download the pinned k3s release
