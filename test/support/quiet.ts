@@ -7,3 +7,11 @@ Object.assign(pulumi.log, { warn: () => Promise.resolve() });
 
 dropDebuggingAids();
 skipEncoding();
+
+// The pipes of Node are sockets. A Bash below level 2 that reads from one assumes that sshd has
+// started it, and runs the developer's ~/.bashrc before each piece of shell.
+process.env["SHLVL"] = "2";
+
+// Node parses these certificates whenever it starts, which takes longer than the rest of its start.
+// Unit tests connect to no server that needs them.
+delete process.env["NODE_EXTRA_CA_CERTS"];
