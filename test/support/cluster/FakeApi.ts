@@ -1,6 +1,7 @@
 import type { Api } from "../../../components/cluster/api";
 import type { Clock } from "../../../components/cluster/waiting";
 import type { Kubectl } from "../../../operations/lib/kubectl/kubectl";
+import { frozen } from "../frozen";
 
 export interface Stored {
   apiVersion?: string;
@@ -37,6 +38,27 @@ const copy = <T>(value: T) => JSON.parse(JSON.stringify(value)) as T;
 
 const isMap = (value: unknown): value is Record<string, unknown> =>
   typeof value === "object" && value !== null && !Array.isArray(value);
+
+const texts = new WeakMap<object, string>();
+
+/**
+ * The JSON of a stored `spec`, or of a part of it. Waits and controllers ask for it each second, so
+ * it is made once. The value is frozen, so that the text stays true: change it with `put`.
+ */
+export function specText(spec: object | undefined): string {
+  if (spec === undefined) return "";
+  const known = texts.get(spec);
+  if (known !== undefined) return known;
+  const text = JSON.stringify(spec);
+  texts.set(frozen(spec), text);
+  return text;
+}
+
+/** The JSON of an object. Every object has `metadata`, so the spec follows a comma. */
+function objectText({ spec, ...rest }: Stored): string {
+  const text = JSON.stringify(rest);
+  return spec === undefined ? text : `${text.slice(0, -1)},"spec":${specText(spec)}}`;
+}
 
 /** RFC 7386. */
 function merged(target: unknown, patch: unknown): unknown {
@@ -101,7 +123,7 @@ export class FakeApi {
     const object = copy(given);
     const { namespace, name } = object.metadata;
     const old = this.get(plural, namespace, name);
-    const isChanged = JSON.stringify(old?.spec) !== JSON.stringify(object.spec);
+    const isChanged = specText(old?.spec) !== specText(object.spec);
     Object.assign(object.metadata, {
       uid: old?.metadata.uid ?? `uid-${(this.count += 1)}`,
       creationTimestamp: old?.metadata.creationTimestamp ?? this.time,
@@ -175,18 +197,21 @@ export class FakeApi {
   }
 
   private of(plural: string): Map<string, Stored> {
-    if (!this.objects.has(plural)) this.objects.set(plural, new Map());
-    return this.objects.get(plural) ?? new Map<string, Stored>();
+    let objects = this.objects.get(plural);
+    if (objects === undefined) this.objects.set(plural, (objects = new Map<string, Stored>()));
+    return objects;
   }
 
   private answer(url: string, method: string, body: Stored | undefined): string | undefined {
     const [path = "", query] = url.split("?");
     const [group, kinds] = Object.entries(groups).find(([one]) => path.startsWith(one)) ?? [];
     if (group === undefined || kinds === undefined) return undefined;
-    const resources = kinds
-      .split(" ")
-      .map((kind) => ({ kind, name: pluralOf(kind), namespaced: true }));
-    if (path === group) return JSON.stringify({ resources });
+    if (path === group) {
+      const resources = kinds
+        .split(" ")
+        .map((kind) => ({ kind, name: pluralOf(kind), namespaced: true }));
+      return JSON.stringify({ resources });
+    }
     const [, namespace, plural = "", name, part] =
       /^(?:\/namespaces\/([^/]+))?\/(\w+)(?:\/([^/]+))?(?:\/(\w+)?)?$/.exec(
         path.slice(group.length),
@@ -199,12 +224,12 @@ export class FakeApi {
     }
     if (name === undefined) {
       const selector = new URLSearchParams(query).get("labelSelector")?.split(",") ?? [];
+      const wanted = selector.map((one) => one.split("="));
       const items = this.all(plural).filter(
         ({ metadata: { namespace: own, labels = {} } }) =>
-          (namespace ?? own) === own &&
-          selector.every((one) => labels[one.split("=")[0] ?? ""] === one.split("=")[1]),
+          (namespace ?? own) === own && wanted.every(([key = "", value]) => labels[key] === value),
       );
-      return JSON.stringify({ items: items.map((one) => ({ ...one, kind: undefined })) });
+      return `{"items":[${items.map((one) => objectText({ ...one, kind: undefined })).join()}]}`;
     }
     const live = this.get(plural, namespace, name);
     if (live === undefined) return undefined;
@@ -215,7 +240,7 @@ export class FakeApi {
         ? { metadata: live.metadata, spec: { replicas: replicas || undefined } }
         : live;
     if (method === "DELETE") this.remove(plural, live);
-    if (method === "DELETE" || body === undefined) return JSON.stringify(seen);
+    if (method === "DELETE" || body === undefined) return objectText(seen);
     const next = (method === "PATCH" ? merged(seen, body) : body) as Stored;
     if (next.metadata.resourceVersion !== live.metadata.resourceVersion) return undefined;
     if (plural === "jobs" && JSON.stringify(next.spec) !== JSON.stringify(live.spec))

@@ -3,7 +3,7 @@ import { storageOf, type Template } from "../../../components/backup/changes/dep
 import { tagOf } from "../../../components/backup/restorer/jobs.ts";
 import type { PodSpec } from "../../../components/backup/restorer/objects.ts";
 import { starter, stoppedIn } from "../../../components/backup/restorer/stopped.ts";
-import { FakeApi, type Stored } from "./FakeApi";
+import { FakeApi, specText, type Stored } from "./FakeApi";
 import type { Sparse } from "../../../components/shared/sparse";
 
 type Pod = Stored & { spec: NonNullable<Template["spec"]>; status: Sparse<core.v1.PodStatus> };
@@ -67,6 +67,8 @@ export class FakeCluster extends FakeApi {
   readonly faults: string[] = [];
   private readonly born = new Map<Pod, number>();
   private readonly steps = new Map<Pod, number>();
+  /** The data that a pod uses. Each write asks for it, and a stored spec does not change. */
+  private readonly tags = new WeakMap<Pod["spec"], readonly string[]>();
 
   constructor() {
     super();
@@ -162,7 +164,7 @@ export class FakeCluster extends FakeApi {
     const revision = "deployment.kubernetes.io/revision";
     const newest = Math.max(0, ...sets.map((set) => Number(set.metadata.annotations?.[revision])));
     const current =
-      sets.find((set) => JSON.stringify(set.spec.template) === JSON.stringify(template)) ??
+      sets.find((set) => specText(set.spec.template) === specText(template)) ??
       this.put<Workload>("replicasets", {
         metadata: {
           name: `${metadata.name}-${newest}`,
@@ -212,7 +214,7 @@ export class FakeCluster extends FakeApi {
 
   private kubelet(pod: Pod): void {
     const { metadata, spec } = pod;
-    const owners = ["replicasets", "jobs"].flatMap((kind) => this.all(kind));
+    const owners = [...this.all("replicasets"), ...this.all("jobs")];
     const owner = owners.find((one) => one.metadata.uid === metadata.ownerReferences?.[0]?.uid);
     const isOrphan = (one: Stored) =>
       one.metadata.ownerReferences?.some(
@@ -238,19 +240,13 @@ export class FakeCluster extends FakeApi {
       const terminated = { exitCode, reason: exitCode ? "Error" : "Completed", message };
       report(exitCode ? "Failed" : "Succeeded", { state: { terminated } });
     };
-    const secret = containers
-      .flatMap(({ env = [] }) => env.flatMap(({ valueFrom }) => valueFrom?.secretKeyRef ?? []))
-      .find(
-        ({ name = "", key = "" }) =>
-          metadata.namespace === "apps" &&
-          this.get("secrets", "apps", name)?.data?.[key] === undefined,
-      );
     const age = this.steps.get(pod) ?? 0;
     if (containers.some(({ image }) => isTypo(image))) {
       report("Pending", { state: { terminated: { exitCode: 0 } } });
       return;
     }
-    if (secret && age === 0) {
+    const secret = age === 0 ? this.missingSecret(pod) : undefined;
+    if (secret) {
       const message = `couldn't find key ${secret.key ?? ""} in Secret`;
       report("Pending", { state: { waiting: { reason: "CreateContainerConfigError", message } } });
       return;
@@ -270,9 +266,23 @@ export class FakeCluster extends FakeApi {
     }
   }
 
-  private tagsOf({ spec }: Pod): string[] {
+  private missingSecret({ metadata, spec: { containers = [] } }: Pod) {
+    return containers
+      .flatMap(({ env = [] }) => env.flatMap(({ valueFrom }) => valueFrom?.secretKeyRef ?? []))
+      .find(
+        ({ name = "", key = "" }) =>
+          metadata.namespace === "apps" &&
+          this.get("secrets", "apps", name)?.data?.[key] === undefined,
+      );
+  }
+
+  private tagsOf({ spec }: Pod): readonly string[] {
+    const known = this.tags.get(spec);
+    if (known !== undefined) return known;
     const { databases, folders } = storageOf({ spec });
-    return [...databases, ...folders.map(({ claim }) => `apps.${claim}`)];
+    const tags = [...databases, ...folders.map(({ claim }) => `apps.${claim}`)];
+    this.tags.set(spec, tags);
+    return tags;
   }
 
   private change(pod: Pod, edit: (writes: readonly number[]) => number[]): void {

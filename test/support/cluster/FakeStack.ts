@@ -11,9 +11,10 @@ import { type Inputs, keyOf, type Recorded } from "../../../components/engine/pa
 import { Rollouts } from "../../../components/cluster/rollout/Rollouts";
 import type { Workload } from "../../../components/cluster/rollout/workloads";
 import { applicationOf } from "../../../components/gitops/renderAppsDelivery";
-import { configSchema } from "../../../config/schema";
+import { type Config, configSchema } from "../../../config/schema";
 import type { RunningApp } from "../../../operations/apps/findApp";
 import { withFolder } from "../folders";
+import { frozen } from "../frozen";
 import { ownCluster, plausibleOutputs, runProgram, type Sections } from "../program";
 import { pluralOf, type Process, type Stored } from "./FakeApi";
 import { FakeCluster, restorer } from "./FakeCluster";
@@ -68,6 +69,9 @@ export interface Trouble {
   readonly hostDiesAfter?: number;
 }
 
+/** Parsed stack files, by their JSON. Each step of a test reads its file several times. */
+const configs = new Map<string, Config>();
+
 const phases = [["Secret", "ConfigMap"], ["Job"], ["Deployment", "CronJob"]];
 
 /**
@@ -87,7 +91,11 @@ export class FakeStack {
   constructor(readonly directory: string) {}
 
   get config() {
-    return configSchema.parse({ ...base, ops: backedUp, ...this.file });
+    const sections = { ...base, ops: backedUp, ...this.file };
+    const key = JSON.stringify(sections);
+    const config = configs.get(key) ?? frozen(structuredClone(configSchema.parse(sections)));
+    configs.set(key, config);
+    return config;
   }
 
   /** The value that an app's Secret has for a variable. */
@@ -113,12 +121,14 @@ export class FakeStack {
           type,
         ),
       )
+      .filter(({ inputs }) =>
+        ["apps", "postgres"].includes((inputs["metadata"] as Stored["metadata"]).namespace ?? ""),
+      )
       .map(({ urn, type, inputs }) => ({
         urn,
         type,
         inputs: JSON.parse(JSON.stringify(inputs, reveal)) as Stored,
-      }))
-      .filter(({ inputs }) => ["apps", "postgres"].includes(inputs.metadata.namespace ?? ""));
+      }));
     return this.during((process) => this.deploy(process, resources, isPreview), trouble);
   }
 
