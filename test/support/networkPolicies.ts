@@ -63,10 +63,22 @@ function matches({ matchLabels = {} }: Selector, labels: Labels): boolean {
   return Object.entries(matchLabels).every(([key, value]) => labels[key] === value);
 }
 
+/** Parses each text once: the tests ask about the same few addresses for every pair of pods. */
+function once<T>(parse: (text: string) => T): (text: string) => T {
+  const known = new Map<string, T>();
+  return (text) => {
+    if (!known.has(text)) known.set(text, parse(text));
+    return known.get(text) as T;
+  };
+}
+
+const addressOf = once(parseAddress);
+const rangeOf = once(parseRange);
+
 function inBlock({ cidr, except = [] }: NonNullable<Peer["ipBlock"]>, address: string): boolean {
-  const value = parseAddress(address);
+  const value = addressOf(address);
   const within = (text: string): boolean => {
-    const range = parseRange(text);
+    const range = rangeOf(text);
     return range !== undefined && value !== undefined && contains(range, value);
   };
   return within(cidr) && !except.some(within);
@@ -98,9 +110,9 @@ function isAllowed(
   namespace: string,
   connection: Connection,
 ): boolean {
-  const toPeer = (peers ?? []).length === 0 || peers?.some((one) => isPeer(one, other, namespace));
   const ports = rule.ports ?? [];
-  return toPeer === true && (ports.length === 0 || ports.some((one) => isPort(one, connection)));
+  if (ports.length > 0 && !ports.some((one) => isPort(one, connection))) return false;
+  return !peers?.length || peers.some((one) => isPeer(one, other, namespace));
 }
 
 function side(
