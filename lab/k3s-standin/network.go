@@ -126,11 +126,25 @@ func enforcePolicies(
 	}()
 	go func() {
 		factory.WaitForCacheSync(ctx.Done())
+		awaitProxyRules(ctx)
 		running := &sync.WaitGroup{}
 		running.Add(1)
 		controller.Run(beats, ctx.Done(), running)
 	}()
 	return err
+}
+
+// awaitProxyRules waits for the first sync of kube-proxy. The policy controller rewrites the whole
+// filter table, and so can delete a chain that kube-proxy has just made. kube-proxy then tries again
+// only after 30 seconds, and no Service works until then. In another mode it never makes this chain.
+func awaitProxyRules(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, 15*time.Second)
+	defer cancel()
+	for exec.CommandContext(ctx, "iptables", "-t", "nat", "-S", "KUBE-MARK-MASQ").Run() != nil {
+		if !tick(ctx, 200*time.Millisecond) {
+			return
+		}
+	}
 }
 
 // clusterView is what a node knows of the cluster beyond its own pods.
