@@ -178,9 +178,8 @@ function partToRemove(input: unknown, path: readonly PropertyKey[]): readonly Pr
 function compact(input: Record<string, unknown>): ReadonlyMap<string, readonly number[]> {
   const kept = new Map<string, readonly number[]>();
   for (const list of prunedLists) {
-    const [name, inner] = list.split(".") as [string, string?];
-    const holder = inner === undefined ? input : input[name];
-    const key = inner ?? name;
+    const path = list.split(".");
+    const [holder, key = ""] = [valueAt(input, path.slice(0, -1)), path.at(-1)];
     if (!hasKeys(holder)) continue;
     const rows = holder[key];
     if (!Array.isArray(rows) || !rows.includes(undefined)) continue;
@@ -212,7 +211,7 @@ export function restoreIndices(text: string, kept: Pruned["kept"]): string {
   return [...kept].reduce(
     (result, [list, indices]) =>
       result.replaceAll(
-        new RegExp(`${list.replace(".", "\\.")}\\[(\\d+)\\]`, "g"),
+        new RegExp(`${list.replaceAll(".", "\\.")}\\[(\\d+)\\]`, "g"),
         (_match, index: string) => `${list}[${String(indices[Number(index)] ?? index)}]`,
       ),
     text,

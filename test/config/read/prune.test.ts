@@ -16,6 +16,13 @@ describe("config/read/parse: prune", () => {
     assert.deepEqual(kept, new Map([["hosts", [1, 3]]]));
   });
 
+  it("does so in a list at any depth", () => {
+    const phone = { name: "phone", type: "ntfy" };
+    const { input, kept } = pruned({ platform: { monitoring: { receivers: [7, phone] } } });
+    assert.deepEqual(input, { platform: { monitoring: { receivers: [phone] } } });
+    assert.deepEqual(kept, new Map([["platform.monitoring.receivers", [1]]]));
+  });
+
   it("takes out just the broken key elsewhere", () => {
     const { input } = pruned({ ssh: { user: "pi", port: 0 }, k3s: { version: "1", tlsSans: [] } });
     assert.deepEqual(input, { ssh: { user: "pi" }, k3s: { tlsSans: [] } });
