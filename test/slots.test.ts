@@ -3,7 +3,7 @@ import { readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { withFolder } from "./support/folders";
 import { runFiles } from "./tiers/runFiles";
-import { type Slot, slots } from "./tiers/slots";
+import { slots, slotsNamed } from "./tiers/slots";
 import { eventually } from "./tiers/support/eventually";
 import { plannedMinutes, plannedRuns } from "./tiers/turns";
 
@@ -21,54 +21,53 @@ describe("the slots", () => {
   it("have names of their own", () => {
     assert.equal(new Set(slots.map(({ name }) => name)).size, slots.length);
   });
+
+  it("still run by each name that a release had", () => {
+    const names = `adoption alerts argocd backups bastion broken-change charts cluster-faults compose core
+      cuts-authorities cuts-hosts cuts-install cuts-restore cuts-rotation dead-host doctor
+      dump-scripts dumps edge-hosts edits everything existing expiry failed-updates failures
+      faults-told first-cluster first-contact first-installs first-release found-data gitops
+      going-back homelab homelab-dead-host hosts-told imported-data imports interruptions lab
+      leaving-servers lost-servers media migration monitoring older-release package platform
+      power programs rebuilding rebuilt-host registry removal replica rollouts routes run-faults
+      scripts secrets-key servers shared-updates signatures snapshots targets timeline traffic
+      untidy-data updates vm volumes waiting`;
+    assert.deepEqual(
+      names.split(/\s+/).filter((name) => slotsNamed(name).length === 0),
+      [],
+    );
+    const filesOf = (name: string) => slotsNamed(name).flatMap(({ files }) => files);
+    for (const file of ["power", "upkeep"]) assert.ok(filesOf("power").includes(file), file);
+  });
 });
 
 describe("the slots of a commit", () => {
   const named = (...names: string[]) => slots.filter(({ name }) => names.includes(name));
-  let runs: Slot[][];
-
-  before(() => {
-    runs = plannedRuns(3000);
-  });
+  const added = (...names: string[]) => plannedMinutes(named(...names)) - plannedMinutes([]);
 
   it("pay once for a saved cluster or a build, and for each different one", () => {
-    const added = (...names: string[]) => plannedMinutes(named(...names)) - plannedMinutes([]);
-    const [argocd, monitoring, alerts] = named("argocd", "monitoring", "alerts");
-    assert.ok(argocd?.saved && argocd.builds && monitoring && alerts);
-    const setUp = argocd.saved.minutes + argocd.builds.minutes;
-    assert.equal(added("argocd", "monitoring"), setUp + argocd.minutes + monitoring.minutes);
-    assert.equal(added("argocd", "dumps"), added("argocd") + added("dumps"));
+    const [imports, dumps, alerts] = ["imports", "dumps", "alerts"].flatMap((name) => named(name));
+    assert.ok(imports?.saved && imports.builds && dumps && alerts);
+    const setUp = imports.saved.minutes + imports.builds.minutes;
+    assert.equal(added("imports", "dumps"), setUp + imports.minutes + dumps.minutes);
+    assert.equal(added("imports", "core"), added("imports") + added("core"));
     assert.ok(added("alerts") > alerts.minutes, "its tier compiles Prometheus");
   });
 
-  it("fit the 90 minutes of CI on a new machine, with their set-up", () => {
-    const longest = Math.max(...runs.map(plannedMinutes));
-    assert.ok(longest < 90, `${longest} minutes`);
+  it("run two at a time if they have no lab", () => {
+    assert.equal(added("backups", "timeline"), added("backups"));
+    assert.equal(added("backups", "core"), added("backups") + added("core"));
   });
 
-  it("begin with the core story, and interrupted and targeted runs", () => {
-    for (const run of runs) {
-      const names = run.slice(0, 3).map(({ name }) => name);
-      assert.deepEqual(names, ["core", "interruptions", "targets"]);
-    }
+  it("take at most 60 minutes on a new machine, with their set-up", () => {
+    const longest = Math.max(...plannedRuns().map(plannedMinutes));
+    assert.ok(longest <= 60, `${longest} minutes`);
   });
 
-  it("have each slot within 28 commits, and those that guard data within 21 and most often", () => {
-    const turnsOf = (slot: Slot) => runs.flatMap((run, at) => (run.includes(slot) ? at : []));
-    const inTurn = slots.filter(({ always, onRequest }) => !always && !onRequest);
-    for (const slot of inTurn) {
-      const turns = [-1, ...turnsOf(slot), runs.length];
-      const wait = Math.max(...turns.slice(1).map((at, index) => at - (turns[index] ?? 0)));
-      assert.ok(wait <= (slot.guardsData ? 21 : 28), `${slot.name} waits for ${wait} commits`);
-    }
-    const counts = (guardsData?: true) =>
-      inTurn.filter((slot) => slot.guardsData === guardsData).map((slot) => turnsOf(slot).length);
-    assert.ok(Math.min(...counts(true)) > Math.max(...counts()), String(counts(true)));
-  });
-
-  it("leave only the emulated host out of the turns", () => {
-    const chosen = new Set(runs.flat());
-    const never = slots.filter((slot) => !chosen.has(slot)).map(({ name }) => name);
+  it("have each slot but the emulated host within twenty commits", () => {
+    const runs = plannedRuns();
+    assert.ok(runs.length <= 20, `${runs.length} commits`);
+    const never = slots.filter((slot) => !runs.flat().includes(slot)).map(({ name }) => name);
     assert.deepEqual(never, ["vm"]);
   });
 });
@@ -83,7 +82,7 @@ describe("a slot", () => {
     withFolder(async (folder) => {
       const file = join(folder, "one.cjs");
       writeFileSync(file, `const { skipBecause } = require(${skip});\n${tests}`);
-      const rules = { signal: stop.signal, maySkip: [/^planned$/], silent: true };
+      const rules = { signal: stop.signal, maySkip: [/^planned$/], log: [] };
       const [outcome] = await Promise.all([
         runFiles({ files: [file], texts: [] }, rules),
         meanwhile?.(folder),

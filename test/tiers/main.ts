@@ -6,9 +6,9 @@ import { down } from "../../lab/hosts";
 import { renderTable } from "../../operations/lib/table";
 import { runMain } from "../../operations/lib/terminal";
 import { type Outcome, runFiles } from "./runFiles";
-import { type Slot, slots } from "./slots";
-import { tiers } from "./tiers";
-import { plannedRuns } from "./turns";
+import { type Slot, slots, slotsNamed } from "./slots";
+import { type Tier, tiers } from "./tiers";
+import { longestFirst, needsLab, plannedRuns } from "./turns";
 
 const usage = `usage: npm run tier -- <tier or slot>... [--grep TEXT] [--keep]
   all        every slot
@@ -21,15 +21,16 @@ tiers: ${Object.keys(tiers).join(" ")}
 slots: ${slots.map(({ name }) => name).join(" ")}`;
 
 /** Minutes after which a step counts as hung. Far more than it takes: this is no test of speed. */
-const limits = { prepare: 45, slot: 20, long: 35 };
+const limits = { prepare: 45, of: ({ minutes }: Slot) => 15 + 2 * minutes };
 
 function named(word: string): readonly Slot[] {
   if (word === "all") return slots;
   if (word === "chosen") {
     const commits = execFileSync("git", ["rev-list", "--count", "HEAD"], { encoding: "utf8" });
-    return plannedRuns(Number(commits)).at(-1) ?? [];
+    const runs = plannedRuns();
+    return runs[Number(commits) % runs.length] ?? [];
   }
-  const found = slots.filter(({ name, tier }) => name === word || tier === word);
+  const found = slotsNamed(word);
   if (found.length === 0) throw new Error(usage);
   return found;
 }
@@ -80,13 +81,14 @@ function notRun(name: string, why: string): Row {
   return { name, minutes: 0, setUp: 0, passed: 0, skipped: 0, failures: [why] };
 }
 
-async function runSlot(slot: Slot, texts: readonly string[]): Promise<Row> {
+/** @param log gets the lines of the slot. Default: they are printed as they come. */
+async function runSlot(slot: Slot, texts: readonly string[], log?: string[]): Promise<Row> {
   const { name, tier, maySkip = [] } = slot;
+  const { ownMounts }: Tier = tiers[tier];
   const started = Date.now();
+  if (stopped.signal.aborted) return notRun(name, "not run");
   // A run that is cut off prints no table, so its log must show where the time went.
   console.log(`\n=== slot ${name} (after ${(process.uptime() / 60).toFixed(1)} min of slots)`);
-  // Pulumi then writes its state once per run, not after each step.
-  process.env["PULUMI_SKIP_CHECKPOINTS"] = String(slot.killsPulumi !== true);
   try {
     await takeDown(slot);
     // With --grep, a saved cluster is built only if a test asks for it.
@@ -101,9 +103,10 @@ async function runSlot(slot: Slot, texts: readonly string[]): Promise<Row> {
   }
   const began = Date.now();
   const files = slot.files.map((file) => join(__dirname, tier, `${file}.test.ts`));
-  const outcome = await within(
-    name === "core" || name === "vm" ? limits.long : limits.slot,
-    (signal) => runFiles({ files, texts }, { signal, maySkip }),
+  // Pulumi then writes its state once per run, not after each step.
+  const environment = { PULUMI_SKIP_CHECKPOINTS: String(slot.killsPulumi !== true) };
+  const outcome = await within(limits.of(slot), (signal) =>
+    runFiles({ files, texts }, { signal, maySkip, environment, log, ownMounts }),
   );
   const [setUp, minutes] = [(began - started) / 60_000, (Date.now() - began) / 60_000];
   return { name, minutes, setUp, ...outcome };
@@ -152,13 +155,22 @@ runMain(async (argv) => {
     });
   }
   const rows: Row[] = [];
-  for (const slot of chosen) {
-    if (stopped.signal.aborted) {
-      rows.push(notRun(slot.name, "not run"));
-      continue;
+  const texts = options.grep ?? [];
+  const small = longestFirst(chosen.filter((slot) => !needsLab(slot)));
+  const isPaired = small.length > 1;
+  const lane = async () => {
+    for (let slot = small.shift(); slot; slot = small.shift()) {
+      // The lines of two slots must not mix.
+      const log = isPaired ? [] : undefined;
+      rows.push(await runSlot(slot, texts, log));
+      if (log) console.log(`\n=== slot ${slot.name} has ended\n${log.join("")}`);
     }
-    rows.push(await runSlot(slot, options.grep ?? []));
-    if (!options.keep || slot !== chosen.at(-1)) await takeDown(slot);
+  };
+  await Promise.all([lane(), lane()]);
+  const onLabs = chosen.filter(needsLab);
+  for (const slot of onLabs) {
+    rows.push(await runSlot(slot, texts));
+    if (!options.keep || slot !== onLabs.at(-1)) await takeDown(slot);
   }
   // A build that was given up must not keep the process.
   process.exit(report(rows));

@@ -16,22 +16,32 @@ interface Rules {
   readonly signal: AbortSignal;
   /** The reasons for which a test may be skipped. */
   readonly maySkip: readonly RegExp[];
-  readonly silent?: boolean;
+  readonly environment?: Readonly<Record<string, string>>;
+  /** Runs the tests in a mount namespace of their own. */
+  readonly ownMounts?: true | undefined;
+  /** Collects their output. Default: it is printed. */
+  readonly log?: string[] | undefined;
 }
 
 /** Runs test files. A hang, an early end and a skip that was not planned are failures. */
 export async function runFiles(
   request: Request,
-  { signal, maySkip, silent = false }: Rules,
+  { signal, maySkip, environment, ownMounts, log }: Rules,
 ): Promise<Outcome> {
   const outcome: Outcome = { passed: 0, skipped: 0, failures: [] };
-  const output = silent ? "ignore" : "inherit";
+  const output = log ? "pipe" : "inherit";
+  const node = [...(ownMounts ? ["unshare", "--mount"] : []), process.execPath, "--import", "tsx"];
+  const [execPath = "", ...execArgv] = node;
   // In a process group of its own, so that all that it has started ends with it.
   const child = fork(join(__dirname, "mocha.ts"), [JSON.stringify(request)], {
     detached: true,
-    execArgv: ["--import", "tsx"],
+    env: { ...process.env, ...environment },
+    execPath,
+    execArgv,
     stdio: ["ignore", output, output, "ipc"],
   });
+  for (const stream of [child.stdout, child.stderr])
+    stream?.setEncoding("utf8").on("data", (text: string) => log?.push(text));
   const kill = () => {
     try {
       process.kill(-(child.pid ?? NaN), "SIGKILL");
@@ -54,9 +64,10 @@ export async function runFiles(
       outcome.skipped++;
     else outcome.failures.push(`${title} (skipped: ${reason})`);
   });
+  // What it has left running would keep its output open.
+  child.once("exit", kill);
   await once(child, "close");
   signal.removeEventListener("abort", kill);
-  kill();
   if (!seen.end)
     outcome.failures.push(signal.aborted ? String(signal.reason) : "its process ended early");
   return outcome;

@@ -22,10 +22,8 @@ export interface Slot {
   readonly files: readonly string[];
   /** About what it takes on two cores, without its set-up. */
   readonly minutes: number;
-  /** A fault in what it tests loses data. */
-  readonly guardsData?: true;
-  /** Runs on every change, as the core story does. */
-  readonly always?: true;
+  /** Names of earlier slots whose tests it has. They still run it. */
+  readonly formerly?: readonly string[];
   /** Has no turn: it runs with `all`, or by its name. */
   readonly onRequest?: true;
   /** Programs or images that the rest of its tier does not need. */
@@ -73,8 +71,6 @@ const full = of("pods", { ...saved.full, ...images(14, baseImages(true)) });
 const hosts = of("hosts", saved.hosts);
 const care = of("care", saved.care);
 
-const data = { guardsData: true } as const;
-const always = { always: true } as const;
 const imported = images(2, composeImages);
 const homelab = images(3, Object.values(homelabImages).flat());
 const earlierStandin: SetUp = {
@@ -85,33 +81,33 @@ const needsRealK3s = /set BRAMBLE_K3S_DIRECTORY/;
 
 /** Every test of the deeper tiers is in exactly one of these. */
 export const slots: readonly Slot[] = [
-  of("pods")("core", 21, "core", always),
-  of("pods")("older-release", 9, "older-release", data),
-  of("pods")("first-release", 6, "first-release", data),
-  pods("dead-host", 8, "dead-host", data),
-  pods("found-data", 10, "found-data", data),
-  pods("removal", 6, "removal", data),
-  pods("everything", 8, "everything", data),
-  pods("volumes", 7, "volumes", data),
+  of("pods")("core", 21, "core"),
+  of("pods")("older-release", 9, "older-release"),
+  of("pods")("first-release", 6, "first-release"),
+  pods("dead-host", 8, "dead-host"),
+  pods("found-data", 10, "found-data"),
+  pods("removal", 6, "removal"),
+  pods("everything", 8, "everything"),
+  pods("volumes", 7, "volumes"),
   pods("waiting", 8, "waiting"),
-  pods("rebuilt-host", 7, "rebuilt-host", data),
-  pods("replica", 12, "replica", data),
+  pods("rebuilt-host", 7, "rebuilt-host"),
+  pods("replica", 12, "replica"),
   oneServer("failures", 7, "failures releases"),
   oneServer("edits", 5, "edits own-code"),
-  oneServer("interruptions", 6, "interruptions", always),
-  oneServer("targets", 7, "targets", always),
+  oneServer("interruptions", 6, "interruptions"),
+  oneServer("targets", 7, "targets"),
   oneServer("charts", 6, "charts"),
   oneServer("first-installs", 6, "first-installs"),
   pods("traffic", 7, "ingress develop pods"),
   pods("imports", 5, "compose", imported),
-  pods("imported-data", 12, "compose-data", { ...data, ...imported }),
+  pods("imported-data", 12, "compose-data", imported),
   pods("routes", 5, "routes"),
-  pods("dumps", 7, "dumps", data),
-  pods("updates", 10, "updates", data),
-  pods("failed-updates", 12, "failed-updates", data),
-  pods("shared-updates", 8, "shared-updates", data),
-  pods("homelab", 9, "homelab", { ...data, ...homelab }),
-  pods("homelab-dead-host", 9, "homelab-dead-host", { ...data, ...homelab }),
+  pods("dumps", 7, "dumps"),
+  pods("updates", 10, "updates"),
+  pods("failed-updates", 12, "failed-updates"),
+  pods("shared-updates", 8, "shared-updates"),
+  pods("homelab", 9, "homelab", homelab),
+  pods("homelab-dead-host", 9, "homelab-dead-host", homelab),
   pods("migration", 10, "databases migration"),
   pods("platform", 9, "platform runbooks", {
     ...images(2, platformImages),
@@ -143,8 +139,8 @@ export const slots: readonly Slot[] = [
     builds: earlierStandin,
     maySkip: [/BRAMBLE_K3S_LATER_DIRECTORY/],
   }),
-  care("snapshots", 5, "restore", data),
-  care("lost-servers", 7, "lost-servers", data),
+  care("snapshots", 5, "restore"),
+  care("lost-servers", 7, "lost-servers"),
   care("power", 9, "power upkeep"),
   of("care")("bastion", 4, "bastion"),
   of("care")("doctor", 5, "drift doctor"),
@@ -155,24 +151,28 @@ export const slots: readonly Slot[] = [
   of("edge")("rollouts", 9, "rollouts"),
   of("vm")("vm", 24, "host", { onRequest: true }),
   of("lab")("lab", 4, "hosts standin"),
-  of("backups")("backups", 12, "mariadb model places repositories volumes", data),
-  of("backups")("timeline", 3, "download timeline", data),
-  of("backups")("untidy-data", 2, "programs untidy postgres", data),
-  of("backups")("dump-scripts", 5, "dumps", data),
+  of("backups")("backups", 12, "mariadb model places repositories volumes"),
+  of("backups")("timeline", 3, "download timeline"),
+  of("backups")("untidy-data", 2, "programs untidy postgres"),
+  of("backups")("dump-scripts", 5, "dumps"),
   of("scripts")(
     "scripts",
     8,
     `edge k3s-certificates k3s-copies k3s-install k3s-power k3s-restore k3s-secrets-key k3s-server k3s-teardown nfs-export operations preflight
     prepare remote send ssh-ca states/commands ups with-api/admission with-api/drift with-api/nodes with-api/volumes`,
   ),
-  of("scripts")("cuts-hosts", 9, "cuts/host cuts/changes", data),
+  of("scripts")("cuts-hosts", 9, "cuts/host cuts/changes"),
   of("scripts")("cuts-install", 7, "cuts/install"),
-  of("scripts")("cuts-rotation", 14, "cuts/rotation cuts/moves", data),
+  of("scripts")("cuts-rotation", 14, "cuts/rotation cuts/moves"),
   of("scripts")("cuts-authorities", 7, "cuts/authorities"),
-  of("scripts")("cuts-restore", 9, "cuts/snapshots", data),
+  of("scripts")("cuts-restore", 9, "cuts/snapshots"),
   of("alerts")("alerts", 4, "rules expressions routes delivery limits"),
   of("media")("media", 1, "downloads"),
   of("package")("package", 2, "own-folder"),
   of("compose")("compose", 1, "agreement"),
   of("registry")("registry", 1, "update"),
 ];
+
+/** The slots that a name stands for: its own, those that have its tests now, or those of a tier. */
+export const slotsNamed = (word: string): Slot[] =>
+  slots.filter(({ name, tier, formerly = [] }) => [name, tier, ...formerly].includes(word));

@@ -23,6 +23,8 @@ export interface Tier {
   readonly prepare: (log: (line: string) => void) => Promise<string>;
   /** About what that takes on a new machine, beyond the lab's programs. Default: no time. */
   readonly minutes?: number;
+  /** Its tests mount at a fixed path, so each slot gets a mount namespace. */
+  readonly ownMounts?: true;
   /** Labs that its tests bring up. */
   readonly labs: readonly string[];
 }
@@ -99,6 +101,7 @@ export const tiers = {
       installJobPrograms().then(
         () => "the scripts of the backup jobs, with the programs of their images",
       ),
+    ownMounts: true,
     labs: [],
   },
   compose: {

@@ -2,45 +2,43 @@
 import { type SetUp, type Slot, slots } from "./slots";
 import { type Tier, tiers } from "./tiers";
 
-/** What `.ci/run` may plan to take on a new machine with two cores. CI ends it after 90 minutes. */
-const budgetMinutes = 86;
+/** What `.ci/run` may plan to take on a new machine with two cores. */
+const budgetMinutes = 60;
 
 /** Packages, linters, `npm test`, and the lab's programs, which every run needs. */
-const baseMinutes = 17;
+const baseMinutes = 14;
 
-/** Commits after which a slot is due again. Slots that guard data are due sooner. */
-const periodOf = ({ guardsData }: Slot): number => (guardsData ? 15 : 20);
+/** A lab takes both cores. A slot without one takes a single core, so two of those run side by side. */
+export const needsLab = ({ tier }: Slot): boolean => tiers[tier].labs.length > 0;
+
+export const longestFirst = (some: readonly Slot[]): Slot[] =>
+  some.toSorted((a, b) => b.minutes - a.minutes);
 
 /** What `.ci/run` takes with these slots on a new machine. Slots that share a set-up pay once. */
 export function plannedMinutes(run: readonly Slot[]): number {
-  const steps = new Set<Slot | Tier | SetUp | undefined>(
-    run.flatMap((slot) => [slot, tiers[slot.tier], slot.builds, slot.saved]),
-  );
-  return [...steps].reduce((sum, step) => sum + (step?.minutes ?? 0), baseMinutes);
+  const serial = new Set<Slot | Tier | SetUp | undefined>([
+    ...run.filter(needsLab),
+    ...run.flatMap((slot) => [tiers[slot.tier], slot.builds, slot.saved]),
+  ]);
+  let [shorter, longer] = [0, 0];
+  for (const { minutes } of longestFirst(run.filter((slot) => !needsLab(slot))))
+    [shorter, longer] = [Math.min(shorter + minutes, longer), Math.max(shorter + minutes, longer)];
+  return [...serial].reduce((sum, step) => sum + (step?.minutes ?? 0), baseMinutes + longer);
 }
 
 /**
- * The slots of each commit of a history, from the first. After those of every change, a run takes
- * what fits the budget, in this order: the most overdue slot, the most overdue one that guards data,
- * and the others that are due.
+ * Shares the slots among as few runs as the budget allows. Commits take these runs in turn. Each slot
+ * joins the run that is shortest with it.
  */
-export function plannedRuns(commits: number): Slot[][] {
-  const inTurn = slots.filter(({ always, onRequest }) => !always && !onRequest);
-  const dueAt = new Map<Slot, number>();
-  const due = (slot: Slot) => dueAt.get(slot) ?? 0;
-  return Array.from({ length: commits }, (_, commit) => {
-    const queue = [...inTurn].sort((a, b) => due(a) - due(b));
-    const wanted = new Set([
-      ...queue.slice(0, 1),
-      ...queue.filter(({ guardsData }) => guardsData).slice(0, 1),
-      ...queue.filter((slot) => due(slot) <= commit),
-    ]);
-    const run = slots.filter(({ always }) => always);
-    for (const slot of wanted) {
-      if (plannedMinutes([...run, slot]) > budgetMinutes) continue;
-      run.push(slot);
-      dueAt.set(slot, commit + periodOf(slot));
+export function plannedRuns(): Slot[][] {
+  const inTurn = longestFirst(slots.filter(({ onRequest }) => !onRequest));
+  for (let count = 1; count <= inTurn.length; count += 1) {
+    const runs = Array.from({ length: count }, (): Slot[] => []);
+    for (const slot of inTurn) {
+      const minutes = runs.map((run) => plannedMinutes([...run, slot]));
+      runs[minutes.indexOf(Math.min(...minutes))]?.push(slot);
     }
-    return run;
-  });
+    if (runs.every((run) => plannedMinutes(run) <= budgetMinutes)) return runs;
+  }
+  throw new Error(`a slot does not fit into ${budgetMinutes} minutes: split it`);
 }
