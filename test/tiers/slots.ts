@@ -61,15 +61,11 @@ const saved = {
   oneServer: savedIn(2, () => import("./pods/support/oneServer/lab.ts")),
   pods: savedIn(5, () => import("./pods/support/lab.ts")),
   full: savedIn(9, () => import("./pods/support/full/lab.ts")),
-  hosts: savedIn(3, () => import("./hosts/cluster.ts")),
-  care: savedIn(3, () => import("./care/restoreLab.ts")),
 };
 
 const oneServer = of("pods", saved.oneServer);
 const pods = of("pods", saved.pods);
 const full = of("pods", { ...saved.full, ...images(14, baseImages(true)) });
-const hosts = of("hosts", saved.hosts);
-const care = of("care", saved.care);
 
 const imported = images(2, composeImages);
 const homelab = images(3, Object.values(homelabImages).flat());
@@ -78,6 +74,7 @@ const earlierStandin: SetUp = {
   build: async () => (await import("./hosts/releases.ts")).earlierStandin(),
 };
 const needsRealK3s = /set BRAMBLE_K3S_DIRECTORY/;
+const needsLaterK3s = /BRAMBLE_K3S_LATER_DIRECTORY/;
 
 /** Every test of the deeper tiers is in exactly one of these. */
 export const slots: readonly Slot[] = [
@@ -119,36 +116,32 @@ export const slots: readonly Slot[] = [
   full("argocd", 9, "full/argocd"),
   of("pods")("signatures", 0, "delivery", { maySkip: [needsRealK3s] }),
   of("engine")("servers", 8, "engine", { killsPulumi: true }),
-  of("engine")("broken-change", 7, "brokenChange"),
-  of("engine")("expiry", 9, "expiry"),
+  of("engine")("expiry", 13, "brokenChange expiry", { formerly: ["broken-change"] }),
   of("engine")("programs", 3, "stackFile policy withExamples"),
   of("hosts")("first-contact", 5, "first-contact sudo card one-host"),
-  of("hosts")("first-cluster", 6, "cluster volumes leaving"),
-  hosts("rebuilding", 8, "rebuilding rotation", { maySkip: [needsRealK3s] }),
-  hosts("cluster-faults", 9, "faults-of-a-cluster", {
-    maySkip: [/BRAMBLE_K3S_LATER_DIRECTORY/],
+  of("hosts")("first-cluster", 11, "cluster volumes secrets-key rotation leaving", {
+    formerly: ["rebuilding", "secrets-key"],
+    maySkip: [needsRealK3s],
   }),
-  of("hosts")("run-faults", 8, "faults-of-a-run", {
-    builds: earlierStandin,
+  of("hosts")("cluster-faults", 16, "rebuilding faults-of-a-cluster servers-that-leave", {
+    formerly: ["leaving-servers", "rebuilding"],
+    maySkip: [needsLaterK3s],
+  }),
+  of("hosts")("run-faults", 7, "faults-of-a-run", {
     killsPulumi: true,
-    maySkip: [/only the stand-in takes/, /BRAMBLE_K3S_LATER_DIRECTORY/],
+    maySkip: [/only the stand-in takes/],
   }),
-  hosts("leaving-servers", 5, "servers-that-leave"),
-  hosts("secrets-key", 4, "secrets-key"),
-  of("hosts")("going-back", 6, "going-back", {
-    builds: earlierStandin,
-    maySkip: [/BRAMBLE_K3S_LATER_DIRECTORY/],
+  of("hosts")("going-back", 6, "going-back", { builds: earlierStandin, maySkip: [needsLaterK3s] }),
+  of("care")("snapshots", 15, "restore power lost-servers", {
+    formerly: ["lost-servers", "power"],
   }),
-  care("snapshots", 5, "restore"),
-  care("lost-servers", 7, "lost-servers"),
-  care("power", 9, "power upkeep"),
+  of("care")("upkeep", 5, "upkeep", { formerly: ["power"] }),
   of("care")("bastion", 4, "bastion"),
   of("care")("doctor", 5, "drift doctor"),
   of("cluster")("adoption", 3, "adopt backup"),
   of("cluster")("existing", 9, "existing guards people volumes"),
-  of("edge")("edge-hosts", 8, "hosts"),
-  of("edge")("gitops", 5, "gitops"),
-  of("edge")("rollouts", 9, "rollouts"),
+  of("edge")("edge-hosts", 9, "hosts"),
+  of("edge")("gitops", 10, "gitops", { formerly: ["rollouts"] }),
   of("vm")("vm", 24, "host", { onRequest: true }),
   of("lab")("lab", 4, "hosts standin"),
   of("backups")("backups", 12, "mariadb model places repositories volumes"),

@@ -14,7 +14,6 @@ import {
   servers,
   type Stack,
   storeFolder,
-  vaultDown,
   vaultLab,
 } from "./restoreLab";
 import { succeeded } from "../support/finish";
@@ -33,7 +32,6 @@ describe("a restore for which servers are lost", () => {
     await asRoot(first, note("before"));
     succeeded(await operator("backup", "--host", first));
   });
-  after(vaultDown);
 
   it("goes on where it was cut off", async () => {
     const local = succeeded(await operator("restore"))

@@ -1,32 +1,10 @@
 import assert from "node:assert/strict";
 import { boot, powerCut, running } from "../../../lab/hosts";
-import {
-  asRoot,
-  clusterUp,
-  operator,
-  runs,
-  servers,
-  vault,
-  vaultDown,
-  vaultLab,
-} from "./restoreLab";
+import { asRoot, clusterUp, operator, runs, servers, vault, vaultLab } from "./restoreLab";
 import { succeeded } from "../support/finish";
 import { eventually } from "../support/eventually";
 import { inTurn } from "../support/order";
-
-const [first, second, third] = servers;
-
-async function noted(value: string): Promise<void> {
-  await asRoot(
-    first,
-    `k3s kubectl create configmap canary --from-literal=value=${value} --dry-run=client -o yaml |
-       k3s kubectl apply -f - >/dev/null`,
-  );
-}
-
-function canary(through: string): Promise<string> {
-  return asRoot(through, "k3s kubectl get configmap canary --output 'jsonpath={.data.value}'");
-}
+import { first, note, noted, second, third } from "./snapshots";
 
 const switchedOn = () => running(vaultLab).filter((name) => name !== vault);
 
@@ -36,14 +14,13 @@ describe("the whole cluster is switched off and on", () => {
   inTurn();
   before(async () => {
     await clusterUp();
-    await noted("one");
+    await asRoot(first, note("one"));
     // A host with a pod has containers to stop.
     await asRoot(
       first,
       "k3s kubectl rollout status deployment coredns --namespace kube-system --timeout 300s",
     );
   });
-  after(vaultDown);
 
   it("saves a snapshot, stops the servers in reverse and switches the hosts off", async () => {
     const said = succeeded(await operator("off", "--yes"));
@@ -62,7 +39,7 @@ describe("the whole cluster is switched off and on", () => {
     const on = operator("on");
     await Promise.all(servers.map((name) => boot(vaultLab, name)));
     assert.match(succeeded(await on), votes);
-    assert.equal(await canary(second), "one");
+    assert.equal(await noted(second), "one");
     assert.match(await asRoot(first, "k3s etcd-snapshot ls"), /bramble-before-change/);
   });
 
@@ -88,11 +65,11 @@ describe("the whole cluster is switched off and on", () => {
   });
 
   it("comes back after a power cut of everything", async () => {
-    await noted("two");
+    await asRoot(first, note("two"));
     await Promise.all(servers.map((name) => powerCut(vaultLab, name)));
     await Promise.all(servers.map((name) => boot(vaultLab, name)));
     assert.match(succeeded(await operator("on")), votes);
-    assert.equal(await canary(third), "two");
+    assert.equal(await noted(third), "two");
   });
 
   it("refuses to switch off while a server is away, and goes on with two of three", async () => {
@@ -107,7 +84,7 @@ describe("the whole cluster is switched off and on", () => {
     const said = succeeded(await operator("on", "--grace", "5"));
     assert.match(said, /^note: continuing without it: .*bramble-3/m);
     assert.match(said, /home is on: 2 of 3 servers vote in etcd/);
-    assert.equal(await canary(first), "two");
+    assert.equal(await noted(first), "two");
   });
 
   it("names what is missing where too few servers come back", async () => {

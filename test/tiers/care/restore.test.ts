@@ -12,7 +12,6 @@ import {
   type Stack,
   tryRoot,
   vault,
-  vaultDown,
   vaultLab,
 } from "./restoreLab";
 import { succeeded } from "../support/finish";
@@ -51,7 +50,6 @@ describe("snapshots leave the hosts and bring a cluster back", () => {
     ({ wanted, up } = await clusterUp());
     key = recoveryKeyFile(up);
   });
-  after(vaultDown);
 
   it("has a timer on each server, one after the other, and changes nothing the second time", async () => {
     for (const [turn, name] of servers.entries()) {

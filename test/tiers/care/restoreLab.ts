@@ -3,14 +3,13 @@ import { spawn, spawnSync } from "node:child_process";
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { labFolder } from "../../../lab/folders";
-import { down, inside, type LabHost, sshKeyPath, up, wipe } from "../../../lab/hosts";
+import { inside, type LabHost, sshKeyPath, up, wipe } from "../../../lab/hosts";
 import { chosenK3s, prepareForRealK3s } from "../../../lab/k3s";
 import { labConfig } from "../../../lab/settings";
 import { passwordsOf, program, type ProgramResult } from "../support/run";
 import { type Finished } from "../support/finish";
 import { type ProvisioningRun, recordsOf } from "../../../operations/lib/records/records";
 import { startRegistry } from "../../../lab/images/registry";
-import { cameBack, savedCluster } from "../support/saved";
 import { hostsOf } from "../support/hosts";
 import { projectDirectory } from "../../../operations/lib/ownPackage";
 
@@ -30,20 +29,16 @@ const specs = [...servers, vault].map((name, index) => ({
 
 const found = new Map<string, LabHost>();
 
-export const saved = savedCluster(vaultLab, __filename, async () => {
+/** The last run that succeeded, with its stack. */
+let deployed: { readonly wanted: Stack; readonly up: ProgramResult } | undefined;
+
+/** Brings the cluster up on blank hosts, unless an earlier test of this slot has. */
+export async function clusterUp() {
+  if (deployed) return deployed;
   for (const host of await up(vaultLab, specs)) found.set(host.name, host);
   await startRegistry(vaultLab);
   const wanted = await sshDestination();
   return { wanted, up: await converge(wanted) };
-});
-
-/** Starts the saved cluster of the tests of power and of restores. */
-export async function clusterUp() {
-  const { built, hosts } = await saved.start();
-  for (const host of hosts) found.set(host.name, host);
-  await startRegistry(vaultLab);
-  await asRoot(servers[0], cameBack);
-  return built;
 }
 
 /** Gives a server a blank disk. */
@@ -90,8 +85,6 @@ async function sshDestination(): Promise<Stack> {
   };
 }
 
-let store: ReturnType<typeof spawn> | undefined;
-
 /** The folder in which the S3 store keeps what it was given. */
 export const storeFolder = (): string => join(labFolder(vaultLab), "store");
 
@@ -102,9 +95,10 @@ export async function s3Destination(): Promise<Stack> {
   const [file = "", ...args] = inside(vaultLab, [
     ...[process.execPath, "--import", "tsx", script, storeFolder(), "9000", "ACCESSKEY"],
   ]);
-  store = spawn(file, args, { cwd: projectDirectory, stdio: ["pipe", "pipe", "inherit"] });
-  store.stdin?.end(`${secret}\n`);
-  await new Promise((resolve) => store?.stdout?.once("data", resolve));
+  // It ends with the slot.
+  const store = spawn(file, args, { cwd: projectDirectory, stdio: ["pipe", "pipe", "inherit"] });
+  store.stdin.end(`${secret}\n`);
+  await new Promise((resolve) => store.stdout.once("data", resolve));
   return {
     offHost: {
       s3: { endpoint: "http://10.77.0.1:9000", bucket: "copies", prefix: "home/pi" },
@@ -112,12 +106,6 @@ export async function s3Destination(): Promise<Stack> {
     },
     secrets: { snapshotS3AccessKey: "ACCESSKEY", snapshotS3SecretKey: secret },
   };
-}
-
-/** Ends the lab and the store. */
-export async function vaultDown(): Promise<void> {
-  store?.kill("SIGTERM");
-  await down(vaultLab);
 }
 
 const directory = (): string => join(labFolder(vaultLab), "stack");
@@ -157,12 +145,14 @@ export async function converge(wanted: Stack): Promise<ProgramResult> {
     key,
     JSON.stringify(value),
   ]);
-  return program(vaultLab, {
+  const result = await program(vaultLab, {
     folder: directory(),
     stack,
     secretKeys: [...secretKeys, ...Object.keys(prefixed(wanted.secrets))],
     config: { ...config, ...prefixed(wanted.secrets), ...(Object.fromEntries(texts) as object) },
   });
+  deployed = { wanted, up: result };
+  return result;
 }
 
 function prefixed<T>(values: Readonly<Record<string, T>>): Record<string, T> {

@@ -149,7 +149,7 @@ describe("media apps that run already", () => {
     const up = async () =>
       succeeded(
         await finish(
-          inside(lab, ["pulumi", "up", "--yes", "--skip-preview", "--cwd", stack.folder]),
+          inside(lab, ["pulumi", "up", "--yes", "--cwd", stack.folder]),
           "",
           pulumiEnvironment(stack),
         ),

@@ -3,12 +3,13 @@ import { inside } from "../../../lab/hosts";
 import { packagedValues, unpackaged } from "../../../lab/settings";
 import { type StackEdits } from "../../../operations/lib/stackFile/edit";
 import { plainCanary } from "../../support/canaries";
+import { update } from "../engine/pulumi";
 import { server } from "../pods/support/lab";
 import { eventually } from "../support/eventually";
 import { finish } from "../support/finish";
 import { gitIn, repository, serveRepository } from "../support/git";
 import { startArgoCd, withArgoCdChart } from "./argoCd";
-import { blankHosts, kubectl, lab, podsOf, type Stack, update } from "./stack";
+import { blankHosts, kubectl, lab, podsOf, type Stack } from "./stack";
 
 export const token = plainCanary("webToken");
 export const receiver = "http://127.0.0.1:9/notify";

@@ -7,20 +7,11 @@ import { startService } from "../../../lab/services";
 import { inShortLines } from "../../../operations/lib/stackFile/edit";
 import { canary } from "../../support/canaries";
 import { assertNoLeaks } from "../../support/searchPlaces";
+import { update } from "../engine/pulumi";
 import { server } from "../pods/support/lab";
 import { eventually } from "../support/eventually";
 import { inTurn } from "../support/order";
-import {
-  asRoot,
-  blankHosts,
-  inApp,
-  kubectl,
-  lab,
-  podsOf,
-  type Stack,
-  tryRoot,
-  update,
-} from "./stack";
+import { asRoot, blankHosts, inApp, kubectl, lab, podsOf, type Stack, tryRoot } from "./stack";
 
 const specs = [
   { name: "hub", address: "10.77.0.11" },
@@ -255,7 +246,7 @@ describe("hosts as they are", () => {
   });
 
   it("takes its rules and its proxy back at teardown, and leaves the volumes on the disk", async () => {
-    await stack.run(["destroy", "--yes", "--skip-preview"]);
+    await stack.run(["destroy", "--yes"]);
     assert.deepEqual(await Promise.all([ufw(), firewalld()]), found);
     const left =
       "ls -d /var/lib/rancher /etc/bramble/proxy.env /etc/apt/apt.conf.d/90bramble* /etc/systemd/system/{k3s*,var-lib-*}";

@@ -14,8 +14,6 @@ export const lab = "bramble-edge";
 
 export const { asRoot, tryRoot } = hostsOf(lab);
 
-export const update = ["up", "--yes", "--skip-preview"];
-
 /** Boots blank hosts. Returns them, and the lab's settings by section without any workloads. */
 export async function blankHosts(specs: readonly LabHostSpec[]) {
   await down(lab);

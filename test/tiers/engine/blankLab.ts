@@ -2,7 +2,7 @@ import { down, type LabHost, sshKeyPath, up } from "../../../lab/hosts";
 import { labConfig, labHostSpecs } from "../../../lab/settings";
 import { buildStandin } from "../../../lab/standin";
 import { givenSecrets } from "./leaks";
-import { createWorkspace, lab } from "./pulumi";
+import { createWorkspace, lab, update } from "./pulumi";
 import { startRegistry } from "../../../lab/images/registry";
 import { type InProcessConfig } from "../../../operations/lib/stackFile/read";
 
@@ -30,3 +30,12 @@ export async function blankLab() {
   );
   return { workspace: await createWorkspace(settings), values };
 }
+
+let running: ReturnType<typeof blankLab> | undefined;
+
+/** As {@link blankLab}, with the stack deployed. The test files of a slot share it. */
+export const runningLab = () =>
+  (running ??= blankLab().then(async (made) => {
+    await made.workspace.run(update);
+    return made;
+  }));

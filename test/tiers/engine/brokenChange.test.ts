@@ -1,24 +1,19 @@
 import { strict as assert } from "node:assert";
-import { lab, type Workspace } from "./pulumi";
+import { lab, update, type Workspace } from "./pulumi";
 import { hostsOf } from "../support/hosts";
-import { blankLab } from "./blankLab";
+import { runningLab } from "./blankLab";
 
 const { asRoot } = hostsOf(lab);
-const update = ["up", "--yes", "--skip-preview"];
 
 describe("a setting that k3s cannot start with", () => {
   let workspace: Workspace;
   let values: Record<string, unknown>;
 
   before(async () => {
-    ({ workspace, values } = await blankLab());
-  });
-  after(() => {
-    workspace.remove();
+    ({ workspace, values } = await runningLab());
   });
 
   it("puts a host back once a change that broke it is taken back", async () => {
-    await workspace.run(update);
     const k3s = JSON.parse(String(values["bramble:k3s"])) as { kubeletArgs: string[] };
     const kubeletArgs = [...k3s.kubeletArgs, "no-such-flag=1"];
     workspace.configure({ "bramble:k3s": { ...k3s, kubeletArgs } });

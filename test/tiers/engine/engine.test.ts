@@ -2,7 +2,7 @@ import { strict as assert } from "node:assert";
 import { down, onHost } from "../../../lab/hosts";
 import { assertFindsPlants, assertNoLeaks } from "../../support/searchPlaces";
 import { failedRuns, hostPlaces, secretsOf } from "./leaks";
-import { stack, lab, positionOf, stepsOf, type Workspace } from "./pulumi";
+import { stack, lab, positionOf, stepsOf, update, type Workspace } from "./pulumi";
 import { bramble } from "../support/bramble";
 import { join } from "node:path";
 import { readFileSync, writeFileSync } from "node:fs";
@@ -16,8 +16,6 @@ const servers = ["bramble-1", "bramble-2", "bramble-3"];
 const agent = "bramble-4";
 
 const { asRoot, when } = hostsOf(lab);
-
-const update = ["up", "--yes", "--skip-preview"];
 
 /** When a host's k3s was last stopped, and when it served, in microseconds of the machine's clock. */
 async function restartOf(name: string): Promise<{ stopped: number; served: number }> {

@@ -8,13 +8,12 @@ import { eventually } from "../support/eventually";
 import { succeeded } from "../support/finish";
 import { hostsOf, remains } from "../support/hosts";
 import { inTurn } from "../support/order";
-import { blankLab } from "./blankLab";
-import { lab, stack, stepsOf, type Workspace } from "./pulumi";
+import { runningLab } from "./blankLab";
+import { lab, stack, stepsOf, update, type Workspace } from "./pulumi";
 
 const [first, agent] = ["bramble-1", "bramble-4"];
 const hosts = [first, "bramble-2", "bramble-3", agent];
 const { asRoot, tryRoot } = hostsOf(lab);
-const update = ["up", "--yes", "--skip-preview"];
 const data = "/var/lib/rancher/k3s";
 
 const onAll = (script: string) => Promise.all(hosts.map((name) => asRoot(name, script)));
@@ -102,8 +101,7 @@ describe("a stack that nobody has touched for over a year", () => {
 
   inTurn();
   before(async () => {
-    ({ workspace } = await blankLab());
-    await workspace.run(update);
+    ({ workspace } = await runningLab());
     // The tests say when it fires.
     await onAll("systemctl is-active bramble-certificates.timer");
     await onAll("systemctl stop bramble-certificates.timer");
@@ -144,10 +142,10 @@ describe("a stack that nobody has touched for over a year", () => {
   });
 
   it("refreshes with the program, and loses nothing without it", async () => {
-    const { code, said } = await workspace.tryRun(["refresh", "--yes", "--skip-preview"]);
+    const { code, said } = await workspace.tryRun(["refresh", "--yes"]);
     assert.notEqual(code, 0);
     assert.match(said, /provide credentials|Unauthorized/);
-    await workspace.run(["refresh", "--run-program", "--yes", "--skip-preview"]);
+    await workspace.run(["refresh", "--run-program", "--yes"]);
     assert.match(await secretly("stack", "export"), /::local-path-retain"/);
   });
 
@@ -194,7 +192,7 @@ describe("a stack that nobody has touched for over a year", () => {
     await expireState();
     await leaveHosts(0);
     await asRoot(agent, "ipset create KUBE-SRC-LEFT hash:ip; mv /usr/sbin/ipset /root");
-    await workspace.run(["destroy", "--yes", "--skip-preview"]);
+    await workspace.run(["destroy", "--yes"]);
     const left = await onAll(`${remains}; find /etc/systemd -name 'bramble-certificates*'`);
     assert.deepEqual(left, ["", "", "", ""]);
     assert.equal(await asRoot(agent, "/root/ipset list -name"), "");

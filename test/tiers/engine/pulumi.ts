@@ -15,6 +15,9 @@ export const lab = "bramble-engine-tier";
 
 export const stack = "engine";
 
+/** As people deploy: with the preview. */
+export const update = ["up", "--yes"];
+
 /** What a command left. */
 export interface Finished {
   readonly code: number;

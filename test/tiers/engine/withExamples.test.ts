@@ -45,7 +45,7 @@ describe("the examples, each on a host of its own", () => {
       const argv = ["pulumi", "--cwd", own.folder, ...words, "--stack", stack, "--non-interactive"];
       return succeeded(await finish(inside(lab, argv), "", pulumiEnvironment(own)));
     };
-    await pulumi("up", "--yes", "--skip-preview");
+    await pulumi("up", "--yes");
     const shown = await pulumi("stack", "output", "--json", "--show-secrets");
     return { folder: own.folder, outputs: JSON.parse(shown) as Record<string, string> };
   }

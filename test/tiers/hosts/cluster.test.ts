@@ -6,7 +6,7 @@ import { assertFindsPlants, assertNoLeaks, type Place } from "../../support/sear
 import {
   type BringUp,
   clusterRows,
-  firstCluster,
+  clusterUp,
   container,
   podmanHost,
   settledNodes,
@@ -27,7 +27,7 @@ describe("four hosts become a cluster", () => {
   let first: BringUp;
 
   before(async () => {
-    first = await firstCluster();
+    first = await clusterUp();
   });
 
   it("brings four hosts to a cluster with three voters", async () => {
@@ -137,7 +137,7 @@ describe("secrets of a cluster", () => {
   let secrets: string[];
 
   before(async () => {
-    first = await firstCluster();
+    first = await clusterUp();
     const clientKey =
       /client-key-data: (\S+)/.exec(
         await asRoot("bramble-1", "cat /etc/rancher/k3s/k3s.yaml"),

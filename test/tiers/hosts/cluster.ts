@@ -1,4 +1,3 @@
-import { cameBack, savedCluster } from "../support/saved";
 import type { ProgramResult } from "../support/run";
 import {
   forget,
@@ -7,9 +6,8 @@ import {
   clusterNames,
   converge,
   type HostRow,
-  lab,
   row,
-  useHosts,
+  type StackOptions,
 } from "./lab";
 import { bootId, readyNodes, webAnswer } from "./observe";
 import { eventually } from "../support/eventually";
@@ -35,9 +33,24 @@ export function clusterRows(more: Readonly<Record<string, object>> = {}): HostRo
   );
 }
 
+/** Says in a host's row that it is to join anew. */
+export function raiseGeneration(name: string): void {
+  generations.set(name, (generations.get(name) ?? 1) + 1);
+}
+
+let k3s: { readonly rotation?: object } = {};
+
+/** Changes `bramble:k3s` for all later runs, since neither a version nor a counter can go back. */
+export function changeK3s(values: object, rotation: object = {}): void {
+  k3s = { ...k3s, ...values, rotation: { ...k3s.rotation, ...rotation } };
+}
+
+/** The shared cluster's stack as the tests so far have changed it. */
+export const clusterStack = (hosts = clusterRows()): StackOptions => ({ stack, hosts, k3s });
+
 /** Gives a host of the shared cluster a blank disk, and says so in its row. */
 export async function replaceDisk(name: string): Promise<void> {
-  generations.set(name, (generations.get(name) ?? 1) + 1);
+  raiseGeneration(name);
   await blank(name);
 }
 
@@ -84,6 +97,7 @@ const sampler = `while :; do cat /proc/[0-9]*/cmdline 2>/dev/null; sleep 0.02; d
 async function bringUp(): Promise<BringUp> {
   forget(stack);
   generations.clear();
+  k3s = {};
   await blank(...clusterNames);
   const containerBefore = await startPodmanService();
   const bootIds: Record<string, string> = {};
@@ -92,7 +106,7 @@ async function bringUp(): Promise<BringUp> {
   const answers: string[] = [];
   const asking = setInterval(() => answers.push(webAnswer(podmanHost)), 1000);
   try {
-    const result = await converge({ stack, hosts: clusterRows() });
+    const result = await converge(clusterStack());
     await asRoot(sampledHost, "systemctl stop sampler");
     const processes = await asRoot(sampledHost, "tr '\\0' '\\n' </run/sampled | sort -u");
     return { ...result, bootIds, answers, processes, containerBefore };
@@ -101,24 +115,10 @@ async function bringUp(): Promise<BringUp> {
   }
 }
 
-let first: Promise<BringUp> | undefined;
+let current: Promise<BringUp> | undefined;
 
-/** Brings the cluster up on blank hosts, once: for the tests of how it comes up. */
-export const firstCluster = (): Promise<BringUp> => (first ??= bringUp());
-
-export const saved = savedCluster(lab, __filename, bringUp);
-
-let current: BringUp | undefined;
-
-/** The shared cluster, whole: the saved one, started anew where a test has left it in pieces. */
+/** The shared cluster, whole. It is brought up on blank hosts at first, and where a test has left it in pieces. */
 export async function clusterUp(): Promise<BringUp> {
-  current ??= await first;
-  const nodes = current && (await settledNodes().catch(() => []));
-  if (current !== undefined && nodes?.join() === whole.join()) return current;
-  const { built, hosts } = await saved.start();
-  generations.clear();
-  await useHosts(hosts);
-  await Promise.all([asRoot(podmanHost, "podman start web"), asRoot("bramble-1", cameBack)]);
-  await settledNodes();
-  return (current = built);
+  const isWhole = await current?.then(() => settledNodes()).catch(() => false);
+  return isWhole && current ? current : (current = bringUp());
 }

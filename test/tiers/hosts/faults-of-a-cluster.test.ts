@@ -4,11 +4,12 @@ import { fault } from "../support/faults";
 import { skipBecause } from "../support/skip";
 import {
   type BringUp,
+  changeK3s,
   clusterRows,
+  clusterStack,
   clusterUp,
   replaceDisk,
   settledNodes,
-  stack,
   whole,
 } from "./cluster";
 import { when, asRoot, blank, converge, lab, row, spare, tryOn } from "./lab";
@@ -29,8 +30,6 @@ async function wholeAgain(): Promise<void> {
 
 describe("faults of a cluster", () => {
   let up: BringUp;
-  /** The release the cluster runs, once it was upgraded. */
-  let k3s: Readonly<Record<string, unknown>> = {};
 
   beforeEach(async () => {
     up = await clusterUp();
@@ -57,8 +56,7 @@ describe("faults of a cluster", () => {
       await partition(lab, "bramble-1", "on");
       try {
         await takesChanges("bramble-2");
-        const hosts = clusterRows();
-        const { message } = await failure(converge({ stack, hosts, dialAttempts: 2 }));
+        const { message } = await failure(converge({ ...clusterStack(), dialAttempts: 2 }));
         assert.match(message, /failed attempts: .*10\.77\.0\.11/);
       } finally {
         await partition(lab, "bramble-1", "off");
@@ -104,7 +102,7 @@ describe("faults of a cluster", () => {
     async () => {
       const wrong = "wrong-token-of-a-test-0123456789-abcdefghijklmno";
       await blank(spare);
-      const withSpare = { stack, hosts: [...clusterRows(), row(spare, { role: "agent" })] };
+      const withSpare = clusterStack([...clusterRows(), row(spare, { role: "agent" })]);
       const failed = await failure(
         converge(withSpare, {
           [`${spare}-k3s`]: async () => {
@@ -118,7 +116,7 @@ describe("faults of a cluster", () => {
       assert.deepEqual(await readyNodes("bramble-1"), whole);
       await converge({ ...withSpare, again: true });
       assert.ok((await readyNodes("bramble-1")).includes(spare));
-      await converge({ stack, hosts: clusterRows() });
+      await converge(clusterStack());
       await wholeAgain();
     },
   );
@@ -140,8 +138,8 @@ describe("faults of a cluster", () => {
           cutting = cut();
         },
       };
-      k3s = { ...release };
-      const upgrade = { stack, hosts: clusterRows(), k3s };
+      changeK3s(release);
+      const upgrade = clusterStack();
       const failed = await failure(converge(upgrade, hooks));
       assert.match(failed.message, /bramble-2-k3s/);
       await cutting;
@@ -166,7 +164,7 @@ describe("faults of a cluster", () => {
       assert.equal(code, 0, `${stdout}${stderr}`);
       assert.deepEqual(await readyNodes("bramble-1"), ["bramble-1*", "bramble-2*", "bramble-4"]);
       await replaceDisk("bramble-3");
-      await converge({ stack, hosts: clusterRows(), k3s });
+      await converge(clusterStack());
       await wholeAgain();
     },
   );

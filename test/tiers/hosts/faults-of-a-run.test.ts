@@ -22,7 +22,7 @@ import {
   tryOn,
 } from "./lab";
 import { readyNodes, runningSince } from "./observe";
-import { earlierStandin, laterRelease, standinRelease } from "./releases";
+import { standinRelease } from "./releases";
 import { failure } from "../support/run";
 
 const stack = "faults";
@@ -263,27 +263,4 @@ describe("faults of a run", () => {
       }
     },
   );
-
-  it("upgrades to a later release of Kubernetes, with a snapshot from before", async function () {
-    const { real, version } = await testedK3s();
-    const later = real ? await laterRelease() : { version };
-    if (typeof later === "string") skipBecause(this, later);
-    const build = () => asRoot(spare, "k3s kubectl get --raw /version | grep gitCommit");
-    forget(stack);
-    await blank(spare);
-    await run({}, real ? {} : { ...(await earlierStandin()) });
-    await asRoot(spare, "k3s kubectl create configmap kept");
-    const before = await build();
-    await run({}, { ...later });
-    const nodes =
-      "k3s kubectl get nodes --output 'jsonpath={.items[*].status.nodeInfo.kubeletVersion}'";
-    assert.equal(await asRoot(spare, nodes), later.version);
-    assert.notEqual(await build(), before);
-    assert.deepEqual(await readyNodes(spare), [`${spare}*`]);
-    await asRoot(spare, "k3s kubectl get configmap kept");
-    assert.match(
-      await asRoot(spare, "ls /var/lib/rancher/k3s/server/db/snapshots"),
-      /^bramble-before-change/m,
-    );
-  });
 });

@@ -49,6 +49,9 @@ describe("the runbook for going back from an upgrade of k3s", () => {
     build = await kubectl("get --raw /version");
     await run(newer);
     assert.deepEqual(await versions(), Array(3).fill(newer.version));
+    assert.notEqual(await kubectl("get --raw /version"), build);
+    assert.deepEqual(await readyNodes("bramble-1"), ["bramble-1*", "bramble-2*", "bramble-3"]);
+    await kubectl("get configmap before");
     await kubectl("create configmap after");
     tooLate = (await asRoot("bramble-1", "/usr/local/lib/bramble/k3s-snapshot.sh save")).trim();
   });

@@ -47,12 +47,6 @@ export function labUp(): Promise<void> {
   return fresh;
 }
 
-/** Goes on with hosts that were started in another way. */
-export function useHosts(hosts: readonly LabHost[]): Promise<void> {
-  for (const host of hosts) found.set(host.name, host);
-  return (fresh = startRegistry(lab));
-}
-
 /** Gives hosts blank disks, whatever the tests before have left on them. */
 export async function blank(...names: readonly string[]): Promise<void> {
   if (fresh === undefined) return labUp();

@@ -3,11 +3,11 @@ import { boot, powerCut } from "../../../lab/hosts";
 import { fault } from "../support/faults";
 import {
   clusterRows,
+  clusterStack,
   clusterUp,
   podmanHost,
   replaceDisk,
   settledNodes,
-  stack,
   whole,
 } from "./cluster";
 import { when, asRoot, clusterNames, converge, lab, tryOn } from "./lab";
@@ -68,7 +68,7 @@ describe("rebuilding hosts of a cluster", () => {
     await makeVolume();
     await replaceDisk("bramble-1");
 
-    const { log } = await converge({ stack, hosts: clusterRows() });
+    const { log } = await converge(clusterStack());
 
     assert.deepEqual(await settledNodes("bramble-2"), whole);
     assert.equal(await clusterIdentity("bramble-1"), identity);
@@ -89,7 +89,7 @@ describe("rebuilding hosts of a cluster", () => {
       await boot(lab, "bramble-3");
     };
     let cutting: Promise<void> | undefined;
-    const joining = { stack, hosts: clusterRows() };
+    const joining = clusterStack();
     const hooks = {
       "bramble-3-k3s": () => {
         cutting = cut();
@@ -105,7 +105,7 @@ describe("rebuilding hosts of a cluster", () => {
   it("restarts no node when a host's labels change", async () => {
     const since = await sinceOf(clusterNames);
     const changed = { "bramble-2": { labels: { "bramble.test/changed": "yes" } } };
-    await converge({ stack, hosts: clusterRows(changed) });
+    await converge(clusterStack(clusterRows(changed)));
     assert.equal(
       await asRoot(
         "bramble-1",

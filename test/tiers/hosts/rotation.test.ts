@@ -16,7 +16,7 @@ import {
   when,
 } from "./lab";
 import { readyNodes, runningSince } from "./observe";
-import { clusterRows, clusterUp, settledNodes, stack as shared, whole } from "./cluster";
+import { changeK3s, clusterStack, clusterUp, settledNodes, whole } from "./cluster";
 import { failure, passwordsOf, type ProgramResult } from "../support/run";
 
 const stack = "rotation";
@@ -120,24 +120,19 @@ describe("rotation of k3s's credentials", () => {
 
 describe("a rotation of the tokens", () => {
   const servers = ["bramble-1", "bramble-2", "bramble-3"];
-  const rotate = (counter: number, hooks = {}) =>
-    converge(
-      {
-        stack: shared,
-        hosts: clusterRows(),
-        k3s: { rotation: { serverToken: counter, agentToken: counter } },
-      },
-      hooks,
-    );
+  const rotate = (counter: number, hooks = {}) => {
+    changeK3s({}, { serverToken: counter, agentToken: counter });
+    return converge(clusterStack(), hooks);
+  };
 
-  /** Stops k3s.sh, once, where it sends the new token to k3s: before that, or after the answer. */
-  const holdRequest = (send: boolean) => `cat >/usr/local/sbin/curl <<'END'
+  /** Stops k3s.sh, once, where k3s has answered the request with the new token. */
+  const holdRequest = `cat >/usr/local/sbin/curl <<'END'
 #!/bin/bash
 [[ $* == *--config* ]] || exec /usr/bin/curl "$@"
 request=$(cat)
 [[ $request == *PUT* ]] || exec /usr/bin/curl "$@" <<<"$request"
 rm "$0"
-${send ? '/usr/bin/curl "$@" <<<"$request"' : ""}
+/usr/bin/curl "$@" <<<"$request"
 touch /run/moment
 exec sleep infinity
 END
@@ -160,8 +155,7 @@ chmod 755 /usr/local/sbin/systemctl`;
   });
 
   const moments = [
-    ["before the datastore has them", "bramble-1", holdRequest(false)],
-    ["when only the datastore has them", "bramble-1", holdRequest(true)],
+    ["when only the datastore has them", "bramble-1", holdRequest],
     ["between two servers", "bramble-2", holdRestart],
   ] as const;
   for (const [index, [moment, host, hold]] of moments.entries()) {

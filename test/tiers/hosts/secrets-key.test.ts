@@ -1,5 +1,5 @@
 import { strict as assert } from "node:assert";
-import { clusterRows, clusterUp, settledNodes, stack, whole } from "./cluster";
+import { changeK3s, clusterStack, clusterUp, settledNodes, whole } from "./cluster";
 import { asRoot, converge } from "./lab";
 
 const servers = ["bramble-1", "bramble-2", "bramble-3"];
@@ -22,8 +22,8 @@ describe("a rotation of the key of Secrets", () => {
     );
     const pods = () => asRoot("bramble-1", "k3s kubectl get pods --all-namespaces --output name");
     const [before, old] = [await pods(), await keyOf("bramble-1")];
-    const rotation = { secretsKey: 2 };
-    const { log } = await converge({ stack, hosts: clusterRows(), k3s: { rotation } });
+    changeK3s({}, { secretsKey: 2 });
+    const { log } = await converge(clusterStack());
     assert.doesNotMatch(log.join("\n"), /draining/);
     assert.deepEqual(await settledNodes(), whole);
     assert.equal(await pods(), before);

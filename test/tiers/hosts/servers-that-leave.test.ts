@@ -5,7 +5,14 @@ import { fault } from "../support/faults";
 import { remains } from "../support/hosts";
 import { inTurn } from "../support/order";
 import { failure } from "../support/run";
-import { clusterRows, clusterUp, settledNodes, stack, whole } from "./cluster";
+import {
+  clusterRows,
+  clusterStack,
+  clusterUp,
+  raiseGeneration,
+  settledNodes,
+  whole,
+} from "./cluster";
 import { asRoot, converge, lab, tryOn } from "./lab";
 import { readyNodes } from "./observe";
 
@@ -25,9 +32,6 @@ async function runsAfterPowerCut(name: string): Promise<boolean> {
 }
 
 describe("a server that leaves etcd", () => {
-  const rows = (...names: string[]) =>
-    clusterRows({ "bramble-1": { generation: 2 } }).filter(({ name }) => !names.includes(name));
-
   inTurn();
   before(clusterUp);
 
@@ -42,7 +46,8 @@ describe("a server that leaves etcd", () => {
       ({ stdout }) => /has been removed from the cluster/i.test(stdout),
     );
     assert.equal(await runsAfterPowerCut("bramble-1"), false);
-    await converge({ stack, hosts: rows() });
+    raiseGeneration("bramble-1");
+    await converge(clusterStack());
     assert.deepEqual(await settledNodes("bramble-2"), whole);
     assert.deepEqual(await members("bramble-1"), ["bramble-1", "bramble-2", "bramble-3"]);
   });
@@ -53,7 +58,11 @@ describe("a server that leaves etcd", () => {
   ] as const;
   for (const [leaving, staying, how] of removals) {
     it(fault("power cut during a removal", `${how}, and does not come back`), async () => {
-      const without = { stack, hosts: rows(leaving, "bramble-3") };
+      const without = clusterStack(
+        clusterRows().filter(
+          ({ role, name }) => role === "agent" || staying.some((one) => one === name),
+        ),
+      );
       const teardown = "/usr/local/lib/bramble/k3s-teardown.sh";
       await asRoot(leaving, `mv ${teardown} /root; ln -s /bin/false ${teardown}; sync`);
       const { message } = await failure(converge(without));

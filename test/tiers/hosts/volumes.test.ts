@@ -3,7 +3,7 @@ import { imageReference, images } from "../../../catalogue/images";
 import { renderRetainingClass, retainingClass } from "../../../components/k3s/storageClass";
 import { eventually } from "../support/eventually";
 import { inTurn } from "../support/order";
-import { firstCluster } from "./cluster";
+import { clusterUp } from "./cluster";
 import { asRoot } from "./lab";
 
 const host = "bramble-1";
@@ -74,7 +74,7 @@ async function groups(): Promise<Record<string, string>> {
 describe("volumes on a host's disk", () => {
   inTurn();
   before(async () => {
-    await firstCluster();
+    await clusterUp();
     const list = JSON.stringify({ apiVersion: "v1", kind: "List", items: objects });
     await kubectl(`create --filename - <<'END'\n${list}\nEND`);
     await kubectl("wait pod/writer --for 'jsonpath={.status.phase}=Succeeded' --timeout 180s");

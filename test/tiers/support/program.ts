@@ -7,7 +7,7 @@ import type {
   RegisterResourceRequest,
   RegisterResourceResponse,
 } from "@pulumi/pulumi/proto/resource_pb";
-import { getMonitor } from "@pulumi/pulumi/runtime/settings";
+import { getMonitor, isDryRun } from "@pulumi/pulumi/runtime/settings";
 import { Struct } from "google-protobuf/google/protobuf/struct_pb";
 import { readRegistration } from "../../../operations/lib/program/inProcess";
 import { type Fields, plainValue } from "../../../operations/lib/program/values";
@@ -24,11 +24,10 @@ interface Monitor {
 }
 
 // Unset where a `bramble` command runs Pulumi.
-const {
-  socket: path,
-  hold = [],
-  dialAttempts,
-} = JSON.parse(process.env["BRAMBLE_TEST_RUN"] ?? "{}") as Partial<Watch>;
+const watch = JSON.parse(process.env["BRAMBLE_TEST_RUN"] ?? "{}") as Partial<Watch>;
+const { dialAttempts } = watch;
+// The preview makes nothing, so the test neither hears of it nor holds it.
+const { socket: path, hold = [] }: Partial<Watch> = isDryRun() ? {} : watch;
 const rounds = readFileSync(roundsFile).length;
 const socket = path === undefined ? undefined : connect(path).unref();
 const tell = (message: FromProgram) => socket?.write(`${JSON.stringify(message)}\n`);

@@ -125,14 +125,7 @@ export async function program(
   }).listen(watch.socket);
 
   const eventLog = join(folder, "events.json");
-  const options = [
-    "--yes",
-    "--skip-preview",
-    "--non-interactive",
-    "--color=never",
-    "--event-log",
-    eventLog,
-  ];
+  const options = ["--yes", "--non-interactive", "--color=never", "--event-log", eventLog];
   const [file = "", ...args] = inside(lab, ["pulumi", "up", ...options]);
   const own = { BRAMBLE_TEST_RUN: JSON.stringify(watch), PULUMI_DEBUG_COMMANDS: "true" };
   const cli = spawn(file, args, {
@@ -155,7 +148,7 @@ export async function program(
   const registrations = [...resources.values()];
   if (cli.exitCode === 0) {
     const { same, ...changes } =
-      events.find((event) => event.summaryEvent)?.summaryEvent?.resourceChanges ??
+      events.findLast((event) => event.summaryEvent)?.summaryEvent?.resourceChanges ??
       assert.fail("no summary");
     return { registrations, changes, log };
   }

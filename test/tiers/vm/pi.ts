@@ -49,14 +49,7 @@ const cli = join(projectDirectory, "bramble");
 export const hostsCheck = () => asUser(cli, "hosts", "check");
 
 export const pulumiUp = ({ reboot }: { readonly reboot: boolean }) =>
-  asUser(
-    `BRAMBLE_TEST_REBOOT=${String(reboot)}`,
-    "pulumi",
-    "up",
-    "--yes",
-    "--skip-preview",
-    "--color=never",
-  );
+  asUser(`BRAMBLE_TEST_REBOOT=${String(reboot)}`, "pulumi", "up", "--yes", "--color=never");
 
 /** Runs `bramble hosts card`, which finds the volume where a desktop mounts it, and no other. */
 export function hostsCard(volume: string): Promise<string> {
