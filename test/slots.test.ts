@@ -64,9 +64,9 @@ describe("the slots of a commit", () => {
     assert.ok(longest <= 60, `${longest} minutes`);
   });
 
-  it("have each slot but the emulated host within twenty commits", () => {
+  it("have each slot but the emulated host within ten commits", () => {
     const runs = plannedRuns();
-    assert.ok(runs.length <= 20, `${runs.length} commits`);
+    assert.ok(runs.length <= 10, `${runs.length} commits`);
     const never = slots.filter((slot) => !runs.flat().includes(slot)).map(({ name }) => name);
     assert.deepEqual(never, ["vm"]);
   });

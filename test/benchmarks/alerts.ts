@@ -3,7 +3,7 @@
 import { down } from "../../lab/hosts";
 import { renderTable } from "../../operations/lib/table";
 import { runMain } from "../../operations/lib/terminal";
-import { calm, drill, faults } from "../tiers/pods/support/full/faults";
+import { calm, faults, toldAfter } from "../tiers/pods/support/full/faults";
 import { fullLabIsUp, promql } from "../tiers/pods/support/full/lab";
 import { lab } from "../tiers/pods/support/lab";
 
@@ -26,12 +26,15 @@ async function memory(): Promise<string> {
 }
 
 runMain(async () => {
+  await down(lab);
   try {
     await fullLabIsUp();
     for (const names of rounds) {
       await calm();
       const drills = names.map(async (name) => {
-        const { firing, resolved } = await drill(await faults[name]());
+        const { labels, cause, fix } = await faults[name]();
+        const firing = await toldAfter(cause, "firing", labels);
+        const resolved = await toldAfter(fix, "resolved", labels);
         console.log(`${name}: told after ${firing} s; over ${resolved} s after the fix`);
       });
       await Promise.all(drills);

@@ -3,16 +3,14 @@
 import assert from "node:assert/strict";
 import { down } from "../../lab/hosts";
 import { runMain } from "../../operations/lib/terminal";
-import { mediaAppNames } from "../../components/media/mediaApps";
-import { command, edit, lab, labIsUp, up } from "../tiers/pods/support/lab";
+import { labUp } from "../../lab/lab";
+import { command, lab, labOptions } from "../tiers/pods/support/lab";
 
 runMain(async () => {
   await down(lab);
   try {
-    await labIsUp();
-    // The lab as `bramble lab up` leaves it: eight media apps, and the guestbook's database and Valkey.
-    edit(Object.fromEntries(mediaAppNames.map((name) => [`media.apps.${name}.enabled`, true])));
-    await up();
+    // Eight media apps, and the guestbook's database and Valkey.
+    assert.equal(await labUp(labOptions), 0);
     for (const run of [1, 2, 3]) {
       const began = performance.now();
       const said = await command("apps", "backup");

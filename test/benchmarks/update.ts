@@ -3,10 +3,20 @@
 // Usage: npm run benchmark:update
 import assert from "node:assert/strict";
 import { down } from "../../lab/hosts";
+import { labUp } from "../../lab/lab";
 import { runMain } from "../../operations/lib/terminal";
 import { counter, counterUrl, withoutBackup } from "../tiers/pods/support/counter";
 import { inApp } from "../tiers/pods/support/diary";
-import { answer, callWhile, deploy, edit, lab, labIsUp, up } from "../tiers/pods/support/lab";
+import {
+  answer,
+  callWhile,
+  deploy,
+  edit,
+  lab,
+  labOptions,
+  onlyMedia,
+  up,
+} from "../tiers/pods/support/lab";
 
 let version = 1;
 
@@ -24,7 +34,8 @@ async function downtime(isUndone = false): Promise<number> {
 runMain(async () => {
   await down(lab);
   try {
-    await labIsUp();
+    assert.equal(await labUp(labOptions), 0);
+    edit(onlyMedia("radarr"));
     await deploy({ counter });
     const fill =
       'for (let n = 0; n < 1000; n++) fs.writeFileSync("/data/" + n, require("crypto").randomBytes(1e6))';

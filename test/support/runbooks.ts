@@ -20,7 +20,7 @@ export const reasons: readonly (readonly [pattern: RegExp, reason: string])[] = 
   [/hosts certificate/, "needs `ssh.userCa`"],
   [/hosts card/, "needs an SD card; the tier `hosts` writes to an image of one"],
   [/cluster (on|off)/, "switches hosts off, which the tier `care` does"],
-  [/cluster drill rebuild/, "wipes a host, which the slot `rebuilt-host` does"],
+  [/cluster drill rebuild/, "wipes a host, which the slot `lost-data` does"],
   [
     /cluster restore [\w-]|apps restore/,
     "replaces data, which the tiers `care` and `pods` do elsewhere",

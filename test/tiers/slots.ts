@@ -36,10 +36,6 @@ export interface Slot {
   readonly killsPulumi?: true;
 }
 
-const savedIn = (minutes: number, load: () => Promise<{ saved: { save: SetUp["build"] } }>) => ({
-  saved: { minutes, build: async () => (await load()).saved.save() },
-});
-
 const images = (minutes: number, wanted: readonly LabImage[]) => ({
   builds: { minutes, build: () => buildLayers(console.log, wanted) },
 });
@@ -57,63 +53,55 @@ const of =
     ...more,
   });
 
-const saved = {
-  oneServer: savedIn(2, () => import("./pods/support/oneServer/lab.ts")),
-  pods: savedIn(5, () => import("./pods/support/lab.ts")),
-  full: savedIn(9, () => import("./pods/support/full/lab.ts")),
+const saved: SetUp = {
+  minutes: 2,
+  build: async () => (await import("./pods/support/oneServer.ts")).saved.save(),
 };
+const oneServer = of("pods", { saved });
 
-const oneServer = of("pods", saved.oneServer);
-const pods = of("pods", saved.pods);
-const full = of("pods", { ...saved.full, ...images(14, baseImages(true)) });
-
-const imported = images(2, composeImages);
-const homelab = images(3, Object.values(homelabImages).flat());
 const earlierStandin: SetUp = {
   minutes: 1,
   build: async () => (await import("./hosts/releases.ts")).earlierStandin(),
 };
+const imported = images(2, composeImages);
 const needsRealK3s = /set BRAMBLE_K3S_DIRECTORY/;
 const needsLaterK3s = /BRAMBLE_K3S_LATER_DIRECTORY/;
 
 /** Every test of the deeper tiers is in exactly one of these. */
 export const slots: readonly Slot[] = [
-  of("pods")("core", 21, "core"),
-  of("pods")("older-release", 9, "older-release"),
+  of("pods")("core", 17, "core"),
   of("pods")("first-release", 6, "first-release"),
-  pods("dead-host", 8, "dead-host"),
-  pods("found-data", 10, "found-data"),
-  pods("removal", 6, "removal"),
-  pods("everything", 8, "everything"),
-  pods("volumes", 7, "volumes"),
-  pods("waiting", 8, "waiting"),
-  pods("rebuilt-host", 7, "rebuilt-host"),
-  pods("replica", 12, "replica"),
-  oneServer("failures", 7, "failures releases"),
-  oneServer("edits", 5, "edits own-code"),
-  oneServer("interruptions", 6, "interruptions"),
-  oneServer("targets", 7, "targets"),
-  oneServer("charts", 6, "charts"),
-  oneServer("first-installs", 6, "first-installs"),
-  pods("traffic", 7, "ingress develop pods"),
-  pods("imports", 5, "compose", imported),
-  pods("imported-data", 12, "compose-data", imported),
-  pods("routes", 5, "routes"),
-  pods("dumps", 7, "dumps"),
-  pods("updates", 10, "updates"),
-  pods("failed-updates", 12, "failed-updates"),
-  pods("shared-updates", 8, "shared-updates"),
-  pods("homelab", 9, "homelab", homelab),
-  pods("homelab-dead-host", 9, "homelab-dead-host", homelab),
-  pods("migration", 10, "databases migration"),
-  pods("platform", 9, "platform runbooks", {
-    ...images(2, platformImages),
+  of("pods")("older-release", 7, "older-release"),
+  of("pods")("third-release", 11, "third-release runbooks", {
+    formerly: ["platform"],
     maySkip: reasons.map(([, reason]) => new RegExp(reason)),
   }),
-  full("monitoring", 8, "full/healthy"),
-  full("faults-told", 10, "full/alerts"),
-  full("hosts-told", 10, "full/hosts"),
-  full("argocd", 9, "full/argocd"),
+  oneServer("lost-data", 26, "lost-data", {
+    formerly: ["dead-host", "everything", "found-data", "rebuilt-host", "removal", "waiting"],
+  }),
+  oneServer("replica", 11, "replica volumes", { formerly: ["volumes"] }),
+  oneServer("updates", 18, "updates", {
+    formerly: ["failed-updates", "failures", "routes", "shared-updates"],
+  }),
+  oneServer("dumps", 5, "dumps"),
+  oneServer("interruptions", 9, "interruptions targets", {
+    formerly: ["first-installs", "targets"],
+  }),
+  oneServer("edits", 10, "own-code releases charts edits", { formerly: ["charts", "failures"] }),
+  oneServer("traffic", 5, "routes ingress develop pods", { formerly: ["routes"] }),
+  oneServer("imports", 12, "compose compose-data", { ...imported, formerly: ["imported-data"] }),
+  oneServer("migration", 8, "databases migration platform", {
+    ...images(2, platformImages),
+    formerly: ["platform"],
+  }),
+  oneServer("homelab", 10, "homelab", {
+    ...images(3, Object.values(homelabImages).flat()),
+    formerly: ["homelab-dead-host"],
+  }),
+  of("pods")("monitoring", 27, "full/healthy full/alerts full/argocd full/hosts", {
+    ...images(14, baseImages(true)),
+    formerly: ["argocd", "faults-told", "hosts-told"],
+  }),
   of("pods")("signatures", 0, "delivery", { maySkip: [needsRealK3s] }),
   of("engine")("servers", 8, "engine", { killsPulumi: true }),
   of("engine")("expiry", 13, "brokenChange expiry", { formerly: ["broken-change"] }),
@@ -139,7 +127,7 @@ export const slots: readonly Slot[] = [
   of("care")("bastion", 4, "bastion"),
   of("care")("doctor", 5, "drift doctor"),
   of("cluster")("adoption", 3, "adopt backup"),
-  of("cluster")("existing", 9, "existing guards people volumes"),
+  of("cluster")("existing", 17, "existing guards people volumes"),
   of("edge")("edge-hosts", 9, "hosts"),
   of("edge")("gitops", 10, "gitops", { formerly: ["rollouts"] }),
   of("vm")("vm", 24, "host", { onRequest: true }),
@@ -154,7 +142,7 @@ export const slots: readonly Slot[] = [
     `edge k3s-certificates k3s-copies k3s-install k3s-power k3s-restore k3s-secrets-key k3s-server k3s-teardown nfs-export operations preflight
     prepare remote send ssh-ca states/commands ups with-api/admission with-api/drift with-api/nodes with-api/volumes`,
   ),
-  of("scripts")("cuts-hosts", 9, "cuts/host cuts/changes"),
+  of("scripts")("cuts-hosts", 13, "cuts/host cuts/changes"),
   of("scripts")("cuts-install", 7, "cuts/install"),
   of("scripts")("cuts-rotation", 14, "cuts/rotation cuts/moves"),
   of("scripts")("cuts-authorities", 7, "cuts/authorities"),

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { inTurn } from "../support/order";
 import { addChart, missingImage, setRelease } from "./support/hookedChart";
-import { kubectl, pulumi, up } from "./support/lab";
-import { oneServerIsUp } from "./support/oneServer/lab";
+import { assertSettled, kubectl, up } from "./support/lab";
+import { oneServerIsUp } from "./support/oneServer";
 
 const notFound = (name: string) => new RegExp(`hooked/${name} does not start: \\w*ImagePull`);
 
@@ -32,7 +32,7 @@ describe("a chart that cannot start", () => {
   it("runs once its values are right, with no second diff", async () => {
     setRelease({ hook: "post-upgrade", hookSeconds: 0 });
     await up();
-    await pulumi(["preview", "--expect-no-changes"]);
+    await assertSettled();
   });
 
   it("is not changed in a cluster without DNS", async () => {

@@ -19,7 +19,8 @@ import {
   password,
   routed,
 } from "./support/imported";
-import { command, deploy, kubectl, lab, labIsUp, pulumi } from "./support/lab";
+import { command, deploy, kubectl, lab, up } from "./support/lab";
+import { oneServerIsUp } from "./support/oneServer";
 
 const broker = "10.77.0.176";
 const blog = `https://wordpress.${domain}/`;
@@ -83,7 +84,7 @@ describe("imported Compose projects with data", () => {
 
   inTurn();
   before(async () => {
-    await labIsUp();
+    await oneServerIsUp();
     await unpackClients();
     await importProjects(["blog", "mqtt", "search"], { "mosquitto.address": broker });
   });
@@ -164,7 +165,7 @@ describe("imported Compose projects with data", () => {
   });
 
   it("are not changed by another up", async () => {
-    await pulumi(["up", "--yes", "--skip-preview", "--expect-no-changes"]);
+    await up("--expect-no-changes");
   });
 
   it("can be removed", async () => {

@@ -3,12 +3,13 @@ import { randomUUID } from "node:crypto";
 import { eventually } from "../support/eventually";
 import { inApp } from "./support/diary";
 import { assertNoClearSecret, firstRouted, importProjects, password } from "./support/imported";
-import { answer, asRoot, command, deploy, kubectl, labIsUp, pulumi } from "./support/lab";
+import { answer, asRoot, command, deploy, kubectl, up } from "./support/lab";
+import { oneServerIsUp } from "./support/oneServer";
 
-const hosts = ["bramble-1", "bramble-2", "bramble-3", "bramble-4"];
+const hosts = ["bramble-1", "bramble-4"];
 
 /** The host of the folders, the device and `beacon`. */
-const host = { name: "bramble-3", address: "10.77.0.13" };
+const host = { name: "bramble-4", address: "10.77.0.14" };
 
 /** Addresses for documentation, which policies count as the Internet. That host answers for them. */
 const [vpnServer, otherServer] = ["203.0.113.5", "203.0.113.6"];
@@ -58,7 +59,7 @@ describe("imported Compose projects", () => {
   let foldersBefore = "";
 
   before(async () => {
-    await labIsUp();
+    await oneServerIsUp();
     await prepareHosts();
     foldersBefore = await hostFolders();
     await importProjects(["meter", "shop", "wiki", "parts"], answers);
@@ -172,7 +173,7 @@ describe("imported Compose projects", () => {
   });
 
   it("are not changed by another up", async () => {
-    await pulumi(["up", "--yes", "--skip-preview", "--expect-no-changes"]);
+    await up("--expect-no-changes");
   });
 
   describe("when they are removed", () => {

@@ -8,69 +8,28 @@ import { eventually } from "../support/eventually";
 import { finish, succeeded } from "../support/finish";
 import { remains } from "../support/hosts";
 import { inTurn } from "../support/order";
-import { diary, guestbookPage, inApp, read, write } from "./support/diary";
+import { diary, guestbookPage, read, write } from "./support/diary";
 import { show } from "./support/drills";
+import { assertEdited, editFields, unedited } from "./support/fieldEdits";
 import {
-  ask,
   askGuestbook,
   asRoot,
+  assertSettled,
   command,
+  deploy,
+  destroy,
   edit,
   gatePassword,
   kubectl,
   lab,
   labOptions,
-  onlyRadarr,
-  pulumi,
-  server,
+  onlyMedia,
   up,
-  upWithPreview,
-  writeApps,
   writeSection,
 } from "./support/lab";
-import { holders, keys, releasedProgram, useThisCheckout } from "./support/release";
+import { assertUpdatesInPlace, keys, releasedProgram } from "./support/release";
 
-const release = "16f079b";
-
-const addresses = { early: "10.77.0.170", notes: "10.77.0.171" };
-const script = `
-for (const port of [8080, 8090]) require("node:http").createServer((_, answer) => answer.end("at " + port)).listen(port);
-process.on("SIGTERM", () => process.exit());`;
-const app = (address: string) =>
-  server("1", { address, command: ["node", "--eval", script], health: undefined });
-
-/** Each takes a field of the app's Deployment away, which only its owner may do. */
-const edits = { port: 8090, health: "/healthz", volumes: { "/data": { size: "1Gi" } } };
-const editOf = (name: string, keys: Partial<typeof edits>) =>
-  edit(
-    Object.fromEntries(
-      Object.entries(keys).map(([key, value]) => [
-        `apps.${name}.${key}`,
-        typeof value === "object" ? inShortLines(value) : value,
-      ]),
-    ),
-  );
-
-const isEdited = {
-  port: (name: keyof typeof addresses) =>
-    eventually(
-      () => ask(`http://${addresses[name]}:8090/`),
-      (text) => text === "at 8090",
-    ),
-  health: async (name: string) => {
-    const path = "jsonpath={..readinessProbe.httpGet.path}";
-    assert.equal(await kubectl(`get deployment -n apps ${name} --output '${path}'`), "/healthz");
-  },
-  volumes: async (name: string) => {
-    assert.equal(await inApp(name, 'grep -c " /data " /proc/mounts'), "1");
-  },
-};
-
-/** The pods that neither the update nor its edits concern. */
-const bystanders = () =>
-  kubectl(
-    `get pods -A --selector 'app.kubernetes.io/name in (diary,guestbook,notes,radarr,traefik,valkey),!job-name' --output name`,
-  );
+const release = "6031f2a";
 
 describe(`a stack of the last release, ${release}`, () => {
   let password: string;
@@ -79,54 +38,19 @@ describe(`a stack of the last release, ${release}`, () => {
   before(async () => {
     assert.equal(await labUp(labOptions, await releasedProgram(release)), 0);
     password = await gatePassword();
-    await inApp("lidarr", "echo records >/config/precious", "media");
-    writeApps({ diary, early: app(addresses.early), notes: app(addresses.notes) });
-    edit({ "media.apps.lidarr.enabled": false });
-    await up();
+    await deploy({ diary, early: unedited("early"), notes: unedited("notes") });
     await write("released");
     await guestbookPage("--data", "text=before+the+update");
     await command("apps", "backup", "radarr");
   });
 
-  it("cannot be edited with that release: the provider creates and refuses as 4.29 does", async () => {
-    edit({ "media.apps.lidarr.enabled": true });
-    // A preview only says so; a run fails.
-    assert.match(
-      await pulumi(["preview"]),
-      /creation failed: .*"media-configs-lidarr" already exists/,
-    );
-    edit({ "media.apps.lidarr.enabled": false });
-    editOf("early", edits);
-    await assert.rejects(pulumi(["preview"]), /Duplicate value: "http"/);
-  });
-
   it("is updated and edited in one run, with nothing replaced and nothing else restarted", async () => {
-    const before = await Promise.all([holders(), keys(), bystanders(), read()]);
-    edit({ "media.apps.lidarr.enabled": true });
-    await useThisCheckout();
-    await upWithPreview();
-    const [now, ...rest] = await Promise.all([holders(), keys(), bystanders(), read()]);
-    assert.deepEqual(
-      before[0].filter((line) => !now.includes(line)),
-      [],
-    );
-    assert.deepEqual(rest, before.slice(1));
-    assert.match(before[2], /^pod\/notes-/m);
-    for (const check of Object.values(isEdited)) await check("early");
-    assert.equal(await inApp("lidarr", "cat /config/precious", "media"), "records");
+    editFields("early");
+    await assertUpdatesInPlace();
+    await assertEdited("early");
   });
 
-  it("has no second diff", async () => {
-    await pulumi(["preview", "--expect-no-changes"]);
-  });
-
-  for (const key of ["port", "health", "volumes"] as const) {
-    it(`takes a new \`${key}\` of an app, with a preview`, async () => {
-      editOf("notes", { [key]: edits[key] });
-      await upWithPreview();
-      await isEdited[key]("notes");
-    });
-  }
+  it("has no second diff", assertSettled);
 
   it("runs a platform that Helm installed", async () => {
     const names =
@@ -184,6 +108,13 @@ describe(`a stack of the last release, ${release}`, () => {
     assert.deepEqual(await read(), { ...before, valkey: "released\nspoilt" });
   });
 
+  it("takes a new `port`, `health` and `volumes` of an app, and fewer media apps", async () => {
+    editFields("notes");
+    edit(onlyMedia("radarr"));
+    await up();
+    await assertEdited("notes");
+  });
+
   it("refuses to restart a server while another is down, since etcd would lose quorum", async () => {
     const since = () => asRoot("bramble-1", "systemctl show k3s --property ExecMainPID");
     const before = await since();
@@ -203,24 +134,24 @@ describe(`a stack of the last release, ${release}`, () => {
     // The logins are made anew.
     const kept = async () => [await read(), (await keys()).slice(0, 2)];
     const before = await kept();
-    show(await pulumi(["destroy", "--yes", "--skip-preview"]));
+    show(await destroy());
     for (const number of [1, 2, 3, 4]) assert.equal(await asRoot(`bramble-${number}`, remains), "");
     // In another order, the hosts get each other's ranges of pod addresses.
     writeSection("hosts", (hosts) => {
       const [first, second, ...others] = Object.values(hosts);
       return [second, first, ...others];
     });
-    edit({ ...onlyRadarr, "apps.early": inShortLines(app(addresses.early)) });
-    show(await upWithPreview());
+    edit({ "apps.early": inShortLines(unedited("early")) });
+    show(await up());
     assert.deepEqual(await kept(), before);
     assert.match(await guestbookPage(), /before the update/);
     assert.match(await command("cluster", "status"), /^apps\/diary-data +\d.* ago$/m);
   });
 
   it("can be edited after the rebuild", async () => {
-    editOf("early", edits);
-    const said = await upWithPreview();
+    editFields("early");
+    const said = await up();
     assert.doesNotMatch(said, /Deployment notes/);
-    for (const check of Object.values(isEdited)) await check("early");
+    await assertEdited("early");
   });
 });

@@ -9,7 +9,6 @@ import {
   writeApps,
   deploy,
   asRoot,
-  labIsUp,
   stack,
   answer,
   ask,
@@ -17,6 +16,7 @@ import {
   folder,
   kubectl,
 } from "./support/lab";
+import { oneServerIsUp } from "./support/oneServer";
 import { eventually } from "../support/eventually";
 import { inTurn } from "../support/order";
 
@@ -80,7 +80,7 @@ const sql = (text: string) =>
 describe("an app with a database, from a Compose file", () => {
   inTurn();
   before(async () => {
-    await labIsUp();
+    await oneServerIsUp();
   });
 
   it("is imported, and deployed after its migration", async () => {
@@ -123,7 +123,7 @@ describe("an app with a database, from a Compose file", () => {
     );
     assert.match(paths, /^\/\S+$/);
     // As on a host with a new disk.
-    for (const host of ["bramble-1", "bramble-2", "bramble-3", "bramble-4"]) {
+    for (const host of ["bramble-1", "bramble-4"]) {
       await asRoot(host, `[ ! -d ${paths} ] || find ${paths} -mindepth 1 -delete`);
     }
     await kubectl("exec --namespace postgres svc/postgres-rw -- psql notes -c 'DROP TABLE notes'");

@@ -13,7 +13,6 @@ import { skipBecause } from "../support/skip";
 import {
   writeSection,
   writeApps,
-  labIsUp,
   stack,
   ask,
   command,
@@ -23,6 +22,7 @@ import {
   server,
   up,
 } from "./support/lab";
+import { oneServerIsUp } from "./support/oneServer";
 import { runStep } from "./support/workflow";
 import { bramble } from "../support/bramble";
 import { chosenK3s } from "../../../lab/k3s";
@@ -97,7 +97,7 @@ describe("an app from its repository to the cluster", () => {
       skipBecause(this, "signatures need k3s 1.35.3 or newer: set BRAMBLE_K3S_DIRECTORY");
     const missing = ["buildah", "skopeo", "jq", "cosign"].filter((name) => !onPath(name));
     if (missing.length > 0) skipBecause(this, `needs ${missing.join(", ")}`);
-    await labIsUp();
+    await oneServerIsUp();
     mkdirSync(place("release"), { recursive: true });
     copyFileSync(join(__dirname, "docker.sh"), place("docker"));
     const pair = ["env", "-C", place(), "cosign", "generate-key-pair"];

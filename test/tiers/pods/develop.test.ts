@@ -3,7 +3,8 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { inside } from "../../../lab/hosts";
-import { labIsUp, answer, ask, deploy, folder, kubectl, lab, server } from "./support/lab";
+import { answer, ask, deploy, folder, kubectl, lab, server } from "./support/lab";
+import { oneServerIsUp } from "./support/oneServer";
 import { labEnvironment } from "../../../lab/command";
 import { eventually } from "../support/eventually";
 import { projectDirectory } from "../../../operations/lib/ownPackage";
@@ -56,7 +57,7 @@ describe("bramble apps dev", () => {
   }
 
   before(async () => {
-    await labIsUp();
+    await oneServerIsUp();
     mkdirSync(source(), { recursive: true });
     await deploy({ site: app });
     save("one");

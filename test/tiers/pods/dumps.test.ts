@@ -2,17 +2,8 @@ import assert from "node:assert/strict";
 import { storeImages } from "../../../lab/images/registry";
 import { inTurn } from "../support/order";
 import { inApp, placeOf } from "./support/diary";
-import {
-  asRoot,
-  command,
-  deploy,
-  kubectl,
-  lab,
-  labIsUp,
-  pulumi,
-  up,
-  writeApps,
-} from "./support/lab";
+import { asRoot, command, deploy, kubectl, lab, pulumi, up, writeApps } from "./support/lab";
+import { oneServerIsUp } from "./support/oneServer";
 
 const replaces = { repository: "docker.io/example/servers", tag: "1" };
 const image = `${replaces.repository}:${replaces.tag}`;
@@ -87,7 +78,7 @@ describe("databases that run as apps", () => {
   let beforeDumps: string;
 
   before(async () => {
-    await labIsUp();
+    await oneServerIsUp();
     await storeImages(lab, [{ replaces, layers: ["mariadb", "databases"], entrypoint: [] }]);
     writeApps(apps(false));
     await pulumi(["config", "set", "--secret", secrets.MARIADB_PASSWORD], "of-the-notes");

@@ -10,17 +10,17 @@ import { inTurn } from "../support/order";
 import { inApp } from "./support/diary";
 import {
   ask,
+  assertSettled,
   edit,
   kubectl,
   lab,
   pulumi,
   server,
   up,
-  upWithPreview,
   writeApps,
   writeSection,
 } from "./support/lab";
-import { oneServerIsUp } from "./support/oneServer/lab";
+import { oneServerIsUp } from "./support/oneServer";
 
 describe("edits of a stack", () => {
   inTurn();
@@ -33,17 +33,17 @@ describe("edits of a stack", () => {
     writeApps({ memo: server("1") });
     const refusal = /Service apps\/memo exists, and is not of this stack/;
     await assert.rejects(pulumi(["preview"]), refusal);
-    await assert.rejects(up(), refusal);
+    await assert.rejects(up("--skip-preview"), refusal);
     assert.equal(await theirs(), before);
     await kubectl("delete service --namespace apps memo");
     await up();
   });
 
-  it("include those by hand, which a refresh finds and the next run takes back", async () => {
+  it("include those by hand, which fail a run until a refresh finds them and they are taken back", async () => {
+    await kubectl("scale deployment --namespace apps memo --replicas 0");
+    await assert.rejects(up(), /was scaled to 0 outside Pulumi\s+→ pulumi up --refresh/);
     await kubectl("set env deployment --namespace apps memo VERSION=by-hand");
-    const said = await pulumi(["refresh", "--yes", "--skip-preview"]);
-    assert.match(said, /Deployment memo updated/);
-    await up();
+    assert.match(await up("--refresh"), /Deployment memo updated/);
     assert.equal(await inApp("memo", "echo $VERSION"), "1");
   });
 
@@ -69,8 +69,8 @@ describe("edits of a stack", () => {
     assert.equal(await ask(`${url}/index.yaml`), "");
 
     edit({ "services.valkey.values.podAnnotations.edited": "meanwhile" });
-    assert.match(await upWithPreview(), /Release traefik updated/);
+    assert.match(await up(), /Release traefik updated/);
     assert.match(await kubectl("get deployment --namespace valkey --output yaml"), /meanwhile/);
-    await pulumi(["preview", "--expect-no-changes"]);
+    await assertSettled();
   });
 });

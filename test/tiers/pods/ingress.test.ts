@@ -1,15 +1,7 @@
 import assert from "node:assert/strict";
 import { eventually } from "../support/eventually";
-import {
-  answer,
-  ask,
-  askGuestbook,
-  deploy,
-  gatePassword,
-  kubectl,
-  labIsUp,
-  server,
-} from "./support/lab";
+import { answer, ask, askGuestbook, deploy, gatePassword, kubectl, server } from "./support/lab";
+import { oneServerIsUp } from "./support/oneServer";
 
 /** Answers at two ports with the headers that it gets. */
 const echo = `
@@ -21,7 +13,7 @@ describe("the lab's apps through MetalLB and Traefik", () => {
   let password: string;
 
   before(async () => {
-    await labIsUp();
+    await oneServerIsUp();
     password = await gatePassword();
   });
 

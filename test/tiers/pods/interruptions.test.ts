@@ -3,42 +3,59 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { inTurn } from "../support/order";
 import { guestbookPage } from "./support/diary";
-import { interruptUp } from "./support/interrupt";
-import { answer, deploy, folder, kubectl, pulumi, server, up, writeApps } from "./support/lab";
-import { oneServerIsUp } from "./support/oneServer/lab";
+import { addChart, revisions, setRelease, word } from "./support/hookedChart";
+import { interruptions, interruptUp } from "./support/interrupt";
+import {
+  answer,
+  assertSettled,
+  deploy,
+  folder,
+  kubectl,
+  pulumi,
+  server,
+  up,
+  writeApps,
+} from "./support/lab";
+import { oneServerIsUp } from "./support/oneServer";
 import { address, notes, setValkey, stuck, valkey } from "./support/stuck";
 
 const version = async () => (await answer(`http://${address}:8080/`)).split(" ")[0];
-const isSettled = () => pulumi(["preview", "--expect-no-changes"]);
 
 describe("`up` after an interrupted one", () => {
-  const takesUpgradeBack = (signal: "SIGINT" | "SIGKILL") => async () => {
-    setValkey(stuck);
-    await interruptUp(signal, "get deployment --namespace valkey --output yaml | grep -q stuck");
-    setValkey();
-    await up();
-    assert.doesNotMatch(await valkey(), /stuck/);
-    assert.match(await guestbookPage(), /counts visit/);
-  };
-  const takesVersionBack = (signal: "SIGINT" | "SIGKILL") => async () => {
-    writeApps({ notes: notes("bad", { health: "/never", port: 8081 }) });
-    await interruptUp(signal, "get pods --namespace apps --output yaml | grep -q 'value: bad'");
-    await deploy({ notes: notes("1") });
-    assert.doesNotMatch(await kubectl("get deployments -n apps --output yaml"), /value: bad/);
-    assert.equal(await version(), "1");
-  };
-
   inTurn();
   before(async () => {
     await oneServerIsUp();
-    setValkey();
+    await addChart();
     await deploy({ notes: notes("1") });
   });
 
-  it("takes a bad version of an app back after Ctrl+C", takesVersionBack("SIGINT"));
-  it("takes a bad version of an app back after kill -9", takesVersionBack("SIGKILL"));
-  it("takes an upgrade of a release back after kill -9", takesUpgradeBack("SIGKILL"));
-  it("takes an upgrade of a release back after Ctrl+C", takesUpgradeBack("SIGINT"));
+  for (const signal of interruptions) {
+    it(`takes back a bad version of an app and an upgrade of a release after ${signal}`, async () => {
+      writeApps({ notes: notes("bad", { health: "/never", port: 8081 }) });
+      setValkey(stuck);
+      await interruptUp(
+        signal,
+        "get pods --namespace apps --output yaml | grep -q 'value: bad'",
+        "get deployment --namespace valkey --output yaml | grep -q stuck",
+      );
+      setValkey();
+      await deploy({ notes: notes("1") });
+      assert.doesNotMatch(await kubectl("get deployments -n apps --output yaml"), /value: bad/);
+      assert.equal(await version(), "1");
+      assert.doesNotMatch(await valkey(), /stuck/);
+      assert.match(await guestbookPage(), /counts visit/);
+    });
+
+    it(`installs a release whose first install was ended by ${signal}`, async () => {
+      const name = signal.toLowerCase();
+      setRelease({ word: "bad", hook: "post-install" }, name);
+      await interruptUp(signal, `get job --namespace ${name} hook`);
+      setRelease({}, name);
+      await up();
+      assert.match(await revisions(name), /^((failed|superseded) )*deployed$/);
+      assert.equal(await word(name), "good");
+    });
+  }
 
   it("takes back what reached the cluster but not the state, and is quiet afterwards", async () => {
     // The moment between the two is too short for a signal, so the state is set back to it.
@@ -70,7 +87,7 @@ describe("`up` after an interrupted one", () => {
     assert.match(said, /bramble-4-prepare updated/);
     assert.equal(await version(), "1");
     assert.doesNotMatch(await kubectl("get all,serviceaccounts --namespace apps"), /extra/);
-    await isSettled();
+    await assertSettled();
   });
 
   it("brings an app back whose removal was killed and taken back", async () => {

@@ -8,7 +8,8 @@ import { onHost, sshKeyPath, up as bootHosts } from "../../../lab/hosts";
 import { registryUrl } from "../../../lab/images/registry";
 import { shellQuote } from "../../../components/remote/render";
 import { bramble } from "../support/bramble";
-import { labIsUp, stack, ask, deploy, folder, lab } from "./support/lab";
+import { stack, ask, deploy, folder, lab } from "./support/lab";
+import { oneServerIsUp } from "./support/oneServer";
 import { labEnvironment } from "../../../lab/command";
 import { eventually } from "../support/eventually";
 
@@ -94,7 +95,7 @@ describe("bramble apps migrate, from a host with Podman", () => {
   const url = `http://${address}:8080`;
 
   before(async () => {
-    await labIsUp();
+    await oneServerIsUp();
     await bootHosts(lab, [{ name: "old", address: oldAddress }]);
     await startOldApp();
     await deploy({

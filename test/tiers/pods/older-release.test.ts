@@ -1,20 +1,9 @@
 import assert from "node:assert/strict";
-import { down } from "../../../lab/hosts";
-import { labUp } from "../../../lab/lab";
 import { outputOf } from "../../../components/shared/run";
 import { inTurn } from "../support/order";
-import {
-  asRoot,
-  command,
-  askGuestbook,
-  gatePassword,
-  kubectl,
-  lab,
-  upWithPreview,
-  labOptions,
-} from "./support/lab";
+import { asRoot, command, askGuestbook, gatePassword, kubectl, onlyMedia, up } from "./support/lab";
 import { guestbookPage } from "./support/diary";
-import { holders, keys, releasedProgram, useThisCheckout } from "./support/release";
+import { deployRelease, holders, keys, useThisCheckout } from "./support/release";
 import { projectDirectory } from "../../../operations/lib/ownPackage";
 
 const release = "3d67fa1";
@@ -24,7 +13,7 @@ const inRadarr = (script: string) =>
 const visits = (page: string) => Number(/counts visit (\d+)/.exec(page)?.[1]);
 async function update(): Promise<string> {
   await useThisCheckout();
-  return upWithPreview();
+  return up();
 }
 
 async function exportSnapshot(host: string, scripts: string): Promise<string> {
@@ -49,10 +38,9 @@ describe(`an update from commit ${release}`, () => {
 
   inTurn();
   before(async () => {
-    await down(lab);
-    assert.equal(await labUp(labOptions, await releasedProgram(release)), 0);
+    await deployRelease(release, onlyMedia("radarr"));
     password = await gatePassword();
-    const page = await askGuestbook(password, "--data", "text=before+the+update");
+    const page = await guestbookPage("--data", "text=before+the+update");
     await inRadarr("echo films >/config/precious");
     for (const [namespace, job] of [
       ["postgres", "backup-guestbook"],
@@ -130,6 +118,6 @@ describe(`an update from commit ${release}`, () => {
   });
 
   it("leaves nothing to do for the next run", async () => {
-    await upWithPreview("--expect-no-changes");
+    await up("--expect-no-changes");
   });
 });

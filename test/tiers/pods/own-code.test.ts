@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { chartArchive } from "../../../catalogue/charts";
 import { writeChart } from "../../../lab/charts/archive";
 import { inTurn } from "../support/order";
-import { folder, kubectl, pulumi, up, upWithPreview } from "./support/lab";
-import { oneServerIsUp } from "./support/oneServer/lab";
+import { assertSettled, folder, kubectl, up } from "./support/lab";
+import { oneServerIsUp } from "./support/oneServer";
 
 const source = { chart: "colours", repository: "https://charts.invalid", version: "1.0.0" };
 
@@ -46,17 +46,20 @@ describe("manifests and charts in the user's own code", () => {
     await assert.rejects(up(), /ConfigMap default\/(group|chart) exists, and is not of this stack/);
     for (const name of names) assert.deepEqual(await dataOf(name), { sky: "theirs" });
     await kubectl("delete configmap group");
-    await assert.rejects(up(), /ConfigMap default\/chart exists, and is not of this stack/);
+    await assert.rejects(
+      up("--skip-preview"),
+      /ConfigMap default\/chart exists, and is not of this stack/,
+    );
     await kubectl("delete configmap chart");
   });
 
   it("are created where their names are free, with no second diff", async () => {
-    await upWithPreview();
+    await up();
     assert.deepEqual(await Promise.all(names.map(dataOf)), [
       { sky: "grey" },
       { sky: "blue", grass: "green" },
     ]);
-    await pulumi(["preview", "--expect-no-changes"]);
+    await assertSettled();
   });
 
   it("lose a default of their chart that the values set to null", async () => {

@@ -3,7 +3,8 @@ import { randomUUID } from "node:crypto";
 import type { Page } from "playwright-core";
 import { storeImages } from "../../../lab/images/registry";
 import { openBrowser } from "./support/browser";
-import { writeSection, deploy, pulumi, labIsUp, kubectl, lab } from "./support/lab";
+import { writeSection, deploy, pulumi, kubectl, lab } from "./support/lab";
+import { oneServerIsUp } from "./support/oneServer";
 import { platform, platformImages } from "./support/platform";
 import { mergeValues } from "../../../components/helm/mergeValues";
 
@@ -15,7 +16,7 @@ describe("the reference platform", () => {
   let page: Page;
 
   before(async function () {
-    await labIsUp();
+    await oneServerIsUp();
     await storeImages(lab, platformImages);
     writeSection("services", (before) => mergeValues(before, { ...platform.services }));
     await pulumi(["config", "set", "--secret", "firstPassword"], password);
@@ -23,12 +24,7 @@ describe("the reference platform", () => {
     browser = await openBrowser(lab, `MAP *.${platform.domain} 10.77.0.150`);
   });
 
-  after(async () => {
-    if (browser === undefined) return;
-    await browser.close();
-    await pulumi(["config", "rm", "firstPassword"]);
-    await deploy({});
-  });
+  after(() => browser?.close());
 
   beforeEach("a person without cookies", async () => {
     assert.ok(browser);

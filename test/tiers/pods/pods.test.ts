@@ -1,6 +1,6 @@
 import { strict as assert } from "node:assert";
-import { boot, powerCut } from "../../../lab/hosts";
-import { labIsUp, answer, ask, callWhile, deploy, kubectl, lab, server } from "./support/lab";
+import { answer, callWhile, deploy, edit, kubectl, onlyMedia, server } from "./support/lab";
+import { oneServerIsUp } from "./support/oneServer";
 import { eventually } from "../support/eventually";
 
 const address = "10.77.0.170";
@@ -23,11 +23,12 @@ const podsOf = async (app: string): Promise<string[]> =>
 
 describe("a lab with pods that run", () => {
   before(async () => {
-    await labIsUp();
+    await oneServerIsUp();
   });
 
   describe("and the user's own apps", () => {
     before(async () => {
+      edit(onlyMedia("radarr"));
       await deploy(apps);
     });
 
@@ -93,28 +94,6 @@ describe("a lab with pods that run", () => {
         (pods) => pods.some((pod) => !pod.endsWith(" 0")),
       );
       assert.match(restarted.join(), / [1-9]\d*\b/);
-    });
-
-    it("brings apps back on other nodes when a node dies", async () => {
-      const [, node = ""] = (await podsOf("backend"))[0]?.split(" ") ?? [];
-      let called = "";
-      const calls = await callWhile(
-        url,
-        async () => {
-          await powerCut(lab, node);
-          called = await eventually(
-            () => ask(`${url}call?http://backend:8080/`),
-            (text) => text.startsWith("backend "),
-          );
-        },
-        2000,
-      ).finally(() => boot(lab, node));
-      // The tests after this one need all hosts.
-      await eventually(() => kubectl("wait nodes --all --for condition=Ready"));
-      await kubectl("wait deployments --all -A --for condition=Available --timeout 300s");
-      // Not by one more request: for two minutes Linux sends those that reuse a port to the dead pod.
-      assert.match(called, /^backend /);
-      process.stdout.write(`      node ${node} lost: ${JSON.stringify(calls)}\n`);
     });
   });
 });

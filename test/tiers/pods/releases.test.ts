@@ -8,7 +8,7 @@ import { inside } from "../../../lab/hosts";
 import { eventually } from "../support/eventually";
 import { finish } from "../support/finish";
 import { gatePassword, kubectl, lab, pulumi, up, writeSection } from "./support/lab";
-import { oneServerIsUp } from "./support/oneServer/lab";
+import { oneServerIsUp } from "./support/oneServer";
 
 const source = { chart: "hello", repository: "https://charts.invalid", version: "1.0.0" };
 

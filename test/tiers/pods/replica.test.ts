@@ -2,9 +2,10 @@ import assert from "node:assert/strict";
 import { powerCut } from "../../../lab/hosts";
 import { eventually } from "../support/eventually";
 import { inTurn } from "../support/order";
-import { asSuperuser, diary, read, write } from "./support/diary";
-import { command, deploy, edit, kubectl, lab, labIsUp, pulumi, up } from "./support/lab";
-import { evacuate, onlyOn, show } from "./support/drills";
+import { addAgent, rowOf } from "./support/agents";
+import { asSuperuser, read, write } from "./support/diary";
+import { command, destroy, edit, kubectl, lab, up } from "./support/lab";
+import { diaryIsBackedUp, onlyOn, show } from "./support/drills";
 
 describe("data in a PostgreSQL with a replica", () => {
   const postgres = "--namespace postgres clusters.postgresql.cnpg.io/postgres";
@@ -23,19 +24,15 @@ describe("data in a PostgreSQL with a replica", () => {
 
   inTurn();
   before(async () => {
-    await labIsUp();
-    await onlyOn("bramble-3", async () => {
-      await deploy({ diary });
-      // The host that dies is to hold the primary and no other volume, wherever the scheduler put them.
-      await evacuate("bramble-4");
-    });
-    await write("saved");
-    for (const app of ["diary", "guestbook"]) await command("apps", "backup", app);
+    await diaryIsBackedUp();
+    await command("apps", "backup", "guestbook");
   });
 
   it("takes the replica's data, not the backup, when the primary's host is dead", async () => {
+    // The host that dies is to hold the primary and no other volume.
+    await addAgent("bramble-3");
     edit({ "services.postgres.instances": 2 });
-    await onlyOn("bramble-4", () => up().then(() => awaitStatus("readyInstances", "2")));
+    await onlyOn("bramble-3", () => up().then(() => awaitStatus("readyInstances", "2")));
     await kubectl(
       `patch ${postgres} --subresource status --type merge --patch '{"status":{"targetPrimary":"postgres-2"}}'`,
     );
@@ -46,8 +43,8 @@ describe("data in a PostgreSQL with a replica", () => {
     await write("replicated");
     await eventually(streams, (isEqual) => isEqual === "t");
     const before = await read();
-    await powerCut(lab, "bramble-4");
-    edit({ "hosts.3.state": "gone" });
+    await powerCut(lab, "bramble-3");
+    edit({ [`${rowOf("bramble-3")}.state`]: "gone" });
     assert.doesNotMatch(await up(), /restored from/);
     assert.deepEqual(await read(), before);
     await awaitStatus("readyInstances", "2");
@@ -56,7 +53,7 @@ describe("data in a PostgreSQL with a replica", () => {
   it("has every write after destroy and up, with the rows of a dead and of a rebuilt host", async () => {
     await write("destroyed");
     const before = await read();
-    await pulumi(["destroy", "--yes", "--skip-preview"]);
+    await destroy();
     edit({ "hosts.0.generation": 2 });
     show(await up());
     assert.deepEqual(await read(), before);

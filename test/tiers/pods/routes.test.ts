@@ -3,20 +3,9 @@ import { inside } from "../../../lab/hosts";
 import { eventually } from "../support/eventually";
 import { finish, succeeded } from "../support/finish";
 import { inTurn } from "../support/order";
-import { inApp, placeOf } from "./support/diary";
 import { domain, ingress } from "./support/imported";
-import {
-  asRoot,
-  command,
-  deploy,
-  gatePassword,
-  kubectl,
-  lab,
-  labIsUp,
-  server,
-  up,
-  writeApps,
-} from "./support/lab";
+import { deploy, gatePassword, lab, server } from "./support/lab";
+import { oneServerIsUp } from "./support/oneServer";
 
 const echo = `
 require("node:http").createServer(({ url, headers }, answer) =>
@@ -28,17 +17,12 @@ const app = (name: string, more: object) =>
 
 const [shop, other] = [`shop.${domain}`, "shop.example.org"];
 
-const apps = (enabled: boolean) => ({
+const apps = {
   pages: app("pages", { host: ["shop", "@", other] }),
-  api: app("api", {
-    host: ["shop", other],
-    path: ["/api", "/v"],
-    stripPath: true,
-    volumes: { "/data": { size: "1Gi" } },
-    enabled,
-  }),
+  api: app("api", { host: ["shop", other], path: ["/api", "/v"], stripPath: true }),
   admin: app("admin", { host: ["shop", other], path: "/api/admin", login: "gate" }),
-});
+  old: app("old", { host: "shop", path: "/old", enabled: false }),
+};
 
 async function get(url: string, config = ""): Promise<string> {
   const curl = ["curl", "-skS", "-m", "30", "--config", "-", "--connect-to", `::${ingress}:443`];
@@ -56,8 +40,8 @@ const answers = (url: string, wanted: string) =>
 describe("apps with several names and paths", () => {
   inTurn();
   before(async () => {
-    await labIsUp();
-    await deploy(apps(true));
+    await oneServerIsUp();
+    await deploy(apps);
   });
 
   it("each get the longest path that matches whole segments", async () => {
@@ -83,23 +67,7 @@ describe("apps with several names and paths", () => {
     assert.equal(await get(`${shop}/api/admin`, token), "401 Unauthorized");
   });
 
-  it("stop when they are disabled, and are still backed up", async () => {
-    await inApp("api", "echo kept >/data/entry");
-    writeApps(apps(false));
-    assert.match(await up(), /backup before the removal: apps.api-data/);
-    assert.equal(await kubectl("get pods -n apps -l app.kubernetes.io/name=api -o name"), "");
-    await answers(`${shop}/api`, "pages /api");
-    assert.match(await command("apps", "list"), /^api +disabled/m);
-    assert.match(await command("apps", "backup", "api"), /api-data: backed up$/m);
-  });
-
-  it("come back with their data, also if the volume was lost meanwhile", async () => {
-    const { node, folder } = await placeOf("api-data");
-    assert.equal(await asRoot(node, `cat ${folder}/entry`).then((text) => text.trim()), "kept");
-    await asRoot(node, `find ${folder} -mindepth 1 -delete`);
-    assert.match(await command("apps", "backup", "api"), /its app is disabled/);
-    await deploy(apps(true));
-    assert.equal(await inApp("api", "cat /data/entry"), "kept");
-    await answers(`${shop}/api`, "api /");
+  it("leave the path of a disabled app to the others", async () => {
+    assert.equal(await get(`${shop}/old`), "pages /old");
   });
 });

@@ -1,13 +1,14 @@
-import { cpSync } from "node:fs";
+import assert from "node:assert/strict";
+import { cpSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { kubeconfigFile } from "../../../lab/cluster";
 import { labEnvironment } from "../../../lab/command";
 import { labFolder } from "../../../lab/folders";
 import { inside, sshKeyPath } from "../../../lab/hosts";
+import { labUp } from "../../../lab/lab";
 import { runbookBlocks } from "../../support/runbooks";
 import { finish, succeeded } from "../support/finish";
 import { skipBecause } from "../support/skip";
-import { folder, kubectl, lab, labIsUp, stack } from "./support/lab";
+import { folder, hasCluster, kubectl, lab, labOptions, pulumi, stack } from "./support/lab";
 import { projectDirectory } from "../../../operations/lib/ownPackage";
 
 describe("the runbooks", () => {
@@ -15,9 +16,12 @@ describe("the runbooks", () => {
   let environment: NodeJS.ProcessEnv;
 
   before(async () => {
-    await labIsUp();
+    // They need three servers.
+    if (!hasCluster()) assert.equal(await labUp(labOptions), 0);
     cpSync(sshKeyPath(lab), join(home, ".ssh/id_ed25519"));
-    cpSync(kubeconfigFile(lab), join(home, ".kube/config"));
+    mkdirSync(join(home, ".kube"));
+    const kubeconfig = await pulumi(["stack", "output", "kubeconfig", "--show-secrets"]);
+    writeFileSync(join(home, ".kube/config"), kubeconfig, { mode: 0o600 });
     cpSync(join(folder(), "passphrase"), join(home, `.config/bramble/${stack}.passphrase`));
     const own = { HOME: home, KUBECONFIG: undefined, PULUMI_SKIP_CONFIRMATIONS: "true" };
     environment = {

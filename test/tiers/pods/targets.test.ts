@@ -1,9 +1,11 @@
 import assert from "node:assert/strict";
 import { inTurn } from "../support/order";
-import { addChart, setRelease } from "./support/hookedChart";
+import { guestbookPage } from "./support/diary";
+import { addChart, revisions, setRelease, word } from "./support/hookedChart";
 import { interruptUp } from "./support/interrupt";
 import {
   asRoot,
+  assertSettled,
   deploy,
   edit,
   kubectl,
@@ -13,21 +15,18 @@ import {
   writeApps,
   writeSection,
 } from "./support/lab";
-import { oneServerIsUp } from "./support/oneServer/lab";
+import { oneServerIsUp } from "./support/oneServer";
 
 const crashing = { command: ["node", "--eval", "process.exit(3)"] };
 
 const only = (verb: string, resource: string, ...flags: string[]) =>
-  pulumi([verb, "--yes", "--skip-preview", "--target", `**:${resource}`, ...flags]);
+  pulumi([verb, "--yes", "--target", `**:${resource}`, ...flags]);
 
 const upOnly = (app: string) => only("up", `Deployment::${app}`);
 
 const versionOf = (app: string) =>
   kubectl(`get deployment -n apps ${app} --output 'jsonpath={..env[?(@.name=="VERSION")].value}'`);
 
-const revisions = () =>
-  kubectl("get secrets -n hooked --selector owner=helm --output 'jsonpath={..labels.status}'");
-const word = () => kubectl("get deployment -n hooked hooked -o 'jsonpath={..annotations.word}'");
 const pools = () => kubectl("get ipaddresspools -A --output 'jsonpath={..metadata.name}'");
 const recoveryFile = () => asRoot("bramble-1", "sha256sum /etc/bramble/snapshots/recovery");
 
@@ -80,7 +79,8 @@ describe("a run that leaves resources out", () => {
     assert.match(statuses, /^(superseded )+deployed$/);
     assert.deepEqual([now, pool], ["good", "home"]);
     assert.notEqual(file, untouched[3]);
-    await pulumi(["preview", "--expect-no-changes"]);
+    assert.match(await guestbookPage(), /counts visit/);
+    await assertSettled();
   });
 
   it("waits for its target", async () => {

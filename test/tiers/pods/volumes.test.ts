@@ -44,7 +44,7 @@ describe("the data of an app that is renamed, emptied or lost", () => {
   });
 
   it("restores an archive of a volume of format 1, also after the keys were rotated", async () => {
-    const name = "local.volume.bramble-2.apps.diary-data.20260102T030000Z.age";
+    const name = "local.volume.bramble-4.apps.diary-data.20260102T030000Z.age";
     // As k3s-volumes.sh of commit 2ccd8a2 made it.
     const archive = await asRoot(
       "bramble-1",
@@ -52,7 +52,7 @@ describe("the data of an app that is renamed, emptied or lost", () => {
       tar -C . --numeric-owner --xattrs --sparse -cf - . | age --encrypt --recipients-file /etc/bramble/snapshots/recipient | base64 -w 0`,
     );
     await asRoot(
-      "bramble-2",
+      "bramble-4",
       `cd /var/lib/bramble-copies/store; echo ${archive} | base64 -d >${name}`,
     );
     const before = await keys();

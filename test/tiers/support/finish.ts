@@ -15,11 +15,16 @@ export function succeeded({ code, stdout, stderr }: Finished, what = ""): string
   return stdout;
 }
 
-/** Runs a command in the project's folder, with a standard input, to its end whatever its code. */
+/**
+ * Runs a command in the project's folder, with a standard input, to its end whatever its code.
+ *
+ * @param onOutput gets all of the standard output so far, whenever there is more.
+ */
 export function finish(
   argv: readonly string[],
   input = "",
   environment: Readonly<Record<string, string | undefined>> = {},
+  onOutput?: (text: string) => void,
 ): Promise<Finished> {
   const [file = "", ...args] = argv;
   const child = spawn(file, args, {
@@ -28,7 +33,10 @@ export function finish(
     env: { ...process.env, ...environment },
   });
   const finished = { stdout: "", stderr: "" };
-  child.stdout.setEncoding("utf8").on("data", (text: string) => (finished.stdout += text));
+  child.stdout.setEncoding("utf8").on("data", (text: string) => {
+    finished.stdout += text;
+    onOutput?.(finished.stdout);
+  });
   child.stderr.setEncoding("utf8").on("data", (text: string) => (finished.stderr += text));
   // A command may end without having read everything.
   child.stdin.on("error", () => undefined);

@@ -8,7 +8,7 @@ import { gitIn, repository, serveRepository } from "../../support/git";
 import { inTurn } from "../../support/order";
 import { inApp } from "../support/diary";
 import { command, edit, folder, kubectl, lab, pulumi, up } from "../support/lab";
-import { fieldOf, fullLabIsUp, messages, promql } from "../support/full/lab";
+import { fieldOf, fullLabIsUp, hasReplicas, messages, promql } from "../support/full/lab";
 
 const git = (...args: string[]) => gitIn(folder(), ...args);
 const application = (path: string) => fieldOf("argocd", "application media-stack", path);
@@ -136,4 +136,10 @@ describe("the media stack, delivered by Argo CD in the cluster", () => {
     );
     assert.equal(messages("/argocd", 0).length, 1);
   });
+});
+
+describe("an app that got another pod under load", () => {
+  before(fullLabIsUp);
+
+  it("has lost it again by now", () => hasReplicas(1, 600));
 });

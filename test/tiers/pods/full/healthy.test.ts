@@ -4,8 +4,8 @@ import { eventually } from "../../support/eventually";
 import { asRoot, callWhile, command } from "../support/lab";
 import {
   dataOf,
-  fieldOf,
   fullLabIsUp,
+  hasReplicas,
   type Labels,
   openAlerts,
   page,
@@ -21,17 +21,10 @@ const ofTheMachine =
 
 const isEmpty = (found: unknown[]) => found.length === 0;
 
-const hasReplicas = (count: number, seconds?: number) =>
-  eventually(
-    () => fieldOf("apps", "deployment web", ".status.readyReplicas"),
-    (found) => found === String(count),
-    seconds,
-  );
-
 describe("the whole platform on a healthy cluster", () => {
   before(fullLabIsUp);
 
-  // First: Kubernetes takes the pod away again only after five quiet minutes.
+  // Kubernetes takes the pod away again only after five quiet minutes: see argocd.test.ts.
   it("gives an app another pod under load", async () => {
     await hasReplicas(1);
     const { answered } = await callWhile(`http://${webAddress}:8080/work`, () => hasReplicas(2));
@@ -100,6 +93,4 @@ describe("the whole platform on a healthy cluster", () => {
       (found) => found.map(({ alertname }) => alertname).join() === "Watchdog",
     );
   });
-
-  it("takes the app's second pod away when the load is gone", () => hasReplicas(1, 600));
 });

@@ -12,7 +12,7 @@ describe("monitoring that loses a host", () => {
   });
 
   for (const name of ["a host with Alertmanager dies", "the host of Prometheus dies"] as const) {
-    it(`tells a person when ${name}, and when it is back`, async () => {
+    it(`tells a person when ${name}`, async () => {
       await calm();
       await drill(await faults[name]());
     });

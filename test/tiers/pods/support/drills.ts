@@ -1,6 +1,8 @@
 import assert from "node:assert/strict";
+import { running } from "../../../../lab/hosts";
 import { asSuperuser, diary, guestbookPage, placeOf, write } from "./diary";
-import { asRoot, command, deploy, kubectl, labIsUp } from "./lab";
+import { asRoot, command, deploy, edit, kubectl, lab, onlyMedia } from "./lab";
+import { oneServerIsUp } from "./oneServer";
 
 /** Prints the lines of a drill that are about data. */
 export function show(output: string): void {
@@ -26,12 +28,11 @@ export async function onlyOn<T>(node: string, work: () => Promise<T>): Promise<T
 export const evacuate = (node: string) =>
   asRoot("bramble-1", `/usr/local/lib/bramble/k3s-node.sh evacuate --node ${node}`);
 
-export const deployDiary = () => onlyOn("bramble-4", () => deploy({ diary }));
-
-/** Starts the lab with a diary whose backup has the word `saved`. */
+/** Starts the lab with a diary on its agent, whose backup has the word `saved`. */
 export async function diaryIsBackedUp(): Promise<void> {
-  await labIsUp();
-  await deployDiary();
+  await oneServerIsUp();
+  edit(onlyMedia("radarr"));
+  await onlyOn("bramble-4", () => deploy({ diary }));
   await write("saved");
   await command("apps", "backup", "diary");
 }
@@ -49,9 +50,10 @@ export const awaitDiary = () =>
     "wait pods --namespace apps --selector app.kubernetes.io/name=diary --for condition=Ready --timeout 300s",
   );
 
+/** Locks the account for backups on every host that has one, or unlocks it. */
 export const keepersAnswer = async (mode: "644" | "000") => {
-  for (const host of ["bramble-1", "bramble-2"])
-    await asRoot(host, `chmod ${mode} /var/lib/bramble-copies/.ssh/authorized_keys`);
+  const keys = "/var/lib/bramble-copies/.ssh/authorized_keys";
+  for (const host of running(lab)) await asRoot(host, `[ ! -e ${keys} ] || chmod ${mode} ${keys}`);
 };
 
 /** Gives the diary and the guestbook data of every kind. */

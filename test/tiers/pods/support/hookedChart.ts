@@ -2,7 +2,7 @@ import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { imageReference, images } from "../../../../catalogue/images";
 import { writeChart } from "../../../../lab/charts/archive";
-import { folder, writeSection } from "./lab";
+import { folder, kubectl, writeSection } from "./lab";
 
 const source = { chart: "hooked", repository: "https://charts.invalid", version: "1.0.0" };
 
@@ -38,13 +38,21 @@ spec:
 export async function addChart(): Promise<void> {
   const mirror = join(folder(), "charts");
   writeSection("charts", (before) => {
-    cpSync(String(before["mirror"]), mirror, { recursive: true });
+    if (before["mirror"] !== mirror) cpSync(String(before["mirror"]), mirror, { recursive: true });
     return { mirror };
   });
   await writeChart(mirror, source, files);
 }
 
-/** Puts the release `hooked` into the stack file. */
-export function setRelease(values: object = {}): void {
-  writeSection("releases", () => ({ hooked: { ...source, values } }));
+/** Puts a release of that chart into the stack file. */
+export function setRelease(values: object = {}, name = "hooked"): void {
+  writeSection("releases", (others) => ({ ...others, [name]: { ...source, values } }));
 }
+
+/** The status of each revision of a release. */
+export const revisions = (name = "hooked") =>
+  kubectl(`get secrets -n ${name} --selector owner=helm --output 'jsonpath={..labels.status}'`);
+
+/** The value `word` that the Deployment of a release has. */
+export const word = (name = "hooked") =>
+  kubectl(`get deployment -n ${name} hooked -o 'jsonpath={..annotations.word}'`);

@@ -1,22 +1,18 @@
 import { strict as assert } from "node:assert";
 import { spawn } from "node:child_process";
-import { existsSync } from "node:fs";
 import { imageReference, images } from "../../../../catalogue/images";
 import { secretsOfApps } from "../../../../config/read/parse";
 import { stackFolder } from "../../../../lab/folders";
-import { inside } from "../../../../lab/hosts";
+import { labEnvironment } from "../../../../lab/command";
+import { inside, running } from "../../../../lab/hosts";
 import { readLabStack, labStack } from "../../../../lab/settings";
 import { bramble } from "../../support/bramble";
 import { succeeded, finish } from "../../support/finish";
-import { kubeconfigFile } from "../../../../lab/cluster";
 import { guestbook } from "../../../../lab/guestbook/app";
 import { eventually } from "../../support/eventually";
 import { hostsOf } from "../../support/hosts";
 import { mediaAppNames } from "../../../../components/media/mediaApps";
-import { startRegistry } from "../../../../lab/images/registry";
-import { labUp } from "../../../../lab/lab";
 import { editStackFile, type StackEdits } from "../../../../operations/lib/stackFile/edit";
-import { cameBack, savedCluster } from "../../support/saved";
 import { writeValues } from "../../../../lab/pulumi/stack";
 import type { Fields } from "../../../../operations/lib/program/values";
 
@@ -38,27 +34,16 @@ export const labOptions = {
 /** Changes keys of the stack file, as a person does. */
 export const edit = (edits: StackEdits) => editStackFile(stack, edits, folder());
 
-/** One media app is enough for most tests, and each run of Pulumi is a third shorter. */
-export const onlyRadarr = Object.fromEntries(
-  mediaAppNames.map((name) => [`media.apps.${name}.enabled`, name === "radarr"]),
-);
-
-/** The lab as `bramble lab up` leaves it, with one media app. */
-export const saved = savedCluster(lab, __filename, async () => {
-  assert.equal(await labUp(labOptions), 0);
-  edit(onlyRadarr);
-  await up();
+/** Turns on these media apps and no others. Each one makes every run of Pulumi longer. */
+export const onlyMedia = (...names: readonly string[]): StackEdits => ({
+  "media.enabled": true,
+  ...Object.fromEntries(
+    mediaAppNames.map((name) => [`media.apps.${name}.enabled`, names.includes(name)]),
+  ),
 });
 
-/** Starts a saved cluster, unless a test before has. */
-export async function startSaved(cluster: typeof saved): Promise<void> {
-  if (existsSync(kubeconfigFile(lab))) return;
-  await cluster.start();
-  await startRegistry(lab);
-  await asRoot("bramble-1", cameBack);
-}
-
-export const labIsUp = (): Promise<void> => startSaved(saved);
+/** Whether an earlier test of this slot has left a cluster. */
+export const hasCluster = (): boolean => running(lab).length > 0;
 
 export const { asRoot } = hostsOf(lab);
 
@@ -121,17 +106,23 @@ export function writeApps(apps: Readonly<Record<string, unknown>>): void {
   writeSection("apps", () => ({ guestbook, ...apps }));
 }
 
-/** Runs the Pulumi CLI for the lab's stack. */
-export async function pulumi(words: readonly string[], input = ""): Promise<string> {
-  return succeeded(
-    await finish(["./bramble", "lab", "run", "--name", lab, "pulumi", ...words], input),
-  );
+/** Runs the Pulumi CLI for the lab's stack. See {@link finish} for `onOutput`. */
+export async function pulumi(
+  words: readonly string[],
+  input = "",
+  onOutput?: (text: string) => void,
+): Promise<string> {
+  const argv = inside(lab, ["env", "--chdir", folder(), "pulumi", ...words]);
+  return succeeded(await finish(argv, input, await labEnvironment(lab), onOutput));
 }
 
-export const up = () => pulumi(["up", "--yes", "--skip-preview"]);
-
 /** As people run it: with its preview, whose dry runs the API server checks. */
-export const upWithPreview = (...options: string[]) => pulumi(["up", "--yes", ...options]);
+export const up = (...options: string[]) => pulumi(["up", "--yes", ...options]);
+
+export const destroy = () => pulumi(["destroy", "--yes"]);
+
+/** Fails unless Pulumi has nothing to do. */
+export const assertSettled = () => pulumi(["preview", "--expect-no-changes"]);
 
 /** Deploys these apps in place of those of other tests. */
 export async function deploy(apps: Readonly<Record<string, unknown>>): Promise<void> {

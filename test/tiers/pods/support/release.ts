@@ -2,10 +2,17 @@ import assert from "node:assert/strict";
 import { mkdirSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { labFolder } from "../../../../lab/folders";
+import { buildMirror } from "../../../../lab/charts/charts";
+import { choose, keepChoices } from "../../../../lab/choices";
+import { sshKeyPath, up as bootHosts } from "../../../../lab/hosts";
+import { registryUrl, startRegistry } from "../../../../lab/images/registry";
+import { chosenK3s, prepareForRealK3s } from "../../../../lab/k3s";
 import { configureStack } from "../../../../lab/pulumi/stack";
-import { readLabStack, stackOf } from "../../../../lab/settings";
+import { labConfig, labHostSpecs, readLabStack, stackOf } from "../../../../lab/settings";
+import type { StackEdits } from "../../../../operations/lib/stackFile/edit";
 import { outputOf } from "../../../../components/shared/run";
-import { kubectl, lab, pulumi } from "./lab";
+import { read } from "./diary";
+import { edit, kubectl, lab, labOptions, pulumi, up } from "./lab";
 import { projectDirectory } from "../../../../operations/lib/ownPackage";
 
 /** Unpacks a release's program. It runs with the packages of this checkout. */
@@ -16,6 +23,31 @@ export async function releasedProgram(release: string): Promise<string> {
   await outputOf("tar", ["-xf", `${folder}.tar`, "-C", folder]);
   symlinkSync(join(projectDirectory, "node_modules"), join(folder, "node_modules"));
   return join(folder, "index.ts");
+}
+
+/**
+ * Deploys the lab's stack with edits to blank hosts, in one run of a release's program.
+ *
+ * @param workloads `all` leaves out the settings that the first release does not know.
+ */
+export async function deployRelease(
+  release: string,
+  edits: StackEdits,
+  workloads: "all" | "packaged" = "packaged",
+): Promise<void> {
+  const [k3s, charts] = await Promise.all([chosenK3s(), buildMirror()]);
+  const hosts = await bootHosts(lab, labHostSpecs());
+  const names = hosts.map(({ name }) => name);
+  await startRegistry(lab);
+  if (k3s.real) await prepareForRealK3s(lab, names, k3s);
+  keepChoices(lab, await choose(labOptions));
+  const values = labConfig(
+    { hosts, k3s, charts, workloads, registry: registryUrl },
+    sshKeyPath(lab),
+  );
+  await configureStack(await stackOf(lab), values, await releasedProgram(release));
+  edit(edits);
+  await up();
 }
 
 const precious =
@@ -52,4 +84,25 @@ export async function keys(): Promise<unknown[]> {
 /** What `npm update` does in a user's folder: the program changes, and the stack file stays. */
 export async function useThisCheckout(): Promise<void> {
   await configureStack(await stackOf(lab), readLabStack(lab));
+}
+
+/** The pods that no update concerns. */
+const bystanders = () =>
+  kubectl(
+    `get pods -A --selector 'app.kubernetes.io/name in (diary,guestbook,notes,radarr,traefik,valkey),!job-name' --output name`,
+  );
+
+/** Updates a stack with the diary to this checkout, which must replace and restart nothing. */
+export async function assertUpdatesInPlace(): Promise<void> {
+  const look = () => Promise.all([holders(), keys(), bystanders(), read()]);
+  const before = await look();
+  await useThisCheckout();
+  await up();
+  const [now, ...rest] = await look();
+  assert.deepEqual(
+    before[0].filter((line) => !now.includes(line)),
+    [],
+  );
+  assert.deepEqual(rest, before.slice(1));
+  assert.match(before[2], /^pod\/diary-/m);
 }

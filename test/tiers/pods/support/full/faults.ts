@@ -64,7 +64,7 @@ export const faults = {
 } satisfies Record<string, () => Promise<Fault>>;
 
 /** Does something, and returns the seconds until the webhook hears that an alert has this status. */
-async function toldAfter(work: () => Promise<unknown>, status: string, labels: Labels) {
+export async function toldAfter(work: () => Promise<unknown>, status: string, labels: Labels) {
   await work();
   const began = Date.now();
   const isWanted = (alert: { status: string; labels: Labels }) =>
@@ -82,10 +82,10 @@ async function toldAfter(work: () => Promise<unknown>, status: string, labels: L
   return Math.round(((all.find(isWanted)?.at ?? NaN) - began) / 1000);
 }
 
-/** Causes a fault and fixes it. Returns the seconds from each to its message. */
-export async function drill({ labels, cause, fix }: Fault) {
-  const firing = await toldAfter(cause, "firing", labels);
-  return { firing, resolved: await toldAfter(fix, "resolved", labels) };
+/** Causes a fault, waits for its alert, and fixes it. The tier `alerts` shows the message that it is over. */
+export async function drill({ labels, cause, fix }: Fault): Promise<void> {
+  await toldAfter(cause, "firing", labels);
+  await fix();
 }
 
 /** Waits until every target is up, both Alertmanagers among them, and no critical alert is open. */

@@ -1,25 +1,22 @@
 import assert from "node:assert/strict";
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { imageReference, images } from "../../../../../catalogue/images";
-import { kubeconfigFile } from "../../../../../lab/cluster";
-import { type Message, messagesFile, startReceiver } from "../../../../../lab/full/receiver";
+import { type Message, messagesFile } from "../../../../../lab/full/receiver";
 import { inside } from "../../../../../lab/hosts";
-import { baseImages } from "../../../../../lab/images/images";
-import { startRegistry } from "../../../../../lab/images/registry";
 import { labUp } from "../../../../../lab/lab";
 import { readStackConfig } from "../../../../../operations/lib/stackFile/read";
+import { eventually } from "../../../support/eventually";
 import { finish, succeeded } from "../../../support/finish";
-import { cameBack, savedCluster } from "../../../support/saved";
 import {
-  asRoot,
   deploy,
   edit,
   folder,
   gatePassword,
+  hasCluster,
   kubectl,
   lab,
   labOptions,
-  onlyRadarr,
+  onlyMedia,
   stack,
 } from "../lab";
 
@@ -46,31 +43,19 @@ const app = {
 
 export const webAddress = "10.77.0.170";
 
-/** Adds two apps of the user, and leaves one media app each of the first two waves. */
-export async function deployTestApps(): Promise<void> {
-  edit({ ...onlyRadarr, "media.apps.prowlarr.enabled": true, "ops.probes.gateway": "10.77.0.1" });
+/**
+ * Runs `bramble lab up --full`, unless an earlier test of this slot has. Adds two apps of the user, and
+ * leaves one media app each of the first two waves.
+ */
+export async function fullLabIsUp(): Promise<void> {
+  if (hasCluster()) return;
+  const mirror = process.env["BRAMBLE_LAB_CHARTS"];
+  assert.equal(await labUp({ ...labOptions, k3s: "stand-in", full: true, mirror }), 0);
+  edit({ ...onlyMedia("prowlarr", "radarr"), "ops.probes.gateway": "10.77.0.1" });
   await deploy({
     web: { ...app, host: "web", address: webAddress, replicas: { min: 1, max: 2 } },
     notes: { ...app, metrics: "/metrics", volumes: { "/data": { size: "1Gi" } } },
   });
-}
-
-export const saved = savedCluster(lab, __filename, async () => {
-  const options = {
-    k3s: "stand-in",
-    full: true,
-    mirror: process.env["BRAMBLE_LAB_CHARTS"],
-  } as const;
-  assert.equal(await labUp({ ...labOptions, ...options }), 0);
-  await deployTestApps();
-});
-
-/** Starts the saved cluster of `bramble lab up --full`, unless a test before has. */
-export async function fullLabIsUp(): Promise<void> {
-  if (existsSync(kubeconfigFile(lab))) return;
-  await saved.start();
-  await Promise.all([startRegistry(lab, baseImages(true)), startReceiver(lab)]);
-  await asRoot("bramble-1", cameBack);
 }
 
 let password: Promise<string> | undefined;
@@ -126,3 +111,11 @@ export const messages = (path: string, since: number) =>
 
 export const fieldOf = (namespace: string, what: string, path: string) =>
   kubectl(`get --namespace ${namespace} ${what} --ignore-not-found --output 'jsonpath={${path}}'`);
+
+/** Waits until the app `web` has so many pods. */
+export const hasReplicas = (count: number, seconds?: number) =>
+  eventually(
+    () => fieldOf("apps", "deployment web", ".status.readyReplicas"),
+    (found) => found === String(count),
+    seconds,
+  );

@@ -30,8 +30,8 @@ export const absent = {
   "a Pi, its disks or a UPS": /^(bramble_(pi|ups|disk)_|node_hwmon_|node_disk_.*mmcblk)/,
   "a root that is no overlay": /^node_filesystem_readonly\{mountpoint="\/"/,
   "a failed request or a killed container": /code=~"5\.\."|OOMKilled/,
-  "the faults of the slot `faults-told`": /^(kube_job_failed|ALERTS\{)/,
-  "the Application of the slot `argocd`": /^argocd_app_info/,
+  "a fault that a test causes": /^(kube_job_failed|ALERTS\{)/,
+  "an Application of Argo CD": /^argocd_app_info/,
   "cert-manager": /^certmanager_/,
   "the media apps and their exporters": /^(\{__name__=~"\()?(\w+arr|sabnzbd|qbittorrent)[_|]/,
 };

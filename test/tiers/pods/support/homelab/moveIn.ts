@@ -9,15 +9,17 @@ import { readStackConfig } from "../../../../../operations/lib/stackFile/read";
 import { eventually } from "../../../support/eventually";
 import { finish, succeeded } from "../../../support/finish";
 import { inTurn } from "../../../support/order";
+import { addAgent } from "../agents";
 import { placeOf } from "../diary";
 import { evacuate, onlyOn } from "../drills";
 import { assertNoClearSecret, password } from "../imported";
-import { folder, lab, labIsUp, stack, up } from "../lab";
+import { folder, lab, stack, up } from "../lab";
+import { oneServerIsUp } from "../oneServer";
 import { clients, miniflux, radicale, syncthing } from "./clients";
 import { homelabImages } from "./images";
 
 export const apps = Object.keys(clients);
-export const doomed = "bramble-4";
+export const doomed = "bramble-3";
 
 /** Copies the projects, and adds the passwords and folders that their owner does. */
 async function writeProjects(): Promise<string[]> {
@@ -64,7 +66,7 @@ export async function assertAllHave(...words: string[]): Promise<void> {
 export function moveIn(): void {
   inTurn();
   before(async () => {
-    await labIsUp();
+    await oneServerIsUp();
     await storeImages(lab, homelabImages.first);
     withRegistries = await serveRegistryAs(lab, ["registry-1.docker.io", "ghcr.io"]);
     await eventually(
@@ -76,11 +78,11 @@ export function moveIn(): void {
   it("runs from the makers' Compose files, without an answer or an edit", async () => {
     await online("apps", "import", ...(await writeProjects()), "--yes");
     assertNoClearSecret();
+    await addAgent(doomed);
     // So that one dead host takes all data with it.
     await onlyOn(doomed, async () => {
       await up();
-      const { node } = await placeOf("postgres-1");
-      if (node !== doomed) await evacuate(node);
+      await evacuate((await placeOf("postgres-1")).node);
     });
   });
 
