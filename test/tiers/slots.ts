@@ -131,7 +131,7 @@ export const slots: readonly Slot[] = [
   of("edge")("edge-hosts", 9, "hosts"),
   of("edge")("gitops", 10, "gitops", { formerly: ["rollouts"] }),
   of("vm")("vm", 24, "host", { onRequest: true }),
-  of("lab")("lab", 4, "hosts standin"),
+  of("lab")("lab", 4, "hosts standin uplink"),
   of("backups")("backups", 12, "mariadb model places repositories volumes"),
   of("backups")("timeline", 3, "download timeline"),
   of("backups")("untidy-data", 2, "programs untidy postgres"),
