@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { inTurn } from "../support/order";
 import { addChart, missingImage, setRelease } from "./support/hookedChart";
-import { assertSettled, kubectl, up } from "./support/lab";
+import { assertSettled, kubectl, up, writeSection } from "./support/lab";
 import { oneServerIsUp } from "./support/oneServer";
 
 const notFound = (name: string) => new RegExp(`hooked/${name} does not start: \\w*ImagePull`);
@@ -11,6 +11,10 @@ describe("a chart that cannot start", () => {
   before(async () => {
     await oneServerIsUp();
     await addChart();
+  });
+  after(async () => {
+    writeSection("releases", () => ({}));
+    await kubectl("scale deployment --namespace kube-system coredns --replicas 1");
   });
 
   it("fails `up` with its pod's own words, also the next time", async () => {
