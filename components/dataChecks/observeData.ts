@@ -9,7 +9,6 @@ import {
   dataWaits,
 } from "../backup/observe";
 import type { Api } from "../cluster/api";
-import { withHook } from "../engine/outside";
 import type { Config } from "../../config/schema";
 import { type Connected, readinessOf } from "../cluster/ClusterProvider";
 import { dataNamespaces, restorerNamespace } from "../workloads/backups";
@@ -33,7 +32,7 @@ export function backedUpData(config: Config): Observed["backedUp"] {
  */
 export function afterComparison(config: Config): pulumi.ResourceTransformation {
   const [all, restorer] = [backedUpData(config), restorerNamespace(config)];
-  return ({ type, name, props, opts }) => {
+  return ({ type, name, resource, props, opts }) => {
     const [backedUp, readiness] = [all.filter(({ tag }) => tag === name), readinessOf(opts)];
     if (
       backedUp.length === 0 ||
@@ -41,7 +40,7 @@ export function afterComparison(config: Config): pulumi.ResourceTransformation {
       readiness?.isSkipped !== false
     )
       return undefined;
-    const hook = readiness.outside.hook(`${name} has its newest data`, async () => {
+    const compared = async () => {
       const rollouts = await readiness.rollouts;
       const observed = { restorer, backedUp, since: Infinity, tell: () => undefined };
       await rollouts?.until(`whether ${name} has its newest data`, async () =>
@@ -49,8 +48,11 @@ export function afterComparison(config: Config): pulumi.ResourceTransformation {
           ? dataWaits(rollouts.api, observed)
           : [],
       );
-    });
-    return { props, opts: withHook(opts, "after", hook) };
+    };
+    return {
+      props,
+      opts: readiness.follow({ resource, opts }, `${name} has its newest data`, compared),
+    };
   };
 }
 

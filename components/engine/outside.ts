@@ -13,6 +13,8 @@ export class Outside {
   readonly isPreview = pulumi.runtime.isDryRun();
   private readonly hooks = new Map<string, pulumi.ResourceHook>();
   private readonly warned = new Set<string>();
+  private readonly sequels = new Map<string, Promise<void>>();
+  private hasHookFailed = false;
   private earlier: { readonly past?: Past } | undefined;
 
   /** What earlier runs have recorded; undefined, with a warning, if that cannot be read. */
@@ -33,9 +35,36 @@ export class Outside {
    */
   hook(name: string, work: pulumi.ResourceHookFunction, options?: pulumi.ResourceHookOptions) {
     if (this.isPreview && options?.onDryRun !== true) return undefined;
-    const hook = this.hooks.get(name) ?? new pulumi.ResourceHook(name, work, options);
+    const call: pulumi.ResourceHookFunction = async (step) => {
+      try {
+        await work(step);
+      } catch (error) {
+        // The engine ends the program after a failed hook, and an update must not end half done.
+        this.hasHookFailed = true;
+        await Promise.allSettled(this.sequels.values());
+        throw error;
+      }
+    };
+    const hook = this.hooks.get(name) ?? new pulumi.ResourceHook(name, call, options);
     this.hooks.set(name, hook);
     return hook;
+  }
+
+  /**
+   * A hook for long work after a step. The hook begins the work and returns: during a hook after a
+   * step, the engine holds that resource's lock, and no other step can write the state. Once a hook
+   * has failed, it stays until its work has ended, because the engine then waits only for steps.
+   *
+   * @returns the hook, and a function that gives the work if the hook has begun it.
+   */
+  sequel(name: string, work: () => Promise<void>) {
+    const hook = this.hook(name, async () => {
+      const begun = work();
+      this.sequels.set(name, begun);
+      const ended = Promise.allSettled([begun]);
+      if (this.hasHookFailed) await ended;
+    });
+    return hook && { hook, begun: () => this.sequels.get(name) };
   }
 
   /** Logs a warning, unless this run has logged the same line before. */

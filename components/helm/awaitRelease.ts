@@ -139,7 +139,7 @@ export function createRelease<T extends pulumi.CustomResource>(
   });
   const hooked = withHook(withHook(opts, "before", before), "after", after);
   return readiness.track(key, hooked, create, {
-    holdsStep: true,
+    isStrict: true,
     workloads: (api) => workloadsOf(api, namespace, name),
     ready: async (rollouts) => {
       await rollouts.releaseReady(namespace, name, timeout);

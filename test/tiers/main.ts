@@ -103,8 +103,7 @@ async function runSlot(slot: Slot, texts: readonly string[], log?: string[]): Pr
   }
   const began = Date.now();
   const files = slot.files.map((file) => join(__dirname, tier, `${file}.test.ts`));
-  // Pulumi then writes its state once per run, not after each step.
-  const environment = { PULUMI_SKIP_CHECKPOINTS: String(slot.killsPulumi !== true) };
+  const environment = { PULUMI_SKIP_CHECKPOINTS: String(slot.skipsCheckpoints === true) };
   const outcome = await within(limits.of(slot), (signal) =>
     runFiles({ files, texts }, { signal, maySkip, environment, log, ownMounts }),
   );

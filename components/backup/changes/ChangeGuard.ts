@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { change, read } from "../../cluster/api";
+import { readinessOf } from "../../cluster/ClusterProvider";
 import { deadHost } from "../../cluster/nodes";
 import type { Failure, Rollouts } from "../../cluster/rollout/Rollouts";
 import { runError } from "../../cluster/runError";
@@ -108,11 +109,17 @@ export class ChangeGuard {
     // A cluster without apps has no data to lose.
     if (this.isNew) return undefined;
     const hooked = (before: pulumi.ResourceHookFunction, after?: () => Promise<void>) => {
-      const { outside } = this;
-      const first = outside.hook(`${key} is backed up for its ${type}`, before, { onDryRun: true });
-      const last = after && outside.hook(`${key} goes on after its ${type}`, after);
+      const first = this.outside.hook(`${key} is backed up for its ${type}`, before, {
+        onDryRun: true,
+      });
       const guarded = withHook(this.afterBackupJobs(opts), "before", first);
-      return { props, opts: withHook(guarded, "after", last) };
+      if (after === undefined) return { props, opts: guarded };
+      const last = `${key} goes on after its ${type}`;
+      const followed = readinessOf(opts)?.follow({ resource, opts: guarded }, last, after);
+      return {
+        props,
+        opts: followed ?? withHook(guarded, "after", this.outside.hook(last, after)),
+      };
     };
     if (/^(Cluster postgres\/postgres|Deployment mariadb\/mariadb)$/.test(`${kind} ${key}`))
       return hooked((step) => this.beforeServer(namespace, step));

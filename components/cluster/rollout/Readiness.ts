@@ -12,10 +12,10 @@ export interface Tracked<T> {
   readonly ready: (rollouts: Rollouts, resource?: T) => Promise<void>;
   readonly workloads?: (api: Api) => Promise<readonly Workload[]>;
   /**
-   * Wait inside the resource's step, so that its outputs resolve only afterwards. Apps must not:
-   * each would occupy one of the engine's few workers, and block the apps that it needs to start.
+   * Wait even with `BRAMBLE_SKIP_AWAIT`, and also hold back the resources that only use one of its
+   * outputs.
    */
-  readonly holdsStep?: boolean;
+  readonly isStrict?: boolean;
 }
 
 interface Check extends Pick<Tracked<unknown>, "workloads"> {
@@ -29,8 +29,8 @@ const singlePoll: Clock = { now: Date.now, pause: () => Promise.reject(new Error
 
 /**
  * Decides which workloads a run waits for. A hook reports each resource that the engine has
- * changed, and the run waits for that one at once. The task `readiness` checks the unchanged ones
- * last, so a run with `--target` skips them.
+ * changed, and the run waits for that one at once, but never in the hook: see `Outside.sequel`. The
+ * task `readiness` checks the unchanged ones last, so a run with `--target` skips them.
  */
 export class Readiness {
   /** Why an app waits for its data, which may take longer than any start. */
@@ -79,28 +79,51 @@ export class Readiness {
     create: (opts: pulumi.CustomResourceOptions) => T,
     tracked: Tracked<T>,
   ): T {
-    const { ready, workloads, holdsStep = false } = tracked;
-    const isAwaited = !this.outside.isPreview && (holdsStep || !this.isSkipped);
+    const { ready, workloads, isStrict = false } = tracked;
+    const isAwaited = !this.outside.isPreview && (isStrict || !this.isSkipped);
     let isChanged = false;
     const changed = async () => {
       const rollouts = isAwaited ? await this.rollouts : undefined;
       if (rollouts) await this.restart(rollouts.api, tracked);
-      if (rollouts && holdsStep) await ready(rollouts);
       isChanged = true;
     };
     const hook = this.outside.hook(`${key} runs`, changed, { onDryRun: true });
     const resource = create(withHook(opts, "after", hook));
-    const isLeft = valueOf(resource.id).then(async (id) => {
-      const rollouts = isChanged && isAwaited && !holdsStep ? await this.rollouts : undefined;
+    const sequels = this.waits.get(resource) ?? [];
+    const isLeft = Promise.all([valueOf(resource.id), ...sequels]).then(async ([id]) => {
+      const rollouts = isChanged && isAwaited ? await this.rollouts : undefined;
       if (rollouts) await ready(rollouts, resource).catch(this.blame(resource));
       // A resource that `--target` has kept from being created has no ID.
       return !isChanged && Boolean(id);
     });
     this.byKey.set(key, ready);
     this.checks.push({ isLeft, workloads, ready: (rollouts) => ready(rollouts, resource) });
-    for (let one: pulumi.Resource | undefined = resource; one; one = this.parents.get(one))
-      this.waits.set(one, [...(this.waits.get(one) ?? []), isLeft]);
+    this.holdBack(resource, isLeft);
+    // A resource is registered only when it has the URNs of all that its inputs come from.
+    if (isStrict)
+      Object.assign(resource, { urn: resource.urn.apply((urn) => isLeft.then(() => urn)) });
     return resource;
+  }
+
+  /**
+   * For a transformation: adds long work after a resource is created or updated. The resources that
+   * depend on it wait for that work, and so does the end of the run.
+   */
+  follow(
+    { resource, opts }: Pick<pulumi.ResourceTransformationArgs, "resource" | "opts">,
+    name: string,
+    work: () => Promise<void>,
+  ): pulumi.ResourceOptions {
+    const sequel = this.outside.sequel(name, work);
+    if (sequel === undefined) return opts;
+    // The resource has no ID before its transformations have run.
+    const ended = Promise.resolve()
+      .then(() => valueOf((resource as pulumi.CustomResource).id))
+      .then(() => sequel.begun()?.catch(this.blame(resource)));
+    this.checks.push({ isLeft: ended.then(() => false), ready: () => ended });
+    this.parents.set(resource, opts.parent);
+    this.holdBack(resource, ended);
+    return withHook(opts, "after", sequel.hook);
   }
 
   /**
@@ -140,6 +163,12 @@ export class Readiness {
       await check.ready(rollouts);
     };
     await Promise.all((await this.remainingChecks()).map(finish));
+  }
+
+  /** Makes all that depends on a resource, or on one of its ancestors, wait. */
+  private holdBack(resource: pulumi.Resource, wait: Promise<unknown>): void {
+    for (let one: pulumi.Resource | undefined = resource; one; one = this.parents.get(one))
+      this.waits.set(one, [...(this.waits.get(one) ?? []), wait]);
   }
 
   private async remainingChecks(): Promise<Check[]> {

@@ -314,8 +314,9 @@ export class FakeStack {
         await own.clock.pause();
       await own.api("/a-step-of-the-provider", "PATCH");
       const outputs = this.apply(inputs);
-      await call("afterUpdate");
+      // The engine records the step while the work that follows it goes on.
       state.set(urn, { ...one, outputs });
+      await call("afterUpdate");
       if (plural === "jobs" || plural === "deployments") await rollouts.ready(workloadOf(inputs));
     };
     // The backup jobs of a new database come before its server, and the database after it.

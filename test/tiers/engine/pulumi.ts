@@ -69,14 +69,19 @@ function processList(): string[] {
     });
 }
 
-/** Makes a workspace whose stack has this configuration. */
+/**
+ * Makes a workspace whose stack has this configuration.
+ *
+ * @param program the module that Pulumi runs. Default: Bramble's.
+ */
 export async function createWorkspace(
   settings: InProcessConfig,
   network = lab,
+  program?: string,
 ): Promise<Workspace> {
   const folder = mkdtempSync(join(tmpdir(), "bramble-engine-"));
   const own = await stackIn(folder, stack);
-  await configureStack(own, settings);
+  await configureStack(own, settings, program);
   const state = join(folder, "state");
   const stackFile = join(folder, `Pulumi.${stack}.yaml`);
 

@@ -38,8 +38,6 @@ export function savedCluster(lab: string, recipe: string, build: () => Promise<v
     return cached(folder, async (partial) => {
       console.log(`building the saved cluster of ${lab}`);
       await down(lab);
-      // Nothing kills this run, so Pulumi need not write its state after each step.
-      process.env["PULUMI_SKIP_CHECKPOINTS"] = "true";
       await build();
       await Promise.all(running(lab).map((name) => onHost(lab, name, "sudo sync -f /var/lib")));
       await Promise.all(running(lab).map((name) => powerCut(lab, name)));

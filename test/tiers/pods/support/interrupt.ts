@@ -17,7 +17,7 @@ export const interruptions = ["SIGINT", "SIGKILL"] as const;
  */
 export async function interruptUp(signal: (typeof interruptions)[number], ...seen: string[]) {
   const argv = inside(lab, ["pulumi", "up", "--yes", "--non-interactive"]);
-  const env = { ...(await labEnvironment(lab)), PULUMI_SKIP_CHECKPOINTS: undefined };
+  const env = await labEnvironment(lab);
   // In a process group of its own, all of which gets a Ctrl+C.
   const child = spawn(argv[0] ?? "", argv.slice(1), { cwd: folder(), env, detached: true });
   let said = "";
@@ -26,12 +26,17 @@ export async function interruptUp(signal: (typeof interruptions)[number], ...see
   const ended = once(child, "exit");
   const condition = seen.map((one) => `k3s kubectl 2>/dev/null ${one}`).join(" && ");
   // Looking takes a core, which the preview needs.
-  const isSeen = eventually(() => said.includes("Updating ("))
-    .then(() => hostsOf(lab).when("bramble-1", condition))
-    .then(() => true);
-  assert.ok(await Promise.race([isSeen, ended.then(() => false)]), `it ended too soon:\n${said}`);
-  process.kill(-(child.pid ?? NaN), signal);
+  const isSeen = eventually(() => said.includes("Updating (")).then(() =>
+    hostsOf(lab).when("bramble-1", condition),
+  );
+  const missed = await Promise.race([
+    isSeen.then(() => undefined, String),
+    ended.then(() => "it ended too soon"),
+  ]);
+  // Also if the moment was missed: the run must not go on into the next test.
+  if (child.exitCode === null) process.kill(-(child.pid ?? NaN), missed ? "SIGKILL" : signal);
   await ended;
+  if (missed || signal === "SIGKILL") await pulumi(["cancel", "--yes"]);
+  assert.equal(missed, undefined, `${missed ?? ""}\n${said}`);
   assert.notEqual(child.exitCode, 0, said);
-  if (signal === "SIGKILL") await pulumi(["cancel", "--yes"]);
 }
