@@ -103,9 +103,8 @@ async function runSlot(slot: Slot, texts: readonly string[], log?: string[]): Pr
   }
   const began = Date.now();
   const files = slot.files.map((file) => join(__dirname, tier, `${file}.test.ts`));
-  const environment = { PULUMI_SKIP_CHECKPOINTS: String(slot.skipsCheckpoints === true) };
   const outcome = await within(limits.of(slot), (signal) =>
-    runFiles({ files, texts }, { signal, maySkip, environment, log, ownMounts }),
+    runFiles({ files, texts }, { signal, maySkip, log, ownMounts }),
   );
   const [setUp, minutes] = [(began - started) / 60_000, (Date.now() - began) / 60_000];
   return { name, minutes, setUp, ...outcome };

@@ -16,7 +16,6 @@ interface Rules {
   readonly signal: AbortSignal;
   /** The reasons for which a test may be skipped. */
   readonly maySkip: readonly RegExp[];
-  readonly environment?: Readonly<Record<string, string>>;
   /** Runs the tests in a mount namespace of their own. */
   readonly ownMounts?: true | undefined;
   /** Collects their output. Default: it is printed. */
@@ -26,7 +25,7 @@ interface Rules {
 /** Runs test files. A hang, an early end and a skip that was not planned are failures. */
 export async function runFiles(
   request: Request,
-  { signal, maySkip, environment, ownMounts, log }: Rules,
+  { signal, maySkip, ownMounts, log }: Rules,
 ): Promise<Outcome> {
   const outcome: Outcome = { passed: 0, skipped: 0, failures: [] };
   const output = log ? "pipe" : "inherit";
@@ -35,7 +34,6 @@ export async function runFiles(
   // In a process group of its own, so that all that it has started ends with it.
   const child = fork(join(__dirname, "mocha.ts"), [JSON.stringify(request)], {
     detached: true,
-    env: { ...process.env, ...environment },
     execPath,
     execArgv,
     stdio: ["ignore", output, output, "ipc"],

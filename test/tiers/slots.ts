@@ -32,11 +32,6 @@ export interface Slot {
   readonly saved?: SetUp;
   /** The reasons for which a test may be skipped. Any other skip is a failure. */
   readonly maySkip?: readonly RegExp[];
-  /**
-   * Pulumi writes its state only at the end of a run, which is faster than users have it. Not for a slot
-   * that kills the CLI, or that deploys workloads: these writes decide which steps can run side by side.
-   */
-  readonly skipsCheckpoints?: boolean;
 }
 
 const images = (minutes: number, wanted: readonly LabImage[]) => ({
@@ -61,8 +56,6 @@ const saved: SetUp = {
   build: async () => (await import("./pods/support/oneServer.ts")).saved.save(),
 };
 const oneServer = of("pods", { saved });
-const quick = { skipsCheckpoints: true };
-const [hosts, care] = [of("hosts", quick), of("care", quick)];
 
 const earlierStandin: SetUp = {
   minutes: 1,
@@ -109,27 +102,27 @@ export const slots: readonly Slot[] = [
   }),
   of("pods")("signatures", 0, "delivery", { maySkip: [needsRealK3s] }),
   of("engine")("servers", 8, "engine"),
-  of("engine")("expiry", 13, "brokenChange expiry", { ...quick, formerly: ["broken-change"] }),
+  of("engine")("expiry", 13, "brokenChange expiry", { formerly: ["broken-change"] }),
   of("engine")("programs", 3, "stackFile policy waits withExamples"),
-  hosts("first-contact", 5, "first-contact sudo card one-host"),
-  hosts("first-cluster", 11, "cluster volumes secrets-key rotation leaving", {
+  of("hosts")("first-contact", 5, "first-contact sudo card one-host"),
+  of("hosts")("first-cluster", 11, "cluster volumes secrets-key rotation leaving", {
     formerly: ["rebuilding", "secrets-key"],
     maySkip: [needsRealK3s],
   }),
-  hosts("cluster-faults", 16, "rebuilding faults-of-a-cluster servers-that-leave", {
+  of("hosts")("cluster-faults", 16, "rebuilding faults-of-a-cluster servers-that-leave", {
     formerly: ["leaving-servers", "rebuilding"],
     maySkip: [needsLaterK3s],
   }),
   of("hosts")("run-faults", 7, "faults-of-a-run", {
     maySkip: [/only the stand-in takes/],
   }),
-  hosts("going-back", 6, "going-back", { builds: earlierStandin, maySkip: [needsLaterK3s] }),
-  care("snapshots", 15, "restore power lost-servers", {
+  of("hosts")("going-back", 6, "going-back", { builds: earlierStandin, maySkip: [needsLaterK3s] }),
+  of("care")("snapshots", 15, "restore power lost-servers", {
     formerly: ["lost-servers", "power"],
   }),
-  care("upkeep", 5, "upkeep", { formerly: ["power"] }),
-  care("bastion", 4, "bastion"),
-  care("doctor", 5, "drift doctor"),
+  of("care")("upkeep", 5, "upkeep", { formerly: ["power"] }),
+  of("care")("bastion", 4, "bastion"),
+  of("care")("doctor", 5, "drift doctor"),
   of("cluster")("adoption", 3, "adopt backup"),
   of("cluster")("existing", 17, "existing guards people volumes"),
   of("edge")("edge-hosts", 9, "hosts"),
