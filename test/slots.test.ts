@@ -19,7 +19,7 @@ describe("the slots", () => {
   });
 
   it("have names of their own", () => {
-    assert.equal(new Set(slots.map(({ name }) => name)).size, slots.length);
+    for (const slot of slots) assert.deepEqual(slotsNamed(slot.name), [slot]);
   });
 
   it("still run by each name that a release had", () => {
@@ -55,8 +55,8 @@ describe("the slots of a commit", () => {
   });
 
   it("run two at a time if they have no lab", () => {
-    assert.equal(added("backups", "timeline"), added("backups"));
-    assert.equal(added("backups", "core"), added("backups") + added("core"));
+    assert.equal(added("backup-jobs", "timeline"), added("backup-jobs"));
+    assert.equal(added("backup-jobs", "core"), added("backup-jobs") + added("core"));
   });
 
   it("take at most 60 minutes on a new machine, with their set-up", () => {

@@ -67,7 +67,7 @@ const needsLaterK3s = /BRAMBLE_K3S_LATER_DIRECTORY/;
 
 /** Every test of the deeper tiers is in exactly one of these. */
 export const slots: readonly Slot[] = [
-  of("pods")("core", 17, "core"),
+  of("pods")("core", 16, "core"),
   of("pods")("first-release", 6, "first-release"),
   of("pods")("older-release", 7, "older-release"),
   of("pods")("third-release", 11, "third-release runbooks", {
@@ -82,11 +82,11 @@ export const slots: readonly Slot[] = [
     formerly: ["failed-updates", "failures", "routes", "shared-updates"],
   }),
   oneServer("dumps", 5, "dumps"),
-  oneServer("interruptions", 9, "interruptions targets", {
+  oneServer("interruptions", 19, "interruptions targets", {
     formerly: ["first-installs", "targets"],
   }),
-  oneServer("edits", 10, "own-code releases charts edits", { formerly: ["charts", "failures"] }),
-  oneServer("traffic", 5, "routes ingress develop pods", { formerly: ["routes"] }),
+  oneServer("edits", 14, "own-code releases charts edits", { formerly: ["charts", "failures"] }),
+  oneServer("traffic", 6, "routes ingress develop pods", { formerly: ["routes"] }),
   oneServer("imports", 12, "compose compose-data", { ...imported, formerly: ["imported-data"] }),
   oneServer("migration", 8, "databases migration platform", {
     ...images(2, platformImages),
@@ -129,12 +129,12 @@ export const slots: readonly Slot[] = [
   of("edge")("gitops", 10, "gitops", { formerly: ["rollouts"] }),
   of("vm")("vm", 24, "host", { onRequest: true }),
   of("lab")("lab", 4, "hosts standin uplink"),
-  of("backups")("backups", 12, "mariadb model places repositories volumes"),
+  of("backups")("backup-jobs", 12, "mariadb model places repositories volumes"),
   of("backups")("timeline", 3, "download timeline"),
   of("backups")("untidy-data", 2, "programs untidy postgres"),
   of("backups")("dump-scripts", 5, "dumps"),
   of("scripts")(
-    "scripts",
+    "host-scripts",
     8,
     `edge k3s-certificates k3s-copies k3s-install k3s-power k3s-restore k3s-secrets-key k3s-server k3s-teardown nfs-export operations preflight
     prepare remote send ssh-ca states/commands ups with-api/admission with-api/drift with-api/nodes with-api/volumes`,
