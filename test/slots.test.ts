@@ -60,8 +60,8 @@ describe("the slots of a commit", () => {
   });
 
   it("take at most 60 minutes on a new machine, with their set-up", () => {
-    const longest = Math.max(...plannedRuns().map(plannedMinutes));
-    assert.ok(longest <= 60, `${longest} minutes`);
+    const minutes = plannedRuns().map(plannedMinutes);
+    assert.ok(Math.max(...minutes) <= 60, `minutes of the turns: ${minutes.join(", ")}`);
   });
 
   it("have each slot but the emulated host within ten commits", () => {
@@ -69,6 +69,7 @@ describe("the slots of a commit", () => {
     assert.ok(runs.length <= 10, `${runs.length} commits`);
     const never = slots.filter((slot) => !runs.flat().includes(slot)).map(({ name }) => name);
     assert.deepEqual(never, ["vm"]);
+    assert.equal(runs.flat().length, slots.length - 1);
   });
 });
 

@@ -24,8 +24,6 @@ export interface Slot {
   readonly minutes: number;
   /** Names of earlier slots whose tests it has. They still run it. */
   readonly formerly?: readonly string[];
-  /** Has no turn: it runs with `all`, or by its name. */
-  readonly onRequest?: true;
   /** Programs or images that the rest of its tier does not need. */
   readonly builds?: SetUp;
   /** The saved cluster that it starts from. Without one, it tests blank hosts or none. */
@@ -127,7 +125,7 @@ export const slots: readonly Slot[] = [
   of("cluster")("existing", 17, "existing guards people volumes"),
   of("edge")("edge-hosts", 9, "hosts"),
   of("edge")("gitops", 10, "gitops", { formerly: ["rollouts"] }),
-  of("vm")("vm", 24, "host", { onRequest: true }),
+  of("vm")("vm", 24, "host"),
   of("lab")("lab", 4, "hosts standin uplink"),
   of("backups")("backup-jobs", 12, "mariadb model places repositories volumes"),
   of("backups")("timeline", 3, "download timeline"),

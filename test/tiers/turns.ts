@@ -1,9 +1,25 @@
 // Which slots a commit runs.
-import { type SetUp, type Slot, slots } from "./slots";
+import { type SetUp, type Slot, slotsNamed } from "./slots";
 import { type Tier, tiers } from "./tiers";
 
-/** What `.ci/run` may plan to take on a new machine with two cores. */
-const budgetMinutes = 60;
+/**
+ * Commits take these in turn. The list is fixed, so that a change of a slot's minutes lets no slot miss
+ * its turn. If a turn grows too long, test/slots.test.ts says so: move a slot to another.
+ */
+const turns = [
+  "core upkeep existing lab",
+  "first-release signatures servers first-cluster backup-jobs timeline dump-scripts alerts media package registry",
+  "older-release interruptions homelab",
+  "third-release expiry run-faults going-back bastion",
+  "lost-data edits",
+  "replica dumps migration first-contact edge-hosts",
+  "updates traffic imports untidy-data compose",
+  "monitoring",
+  "programs snapshots host-scripts cuts-hosts cuts-rotation cuts-restore",
+  "cluster-faults doctor adoption gitops cuts-install cuts-authorities",
+];
+
+export const plannedRuns = (): Slot[][] => turns.map((turn) => turn.split(" ").flatMap(slotsNamed));
 
 /** Packages, linters, `npm test`, and the lab's programs, which every run needs. */
 const baseMinutes = 14;
@@ -24,21 +40,4 @@ export function plannedMinutes(run: readonly Slot[]): number {
   for (const { minutes } of longestFirst(run.filter((slot) => !needsLab(slot))))
     [shorter, longer] = [Math.min(shorter + minutes, longer), Math.max(shorter + minutes, longer)];
   return [...serial].reduce((sum, step) => sum + (step?.minutes ?? 0), baseMinutes + longer);
-}
-
-/**
- * Shares the slots among as few runs as the budget allows. Commits take these runs in turn. Each slot
- * joins the run that is shortest with it.
- */
-export function plannedRuns(): Slot[][] {
-  const inTurn = longestFirst(slots.filter(({ onRequest }) => !onRequest));
-  for (let count = 1; count <= inTurn.length; count += 1) {
-    const runs = Array.from({ length: count }, (): Slot[] => []);
-    for (const slot of inTurn) {
-      const minutes = runs.map((run) => plannedMinutes([...run, slot]));
-      runs[minutes.indexOf(Math.min(...minutes))]?.push(slot);
-    }
-    if (runs.every((run) => plannedMinutes(run) <= budgetMinutes)) return runs;
-  }
-  throw new Error(`a slot does not fit into ${budgetMinutes} minutes: split it`);
 }
