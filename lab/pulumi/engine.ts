@@ -5,6 +5,7 @@ import { cached, folderFor } from "../cache";
 import { cacheFolder } from "../folders";
 import { buildTools, modules, moduleVersion } from "../goPrograms";
 import { fullOutputOf } from "../programs";
+import { bundleStandIns } from "./stand-ins/bundle";
 
 /** Where the Pulumi CLI and its plugins come from. */
 export type EngineSource = "official" | "built" | "path";
@@ -36,7 +37,7 @@ async function official(): Promise<Variables> {
 
 async function built(): Promise<Variables> {
   return {
-    PATH: first(join(await buildTools(), "bin"), join(__dirname, "stand-ins", "bin")),
+    PATH: first(join(await buildTools(), "bin"), await bundleStandIns()),
     PULUMI_HOME: join(cacheFolder(), "pulumi-home"),
     PULUMI_DISABLE_AUTOMATIC_PLUGIN_ACQUISITION: "true",
     PULUMI_DISABLE_REGISTRY_RESOLVE: "true",

@@ -8,13 +8,14 @@ import { providerService } from "./provider";
 import { random } from "./random";
 import { tls } from "./tls";
 
-// Stand-ins for the Pulumi plugins that are not published as Go modules:
-// `main.ts nodejs|command|random|tls [option...] <address of the engine>`.
+// Stand-ins for the Pulumi plugins that are not published as Go modules. The name of the
+// program chooses one: `pulumi-resource-command [option...] <address of the engine>`.
 
 // Each SSH session listens for signals, to remove its key file.
 process.setMaxListeners(0);
 
-const [, , name, ...args] = process.argv;
+const [, program = "", ...args] = process.argv;
+const name = program.split("-").at(-1);
 const engine = args.find((word) => /^[\d.]+:\d+$/.test(word)) ?? "";
 const server = new Server({ "grpc.max_receive_message_length": -1 });
 if (name === "command" || name === "random" || name === "tls") {
