@@ -27,9 +27,19 @@ export function standinRequirements(): string | undefined {
   return trouble === undefined ? undefined : `a lab from packages needs ${trouble}`;
 }
 
+/** Builds containerd 2, which k3s ships and Debian lacks, into a folder that lab hosts see. */
+function buildContainerd(): Promise<string> {
+  const packages = ["containerd", "containerd-shim-runc-v2"].map(
+    (name) => `github.com/containerd/containerd/v2/cmd/${name}`,
+  );
+  return cached(folderFor("hosts/containerd", buildInputs()), (folder) =>
+    goBuild(`${folder}/`, packages, {}),
+  );
+}
+
 /**
- * Returns the stand-in for k3s. The first call builds it and installs the programs of Kubernetes
- * that it starts. It is cached until its sources change.
+ * Returns the stand-in for k3s. The first call builds it and installs the programs that it
+ * starts. It is cached until its sources change.
  *
  * @throws Error with the end of the Go output if the build fails.
  */
@@ -38,6 +48,7 @@ export async function buildStandin(kubernetes = kubernetesVersion): Promise<Stan
   const variables = {
     "main.version": version,
     "main.programs": `/usr/lib/lab/${basename(kubernetesFolder(kubernetes))}`,
+    "main.runtimePrograms": `/usr/lib/lab/${basename(await buildContainerd())}`,
   };
   const files = readdirSync(sources)
     .filter((name) => !name.endsWith(".md"))

@@ -31,11 +31,6 @@ mount_disk() {
     -o "lowerdir=$lower,upperdir=$disk/upper,workdir=$disk/work" "$root"
   # containerd's and podman's overlays cannot lie on another overlay.
   mount --bind "$disk/var-lib" "$root/var/lib"
-  # A power cut can leave empty files here. The containerd of k3s discards them, but with Debian's
-  # their pods stay Terminating.
-  if [[ -d $disk/var-lib/cni/results ]]; then
-    find "$disk/var-lib/cni/results" -type f -empty -delete
-  fi
   # The programs that the stand-in for k3s starts.
   mkdir -p "$lower/../hosts" "$root/usr/lib/lab"
   bind_read_only "$lower/../hosts" "$root/usr/lib/lab"

@@ -25,7 +25,7 @@ packages=(
   # What edge hosts may have; all are off.
   ufw firewalld tinyproxy-bin
   # A real k3s brings its own; the stand-in uses Debian's.
-  containerd runc containernetworking-plugins ipset
+  runc containernetworking-plugins ipset
   # For hosts that boot from a card. Scripts must not need the Python that comes with them.
   cloud-init
 )
@@ -85,7 +85,7 @@ for unit in \
   systemd-firstboot.service systemd-networkd-wait-online.service \
   apt-daily.timer apt-daily-upgrade.timer e2scrub_all.timer e2scrub_reap.service \
   fstrim.timer podman-auto-update.timer podman-auto-update.service dpkg-db-backup.timer \
-  docker-registry.service containerd.service; do
+  docker-registry.service; do
   ln -sf /dev/null "$root/etc/systemd/system/$unit"
 done
 ln -sf /lib/systemd/system/multi-user.target "$root/etc/systemd/system/default.target"

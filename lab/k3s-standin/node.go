@@ -20,22 +20,24 @@ import (
 const containerdSocket = "/run/k3s/containerd/containerd.sock"
 
 // The lab's registry stands in for the registries of the internet, which cannot be reached.
-const containerdForm = `version = 2
+const containerdForm = `version = 3
+imports = [%q]
 root = %q
 state = "/run/k3s/containerd"
 disabled_plugins = ["io.containerd.internal.v1.opt"]
 [grpc]
 address = %q
-[plugins."io.containerd.grpc.v1.cri"]
-sandbox_image = "docker.io/rancher/mirrored-pause:3.10.2"
+[plugins."io.containerd.cri.v1.images"]
+use_local_image_pull = true
+pinned_images.sandbox = "docker.io/rancher/mirrored-pause:3.10.2"
+registry.config_path = ""
+registry.mirrors."*".endpoint = ["http://10.77.0.1:5000"]
+[plugins."io.containerd.cri.v1.runtime"]
 restrict_oom_score_adj = true
 enable_unprivileged_ports = true
 enable_unprivileged_icmp = true
-[plugins."io.containerd.grpc.v1.cri".registry.mirrors."*"]
-endpoint = ["http://10.77.0.1:5000"]
-[plugins."io.containerd.grpc.v1.cri".cni]
-bin_dir = "/usr/lib/cni"
-conf_dir = %q
+cni.bin_dirs = ["/usr/lib/cni"]
+cni.conf_dir = %q
 `
 
 const kubeletForm = `apiVersion: kubelet.config.k8s.io/v1beta1
@@ -87,6 +89,7 @@ func (a *agent) startContainerd(ctx context.Context) error {
 	config := a.paths.agent("etc", "containerd", "config.toml")
 	err := errors.Join(
 		writeFile(config, fmt.Appendf(nil, containerdForm,
+			a.paths.agent("etc", "containerd", "config-v3.toml.d", "*.toml"),
 			a.paths.agent("containerd"), containerdSocket, a.cniFolder()), 0o644),
 		os.MkdirAll(a.paths.agent("containerd"), 0o711))
 	if err != nil {

@@ -10,8 +10,9 @@ import (
 	"syscall"
 )
 
-// Set when linking: the name of this release, and the folder in which lab hosts find Kubernetes.
-var version, programs string
+// Set when linking: the name of this release, and the folders in which lab hosts find Kubernetes and
+// containerd.
+var version, programs, runtimePrograms string
 
 // kubernetesProgram prepares a program of Kubernetes; later arguments win.
 func kubernetesProgram(name string, arguments []string) *exec.Cmd {
@@ -34,7 +35,7 @@ func unpackTools(p paths) error {
 		return err
 	}
 	return errors.Join(writeFile(filepath.Join(folder, "ipset"), content, 0o755),
-		os.Setenv("PATH", folder+":"+os.Getenv("PATH")))
+		os.Setenv("PATH", folder+":"+runtimePrograms+":"+os.Getenv("PATH")))
 }
 
 // supervise starts a program that lives and dies with this process, as the parts of k3s do.

@@ -23,7 +23,10 @@ describe("images", () => {
 
   it("has the pause image that the lab's k3s puts on every node", () => {
     const standin = readFileSync(join(__dirname, "../../lab/k3s-standin/node.go"), "utf8");
-    assert.equal(/^sandbox_image = "(.*)"$/m.exec(standin)?.[1], imageReference(images.pause));
+    assert.equal(
+      /^pinned_images\.sandbox = "(.*)"$/m.exec(standin)?.[1],
+      imageReference(images.pause),
+    );
   });
 
   it("tells Renovate the name of every image", () => {
