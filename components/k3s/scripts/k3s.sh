@@ -9,7 +9,7 @@
 #                             is about to begin a cluster, else `fresh`
 #        k3s.sh touch-begin --drain-timeout SECONDS
 #                             before a reboot: refuses when quorum would be lost, saves a snapshot, drains
-#        k3s.sh starting      run by systemd before each start of k3s; see drop_empty_files
+#        k3s.sh starting      run by systemd before each start of k3s; see drop_empty_files and sync_images
 #        k3s.sh ended         run by systemd whenever a server's k3s has ended; see recover_tokens
 #        k3s.sh touch-end     after it: waits until what is enabled here serves, and uncordons
 source "$(dirname "$0")/lib.sh"
@@ -296,6 +296,18 @@ standing() {
   fi
 }
 
+# containerd records a layer as unpacked before its files are on the disk. After a power cut they are empty,
+# and the image is never pulled again. This drop-in is not staged, because a staged file would restart k3s.
+# `image_pull_with_sync_fs` will not do: it turns the checks of k3s.signedImages off.
+sync_images() {
+  install_text "$(installed_path containerd/10-sync-images.toml)" 0600 <<'CONFIG'
+version = 3
+
+[plugins.'io.containerd.service.v1.diff-service']
+  sync_fs = true
+CONFIG
+}
+
 await_enabled() {
   local unit since
   since=$(now)
@@ -313,7 +325,10 @@ main() {
   case $verb in
     touch-begin) touch_begin "${option[drain-timeout]:-0}" ;;
     touch-end) await_enabled ;;
-    starting) drop_empty_files ;;
+    starting)
+      drop_empty_files
+      sync_images
+      ;;
     ended) [[ $SERVICE_RESULT == success ]] || recover_tokens ;;
     standing)
       require_data_disk

@@ -2,8 +2,10 @@ import { strict as assert } from "node:assert";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { cpSync } from "node:fs";
-import { sshCommand } from "../../../lab/hosts";
+import { imageReference, images } from "../../../catalogue/images";
+import { boot, powerCut, sshCommand } from "../../../lab/hosts";
 import { slowDisk } from "./slowDisk";
+import { eventually } from "../support/eventually";
 import { fault } from "../support/faults";
 import { setUp } from "../support/order";
 import type { Hooks } from "../support/run";
@@ -212,6 +214,26 @@ describe("faults of a run", () => {
       assert.equal(await runningSince(spare), since);
     },
   );
+
+  it(fault("power cut after a pull", "the image still starts"), async () => {
+    await clusterUp();
+    const kubectl = (words: string) => asRoot(spare, `k3s kubectl -n kube-system ${words}`);
+    const outputOfPod = async (name: string) => {
+      // The pod keeps running, because the kernel syncs the disk when a container's root is unmounted.
+      const command = "sh -c 'echo whole; exec sleep 9999'";
+      const spec = { nodeName: spare, terminationGracePeriodSeconds: 1 };
+      await kubectl(
+        `run ${name} --image ${imageReference(images.busybox)} --overrides '${JSON.stringify({ spec })}' --command -- ${command}`,
+      );
+      return eventually(() => kubectl(`logs ${name}`), Boolean, 120);
+    };
+    assert.equal(await outputOfPod("before"), "whole\n");
+    await powerCut(lab, spare);
+    await boot(lab, spare);
+    await when(spare, "systemctl is-active --quiet k3s");
+    assert.equal(await outputOfPod("after"), "whole\n");
+    await kubectl("delete pods before after");
+  });
 
   it(
     fault("clock two days off", "a host whose clock nothing keeps is refused, with the fix"),

@@ -119,7 +119,7 @@ describe("what a power cut leaves of k3s's own files", () => {
         host.sh(
           `cd ${dataFolder}; find . -name db -prune -o -type f -printf '%P\\n' | sort | xargs`,
         ),
-        "data/.lock data/old/bin/k3s server/tls/server-ca.crt\n",
+        "agent/etc/containerd/config-v3.toml.d/10-sync-images.toml data/.lock data/old/bin/k3s server/tls/server-ca.crt\n",
       );
     }),
   );

@@ -9,6 +9,7 @@ export const faults = [
   "power cut during an upgrade",
   "power cut during a removal",
   "power cut during a rotation",
+  "power cut after a pull",
   "partition of one server",
   "partition of the server one talks to",
   "clock two days off",
