@@ -55,6 +55,10 @@ read_snapshots() {
   say 0 >"$work/code"
   { run --password-file "$1" --no-lock --json snapshots --host "$CLUSTER" >"$work/snapshots" || say $? >"$work/code"; } 2>&1 |
     awk '{print} /<config.*retrying/ {exit}' >"$work/error"
+  # restic closes the pipe from ssh as soon as ssh has ended, at times before it has read the reason.
+  if grep -q 'unable to start the sftp session' "$work/error" && [ -s "$work/bin/ssh.reason" ]; then
+    mv "$work/bin/ssh.reason" "$work/error"
+  fi
   return "$(cat "$work/code")"
 }
 

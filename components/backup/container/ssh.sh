@@ -14,5 +14,5 @@ while :; do
   sleep 1
 done
 # The reason comes last, after the server's banner and warnings such as that about post-quantum keys.
-[ "$code" = 0 ] || grep -v '^\*\* ' "$errors" | tail -n 1 >&2
+[ "$code" = 0 ] || grep -v '^\*\* ' "$errors" | tail -n 1 | tee "$0.reason" >&2
 exit "$code"

@@ -396,6 +396,18 @@ case "$*" in *" init") mv ${bench.path("a/winner")} ${bench.repository("a")} ;; 
     }),
   );
 
+  it(
+    "is named with the reason of ssh, also when restic has lost that line",
+    on((bench) => {
+      const restic = `#!/bin/bash
+set -o pipefail
+{ ${bench.sh("command -v restic")} "$@" 2>&1 >&3 | sed '/subprocess ssh/d' >&2; } 3>&1`;
+      writeFileSync(bench.path("tools/restic"), restic, { mode: 0o755 });
+      const dead = behindSsh(bench, "*", "No route to host");
+      bench.fails("save", /cannot be read: ssh: connect to .*: No route to host/, dead);
+    }),
+  );
+
   for (const [why, calls] of [
     ["Connection refused", "16"],
     ["No route to host", "1"],
