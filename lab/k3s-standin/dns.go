@@ -7,6 +7,7 @@ import (
 	"os/signal"
 	"strings"
 	"syscall"
+	"time"
 
 	"github.com/miekg/dns"
 	corev1 "k8s.io/api/core/v1"
@@ -39,6 +40,9 @@ func runDNS() error {
 	if err != nil {
 		return err
 	}
+	// This pod needs no image of its own, and so can start before kube-proxy's first sync. A
+	// connection that begins then is never translated, and client-go would wait 30 seconds for it.
+	config.Dial = (&net.Dialer{Timeout: 2 * time.Second}).DialContext
 	client, err := kubernetes.NewForConfig(config)
 	if err != nil {
 		return err
