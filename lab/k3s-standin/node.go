@@ -34,6 +34,8 @@ registry.config_path = ""
 registry.mirrors."*".endpoint = ["http://10.77.0.1:5000"]
 [plugins."io.containerd.cri.v1.runtime"]
 restrict_oom_score_adj = true
+# All hosts share two processors, and the default reads the cgroups of each container every second.
+stats_collect_period = "10s"
 enable_unprivileged_ports = true
 enable_unprivileged_icmp = true
 cni.bin_dirs = ["/usr/lib/cni"]
