@@ -67,7 +67,7 @@ const needsLaterK3s = /BRAMBLE_K3S_LATER_DIRECTORY/;
 export const slots: readonly Slot[] = [
   of("pods")("core", 16, "core"),
   of("pods")("first-release", 6, "first-release"),
-  of("pods")("older-release", 7, "older-release"),
+  of("pods")("older-release", 9, "older-release"),
   of("pods")("third-release", 11, "third-release runbooks", {
     formerly: ["platform"],
     maySkip: reasons.map(([, reason]) => new RegExp(reason)),
@@ -111,7 +111,7 @@ export const slots: readonly Slot[] = [
     formerly: ["leaving-servers", "rebuilding"],
     maySkip: [needsLaterK3s],
   }),
-  of("hosts")("run-faults", 7, "faults-of-a-run", {
+  of("hosts")("run-faults", 10, "faults-of-a-run", {
     maySkip: [/only the stand-in takes/],
   }),
   of("hosts")("going-back", 6, "going-back", { builds: earlierStandin, maySkip: [needsLaterK3s] }),
@@ -128,7 +128,7 @@ export const slots: readonly Slot[] = [
   of("vm")("vm", 24, "host"),
   of("lab")("lab", 4, "hosts standin uplink"),
   of("backups")("backup-jobs", 12, "mariadb model places repositories volumes"),
-  of("backups")("timeline", 3, "download timeline"),
+  of("backups")("timeline", 1, "download timeline"),
   of("backups")("untidy-data", 2, "programs untidy postgres"),
   of("backups")("dump-scripts", 5, "dumps"),
   of("scripts")(
@@ -138,13 +138,13 @@ export const slots: readonly Slot[] = [
     prepare remote send ssh-ca states/commands ups with-api/admission with-api/drift with-api/nodes with-api/volumes`,
   ),
   of("scripts")("cuts-hosts", 13, "cuts/host cuts/changes"),
-  of("scripts")("cuts-install", 7, "cuts/install"),
+  of("scripts")("cuts-install", 9, "cuts/install"),
   of("scripts")("cuts-rotation", 14, "cuts/rotation cuts/moves"),
   of("scripts")("cuts-authorities", 7, "cuts/authorities"),
   of("scripts")("cuts-restore", 9, "cuts/snapshots"),
   of("alerts")("alerts", 4, "rules expressions routes delivery limits"),
   of("media")("media", 1, "downloads"),
-  of("package")("package", 2, "own-folder"),
+  of("package")("package", 4, "own-folder"),
   of("compose")("compose", 1, "agreement"),
   of("registry")("registry", 1, "update"),
 ];

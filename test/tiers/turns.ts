@@ -22,7 +22,7 @@ const turns = [
 export const plannedRuns = (): Slot[][] => turns.map((turn) => turn.split(" ").flatMap(slotsNamed));
 
 /** Packages, linters, `npm test`, and the lab's programs, which every run needs. */
-const baseMinutes = 14;
+const baseMinutes = 15;
 
 /** A lab takes both cores. A slot without one takes a single core, so two of those run side by side. */
 export const needsLab = ({ tier }: Slot): boolean => tiers[tier].labs.length > 0;
