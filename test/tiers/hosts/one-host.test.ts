@@ -2,6 +2,7 @@ import { strict as assert } from "node:assert";
 import { renderInstall } from "../../../components/remote/render";
 import { scriptBundle } from "../../../components/remote/scripts";
 import { boot, powerCut } from "../../../lab/hosts";
+import { eventually } from "../support/eventually";
 import { fault } from "../support/faults";
 import { setUp } from "../support/order";
 import type { Hooks } from "../support/run";
@@ -22,10 +23,17 @@ async function fillBut(megabytes: number): Promise<void> {
     spare,
     `free=$(df --output=avail -m /var/lib | tail -n 1)
      fallocate -l "$((free - ${megabytes} - 8))M" /var/lib/fill
-     # df rounds up, and other scripts write meanwhile: the last of it is written until nothing fits.
-     [ ${megabytes} -gt 0 ] || ! cat /dev/zero >>/var/lib/fill
+     # df rounds up, and a large write that is refused leaves room: the rest is filled block by block.
+     [ ${megabytes} -gt 0 ] || ! dd if=/dev/zero bs=4k >>/var/lib/fill
      sync`,
   );
+}
+
+/** Fills the disk when the run has nothing else to do: another script would fail first, or free a block. */
+async function fillBeforeToken(_kill: unknown, made: () => string[]): Promise<void> {
+  const others = ["config", "admission", "audit-policy", "agent-token", "registration", "drained"];
+  await eventually(made, (names) => others.every((step) => names.includes(`${spare}-${step}`)));
+  await fillBut(0);
 }
 
 /** What a run has put in place of k3s. */
@@ -119,12 +127,14 @@ describe("bad days of one host", () => {
       assert.match(staging.message, /bramble-5: disk full: \d+ MB free .* k3s needs 400 MB/);
       await asRoot(spare, "rm -f /var/lib/fill");
 
-      const writing = await failure(run({ [`${spare}-server-token`]: () => fillBut(0) }));
+      const writing = await failure(run({ [`${spare}-server-token`]: fillBeforeToken }));
+      assert.match(writing.message, /server-token cannot be written, and is as it was/);
       assert.match(writing.message, /No space left on device/);
       await asRoot(spare, "rm -f /var/lib/fill");
 
       // Room for the settings, and not for a binary: the stand-in's has 56 MiB.
       const placing = await failure(run({ [`${spare}-k3s`]: () => fillBut(10) }));
+      assert.match(placing.message, /bin\/k3s cannot be written, and is as it was/);
       assert.match(placing.message, /No space left on device/);
       assert.doesNotMatch(await installed(), /\/usr\/local\/bin\/k3s$/m);
       await asRoot(spare, "rm -f /var/lib/fill");

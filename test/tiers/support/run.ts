@@ -83,7 +83,7 @@ export function reportedChanges({ registrations }: ProgramResult): string[] {
 }
 
 /** Called when a resource is about to be made, which waits for it; `kill` ends the CLI with SIGKILL. */
-export type Hooks = Readonly<Record<string, (kill: () => void) => unknown>>;
+export type Hooks = Readonly<Record<string, (kill: () => void, made: () => string[]) => unknown>>;
 
 /**
  * Runs `pulumi up` against a lab's hosts, inside the lab's network.
@@ -101,6 +101,8 @@ export async function program(
   appendFileSync(join(folder, roundsFile), request.again ? "." : "");
   const watch: Watch = { socket: join(folder, "socket"), hold: Object.keys(hooks), dialAttempts };
   const resources = new Map<string, Resource>();
+  const made = () =>
+    [...resources.values()].flatMap(({ name, outputs }) => (outputs ? [name] : []));
   const hooked: Promise<unknown>[] = [];
   rmSync(watch.socket, { force: true });
   const server = createServer((socket) => {
@@ -118,7 +120,7 @@ export async function program(
         const { urn, name } = message.registration;
         resources.set(urn, message.registration);
         if (!watch.hold.includes(name)) return;
-        const work = Promise.resolve().then(() => hooks[name]?.(kill));
+        const work = Promise.resolve().then(() => hooks[name]?.(kill, made));
         hooked.push(work);
         work.then(() => socket.write(`${name}\n`), kill);
       });
@@ -159,7 +161,7 @@ export async function program(
     cli.killed ? "the run was killed" : (errors.length > 0 ? errors : log).join("\n"),
     log,
     registrations.map(({ name }) => name),
-    registrations.flatMap(({ name, outputs }) => (outputs ? [name] : [])),
+    made(),
     passwordsOf({ registrations }),
   );
 }
