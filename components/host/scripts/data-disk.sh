@@ -2,10 +2,13 @@
 # Sourced: k3s's data and the volumes on another disk. A folder of that disk is mounted on k3s's own
 # folder, so every path is the same on all hosts, and volumes can move between them. Needs lib.sh; to
 # move the data of a k3s that is installed also stopping.sh.
+# shellcheck disable=SC2154
 
 readonly k3s_data=/var/lib/rancher/k3s
 readonly data_mount=var-lib-rancher-k3s.mount
 readonly data_mount_file=/etc/systemd/system/$data_mount
+# Names the folder that the data leaves, until that folder is cleared.
+readonly old_folder_note=$state_dir/k3s/old-data-folder
 
 # The mount point of the disk that has the data; empty for the system's own.
 data_disk() { [[ ! -e $data_mount_file ]] || sed -n 's/^AssertPathIsMountPoint=//p' "$data_mount_file"; }
@@ -110,38 +113,62 @@ unmount_data() {
   systemctl stop "$data_mount" || fail "$k3s_data cannot be unmounted: end what uses it, and run again"
 }
 
-# Brings the data to a disk, or to the system's own. Writing the mount unit is the one step that switches
-# over, so after a power cut k3s starts with all its data, in the old place or in the new one.
-# Usage: place_data DISK [UNIT]       UNIT is the k3s that runs here; it is left stopped
-place_data() {
-  local disk=$1 unit=${2:-} from to old
-  from=$(data_folder "$(data_disk)")
-  to=$(data_folder "$disk")
-  if [[ $from == "$to" ]]; then
-    [[ -z $disk ]] || write_data_mount "$disk"
-    return 0
-  fi
-  change "move k3s's data from $from to $to" "k3s's data" "$from" "$to" || return 0
-  may_move_data "$disk"
-  if [[ -n $unit ]]; then
-    systemctl stop "$unit"
+# Usage: release_data UNIT
+release_data() {
+  if [[ -n $1 ]]; then
+    systemctl stop "$1"
     end_containers 60
     unmount_pods
   fi
   unmount_data
-  # shellcheck disable=SC2064 # the variable is gone when the script ends
-  [[ -z $unit ]] || trap "systemctl start --no-block $unit" EXIT
-  copy_data "$from" "$to"
-  trap - EXIT
-  if [[ -n $disk ]]; then write_data_mount "$disk"; else forget_data_mount; fi
-  sync -f /etc/systemd/system
-  rm -rf --one-file-system "$from/server" "$from/agent" "$from/data"
-  if [[ -n $(ls -A "$from/storage" 2>/dev/null) ]]; then
+}
+
+# Below the mount nobody would find the old copy, and after a teardown its etcd would start again.
+# Usage: clear_old_folder OLD NEW
+clear_old_folder() {
+  local aside
+  [[ ! $1 -ef $2 ]] || fail "$2 is still mounted on $1: unmount it, and run again"
+  rm -rf --one-file-system "$1/server" "$1/agent" "$1/data"
+  if [[ -n $(ls -A "$1/storage" 2>/dev/null) ]]; then
     # Beside the folder, where no mount hides it.
-    old=$from.unused-$(date -u +%Y%m%dT%H%M%SZ)
-    mv -T "$from/storage" "$old"
-    say "note: the volumes as they were before the move are in $old; delete it when all is well"
+    aside=$1.unused-$(date -u +%Y%m%dT%H%M%SZ)
+    mv -T "$1/storage" "$aside"
+    say "note: the volumes as they were before the move are in $aside; delete it when all is well"
   fi
+  [[ ! -e $1 ]] || sync -f "$1"
+  rm "$old_folder_note"
+}
+
+# Brings the data to a disk, or to the system's own. Writing the mount unit is the one step that switches
+# over, so after a power cut k3s starts with all its data, in the old place or in the new one.
+# Usage: place_data DISK [UNIT]       UNIT is the k3s that runs here; it is left stopped
+place_data() {
+  local disk=$1 unit=${2:-} from to
+  from=$(data_folder "$(data_disk)")
+  to=$(data_folder "$disk")
+  if [[ $from == "$to" ]]; then
+    [[ -z $disk ]] || write_data_mount "$disk"
+    [[ ! -s $old_folder_note ]] || from=$(<"$old_folder_note")
+    if [[ $from == "$to" ]]; then
+      # A move may have been taken back before it switched over.
+      [[ $mode == check ]] || rm -f "$old_folder_note"
+      return 0
+    fi
+    change "finish the move of k3s's data from $from" "the old data in $from" present removed || return 0
+    release_data "$unit"
+  else
+    change "move k3s's data from $from to $to" "k3s's data" "$from" "$to" || return 0
+    may_move_data "$disk"
+    release_data "$unit"
+    # shellcheck disable=SC2064 # the variable is gone when the script ends
+    [[ -z $unit ]] || trap "systemctl start --no-block $unit" EXIT
+    copy_data "$from" "$to"
+    install_text "$old_folder_note" 0600 <<<"$from" >/dev/null
+    trap - EXIT
+    if [[ -n $disk ]]; then write_data_mount "$disk"; else forget_data_mount; fi
+  fi
+  sync -f /etc/systemd/system
+  clear_old_folder "$from" "$to"
   systemctl daemon-reload
   require_data_disk
 }

@@ -30,6 +30,8 @@ describe("a power cut at every step of", () => {
         },
         afterAll: (host) => {
           host.sh(`mountpoint ${dataFolder}`);
+          assert.equal(host.sh(`ls -A /mnt/written${dataFolder}`), "", "hidden below the mount");
+          assert.equal(host.sh(`cat ${dataFolder}.unused-*/notes/data`), "precious");
           assert.equal(host.read("/mnt/disk/bramble-k3s/storage/notes/data"), "precious");
         },
       }),
