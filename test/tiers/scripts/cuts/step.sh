@@ -9,8 +9,14 @@
 at_step() {
   local key="${BASH_SOURCE[1]:-bash}:${BASH_LINENO[0]} ${1%%$'\n'*}" now seen verdict=changed
   case $1 in
+    # A process substitution that outlived its reader would take that reader's changes for steps of its own,
+    # and the next run might not reach them.
+    read\ *)
+      [[ -z ${!:-} ]] || wait "$!" 2>/dev/null || true
+      return 0
+      ;;
     *'>'[\"\$/]* | kubectl\ *) ;;
-    '[['* | '(('* | local\ * | readonly\ * | return* | say\ * | printf\ * | read\ * | shift* | for\ * | case\ *) return 0 ;;
+    '[['* | '(('* | local\ * | readonly\ * | return* | say\ * | printf\ * | shift* | for\ * | case\ *) return 0 ;;
     *) ! declare -F -- "${1%% *}" &>/dev/null || return 0 ;;
   esac
   if [[ -n ${cut_at:-} ]]; then
