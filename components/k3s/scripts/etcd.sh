@@ -49,7 +49,7 @@ etcd_member() {
 # Ids, in hexadecimal, of the members this one is in touch with; its own, when it has a leader.
 etcd_live_ids() {
   ask --max-time 3 "$etcd_metrics" | awk '
-    /^etcd_network_active_peers\{/ && $2 == 1 && match($1, /Remote="[0-9a-f]+"/) {
+    /^etcd_network_active_peers\{/ && $2 > 0 && match($1, /Remote="[0-9a-f]+"/) {
       print substr($1, RSTART + 8, RLENGTH - 9)
     }
     /^etcd_server_id\{/ && match($1, /server_id="[0-9a-f]+"/) { own = substr($1, RSTART + 11, RLENGTH - 12) }
@@ -57,10 +57,18 @@ etcd_live_ids() {
     END { if (led) print own }'
 }
 
+# A server that has joined can count a member twice, because etcd never takes back the connection by which it
+# caught up. Such a member still counts when it is dead, so its port is asked too. Only an answer by TLS
+# matters: etcd's own connections outlive a certificate. Usage: peer_answers URL
+peer_answers() {
+  ask --insecure --http1.1 --max-time 5 --output /dev/null --cert "$etcd_tls/peer-server-client.crt" \
+    --key "$etcd_tls/peer-server-client.key" "$1/raft/probing" || [[ $? != @(7|28|35) ]]
+}
+
 # One line for each member: ID NODE CLIENT_URL voter|learner healthy|unhealthy. A member that was
 # added and never started has no name: its node reads `-`.
 etcd_members() {
-  local list live id name url kind health
+  local list live id name url peer kind health
   list=$(etcd_member list '{}') || return 1
   live=$(etcd_live_ids)
   printf '%s\n' "${list//\{\"ID\"/$'\n'\{\"ID\"}" | sed -n 's/^{"ID":"\([0-9]*\)"/\1 &/p' |
@@ -68,10 +76,11 @@ etcd_members() {
       id=$(printf '%x' "$id")
       name=$(sed -n 's/.*"name": *"\([^"]*\)".*/\1/p' <<<"$member")
       url=$(sed -n 's/.*"clientURLs": *\["\([^"]*\)".*/\1/p' <<<"$member")
+      peer=$(sed -n 's/.*"peerURLs": *\["\([^"]*\)".*/\1/p' <<<"$member")
       kind=voter
       [[ $member =~ \"isLearner\":\ *true ]] && kind=learner
       health=unhealthy
-      grep -qx "$id" <<<"$live" && health=healthy
+      grep -qx "$id" <<<"$live" && peer_answers "$peer" && health=healthy
       # k3s names a member after its node and eight random digits.
       [[ $name =~ ^(.+)-[0-9a-f]{8}$ ]] && name=${BASH_REMATCH[1]}
       say "$id ${name:--} ${url:--} $kind $health"

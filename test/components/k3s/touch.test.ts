@@ -26,6 +26,7 @@ describe("etcd_members", () => {
     case "$*" in
       *2381/metrics*) cat ${recorded}/metrics.txt ;;
       *:2382/*) cat ${recorded}/member-list.json ;;
+      *:2380/raft/probing) return 0 ;;
       *) return 7 ;;
     esac
   }`;
@@ -38,6 +39,24 @@ describe("etcd_members", () => {
       "829f634c4aad9d87 - - voter unhealthy",
     ]);
   });
+
+  const healthOfSecond = (curl: string) =>
+    / pi-2 .* (\w+)/.exec(run(`${curl}\netcd_members`).stdout)?.[1];
+
+  it("takes a member that etcd counts twice for healthy", () => {
+    assert.equal(healthOfSecond(answers.replace("cat ", "sed '/Remote/s/ 1$/ 2/' ")), "healthy");
+  });
+
+  for (const [how, code, health] of [
+    ["is closed", 7, "unhealthy"],
+    ["is silent", 28, "unhealthy"],
+    ["speaks no TLS", 35, "unhealthy"],
+    ["refuses an expired certificate", 56, "healthy"],
+  ] as const) {
+    it(`takes a member that etcd still counts for ${health} if its port ${how}`, () => {
+      assert.equal(healthOfSecond(answers.replace("return 0", `return ${code}`)), health);
+    });
+  }
 
   it("asks the port that older releases of k3s have", () => {
     const old = answers.replace(":2382/", ":2379/");
