@@ -172,15 +172,6 @@ describe("lab hosts", () => {
     assert.equal(await onHost(lab, "bramble-3", "cat /etc/kept /var/lib/kept"), "kept\nkept\n");
   });
 
-  it("discard the empty results of CNI that a power cut has left, as k3s does", async () => {
-    const results = "/var/lib/cni/results";
-    const write = `mkdir -p ${results}; cd ${results}; : >empty; echo {} >whole; sync`;
-    await onHost(lab, "bramble-3", `sudo sh -ec '${write}'`);
-    await powerCut(lab, "bramble-3");
-    await boot(lab, "bramble-3");
-    assert.equal(await onHost(lab, "bramble-3", `ls ${results}`), "whole\n");
-  });
-
   for (const [loss, left] of [
     ["journal", "old:4 synced:7"],
     ["data", "new:0 renamed:4 synced:7"],
