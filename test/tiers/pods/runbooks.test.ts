@@ -44,6 +44,8 @@ describe("the runbooks", () => {
         .replaceAll("npx bramble ", '"$BRAMBLE" ')
         .replace("drill failover", "$& --yes --watch 15")
         .replaceAll(/\bhome\b/g, stack)
+        // The lab lacks the runbooks' example app.
+        .replaceAll(/\bnotes\b/g, "guestbook")
         .replaceAll(/\bpi-(?=\d)/g, "bramble-");
       const shell = ["env", "--chdir", folder(), "bash", "-e", "-o", "pipefail", "-c", script];
       succeeded(await finish(inside(lab, shell), "", environment), script);
