@@ -1,4 +1,5 @@
 import { join } from "node:path";
+import { revertedAnnotation } from "../../components/cluster/resume/objects";
 import type { StateResource } from "../../components/engine/state";
 import { deliveryProblems } from "../../config/sections/delivery";
 import type { Config } from "../../config/schema";
@@ -196,11 +197,14 @@ function kindName({ apiVersion, kind }: Pick<GitObject, "apiVersion" | "kind">):
   return version === undefined ? kind : `${kind}.${version}.${group}`;
 }
 
-/** Removes the Argo CD annotations and `managedFields`. */
+/**
+ * Removes the Argo CD annotations and `managedFields`. The annotation of a rollback goes too: Argo CD
+ * leaves it, and it would make the run after the handover repeat the app's `before`.
+ */
 function releasePatch({ metadata: { annotations = {} } }: StoredObject): object[] {
   const pointer = (key: string) => `/metadata/annotations/${key.replaceAll("/", "~1")}`;
   return [
-    ...[tracking, lastApplied]
+    ...[tracking, lastApplied, revertedAnnotation]
       .filter((key) => annotations[key] !== undefined)
       .map((key) => ({ op: "remove", path: pointer(key) })),
     { op: "replace", path: "/metadata/managedFields", value: [{}] },

@@ -166,6 +166,31 @@ describe("operations/gitops/handover", () => {
     assert.equal(readFileSync(stackFile(), "utf8"), text);
   });
 
+  it("clears the annotation of an earlier rollback, and keeps those of others", async () => {
+    editStackFile(stack, { "delivery.by": "argocd" }, project);
+    const annotations = {
+      "argocd.argoproj.io/tracking-id": "media-stack:apps/Deployment",
+      "bramble.dev/returned": "{}",
+      "example.org/owner": "me",
+    };
+    const items = [{ kind: "Deployment", metadata: { name: "radarr", annotations } }];
+    let patch: { op: string; path: string }[] = [];
+    await handover(options("pulumi"), {
+      ...tools(),
+      kubectl: (args) => {
+        if (args[0] === "patch") patch = JSON.parse(args.at(-1) ?? "") as typeof patch;
+        return Promise.resolve(JSON.stringify({ items }));
+      },
+    });
+    assert.deepEqual(
+      patch.filter(({ op }) => op === "remove").map(({ path }) => path),
+      [
+        "/metadata/annotations/argocd.argoproj.io~1tracking-id",
+        "/metadata/annotations/bramble.dev~1returned",
+      ],
+    );
+  });
+
   it("stays with who delivers when the engine fails before", async () => {
     editStackFile(stack, { "delivery.by": "argocd" }, project);
     const failing = { ...tools(), engine: () => Promise.reject(new Error("no engine")) };
