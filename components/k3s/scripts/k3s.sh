@@ -131,6 +131,8 @@ variable_in() { sed -n "/- name: $2\$/{n; s/.* value: //p}" "$1"; }
 # Deletes the objects of removed manifests, which k3s leaves; kube-vip leaves its lease and its address.
 delete_removed() {
   local file lease
+  # The host's lock was released for the wait, so a second run may be here too.
+  [[ ! -d $removed_dir ]] || lock
   for file in "$removed_dir"/*; do
     [[ -f $file ]] || continue
     if [[ ! -f $wanted_dir/manifests/$(basename "$file") ]]; then

@@ -297,8 +297,11 @@ install_file() {
   [[ ! -e $target ]] || found="differs, mode $(stat -c '%a, %U' "$target")"
   change "write $target" "$target" "$found" "the program's content, mode ${file_mode#0}, root" || return 0
   # Each step is checked, since `set -e` is off for a caller in a condition. A power cut may have left a part.
-  if ! { mkdir -p "$(dirname "$target")" && rm -f "$target".part?????? && temporary=$(mktemp "$target.partXXXXXX") &&
-    cat "$source" >"$temporary" && chmod "$file_mode" "$temporary" && commit "$temporary" "$target"; }; then
+  # Not every caller has the host's lock, so a lock on the folder protects the part that another run writes.
+  if ! { mkdir -p "$(dirname "$target")" && {
+    flock --wait 300 7 && rm -f "$target".part?????? && temporary=$(mktemp "$target.partXXXXXX") &&
+      cat "$source" >"$temporary" && chmod "$file_mode" "$temporary" && commit "$temporary" "$target"
+  } 7<"$(dirname "$target")"; }; then
     rm -f "$temporary"
     fail "$target cannot be written, and is as it was: see that its disk has room and is not read-only"
   fi

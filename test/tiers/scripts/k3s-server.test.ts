@@ -58,6 +58,20 @@ describe("k3s.sh, service.sh, installed.sh, etcd.sh and touch.sh", () => {
   );
 
   it(
+    "keeps a second run out while it deletes the objects of a removed manifest",
+    onHost((host) => {
+      startServer(host);
+      host.write("/var/lib/bramble/removed-manifests/old.yaml", "kind: DaemonSet\n");
+      k3sAnswers(
+        host,
+        `"kubectl delete --filename"*) { flock -n /run/bramble/lock echo free || echo held; } >/run/seen; exit ;;`,
+      );
+      succeeded(server(host));
+      assert.equal(host.read("/run/seen"), "held\n");
+    }),
+  );
+
+  it(
     "refuses other ranges of addresses before it changes anything, and accepts the old ones again",
     onHost((host) => {
       startServer(host);

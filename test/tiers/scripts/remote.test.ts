@@ -25,6 +25,22 @@ describe("file.sh and lib.sh", () => {
   );
 
   it(
+    "let a second run write a file that the first has not finished",
+    onHost((host) => {
+      const write = `${scriptDirectory}/file.sh converge --path /mnt/file --mode 0600`;
+      host.standIn(
+        "sync",
+        `mkdir /run/begun 2>/dev/null || exit 0
+         echo >/run/go; ${until("[ -s /run/code ] || pgrep -x flock")}`,
+      );
+      host.sh(background(`${until("[ -e /run/go ]")}; echo second | ${write}; echo $? >/run/code`));
+      succeeded(host.try(write, "first\n"));
+      host.sh(until("[ -s /run/code ]"));
+      assert.equal(host.sh("cat /run/code /mnt/file*"), "0\nsecond\n");
+    }),
+  );
+
+  it(
     "take a sent file only whole, and confirm it by its first line",
     onHost((host) => {
       const text = `head\n${secret}\n`;
