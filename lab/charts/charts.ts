@@ -67,7 +67,30 @@ async function addFullCharts(mirror: string): Promise<void> {
   await packChart(mirror, metricsServerChart, join(sources, "charts"));
 }
 
-/** CloudNativePG's own manifest. Like its chart, it takes `resources` and keeps the CRDs. */
+/** Makes the Deployment of CloudNativePG's manifest take the values that Bramble sets. */
+function withOperatorValues(deployment: string): string {
+  const edits = [
+    [/^( {8}resources:)\n( {10}.*\n)+/m, "$1 {{ toJson .Values.resources }}\n"],
+    [
+      /( +)- --webhook-port=.*\n/,
+      "$&{{- range .Values.additionalArgs }}\n$1- {{ . }}\n{{- end }}\n",
+    ],
+    [
+      /(startupProbe:\s+failureThreshold:) (\d+)/,
+      "$1 {{ ((.Values.webhook).startupProbe).failureThreshold | default $2 }}",
+    ],
+    [
+      /( +)livenessProbe:\n/,
+      "$&$1  initialDelaySeconds: {{ ((.Values.webhook).livenessProbe).initialDelaySeconds | default 3 }}\n",
+    ],
+  ] as const;
+  return edits.reduce((text, [place, template]) => {
+    if (!place.test(text)) throw new Error(`CloudNativePG's manifest lacks ${String(place)}`);
+    return text.replace(place, template);
+  }, deployment);
+}
+
+/** CloudNativePG's own manifest. Like its chart, it takes values and keeps the CRDs. */
 function operatorTemplate(tools: string): ChartFiles {
   const documents = readFileSync(join(tools, "cloudnative-pg.yaml"), "utf8")
     .replaceAll("managed-by: kustomize", "managed-by: Helm")
@@ -75,7 +98,7 @@ function operatorTemplate(tools: string): ChartFiles {
     .filter((text) => !/^kind: Namespace$/m.test(text))
     .map((text) =>
       /^kind: Deployment$/m.test(text)
-        ? text.replace(/^( {8}resources:)\n( {10}.*\n)+/m, "$1 {{ toJson .Values.resources }}\n")
+        ? withOperatorValues(text)
         : text.replace(
             /^kind: CustomResourceDefinition\nmetadata:\n {2}annotations:\n/m,
             "$&    helm.sh/resource-policy: keep\n",

@@ -5,6 +5,7 @@ import type { Config } from "../../../config/schema";
 import { renderWatchRights } from "../../gitops/renderApplication";
 import { argoCdLogin, type LoginSettings, loginSettings } from "../login/renderLogin";
 import { resources } from "../../shared/resources";
+import { patientLiveness } from "../probes";
 
 export interface ArgoCdSettings {
   /** DNS name of the web interface. */
@@ -113,7 +114,10 @@ function notificationValues({ kind, token }: ArgoCdNotifySettings) {
 export function argoCdValues(settings: ArgoCdSettings) {
   const { domain, knownHosts = [], delivered, hasApps, notify } = settings;
   const login = settings.login && argoCdLogin(settings.login);
-  const probes = { livenessProbe: { enabled: true }, readinessProbe: { enabled: true } };
+  const probes = {
+    livenessProbe: { enabled: true, ...patientLiveness },
+    readinessProbe: { enabled: true },
+  };
   return {
     // The chart's policies would allow traffic that Bramble's policies block.
     global: { domain, networkPolicy: { create: false } },
@@ -146,9 +150,14 @@ export function argoCdValues(settings: ArgoCdSettings) {
       // watch.
       ...(hasApps && { podAnnotations: { "bramble.dev/delivers": "apps" } }),
     },
-    server: { replicas: 1, resources: resources("10m", "64Mi", "256Mi") },
+    server: {
+      replicas: 1,
+      livenessProbe: patientLiveness,
+      resources: resources("10m", "64Mi", "256Mi"),
+    },
     repoServer: {
       replicas: 1,
+      livenessProbe: patientLiveness,
       automountServiceAccountToken: false,
       resources: resources("10m", "64Mi", "512Mi"),
       copyutil: { resources: resources("10m", "64Mi", "128Mi") },
@@ -161,6 +170,8 @@ export function argoCdValues(settings: ArgoCdSettings) {
     },
     redis: {
       ...probes,
+      // The chart's own times for Redis are long enough.
+      livenessProbe: { enabled: true },
       automountServiceAccountToken: false,
       resources: resources("10m", "16Mi", "96Mi"),
     },

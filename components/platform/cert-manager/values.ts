@@ -1,4 +1,5 @@
 import { resources } from "../../shared/resources";
+import { patientLiveness, slowAnswer } from "../probes";
 import { privateIssuer } from "../../ingress/renderIngress";
 
 /**
@@ -19,7 +20,11 @@ export function certManagerValues(nameservers: readonly string[] = []) {
     crds: { enabled: true, keep: true },
     global: { leaderElection: { namespace: "cert-manager" } },
     resources: resources("10m", "48Mi", "192Mi"),
-    webhook: { resources: resources("10m", "24Mi", "96Mi") },
+    webhook: {
+      livenessProbe: patientLiveness,
+      readinessProbe: slowAnswer,
+      resources: resources("10m", "24Mi", "96Mi"),
+    },
     cainjector: { resources: resources("10m", "48Mi", "256Mi") },
     startupapicheck: { enabled: true, timeout: "5m", resources: resources("10m", "24Mi", "96Mi") },
   };

@@ -1,6 +1,7 @@
 import { imageReference, images } from "../../../catalogue/images";
 import { leastPrivilege, runtimeSeccomp } from "../../shared/podSecurity";
 import { resources } from "../../shared/resources";
+import { patientLiveness, slowAnswer } from "../probes";
 
 const webhookPort = 9443;
 
@@ -37,10 +38,13 @@ export function metallbValues() {
       resources: resources("10m", "32Mi", "128Mi"),
       // Added to the chart's defaults, because Helm merges maps.
       securityContext: runtimeSeccomp,
+      livenessProbe: patientLiveness,
+      readinessProbe: slowAnswer,
       extraContainers: [webhookReadiness()],
     },
     speaker: {
       frr: { enabled: false },
+      livenessProbe: patientLiveness,
       securityContext: runtimeSeccomp,
       resources: resources("10m", "24Mi", "128Mi"),
     },

@@ -16,6 +16,7 @@ import {
 } from "./alertmanagerConfig";
 import { clientSecretKey, grafanaLogin, type LoginSettings } from "../login/renderLogin";
 import { resources } from "../../shared/resources";
+import { patientLiveness, slowAnswer } from "../probes";
 import { leastPrivilege, runtimeSeccomp } from "../../shared/podSecurity";
 import { dashboardFolderAnnotation } from "./renderDashboard";
 import { prometheusWatcher } from "./watchPrometheus";
@@ -157,6 +158,7 @@ function nodeExporter({ ownHosts, exporterPlacement }: MonitoringSettings) {
     resources: resources("10m", "16Mi", "64Mi"),
     securityContext: runtimeSeccomp,
     containerSecurityContext: leastPrivilege,
+    livenessProbe: patientLiveness,
     prometheus: {
       monitor: {
         // Show host names instead of addresses.
@@ -327,11 +329,17 @@ export function monitoringValues(settings: MonitoringSettings) {
     },
     grafana: grafana(settings),
     prometheusOperator: {
+      livenessProbe: patientLiveness,
+      readinessProbe: slowAnswer,
       resources: resources("10m", "48Mi", "192Mi"),
       prometheusConfigReloader: { resources: resources("5m", "16Mi", "64Mi") },
       admissionWebhooks: { patch: { resources: jobResources } },
     },
-    "kube-state-metrics": { resources: resources("10m", "40Mi", "192Mi") },
+    "kube-state-metrics": {
+      // Its liveness probe asks the Kubernetes API.
+      livenessProbe: patientLiveness,
+      resources: resources("10m", "40Mi", "192Mi"),
+    },
     nodeExporter: { operatingSystems: { aix: { enabled: false }, darwin: { enabled: false } } },
     "prometheus-node-exporter": nodeExporter(settings),
     additionalPrometheusRulesMap: {

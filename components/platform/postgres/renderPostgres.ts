@@ -28,7 +28,20 @@ export function postgresImage({ version }: Pick<PostgresSettings, "version">): I
  * @see https://github.com/cloudnative-pg/charts/blob/main/charts/cloudnative-pg/values.yaml
  */
 export function cloudNativePgValues() {
-  return { resources: resources("20m", "100Mi", "200Mi") };
+  return {
+    resources: resources("20m", "100Mi", "200Mi"),
+    // By default the operator exits, and its webhooks with it, when the API pauses for 10 s. It now
+    // lasts as long as k3s's own controllers. A longer lease would delay a database's failover when
+    // the operator's host has died too.
+    additionalArgs: ["--leader-lease-duration=35", "--leader-renew-deadline=30"],
+    webhook: {
+      // The operator calls the API many times before it listens, and the chart allows 30 s.
+      startupProbe: { failureThreshold: 60 },
+      // The chart offers only a delay for this probe, whose one second is too short while the host
+      // unpacks the other images.
+      livenessProbe: { initialDelaySeconds: 900 },
+    },
+  };
 }
 
 /** @see https://cloudnative-pg.io/documentation/current/cloudnative-pg.v1/#clusterspec */

@@ -54,7 +54,8 @@ spec:
             - --config-reloader-memory-request={{ $reloader.resources.requests.memory }}
             - --config-reloader-memory-limit={{ $reloader.resources.limits.memory }}
           env: [{ name: GOGC, value: "30" }]
-          readinessProbe: { httpGet: { path: /healthz, port: 10250 } }
+          readinessProbe: {{ merge (dict "httpGet" (dict "path" "/healthz" "port" 10250)) ($operator.readinessProbe | default dict) | toJson }}
+          livenessProbe: {{ merge (dict "httpGet" (dict "path" "/healthz" "port" 10250)) ($operator.livenessProbe | default dict) | toJson }}
           resources: {{ toJson $operator.resources }}
           securityContext: {{ include "restricted" . }}
 
@@ -76,6 +77,7 @@ spec:
           image: registry.k8s.io/kube-state-metrics/kube-state-metrics:{{ $state.image.tag }}
           ports: [{ name: http, containerPort: 8080 }]
           readinessProbe: { httpGet: { path: /readyz, port: 8081 }, timeoutSeconds: 5 }
+          livenessProbe: {{ merge (dict "httpGet" (dict "path" "/livez" "port" 8080)) ($state.livenessProbe | default dict) (dict "timeoutSeconds" 5) | toJson }}
           resources: {{ toJson $state.resources }}
           securityContext: {{ include "restricted" . }}
 
@@ -100,6 +102,7 @@ spec:
           args: {{ concat (list "--path.procfs=/host/proc" "--path.sysfs=/host/sys" "--path.rootfs=/host") $node.extraArgs | toJson }}
           ports: [{ name: http-metrics, containerPort: 9100 }]
           readinessProbe: { httpGet: { port: 9100 } }
+          livenessProbe: {{ merge (dict "httpGet" (dict "path" "/" "port" 9100)) ($node.livenessProbe | default dict) | toJson }}
           resources: {{ toJson $node.resources }}
           securityContext: {{ include "restricted" . }}
           volumeMounts:

@@ -117,6 +117,9 @@ spec:
             httpGet: { path: /ping, port: 8080 }
             timeoutSeconds: 2
             {{- toYaml (.Values.readinessProbe | default (dict "periodSeconds" 2)) | nindent 12 }}
+          livenessProbe:
+            httpGet: { path: /ping, port: 8080 }
+            {{- toYaml (merge (.Values.livenessProbe | default dict) (dict "initialDelaySeconds" 2 "timeoutSeconds" 2)) | nindent 12 }}
           volumeMounts: [{ name: traefik-extra-config, mountPath: /etc/traefik/dynamic }]
           resources: {{ toJson .Values.resources }}
           securityContext: {{ include "restricted" . }}

@@ -20,6 +20,7 @@ import { cloudNativePgValues } from "../../../components/platform/postgres/rende
 import { valkeyValues } from "../../../components/platform/valkey/values";
 import { metallbValues } from "../../../components/platform/metallb/values";
 import { traefikValues } from "../../../components/platform/traefik/values";
+import { hasKeys } from "../../../config/problems/schemaTree";
 import { matchesGoldenYaml } from "../../support/golden";
 
 const monitoring: MonitoringSettings = {
@@ -59,6 +60,50 @@ const rendered: Record<string, object> = {
   hydra: hydraValues("https://hydra.home.example.org/", "2026-11-21"),
   oathkeeper: oathkeeperValues([{ id: "all" }], true),
 };
+
+describe("the platform on a slow cluster", () => {
+  const at = (chart: string, path: string) =>
+    path
+      .split(".")
+      .reduce<unknown>((value, key) => (hasKeys(value) ? value[key] : undefined), rendered[chart]);
+
+  // Each row has the chart, the path of a probe, and the chart's own period in seconds.
+  for (const [chart, probe, period] of [
+    ["cloudnative-pg", "webhook.startupProbe", 5],
+    ["metallb", "controller.livenessProbe", 10],
+    ["metallb", "speaker.livenessProbe", 10],
+    ["cert-manager", "webhook.livenessProbe", 10],
+    ["kube-prometheus-stack", "prometheusOperator.livenessProbe", 10],
+    ["kube-prometheus-stack", "kube-state-metrics.livenessProbe", 10],
+    ["kube-prometheus-stack", "prometheus-node-exporter.livenessProbe", 10],
+    ["argo-cd", "server.livenessProbe", 10],
+    ["argo-cd", "repoServer.livenessProbe", 10],
+    ["argo-cd", "applicationSet.livenessProbe", 10],
+    ["argo-cd", "notifications.livenessProbe", 10],
+  ] as const) {
+    it(`is not restarted within two minutes by ${probe} of ${chart}`, () => {
+      assert.ok((Number(at(chart, `${probe}.failureThreshold`)) - 1) * period > 120);
+    });
+  }
+
+  for (const [chart, server] of [
+    ["metallb", "controller"],
+    ["cert-manager", "webhook"],
+    ["kube-prometheus-stack", "prometheusOperator"],
+  ] as const) {
+    it(`keeps the webhook of ${chart} in its Service when it answers slowly`, () => {
+      assert.ok(Number(at(chart, `${server}.readinessProbe.timeoutSeconds`)) >= 5);
+    });
+  }
+
+  it("keeps CloudNativePG's operator through a pause of 12 s, and replaces a dead one soon", () => {
+    const flags = String(at("cloudnative-pg", "additionalArgs"));
+    const seconds = (flag: string) => Number(new RegExp(`--${flag}=(\\d+)(,|$)`).exec(flags)?.[1]);
+    const [lease, renew] = [seconds("leader-lease-duration"), seconds("leader-renew-deadline")];
+    // A request gets half of the deadline, and a renewal begins 2 s after the one before.
+    assert.ok(renew / 2 > 12 && renew + 2 < lease && lease <= 45);
+  });
+});
 
 describe("the charts' values", () => {
   for (const [chart, values] of Object.entries(rendered)) {
@@ -134,7 +179,13 @@ describe("figures of Bramble's own", () => {
     const values = monitoringValues({ ...monitoring, ownHosts: false });
     const parts = Object.keys(values["prometheus-node-exporter"]);
     assert.deepEqual(parts, [
-      ...["resources", "securityContext", "containerSecurityContext", "prometheus"],
+      ...[
+        "resources",
+        "securityContext",
+        "containerSecurityContext",
+        "livenessProbe",
+        "prometheus",
+      ],
     ]);
   });
 

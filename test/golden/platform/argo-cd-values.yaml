@@ -69,19 +69,23 @@ configs:
   ssh: { extraHosts: git.example.org ssh-ed25519 AAAA }
   secret: { createSecret: false }
 controller: { replicas: 1, resources: { requests: { cpu: 50m, memory: 160Mi }, limits: { memory: 768Mi } } }
-server: { replicas: 1, resources: { requests: { cpu: 10m, memory: 64Mi }, limits: { memory: 256Mi } } }
+server:
+  replicas: 1
+  livenessProbe: { timeoutSeconds: 5, failureThreshold: 15 }
+  resources: { requests: { cpu: 10m, memory: 64Mi }, limits: { memory: 256Mi } }
 repoServer:
   replicas: 1
+  livenessProbe: { timeoutSeconds: 5, failureThreshold: 15 }
   automountServiceAccountToken: false
   resources: { requests: { cpu: 10m, memory: 64Mi }, limits: { memory: 512Mi } }
   copyutil: { resources: { requests: { cpu: 10m, memory: 64Mi }, limits: { memory: 128Mi } } }
 applicationSet:
   replicas: 1
-  livenessProbe: { enabled: true }
+  livenessProbe: { enabled: true, timeoutSeconds: 5, failureThreshold: 15 }
   readinessProbe: { enabled: true }
   resources: { requests: { cpu: 10m, memory: 40Mi }, limits: { memory: 192Mi } }
 notifications:
-  livenessProbe: { enabled: true }
+  livenessProbe: { enabled: true, timeoutSeconds: 5, failureThreshold: 15 }
   readinessProbe: { enabled: true }
   resources: { requests: { cpu: 10m, memory: 40Mi }, limits: { memory: 192Mi } }
   secret: { create: false, name: bramble-notifications }

@@ -204,16 +204,21 @@ grafana:
           filterByTraceID: true
           tags: [ { key: service.name, value: app } ]
 prometheusOperator:
+  livenessProbe: { timeoutSeconds: 5, failureThreshold: 15 }
+  readinessProbe: { timeoutSeconds: 5 }
   resources: { requests: { cpu: 10m, memory: 48Mi }, limits: { memory: 192Mi } }
   prometheusConfigReloader: { resources: { requests: { cpu: 5m, memory: 16Mi }, limits: { memory: 64Mi } } }
   admissionWebhooks: { patch: { resources: { requests: { cpu: 10m, memory: 24Mi }, limits: { memory: 96Mi } } } }
-kube-state-metrics: { resources: { requests: { cpu: 10m, memory: 40Mi }, limits: { memory: 192Mi } } }
+kube-state-metrics:
+  livenessProbe: { timeoutSeconds: 5, failureThreshold: 15 }
+  resources: { requests: { cpu: 10m, memory: 40Mi }, limits: { memory: 192Mi } }
 nodeExporter: { operatingSystems: { aix: { enabled: false }, darwin: { enabled: false } } }
 prometheus-node-exporter:
   priorityClassName: system-cluster-critical
   resources: { requests: { cpu: 10m, memory: 16Mi }, limits: { memory: 64Mi } }
   securityContext: { seccompProfile: { type: RuntimeDefault } }
   containerSecurityContext: { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: [ ALL ] } }
+  livenessProbe: { timeoutSeconds: 5, failureThreshold: 15 }
   prometheus:
     monitor:
       relabelings: [ { action: replace, sourceLabels: [ __meta_kubernetes_pod_node_name ], targetLabel: node } ]

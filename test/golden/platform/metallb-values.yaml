@@ -2,6 +2,8 @@ frrk8s: { enabled: false }
 controller:
   resources: { requests: { cpu: 10m, memory: 32Mi }, limits: { memory: 128Mi } }
   securityContext: { seccompProfile: { type: RuntimeDefault } }
+  livenessProbe: { timeoutSeconds: 5, failureThreshold: 15 }
+  readinessProbe: { timeoutSeconds: 5 }
   extraContainers:
     - name: webhook-gate
       image: docker.io/rancher/mirrored-pause:3.10.2
@@ -10,5 +12,6 @@ controller:
       securityContext: { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: [ ALL ] } }
 speaker:
   frr: { enabled: false }
+  livenessProbe: { timeoutSeconds: 5, failureThreshold: 15 }
   securityContext: { seccompProfile: { type: RuntimeDefault } }
   resources: { requests: { cpu: 10m, memory: 24Mi }, limits: { memory: 128Mi } }
