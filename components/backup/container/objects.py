@@ -12,7 +12,8 @@ import os
 import ssl
 import sys
 import time
-from urllib.error import HTTPError, URLError
+from http.client import HTTPException
+from urllib.error import HTTPError
 from urllib.request import Request, urlopen
 
 ACCOUNT = "/var/run/secrets/kubernetes.io/serviceaccount"
@@ -24,7 +25,7 @@ LEFT_OUT = {
 EVERYWHERE = (("ConfigMap", "kube-root-ca.crt"), ("ServiceAccount", "default"))
 OF_ONE_CLUSTER = ("clusterIP", "clusterIPs", "healthCheckNodePort")
 KEPT_METADATA = ("name", "namespace", "labels", "annotations")
-PATIENCE_SECONDS = 60
+PATIENCE_SECONDS = 120
 
 
 def get(path):
@@ -36,15 +37,20 @@ def get(path):
     # Since 3.13, Python refuses an authority without the key usage extension, as MicroK8s and older EKS have.
     context.verify_flags &= ~ssl.VERIFY_X509_STRICT
     until = time.monotonic() + PATIENCE_SECONDS
+    has_waited = False
     while True:
         try:
             with urlopen(Request(url, headers=headers), context=context, timeout=60) as answer:
                 return json.load(answer)
-        except URLError as error:
+        except (OSError, HTTPException) as error:
             # A new pod's address gets into network policies a moment after it starts, and a busy API
-            # answers with 429.
-            if time.monotonic() > until or getattr(error, "code", 429) != 429:
+            # answers late, in part, or with 429 or 5xx.
+            is_refusal = isinstance(error, HTTPError) and error.code < 500 and error.code != 429
+            if is_refusal or time.monotonic() > until:
                 raise
+            if not has_waited:
+                print(f"waiting for the Kubernetes API to answer {path}: {error}", flush=True)
+            has_waited = True
             time.sleep(1)
 
 
@@ -53,6 +59,9 @@ def listed(path, key):
     try:
         return get(path)[key]
     except HTTPError as error:
+        # These are faults of the API server itself. The backup must not pass without its Secrets.
+        if error.code == 429 or (error.code >= 500 and path.startswith("/api/")):
+            raise
         print(f"note: {path} is left out: {error}")
         return []
 

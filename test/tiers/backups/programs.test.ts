@@ -1,11 +1,13 @@
 import assert from "node:assert/strict";
-import { execFile } from "node:child_process";
+import { execFile, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { createServer } from "node:https";
 import type { AddressInfo } from "node:net";
+import { join } from "node:path";
 import { promisify } from "node:util";
 import { shipped } from "../../../lab/shipped";
+import { projectDirectory } from "../../../operations/lib/ownPackage";
 import { on } from "./bench";
 
 const versionCommands = {
@@ -77,4 +79,47 @@ describe("the backup of a cluster's objects", () => {
       }
     }),
   );
+});
+
+/** Runs the script with a fake clock, and with an API of which one path fails for some seconds. */
+const harness = `
+import http.client, io, json, os, sys, urllib.error
+from unittest.mock import mock_open, patch
+script, broken, fault, seconds = sys.argv[1:]
+source, now = open(script).read(), [0]
+kinds = {"resources": [{"name": "things", "kind": "Thing", "verbs": ["list", "create"]}]}
+answers = {"/apis": {"groups": [{"preferredVersion": {"groupVersion": "other/v1"}}]}, "/api/v1": kinds, "/apis/other/v1": kinds}
+faults = {"time-out": TimeoutError(), "reset": ConnectionResetError(), "cut": http.client.IncompleteRead(b"")}
+def urlopen(request, **_):
+    if request.selector == broken and sum(now) < int(seconds):
+        raise faults.get(fault) or urllib.error.HTTPError("", int(fault), "", {}, None)
+    return io.StringIO(json.dumps(answers.get(request.selector, {"items": [{"metadata": {"name": "a"}}]})))
+os.environ.update(KUBERNETES_SERVICE_HOST="api.invalid", KUBERNETES_SERVICE_PORT="443")
+sys.argv = [script, "folder"]
+with patch("urllib.request.urlopen", urlopen), patch("ssl.create_default_context"), patch("os.makedirs"):
+    with patch("time.sleep", now.append), patch("time.monotonic", lambda: sum(now)):
+        exec(source, {"open": mock_open()})
+`;
+
+function run(path: string, fault: string, seconds: number): string {
+  const script = join(projectDirectory, "components/backup/container/objects.py");
+  const args = ["-c", harness, script, path, fault, String(seconds)];
+  const { status, stdout, stderr, error } = spawnSync("python3", args, { encoding: "utf8" });
+  assert.ifError(error);
+  return status === 0 ? stdout : `failed: ${stderr}`;
+}
+
+describe("objects.py on a slow cluster", () => {
+  for (const fault of ["time-out", "reset", "cut", "429", "500", "503"]) {
+    it(`saves everything after two minutes of ${fault}, and says that it waits`, () => {
+      assert.match(run("/api/v1/things", fault, 119), /^waiting for .*\nfound 2 object/);
+    });
+  }
+
+  it("does not ask again after a 403, and in the end leaves out only what another server serves", () => {
+    assert.match(run("/apis", "403", 1), /^failed: [^]*Error 403/);
+    assert.match(run("/apis/other/v1", "503", 999), /left out.*\nfound 1 object/);
+    assert.match(run("/apis/other/v1", "429", 999), /^failed: [^]*Error 429/);
+    assert.match(run("/api/v1/things", "500", 999), /^failed: [^]*Error 500/);
+  });
 });
