@@ -4,7 +4,7 @@ import { ConfigMap, Secret, ServiceAccount } from "@pulumi/kubernetes/core/v1";
 import { Release } from "@pulumi/kubernetes/helm/v3/release";
 import { ClusterRole, ClusterRoleBinding } from "@pulumi/kubernetes/rbac/v1";
 import * as pulumi from "@pulumi/pulumi";
-import { type ChartRow, isChartDirectory } from "../../catalogue/charts";
+import { type ChartRow, charts, isChartDirectory } from "../../catalogue/charts";
 import type { GuardSettings } from "../namespace/renderGuard";
 import { createNamespace } from "../namespace/createNamespace";
 import { inheritOptions } from "../shared/options";
@@ -92,6 +92,15 @@ const fitsConfigMap = (row: ChartRow, mirror: string | undefined): boolean =>
   (statSync(chartReference(row, mirror).chart, { throwIfNoEntry: false })?.size ?? 0) < 1_000_000;
 
 /**
+ * Helm's limit for a hook ignores progress, and on the first day a hook's image shares the line with
+ * thirty others. Other releases keep their limit, because a new one would upgrade them.
+ */
+const hasSlowHooks = ({ chart, namespace }: ChartRow): boolean =>
+  [charts.certManager, charts.kubePrometheusStack, charts.argoCd].some(
+    (own) => own.chart === chart && own.namespace === namespace,
+  );
+
+/**
  * A Helm chart in its own namespace. All Helm releases are created here.
  *
  * It uses `Release` because that runs chart hooks, which kube-prometheus-stack, cert-manager and
@@ -163,14 +172,14 @@ export class ChartRelease extends pulumi.ComponentResource {
       values,
       // An upgrade without any values would keep those of the last revision.
       ...(Object.keys(values).length === 0 && { resetValues: true }),
-      timeout,
+      timeout: args.timeoutSeconds ?? (hasSlowHooks(row) ? 3600 : timeout),
       waitForJobs: true,
       ...(provider instanceof ClusterProvider && { skipAwait: true }),
       cleanupOnFail: true,
       maxHistory: 5,
     };
     this.release = createRelease(
-      inputs,
+      { ...inputs, timeout },
       {
         ...after([...guarded, ...secrets, ...backups, ...definitions, ...(args.needs ?? [])]),
         provider,
@@ -200,7 +209,11 @@ class DefinitionsJob extends pulumi.ComponentResource {
       renderDefinitionsBinding(settings),
       after(role, account),
     );
-    new Job(name, renderDefinitionsJob(settings), after(account, files, binding));
+    new Job(name, renderDefinitionsJob(settings), {
+      ...after(account, files, binding),
+      // The provider's ten minutes are too few for two images on a line that other pulls fill.
+      customTimeouts: { create: "30m", update: "30m" },
+    });
     this.registerOutputs({});
   }
 }

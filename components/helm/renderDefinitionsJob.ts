@@ -118,7 +118,8 @@ export function renderDefinitionsJob(settings: DefinitionsSettings): batch.v1.Jo
       annotations: { ...meta.annotations, "pulumi.com/replaceUnready": "true" },
     },
     spec: {
-      backoffLimit: 5,
+      // With the growing delay between restarts, the tries then span more than two minutes.
+      backoffLimit: 6,
       template: {
         metadata: { labels: meta.labels },
         spec: {

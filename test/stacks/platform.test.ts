@@ -190,7 +190,10 @@ describe("stacks/platform", () => {
     )) {
       assert.equal(props["createNamespace"], false, label);
       assert.equal(props["cleanupOnFail"], true, label);
-      assert.equal(props["timeout"], 900, label);
+      const hasHooks = ["cert-manager", "kube-prometheus-stack", "argocd"].includes(
+        String(props["name"]),
+      );
+      assert.equal(props["timeout"], hasHooks ? 3600 : 900, label);
       assert.equal(props["skipAwait"] ?? false, false, label);
     }
   });

@@ -26,7 +26,8 @@ export function certManagerValues(nameservers: readonly string[] = []) {
       resources: resources("10m", "24Mi", "96Mi"),
     },
     cainjector: { resources: resources("10m", "48Mi", "256Mi") },
-    startupapicheck: { enabled: true, timeout: "5m", resources: resources("10m", "24Mi", "96Mi") },
+    // Its four tries together last as long as Helm waits, because the other images may arrive late.
+    startupapicheck: { enabled: true, timeout: "15m", resources: resources("10m", "24Mi", "96Mi") },
   };
 }
 

@@ -8,5 +8,5 @@ webhook:
 cainjector: { resources: { requests: { cpu: 10m, memory: 48Mi }, limits: { memory: 256Mi } } }
 startupapicheck:
   enabled: true
-  timeout: 5m
+  timeout: 15m
   resources: { requests: { cpu: 10m, memory: 24Mi }, limits: { memory: 96Mi } }

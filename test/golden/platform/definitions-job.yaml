@@ -9,7 +9,7 @@ metadata:
   annotations: { description: Applies the custom resource definitions of traefik, pulumi.com/replaceUnready: "true" }
   namespace: traefik
 spec:
-  backoffLimit: 5
+  backoffLimit: 6
   template:
     metadata:
       labels:
