@@ -34,16 +34,39 @@ const taintTexts = ({ taints }: NodeMarks) =>
   taints.map(({ key, value, effect }) => `${key}=${value}:${effect}`);
 
 /**
+ * All of k3s exits when one of these components cannot renew its lease, by default after 10 s. More
+ * than 30 s would only delay a failover, because k3s's own controllers give up then.
+ */
+function longerLeases(settings: K3sNodeSettings): K3sKeys {
+  const keys = k3sKeysOf(settings);
+  const times = ["leader-elect-lease-duration=35s", "leader-elect-renew-deadline=30s"];
+  // A mix with the user's times could have a deadline beyond the lease, and k3s would not start.
+  const isSetByUser = (key: string) =>
+    [keys[key] ?? []]
+      .flat()
+      .some((argument) => /^(leader-elect|config$)/.test(argumentName(String(argument))));
+  return Object.fromEntries(
+    ["kube-controller-manager-arg", "kube-scheduler-arg", "kube-cloud-controller-manager-arg"]
+      .filter((key) => !isSetByUser(key))
+      .map((key) => [`${key}+`, [...times]]),
+  );
+}
+
+/**
  * Renders the part of the k3s configuration that is only used when a node registers, because taints
  * must be in place before the first pod is scheduled. A running k3s does not depend on it, so
  * changes cause no restart; k3s-labels.sh applies them.
+ *
+ * @param settings adds a server's leases, which count from the next start of k3s. In config.yaml
+ * they would drain every server of an existing cluster.
  */
-export function renderRegistration(node: NodeMarks): string {
+export function renderRegistration(node: NodeMarks, settings?: K3sNodeSettings): string {
   const labels = labelTexts(node).filter((label) => kubeletMaySet(label.replace(/=.*/, "")));
   const taints = taintTexts(node);
   return stringify({
     ...(labels.length === 0 ? {} : { "node-label": labels }),
     ...(taints.length === 0 ? {} : { "node-taint": taints }),
+    ...(settings?.role === "server" && longerLeases(settings)),
   });
 }
 

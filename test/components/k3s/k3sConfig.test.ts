@@ -1,7 +1,11 @@
 import assert from "node:assert/strict";
 import { parse } from "yaml";
 import { minorOf } from "../../../components/k3s/installation";
-import { type K3sNodeSettings, renderK3sConfig } from "../../../components/k3s/k3sConfig";
+import {
+  type K3sNodeSettings,
+  renderK3sConfig,
+  renderRegistration,
+} from "../../../components/k3s/k3sConfig";
 import { matchesGolden } from "../../support/golden";
 
 const server: K3sNodeSettings = {
@@ -38,6 +42,33 @@ const everything: K3sNodeSettings = {
   flannelBackend: "wireguard-native",
   tlsSans: ["10.69.1.10", "k3s.example.org"],
 };
+
+describe("the leases of k3s", () => {
+  const added = (settings: K3sNodeSettings) =>
+    parse(renderRegistration(settings, settings)) as object;
+  const times = ["leader-elect-lease-duration=35s", "leader-elect-renew-deadline=30s"];
+
+  it("outlast a pause of the API on servers, without a change that would drain them", () => {
+    assert.deepEqual(added(server), {
+      "kube-controller-manager-arg+": times,
+      "kube-scheduler-arg+": times,
+      "kube-cloud-controller-manager-arg+": times,
+    });
+    assert.deepEqual(added({ ...server, role: "agent" }), {});
+    assert.doesNotMatch(renderK3sConfig(server), /leader-elect/);
+  });
+
+  it("stay as the user has set them, for all hosts or for one", () => {
+    const config = {
+      "kube-controller-manager-arg": ["leader-elect-lease-duration=20s"],
+      "kube-cloud-controller-manager-arg": ["v=2"],
+    };
+    const k3sConfig = { "kube-scheduler-arg+": "--config=/etc/scheduler.yaml" };
+    assert.deepEqual(added({ ...server, config, k3sConfig }), {
+      "kube-cloud-controller-manager-arg+": times,
+    });
+  });
+});
 
 describe("renderK3sConfig", () => {
   for (const version of ["v1.21.14+k3s1", "v1.28.15+k3s1", "v1.36.4+k3s1"]) {
