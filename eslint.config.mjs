@@ -28,7 +28,7 @@ const noRoots = {
 /** Files that Node runs as they are, from a ConfigMap: it strips types and installs nothing. */
 const standalone = [
   "components/{media/wiring,backup/restorer}/**/*.ts",
-  "components/cluster/client.ts",
+  "components/cluster/{client,patience}.ts",
 ];
 
 const noPackages = {

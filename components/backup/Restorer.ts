@@ -39,11 +39,14 @@ export function restorerSpec({
   served,
 }: Pick<RestorerArgs, "namespace" | "served">): AppSpec {
   const folder = join(__dirname, name);
-  const client = join(__dirname, "../cluster/client.ts");
-  const sources = readdirSync(folder).map((file) => {
-    const text = readFileSync(file === "api.ts" ? client : join(folder, file), "utf8");
-    return [`/${name}/${file}`, text] as const;
-  });
+  const paths = {
+    ...Object.fromEntries(readdirSync(folder).map((file) => [file, join(folder, file)])),
+    "api.ts": join(__dirname, "../cluster/client.ts"),
+    "patience.ts": join(__dirname, "../cluster/patience.ts"),
+  };
+  const sources = Object.entries(paths).map(
+    ([file, path]) => [`/${name}/${file}`, readFileSync(path, "utf8")] as const,
+  );
   return {
     name,
     namespace,
@@ -64,7 +67,7 @@ export function restorerSpec({
   };
 }
 
-const readVerbs = ["list", "watch"];
+const readVerbs = ["get", "list", "watch"];
 
 /**
  * The pod that decides whether an empty volume is new or has lost its data, and restores it; see

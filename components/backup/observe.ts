@@ -1,4 +1,5 @@
 import { type Api, list } from "../cluster/api";
+import { diagnose } from "../cluster/rollout/pods";
 import type { Wait } from "../cluster/waiting";
 import { actionLabel, type Restored, tagOf } from "./restorer/jobs.ts";
 import {
@@ -155,7 +156,7 @@ export async function dataWaits(
   const noLedger = `the ConfigMap ${observed.restorer}/${ledgerName} is missing: run pulumi up --refresh`;
   const awaiting = pods.flatMap(awaitingContainers);
   const missing = pods.flatMap(missingDatabase);
-  return observed.backedUp.flatMap(({ app, sharedWith = [], tag, isAwaited }) => {
+  const waits = observed.backedUp.flatMap(({ app, sharedWith = [], tag, isAwaited }) => {
     const why = ledger ? ledger[`waits.${tag}`] : noLedger;
     // Ignore a terminating pod: after a power cut, it may never disappear.
     const job = pods.find(
@@ -189,4 +190,13 @@ export async function dataWaits(
       patience: isAtWork ? Infinity : 900,
     };
   });
+  if (waits.length === 0 || waits.some(({ patience }) => patience !== 900)) return waits;
+  // On a slow line, the image of the restorer, of its job or of the app may still be on its way.
+  const own = await list<Pod>(api, pathOf("pods", observed.restorer));
+  const pending = [...own, ...pods].filter(({ status }) => status.phase === "Pending");
+  for (const pod of pending.filter((one) => !statusesOf(one).some(({ state }) => state.running))) {
+    const pull = await diagnose(api, pod, false);
+    if (pull?.isProgress) return waits.map(({ app }) => ({ ...pull, app }));
+  }
+  return waits;
 }

@@ -1,6 +1,7 @@
 import { parse } from "yaml";
 import { type Api, apiAt } from "./client.ts";
 import { apiThrough, kubectlWith, withKubeconfigFile } from "./kubectl";
+import type { PatienceOptions } from "./patience.ts";
 import { until, type Watch } from "./waiting";
 
 export type { Api };
@@ -8,7 +9,7 @@ export type { Api };
 type Texts = Readonly<Record<string, string | undefined>>;
 
 /** The API of a k3s cluster of Bramble, whose kubeconfig has one server and a client certificate. */
-export function ownApi(kubeconfig: string): Api {
+export function ownApi(kubeconfig: string, patience?: PatienceOptions): Api {
   const { clusters, users } = parse(kubeconfig) as {
     clusters: [{ cluster: Texts }];
     users: [{ user: Texts }];
@@ -21,15 +22,17 @@ export function ownApi(kubeconfig: string): Api {
     cert: data("client-certificate"),
     key: data("client-key"),
   };
-  return apiAt(() => ({ host, port, timeout: 10_000, ...credentials }));
+  return apiAt(() => ({ host, port, ...credentials }), patience);
 }
 
 /** The API of any other cluster: kubectl knows all the ways to log in. */
-export function foreignApi(kubeconfig: string, context?: string): Api {
+export function foreignApi(kubeconfig: string, context?: string, patience?: PatienceOptions): Api {
   // A credential plugin sees the same variables as under the Kubernetes provider.
   const options = { environment: process.env };
-  return apiThrough((args, input) =>
-    withKubeconfigFile(kubeconfig, (path) => kubectlWith(path, context)(args, input, options)),
+  return apiThrough(
+    (args, input) =>
+      withKubeconfigFile(kubeconfig, (path) => kubectlWith(path, context)(args, input, options)),
+    patience,
   );
 }
 
@@ -59,7 +62,7 @@ export const create = async (api: Api, list: string, object: object): Promise<bo
  */
 export async function change<T>(watch: Watch, path: string, edit: (live: T) => T & object) {
   const seen = { exists: false };
-  await until(watch, `whether ${path} can be changed`, async () => {
+  await until(watch, `changing ${path}`, async () => {
     const live = await read<T>(watch.api, path);
     seen.exists = live !== undefined;
     const isDone = !live || (await watch.api(path + asKubectl, "PUT", edit(live)));

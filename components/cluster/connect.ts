@@ -5,8 +5,7 @@ import { Resumption, type Versions } from "./resume/Resumption";
 import { providerName } from "../engine/past";
 import { Readiness } from "./rollout/Readiness";
 import { runError } from "./runError";
-import { waitUntil } from "./waiting";
-import { type Outside, outside, valueOf } from "../engine/outside";
+import { type Outside, outside, showProgress, valueOf } from "../engine/outside";
 import { Task } from "../engine/Task";
 import type { Config } from "../../config/schema";
 
@@ -69,18 +68,15 @@ export async function compare(
   let refused = await refusals(api).catch(() => undefined);
   refuse(refused);
   await hosts;
-  const poll = async () => {
+  try {
     refused ??= await refusals(api);
     await survey(api);
-    return [];
-  };
-  const question = "whether the cluster's volumes and objects allow this change";
-  if (isPreview) {
-    await poll().catch((error: unknown) => {
-      warn(`${question} is unknown: ${String(error)}`);
-      return survey();
-    });
-  } else refuse((await waitUntil(question, poll)).map(({ line }) => line));
+  } catch (error) {
+    const line = `the cluster's volumes and objects were not checked, because ${(error as Error).message}`;
+    if (!isPreview) throw runError(line);
+    warn(line);
+    await survey();
+  }
   refuse(refused);
 }
 
@@ -103,7 +99,9 @@ export function connect(
 ): Connected {
   const run = outside();
   const api = Promise.resolve(run && valueOf(kubeconfig)).then((text) => {
-    if (text) return source === "k3s" ? ownApi(text) : foreignApi(text, context);
+    const patience = { tell: showProgress, mayBeOff: run?.isPreview };
+    if (text)
+      return source === "k3s" ? ownApi(text, patience) : foreignApi(text, context, patience);
     if (run?.recorded("pulumi:providers:kubernetes", providerName))
       run.warn("the cluster was not looked at: its kubeconfig is not known yet");
     return undefined;

@@ -4,7 +4,7 @@ import { deadHost } from "./nodes";
 import { isTrue, type StoredObject } from "./objects";
 import { fixFor } from "./rollout/fixes";
 import { containersOf, diagnose, type Pod } from "./rollout/pods";
-import { until, type Wait, type Watch } from "./waiting";
+import { timeoutOf, type Wait, type Watch } from "./waiting";
 
 export type Job = StoredObject<batch.v1.Job>;
 
@@ -12,8 +12,8 @@ export type Job = StoredObject<batch.v1.Job>;
 export interface AwaitedJob {
   readonly namespace: string;
   readonly name: string;
-  /** What to call the Job while the user waits. Default: its name. */
-  readonly what?: string | undefined;
+  /** What to print meanwhile, such as "backing up the database of notes". */
+  readonly doing?: string | undefined;
   /** How long the Job may take. */
   readonly seconds: number;
   /**
@@ -53,9 +53,9 @@ export async function troubleWith(api: Api, pod: Pod) {
   return diagnose(api, pod, others.some(willEnd));
 }
 
-export function notStarting({ line, patience }: Wait, subject = ""): Wait {
+export function notStarting({ line, ...wait }: Wait, subject = ""): Wait {
   const fix = fixFor([line]);
-  return { line: `${subject}does not start: ${line}${fix ? `\n→ ${fix}` : ""}`, patience };
+  return { ...wait, line: `${subject}does not start: ${line}${fix ? `\n→ ${fix}` : ""}` };
 }
 
 async function newestPod(api: Api, { namespace, name }: AwaitedJob, job: Job) {
@@ -119,8 +119,8 @@ export async function awaitJob(watch: Watch, awaited: AwaitedJob): Promise<JobEn
       if (dead) {
         // A dead host reports nothing, so a pod that was scheduled there may have started.
         const state = pod?.spec?.nodeName ? "unknown" : end.state;
-        end = { state, problem: `cannot end: ${dead}`, pod };
-        return [];
+        end = { state, problem: "", pod };
+        return [{ line: `cannot end: ${dead}`, patience: -1 }];
       }
       nodesReadAt = clock.now();
     }
@@ -133,10 +133,6 @@ export async function awaitJob(watch: Watch, awaited: AwaitedJob): Promise<JobEn
     const line = reason ?? (pod ? "its pod is pending" : "it has no pod");
     return [notStarting({ line, patience: pod ? startSeconds : podSeconds }), slow];
   };
-  const timedOut = await until(
-    watch,
-    `whether ${awaited.what ?? `job ${name}`} succeeds`,
-    poll,
-  ).catch((error: unknown) => (error as Error).message);
+  const timedOut = await timeoutOf(watch, awaited.doing ?? `waiting for job ${name}`, poll);
   return timedOut === undefined ? end : { ...end, problem: timedOut };
 }

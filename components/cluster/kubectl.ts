@@ -3,6 +3,8 @@ import { join } from "node:path";
 import { withPrivateFolder } from "../remote/privateFolder";
 import { run, type RunOptions } from "../shared/run";
 import type { Api } from "./client.ts";
+import { transientIn } from "./goErrors";
+import { outlasting, type PatienceOptions, patient, type Send } from "./patience.ts";
 
 /** Runs kubectl against one cluster; rejects with kubectl's error message if it fails. */
 export type Kubectl = (
@@ -16,23 +18,59 @@ export const clusterOptions = (kubeconfig: string, context?: string): string[] =
   ...(context === undefined ? [] : ["--context", context]),
 ];
 
-/** Returns a kubectl that uses the given kubeconfig file. */
-export function kubectlWith(kubeconfig: string, context?: string): Kubectl {
-  const common = clusterOptions(kubeconfig, context);
-  return async (args, input, options) => {
-    const { code, stdout, stderr } = await run("kubectl", [...common, ...args], {
-      input,
-      ...options,
-    });
-    if (code === 0) return stdout;
-    // Without a connection, kubectl logs each attempt, and may say several times why it failed.
-    const lines = stderr
+/** Commands that would wait for ever for an API server that hangs. Others have their own limit. */
+const shortCommands = /^(get|create|patch|annotate|label|api-resources|certificate)$/;
+
+/** kubectl's own errors from before it starts a command in a pod. */
+const beforeExec =
+  /^(Unable to connect to the server|The connection to the server|Error from server)/;
+
+/** Without a connection, kubectl logs each attempt, and may say several times why it failed. */
+const reasonsIn = (stderr: string): string[] => [
+  ...new Set(
+    stderr
       .replaceAll(/^[EIW]\d{4} .*\n/gm, "")
       .trim()
-      .split("\n");
-    const reason = [...new Set(lines)].join("\n");
-    throw new Error(`kubectl ${args.slice(0, 3).join(" ")}: ${reason}`);
-  };
+      .split("\n"),
+  ),
+];
+
+/** Whether a repeated command has failed only because its earlier try had succeeded. */
+function wasDone(verb: string, reasons: readonly string[]): boolean {
+  const mark = { create: "already exists", delete: "(NotFound)" }[verb];
+  const errors = reasons.filter((line) => !line.startsWith("Warning: "));
+  return mark !== undefined && errors.length > 0 && errors.every((line) => line.includes(mark));
+}
+
+/**
+ * Returns a kubectl that uses the given kubeconfig file, and outlasts an outage of the API. Give a
+ * new object its name: with `generateName`, a repeated `create` would make a second one.
+ */
+export function kubectlWith(
+  kubeconfig: string,
+  context?: string,
+  patience?: PatienceOptions,
+): Kubectl {
+  const common = clusterOptions(kubeconfig, context);
+  const outlast = outlasting(patience);
+  return (args, input, options) =>
+    outlast(async (_seconds, isRepeat) => {
+      // `apiThrough` repeats its raw calls itself, because it can tell whether a write has arrived.
+      const [verb = "", isRaw] = [args[0], args[1] === "--raw"];
+      const limit = shortCommands.test(verb) && !isRaw ? ["--request-timeout=60s"] : [];
+      const words = [...common, ...args, ...limit];
+      const { code, stdout, stderr } = await run("kubectl", words, { input, ...options });
+      const reasons = reasonsIn(stderr);
+      if (code === 0 || (isRepeat && wasDone(verb, reasons))) return stdout;
+      const reason = reasons.join("\n");
+      const isStream = verb === "exec" || verb === "port-forward";
+      const hasRun = isStream && (stdout !== "" || !beforeExec.test(reason));
+      const isRepeatable = !isRaw && !hasRun && typeof options?.input !== "object";
+      const fault = isRepeatable ? transientIn(reason) : undefined;
+      throw (
+        fault ?? new Error(`kubectl ${args.slice(0, 3).join(" ")}: ${reason}`, { cause: reason })
+      );
+    });
 }
 
 /** Calls a function with the path of a kubeconfig. The file has mode 0600 and is deleted afterwards. */
@@ -55,16 +93,21 @@ const verbs: Readonly<Record<string, readonly string[]>> = {
   PUT: ["replace", "--validate=false", "--filename", "-"],
 };
 
-/** The API of the cluster that a kubectl reaches. */
-export function apiThrough(kubectl: Kubectl): Api {
-  return async (path, method = "GET", body) => {
+/** Calls the API through a kubectl, with one try. */
+export function sendThrough(kubectl: Kubectl): Send {
+  return async (path, method, body, seconds) => {
     const [verb = method, ...flags] = verbs[method] ?? [];
-    const args = [verb, "--raw", path, ...flags, "--request-timeout=10s"];
+    const args = [verb, "--raw", path, ...flags, `--request-timeout=${seconds}s`];
     try {
       return await kubectl(args, body && JSON.stringify(body));
     } catch (error) {
-      if (/\((NotFound|AlreadyExists|Conflict)\)/.test(String(error))) return undefined;
-      throw error;
+      const { message, cause = message } = error as Error;
+      if (/\((NotFound|AlreadyExists|Conflict)\)/.test(message)) return undefined;
+      throw transientIn(String(cause)) ?? error;
     }
   };
 }
+
+/** The API of the cluster that a kubectl reaches. */
+export const apiThrough = (kubectl: Kubectl, patience?: PatienceOptions): Api =>
+  patient(sendThrough(kubectl), patience);

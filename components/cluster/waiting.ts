@@ -9,6 +9,8 @@ export interface Wait {
    * depend on, so their timers stand at zero meanwhile.
    */
   readonly patience: number;
+  /** Work is under way, as with `Infinity`, but this wait's own timer runs. */
+  readonly isProgress?: boolean | undefined;
 }
 
 export interface Clock {
@@ -30,38 +32,41 @@ export function every(seconds: number, work: () => void): () => void {
 
 export const realClock: Clock = { now: Date.now, pause: () => sleep(1000) };
 
-/** How many seconds the Kubernetes API may stay unreachable. */
-const apiPatience = 120;
+/** A poll that takes more milliseconds than this has been waiting for the API. */
+const stalledPoll = 5000;
+
+/** After an outage of the API, kubelets and controllers need up to this long to report again. */
+const recovery = 45_000;
 
 /**
- * Polls until nothing is left to wait for, or until a wait has lasted too long.
+ * Polls until nothing is left to wait for, or until a wait has lasted too long. The timers stand
+ * still while the API does not answer, because pods make no progress then either. An error of
+ * `poll` ends the wait: its calls have outlasted what passes; see patience.ts.
  *
- * @param question what stays unknown if `poll` keeps failing, such as "whether X has stopped".
  * @returns the waits that have lasted too long, the one with the least patience first.
  */
 export async function waitUntil(
-  question: string,
   poll: () => Promise<readonly Wait[]>,
   clock = realClock,
 ): Promise<Wait[]> {
-  const isOver = (since: number, seconds: number) => clock.now() - since > seconds * 1000;
-  let unansweredSince: number | undefined;
+  let [stalled, recoveredAt] = [0, -Infinity];
   // Kubernetes rewords a message as it retries, so the timers go by patience and not by text.
   let timers = new Map<number, number>();
   for (; ; await clock.pause()) {
-    let waits: readonly Wait[];
-    try {
-      waits = await poll();
-      unansweredSince = undefined;
-    } catch (error) {
-      unansweredSince ??= clock.now();
-      if (!isOver(unansweredSince, apiPatience)) continue;
-      return [{ line: `${question} is unknown: ${String(error)}`, patience: apiPatience }];
-    }
+    const began = clock.now();
+    const waits = await poll();
     if (waits.length === 0) return [];
-    if (waits.some(({ patience }) => patience === Infinity)) timers.clear();
-    timers = new Map(waits.map(({ patience }) => [patience, timers.get(patience) ?? clock.now()]));
-    const late = waits.filter(({ patience }) => isOver(timers.get(patience) ?? 0, patience));
+    const stall = Math.max(0, clock.now() - began - stalledPoll);
+    const now = clock.now() - (stalled += stall);
+    recoveredAt = Math.max(recoveredAt, now + Math.min(stall, recovery));
+    const progress = waits.filter(
+      ({ patience, isProgress }) => isProgress ?? patience === Infinity,
+    );
+    const timed = progress.length > 0 ? progress : waits;
+    timers = new Map(timed.map(({ patience }) => [patience, timers.get(patience) ?? recoveredAt]));
+    const late = timed.filter(
+      ({ patience }) => now - (timers.get(patience) ?? 0) > patience * 1000,
+    );
     if (late.length > 0) return late.sort((a, b) => a.patience - b.patience);
   }
 }
@@ -75,20 +80,27 @@ export interface Watch {
 }
 
 /**
- * Like {@link waitUntil}, and prints the question unless the first poll answers it.
+ * Like {@link waitUntil}, and says what is happening unless the first poll ends the wait.
  *
- * @throws Error with the wait that has lasted too long.
+ * @param doing such as "stopping notes".
+ * @returns the line of the wait that has lasted too long.
  */
-export async function until(
+export async function timeoutOf(
   { clock, tell }: Omit<Watch, "api">,
-  question: string,
+  doing: string,
   poll: () => Promise<readonly Wait[]>,
-): Promise<void> {
+): Promise<string | undefined> {
   let polls = 0;
   const pollAndPrint = () => {
-    if ((polls += 1) === 2) tell(`waiting to see ${question}`);
+    if ((polls += 1) === 2) tell(doing);
     return poll();
   };
-  const [late] = await waitUntil(question, pollAndPrint, clock);
-  if (late) throw new Error(late.line);
+  const [late] = await waitUntil(pollAndPrint, clock);
+  return late?.line;
+}
+
+/** Like {@link timeoutOf}, and throws that line. */
+export async function until(...wait: Parameters<typeof timeoutOf>): Promise<void> {
+  const line = await timeoutOf(...wait);
+  if (line !== undefined) throw new Error(line);
 }

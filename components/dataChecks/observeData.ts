@@ -43,7 +43,7 @@ export function afterComparison(config: Config): pulumi.ResourceTransformation {
     const compared = async () => {
       const rollouts = await readiness.rollouts;
       const observed = { restorer, backedUp, since: Infinity, tell: () => undefined };
-      await rollouts?.until(`whether ${name} has its newest data`, async () =>
+      await rollouts?.until(`comparing ${name} with its backups`, async () =>
         isUncompared(await readLedger(rollouts.api, restorer), name)
           ? dataWaits(rollouts.api, observed)
           : [],
@@ -92,7 +92,7 @@ export function observeData(
   readiness.add(workloads, (rollouts) => {
     isDeployed = true;
     const poll = () => dataWaits(rollouts.api, observed);
-    return rollouts.until("whether the apps have their data", poll);
+    return rollouts.until("waiting for the data of the apps", poll);
   });
   // Report restores while the provider waits for a database. The timer keeps no failed run alive.
   const report = async (api: Api | undefined) => {

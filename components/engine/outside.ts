@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 import { getEngine, getMonitor } from "@pulumi/pulumi/runtime/settings";
+import * as sdkState from "@pulumi/pulumi/runtime/state";
 import { type Past, readPast, type Recorded } from "./past";
 
 /**
@@ -67,6 +68,13 @@ export class Outside {
     return hook && { hook, begun: () => this.sequels.get(name) };
   }
 
+  /** A hook that decides whether a failed step is repeated. Undefined if the CLI is too old. */
+  errorHook(name: string, decide: pulumi.ErrorHookFunction): pulumi.ErrorHook | undefined {
+    // The SDK has no public way to ask, and fails the run if the engine lacks such hooks.
+    const { getStore } = sdkState as { getStore?: () => { supportsErrorHooks?: boolean } };
+    return getStore?.().supportsErrorHooks ? new pulumi.ErrorHook(name, decide) : undefined;
+  }
+
   /** Logs a warning, unless this run has logged the same line before. */
   readonly warn = (line: string): void => {
     void this.announce(line);
@@ -99,6 +107,10 @@ export class Outside {
     }
   }
 }
+
+/** Shows a line while the run lasts. The summary at its end leaves the line out. */
+export const showProgress = (line: string): void =>
+  void pulumi.log.info(line, undefined, undefined, true);
 
 const runs = new WeakMap<object, Outside>();
 

@@ -35,7 +35,7 @@ export class AppsDelivery extends ComponentResource {
       let warnings: string[] = [];
       const warn = (line: string) => warnings.push(line);
       await rollouts
-        .until("what Argo CD has delivered", () => {
+        .until("waiting for Argo CD to deliver the apps", () => {
           warnings = [];
           return undelivered({ api, namespace, set, apps, disabled, warn, dataWaits });
         })

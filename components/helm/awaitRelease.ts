@@ -96,7 +96,7 @@ async function watchHooks(rollouts: Rollouts, release: Installed, clock: Clock) 
     const waits = hooks.length > 0 ? [...verdict, ...troubles.flat()] : [];
     return waits.length > 0 ? waits : [{ line: "", patience: Infinity }];
   };
-  const [late] = await waitUntil(`the state of the hooks of ${name}`, poll, clock);
+  const [late] = await waitUntil(poll, clock);
   // Report the reason first, because the run ends as soon as Helm fails.
   await outside()?.announce(late?.line ?? "", "error");
   for (const job of await running()) {
@@ -126,7 +126,7 @@ export function createRelease<T extends pulumi.CustomResource>(
     const rollouts = await readiness.rollouts;
     if (rollouts === undefined) return;
     await rollouts.dnsReady();
-    await rollouts.until(`whether the old claims of ${name} are gone`, () =>
+    await rollouts.until(`deleting the old claims of ${name}`, () =>
       leavingClaims(rollouts.api, release),
     );
     watchHooks(rollouts, release, { now: Date.now, pause }).catch((error: unknown) => {
@@ -143,7 +143,7 @@ export function createRelease<T extends pulumi.CustomResource>(
     workloads: (api) => workloadsOf(api, namespace, name),
     ready: async (rollouts) => {
       await rollouts.releaseReady(namespace, name, timeout);
-      await rollouts.until(`whether ${name} has its addresses`, () =>
+      await rollouts.until(`waiting for the addresses of ${name}`, () =>
         missingAddresses(rollouts.api, release),
       );
     },

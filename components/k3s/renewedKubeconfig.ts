@@ -45,7 +45,7 @@ export function renewedKubeconfig(
     // next preview would show a change.
     const first = mainSite.find(({ role }, at) => role === "server" && answers[at] !== undefined);
     if (first === undefined) return;
-    await waitUntil(expired, async () =>
+    await waitUntil(async () =>
       isExpired(await currentKubeconfig(text, [first])) ? [{ line: expired, patience: 300 }] : [],
     );
   };

@@ -1,3 +1,4 @@
+import { randomBytes } from "node:crypto";
 import type { apps, core } from "@pulumi/kubernetes/types/output";
 import { readdirSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
@@ -119,7 +120,7 @@ function renderDevelopment(
   return {
     apiVersion: "batch/v1",
     kind: "Job",
-    metadata: { generateName: `${app}-dev-`, namespace },
+    metadata: { name: `${app}-dev-${randomBytes(3).toString("hex").slice(1)}`, namespace },
     spec: {
       backoffLimit: 0,
       activeDeadlineSeconds: 12 * 3600,
@@ -186,7 +187,6 @@ export async function developApp(
     throw new Error(`${folder} has the stack files: name the folder with the app's source code`);
   }
   const manifest = renderDevelopment(app, await programOf(app, command));
-  const create = ["create", "--filename", "-", "--output", "name"];
   // Ctrl+C ends the kubectl processes. Catch it here, so that the `finally` block still deletes the
   // Job.
   const interruption = new AbortController();
@@ -194,7 +194,8 @@ export async function developApp(
     interruption.abort();
   };
   process.on("SIGINT", interrupt);
-  const name = (await kubectl(create, JSON.stringify(manifest))).trim();
+  await kubectl(["create", "--filename", "-"], JSON.stringify(manifest));
+  const name = `job.batch/${manifest.metadata.name}`;
   const job = ["--namespace", app.namespace, name];
   let isOpen = true;
   try {

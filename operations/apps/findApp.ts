@@ -54,7 +54,6 @@ export const appOf = ({ metadata }: StoredObject): string => metadata.labels?.[n
 export async function appObjects(kubectl: Kubectl, kinds: string): Promise<StoredObject[]> {
   const text = await kubectl([
     ...["get", kinds, "--all-namespaces", "--selector", nameLabel, "--output", "json"],
-    "--request-timeout=20s",
   ]);
   return (JSON.parse(text) as { items: StoredObject[] }).items;
 }

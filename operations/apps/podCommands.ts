@@ -43,7 +43,11 @@ export async function restartApp(app: RunningApp): Promise<number> {
     print(await runNow(kubectl, namespace, workload.metadata.name, jobSeconds));
     return 0;
   }
-  await kubectl(["rollout", "restart", reference(app), "--namespace", namespace]);
+  // `kubectl rollout restart` takes a new time at each try, so a repeat would restart the app twice.
+  const annotations = { "kubectl.kubernetes.io/restartedAt": new Date().toISOString() };
+  const patch = JSON.stringify({ spec: { template: { metadata: { annotations } } } });
+  const options = ["--field-manager=kubectl-rollout", "--patch", patch];
+  await kubectl(["patch", reference(app), "--namespace", namespace, ...options]);
   const tell = (line: string) => {
     print(`${line}\n`);
   };

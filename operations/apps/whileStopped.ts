@@ -20,10 +20,11 @@ export interface ReachedCluster extends Pick<StackTarget, "print"> {
 }
 
 export function clusterOf(reached: ReachedCluster): Cluster {
-  const { config, kubectl, api = apiThrough(kubectl), print, clock = realClock } = reached;
+  const { config, kubectl, print, clock = realClock } = reached;
   const tell = (line: string) => {
     print(`${line}\n`);
   };
+  const { api = apiThrough(kubectl, { clock, tell }) } = reached;
   return { api, clock, tell, restorer: restorerNamespace(config) };
 }
 

@@ -2,18 +2,16 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { waitUntil } from "../../components/cluster/waiting";
 
 /**
- * Waits for something in the cluster. Like `pulumi up`, it outlasts a short outage of the API.
+ * Waits for something in the cluster.
  *
- * @param question what is being waited for, for the error if the API does not come back.
  * @param problem returns one line that says what is still wrong; undefined if nothing is.
  * @throws Error with that line if the problem lasts for longer than `seconds`.
  */
 export async function untilSolved(
-  question: string,
   seconds: number,
   problem: () => Promise<string | undefined>,
 ): Promise<void> {
-  const [late] = await waitUntil(question, async () => {
+  const [late] = await waitUntil(async () => {
     const line = await problem();
     return line === undefined ? [] : [{ line, patience: seconds }];
   });

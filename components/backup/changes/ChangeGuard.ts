@@ -109,12 +109,12 @@ export class ChangeGuard {
     // A cluster without apps has no data to lose.
     if (this.isNew) return undefined;
     const hooked = (before: pulumi.ResourceHookFunction, after?: () => Promise<void>) => {
-      const first = this.outside.hook(`${key} is backed up for its ${type}`, before, {
+      const first = this.outside.hook(`prepare ${kind} ${key}`, before, {
         onDryRun: true,
       });
       const guarded = withHook(this.afterBackupJobs(opts), "before", first);
       if (after === undefined) return { props, opts: guarded };
-      const last = `${key} goes on after its ${type}`;
+      const last = `follow ${kind} ${key}`;
       const followed = readinessOf(opts)?.follow({ resource, opts: guarded }, last, after);
       return {
         props,
@@ -124,7 +124,7 @@ export class ChangeGuard {
     if (/^(Cluster postgres\/postgres|Deployment mariadb\/mariadb)$/.test(`${kind} ${key}`))
       return hooked((step) => this.beforeServer(namespace, step));
     if (this.isDumpJob(inputs)) {
-      const pull = this.outside.hook(`${key} can pull its image`, (step) => this.beforeJob(step));
+      const pull = this.outside.hook(`pull for ${key}`, (step) => this.beforeJob(step));
       return { props, opts: withHook(opts, "before", pull) };
     }
     if (!this.apps.isOfApp(inputs)) return undefined;
@@ -393,7 +393,7 @@ export class ChangeGuard {
       if (pulumi.RunError.isInstance(error)) throw error;
       if (!this.outside.isPreview) throw new Error(notBackedUp(refusal, error));
       return this.outside.announce(
-        `what is backed up before this change is unknown: ${String(error)}`,
+        `what is backed up before this change is unknown, because ${(error as Error).message}`,
       );
     });
   }
@@ -429,7 +429,7 @@ function awaitRestore(run: Run, stack: DeclaredStack, app: string): Promise<void
     const dead = await deadHost(run.api, ...data.map(({ hosts }) => hosts));
     return dead ? [{ line: `${app} stays stopped for its restore: ${dead}`, patience: 0 }] : waits;
   };
-  return until(run, `whether the restore of ${app} has ended`, poll).catch((error: unknown) => {
+  return until(run, `waiting for the restore of ${app}`, poll).catch((error: unknown) => {
     throw runError((error as Error).message);
   });
 }

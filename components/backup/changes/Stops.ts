@@ -1,6 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { change, list, read } from "../../cluster/api";
 import { deadHost } from "../../cluster/nodes";
+import { Unavailable } from "../../cluster/patience.ts";
 import { patience } from "../../cluster/rollout/pods";
 import { Rollouts } from "../../cluster/rollout/Rollouts";
 import { every, until } from "../../cluster/waiting";
@@ -68,6 +69,7 @@ export class Stops {
   private readonly key = `stopped.${randomBytes(4).toString("hex")}`;
   private readonly ledger: string;
   private isRecorded = false;
+  private isBeating = false;
   private saving: Promise<unknown> = Promise.resolve();
   private endHeartbeat: (() => void) | undefined;
 
@@ -95,6 +97,11 @@ export class Stops {
       if (pod) throw new Error(`pod ${pod.metadata.name} has started meanwhile`);
       return result;
     } catch (error) {
+      // Without the API nothing can be started. The restorer does it when the API is back.
+      if (error instanceof Unavailable) {
+        this.abandon();
+        throw error;
+      }
       await onFailure?.();
       await this.start();
       throw error;
@@ -157,13 +164,24 @@ export class Stops {
           data: Object.fromEntries(merged.map(([key, text]) => [key, text ?? undefined])),
         };
       });
-      if (outcome.isTaken) throw new Error("the restorer has taken the stopped apps over: repeat");
+      if (outcome.isTaken)
+        throw new Error(
+          "this run has lost touch with the cluster, and the restorer has taken its stopped apps over\n→ run this again",
+        );
       this.isRecorded = hasLedger && isNeeded;
       if (!this.isRecorded) this.abandon();
-      // A failed heartbeat is harmless: the next write notices if the restorer has taken over.
-      else this.endHeartbeat ??= (clock.every ?? every)(5, () => void this.save().catch(String));
+      else this.endHeartbeat ??= (clock.every ?? every)(5, () => void this.beat());
     };
     await (this.saving = this.saving.then(write, write));
+  }
+
+  /** Writes a heartbeat, unless the one before still waits for the API. */
+  private async beat(): Promise<void> {
+    if (this.isBeating) return;
+    this.isBeating = true;
+    // A failed heartbeat is harmless: the next write notices if the restorer has taken over.
+    await this.save().catch(String);
+    this.isBeating = false;
   }
 
   /**
@@ -194,7 +212,7 @@ export class Stops {
     for (const one of controllers.filter(isScheduled))
       await this.setRunning(stopPathOf(one), { suspend: true });
     await this.awaitPodsEnded(
-      `whether the jobs of ${namesOf(apps)} have ended`,
+      `waiting for the jobs of ${namesOf(apps)}`,
       backupJobSeconds,
       async () => {
         const migrations = apps.map(({ namespace, name }) => migrating(api, namespace, name));
@@ -206,9 +224,7 @@ export class Stops {
     );
     for (const one of controllers)
       if (!isScheduled(one)) await this.setRunning(stopPathOf(one), { replicas: 0 });
-    await this.awaitPodsEnded(`whether ${namesOf(apps)} has stopped`, 180, () =>
-      this.pods(controllers),
-    );
+    await this.awaitPodsEnded(`stopping ${namesOf(apps)}`, 180, () => this.pods(controllers));
     for (const app of apps) if (app.isRelease) await refuseOtherPods(this.cluster, app);
   }
 
@@ -220,10 +236,13 @@ export class Stops {
     const { api, clock } = this.cluster;
     const heartbeats = new Map<string, { heartbeat: number; since: number }>();
     let others: [string, Stopped][] = [];
-    await until(this.cluster, `whether another run has stopped ${namesOf(apps)}`, async () => {
+    await until(this.cluster, `waiting for the run that has stopped ${namesOf(apps)}`, async () => {
+      const asked = clock.now();
       others = stoppedIn((await read<Kinds["configmaps"]>(api, this.ledger))?.data).filter(
         ([key, record]) => key !== this.key && paths.some((path) => path in record.apps),
       );
+      // While the API is slow, the other run cannot write its heartbeat either.
+      if (clock.now() - asked > 5000) heartbeats.clear();
       return others.flatMap(([key, record]) => {
         const { heartbeat, restoring } = record;
         if (restoring?.steps.length && !isRestore) return waitOf(record, namesOf(apps));
@@ -242,11 +261,11 @@ export class Stops {
   }
 
   private awaitPodsEnded(
-    question: string,
+    doing: string,
     seconds: number,
     pods: () => Promise<Pod[]>,
   ): Promise<void> {
-    return until(this.cluster, question, async () => {
+    return until(this.cluster, doing, async () => {
       const left = await pods();
       const dead = await deadHost(this.cluster.api, ...left.map(({ spec }) => [spec.nodeName]));
       return left.map(({ metadata }) => ({

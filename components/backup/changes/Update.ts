@@ -414,7 +414,7 @@ export class Update {
     // Wait for the servers: an app that crashes without its database would count as a failed
     // update.
     const servers = controllersOf(this.group.filter(({ name }) => changed.servers.includes(name)));
-    await until(this.run, `whether the database of ${changed.name} has started`, async () => {
+    await until(this.run, `starting the database of ${changed.name}`, async () => {
       const waits = servers.map(async (one) => {
         const wanted = {
           template: podTemplate((await read<Controller>(this.run.api, controllerPath(one))) ?? one),
@@ -457,7 +457,7 @@ export class Update {
     const changes = [...this.changing.values()];
     // Wait for the steps under way, but not for ever: a step that the provider refuses runs no
     // hook.
-    await until(run, "whether Pulumi has applied the other apps", () =>
+    await until(run, "waiting for Pulumi to apply the other apps", () =>
       Promise.resolve(
         changes.some(({ step }) => step === "applying")
           ? [{ line: "it has not", patience: 30 }]

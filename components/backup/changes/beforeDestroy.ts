@@ -25,7 +25,9 @@ async function main(): Promise<void> {
   const { kubeconfig, source, context, restorer, namespaces } = JSON.parse(
     await text(process.stdin),
   ) as DestroyedStack;
-  const api = source === "k3s" ? ownApi(kubeconfig) : foreignApi(kubeconfig, context);
+  const patience = { mayBeOff: true };
+  const api =
+    source === "k3s" ? ownApi(kubeconfig, patience) : foreignApi(kubeconfig, context, patience);
   const cluster = { api, restorer, clock: realClock, tell: console.log };
   const { apps, data } = await readDeployed(api, { namespaces });
   await lastBackup(cluster, new Stops(cluster, stoppedSeconds), apps, data);

@@ -1,3 +1,5 @@
+import { manualPage } from "../../../config/problems/manual";
+import { Unavailable } from "../../cluster/patience.ts";
 import { templateOf } from "../restorer/jobs.ts";
 import type { Container } from "../restorer/objects.ts";
 import type { App, Cluster, Controller, Data } from "./deployed";
@@ -7,8 +9,19 @@ import type { Stops } from "./Stops";
 /** The environment variable that lets a change go ahead without its backup, if it is `true`. */
 export const skipVariable = "BRAMBLE_SKIP_BACKUP";
 
-export const notBackedUp = (what: string, error: unknown): string =>
-  `${what}, because the backup before it has failed: ${(error as Error).message}\n→ fix that, or go on without a backup: ${skipVariable}=true`;
+/** Faults of a backup that stay until somebody fixes them. Only these justify going without one. */
+const lasting = /denied|wrong password|damaged|read-only|no space left|saved without/i;
+
+/** The error message for a change that has not begun, with one fix. */
+export function notBackedUp(what: string, error: unknown): string {
+  const { message } = error as Error;
+  if (error instanceof Unavailable) return `${what}, because ${message}`;
+  const fix = lasting.test(message)
+    ? `fix that, or go on without a backup: ${skipVariable}=true`
+    : `fix that, and run this again; see ${manualPage("updates.md#the-backup-before-a-change")}`;
+  const line = `${what}, because the backup before it has failed: ${message}`;
+  return message.includes("\n→ ") ? line : `${line}\n→ ${fix}`;
+}
 
 /** Whether Pulumi deletes this controller. Adopted apps and those of Argo CD outlast the stack. */
 const isDeployedByPulumi = ({ metadata: { labels, annotations } }: Controller) =>

@@ -1,4 +1,5 @@
 import { deadHost } from "../../cluster/nodes";
+import { patience } from "../../cluster/rollout/pods";
 import { runError } from "../../cluster/runError";
 import { leastPrivilege } from "../../shared/podSecurity";
 import { actionLabel } from "../restorer/jobs.ts";
@@ -99,11 +100,13 @@ async function pull(
     metadata: { name: `pull-${name}`, namespace, labels: { [actionLabel]: "pull" } },
     spec: {
       backoffLimit: 0,
-      activeDeadlineSeconds: 3600,
+      activeDeadlineSeconds: patience.pulling,
       ttlSecondsAfterFinished: 60,
       template: { spec },
     },
   };
   const { result, notes } = await runJob(cluster, job);
-  if (result === "failed") throw runError(`${name} is not updated, and runs on: ${notes.join()}`);
+  // The Job is only a means, so its name would distract from the image.
+  const reason = notes.join().replace(`job ${job.metadata.name} does not start: `, "");
+  if (result === "failed") throw runError(`${name} is not updated, and runs on: ${reason}`);
 }

@@ -1,10 +1,11 @@
 import { read } from "../../cluster/api";
 import { awaitJob } from "../../cluster/jobs";
 import { deadHost } from "../../cluster/nodes";
-import { patience } from "../../cluster/rollout/pods";
-import { until, type Watch } from "../../cluster/waiting";
-import { actionLabel, failed, type Outcome, outcomeOf, stepsOf } from "../restorer/jobs.ts";
+import { evictionOf, patience } from "../../cluster/rollout/pods";
+import { timeoutOf, type Watch } from "../../cluster/waiting";
+import { actionLabel, failed, type Outcome, outcomeOf, stepsOf, tagOf } from "../restorer/jobs.ts";
 import {
+  isDatabaseTag,
   type Job,
   pathOf,
   type Pod,
@@ -20,16 +21,29 @@ import type { Data } from "./deployed";
 export type JobOutcome = Outcome & { readonly isLost?: boolean };
 
 /**
- * What to call a Job in messages, by its action. The Job's own name, `restore-<data>`, misleads
- * when it makes a backup. All actions share that name so that Kubernetes lets only one of them work
- * on a volume or database at a time, and the restorer looks for it.
+ * What a Job does, by its action. The Job's own name, `restore-<data>`, misleads when it makes a
+ * backup. All actions share that name so that Kubernetes lets only one of them work on a volume or
+ * database at a time, and the restorer looks for it.
  */
-const purposes: Readonly<Record<string, string>> = {
-  checkpoint: "the backup",
-  safety: "the safety copy",
-  restore: "the restore",
-  pull: "the image download",
+const verbs: Readonly<Record<string, string>> = {
+  checkpoint: "backing up",
+  safety: "backing up",
+  restore: "restoring",
+  empty: "emptying",
 };
+
+type NewJob = Job & { readonly spec: { readonly template: { readonly spec: PodSpec } } };
+
+/** The progress line of a Job, such as "backing up the database of notes". */
+function doingOf({ metadata: { name, labels }, spec }: NewJob): string {
+  const [action = "checkpoint", tag] = [labels?.[actionLabel], tagOf(spec.template.spec)];
+  if (action === "pull") return `pulling the images of ${name.replace("pull-", "")}`;
+  const verb = verbs[action];
+  if (verb === undefined || tag === undefined) return `waiting for job ${name}`;
+  return isDatabaseTag(tag)
+    ? `${verb} the database of ${tag.replace(/^\w+-/, "")}`
+    : `${verb} the volume ${tag.replace(/^[^.]*\./, "")}`;
+}
 
 /**
  * Runs a Job to its end, and deletes it unless it is a regular backup.
@@ -38,7 +52,7 @@ const purposes: Readonly<Record<string, string>> = {
  */
 export async function runJob(
   watch: Watch,
-  job: Job,
+  job: NewJob,
   hosts: readonly string[] = [],
 ): Promise<JobOutcome> {
   const { api } = watch;
@@ -47,31 +61,27 @@ export async function runJob(
   const path = pathOf("jobs", namespace, name);
   const remove = (propagation = "Background") =>
     api(`${path}?propagationPolicy=${propagation}`, "DELETE");
-  try {
-    await until(watch, `whether job ${name} can start`, async () => {
-      const dead = await deadHost(api, hosts);
-      if (dead) return [{ line: dead, patience: -1 }];
-      if ((await api(pathOf("jobs", namespace), "POST", job)) !== undefined) return [];
-      // A Job of this name exists: an interrupted run has left it, or the restorer is filling the
-      // data. A backup waits for a fill. In all other cases, the existing Job is deleted.
-      const other = await read<Job>(api, path);
-      const isFill = other?.metadata.labels?.[actionLabel] === "fill";
-      if (other && !(isFill && action === "checkpoint")) await remove("Foreground");
-      return [{ line: `job ${name} is restoring it`, patience: patience.away }];
-    });
-  } catch (error) {
-    return failed((error as Error).message);
-  }
-  // A pod stays pending while its images are pulled, which may take long.
-  const startSeconds = action === "pull" ? 3600 : patience.slow;
-  const purpose = purposes[action ?? "checkpoint"];
+  const obstacle = await timeoutOf(watch, `waiting for an earlier job ${name} to end`, async () => {
+    const dead = await deadHost(api, hosts);
+    if (dead) return [{ line: dead, patience: -1 }];
+    if ((await api(pathOf("jobs", namespace), "POST", job)) !== undefined) return [];
+    // A Job of this name exists: an interrupted run has left it, or the restorer is filling the
+    // data. A backup waits for a fill. In all other cases, the existing Job is deleted.
+    const other = await read<Job>(api, path);
+    const isFill = other?.metadata.labels?.[actionLabel] === "fill";
+    if (other && !(isFill && action === "checkpoint")) await remove("Foreground");
+    return [{ line: `job ${name} is restoring it`, patience: patience.away }];
+  });
+  if (obstacle !== undefined) return failed(obstacle);
+  // Kubernetes forgets the event of a pull after an hour, and the pod is then only pending.
+  const startSeconds = action === "pull" ? patience.pulling : patience.slow;
   const end = await awaitJob(watch, {
-    what: purpose && `${purpose} in job ${name}`,
+    doing: doingOf(job),
     namespace,
     name,
     hosts,
     seconds: backupJobSeconds,
-    podSeconds: patience.starting,
+    podSeconds: patience.away,
     startSeconds,
   });
   const hasEnded = end.state === "complete" || end.state === "failed";
@@ -79,6 +89,8 @@ export async function runJob(
   // fails, the Job's TTL removes it.
   if (action !== undefined || !hasEnded) await remove().catch(() => undefined);
   const pod = end.pod as Pod | undefined;
+  const eviction = pod && end.state === "failed" ? evictionOf(pod) : undefined;
+  if (eviction !== undefined) return { ...failed(eviction), isLost: true };
   // A pod that its node has rejected has no container statuses.
   if (!hasEnded || !pod || statusesOf(pod).length === 0)
     return { ...failed(`job ${name} ${end.problem}`), isLost: end.state === "unknown" };
@@ -90,7 +102,7 @@ export async function runJob(
 /**
  * Works on several items at once: as many as the namespaces' quotas leave room for Jobs.
  *
- * @param work returns whether it has succeeded, and must not throw.
+ * @param work returns whether it has succeeded. An error is thrown once all work has ended.
  * @param isFirstAlone work on one item at a time until one has succeeded.
  */
 export async function inParallel<T>(
@@ -103,7 +115,8 @@ export async function inParallel<T>(
   const worker = async () => {
     for (const item of queue) await work(item);
   };
-  await Promise.all(Array.from({ length: mostJobs }, worker));
+  for (const end of await Promise.allSettled(Array.from({ length: mostJobs }, worker)))
+    if (end.status === "rejected") throw end.reason;
 }
 
 /**
@@ -124,11 +137,7 @@ export function mayCreateBucket(pod: PodSpec): boolean {
  * @returns their outcomes, by tag.
  * @throws Error with the first failure, once all running jobs have ended.
  */
-export async function runJobs(
-  watch: Watch,
-  items: readonly Data[],
-  jobOf: (data: Data) => Job & { readonly spec: { readonly template: { readonly spec: PodSpec } } },
-) {
+export async function runJobs(watch: Watch, items: readonly Data[], jobOf: (data: Data) => NewJob) {
   const outcomes = new Map<string, Outcome>();
   const failures: string[] = [];
   const work = async (data: Data) => {

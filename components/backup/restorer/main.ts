@@ -1,10 +1,10 @@
 // The restorer's pod. Usage: main.ts ITS_NAMESPACE NAMESPACE...
 import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Access, apiAt, watched } from "./api.ts";
+import { type Access, type Api, apiAt, sendTo, watched } from "./api.ts";
 import { type Kinds, ledgerName, pathOf } from "./objects.ts";
 import { reconciler } from "./reconcile.ts";
-import { starter } from "./stopped.ts";
+import { awakeClock, starter } from "./stopped.ts";
 
 const account = (name: string) =>
   readFileSync(`/var/run/secrets/kubernetes.io/serviceaccount/${name}`, "utf8");
@@ -18,12 +18,22 @@ const access: Access = () => ({
   timeout: 75_000,
 });
 
+const [patientApi, send] = [apiAt(access), sendTo(access)];
+
+/**
+ * The restorer writes to CloudNativePG's objects only to hurry its operator. That gets one try, so
+ * that a webhook which is down does not hold up all other work.
+ */
+const api: Api = (path, method = "GET", body) =>
+  path.includes(".cnpg.io/") ? send(path, method, body, 10) : patientApi(path, method, body);
+
 const watch = <Kind extends keyof Kinds>(kind: Kind, namespace: string) =>
   watched(access, pathOf(kind, namespace)) as () => Kinds[Kind][] | undefined;
 
 async function main([home = "", ...namespaces]: readonly string[]): Promise<never> {
-  const reconcile = reconciler(apiAt(access), home);
-  const startStopped = starter(apiAt(access), home);
+  const reconcile = reconciler(api, home);
+  const startStopped = starter(api, home);
+  const awake = awakeClock();
   const maps = watch("configmaps", home);
   const places = namespaces.map((namespace) => ({
     pods: watch("pods", namespace),
@@ -42,7 +52,7 @@ async function main([home = "", ...namespaces]: readonly string[]): Promise<neve
       jobs: read.flatMap(({ jobs }) => jobs() ?? []),
       cronJobs: read.flatMap(({ cronJobs }) => cronJobs() ?? []),
     };
-    await startStopped({ ...seen, ledger }, performance.now()).catch(console.error);
+    await startStopped({ ...seen, ledger }, awake(performance.now())).catch(console.error);
     await reconcile({
       ...seen,
       databases: read.flatMap(({ databases }) => databases() ?? []),

@@ -65,6 +65,18 @@ interface Seen {
 }
 
 /**
+ * Returns a clock for {@link starter} that leaves out the gaps between its readings. In such a gap
+ * the restorer has waited for the API, and no run could write its heartbeat.
+ */
+export function awakeClock(): (now: number) => number {
+  let [awake, last] = [0, 0];
+  return (now) => {
+    [awake, last] = [awake + Math.min(now - last, 2000), now];
+    return awake;
+  };
+}
+
+/**
  * Returns the function that takes over from a run that has failed or was killed: it finishes the
  * restore of that run, and starts its apps again.
  */
@@ -125,7 +137,10 @@ export function starter(api: Api, home: string): (seen: Seen, now: number) => Pr
       const { heartbeat, seconds, restoring } = record;
       if (due.get(key)?.heartbeat !== heartbeat)
         due.set(key, { heartbeat, at: now + seconds * 1000 });
-      if (now < (due.get(key)?.at ?? 0)) continue;
+      const left = (due.get(key)?.at ?? 0) - now;
+      // A watch is just as silent if the API hangs. This read then waits, which stops the clock.
+      if (left > 2000 && left < 20_000) await api(pathOf("configmaps", home, ledgerName));
+      if (left > 0) continue;
       const [step] = restoring?.steps ?? [];
       due.set(key, { heartbeat, at: now + 2000 });
       if (!restoring || !step) await start(seen, key, record);

@@ -39,10 +39,10 @@ export async function checkCreation(
   // A real run deletes the old object before it creates the new one. A preview would still find it.
   if (isPreview && (isRecorded || isLeftover)) return;
   const live = await objects.find(inputs).catch((error: unknown) => {
-    const line = `whether ${key} exists is unknown: ${String(error)}`;
+    const { message } = error as Error;
     // A preview only warns, because the run may be about to repair the cluster.
-    if (!isPreview) throw new Error(line);
-    warn(line);
+    if (!isPreview) throw new Error(`${key} is not created, because ${message}`);
+    warn(`new objects may exist already: they were not checked, because ${message}`);
   });
   if (live === undefined) return;
   if (live.deletionTimestamp) throw new Error(`${key} is being deleted: try again when it is gone`);

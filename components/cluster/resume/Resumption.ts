@@ -7,6 +7,7 @@ import { waitUntil } from "../waiting";
 import { checkCreation } from "./Creations";
 import { awaitsHandOver, Objects } from "./objects";
 import { findRepairs, isUnsettled, type Repair, type Step, type Survey } from "./repair";
+import { retryHookName, retrying } from "./retries";
 import {
   type Inputs,
   isRecordedAs,
@@ -51,6 +52,7 @@ export class Resumption {
   private readonly recorded: ReadonlyMap<string | undefined, Recorded>;
   private finish: (found: SurveyResult) => void = () => undefined;
   private readonly found = new Promise<SurveyResult>((resolve) => (this.finish = resolve));
+  private retryHook: pulumi.ErrorHook | undefined;
 
   /**
    * @param takesAll the run takes over every object that it finds, so none counts as a leftover.
@@ -109,7 +111,7 @@ export class Resumption {
   async repair(key: string, { line, fix }: Repair, step: Step = {}): Promise<void> {
     await this.outside.announce(`${key} ${line}`);
     if (fix === undefined || this.outside.isPreview) return;
-    const [late] = await waitUntil(`the state of ${key}`, () => fix(step));
+    const [late] = await waitUntil(() => fix(step));
     if (late) throw new Error(late.line);
   }
 
@@ -122,7 +124,22 @@ export class Resumption {
     const retainOnDelete = opts.retainOnDelete === true;
     const name = retainOnDelete ? "is-new-or-retained" : "is-new";
     const work = (step: pulumi.ResourceHookArgs) => this.prepare(step, retainOnDelete);
-    return withHook(opts, "before", this.outside.hook(name, work, { onDryRun: true }));
+    const before = this.outside.hook(name, work, { onDryRun: true });
+    return withHook(this.retried(opts), "before", before);
+  }
+
+  private retried(opts: pulumi.ResourceOptions): pulumi.ResourceOptions {
+    const { outside, found } = this;
+    this.retryHook ??= outside.errorHook(
+      retryHookName,
+      retrying(
+        outside,
+        found.then(({ objects }) => objects),
+      ),
+    );
+    if (this.retryHook === undefined) return opts;
+    const onError = [...(opts.hooks?.onError ?? []), this.retryHook];
+    return { ...opts, hooks: { ...opts.hooks, onError } };
   }
 
   private async prepare(args: pulumi.ResourceHookArgs, retainOnDelete: boolean): Promise<void> {

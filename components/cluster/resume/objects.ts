@@ -1,4 +1,5 @@
 import { type Api, read } from "../api";
+import { type Wait, waitUntil } from "../waiting";
 import type { Inputs, Metadata } from "../../engine/past";
 
 interface ApiResource {
@@ -44,24 +45,34 @@ export class Objects {
    * them.
    */
   async releaseFields(object: Inputs): Promise<void> {
-    const path = `${(await this.listOf(object)) ?? ""}/${object.metadata?.name ?? ""}`;
-    const live = await read<{ metadata: Metadata }>(this.api, path);
+    const list = await this.listOf(object);
+    if (list === undefined) return;
+    const path = `${list}/${object.metadata?.name ?? ""}`;
     const isApplied = (one: { manager?: string; operation?: string }) =>
       one.operation === "Apply" && one.manager?.startsWith(manager) === true;
-    if (!live?.metadata.managedFields?.some(isApplied)) return;
-    const managedFields = live.metadata.managedFields.map((one) =>
-      isApplied(one) ? { ...one, operation: "Update" } : one,
-    );
-    const released = { ...live, metadata: { ...live.metadata, managedFields } };
-    if ((await this.api(path, "PUT", released)) === undefined)
-      throw new Error(`${path} has just changed: run pulumi up again`);
+    const [late] = await waitUntil(async () => {
+      const live = await read<{ metadata: Metadata }>(this.api, path);
+      if (!live?.metadata.managedFields?.some(isApplied)) return [];
+      const managedFields = live.metadata.managedFields.map((one) =>
+        isApplied(one) ? { ...one, operation: "Update" } : one,
+      );
+      const released = { ...live, metadata: { ...live.metadata, managedFields } };
+      const isSaved = (await this.api(path, "PUT", released)) !== undefined;
+      return isSaved ? [] : [{ line: `${path} keeps changing: run pulumi up again`, patience: 30 }];
+    });
+    if (late) throw new Error(late.line);
   }
 
-  /** Creates an object by POST. The provider takes its fields over at its next update. */
-  async create(object: Inputs): Promise<void> {
+  /**
+   * Creates an object by POST. The provider takes its fields over at its next update.
+   *
+   * @returns a wait if the cluster lacks its kind or its namespace, or has such an object.
+   */
+  async create(object: Inputs): Promise<Wait[]> {
     const list = await this.listOf(object);
     const created = list && (await this.api(`${list}?fieldManager=${manager}`, "POST", object));
-    if (created === undefined) throw new Error(`${object.kind ?? ""} cannot be created yet`);
+    const line = `${object.kind ?? ""} cannot be created yet: run pulumi up again`;
+    return created === undefined ? [{ line, patience: 120 }] : [];
   }
 
   /** @returns whether the object existed. */

@@ -97,7 +97,8 @@ async function setStatus(api: Api, { path, secret, release }: Revision, status: 
     metadata: { ...secret.metadata, labels: { ...secret.metadata.labels, status } },
     data: { release: Buffer.from(packed.toString("base64")).toString("base64") },
   });
-  if (saved === undefined) throw new Error(`${secret.metadata.name} has just changed`);
+  if (saved === undefined)
+    throw new Error(`${secret.metadata.name} has just changed: run pulumi up again`);
 }
 
 /**

@@ -151,8 +151,7 @@ function outdatedObject(objects: Objects, key: string, object: Inputs): Repair {
       // The data is back to before the migration, and only a new `before` Job runs that again.
       if (!isRemoved && (await objects.remove(object))) return deletionWait(key);
       isRemoved = true;
-      if ((await objects.find(object)) === undefined) await objects.create(inputs);
-      return [];
+      return (await objects.find(object)) === undefined ? objects.create(inputs) : [];
     },
   };
 }
@@ -185,8 +184,7 @@ async function interruptedObject(
       if (current?.deletionTimestamp) return deletionWait(key);
       // An update needs an existing object. After a refresh, Pulumi's step creates the object
       // itself.
-      if (isUpdate && current === undefined) await objects.create(inputs);
-      return [];
+      return isUpdate && current === undefined ? objects.create(inputs) : [];
     },
   };
 }

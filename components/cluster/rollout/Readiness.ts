@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
-import { type Outside, valueOf, withHook } from "../../engine/outside";
+import { type Outside, showProgress, valueOf, withHook } from "../../engine/outside";
 import type { Api } from "../api";
+import { Unavailable } from "../patience.ts";
 import { type Clock, realClock, type Wait } from "../waiting";
 import { dnsWaits } from "./dns";
 import { Rollouts } from "./Rollouts";
@@ -52,8 +53,7 @@ export class Readiness {
     private readonly api: Promise<Api | undefined>,
     readonly isSkipped: boolean,
   ) {
-    const tell = (line: string) => void pulumi.log.info(line, undefined, undefined, true);
-    this.rollouts = api.then((found) => found && this.rolloutsOf(found, tell, realClock));
+    this.rollouts = api.then((found) => found && this.rolloutsOf(found, showProgress, realClock));
   }
 
   /** Makes `dependsOn` wait until a workload is ready. The provider waits only until it exists. */
@@ -138,7 +138,10 @@ export class Readiness {
     const [api, ready] = [await this.api, this.byKey.get(key)];
     if (api === undefined || ready === undefined || this.isSkipped) return false;
     const rollouts = this.rolloutsOf(api, () => undefined, singlePoll);
-    return !(await succeeds(ready(rollouts)));
+    return ready(rollouts).then(
+      () => false,
+      (error: unknown) => (error instanceof Unavailable ? Promise.reject(error) : true),
+    );
   }
 
   /** Waits for all that this run has changed. Then returns whether anything else is not ready. */

@@ -72,18 +72,19 @@ export class Rollouts {
   /**
    * Resolves when `poll` finds nothing to wait for.
    *
+   * @param doing what to print meanwhile.
    * @throws RunError with the waits that have timed out. All other waits then end with the same
    *   error.
    */
-  async until(question: string, poll: () => Promise<readonly Wait[]>): Promise<void> {
+  async until(doing: string, poll: () => Promise<readonly Wait[]>): Promise<void> {
     let hasPrinted = false;
     const pollAndPrint = async () => {
       const waits = this.failure ? [] : await poll();
-      if (waits.length > 0 && !hasPrinted) this.tell(`waiting to see ${question}`);
+      if (waits.length > 0 && !hasPrinted) this.tell(doing);
       hasPrinted ||= waits.length > 0;
       return waits;
     };
-    const late = await waitUntil(question, pollAndPrint, this.clock);
+    const late = await waitUntil(pollAndPrint, this.clock);
     if (late.length > 0) this.failure ??= runError(late.map(({ line }) => line).join("\n"));
     if (this.failure) throw this.failure;
   }
@@ -92,12 +93,12 @@ export class Rollouts {
    * Waits for DNS before any pod is judged: without DNS, most pods would crash and get the blame.
    */
   dnsReady(): Promise<void> {
-    const described = ({ line, patience }: Wait) => ({
+    const described = ({ line, ...wait }: Wait) => ({
+      ...wait,
       line: `the cluster has no DNS: ${line}\n→ ${fixFor([line]) ?? "check the pod network between the hosts: bramble doctor"}`,
-      patience,
     });
     const poll = async () => (await this.dnsWaits()).map(described);
-    return (this.dns ??= this.until("whether the cluster has DNS", poll));
+    return (this.dns ??= this.until("waiting for the cluster's DNS", poll));
   }
 
   /**
@@ -118,10 +119,8 @@ export class Rollouts {
    */
   async trial(workload: Workload, peers: readonly string[], isOver: () => boolean) {
     const failure = await this.watch({ workload, peers, isTrial: true }, isOver);
-    const hasDns = async () => (await this.dnsWaits()).length === 0;
-    return (
-      failure && { ...failure, isCertain: failure.isCertain && (await hasDns().catch(() => false)) }
-    );
+    if (!failure?.isCertain) return failure;
+    return { ...failure, isCertain: (await this.dnsWaits()).length === 0 };
   }
 
   /** Ends all waits with an error. Returns false if another error has ended them already. */
@@ -142,8 +141,7 @@ export class Rollouts {
       return waits;
     };
     this.running.add(rollout);
-    const [late] = await waitUntil("its state", poll, this.clock);
-    this.running.delete(rollout);
+    const [late] = await waitUntil(poll, this.clock).finally(() => this.running.delete(rollout));
     if (late === undefined) return undefined;
     return {
       message: `${name} does not start: ${await this.explain(rollout, late)}`,
@@ -153,11 +151,7 @@ export class Rollouts {
 
   /** Like {@link ready}, for all that a Helm release runs. */
   async releaseReady(namespace: string, release: string, timeout?: number): Promise<void> {
-    let workloads: Workload[] = [];
-    await this.until(`what the release ${release} runs`, async () => {
-      workloads = await workloadsOf(this.api, namespace, release);
-      return [];
-    });
+    const workloads = await workloadsOf(this.api, namespace, release);
     const peers = workloads.map(({ name }) => name);
     await Promise.all(workloads.map((one) => this.ready({ ...one, timeout }, peers)));
   }
@@ -196,9 +190,11 @@ export class Rollouts {
       return isInitialising ? [...waits, ...(await this.dataWaits(rollout.workload.name))] : waits;
     }
     const { pod, trouble } = culprit;
-    if (mayNeedPeer(trouble) && this.awaitsPeer(rollout)) {
+    if (mayNeedPeer(trouble) && this.awaitedPeers(rollout).length > 0) {
       oldRestarts.set(pod.metadata?.uid, restartsOf(pod));
-      return waits;
+      // While a peer pulls its image, this workload cannot be late either.
+      const ofPeers = this.awaitedPeers(rollout).flatMap((peer) => peer.culprit?.trouble ?? []);
+      return [...waits, ...ofPeers.filter(({ isProgress }) => isProgress)];
     }
     // This crash does not count, and the container has not been restarted since.
     if (trouble.ended && oldRestarts.get(pod.metadata?.uid) === restartsOf(pod)) return waits;
@@ -226,8 +222,8 @@ export class Rollouts {
     return true;
   }
 
-  private awaitsPeer({ workload, peers }: Rollout): boolean {
-    return [...this.running].some(
+  private awaitedPeers({ workload, peers }: Rollout): Rollout[] {
+    return [...this.running].filter(
       ({ workload: other, culprit }) =>
         other.namespace === workload.namespace &&
         peers.includes(other.name) &&

@@ -13,7 +13,7 @@ async function troubleOf(api: Api, pod: Pod): Promise<Wait> {
   if (trouble) {
     // Each power cut counts as a restart, so a pod that is only coming back may seem to loop.
     const seconds = trouble.ended?.isLooping ? patience.starting : trouble.patience;
-    return { line: `${name}: ${trouble.line}`, patience: seconds };
+    return { ...trouble, line: `${name}: ${trouble.line}`, patience: seconds };
   }
   const [first] = containersOf(pod);
   // Kubernetes moves a pod five minutes after its node has gone.

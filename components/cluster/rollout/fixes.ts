@@ -16,6 +16,8 @@ const fixes: readonly (readonly [says: RegExp, fix: string])[] = [
     /ImagePull|InvalidImageName/,
     "check name and tag of `image`, and whether hosts reach its registry",
   ],
+  [/^Pulling image/, "the download is slow, and goes on: run this again"],
+  [/was evicted/, "its host lacks disk space or memory, or was drained: bramble doctor"],
   [/OOMKilled/, "it needs more memory: raise `resources.memory`"],
   [/(secret|configmap) \S+ not found|find key/, "run pulumi up: it creates what is missing"],
   [/exceeded quota/, "raise the namespace's quota in bramble:platform.namespaces.quotas"],

@@ -1,5 +1,6 @@
 import type { core } from "@pulumi/kubernetes/types/output";
 import { type Api, list } from "../api";
+import { transientIn } from "../goErrors";
 import { conditionOf } from "../objects";
 import type { Wait } from "../waiting";
 import type { Sparse } from "../../shared/sparse";
@@ -22,8 +23,10 @@ export const patience = {
   starting: 75,
   /** A host or a registry may come back. */
   away: 300,
-  /** Time to pull 1 GB at 10 Mbit/s. */
+  /** A first start unpacks and migrates data, perhaps on an SD card. */
   slow: 900,
+  /** Time to pull 9 GB at 10 Mbit/s. containerd itself ends a pull that makes no progress. */
+  pulling: 7200,
 } as const;
 
 /** After three restarts, Kubernetes has started a container four times in half a minute. */
@@ -36,7 +39,22 @@ export interface Trouble extends Wait {
 }
 
 const hopelessPull =
-  /not found|manifest unknown|no match for platform|unauthorized|denied|not signed by|40[13] /i;
+  /not found|manifest unknown|no match for platform|unauthorized|denied|not signed by|\b40[13] /i;
+
+/** The kubelet's words for a runtime or an API server that was too slow. The kubelet tries again. */
+const overloaded =
+  /deadline ?exceeded|context canceled|timed out|failed to reserve \w+ name|failed to sync \w+ cache/i;
+
+/** The patience with a trouble, unless its message blames a busy host and not the app. */
+export const unlessOverloaded = (message: string, seconds: number): number =>
+  overloaded.test(message) || transientIn(message) ? patience.slow : seconds;
+
+/** The kubelet and each layer of containerd name the image again. This keeps the last of them. */
+const withImageOnce = (message: string): string =>
+  message.replaceAll(
+    /(?:Back-off pulling image|failed to (?:pull and unpack image|resolve reference)) "([^"]+)": (?=.*\1)|ErrImagePull: |rpc error: code = \w+ desc = /g,
+    "",
+  );
 
 /** What Kubernetes says of each container of a pod, in the order in which they start. */
 export function containersOf({ status }: Pod) {
@@ -60,12 +78,13 @@ export type Container = ReturnType<typeof containersOf>[number];
 function containerTrouble(container: Container): Trouble[] {
   const { name, ready, restartCount, state, reason, message, last } = container;
   if (ready) return [];
-  const line = `${reason}: ${message}`;
+  const line = `${reason}: ${withImageOnce(message)}`;
   if (/InvalidImageName|ErrImageNeverPull/.test(reason))
     return [{ line, patience: patience.certain }];
   if (reason.includes("ImagePull"))
     return [{ line, patience: hopelessPull.test(message) ? patience.certain : patience.away }];
-  if (reason.startsWith("CreateContainer")) return [{ line, patience: patience.settling }];
+  if (reason.startsWith("CreateContainer"))
+    return [{ line, patience: unlessOverloaded(message, patience.settling) }];
   if (last === undefined) return [];
   const isLooping = restartCount >= hopelessRestarts && state.running === undefined;
   // A container that could not be started has no log, so quote the runtime's message.
@@ -73,10 +92,18 @@ function containerTrouble(container: Container): Trouble[] {
   return [
     {
       line: `${name} ended with exit code ${last.exitCode ?? 0} (${last.reason ?? ""})${why}`,
-      patience: isLooping ? 0 : patience.slow,
+      patience: isLooping ? unlessOverloaded(why, 0) : patience.slow,
       ended: { container: name, isLooping },
     },
   ];
+}
+
+/** Why Kubernetes has ended a pod. Its containers' exit codes then say nothing about the app. */
+export function evictionOf(pod: Pod): string | undefined {
+  const { reason, message } = pod.status ?? {};
+  const disruption = conditionOf(pod, "DisruptionTarget");
+  if (reason !== "Evicted" && disruption?.status !== "True") return undefined;
+  return `its pod was evicted: ${(message ?? disruption?.message ?? "").trim()}`;
 }
 
 /**
@@ -85,6 +112,8 @@ function containerTrouble(container: Container): Trouble[] {
  * @param isRoomComing other pods are ending, which frees memory.
  */
 export function troubleOf(pod: Pod, isRoomComing: boolean): Trouble | undefined {
+  const eviction = evictionOf(pod);
+  if (eviction !== undefined) return { line: eviction, patience: patience.slow };
   const unscheduled = pod.status?.conditions?.find(({ reason }) => reason === "Unschedulable");
   const troubles = containersOf(pod).flatMap(containerTrouble);
   if (unscheduled === undefined) return troubles.sort((a, b) => a.patience - b.patience)[0];
@@ -95,7 +124,23 @@ export function troubleOf(pod: Pod, isRoomComing: boolean): Trouble | undefined 
 
 type Event = Sparse<core.v1.Event>;
 
-/** Why the kubelet cannot mount a pod's volumes or create its sandbox. Only events report that. */
+/** The pull that the kubelet has begun for a container, and has not ended. */
+function pullIn(events: readonly Event[]): Trouble | undefined {
+  const hasEnded = ({ involvedObject: container, lastTimestamp: time = "" }: Event) =>
+    events.some(
+      ({ reason = "", involvedObject, lastTimestamp = "" }) =>
+        /^(Pulled|Failed)$/.test(reason) &&
+        involvedObject?.fieldPath === container?.fieldPath &&
+        lastTimestamp >= time,
+    );
+  const pull = events.find((one) => one.reason === "Pulling" && !hasEnded(one));
+  return pull && { line: pull.message ?? "", patience: patience.pulling, isProgress: true };
+}
+
+/**
+ * Why the kubelet has not created a pod's containers: it pulls an image, or cannot mount a volume or
+ * create the sandbox. Only events report that.
+ */
 async function setupTrouble(api: Api, { metadata }: Pod): Promise<Trouble | undefined> {
   const namespacePath = `/api/v1/namespaces/${metadata?.namespace ?? ""}`;
   const selector = `fieldSelector=involvedObject.uid%3D${metadata?.uid ?? ""}`;
@@ -108,7 +153,10 @@ async function setupTrouble(api: Api, { metadata }: Pod): Promise<Trouble | unde
   const lacking = /hostPath type check failed|access denied by server|No such file or directory/;
   for (const { reason, message: line = "" } of events.filter((one) => !isOver(one))) {
     if (reason === "FailedCreatePodSandBox")
-      return { line, patience: line.includes("pull") ? patience.away : patience.starting };
+      return {
+        line,
+        patience: line.includes("pull") ? patience.away : unlessOverloaded(line, patience.starting),
+      };
     if (reason !== "FailedMount") continue;
     if (lacking.test(line)) return { line, patience: patience.settling };
     const [, kind, name] = /(secret|configmap) "(.+)" not found/.exec(line) ?? [];
@@ -116,11 +164,13 @@ async function setupTrouble(api: Api, { metadata }: Pod): Promise<Trouble | unde
     if (kind && name && (await api(`${namespacePath}/${kind}s/${name}`)) === undefined)
       return { line, patience: patience.starting };
   }
-  return undefined;
+  return pullIn(events);
 }
 
-/** Like {@link troubleOf}, and also reads the events of a pod that has no sandbox yet. */
+/** Like {@link troubleOf}, and also reads the events of a pod whose containers are being created. */
 export async function diagnose(api: Api, pod: Pod, isRoomComing: boolean) {
-  const isSettingUp = conditionOf(pod, "PodReadyToStartContainers")?.status === "False";
+  const isSettingUp =
+    conditionOf(pod, "PodReadyToStartContainers")?.status === "False" ||
+    containersOf(pod).some(({ reason }) => /^(ContainerCreating|PodInitializing)$/.test(reason));
   return troubleOf(pod, isRoomComing) ?? (isSettingUp ? setupTrouble(api, pod) : undefined);
 }

@@ -2,7 +2,7 @@ import type { apps, batch, core, meta } from "@pulumi/kubernetes/types/output";
 import { type Api, list, read } from "../api";
 import { conditionOf, isTrue } from "../objects";
 import type { Wait } from "../waiting";
-import { containersOf, patience, type Pod, troubleOf } from "./pods";
+import { containersOf, patience, type Pod, troubleOf, unlessOverloaded } from "./pods";
 import type { Sparse } from "../../shared/sparse";
 
 /** An object that runs pods. */
@@ -60,8 +60,10 @@ async function currentPods(api: Api, { kind, namespace }: Workload, live: Live):
   const labels = Object.entries(live.spec.selector?.matchLabels ?? {}).map((one) => one.join("="));
   const selected = `?labelSelector=${encodeURIComponent(labels.join())}`;
   const all = await list<Pod>(api, `/api/v1/namespaces/${namespace}/pods${selected}`);
-  // Kubernetes keeps failed pods long after others have taken their place.
-  const pods = all.filter(({ status }) => kind === "Job" || status?.phase !== "Failed");
+  // Kubernetes keeps evicted pods long after others have taken their place.
+  const pods = all.filter(
+    ({ status }) => kind === "Job" || !/Failed|Succeeded/.test(status?.phase ?? ""),
+  );
   const owns = (owner: Live, { metadata }: Pick<Pod, "metadata">) =>
     metadata?.ownerReferences?.some(({ uid }) => uid === owner.metadata.uid) === true;
   // A StatefulSet does not replace a pod that is not ready: its old pods count as well.
@@ -137,13 +139,12 @@ export async function progressOf(api: Api, workload: Workload): Promise<Progress
   };
   if (await isDone()) return { waits: [] };
   const refusal = isTrue(live, "ReplicaFailure") && conditionOf(live, "ReplicaFailure")?.message;
+  // Wait longer if old pods still run: they free their share of the quota when they end.
+  const seconds = live.status?.replicas ? patience.away : patience.settling;
   return {
     waits: [
       { line: `it was not ready within ${Math.round(timeout / 60)} minutes`, patience: timeout },
-      // Wait longer if old pods still run: they free their share of the quota when they end.
-      ...(refusal
-        ? [{ line: refusal, patience: live.status?.replicas ? patience.away : patience.settling }]
-        : []),
+      ...(refusal ? [{ line: refusal, patience: unlessOverloaded(refusal, seconds) }] : []),
     ],
     pods: () => currentPods(api, workload, live),
     hasFailed: isTrue(live, "Failed"),

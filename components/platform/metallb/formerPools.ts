@@ -46,7 +46,7 @@ export function formerPoolsHook(pools: readonly { name: string }[], opts: pulumi
         line: `IPAddressPool ${old} is still being deleted`,
         patience: patience.away,
       };
-      await rollouts.until(`whether ${old} is gone`, async () =>
+      await rollouts.until(`deleting the address pool ${old}`, async () =>
         (await objects.remove(former)) ? [leaving] : [],
       );
     }

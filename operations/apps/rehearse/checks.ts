@@ -70,7 +70,7 @@ async function volumes(kubectl: Kubectl): Promise<string[]> {
  */
 export async function awaitRemoval(kubectl: Kubectl): Promise<number> {
   const line = `namespace ${rehearsalNamespace} is still there: see kubectl get all --namespace ${rehearsalNamespace}`;
-  await untilSolved("whether the rehearsal is gone", goneWithinSeconds, async () =>
+  await untilSolved(goneWithinSeconds, async () =>
     (await namespaceState(kubectl)).exists ? line : undefined,
   );
   const left = await volumes(kubectl);

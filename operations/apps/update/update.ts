@@ -41,13 +41,11 @@ async function readObjects({ stack, directory, print }: StackTarget, config: Con
   let nodes: StoredObject<core.v1.Node>[] = [];
   let deployments: StoredObject<apps.v1.Deployment>[] = [];
   await withKubectl(stack, config, directory, async (kubectl) => {
-    const limit = "--request-timeout=5s";
-    nodes = await getObjects<(typeof nodes)[number]>(kubectl, "nodes", limit);
+    nodes = await getObjects<(typeof nodes)[number]>(kubectl, "nodes");
     deployments = await getObjects<(typeof deployments)[number]>(
       kubectl,
       "deployments",
       "--all-namespaces",
-      limit,
     );
   }).catch((error: unknown) => {
     const unknown = nodes.length > 0 ? "versions that run" : "hosts' architectures";

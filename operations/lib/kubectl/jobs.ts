@@ -34,7 +34,7 @@ export async function awaitJob(
   isEnough?: (job: Job) => boolean,
   clock = realClock,
 ): Promise<string> {
-  const watch = { api: apiThrough(kubectl), clock, tell: console.error };
+  const watch = { api: apiThrough(kubectl, { clock }), clock, tell: console.error };
   const { state, problem } = await awaitEnd(watch, { namespace, name, seconds, isEnough });
   if (state === "idle") throw new Error(`job ${name} ${problem}`);
   const logs = await logsOf(kubectl, namespace, name);
@@ -65,12 +65,12 @@ export async function awaitPod(
     if (pod === undefined)
       return [{ line: `no pod matches ${selector}`, patience: patience.settling }];
     if (isTrue(pod, "ContainersReady")) return [];
-    const trouble = await troubleWith(apiThrough(kubectl), pod);
+    const trouble = await troubleWith(apiThrough(kubectl, { clock }), pod);
     const failed = { line: trouble?.line ?? "it has failed", patience: 0 };
     const waits = pod.status.phase === "Failed" ? [failed] : [trouble ?? slow, slow];
     return waits.map((wait) => notStarting(wait, `pod ${pod.metadata.name} `));
   };
-  const [late] = await waitUntil("the state of the pod", obstacles, clock);
+  const [late] = await waitUntil(obstacles, clock);
   if (signal?.aborted) throw new Error("stopped");
   if (late) throw new Error(late.line);
 }

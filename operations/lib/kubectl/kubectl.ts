@@ -14,6 +14,7 @@ import type { Config } from "../../../config/schema";
 import { lookAtHosts } from "../../cluster/restore/hosts";
 import { readProviderKubeconfig, readConfigSecret, readSecretOutput } from "../../secrets/read";
 import { missingStack, NoCluster, requireDeployed } from "../pulumi/deployment";
+import { answers } from "./answers";
 import { whyNoCluster } from "./noCluster";
 import { askHost, type HostAccess, presentServers } from "../ssh/run";
 import { readStackConfig } from "../stackFile/read";
@@ -134,21 +135,8 @@ export async function validKubeconfig(stored: string, access: HostAccess): Promi
 export const expiredKubeconfig = (stack: string): string =>
   `the kubeconfig of stack ${stack} has expired: run pulumi up, which renews it`;
 
-/** kubectl's errors for an API server that is unreachable or still starting. */
-const noAnswer =
-  /was refused|connection re(?:fused|set)|no route to host|no such host|is unreachable|is down|time(?:d )?out|deadline exceeded|\bEOF\b|ServiceUnavailable/i;
-
-/**
- * Probes the API server with a short timeout. Other calls of kubectl retry for minutes if it is
- * down.
- */
 async function requireAnswer(kubectl: Kubectl, access: HostAccess): Promise<void> {
-  const failure = await kubectl(["get", "--raw", "/version", "--request-timeout=10s"]).then(
-    () => "",
-    String,
-  );
-  // The command's own calls report anything else, such as a refused login.
-  if (!noAnswer.test(failure)) return;
+  if (await answers(kubectl)) return;
   const { stack, config } = access;
   if (config.cluster.source === "k3s") {
     const identity = process.env["BRAMBLE_IDENTITY"];

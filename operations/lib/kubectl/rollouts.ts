@@ -16,7 +16,7 @@ export async function awaitRollouts(
   references: readonly string[],
   { tell = () => undefined, clock }: { tell?: (line: string) => void; clock?: Clock } = {},
 ): Promise<void> {
-  const rollouts = new Rollouts(apiThrough(kubectl), tell, clock);
+  const rollouts = new Rollouts(apiThrough(kubectl, { clock }), tell, clock);
   const workloads = references.flatMap((reference) => {
     const [type = "", name = ""] = reference.split("/");
     const kind = kinds.find((one) => type.startsWith(one.toLowerCase()));

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { imageReference, images } from "../../../catalogue/images";
 import { dataWaits } from "../../../components/backup/observe";
+import { patient, Transient } from "../../../components/cluster/patience.ts";
 import { waitUntil } from "../../../components/cluster/waiting";
 import { scriptText } from "../../../components/remote/scripts";
 
@@ -25,13 +26,17 @@ async function waitFor(
   answersAt: (second: number) => Record<string, object | undefined> | undefined,
 ) {
   let second = 0;
-  const api = (path: string) => {
+  const send = (path: string) => {
     const answers = answersAt(second);
-    return answers ? apiWith(answers)(path) : Promise.reject(new Error("connection refused"));
+    return answers ? apiWith(answers)(path) : Promise.reject(new Transient("connection refused"));
   };
   const clock = { now: () => second * 1000, pause: () => Promise.resolve((second += 10)) };
-  const late = await waitUntil("its data", () => dataWaits(api, { ...notes }), clock);
-  return { second, problems: late.map(({ line }) => line).join() };
+  const api = patient(send, { clock, tell: () => undefined });
+  const problems = await waitUntil(() => dataWaits(api, { ...notes }), clock).then(
+    (late) => late.map(({ line }) => line).join(),
+    String,
+  );
+  return { second, problems };
 }
 
 describe("how long `pulumi up` waits for data", () => {
@@ -57,8 +62,8 @@ describe("how long `pulumi up` waits for data", () => {
 
   it("fails two minutes after the API has gone", async () => {
     const ended = await waitFor((second) => (second < 300 ? { pods, ledger } : undefined));
-    assert.equal(ended.second, 430);
-    assert.match(ended.problems, /is unknown: Error: connection refused$/);
+    assert.equal(ended.second, 420);
+    assert.match(ended.problems, /has not worked for 2 minutes \(connection refused\)/);
   });
 
   it("fails four minutes after a fill first failed, also if the reason keeps changing", async () => {

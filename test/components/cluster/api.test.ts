@@ -21,8 +21,9 @@ function ask(script: string, method?: string, body?: object) {
 describe("the API of an existing cluster", () => {
   it("gets the kubeconfig in a private file that is gone afterwards, and the body as input", async () => {
     const script = 'echo "$2"; ls -l "$2" | cut -c -10; cat "$2"; shift 2; echo "$@"; cat';
-    const [file = "", ...rest] = (await ask(script, "POST", { a: 1 }))?.split("\n") ?? [];
-    const words = "--context home create --raw /api/v1/pods --filename - --request-timeout=10s";
+    const [file = "", ...rest] = (await ask(script, "PUT", { a: 1 }))?.split("\n") ?? [];
+    const words =
+      "--context home replace --raw /api/v1/pods --validate=false --filename - --request-timeout=10s";
     assert.deepEqual(rest, ["-rw-------", "token: secret", words, '{"a":1}']);
     assert.ok(!existsSync(file));
   });

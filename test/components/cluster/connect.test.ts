@@ -30,12 +30,13 @@ describe("the guard of the volumes", () => {
   });
 
   it("does not let a run pass while it cannot look", async () => {
-    await assert.rejects(compared(false, away, away, ["cannot shrink"]), /cannot shrink/);
+    await assert.rejects(compared(false, away, ["cannot shrink"]), /cannot shrink/);
+    await assert.rejects(compared(false, away, away), /not checked, because connection refused$/);
   });
 
   it("says in a preview that it could not look", async () => {
     const [warning = ""] = await compared(true, away, away);
-    assert.match(warning, /volumes .* is unknown: Error: connection refused$/);
+    assert.match(warning, /volumes .* were not checked, because connection refused$/);
   });
 });
 

@@ -1,4 +1,5 @@
 import type { Api } from "../../../components/cluster/api";
+import { patient, Transient } from "../../../components/cluster/patience.ts";
 import type { Clock } from "../../../components/cluster/waiting";
 import type { Kubectl } from "../../../operations/lib/kubectl/kubectl";
 import { frozen } from "../frozen";
@@ -82,6 +83,10 @@ export interface Process {
   readonly writes: string[];
   /** It dies instead of making more writes than this. */
   lives: number;
+  /** How many requests it has made. */
+  calls: number;
+  /** The request that fails once, by its number. */
+  fault?: { readonly call: number; readonly hasEffect: boolean } | undefined;
 }
 
 /**
@@ -93,6 +98,8 @@ export class FakeApi {
   second = 0;
   /** The controllers: each runs once a second. */
   readonly loops: (() => unknown)[] = [];
+  /** What every request fails with. */
+  outage: Transient | undefined;
   readonly logs = new Map<string, string>();
   private readonly objects = new Map<string, Map<string, Stored>>();
   private sleepers: (() => void)[] = [];
@@ -143,36 +150,43 @@ export class FakeApi {
 
   process(): Process {
     const never = new Promise<never>(() => undefined);
-    const api: Api = (path, method = "GET", body) => {
+    const send: Api = async (path, method = "GET", body) => {
       if (method !== "GET" && own.lives >= 0) own.lives -= 1;
-      if (own.lives < 0) return never;
+      await (own.lives < 0 ? never : undefined);
+      if (this.outage) throw this.outage;
+      const fault = (own.calls += 1) === own.fault?.call ? own.fault : undefined;
+      if (fault?.hasEffect === false) throw new Transient("500 etcdserver: leader changed");
       if (method !== "GET") own.writes.push(`${method} ${path}`);
-      return Promise.resolve().then(() => this.answer(path, method, body && copy(body as Stored)));
+      const text = this.answer(path, method, body && copy(body as Stored));
+      if (fault) throw new Transient("socket hang up");
+      return text;
+    };
+    const tell = (line: string) => void own.said.push([this.second, line]);
+    const clock: Clock = {
+      now: () => this.now,
+      pause: () => (own.lives < 0 ? never : new Promise<void>((wake) => this.sleepers.push(wake))),
+      every: (seconds, work) => {
+        const loop = () => {
+          if (this.second % seconds === 0 && own.lives >= 0) work();
+        };
+        this.loops.push(loop);
+        return () => void this.loops.splice(this.loops.indexOf(loop), 1);
+      },
     };
     const own: Process = {
-      api,
+      api: patient(send, { clock, tell }),
       said: [],
       writes: [],
       lives: Infinity,
-      tell: (line) => void own.said.push([this.second, line]),
-      clock: {
-        now: () => this.now,
-        pause: () =>
-          own.lives < 0 ? never : new Promise<void>((wake) => this.sleepers.push(wake)),
-        every: (seconds, work) => {
-          const loop = () => {
-            if (this.second % seconds === 0 && own.lives >= 0) work();
-          };
-          this.loops.push(loop);
-          return () => void this.loops.splice(this.loops.indexOf(loop), 1);
-        },
-      },
+      calls: 0,
+      tell,
+      clock,
       kubectl: async ([verb = "", raw, path = ""], input) => {
         if (verb === "logs") return this.logs.get(raw ?? "") ?? "";
         const method = { get: "GET", create: "POST", replace: "PUT", delete: "DELETE" }[verb];
         if (raw !== "--raw" || method === undefined)
           throw new Error(`kubectl ${verb} ${raw ?? ""} is not faked`);
-        const text = await api(
+        const text = await send(
           path,
           method,
           input === undefined ? undefined : (JSON.parse(input) as object),
@@ -202,7 +216,8 @@ export class FakeApi {
     return objects;
   }
 
-  private answer(url: string, method: string, body: Stored | undefined): string | undefined {
+  /** Answers one request, without any fault. */
+  answer(url: string, method: string, body: Stored | undefined): string | undefined {
     const [path = "", query] = url.split("?");
     const [group, kinds] = Object.entries(groups).find(([one]) => path.startsWith(one)) ?? [];
     if (group === undefined || kinds === undefined) return undefined;

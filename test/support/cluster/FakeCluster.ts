@@ -2,7 +2,8 @@ import type { core } from "@pulumi/kubernetes/types/output";
 import { storageOf, type Template } from "../../../components/backup/changes/deployed";
 import { tagOf } from "../../../components/backup/restorer/jobs.ts";
 import type { PodSpec } from "../../../components/backup/restorer/objects.ts";
-import { starter, stoppedIn } from "../../../components/backup/restorer/stopped.ts";
+import { awakeClock, starter, stoppedIn } from "../../../components/backup/restorer/stopped.ts";
+import { Unavailable } from "../../../components/cluster/patience.ts";
 import { FakeApi, specText, type Stored } from "./FakeApi";
 import type { Sparse } from "../../../components/shared/sparse";
 
@@ -72,16 +73,15 @@ export class FakeCluster extends FakeApi {
 
   constructor() {
     super();
-    const start = starter(this.process().api, restorer);
+    const [start, awake] = [starter(this.process().api, restorer), awakeClock()];
+    let round: Promise<unknown> | undefined;
     this.put("configmaps", { metadata: { name: "ledger", namespace: restorer }, data: {} });
     this.loops.push(() => {
-      this.nodes();
-      this.selfHeal();
-      for (const one of this.all<Workload>("deployments")) this.deploy(one);
-      for (const one of this.all<Workload>("jobs")) this.runJob(one);
-      for (const pod of this.all<Pod>("pods")) this.kubelet(pod);
+      if (!this.outage) this.control();
       const [pods, jobs, cronJobs] = ["pods", "jobs", "cronjobs"].map((kind) => this.all(kind));
-      return start({ ledger: this.ledger, pods, jobs, cronJobs } as never, this.now);
+      round ??= start({ ledger: this.ledger, pods, jobs, cronJobs } as never, awake(this.now))
+        .catch((error: unknown) => error instanceof Unavailable || this.faults.push(String(error)))
+        .finally(() => (round = undefined));
     });
   }
 
@@ -105,6 +105,14 @@ export class FakeCluster extends FakeApi {
       .map(({ spec, metadata }) =>
         `${spec.containers?.[0]?.image ?? ""} ${metadata.annotations?.["file"] ?? ""}`.trim(),
       );
+  }
+
+  private control(): void {
+    this.nodes();
+    this.selfHeal();
+    for (const one of this.all<Workload>("deployments")) this.deploy(one);
+    for (const one of this.all<Workload>("jobs")) this.runJob(one);
+    for (const pod of this.all<Pod>("pods")) this.kubelet(pod);
   }
 
   private isDown(pod: Pod): boolean {

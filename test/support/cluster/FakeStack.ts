@@ -5,6 +5,7 @@ import { type ResourceHook, secret } from "@pulumi/pulumi";
 import { parse, stringify } from "yaml";
 import { ChangeGuard } from "../../../components/backup/changes/ChangeGuard";
 import { readLedger, stoppedWaits } from "../../../components/backup/observe";
+import { checkCreation } from "../../../components/cluster/resume/Creations";
 import { Objects } from "../../../components/cluster/resume/objects";
 import { findRepairs } from "../../../components/cluster/resume/repair";
 import { type Inputs, keyOf, type Recorded } from "../../../components/engine/past";
@@ -65,12 +66,34 @@ export interface Ended {
 export interface Trouble {
   /** It is killed at this write. */
   readonly killedAt?: number;
+  readonly fault?: Process["fault"];
   /** pi-2 dies after so many seconds. */
   readonly hostDiesAfter?: number;
 }
 
 /** Parsed stack files, by their JSON. Each step of a test reads its file several times. */
 const configs = new Map<string, Config>();
+
+/** The resources of stack files. Tests of faults deploy the same file hundreds of times. */
+const programs = new Map<string, readonly Resource[]>();
+
+const faked =
+  /:(Secret|ConfigMap|Job|Deployment|CronJob|Database|ClusterPatch|PersistentVolumeClaimPatch)$/;
+
+async function resourcesOf(file: Sections, secrets: Record<string, string>): Promise<Resource[]> {
+  const { registrations } = await runProgram(
+    { ...base, ops: backedUp, ...file },
+    { secrets, outputs: plausibleOutputs },
+  );
+  return registrations
+    .filter(({ type }) => faked.test(type))
+    .map(({ urn, type, inputs }) => ({
+      urn,
+      type,
+      inputs: JSON.parse(JSON.stringify(inputs, reveal)) as Stored,
+    }))
+    .filter(({ inputs }) => ["apps", "postgres"].includes(inputs.metadata.namespace ?? ""));
+}
 
 const phases = [["Secret", "ConfigMap"], ["Job"], ["Deployment", "CronJob"]];
 
@@ -111,24 +134,9 @@ export class FakeStack {
       ...(text.includes("shopPassword") && { shopPassword: this.password }),
       ...(text.includes('"s3"') && { snapshotS3AccessKey: "id", snapshotS3SecretKey: "key" }),
     };
-    const { registrations } = await runProgram(
-      { ...base, ops: backedUp, ...file },
-      { secrets, outputs: plausibleOutputs },
-    );
-    const resources = registrations
-      .filter(({ type }) =>
-        /:(Secret|ConfigMap|Job|Deployment|CronJob|Database|ClusterPatch|PersistentVolumeClaimPatch)$/.test(
-          type,
-        ),
-      )
-      .filter(({ inputs }) =>
-        ["apps", "postgres"].includes((inputs["metadata"] as Stored["metadata"]).namespace ?? ""),
-      )
-      .map(({ urn, type, inputs }) => ({
-        urn,
-        type,
-        inputs: JSON.parse(JSON.stringify(inputs, reveal)) as Stored,
-      }));
+    const key = JSON.stringify([file, secrets]);
+    const resources = programs.get(key) ?? frozen(await resourcesOf(file, secrets));
+    programs.set(key, resources);
     return this.during((process) => this.deploy(process, resources, isPreview), trouble);
   }
 
@@ -217,6 +225,7 @@ export class FakeStack {
       (signal) => [signal, process.listeners(signal)] as const,
     );
     own.lives = trouble.killedAt ?? Infinity;
+    own.fault = trouble.fault;
     let error: string | undefined;
     work(own).then(
       () => (error = ""),
@@ -273,10 +282,11 @@ export class FakeStack {
       ]),
     );
     const ofApps = resources.filter(({ inputs }) => guard.apps.isOfApp(inputs));
+    const objects = new Objects(own.api);
     const repairs = await findRepairs({
       past,
       wanted: new Map(ofApps.map((one) => [keyOf(one) ?? "", one.inputs as Inputs])),
-      objects: new Objects(own.api),
+      objects,
       isDown: (key) => Promise.resolve(/^(Deployment|Job) /.test(key) && !this.runs(key)),
       isOutdated: (object) => guard.apps.isOutdated(own.api, object),
     });
@@ -305,13 +315,17 @@ export class FakeStack {
           } as never);
       };
       if (isReplaced && !isPreview) {
-        await new Objects(own.api).remove(inputs);
+        await objects.remove(inputs);
         state.delete(urn);
       }
       await call("beforeUpdate");
       if (isPreview) return;
       while ((await repair?.fix?.({ inputs, isUpdate: old !== undefined && !isReplaced }))?.length)
         await own.clock.pause();
+      if (past.resources.length === 0) {
+        const creation = { ...one, retainOnDelete: false, isRecorded: false, isLeftover: false };
+        await checkCreation(objects, creation, { isPreview, warn: own.tell });
+      }
       await own.api("/a-step-of-the-provider", "PATCH");
       const outputs = this.apply(inputs);
       // The engine records the step while the work that follows it goes on.
@@ -348,7 +362,7 @@ export class FakeStack {
       phases.findIndex((kinds) => kinds.includes(inputs.kind ?? ""));
     for (const { urn, inputs } of [...state.values()].sort((a, b) => order(b) - order(a))) {
       if (resources.some((one) => one.urn === urn)) continue;
-      await own.api("/a-step-of-the-provider", "DELETE");
+      await own.api("/a-step-of-the-provider", "PATCH");
       if (!/Claim|Database|Cluster/.test(inputs.kind ?? ""))
         cluster.remove(pluralOf(inputs.kind ?? ""), inputs);
       state.delete(urn);

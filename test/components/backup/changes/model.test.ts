@@ -78,7 +78,10 @@ async function story(folder: string, steps: readonly Step[], isShared: boolean):
       await cluster.run(() => false, 2);
       assert.deepEqual(cluster.serving("shop"), wanted, `exit 0 with another version: ${about}`);
     }
-    assert.ok(seconds < 10 || said.includes("waiting"), `a silent wait: ${about}`);
+    assert.ok(
+      seconds < 10 || /^(waiting|pulling|stopping|backing|restoring) /m.test(said),
+      `a silent wait: ${about}`,
+    );
     assert.ok(seconds < 1200, `a wait of ${seconds} s: ${about}`);
     if (cluster.diedAt !== undefined && cluster.second - cluster.diedAt > 200)
       assert.match(error + said, /pi-2 is down/, `the dead host is not named: ${about}`);

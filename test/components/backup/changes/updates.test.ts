@@ -313,7 +313,7 @@ describe("the beginning of an update", () => {
           apps: { ...(stack.file["apps"] as object), shop: shop("2") },
         });
         assert.equal(error, "");
-        assert.match(said, /waiting to see whether the jobs of report, shop have ended/);
+        assert.match(said, /waiting for the jobs of report, shop/);
         assert.ok(cluster.acknowledged.length >= before + 1000);
       },
     ),

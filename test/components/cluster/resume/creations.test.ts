@@ -82,10 +82,7 @@ describe("creating an object", () => {
   });
 
   it("fails if the API cannot be asked", async () => {
-    await assert.rejects(
-      create(new Error("refused")),
-      /whether .* exists is unknown: Error: refused/,
-    );
+    await assert.rejects(create(new Error("refused")), / is not created, because refused/);
   });
 });
 

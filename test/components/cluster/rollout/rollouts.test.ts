@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { dnsWaits } from "../../../../components/cluster/rollout/dns";
+import { troubleOf } from "../../../../components/cluster/rollout/pods";
 import { Rollouts } from "../../../../components/cluster/rollout/Rollouts";
 import { restartCrashing } from "../../../../components/cluster/rollout/workloads";
 
@@ -140,6 +141,18 @@ describe("how `pulumi up` waits for an app", () => {
     ],
     [unschedulable("0/4 nodes are available: 4 Insufficient memory."), 46, /lower `resources`/],
     [unschedulable("1 node(s) had untolerated taint, 3 Insufficient memory."), 301, /taint/],
+    [waiting("CreateContainerError", "context deadline exceeded"), 901, /deadline exceeded/],
+    [waiting("CreateContainerError", 'failed to reserve container name "x"'), 901, /to reserve/],
+    [waiting("CreateContainerConfigError", "failed to sync secret cache"), 901, /secret cache/],
+    [waiting("ErrImagePull", "read tcp 10.0.0.1:50403 was reset"), 301, /was reset/],
+    [
+      waiting(
+        "ImagePullBackOff",
+        'Back-off pulling image "a/b:2": ErrImagePull: rpc error: code = NotFound desc = failed to pull and unpack image "docker.io/a/b:2": failed to resolve reference "docker.io/a/b:2": docker.io/a/b:2: not found',
+      ),
+      6,
+      /start: ImagePullBackOff: docker.io\/a\/b:2: not found\n/,
+    ],
     [waiting("ContainerCreating", ""), 901, /not ready within 15 minutes/],
   ] as const) {
     it(`gives up after ${seconds} s on ${says.source}`, async () => {
@@ -148,6 +161,29 @@ describe("how `pulumi up` waits for an app", () => {
       assert.equal(second, seconds);
     });
   }
+
+  it("goes on while an image is pulled, and counts the start from the end of the pull", async () => {
+    const event = (reason: string) => ({ reason, message: "Pulling image", lastTimestamp: "1" });
+    const pulledAt = (end: number) =>
+      waitFor((second) => ({
+        ...withPod(waiting("ContainerCreating", "")),
+        events: { items: (second < end ? ["Pulling"] : ["Pulling", "Pulled"]).map(event) },
+      }));
+    assert.equal((await pulledAt(2400)).second, 2400 + 901);
+    const endless = await pulledAt(Infinity);
+    assert.equal(endless.second, 7201);
+    assert.match(endless.error, /Pulling image\n→ the download is slow/);
+  });
+
+  it("does not take an evicted pod for an app that has ended", async () => {
+    const evicted = {
+      phase: "Succeeded",
+      conditions: [{ type: "DisruptionTarget", status: "True", message: "low on memory" }],
+      containerStatuses: [{ name: "notes", state: { terminated: { exitCode: 0 } } }],
+    };
+    assert.doesNotMatch((await waitFor(() => withPod(evicted))).error, /exit code/);
+    assert.equal(troubleOf(pod(evicted), false)?.line, "its pod was evicted: low on memory");
+  });
 
   it("fails when a quota or Pod Security refuses the pod", async () => {
     const conditions = [
@@ -216,7 +252,7 @@ describe("how `pulumi up` waits for an app", () => {
     assert.deepEqual([noNetwork.second, noSecret.second], [76, 76]);
     assert.match(noNetwork.error, /no subnet.env\n→ the pod network/);
     assert.match(noSecret.error, /secret "key" not found/);
-    assert.equal((await after([sandbox, { reason: "Pulling", lastTimestamp: "2" }])).second, 901);
+    assert.equal((await after([sandbox, { reason: "Pulled", lastTimestamp: "2" }])).second, 901);
     assert.equal((await after([mount], { "secrets/key": {} })).second, 901);
   });
 

@@ -108,9 +108,10 @@ describe("a Job of a command", () => {
   });
 
   it("outlasts a restart of the API", async () => {
-    const job = (second: number) => (second < 60 ? assert.fail("refused") : ended("Complete"));
+    const refused = "The connection to the server pi-1:6443 was refused";
+    const job = (second: number) => (second < 60 ? assert.fail(refused) : ended("Complete"));
     assert.deepEqual(await wait({ job }), ["its log\n", 60]);
-    assert.deepEqual(told, ["waiting to see whether job backup succeeds"]);
+    assert.deepEqual([...new Set(told)], ["waiting for the Kubernetes API: connection refused"]);
   });
 
   it("fails with the log if the Job fails, is deleted or takes too long", async () => {

@@ -49,6 +49,10 @@ for (const state of Object.keys(states) as State[]) {
 }
 
 describe("an API that takes the connection", () => {
+  const path = process.env["PATH"] ?? "";
+  before(async () => (process.env["PATH"] = `${await installKubernetes()}:${path}`));
+  after(() => (process.env["PATH"] = path));
+
   /** What a command gets from the real kubectl. */
   const asked = (server: Server) =>
     withFolder(async (folder) => {
@@ -57,13 +61,10 @@ describe("an API that takes the connection", () => {
       const { port } = server.address() as AddressInfo;
       writeFileSync(kubeconfigPath, kubeconfigOf(`http://127.0.0.1:${String(port)}`));
       const { draft } = parseConfig({ cluster: { source: "existing", kubeconfigPath } });
-      const path = process.env["PATH"] ?? "";
-      process.env["PATH"] = `${await installKubernetes()}:${path}`;
       const work = () => Promise.resolve("it goes on");
       return withKubectl("home", draft ?? assert.fail(), folder, work)
         .catch(String)
         .finally(() => {
-          process.env["PATH"] = path;
           server.close();
         });
     });
@@ -71,12 +72,10 @@ describe("an API that takes the connection", () => {
   const answering = (status: number) =>
     createHttpServer((_request, response) => response.writeHead(status).end());
 
-  it("is down if it stays silent", async () => {
-    assert.match(await asked(createServer((socket) => socket.resume())), /does not answer: check/);
-  });
-
-  it("is down if it is not ready, as while k3s starts", async () => {
-    assert.match(await asked(answering(503)), /does not answer: check/);
+  it("is down if it stays silent for two minutes, or not ready as while k3s starts", async () => {
+    const servers = [createServer((socket) => socket.resume()), answering(503)];
+    for (const said of await Promise.all(servers.map(asked)))
+      assert.match(said, /does not answer: check/);
   });
 
   it("is not down if it only forbids the question", async () => {

@@ -1,0 +1,75 @@
+// Neither the Kubernetes provider nor Helm repeats a write. An error hook lets the engine repeat
+// their step: https://www.pulumi.com/docs/iac/concepts/options/hooks/
+import type * as pulumi from "@pulumi/pulumi";
+import { type Outside, valueOf } from "../../engine/outside";
+import { type Inputs, releaseType } from "../../engine/past";
+import { transientIn } from "../goErrors";
+import { apiPatience } from "../patience.ts";
+import { patience } from "../rollout/pods";
+import { type Clock, realClock } from "../waiting";
+import type { Objects } from "./objects";
+import { isMadeFrom, lastRevision, settleRevision } from "./releases";
+
+/**
+ * `pulumi destroy` runs no program. If a deletion fails there, Pulumi prints only that this hook is
+ * missing, so the name has the advice.
+ */
+export const retryHookName = "retry; to see the cause, run again with --run-program";
+
+/** Kubernetes waits up to five minutes before it restarts the crashed pod of a webhook. */
+const webhookPatience = patience.away + apiPatience;
+
+/** Clears what a failed step may have left, so that its next try starts as the first one did. */
+async function clearFailedTry(objects: Objects, step: pulumi.ErrorHookArgs): Promise<void> {
+  const { type, failedOperation, newInputs } = step;
+  if (failedOperation === "delete" || type.endsWith("Patch")) return;
+  const inputs = (await valueOf(newInputs)) as Inputs;
+  // The provider gives each try of a creation its own field manager.
+  if (type !== releaseType) {
+    if (failedOperation === "create") await objects.releaseFields(inputs);
+    return;
+  }
+  const last = await lastRevision(objects.api, inputs);
+  // Any other revision is not from the failed try, and may be somebody else's.
+  if (!last || last.release.info.status === "deployed" || !isMadeFrom(last, inputs)) return;
+  if (failedOperation === "update") await settleRevision(objects.api, last, inputs);
+  else if (last.release.version === 1) await objects.api(last.path, "DELETE");
+}
+
+/** Returns the error hook that repeats a step after a passing fault of the API or of a webhook. */
+export function retrying(
+  outside: Pick<Outside, "isPreview" | "announce">,
+  objects: Promise<Objects | undefined>,
+  clock: Clock = realClock,
+): pulumi.ErrorHookFunction {
+  const firstFailures = new Map<string, number>();
+  const since = (time = 0) => (clock.now() - time) / 1000;
+  return async (step) => {
+    const { urn, errors } = step;
+    const [newest = ""] = errors;
+    const fault = transientIn(newest);
+    if (fault === undefined) return false;
+    if (errors.length === 1) firstFailures.set(urn, clock.now());
+    const giveUp = async (reason: string) => {
+      const line = `a call of the Kubernetes API has failed (${reason}): it is safe to run pulumi up again`;
+      await outside.announce(line, "error");
+      return false;
+    };
+    const limit = fault.message.includes("webhook") ? webhookPatience : apiPatience;
+    // A provider that has not reached the cluster at its start never tries again.
+    const isFinal = newest.includes("unable to load schema information");
+    if (isFinal || since(firstFailures.get(urn)) >= limit) return giveUp(fault.message);
+    await outside.announce(`waiting for the Kubernetes API: ${fault.message}`);
+    // The engine prints a warning for each try, so the pauses are long.
+    const failedAt = clock.now();
+    while (since(failedAt) < Math.min(2 ** errors.length, 20)) await clock.pause();
+    const found = outside.isPreview ? undefined : await objects;
+    try {
+      if (found) await clearFailedTry(found, step);
+      return true;
+    } catch (error) {
+      // The error of a hook would hide the error of the step.
+      return giveUp((error as Error).message.split("\n", 1).join(""));
+    }
+  };
+}

@@ -1,0 +1,77 @@
+import assert from "node:assert/strict";
+import { gzipSync } from "node:zlib";
+import { Objects } from "../../../../components/cluster/resume/objects";
+import { retrying } from "../../../../components/cluster/resume/retries";
+import { releaseType } from "../../../../components/engine/past";
+import { steppingClock } from "../../../support/clock";
+import { FakeApi } from "../../../support/cluster/FakeApi";
+
+const webhook =
+  'Internal error occurred: failed calling webhook "mdatabase.cnpg.io": failed to call webhook: Post "https://cnpg-webhook-service.cnpg-system.svc:443/mutate?timeout=10s": no endpoints available';
+const reset = 'Patch "https://pi:6443/api/v1/namespaces/apps": read tcp: connection reset by peer';
+const metadata = { name: "notes", namespace: "apps" };
+
+/** Lets a step fail with one error until the hook gives up. */
+async function failing(error: string, more = {}, cluster = new FakeApi(), isPreview = false) {
+  const [clock, said, { api, writes }] = [steppingClock(), new Set<string>(), cluster.process()];
+  const announce = (line: string) => Promise.resolve(void said.add(line));
+  const hook = retrying({ isPreview, announce }, Promise.resolve(new Objects(api)), clock);
+  const newInputs = { apiVersion: "v1", kind: "ConfigMap", metadata };
+  const step = { urn: "", id: "", name: "", type: "", failedOperation: "create", newInputs };
+  for (const errors = [error]; await hook({ ...step, errors, ...more });) errors.push(error);
+  return { minutes: Math.floor(clock.second / 60), said: [...said], writes };
+}
+
+describe("a step of the provider or of Helm that fails", () => {
+  for (const [error, minutes] of [
+    [webhook, 7],
+    [reset, 2],
+    ["Internal error occurred: resource quota evaluation timed out", 2],
+    ["1 error occurred:\n\t* etcdserver: request timed out", 2],
+    ['unable to load schema information from the API server: Get "https://pi/openapi/v2": EOF', 0],
+  ] as const) {
+    it(`is repeated for ${minutes} minutes, and then the run may be: ${error.slice(-30)}`, async () => {
+      const ended = await failing(error);
+      assert.equal(ended.minutes, minutes);
+      assert.match(ended.said.at(-1) ?? "", /^[^\n]*: it is safe to run pulumi up again$/);
+    });
+  }
+
+  it("is not repeated after a refusal, or for the trouble of a pod", async () => {
+    for (const error of [
+      'admission webhook "vcluster.cnpg.io" denied the request',
+      'configmaps "notes" is forbidden: exceeded quota',
+      'Readiness probe failed: Get "http://10.42.0.5/api/health": connect: connection refused',
+      "failed post-install: context deadline exceeded",
+    ])
+      assert.deepEqual(await failing(error), { minutes: 0, said: [], writes: [] });
+  });
+
+  it("hands the fields of a creation that has arrived to the next try, but not in a preview", async () => {
+    const cluster = new FakeApi();
+    const managedFields = [{ manager: "pulumi-kubernetes-1", operation: "Apply" }];
+    cluster.put("configmaps", { metadata: { ...metadata, managedFields } });
+    assert.deepEqual((await failing(reset, {}, cluster, true)).writes, []);
+    await failing(reset, {}, cluster);
+    assert.match(JSON.stringify(cluster.all("configmaps")), /"operation":"Update"/);
+  });
+
+  for (const [failedOperation, status, version, left] of [
+    ["create", "failed", "1.0.0", undefined],
+    ["create", "pending-install", "1.0.0", undefined],
+    ["create", "deployed", "1.0.0", "deployed"],
+    ["create", "failed", "0.9.0", "failed"],
+    ["update", "pending-upgrade", "1.0.0", "failed"],
+  ] as const) {
+    it(`leaves Helm's ${status} revision of ${version} ${left ?? "deleted"} for the next ${failedOperation}`, async () => {
+      const cluster = new FakeApi();
+      const stored = { version: 1, info: { status }, chart: { metadata: { version } } };
+      const release = btoa(gzipSync(JSON.stringify(stored)).toString("base64"));
+      const labels = { owner: "helm", name: "notes", status };
+      cluster.put("secrets", { metadata: { ...metadata, labels }, data: { release } });
+      const newInputs = { ...metadata, version: "1.0.0" };
+      await failing(reset, { type: releaseType, failedOperation, newInputs }, cluster);
+      assert.equal(cluster.all("secrets")[0]?.metadata.labels?.["status"], left);
+    });
+  }
+});
