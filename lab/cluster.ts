@@ -1,12 +1,8 @@
-import { once } from "node:events";
 import { existsSync, readFileSync } from "node:fs";
-import type { IncomingMessage } from "node:http";
-import { get } from "node:https";
 import { join } from "node:path";
-import { json } from "node:stream/consumers";
 import type { apps, core, networking } from "@pulumi/kubernetes/types/output";
-import { parse } from "yaml";
 import { imageReference } from "../catalogue/images";
+import { list as listOf, ownApi } from "../components/cluster/api";
 import { mediaAppNames } from "../components/media/mediaApps";
 import { keptChoices } from "./choices";
 import { labFolder } from "./folders";
@@ -23,24 +19,7 @@ export const kubeconfigFile = (lab: string): string => join(labFolder(lab), "kub
 async function list<T>(lab: string, path: string): Promise<Sparse<T>[]> {
   if (!existsSync(kubeconfigFile(lab)))
     throw new Error(`${lab} has no cluster yet: bramble lab up`);
-  const { clusters, users } = parse(readFileSync(kubeconfigFile(lab), "utf8")) as {
-    clusters: [{ cluster: Record<string, string> }];
-    users: [{ user: Record<string, string> }];
-  };
-  const fields = { ...clusters[0].cluster, ...users[0].user };
-  const [ca, cert, key] = ["certificate-authority", "client-certificate", "client-key"].map(
-    (name) => Buffer.from(fields[`${name}-data`] ?? "", "base64"),
-  );
-  const call = get(new URL(path, fields["server"]), {
-    ca,
-    cert,
-    key,
-    signal: AbortSignal.timeout(30_000),
-  });
-  const [response] = (await once(call, "response")) as [IncomingMessage];
-  if (response.statusCode !== 200)
-    throw new Error(`${path}: HTTP ${response.resume().statusCode ?? 0}`);
-  return ((await json(response)) as { items: Sparse<T>[] }).items;
+  return listOf(ownApi(readFileSync(kubeconfigFile(lab), "utf8"), { mayBeOff: true }), path);
 }
 
 /** The nodes of a lab, by name. */

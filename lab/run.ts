@@ -1,5 +1,7 @@
 import { writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { run } from "../components/shared/run";
 import { readStackConfig } from "../operations/lib/stackFile/read";
 import { runMain } from "../operations/lib/terminal";
 import { kubeconfigFile, type LabApp, listApps, listNodes } from "./cluster";
@@ -7,7 +9,8 @@ import { messagesFile } from "./full/receiver";
 import { sshKeyPath } from "./hosts";
 import { askIngress } from "./ingress";
 import { createProgress, type Progress, renderTable } from "./progress";
-import { configureStack, type LabStack, pulumi } from "./pulumi/stack";
+import { failureReport } from "./pulumi/failure";
+import { configureStack, type LabStack, pulumi, pulumiEnvironment } from "./pulumi/stack";
 import { pageAddress } from "./services";
 import { labConfig, labGenerations, type LabOverrides, stackOf } from "./settings";
 
@@ -33,16 +36,26 @@ const runningSeconds = 300;
 
 /** What is worth a line among some hundred resources. */
 const milestone =
-  /(Release \S+|Deployment \S+|ClusterPatch \S+|Command \S+-k3s) (created|updated|replaced|deleted)\b|\bfailed\*\*/;
+  /(Release \S+|Deployment \S+|ClusterPatch \S+|Command \S+-k3s) (created|updated|replaced|deleted)\b|\bfailed\*\*|waiting for the Kubernetes API/;
 
 /** Runs `pulumi up`, and returns what it changed, such as `3 resources: update`. */
 async function deploy(stack: LabStack, progress: Progress): Promise<string[]> {
   const step = progress.begin("pulumi up");
   let partial = "";
-  await pulumi(
-    stack,
-    ["up", "--yes", "--skip-preview", "--suppress-progress", "--color", "never"],
+  const { code, stdout, stderr } = await run(
+    "pulumi",
+    [
+      "up",
+      "--non-interactive",
+      "--yes",
+      "--skip-preview",
+      "--suppress-progress",
+      "--color",
+      "never",
+    ],
     {
+      cwd: stack.folder,
+      environment: pulumiEnvironment(stack),
       onOutput: (text) => {
         const lines = `${partial}${text}`.split("\n");
         partial = lines.pop() ?? "";
@@ -54,6 +67,9 @@ async function deploy(stack: LabStack, progress: Progress): Promise<string[]> {
     },
   );
   step.end();
+  const log = join(dirname(stack.folder), "pulumi-up.log");
+  writeFileSync(log, stdout + stderr, { mode: 0o600 });
+  if (code !== 0) throw new Error(failureReport(stdout + stderr, log));
   const history = await pulumi(stack, ["stack", "history", "--json", "--page-size", "1"]);
   const [latest] = JSON.parse(history) as { resourceChanges?: Record<string, number> }[];
   return Object.entries(latest?.resourceChanges ?? {})
