@@ -62,15 +62,9 @@ const withoutNeed = "-bootstrap-signer-controller,-token-cleaner-controller," +
 	"-volumeattributesclass-protection-controller," +
 	"-selinux-warning-controller"
 
-// Three servers share two processors in the lab, so leases last longer than upstream's.
-var elections = []string{
-	"leader-elect-lease-duration=25s", "leader-elect-renew-deadline=20s",
-	"leader-elect-retry-period=4s",
-}
-
 func startControllerManager(ctx context.Context, settings settings) error {
 	p := settings.paths
-	arguments := append([]string{
+	arguments := []string{
 		"allocate-node-cidrs=true",
 		"cluster-cidr=" + settings.podRange,
 		"cluster-signing-kube-apiserver-client-cert-file=" + p.tls("client-ca.crt"),
@@ -85,7 +79,7 @@ func startControllerManager(ctx context.Context, settings settings) error {
 		"service-account-private-key-file=" + p.tls("service.key"),
 		"service-cluster-ip-range=" + settings.serviceRange,
 		"use-service-account-credentials=true",
-	}, elections...)
+	}
 	arguments = append(arguments, settings.config.list("kube-controller-manager-arg")...)
 	return supervise(ctx, kubernetesProgram("kube-controller-manager", arguments))
 }
@@ -96,7 +90,6 @@ kind: KubeSchedulerConfiguration
 clientConnection: {kubeconfig: %q}
 delayCacheUntilActive: true
 enableProfiling: false
-leaderElection: {leaseDuration: 25s, renewDeadline: 20s, retryPeriod: 4s}
 `
 
 func startScheduler(ctx context.Context, settings settings) error {
@@ -106,5 +99,6 @@ func startScheduler(ctx context.Context, settings settings) error {
 	if err := writePrivate(file, content); err != nil {
 		return err
 	}
-	return supervise(ctx, kubernetesProgram("kube-scheduler", []string{"config=" + file, "secure-port=0"}))
+	arguments := append([]string{"config=" + file, "secure-port=0"}, settings.config.list("kube-scheduler-arg")...)
+	return supervise(ctx, kubernetesProgram("kube-scheduler", arguments))
 }

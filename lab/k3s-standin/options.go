@@ -21,6 +21,7 @@ var actedOn = map[string]kind{
 	"flannel-backend": text, "embedded-registry": toggle, "disable-network-policy": toggle,
 	"disable-kube-proxy": toggle, "cluster-dns": text, "cluster-domain": text,
 	"kube-proxy-arg": list, "kubelet-arg": list, "protect-kernel-defaults": toggle,
+	"kube-scheduler-arg": list,
 }
 
 // ignored are k3s's other real keys: accepted, named once in the log, not acted on.
@@ -46,8 +47,7 @@ var ignored = map[string]kind{
 	"flannel-iface": text, "flannel-ipv6-masq": toggle, "helm-job-image": text,
 	"image-credential-provider-bin-dir": text, "image-credential-provider-config": text,
 	"image-service-endpoint": text, "kine-tls": toggle, "kube-cloud-controller-manager-arg": list,
-	"kube-scheduler-arg": list,
-	"lb-server-port":     text, "log": text, "node-external-dns": list, "node-external-ip": list,
+	"lb-server-port": text, "log": text, "node-external-dns": list, "node-external-ip": list,
 	"node-internal-dns": list, "nonroot-devices": toggle, "pause-image": text,
 	"prefer-bundled-bin": toggle, "private-registry": text,
 	"resolv-conf": text, "rootless": toggle, "secrets-encryption-provider": text, "selinux": toggle,
