@@ -72,6 +72,7 @@ export const slots: readonly Slot[] = [
     formerly: ["platform"],
     maySkip: reasons.map(([, reason]) => new RegExp(reason)),
   }),
+  of("pods")("slow-api", 8, "slow-api"),
   oneServer("lost-data", 26, "lost-data", {
     formerly: ["dead-host", "everything", "found-data", "rebuilt-host", "removal", "waiting"],
   }),
@@ -134,8 +135,8 @@ export const slots: readonly Slot[] = [
   of("scripts")(
     "host-scripts",
     8,
-    `edge k3s-certificates k3s-copies k3s-install k3s-power k3s-restore k3s-secrets-key k3s-server k3s-teardown nfs-export operations preflight
-    prepare remote send ssh-ca states/commands ups with-api/admission with-api/drift with-api/nodes with-api/volumes`,
+    `edge k3s-certificates k3s-copies k3s-install k3s-power k3s-restore k3s-secrets-key k3s-server k3s-teardown kubectl nfs-export operations preflight
+    prepare remote send ssh-ca states/commands states/slow-api ups with-api/admission with-api/drift with-api/nodes with-api/volumes`,
   ),
   of("scripts")("cuts-hosts", 13, "cuts/host cuts/changes"),
   of("scripts")("cuts-install", 9, "cuts/install"),

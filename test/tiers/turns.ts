@@ -7,15 +7,15 @@ import { type Tier, tiers } from "./tiers";
  * its turn. If a turn grows too long, test/slots.test.ts says so: move a slot to another.
  */
 const turns = [
-  "core upkeep existing lab",
+  "core slow-api existing lab",
   "first-release signatures servers first-cluster backup-jobs timeline dump-scripts alerts media package registry",
   "older-release interruptions homelab",
   "third-release expiry run-faults going-back bastion",
-  "lost-data edits",
+  "lost-data edits programs",
   "replica dumps migration first-contact edge-hosts",
   "updates traffic imports untidy-data compose",
   "monitoring",
-  "programs snapshots host-scripts cuts-hosts cuts-rotation cuts-restore",
+  "upkeep snapshots host-scripts cuts-hosts cuts-rotation cuts-restore",
   "cluster-faults doctor adoption gitops cuts-install cuts-authorities",
 ];
 

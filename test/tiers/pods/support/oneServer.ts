@@ -28,6 +28,7 @@ set -o pipefail
 until k3s kubectl delete lease --namespace kube-system kube-controller-manager kube-scheduler --ignore-not-found 2>/dev/null; do
   [ $SECONDS -lt 300 ]; sleep 0.5
 done
+k3s kubectl delete leases --namespace cnpg-system --all
 until back 2>/dev/null; do [ $SECONDS -lt 300 ]; sleep 1; done`;
 
 /** Starts the saved cluster, unless an earlier test of this slot has left one. */

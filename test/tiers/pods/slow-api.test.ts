@@ -1,0 +1,71 @@
+import assert from "node:assert/strict";
+import { up as bootHosts } from "../../../lab/hosts";
+import { labUp } from "../../../lab/lab";
+import { labHostSpecs } from "../../../lab/settings";
+import { inTurn } from "../support/order";
+import { counter, counterUrl, counts } from "./support/counter";
+import {
+  answer,
+  ask,
+  asRoot,
+  assertSettled,
+  command,
+  deploy,
+  kubectl,
+  lab,
+  labOptions,
+  pulumi,
+  writeApps,
+} from "./support/lab";
+
+/** Stops the API server for 12 s in every minute, and counts the pauses. */
+const pauses = `trap 'pkill -CONT kube-apiserver' EXIT
+while sleep 48; do
+  if pkill -STOP kube-apiserver; then echo >>/run/pauses; fi
+  sleep 12
+  pkill -CONT kube-apiserver
+done`;
+
+const onServer = (script: string) => asRoot("bramble-1", script);
+const operator = "--namespace cnpg-system deployment --all";
+
+describe("a cluster whose only API server pauses for 12 s in every minute", () => {
+  inTurn();
+  before(async () => {
+    await bootHosts(lab, labHostSpecs(true));
+    await onServer(`cat >/run/pauses.sh <<'END'\n${pauses}\nEND\nsystemd-run bash /run/pauses.sh`);
+  });
+
+  it("is deployed to blank hosts in one run, and neither k3s nor an operator crashes", async () => {
+    assert.equal(await labUp({ ...labOptions, oneServer: true }), 0);
+    assert.ok(Number(await onServer("wc -l </run/pauses")) > 0);
+    assert.equal(await onServer("systemctl show k3s --property NRestarts --value"), "0\n");
+    for (const namespace of ["cnpg-system", "metallb-system", "restorer"]) {
+      const restarts = `get pods --namespace ${namespace} --output 'jsonpath={..restartCount}'`;
+      assert.match(await kubectl(restarts), /^0( 0)*$/, namespace);
+    }
+  });
+
+  it("takes an app with a database, although the operator's webhook is away at first", async () => {
+    await kubectl(`scale ${operator} --replicas 0`);
+    await kubectl("wait --namespace cnpg-system pods --all --for delete --timeout 120s");
+    writeApps({ counter });
+    let started: Promise<string> | undefined;
+    await pulumi(["up", "--yes"], "", (text) => {
+      if (text.includes("failed calling webhook"))
+        started ??= kubectl(`scale ${operator} --replicas 1`);
+    });
+    assert.ok(await started);
+    assert.equal(await answer(counterUrl), "1");
+  });
+
+  it("backs that app up and updates it, with all its writes", async () => {
+    await ask(`${counterUrl}write`);
+    await command("apps", "backup", "counter");
+    await command("apps", "restart", "counter");
+    await deploy({ counter: { ...counter, environment: { VERSION: "2" } } });
+    assert.equal(await answer(counterUrl), "2");
+    assert.deepEqual(await counts(), [1, 1]);
+    await assertSettled();
+  });
+});
