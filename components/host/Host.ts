@@ -80,7 +80,8 @@ export class Host extends pulumi.ComponentResource {
       create: {
         script: "prepare.sh",
         args: prepareArgs("converge", host.name, packages, upkeep),
-        timeoutSeconds: 1200,
+        // apt may wait for the first upgrade of a new card, and all hosts share one line.
+        timeoutSeconds: 5400,
       },
     });
   }
@@ -153,13 +154,14 @@ export function rebootIfNeeded(
   opts: pulumi.CustomResourceOptions,
 ): remote.Command {
   const args = ["request", String(drainTimeout)];
-  const create = { script: "reboot.sh", args, timeoutSeconds: 300 + drainTimeout } as const;
+  // Both limits are above the waits of the script, which say what they have waited for.
+  const create = { script: "reboot.sh", args, timeoutSeconds: 1800 + drainTimeout } as const;
   const request = remoteScript(`${host.name}-reboot`, { host, create }, opts);
   return remoteScript(
     `${host.name}-back`,
     {
       host,
-      create: { script: "reboot.sh", args: ["await"], timeoutSeconds: 900 },
+      create: { script: "reboot.sh", args: ["await"], timeoutSeconds: 1500 },
       stdin: request.stdout,
       dialErrorLimit: patience.reboot,
     },

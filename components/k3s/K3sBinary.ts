@@ -27,8 +27,11 @@ const releaseFiles = [
   "cosign_checksums.txt",
 ] as const;
 
-/** An image tarball has several hundred megabytes, which takes a Pi a while to receive. */
-const installSeconds = 1800;
+/**
+ * Ten hosts that share 10 Mbit/s need about an hour for 400 MB each. The script itself ends a
+ * download that stalls.
+ */
+const installSeconds = 10_800;
 
 /** Writable by the login user. The script then moves the files from here as root. */
 const uploadDirectory = "/var/tmp";

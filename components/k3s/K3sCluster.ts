@@ -275,7 +275,7 @@ class GoneNode extends pulumi.ComponentResource {
       create: {
         script: "k3s-node.sh",
         args: ["forget", "--node", name, ...lostDiskOptions(discardVolumes)],
-        timeoutSeconds: 400,
+        timeoutSeconds: 900,
       },
     });
     const create = {

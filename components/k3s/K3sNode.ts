@@ -119,11 +119,12 @@ export class K3sNode extends pulumi.ComponentResource {
     // be cleaned up too.
     const teardown = step(this, `${host.name}-teardown`, [back, ...turn], {
       host,
-      create: { script: "k3s-teardown.sh", args: ["mark"], timeoutSeconds: 60 },
+      create: { script: "k3s-teardown.sh", args: ["mark"], timeoutSeconds: 660 },
       delete: {
         script: "k3s-teardown.sh",
         args: ["teardown", ...virtualIp],
-        timeoutSeconds: 300,
+        // An SD card takes minutes to delete the files of all images.
+        timeoutSeconds: 1800,
       },
       stdin: pulumi.interpolate`${identity.clusterId}\n${digest}`,
       revision,
@@ -163,10 +164,10 @@ export class K3sNode extends pulumi.ComponentResource {
     dependsOn: readonly pulumi.Resource[],
   ): pulumi.Resource[] {
     const options = { parent: this, dependsOn: [...dependsOn] };
-    // Goes directly to the k3s directory: it is only read at registration and does not affect a
+    // Goes directly to the k3s directory: it is only read when k3s starts and does not affect a
     // running k3s.
     const path = `${k3sConfigDirectory}/config.yaml.d/20-registration.yaml`;
-    const marks = { host, path, content: renderRegistration(host) };
+    const marks = { host, path, content: renderRegistration(host, this.settings) };
     const registration = remoteFile(`${host.name}-registration`, marks, options);
     const staged = files.map(({ name, content, secret }) =>
       remoteFile(
@@ -199,7 +200,7 @@ export class K3sNode extends pulumi.ComponentResource {
       create: {
         script: "k3s-node.sh",
         args: ["make-room", "--node", host.name, ...lostDiskOptions(host.discardVolumes)],
-        timeoutSeconds: 400,
+        timeoutSeconds: 900,
       },
       update: nothing,
       stdin: standing.stdout,

@@ -163,7 +163,8 @@ interface RemoteFileArgs {
 
 function writeFile(path: string, mode: string, ...more: string[]) {
   const args = ["converge", "--path", path, "--mode", mode, ...more];
-  return { script: "file.sh", args, timeoutSeconds: 60 } as const;
+  // The script may wait five minutes for another writer, and then for a busy SD card.
+  return { script: "file.sh", args, timeoutSeconds: 600 } as const;
 }
 
 /**

@@ -10,8 +10,9 @@ source "$(dirname "$0")/data-disk.sh"
 
 readonly reboot_note=/run/bramble/reboot-required
 
-# unattended-upgrades may hold apt's locks for minutes after boot.
-readonly apt=(apt-get -q -y -o DPkg::Lock::Timeout=300 -o Acquire::Retries=3)
+# unattended-upgrades may hold apt's locks for long: the first upgrade of a card has hundreds of megabytes.
+readonly apt_patience=1800
+readonly apt=(apt-get -q -y -o "DPkg::Lock::Timeout=$apt_patience" -o Acquire::Retries=3)
 
 # The timeout is for dpkg's locks alone: an update gives up at once where another one is at work.
 update_lists() {
@@ -19,8 +20,9 @@ update_lists() {
   # apt does not sync its lists, and takes one that a power cut has emptied for current.
   [[ ! -d /var/lib/apt/lists ]] || find /var/lib/apt/lists -maxdepth 1 -type f -empty ! -name lock -delete
   until said=$("${apt[@]}" update 2>&1 >/dev/null); do
-    [[ $said == *"Could not get lock"* && $waited -lt 300 ]] ||
+    [[ $said == *"Could not get lock"* && $waited -lt $apt_patience ]] ||
       fail "apt-get update failed: look at /etc/apt/sources.list and the network (${said%%$'\n'*})"
+    [[ $waited -gt 0 ]] || say "waiting: another program uses apt" >&2
     sleep 5
     waited=$((waited + 5))
   done

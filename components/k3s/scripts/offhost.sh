@@ -102,7 +102,7 @@ s3() {
 sftp_batch() {
   local said
   said=$(printf '%s\n' "$@" | sftp -b - -P "${off[port]}" -i "$offhost_dir/${off[key]:-ssh-key}" -F /dev/null \
-    -o BatchMode=yes -o IdentitiesOnly=yes -o StrictHostKeyChecking=yes -o ConnectTimeout=20 \
+    -o BatchMode=yes -o IdentitiesOnly=yes -o StrictHostKeyChecking=yes -o ConnectTimeout=20 -o ServerAliveInterval=40 \
     -o HostKeyAlgorithms="${off[hostKey]%% *}" -o GlobalKnownHostsFile=/dev/null \
     -o UserKnownHostsFile="$offhost_work/known_hosts" "${off[user]}@${off[host]}" 2>"$offhost_work/sftp-error") ||
     fail "$(offhost_place): $(sed '/^\*\* /d' "$offhost_work/sftp-error" | tail -n 3 | tr -d '\r' | paste -sd ' '): see host, hostKey, user and path under k3s.snapshots.offHost.ssh and the secret snapshotSshKey"
