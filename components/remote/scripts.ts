@@ -25,6 +25,7 @@ const scriptPaths = {
   "nfs-export.sh": "host/scripts/nfs-export.sh",
   "ssh-ca.sh": "host/scripts/ssh-ca.sh",
   "sudoers.sh": "host/scripts/sudoers.sh",
+  "kubectl.sh": "k3s/scripts/kubectl.sh",
   "etcd.sh": "k3s/scripts/etcd.sh",
   "service.sh": "k3s/scripts/service.sh",
   "installed.sh": "k3s/scripts/installed.sh",

@@ -4,6 +4,8 @@
 #        benchmark.sh round        measures both sides once
 # Beside this file: apps.json for the cluster, bramble-benchmark-*.container for Podman.
 source "$(dirname "$0")/lib.sh"
+# shellcheck source=components/k3s/scripts/kubectl.sh
+source "$(dirname "$0")/kubectl.sh"
 
 readonly settle=10 seconds=20
 readonly units=/etc/containers/systemd namespace=bramble-benchmark
@@ -17,7 +19,7 @@ fi
 
 # Namespace and id of the pods on this host.
 pods() {
-  k3s kubectl get pods --all-namespaces --field-selector "spec.nodeName=$(uname -n)" \
+  kubectl get pods --all-namespaces --field-selector "spec.nodeName=$(uname -n)" \
     -o jsonpath='{range .items[*]}{.metadata.namespace} {.metadata.uid}{"\n"}{end}'
 }
 
@@ -77,8 +79,8 @@ since() { awk -v us=$((${EPOCHREALTIME/./} - $1)) 'BEGIN {printf "%.2f", us / 10
 start() {
   local began=${EPOCHREALTIME/./} urls
   if [[ $1 == k3s ]]; then
-    k3s kubectl apply -f apps.json >/dev/null
-    k3s kubectl get services -n "$namespace" \
+    kubectl apply -f apps.json >/dev/null
+    kubectl get services -n "$namespace" \
       -o jsonpath='{range .items[*]}{.spec.clusterIP}:{.spec.ports[0].port}{"\n"}{end}' | mapfile -t urls
   else
     systemctl start "${services[@]}"
@@ -97,7 +99,7 @@ stop_podman() {
   (cd /run && rm -f "${apps[@]/%.container/.cid}")
 }
 
-stop_k3s() { k3s kubectl delete namespace "$namespace" --ignore-not-found >/dev/null; }
+stop_k3s() { kubectl delete namespace "$namespace" --ignore-not-found >/dev/null; }
 
 # Stop Podman first, so that its apps are removed even if the Kubernetes API does not answer.
 clean() {

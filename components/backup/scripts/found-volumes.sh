@@ -8,10 +8,10 @@
 #                     on each host, with its list and what `bind` has printed
 #        found-volumes.sh stamp                       on each host, with what `used` has printed
 source "$(dirname "$0")/lib.sh"
+# shellcheck source=components/k3s/scripts/kubectl.sh
+source "$(dirname "$0")/kubectl.sh"
 # shellcheck source=components/k3s/scripts/volumes.sh
 source "$(dirname "$0")/volumes.sh"
-
-kubectl() { /usr/local/bin/k3s kubectl "$@"; }
 
 # The epoch rises whenever a cluster is built or its hosts change. A host that was dead by then has a
 # lower one than those on which its apps went on, whatever its clock says.

@@ -2,7 +2,7 @@
 # shellcheck disable=SC2154 # lib.sh and volumes.sh assign the rest
 # Sourced on a server: takes the local-path volumes off a node. Each PersistentVolume is made again
 # under its name for another node, so its claim, and what Pulumi knows of that, stay as they are.
-# Needs lib.sh, volumes.sh and a function kubectl; move_volumes also touch.sh.
+# Needs lib.sh, volumes.sh and kubectl.sh; move_volumes also touch.sh.
 
 # As in catalogue/images.ts.
 readonly helper_image=docker.io/busybox:1.37.0
@@ -40,7 +40,9 @@ END
 
 # Runs one of the functions below on a helper's host. Usage: on_host HELPER FUNCTION ARGUMENT...
 on_host() {
-  kubectl exec --namespace kube-system "bramble-$1" --stdin="$(yes_if test "${2#un}" = pack)" -- chroot /host /bin/bash -euo pipefail -c \
+  local streams=false call=(once_connected kubectl)
+  [[ ${2#un} != pack ]] || streams=true call=(kubectl)
+  "${call[@]}" exec --namespace kube-system "bramble-$1" --stdin="$streams" -- chroot /host /bin/bash -euo pipefail -c \
     "export PATH=$PATH LC_ALL=C; $(declare -f "$2" put_aside commit); \"\$@\"" bash "${@:2}"
 }
 
@@ -83,15 +85,18 @@ choose_target() {
 
 # Makes the volumes in the folder `volumes` again, as their files there describe them.
 replace_volumes() {
-  local file volume
+  local file volume left
   for file in "$moving_dir"/volumes/*; do
     [[ -e $file ]] || continue
     volume=$(kubectl get persistentvolume "$(basename "$file")" --ignore-not-found --output name)
     if [[ -n $volume ]]; then
       kubectl patch "$volume" --patch '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}' >/dev/null
       kubectl delete "$volume" --wait=false >/dev/null
-      # One that no claim holds is gone by now; if any other is left, `create` fails.
-      kubectl patch "$volume" --type merge --patch '{"metadata":{"finalizers":null}}' >/dev/null 2>&1 || true
+      # One that no claim holds is gone by now. A repeated `create` would take any other for its own work.
+      if ! api_errors=hide kubectl patch "$volume" --type merge --patch '{"metadata":{"finalizers":null}}' >/dev/null; then
+        left=$(kubectl get "$volume" --ignore-not-found --output name)
+        [[ -z $left ]] || fail "$volume cannot be replaced yet, and its data is kept: run again"
+      fi
     fi
     kubectl create --filename "$file" >/dev/null
     rm "$file"
@@ -151,11 +156,17 @@ movable_volumes() {
   done
 }
 
-# The pods that use a claim of `rows` and are not ready, without those of Jobs.
+# The pods that use a claim of `rows` and are not ready, without those of Jobs. Usage: unready_users [PHASE]
 unready_users() {
-  kubectl get pods --all-namespaces --selector '!job-name' --field-selector status.phase!=Failed,status.phase!=Succeeded --output \
+  kubectl get pods --all-namespaces --selector '!job-name' --field-selector "status.phase!=Failed,status.phase!=Succeeded${1:+,status.phase=$1}" --output \
     'jsonpath={range .items[*]}{.metadata.namespace} {.metadata.name} ready={.status.conditions[?(@.type=="Ready")].status} {.spec.volumes[*].persistentVolumeClaim.claimName}{"\n"}{end}' |
     awk -v claims=" ${rows//$'\n'/ }" '$3 != "ready=True" {for (i = 4; i <= NF; i++) if (index(claims, " " $1 "/" $i " ")) {printf "%s ", $2; next}}'
+}
+
+# The new node may pull images for long, while their pods are Pending. Usage: starting_users SINCE
+starting_users() {
+  unready_users
+  [[ $((SECONDS - $1)) -lt 780 || -n $(unready_users Pending) ]]
 }
 
 all_users_ready() {
@@ -195,16 +206,30 @@ move_volumes() {
     [[ $2 != copy ]] || put_aside_moved "$1"
     for group in "${groups[@]}"; do move_group "$1" "$2" "${group%$'\n'}"; done
     # The program, which waits for restored apps, has ended by the time Pulumi removes a host.
-    [[ $2 != copy ]] || await 900 "the volumes have moved, but not all their apps are ready" unready_users all_users_ready
+    [[ $2 != copy ]] || await 3600 "the volumes have moved, but not all their apps are ready" "starting_users $SECONDS" all_users_ready
   fi
   lose_postgres "${lost[@]}"
 }
 
-in_postgres() { kubectl --namespace postgres "$@"; }
+in_postgres() { kubectl "$@" --namespace postgres; }
 
 has_no_database() {
   local applied
   applied=$(in_postgres get databases.postgresql.cnpg.io,databaseroles.postgresql.cnpg.io --output 'jsonpath={.items[*].status.applied}') && [[ $applied != *true* ]]
+}
+
+postgres_claims() {
+  in_postgres get persistentvolumeclaims --selector cnpg.io/cluster=postgres --output 'jsonpath={range .items[*]}{.metadata.name} {.spec.volumeName}{"\n"}{end}'
+}
+
+claims_on() { awk -v volumes=" $* " 'index(volumes, " " $2 " ") {print $1}'; }
+
+# Each try looks the names up again, or it could delete a replacement. Usage: delete_instances VOLUME...
+delete_instances() {
+  local names
+  names=$(api_patience=0 postgres_claims | claims_on "$@") || return
+  # shellcheck disable=SC2086 # one word for each instance
+  [[ -z $names ]] || api_patience=0 in_postgres delete persistentvolumeclaims,pods $names --ignore-not-found --wait=false
 }
 
 # CloudNativePG replaces an instance without a claim from the others. It does not start again without
@@ -212,13 +237,13 @@ has_no_database() {
 lose_postgres() {
   local claims lost left text cluster=clusters.postgresql.cnpg.io/postgres file=$moving_dir/postgres
   if [[ $# -gt 0 && ! -e $file ]]; then
-    claims=$(in_postgres get persistentvolumeclaims --selector cnpg.io/cluster=postgres --output 'jsonpath={range .items[*]}{.metadata.name} {.spec.volumeName}{"\n"}{end}')
-    mapfile -t lost < <(awk -v volumes=" $* " 'index(volumes, " " $2 " ") {print $1}' <<<"$claims")
+    claims=$(postgres_claims)
+    mapfile -t lost < <(claims_on "$@" <<<"$claims")
     [[ ${#lost[@]} -gt 0 ]] || return 0
     if [[ $(awk 'NF == 2' <<<"$claims" | wc -l) -gt ${#lost[@]} ]]; then
       # The replacement gets the same name. A finished Job that is left would pass its empty volume as filled.
       in_postgres delete jobs --selector "cnpg.io/instanceName in ($(IFS=, && say "${lost[*]}"))" >/dev/null
-      in_postgres delete persistentvolumeclaims,pods "${lost[@]}" --ignore-not-found --wait=false
+      patiently delete_instances "$@"
       return
     fi
     mkdir -p "$moving_dir"

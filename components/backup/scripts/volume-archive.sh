@@ -3,13 +3,13 @@
 # A job then puts the files in place; see container/volume.sh. Runs on a server.
 # Usage: volume-archive.sh --name ARCHIVE --claim NAMESPACE/CLAIM      (recovery key on standard input)
 source "$(dirname "$0")/lib.sh"
+# shellcheck source=components/k3s/scripts/kubectl.sh
+source "$(dirname "$0")/kubectl.sh"
 # shellcheck source=components/k3s/scripts/offhost.sh
 source "$(dirname "$0")/offhost.sh"
 # shellcheck source=components/k3s/scripts/volumes.sh
 source "$(dirname "$0")/volumes.sh"
 source "$(dirname "$0")/moves.sh"
-
-kubectl() { /usr/local/bin/k3s kubectl "$@"; }
 
 unfinished_in() { [[ ! -d $1 ]] || find "$1" -maxdepth 1 -name ready -o -name moving; }
 # For the user of the job.

@@ -6,6 +6,8 @@
 #        ports.sh tidy --address ADDRESS       removes the rules for a host that has left since
 #        ports.sh try --address ADDRESS        (standard input: NAME ADDRESS tcp|udp PORT PURPOSE a line)
 source "$(dirname "$0")/lib.sh"
+# shellcheck source=components/k3s/scripts/kubectl.sh
+source "$(dirname "$0")/kubectl.sh"
 source "$(dirname "$0")/data-disk.sh"
 source "$(dirname "$0")/firewall.sh"
 
@@ -93,7 +95,7 @@ keep_firewall() {
 is_new_to_us() {
   local found
   [[ -e /etc/systemd/system/k3s.service ]] || return 1
-  found=$(/usr/local/bin/k3s kubectl get node "$1" --ignore-not-found --output name --request-timeout 10s 2>/dev/null) && [[ -z $found ]]
+  found=$(api_patience=15 kubectl get node "$1" --ignore-not-found --output name --request-timeout 15s 2>/dev/null) && [[ -z $found ]]
 }
 
 # Its k3s may have taken the ports over between two knocks. Usage: still_joining RESULTS

@@ -8,9 +8,12 @@ readonly joined_file=/etc/rancher/k3s/config.yaml.d/10-join.yaml
 # For addresses of this host and of the cluster, which a proxy in the environment does not reach.
 ask() { curl --silent --noproxy '*' "$@"; }
 
-etcd_metric() {
-  ask --max-time 3 "$etcd_metrics" | awk -v name="$1" '$1 == name {print $2}'
-}
+# An etcd that is off refuses at once, so the limit only has to outlast a pause.
+read_metrics() { ask --max-time 15 "$etcd_metrics"; }
+
+metric_named() { awk -v name="$1" '$1 == name {print $2}'; }
+
+etcd_metric() { read_metrics | metric_named "$1"; }
 
 is_voter() { [[ $(etcd_metric etcd_server_is_learner) == 0 && $(etcd_metric etcd_server_has_leader) == 1 ]]; }
 
@@ -48,7 +51,7 @@ etcd_member() {
 
 # Ids, in hexadecimal, of the members this one is in touch with; its own, when it has a leader.
 etcd_live_ids() {
-  ask --max-time 3 "$etcd_metrics" | awk '
+  read_metrics | awk '
     /^etcd_network_active_peers\{/ && $2 > 0 && match($1, /Remote="[0-9a-f]+"/) {
       print substr($1, RSTART + 8, RLENGTH - 9)
     }

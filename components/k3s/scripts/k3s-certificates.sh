@@ -4,6 +4,7 @@
 # has no quorum until others have renewed theirs. Run by bramble-certificates.timer; see upkeep.sh.
 # Usage: k3s-certificates.sh renew --days N
 source "$(dirname "$0")/lib.sh"
+source "$(dirname "$0")/kubectl.sh"
 source "$(dirname "$0")/etcd.sh"
 source "$(dirname "$0")/snapshots.sh"
 source "$(dirname "$0")/touch.sh"

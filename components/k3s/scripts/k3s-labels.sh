@@ -4,12 +4,11 @@
 # Usage: k3s-labels.sh check|converge      (standard input: one node a line, NAME|LABELS|TAINTS with
 #                                           labels `key=value` and taints `key=value:effect`)
 source "$(dirname "$0")/lib.sh"
+source "$(dirname "$0")/kubectl.sh"
 
 # What Bramble has set on a node: keys of labels, and `key:effect` of taints.
 readonly labels_note=bramble.dev/labels
 readonly taints_note=bramble.dev/taints
-
-kubectl() { /usr/local/bin/k3s kubectl "$@"; }
 
 # All nodes at once: `NODE|node`, `NODE|label|KEY=VALUE`, `NODE|taint|KEY=VALUE:EFFECT`,
 # `NODE|labels-note|KEYS` and `NODE|taints-note|TAINTS`.

@@ -22,7 +22,9 @@
 #        k3s-node.sh reassign --node NAME  its volumes start on other nodes, to be filled from their backups
 # The verbs that take volumes off a node also take --renewable 'PATTERN ...', see volumes.sh.
 source "$(dirname "$0")/lib.sh"
+source "$(dirname "$0")/kubectl.sh"
 source "$(dirname "$0")/etcd.sh"
+source "$(dirname "$0")/service.sh"
 source "$(dirname "$0")/touch.sh"
 source "$(dirname "$0")/volumes.sh"
 # shellcheck source=components/backup/scripts/moves.sh
@@ -48,13 +50,14 @@ await_virtual_ip() {
 # A kubelet renews its lease every ten seconds, later on a busy host. The cluster gives a node up (its
 # Ready turns Unknown) after 40.
 refuse_if_alive() {
-  local before
+  local before after
   renewed() { kubectl get lease --namespace kube-node-lease "$1" --ignore-not-found --output 'jsonpath={.spec.renewTime}'; }
   before=$(renewed "$1")
   [[ -n $before ]] || return 0
   for _ in {1..3}; do
     sleep 15
-    [[ $(renewed "$1") == "$before" ]] ||
+    after=$(renewed "$1")
+    [[ $after == "$before" ]] ||
       fail "$1 is alive and was not forgotten: a host that is gone or wiped renews no lease; remove its entry instead, or switch it off first"
     if [[ $(node_field "$1" '{.status.conditions[?(@.type=="Ready")].status}') == Unknown ]]; then break; fi
   done
@@ -62,7 +65,7 @@ refuse_if_alive() {
 
 # The servers that stay have to be a majority among themselves, and to agree to the change they have
 # to be one of today's members as well.
-keeps_quorum() {
+keeps_quorum_now() {
   local node=$1 name kind health total=0 others=0 healthy=0 voter=no
   while read -r _ name _ kind health; do
     [[ $kind == voter ]] || continue
@@ -80,6 +83,13 @@ keeps_quorum() {
     fail "quorum is lost: of $total servers only $healthy answer, so $node cannot be removed; switch them on again, or $restore_path"
   [[ $others -ge $(((total - 1) / 2 + 1)) ]] ||
     fail "removing $node leaves $others healthy servers of $((total - 1)): quorum would be lost; fix the others first"
+}
+
+# A server that pauses is out of touch for some seconds, so only what stays so is refused.
+keeps_quorum() {
+  (keeps_quorum_now "$1") 2>/dev/null && return 0
+  sleep 15
+  keeps_quorum_now "$1"
 }
 
 # A k3s that starts after its node is deleted would register again. A server whose vote etcd needs, as
@@ -123,17 +133,29 @@ release_monitoring() {
   done <<<"$rows"
 }
 
+# A disruption budget holds a pod until another has pulled its image, so the drain goes on while pods leave.
+# The rounds are counted, because a pod that tolerates the cordon comes back each time.
+drain_for_good() {
+  local output
+  for _ in {1..10}; do
+    output=$(kubectl drain "$1" --ignore-daemonsets --delete-emptydir-data --force --timeout=180s) && return 0
+    [[ $output == *" evicted"* ]] && all_ready "$1" || return 1
+    say "waiting: pods still leave $1" >&2
+  done
+  return 1
+}
+
 evacuate() {
   local node=$1 volumes
   # To drain a node that does not answer would never end.
   if all_ready "$node"; then
     say "draining $node"
     [[ $(node_field "$node" '{.spec.unschedulable}') == true ]] || kubectl annotate node "$node" --overwrite "$maintenance=$(now)" >/dev/null
-    if kubectl drain "$node" --ignore-daemonsets --delete-emptydir-data --force --timeout=180s >/dev/null; then
+    if drain_for_good "$node"; then
       move_volumes "$node" copy
       return
     fi
-    ! all_ready "$node" || fail "draining $node did not finish in 180 s: see 'kubectl get poddisruptionbudgets -A'; run again"
+    ! all_ready "$node" || fail "draining $node did not finish: see 'kubectl get poddisruptionbudgets -A'; run again"
   fi
   volumes=$(movable_volumes "$node" | awk '{printf " %s", $1}')
   [[ -z $volumes ]] || fail "$node is not Ready, so its volumes cannot be moved:$volumes; start it, or put its entry back with state: gone"

@@ -19,6 +19,7 @@
 #        k3s-restore.sh finish --id ID
 # With a snapshot, all take --version VERSION: a host that has a newer k3s goes back to that one.
 source "$(dirname "$0")/lib.sh"
+source "$(dirname "$0")/kubectl.sh"
 # shellcheck source=components/host/scripts/data-disk.sh
 source "$(dirname "$0")/data-disk.sh"
 source "$(dirname "$0")/etcd.sh"

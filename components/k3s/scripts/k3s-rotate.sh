@@ -11,6 +11,7 @@
 #                          on each node in its turn; the mark on standard input
 #        k3s-rotate.sh verify --item ITEM      on a server, when all have followed
 source "$(dirname "$0")/lib.sh"
+source "$(dirname "$0")/kubectl.sh"
 source "$(dirname "$0")/etcd.sh"
 source "$(dirname "$0")/service.sh"
 source "$(dirname "$0")/snapshots.sh"
@@ -52,7 +53,7 @@ born_with() {
   tr ' ' '\n' <"$baseline_file" | sed -n "s/^$1=//p"
 }
 
-secrets_status() { k3s secrets-encrypt status 2>/dev/null; }
+secrets_status() { api_errors=hide once_connected k3s secrets-encrypt status; }
 active_key() { secrets_status | awk '$1 == "*" {print $NF}'; }
 
 hashes_match() { [[ $(secrets_status) == *'All hashes match'* ]]; }
@@ -81,7 +82,7 @@ rotate_secrets_key() {
   rotation_settled || fail "an older rotation of the key of Secrets is not finished: see 'sudo k3s secrets-encrypt status'"
   install_text "$former_key" 0600 <<<"$key"
   # The client gives up after 70 s, while k3s goes on: only the key tells.
-  k3s secrets-encrypt rotate-keys >/dev/null 2>"$work_dir/errors" || answered=no
+  once_connected k3s secrets-encrypt rotate-keys >/dev/null 2>"$work_dir/errors" || answered=no
   await_encryption
   [[ $answered == yes || $(active_key || say "$key") != "$key" ]] ||
     fail "the key of Secrets was not rotated: $(tail -n 1 "$work_dir/errors")"

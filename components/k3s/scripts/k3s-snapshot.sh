@@ -8,6 +8,7 @@
 #        k3s-snapshot.sh export [--fresh yes]   copies the newest, or a fresh one, off the host
 #        k3s-snapshot.sh list [--off-host yes]  WHERE NAME BYTES TIME VERDICT, one a line
 source "$(dirname "$0")/lib.sh"
+source "$(dirname "$0")/kubectl.sh"
 source "$(dirname "$0")/snapshots.sh"
 source "$(dirname "$0")/offhost.sh"
 # shellcheck source=components/host/scripts/upkeep.sh
@@ -174,7 +175,7 @@ export_snapshot() {
   note_status ok "$name" "$copy" "$size"
   write_metric "$taken" "$size"
   # For `bramble cluster status`; the copy is as good where the API is away.
-  timeout 30 /usr/local/bin/k3s kubectl annotate node "$(uname -n)" --overwrite \
+  api_patience=15 api_try_seconds=30 kubectl annotate node "$(uname -n)" --overwrite \
     "bramble.dev/verified-snapshot=$(date -u -d "@$taken" +%Y-%m-%dT%H:%M:%SZ)" >/dev/null 2>&1 || true
   say "copied $name to $(offhost_place) as $copy ($size bytes, read back)$renamed"
 }
@@ -228,7 +229,7 @@ main() {
     none) say "unchanged" ;;
     save)
       # Without quorum k3s would try for minutes.
-      [[ ${option[if-serving]:-no} == no ]] || timeout 15 /usr/local/bin/k3s kubectl get --raw /readyz >/dev/null 2>&1 ||
+      [[ ${option[if-serving]:-no} == no ]] || api_patience=15 api_try_seconds=20 kubectl get --raw /readyz >/dev/null 2>&1 ||
         fail "the API does not answer"
       save_now bramble-manual
       ;;

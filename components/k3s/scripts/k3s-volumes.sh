@@ -2,9 +2,8 @@
 # Volumes of a namespace that goes or comes back, see kept-volumes.sh. Runs on a server.
 # Usage: k3s-volumes.sh rebind|keep|discard|release --namespace NAMESPACE
 source "$(dirname "$0")/lib.sh"
+source "$(dirname "$0")/kubectl.sh"
 source "$(dirname "$0")/kept-volumes.sh"
-
-kubectl() { /usr/local/bin/k3s kubectl "$@"; }
 
 main() {
   local verb=$1

@@ -13,6 +13,7 @@
 #        k3s.sh ended         run by systemd whenever a server's k3s has ended; see recover_tokens
 #        k3s.sh touch-end     after it: waits until what is enabled here serves, and uncordons
 source "$(dirname "$0")/lib.sh"
+source "$(dirname "$0")/kubectl.sh"
 source "$(dirname "$0")/etcd.sh"
 source "$(dirname "$0")/service.sh"
 source "$(dirname "$0")/installed.sh"
@@ -40,13 +41,25 @@ has_etcd_data() { [[ -d $data_dir/server/db/etcd/member ]]; }
 answers() { [[ $(ask --insecure --max-time 5 "https://$1:6443/ping") == pong ]] ||
   ask --insecure --max-time 5 --fail --output /dev/null "https://$1:6443/cacerts"; }
 
+# shellcheck disable=SC2016 # the inner shell expands it
+accepts_connections() { timeout 2 bash -c 'exec 3<>"/dev/tcp/$0/6443"' "$1" 2>/dev/null; }
+
+# A server that accepts the connection and lets curl time out is slow and not off, so it is asked again.
 first_answering() {
-  local peer
-  for peer in $1; do
-    if answers "$peer"; then
-      say "$peer"
-      return
-    fi
+  local peer peers=$1 slow began=$SECONDS told=""
+  while true; do
+    slow=""
+    for peer in $peers; do
+      if answers "$peer"; then
+        say "$peer"
+        return
+      elif [[ $? -eq 28 ]] && accepts_connections "$peer"; then
+        slow+=" $peer"
+      fi
+    done
+    [[ -n $slow && $((SECONDS - began)) -lt $api_patience ]] || return 0
+    [[ -n $told ]] || say "waiting: no answer yet on port 6443 of$slow" >&2
+    peers=$slow told=yes
   done
 }
 
@@ -217,6 +230,10 @@ converge() {
     systemctl is-active --quiet "$unit" || { change "start $unit" && systemctl start --no-block "$unit"; }
     unlock
     await_service "$unit"
+    # The run before may have given up on this very k3s, which serves for a moment after each start.
+    if [[ $role == server && -e $applied_file && $(<"$applied_file") != "$digest" ]]; then
+      await_node "$(uname -n)" "$(started_at "$unit")"
+    fi
     refresh_join "${option[peers]:-}"
     [[ $role == agent ]] || end_maintenance "$(uname -n)"
     note_applied "$digest"

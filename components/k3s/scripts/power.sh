@@ -8,6 +8,7 @@
 #        power.sh await --nodes 'A B'   waits until kubelets answer and the nodes are Ready
 #        power.sh uncordon              uncordons the nodes that Bramble has cordoned
 source "$(dirname "$0")/lib.sh"
+source "$(dirname "$0")/kubectl.sh"
 source "$(dirname "$0")/etcd.sh"
 source "$(dirname "$0")/snapshots.sh"
 source "$(dirname "$0")/touch.sh"
@@ -72,7 +73,7 @@ await_nodes() {
   before=$(renewals) || fail "the API does not answer here: see 'sudo journalctl -u k3s'"
   while true; do
     missing=""
-    after=$(renewals 2>/dev/null) || after=""
+    after=$(api_patience=0 renewals 2>/dev/null) || after=""
     for node in $nodes; do
       if ! grep -q "^$node " <<<"$after" || grep -qxF "$(grep "^$node " <<<"$after")" <<<"$before" ||
         [[ $(node_field "$node" '{.status.conditions[?(@.type=="Ready")].status}') != True ]]; then

@@ -38,7 +38,7 @@ make_volumes() {
 
 # Nodes that have renewed their lease since; the API tells for a while what was in the snapshot.
 living() {
-  kubectl get leases --namespace kube-node-lease --output 'jsonpath={range .items[*]}{.metadata.name} {.spec.renewTime}{"\n"}{end}' 2>/dev/null |
+  api_errors=hide kubectl get leases --namespace kube-node-lease --output 'jsonpath={range .items[*]}{.metadata.name} {.spec.renewTime}{"\n"}{end}' |
     awk -v since="$1" '$2 > since {print $1}'
 }
 
@@ -64,6 +64,6 @@ health() {
   await "$touch_patience" "etcd has not $wanted healthy voters" etcd_members has_voters "$wanted"
   say "nodes $(wc -w <<<"${option[nodes]}")"
   say "voters $wanted"
-  kubectl get pods --all-namespaces --no-headers 2>/dev/null |
+  api_errors=hide kubectl get pods --all-namespaces --no-headers |
     awk '$4 != "Completed" {all++; if ($4 == "Running") running++} END {printf "pods-running %d\npods %d\n", running, all}'
 }

@@ -1,9 +1,11 @@
 # shellcheck shell=bash
-# Sourced: the systemd unit of k3s, and how one tells that it serves. Needs etcd.sh.
+# Sourced: the systemd unit of k3s, and how one tells that it serves. Needs etcd.sh and kubectl.sh.
 
 readonly start_patience=600
 # About two minutes of a service that ends as soon as it starts, such as with a wrong token.
 readonly most_restarts=15
+# One that has served has its token and its peers, so fewer ends tell that it will not stay.
+readonly most_crashes=3
 
 unit_of() { if [[ $1 == server ]]; then say k3s.service; else say k3s-agent.service; fi; }
 
@@ -56,7 +58,7 @@ serves() {
   local unit=$1
   systemctl is-active --quiet "$unit" || return 1
   [[ $unit == k3s-agent.service ]] && return 0
-  is_voter && /usr/local/bin/k3s kubectl get --raw /readyz >/dev/null 2>&1
+  is_voter && api_patience=0 kubectl get --raw /readyz >/dev/null 2>&1
 }
 
 # The last errors of a unit, less every token it may have been given.
@@ -84,6 +86,15 @@ has_come_up() {
   if systemctl is-failed --quiet "$1" || [[ $(($(restarts_of "$1") - $2)) -ge $most_restarts ]]; then
     fail "$1 does not serve after $most_restarts starts: $(last_words "$1"); the next run goes on from here"
   fi
+  return 1
+}
+
+# A condition for `await` that ends the script if this server keeps ending. k3s serves for a moment before
+# kubelet refuses a flag. Usage: unless_crashing RESTARTS_BEFORE COMMAND...
+unless_crashing() {
+  api_patience=0 "${@:2}" && return
+  [[ $(($(restarts_of k3s.service) - $1)) -lt $most_crashes ]] ||
+    fail "k3s.service keeps ending after it has started: $(last_words k3s.service); see 'sudo journalctl -u k3s', fix the cause and run again"
   return 1
 }
 

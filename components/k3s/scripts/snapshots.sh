@@ -121,7 +121,7 @@ local_snapshots() {
 # Saves one now and prints its name. Usage: save_now BEGINNING
 save_now() {
   local said name
-  said=$(timeout 300 /usr/local/bin/k3s etcd-snapshot save --name "$1" 2>&1) ||
+  said=$(once_connected timeout 300 /usr/local/bin/k3s etcd-snapshot save --name "$1" 2>&1) ||
     fail "k3s could not save a snapshot: $(grep -E 'level=(error|fatal)|[Ee]rror' <<<"$said" | tail -n 1 | cut -c 1-300)"
   name=$(local_snapshots | awk -v start="$1-" 'index($0, start) == 1 && !found++')
   [[ -n $name ]] || fail "k3s saved no snapshot under $snapshot_dir: see etcd-snapshot-dir in its configuration"

@@ -74,7 +74,7 @@ new_server_token=no
 # The first snapshot that opens with the new token, once k3s runs with it.
 token_snapshot() {
   [[ $new_server_token == yes ]] || return 0
-  timeout 120 /usr/local/bin/k3s etcd-snapshot save --name bramble-after-token >/dev/null 2>&1 ||
+  once_connected timeout 120 /usr/local/bin/k3s etcd-snapshot save --name bramble-after-token >/dev/null 2>&1 ||
     say "note: no snapshot with the new token could be saved; the next scheduled one has it" >&2
 }
 

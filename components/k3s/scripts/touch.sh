@@ -1,5 +1,6 @@
 # shellcheck shell=bash
-# Sourced: the one way in which a serving node is disturbed. Needs etcd.sh, and snapshots.sh to save one.
+# Sourced: the one way in which a serving node is disturbed. Needs etcd.sh and kubectl.sh, snapshots.sh to
+# save one, and service.sh to wait for this server.
 #
 # touch_begin waits for a node that reboots for its updates, asks whether the cluster can spare this server,
 # saves a snapshot, and moves its pods elsewhere; touch_end waits until the node is back and lets pods
@@ -14,14 +15,12 @@ readonly back_patience=300
 readonly touch_patience=60
 readonly restore_path="see docs/runbooks/restore.md"
 
-kubectl() { /usr/local/bin/k3s kubectl "$@"; }
-
-node_field() { kubectl get node "$1" --ignore-not-found --output "jsonpath=$2" 2>/dev/null; }
+node_field() { api_errors=hide kubectl get node "$1" --ignore-not-found --output "jsonpath=$2"; }
 
 # Those of these nodes that are not Ready, each with what its kubelet says.
 unready() {
   local rows node
-  rows=$(kubectl get nodes --output 'jsonpath={range .items[*]}{.metadata.name} {.status.conditions[?(@.type=="Ready")].status}: {.status.conditions[?(@.type=="Ready")].message}{"\n"}{end}' 2>/dev/null) || { say "the API does not answer here" && return; }
+  rows=$(api_errors=hide kubectl get nodes --output 'jsonpath={range .items[*]}{.metadata.name} {.status.conditions[?(@.type=="Ready")].status}: {.status.conditions[?(@.type=="Ready")].message}{"\n"}{end}') || { say "the API does not answer here" && return; }
   for node in "$@"; do
     grep -q "^$node True:" <<<"$rows" || grep "^$node " <<<"$rows" ||
       say "$node has not joined: see 'sudo journalctl -u k3s -u k3s-agent' on it"
@@ -33,19 +32,20 @@ all_ready() { [[ -z $(unready "$@") ]]; }
 # Usage: await_ready SECONDS 'NODE NODE'
 await_ready() {
   # shellcheck disable=SC2086 # one word for each node
-  await "$1" "not every node is Ready" "unready $2" all_ready $2
+  await "$1" "not every node is Ready" "unready $2" unless_crashing "$(restarts_of k3s.service)" all_ready $2
 }
 
 # What keeps pods from running; fails where an image, a configuration or the program itself is wrong.
 # Usage: ill_pods KUBECTL_OPTION...
 ill_pods() {
   local rows
-  rows=$(kubectl get pods "$@" --output 'jsonpath={range .items[*]}{.metadata.name} {.status.phase} {.status.conditions[?(@.type=="PodScheduled")].message}{range .status.containerStatuses[*]}{.restartCount} restarts {.state.waiting.reason} {.state.waiting.message}{end}{"\n"}{end}' 2>/dev/null) || { say "the API does not answer here" && return; }
+  rows=$(api_errors=hide kubectl get pods "$@" --output 'jsonpath={range .items[*]}{.metadata.name} {.status.phase} {.status.conditions[?(@.type=="PodScheduled")].message}{range .status.containerStatuses[*]}{.restartCount} restarts {.state.waiting.reason} {.state.waiting.message}{end}{"\n"}{end}') || { say "the API does not answer here" && return; }
   say "${rows:-there is no such pod}"
   ! grep -Eq ' (ErrImage|ImagePullBackOff|InvalidImageName|Create\w+Error|RunContainerError)|([5-9]|[0-9]{2,}) restarts CrashLoopBackOff' <<<"$rows"
 }
 
-# Etcd members as `etcd_members` prints them; where etcd has no gateway, what the nodes say.
+# Etcd members as `etcd_members` prints them; where etcd has no gateway, what the nodes say. Without
+# quorum the API never answers, so only a pause is waited for.
 known_members() {
   etcd_members && return 0
   local name ready health
@@ -53,7 +53,7 @@ known_members() {
     health=unhealthy
     [[ $ready == True ]] && health=healthy
     say "- $name - voter $health"
-  done < <(kubectl get nodes --selector node-role.kubernetes.io/etcd=true \
+  done < <(api_patience=15 kubectl get nodes --selector node-role.kubernetes.io/etcd=true \
     --output 'jsonpath={range .items[*]}{.metadata.name} {.status.conditions[?(@.type=="Ready")].status}{"\n"}{end}' 2>/dev/null)
 }
 
@@ -88,8 +88,9 @@ may_stop() {
 
 # As may_stop, but only what stays so is refused.
 await_may_stop() {
-  local waited=0
-  while [[ $waited -lt $touch_patience ]]; do
+  local waited=0 began=$SECONDS
+  # Without quorum, each look takes many seconds itself.
+  while [[ $waited -lt $touch_patience && $((SECONDS - began)) -lt $((2 * touch_patience)) ]]; do
     (may_stop "$@") 2>/dev/null && return 0
     sleep 2
     waited=$((waited + 2))
@@ -118,7 +119,7 @@ refuse_version_jump() {
 # The way back, should the change go wrong. The newest few are kept beside the scheduled ones.
 save_snapshot() {
   local output
-  output=$(timeout 120 /usr/local/bin/k3s etcd-snapshot save --name bramble-before-change 2>&1) ||
+  output=$(once_connected timeout 120 /usr/local/bin/k3s etcd-snapshot save --name bramble-before-change 2>&1) ||
     fail "no snapshot could be saved before the change, so nothing was changed: $(grep -E 'level=(error|fatal)|[Ee]rror' <<<"$output" | tail -n 1)"
   flush
   # Not by k3s's `prune`: its flag for the count differs between releases, and clashes with config.yaml.
@@ -130,13 +131,13 @@ near_nodes() { kubectl get nodes "$@" --selector '!bramble.dev/site'; }
 
 # True when pods that leave a node could run on another.
 has_other_place() {
-  near_nodes --output 'jsonpath={range .items[*]}{.metadata.name} {.spec.unschedulable} {.status.conditions[?(@.type=="Ready")].status}{"\n"}{end}' 2>/dev/null |
+  api_errors=hide near_nodes --output 'jsonpath={range .items[*]}{.metadata.name} {.spec.unschedulable} {.status.conditions[?(@.type=="Ready")].status}{"\n"}{end}' |
     awk -v own="$1" '$1 != own && $NF == "True" && $2 != "true" {found = 1} END {exit !found}'
 }
 
 # Other nodes that reboot for their updates.
 rebooting_others() {
-  kubectl get nodes --output 'jsonpath={range .items[*]}{.metadata.name} {.metadata.annotations.bramble\.dev/rebooting}{"\n"}{end}' 2>/dev/null |
+  api_errors=hide kubectl get nodes --output 'jsonpath={range .items[*]}{.metadata.name} {.metadata.annotations.bramble\.dev/rebooting}{"\n"}{end}' |
     awk -v own="$1" -v since="$(($(date +%s) - reboot_seconds))" '$1 != own && $2 > since {printf "%s ", $1}'
 }
 
@@ -147,13 +148,17 @@ await_reboots() { await "$reboot_seconds" "another node reboots for its updates"
 # Cordons a node and drains it, PodDisruptionBudgets respected.
 # Usage: begin_maintenance NODE SECONDS       0 seconds: pods stay, k3s restarts under them
 begin_maintenance() {
-  local node=$1 patience=$2 output
-  [[ $patience -gt 0 && -n $(node_field "$node" '{.metadata.name}') ]] || return 0
+  local node=$1 patience=$2 output found cordoned
+  [[ $patience -gt 0 ]] || return 0
+  # The change may be the one that fixes the API.
+  found=$(node_field "$node" '{.metadata.name}') || say "note: $node is not drained, because the API does not answer" >&2
+  [[ -n $found ]] || return 0
   if ! has_other_place "$node"; then
     say "no other node can take the pods of $node: they stay where they are"
     return 0
   fi
-  if [[ $(node_field "$node" '{.spec.unschedulable}') != true ]]; then
+  cordoned=$(node_field "$node" '{.spec.unschedulable}') || fail "$node cannot be looked up, so nothing was changed: run again"
+  if [[ $cordoned != true ]]; then
     kubectl annotate node "$node" --overwrite "$maintenance=$(date -u +%Y-%m-%dT%H:%M:%SZ)" >/dev/null
     kubectl cordon "$node" >/dev/null
   fi
@@ -169,9 +174,9 @@ end_maintenance() {
   local node=$1 noted
   # shellcheck disable=SC2317 # called by await
   maintained() { noted=$(node_field "$node" '{.metadata.annotations.bramble\.dev/maintenance}'); }
-  # The node may not exist yet, and a note that stays runs out.
-  kubectl annotate node "$node" "$rebooting_since-" >/dev/null 2>&1 || true
   await "$touch_patience" "$node may still be cordoned" "unready $node" maintained
+  # The node may not exist yet, and a note that stays runs out.
+  api_errors=hide kubectl annotate node "$node" "$rebooting_since-" >/dev/null || true
   [[ -n $noted ]] || return 0
   kubectl uncordon "$node" >/dev/null
   kubectl annotate node "$node" "$maintenance-" >/dev/null
@@ -183,7 +188,7 @@ now() { date -u +%Y-%m-%dT%H:%M:%S.%6NZ; }
 # Usage: is_back NODE SINCE
 is_back() {
   local renewed
-  renewed=$(kubectl get lease --namespace kube-node-lease "$1" --ignore-not-found --output 'jsonpath={.spec.renewTime}' 2>/dev/null) || return 1
+  renewed=$(api_errors=hide kubectl get lease --namespace kube-node-lease "$1" --ignore-not-found --output 'jsonpath={.spec.renewTime}') || return 1
   [[ $renewed > $2 && -z $(unready "$1") ]]
 }
 
@@ -191,13 +196,16 @@ is_back() {
 # before a restart.
 # Usage: await_node NODE SINCE
 await_node() {
-  await "$back_patience" "$1, changed and still cordoned, is not Ready" "unready $1" is_back "$1" "$2"
+  local watch=()
+  [[ $1 != "$(uname -n)" ]] || watch=(unless_crashing "$(restarts_of k3s.service)")
+  await "$back_patience" "$1, changed and still cordoned, is not Ready" "unready $1" "${watch[@]}" is_back "$1" "$2"
 }
 
 # Usage: touch_begin DRAIN_SECONDS [strict]
 touch_begin() {
   systemctl is-active --quiet k3s.service || return 0
-  await_reboots "$(uname -n)"
+  # An API that is away for longer than a pause may have lost quorum, which the next step tells.
+  api_patience=15 await_reboots "$(uname -n)"
   await_may_stop "${2:-}"
   save_snapshot
   begin_maintenance "$(uname -n)" "$1"

@@ -4,7 +4,9 @@
 # `due`, a server drains it and notes `now`, and the agent notes `done` when it is back.
 # Usage: updates.sh run --hours 'HOUR,HOUR' --zone ZONE --drain-timeout SECONDS
 source "$(dirname "$0")/lib.sh"
+source "$(dirname "$0")/kubectl.sh"
 source "$(dirname "$0")/etcd.sh"
+source "$(dirname "$0")/service.sh"
 source "$(dirname "$0")/snapshots.sh"
 source "$(dirname "$0")/touch.sh"
 

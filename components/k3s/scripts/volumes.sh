@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Sourced by scripts that would lose a host's local-path volumes. Needs lib.sh.
+# Sourced by scripts that would lose a host's local-path volumes. Needs lib.sh and kubectl.sh.
 
 # shellcheck disable=SC2034 # read by who sources this
 readonly storage_dir=/var/lib/rancher/k3s/storage
@@ -7,7 +7,7 @@ readonly storage_dir=/var/lib/rancher/k3s/storage
 # Every volume that lives on one node's disk, one per line: NODE NAMESPACE/CLAIM PATH VOLUME.
 local_volumes() {
   # shellcheck disable=SC2016 # the template is kubectl's
-  /usr/local/bin/k3s kubectl get persistentvolumes --output 'go-template={{range .items}}{{$volume := .}}{{with .spec.nodeAffinity}}{{range .required.nodeSelectorTerms}}{{range .matchExpressions}}{{if eq .key "kubernetes.io/hostname"}}{{range .values}}{{.}} {{with $volume.spec.claimRef}}{{.namespace}}/{{.name}}{{else}}-{{end}} {{with $volume.spec.hostPath}}{{.path}}{{else}}{{with $volume.spec.local}}{{.path}}{{else}}-{{end}}{{end}} {{$volume.metadata.name}}{{"\n"}}{{end}}{{end}}{{end}}{{end}}{{end}}{{end}}'
+  kubectl get persistentvolumes --output 'go-template={{range .items}}{{$volume := .}}{{with .spec.nodeAffinity}}{{range .required.nodeSelectorTerms}}{{range .matchExpressions}}{{if eq .key "kubernetes.io/hostname"}}{{range .values}}{{.}} {{with $volume.spec.claimRef}}{{.namespace}}/{{.name}}{{else}}-{{end}} {{with $volume.spec.hostPath}}{{.path}}{{else}}{{with $volume.spec.local}}{{.path}}{{else}}-{{end}}{{end}} {{$volume.metadata.name}}{{"\n"}}{{end}}{{end}}{{end}}{{end}}{{end}}{{end}}'
 }
 
 # The same for one node, without its name. A Released volume still holds data, and one that was never
@@ -35,7 +35,7 @@ put_aside() { [[ ! -e $1 ]] || { mv --verbose -T "$1" "$1.unused-$(date -u +%Y%m
 # The backup jobs of the apps, one per line: NAMESPACE/CLAIMS TIME-OF-THE-LAST-COPY. CLAIMS is a pattern.
 backups() {
   # shellcheck disable=SC2016 # the template is kubectl's
-  /usr/local/bin/k3s kubectl get cronjobs --all-namespaces --selector app.kubernetes.io/part-of=app-backups --output 'go-template={{range .items}}{{$job := .}}{{with index .metadata.annotations "bramble.dev/copies"}}{{$job.metadata.namespace}}/{{.}} {{with $job.status.lastSuccessfulTime}}{{.}}{{else}}-{{end}}{{"\n"}}{{end}}{{end}}'
+  kubectl get cronjobs --all-namespaces --selector app.kubernetes.io/part-of=app-backups --output 'go-template={{range .items}}{{$job := .}}{{with index .metadata.annotations "bramble.dev/copies"}}{{$job.metadata.namespace}}/{{.}} {{with $job.status.lastSuccessfulTime}}{{.}}{{else}}-{{end}}{{"\n"}}{{end}}{{end}}'
 }
 
 # The time of the oldest copy among the jobs that save a claim. Usage: saved_at NAMESPACE/CLAIM COPIES

@@ -136,7 +136,7 @@ finish() {
 
 # Waits until COMMAND succeeds. REASON, a command as well, prints what stands in the way, and fails where
 # time does not cure it. The script ends with that reason after two minutes without hope, after SECONDS,
-# or when `timeout` ends it.
+# or when `timeout` ends it. REASON does not wait for the API; see kubectl.sh.
 # Usage: await SECONDS WHAT REASON COMMAND...
 await() {
   local patience=$1 what=$2 reason=$3 began=$SECONDS asked=$SECONDS hopeful=$SECONDS seen=""
@@ -146,12 +146,12 @@ await() {
     if [[ $((SECONDS - asked)) -ge 20 ]]; then
       asked=$SECONDS
       # shellcheck disable=SC2086 # a command with its arguments
-      if seen=$($reason); then hopeful=$SECONDS; fi
+      if seen=$(api_patience=0 $reason); then hopeful=$SECONDS; fi
       say "waiting: $what: $seen" >&2
     fi
     # shellcheck disable=SC2086
     [[ $((SECONDS - began)) -lt $patience && $((SECONDS - hopeful)) -lt 120 ]] ||
-      fail "$what after $((SECONDS - began)) s: ${seen:-$($reason)}; the next run goes on from here"
+      fail "$what after $((SECONDS - began)) s: ${seen:-$(api_patience=0 $reason)}; the next run goes on from here"
     # `timeout` ends the sleep too.
     sleep 1 || true
   done
@@ -287,6 +287,14 @@ flush() {
 
 same_file() { [[ -f $2 ]] && cmp -s "$1" "$2"; }
 
+# Locks the folder that is open as descriptor 7. Usage: lock_folder TARGET
+lock_folder() {
+  flock --nonblock 7 && return
+  say "waiting: another run writes to ${1%/*}" >&2
+  flock --wait 300 7 ||
+    fail "$1 is as it was, because another run still writes to its folder after 300 s: let that run end, and run again"
+}
+
 # Installs a prepared file with owner root and a mode, whole or not at all.
 # Usage: install_file SOURCE TARGET MODE
 install_file() {
@@ -299,7 +307,7 @@ install_file() {
   # Each step is checked, since `set -e` is off for a caller in a condition. A power cut may have left a part.
   # Not every caller has the host's lock, so a lock on the folder protects the part that another run writes.
   if ! { mkdir -p "$(dirname "$target")" && {
-    flock --wait 300 7 && rm -f "$target".part?????? && temporary=$(mktemp "$target.partXXXXXX") &&
+    lock_folder "$target" && rm -f "$target".part?????? && temporary=$(mktemp "$target.partXXXXXX") &&
       cat "$source" >"$temporary" && chmod "$file_mode" "$temporary" && commit "$temporary" "$target"
   } 7<"$(dirname "$target")"; }; then
     rm -f "$temporary"

@@ -4,8 +4,8 @@
 # fields that the lost state owned.
 # Usage: host-adopt.sh --role server|agent [--secrets 'NAMESPACE/NAME ...'] [--prepare yes|no] [--delete-jobs 'NAMESPACE/NAME ...']
 source "$(dirname "$0")/lib.sh"
-
-kubectl() { /usr/local/bin/k3s kubectl "$@"; }
+# shellcheck source=components/k3s/scripts/kubectl.sh
+source "$(dirname "$0")/kubectl.sh"
 
 # The first line of a file as JSON; nothing where the file is missing.
 line_of() { [[ ! -s $1 ]] || json_text "$(head -n 1 "$1")"; }

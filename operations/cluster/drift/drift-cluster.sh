@@ -14,24 +14,30 @@ umask 077
 readonly most_at_once=4
 # Work in the caller's folder, which is in memory on a host: Helm's records of a release are secret.
 work=$(mktemp -d "$PWD/drift.XXXXXX")
-kubectl=("$@" --request-timeout=30s --cache-dir="$work/cache")
+# On a host all scripts are in one folder.
+library=$(dirname "$0")/kubectl.sh
+[[ -e $library ]] || library=$(dirname "$0")/../../../components/k3s/scripts/kubectl.sh
+# shellcheck source=components/k3s/scripts/kubectl.sh
+source "$library"
+kubectl_command=("$@" --request-timeout=30s --cache-dir="$work/cache")
+report_outages
 
 packed() { gzip <"$1" | base64 | tr -d '\n'; }
 
 # Usage: call FILE SECONDS INPUT ARGUMENT...
 call() {
-  local file=$1 code=0 command=("${kubectl[@]}")
-  # macOS has no `timeout`.
-  if type timeout >/dev/null 2>&1; then command=(timeout --kill-after=5 "$2" "${command[@]}"); fi
+  local file=$1 code=0
   base64 --decode <<<"$3" | gunzip >"$file.in"
-  "${command[@]}" "${@:4}" <"$file.in" >"$file.out" 2>"$file.err" || code=$?
+  api_try_seconds=$2 kubectl "${@:4}" <"$file.in" >"$file.out" 2>"$file.said" || code=$?
+  # The reader takes each line for an error.
+  sed '/^waiting: /d' "$file.said" >"$file.err"
   printf '{"code":%d,"stdout":"%s","stderr":"%s"}' "$code" "$(packed "$file.out")" "$(packed "$file.err")" >"$file.json"
 }
 
 main() {
   local words count=0 index
   cat >"$work/calls"
-  "${kubectl[@]}" get --raw /readyz >/dev/null || exit
+  kubectl get --raw /readyz >/dev/null || exit
   while IFS=$'\t' read -r -a words; do
     count=$((count + 1))
     call "$work/$count" "${words[@]}" &

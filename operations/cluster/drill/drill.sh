@@ -5,6 +5,8 @@
 #        drill.sh resume                    starts k3s again, and cancels its automatic start
 #        drill.sh wipe                      removes k3s and Bramble's state; the system stays
 source "$(dirname "$0")/lib.sh"
+# shellcheck source=components/k3s/scripts/kubectl.sh
+source "$(dirname "$0")/kubectl.sh"
 # shellcheck source=components/k3s/scripts/etcd.sh
 source "$(dirname "$0")/etcd.sh"
 # shellcheck source=components/k3s/scripts/touch.sh

@@ -9,6 +9,8 @@
 #     scripts NAME...     compares the installed scripts with those that were sent with this one
 #     Other lines are the input of drift-cluster.sh.
 source "$(dirname "$0")/lib.sh"
+# shellcheck source=components/k3s/scripts/kubectl.sh
+source "$(dirname "$0")/kubectl.sh"
 # shellcheck source=components/k3s/scripts/etcd.sh
 source "$(dirname "$0")/etcd.sh"
 
@@ -28,7 +30,14 @@ member() {
 now() { date +%s.%N; }
 
 # Uses this server's own API, which answers only while etcd has a majority. The cache is deleted with this run's folder.
-kubectl() { timeout 20 "$k3s" kubectl --request-timeout=15s --cache-dir="$PWD/cache" "$@"; }
+# After a call that has waited in vain, the others would only do the same.
+read_api() {
+  local began=$SECONDS
+  [[ ! -e api-is-silent ]] || return 1
+  api_try_seconds=30 kubectl get "$@" --request-timeout=25s --cache-dir="$PWD/cache" && return
+  [[ $((SECONDS - began)) -lt $api_patience ]] || : >api-is-silent
+  return 1
+}
 
 service() {
   local unit
@@ -48,7 +57,7 @@ members() {
 
 # How long etcd has waited for its disk since it started: upper bounds in seconds, with the writes below them.
 etcd_writes() {
-  curl --silent --noproxy '*' --max-time 5 "$etcd_metrics" | awk -F '"' '
+  awk -F '"' '
     /^etcd_disk_wal_fsync_duration_seconds_bucket/ && $2 != "+Inf" {
       split($0, words, " "); printf "{\"seconds\":%s,\"count\":%d}\n", $2, words[2]
     }
@@ -58,20 +67,22 @@ etcd_writes() {
 }
 
 etcd() {
-  object members "$(members)" leader "$(yes_if test "$(etcd_metric etcd_server_is_leader)" = 1)" \
-    bytes "$(etcd_metric etcd_mvcc_db_total_size_in_bytes)" quota "$(etcd_metric etcd_server_quota_backend_bytes)" \
-    writes "$(etcd_writes)"
+  # This comes first, since it waits for the end of a pause.
+  read_metrics >metrics || : >metrics
+  object members "$(members)" leader "$(yes_if test "$(metric_named etcd_server_is_leader <metrics)" = 1)" \
+    bytes "$(metric_named etcd_mvcc_db_total_size_in_bytes <metrics)" quota "$(metric_named etcd_server_quota_backend_bytes <metrics)" \
+    writes "$(etcd_writes <metrics)"
 }
 
-objects() { kubectl get "$1" --all-namespaces --output json; }
+objects() { read_api "$1" --all-namespaces --output json; }
 
 failed_creations() {
-  kubectl get events --all-namespaces --field-selector reason=FailedCreate --output json
+  read_api events --all-namespaces --field-selector reason=FailedCreate --output json
 }
 
 # Helm's records of its releases without their content, which is secret.
 releases() {
-  kubectl get secrets --all-namespaces --selector owner=helm --output \
+  read_api secrets --all-namespaces --selector owner=helm --output \
     'jsonpath={range .items[*]}{"{"}"namespace":"{.metadata.namespace}","created":"{.metadata.creationTimestamp}","labels":{.metadata.labels}{"}\n"}{end}' |
     array
 }
@@ -144,7 +155,7 @@ silent_ups() { [[ -e $ups_silence ]] && json_text "$(<"$ups_silence")"; }
 
 virtual_ip() {
   object held "$(yes_if grep -qwF "inet $1" < <(ip -4 address show | sed 's#/[0-9]*##'))" \
-    answers "$(yes_if curl --silent --noproxy '*' --insecure --max-time 5 "https://$1:6443/ping")"
+    answers "$(yes_if curl --silent --noproxy '*' --insecure --max-time 15 "https://$1:6443/ping")"
 }
 
 newest_snapshot() {
@@ -218,6 +229,7 @@ checks() {
 main() {
   local -A option=()
   read_options option "$@"
+  report_outages
   cat >checks
   if [[ -s checks && -e $lock_file ]] && ! flock --nonblock "$lock_file" true; then
     fail "another run changes this host, try again when it is done: $(cut -d ' ' -f 4- "$lock_file")"

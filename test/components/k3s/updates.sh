@@ -47,7 +47,7 @@ printf '#!/bin/sh\n' >"$folder/scripts/power.sh"
 printf '#!/bin/sh\necho "$HOST"\n' >"$folder/bin/uname"
 # shellcheck disable=SC2016
 printf '#!/bin/sh\n"$folder/k3s" kubectl annotate node "$HOST" bramble.dev/rebooting-\n"$folder/k3s" kubectl annotate node "$HOST" bramble.dev/maintenance-\n' >"$folder/scripts/k3s.sh"
-for script in remote/scripts/lib.sh k3s/scripts/{etcd,snapshots,touch,updates}.sh; do
+for script in remote/scripts/lib.sh k3s/scripts/{kubectl,etcd,service,snapshots,touch,updates}.sh; do
   sed "s#/usr/local/bin/k3s#$folder/k3s#; s#PATH=/usr#PATH=$folder/bin:/usr#; s#/run/reboot-required#$folder/\$HOST/reboot-required#g
     s#/run/bramble/reboot-refused#$folder/\$HOST/refused#; s#state_dir=.*#state_dir=$folder/\$HOST#" \
     "$components/$script" >"$folder/scripts/$(basename "$script")"

@@ -233,6 +233,7 @@ describe("what is no longer as the program has it", () => {
         "bramble-1",
         `cd "$(mktemp -d)"
          echo ${script} | base64 -d >look.sh
+         cp /usr/local/lib/bramble/kubectl.sh .
          echo ${Buffer.from(input).toString("base64")} | base64 -d | bash look.sh /usr/local/bin/k3s kubectl`,
       );
       return JSON.parse(text) as unknown;

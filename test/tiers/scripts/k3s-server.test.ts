@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { canonicalCidr } from "../../../config/values/addresses";
 import { succeeded } from "../support/finish";
 import { type Host, onHost } from "./host";
-import { dataFolder, k3sAnswers, server, startServer } from "./k3s";
+import { background, dataFolder, k3sAnswers, server, startServer, until, version } from "./k3s";
 
 const restarts = (host: Host) => host.calls().filter((call) => /restart.* k3s/.test(call)).length;
 
@@ -54,6 +54,42 @@ describe("k3s.sh, service.sh, installed.sh, etcd.sh and touch.sh", () => {
       host.sh("echo debug: true >>/etc/bramble/k3s/config.yaml");
       succeeded(server(host));
       assert.equal(host.read(unit), "active\n");
+    }),
+  );
+
+  it(
+    "names a server that keeps ending right after it has served, in the next run too",
+    onHost((host) => {
+      startServer(host);
+      const count = "/run/stand-in/units/k3s.service.NRestarts";
+      host.write(count, "0\n");
+      host.standIn("journalctl", "echo 'Error: failed to parse kubelet flag'");
+      k3sAnswers(host, `"kubectl get lease "*) echo $(($(cat ${count}) + 1)) >${count}; exit 1 ;;`);
+      host.sh("echo debug: true >>/etc/bramble/k3s/config.yaml");
+      for (const run of ["first", "next"]) {
+        const { code, stderr } = server(host, "converge", "timeout 40");
+        assert.equal(code, 1, run);
+        assert.match(stderr, /k3s.service keeps ending .*failed to parse kubelet flag/);
+      }
+    }),
+  );
+
+  it(
+    "joins a server that pauses, rather than begin a second cluster",
+    onHost((host) => {
+      startServer(host);
+      host.sh(`mv ${dataFolder}/server/db/etcd /var/lib/earlier; systemctl stop k3s
+        rm /var/lib/bramble/k3s-applied; touch /var/lib/bramble/may-initialise
+        ${background(`perl -MIO::Socket -e '$port = IO::Socket::INET->new(LocalAddr => "127.0.0.1:6443", Listen => 9); sleep'`)}
+        ${until("ss -ltn | grep :6443")}`);
+      host.standIn(
+        "curl",
+        `[[ $* == *:6443/* ]] || exec /usr/bin/curl "$@"
+         echo >>/run/asked; [[ $(wc -l </run/asked) -gt 2 ]] || exit 28; echo pong`,
+      );
+      const args = ["converge", "--role", "server", "--version", version, "--peers", "127.0.0.1"];
+      succeeded(host.script("k3s.sh", args, "cluster-1\n"));
+      assert.match(host.read("/etc/rancher/k3s/config.yaml.d/10-join.yaml"), /^server: /);
     }),
   );
 

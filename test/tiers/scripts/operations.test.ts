@@ -44,6 +44,30 @@ describe("inspect.sh", () => {
       assert.ok(!host.exists("/etc/new"));
     }),
   );
+
+  it(
+    "asks an API that has paused again, but not one that is off",
+    onHost((host) => {
+      runK3s(host);
+      host.sh("mkdir -p /var/lib/rancher/k3s/server");
+      const after = (error: string) => {
+        host.standIn(
+          k3s,
+          `rm /run/fault 2>/dev/null || exec echo '{"items":[]}'; echo '${error}' >&2; exit 1`,
+        );
+        host.sh("touch /run/fault");
+        return succeeded(host.operate("lib/inspect/inspect.sh", ["--objects", "nodes"]));
+      };
+      assert.match(
+        after("Unable to connect to the server: net/http: TLS handshake timeout"),
+        /"objects":{"items"/,
+      );
+      assert.match(
+        after("The connection to the server 127.0.0.1:6443 was refused"),
+        /"objects":null/,
+      );
+    }),
+  );
 });
 
 describe("host-adopt.sh", () => {

@@ -41,6 +41,17 @@ describe("file.sh and lib.sh", () => {
   );
 
   it(
+    "name the other writer, and not the disk, when they have waited in vain",
+    onHost((host) => {
+      host.standIn("flock", 'exec /usr/bin/flock "${@/#300/0.1}"');
+      const write = `${scriptDirectory}/file.sh converge --path /mnt/file --mode 0600`;
+      const { code, stderr } = host.try(`/usr/bin/flock /mnt ${write}`, "text");
+      assert.equal(code, 1);
+      assert.match(stderr, /^waiting: another run .*\nbramble: .*another run still writes.*\n$/);
+    }),
+  );
+
+  it(
     "take a sent file only whole, and confirm it by its first line",
     onHost((host) => {
       const text = `head\n${secret}\n`;

@@ -101,11 +101,11 @@ export function withApi(test: (host: Host) => void | Promise<void>): () => Promi
   };
 }
 
-/** Lets the calls of k3s that match a pattern of `case` fail, always or the first time only. */
+/** Refuses the calls of k3s that match a pattern of `case`, always or the first time only. */
 export function apiFails(host: Host, pattern: string, how: "always" | "once" = "always"): void {
-  const fail = "echo 'Error from server: etcdserver: request timed out' >&2; exit 1";
+  const fail = "echo 'Error from server (Forbidden): not allowed' >&2; exit 1";
   const passes = how === "once" ? "[ -e /run/seen ]" : "false";
-  host.sh("rm -f /run/seen");
+  host.sh("rm -rf /run/seen");
   k3sAnswers(host, `${pattern}) ${passes} || { touch /run/seen; ${fail}; } ;;`);
 }
 

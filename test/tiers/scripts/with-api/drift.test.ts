@@ -101,7 +101,7 @@ describe("drift-cluster.sh and its reader", () => {
       apiFails(host, '*" get --ignore-not-found "*');
       const { found, failures } = await compared(host, { objects: [wish(map("same", "1"))] });
       assert.deepEqual(found, []);
-      assert.deepEqual(failures, ["Error from server: etcdserver: request timed out"]);
+      assert.deepEqual(failures, ["Error from server (Forbidden): not allowed"]);
       apiFails(host, "*/readyz");
       assert.equal(run(host, "").code, 1);
     }),

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { succeeded } from "../../support/finish";
 import type { Host } from "../host";
-import { dataFolder } from "../k3s";
+import { dataFolder, k3sAnswers } from "../k3s";
 import { apiFails, create, fields, withApi } from "./api";
 import { backupJob, lease, node, password, renew, server, volume } from "./objects";
 
@@ -90,6 +90,31 @@ describe("k3s-node.sh and volumes.sh", () => {
       host.standIn("sleep", `${finalizers("")} >/dev/null`);
       succeeded(run(host, "remove"));
       assert.deepEqual(fields(host, "nodes,secrets --namespace kube-system"), ["pi-1", "pi-3"]);
+    }),
+  );
+
+  it(
+    "outlasts an API server that pauses for 12 s",
+    withApi((host) => {
+      create(host, server("pi-1"), node("pi-2"));
+      const pause = `api=$(pidof kube-apiserver); kill -STOP $api; (sleep 12; kill -CONT $api) &>/dev/null &`;
+      k3sAnswers(host, `"kubectl cordon "*) if mkdir /run/seen 2>/dev/null; then ${pause} fi ;;`);
+      succeeded(away(host));
+      assert.deepEqual(cordoned(host), ["", "true"]);
+    }),
+  );
+
+  it(
+    "drains a node that leaves for as long as pods go",
+    withApi((host) => {
+      create(host, server("pi-1"), node("pi-2"));
+      k3sAnswers(
+        host,
+        '"kubectl drain "*) ! mkdir /run/seen || { echo pod/a evicted; exit 1; } ;;',
+      );
+      succeeded(run(host, "evacuate"));
+      apiFails(host, '"kubectl drain "*', "once");
+      assert.match(run(host, "evacuate").stderr, /draining pi-2 did not finish/);
     }),
   );
 

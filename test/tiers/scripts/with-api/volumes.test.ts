@@ -145,6 +145,23 @@ describe("moves.sh and the claims of a node", () => {
   );
 
   it(
+    "keeps the replacement of a lost PostgreSQL instance when the answer to the deletion is lost",
+    withApi((host) => {
+      host.write("/run/seen", "postgres-1 kept\npostgres-2 lost\n");
+      k3sAnswers(
+        host,
+        `"kubectl get persistentvolumes "*) echo pi-2 postgres/postgres-2 /folder lost; exit ;;
+         "kubectl get persistentvolumeclaims "*) cat /run/seen; exit ;;
+         "kubectl delete persistentvolumeclaims,pods postgres-2 "*)
+           grep -q lost /run/seen || exec sed -i /new/d /run/seen
+           sed -i s/lost/new/ /run/seen; echo "read: connection reset by peer" >&2; exit 1 ;;`,
+      );
+      succeeded(host.script("k3s-node.sh", ["lost"], "/folder\n"));
+      assert.equal(host.read("/run/seen"), "postgres-1 kept\npostgres-2 new\n");
+    }),
+  );
+
+  it(
     "asks for a backup of the user's volume alone when the node is dead",
     withApi((host) => {
       plant(host, "Unknown");
