@@ -289,7 +289,8 @@ same_file() { [[ -f $2 ]] && cmp -s "$1" "$2"; }
 
 # Locks the folder that is open as descriptor 7. Usage: lock_folder TARGET
 lock_folder() {
-  flock --nonblock 7 && return
+  # In a trap, a bare `return` has the code from before the trap.
+  flock --nonblock 7 && return 0
   say "waiting: another run writes to ${1%/*}" >&2
   flock --wait 300 7 ||
     fail "$1 is as it was, because another run still writes to its folder after 300 s: let that run end, and run again"
