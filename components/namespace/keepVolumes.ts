@@ -73,6 +73,7 @@ export function volumesCommand(
       `trap 'rm -f "$KUBECONFIG"' EXIT`,
       'cat >"$KUBECONFIG"',
       ...(context === undefined ? [] : [`kubectl config use-context ${shellQuote(context)}`]),
+      `${scriptText("kubectl.sh")}kubectl_command=(kubectl)`,
       `${scriptText("kept-volumes.sh")}${verb}_volumes ${namespace}`,
     ].join("\n");
   return new local.Command(

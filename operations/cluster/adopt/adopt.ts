@@ -71,7 +71,7 @@ async function askOverSsh(
   const access = { stack, directory, config, identity };
   const answers = await runOnHosts(
     { ...access, scripts: { [script]: readFileSync(join(__dirname, script), "utf8") } },
-    presentHosts(config).map((host) => ({ host, script, args: argsOf(host), timeoutSeconds: 120 })),
+    presentHosts(config).map((host) => ({ host, script, args: argsOf(host), timeoutSeconds: 600 })),
   );
   // Keep standard output out of the message: it contains secrets.
   const failures = answers.flatMap((answer) => problemOf({ ...answer, stdout: "" }) ?? []);
