@@ -190,7 +190,7 @@ export async function dataWaits(
       patience: isAtWork ? Infinity : 900,
     };
   });
-  if (waits.length === 0 || waits.some(({ patience }) => patience !== 900)) return waits;
+  if (waits.length === 0 || waits.some(({ patience }) => patience === Infinity)) return waits;
   // On a slow line, the image of the restorer, of its job or of the app may still be on its way.
   const own = await list<Pod>(api, pathOf("pods", observed.restorer));
   const pending = [...own, ...pods].filter(({ status }) => status.phase === "Pending");

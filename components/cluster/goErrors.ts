@@ -19,7 +19,7 @@ const serverErrors = [
   /apiserver (?:not ready|is shutting down)|storage is \(re\)initializing|not yet ready to handle request/,
   /resource quota evaluation timed out|status unknown for quota/,
   /the server (?:is currently unable to handle the request|was unable to return a response in the time allotted|has received too many requests)/,
-  /request did not complete within|could not be completed at this time|Too many requests, please try again/,
+  /request did not complete within[a-z ]*timeout|could not be completed at this time|Too many requests, please try again/,
   /an error on the server \(.*\) has prevented the request/,
   /(?<=Error from server \()(?:InternalError|ServiceUnavailable|TooManyRequests|Timeout|ServerTimeout)/,
 ];

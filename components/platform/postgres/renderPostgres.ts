@@ -30,10 +30,10 @@ export function postgresImage({ version }: Pick<PostgresSettings, "version">): I
 export function cloudNativePgValues() {
   return {
     resources: resources("20m", "100Mi", "200Mi"),
-    // By default the operator exits, and its webhooks with it, when the API pauses for 10 s. It now
-    // lasts as long as k3s's own controllers. A longer lease would delay a database's failover when
-    // the operator's host has died too.
-    additionalArgs: ["--leader-lease-duration=35", "--leader-renew-deadline=30"],
+    // By default the operator exits, and its webhooks with it, when the API pauses for 10 s. On a
+    // busy host, a short pause can delay its calls for over 30 s. A still longer lease would delay a
+    // database's failover when the operator's host has died too.
+    additionalArgs: ["--leader-lease-duration=65", "--leader-renew-deadline=60"],
     webhook: {
       // The operator calls the API many times before it listens, and the chart allows 30 s.
       startupProbe: { failureThreshold: 60 },

@@ -60,6 +60,22 @@ describe("how long `pulumi up` waits for data", () => {
     assert.deepEqual(ended, { second: 50, problems: "" });
   });
 
+  it("goes on while the image of a restore is pulled", async () => {
+    const containerStatuses = [{ state: { waiting: { reason: "ContainerCreating" } } }];
+    const job = {
+      metadata: {},
+      spec: { containers: [] },
+      status: { phase: "Pending", containerStatuses },
+    };
+    const pulling = {
+      pods: { items: [...pods.items, job] },
+      ledger: { data: { "waits.apps.notes-data": "its restore does not start" } },
+      "events?fieldSelector=involvedObject.uid%3D": { items: [{ reason: "Pulling" }] },
+    };
+    const ended = await waitFor((second) => (second < 1200 ? pulling : { ledger }));
+    assert.deepEqual(ended, { second: 1200, problems: "" });
+  });
+
   it("fails two minutes after the API has gone", async () => {
     const ended = await waitFor((second) => (second < 300 ? { pods, ledger } : undefined));
     assert.equal(ended.second, 420);

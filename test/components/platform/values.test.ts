@@ -96,12 +96,12 @@ describe("the platform on a slow cluster", () => {
     });
   }
 
-  it("keeps CloudNativePG's operator through a pause of 12 s, and replaces a dead one soon", () => {
+  it("keeps CloudNativePG's operator through a pause of 25 s, and replaces a dead one soon", () => {
     const flags = String(at("cloudnative-pg", "additionalArgs"));
     const seconds = (flag: string) => Number(new RegExp(`--${flag}=(\\d+)(,|$)`).exec(flags)?.[1]);
     const [lease, renew] = [seconds("leader-lease-duration"), seconds("leader-renew-deadline")];
     // A request gets half of the deadline, and a renewal begins 2 s after the one before.
-    assert.ok(renew / 2 > 12 && renew + 2 < lease && lease <= 45);
+    assert.ok(renew / 2 > 25 && renew + 2 < lease && lease <= 65);
   });
 });
 
