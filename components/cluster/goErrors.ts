@@ -21,6 +21,7 @@ const serverErrors = [
   /the server (?:is currently unable to handle the request|was unable to return a response in the time allotted|has received too many requests)/,
   /request did not complete within[a-z ]*timeout|could not be completed at this time|Too many requests, please try again/,
   /an error on the server \(.*\) has prevented the request/,
+  /(?<=Internal error occurred: ).{1,100}/,
   /(?<=Error from server \()(?:InternalError|ServiceUnavailable|TooManyRequests|Timeout|ServerTimeout)/,
 ];
 

@@ -26,6 +26,7 @@ describe("a step of the provider or of Helm that fails", () => {
   for (const [error, minutes] of [
     [webhook, 7],
     [reset, 2],
+    ["Internal error occurred: failed to allocate a serviceIP: range is full", 2],
     ["Internal error occurred: resource quota evaluation timed out", 2],
     ["1 error occurred:\n\t* etcdserver: request timed out", 2],
     ['unable to load schema information from the API server: Get "https://pi/openapi/v2": EOF', 0],
