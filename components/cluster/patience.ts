@@ -2,8 +2,6 @@
 // is, so it imports only Node.
 import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Api } from "./client.ts";
-import type { Clock } from "./waiting.ts";
 
 /** How many seconds the Kubernetes API may stay unavailable. */
 export const apiPatience = 120;
@@ -34,7 +32,7 @@ export class Unavailable extends Error {
 }
 
 export interface PatienceOptions {
-  readonly clock?: Clock | undefined;
+  readonly clock?: { readonly now: () => number; readonly pause: () => Promise<unknown> } | undefined;
   /** Says that a call waits. Default: on standard error. */
   readonly tell?: ((line: string) => void) | undefined;
   /** Fail at once if nothing listens, as long as the cluster has not answered any call. */
@@ -83,13 +81,13 @@ export function outlasting({
   };
 }
 
-/** One try of a call of {@link Api}, with its time limit. It may throw {@link Transient}. */
+/** One try of a call of the API, with its time limit. It may throw {@link Transient}. */
 export type Send = (
   path: string,
   method: string,
   body: object | undefined,
   seconds: number,
-) => ReturnType<Api>;
+) => Promise<string | undefined>;
 
 interface Written {
   readonly metadata?: {
@@ -138,7 +136,7 @@ function withRequestId({ metadata, ...rest }: Written): Written {
  *
  * @throws Unavailable if the outage lasts too long.
  */
-export function patient(send: Send, options?: PatienceOptions): Api {
+export function patient(send: Send, options?: PatienceOptions) {
   const outlast = outlasting(options);
   const get = (path: string, seconds: number) => send(path, "GET", undefined, seconds);
   const withoutQuery = (path: string) => path.split("?", 1).join("");
@@ -167,7 +165,7 @@ export function patient(send: Send, options?: PatienceOptions): Api {
     });
   }
 
-  return (path, method = "GET", body) => {
+  return (path: string, method = "GET", body?: object) => {
     if (method === "GET") return outlast((seconds) => get(path, seconds));
     return method === "DELETE" ? remove(path, body) : write(path, method, body ?? {});
   };
