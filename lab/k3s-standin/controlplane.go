@@ -62,9 +62,16 @@ const withoutNeed = "-bootstrap-signer-controller,-token-cleaner-controller," +
 	"-volumeattributesclass-protection-controller," +
 	"-selinux-warning-controller"
 
+// Three servers share two processors in the lab, so leases last longer than upstream's. This
+// counts for the clusters of earlier releases; the configuration of a later one has its own times.
+var elections = []string{
+	"leader-elect-lease-duration=25s", "leader-elect-renew-deadline=20s",
+	"leader-elect-retry-period=4s",
+}
+
 func startControllerManager(ctx context.Context, settings settings) error {
 	p := settings.paths
-	arguments := []string{
+	arguments := append([]string{
 		"allocate-node-cidrs=true",
 		"cluster-cidr=" + settings.podRange,
 		"cluster-signing-kube-apiserver-client-cert-file=" + p.tls("client-ca.crt"),
@@ -79,7 +86,7 @@ func startControllerManager(ctx context.Context, settings settings) error {
 		"service-account-private-key-file=" + p.tls("service.key"),
 		"service-cluster-ip-range=" + settings.serviceRange,
 		"use-service-account-credentials=true",
-	}
+	}, elections...)
 	arguments = append(arguments, settings.config.list("kube-controller-manager-arg")...)
 	return supervise(ctx, kubernetesProgram("kube-controller-manager", arguments))
 }
@@ -90,6 +97,7 @@ kind: KubeSchedulerConfiguration
 clientConnection: {kubeconfig: %q}
 delayCacheUntilActive: true
 enableProfiling: false
+leaderElection: {leaseDuration: 25s, renewDeadline: 20s, retryPeriod: 4s}
 `
 
 func startScheduler(ctx context.Context, settings settings) error {

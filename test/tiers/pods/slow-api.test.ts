@@ -40,6 +40,9 @@ describe("a cluster whose only API server pauses for 12 s in every minute", () =
     assert.equal(await labUp({ ...labOptions, oneServer: true }), 0);
     assert.ok(Number(await onServer("wc -l </run/pauses")) > 0);
     assert.equal(await onServer("systemctl show k3s --property NRestarts --value"), "0\n");
+    // The stand-in's default leases would outlast these pauses too, but those of k3s would not.
+    const leases = "get leases --namespace kube-system kube-controller-manager kube-scheduler";
+    assert.equal(await kubectl(`${leases} --output 'jsonpath={..leaseDurationSeconds}'`), "35 35");
     for (const namespace of ["cnpg-system", "metallb-system", "restorer"]) {
       const restarts = `get pods --namespace ${namespace} --output 'jsonpath={..restartCount}'`;
       assert.match(await kubectl(restarts), /^0( 0)*$/, namespace);
