@@ -28,6 +28,8 @@ const serverErrors = [
 /** The fault that an error message reports, if another try may succeed. */
 export function transientIn(message: string): Transient | undefined {
   if (isAboutKubelet(message)) return undefined;
+  // The webhook of an operator that was uninstalled does not come back.
+  if (/failed calling webhook.*service \\?"[^"]*" not found/.test(message)) return undefined;
   const [answer] = serverErrors.flatMap((pattern) => pattern.exec(message)?.[0] ?? []);
   if (answer !== undefined) return new Transient(answer);
   const calls = message

@@ -66,7 +66,9 @@ export function kubectlWith(
       const isStream = verb === "exec" || verb === "port-forward";
       const hasRun = isStream && (stdout !== "" || !beforeExec.test(reason));
       const isRepeatable = !isRaw && !hasRun && typeof options?.input !== "object";
-      const fault = isRepeatable ? transientIn(reason) : undefined;
+      // Of several objects, one may be refused. That needs its message, and no other try.
+      const isRefused = /is invalid|denied the request/.test(reason);
+      const fault = isRepeatable && !isRefused ? transientIn(reason) : undefined;
       throw (
         fault ?? new Error(`kubectl ${args.slice(0, 3).join(" ")}: ${reason}`, { cause: reason })
       );

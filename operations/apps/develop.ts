@@ -216,8 +216,9 @@ export async function developApp(
     await attached(["attach", "--stdin", "--quiet", ...job], lines);
   } finally {
     isOpen = false;
-    await kubectl(["delete", ...job, "--wait=false", "--ignore-not-found"]);
+    // A second Ctrl+C ends the wait for a cluster that does not answer.
     process.removeListener("SIGINT", interrupt);
+    await kubectl(["delete", ...job, "--wait=false", "--ignore-not-found"]);
   }
   return 0;
 }

@@ -1,7 +1,9 @@
 // The script that `pulumi destroy` runs first, without the program: it stops the apps and backs
 // them up. Users' states have this file's path, so it cannot move.
 import { text } from "node:stream/consumers";
+import { manualPage } from "../../../config/problems/manual";
 import { foreignApi, ownApi } from "../../cluster/api";
+import { Unavailable } from "../../cluster/patience.ts";
 import { realClock } from "../../cluster/waiting";
 import { readDeployed } from "./deployed";
 import { lastBackup, notBackedUp } from "./lastBackup";
@@ -35,5 +37,9 @@ async function main(): Promise<void> {
 
 main().catch((error: unknown) => {
   console.error(notBackedUp("Nothing is destroyed", error));
+  if (error instanceof Unavailable)
+    console.error(
+      `→ if the cluster is lost for good, see ${manualPage("updates.md#the-backup-before-a-change")}`,
+    );
   process.exitCode = 1;
 });

@@ -62,7 +62,7 @@ export class Fleet {
 
   constructor(private readonly bench: Bench) {
     bench.sh("mkdir scripts bin down; : >down/app-configs");
-    for (const name of ["lib.sh", "volumes.sh", "found-volumes.sh"] as const)
+    for (const name of ["lib.sh", "kubectl.sh", "volumes.sh", "found-volumes.sh"] as const)
       writeFileSync(bench.path(`scripts/${name}`), scriptText(name));
     // restic takes seconds to make a key, on purpose. So a new repository is a copy of a blank one.
     const init = `case "$*" in *" init"*) exec cp -a ${bench.repository("a")}/. "$5" ;; esac`;

@@ -152,7 +152,10 @@ describe("a stack that nobody has touched for over a year", () => {
   it("previews and deploys with nothing but a new kubeconfig, and then shows no change", async () => {
     await expireState();
     const before = await processes();
-    assert.doesNotMatch(await updates(["preview"], "cluster"), /warning: .*(unknown|expired)/);
+    assert.doesNotMatch(
+      await updates(["preview"], "cluster"),
+      /warning: .*(unknown|not checked|expired)/,
+    );
     await updates(update, "cluster");
     assert.ok(daysLeft(await stored()) > 360);
     assert.deepEqual(await processes(), before);

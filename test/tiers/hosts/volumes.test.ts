@@ -64,7 +64,7 @@ const objects = [
 async function groups(): Promise<Record<string, string>> {
   const rows = await asRoot(
     host,
-    `cd /usr/local/lib/bramble; . ./lib.sh; . ./volumes.sh
+    `cd /usr/local/lib/bramble; . ./lib.sh; . ./kubectl.sh; . ./volumes.sh
      volumes_of ${host} | while read -r claim path _; do echo "\${claim#*/} $(stat -c %g "$path/file")"; done`,
   );
   const pairs = rows.trim().split("\n");

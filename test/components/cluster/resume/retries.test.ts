@@ -40,6 +40,7 @@ describe("a step of the provider or of Helm that fails", () => {
 
   it("is not repeated after a refusal, or for the trouble of a pod", async () => {
     for (const error of [
+      webhook.replace("no endpoints available", 'service "cnpg-webhook-service" not found'),
       'admission webhook "vcluster.cnpg.io" denied the request',
       'configmaps "notes" is forbidden: exceeded quota',
       'Readiness probe failed: Get "http://10.42.0.5/api/health": connect: connection refused',
