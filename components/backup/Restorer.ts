@@ -126,7 +126,7 @@ export class Restorer extends ComponentResource {
       {
         apiGroups: ["apps"],
         resources: ["deployments/scale", "statefulsets/scale"],
-        verbs: ["patch"],
+        verbs: ["get", "patch"],
       },
       { apiGroups: ["batch"], resources: ["cronjobs/status"], verbs: ["patch"] },
       {

@@ -16,7 +16,7 @@ import {
   type Stored,
 } from "./restorer/objects.ts";
 import { hostOf } from "./repository";
-import { appsIn, type Stopped, stoppedIn } from "./restorer/stopped.ts";
+import { appsIn, type Hold, type Stopped, stoppedIn } from "./restorer/stopped.ts";
 import { backupJobSeconds } from "./settings";
 import { isTrue } from "../cluster/objects";
 
@@ -71,7 +71,7 @@ export function restoredSince(
   );
 }
 
-function ageOf({ time, at }: Restored): string {
+export function ageOf({ time, at }: Pick<Restored, "time" | "at">): string {
   const minutes = Math.max(0, Math.round((Date.parse(at) - Date.parse(time)) / 60_000));
   if (minutes < 120) return `${minutes} min`;
   return minutes < 2880 ? `${Math.round(minutes / 60)} h` : `${Math.round(minutes / 1440)} days`;
@@ -126,12 +126,16 @@ export async function reportData(api: Api, observed: Observed) {
 }
 
 export const unfinishedRestore = (apps: string, problem: string): string =>
-  `${apps} stays stopped, because only a part of its data is restored: ${problem}\n→ the restorer keeps trying, and starts it then. To take another backup: bramble apps restore <app> --copy <ID>`;
+  `${apps} stays stopped, because its data is not restored yet: ${problem}\n→ the restorer keeps trying, and starts it then. To take another backup: bramble apps restore <app> --copy <ID>`;
+
+export const heldLine = (apps: string, { app, reason, isRunning }: Hold): string =>
+  `${apps} stays stopped, because ${reason}\n→ ${isRunning ? "run this again when it has ended, or end it and " : ""}go back to the version and the data from before: bramble apps rollback ${app} --data`;
 
 /** The wait for apps that another run has stopped. */
-export function waitOf({ restoring }: Stopped, apps: string) {
+export function waitOf({ restoring, hold }: Stopped, apps: string) {
   const { problem, steps = [] } = restoring ?? {};
   const isRestoring = steps.length > 0;
+  if (hold) return { line: heldLine(apps, hold), patience: hold.isRunning ? 300 : 0, isRestoring };
   if (problem) return { line: unfinishedRestore(apps, problem), patience: 240, isRestoring };
   const line = `${apps} is stopped for a backup or a restore that has not ended: see kubectl get jobs --all-namespaces`;
   return { line, patience: isRestoring ? backupJobSeconds : 900, isRestoring };

@@ -12,6 +12,8 @@ import { type Past, readPast, type Recorded } from "./past";
  */
 export class Outside {
   readonly isPreview = pulumi.runtime.isDryRun();
+  /** Runs before the engine learns that a step has failed. It begins no further step then. */
+  beforeFailure: () => Promise<void> = () => Promise.resolve();
   private readonly hooks = new Map<string, pulumi.ResourceHook>();
   private readonly warned = new Set<string>();
   private readonly sequels = new Map<string, Promise<void>>();
@@ -41,6 +43,7 @@ export class Outside {
         await work(step);
       } catch (error) {
         // The engine ends the program after a failed hook, and an update must not end half done.
+        await this.beforeFailure();
         this.hasHookFailed = true;
         await Promise.allSettled(this.sequels.values());
         throw error;
@@ -72,7 +75,12 @@ export class Outside {
   errorHook(name: string, decide: pulumi.ErrorHookFunction): pulumi.ErrorHook | undefined {
     // The SDK has no public way to ask, and fails the run if the engine lacks such hooks.
     const { getStore } = sdkState as { getStore?: () => { supportsErrorHooks?: boolean } };
-    return getStore?.().supportsErrorHooks ? new pulumi.ErrorHook(name, decide) : undefined;
+    if (!getStore?.().supportsErrorHooks) return undefined;
+    return new pulumi.ErrorHook(name, async (step) => {
+      const isRepeated = await decide(step);
+      if (!isRepeated) await this.beforeFailure();
+      return isRepeated;
+    });
   }
 
   /** Logs a warning, unless this run has logged the same line before. */
@@ -84,7 +92,7 @@ export class Outside {
    * Like {@link warn}, and waits until the engine has the line: a failed run drops the SDK's log
    * queue.
    */
-  async announce(line: string, level: "warn" | "error" = "warn"): Promise<void> {
+  async announce(line: string, level: "info" | "warn" | "error" = "warn"): Promise<void> {
     if (this.warned.has(line)) return;
     this.warned.add(line);
     // Do not wait for ever: a log line of the user's code may block the queue until the resource

@@ -67,6 +67,8 @@ function declaredApps(config: Config): DeclaredApp[] {
       tags: backedUp.flatMap((one) => (appsOf(one).some(isUsed) ? one.tag : [])),
       servers,
       calls: peers.map(([other]) => other).filter((other) => other !== name),
+      uses: row?.uses ?? [],
+      isExposed: row !== undefined && (row.hostNetwork || (row.address ?? row.host) !== undefined),
       isRelease: own !== undefined && own.controller === undefined,
       application: own?.application && applicationPath(argoCdNamespace(config), own.application),
     };

@@ -164,7 +164,7 @@ async function restoreGroup(
   };
   const outcomes = await stops.during(group, work, { isRestore: true });
   await stops.start();
-  // Close a failed update. Otherwise the next update would restore its checkpoint over this data.
+  // The user has chosen the data, so later runs need not report a failed update any more.
   for (const { name } of group) {
     const history = await readHistory(cluster, name);
     const isReplaced = [...outcomes.values()].every(({ result }) => result !== "failed");

@@ -1,7 +1,14 @@
 import { readFileSync } from "node:fs";
 import { basename } from "node:path";
 import { readHistory, rollbackTargets } from "../../components/backup/changes/checkpoints";
-import { type Controller, podTemplate } from "../../components/backup/changes/deployed";
+import {
+  type Controller,
+  groupOf,
+  namesOf,
+  podTemplate,
+} from "../../components/backup/changes/deployed";
+import { planReverts, revertApps } from "../../components/backup/changes/replaceData";
+import { Stops, stoppedWithHolds } from "../../components/backup/changes/Stops";
 import { checkRevert, differs, imageOf, revertTo } from "../../components/backup/changes/version";
 import { list } from "../../components/cluster/api";
 import { applicationOf } from "../../components/gitops/renderAppsDelivery";
@@ -10,7 +17,7 @@ import { stackFilePath } from "../lib/stackFile/read";
 import { editStackFile, stackTextLine } from "../lib/stackFile/edit";
 import { typedWord } from "../lib/terminal";
 import { nameLabel, type RunningApp } from "./findApp";
-import { clusterOf } from "./whileStopped";
+import { clusterOf, deployedIn } from "./whileStopped";
 
 const revisionOf = ({ metadata }: Controller) =>
   Number(metadata.annotations?.["deployment.kubernetes.io/revision"]);
@@ -20,6 +27,23 @@ function podOf(set: Controller) {
   const template = podTemplate(set);
   const { "pod-template-hash": _, ...labels } = template.metadata?.labels ?? {};
   return { ...template, metadata: { ...template.metadata, labels } };
+}
+
+/** Starts the earlier versions of a group that an unfinished update keeps stopped. */
+async function startAsItIs(app: RunningApp, confirm: typeof typedWord): Promise<number> {
+  const { cluster, apps } = await deployedIn(app);
+  const group = groupOf(
+    apps.filter(({ name }) => name === app.app),
+    apps,
+  );
+  const [checkpoint] = rollbackTargets(await readHistory(cluster, app.app));
+  const reverts = checkpoint ? await planReverts(cluster, checkpoint, group, [app.app]) : [];
+  const warning = `This starts ${namesOf(group)} on the data that an unfinished update has left. --data would restore the data from before it.`;
+  if (!(await confirm(warning, app.app))) return 1;
+  await revertApps(cluster, new Stops(cluster), group, reverts, new Map());
+  for (const { version } of reverts) app.print(`${version.name} returns to ${imageOf(version)}\n`);
+  app.print("The next pulumi up deploys the stack file's version again.\n");
+  return 0;
 }
 
 /**
@@ -39,6 +63,8 @@ export async function rollBack(
   }
   const [cluster, live] = [clusterOf(app), app.workload as Controller];
   const current = podTemplate(live);
+  const records = await stoppedWithHolds(cluster);
+  if (records.some(([, { hold }]) => hold?.app === name)) return startAsItIs(app, confirm);
   const template = (
     await list<Controller>(cluster.api, `/apis/apps/v1/namespaces/${namespace}/replicasets`)
   )

@@ -1,14 +1,13 @@
 import * as pulumi from "@pulumi/pulumi";
 import { change, read } from "../../cluster/api";
 import { readinessOf } from "../../cluster/ClusterProvider";
-import { deadHost } from "../../cluster/nodes";
 import type { Failure, Rollouts } from "../../cluster/rollout/Rollouts";
 import { runError } from "../../cluster/runError";
-import { until, type Watch } from "../../cluster/waiting";
+import { waitUntil, type Watch } from "../../cluster/waiting";
 import { type Outside, valueOf, withHook } from "../../engine/outside";
-import { readLedger, stoppedWaits } from "../observe";
+import { ageOf } from "../observe";
 import { backupJobSeconds, maintenanceJobName, sharedName } from "../settings";
-import { deleteHistory, existingData, staysUp } from "./checkpoints";
+import { deleteHistory, existingData, readHistory, staysUp } from "./checkpoints";
 import {
   type App,
   type Controller,
@@ -18,6 +17,7 @@ import {
   type DeclaredStack,
   groupOf,
   groupsOf,
+  isCanary,
   keyOf,
   appNameIn,
   namesOf,
@@ -26,9 +26,17 @@ import {
   tagsOf,
 } from "./deployed";
 import { lastBackup, notBackedUp, skipVariable } from "./lastBackup";
-import { hasStorage, isController, lacksFiles, ownerOf, ProgramApps } from "./ProgramApps";
+import { Order, type Step } from "./Order";
+import {
+  hasStorage,
+  isController,
+  lacksFiles,
+  ownerOf,
+  ProgramApps,
+  writesFiles,
+} from "./ProgramApps";
 import { clientImage, pullClient, pullImages } from "./pullImages";
-import { Stops } from "./Stops";
+import { awaitRelease, Stops } from "./Stops";
 import { type Run, type Scope, Update } from "./Update";
 import { differs } from "./version";
 
@@ -43,12 +51,6 @@ export interface GuardedStack extends Required<DeclaredStack> {
 /** The fields of a resource's inputs that this file reads. */
 type Inputs = Partial<Controller> & { readonly spec?: { readonly imageName?: string } };
 
-/**
- * The part of an app that Pulumi is about to change: its ConfigMap or Secret (`config`), its
- * `before` Job, or its Deployment or CronJob (`pod`).
- */
-type AppPart = "config" | "before" | "pod";
-
 const serverImage = ({ spec = {} }: Inputs) =>
   spec.imageName ?? podTemplate({ spec }).spec?.containers?.[0]?.image;
 
@@ -59,7 +61,11 @@ const serverImage = ({ spec = {} }: Inputs) =>
 export class ChangeGuard {
   readonly apps: ProgramApps;
   private readonly isNew: boolean;
-  private readonly backupJobs: pulumi.Resource[] = [];
+  private readonly order: Order;
+  private readonly added = new Set<string>();
+  /** The work of hooks that is under way. */
+  private readonly working = new Set<Promise<unknown>>();
+  private isClosed = false;
   private readonly updates: Update[] = [];
   /** By the key of an app or canary: its update, and its controller as it was before. */
   private readonly begun = new Map<string, { update: Update; live: Controller }>();
@@ -76,7 +82,8 @@ export class ChangeGuard {
     private readonly stack: GuardedStack,
   ) {
     this.isNew = outside.past?.resources.some(({ type }) => isController(type)) === false;
-    this.apps = new ProgramApps(outside.past, stack.apps);
+    this.apps = new ProgramApps(outside.past, stack.apps, stack.restorer);
+    this.order = new Order(stack.declared, this.apps);
   }
 
   /**
@@ -86,12 +93,15 @@ export class ChangeGuard {
    */
   connect(watch: Watch | undefined, rollouts?: Rollouts): void {
     this.rollouts = rollouts;
+    if (rollouts) rollouts.beforeFailure = this.endUpdates;
     this.run = watch && {
       ...watch,
       restorer: this.stack.restorer,
       undoes: this.stack.undoes,
       inTurn: (work) => (this.queue = this.queue.then(work, work)),
       beforeOf: (key) => this.apps.beforeOf(key),
+      changes: (key) => this.apps.changes(key),
+      added: this.added,
     };
   }
 
@@ -104,15 +114,19 @@ export class ChangeGuard {
     const { kind = "", metadata: { name, namespace = "" } = {} } = inputs;
     if (typeof name !== "string" || !this.stack.namespaces.includes(namespace)) return undefined;
     const [key, owner] = [keyOf(inputs), ownerOf(inputs)];
-    if (name === maintenanceJobName) this.backupJobs.push(resource);
+    if (name === maintenanceJobName) this.order.backupJobs.push(resource);
     this.apps.add(type, inputs);
     // A cluster without apps has no data to lose.
     if (this.isNew) return undefined;
-    const hooked = (before: pulumi.ResourceHookFunction, after?: () => Promise<void>) => {
+    const hooked = (
+      before: pulumi.ResourceHookFunction,
+      step?: Step,
+      after?: () => Promise<void>,
+    ) => {
       const first = this.outside.hook(`prepare ${kind} ${key}`, before, {
         onDryRun: true,
       });
-      const guarded = withHook(this.afterBackupJobs(opts), "before", first);
+      const guarded = withHook(this.order.heldBack(opts, step), "before", first);
       if (after === undefined) return { props, opts: guarded };
       const last = `follow ${kind} ${key}`;
       const followed = readinessOf(opts)?.follow({ resource, opts: guarded }, last, after);
@@ -121,28 +135,79 @@ export class ChangeGuard {
         opts: followed ?? withHook(guarded, "after", this.outside.hook(last, after)),
       };
     };
-    if (/^(Cluster postgres\/postgres|Deployment mariadb\/mariadb)$/.test(`${kind} ${key}`))
+    if (/^(Cluster postgres\/postgres|Deployment mariadb\/mariadb)$/.test(`${kind} ${key}`)) {
+      this.order.servers.push(resource);
       return hooked((step) => this.beforeServer(namespace, step));
+    }
     if (this.isDumpJob(inputs)) {
       const pull = this.outside.hook(`pull for ${key}`, (step) => this.beforeJob(step));
       return { props, opts: withHook(opts, "before", pull) };
     }
-    if (!this.apps.isOfApp(inputs)) return undefined;
-    const before = (part: AppPart) => () => this.beforeUpdate(owner, part);
-    if (kind === "Secret") return hooked(before("config"));
-    if (kind === "ConfigMap") {
-      const files = { areOutdated: false };
-      const first = async () => {
-        await this.beforeUpdate(owner, "config");
-        const api = this.outside.isPreview || this.begun.has(owner) ? undefined : this.run?.api;
-        files.areOutdated = api !== undefined && (await lacksFiles(api, inputs));
-      };
-      return hooked(first, async () => (files.areOutdated ? this.restart(owner) : undefined));
-    }
-    if (kind === "Job") return hooked(before("before"), () => this.afterMigration(owner));
     // An adopted app has no `spec`: Pulumi never changes its pod, so it needs no hook.
-    return inputs.spec && hooked(before("pod"), () => this.afterUpdate(owner));
+    if (!this.apps.isOfApp(inputs) || (isController(type) && !inputs.spec)) return undefined;
+    const part = isController(type) ? "pod" : kind === "Job" ? "before" : "config";
+    const step: Step = { key: owner, part, resource };
+    this.order.steps.push(step);
+    const before = () => this.beforeStep(step);
+    if (part !== "config") return hooked(before, step, () => (step.work = this.afterStep(step)));
+    if (kind === "Secret") return hooked(before);
+    const files = { areOutdated: false };
+    const first = async () => {
+      await before();
+      const api = this.outside.isPreview || this.begun.has(owner) ? undefined : this.run?.api;
+      files.areOutdated = api !== undefined && (await lacksFiles(api, inputs));
+    };
+    return hooked(first, step, async () => (files.areOutdated ? this.restart(owner) : undefined));
   };
+
+  /** Resolves when Pulumi is done with all apps, and their updates have ended. */
+  async finished(): Promise<void> {
+    await this.order.ended(this.order.steps);
+    const reports = await Promise.all(this.updates.map((update) => update.end()));
+    await this.announceVerdicts();
+    // A failure of a step has been reported, and ends the run through its own wait.
+    for (const report of this.isClosed ? [] : reports) if (report) throw runError(report);
+  }
+
+  /** Lets the updates that have begun come to their end, before a failure ends the run. */
+  readonly endUpdates = async (): Promise<void> => {
+    if (this.outside.isPreview) return;
+    // An update that Pulumi has not touched for a minute waits for something that has failed.
+    const poll = () => {
+      const [isWorking, isOpen] = [this.working.size > 0, this.updates.some((one) => one.isOpen)];
+      return Promise.resolve(
+        isWorking || isOpen ? [{ line: "", patience: isWorking ? Infinity : 60 }] : [],
+      );
+    };
+    if (!this.isClosed) await waitUntil(poll, this.run?.clock);
+    this.isClosed = true;
+    for (const [key, { update }] of this.begun) {
+      const [wasOpen, report] = [
+        update.isOpen,
+        await update.end({ key, doubt: "the run has ended" }),
+      ];
+      if (wasOpen && report) await this.outside.announce(report);
+    }
+    await this.announceVerdicts();
+  };
+
+  private async announceVerdicts(): Promise<void> {
+    for (const { key, part } of this.outside.isPreview || !this.run ? [] : this.order.steps) {
+      if (part !== "pod" || isCanary(key) || this.added.has(appNameIn(key))) continue;
+      const verdict =
+        this.begun.get(key)?.update.verdictOf(key) ?? (this.apps.changes(key) && "not begun");
+      if (verdict)
+        await this.outside.announce(
+          `${appNameIn(key)}: ${verdict}`,
+          verdict === "updated" ? "info" : "warn",
+        );
+    }
+  }
+
+  private counted<T>(work: Promise<T>): Promise<T> {
+    this.working.add(work);
+    return work.finally(() => this.working.delete(work));
+  }
 
   async beforeRemoval(): Promise<void> {
     const removed = this.apps.removed();
@@ -186,56 +251,62 @@ export class ChangeGuard {
   /**
    * Runs before Pulumi changes a part of an app. If that change makes a new version, it pulls the
    * images and backs the data up.
-   *
-   * @param key the key of the app or of its canary.
    */
-  private beforeUpdate(key: string, part: AppPart): Promise<void> {
-    const name = appNameIn(key);
-    return this.whenConnected(`${name} is not updated`, async (run) => {
-      const wanted = this.apps.wanted.get(key);
+  private beforeStep({ key, part }: Step): Promise<void> {
+    const [name, wanted, { isPreview }] = [appNameIn(key), this.apps.wanted.get(key), this.outside];
+    const work = async (run: Run) => {
       if (!wanted?.spec) return;
-      if (!this.outside.isPreview) await awaitRestore(run, this.stack, name);
+      if (this.isClosed) throw runError(`${name} is not updated, because the run has failed`);
+      this.updateOf(name)?.refuseIfEnded(name);
+      if (!this.updateOf(name))
+        await awaitRelease(run, this.stack, this.order.groupOf(name), isPreview);
       const live = await this.apps.liveOf(run.api, wanted);
-      if (live === undefined) return;
+      if (live === undefined) {
+        if (part !== "config") this.added.add(name);
+        return;
+      }
+      if (!this.begun.has(key)) await this.announceOpenUpdate(run, name);
       const template = (await valueOf<object>(podTemplate(wanted))) ?? {};
-      const isNewVersion =
-        part === "before" ||
-        differs(template, podTemplate(live)) ||
-        this.begun.get(key)?.update.isDone === false;
-      if (!isNewVersion && (part === "config" || this.outside.isPreview)) return;
+      const isNewVersion = part === "before" || differs(template, podTemplate(live));
+      if (!isNewVersion && (part === "config" || isPreview)) return;
       const update = await this.updateFor(run, live, isNewVersion);
-      if (isNewVersion) await this.announce(update, live);
-      if (this.outside.isPreview) return;
-      // Pull the images of the whole group, so that a typo shows before any app is stopped.
-      for (const app of isNewVersion ? update.group : []) await this.pull(run, app, live, wanted);
+      if (isNewVersion) await this.announce(update);
+      if (isPreview) return;
       this.begun.set(key, { update, live });
-      await update.prepare(live, await this.apps.secretOf(key));
-      if (part !== "config") await update.begin(key, live, part === "pod" ? "applying" : "stopped");
-    });
+      try {
+        // Pull the images of the whole group, so that a typo shows before any app is stopped.
+        for (const app of isNewVersion ? update.group : []) await this.pull(run, app, live, wanted);
+        await update.prepare(live, await this.apps.secretOf(key));
+        if (part !== "config") await update.begin(key, live, part);
+      } catch (error) {
+        const report = await update.end({ key, doubt: `${name} could not be changed` });
+        throw report ? runError(`${(error as Error).message}\n${report}`) : error;
+      }
+    };
+    return this.counted(this.whenConnected(`${name} is not updated`, work));
+  }
+
+  /** The update of an app's group in this run. */
+  private updateOf(name: string): Update | undefined {
+    return this.updates.find((one) => one.scope !== "pod" && one.has(name));
   }
 
   private async updateFor(run: Run, live: Controller, isNewVersion: boolean): Promise<Update> {
     const name = appNameIn(keyOf(live));
-    const openUpdate = () =>
-      this.updates.find((one) => one.scope !== "pod" && !one.isDone && one.has(name));
-    // Wait for a backup that is under way: Pulumi's step would start the app in the middle of it.
-    if (!isNewVersion) await openUpdate()?.saved();
-    const existing = isNewVersion && openUpdate();
-    if (existing) return existing;
-    const apps = await this.remainingApps(run);
+    const apps = this.updateOf(name)?.group ?? (await this.remainingApps(run));
     const named = apps.filter((app) => app.name === name);
-    const group = groupOf(named, apps);
-    const hasData = hasStorage(live) || named.some(({ servers }) => servers.length > 0);
-    const isWithoutBackup = isNewVersion && hasData && (await this.skipsBackup(name));
-    const scope: Scope = isNewVersion
-      ? isWithoutBackup
-        ? "versionWithoutBackup"
-        : "version"
-      : "pod";
-    const update =
-      (isNewVersion ? openUpdate() : undefined) ??
-      new Update(run, isWithoutBackup ? named : group, scope);
-    if (!this.updates.includes(update)) this.updates.push(update);
+    const hasData =
+      hasStorage(live) || writesFiles(live) || named.some(({ servers }) => servers.length > 0);
+    let scope: Scope = isNewVersion ? "version" : "pod";
+    if (isNewVersion && hasData && ((await this.skipsBackup(name)) || dataOf(named).length === 0))
+      scope = "versionWithoutBackup";
+    const begun = this.updateOf(name);
+    if (begun) return begun;
+    const update = new Update(run, scope === "version" ? groupOf(named, apps) : named, scope);
+    this.updates.push(update);
+    // A step that fails ends the update, or else the run, and reports its own error.
+    const steps = this.order.steps.filter(({ key }) => update.has(appNameIn(key)));
+    void Promise.allSettled([this.order.ended(steps).then(() => update.end())]);
     return update;
   }
 
@@ -275,47 +346,58 @@ export class ChangeGuard {
     });
   }
 
-  private async afterMigration(key: string): Promise<void> {
-    const [{ update, live } = {}, wanted] = [this.begun.get(key), this.apps.wanted.get(key)];
-    if (!update || !live || !wanted) return;
-    const [namespace = "", name = ""] = `${key}-before`.split("/");
-    const job = { kind: "Job", namespace, name, timeout: backupJobSeconds } as const;
-    const failure =
-      this.isAwaited(key) && (await this.rollouts?.trial(job, [], () => update.isUndone));
-    if (failure) return this.report(await update.fail(key, failure));
-    const template = (await valueOf<object>(podTemplate(wanted))) ?? {};
-    // If only `before` has changed, Pulumi has no step on the controller, so start the app here.
-    if (keyOf(live) === key && !differs(template, podTemplate(live))) await this.afterUpdate(key);
+  /**
+   * Waits for a `before` or a new version. It reports a failure through the wait for its app: a hook
+   * that threw would cancel the updates of other apps.
+   */
+  private async afterStep(step: Step): Promise<void> {
+    const { key } = step;
+    const { update, live } = this.begun.get(key) ?? {};
+    if (!update || !live) return;
+    const errorOf = async () => {
+      const failure = await this.trial(step, update, live).catch((error: unknown) => ({
+        message: (error as Error).message,
+        isCertain: false,
+      }));
+      if (failure === undefined) return undefined;
+      const doubt = failure.isCertain ? undefined : "the new version may still start";
+      return `${failure.message}\n${await update.end({ key, doubt })}`;
+    };
+    const error = await this.counted(errorOf());
+    if (error === undefined) return;
+    await this.endUpdates();
+    if (!(await this.rollouts?.fail(error))) await this.outside.announce(error, "error");
   }
 
-  private async afterUpdate(key: string): Promise<void> {
-    const [update, wanted] = [this.begun.get(key)?.update, this.apps.wanted.get(key)];
-    const { run, rollouts } = this;
-    if (!update || !wanted || !run) return;
-    const { namespace, name } = wanted.metadata;
-    const trial = async (): Promise<Failure | undefined> => {
+  private async trial(
+    { key, part }: Step,
+    update: Update,
+    live: Controller,
+  ): Promise<Failure | undefined> {
+    const [{ run }, wanted] = [this, this.apps.wanted.get(key)];
+    if (!run || !wanted) return undefined;
+    const { namespace, name, annotations } = wanted.metadata;
+    const rollouts = annotations?.["pulumi.com/skipAwait"] ? undefined : this.rollouts;
+    const isOver = () => !update.isOpen;
+    if (part === "before") {
+      const job = {
+        kind: "Job",
+        namespace,
+        name: `${name}-before`,
+        timeout: backupJobSeconds,
+      } as const;
+      const failure = await rollouts?.trial(job, [], isOver);
+      if (!failure) await update.migrated(key);
+      return failure;
+    }
+    return update.start(live, wanted, async () => {
+      // A canary gets no trial: its requests show whether it works, and its app serves beside it.
+      if (wanted.spec.jobTemplate || live.spec.jobTemplate || isCanary(key)) return undefined;
       const { spec } = (await read<Controller>(run.api, controllerPath(wanted))) ?? {};
       const peers = this.stack.declared.find((app) => app.name === name)?.calls ?? [];
       const workload = { kind: "Deployment", namespace, name, wanted: spec } as const;
-      return rollouts?.trial(workload, peers, () => update.isUndone);
-    };
-    // A canary gets no trial: its requests show whether it works, and its app serves beside it.
-    const isTried = this.isAwaited(key) && !wanted.spec.jobTemplate && name === appNameIn(key);
-    const secret = await this.apps.secretOf(key);
-    const error = await update.start(wanted, secret, isTried ? trial : undefined);
-    if (error !== undefined) await this.report(error);
-  }
-
-  private isAwaited(key: string): boolean {
-    return this.apps.wanted.get(key)?.metadata.annotations?.["pulumi.com/skipAwait"] === undefined;
-  }
-
-  /**
-   * Reports a failed update through the wait for its app. A hook that threw would cancel the
-   * updates of other apps.
-   */
-  private async report(error: string): Promise<void> {
-    if (this.rollouts?.fail(error) !== true) await this.outside.announce(error, "error");
+      return rollouts?.trial(workload, peers, isOver, update.observe);
+    });
   }
 
   private isDumpJob(inputs: Inputs): boolean {
@@ -351,15 +433,20 @@ export class ChangeGuard {
     });
   }
 
-  private async announce(update: Update, live: Controller): Promise<void> {
+  private async announceOpenUpdate(run: Run, name: string): Promise<void> {
+    const { update } = await readHistory(run, name);
+    if (update?.state !== "tried" || this.updateOf(name)?.state === "trying") return;
+    const age = ageOf({ time: update.time, at: new Date(run.clock.now()).toISOString() });
+    const back = `bramble apps rollback ${name}${Object.keys(update.backups).length > 0 ? " --data" : ""}`;
+    await this.outside.announce(
+      `the last update of ${name} has never ended, and this run goes on with the data as it is. The checkpoint from before that update is ${age} old. To go back, one update at a time: ${back}`,
+    );
+  }
+
+  private async announce(update: Update): Promise<void> {
     const { outside, stack } = this;
     if (update.scope === "versionWithoutBackup") return;
-    if (dataOf(update.group).length > 0 && (await update.hasDataOfFailedVersion(live))) {
-      const data = stack.undoes ? "starts from the backup before that" : "gets no new backup";
-      await outside.announce(
-        `${live.metadata.name} has not started since its last update, and ${data}`,
-      );
-    } else await this.announceBackup(update.group);
+    await this.announceBackup(update.group);
     await outside.announce(
       stack.undoes
         ? "if a new version cannot start, its app goes back to the earlier version and data; see ops.undoFailedUpdates"
@@ -397,39 +484,4 @@ export class ChangeGuard {
       );
     });
   }
-
-  /**
-   * Holds a resource back until Pulumi has updated the backup jobs, so that the backup runs with
-   * this release's scripts. It repeats an existing dependency as a promise, which adds none to the
-   * state. A hook must not do the waiting: it could occupy the engine's last worker.
-   */
-  private afterBackupJobs(opts: pulumi.ResourceOptions): pulumi.ResourceOptions {
-    const [first, ...others] = [opts.dependsOn ?? []].flat() as pulumi.Resource[];
-    if (first === undefined) return opts;
-    const jobsUpdated = Promise.resolve().then(() =>
-      valueOf(this.backupJobs.map(({ urn }) => urn)),
-    );
-    return { ...opts, dependsOn: [first, ...others, jobsUpdated.then(() => first)] };
-  }
-}
-
-/** Waits for an unfinished restore: Pulumi's step would start the app on half of its data. */
-function awaitRestore(run: Run, stack: DeclaredStack, app: string): Promise<void> {
-  let deployed: ReturnType<typeof readDeployed> | undefined;
-  const poll = async () => {
-    const waits = stoppedWaits(await readLedger(run.api, run.restorer), app);
-    if (!waits.some(({ isRestoring }) => isRestoring)) return [];
-    const { apps } = await (deployed ??= readDeployed(run.api, stack));
-    const data = dataOf(
-      groupOf(
-        apps.filter(({ name }) => name === app),
-        apps,
-      ),
-    );
-    const dead = await deadHost(run.api, ...data.map(({ hosts }) => hosts));
-    return dead ? [{ line: `${app} stays stopped for its restore: ${dead}`, patience: 0 }] : waits;
-  };
-  return until(run, `waiting for the restore of ${app}`, poll).catch((error: unknown) => {
-    throw runError((error as Error).message);
-  });
 }

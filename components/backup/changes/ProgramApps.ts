@@ -3,7 +3,9 @@ import { revertedAnnotation } from "../../cluster/resume/objects";
 import type { Past, Recorded } from "../../engine/past";
 import { valueOf } from "../../engine/outside";
 import { pathOf } from "../restorer/objects.ts";
+import { readHistory } from "./checkpoints";
 import {
+  containersIn,
   type Controller,
   controllerPath,
   keyOf,
@@ -33,6 +35,17 @@ export function hasStorage(app: Controller): boolean {
   return databases.length + folders.length > 0;
 }
 
+/** Whether an app writes to a claim, or to a folder of a NAS or of its host. */
+export function writesFiles(app: Controller): boolean {
+  const mounts = containersIn(podTemplate(app)).flatMap(({ volumeMounts = [] }) => volumeMounts);
+  return (podTemplate(app).spec?.volumes ?? []).some(
+    ({ name, nfs, hostPath, persistentVolumeClaim }) =>
+      (nfs ?? hostPath ?? persistentVolumeClaim) !== undefined &&
+      !hostPath?.path?.startsWith("/dev/") &&
+      mounts.some((mount) => mount.name === name && !mount.readOnly),
+  );
+}
+
 /**
  * Whether a ConfigMap exists in the cluster and lacks one of these files, or has another text in
  * it.
@@ -52,12 +65,15 @@ export async function lacksFiles(api: Api, configMap: Named): Promise<boolean> {
 export class ProgramApps {
   readonly wanted = new Map<string, Controller>();
   private readonly secrets = new Map<string, ConfigMapOrSecret>();
+  /** The controllers as this run has found them. */
+  private readonly found = new Map<string, Controller>();
   private readonly recorded: readonly Recorded[];
 
   /** @param appKeys the keys of the user's own apps and of the media apps. */
   constructor(
     private readonly past: Past | undefined,
     private readonly appKeys: readonly string[],
+    private readonly restorer: string,
   ) {
     this.recorded = (past?.resources ?? []).filter(
       ({ urn, inputs }) => appUrn.test(urn) && inputs?.spec,
@@ -88,6 +104,12 @@ export class ProgramApps {
     const { inputs, outputs } = this.recordedAs(key) ?? {};
     const live = inputs && (await read<Controller>(api, controllerPath(inputs as Controller)));
     if (!live) return false;
+    this.found.set(key, live);
+    // An update that has never ended needs a step too, whose hook reports and closes it.
+    const history =
+      object.kind === inputs.kind &&
+      (await readHistory({ api, restorer: this.restorer }, live.metadata.name));
+    if (history && history.update?.state === "tried") return true;
     if (live.metadata.annotations?.[revertedAnnotation] !== undefined) return true;
     if (object.kind === "ConfigMap" && (await lacksFiles(api, object))) return true;
     // Prefer the outputs, which include the changes of admission webhooks. Skip a template that has
@@ -99,6 +121,17 @@ export class ProgramApps {
     return [recorded, podTemplate(this.wanted.get(key) ?? { spec: {} })].every(
       (one) => one && differs(one, podTemplate(live), ["program", "files"]),
     );
+  }
+
+  isNew(key: string): boolean {
+    return this.recordedAs(key) === undefined;
+  }
+
+  /** Whether an app is new, or gets another image, command, variable or file. */
+  changes(key: string): boolean {
+    const old = this.found.get(key) ?? (this.recordedAs(key)?.inputs as Controller | undefined);
+    const wanted = podTemplate(this.wanted.get(key) ?? { spec: {} });
+    return !old || differs(wanted, podTemplate(old), ["program", "files"]);
   }
 
   /** The apps with data that this run removes or disables, as the state has them. */

@@ -4,19 +4,29 @@ import { deadHost } from "../../cluster/nodes";
 import { Unavailable } from "../../cluster/patience.ts";
 import { patience } from "../../cluster/rollout/pods";
 import { Rollouts } from "../../cluster/rollout/Rollouts";
-import { every, until } from "../../cluster/waiting";
+import { runError } from "../../cluster/runError";
+import { every, timeoutOf, until } from "../../cluster/waiting";
 import { automatedNote } from "../../gitops/renderApplication";
-import { waitOf } from "../observe";
+import { readLedger, waitOf } from "../observe";
 import {
   closedGates as awaitingContainers,
+  type Job,
   type Kinds,
   ledgerName,
   pathOf,
   type Pod,
   type Stored,
 } from "../restorer/objects.ts";
+import { endOf } from "../restorer/jobs.ts";
 import type { Restoring } from "../restorer/restoring.ts";
-import { migrating, type Running, type Stopped, stoppedIn } from "../restorer/stopped.ts";
+import {
+  appsIn,
+  holdOf,
+  migrating,
+  type Running,
+  type Stopped,
+  stoppedIn,
+} from "../restorer/stopped.ts";
 import { backupJobSeconds, sharedName } from "../settings";
 import {
   type App,
@@ -24,9 +34,13 @@ import {
   type Controller,
   controllerPath,
   controllersOf,
+  dataOf,
+  type DeclaredApp,
+  type DeclaredStack,
   isCanary,
   livePods,
   namesOf,
+  readDeployed,
   savedFolder,
   storageOf,
 } from "./deployed";
@@ -37,7 +51,7 @@ interface Stoppable extends Stored {
 }
 
 interface WorkOptions {
-  /** The work replaces the apps' data, so it need not wait for an unfinished restore. */
+  /** The work replaces the apps' data, so it ends an unfinished migration or restore. */
   readonly isRestore?: boolean;
   /** Runs if the work fails, before the apps start again. */
   readonly onFailure?: (() => Promise<void>) | undefined;
@@ -65,6 +79,9 @@ const isScheduled = ({ spec }: Controller) => spec.jobTemplate !== undefined;
 export class Stops {
   /** The restore that has to end before the apps may start. {@link save} records it. */
   restoring: Restoring | undefined;
+  /** See `Stopped` for these two. */
+  readonly migrating = new Set<string>();
+  undo: Stopped["undo"];
   private readonly apps = new Map<string, Running>();
   private readonly key = `stopped.${randomBytes(4).toString("hex")}`;
   private readonly ledger: string;
@@ -109,25 +126,37 @@ export class Stops {
   }
 
   /**
-   * Starts the stopped apps as they ran before. If a restore is unfinished, it starts nothing, and
-   * leaves the apps to the restorer.
+   * Starts the stopped apps as they ran before. If a restore or a migration is unfinished, it starts
+   * nothing, and leaves the apps to the restorer.
    *
    * @param only the controllers to start. Default: all, and Argo CD resumes too.
-   * @param running how they are to run instead of as before.
    */
-  async start(only?: readonly Controller[], running?: Running): Promise<void> {
-    const paths = only?.map(stopPathOf) ?? [...this.apps.keys()];
-    if (this.restoring?.steps.length) {
+  async start(only?: readonly Controller[]): Promise<void> {
+    if (this.restoring?.steps.length || this.migrating.size > 0 || this.undo) {
       this.abandon();
       return;
     }
-    for (const path of paths) {
-      const before = this.apps.get(path);
-      if (before === undefined) continue;
-      await this.setRunning(path, running ?? before);
+    for (const path of only?.map(stopPathOf) ?? [...this.apps.keys()]) {
+      if (this.isStopped(path)) await this.setRunning(path, this.apps.get(path) ?? {});
       this.apps.delete(path);
     }
     await this.save();
+  }
+
+  /** Starts some apps, and keeps them in the record: it proves that nobody else has started any. */
+  async resume(apps: readonly Controller[], running?: Running): Promise<void> {
+    for (const path of apps.map(stopPathOf).filter((one) => this.isStopped(one))) {
+      await this.setRunning(path, running ?? this.apps.get(path) ?? {});
+      this.apps.set(path, {});
+    }
+  }
+
+  has(app: Controller): boolean {
+    return this.isStopped(stopPathOf(app));
+  }
+
+  private isStopped(path: string): boolean {
+    return Object.keys(this.apps.get(path) ?? {}).length > 0;
   }
 
   /** Drops a controller from the record, so that nothing starts it again. */
@@ -150,8 +179,15 @@ export class Stops {
   async save(entries: Readonly<Record<string, string | null>> = {}): Promise<void> {
     const write = async () => {
       const { clock } = this.cluster;
-      const [apps, { seconds, restoring }] = [Object.fromEntries(this.apps), this];
-      const record: Stopped = { heartbeat: clock.now(), seconds, apps, restoring };
+      const [apps, { seconds, restoring, undo }] = [Object.fromEntries(this.apps), this];
+      const record: Stopped = {
+        heartbeat: clock.now(),
+        seconds,
+        apps,
+        restoring,
+        undo,
+        migrating: [...this.migrating],
+      };
       const isNeeded = this.apps.size > 0 || Boolean(restoring?.steps.length);
       if (!isNeeded && !this.isRecorded && Object.keys(entries).length === 0) return;
       const outcome = { isTaken: false };
@@ -186,8 +222,14 @@ export class Stops {
 
   /**
    * Suspends the scheduled apps first, so that the others keep serving until the running Jobs end.
+   *
+   * @param observe gets the pods of the apps until they have ended.
    */
-  private async stop(apps: readonly App[], isRestore: boolean): Promise<void> {
+  async stop(
+    apps: readonly App[],
+    isRestore: boolean,
+    observe?: (pods: Pod[]) => void,
+  ): Promise<void> {
     const { api } = this.cluster;
     const controllers = controllersOf(apps);
     const applications = apps.flatMap(({ application }) => application ?? []);
@@ -202,7 +244,7 @@ export class Stops {
     ];
     for (const [path, stopPath] of paths) {
       const live = await read<Controller & Stoppable>(api, path);
-      if (live && !this.apps.has(stopPath)) this.apps.set(stopPath, runningBefore(live, path));
+      if (live && !this.isStopped(stopPath)) this.apps.set(stopPath, runningBefore(live, path));
     }
     await this.save(deletions);
     for (const one of controllers.filter((one) => !isScheduled(one)))
@@ -211,6 +253,7 @@ export class Stops {
       await this.setRunning(path, { syncPolicy: { automated: null } });
     for (const one of controllers.filter(isScheduled))
       await this.setRunning(stopPathOf(one), { suspend: true });
+    if (isRestore) await endMigrations(this.cluster, apps);
     await this.awaitPodsEnded(
       `waiting for the jobs of ${namesOf(apps)}`,
       backupJobSeconds,
@@ -222,9 +265,14 @@ export class Stops {
         ];
       },
     );
+    observe?.(await this.pods(controllers));
     for (const one of controllers)
       if (!isScheduled(one)) await this.setRunning(stopPathOf(one), { replicas: 0 });
-    await this.awaitPodsEnded(`stopping ${namesOf(apps)}`, 180, () => this.pods(controllers));
+    await this.awaitPodsEnded(`stopping ${namesOf(apps)}`, 180, async () => {
+      const pods = await this.pods(controllers);
+      observe?.(pods);
+      return pods;
+    });
     for (const app of apps) if (app.isRelease) await refuseOtherPods(this.cluster, app);
   }
 
@@ -233,19 +281,19 @@ export class Stops {
    * ended. Returns the ledger entries that delete their records.
    */
   private async takeOver(apps: readonly App[], paths: readonly string[], isRestore: boolean) {
-    const { api, clock } = this.cluster;
+    const { clock } = this.cluster;
     const heartbeats = new Map<string, { heartbeat: number; since: number }>();
     let others: [string, Stopped][] = [];
     await until(this.cluster, `waiting for the run that has stopped ${namesOf(apps)}`, async () => {
       const asked = clock.now();
-      others = stoppedIn((await read<Kinds["configmaps"]>(api, this.ledger))?.data).filter(
+      others = (await stoppedWithHolds(this.cluster)).filter(
         ([key, record]) => key !== this.key && paths.some((path) => path in record.apps),
       );
       // While the API is slow, the other run cannot write its heartbeat either.
       if (clock.now() - asked > 5000) heartbeats.clear();
       return others.flatMap(([key, record]) => {
-        const { heartbeat, restoring } = record;
-        if (restoring?.steps.length && !isRestore) return waitOf(record, namesOf(apps));
+        const { heartbeat, restoring, hold } = record;
+        if ((hold ?? restoring?.steps.length) && !isRestore) return waitOf(record, namesOf(apps));
         if (heartbeats.get(key)?.heartbeat !== heartbeat)
           heartbeats.set(key, { heartbeat, since: clock.now() });
         if (clock.now() - (heartbeats.get(key)?.since ?? 0) >= silentSeconds * 1000) return [];
@@ -255,7 +303,10 @@ export class Stops {
     });
     for (const [, record] of others) {
       for (const [path, running] of Object.entries(record.apps)) this.apps.set(path, running);
+      if (!record.hold && !record.restoring?.steps.length) continue;
       this.restoring ??= record.restoring;
+      this.undo ??= record.undo;
+      for (const key of record.migrating ?? []) this.migrating.add(key);
     }
     return Object.fromEntries(others.map(([key]) => [key, null]));
   }
@@ -302,6 +353,63 @@ export class Stops {
       const spec = { ...live.spec, syncPolicy: { ...live.spec.syncPolicy, automated } };
       return { ...annotated(live, automatedNote, undefined), spec };
     });
+  }
+}
+
+/** The records of stopped apps, each with the reason why it waits for the user. */
+export async function stoppedWithHolds({ api, restorer }: Cluster): Promise<[string, Stopped][]> {
+  const records = stoppedIn(await readLedger(api, restorer));
+  return Promise.all(
+    records.map(async ([key, one]) => [key, { ...one, hold: await holdOf(api, one) }]),
+  );
+}
+
+/**
+ * Waits until no restore or migration of an earlier run keeps a group stopped: Pulumi's step would
+ * start it. A preview waits only for a migration, whose Job the run would delete before any hook.
+ */
+export async function awaitRelease(
+  cluster: Cluster,
+  stack: DeclaredStack,
+  group: readonly DeclaredApp[],
+  isPreview: boolean,
+): Promise<void> {
+  const [names, isMember] = [
+    namesOf(group),
+    (app: { name: string }) => group.some(({ name }) => name === app.name),
+  ];
+  let deployed: ReturnType<typeof readDeployed> | undefined;
+  const line = await timeoutOf(
+    cluster,
+    `waiting for the restore or the migration of ${names}`,
+    async () => {
+      const [, record] =
+        (await stoppedWithHolds(cluster)).find(([, one]) => appsIn(one).some(isMember)) ?? [];
+      if (
+        !record ||
+        !(isPreview ? record.hold?.isRunning : (record.hold ?? record.restoring?.steps.length))
+      )
+        return [];
+      const { apps } = await (deployed ??= readDeployed(cluster.api, stack));
+      const dead = await deadHost(
+        cluster.api,
+        ...dataOf(apps.filter(isMember)).map(({ hosts }) => hosts),
+      );
+      if (dead) return isPreview ? [] : [{ line: `${names} stays stopped: ${dead}`, patience: 0 }];
+      return [waitOf(record, names)];
+    },
+  );
+  if (line !== undefined) throw runError(line);
+}
+
+/** Deletes the `before` Jobs that have not ended. One that has failed stays, for its log. */
+export async function endMigrations({ api, tell }: Cluster, apps: readonly App[]): Promise<void> {
+  for (const { namespace, name } of apps) {
+    const path = pathOf("jobs", namespace, `${name}-before`);
+    const job = await read<Job>(api, path);
+    if (job === undefined || endOf(job)) continue;
+    tell(`ending the migration in Job ${namespace}/${name}-before`);
+    await api(`${path}?propagationPolicy=Background`, "DELETE");
   }
 }
 

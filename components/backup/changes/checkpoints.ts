@@ -33,7 +33,7 @@ export interface Checkpoint {
   readonly backups: Readonly<Record<string, number | undefined>>;
   readonly apps: readonly (Version & { readonly tags: readonly string[] })[];
   /**
-   * Unset once the new version has been ready.
+   * Unset once the update has succeeded.
    *
    * - `prepared`: only the earlier version is recorded, as its files or secrets are about to
    *   change.
@@ -58,7 +58,10 @@ const maxBytes = 1_000_000;
 const historyPath = (restorer: string, app: string) =>
   pathOf("configmaps", restorer, historyName(app));
 
-export async function readHistory({ api, restorer }: Cluster, app: string): Promise<History> {
+export async function readHistory(
+  { api, restorer }: Pick<Cluster, "api" | "restorer">,
+  app: string,
+): Promise<History> {
   const { update, checkpoints = "[]" } =
     (await read<ConfigMapOrSecret>(api, historyPath(restorer, app)))?.data ?? {};
   return {
@@ -78,6 +81,22 @@ export const rollbackTargets = ({ update, checkpoints }: History): Checkpoint[] 
 export function withUpdateClosed(history: History): History {
   const { checkpoints } = history;
   return { checkpoints: checkpoints[0]?.state ? checkpoints : rollbackTargets(history) };
+}
+
+export const withUpdateSucceeded = ({ update, checkpoints }: History): History => ({
+  checkpoints:
+    update?.state === "tried" ? [{ ...update, state: undefined }, ...checkpoints] : checkpoints,
+});
+
+/** Changes an app's history, unless `edit` returns nothing. */
+export async function editHistory(
+  cluster: Cluster,
+  app: string,
+  edit: (history: History) => History | undefined,
+  lostSecrets?: ConfigMapOrSecret["data"],
+): Promise<void> {
+  const history = edit(await readHistory(cluster, app));
+  if (history) await writeHistory(cluster, app, history, lostSecrets);
 }
 
 /**

@@ -47,6 +47,10 @@ export interface DeclaredApp {
   readonly servers: readonly string[];
   /** The apps that it may call. */
   readonly calls: readonly string[];
+  /** Those of them that it names in `uses`. */
+  readonly uses: readonly string[];
+  /** Clients outside the cluster reach it. */
+  readonly isExposed?: boolean;
   /** The app is a Helm release of this name. */
   readonly isRelease?: boolean;
   /** API path of the Argo CD Application that delivers it. */
@@ -92,6 +96,9 @@ export const appNameIn = (key: string): string => withoutCanary(key.split("/")[1
 
 export const podTemplate = ({ spec }: Pick<Controller, "spec">): Template =>
   spec.template ?? spec.jobTemplate?.spec?.template ?? {};
+
+export const hasProbe = (app: Controller): boolean =>
+  podTemplate(app).spec?.containers?.[0]?.readinessProbe !== undefined;
 
 export function controllerPath({ kind, metadata: { namespace, name }, spec }: Controller): string {
   if (spec.jobTemplate) return pathOf("cronjobs", namespace, name);
@@ -233,7 +240,7 @@ export async function readDeployed(
     .filter((one) => !declared.some((app) => isControllerOf(app, one)))
     .map(({ metadata: { name, namespace } }) => ({ name: withoutCanary(name), namespace }))
     .filter((one, index, list) => list.findIndex(({ name }) => name === one.name) === index)
-    .map((one): DeclaredApp => ({ ...one, tags: [], servers: [], calls: [] }));
+    .map((one): DeclaredApp => ({ ...one, tags: [], servers: [], calls: [], uses: [] }));
   const apps = [...declared, ...undeclared].map((app) => {
     const own = controllers.filter((one) => isControllerOf(app, one));
     const isUsed = (one: Data) => app.tags.includes(one.tag) || own.some((by) => isUsedBy(by, one));

@@ -16,6 +16,7 @@ export function registerChangeGuard(stack: GuardedStack) {
   const guard = run && new ChangeGuard(run, stack);
   const resources: pulumi.Resource[] = [];
   if (guard) {
+    run.beforeFailure = guard.endUpdates;
     pulumi.runtime.registerStackTransformation(guard.transformation);
     pulumi.runtime.registerStackTransformation(({ resource }) => void resources.push(resource));
   }
@@ -41,6 +42,7 @@ export function registerChangeGuard(stack: GuardedStack) {
       const rollouts = await readiness.rollouts;
       const watch = rollouts && { api: rollouts.api, tell: rollouts.tell, clock: eager };
       guard?.connect(watch, readiness.isSkipped ? undefined : rollouts);
+      if (guard) readiness.include(guard.finished());
       decide(watch !== undefined && guard !== undefined && guard.apps.removed().length > 0);
       await valueOf(removal.urn);
     },

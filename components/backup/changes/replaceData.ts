@@ -39,6 +39,7 @@ export interface Replaced {
  * restorer finishes the restore.
  *
  * @param begin runs once the restore is recorded in the ledger.
+ * @param isFinal never put the present data back.
  */
 export async function replaceData(
   cluster: Cluster,
@@ -46,6 +47,7 @@ export async function replaceData(
   group: readonly App[],
   chosenBackups: ChosenBackups,
   begin?: () => Promise<void>,
+  isFinal = false,
 ): Promise<Replaced> {
   const targets = [...chosenBackups].map(([{ tag, cronJob, exists }, copy]) => {
     const { name, namespace } = cronJob.metadata;
@@ -66,8 +68,9 @@ export async function replaceData(
       ...leftoverSteps.filter(({ tag }) => !targets.some((one) => one.tag === tag)),
     ],
     isMixed:
-      leftoverSteps.length > 0 &&
-      (isMixed === true || replaced.length > 0 || leftoverProblem !== undefined),
+      isFinal ||
+      (leftoverSteps.length > 0 &&
+        (isMixed === true || replaced.length > 0 || leftoverProblem !== undefined)),
   });
   await stops.save();
   await begin?.();
@@ -82,7 +85,7 @@ export async function replaceData(
     const cronJob = await read<CronJob>(cluster.api, pathOf("cronjobs", namespace, name));
     const hosts = dataOf(group).find((one) => one.tag === tag)?.hosts;
     const { isLost, ...outcome } = cronJob
-      ? await runJob(cluster, jobOf(cronJob, step, progress), hosts)
+      ? await runJob(cluster, jobOf(cronJob, step, progress), hosts, () => stops.save())
       : { ...failed(`the CronJob ${name} is missing: run pulumi up`), isLost: false };
     const next = advance(progress, outcome, isLost);
     const earlier = outcomes.get(tag)?.notes ?? [];
@@ -95,6 +98,8 @@ export async function replaceData(
       outcomes.set(tag, { ...outcome, notes: [...outcome.notes, ...earlier] });
     }
     progress = stops.restoring = next;
+    // The present data comes back, which does not fit the earlier versions.
+    if (next.state === "returning" && stops.undo) stops.undo = { ...stops.undo, isReverted: false };
     await stops.save(notesOf(step, outcome, cluster.clock.now()));
   }
   if (progress.problem !== undefined)
@@ -103,6 +108,10 @@ export async function replaceData(
       problem: unfinishedRestore(namesOf(group), progress.problem),
       staysStopped: true,
     };
+  if (problem === undefined) {
+    stops.migrating.clear();
+    stops.undo = undefined;
+  }
   return { outcomes, problem, staysStopped: false };
 }
 
@@ -147,6 +156,7 @@ export const checkpointBackups = ({ backups }: Checkpoint, group: readonly App[]
 /**
  * Reverts apps to earlier versions, restores their data, and starts them.
  *
+ * @param group the apps to stop meanwhile.
  * @throws Error if the data cannot be restored. The apps then keep their present versions, unless
  *   they stay stopped for the restorer to finish.
  */
@@ -156,6 +166,7 @@ export async function revertApps(
   group: readonly App[],
   reverts: readonly Revert[],
   chosenBackups: ChosenBackups,
+  isFinal = false,
 ): Promise<Replaced["outcomes"]> {
   const presentVersions: Revert[] = [];
   for (const { live } of reverts)
@@ -164,14 +175,30 @@ export async function revertApps(
     for (const { live, version } of all) await revertTo(cluster, version, live);
   };
   const outcomes = await stops.during(
-    chosenBackups.size > 0 ? group : [],
+    group,
     async () => {
+      const [app = "", isBegun] = [reverts[0]?.version.name, stops.undo !== undefined];
+      stops.undo = { app, isReverted: false };
       // Revert the versions first: if this process ends, the restorer can finish only the data.
-      const replaced = await replaceData(cluster, stops, group, chosenBackups, () =>
-        applyVersions(reverts),
+      const begin = async () => {
+        await applyVersions(reverts);
+        stops.undo = { app, isReverted: true };
+        await stops.save();
+      };
+      const replaced = await replaceData(
+        cluster,
+        stops,
+        group,
+        chosenBackups,
+        begin,
+        isFinal || isBegun,
       );
       if (replaced.problem === undefined) return replaced.outcomes;
-      if (!replaced.staysStopped) await applyVersions(presentVersions);
+      if (!replaced.staysStopped) {
+        await applyVersions(presentVersions);
+        stops.undo = undefined;
+        await stops.save();
+      }
       throw new Error(replaced.problem);
     },
     { isRestore: true },

@@ -1,9 +1,17 @@
-import { read } from "../../cluster/api";
+import { change, read } from "../../cluster/api";
 import { awaitJob } from "../../cluster/jobs";
 import { deadHost } from "../../cluster/nodes";
 import { evictionOf, patience } from "../../cluster/rollout/pods";
 import { timeoutOf, type Watch } from "../../cluster/waiting";
-import { actionLabel, failed, type Outcome, outcomeOf, stepsOf, tagOf } from "../restorer/jobs.ts";
+import {
+  actionLabel,
+  failed,
+  type Outcome,
+  outcomeOf,
+  stepsOf,
+  tagOf,
+  wasCutOff,
+} from "../restorer/jobs.ts";
 import {
   isDatabaseTag,
   type Job,
@@ -32,7 +40,14 @@ const verbs: Readonly<Record<string, string>> = {
   empty: "emptying",
 };
 
-type NewJob = Job & { readonly spec: { readonly template: { readonly spec: PodSpec } } };
+type NewJob = Omit<Job, "spec"> & {
+  readonly spec: { readonly template: { readonly spec: PodSpec } };
+};
+
+const withSuspend = (job: Job | NewJob, suspend: boolean) => ({
+  ...job,
+  spec: { ...job.spec, suspend },
+});
 
 /** The progress line of a Job, such as "backing up the database of notes". */
 function doingOf({ metadata: { name, labels }, spec }: NewJob): string {
@@ -49,11 +64,14 @@ function doingOf({ metadata: { name, labels }, spec }: NewJob): string {
  * Runs a Job to its end, and deletes it unless it is a regular backup.
  *
  * @param hosts the hosts that have the Job's data. It fails at once if all are down.
+ * @param confirm throws if the apps are no longer stopped for this run. A call may arrive minutes
+ *   late, so the Job is created suspended, and begins only after that has been confirmed.
  */
 export async function runJob(
   watch: Watch,
   job: NewJob,
   hosts: readonly string[] = [],
+  confirm?: () => Promise<void>,
 ): Promise<JobOutcome> {
   const { api } = watch;
   const { namespace, name, labels } = job.metadata;
@@ -64,7 +82,16 @@ export async function runJob(
   const obstacle = await timeoutOf(watch, `waiting for an earlier job ${name} to end`, async () => {
     const dead = await deadHost(api, hosts);
     if (dead) return [{ line: dead, patience: -1 }];
-    if ((await api(pathOf("jobs", namespace), "POST", job)) !== undefined) return [];
+    const created = await api(
+      pathOf("jobs", namespace),
+      "POST",
+      withSuspend(job, Boolean(confirm)),
+    );
+    await confirm?.().catch(async (error: unknown) => {
+      if (created) await remove();
+      throw error;
+    });
+    if (created) return [];
     // A Job of this name exists: an interrupted run has left it, or the restorer is filling the
     // data. A backup waits for a fill. In all other cases, the existing Job is deleted.
     const other = await read<Job>(api, path);
@@ -73,6 +100,7 @@ export async function runJob(
     return [{ line: `job ${name} is restoring it`, patience: patience.away }];
   });
   if (obstacle !== undefined) return failed(obstacle);
+  if (confirm) await change<Job>(watch, path, (live) => withSuspend(live, false));
   // Kubernetes forgets the event of a pull after an hour, and the pod is then only pending.
   const startSeconds = action === "pull" ? patience.pulling : patience.slow;
   const end = await awaitJob(watch, {
@@ -84,6 +112,7 @@ export async function runJob(
     podSeconds: patience.away,
     startSeconds,
   });
+  await confirm?.();
   const hasEnded = end.state === "complete" || end.state === "failed";
   // A regular backup stays, because the restorer reads its result from its pod. If the deletion
   // fails, the Job's TTL removes it.
@@ -96,7 +125,9 @@ export async function runJob(
     return { ...failed(`job ${name} ${end.problem}`), isLost: end.state === "unknown" };
   // A container that has ended was pulled, even if it failed because its image lacks `true`.
   const isPulled = action === "pull" && statusesOf(pod).every(({ state }) => state.terminated);
-  return isPulled ? { result: "unchanged", time: "", notes: [] } : outcomeOf(pod);
+  return isPulled
+    ? { result: "unchanged", time: "", notes: [] }
+    : { ...outcomeOf(pod), ...(wasCutOff(pod) && { isLost: true }) };
 }
 
 /**

@@ -180,6 +180,10 @@ export function outcomeOf(pod: Pod): Outcome {
   return outcome;
 }
 
+/** Whether a reboot or a signal has ended a pod's work at a point that nobody knows. */
+export const wasCutOff = (pod: Pod): boolean =>
+  statusesOf(pod).some(({ state }) => (state.terminated?.exitCode ?? 0) > 128);
+
 export const podOf = ({ metadata }: Job, pods: readonly Pod[]): Pod | undefined =>
   pods.find((pod) => pod.metadata.labels?.["batch.kubernetes.io/controller-uid"] === metadata.uid);
 

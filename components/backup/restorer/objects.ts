@@ -32,6 +32,7 @@ export interface Pod extends Stored {
 }
 
 export interface Job extends Stored {
+  readonly spec?: { readonly suspend?: boolean };
   readonly status?: Sparse<batch.v1.JobStatus>;
 }
 

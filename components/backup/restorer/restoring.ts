@@ -28,7 +28,7 @@ export interface Restoring {
   readonly replaced: readonly Target[];
   /** The generation of each safety copy, by tag. */
   readonly safe: Readonly<Record<string, number | undefined>>;
-  /** It has begun with data of two moments, so there is no way back. */
+  /** There is no way back: the data was of two moments, or was what a failed update had left. */
   readonly isMixed?: boolean;
   /** Why the next step has failed. It has to be tried again: the data is of two moments. */
   readonly problem?: string | undefined;

@@ -1,5 +1,5 @@
 import type { Api } from "./api.ts";
-import { actionLabel, endOf, failed, outcomeOf, podOf, restoreJobName } from "./jobs.ts";
+import { actionLabel, endOf, failed, outcomeOf, podOf, restoreJobName, wasCutOff } from "./jobs.ts";
 import {
   type CronJob,
   type Job,
@@ -25,10 +25,24 @@ export interface Stopped {
   readonly heartbeat: number;
   /** How long they stay stopped without one. */
   readonly seconds: number;
-  /** By API path. */
+  /** By API path. Empty for an app that the run has started again. */
   readonly apps: Readonly<Record<string, Running>>;
   /** What must be done before they start. */
   readonly restoring?: Restoring | undefined;
+  /** The apps whose `before` may have begun, as `<namespace>/<name>`. Each has to succeed first. */
+  readonly migrating?: readonly string[] | undefined;
+  /** The apps go back to the checkpoint of `app`. `isReverted`: they have its versions already. */
+  readonly undo?: { readonly app: string; readonly isReverted: boolean } | undefined;
+  /** What the restorer last got from {@link holdOf}. */
+  readonly hold?: Hold | undefined;
+}
+
+/** Why stopped apps wait for the user. A rollback of `app` ends it. */
+export interface Hold {
+  readonly app: string;
+  readonly reason: string;
+  /** A `before` still runs, and the apps start if it succeeds. */
+  readonly isRunning?: boolean;
 }
 
 export const stoppedIn = (ledger: Ledger = {}): [key: string, Stopped][] =>
@@ -48,12 +62,38 @@ export const appsIn = ({ apps }: Stopped) =>
 export async function migrating(api: Api, namespace: string, app: string): Promise<Pod[]> {
   const text = await api(`${pathOf("pods", namespace)}?labelSelector=job-name%3D${app}-before`);
   const { items = [] } = JSON.parse(text ?? "{}") as { items?: Pod[] };
-  return items.filter((pod) => pod.status.phase === "Running" && !pod.metadata.deletionTimestamp);
+  return items.filter((pod) => pod.status.phase === "Running");
 }
 
 /** The restorer has no rights in a namespace whose last app was removed. */
 function refused(error: unknown): undefined {
   if (!String(error).includes(": 403 ")) throw error;
+  return undefined;
+}
+
+/** Whether the controller of a stopped app is still in the cluster. */
+async function exists(api: Api, { apps }: Stopped, name: string): Promise<boolean> {
+  const path = Object.keys(apps).find((one) => one.replace(/\/scale$/, "").endsWith(`/${name}`));
+  return path === undefined || (await api(path).catch(refused)) !== undefined;
+}
+
+/** Why the apps of a run that has ended must not start on their data as it is. */
+export async function holdOf(api: Api, record: Stopped): Promise<Hold | undefined> {
+  const { undo, restoring, migrating: keys = [] } = record;
+  // Only a run can change versions, and the data has to fit them.
+  if (undo && !undo.isReverted && (await exists(api, record, undo.app)))
+    return { app: undo.app, reason: "the return to its earlier version was interrupted" };
+  // A restore replaces what a migration has left.
+  for (const key of restoring?.state === "replacing" ? [] : keys) {
+    const [namespace = "", name = ""] = key.split("/");
+    if (!(await exists(api, record, name))) continue;
+    const text = await api(pathOf("jobs", namespace, `${name}-before`));
+    const end = text === undefined ? "Deleted" : endOf(JSON.parse(text) as Job)?.type;
+    if (end === "Complete") continue;
+    const how = end === undefined ? "has not ended" : "has failed or was cut off";
+    const reason = `the migration in Job ${key}-before ${how}`;
+    return { app: name.replace(/-canary$/, ""), reason, isRunning: end === undefined };
+  }
   return undefined;
 }
 
@@ -102,26 +142,33 @@ export function starter(api: Api, home: string): (seen: Seen, now: number) => Pr
       return false;
     }
     const pod = podOf(job, seen.pods);
+    // The run has ended before it let its Job begin; see `runJob`.
+    const isIdle = job.spec?.suspend === true;
     const isLost =
-      pod === undefined ? endOf(job) !== undefined : "deletionTimestamp" in pod.metadata;
+      pod === undefined
+        ? isIdle || endOf(job) !== undefined
+        : "deletionTimestamp" in pod.metadata || wasCutOff(pod);
     const { uid, labels } = job.metadata;
     if (collected.has(uid) || (!isLost && !endOf(job))) return false;
     const copy = pod?.spec.containers[0] && variableOf(pod.spec.containers[0], "COPY");
-    const isIt = labels?.[actionLabel] === step.action && (copy ?? "") === (step.copy ?? "");
+    const isIt =
+      !isIdle && labels?.[actionLabel] === step.action && (copy ?? "") === (step.copy ?? "");
     // A fill, which `reconcile` collects.
     if (labels?.[actionLabel] === "fill") return false;
     const outcome =
       pod && !isLost
         ? outcomeOf(pod)
         : failed(`job ${job.metadata.name} was cut off on ${pod?.spec.nodeName ?? "its host"}`);
-    const next = isIt ? advance(now, outcome, isLost) : now;
+    const next = isIt
+      ? advance(record.undo ? { ...now, isMixed: true } : now, outcome, isLost)
+      : now;
     const notes = isIt && notesOf(step, outcome, Date.now());
     const data = { ...notes, [key]: JSON.stringify({ ...record, restoring: next }) };
     if ((await write(seen, data)) === undefined) return false;
     collected.add(uid);
     const options = { propagationPolicy: "Background", preconditions: { uid } };
     await api(pathOf("jobs", namespace, job.metadata.name), "DELETE", options);
-    return next.problem !== undefined;
+    return isIt && next.problem !== undefined;
   }
 
   async function start(seen: Seen, key: string, record: Stopped): Promise<void> {
@@ -139,11 +186,19 @@ export function starter(api: Api, home: string): (seen: Seen, now: number) => Pr
         due.set(key, { heartbeat, at: now + seconds * 1000 });
       const left = (due.get(key)?.at ?? 0) - now;
       // A watch is just as silent if the API hangs. This read then waits, which stops the clock.
-      if (left > 2000 && left < 20_000) await api(pathOf("configmaps", home, ledgerName));
+      if (left > 2000 && left < 20_000 && !record.hold)
+        await api(pathOf("configmaps", home, ledgerName));
       if (left > 0) continue;
       const [step] = restoring?.steps ?? [];
       due.set(key, { heartbeat, at: now + 2000 });
-      if (!restoring || !step) await start(seen, key, record);
+      const hold = await holdOf(api, record);
+      const isReturning = restoring?.state === "returning" && step !== undefined;
+      if (hold?.reason !== record.hold?.reason)
+        await write(seen, { [key]: JSON.stringify({ ...record, hold }) });
+      // A hold may last for days, and each read goes into the audit log.
+      else if (hold && !isReturning)
+        due.set(key, { heartbeat, at: now + (hold.isRunning ? 2000 : 300_000) });
+      else if (!restoring || !step) await start(seen, key, record);
       else if (await work(seen, key, record, restoring, step))
         due.set(key, { heartbeat, at: now + 60_000 });
     }

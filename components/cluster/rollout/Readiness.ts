@@ -133,6 +133,16 @@ export class Readiness {
     this.checks.push({ isLeft: valueOf(after.map(({ urn }) => urn)).then(() => true), ready });
   }
 
+  /** Makes the last check, and with it the end of the run, wait for some work. */
+  include(work: Promise<void>): void {
+    this.checks.push({ isLeft: work.then(() => false), ready: () => work });
+  }
+
+  /** Resolves when what depends on a resource may go on. */
+  ready(resource: pulumi.Resource): Promise<unknown> {
+    return Promise.all(this.waits.get(resource) ?? []);
+  }
+
   /** Whether the workloads of a tracked resource are not ready right now. */
   async isDown(key: string): Promise<boolean> {
     const [api, ready] = [await this.api, this.byKey.get(key)];

@@ -13,7 +13,8 @@ interface Rollout {
   readonly workload: Workload;
   /** The names of the apps that the workload calls. */
   readonly peers: readonly string[];
-  readonly isTrial?: boolean;
+  /** Set in a trial. It gets the pods of the new version at each poll. */
+  readonly observe?: (pods: readonly Pod[]) => void;
   /**
    * By pod, the restarts that do not count: those from before this run, or before a peer was ready.
    */
@@ -58,6 +59,8 @@ export class Rollouts {
   warn: (line: string) => void = (line) => {
     this.tell(line);
   };
+  /** Runs before a failure ends all waits. */
+  beforeFailure: () => Promise<void> = () => Promise.resolve();
   private readonly running = new Set<Rollout>();
   private dns: Promise<void> | undefined;
   private failure: Error | undefined;
@@ -85,7 +88,7 @@ export class Rollouts {
       return waits;
     };
     const late = await waitUntil(pollAndPrint, this.clock);
-    if (late.length > 0) this.failure ??= runError(late.map(({ line }) => line).join("\n"));
+    if (late.length > 0) await this.fail(late.map(({ line }) => line).join("\n"));
     if (this.failure) throw this.failure;
   }
 
@@ -109,7 +112,7 @@ export class Rollouts {
   async ready(workload: Workload, peers: readonly string[] = []): Promise<void> {
     await this.dnsReady();
     const failure = await this.watch({ workload, peers }, () => this.failure !== undefined);
-    if (failure) this.fail(failure.message);
+    if (failure) await this.fail(failure.message);
     if (this.failure) throw this.failure;
   }
 
@@ -117,14 +120,20 @@ export class Rollouts {
    * Like {@link ready}, for a new version that may be undone. It returns the failure instead of
    * throwing, and the failure of another workload does not end it.
    */
-  async trial(workload: Workload, peers: readonly string[], isOver: () => boolean) {
-    const failure = await this.watch({ workload, peers, isTrial: true }, isOver);
+  async trial(
+    workload: Workload,
+    peers: readonly string[],
+    isOver: () => boolean,
+    observe: Rollout["observe"] = () => undefined,
+  ) {
+    const failure = await this.watch({ workload, peers, observe }, isOver);
     if (!failure?.isCertain) return failure;
     return { ...failure, isCertain: (await this.dnsWaits()).length === 0 };
   }
 
   /** Ends all waits with an error. Returns false if another error has ended them already. */
-  fail(message: string): boolean {
+  async fail(message: string): Promise<boolean> {
+    await this.beforeFailure();
     const isFirst = this.failure === undefined;
     this.failure ??= runError(message);
     return isFirst;
@@ -166,6 +175,7 @@ export class Rollouts {
     if (await this.isAtCutOffSite(rollout.workload)) return [];
     const all = await pods();
     const staying = all.filter(({ metadata }) => !metadata?.deletionTimestamp);
+    rollout.observe?.(staying);
     const oldRestarts = (rollout.oldRestarts ??= new Map(
       staying.map((pod) => [pod.metadata?.uid, restartsOf(pod)]),
     ));
@@ -180,7 +190,7 @@ export class Rollouts {
     if (hasFailed) return [{ line: culprit?.trouble.line ?? "its Job has failed", patience: 0 }];
     const dead = await this.deadHostOf(rollout, staying.length > 0 ? staying : all);
     // Allow for a move: after half a minute, Kubernetes moves a pod off a dead host if it can.
-    if (dead && rollout.isTrial) return [{ line: dead, patience: patience.starting }];
+    if (dead && rollout.observe) return [{ line: dead, patience: patience.starting }];
     if (culprit === undefined) {
       const isInitialising = staying.some(
         ({ spec, status }) =>

@@ -2,7 +2,7 @@ import type { apps, batch, core, meta } from "@pulumi/kubernetes/types/output";
 import { type Api, list, read } from "../api";
 import { conditionOf, isTrue } from "../objects";
 import type { Wait } from "../waiting";
-import { containersOf, patience, type Pod, troubleOf, unlessOverloaded } from "./pods";
+import { patience, type Pod, troubleOf, unlessOverloaded } from "./pods";
 import type { Sparse } from "../../shared/sparse";
 
 /** An object that runs pods. */
@@ -155,26 +155,11 @@ export async function progressOf(api: Api, workload: Workload): Promise<Progress
  * Whether a pod has ever passed its readiness probe. A pod without a probe never counts, because it
  * is ready even between two crashes.
  */
-function hasBeenReady({ spec, status }: Pod): boolean {
+export function hasBeenReady({ spec, status }: Pod): boolean {
   const { status: is, lastTransitionTime = "" } = conditionOf({ status }, "Ready") ?? {};
   // `Ready` is false when a pod starts, so a later transition means that it has been true.
   const hasChanged = Date.parse(lastTransitionTime) > Date.parse(status?.startTime ?? "") + 3000;
   return spec?.containers?.[0]?.readinessProbe !== undefined && (is === "True" || hasChanged);
-}
-
-/** The furthest stage that the present version of a workload has ever reached. */
-export async function stageOf(
-  api: Api,
-  workload: Workload,
-): Promise<"pending" | "started" | "ready"> {
-  const { waits, pods } = await progressOf(api, workload);
-  if (waits.length === 0) return "ready";
-  const own = ((await pods?.()) ?? []).filter(({ metadata }) => !metadata?.deletionTimestamp);
-  if (own.some(hasBeenReady)) return "ready";
-  const hasRun = own
-    .flatMap(containersOf)
-    .some(({ name, state, last }) => !name.startsWith("await-") && (state.running ?? last));
-  return hasRun ? "started" : "pending";
 }
 
 /** Deletes the pods that keep crashing: Kubernetes would try again only after up to five minutes. */

@@ -61,6 +61,8 @@ function objectText({ spec, ...rest }: Stored): string {
   return spec === undefined ? text : `${text.slice(0, -1)},"spec":${specText(spec)}}`;
 }
 
+const immutable = ({ spec }: Stored) => JSON.stringify({ ...spec, suspend: undefined });
+
 /** RFC 7386. */
 function merged(target: unknown, patch: unknown): unknown {
   if (!isMap(patch)) return patch;
@@ -258,7 +260,7 @@ export class FakeApi {
     if (method === "DELETE" || body === undefined) return objectText(seen);
     const next = (method === "PATCH" ? merged(seen, body) : body) as Stored;
     if (next.metadata.resourceVersion !== live.metadata.resourceVersion) return undefined;
-    if (plural === "jobs" && JSON.stringify(next.spec) !== JSON.stringify(live.spec))
+    if (plural === "jobs" && immutable(next) !== immutable(live))
       throw new Error(`${path}: 422 field is immutable`);
     const scaled = { ...live, spec: { ...live.spec, replicas: 0, ...next.spec } };
     return JSON.stringify(this.put(plural, part === "scale" ? scaled : next));

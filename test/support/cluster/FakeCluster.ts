@@ -14,6 +14,7 @@ export type Workload = Stored & {
     replicas?: number;
     template: Template;
     backoffLimit?: number;
+    suspend?: boolean;
     strategy?: { type: string };
   };
   status?: { conditions?: { type: string; status?: string; reason?: string }[] };
@@ -208,6 +209,7 @@ export class FakeCluster extends FakeApi {
   }
 
   private runJob(job: Workload): void {
+    if (job.spec.suspend) return;
     const { uid, name } = job.metadata;
     const pods = this.podsOf(job);
     const count = (phase: string) => pods.filter(({ status }) => status.phase === phase).length;

@@ -271,15 +271,18 @@ export class FakeStack {
     );
     const rollouts = new Rollouts(own.api, own.tell, own.clock);
     rollouts.stoppedWaits = async (app) => stoppedWaits(await readLedger(own.api, restorer), app);
-    const hooks = new Map(
-      resources.map((one) => [
-        one,
-        guard.transformation({
+    const register = new Map<Resource, (urn: string) => void>();
+    const options = new Map(
+      resources.map((one) => {
+        const resource = { urn: new Promise((resolve) => register.set(one, resolve)) };
+        const args = {
           type: one.type,
           props: propsOf(one.inputs),
-          opts: {},
-        } as never)?.opts.hooks,
-      ]),
+          resource,
+          opts: { dependsOn: [{}] },
+        };
+        return [one, guard.transformation(args as never)?.opts];
+      }),
     );
     const ofApps = resources.filter(({ inputs }) => guard.apps.isOfApp(inputs));
     const objects = new Objects(own.api);
@@ -294,21 +297,27 @@ export class FakeStack {
     guard.connect(own, rollouts);
     await guard.beforeRemoval();
     const run = { hasFailed: false };
+    let endRun: () => void = () => undefined;
+    const runEnded = new Promise<void>((resolve) => (endRun = resolve));
     const step = async (one: Resource) => {
+      const { dependsOn = [], hooks } = options.get(one) ?? {};
+      await Promise.race([Promise.all(dependsOn as unknown[]), runEnded]);
+      const registered = () => register.get(one)?.(one.urn);
       const { inputs, urn } = one;
       const [old, repair, plural] = [
         state.get(urn)?.inputs,
         repairs.get(keyOf(one) ?? ""),
         pluralOf(inputs.kind ?? ""),
       ];
-      if (run.hasFailed || (JSON.stringify(old) === JSON.stringify(inputs) && !repair)) return;
+      if (run.hasFailed) return;
+      if (JSON.stringify(old) === JSON.stringify(inputs) && !repair) return registered();
       const live = cluster.get(plural, inputs.metadata.namespace, inputs.metadata.name);
       const isReplaced =
         plural === "jobs" &&
         (JSON.stringify(old?.spec) !== JSON.stringify(inputs.spec) ||
           JSON.stringify(live?.status ?? {}).includes("Failed"));
       const call = async (when: "beforeUpdate" | "afterUpdate") => {
-        for (const hook of hooks.get(one)?.[when] ?? [])
+        for (const hook of hooks?.[when] ?? [])
           await (hook as ResourceHook).callback({
             oldInputs: old,
             newInputs: inputs,
@@ -318,8 +327,11 @@ export class FakeStack {
         await objects.remove(inputs);
         state.delete(urn);
       }
-      await call("beforeUpdate");
-      if (isPreview) return;
+      await call("beforeUpdate").catch(async (error: unknown) => {
+        await guard.endUpdates();
+        throw error;
+      });
+      if (isPreview) return registered();
       while ((await repair?.fix?.({ inputs, isUpdate: old !== undefined && !isReplaced }))?.length)
         await own.clock.pause();
       if (past.resources.length === 0) {
@@ -330,7 +342,9 @@ export class FakeStack {
       const outputs = this.apply(inputs);
       // The engine records the step while the work that follows it goes on.
       state.set(urn, { ...one, outputs });
-      await call("afterUpdate");
+      const sequel = call("afterUpdate");
+      registered();
+      await sequel;
       if (plural === "jobs" || plural === "deployments") await rollouts.ready(workloadOf(inputs));
     };
     // The backup jobs of a new database come before its server, and the database after it.
@@ -347,14 +361,19 @@ export class FakeStack {
         );
     };
     const failed = (error: unknown) => {
-      run.hasFailed ||=
-        !String(error).includes(" does not start: ") || String(error).includes("is not updated");
+      run.hasFailed = true;
+      endRun();
       throw error;
     };
     const ends = await Promise.allSettled(
       Object.keys(this.config.apps).map((app) => update(app).catch(failed)),
     );
-    for (const end of ends) if (end.status === "rejected") throw end.reason;
+    // Pulumi shows each error.
+    const errors = ends.flatMap((end) =>
+      end.status === "rejected" ? (end.reason as Error).message : [],
+    );
+    if (errors.length > 0) throw new Error([...new Set(errors)].join("\n"));
+    await guard.finished();
     if (isPreview) return;
     for (const { inputs } of ofApps)
       if (inputs.kind === "Deployment") await rollouts.ready(workloadOf(inputs));
