@@ -225,7 +225,7 @@ describe("bramble apps restore", () => {
     saved(async (stack) => {
       stack.cluster.failing = /^safety|^restore apps/;
       const { said } = await restore(stack, { app: "shop" });
-      assert.match(said, /shop, worker stays stopped, because only a part of its data is restored/);
+      assert.match(said, /shop, worker stays stopped, because its data is not restored yet/);
       assert.match((await stack.up()).error, /stays stopped, because only a part/);
       assert.deepEqual(stack.cluster.serving("shop"), []);
       stack.cluster.failing = /^$/;

@@ -142,15 +142,19 @@ describe("an update whose version cannot start", () => {
   );
 
   it(
-    "stays, with its data, if that cannot be restored",
+    "stays stopped while its data cannot be restored, and is undone by the restorer then",
     from(only("1"), async (stack) => {
       stack.cluster.failing = /^restore apps/;
       const { error } = await stack.up(only("crash"));
-      assert.match(error, /could not be undone: apps.shop-data: the destination cannot be read/);
+      assert.match(
+        error,
+        /restorer finishes the undo: .*apps.shop-data: the destination cannot be read/,
+      );
+      await stack.cluster.run(() => false, 200);
+      assert.deepEqual(stack.cluster.serving("shop"), []);
       stack.cluster.failing = /^$/;
       await stack.settle();
-      assert.equal((await stack.command("shop", withData)).error, "");
-      assert.deepEqual(stack.cluster.contentOf("postgres-shop").writes.slice(0, 1), [1]);
+      assertWhole(stack, "1");
     }),
   );
 
@@ -182,7 +186,7 @@ describe("an update that is never undone unasked", () => {
       const { error } = await stack.up(only("stuck"));
       assert.match(
         error,
-        /not undone, because the new version may still start\. To go back: bramble apps rollback shop --data/,
+        /not undone, because the new version may still start\. [^]*shop is at acme\/shop:stuck[^]*bramble apps rollback shop --data/,
       );
       assert.ok(!stack.cluster.done.some((one) => one.startsWith("restore")));
     }),
@@ -193,7 +197,7 @@ describe("an update that is never undone unasked", () => {
     from(only("1"), async (stack) => {
       assert.match(
         (await stack.up(only("late"))).error,
-        /not undone, because the new version of shop has been ready/,
+        /not undone, because shop may have served meanwhile/,
       );
       assert.match((await stack.up()).error, /^(?![^]*is undone)apps\/shop does not start/);
       assert.ok(!stack.cluster.done.some((one) => one.startsWith("restore")));
@@ -210,17 +214,24 @@ describe("an update that is never undone unasked", () => {
         });
         assert.match(error, /not undone, because ops.undoFailedUpdates is false/);
       }
-      for (const tag of tags)
-        assert.equal(stack.cluster.newest(tag)?.writes.length, stack.cluster.acknowledged.length);
+      // The last try has a checkpoint of its own, with the version of the try before it.
+      assert.match((await stack.command("shop", withData)).error, /shop does not start/);
       assert.equal((await stack.command("shop", withData)).error, "");
       assertWhole(stack, "1");
     }),
   );
 
   it(
-    "has a failed `before` there, after which the earlier version starts with its files and secrets (U3)",
+    "has a failed `before` there, after which the earlier version starts only on request, with its files",
     from(only("1"), async (stack) => {
       await stack.up({ ...only("2", { before: ["migrate", "2", "fail"] }), ...noUndo });
+      await stack.cluster.run(() => false, 400);
+      assert.match(
+        (await stack.up(only("1"))).error,
+        /^shop stays stopped, because the migration in Job apps\/shop-before has failed.*\n→ .*rollback shop --data$/,
+      );
+      assert.deepEqual(stack.cluster.serving("shop"), []);
+      assert.equal((await stack.command("shop", (app) => rollBack(app, agreed))).error, "");
       await stack.settle();
       assert.deepEqual(stack.cluster.serving("shop"), ["acme/shop:1 1"]);
     }),
@@ -320,7 +331,7 @@ describe("the beginning of an update", () => {
   );
 
   it(
-    "starts the next version from the backup, if a killed run has left one that never started",
+    "restores no checkpoint of a killed run, and names it with the way back",
     from(only("1"), async (stack) => {
       const { cluster } = stack;
       const ended = stack.up(only("crash"));
@@ -330,8 +341,15 @@ describe("the beginning of an update", () => {
       assert.equal((await ended).error, "killed");
       cluster.loops.splice(1, 1);
       await stack.settle();
-      assert.equal((await stack.up(only("2"))).error, "");
-      assertWhole(stack, "2");
+      const { error, said } = await stack.up();
+      assert.match(
+        said,
+        /last update of shop has never ended.* is 1 min old.*rollback shop --data/,
+      );
+      assert.match(error, /not undone, because this run has not changed the pod/);
+      assert.ok(!cluster.done.some((one) => one.startsWith("restore")));
+      assert.equal((await stack.command("shop", withData)).error, "");
+      assertWhole(stack, "1");
     }),
   );
 });
