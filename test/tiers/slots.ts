@@ -80,6 +80,7 @@ export const slots: readonly Slot[] = [
   oneServer("updates", 18, "updates", {
     formerly: ["failed-updates", "failures", "routes", "shared-updates"],
   }),
+  oneServer("undo", 15, "undo"),
   oneServer("dumps", 5, "dumps"),
   oneServer("interruptions", 19, "interruptions targets", {
     formerly: ["first-installs", "targets"],
