@@ -54,8 +54,11 @@ export function appsDelivery(
   const { apps: by, repository } = config.delivery;
   if (by === "pulumi" || repository === undefined) return [];
   const apps = Object.entries(enabledApps(config.apps)).map(
-    ([name, { schedule }]) =>
-      [name, { node: nodeOf(config.apps, name), isScheduled: schedule !== undefined }] as const,
+    ([name, { schedule, startMinutes }]) =>
+      [
+        name,
+        { node: nodeOf(config.apps, name), isScheduled: schedule !== undefined, startMinutes },
+      ] as const,
   );
   const dependsOn = [argoCd ?? [], ingress?.ready ?? [], monitoring ?? [], own.ready].flat();
   const { delivered } = new AppsDelivery("apps", {

@@ -20,6 +20,7 @@ import {
   type ResourceOptions,
 } from "@pulumi/pulumi";
 import { createRollout, withoutProviderWait } from "../cluster/ClusterProvider";
+import { waitSeconds } from "../cluster/rollout/startup";
 import { createRoute } from "../ingress/Routes";
 import {
   type IngressSettings,
@@ -32,10 +33,13 @@ import { canaryOf, renderApp } from "./renderApp";
 import { type GivenSpec, isPeer, withDefaults } from "./spec";
 
 /**
- * For objects that the provider waits for: time to pull 1 GB at 10 Mbit/s. The default is 10
- * minutes.
+ * For objects that the provider waits for: time to pull 1 GB at 10 Mbit/s, or longer for an app
+ * that starts slowly. The provider's default is 10 minutes.
  */
-const customTimeouts = { create: "15m", update: "15m" };
+function timeoutsOf({ startMinutes = 0 }: GivenSpec) {
+  const timeout = `${waitSeconds(startMinutes * 60) / 60}m`;
+  return { create: timeout, update: timeout };
+}
 
 /** Only `namespace`, which must exist, and `image` are required. */
 export interface AppArgs extends GivenSpec {
@@ -101,6 +105,7 @@ export class App extends ComponentResource {
     super(appType, name, {}, mergeOptions(groupOptions(opts), { aliases }));
     const { secretChecksum, monitoring, ingress, ...given } = args;
     const spec = withDefaults(name, given);
+    const customTimeouts = timeoutsOf(spec);
     // The provider may also come from `providers` or from a parent. With Bramble's own provider,
     // Bramble waits for the pods; with any other, the provider does.
     const provider = this.getProvider("kubernetes:apps/v1:Deployment");

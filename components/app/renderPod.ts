@@ -35,14 +35,17 @@ function healthCheck(spec: ContainerSpec) {
 }
 
 /**
- * The startup probe allows ten minutes: on an SD card, the first start unpacks and migrates data.
+ * The startup probe allows ten minutes by default: on an SD card, the first start unpacks and
+ * migrates data. `pulumi up` reads its own limit from that probe.
  * The liveness probe tolerates storage outages, because a restart would not fix them.
  */
 export function probes(spec: ContainerSpec) {
   const check = healthCheck(spec);
   if (check === undefined) return {};
+  const { startMinutes = 10 } = spec;
+  const failureThreshold = Math.ceil((startMinutes * 60) / 5);
   return {
-    startupProbe: { ...check, periodSeconds: 5, timeoutSeconds: 5, failureThreshold: 120 },
+    startupProbe: { ...check, periodSeconds: 5, timeoutSeconds: 5, failureThreshold },
     livenessProbe: { ...check, periodSeconds: 30, timeoutSeconds: 10, failureThreshold: 5 },
     readinessProbe: { ...check, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 3 },
   };

@@ -1,5 +1,6 @@
 import type { apps, autoscaling, batch, core, policy } from "@pulumi/kubernetes/types/input";
 import type { Input } from "@pulumi/pulumi";
+import { waitSeconds } from "../cluster/rollout/startup";
 import { appMetadata, awaited, selectorLabels } from "./renderMetadata";
 import { probes, renderServer, renderTask, template } from "./renderPod";
 import type { AppSpec, Scale } from "./spec";
@@ -39,7 +40,7 @@ function placement(app: AppSpec): Partial<core.v1.PodSpec> {
 }
 
 export function renderDeployment(app: AppSpec, secretChecksum?: Input<string>) {
-  const { replicas = 1, exclusive, ports = [] } = app;
+  const { replicas = 1, exclusive, ports = [], startMinutes } = app;
   // Keep serving until all nodes have removed the pod from the Service.
   const lifecycle =
     exclusive || ports.length === 0 ? undefined : { preStop: { sleep: { seconds: 5 } } };
@@ -50,6 +51,10 @@ export function renderDeployment(app: AppSpec, secretChecksum?: Input<string>) {
     spec: {
       replicas: typeof replicas === "number" ? replicas : replicas.min,
       revisionHistoryLimit: 3,
+      // After ten minutes by default, Argo CD and the provider would take the rollout for failed.
+      ...(startMinutes !== undefined && {
+        progressDeadlineSeconds: waitSeconds(startMinutes * 60),
+      }),
       // Without a probe, a pod is ready at once, even if it crashes a second later.
       minReadySeconds: probes(app).readinessProbe === undefined ? 10 : undefined,
       strategy: exclusive

@@ -88,6 +88,8 @@ export interface ContainerSpec {
   /** Without ports, the container has no Service and no health checks. */
   readonly ports?: readonly AppPort[];
   readonly health?: Health | undefined;
+  /** How long a start may take until the health check passes. Default: 10. */
+  readonly startMinutes?: number | undefined;
   /** Protocol of the first port. Default: `http`. */
   readonly scheme?: "http" | "https";
   readonly environment?: Readonly<Record<string, Input<string> | SecretKey>>;

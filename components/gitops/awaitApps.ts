@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import { type Api, list, read } from "../cluster/api";
 import { patience } from "../cluster/rollout/pods";
 import { cutOffWarning, isCutOff } from "../cluster/rollout/sites";
+import { extended, waitSeconds } from "../cluster/rollout/startup";
 import type { Wait } from "../cluster/waiting";
 import { appLabel } from "./renderAppsDelivery";
 import type { Metadata } from "../cluster/objects";
@@ -41,8 +42,11 @@ export interface DeliveredApps {
   /** Argo CD's namespace. */
   readonly namespace: string;
   readonly set: string;
-  /** By app: the host that it is bound to, and whether it runs on a schedule. */
-  readonly apps: ReadonlyMap<string, { node: string | undefined; isScheduled: boolean }>;
+  /** By app: the host that it is bound to, whether it runs on a schedule, and its time to start. */
+  readonly apps: ReadonlyMap<
+    string,
+    { node: string | undefined; isScheduled: boolean; startMinutes?: number }
+  >;
   /** The apps with `enabled: false`. */
   readonly disabled?: readonly string[];
   /** Called on every poll, so the same line may come more than once. */
@@ -95,7 +99,7 @@ export async function undelivered(delivered: DeliveredApps): Promise<Wait[]> {
       );
   }
   const waits: Wait[] = [];
-  for (const [app, { node, isScheduled }] of apps) {
+  for (const [app, { node, isScheduled, startMinutes = 0 }] of apps) {
     const live = applications.find(({ metadata }) => metadata.labels[appLabel] === app);
     const trouble = live && troubleOf(live, set, isScheduled);
     if (live === undefined) {
@@ -106,7 +110,8 @@ export async function undelivered(delivered: DeliveredApps): Promise<Wait[]> {
       warn(cutOffWarning(app, node));
     } else if (trouble) {
       const line = `Argo CD has not delivered ${app}: ${trouble.line}; see bramble apps debug ${app}`;
-      waits.push({ ...trouble, line }, ...(await dataWaits(app)));
+      const ofApp = [{ ...trouble, line }, ...(await dataWaits(app))];
+      waits.push(...extended(ofApp, waitSeconds(startMinutes * 60)));
     }
   }
   return waits;

@@ -225,7 +225,7 @@ function peerOf({ namespace }: MediaConfig, { name, ports }: MediaAppRow): Peer 
 
 function specOf(media: MediaConfig, rows: readonly MediaAppRow[], row: MediaAppRow): AppSpec {
   const { name, ports, secrets } = row;
-  const { address, image, environment, resources } = media.apps[name];
+  const { address, image, environment, resources, startMinutes } = media.apps[name];
   const unprivileged =
     row.user === "unprivileged" || (row.user === "either" && media.podSecurity === "restricted");
   const { claim, folder } = configVolume(media, name);
@@ -259,6 +259,7 @@ function specOf(media: MediaConfig, rows: readonly MediaAppRow[], row: MediaAppR
     image: image ?? imageReference(row.image),
     ports,
     health: { path: row.health.path },
+    startMinutes,
     address,
     environmentFrom: commonConfigName,
     config: commonEnvironment(media),

@@ -85,6 +85,7 @@ export function ownContainer(
     command,
     args,
     health: healthOf(container),
+    startMinutes: container.startMinutes,
     environment: Object.fromEntries(variables),
     ...resourcesOf(container.resources, defaultResources),
     security: hasSidecars ? { ...security, ...runAs(container) } : security,

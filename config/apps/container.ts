@@ -1,6 +1,7 @@
 import { z } from "zod";
 import {
   absolutePath,
+  between,
   checkedString,
   checkedValue,
   complaint,
@@ -204,6 +205,12 @@ export const hold = z
   .optional()
   .describe("`true`: `bramble apps update` leaves the image at its version.");
 
+export const startMinutes = between(1, 1440)
+  .optional()
+  .describe(
+    "Minutes that a start may take until the health check passes. Then Kubernetes restarts the container, and `pulumi up` fails. Default: 10.",
+  );
+
 /** The keys that an app and its sidecars have in common. */
 export const containerKeys = {
   image: imageName.describe("Container image with its tag or digest."),
@@ -213,6 +220,7 @@ export const containerKeys = {
   environment,
   secrets,
   health,
+  startMinutes,
   volumes: z
     .record(absolutePath, volume)
     .default({})

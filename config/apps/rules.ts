@@ -62,6 +62,7 @@ function* appProblems(config: Config, name: string, app: OwnAppConfig): Problems
     address: app.address,
     replicas: replicas === 1 ? undefined : replicas,
     before: app.before,
+    startMinutes: app.startMinutes,
     metrics: app.metrics,
     aliases: app.aliases[0],
     expose: app.expose[0],

@@ -4,7 +4,14 @@ import {
   mediaAppNames,
   mediaApps as shipped,
 } from "../../components/media/mediaApps";
-import { container, environment, hold, resources, writableFiles } from "../apps/container";
+import {
+  container,
+  environment,
+  hold,
+  resources,
+  startMinutes,
+  writableFiles,
+} from "../apps/container";
 import { backupSchedule, internet } from "../apps/schema";
 import type { ClusterConfig } from "./cluster";
 import {
@@ -113,6 +120,7 @@ const mediaApp = z.strictObject({
     ),
   environment,
   resources: resources.prefault({}).describe("Replaces Bramble's default CPU and memory."),
+  startMinutes,
   sidecars: z
     .record(appName, container)
     .default({})

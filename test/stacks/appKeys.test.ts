@@ -71,6 +71,7 @@ const apps = {
     user: 1000,
     port: 8080,
     internet,
+    startMinutes: 45,
     sidecars: { vpn },
     before: ["migrate"],
     environment: { KEPT: "1", CHANGED: "old" },
@@ -82,7 +83,9 @@ const apps = {
   },
 };
 
-const media = { apps: { qbittorrent: { address: "10.69.1.158", sidecars: { vpn }, internet } } };
+const media = {
+  apps: { qbittorrent: { address: "10.69.1.158", sidecars: { vpn }, internet, startMinutes: 45 } },
+};
 
 async function deploy(vpnKey = "of the VPN"): Promise<readonly Registration[]> {
   const secrets: object = { vpnKey, derKey: "AP8=\n" };
@@ -280,6 +283,20 @@ describe("what an app can say", () => {
     ["fetcher", "apps"],
     ["qbittorrent", "media"],
   ] as const) {
+    it(`gives ${name} its startMinutes, and other containers ten`, () => {
+      const { containers = [], initContainers = [] } = pod(name, namespace);
+      const probes = [containers[0], initContainers.at(-1)].map((one) => one?.startupProbe);
+      const seconds = probes.map(
+        (one) => Number(one?.periodSeconds) * Number(one?.failureThreshold),
+      );
+      assert.deepEqual(seconds, [2700, 600]);
+      assert.match(
+        JSON.stringify(object("Deployment", name, namespace)),
+        /"progressDeadlineSeconds":3000/,
+      );
+      assert.doesNotMatch(JSON.stringify(object("Deployment", "blog")), /progressDeadline/);
+    });
+
     it(`starts ${name} after its VPN, and lets nothing past that`, async () => {
       const sidecar = pod(name, namespace).initContainers?.at(-1);
       assert.equal(sidecar?.restartPolicy, "Always");

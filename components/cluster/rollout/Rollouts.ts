@@ -3,10 +3,11 @@ import type { Api } from "../api";
 import { deadHost } from "../nodes";
 import { runError } from "../runError";
 import { type Clock, realClock, type Wait, waitUntil } from "../waiting";
-import { fixFor } from "./fixes";
+import { fixFor, slowStartFix } from "./fixes";
 import { awaitVariable, containersOf, diagnose, patience, type Pod, type Trouble } from "./pods";
 import { cutOffWarning, isCutOff } from "./sites";
-import { progressOf, type Workload, workloadsOf } from "./workloads";
+import { extended, isStartingUp, startupTimeout } from "./startup";
+import { hasBeenReady, progressOf, type Workload, workloadsOf } from "./workloads";
 
 /** One workload that is waited for. */
 interface Rollout {
@@ -20,6 +21,10 @@ interface Rollout {
    */
   oldRestarts?: Map<string | undefined, number>;
   host?: { readAt: number; trouble?: string | undefined };
+  /** The seconds that it may take, if its startup probes decide that. */
+  startLimit?: number;
+  /** Whether a startup probe was still waiting for a container at the last poll. */
+  isStartingUp?: boolean;
   /** The pod with the most urgent trouble at the last poll. */
   culprit?: { readonly pod: Pod; readonly trouble: Trouble };
 }
@@ -42,6 +47,13 @@ const restartsOf = (pod: Pod): number =>
 /** Whether another pod's start may end this trouble: a crash, or a missing Secret or ConfigMap. */
 const mayNeedPeer = (trouble: Trouble | undefined): boolean =>
   trouble?.ended !== undefined || /(secret|configmap) \S+ not found/.test(trouble?.line ?? "");
+
+/** A workload is not late while its peer pulls an image, or is allowed a longer start. */
+function progressOfPeer({ culprit, workload, startLimit = 0 }: Rollout, caller: Rollout): Wait[] {
+  if (culprit?.trouble.isProgress) return [culprit.trouble];
+  if (startLimit <= (caller.startLimit ?? patience.slow)) return [];
+  return [{ line: `${workload.name} has not started`, patience: startLimit, isProgress: true }];
+}
 
 /**
  * Waits for the workloads of one `pulumi up`. It only reads. The provider's own wait will not do:
@@ -147,14 +159,16 @@ export class Rollouts {
       const status = rollout.host?.trouble ?? rollout.culprit?.trouble.line ?? "it starts";
       if (waits.length > 0 && status !== lastPrinted)
         this.tell(`waiting for ${name}: ${(lastPrinted = status)}`);
-      return waits;
+      return extended(waits, rollout.startLimit);
     };
     this.running.add(rollout);
     const [late] = await waitUntil(poll, this.clock).finally(() => this.running.delete(rollout));
     if (late === undefined) return undefined;
+    const mayBeSound =
+      rollout.culprit?.trouble.isSlowStart ?? late.line.endsWith(" outside Pulumi");
     return {
       message: `${name} does not start: ${await this.explain(rollout, late)}`,
-      isCertain: late.patience <= patience.settling && !late.line.endsWith(" outside Pulumi"),
+      isCertain: late.patience <= patience.settling && !mayBeSound,
     };
   }
 
@@ -166,7 +180,8 @@ export class Rollouts {
   }
 
   private async poll(rollout: Rollout): Promise<readonly Wait[]> {
-    const { waits, pods, hasFailed } = await progressOf(this.api, rollout.workload);
+    const { waits, pods, hasFailed, startLimit } = await progressOf(this.api, rollout.workload);
+    rollout.startLimit = startLimit;
     if (pods === undefined) {
       const isStopped = waits.some(({ line }) => line.includes(" was scaled to 0 "));
       const stopped = isStopped ? await this.stoppedWaits(rollout.workload.name) : [];
@@ -176,12 +191,15 @@ export class Rollouts {
     const all = await pods();
     const staying = all.filter(({ metadata }) => !metadata?.deletionTimestamp);
     rollout.observe?.(staying);
+    rollout.isStartingUp = startLimit !== undefined && staying.some(isStartingUp);
     const oldRestarts = (rollout.oldRestarts ??= new Map(
       staying.map((pod) => [pod.metadata?.uid, restartsOf(pod)]),
     ));
     const troubles = await Promise.all(
       staying.map(async (pod) => {
-        const trouble = await diagnose(this.api, pod, staying.length < all.length);
+        const timeout =
+          startLimit === undefined || hasBeenReady(pod) ? undefined : startupTimeout(pod);
+        const trouble = timeout ?? (await diagnose(this.api, pod, staying.length < all.length));
         return trouble ? [{ pod, trouble }] : [];
       }),
     );
@@ -202,9 +220,10 @@ export class Rollouts {
     const { pod, trouble } = culprit;
     if (mayNeedPeer(trouble) && this.awaitedPeers(rollout).length > 0) {
       oldRestarts.set(pod.metadata?.uid, restartsOf(pod));
-      // While a peer pulls its image, this workload cannot be late either.
-      const ofPeers = this.awaitedPeers(rollout).flatMap((peer) => peer.culprit?.trouble ?? []);
-      return [...waits, ...ofPeers.filter(({ isProgress }) => isProgress)];
+      return [
+        ...waits,
+        ...this.awaitedPeers(rollout).flatMap((peer) => progressOfPeer(peer, rollout)),
+      ];
     }
     // This crash does not count, and the container has not been restarted since.
     if (trouble.ended && oldRestarts.get(pod.metadata?.uid) === restartsOf(pod)) return waits;
@@ -242,7 +261,8 @@ export class Rollouts {
   }
 
   /** The error message for a wait that has timed out, with the pod's last log lines and a fix. */
-  private async explain({ culprit, workload, host }: Rollout, { line }: Wait): Promise<string> {
+  private async explain(rollout: Rollout, { line }: Wait): Promise<string> {
+    const { culprit, workload, host } = rollout;
     const container = culprit?.trouble.ended?.container;
     const output =
       culprit && container !== undefined
@@ -255,6 +275,10 @@ export class Rollouts {
     const reasons = [...new Set([line, host?.trouble ?? line, culprit?.trouble.line ?? line])];
     const lines = [...reasons, ...(output ?? "").split("\n").filter((one) => one.trim() !== "")];
     const fallback = `see kubectl describe pods --namespace ${workload.namespace} ${culprit?.pod.metadata?.name ?? workload.name}`;
-    return `${lines.join("\n  ")}\n→ ${fixFor(lines) ?? fallback}`;
+    const isOnlySlow = culprit
+      ? culprit.trouble.isSlowStart
+      : rollout.isStartingUp && !host?.trouble && fixFor(lines) === undefined;
+    const fix = isOnlySlow ? slowStartFix : fixFor(lines);
+    return `${lines.join("\n  ")}\n→ ${fix ?? fallback}`;
   }
 }

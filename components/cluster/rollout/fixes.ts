@@ -43,6 +43,9 @@ const fixes: readonly (readonly [says: RegExp, fix: string])[] = [
   [/probe failed/, "nothing answers at `port`: compare it with what the app says"],
 ];
 
+export const slowStartFix =
+  "if it needs longer, raise its `startMinutes`, or the startup probe in its `patch` if it has one; otherwise check `port` and `health`";
+
 /** The advice for a pod with these messages; undefined if there is none. */
 export function fixFor(messages: readonly string[]): string | undefined {
   return fixes.find(([pattern]) => messages.some((line) => pattern.test(line)))?.[1];

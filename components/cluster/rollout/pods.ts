@@ -36,6 +36,8 @@ const hopelessRestarts = 3;
 export interface Trouble extends Wait {
   /** The container that has ended, whose log tells more. */
   readonly ended?: { readonly container: string; readonly isLooping: boolean };
+  /** Its startup probe has ended that container, which might have started with more time. */
+  readonly isSlowStart?: true;
 }
 
 const hopelessPull =

@@ -3,6 +3,7 @@ import { type Api, list, read } from "../api";
 import { conditionOf, isTrue } from "../objects";
 import type { Wait } from "../waiting";
 import { patience, type Pod, troubleOf, unlessOverloaded } from "./pods";
+import { allowedSeconds, waitSeconds } from "./startup";
 import type { Sparse } from "../../shared/sparse";
 
 /** An object that runs pods. */
@@ -14,12 +15,13 @@ export interface Workload {
   readonly wanted?: Spec | undefined;
   /** The API path of the object from which the Prometheus operator makes this workload. */
   readonly source?: string;
-  /** How many seconds it may take to become ready. Default: 15 minutes. */
+  /** How many seconds it may take to become ready. Default: an app's own limit, or 15 minutes. */
   readonly timeout?: number;
 }
 
 interface Spec {
   readonly replicas?: number;
+  readonly strategy?: { readonly type?: string };
   readonly template?: Sparse<core.v1.PodTemplateSpec>;
 }
 
@@ -45,6 +47,8 @@ export interface Progress {
   /** Reads the pods of the wanted version. */
   readonly pods?: () => Promise<Pod[]>;
   readonly hasFailed?: boolean;
+  /** The seconds that an app may take, if its startup probes decide that. */
+  readonly startLimit?: number;
 }
 
 const pathOf = (kind: Workload["kind"] | "ReplicaSet", namespace: string): string =>
@@ -120,8 +124,18 @@ async function unreconciled(api: Api, source: string): Promise<Wait | undefined>
   return status === "False" ? { line: message ?? "", patience: patience.settling } : undefined;
 }
 
+function startLimitOf({ kind, timeout }: Workload, { metadata, spec }: Live): number | undefined {
+  const isOfChart = metadata.annotations?.["meta.helm.sh/release-name"] !== undefined;
+  const allowed = allowedSeconds(spec.template?.spec);
+  if (kind !== "Deployment" || isOfChart || timeout !== undefined || allowed === 0)
+    return undefined;
+  // A rolling update starts one pod after the other.
+  const starts = spec.strategy?.type === "Recreate" ? 1 : (spec.replicas ?? 1);
+  return waitSeconds(allowed * starts);
+}
+
 export async function progressOf(api: Api, workload: Workload): Promise<Progress> {
-  const { kind, namespace, name, source, timeout = patience.slow } = workload;
+  const { kind, namespace, name, source } = workload;
   const before = source === undefined ? undefined : await unreconciled(api, source);
   if (before !== undefined) return { waits: [before] };
   const live = await read<Live>(api, `${pathOf(kind, namespace)}/${name}`);
@@ -141,6 +155,8 @@ export async function progressOf(api: Api, workload: Workload): Promise<Progress
   const refusal = isTrue(live, "ReplicaFailure") && conditionOf(live, "ReplicaFailure")?.message;
   // Wait longer if old pods still run: they free their share of the quota when they end.
   const seconds = live.status?.replicas ? patience.away : patience.settling;
+  const startLimit = startLimitOf(workload, live);
+  const timeout = workload.timeout ?? startLimit ?? patience.slow;
   return {
     waits: [
       { line: `it was not ready within ${Math.round(timeout / 60)} minutes`, patience: timeout },
@@ -148,6 +164,7 @@ export async function progressOf(api: Api, workload: Workload): Promise<Progress
     ],
     pods: () => currentPods(api, workload, live),
     hasFailed: isTrue(live, "Failed"),
+    startLimit,
   };
 }
 

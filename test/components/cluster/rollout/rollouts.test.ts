@@ -405,3 +405,76 @@ describe("how `pulumi up` waits for the cluster's DNS", () => {
     assert.match(warnings.join(), /DNS was not checked/);
   });
 });
+
+describe("the wait for a slow start", () => {
+  const probed = (minutes: number, more: object = {}) => ({
+    containers: [
+      {
+        name: "notes",
+        image: "notes:2",
+        startupProbe: { periodSeconds: 5, failureThreshold: minutes * 12 },
+        ...more,
+      },
+    ],
+  });
+  const running = { name: "notes", started: false, state: { running: {} } };
+  const restarted = (seconds: number, restartCount = 1) => {
+    const [startedAt, finishedAt] = [0, seconds].map((one) => new Date(one * 1000).toISOString());
+    const terminated = { exitCode: 137, reason: "Error", startedAt, finishedAt };
+    return { ...running, restartCount, lastState: { terminated } };
+  };
+  const answers = (spec: object, container: object, status = starting, replicas = 1) => ({
+    notes: workload(status, { replicas, template: { spec } }),
+    pods: { items: [{ ...pod({ containerStatuses: [container] }), spec }] },
+  });
+
+  it("lasts as long as the startup probe allows, also after a crash", async () => {
+    const outcome = await waitFor((second) =>
+      answers(probed(60), second < 9 ? running : restarted(9), second < 3500 ? starting : ready),
+    );
+    assert.deepEqual(outcome, { second: 3500, error: "" });
+  });
+
+  it("allows for replicas that start in turn, and names the key when it ends", async () => {
+    const { error } = await waitFor(() => answers(probed(30), running, starting, 2));
+    assert.match(error, /not ready within 65 minutes\n→ .*`startMinutes`/);
+  });
+
+  for (const restarts of [1, 4]) {
+    it(`ends without certainty at restart ${restarts} by the probe`, async () => {
+      const killed = {
+        ...restarted(655, restarts),
+        state: { waiting: { reason: "CrashLoopBackOff" } },
+      };
+      const { rollouts, outcome } = cluster((second) =>
+        answers(probed(10), second < 655 ? running : killed),
+      );
+      const trial = rollouts.trial(notes, [], () => false);
+      assert.equal((await outcome(trial)).second, 656);
+      const failure = await trial;
+      assert.equal(failure?.isCertain, false);
+      assert.match(
+        failure.message,
+        /health check within 10 minutes, so Kubernetes .*\n→ .*`startMinutes`/,
+      );
+    });
+  }
+
+  it("does not follow the endless probe of a pod that waits for its data", async () => {
+    const spec = probed(600, { env: [{ name: "WAITS_FOR" }] });
+    assert.equal((await waitFor(() => answers(spec, running))).second, 901);
+  });
+
+  it("lasts as long for an app that crashes until the slow one is ready", async () => {
+    const { rollouts, outcome } = cluster((second) => ({
+      notes: workload(second < 3500 ? starting : ready),
+      pods: { items: [pod(crashed(restartsAt(second)))] },
+      db: {
+        ...answers(probed(60), running, second < 3500 ? starting : ready).notes,
+        metadata: { uid: "db", generation: 2 },
+      },
+    }));
+    const both = [rollouts.ready({ ...notes, name: "db" }), rollouts.ready(notes, ["db"])];
+    assert.equal((await outcome(Promise.all(both))).error, "");
+  });
+});
