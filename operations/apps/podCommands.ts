@@ -1,6 +1,10 @@
 import { type AddressInfo, createServer } from "node:net";
 import type { apps } from "@pulumi/kubernetes/types/output";
+import { readLedger, waitOf } from "../../components/backup/observe";
+import { heldIn } from "../../components/backup/restorer/held.ts";
+import { apiThrough } from "../../components/cluster/kubectl";
 import { routeUrl } from "../../components/ingress/renderIngress";
+import { restorerNamespace } from "../../components/workloads/backups";
 import { runNow } from "../lib/kubectl/jobs";
 import { awaitRollouts } from "../lib/kubectl/rollouts";
 import { served } from "./list";
@@ -36,9 +40,20 @@ export function openShell(app: RunningApp, command: readonly string[]) {
 
 const jobSeconds = 3600;
 
+/** A restart of such an app would start no pod, or would run its Job on data that is not whole. */
+async function refuseIfHeld({ kubectl, clock, config, workload }: RunningApp): Promise<void> {
+  const { namespace, name } = workload.metadata;
+  const ledger = await readLedger(apiThrough(kubectl, { clock }), restorerNamespace(config));
+  const held = heldIn(ledger).find(({ apps }) =>
+    apps.some((app) => app.namespace === namespace && app.name === name),
+  );
+  if (held) throw new Error(waitOf(held.record, name).line);
+}
+
 /** Replaces the pods of an app. Runs a scheduled app now. */
 export async function restartApp(app: RunningApp): Promise<number> {
   const { kubectl, namespace, workload, print } = app;
+  await refuseIfHeld(app);
   if (workload.kind === "CronJob") {
     print(await runNow(kubectl, namespace, workload.metadata.name, jobSeconds));
     return 0;

@@ -1,6 +1,9 @@
 import type { core } from "@pulumi/kubernetes/types/output";
+import { waitOf } from "../../components/backup/observe";
+import { heldIn } from "../../components/backup/restorer/held.ts";
 import { ofKind, qualifiedName, type StoredObject } from "../../components/cluster/objects";
 import { containersOf } from "../../components/cluster/rollout/pods";
+import { restorerNamespace } from "../../components/workloads/backups";
 import { backupWarning } from "../../config/derived";
 import { manualPage } from "../../config/problems/manual";
 import { type InspectedHost, majorityOf } from "../lib/inspect/inspect";
@@ -159,6 +162,29 @@ export const clusterChecks: readonly ClusterCheck[] = [
       return problems.length === 0
         ? ok(`all ${pods.length}`)
         : warn(`${problems.length} do not: ${listed(problems)}`);
+    },
+  },
+  {
+    id: "stopped",
+    needsApi: true,
+    title: "no app is kept stopped",
+    fix: `see ${manualPage("updates.md")}`,
+    run: ({ ledgers }, { config }) => {
+      if (ledgers === undefined) return unknown("the restorer's ledger could not be read");
+      const ledger = ledgers.find(
+        ({ metadata }) => metadata.namespace === restorerNamespace(config),
+      );
+      // A stack without backups has no restorer.
+      if (ledger === undefined) return undefined;
+      // The report puts a fix on a row of its own.
+      const lines = heldIn(ledger.data).map(({ record, apps }) =>
+        waitOf(record, listed(apps.map(({ name }) => name))).line.split("\n→ "),
+      );
+      if (lines.length === 0) return ok("none");
+      return fail(
+        lines.map(([found]) => found).join("; "),
+        lines.map((line) => line.at(-1)).join("; "),
+      );
     },
   },
   {

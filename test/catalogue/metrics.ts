@@ -5,6 +5,7 @@
 export const exportedMetrics = {
   /** @see https://github.com/kubernetes/kube-state-metrics/tree/main/docs/metrics */
   kubeStateMetrics: [
+    "kube_configmap_annotations",
     "kube_cronjob_created",
     "kube_cronjob_status_last_successful_time",
     "kube_deployment_spec_replicas",

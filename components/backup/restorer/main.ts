@@ -2,6 +2,7 @@
 import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Access, type Api, apiAt, sendTo, watched } from "./api.ts";
+import { publishHeld } from "./held.ts";
 import { type Kinds, ledgerName, pathOf } from "./objects.ts";
 import { reconciler } from "./reconcile.ts";
 import { awakeClock, starter } from "./stopped.ts";
@@ -53,6 +54,7 @@ async function main([home = "", ...namespaces]: readonly string[]): Promise<neve
       cronJobs: read.flatMap(({ cronJobs }) => cronJobs() ?? []),
     };
     await startStopped({ ...seen, ledger }, awake(performance.now())).catch(console.error);
+    await publishHeld(api, ledger).catch(console.error);
     await reconcile({
       ...seen,
       databases: read.flatMap(({ databases }) => databases() ?? []),

@@ -1,3 +1,4 @@
+import { heldAnnotation } from "./alerts/backups";
 import {
   controlPlaneTargets,
   extraScrapes,
@@ -336,6 +337,8 @@ export function monitoringValues(settings: MonitoringSettings) {
       admissionWebhooks: { patch: { resources: jobResources } },
     },
     "kube-state-metrics": {
+      // The alert BrambleAppStaysStopped reads this annotation. By default, none is exported.
+      metricAnnotationsAllowList: [`configmaps=[${heldAnnotation}]`],
       // Its liveness probe asks the Kubernetes API.
       livenessProbe: patientLiveness,
       resources: resources("10m", "40Mi", "192Mi"),

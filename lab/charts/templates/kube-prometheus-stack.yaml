@@ -75,6 +75,9 @@ spec:
       containers:
         - name: kube-state-metrics
           image: registry.k8s.io/kube-state-metrics/kube-state-metrics:{{ $state.image.tag }}
+          {{- with $state.metricAnnotationsAllowList }}
+          args: [{{ print "--metric-annotations-allowlist=" (join "," .) | quote }}]
+          {{- end }}
           ports: [{ name: http, containerPort: 8080 }]
           readinessProbe: { httpGet: { path: /readyz, port: 8081 }, timeoutSeconds: 5 }
           livenessProbe: {{ merge (dict "httpGet" (dict "path" "/livez" "port" 8080)) ($state.livenessProbe | default dict) (dict "timeoutSeconds" 5) | toJson }}

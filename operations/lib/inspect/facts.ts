@@ -88,6 +88,8 @@ const hostFacts = z.object({
   /** Events for pods that could not be created. */
   failedCreations: objectList.nullish(),
   releases: z.array(releaseRevision).nullish(),
+  /** The ConfigMaps that are named like the restorer's ledger. */
+  ledgers: objectList.nullish(),
   /** The result of each check, in the order in which the checks were sent. */
   checks: z
     .array(

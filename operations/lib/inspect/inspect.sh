@@ -80,6 +80,8 @@ failed_creations() {
   read_api events --all-namespaces --field-selector reason=FailedCreate --output json
 }
 
+ledgers() { kubectl get configmaps --all-namespaces --field-selector metadata.name=ledger --output json; }
+
 # Helm's records of its releases without their content, which is secret.
 releases() {
   read_api secrets --all-namespaces --selector owner=helm --output \
@@ -258,6 +260,7 @@ main() {
       member newestSnapshot newest_snapshot
       member failedCreations failed_creations
       member releases releases
+      member ledgers ledgers
     fi
   fi
   [[ ! -s checks ]] || member checks checks

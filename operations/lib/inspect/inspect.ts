@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { z } from "zod";
 import type { core } from "@pulumi/kubernetes/types/output";
+import { type Ledger, ledgerName } from "../../../components/backup/restorer/objects.ts";
 import {
   conditionOf,
   isTrue,
@@ -61,6 +62,8 @@ export interface Inspection {
   /** Events for pods that could not be created. */
   readonly failedCreations: readonly StoredObject<core.v1.Event>[];
   readonly releases: readonly z.output<typeof releaseRevision>[];
+  /** The ConfigMaps that are named like the restorer's ledger. Unset if they were not read. */
+  readonly ledgers?: readonly StoredObject<{ data: Ledger }>[];
 }
 
 export function nodesOf(objects?: readonly StoredObject[]): ClusterNode[] {
@@ -108,6 +111,7 @@ export function inspectionOf(hosts: readonly InspectedHost[]): Inspection {
       "Event",
     ),
     releases: first((facts) => facts.releases),
+    ledgers: hosts.find(({ facts }) => facts?.ledgers)?.facts?.ledgers ?? undefined,
   };
 }
 
@@ -123,9 +127,16 @@ export function inspectExisting(
 ): Promise<Inspection> {
   return withKubectl(stack, config, directory, async (kubectl) => {
     const allNamespaces = "--all-namespaces";
-    const [objects, events] = await Promise.all([
+    const [objects, events, ledgers] = await Promise.all([
       getObjects(kubectl, kinds, allNamespaces),
       getObjects(kubectl, "events", "--field-selector", "reason=FailedCreate", allNamespaces),
+      getObjects(
+        kubectl,
+        "configmaps",
+        "--field-selector",
+        `metadata.name=${ledgerName}`,
+        allNamespaces,
+      ),
     ]);
     // Read only the metadata of Helm's Secrets: their content holds the values of the releases.
     const metadata = "jsonpath={range .items[*]}{.metadata}{'\\n'}{end}";
@@ -146,7 +157,7 @@ export function inspectExisting(
         return releaseRevision.parse({ ...rest, created: creationTimestamp });
       });
     const [nodes, failedCreations] = [nodesOf(objects), ofKind(events, "Event")];
-    return { hosts: [], members: [], objects, nodes, failedCreations, releases };
+    return { hosts: [], members: [], objects, nodes, failedCreations, releases, ledgers };
   });
 }
 

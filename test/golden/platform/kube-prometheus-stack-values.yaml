@@ -210,6 +210,7 @@ prometheusOperator:
   prometheusConfigReloader: { resources: { requests: { cpu: 5m, memory: 16Mi }, limits: { memory: 64Mi } } }
   admissionWebhooks: { patch: { resources: { requests: { cpu: 10m, memory: 24Mi }, limits: { memory: 96Mi } } } }
 kube-state-metrics:
+  metricAnnotationsAllowList: [ "configmaps=[bramble.dev/held-apps]" ]
   livenessProbe: { timeoutSeconds: 5, failureThreshold: 15 }
   resources: { requests: { cpu: 10m, memory: 40Mi }, limits: { memory: 192Mi } }
 nodeExporter: { operatingSystems: { aix: { enabled: false }, darwin: { enabled: false } } }

@@ -3,13 +3,14 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse, stringify } from "yaml";
 import { configSchema } from "../../../config/schema";
-import { openApp } from "../../../operations/apps/podCommands";
+import { openApp, restartApp } from "../../../operations/apps/podCommands";
 import { explainApp } from "../../../operations/apps/debug";
 import { rollBack } from "../../../operations/apps/rollback";
 import { findWorkload, type RunningApp } from "../../../operations/apps/findApp";
 import type { Kubectl, StoredObject } from "../../../operations/lib/kubectl/kubectl";
 import { FakeApi } from "../../support/cluster/FakeApi";
 import { withFolder } from "../../support/folders";
+import { ledgers } from "../../support/stoppedApps";
 
 const labels = { "app.kubernetes.io/name": "backend" };
 
@@ -311,4 +312,22 @@ describe("bramble apps debug", () => {
       assert.match(text, fix);
     }
   });
+});
+
+describe("apps restart", () => {
+  const kubectl: Kubectl = ([verb = "", , path]) =>
+    path === "/api/v1/namespaces/restorer/configmaps/ledger"
+      ? Promise.resolve(JSON.stringify(ledgers.held))
+      : Promise.reject(new Error(`went on to ${verb}`));
+
+  it("refuses an app that stays stopped, and no other", () =>
+    withBackend(kubectl, async (app) => {
+      for (const kind of ["Deployment", "CronJob"])
+        await assert.rejects(
+          restartApp({ ...app, workload: { ...app.workload, kind } }),
+          /backend stays stopped, .*\n→ .*rollback backend --data/,
+        );
+      for (const workload of [deployment("apps", "db"), deployment("media")])
+        await assert.rejects(restartApp({ ...app, workload }), /went on to patch/);
+    }));
 });

@@ -4,6 +4,7 @@ import { span } from "../../../operations/doctor/check";
 import { examine } from "../../../operations/doctor/doctor";
 import { exitCodeOf, renderExamined } from "../../../operations/doctor/report";
 import { existingCluster } from "../../support/program";
+import { ledgers } from "../../support/stoppedApps";
 import { type Changes, inspected, now } from "./facts";
 
 const day = 86_400;
@@ -197,7 +198,7 @@ describe("operations/doctor", () => {
   it("passes no check of the cluster, and names no runbook, where no host answers (N2)", () => {
     const off = Object.fromEntries([1, 2, 3, 4].map((at) => [`pi-${String(at)}`, undefined]));
     const text = renderExamined(examined(off), true);
-    assert.match(text, /^cluster: 0 ok, 9 not checked$/m);
+    assert.match(text, /^cluster: 0 ok, 10 not checked$/m);
     assert.doesNotMatch(text, /failover/);
   });
 
@@ -219,6 +220,25 @@ describe("operations/doctor", () => {
     assert.ok(ids(after({}), "cluster", "unknown").includes("backups"));
     const done = after({ lastSuccessfulTime: creationTimestamp });
     assert.ok(ids(done, "cluster", "ok").includes("backups"));
+  });
+
+  it("fails for an app that stays stopped, with the command that ends it", () => {
+    const having = (ledger: object) => ({ "pi-1": { ledgers: { items: [ledger] } } });
+    const report = (ledger: object) => renderExamined(examined(having(ledger)), false);
+    assert.match(
+      report(ledgers.held),
+      /FAIL .* backend stays stopped, because its migration has failed\n +→ .*rollback backend --data/,
+    );
+    assert.match(report(ledgers.unrestored), /FAIL .*the disk is full\n +→ .*apps restore/);
+    const foreign = { ...ledgers.held, metadata: { name: "ledger", namespace: "other" } };
+    for (const ledger of [ledgers.updating, ledgers.restoring, foreign])
+      assert.deepEqual(problems(having(ledger)), []);
+  });
+
+  it("does not pass a ledger that it could not read", () => {
+    const blind = { ledgers: null };
+    const changes = { "pi-1": blind, "pi-2": blind, "pi-3": blind };
+    assert.ok(ids(changes, "cluster", "unknown").includes("stopped"));
   });
 
   it("names the init container that holds a pod up", () => {

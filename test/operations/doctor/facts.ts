@@ -63,6 +63,7 @@ function printed(config: Config, { name, role }: HostConfig, changes: Changes): 
     newestSnapshot: now - 3 * 3600,
     failedCreations: { items: [] },
     releases: [],
+    ledgers: { items: [] },
   };
   return JSON.stringify({
     started: now + 1,

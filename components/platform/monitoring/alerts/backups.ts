@@ -31,6 +31,22 @@ const failed: AlertRow = {
   description: "{{ $labels.namespace }}/{{ $labels.cronjob }} has not succeeded since.",
 };
 
+/** The restorer sets this annotation on its ledger; see backup/restorer/held.ts. */
+export const heldAnnotation = "bramble.dev/held-apps";
+
+/** The label under which kube-state-metrics exports it. */
+const heldLabel = `annotation_${heldAnnotation.replaceAll(/\W/g, "_")}`;
+
+const staysStopped: AlertRow = {
+  name: "BrambleAppStaysStopped",
+  expression: `max by (apps) (label_join(kube_configmap_annotations{${heldLabel}!=""}, "apps", "", "${heldLabel}"))`,
+  // The restorer repeats a failed restore after a minute, which may end the problem.
+  holds: "5m",
+  severity: "critical",
+  summary: "Bramble keeps an app stopped to protect its data.",
+  description: "{{ $labels.apps }}: bramble doctor says why, and how to end it.",
+};
+
 /** The alerts for everything that has a backup. */
 export function backupAlerts({ snapshots, apps }: BackupAges = {}): readonly AlertRow[] {
   const tooOld = [
@@ -47,6 +63,6 @@ export function backupAlerts({ snapshots, apps }: BackupAges = {}): readonly Ale
       summary: "Something has no fresh backup.",
       description: "{{ $labels.what }}: the newest is from {{ $value | humanizeDuration }} ago.",
     },
-    ...(apps === undefined ? [] : [failed]),
+    ...(apps === undefined ? [] : [failed, staysStopped]),
   ];
 }

@@ -13,8 +13,36 @@ const failedRun = {
   [`kube_job_failed{${run},condition="true"}`]: "1x5",
 };
 
+const ledger = 'namespace="restorer",configmap="ledger"';
+const held = `kube_configmap_annotations{${ledger},annotation_bramble_dev_held_apps="apps/notes"}`;
+
 /** Copies of the cluster's state, and of volumes and databases. */
 export const backupsCases: readonly AlertCase[] = [
+  {
+    alert: "BrambleAppStaysStopped",
+    when: "the restorer holds an app",
+    series: { [held]: "1x10" },
+    at: "6m",
+    fires: {
+      labels: { apps: "apps/notes" },
+      says: "apps/notes: bramble doctor says why, and how to end it.",
+    },
+  },
+  {
+    alert: "BrambleAppStaysStopped",
+    when: "a restore succeeds at its next try",
+    series: { [held]: "1x3 stale" },
+    at: "3m",
+  },
+  {
+    alert: "BrambleAppStaysStopped",
+    when: "an update keeps an app stopped for an hour",
+    series: {
+      [`kube_configmap_annotations{${ledger}}`]: "1x60",
+      'kube_deployment_spec_replicas{namespace="apps",deployment="notes"}': "0x60",
+    },
+    at: "1h",
+  },
   {
     alert: "BrambleBackupFailed",
     when: "the first run has failed",

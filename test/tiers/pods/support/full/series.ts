@@ -31,6 +31,7 @@ export const absent = {
   "a root that is no overlay": /^node_filesystem_readonly\{mountpoint="\/"/,
   "a failed request or a killed container": /code=~"5\.\."|OOMKilled/,
   "a fault that a test causes": /^(kube_job_failed|ALERTS\{)/,
+  "an app that stays stopped": /annotation_bramble_dev_held_apps/,
   "an Application of Argo CD": /^argocd_app_info/,
   "cert-manager": /^certmanager_/,
   "the media apps and their exporters": /^(\{__name__=~"\()?(\w+arr|sabnzbd|qbittorrent)[_|]/,
