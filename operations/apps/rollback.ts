@@ -40,7 +40,7 @@ async function startAsItIs(app: RunningApp, confirm: typeof typedWord): Promise<
   const reverts = checkpoint ? await planReverts(cluster, checkpoint, group, [app.app]) : [];
   const warning = `This starts ${namesOf(group)} on the data that an unfinished update has left. --data would restore the data from before it.`;
   if (!(await confirm(warning, app.app))) return 1;
-  await revertApps(cluster, new Stops(cluster), group, reverts, new Map());
+  await revertApps(cluster, new Stops(cluster), group, reverts, new Map(), { app: app.app });
   for (const { version } of reverts) app.print(`${version.name} returns to ${imageOf(version)}\n`);
   app.print("The next pulumi up deploys the stack file's version again.\n");
   return 0;

@@ -161,7 +161,7 @@ export async function rollBackData(
 
   const outcomes = await recordRun({ stack, directory, kind: "restore", nodes: [] }, ({ phase }) =>
     phase(`roll ${name} back`, () =>
-      revertApps(cluster, new Stops(cluster), group, reverts, chosenBackups),
+      revertApps(cluster, new Stops(cluster), group, reverts, chosenBackups, { app: name }),
     ),
   ).catch((error: unknown) => {
     throw new Error(`${name} is not rolled back: ${(error as Error).message}`);

@@ -22,7 +22,7 @@ import {
   appNameIn,
   namesOf,
   podTemplate,
-  readDeployed,
+  readSettled,
   tagsOf,
 } from "./deployed";
 import { lastBackup, notBackedUp, skipVariable } from "./lastBackup";
@@ -215,17 +215,22 @@ export class ChangeGuard {
     const names = namesOf(removed.map(({ metadata }) => metadata));
     await this.whenConnected(`${names} is not removed`, async (run) => {
       const isRemoved = (app: Controller) => removed.map(keyOf).includes(keyOf(app));
-      if (!(await this.skipsBackup(names))) {
+      // A stack file without its last data has no backups, but the cluster still has their jobs.
+      const mayHaveJobs = !this.isSkipped && !this.apps.keepsData();
+      if (mayHaveJobs || !(await this.skipsBackup(names))) {
         const namespaces = [
           ...this.stack.namespaces,
           ...removed.map((one) => one.metadata.namespace),
         ];
-        const { apps } = await readDeployed(run.api, { ...this.stack, namespaces });
+        const { apps } = await readSettled(run, { ...this.stack, namespaces });
         const data = existingData(apps.filter(({ controllers }) => controllers.some(isRemoved)));
         const users = apps.filter(
           (app) => app.controllers.length > 0 && app.data.some((one) => data.includes(one)),
         );
-        if (data.length === 0) return;
+        if (data.length === 0) {
+          await this.skipsBackup(names);
+          return;
+        }
         await this.outside.announce(
           `backup before the removal: ${tagsOf(data)}; this stops ${namesOf(users)}`,
         );
@@ -241,8 +246,8 @@ export class ChangeGuard {
   }
 
   /** The apps in the cluster, except those that this run has stopped in order to remove them. */
-  private async remainingApps({ api }: Run): Promise<App[]> {
-    const { apps } = await readDeployed(api, this.stack);
+  private async remainingApps(run: Run): Promise<App[]> {
+    const { apps } = await readSettled(run, this.stack);
     return apps.filter(
       ({ controllers }) => !controllers.some((one) => this.stoppedForRemoval.includes(keyOf(one))),
     );

@@ -151,10 +151,6 @@ export class Stops {
     }
   }
 
-  has(app: Controller): boolean {
-    return this.isStopped(stopPathOf(app));
-  }
-
   private isStopped(path: string): boolean {
     return Object.keys(this.apps.get(path) ?? {}).length > 0;
   }

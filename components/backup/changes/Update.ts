@@ -355,12 +355,9 @@ export class Update {
     await stops.start();
     const lines = [`The update is not undone, because ${obstacle}. The data stays as it is.`];
     for (const known of controllersOf(group)) {
-      const template = podTemplate(
-        (await read<Controller>(run.api, controllerPath(known))) ?? known,
-      );
-      lines.push(
-        `  ${known.metadata.name} ${stops.has(known) ? "stays stopped" : "is"} at ${imageOf({ template })}`,
-      );
+      const live = (await read<Controller>(run.api, controllerPath(known))) ?? known;
+      const is = live.spec.replicas === 0 || live.spec.suspend ? "stays stopped" : "is";
+      lines.push(`  ${known.metadata.name} ${is} at ${imageOf({ template: podTemplate(live) })}`);
     }
     const back = `bramble apps rollback ${name}`;
     const choices = [
@@ -390,7 +387,8 @@ export class Update {
     run.tell(`undoing the update of ${names.join(", ")}`);
     const hasRun = isArmed && [...this.stages.values()].some((stage) => stage !== "applied");
     const backups = hasRun ? checkpointBackups(checkpoint, group) : new Map<never, never>();
-    const outcomes = await revertApps(run, stops, isArmed ? group : [], reverts, backups, true);
+    const options = { app: appNameIn(key), isFinal: true };
+    const outcomes = await revertApps(run, stops, isArmed ? group : [], reverts, backups, options);
     const hasServed = this.hasBackup && !isArmed;
     for (const name of this.scope === "pod" ? [] : names)
       await editHistory(run, name, (old) =>

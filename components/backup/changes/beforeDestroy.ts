@@ -5,7 +5,7 @@ import { manualPage } from "../../../config/problems/manual";
 import { foreignApi, ownApi } from "../../cluster/api";
 import { Unavailable } from "../../cluster/patience.ts";
 import { realClock } from "../../cluster/waiting";
-import { readDeployed } from "./deployed";
+import { readSettled } from "./deployed";
 import { lastBackup, notBackedUp } from "./lastBackup";
 import { Stops } from "./Stops";
 
@@ -31,7 +31,7 @@ async function main(): Promise<void> {
   const api =
     source === "k3s" ? ownApi(kubeconfig, patience) : foreignApi(kubeconfig, context, patience);
   const cluster = { api, restorer, clock: realClock, tell: console.log };
-  const { apps, data } = await readDeployed(api, { namespaces });
+  const { apps, data } = await readSettled(cluster, { namespaces });
   await lastBackup(cluster, new Stops(cluster, stoppedSeconds), apps, data);
 }
 

@@ -5,7 +5,7 @@ import type { apps, batch, core } from "@pulumi/kubernetes/types/output";
 import { type Api, list } from "../../cluster/api";
 import { hostsOf } from "../../cluster/nodes";
 import { hasLabels } from "../../cluster/objects";
-import type { Watch } from "../../cluster/waiting";
+import { waitUntil, type Watch } from "../../cluster/waiting";
 import { tagOf, templateOf } from "../restorer/jobs.ts";
 import {
   closedGates as awaitingContainers,
@@ -184,7 +184,7 @@ function isControllerOf(
 export async function readDeployed(
   api: Api,
   { namespaces, declared = [] }: DeclaredStack,
-): Promise<{ apps: App[]; data: Data[] }> {
+): Promise<{ apps: App[]; data: Data[]; awaited: string[] }> {
   const listInStack = async <T extends Stored>(path: string) =>
     (await list<T>(api, path)).filter(({ metadata }) => namespaces.includes(metadata.namespace));
   const [cronJobs, deployments, sets, pods, databases, volumes] = await Promise.all([
@@ -246,7 +246,20 @@ export async function readDeployed(
     const isUsed = (one: Data) => app.tags.includes(one.tag) || own.some((by) => isUsedBy(by, one));
     return { ...app, controllers: own, data: data.filter(isUsed) };
   });
-  return { apps, data };
+  return { apps, data, awaited };
+}
+
+/**
+ * Like {@link readDeployed}, before a backup. Every pod that starts waits for its volume for a
+ * moment. That volume must not count as missing, or it would get no backup.
+ */
+export async function readSettled({ api, clock }: Watch, stack: DeclaredStack) {
+  let deployed = await readDeployed(api, stack);
+  await waitUntil(async () => {
+    if (deployed.awaited.length > 0) deployed = await readDeployed(api, stack);
+    return deployed.awaited.map((line) => ({ line, patience: 8 }));
+  }, clock);
+  return deployed;
 }
 
 export const dataOf = (apps: readonly App[]): Data[] => [

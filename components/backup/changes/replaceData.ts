@@ -157,6 +157,7 @@ export const checkpointBackups = ({ backups }: Checkpoint, group: readonly App[]
  * Reverts apps to earlier versions, restores their data, and starts them.
  *
  * @param group the apps to stop meanwhile.
+ * @param options `app` has the checkpoint in its history, which others of its group may lack.
  * @throws Error if the data cannot be restored. The apps then keep their present versions, unless
  *   they stay stopped for the restorer to finish.
  */
@@ -166,7 +167,7 @@ export async function revertApps(
   group: readonly App[],
   reverts: readonly Revert[],
   chosenBackups: ChosenBackups,
-  isFinal = false,
+  { app = reverts[0]?.version.name ?? "", isFinal = false } = {},
 ): Promise<Replaced["outcomes"]> {
   const presentVersions: Revert[] = [];
   for (const { live } of reverts)
@@ -177,7 +178,7 @@ export async function revertApps(
   const outcomes = await stops.during(
     group,
     async () => {
-      const [app = "", isBegun] = [reverts[0]?.version.name, stops.undo !== undefined];
+      const isBegun = stops.undo !== undefined;
       stops.undo = { app, isReverted: false };
       // Revert the versions first: if this process ends, the restorer can finish only the data.
       const begin = async () => {
