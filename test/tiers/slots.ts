@@ -144,6 +144,7 @@ export const slots: readonly Slot[] = [
   of("scripts")("cuts-rotation", 14, "cuts/rotation cuts/moves"),
   of("scripts")("cuts-authorities", 7, "cuts/authorities"),
   of("scripts")("cuts-restore", 9, "cuts/snapshots"),
+  of("model")("every-step", 4, "every-step"),
   of("alerts")("alerts", 4, "rules expressions routes delivery limits"),
   of("media")("media", 1, "downloads"),
   of("package")("package", 4, "own-folder"),

@@ -127,6 +127,12 @@ export const tiers = {
     labs: [],
   },
   media: { trouble: requirements, prepare: () => installClients().then(downloadClients), labs: [] },
+  model: {
+    trouble: () => undefined,
+    prepare: () =>
+      Promise.resolve("the fake cluster; Kubernetes, Pulumi's engine and the backup jobs STAND-IN"),
+    labs: [],
+  },
   package: {
     trouble: () => undefined,
     prepare: () => Promise.resolve("the packed tarball, installed by npm"),

@@ -13,7 +13,7 @@ const turns = [
   "third-release expiry run-faults going-back bastion",
   "lost-data edits programs",
   "replica dumps migration first-contact edge-hosts",
-  "updates traffic imports untidy-data compose",
+  "updates traffic imports untidy-data compose every-step",
   "monitoring",
   "upkeep snapshots host-scripts cuts-hosts cuts-rotation cuts-restore",
   "cluster-faults doctor adoption gitops cuts-install cuts-authorities",

@@ -85,6 +85,11 @@ export interface Process {
   readonly writes: string[];
   /** It dies instead of making more writes than this. */
   lives: number;
+  /** Runs before each write that is more than a heartbeat. */
+  onWrite?: (request: string) => void;
+  /** Its laptop sleeps until this second: it does nothing, and a request on its way arrives late. */
+  wakesAt: number;
+  sleptSeconds: number;
   /** How many requests it has made. */
   calls: number;
   /** The request that fails once, by its number. */
@@ -102,6 +107,8 @@ export class FakeApi {
   readonly loops: (() => unknown)[] = [];
   /** What every request fails with. */
   outage: Transient | undefined;
+  /** Runs when a container has started or ended. */
+  onStep: (what: string) => void = () => undefined;
   readonly logs = new Map<string, string>();
   private readonly objects = new Map<string, Map<string, Stored>>();
   private sleepers: (() => void)[] = [];
@@ -152,7 +159,14 @@ export class FakeApi {
 
   process(): Process {
     const never = new Promise<never>(() => undefined);
+    const pause = async () => {
+      do await (own.lives < 0 ? never : new Promise<void>((wake) => this.sleepers.push(wake)));
+      while (this.second < own.wakesAt);
+    };
     const send: Api = async (path, method = "GET", body) => {
+      if (method !== "GET" && own.lives >= 0 && !this.isHeartbeat(path, body))
+        own.onWrite?.(`${method} ${path}`);
+      if (this.second < own.wakesAt) await pause();
       if (method !== "GET" && own.lives >= 0) own.lives -= 1;
       await (own.lives < 0 ? never : undefined);
       if (this.outage) throw this.outage;
@@ -166,10 +180,10 @@ export class FakeApi {
     const tell = (line: string) => void own.said.push([this.second, line]);
     const clock: Clock = {
       now: () => this.now,
-      pause: () => (own.lives < 0 ? never : new Promise<void>((wake) => this.sleepers.push(wake))),
+      pause,
       every: (seconds, work) => {
         const loop = () => {
-          if (this.second % seconds === 0 && own.lives >= 0) work();
+          if (this.second % seconds === 0 && own.lives >= 0 && this.second >= own.wakesAt) work();
         };
         this.loops.push(loop);
         return () => void this.loops.splice(this.loops.indexOf(loop), 1);
@@ -181,6 +195,8 @@ export class FakeApi {
       writes: [],
       lives: Infinity,
       calls: 0,
+      wakesAt: 0,
+      sleptSeconds: 0,
       tell,
       clock,
       kubectl: async ([verb = "", raw, path = ""], input) => {
@@ -210,6 +226,14 @@ export class FakeApi {
       for (const loop of [...this.loops]) await loop();
       for (const wake of this.sleepers.splice(0)) wake();
     }
+  }
+
+  private isHeartbeat(path: string, body: Partial<Stored> = {}): boolean {
+    if (!path.endsWith("/ledger")) return false;
+    const [one, other] = [body, this.get("configmaps", body.metadata?.namespace, "ledger")].map(
+      (ledger) => JSON.stringify(ledger?.data ?? {}).replaceAll(/heartbeat\W+\d+/g, ""),
+    );
+    return one === other;
   }
 
   private of(plural: string): Map<string, Stored> {

@@ -17,8 +17,9 @@ import type { RunningApp } from "../../../operations/apps/findApp";
 import { withFolder } from "../folders";
 import { frozen } from "../frozen";
 import { ownCluster, plausibleOutputs, runProgram, type Sections } from "../program";
-import { pluralOf, type Process, type Stored } from "./FakeApi";
-import { FakeCluster, restorer } from "./FakeCluster";
+import { pluralOf, type Process, specText, type Stored } from "./FakeApi";
+import { FakeCluster } from "./FakeCluster";
+import { restorer } from "./FakeData";
 import { guardedStack } from "../../../components/workloads/declaredApps";
 
 const base = {
@@ -60,12 +61,24 @@ export interface Ended {
   readonly said: string;
   readonly seconds: number;
   readonly process: Process;
+  /** How many writes it has made, and how often a container has started or ended meanwhile. */
+  readonly steps: number;
 }
+
+/** A run outlasts a short power cut. After the other, the hosts boot when the run has failed. */
+export const interruptions = ["kill", "power cut", "short power cut", "sleep"] as const;
 
 /** What goes wrong while a process runs. */
 export interface Trouble {
   /** It is killed at this write. */
   readonly killedAt?: number;
+  /** It is killed after so many seconds. */
+  readonly killedAfter?: number;
+  /** At the step of this number, or at the first one that matches. */
+  readonly interrupted?: {
+    readonly by: (typeof interruptions)[number];
+    readonly step: number | RegExp;
+  };
   readonly fault?: Process["fault"];
   /** pi-2 dies after so many seconds. */
   readonly hostDiesAfter?: number;
@@ -77,8 +90,16 @@ const configs = new Map<string, Config>();
 /** The resources of stack files. Tests of faults deploy the same file hundreds of times. */
 const programs = new Map<string, readonly Resource[]>();
 
+const guarded = new WeakMap<Config, ReturnType<typeof guardedStack>>();
+
+function guardedOf(config: Config) {
+  const stack = guarded.get(config) ?? guardedStack(config);
+  guarded.set(config, stack);
+  return stack;
+}
+
 const faked =
-  /:(Secret|ConfigMap|Job|Deployment|CronJob|Database|ClusterPatch|PersistentVolumeClaimPatch)$/;
+  /:(Secret|ConfigMap|Job|Deployment|CronJob|HorizontalPodAutoscaler|Database|ClusterPatch|PersistentVolumeClaimPatch)$/;
 
 async function resourcesOf(file: Sections, secrets: Record<string, string>): Promise<Resource[]> {
   const { registrations } = await runProgram(
@@ -109,6 +130,8 @@ export class FakeStack {
   password = "first";
   private readonly state = new Map<string, Resource>();
   private isIncomplete = false;
+  /** Until a run has succeeded. The state is also empty after the last app has been removed. */
+  private isFirst = true;
   private running: Process | undefined;
 
   constructor(readonly directory: string) {}
@@ -226,6 +249,18 @@ export class FakeStack {
     );
     own.lives = trouble.killedAt ?? Infinity;
     own.fault = trouble.fault;
+    let [steps, { interrupted }] = [0, trouble];
+    own.onWrite = cluster.onStep = (what) => {
+      const { by, step } = interrupted ?? {};
+      const isDue = step instanceof RegExp ? step.test(what) : step === steps;
+      steps += 1;
+      if (!by || !isDue || own.lives < 0) return;
+      interrupted = undefined;
+      own.tell(`(${by}: ${what})`);
+      if (by === "kill") this.kill();
+      else if (by === "sleep") own.wakesAt = cluster.second + (own.sleptSeconds = 90);
+      else cluster.cutPower(by === "power cut" ? Infinity : 40);
+    };
     let error: string | undefined;
     work(own).then(
       () => (error = ""),
@@ -234,17 +269,19 @@ export class FakeStack {
     const isOver = () => {
       if (cluster.second === began + (trouble.hostDiesAfter ?? -1))
         cluster.diedAt ??= cluster.second;
+      if (cluster.second === began + (trouble.killedAfter ?? -1)) this.kill();
       return error !== undefined || own.lives < 0;
     };
     const hasEnded = await cluster.run(isOver, 3600);
     const said = own.said.map(([, line]) => line.trimEnd()).join("\n");
     assert.ok(hasEnded, `it does not end:\n${said}`);
     own.lives = -1;
+    cluster.boot();
     // A killed command has not removed its own.
     for (const [signal, before] of handlers)
       for (const one of process.listeners(signal))
         if (!before.includes(one)) process.off(signal, one);
-    return { error: error ?? "killed", said, seconds: cluster.second - began, process: own };
+    return { error: error ?? "killed", said, seconds: cluster.second - began, process: own, steps };
   }
 
   private async deploy(
@@ -267,7 +304,7 @@ export class FakeStack {
             },
           ),
       },
-      guardedStack(this.config),
+      guardedOf(this.config),
     );
     const rollouts = new Rollouts(own.api, own.tell, own.clock);
     rollouts.stoppedWaits = async (app) => stoppedWaits(await readLedger(own.api, restorer), app);
@@ -310,7 +347,7 @@ export class FakeStack {
         pluralOf(inputs.kind ?? ""),
       ];
       if (run.hasFailed) return;
-      if (JSON.stringify(old) === JSON.stringify(inputs) && !repair) return registered();
+      if (specText(old) === specText(inputs) && !repair) return registered();
       const live = cluster.get(plural, inputs.metadata.namespace, inputs.metadata.name);
       const isReplaced =
         plural === "jobs" &&
@@ -334,7 +371,7 @@ export class FakeStack {
       if (isPreview) return registered();
       while ((await repair?.fix?.({ inputs, isUpdate: old !== undefined && !isReplaced }))?.length)
         await own.clock.pause();
-      if (past.resources.length === 0) {
+      if (this.isFirst && past.resources.length === 0) {
         const creation = { ...one, retainOnDelete: false, isRecorded: false, isLeftover: false };
         await checkCreation(objects, creation, { isPreview, warn: own.tell });
       }
@@ -386,7 +423,7 @@ export class FakeStack {
         cluster.remove(pluralOf(inputs.kind ?? ""), inputs);
       state.delete(urn);
     }
-    this.isIncomplete = false;
+    this.isIncomplete = this.isFirst = false;
   }
 
   private runs(key: string): boolean {
@@ -411,8 +448,13 @@ export class FakeStack {
     const kept = Object.entries(old?.data ?? {}).filter(([key]) =>
       JSON.stringify(others).includes(`"f:${key}"`),
     );
+    // Pulumi ignores the replicas of an app that has an autoscaler.
+    const { replicas } = (old?.spec ?? {}) as { replicas?: number };
+    const isScaled =
+      replicas !== undefined && typeof this.config.apps[metadata.name]?.replicas === "object";
     const live = cluster.put(pluralOf(kind), {
       ...inputs,
+      ...(isScaled && { spec: { ...inputs.spec, replicas } }),
       ...(inputs.data && { data: { ...Object.fromEntries(kept), ...inputs.data } }),
       metadata: { ...metadata, managedFields: [...managedFields, ...others] },
     });

@@ -233,6 +233,10 @@ describe("an update that is never undone unasked", () => {
       assert.deepEqual(stack.cluster.serving("shop"), []);
       assert.equal((await stack.command("shop", (app) => rollBack(app, agreed))).error, "");
       await stack.settle();
+      assert.deepEqual(
+        stack.cluster.faults.splice(0),
+        tags.map(() => "shop has started on the data of an unfinished migration"),
+      );
       assert.deepEqual(stack.cluster.serving("shop"), ["acme/shop:1 1"]);
     }),
   );

@@ -1,0 +1,138 @@
+import { tagOf } from "../../../components/backup/restorer/jobs.ts";
+import type { PodSpec } from "../../../components/backup/restorer/objects.ts";
+import { stoppedIn } from "../../../components/backup/restorer/stopped.ts";
+import { FakeApi, type Stored } from "./FakeApi";
+import { type Pod, tagsOf, variable } from "./pods";
+import { Writes } from "./Writes";
+
+/** What a volume or a database holds. */
+export interface Content {
+  readonly writes: readonly number[];
+  /** The restore that it last came from. */
+  readonly moment: string;
+  /** The work that has begun to change it, and has not succeeded. */
+  readonly unfinished?: "restore" | "migration" | undefined;
+}
+
+export interface Backup extends Content {
+  readonly tag: string;
+  readonly generation: number;
+  readonly reason: string;
+  readonly time: string;
+  /** The last write that any app had acknowledged by then. */
+  readonly last: number;
+}
+
+/** How a container ends. */
+export type Exit = readonly [exitCode: number, message?: string];
+
+export const restorer = "restorer";
+
+/** Adds volumes, databases, their backups and the work of the backup jobs to the API. */
+export class FakeData extends FakeApi {
+  readonly data = new Map<string, Content>();
+  readonly backups: Backup[] = [];
+  readonly writes = new Writes();
+  readonly acknowledged = this.writes.acknowledged;
+  /** The backups that the user has asked for. Each excuses the writes after it, once. */
+  readonly requested = new Set<Backup | undefined>();
+  /** Whether the apps in `writers` get a write each second. */
+  isWritten = false;
+  writers = ["shop"];
+  /** The apps that were scaled to 0, and have not run since. */
+  readonly stopped = new Set<string>();
+  /** Backup jobs for which `<action> <tag>` matches fail. */
+  failing = /^$/;
+  /** The tag of a volume with a file that its jobs cannot read. */
+  unreadable: string | undefined;
+  /** `<action> <tag>` of each backup job, and `before <image>`, as they ended. */
+  readonly done: string[] = [];
+  /** What must never happen, and has. */
+  readonly faults: string[] = [];
+
+  get ledger(): Stored {
+    return this.get("configmaps", restorer, "ledger") ?? { metadata: { name: "" } };
+  }
+
+  contentOf(tag: string): Content {
+    return this.data.get(tag) ?? { writes: [], moment: "" };
+  }
+
+  change(tags: readonly string[], change: Partial<Content>): void {
+    for (const tag of tags) this.data.set(tag, { ...this.contentOf(tag), ...change });
+  }
+
+  /** The backup from which lost data would come back. */
+  newest(tag: string): Backup | undefined {
+    return this.backups.findLast((one) => one.tag === tag && one.reason !== "safety");
+  }
+
+  /** The backup that a restore names. */
+  backupOf(tag: string, copy = ""): Backup | undefined {
+    return copy.startsWith("@")
+      ? this.backups.find((one) => one.tag === tag && `@${one.generation}` === copy)
+      : this.newest(tag);
+  }
+
+  /** One second of a backup job. It follows components/backup/container/restic.sh. */
+  backupJob(pod: Pod, age: number): Exit | undefined {
+    const tag = tagOf(pod.spec as PodSpec) ?? `postgres-${variable(pod, "DATABASE") ?? ""}`;
+    const action = variable(pod, "ACTION") ?? "";
+    const isDraft = action === "checkpoint" && !variable(pod, "KEEPER");
+    const name = `${isDraft ? "draft" : action} ${tag}`;
+    const found = action === "restore" ? this.backupOf(tag, variable(pod, "COPY")) : undefined;
+    const replaces = !this.failing.test(name) && (found !== undefined || action === "empty");
+    if (replaces) this.replaceHalf(pod, tag);
+    if (age < 3) return undefined;
+    this.done.push(name);
+    if (replaces) return this.replace(tag, found);
+    if (this.failing.test(name)) return [1, "noise\nthe destination cannot be read\n"];
+    if (action === "restore") return [1, "it has no backup"];
+    if (action === "create" || action === "emptied") return [0, '{"result":"unchanged"}'];
+    return this.save(tag, action, isDraft);
+  }
+
+  private save(tag: string, reason: string, isDraft: boolean): Exit {
+    const [{ time }, last] = [this, this.acknowledged.length];
+    const generation = this.second * 10 + (this.backups.length % 10);
+    if (!isDraft)
+      this.backups.push({ ...this.contentOf(tag), tag, generation, reason, time, last });
+    const lacks = this.unreadable === tag && { isIncomplete: true, notes: ["saved without: key"] };
+    const hasFailed = lacks !== false && reason === "save";
+    const result = hasFailed ? "failed" : "saved";
+    return [
+      Number(hasFailed),
+      JSON.stringify({ result, time, generation, places: ["nas"], ...lacks }),
+    ];
+  }
+
+  private replaceHalf(job: Pod, tag: string): void {
+    const writer = this.all<Pod>("pods").find(
+      (one) =>
+        one !== job &&
+        one.status.phase === "Running" &&
+        !one.metadata.labels?.["bramble.dev/format"] &&
+        tagsOf(one).includes(tag),
+    );
+    if (writer) this.faults.push(`${tag} was replaced below ${writer.metadata.name}`);
+    const writes = this.contentOf(tag).writes.filter((write) => write % 2 === 0);
+    this.change([tag], { writes, unfinished: "restore" });
+  }
+
+  private replace(tag: string, backup: Backup | undefined): Exit {
+    const [run = ""] =
+      stoppedIn(this.ledger.data).find(([, one]) => one.restoring?.steps[0]?.tag === tag) ?? [];
+    const { writes = [], unfinished } = backup ?? {};
+    if (backup && this.requested.delete(backup)) {
+      const later = this.writes.owed(tag).filter((write) => write > backup.last);
+      this.writes.excuse(tag, later, "given up for a restore", this.second);
+    }
+    this.writes.oweAgain(tag, writes);
+    this.change([tag], {
+      writes,
+      unfinished,
+      moment: backup?.reason === "safety" ? backup.moment : run,
+    });
+    return [0, JSON.stringify({ result: backup ? "restored" : "empty", time: this.time })];
+  }
+}

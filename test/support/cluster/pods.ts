@@ -1,0 +1,35 @@
+import type { core } from "@pulumi/kubernetes/types/output";
+import { storageOf, type Template } from "../../../components/backup/changes/deployed";
+import type { Sparse } from "../../../components/shared/sparse";
+import type { Stored } from "./FakeApi";
+
+export type Pod = Stored & {
+  spec: NonNullable<Template["spec"]>;
+  status: Sparse<core.v1.PodStatus>;
+};
+
+export const appOf = ({ metadata }: Stored) => metadata.labels?.["app.kubernetes.io/name"] ?? "";
+
+export const imageOf = ({ spec }: Pod) => spec.containers?.[0]?.image ?? "";
+
+export const variable = ({ spec }: Pod, name: string) =>
+  spec.containers?.[0]?.env?.find((one) => one.name === name)?.value;
+
+export const isOfJob = ({ metadata }: Pod) => metadata.labels?.["job-name"] !== undefined;
+
+export const isReady = ({ status, metadata }: Pod) =>
+  status.conditions?.[0]?.status === "True" && !metadata.deletionTimestamp;
+
+/** Each write asks for the tags of its pod, and a stored spec does not change. */
+const known = new WeakMap<Pod["spec"], readonly string[]>();
+
+/** The volumes and databases of a pod. */
+export function tagsOf({ spec }: Pod): readonly string[] {
+  let tags = known.get(spec);
+  if (tags === undefined) {
+    const { databases, folders } = storageOf({ spec });
+    tags = [...new Set([...databases, ...folders.map(({ claim }) => `apps.${claim}`)])];
+    known.set(spec, tags);
+  }
+  return tags;
+}
