@@ -7,16 +7,17 @@ import { type Tier, tiers } from "./tiers";
  * its turn. If a turn grows too long, test/slots.test.ts says so: move a slot to another.
  */
 const turns = [
-  "core slow-api existing lab",
+  "core upkeep existing lab",
   "first-release signatures servers first-cluster backup-jobs timeline dump-scripts alerts media package registry",
   "older-release interruptions homelab",
   "third-release expiry run-faults going-back bastion",
-  "lost-data edits programs",
+  "lost-data edits",
   "replica dumps migration first-contact edge-hosts",
-  "updates traffic imports untidy-data compose every-step",
+  "updates traffic imports untidy-data compose",
   "monitoring",
-  "upkeep snapshots host-scripts cuts-hosts cuts-rotation cuts-restore",
+  "programs snapshots host-scripts cuts-hosts cuts-rotation cuts-restore",
   "cluster-faults doctor adoption gitops cuts-install cuts-authorities",
+  "slow-api undo every-step",
 ];
 
 export const plannedRuns = (): Slot[][] => turns.map((turn) => turn.split(" ").flatMap(slotsNamed));
