@@ -160,11 +160,16 @@ export function hasSnapshotCopies(config: Config): boolean {
   );
 }
 
+/** Whether the apps' data would be backed up, if there were any. */
+export function canBackUpApps(config: Config): boolean {
+  const { ops, k3s } = config;
+  const isNamed = destinationKinds.some((kind) => ops.appBackups[kind] !== undefined);
+  const hasPlace = isNamed || k3s.snapshots.offHost !== undefined || keepers(config).length > 0;
+  return ops.appBackups.enabled && hasPlace;
+}
+
 export function hasAppBackups(config: Config): boolean {
-  return (
-    appBackupDestination(config) !== undefined ||
-    (wantsAppBackups(config) && keepers(config).length > 0)
-  );
+  return wantsAppBackups(config) && canBackUpApps(config);
 }
 
 /**

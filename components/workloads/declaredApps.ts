@@ -7,7 +7,7 @@ import { appsOf } from "../backup/settings";
 import { applicationPath } from "../gitops/pause";
 import { argoCdNamespace } from "../gitops/renderApplication";
 import { secretVariables } from "../../config/apps/container";
-import { hasAppBackups } from "../../config/derived";
+import { canBackUpApps } from "../../config/derived";
 import { stackWorkloads } from "./workloads";
 import { restorerNamespace } from "./backups";
 
@@ -87,7 +87,7 @@ export function guardedStack(config: Config): GuardedStack {
       .map(({ namespace }) => namespace)
       .concat(appsNamespace),
     restorer: restorerNamespace(config),
-    hasBackups: hasAppBackups(config),
+    hasBackups: canBackUpApps(config),
     undoes: config.ops.undoFailedUpdates,
   };
 }

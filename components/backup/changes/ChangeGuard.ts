@@ -44,6 +44,7 @@ export interface GuardedStack extends Required<DeclaredStack> {
   /** The user's own apps and the media apps, as `<namespace>/<name>`. */
   readonly apps: readonly string[];
   readonly restorer: string;
+  /** Whether data gets backups. That still holds in the run that removes the last data. */
   readonly hasBackups: boolean;
   readonly undoes: boolean;
 }
@@ -215,9 +216,7 @@ export class ChangeGuard {
     const names = namesOf(removed.map(({ metadata }) => metadata));
     await this.whenConnected(`${names} is not removed`, async (run) => {
       const isRemoved = (app: Controller) => removed.map(keyOf).includes(keyOf(app));
-      // A stack file without its last data has no backups, but the cluster still has their jobs.
-      const mayHaveJobs = !this.isSkipped && !this.apps.keepsData();
-      if (mayHaveJobs || !(await this.skipsBackup(names))) {
+      if (!(await this.skipsBackup(names))) {
         const namespaces = [
           ...this.stack.namespaces,
           ...removed.map((one) => one.metadata.namespace),
@@ -227,10 +226,7 @@ export class ChangeGuard {
         const users = apps.filter(
           (app) => app.controllers.length > 0 && app.data.some((one) => data.includes(one)),
         );
-        if (data.length === 0) {
-          await this.skipsBackup(names);
-          return;
-        }
+        if (data.length === 0) return;
         await this.outside.announce(
           `backup before the removal: ${tagsOf(data)}; this stops ${namesOf(users)}`,
         );
@@ -303,7 +299,7 @@ export class ChangeGuard {
     const hasData =
       hasStorage(live) || writesFiles(live) || named.some(({ servers }) => servers.length > 0);
     let scope: Scope = isNewVersion ? "version" : "pod";
-    if (isNewVersion && hasData && ((await this.skipsBackup(name)) || dataOf(named).length === 0))
+    if (isNewVersion && hasData && (await this.skipsBackup(name, dataOf(named).length > 0)))
       scope = "versionWithoutBackup";
     const begun = this.updateOf(name);
     if (begun) return begun;
@@ -470,11 +466,13 @@ export class ChangeGuard {
     await this.outside.announce(`backup before the update${ofServer}: ${tagsOf(data)}${cost}`);
   }
 
-  private async skipsBackup(what: string): Promise<boolean> {
-    if (this.stack.hasBackups && !this.isSkipped) return false;
-    const why = this.isSkipped
-      ? `${skipVariable} is set`
-      : "the stack has no backups: see ops.appBackups";
+  private async skipsBackup(what: string, hasJobs = true): Promise<boolean> {
+    const why = [
+      this.isSkipped && `${skipVariable} is set`,
+      !this.stack.hasBackups && "the stack has no backups: see ops.appBackups",
+      !hasJobs && "none of its volumes is backed up",
+    ].find(Boolean);
+    if (!why) return false;
     await this.outside.announce(`no backup of ${what} before this change, because ${why}`);
     return true;
   }

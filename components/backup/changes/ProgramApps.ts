@@ -141,13 +141,6 @@ export class ProgramApps {
       .filter((app) => !this.isOfApp({ ...app, kind: "Deployment" }) && hasStorage(app));
   }
 
-  /** Whether an app with data stays in the program. */
-  keepsData(): boolean {
-    return [...this.wanted.values()].some(
-      (app) => this.isOfApp(app) && Boolean(app.spec) && hasStorage(app),
-    );
-  }
-
   /** An app's `before` command in the state: empty if it has none, undefined without a state. */
   beforeOf(key: string): readonly string[] | undefined {
     const job = this.recordedAs(`${key}-before`, (type) => type.endsWith(":Job"))?.inputs;

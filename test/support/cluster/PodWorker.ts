@@ -88,7 +88,9 @@ export class PodWorker {
   }
 
   private end([exitCode, message = ""]: Exit, reason = exitCode ? "Error" : "Completed"): void {
-    const state = { terminated: { exitCode, reason, message } };
+    const { now, time: finishedAt } = this.cluster;
+    const startedAt = new Date(now - this.age * 1000).toISOString();
+    const state = { terminated: { exitCode, reason, message, startedAt, finishedAt } };
     this.age = 0;
     if (isOfJob(this.pod)) {
       this.report(exitCode ? "Failed" : "Succeeded", state);
