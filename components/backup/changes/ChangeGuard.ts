@@ -257,7 +257,6 @@ export class ChangeGuard {
     const [name, wanted, { isPreview }] = [appNameIn(key), this.apps.wanted.get(key), this.outside];
     const work = async (run: Run) => {
       if (!wanted?.spec) return;
-      if (this.isClosed) throw runError(`${name} is not updated, because the run has failed`);
       this.updateOf(name)?.refuseIfEnded(name);
       if (!this.updateOf(name))
         await awaitRelease(run, this.stack, this.order.groupOf(name), isPreview);
@@ -270,6 +269,7 @@ export class ChangeGuard {
       const template = (await valueOf<object>(podTemplate(wanted))) ?? {};
       const isNewVersion = part === "before" || differs(template, podTemplate(live));
       if (!isNewVersion && (part === "config" || isPreview)) return;
+      if (this.isClosed) throw runError(`${name} is not updated, because the run has failed`);
       const update = await this.updateFor(run, live, isNewVersion);
       if (isNewVersion) await this.announce(update);
       if (isPreview) return;
@@ -395,9 +395,18 @@ export class ChangeGuard {
       // A canary gets no trial: its requests show whether it works, and its app serves beside it.
       if (wanted.spec.jobTemplate || live.spec.jobTemplate || isCanary(key)) return undefined;
       const { spec } = (await read<Controller>(run.api, controllerPath(wanted))) ?? {};
+      const isSame =
+        update.scope === "pod" && !differs(podTemplate(live), spec?.template ?? {}, ["pod"]);
+      // Such a step is no update, and gets no verdict, unless it can end that of an earlier run.
+      if (isSame && (await readHistory(run, name)).update?.state !== "tried") {
+        this.begun.delete(key);
+        return undefined;
+      }
       const peers = this.stack.declared.find((app) => app.name === name)?.calls ?? [];
       const workload = { kind: "Deployment", namespace, name, wanted: spec } as const;
-      return rollouts?.trial(workload, peers, isOver, update.observe);
+      return rollouts?.trial(workload, peers, isOver, (pods) => {
+        update.observe(name, pods);
+      });
     });
   }
 

@@ -219,12 +219,12 @@ export class Stops {
   /**
    * Suspends the scheduled apps first, so that the others keep serving until the running Jobs end.
    *
-   * @param observe gets the pods of the apps until they have ended.
+   * @param observe gets the pods of each controller until they have ended.
    */
   async stop(
     apps: readonly App[],
     isRestore: boolean,
-    observe?: (pods: Pod[]) => void,
+    observe?: (name: string, pods: Pod[]) => void,
   ): Promise<void> {
     const { api } = this.cluster;
     const controllers = controllersOf(apps);
@@ -261,14 +261,15 @@ export class Stops {
         ];
       },
     );
-    observe?.(await this.pods(controllers));
+    const look = async () => {
+      const pods = await Promise.all(controllers.map((one) => this.pods([one])));
+      controllers.forEach(({ metadata }, index) => observe?.(metadata.name, pods[index] ?? []));
+      return pods.flat();
+    };
+    if (observe) await look();
     for (const one of controllers)
       if (!isScheduled(one)) await this.setRunning(stopPathOf(one), { replicas: 0 });
-    await this.awaitPodsEnded(`stopping ${namesOf(apps)}`, 180, async () => {
-      const pods = await this.pods(controllers);
-      observe?.(pods);
-      return pods;
-    });
+    await this.awaitPodsEnded(`stopping ${namesOf(apps)}`, 180, look);
     for (const app of apps) if (app.isRelease) await refuseOtherPods(this.cluster, app);
   }
 

@@ -173,6 +173,8 @@ export class Update {
       await this.stops.resume([live], runningOf(wanted));
     // An app has become a CronJob, or the reverse. Its old controller stays until the run ends.
     else if (keyOf(live) === keyOf(wanted)) await this.stops.leave(live);
+    // An app serves beside its new canary.
+    else await this.stops.resume([live]);
     // Kubernetes sends requests to a pod without a health check at once, and a worker needs none.
     if (!hasProbe(wanted) && this.isArmed) this.reach(name, "ready");
     await this.startNeeded(appNameIn(keyOf(live)), "uses");
@@ -181,10 +183,9 @@ export class Update {
     return failure;
   }
 
-  /** Records how far pods of the group have come since the backup. */
-  readonly observe = (pods: readonly Pod[]): void => {
+  /** Records how far the pods of a controller have come since the backup. */
+  readonly observe = (name: string, pods: readonly Pod[]): void => {
     for (const pod of pods) {
-      const name = pod.metadata?.labels?.["app.kubernetes.io/name"] ?? "";
       const own = containersOf(pod).filter((one) => !one.name.startsWith("await-"));
       if (hasBeenReady(pod) || !this.stages.has(name)) this.reach(name, "ready");
       else if (own.some(({ state, last }) => state.running ?? last)) this.reach(name, "started");
