@@ -30,7 +30,7 @@ describe("bramble:releases", () => {
   const release = (name: string) => at(`Release/${name}`);
 
   before(async () => {
-    const options = { secrets: { wikiPassword: "canary" }, outputs: plausibleOutputs };
+    const options = { secrets: { wikiPassword: "wiki-secret" }, outputs: plausibleOutputs };
     all = (await runProgram(sections, options)).registrations;
   });
 
@@ -49,10 +49,10 @@ describe("bramble:releases", () => {
 
   it("gives a chart its secrets, which no plan shows", () => {
     assert.deepEqual(release("wiki").inputs["values"], {
-      auth: { user: "me", password: "canary" },
-      env: [{ name: "TOKEN", value: "canary" }],
+      auth: { user: "me", password: "wiki-secret" },
+      env: [{ name: "TOKEN", value: "wiki-secret" }],
     });
-    assert.doesNotMatch(JSON.stringify(all.map(({ shown }) => shown)), /canary/);
+    assert.doesNotMatch(JSON.stringify(all.map(({ shown }) => shown)), /wiki-secret/);
   });
 
   it("lets only Traefik and its own pods reach what is behind the gate", () => {

@@ -1213,15 +1213,15 @@
       name: restorer
       namespace: mariadb
     rules:
-      - { apiGroups: [ "" ], resources: [ pods ], verbs: [ list, watch, patch ] }
+      - { apiGroups: [ "" ], resources: [ pods ], verbs: [ get, list, watch, patch ] }
       - { apiGroups: [ "" ], resources: [ pods/log ], verbs: [ get ] }
-      - { apiGroups: [ batch ], resources: [ jobs ], verbs: [ list, watch, create, delete ] }
-      - { apiGroups: [ batch ], resources: [ cronjobs ], verbs: [ list, watch, patch ] }
-      - { apiGroups: [ apps ], resources: [ deployments/scale, statefulsets/scale ], verbs: [ patch ] }
+      - { apiGroups: [ batch ], resources: [ jobs ], verbs: [ get, list, watch, create, delete ] }
+      - { apiGroups: [ batch ], resources: [ cronjobs ], verbs: [ get, list, watch, patch ] }
+      - { apiGroups: [ apps ], resources: [ deployments/scale, statefulsets/scale ], verbs: [ get, patch ] }
       - { apiGroups: [ batch ], resources: [ cronjobs/status ], verbs: [ patch ] }
       - apiGroups: [ postgresql.cnpg.io ]
         resources: [ databases, databaseroles ]
-        verbs: [ list, watch, patch ]
+        verbs: [ get, list, watch, patch ]
 - Role:
     apiVersion: rbac.authorization.k8s.io/v1
     kind: Role
@@ -1236,15 +1236,15 @@
       name: restorer
       namespace: postgres
     rules:
-      - { apiGroups: [ "" ], resources: [ pods ], verbs: [ list, watch, patch ] }
+      - { apiGroups: [ "" ], resources: [ pods ], verbs: [ get, list, watch, patch ] }
       - { apiGroups: [ "" ], resources: [ pods/log ], verbs: [ get ] }
-      - { apiGroups: [ batch ], resources: [ jobs ], verbs: [ list, watch, create, delete ] }
-      - { apiGroups: [ batch ], resources: [ cronjobs ], verbs: [ list, watch, patch ] }
-      - { apiGroups: [ apps ], resources: [ deployments/scale, statefulsets/scale ], verbs: [ patch ] }
+      - { apiGroups: [ batch ], resources: [ jobs ], verbs: [ get, list, watch, create, delete ] }
+      - { apiGroups: [ batch ], resources: [ cronjobs ], verbs: [ get, list, watch, patch ] }
+      - { apiGroups: [ apps ], resources: [ deployments/scale, statefulsets/scale ], verbs: [ get, patch ] }
       - { apiGroups: [ batch ], resources: [ cronjobs/status ], verbs: [ patch ] }
       - apiGroups: [ postgresql.cnpg.io ]
         resources: [ databases, databaseroles ]
-        verbs: [ list, watch, patch ]
+        verbs: [ get, list, watch, patch ]
 - Role:
     apiVersion: rbac.authorization.k8s.io/v1
     kind: Role
@@ -1259,15 +1259,15 @@
       name: restorer
       namespace: valkey
     rules:
-      - { apiGroups: [ "" ], resources: [ pods ], verbs: [ list, watch, patch ] }
+      - { apiGroups: [ "" ], resources: [ pods ], verbs: [ get, list, watch, patch ] }
       - { apiGroups: [ "" ], resources: [ pods/log ], verbs: [ get ] }
-      - { apiGroups: [ batch ], resources: [ jobs ], verbs: [ list, watch, create, delete ] }
-      - { apiGroups: [ batch ], resources: [ cronjobs ], verbs: [ list, watch, patch ] }
-      - { apiGroups: [ apps ], resources: [ deployments/scale, statefulsets/scale ], verbs: [ patch ] }
+      - { apiGroups: [ batch ], resources: [ jobs ], verbs: [ get, list, watch, create, delete ] }
+      - { apiGroups: [ batch ], resources: [ cronjobs ], verbs: [ get, list, watch, patch ] }
+      - { apiGroups: [ apps ], resources: [ deployments/scale, statefulsets/scale ], verbs: [ get, patch ] }
       - { apiGroups: [ batch ], resources: [ cronjobs/status ], verbs: [ patch ] }
       - apiGroups: [ postgresql.cnpg.io ]
         resources: [ databases, databaseroles ]
-        verbs: [ list, watch, patch ]
+        verbs: [ get, list, watch, patch ]
 - RoleBinding:
     apiVersion: rbac.authorization.k8s.io/v1
     kind: RoleBinding
@@ -1709,7 +1709,11 @@
     repositoryOpts: { repo: https://cloudnative-pg.github.io/charts }
     skipAwait: true
     timeout: 900
-    values: { replicaCount: 2, resources: { limits: { memory: 200Mi }, requests: { cpu: 20m, memory: 100Mi } } }
+    values:
+      additionalArgs: [ --leader-lease-duration=65, --leader-renew-deadline=60 ]
+      replicaCount: 2
+      resources: { limits: { memory: 200Mi }, requests: { cpu: 20m, memory: 100Mi } }
+      webhook: { livenessProbe: { initialDelaySeconds: 900 }, startupProbe: { failureThreshold: 60 } }
     version: 0.29.0
     waitForJobs: true
 - NetworkPolicy:

@@ -226,7 +226,7 @@ describe("bramble apps restore", () => {
       stack.cluster.failing = /^safety|^restore apps/;
       const { said } = await restore(stack, { app: "shop" });
       assert.match(said, /shop, worker stays stopped, because its data is not restored yet/);
-      assert.match((await stack.up()).error, /stays stopped, because only a part/);
+      assert.match((await stack.up()).error, /stays stopped, because its data is not restored/);
       assert.deepEqual(stack.cluster.serving("shop"), []);
       stack.cluster.failing = /^$/;
       await stack.settle();

@@ -34,7 +34,7 @@ describe("the checkpoint of an earlier run", () => {
   it("stays unused when its version has worked without being ready", () =>
     withModel(alone("1"), async (model) => {
       const { said } = await model.up(alone("unready"));
-      assert.match(said, /shop ended with exit code 137[^]*^shop: left$/m);
+      assert.match(said, /did not pass its health check within 10 minutes[^]*^shop: left$/m);
       assert.equal((await model.up(alone("2", migration))).error, "");
     }));
 
