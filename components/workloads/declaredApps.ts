@@ -60,6 +60,12 @@ function declaredApps(config: Config): DeclaredApp[] {
       ([other, { networks }]) =>
         row?.uses.includes(other) === true || networks.some((one) => row?.networks.includes(one)),
     );
+    const hasOtherCallers = Object.entries(config.apps).some(
+      ([other, { dump, networks }]) =>
+        dump === undefined &&
+        networks.some((one) => row?.networks.includes(one)) &&
+        !databases.get(other)?.includes(name),
+    );
     return {
       name,
       // An app without pods in the stack file is disabled, or is one of the user's own code.
@@ -68,7 +74,9 @@ function declaredApps(config: Config): DeclaredApp[] {
       servers,
       calls: peers.map(([other]) => other).filter((other) => other !== name),
       uses: row?.uses ?? [],
-      isExposed: row !== undefined && (row.hostNetwork || (row.address ?? row.host) !== undefined),
+      isExposed:
+        row !== undefined &&
+        (hasOtherCallers || row.hostNetwork || (row.address ?? row.host) !== undefined),
       isRelease: own !== undefined && own.controller === undefined,
       application: own?.application && applicationPath(argoCdNamespace(config), own.application),
     };

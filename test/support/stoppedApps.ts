@@ -15,7 +15,7 @@ function ledgerWith(more: Partial<Stopped>) {
 const restoring = { state: "replacing", steps: [], replaced: [], safe: {} } as const;
 
 export const ledgers = {
-  updating: ledgerWith({ migrating: ["apps/backend"] }),
+  updating: ledgerWith({ migrating: { "apps/backend": "backend" } }),
   restoring: ledgerWith({ restoring }),
   held: ledgerWith({ hold: { app: "backend", reason: "its migration has failed" } }),
   unrestored: ledgerWith({ restoring: { ...restoring, problem: "the disk is full" } }),

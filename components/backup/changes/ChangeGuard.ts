@@ -193,10 +193,11 @@ export class ChangeGuard {
   };
 
   private async announceVerdicts(): Promise<void> {
-    for (const { key, part } of this.outside.isPreview || !this.run ? [] : this.order.steps) {
-      if (part !== "pod" || isCanary(key) || this.added.has(appNameIn(key))) continue;
+    for (const { key, part, work } of this.outside.isPreview || !this.run ? [] : this.order.steps) {
+      if (part !== "pod" || isCanary(key)) continue;
       const verdict =
-        this.begun.get(key)?.update.verdictOf(key) ?? (this.apps.changes(key) && "not begun");
+        this.begun.get(key)?.update.verdictOf(key) ??
+        (!work && this.apps.changes(key) && "not begun");
       if (verdict)
         await this.outside.announce(
           `${appNameIn(key)}: ${verdict}`,
@@ -262,7 +263,12 @@ export class ChangeGuard {
         await awaitRelease(run, this.stack, this.order.groupOf(name), isPreview);
       const live = await this.apps.liveOf(run.api, wanted);
       if (live === undefined) {
-        if (part !== "config") this.added.add(name);
+        // The `before` of a new app migrates the data of its group like any other.
+        const update = part === "before" && !isPreview ? this.updateOf(name) : undefined;
+        if (update) this.begun.set(key, { update, live: wanted });
+        else this.begun.delete(key);
+        if (!update && part !== "config") this.added.add(name);
+        await update?.begin(key, wanted, "before");
         return;
       }
       if (!this.begun.has(key)) await this.announceOpenUpdate(run, name);

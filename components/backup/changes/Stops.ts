@@ -80,7 +80,7 @@ export class Stops {
   /** The restore that has to end before the apps may start. {@link save} records it. */
   restoring: Restoring | undefined;
   /** See `Stopped` for these two. */
-  readonly migrating = new Set<string>();
+  readonly migrating = new Map<string, string>();
   undo: Stopped["undo"];
   private readonly apps = new Map<string, Running>();
   private readonly key = `stopped.${randomBytes(4).toString("hex")}`;
@@ -182,7 +182,7 @@ export class Stops {
         apps,
         restoring,
         undo,
-        migrating: [...this.migrating],
+        migrating: Object.fromEntries(this.migrating),
       };
       const isNeeded = this.apps.size > 0 || Boolean(restoring?.steps.length);
       if (!isNeeded && !this.isRecorded && Object.keys(entries).length === 0) return;
@@ -303,7 +303,7 @@ export class Stops {
       if (!record.hold && !record.restoring?.steps.length) continue;
       this.restoring ??= record.restoring;
       this.undo ??= record.undo;
-      for (const key of record.migrating ?? []) this.migrating.add(key);
+      for (const entry of Object.entries(record.migrating ?? {})) this.migrating.set(...entry);
     }
     return Object.fromEntries(others.map(([key]) => [key, null]));
   }

@@ -120,7 +120,10 @@ export class Update {
   verdictOf(key: string): State | undefined {
     const name = this.changes.get(key)?.live.metadata.name;
     if (name === undefined) return undefined;
-    return this.stages.has(name) || this.stages.has(`${name}-before`) ? this.state : "not begun";
+    if (this.stages.has(name)) return this.state;
+    if (!this.stages.has(`${name}-before`)) return "not begun";
+    // With `--target`, a `before` may run without its version.
+    return this.state === "updated" && this.run.changes(key) ? "left" : this.state;
   }
 
   refuseIfEnded(app: string): void {
@@ -149,10 +152,10 @@ export class Update {
     const [{ name }, app] = [live.metadata, appNameIn(key)];
     const update = { ...(await (this.checkpoint ??= this.stopAndSave())), state: "tried" as const };
     if (this.scope !== "pod")
-      await editHistory(this.run, app, (history) => ({ ...history, update }));
+      await editHistory(this.run, this.ownerFor(key), (history) => ({ ...history, update }));
     await this.startNeeded(app, "servers");
     this.refuseIfEnded(app);
-    if (part === "before") this.stops.migrating.add(key);
+    if (part === "before") this.stops.migrating.set(key, this.ownerFor(key));
     await this.stops.save();
     this.refuseIfEnded(app);
     this.reach(part === "pod" ? name : `${name}-before`, part === "pod" ? "applying" : "started");
@@ -235,6 +238,22 @@ export class Update {
     if (!transitions[this.state]?.includes(to))
       throw new Error(`an update cannot go from ${this.state} to ${to}`);
     this.state = to;
+  }
+
+  /** The app whose history has the checkpoint for a step. An app that this run adds has none. */
+  private ownerFor(key: string): string {
+    const names = [...this.changes.keys()].map(appNameIn);
+    return names.find((name) => name === appNameIn(key)) ?? names[0] ?? "";
+  }
+
+  /** Advice for an app that may have failed only because another was kept stopped. */
+  private lackedPeers(key: string): string[] {
+    const { name = "", calls = [] } = this.group.find((app) => app.name === appNameIn(key)) ?? {};
+    const kept = this.group.filter((app) => calls.includes(app.name) && !this.stages.has(app.name));
+    if (!this.isArmed || !this.stages.has(name) || kept.length === 0) return [];
+    return [
+      `→ if ${name} cannot start while ${namesOf(kept)} is stopped, name that in its \`uses\``,
+    ];
   }
 
   private reach(name: string, stage: Stage): void {
@@ -351,7 +370,7 @@ export class Update {
   }
 
   private async leave(key: string, obstacle: string): Promise<string> {
-    const [{ run, group, stops }, name] = [this, appNameIn(key)];
+    const [{ run, group, stops }, name] = [this, this.ownerFor(key)];
     await this.revertConfig();
     await stops.start();
     const lines = [`The update is not undone, because ${obstacle}. The data stays as it is.`];
@@ -369,7 +388,7 @@ export class Update {
         : [],
     ];
     this.moveTo("left");
-    return [...lines, ...choices.flat()].join("\n");
+    return [...lines, ...this.lackedPeers(key), ...choices.flat()].join("\n");
   }
 
   private async undo(key: string, checkpoint: Checkpoint): Promise<string> {
@@ -388,12 +407,12 @@ export class Update {
     run.tell(`undoing the update of ${names.join(", ")}`);
     const hasRun = isArmed && [...this.stages.values()].some((stage) => stage !== "applied");
     const backups = hasRun ? checkpointBackups(checkpoint, group) : new Map<never, never>();
-    const options = { app: appNameIn(key), isFinal: true };
+    const options = { app: this.ownerFor(key), isFinal: true };
     const outcomes = await revertApps(run, stops, isArmed ? group : [], reverts, backups, options);
     const hasServed = this.hasBackup && !isArmed;
     for (const name of this.scope === "pod" ? [] : names)
       await editHistory(run, name, (old) =>
-        hasServed ? withUpdateClosed(old) : { checkpoints: old.checkpoints },
+        hasServed ? withUpdateSucceeded(old) : { checkpoints: old.checkpoints },
       );
     const versions = reverts.map(({ version }) => `${version.name} is back at ${imageOf(version)}`);
     const data = hasRun ? `, with the data of ${checkpoint.time.slice(0, 19)}Z` : "";
@@ -403,7 +422,7 @@ export class Update {
     ];
     if (hasServed)
       lines.push(
-        `It has served meanwhile, so its data stays. To put that back too: bramble apps rollback ${appNameIn(key)} --data`,
+        `It has served meanwhile, so its data stays. To put that back too: bramble apps rollback ${options.app} --data`,
       );
     const but = (error: unknown) => lines.push(`But ${(error as Error).message}`);
     await awaitStarted(run, group).catch(but);
@@ -412,6 +431,7 @@ export class Update {
     this.moveTo("undone");
     return [
       ...lines,
+      ...this.lackedPeers(key),
       "→ the stack file still has the new version: correct it, or change it back",
     ].join("\n");
   }

@@ -49,7 +49,7 @@ export interface DeclaredApp {
   readonly calls: readonly string[];
   /** Those of them that it names in `uses`. */
   readonly uses: readonly string[];
-  /** Clients outside the cluster reach it. */
+  /** It can be reached from outside the cluster, or by apps that are not its known clients. */
   readonly isExposed?: boolean;
   /** The app is a Helm release of this name. */
   readonly isRelease?: boolean;

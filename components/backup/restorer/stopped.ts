@@ -29,8 +29,11 @@ export interface Stopped {
   readonly apps: Readonly<Record<string, Running>>;
   /** What must be done before they start. */
   readonly restoring?: Restoring | undefined;
-  /** The apps whose `before` may have begun, as `<namespace>/<name>`. Each has to succeed first. */
-  readonly migrating?: readonly string[] | undefined;
+  /**
+   * The apps whose `before` may have begun, as `<namespace>/<name>`. Each has to succeed first. The
+   * value is the app that has the checkpoint from before it.
+   */
+  readonly migrating?: Readonly<Record<string, string>> | undefined;
   /** The apps go back to the checkpoint of `app`. `isReverted`: they have its versions already. */
   readonly undo?: { readonly app: string; readonly isReverted: boolean } | undefined;
   /** What the restorer last got from {@link holdOf}. */
@@ -79,20 +82,20 @@ async function exists(api: Api, { apps }: Stopped, name: string): Promise<boolea
 
 /** Why the apps of a run that has ended must not start on their data as it is. */
 export async function holdOf(api: Api, record: Stopped): Promise<Hold | undefined> {
-  const { undo, restoring, migrating: keys = [] } = record;
+  const { undo, restoring, migrating: begun = {} } = record;
   // Only a run can change versions, and the data has to fit them.
   if (undo && !undo.isReverted && (await exists(api, record, undo.app)))
     return { app: undo.app, reason: "the return to its earlier version was interrupted" };
   // A restore replaces what a migration has left.
-  for (const key of restoring?.state === "replacing" ? [] : keys) {
+  for (const [key, app] of restoring?.state === "replacing" ? [] : Object.entries(begun)) {
     const [namespace = "", name = ""] = key.split("/");
-    if (!(await exists(api, record, name))) continue;
+    if (!(await exists(api, record, app))) continue;
     const text = await api(pathOf("jobs", namespace, `${name}-before`));
     const end = text === undefined ? "Deleted" : endOf(JSON.parse(text) as Job)?.type;
     if (end === "Complete") continue;
     const how = end === undefined ? "has not ended" : "has failed or was cut off";
     const reason = `the migration in Job ${key}-before ${how}`;
-    return { app: name.replace(/-canary$/, ""), reason, isRunning: end === undefined };
+    return { app, reason, isRunning: end === undefined };
   }
   return undefined;
 }

@@ -80,7 +80,7 @@ failed_creations() {
   read_api events --all-namespaces --field-selector reason=FailedCreate --output json
 }
 
-ledgers() { kubectl get configmaps --all-namespaces --field-selector metadata.name=ledger --output json; }
+ledgers() { read_api configmaps --all-namespaces --field-selector metadata.name=ledger --output json; }
 
 # Helm's records of its releases without their content, which is secret.
 releases() {

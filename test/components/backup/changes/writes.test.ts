@@ -207,3 +207,42 @@ describe("the verdicts of a run", () => {
       assert.deepEqual(model.cluster.serving("shop"), ["acme/shop:2 2"]);
     }));
 });
+
+describe("the way back from a failed update", () => {
+  it("is the checkpoint of the last one, if replicas have served through two", () => {
+    const replicas = groups["replicas with an autoscaler"];
+    return withModel(replicas("1"), async (model) => {
+      await model.up(replicas("crash"));
+      await model.wait(30);
+      const { time } = model.cluster;
+      assert.match((await model.up(replicas("crash"))).error, /its data stays/);
+      const [, restored = ""] = /as of (\S+Z);/.exec((await model.rollBack()).said) ?? [];
+      assert.ok(Date.parse(restored) >= Date.parse(time), restored);
+    });
+  });
+
+  it("is taken if the migration of an app that the run adds has failed", () =>
+    withModel(alone("1"), async (model) => {
+      const apps = {
+        shop: shop("2", { uses: ["postgres", "mailer"] }),
+        mailer: mailer("1", { port: 80, ...failingMigration }),
+      };
+      assert.match((await model.up(apps)).error, /The update is undone: shop is back/);
+    }));
+
+  it("is left to the user if an unknown client may have written to the database server", () => {
+    const others = {
+      store: { ...store("8.1"), ...network },
+      wiki: { image: "acme/wiki:1", ...network },
+    };
+    return withModel({ ...others, shop: shop("1", client) }, async (model) => {
+      const { error } = await model.up({ ...others, shop: shop("crash", client) });
+      assert.match(error, /not undone, because store may have served/);
+    });
+  });
+
+  it("names the apps that the new version has had to start without", () =>
+    withModel(pair("1"), async (model) => {
+      assert.match((await model.up(pair("crash"))).error, /cannot start while mailer is stopped/);
+    }));
+});
