@@ -80,7 +80,7 @@ export const slots: readonly Slot[] = [
   oneServer("updates", 18, "updates", {
     formerly: ["failed-updates", "failures", "routes", "shared-updates"],
   }),
-  oneServer("undo", 15, "undo"),
+  oneServer("undo", 20, "undo"),
   oneServer("dumps", 5, "dumps"),
   oneServer("interruptions", 19, "interruptions targets", {
     formerly: ["first-installs", "targets"],
@@ -144,7 +144,7 @@ export const slots: readonly Slot[] = [
   of("scripts")("cuts-rotation", 14, "cuts/rotation cuts/moves"),
   of("scripts")("cuts-authorities", 7, "cuts/authorities"),
   of("scripts")("cuts-restore", 9, "cuts/snapshots"),
-  of("model")("every-step", 4, "every-step"),
+  of("model")("every-step", 10, "every-step"),
   of("alerts")("alerts", 4, "rules expressions routes delivery limits"),
   of("media")("media", 1, "downloads"),
   of("package")("package", 4, "own-folder"),

@@ -36,7 +36,7 @@ import {
   writesFiles,
 } from "./ProgramApps";
 import { clientImage, pullClient, pullImages } from "./pullImages";
-import { awaitRelease, Stops } from "./Stops";
+import { awaitRelease, deletionSeconds, Stops } from "./Stops";
 import { type Run, type Scope, Update } from "./Update";
 import { differs } from "./version";
 
@@ -75,6 +75,7 @@ export class ChangeGuard {
   private queue: Promise<unknown> = Promise.resolve();
   /** The keys of the controllers that this run has stopped in order to remove them. */
   private stoppedForRemoval: readonly string[] = [];
+  private removal: Stops | undefined;
   private run: Run | undefined;
   private rollouts: Rollouts | undefined;
 
@@ -168,6 +169,10 @@ export class ChangeGuard {
     await this.announceVerdicts();
     // A failure of a step has been reported, and ends the run through its own wait.
     for (const report of this.isClosed ? [] : reports) if (report) throw runError(report);
+    // Deletions come next. An app that the restorer has started again has writes that its backup lacks.
+    await this.removal?.save().catch((error: unknown) => {
+      throw runError(`no app is removed, because ${(error as Error).message}`);
+    });
   }
 
   /** Lets the updates that have begun come to their end, before a failure ends the run. */
@@ -233,9 +238,11 @@ export class ChangeGuard {
         );
         this.stoppedForRemoval = removed.map(keyOf);
         if (this.outside.isPreview) return;
-        const stops = new Stops(run);
+        const stops = (this.removal = new Stops(run));
         await lastBackup(run, stops, users, data);
         await stops.start(controllersOf(users).filter((one) => !isRemoved(one)));
+        stops.seconds = deletionSeconds;
+        await stops.save();
       }
       for (const { metadata } of this.outside.isPreview ? [] : removed)
         await deleteHistory(run.api, run.restorer, metadata.name);

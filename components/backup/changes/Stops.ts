@@ -60,6 +60,9 @@ interface WorkOptions {
 /** In a cluster without a ledger, this annotation keeps a stopped workload's number of replicas. */
 const replicasAnnotation = "bramble.dev/replicas-before-copy";
 
+/** How long apps wait for their deletion. If the run fails before that, they start again. */
+export const deletionSeconds = 300;
+
 /** Seconds without a heartbeat after which another run counts as ended. */
 const silentSeconds = 15;
 
@@ -93,7 +96,7 @@ export class Stops {
   /** @param seconds how long the apps stay stopped after the last heartbeat. */
   constructor(
     private readonly cluster: Cluster,
-    private readonly seconds = 30,
+    public seconds = 30,
   ) {
     this.ledger = pathOf("configmaps", cluster.restorer, ledgerName);
   }
@@ -270,6 +273,8 @@ export class Stops {
     for (const one of controllers)
       if (!isScheduled(one)) await this.setRunning(stopPathOf(one), { replicas: 0 });
     await this.awaitPodsEnded(`stopping ${namesOf(apps)}`, 180, look);
+    // If the restorer has taken over meanwhile, only this run knows that the apps are stopped.
+    await this.save();
     for (const app of apps) if (app.isRelease) await refuseOtherPods(this.cluster, app);
   }
 

@@ -7,7 +7,7 @@ import { Unavailable } from "../../cluster/patience.ts";
 import { realClock } from "../../cluster/waiting";
 import { readSettled } from "./deployed";
 import { lastBackup, notBackedUp } from "./lastBackup";
-import { Stops } from "./Stops";
+import { deletionSeconds, Stops } from "./Stops";
 
 /** The script's standard input, as JSON. */
 export interface DestroyedStack {
@@ -18,11 +18,6 @@ export interface DestroyedStack {
   readonly namespaces: readonly string[];
 }
 
-/**
- * How long the apps stay stopped. If the destroy fails before it deletes them, they start again.
- */
-const stoppedSeconds = 300;
-
 async function main(): Promise<void> {
   const { kubeconfig, source, context, restorer, namespaces } = JSON.parse(
     await text(process.stdin),
@@ -32,7 +27,7 @@ async function main(): Promise<void> {
     source === "k3s" ? ownApi(kubeconfig, patience) : foreignApi(kubeconfig, context, patience);
   const cluster = { api, restorer, clock: realClock, tell: console.log };
   const { apps, data } = await readSettled(cluster, { namespaces });
-  await lastBackup(cluster, new Stops(cluster, stoppedSeconds), apps, data);
+  await lastBackup(cluster, new Stops(cluster, deletionSeconds), apps, data);
 }
 
 main().catch((error: unknown) => {
