@@ -142,9 +142,10 @@ export function waitOf({ restoring, hold }: Stopped, apps: string) {
 }
 
 export const stoppedWaits = (ledger: Ledger | undefined, app: string) =>
-  stoppedIn(ledger).flatMap(([, record]) =>
-    appsIn(record).some(({ name }) => name === app) ? waitOf(record, app) : [],
-  );
+  stoppedIn(ledger).flatMap(([, record]) => {
+    const names = appsIn(record).map(({ name }) => name);
+    return names.includes(app) ? waitOf(record, names.sort().join(", ")) : [];
+  });
 
 /** A wait for each app that lacks its data, or has not started yet with its restored data. */
 export async function dataWaits(

@@ -80,8 +80,8 @@ export class Order {
     const isUsed = group.some(({ uses }) => uses.includes(name));
     if (part === "config") return 0;
     if (group.some(({ servers }) => servers.includes(name))) return part === "before" ? 1 : 2;
-    if (isNew && !isUsed) return part === "before" ? 5 : 6;
     if (part === "before") return 3;
+    if (isNew && !isUsed) return 5;
     return this.apps.changes(key) && (isUsed || (wanted && hasProbe(wanted))) ? 4 : 5;
   }
 }

@@ -224,10 +224,9 @@ export class Update {
           : this.undo(failed.key, saved.value));
       } catch (error) {
         this.stops.abandon();
-        if (this.state === "ending") this.moveTo("left");
-        const end = this.stops.undo?.isReverted
-          ? "The restorer finishes the undo"
-          : "The update is left as it is";
+        const isUndone = this.stops.undo?.isReverted === true;
+        if (this.state === "ending") this.moveTo(isUndone ? "undone" : "left");
+        const end = isUndone ? "The restorer finishes the undo" : "The update is left as it is";
         return `${end}: ${(error as Error).message}`;
       }
     };
