@@ -32,7 +32,8 @@ export class Unavailable extends Error {
 }
 
 export interface PatienceOptions {
-  readonly clock?: { readonly now: () => number; readonly pause: () => Promise<unknown> } | undefined;
+  readonly clock?:
+    { readonly now: () => number; readonly pause: () => Promise<unknown> } | undefined;
   /** Says that a call waits. Default: on standard error. */
   readonly tell?: ((line: string) => void) | undefined;
   /** Fail at once if nothing listens, as long as the cluster has not answered any call. */

@@ -23,18 +23,16 @@ const path = "/api/v1/namespaces/notes";
 const status =
   (code: number, reason: string, message: string, headers = {}): Answer =>
   (response) =>
-    response
-      .writeHead(code, { ...json, ...headers })
-      .end(
-        JSON.stringify({
-          kind: "Status",
-          apiVersion: "v1",
-          status: "Failure",
-          code,
-          reason,
-          message,
-        }),
-      );
+    response.writeHead(code, { ...json, ...headers }).end(
+      JSON.stringify({
+        kind: "Status",
+        apiVersion: "v1",
+        status: "Failure",
+        code,
+        reason,
+        message,
+      }),
+    );
 
 const reset: Answer = (response) => response.destroy();
 const silence: Answer = () => undefined;
