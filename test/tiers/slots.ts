@@ -136,7 +136,7 @@ export const slots: readonly Slot[] = [
   of("lab")("lab", 4, "hosts standin uplink"),
   of("backups")("backup-jobs", 20, "mariadb model places repositories reuse sequences volumes"),
   of("backups")("storage", 23, "storage"),
-  of("backups")("destinations", 15, "refusals snapshots sample slow"),
+  of("backups")("destinations", 15, "power refusals snapshots sample slow"),
   of("backups")("timeline", 1, "download timeline"),
   of("backups")("untidy-data", 4, "programs untidy postgres"),
   of("backups")("dump-scripts", 5, "dumps"),

@@ -28,6 +28,9 @@ watch_requests() {
 }
 
 run() {
+  # ssh.sh runs this script for a restic that may write.
+  local fsync="${0%/*}/fsync.sh"
+  case " $* " in *" --no-lock "*) fsync="" ;; esac
   : >"$work/complaints"
   : >"$work/refusal"
   say 0 >"$work/code"
@@ -36,7 +39,7 @@ run() {
   # shellcheck disable=SC2016 # the inner shell expands them
   {
     {
-      sh -c 'echo $$ >"$0" && exec restic "$@"' "$work/pid" --option "$lookup" --option s3.retries=1 \
+      FSYNC=$fsync sh -c 'echo $$ >"$0" && exec restic "$@"' "$work/pid" --option "$lookup" --option s3.retries=1 \
         --stuck-request-timeout "${request_seconds}s" "$@" 2>&1 >&3 3>&- || say $? >"$work/code"
     } | watch_requests >&2
   } 3>&1

@@ -5,6 +5,14 @@
 # ssh's own ConnectionAttempts would also wait again for each host that is dead.
 # All calls share the 15 seconds, as a host whose sshd is down refuses too.
 errors=$(mktemp)
+if [ -n "${FSYNC:-}" ]; then
+  # In a pipeline, this shell would outlive ssh, and restic would not learn that the connection has ended.
+  mkfifo "$errors.requests"
+  # shellcheck disable=SC2094 # a pipe, not a file
+  exec 7<&0 9<>"$errors.requests" 8>"$errors.requests" <"$errors.requests" 9>&-
+  env FSYNC= busybox ash "$FSYNC" "$0" "$@" <&7 >&8 8>&- &
+  exec 7<&- 8>&-
+fi
 while :; do
   PATH=${PATH#*:} ssh "$@" 2>"$errors"
   code=$?

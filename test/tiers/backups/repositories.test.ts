@@ -332,10 +332,10 @@ exec ${sftpServer}`;
   it(
     "gets its backup although the network policies refuse a new pod at first",
     on((bench) => {
-      // The list of backups, the free space and the backup each have a connection.
-      const { result, log } = save(bench, "first", behindSsh(bench, "1 | 2 | 4 | 6"));
+      // The list of backups, the free space, the backup and its syncs each have a connection.
+      const { result, log } = save(bench, "first", behindSsh(bench, "1 | 2 | 4 | 6 | 8"));
       assert.equal(result, "saved", log);
-      assert.equal(bench.sh("wc -l <calls"), "7");
+      assert.equal(bench.sh("wc -l <calls"), "9");
       assert.equal(filled(bench), "first");
     }),
   );

@@ -1,0 +1,102 @@
+# shellcheck shell=bash
+# Passes restic's SFTP requests on, and has the server put each file on its disk first. It runs in BusyBox's ash.
+# restic writes a file under another name and renames it, but over SFTP it never syncs. So a power cut
+# would leave empty files with good names, also after a pruning has deleted what they replace.
+# restic accepts no answer that it has not asked for, so the syncs have a connection of their own.
+# Bytes are written as od prints them: " 00 1f". The packets are those of version 3 of SFTP.
+# Usage: fsync.sh COMMAND...      which connects to the server
+set -eu
+
+hex() { od -An -v -tx1 | tr -d '\n'; }
+# Other programs would read ahead. Usage: pass COUNT
+pass() { dd bs="$1" count=1 iflag=fullblock status=none; }
+send() { printf %b "${1// /\\x}"; }
+number() { echo $((0x${1// /})); }
+with_length() { printf ' 00 00 %02x %02x%s' $((${#1} / 3 / 256)) $((${#1} / 3 % 256)) "$1"; }
+string() { with_length "$(printf %s "$1" | hex)"; }
+
+zero=" 00 00 00 00"
+fsync=$(string fsync@openssh.com)
+rename=$(string posix-rename@openssh.com)
+greeting="" folder="" last=""
+
+fail() { echo "the server cannot put the backup on its disk: $1" >&2 && exit 1; }
+
+# Leaves the server's packet in `answer`. Usage: ask PACKET
+ask() {
+  (send "$(with_length "$1")") >&5 || fail "its second connection has ended"
+  answer=$(pass 4 <&6 | hex)
+  [ -n "$answer" ] || fail "its second connection has ended"
+  answer=$(pass "$(number "$answer")" <&6 | hex)
+}
+
+connect() {
+  local pipes
+  pipes=$(mktemp -d)
+  mkfifo "$pipes/to" "$pipes/from"
+  # No open may wait for the other end: BusyBox's shell exits if a child of it ends meanwhile.
+  # shellcheck disable=SC2094 # pipes, not files
+  exec 9<>"$pipes/to" 5>"$pipes/to" 7<"$pipes/to" 9<>"$pipes/from" 8>"$pipes/from" 6<"$pipes/from" 9>&-
+  "$@" <&7 >&8 5>&- 6<&- &
+  exec 7<&- 8>&-
+  ask " 01 00 00 00 03"
+  greeting=$answer
+}
+
+# Fails if the server reports an error of its disk. Some servers cannot sync, or open no folder. Usage: flush PATH
+flush() {
+  local handle status
+  case $greeting in *"$fsync"*) ;; *) return 0 ;; esac
+  ask " 03$zero$(with_length "$1") 00 00 00 01$zero"
+  [ "${answer:0:3}" = " 66" ] || return 0
+  handle=${answer:15}
+  ask " c8$zero$fsync$handle"
+  status=${answer:15:12}
+  ask " 04$zero$handle"
+  [ "$status" != " 00 00 00 04" ]
+}
+
+# A new name is on the disk once its folder is. restic removes its lock last, so that follows every rename.
+flush_folder() {
+  [ -z "$folder" ] || flush "$folder" || true
+  folder=""
+}
+
+# Usage: before_rename PATHS COMMAND...
+before_rename() {
+  local path="${1:12:$((3 * $(number "${1:0:12}")))}"
+  shift
+  # restic ignores an empty lock.
+  case $(send "${path% 2f *}") in */locks) return ;; esac
+  [ -n "$greeting" ] || connect "$@"
+  flush "$path" || fail "check that its disk has room and no errors"
+  flush_folder
+  folder=${path% 2f *}
+}
+
+# A packet begins with four bytes of length and one of type. Most are writes of one size, and cost one process each.
+byte() { IFS='' read -r -d '' -n 1 "$1"; }
+# shellcheck disable=SC2154 # `byte` assigns them
+while byte a && byte b && byte c && byte d && byte e; do
+  if [ "$a,$b,$c,$d,$e" != "$last" ]; then
+    last=$a,$b,$c,$d,$e
+    header=$(for one in "$a" "$b" "$c" "$d" "$e"; do if [ -n "$one" ]; then printf %s "$one"; else printf '\0'; fi; done | hex)
+    size=$(($(number "${header:0:12}") - 1))
+  fi
+  case ${header:12} in
+    # REMOVE, RENAME and EXTENDED.
+    " 0d" | " 12" | " c8")
+      body=$(pass "$size" | hex)
+      request=${body:12}
+      case ${header:12}$request in
+        " 0d"*) flush_folder ;;
+        " 12"* | " c8$rename"*) before_rename "${request#"$rename"}" "$@" ;;
+      esac
+      send "$header$body"
+      ;;
+    *)
+      send "$header"
+      pass "$size"
+      ;;
+  esac
+done
