@@ -17,7 +17,7 @@ import type { BackedUpVolume } from "./settings";
  *
  * A change of this text restarts every app that has a volume.
  */
-export const awaitScript = `trap 'exit 1' TERM
+const scriptWith = (canRead: string) => `trap 'exit 1' TERM
 volume=$1 word=$2 shown=-
 shift 2
 before=\`cat "$word"\`
@@ -26,13 +26,18 @@ while :; do
   said=\`cat "$word"\`
   found=\`find "$volume" -mindepth 1 -maxdepth 1 "$@" | head -n 1\`
   if [ ! -e "$volume/.restoring" ]; then
-    [ -z "$found" ] && [ -r "$volume" ] || exit 0
+    [ -z "$found" ] && ${canRead} || exit 0
     case $said in "$before") ;; "new "*) exit 0 ;; esac
   fi
   [ "$said" = "$shown" ] || echo "$${tagVariable} waits for its data. $said"
   shown=$said
   sleep 1
 done`;
+
+export const awaitScript = scriptWith('[ -r "$volume" ]');
+
+/** BusyBox's `-r` goes by the folder's mode, while a server may map users or have access lists. */
+export const networkAwaitScript = scriptWith('ls "$volume" >/dev/null');
 
 /**
  * Renders the init container that keeps an app from starting without its data, and the downward API
@@ -43,11 +48,12 @@ done`;
  * @param user a user who can read the volume.
  */
 export function renderAwaitContainer(
-  { tag, folder, ignored = [] }: BackedUpVolume,
+  { tag, folder, users, ignored = [] }: BackedUpVolume,
   source: string,
   user: number,
 ) {
   const name = `await-${source}`;
+  const script = users === undefined ? awaitScript : networkAwaitScript;
   const fieldPath = `metadata.annotations['${messageAnnotation(name)}']`;
   return {
     volume: {
@@ -58,7 +64,7 @@ export function renderAwaitContainer(
       name,
       image: imageReference(images.busybox),
       imagePullPolicy: "IfNotPresent",
-      command: ["sh", "-c", awaitScript, name, "/volume", "/restorer/word"],
+      command: ["sh", "-c", script, name, "/volume", "/restorer/word"],
       env: [
         // The restorer imports nothing outside its folder, so it repeats this constant. `satisfies`
         // keeps the two equal.

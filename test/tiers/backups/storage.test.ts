@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
+import { renderAwaitContainer } from "../../../components/backup/awaitContainer";
 import { NfsGuest } from "../support/nfs";
 import { Seaweed } from "../support/seaweed";
 import { on } from "./bench";
@@ -56,6 +57,23 @@ describe("the backup jobs with real servers", () => {
     assert.match(refusal, /Permission denied/);
     mountVolume(guest, "Bramble's export", 65532);
     guest.sh(writeThroughGroup);
+  });
+
+  it("an app waits at an empty folder that only all_squash lets it read", () => {
+    const folder = mountVolume(guest, "all_squash", 1000);
+    const names = { app: "notes", name: "notes", tag: "notes", claim: "notes" };
+    const volume = { ...names, user: 1000, fsGroup: 1000, users: { app: "notes" } };
+    const [, , GATE = ""] = renderAwaitContainer(volume, "data", 1000).container.command;
+    const waits = 7;
+    const ending = () =>
+      guest.run(
+        `setpriv --reuid=1000 --regid=1000 --clear-groups /tools/sh -c "sleep() { exit ${waits}; }; $GATE" gate /backup/config /dev/null`,
+        { GATE },
+      ).status;
+    guest.sh("chmod 770 /backup/config");
+    assert.deepEqual([guest.sh(`stat -c %a:%u ${folder}`), ending()], ["770:1024", waits]);
+    guest.sh("touch /backup/config/file");
+    assert.equal(ending(), 0);
   });
 
   /** Makes the repositories as `up` does. */
