@@ -48,12 +48,12 @@ export const networkAwaitScript = scriptWith('ls "$volume" >/dev/null');
  * @param user a user who can read the volume.
  */
 export function renderAwaitContainer(
-  { tag, folder, users, ignored = [] }: BackedUpVolume,
+  { tag, folder, users, isOnNetwork = users !== undefined, ignored = [] }: BackedUpVolume,
   source: string,
   user: number,
 ) {
   const name = `await-${source}`;
-  const script = users === undefined ? awaitScript : networkAwaitScript;
+  const script = isOnNetwork ? networkAwaitScript : awaitScript;
   const fieldPath = `metadata.annotations['${messageAnnotation(name)}']`;
   return {
     volume: {

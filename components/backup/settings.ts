@@ -46,6 +46,8 @@ export interface BackedUpVolume extends BackedUp {
    * draws the job to that node anyway.
    */
   readonly users?: Readonly<Record<string, string>> | undefined;
+  /** Whether it is not on a node's disk. Default: whether it has `users`. */
+  readonly isOnNetwork?: boolean;
   /**
    * Where its apps may run. The job follows that, because the first pod that mounts a new volume
    * decides on which host the volume is.

@@ -167,6 +167,7 @@ function ownVolume(
     fsGroup: group,
     // The job cannot run beside a scheduled app, which has no pod most of the time.
     users: canMove && row.enabled && row.schedule === undefined ? owner?.labels : undefined,
+    ...(canMove && { isOnNetwork: true }),
     placement: placementOf(volume.shared ? [row] : rows, hosts),
     ...(dump && { dump }),
     ...(rows.every(({ enabled }) => !enabled) && { isUnused: true }),
