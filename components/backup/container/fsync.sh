@@ -78,8 +78,10 @@ before_rename() {
 byte() { IFS='' read -r -d '' -n 1 "$1"; }
 # shellcheck disable=SC2154 # `byte` assigns them
 while byte a && byte b && byte c && byte d && byte e; do
-  if [ "$a,$b,$c,$d,$e" != "$last" ]; then
-    last=$a,$b,$c,$d,$e
+  # A zero is read as an empty text, and another byte may be a comma.
+  bytes=${a:-00},${b:-00},${c:-00},${d:-00},$e
+  if [ "$bytes" != "$last" ]; then
+    last=$bytes
     header=$(for one in "$a" "$b" "$c" "$d" "$e"; do if [ -n "$one" ]; then printf %s "$one"; else printf '\0'; fi; done | hex)
     size=$(($(number "${header:0:12}") - 1))
   fi
