@@ -1,4 +1,4 @@
-import type { core } from "@pulumi/kubernetes/types/output";
+import type { batch, core } from "@pulumi/kubernetes/types/output";
 import { waitOf } from "../../components/backup/observe";
 import { heldIn } from "../../components/backup/restorer/held.ts";
 import { ofKind, qualifiedName, type StoredObject } from "../../components/cluster/objects";
@@ -23,6 +23,12 @@ function podProblem(pod: StoredObject<core.v1.Pod>, now: number): string | undef
   if (isNew && [undefined, "ContainerCreating", "PodInitializing"].includes(waiting))
     return undefined;
   return `${qualifiedName(pod)} (${waiting ?? (phase === "Running" ? "not ready" : phase)})`;
+}
+
+/** Failed pods do not tell this, because Kubernetes keeps them after later runs have succeeded. */
+function hasFailedLast({ spec, status }: StoredObject<batch.v1.CronJob>): boolean {
+  const { active = [], lastScheduleTime = "", lastSuccessfulTime = "" } = status ?? {};
+  return !spec?.suspend && active.length === 0 && lastSuccessfulTime < lastScheduleTime;
 }
 
 /** No Helm operation takes 20 minutes, so a release that is pending for longer was interrupted. */
@@ -161,9 +167,16 @@ export const clusterChecks: readonly ClusterCheck[] = [
       const ofParts = new Set(partsOf(objects ?? [], config).flatMap((part) => part.pods));
       const pods = all.filter((pod) => !ofParts.has(pod));
       const problems = pods.flatMap((pod) => podProblem(pod, now) ?? []);
-      return problems.length === 0
-        ? ok(`all ${pods.length}`)
-        : warn(`${problems.length} do not run: ${listed(problems)}`);
+      const failed = ofKind(objects, "CronJob").filter(hasFailedLast).map(qualifiedName);
+      const lines = [
+        ...(problems.length > 0 ? [`${problems.length} do not run: ${listed(problems)}`] : []),
+        ...(failed.length > 0 ? [`the last run has failed: ${listed(failed)}`] : []),
+      ];
+      const fix =
+        problems.length > 0
+          ? undefined
+          : "`kubectl get jobs -n <namespace>` and `kubectl logs -n <namespace> job/<job> --all-containers`";
+      return lines.length === 0 ? ok(`all ${pods.length}`) : warn(lines.join("; "), fix);
     },
   },
   {

@@ -119,30 +119,39 @@ async function reasonOf(part: Part, seen: Seen): Promise<Reason | undefined> {
   if (pod === undefined && refusal) return own(refusal);
   const api = listedApi(seen.objects);
   const host = await hostFault(api, pod ?? part.pods[0] ?? part.template);
-  if (pod === undefined) return host ? shared(host, isDown) : own("no pod was created");
-
   const since = (time = "") => seen.now - Date.parse(time) / 1000;
+  const starting = { cause: `${name} is starting`, fix: more, isFailure: false, mayFollow: isDown };
+  if (pod === undefined) {
+    if (host) return shared(host, isDown);
+    // An app with a volume gets its new pod only after the old one has ended.
+    const old = part.pods.find(({ metadata }) => metadata.deletionTimestamp);
+    if (old === undefined) return own("no pod was created");
+    if (since(old.metadata.deletionTimestamp) < startSeconds) return starting;
+    const fix = `if it uses a NAS, check that the NAS is on; otherwise reboot ${old.spec?.nodeName ?? "its host"}`;
+    return { ...own("its old pod does not end"), fix };
+  }
+
   const found = await diagnose(api, pod, false);
   // How a container has ended at the last power cut says nothing about today.
-  const isOld = containersOf(pod).some(
-    (one) =>
-      one.name === found?.ended?.container && since(one.state.running?.startedAt) > startSeconds,
-  );
-  const trouble = isOld ? undefined : found;
+  const ended = containersOf(pod).find((one) => one.name === found?.ended?.container);
+  const { startedAt } = ended?.state.running ?? {};
+  const isRebooted = startedAt !== undefined && ended?.last?.reason === "Unknown";
+  const trouble = isRebooted || since(startedAt) > startSeconds ? undefined : found;
   const isVague = !trouble || (trouble.ended !== undefined && !trouble.line.includes("OOMKilled"));
   if (host && (isVague || trouble.line === host || isOnDeadHost(pod, seen)))
     return shared(host, isDown);
 
-  const isNew =
-    !hasBeenReady(pod) &&
-    since(pod.metadata.creationTimestamp) < Math.max(startSeconds, allowedSeconds(pod.spec));
+  const allowed = Math.max(startSeconds, allowedSeconds(pod.spec));
+  const isNew = isRebooted
+    ? since(startedAt) < allowed
+    : !hasBeenReady(pod) && since(pod.metadata.creationTimestamp) < allowed;
   const problem = restorerProblem(part, seen);
   if (isVague && (problem || (awaitsData(pod) && !isNew))) {
     const fix = `see ${manualPage("runbooks/restore.md#an-app-waits-for-its-data")}`;
     return { ...own(`it waits for its data${problem ? `: ${problem}` : ""}`, true), fix };
   }
   if (trouble?.isProgress || (isNew && (!trouble || trouble.line.endsWith("not mounted yet"))))
-    return { cause: `${name} is starting`, fix: more, isFailure: false, mayFollow: isDown };
+    return starting;
   if (trouble?.line.startsWith("NFS export ")) return shared(trouble.line, isDown);
   return own(trouble?.line ?? "its pod is not ready", isVague && isDown);
 }

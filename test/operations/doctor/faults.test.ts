@@ -160,6 +160,7 @@ async function doctorOn(fault: Fault) {
     code: exitCodeOf(examined),
     lines: failures.map(({ found }) => found),
     fix: failures[0]?.fix,
+    jobs: examined[0]?.findings.find(({ id }) => id === "pods"),
   };
 }
 
@@ -189,6 +190,12 @@ const gated: State = {
     ],
   },
 };
+
+const rebooted = (seconds: number) =>
+  unready("Running", {
+    state: { running: { startedAt: ago(seconds) } },
+    lastState: { terminated: { exitCode: 255, reason: "Unknown" } },
+  });
 
 const faults: Record<string, [Fault, line: string, fix: RegExp]> = {
   "a full disk": [
@@ -266,6 +273,16 @@ const faults: Record<string, [Fault, line: string, fix: RegExp]> = {
     "photos is down: it waits for its data: pi-3 does not answer",
     /an-app-waits-for-its-data/,
   ],
+  "an old pod that does not end": [
+    { pods: { photos: [{ metadata: { deletionTimestamp: ago(600) } }] } },
+    "photos is down: its old pod does not end",
+    /NAS.*reboot pi-4/,
+  ],
+  "an app that stays unready after a power cut": [
+    { pods: { photos: [rebooted(600)] } },
+    "photos is down: its pod is not ready",
+    /apps debug photos/,
+  ],
   "an app that was stopped by hand": [
     { pods: { backend: [] }, stopped: "backend" },
     "backend is down: it was scaled to 0",
@@ -278,6 +295,10 @@ const harmless: Record<string, Fault> = {
   "a pod that was evicted long ago": { pods: { photos: [evicted, {}] } },
   "an app that starts": {
     pods: { notes: [{ ...creating, metadata: { creationTimestamp: ago(20) } }] },
+  },
+  "an app that starts after a power cut": { pods: { photos: [rebooted(20)] } },
+  "an app whose old pod ends before the new one starts": {
+    pods: { photos: [{ metadata: { deletionTimestamp: ago(-20) } }] },
   },
   "a failed update whose old version runs": { pods: { notes: [crashing(), {}] } },
   "an app that Bramble updates": {
@@ -299,6 +320,22 @@ describe("the diagnosis of ordinary faults", () => {
     it(`does not fail for ${what}`, async () => {
       assert.deepEqual((await doctorOn(fault)).lines, []);
     });
+
+  it("warns of a scheduled job until it runs again", async () => {
+    const after = async (more: Fields) => {
+      const status = { lastScheduleTime: ago(3600), ...more };
+      const job = { kind: "CronJob", metadata: { name: "nightly", namespace: "apps" }, status };
+      return (await doctorOn({ pods: {}, more: [job] })).jobs;
+    };
+    for (const status of [{}, { lastSuccessfulTime: ago(90_000) }])
+      assert.equal((await after(status))?.found, "the last run has failed: apps/nightly");
+    for (const status of [
+      { lastSuccessfulTime: ago(60) },
+      { active: [{}] },
+      { lastScheduleTime: undefined },
+    ])
+      assert.equal((await after(status))?.state, "ok");
+  });
 
   it("does not blame a full host for a fault elsewhere", async () => {
     const { lines } = await doctorOn({ host: fullDisk.host, pods: { wiki: [unscheduled] } });
