@@ -73,7 +73,7 @@ function changed(run: Run, gigabytes: number): void {
 
 function many(run: Run): void {
   run(
-    `${lose}; rm -rf repository; cd backup/config; for d in {1..1000}; do mkdir $d; for n in {1..1000}; do echo $d $n >$d/$n; done; done`,
+    `${lose}; rm -rf repository; restic init; cd backup/config; for d in {1..1000}; do mkdir $d; for n in {1..1000}; do echo $d $n >$d/$n; done; done`,
   );
   const backup = run(save);
   run(lose);
