@@ -16,6 +16,14 @@ const headings: Readonly<Record<Endpoint["group"], string>> = {
   network: "Network",
 };
 
+/** Gatus does not start without an endpoint, so with nothing else to check it checks itself. */
+const itself: Endpoint = {
+  name,
+  app: name,
+  group: "cluster",
+  check: { kind: "tcp", host: "127.0.0.1", port },
+};
+
 /** Gatus condition for the expected status codes. */
 function statusCondition(codes: readonly number[]): string {
   return codes.length === 1
@@ -83,7 +91,7 @@ export function statusPageConfig(
       // Gatus puts all links in one line, which would be wider than the page.
       "custom-css": "nav { flex-wrap: wrap; justify-content: flex-end }",
     },
-    endpoints: rows.map((row) => ({
+    endpoints: (rows.length > 0 ? rows : [itself]).map((row) => ({
       name: row.name,
       group: headings[row.group],
       interval: "1m",
@@ -113,7 +121,8 @@ export function statusPageService(rows: readonly Endpoint[], page: StatusPage): 
     exclusive: true,
     ports: [{ name: "http", number: port }],
     health: { path: "/health" },
-    files: { "/config/config.yaml": stringify(statusPageConfig(rows, page)) },
+    // Gatus would take a single dollar sign in a URL for the start of a variable.
+    files: { "/config/config.yaml": stringify(statusPageConfig(rows, page)).split("$").join("$$") },
     address: page.address,
     requests: { cpu: "5m", memory: "32Mi" },
     limits: { memory: "96Mi" },

@@ -167,6 +167,22 @@ describe("the status page", () => {
     );
   });
 
+  it("checks itself if there is nothing else, because Gatus refuses an empty list", () => {
+    assert.deepEqual(
+      statusPageConfig([], page).endpoints.map(({ url }) => url),
+      ["tcp://127.0.0.1:8080"],
+    );
+  });
+
+  it("keeps Gatus from reading a variable in a URL", () => {
+    const probes = { ...config.ops.probes, internet: ["https://example.com/$metadata"] };
+    const { files } = statusPageService(
+      rowsOf({ ...config, ops: { ...config.ops, probes } }),
+      page,
+    );
+    assert.match(JSON.stringify(files), /example\.com\/\$\$metadata/);
+  });
+
   it("shows no address of what it asks", () => {
     for (const { ui } of statusPageConfig(rows, page).endpoints) {
       assert.ok(Object.values(ui).every((hidden) => hidden));
