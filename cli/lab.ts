@@ -35,7 +35,7 @@ const up = labCommand(
   )
   .option(
     "--full",
-    "without real images, also build and run monitoring, Argo CD, Jaeger and metrics-server",
+    "without real images, also build and run monitoring, Argo CD, Jaeger, Gatus and metrics-server",
   )
   .option("--charts <source>", "a folder of real Helm charts, or the URL of a mirror")
   .addOption(

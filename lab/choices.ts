@@ -38,7 +38,7 @@ export interface Choices {
   readonly uplink: boolean;
   /** Whether nodes pull images that the lab assembled, because they cannot reach the real ones. */
   readonly ownImages: boolean;
-  /** Whether these include monitoring, Argo CD, Jaeger and metrics-server. */
+  /** Whether these include monitoring, Argo CD, Jaeger, Gatus and metrics-server. */
   readonly full?: boolean;
   /** A folder of real charts. */
   readonly chartsFolder: string | undefined;
@@ -67,6 +67,7 @@ function packagedParts(folder: string | undefined, full: boolean): Choices["part
     ],
     ["Argo CD", `real: ${argoCdVersion} from conda-forge; ${chart("argoCd")}`],
     ["Jaeger", "real: from its Go module"],
+    ["status page", "real: Gatus from its Go module"],
     ["metrics-server", "real: from its Go module; its own chart"],
     [
       "web interfaces",
@@ -75,7 +76,7 @@ function packagedParts(folder: string | undefined, full: boolean): Choices["part
   ] as const;
   const without = [
     "--full",
-    "skipped: monitoring, Argo CD, Jaeger and metrics-server run with this option",
+    "skipped: monitoring, Argo CD, Jaeger, Gatus and metrics-server run with this option",
   ] as const;
   return [
     [
@@ -91,7 +92,10 @@ function packagedParts(folder: string | undefined, full: boolean): Choices["part
       `real: ${postgres} from conda-forge, run by CloudNativePG ${moduleVersion(modules.cloudNativePg)}; ${chart("cloudNativePg")}`,
     ],
     ["Valkey", `real: ${valkey} from conda-forge; ${chart("valkey")}`],
-    ["media apps", "STAND-IN: small servers answer for them, and for the status page"],
+    [
+      "media apps",
+      `STAND-IN: small servers answer for them${full ? "" : ", and for the status page"}`,
+    ],
     ...(full ? more : [without]),
     ["other charts", "skipped: cert-manager, Grafana, Loki and Alloy need their images"],
   ];

@@ -44,6 +44,7 @@ export const fullImages = {
     "metrics-server",
   ),
   jaeger: program(images.jaeger, "jaeger", "jaeger"),
+  gatus: program(images.gatus, "gatus", "gatus"),
   argoCd: {
     replaces: { repository: "quay.io/argoproj/argocd", tag: `v${argoCdVersion}` },
     layers: ["git", "argoCd"],

@@ -1,3 +1,4 @@
+import { images } from "../../catalogue/images";
 import type { GoModule } from "../goModules";
 
 const operator = "github.com/prometheus-operator/prometheus-operator";
@@ -51,6 +52,12 @@ export const fullPrograms = {
     // renovate: datasource=go depName=sigs.k8s.io/metrics-server
     version: "v0.8.1",
     programs: ["metrics-server"],
+  },
+  gatus: {
+    path: "github.com/TwiN/gatus/v5",
+    version: images.gatus.tag,
+    programs: ["gatus"],
+    isProgram: true,
   },
   // Jaeger 2.12. Its module has the numbers of Jaeger 1.
   jaeger: { path: "github.com/jaegertracing/jaeger", version: "v1.75.0", programs: ["jaeger"] },

@@ -279,6 +279,7 @@ const recipes = {
   blackbox: fromGo(fullPrograms.blackbox),
   metricsServer: fromGo(fullPrograms.metricsServer),
   jaeger: fromGo(fullPrograms.jaeger),
+  gatus: fromGo(fullPrograms.gatus),
   git: fromDebian("git"),
   argoCd: finished(
     fromConda(`argocd-cli=${argoCdVersion}`, "kustomize=5", "coreutils=9"),

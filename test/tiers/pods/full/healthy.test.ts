@@ -43,6 +43,21 @@ describe("the whole platform on a healthy cluster", () => {
     assert.deepEqual(new Set((await targets()).map(({ job }) => job)), new Set(jobs.split(/\s+/)));
   });
 
+  it("reports each app as up on the status page", async () => {
+    type Status = Record<"name" | "group", string> & { results: { success: boolean }[] };
+    assert.match(await page("status", "/"), /<title>Status of /);
+    // Gatus checks once a minute, and lists an app only after its first check.
+    await eventually(async () => {
+      const all = JSON.parse(await page("status", "/api/v1/endpoints/statuses")) as Status[];
+      const apps = all.filter(({ group }) => group === "Apps");
+      assert.deepEqual(
+        Object.fromEntries(apps.map(({ name, results }) => [name, results.at(-1)?.success])),
+        { "app-guestbook": true, "app-notes": true, "app-web": true, prowlarr: true, radarr: true },
+      );
+      return true;
+    });
+  });
+
   it("shows a request through Traefik in Jaeger, without its key, and none of the probes", async () => {
     const [path, apikey] = [`/${randomUUID()}`, randomUUID()];
     await page("web", path, { apikey });
@@ -56,7 +71,7 @@ describe("the whole platform on a healthy cluster", () => {
       (all) => all.length === 1,
     );
     assert.doesNotMatch(JSON.stringify(found), new RegExp(apikey));
-    // Only the probe asks for this path.
+    // Only the probe and the status page ask for this path.
     assert.deepEqual(await traces({ "url.path": "/dashboard/" }), []);
   });
 

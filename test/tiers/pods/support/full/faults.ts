@@ -36,8 +36,9 @@ export const faults = {
   "a disk fills": async () => {
     const [node = ""] = await hostsWith("prometheus");
     // Only on a disk of the host's own: otherwise this would fill that of the machine.
+    // The alert comes below 8 % of free space. Below 5 %, the kubelet would evict the other drills' pods.
     const fill = `findmnt -no SOURCE /var/lib | grep ^/dev/loop
-      fallocate -l "$(df -BM --output=avail,size /var/lib | awk 'END { print int($1 - $2 * 0.06) }')M" /var/lib/filler`;
+      fallocate -l "$(df -BM --output=avail,size /var/lib | awk 'END { print int($1 - $2 * 0.07) }')M" /var/lib/filler`;
     return {
       labels: { alertname: "BrambleDiskFull", node },
       cause: () => asRoot(node, fill),
