@@ -17,7 +17,7 @@ export const eviction = {
   reclaimMebibytes: 2048,
   /** How long a host must have had room before they return. k3s would wait five minutes. */
   transitionSeconds: 60,
-  /** Pods are evicted below this many MiB of available memory. k3s would let the host freeze. */
+  /** Pods are evicted below this many MiB of available memory. k3s has no such threshold. */
   memoryMebibytes: 100,
 } as const;
 

@@ -146,6 +146,8 @@ remove_files() {
     /var/lib/cni/networks/cbr0 /var/lib/cni/flannel "$desired_dir/k3s" "$state_dir/k3s" "$state_dir/moving"
   # Other CNI users keep their results beside ours.
   rm -f /var/lib/cni/results/cbr0-* /etc/systemd/system/k3s{,-agent}.service.d/bramble-{start,tokens}.conf
+  rm -f /etc/systemd/system/{k3s.service,k3s-agent.service,system.slice}.d/bramble-memory.conf
+  remove_empty /etc/systemd/system/system.slice.d
   remove_empty /etc/rancher /var/lib/cni/networks /var/lib/cni/results /var/lib/cni /etc/systemd/system/k3s{,-agent}.service.d
   for name in kubectl crictl ctr; do
     [[ $(readlink "/usr/local/bin/$name") == k3s ]] && rm -f "/usr/local/bin/$name"

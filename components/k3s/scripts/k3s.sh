@@ -332,6 +332,19 @@ version = 3
 CONFIG
 }
 
+# The kubelet looks at the memory only every ten seconds, and does not count the kernel's own. So a host can
+# fill up before any eviction. Linux then drops k3s's code and etcd's pages, and reads them again and again.
+# With this it takes from all others first, up to k3sMemory of catalogue/k3s.ts. MemoryMin would kill apps to
+# keep a mere cache of image files. It needs cgroup v2, and no restart. Usage: protect_memory ROLE
+protect_memory() {
+  local before=$changes setting=MemoryLow=270M
+  [[ $1 == agent ]] || setting=MemoryLow=1400M
+  install_text "/etc/systemd/system/$(unit_of "$1").d/bramble-memory.conf" 0644 <<<$'[Service]\n'"$setting"
+  # A unit has no more protection than its slice.
+  install_text /etc/systemd/system/system.slice.d/bramble-memory.conf 0644 <<<$'[Slice]\n'"$setting"
+  [[ $mode == check || $changes -eq $before ]] || systemctl daemon-reload
+}
+
 await_enabled() {
   local unit since
   since=$(now)
@@ -374,6 +387,7 @@ main() {
       require_data_disk
       forget_unnamed
       "$mode" "${option[role]}" "${option[version]}" "$cluster_id"
+      protect_memory "${option[role]}"
       [[ ${option[role]} == agent ]] || delete_removed
       finish
       ;;

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { k3sMemory } from "../../../catalogue/k3s";
 import { evictionFile } from "../../../components/k3s/renderEviction";
 import { canonicalCidr } from "../../../config/values/addresses";
 import { succeeded } from "../support/finish";
@@ -22,6 +23,25 @@ describe("k3s.sh, service.sh, installed.sh, etcd.sh and touch.sh", () => {
       assert.equal(restarts(host), 0);
       host.sh("echo debug: true >>/etc/rancher/k3s/config.yaml");
       assert.equal(server(host, "check").code, 10);
+    }),
+  );
+
+  it(
+    "protects the memory of a running k3s without a restart, until k3s is removed",
+    onHost((host) => {
+      const files = "/etc/systemd/system/{k3s.service,system.slice}.d/bramble-memory.conf";
+      startServer(host);
+      host.sh(`rm ${files}`);
+      host.calls();
+      assert.equal(server(host, "check").code, 10);
+      succeeded(server(host, "converge"));
+      const calls = host.calls().join("\n");
+      assert.match(calls, /daemon-reload/);
+      assert.doesNotMatch(calls, /restart.* k3s/);
+      const setting = `MemoryLow=${String(k3sMemory.server)}M`;
+      assert.equal(host.sh(`cat ${files}`), `[Service]\n${setting}\n[Slice]\n${setting}\n`);
+      succeeded(host.script("k3s-teardown.sh", ["teardown", "--another-cluster", "yes"]));
+      assert.equal(host.sh("find /etc/systemd/system -name 'k3s*' -o -name system.slice.d"), "");
     }),
   );
 
