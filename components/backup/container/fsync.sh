@@ -22,16 +22,19 @@ greeting="" folder="" last=""
 
 fail() { echo "the server cannot put the backup on its disk: $1" >&2 && exit 1; }
 
-# Leaves the server's packet in `answer`. Usage: ask PACKET
-ask() {
-  (send "$(with_length "$1")") >&5 || fail "its second connection has ended"
+# Leaves the server's packet in `answer`. Usage: answers PACKET
+answers() {
+  (send "$(with_length "$1")") >&5 2>/dev/null || return
   answer=$(pass 4 <&6 | hex)
-  [ -n "$answer" ] || fail "its second connection has ended"
-  answer=$(pass "$(number "$answer")" <&6 | hex)
+  [ -n "$answer" ] && answer=$(pass "$(number "$answer")" <&6 | hex)
 }
 
+ask() { answers "$1" || fail "its second connection has ended"; }
+
+# A NAS may end a connection that is idle while restic reads the volume. Usage: connect COMMAND...
 connect() {
   local pipes
+  if [ -n "$greeting" ] && answers " 10$zero$(string .)"; then return; fi
   pipes=$(mktemp -d)
   mkfifo "$pipes/to" "$pipes/from"
   # No open may wait for the other end: BusyBox's shell exits if a child of it ends meanwhile.
@@ -68,7 +71,7 @@ before_rename() {
   shift
   # restic ignores an empty lock.
   case $(send "${path% 2f *}") in */locks) return ;; esac
-  [ -n "$greeting" ] || connect "$@"
+  connect "$@"
   flush "$path" || fail "check that its disk has room and no errors"
   flush_folder
   folder=${path% 2f *}
@@ -91,7 +94,7 @@ while byte a && byte b && byte c && byte d && byte e; do
       body=$(pass "$size" | hex)
       request=${body:12}
       case ${header:12}$request in
-        " 0d"*) flush_folder ;;
+        " 0d"*) if [ -n "$folder" ]; then connect "$@" && flush_folder; fi ;;
         " 12"* | " c8$rename"*) before_rename "${request#"$rename"}" "$@" ;;
       esac
       send "$header$body"

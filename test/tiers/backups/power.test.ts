@@ -92,3 +92,18 @@ describe("a server behind SSH that loses power", () => {
     }),
   );
 });
+
+describe("a server behind SSH that ends idle connections", () => {
+  it(
+    "still syncs the files that follow",
+    on((bench) => {
+      const rename = (name: string) =>
+        String.raw`printf '\0\0\0\17\22\0\0\0\1\0\0\0\1${name}\0\0\0\1z'`;
+      const log = bench.sh(`touch x y passed
+        { ${rename("x")}; timeout 30 sh -c 'until [ -s passed ]; do sleep 0.1; done'; kill -9 $(<pid); ${rename("y")}; } |
+          busybox ash container/fsync.sh sh -c 'echo $$ >pid; exec ${sftpServer} -e -l VERBOSE' 2>&1 >passed`);
+      assert.match(log, /fsync ".*x"[^]*fsync ".*y"/);
+      assert.equal(bench.sh("wc -c <passed"), "38");
+    }),
+  );
+});
