@@ -144,7 +144,7 @@ function strictMailServer(pem: Buffer) {
 }
 
 describe("an alert by mail", () => {
-  it("N5: arrives at a server that refuses the greeting `localhost`", () =>
+  it("arrives at a server that refuses the greeting `localhost`", () =>
     withFolder(async (folder) => {
       const pem = join(folder, "server.pem");
       const request =

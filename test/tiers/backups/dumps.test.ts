@@ -118,7 +118,7 @@ for (const [title, server] of Object.entries(servers)) {
       assert.equal(bench.sh(server.read), server.whole);
     });
 
-    it("brings a hard schema back, which the weekly check has loaded too (B14)", async () => {
+    it("brings a hard schema back, which the weekly check has loaded too", async () => {
       bench.sh(server.hard.create);
       const before = bench.sh(server.hard.read);
       assert.match(before, /Crème/);
@@ -133,7 +133,7 @@ for (const [title, server] of Object.entries(servers)) {
     });
 
     if (!title.includes("random"))
-      it("is saved by the command that the refusal of a misplaced volume names (B6)", () => {
+      it("is saved by the command that the refusal of a misplaced volume names", () => {
         const network =
           server.preset === "postgres"
             ? "-h 127.0.0.1 -p $DUMP_PORT"
@@ -154,7 +154,7 @@ for (const [title, server] of Object.entries(servers)) {
   });
 }
 
-describe("dump-presets.sh with a new series of MariaDB (B7)", () => {
+describe("dump-presets.sh with a new series of MariaDB", () => {
   const { options = "", read, whole, hard } = earlierMariadb;
   const upgraded = (test: (bench: Bench, own: ReturnType<typeof serverOn>) => Promise<void>) =>
     on(async (bench) => {
@@ -226,7 +226,7 @@ describe("dump.sh with commands of the user", () => {
   );
 
   it(
-    "fails the weekly check for a dump that does not load, and leaves the volume alone (B14)",
+    "fails the weekly check for a dump that does not load, and leaves the volume alone",
     saved((bench) => {
       assert.match(trial(bench, fill), /the dump is loaded/);
       assert.throws(() => trial(bench, `${load} false`), /the dump cannot be loaded/);
@@ -237,7 +237,7 @@ describe("dump.sh with commands of the user", () => {
   );
 
   it(
-    "keeps the dump, and the server from starting, if the image's own volume hides the folder (B6)",
+    "keeps the dump, and the server from starting, if the image's own volume hides the folder",
     saved((bench) => {
       bench.lose();
       bench.succeeds("fill");

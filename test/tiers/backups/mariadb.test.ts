@@ -103,7 +103,7 @@ describe("a database of MariaDB", () => {
     assert.equal(sql(contents), whole);
   });
 
-  it("comes back from the backup before an update, and from a safety copy only by its generation (U5)", () => {
+  it("comes back from the backup before an update, and from a safety copy only by its generation", () => {
     assert.equal(checkpoint(bench).result, "saved");
     sql("UPDATE posts SET title = 'later'");
     const { generation } = bench.succeeds("safety");

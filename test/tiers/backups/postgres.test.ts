@@ -61,20 +61,20 @@ describe("a database of PostgreSQL", () => {
     bench.close();
   });
 
-  it("is saved with a hard schema, which the weekly check loads beside it (B1)", () => {
+  it("is saved with a hard schema, which the weekly check loads beside it", () => {
     assert.equal(bench.succeeds("save").result, "saved");
     sql("ALTER ROLE app SET search_path = later");
     assert.match(bench.succeeds("verify").log, /postgres-app: \d+ table\(s\) loaded/);
     assert.equal(sql("SHOW search_path"), "later");
   });
 
-  it("comes back on a new server, with the settings of its owner (B1)", async () => {
+  it("comes back on a new server, with the settings of its owner", async () => {
     await newServer();
     assert.equal(bench.succeeds("fill").result, "restored");
     assert.equal(sql(postgresSchema.read), whole);
   });
 
-  it("comes back from a dump that the scripts of commit 6031f2a made, and could not load (B1)", () => {
+  it("comes back from a dump that the scripts of commit 6031f2a made, and could not load", () => {
     bench.sh(`mv container today; mkdir container
       git -C ${projectDirectory} archive 6031f2a:components/backup/container | tar -xC container`);
     bench.succeeds("save");
@@ -96,7 +96,7 @@ describe("a database of PostgreSQL", () => {
     assert.equal(sql(`SET timezone = 'Asia/Tokyo'; ${postgresSchema.read}`), whole);
   });
 
-  it("is copied by `bramble apps migrate` with a generated column that calls an extension (B1)", async () => {
+  it("is copied by `bramble apps migrate` with a generated column that calls an extension", async () => {
     sql("CREATE USER moved; CREATE DATABASE moved OWNER moved; CREATE DATABASE old", "postgres");
     sql(
       `CREATE EXTENSION unaccent; CREATE FUNCTION plain(text) RETURNS text LANGUAGE sql IMMUTABLE AS 'SELECT lower(unaccent($1))';

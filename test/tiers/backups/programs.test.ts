@@ -47,7 +47,7 @@ describe("the backup of a cluster's objects", () => {
   };
 
   it(
-    "trusts an authority without the key usage extension, as MicroK8s has, and no other (B11)",
+    "trusts an authority without the key usage extension, as MicroK8s has, and no other",
     on(async (bench) => {
       const key = "-newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -config /dev/null";
       bench.sh(`for name in ca other; do openssl req -x509 ${key} -subj /CN=$name -addext basicConstraints=CA:true -keyout $name.key -out $name.crt; done

@@ -27,7 +27,7 @@ const KEEP = "1 0 0";
 
 describe("two keepers", () => {
   it(
-    "give the newest backup of each app, whichever was away (D4, D12)",
+    "give the newest backup of each app, whichever was away",
     on((bench) => {
       bench.useBoth();
       save(bench, "first");
@@ -45,7 +45,7 @@ describe("two keepers", () => {
   );
 
   it(
-    "get the history back after a rebuild (D4)",
+    "get the history back after a rebuild",
     on((bench) => {
       bench.useBoth();
       save(bench, "first");
@@ -75,7 +75,7 @@ describe("two keepers", () => {
 
 describe("a repository", () => {
   it(
-    "keeps all of the last 7 days, and all that another stack wrote (D2)",
+    "keeps all of the last 7 days, and all that another stack wrote",
     on((bench) => {
       save(bench, "now");
       for (const tags of [
@@ -136,7 +136,7 @@ describe("a repository", () => {
   );
 
   it(
-    "is not touched with another password (D3)",
+    "is not touched with another password",
     on((bench) => {
       save(bench, "data");
       const state = () => bench.sh("find a -type f | sort");
@@ -153,7 +153,7 @@ describe("a repository", () => {
   );
 
   it(
-    "is read on a full disk, and past the lock of a killed check (D13)",
+    "is read on a full disk, and past the lock of a killed check",
     on((bench) => {
       save(bench, "data");
       bench.sh(
@@ -164,7 +164,7 @@ describe("a repository", () => {
   );
 
   it(
-    "gets a safety copy past a stale lock, and names a fresh one (B9)",
+    "gets a safety copy past a stale lock, and names a fresh one",
     on(async (bench) => {
       save(bench, "data");
       const { root: cwd, environment: env } = bench;
@@ -184,7 +184,7 @@ describe("a repository", () => {
   );
 
   it(
-    "leaves a share of a host's disk free, also when a backup is under way (D13)",
+    "leaves a share of a host's disk free, also when a backup is under way",
     on((bench) => {
       const RESERVE_PERCENT = "70";
       assert.equal(save(bench, "data", { RESERVE_PERCENT }).result, "saved");
@@ -259,7 +259,7 @@ exec ${bench.sh("command -v restic")} "$@"`;
   );
 
   it(
-    "is refused where a newer Bramble has written (C5)",
+    "is refused where a newer Bramble has written",
     on((bench) => {
       save(bench, "data");
       byHand(bench, "notes,format=4,stack=home", "1 minute");
@@ -292,7 +292,7 @@ exec ${bench.sh("command -v restic")} "$@"`;
 describe("a backup of a release with marks or generations", () => {
   for (const commit of ["16f079b", "6031f2a", "aac42e6"])
     it(
-      `restores as the scripts of commit ${commit} wrote it, also one that lacks a file (B2)`,
+      `restores as the scripts of commit ${commit} wrote it, also one that lacks a file`,
       on((bench) => {
         const folder = bench.sh(
           `git -C ${projectDirectory} ls-tree -r --name-only ${commit} | sed -n 's,/restic.sh$,,p'`,
@@ -342,7 +342,7 @@ exec ${sftpServer}`;
 
   for (const way of ["SFTP", "NFS"])
     it(
-      `has nothing left over ${way} of jobs that raced to make the repository, or were killed at it (B14)`,
+      `has nothing left over ${way} of jobs that raced to make the repository, or were killed at it`,
       on((bench) => {
         const place = way === "SFTP" ? behindSsh(bench, "never") : {};
         // Another job is through while this one makes its own.
@@ -362,7 +362,7 @@ case "$*" in *" init") mv ${bench.path("a/winner")} ${bench.repository("a")} ;; 
     );
 
   it(
-    "says why a NAS refuses, not what its banner or a warning says (B12)",
+    "says why a NAS refuses, not what its banner or a warning says",
     on(async (bench) => {
       const [port, programs] = [await freePort(), bench.path("programs")];
       // As old as a NAS: it has no post-quantum key exchange.

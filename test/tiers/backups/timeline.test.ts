@@ -19,7 +19,7 @@ const earlier = (
 
 describe("the timeline of backups", () => {
   it(
-    "counts a backup before an update like any other, and never its draft (U5)",
+    "counts a backup before an update like any other, and never its draft",
     on((bench) => {
       bench.useBoth();
       bench.sh("echo first >$V/file; truncate -s 200M $V/sparse");
@@ -121,7 +121,7 @@ describe("the timeline of backups", () => {
   );
 
   it(
-    "goes on with a volume that was emptied on purpose, until it has data again (U13)",
+    "goes on with a volume that was emptied on purpose, until it has data again",
     on((bench) => {
       saved(bench, "echo data >file");
       bench.succeeds("empty");

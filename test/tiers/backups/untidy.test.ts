@@ -79,7 +79,7 @@ describe("an untidy volume", () => {
       ));
 
   it(
-    "is saved each time, although its files vanish meanwhile (B8)",
+    "is saved each time, although its files vanish meanwhile",
     on((bench) =>
       whileBusy(bench, () => {
         for (let run = 0; run < 12; run++) assert.deepEqual(bench.succeeds("save").notes, []);
@@ -89,7 +89,7 @@ describe("an untidy volume", () => {
   );
 
   it(
-    "comes back without its device file, and says so (B10)",
+    "comes back without its device file, and says so",
     on((bench) => {
       saved(bench, "echo data >file; mknod null c 1 3");
       bench.lose();
@@ -114,7 +114,7 @@ describe("a volume with a file that its job cannot read", () => {
     );
 
   it(
-    "gets its newest backup, with that file from the last one that has it (B2)",
+    "gets its newest backup, with that file from the last one that has it",
     ofUser((bench) => {
       hide(bench);
       const { result, time, notes, isIncomplete } = bench.job("save");
@@ -154,7 +154,7 @@ describe("a volume with a file that its job cannot read", () => {
   );
 
   it(
-    "is saved and restored as ever after root has had a shell in it (B3)",
+    "is saved and restored as ever after root has had a shell in it",
     ofUser((bench) => {
       bench.sh(
         "cd $V; echo new >file; echo ls >.bash_history; chmod 600 .bash_history; mkdir -p .local/share",
@@ -169,7 +169,7 @@ describe("a volume with a file that its job cannot read", () => {
 
 describe("bramble apps shell", () => {
   it(
-    "leaves no history in a volume that is the home folder (B3)",
+    "leaves no history in a volume that is the home folder",
     on(async (bench) => {
       let words: readonly string[] = [];
       const attached = (args: readonly string[]) => Promise.resolve((words = args).length);
@@ -204,7 +204,7 @@ describe("an SQLite database", () => {
   };
 
   it(
-    "is not taken for damaged because of what only its app understands (B4)",
+    "is not taken for damaged because of what only its app understands",
     on((bench) => {
       const files = Object.keys(healthy).map((_, index) => `$V/${index}.db`);
       for (const file of files) bench.sql(file, "CREATE TABLE t AS SELECT 'word' AS a");
@@ -220,7 +220,7 @@ describe("an SQLite database", () => {
   );
 
   it(
-    "counts as damaged when it is cut short, unlike an upload that has never been whole (B5)",
+    "counts as damaged when it is cut short, unlike an upload that has never been whole",
     on((bench) => {
       bench.sql("$V/app.db", "CREATE TABLE t AS SELECT randomblob(50000)");
       bench.sh(killedApp);

@@ -42,7 +42,7 @@ describe("the gate before an app", () => {
   );
 
   it(
-    "is not opened by a restore that keeps failing, only by one that works or by giving up (U9)",
+    "is not opened by a restore that keeps failing, only by one that works or by giving up",
     on((bench) => {
       const before = saved(bench, "head -c 8M /dev/urandom >file");
       const failedTwice = () => {
@@ -66,7 +66,7 @@ describe("the gate before an app", () => {
   );
 
   it(
-    "stays closed when the kubelet creates the subPath of a dump in a lost volume (U16)",
+    "stays closed when the kubelet creates the subPath of a dump in a lost volume",
     on((bench) => {
       saved(bench, "mkdir server; echo rows >server/file");
       bench.lose();
@@ -203,7 +203,7 @@ describe("a folder that a new cluster has found", () => {
 
 describe("a volume", () => {
   it(
-    "is filled with its owners, modes, links and odd names (D17)",
+    "is filled with its owners, modes, links and odd names",
     on((bench) => {
       bench.sh("mkdir $V/db $V/cache; touch $V/cache/poster");
       const odd = ["$V/db/$'\\xe9t\\xe9.db'", "$V/'$HOME [1]*.db '"];
@@ -232,7 +232,7 @@ describe("a volume", () => {
     "PRAGMA locking_mode=EXCLUSIVE; PRAGMA journal_mode=WAL",
   ]) {
     it(
-      `has a whole database back that was written meanwhile, with ${mode} (D17)`,
+      `has a whole database back that was written meanwhile, with ${mode}`,
       on(async (bench) => {
         const busy = spawn("python3", ["-c", writer, bench.path("backup/config/app.db"), mode]);
         try {
@@ -251,7 +251,7 @@ describe("a volume", () => {
   }
 
   it(
-    "is saved despite a damaged database, which comes back from before the damage (D16)",
+    "is saved despite a damaged database, which comes back from before the damage",
     on((bench) => {
       bench.sql("$V/app.db", rows);
       saved(bench, "echo old >file");
@@ -268,7 +268,7 @@ describe("a volume", () => {
   );
 
   it(
-    "is not saved while it waits for its data (D1)",
+    "is not saved while it waits for its data",
     on((bench) => {
       saved(bench, "echo data >file");
       bench.lose();
@@ -280,7 +280,7 @@ describe("a volume", () => {
   );
 
   it(
-    "can be saved and restored when it has always been empty, but is never filled so (D10)",
+    "can be saved and restored when it has always been empty, but is never filled so",
     on((bench) => {
       assert.equal(bench.succeeds("save").result, "empty");
       bench.fails("fill", /the destination has none/);
@@ -292,7 +292,7 @@ describe("a volume", () => {
   );
 
   it(
-    "keeps what each restore replaces, and leaves alone what a backup is not of (D2)",
+    "keeps what each restore replaces, and leaves alone what a backup is not of",
     on((bench) => {
       saved(bench, "echo saved >file");
       for (const word of ["one", "two"]) {
@@ -309,7 +309,7 @@ describe("a volume", () => {
   );
 
   it(
-    "stays as it is when the backup does not fit (D5, D14)",
+    "stays as it is when the backup does not fit",
     on((bench) => {
       saved(bench, "head -c 8M /dev/urandom >file");
       bench.sh("echo small >$V/file");
@@ -321,7 +321,7 @@ describe("a volume", () => {
   );
 
   it(
-    "is restored on a disk that cannot hold it twice (D14)",
+    "is restored on a disk that cannot hold it twice",
     on((bench) => {
       const wanted = saved(bench, "head -c 8M /dev/urandom >file; truncate -s 200M sparse");
       bench.sh("head -c 8M /dev/urandom >$V/file");
@@ -349,7 +349,7 @@ describe("a volume", () => {
   );
 
   it(
-    "is verified by restoring its files, or a sample of them (D18)",
+    "is verified by restoring its files, or a sample of them",
     on((bench) => {
       bench.fails("verify", /notes: it has no backup/);
       saved(bench, 'for n in $(seq 150); do echo $n >"photo é $n"; done');

@@ -202,7 +202,7 @@ config:
     );
   });
 
-  it("N7: and `pulumi up` takes keys that have nothing below them", async () => {
+  it("and `pulumi up` takes keys that have nothing below them", async () => {
     withVariables("");
     const text = readFileSync(join(stack.folder, "Pulumi.home.yaml"), "utf8");
     write("Pulumi.home.yaml", `${text.replace("{  }", "")}  hosts:\n  releases: ""\n`);

@@ -158,7 +158,7 @@ describe("bramble apps update", () => {
     assert.match((await update(apps, { app: "wab" })).stdout, /no app wab: did you mean `web`/);
   });
 
-  it("V4: takes no second step before the first is deployed", async () => {
+  it("takes no second step before the first is deployed", async () => {
     const attempt = (running: string) =>
       update({ web: at("app:2.0.0") }, { major: true, deployed: { web: at(running).image } });
     const early = await attempt("app:1.10.0");
@@ -167,7 +167,7 @@ describe("bramble apps update", () => {
     assert.deepEqual((await attempt("app:2.0.0")).tags, { web: "3.1.0" });
   });
 
-  it("V5: leaves a held image, and whatever shares it", async () => {
+  it("leaves a held image, and whatever shares it", async () => {
     const { code, tags, stdout } = await update({
       web: { ...at("app:1.2.0"), hold: true, sidecars: { vpn: at("app:1.2.0-alpine") } },
       worker: at("app:1.2.0"),
@@ -179,7 +179,7 @@ describe("bramble apps update", () => {
     assert.equal(code, 0);
   });
 
-  it("V7: passes over a tag whose manifest the registry has lost, also in a mirror", async () => {
+  it("passes over a tag whose manifest the registry has lost, also in a mirror", async () => {
     await pushAll("holes", "1.0 1.1");
     servers.lose(await servers.push("holes:1.2"));
     const mirrors = { [servers.hosts.broken]: { endpoints: [`http://${servers.hosts.open}`] } };
@@ -191,7 +191,7 @@ describe("bramble apps update", () => {
     assert.match(stdout, /1.2 is listed, but the registry has no such image/);
   });
 
-  it("V7: pulls no manifest to learn that a pinned image is up to date", async () => {
+  it("pulls no manifest to learn that a pinned image is up to date", async () => {
     const pinned = async (tag: string) =>
       at(`calm:${tag}@${await servers.push(`calm:${tag}`)}`, "front");
     const { stdout } = await update({ a: await pinned("1.0"), b: await pinned("latest") });
@@ -200,7 +200,7 @@ describe("bramble apps update", () => {
     assert.deepEqual(new Set(methods), new Set(["HEAD"]));
   });
 
-  it("N8: says once that a registry cannot be reached", async () => {
+  it("says once that a registry cannot be reached", async () => {
     const { stdout } = await update({ a: at("a:1.0", "broken"), b: at("b:1.0", "broken") });
     assert.deepEqual(stdout.match(/^.*(?=: \S+ cannot be reached)/gm), ["a, b"]);
   });

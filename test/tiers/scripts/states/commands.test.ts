@@ -20,7 +20,7 @@ for (const state of Object.keys(states) as State[]) {
     return typeof expected === "string" ? [] : { line, expected };
   });
 
-  describe(`N1, N2: in the state "${state}"`, () => {
+  describe(`in the state "${state}"`, () => {
     let found: Awaited<ReturnType<typeof answersIn>>;
 
     before(async () => {
