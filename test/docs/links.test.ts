@@ -81,7 +81,7 @@ describe("the documentation", () => {
     assert.deepEqual(broken, []);
   });
 
-  it("has each page that the code names, in the package and where the user's folder opens it (N4)", () => {
+  it("has each page that the code names, in the package and where the user's folder opens it", () => {
     const { files } = JSON.parse(textOf("package.json")) as { files: string[] };
     const holds = (entry: string, link: string) =>
       `${link.replace(/#.*/, "")}/`.startsWith(`${entry}/`);

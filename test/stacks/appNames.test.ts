@@ -154,7 +154,7 @@ describe("a database server as an app", () => {
     assert.doesNotMatch(JSON.stringify(step), /secret|repository/i);
   });
 
-  it("has its dump loaded each week, away from its volume, its server and its devices (B14)", async () => {
+  it("has its dump loaded each week, away from its volume, its server and its devices", async () => {
     const rights = { user: "root", node: "pi-2", devices: ["/dev/dri"] };
     const { all } = await plan({ apps: { db: { ...db, ...rights, dump: "mysql" } } });
     const trial = all("CronJob").find(

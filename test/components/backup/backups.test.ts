@@ -120,7 +120,7 @@ describe("copies of the apps' configurations", () => {
     ]);
   });
 
-  it("stay on the survivor of two hosts (D12)", () => {
+  it("stay on the survivor of two hosts", () => {
     const { repository, isOnHost } = wanted(
       {},
       { hosts: [hostRow(1, "server"), hostRow(2, "agent", { state: "gone" })] },
@@ -132,7 +132,7 @@ describe("copies of the apps' configurations", () => {
     );
   });
 
-  it("address an S3 bucket as the stack file says (D15)", () => {
+  it("address an S3 bucket as the stack file says", () => {
     const lookup = (pathStyle: boolean) =>
       wanted({ s3: { ...s3, pathStyle } }).repository.environment["BUCKET_LOOKUP"];
     assert.deepEqual([lookup(true), lookup(false)], ["path", "dns"]);
@@ -171,7 +171,7 @@ describe("copies of the apps' configurations", () => {
       assert.equal(backupSchedule.safeParse(wrong).success, false, wrong);
   });
 
-  it("are of the folder that an adopted app really has, and the wiring leaves it alone (D8)", () => {
+  it("are of the folder that an adopted app really has, and the wiring leaves it alone", () => {
     const adoptedSettings = { claim: "configs", folder: "qbit", labels: { app: "qbit" } };
     const media = {
       adopted: { qbittorrent: ["Deployment"] },

@@ -54,7 +54,7 @@ describe("the keyring", () => {
     assert.match(keyringMistakes('{"format":4,"keys":{}}').join(), /has format 4/);
   });
 
-  it("gives Hydra its new secret first, and the former one to read with (D19)", async () => {
+  it("gives Hydra its new secret first, and the former one to read with", async () => {
     const sections = {
       ...ownCluster,
       media: { enabled: false },

@@ -51,7 +51,7 @@ describe("how long `pulumi up` waits for data", () => {
     assert.deepEqual(ended, { second: 700, problems: "" });
   });
 
-  it("does not take a pod that is being deleted for a restore (U8)", async () => {
+  it("does not take a pod that is being deleted for a restore", async () => {
     const containers = [{ name: "restic", env: [{ name: "TAG", value: "apps.notes-data" }] }];
     const labels = { "bramble.dev/action": "checkpoint" };
     const ended = await waitFor((second) => {

@@ -169,7 +169,7 @@ describe("the restorer", () => {
     assert.deepEqual([await verdictAfter(7), await verdictAfter(8)], ["new", "lost"]);
   });
 
-  it("takes a volume for lost whose only backup is one before an update (U5)", async () => {
+  it("takes a volume for lost whose only backup is one before an update", async () => {
     const tag = "apps.notes-data";
     const made = {
       result: "saved",
@@ -251,7 +251,7 @@ describe("the restorer", () => {
     );
   });
 
-  it("has a volume compared with its backups only if the step of a dump mounts a subPath (U16)", () => {
+  it("has a volume compared with its backups only if the step of a dump mounts a subPath", () => {
     const warns = (more: object) =>
       JSON.stringify(
         planned({
@@ -349,7 +349,7 @@ describe("the restorer", () => {
     assert.equal(named("apps-restorer").length, 2);
   });
 
-  it("lets finished jobs go before the claim of the export can be replaced (C1)", async () => {
+  it("lets finished jobs go before the claim of the export can be replaced", async () => {
     const { registrations } = await runProgram(sections);
     const claim = registrations.find(
       ({ name, type }) => name === "apps-app-backups" && type.endsWith("Claim"),

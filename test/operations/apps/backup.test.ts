@@ -192,7 +192,7 @@ describe("bramble apps restore", () => {
 
   for (const app of ["wiki", "store"]) {
     it(
-      `of ${app} takes an app and its database app together (U11)`,
+      `of ${app} takes an app and its database app together`,
       saved(async (stack) => {
         const { process } = await restore(stack, { app });
         assert.deepEqual(scaled(process.writes), ["store", "wiki"]);
@@ -205,7 +205,7 @@ describe("bramble apps restore", () => {
   }
 
   it(
-    "takes the first half back if the second fails, goes on, and ends with a table (U12)",
+    "takes the first half back if the second fails, goes on, and ends with a table",
     saved(async (stack) => {
       const before = contents(stack);
       stack.cluster.failing = /^restore apps.shop/;
@@ -221,7 +221,7 @@ describe("bramble apps restore", () => {
   );
 
   it(
-    "keeps an app stopped whose first half cannot be taken back, until the restorer has finished (U12)",
+    "keeps an app stopped whose first half cannot be taken back, until the restorer has finished",
     saved(async (stack) => {
       stack.cluster.failing = /^safety|^restore apps/;
       const { said } = await restore(stack, { app: "shop" });
@@ -268,7 +268,7 @@ describe("bramble apps restore", () => {
   );
 
   it(
-    "makes a backup after an older one, so that the rejected data does not come back (U16)",
+    "makes a backup after an older one, so that the rejected data does not come back",
     saved(async (stack) => {
       await restore(stack, { app: "shop", snapshot: "2026-01-31" });
       assert.deepEqual(stack.cluster.done.slice(-2), ["save postgres-shop", "save apps.shop-data"]);
@@ -276,7 +276,7 @@ describe("bramble apps restore", () => {
   );
 
   it(
-    "remembers that data was emptied only until it is restored (U13)",
+    "remembers that data was emptied only until it is restored",
     saved(async (stack) => {
       const emptied = () =>
         Object.keys(stack.cluster.ledger.data ?? {}).filter((key) => key.startsWith("emptied."));

@@ -195,14 +195,14 @@ describe("operations/doctor", () => {
       .filter((one) => one.subject === subject)
       .flatMap(({ findings }) => findings.filter((one) => one.state === state).map(({ id }) => id));
 
-  it("passes no check of the cluster, and names no runbook, where no host answers (N2)", () => {
+  it("passes no check of the cluster, and names no runbook, where no host answers", () => {
     const off = Object.fromEntries([1, 2, 3, 4].map((at) => [`pi-${String(at)}`, undefined]));
     const text = renderExamined(examined(off), true);
     assert.match(text, /^cluster: 0 ok, 10 not checked$/m);
     assert.doesNotMatch(text, /failover/);
   });
 
-  it("passes no check on a list that is empty or could not be read (N2)", () => {
+  it("passes no check on a list that is empty or could not be read", () => {
     const blind = { objects: { items: [] }, failedCreations: null, releases: null };
     const changes = { "pi-1": blind, "pi-2": blind, "pi-3": blind, "pi-4": { filesystems: null } };
     const ofCluster = ["cordoned", "versions", "pods", "refused", "releases", "backups"];
@@ -210,7 +210,7 @@ describe("operations/doctor", () => {
     assert.deepEqual(ids(changes, "pi-4", "unknown"), ["space", "read-only", "disk-errors"]);
   });
 
-  it("does not call backups fresh before the first one (N2)", () => {
+  it("does not call backups fresh before the first one", () => {
     const creationTimestamp = new Date((now - 60) * 1000).toISOString();
     const annotations = { "bramble.dev/copies": "notes" };
     const metadata = { name: "backup-notes", namespace: "apps", annotations, creationTimestamp };

@@ -60,7 +60,7 @@ describe("the readiness score", () => {
     assert.ok(workloads?.lacking.includes("plex"));
   });
 
-  it("gives no points for a category with nothing to rate (N2)", () => {
+  it("gives no points for a category with nothing to rate", () => {
     const { scores, total } = scoreOf(config, [], { findings: [], checks: 100 });
     assert.deepEqual(Object.keys(scores), ["infrastructure", "gitops"]);
     assert.equal(bandOf(total), "blockers");

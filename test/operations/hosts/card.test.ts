@@ -168,7 +168,7 @@ describe("bramble hosts card", () => {
     assert.deepEqual(contents(), before);
   }
 
-  it("overwrites the card of another host only with --overwrite, and asks for a new one (N3)", async () => {
+  it("overwrites the card of another host only with --overwrite, and asks for a new one", async () => {
     await withCard(trixie, async ({ folder, volume, write }) => {
       await write();
       const reason =
@@ -181,7 +181,7 @@ describe("bramble hosts card", () => {
     });
   });
 
-  it("refuses the card of another stack's host with the same name and address (N3)", async () => {
+  it("refuses the card of another stack's host with the same name and address", async () => {
     await withCard(trixie, async ({ folder, write }) => {
       writeFileSync(stackFilePath("cabin", folder), stackText);
       await write(true, undefined, { stack: "cabin" });
@@ -189,7 +189,7 @@ describe("bramble hosts card", () => {
     });
   });
 
-  it("refuses a card that has booted, also for the same host (N3)", async () => {
+  it("refuses a card that has booted, also for the same host", async () => {
     await withCard(trixie, async ({ folder, volume, write }) => {
       await write();
       // As the first boot does.
@@ -201,7 +201,7 @@ describe("bramble hosts card", () => {
     await withCard(prepared, ({ folder, write }) => refuses(folder, write, /a host has booted/));
   });
 
-  it("writes over the settings of an image or of Imager, unless they name another host (N3)", async () => {
+  it("writes over the settings of an image or of Imager, unless they name another host", async () => {
     for (const text of ["#cloud-config\n#hostname: pi-2\n", "hostname: raspberrypi\n", "{ [\0"]) {
       await withCard({ ...trixie, "user-data": text }, async ({ write }) => {
         assert.equal((await write()).code, 0);

@@ -225,7 +225,7 @@ describe("the notes of an import", () => {
       "scans.volume": `[Volume]\nType=smb3\nDevice=//nas.example/scans\nOptions=${options}\n`,
     },
   })) {
-    it(`say first that an SMB share of ${kind} is not mounted, without its password (N9)`, async () => {
+    it(`say first that an SMB share of ${kind} is not mounted, without its password`, async () => {
       const { printed, visible } = await importing(files);
       assert.match(firstNote(printed), /--answer scans=host:.*storage\.md#an-smb-share$/);
       const mounted = await importing(files, "scans=host:/mnt/example");

@@ -160,7 +160,7 @@ describe("the facts of an image", () => {
   const tagsAt = (server: string, logins = {}) =>
     repositoryAt({ url: registryUrl(server), repository: "app", logins }).tags();
 
-  it("V7: goes on after a full page without Link, unless the server ignores `last`", async () => {
+  it("goes on after a full page without Link, unless the server ignores `last`", async () => {
     for (const [count, knowsLast] of [
       [2500, true],
       [2000, true],
@@ -190,7 +190,7 @@ describe("the facts of an image", () => {
     return { server, asked };
   }
 
-  it("V7: asks for the challenge's service and scopes, however it is written", async () => {
+  it("asks for the challenge's service and scopes, however it is written", async () => {
     for (const [challenge, query] of [
       [
         'Bearer realm="@",service="s",scope="a:b:pull,push c:d:*"',
@@ -208,7 +208,7 @@ describe("the facts of an image", () => {
     }
   });
 
-  it("V7: answers the challenge of another host without the login, and keeps each token to its host", async () => {
+  it("answers the challenge of another host without the login, and keeps each token to its host", async () => {
     const { server: other, asked } = await guarded((realm) => `Bearer realm="${realm}"`);
     const saw: (string | undefined)[] = [];
     const server = await serve(({ url, headers: { authorization } }, answer) => {
@@ -224,7 +224,7 @@ describe("the facts of an image", () => {
     assert.deepEqual(saw, [undefined, `Basic ${auth}`, `Basic ${auth}`]);
   });
 
-  it("V7: does not take a token server's failure for a wrong login", async () => {
+  it("does not take a token server's failure for a wrong login", async () => {
     const { server } = await guarded((realm) => `Bearer realm="${realm}"`, 503);
     await assert.rejects(
       tagsAt(server, { [server]: login }),
@@ -232,7 +232,7 @@ describe("the facts of an image", () => {
     );
   });
 
-  it("V7: asks Docker's credential helper for the registry's own login", async () => {
+  it("asks Docker's credential helper for the registry's own login", async () => {
     const [folder, before] = [mkdtempSync(join(tmpdir(), "bramble-")), process.env];
     // STAND-IN for a helper, with the protocol of docker-credential-helpers.
     const helper = `#!/bin/sh

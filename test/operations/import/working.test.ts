@@ -26,7 +26,7 @@ const routed = (rule: string, ...more: string[]) => [
 ];
 
 describe("an import that works without an edit", () => {
-  it("starts PostgreSQL as root where its user could not set up the new volume (B6)", () =>
+  it("starts PostgreSQL as root where its user could not set up the new volume", () =>
     withStack(async (fake) => {
       const db = {
         image: "postgres:17.2",

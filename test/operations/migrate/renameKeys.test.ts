@@ -35,7 +35,7 @@ config:
 `;
 
 describe("operations/migrate/renameKeys", () => {
-  it("N4: lets the folder of an earlier release open the runbooks", () => {
+  it("lets the folder of an earlier release open the runbooks", () => {
     const page = "docs/runbooks/backup.md";
     const files = { "Pulumi.home.yaml": after, [`node_modules/@bramble-k3s/bramble/${page}`]: "#" };
     return withFiles(files, (directory) => {

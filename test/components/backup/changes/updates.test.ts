@@ -68,7 +68,7 @@ describe("an update whose version cannot start", () => {
   );
 
   it(
-    "is undone when its `before` fails, also if nothing else has changed (U6)",
+    "is undone when its `before` fails, also if nothing else has changed",
     from(only("1"), async (stack) => {
       const { error } = await stack.up(only("1", { before: ["migrate", "2", "fail"] }));
       assert.match(
@@ -205,7 +205,7 @@ describe("an update that is never undone unasked", () => {
   );
 
   it(
-    "is in a stack that has turned it off, where failed tries keep the way back (U5)",
+    "is in a stack that has turned it off, where failed tries keep the way back",
     from(only("1"), async (stack) => {
       for (const tries of [1, 2, 3, 4, 5, 6, 7]) {
         const { error } = await stack.up({
@@ -253,7 +253,7 @@ describe("the beginning of an update", () => {
     ],
   ] as const) {
     it(
-      `refuses a typo in ${what}, and stops and changes nothing (U1, U4)`,
+      `refuses a typo in ${what}, and stops and changes nothing`,
       from({ apps: { shop: shop("1"), worker } }, async (stack) => {
         const { error, process } = await stack.up({ apps: { worker, ...file.apps } });
         assert.match(error, /is not updated, and runs on: .*typo: not found\n→ check name and tag/);
@@ -269,7 +269,7 @@ describe("the beginning of an update", () => {
   }
 
   it(
-    "tells the restorer of its backup, which recovery then takes (U5)",
+    "tells the restorer of its backup, which recovery then takes",
     from(only("1"), async (stack) => {
       await stack.up(only("2"));
       for (const tag of tags)
@@ -282,7 +282,7 @@ describe("the beginning of an update", () => {
 
   for (const hostDiesAfter of [0, 3, 8]) {
     it(
-      `names a host that dies after ${hostDiesAfter} s within a minute (U7)`,
+      `names a host that dies after ${hostDiesAfter} s within a minute`,
       from(only("1"), async (stack) => {
         const { error, seconds } = await stack.up(only("2"), { hostDiesAfter });
         assert.match(error, /its host pi-2 is down\. Start it/);
@@ -305,7 +305,7 @@ describe("the beginning of an update", () => {
   );
 
   it(
-    "waits for a scheduled job while the other apps serve (U16)",
+    "waits for a scheduled job while the other apps serve",
     from(
       { apps: { shop: shop("1"), report: { ...worker, port: undefined, schedule: "0 3 * * *" } } },
       async (stack) => {
@@ -362,7 +362,7 @@ describe("the image of a database server", () => {
   const vector = { ...worker, database: { extensions: ["vector"] } };
 
   it(
-    "needs no backup of a database that does not exist yet (U15)",
+    "needs no backup of a database that does not exist yet",
     from(only("1"), async (stack) => {
       stack.cluster.failing = /postgres-search/;
       assert.equal((await stack.up({ apps: { shop: shop("1"), search: vector } })).error, "");
@@ -372,7 +372,7 @@ describe("the image of a database server", () => {
   );
 
   it(
-    "pauses Argo CD for the backup of its apps (U10)",
+    "pauses Argo CD for the backup of its apps",
     from(only("1"), async (stack) => {
       const syncPolicy = { automated: { selfHeal: true } };
       const application = stack.deliverByArgoCd("shop", syncPolicy);
@@ -384,7 +384,7 @@ describe("the image of a database server", () => {
   );
 });
 
-describe("a typo in the image of a database server (B14)", () => {
+describe("a typo in the image of a database server", () => {
   const store = (tag: string) => ({
     image: `mongo:${tag}`,
     dump: "mongodb",
@@ -407,7 +407,7 @@ describe("a typo in the image of a database server (B14)", () => {
     );
 });
 
-describe("a file that the backup cannot read (B2)", () => {
+describe("a file that the backup cannot read", () => {
   it(
     "is named by an update, which goes on, and stops the removal of its app",
     from({ apps: { shop: shop("1"), worker } }, async (stack) => {
@@ -448,7 +448,7 @@ describe("a run that removes an app", () => {
 
 describe("a version that is not that of the stack file", () => {
   it(
-    "is replaced by the next run after an edit by hand (U2)",
+    "is replaced by the next run after an edit by hand",
     from(only("1"), async (stack) => {
       const live = stack.cluster.get("deployments", "apps", "shop");
       stack.cluster.put(
@@ -462,7 +462,7 @@ describe("a version that is not that of the stack file", () => {
   );
 
   it(
-    "keeps no files of a killed run once its change is taken back (U4)",
+    "keeps no files of a killed run once its change is taken back",
     from(only("1"), async (stack) => {
       const { cluster } = stack;
       cluster.loops.push(() => {
@@ -481,7 +481,7 @@ describe("a rollback", () => {
   const same = (version: string) => only("1", { environment: { VERSION: version } });
 
   it(
-    "is followed by a run that deploys the stack file again (U2)",
+    "is followed by a run that deploys the stack file again",
     from(same("1"), async (stack) => {
       await stack.up(same("2"));
       await stack.command("shop", withData);
@@ -495,7 +495,7 @@ describe("a rollback", () => {
   );
 
   it(
-    "is followed by the new files, also with a third image (U2)",
+    "is followed by the new files, also with a third image",
     from(only("1"), async (stack) => {
       await stack.up(only("2"));
       await stack.command("shop", withData);
@@ -509,7 +509,7 @@ describe("a rollback", () => {
     ["without", (app: RunningApp) => rollBack(app, agreed)],
   ] as const) {
     it(
-      `${how} data gives a renamed secret its rotated value, and the files back (U3)`,
+      `${how} data gives a renamed secret its rotated value, and the files back`,
       from(only("1"), async (stack) => {
         stack.password = "rotated";
         await stack.up(only("2"));
@@ -534,7 +534,7 @@ describe("a rollback", () => {
   );
 
   it(
-    "of a change of only `before` writes the earlier one to the stack file (U6)",
+    "of a change of only `before` writes the earlier one to the stack file",
     from(only("1", { before: ["migrate", "1"] }), async (stack) => {
       assert.equal((await stack.up(only("1", { before: ["migrate", "2"] }))).error, "");
       assertWhole(stack, "1");

@@ -55,203 +55,247 @@ const qbittorrent =
   "20.04.1@2021-12-01 14.3.9=14.3.9.99-ls160@2021-11-01 5.1.0@2025-05-01 5.1.4=5.1.4-r3-ls453@2026-05-03";
 const mongo = "4.0.27 4.0.28 4.2.24 4.4.18 4.4=4.4.30 5.0.33 7=7.0.40 8.0.29 8.2.12 8=8.3.8=latest";
 
-// The fault, the image, its repository's builds, the offers, and a note or none.
+// The topic, the image, its repository's builds, the offers, and a note or none.
 const cases: readonly (readonly [string, string, string, string, RegExp?])[] = [
   [
-    "V1",
+    "test releases",
     "n8nio/n8n:1.27.2",
     "1.27.2 1.29.0 1.29.1=latest 1.30.0",
     "1.29.1 -",
     /^1.30.0 may be a test release: latest is 1.29.1$/,
   ],
-  ["V1 ahead of latest", "app:1.30.0", "1.29.1=latest 1.30.0 1.31.0", "- -", /test release/],
   [
-    "V1 a flavour",
+    "test releases, ahead of latest",
+    "app:1.30.0",
+    "1.29.1=latest 1.30.0 1.31.0",
+    "- -",
+    /test release/,
+  ],
+  [
+    "test releases, a flavour",
     "app:1.1-slim",
     "1.1-slim 1.2-slim 1.3-slim 1.2=1=latest 1.3",
     "1.2-slim -",
     /1.3-slim/,
   ],
-  ["V1 a major version", "app:1.1", "1.1=latest 2.0", "- -", /2.0 may be a test/],
-  ["V1 stable", "app:1.1", "1.1 1.2=stable 1.3 latest", "1.2 -", /stable is 1.2/],
-  ["V1 by its label", "app:1.1", "1.1 1.2 1.3 latest#v1.2", "1.2 -", /latest is 1.2/],
-  ["V1 not by its base's label", "app:1.1", "1.1 1.2 latest#1.04", "1.2 -"],
+  ["test releases, a major version", "app:1.1", "1.1=latest 2.0", "- -", /2.0 may be a test/],
+  ["test releases, stable", "app:1.1", "1.1 1.2=stable 1.3 latest", "1.2 -", /stable is 1.2/],
+  ["test releases, by its label", "app:1.1", "1.1 1.2 1.3 latest#v1.2", "1.2 -", /latest is 1.2/],
+  ["test releases, not by its base's label", "app:1.1", "1.1 1.2 latest#1.04", "1.2 -"],
   [
-    "V1 by its date",
+    "test releases, by its date",
     "app:1.1",
     "1.1 1.2@2026-03-01 latest@2026-03-01 1.3@2026-03-08",
     "1.2 -",
     /built before/,
   ],
-  ["V1 latest was given up", "app:1.1", "1.1=latest@2022-01-01 1.9@2026-01-01", "1.9 -"],
-  ["V1 latest stays at the old major version", "app:2.0", "1.9=latest 2.0 2.1", "2.1 -"],
-  ["V1 a channel", "app:nightly-1.2", "1.1=latest nightly-1.2 nightly-1.3", "nightly-1.3 -"],
-  ["V2", "linuxserver/qbittorrent:5.1.0", `${qbittorrent} 5.2.3=latest@2026-07-19`, "5.2.3 -"],
   [
-    "V2 without latest",
+    "test releases, latest was given up",
+    "app:1.1",
+    "1.1=latest@2022-01-01 1.9@2026-01-01",
+    "1.9 -",
+  ],
+  [
+    "test releases, latest stays at the old major version",
+    "app:2.0",
+    "1.9=latest 2.0 2.1",
+    "2.1 -",
+  ],
+  [
+    "test releases, a channel",
+    "app:nightly-1.2",
+    "1.1=latest nightly-1.2 nightly-1.3",
+    "nightly-1.3 -",
+  ],
+  [
+    "older builds",
+    "linuxserver/qbittorrent:5.1.0",
+    `${qbittorrent} 5.2.3=latest@2026-07-19`,
+    "5.2.3 -",
+  ],
+  [
+    "older builds, without latest",
     "linuxserver/qbittorrent:5.1.0",
     qbittorrent,
     "5.1.4 -",
     /14.3.9 is an older build/,
   ],
   [
-    "V2 in one major version",
+    "older builds, in one major version",
     "app:1.2",
     "1.99@2020-01-01 1.2@2025-01-01 1.3@2025-02-01",
     "1.3 -",
     /1.99 is an older/,
   ],
   [
-    "V2 a counter that began again",
+    "older builds, a counter that began again",
     "app:1.2-ls1",
     "1.2-ls247@2024-02-20 1.2-ls1=latest@2024-02-27",
     "- -",
     /older/,
   ],
   [
-    "V2 a backport is no newer version",
+    "older builds, a backport is no newer version",
     "app:1.2.9",
     "1.3.0@2026-03-01 1.2.9@2026-03-05",
     "1.3.0 -",
   ],
-  ["V2 a reproducible build", "app:1.2", "1.2@2025-01-01 1.3@1970-01-01", "1.3 -"],
+  ["older builds, a reproducible build", "app:1.2", "1.2@2025-01-01 1.3@1970-01-01", "1.3 -"],
   [
-    "V2 latest was moved back",
+    "older builds, latest was moved back",
     "app:latest@",
     "latest@2026-03-01 latest@2026-02-01",
     "- -",
     /older/,
   ],
   [
-    "V3",
+    "changes of the data",
     "mariadb:10.5.27",
     "10.5.27 10.5.29 10.6.22 10.11.13 11.4.7",
     "10.5.29 10.6.22",
     /AUTO_UPGRADE/,
   ],
-  ["V3", "mongo:4.0.27", mongo, "4.0.28 4.2.24", /featureCompatibilityVersion/],
+  ["changes of the data", "mongo:4.0.27", mongo, "4.0.28 4.2.24", /featureCompatibilityVersion/],
   [
-    "V3",
+    "changes of the data",
     "ghcr.io/me/mysql:8.0.30",
     "8.0.30 8.0.43 8.1.0 8.4.6 9.4.0",
     "8.0.43 8.4.6",
     /9.4.0 is more than/,
   ],
   [
-    "V3",
+    "changes of the data",
     "rabbitmq:3.12.4-alpine",
     "3.12.4-alpine 3.13.7-alpine 4.0.9-alpine",
     "- 3.13.7-alpine",
     /flags/,
   ],
-  ["V3 a short tag", "mongo:7", mongo, "- -", /lacks the second number/],
-  ["V3 a short tag has moved", "mariadb:10@", "10=10.5.27 10.6.22 10=10.11.13", "- -", /too far/],
+  ["changes of the data, a short tag", "mongo:7", mongo, "- -", /lacks the second number/],
   [
-    "V3 dates",
+    "changes of the data, a short tag has moved",
+    "mariadb:10@",
+    "10=10.5.27 10.6.22 10=10.11.13",
+    "- -",
+    /too far/,
+  ],
+  [
+    "changes of the data, dates",
     "pihole/pihole:2024.06.0",
     "2024.06.0 2024.07.0 2025.02.1 2026.07.2",
     "2024.07.0 2026.07.2",
     /variables/,
   ],
   [
-    "V3 no way but a dump",
+    "changes of the data, no way but a dump",
     "getmeili/meilisearch:v1.3.2",
     "v1.3.2 v1.3.5 v1.4.0",
     "v1.3.5 -",
     /cannot open/,
   ],
   [
-    "V4",
+    "one step at a time",
     "nextcloud:30.0.17-apache",
     "30.0.17-apache 31.0.9-apache 34.0.1-apache",
     "- 31.0.9-apache",
     /34.0.1-apache is more/,
   ],
-  ["V4", "mongo:7.0.40", mongo, "- 8.0.29", /8.3.8 is more/],
+  ["one step at a time", "mongo:7.0.40", mongo, "- 8.0.29", /8.3.8 is more/],
   [
-    "V4",
+    "one step at a time",
     "ghcr.io/goauthentik/server:2025.10.2",
     "2025.10.2 2025.10.4 2025.12.4 2026.2.1 2026.8.0",
     "2025.12.4 -",
     /2026.8.0 is more/,
   ],
   [
-    "V4",
+    "one step at a time",
     "ghcr.io/immich-app/immich-server:v1.131.3",
     "v1.131.3 v1.132.3 v1.144.1 v2.0.0",
     "v1.132.3 -",
     /1.132 comes first/,
   ],
   [
-    "V4 after the stop",
+    "one step at a time, after the stop",
     "ghcr.io/immich-app/immich-server:v1.132.3",
     "v1.132.3 v1.144.1 v2.0.0",
     "v1.144.1 v2.0.0",
   ],
   [
-    "V4 the stop is not listed",
+    "one step at a time, the stop is not listed",
     "gitlab/gitlab-ce:18.2.1-ce.0",
     "18.2.1-ce.0 18.6.0-ce.0",
     "- -",
     /18.5 comes first/,
   ],
-  ["V4 any program", "app:1.0", "1.0 2.0 2.5 3.0", "- 2.5", /3.0 is more/],
+  ["one step at a time, any program", "app:1.0", "1.0 2.0 2.5 3.0", "- 2.5", /3.0 is more/],
   [
-    "V4 latest has moved one step",
+    "one step at a time, latest has moved one step",
     "nextcloud:latest@",
     "latest=30.0.1 latest=31.0.1",
     "- latest@",
     /has moved/,
   ],
   [
-    "V4 latest has moved two",
+    "one step at a time, latest has moved two",
     "nextcloud:latest@",
     "latest=30.0.1 31.0.1 latest=32.0.1",
     "- -",
     /too far/,
   ],
-  ["V5", "mongo:4.4.18", mongo, "- -", /Raspberry Pi 4/],
-  ["V5 from below", "mongo:4.2.24", mongo, "- 4.4.18", /Raspberry Pi 4/],
-  ["V5 a tag that moves", "mongo:4.2", `4.2 ${mongo}`, "- -", /Raspberry Pi 4/],
-  ["V5 a pinned tag that has moved", "mongo:4.4@", `4.4 ${mongo}`, "- -", /Raspberry Pi 4/],
+  ["old processors", "mongo:4.4.18", mongo, "- -", /Raspberry Pi 4/],
+  ["old processors, from below", "mongo:4.2.24", mongo, "- 4.4.18", /Raspberry Pi 4/],
+  ["old processors, a tag that moves", "mongo:4.2", `4.2 ${mongo}`, "- -", /Raspberry Pi 4/],
   [
-    "V6",
+    "old processors, a pinned tag that has moved",
+    "mongo:4.4@",
+    `4.4 ${mongo}`,
+    "- -",
+    /Raspberry Pi 4/,
+  ],
+  [
+    "tags of another form",
     "linuxserver/qbittorrent:5.1.4-r3-ls453",
     `${qbittorrent} 5.2.3=5.2.3_v2.0.13-ls469=latest@2026-07-19`,
     "- -",
     /^5.2.3_v2.0.13-ls469 is newer/,
   ],
   [
-    "V6 without latest",
+    "tags of another form, without latest",
     "app:5.1.4-r3-ls453",
     `${qbittorrent} 5.2.3=5.2.3_v2.0.13-ls469`,
     "- -",
     /^5.2.3_v2.0.13-ls469 is newer/,
   ],
-  ["V6 beside an offer", "app:1.1", "1.1 1.2 v1.3=latest", "1.2 -", /^v1.3 is newer/],
   [
-    "V6 of the same version",
+    "tags of another form, beside an offer",
+    "app:1.1",
+    "1.1 1.2 v1.3=latest",
+    "1.2 -",
+    /^v1.3 is newer/,
+  ],
+  [
+    "tags of another form, of the same version",
     "app:2.2.0-r2-ls369",
     "2.2.0-r2-ls369 2.2.0-ls380=latest",
     "- -",
     /^2.2.0-ls380 is newer/,
   ],
   [
-    "V6 lower numbers",
+    "tags of another form, lower numbers",
     "app:20.04.1",
     `${qbittorrent} 5.2.3=latest@2026-07-19`,
     "- -",
     /latest is 5.2.3/,
   ],
   [
-    "V6 dates after versions",
+    "tags of another form, dates after versions",
     "app:v5.8",
     "v5.8@2021-04-01 2022.01=latest@2022-01-01",
     "- -",
     /latest is 2022.01/,
   ],
   [
-    "V6 is silent at the newest",
+    "tags of another form, is silent at the newest",
     "app:1.2-slim",
     "1.2-slim 1.2 nightly-1.3 1.3-rc1 20260101",
     "- -",
@@ -259,15 +303,15 @@ const cases: readonly (readonly [string, string, string, string, RegExp?])[] = [
 ];
 
 describe("the versions that apps update offers", () => {
-  for (const [fault, image, history, written, note = /^$/] of cases) {
-    it(`${fault}: ${image} leads to ${written}`, async () => {
+  for (const [topic, image, history, written, note = /^$/] of cases) {
+    it(`${topic}: ${image} leads to ${written}`, async () => {
       const found = await offers(image, history);
       assert.equal(found.written, written, found.notes);
       assert.match(found.notes, note);
     });
   }
 
-  it("V5: lets MongoDB go on only where no host may be a Raspberry Pi 4", async () => {
+  it("lets MongoDB go on only where no host may be a Raspberry Pi 4", async () => {
     const on = async (...architectures: string[]) =>
       (await offers("mongo:4.4.18", mongo, { architectures })).written;
     assert.deepEqual(
@@ -276,7 +320,7 @@ describe("the versions that apps update offers", () => {
     );
   });
 
-  it("V4: counts the step from the version that runs", async () => {
+  it("counts the step from the version that runs", async () => {
     const history = "2025.10.2 2025.12.1 2025.12.4 2026.2.1";
     const found = await offers("authentik/server:2025.12.1", history, {
       deployed: "authentik/server:2025.10.2",

@@ -47,7 +47,7 @@ const said = (backend: Backend, kinds: readonly (keyof typeof hosts)[]) =>
     return (await noClusterError({ stack: "home", config, directory }, { states, lost })).message;
   });
 
-describe("why there is no cluster (N1)", () => {
+describe("why there is no cluster", () => {
   const cases = [
     ["hosts that time out", "deployed", ["silent"], /^no host .*bramble cluster on -s home$/],
     ["the same without Pulumi", "unreadable", ["silent"], /^no host .*, or pulumi up if it was/],

@@ -126,7 +126,7 @@ describe("operations/lib/stackFile/edit", () => {
     assert.equal(editStackText(windows(text), edits), windows(editStackText(text, edits)));
   });
 
-  it("N8: keeps the quotes of a text, also beside a change of another kind", () => {
+  it("keeps the quotes of a text, also beside a change of another kind", () => {
     for (const quote of ["'", '"']) {
       const text = (tag: string) =>
         `config:\n  bramble:a:\n    image: ${quote}app:${tag}${quote}\n`;
@@ -136,7 +136,7 @@ describe("operations/lib/stackFile/edit", () => {
     }
   });
 
-  it("N8: keeps the byte order mark and the encoding of a file", () =>
+  it("keeps the byte order mark and the encoding of a file", () =>
     withFolder((folder) => {
       const text = (name: string) => `\ufeff# é\nconfig:\n  bramble:a: ${name}\n`;
       const wide = (name: string) => Buffer.from(text(name), "utf16le");
