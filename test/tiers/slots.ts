@@ -66,12 +66,13 @@ const needsLaterK3s = /BRAMBLE_K3S_LATER_DIRECTORY/;
 /** Every test of the deeper tiers is in exactly one of these. */
 export const slots: readonly Slot[] = [
   of("pods")("core", 16, "core"),
-  of("pods")("first-release", 6, "first-release"),
-  of("pods")("older-release", 9, "older-release"),
-  of("pods")("third-release", 11, "third-release runbooks", {
-    formerly: ["platform"],
+  of("pods")("from-2ccd8a2", 6, "from-2ccd8a2", { formerly: ["first-release"] }),
+  of("pods")("from-3d67fa1", 9, "from-3d67fa1", { formerly: ["older-release"] }),
+  of("pods")("from-16f079b", 11, "from-16f079b runbooks", {
+    formerly: ["platform", "third-release"],
     maySkip: reasons.map(([, reason]) => new RegExp(reason)),
   }),
+  of("pods")("from-6031f2a", 9, "from-6031f2a"),
   of("pods")("slow-api", 8, "slow-api"),
   oneServer("lost-data", 26, "lost-data", {
     formerly: ["dead-host", "everything", "found-data", "rebuilt-host", "removal", "waiting"],

@@ -9,8 +9,8 @@ import { type Tier, tiers } from "./tiers";
 const turns = [
   "core upkeep existing lab",
   "signatures servers first-cluster backup-jobs timeline dump-scripts alerts media package registry",
-  "older-release interruptions homelab",
-  "third-release expiry run-faults going-back bastion",
+  "from-3d67fa1 interruptions homelab",
+  "from-16f079b expiry run-faults going-back bastion",
   "lost-data edits",
   "replica dumps migration first-contact edge-hosts",
   "updates traffic imports untidy-data compose",
@@ -18,8 +18,9 @@ const turns = [
   "programs snapshots host-scripts cuts-hosts cuts-rotation cuts-restore",
   "cluster-faults doctor adoption gitops cuts-install cuts-authorities",
   "slow-api undo every-step",
-  "first-release bucket keys storage destinations",
+  "from-2ccd8a2 bucket keys storage destinations",
   "full-disk home-dns new-subnet",
+  "from-6031f2a",
 ];
 
 export const plannedRuns = (): Slot[][] => turns.map((turn) => turn.split(" ").flatMap(slotsNamed));

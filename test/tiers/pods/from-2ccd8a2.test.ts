@@ -11,7 +11,7 @@ const release = "2ccd8a2";
 
 const inRadarr = (script: string) => inApp("radarr", script, "media");
 
-describe(`an update from the first release, ${release}`, () => {
+describe(`an update from commit ${release}`, () => {
   inTurn();
   before(async () => {
     // That release knows neither apps nor the values of charts.
