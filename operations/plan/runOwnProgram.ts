@@ -1,5 +1,4 @@
 // The process that ownProgram.ts starts.
-import "../lib/program/leanSdk";
 import { once } from "node:events";
 import { dirname } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -7,12 +6,7 @@ import { RunError, runtime } from "@pulumi/pulumi";
 import type { MockMonitor, Mocks } from "@pulumi/pulumi/runtime/mocks";
 import { getMonitor, rpcKeepAlive } from "@pulumi/pulumi/runtime/settings";
 import { parseAllDocuments } from "yaml";
-import {
-  dropDebuggingAids,
-  type Made,
-  type Registration,
-  runInProcess,
-} from "../lib/program/inProcess";
+import { type Made, type Registration, runInProcess } from "../lib/program/inProcess";
 import type { Message, Start } from "./ownProgram";
 
 const send = (message: Message) => process.send?.(message);
@@ -72,7 +66,6 @@ async function main(): Promise<void> {
   const program = () => {
     startProgram(file);
   };
-  dropDebuggingAids();
   // This handler stays installed, because more errors may follow the first.
   process.on("uncaughtException", (error) => send({ error: reasonOf(error, file) }));
   const { registrations } = await runInProcess(program, { ...options, preview: true, make });

@@ -1,8 +1,7 @@
-import { createRequire } from "node:module";
 import * as pulumi from "@pulumi/pulumi";
 import { leakedPromises } from "@pulumi/pulumi/runtime/debuggable";
 import { getMonitor } from "@pulumi/pulumi/runtime/settings";
-import { markSecret, maskedValue, plainValue, secretPaths, withSortedKeys } from "./values";
+import { markSecret, maskedValue, plainValue, secretPaths } from "./values";
 
 /** A resource registration as sent to the Pulumi engine. */
 export interface Registration {
@@ -301,60 +300,18 @@ export async function runInProcess<T>(
   return { registrations, handedOut, outputs };
 }
 
-/** The CommonJS module itself, because the namespace object of an `import` is read-only. */
-const debuggable = createRequire(__filename)("@pulumi/pulumi/runtime/debuggable") as {
-  debuggablePromise: unknown;
-};
-
 /**
- * Turns the SDK's debugging aids off. The SDK captures a stack trace and adds two waits for every
- * promise, and captures a full stack trace for each resource. That takes two thirds of the time of
- * a large plan.
- *
- * @returns a function that turns them on again.
- */
-export function dropDebuggingAids(): () => void {
-  const callsites: unknown = Reflect.get(pulumi.Resource, "callsites");
-  const { debuggablePromise } = debuggable;
-  Object.assign(pulumi.Resource, { callsites: () => [] });
-  debuggable.debuggablePromise = (promise: unknown) => promise;
-  return () => {
-    Object.assign(pulumi.Resource, { callsites });
-    debuggable.debuggablePromise = debuggablePromise;
-  };
-}
-
-/** The protobuf class in which the SDK sends inputs, from the SDK's own copy of that library. */
-const { Struct } = createRequire(createRequire(__filename).resolve("@pulumi/pulumi"))(
-  "google-protobuf/google/protobuf/struct_pb",
-) as { Struct: (new () => object) & { fromJavaScript: (inputs: unknown) => object } };
-
-/**
- * Turns the protobuf encoding of inputs off. Without an engine they would be decoded again at once,
- * which takes a quarter of the time of a plan.
- *
- * @returns a function that turns encoding on again.
- */
-export function skipEncoding(): () => void {
-  const { fromJavaScript } = Struct;
-  // Encoding would sort the keys.
-  Struct.fromJavaScript = (inputs) =>
-    Object.assign(new Struct(), { toJavaScript: () => withSortedKeys(inputs) });
-  return () => (Struct.fromJavaScript = fromJavaScript);
-}
-
-/**
- * Speeds up {@link runInProcess}: runs `work` without debugging aids, stack traces and encoding.
+ * Speeds up {@link runInProcess}, in which the SDK asks Node for a stack trace for every promise.
  * Errors keep their messages.
  */
 export async function withoutStackTraces<T>(work: () => Promise<T>): Promise<T> {
   const limit = Error.stackTraceLimit;
-  const restores = [dropDebuggingAids(), skipEncoding()];
   Error.stackTraceLimit = 0;
   try {
     return await work();
   } finally {
     Error.stackTraceLimit = limit;
-    for (const restore of restores) restore();
   }
 }
+
+export { dropDebuggingAids, skipEncoding } from "./leanSdk";
