@@ -30,7 +30,7 @@ describe("the slots", () => {
       going-back homelab homelab-dead-host hosts-told imported-data imports interruptions lab
       leaving-servers lost-servers media migration monitoring older-release package platform
       power programs rebuilding rebuilt-host registry removal replica rollouts routes run-faults
-      scripts secrets-key servers shared-updates signatures snapshots targets timeline traffic
+      scripts secrets-key servers shared-updates signatures snapshots targets third-release timeline traffic
       untidy-data updates vm volumes waiting`;
     assert.deepEqual(
       names.split(/\s+/).filter((name) => slotsNamed(name).length === 0),
@@ -64,9 +64,9 @@ describe("the slots of a commit", () => {
     assert.ok(Math.max(...minutes) <= 60, `minutes of the turns: ${minutes.join(", ")}`);
   });
 
-  it("have each slot but the emulated host within thirteen commits", () => {
+  it("have each slot but the emulated host within fourteen commits", () => {
     const runs = plannedRuns();
-    assert.ok(runs.length <= 13, `${runs.length} commits`);
+    assert.ok(runs.length <= 14, `${runs.length} commits`);
     const never = slots.filter((slot) => !runs.flat().includes(slot)).map(({ name }) => name);
     assert.deepEqual(never, ["vm"]);
     assert.equal(runs.flat().length, slots.length - 1);
