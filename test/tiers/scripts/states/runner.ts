@@ -1,6 +1,5 @@
 // Runs the command lines of its argument in one process, which saves a second for each.
 // After the output of each, it prints a NUL, the exit code and a NUL.
-import "../../../../operations/lib/program/leanSdk";
 import { program } from "../../../../cli/program";
 
 async function main(lines: readonly string[]): Promise<void> {
