@@ -134,7 +134,7 @@ export function nfsExport(
   opts: pulumi.CustomResourceOptions,
 ): remote.Command {
   const args = ["converge", "--path", path, "--clients", clients.join(" ")];
-  const create = { script: "nfs-export.sh", args, timeoutSeconds: 120 } as const;
+  const create = { script: "nfs-export.sh", args, timeoutSeconds: 600 } as const;
   return remoteScript(`${host.name}-nfs-export`, { host, create }, opts);
 }
 

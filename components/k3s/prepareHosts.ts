@@ -87,13 +87,16 @@ export function prepareHosts(
       pulumi.all(memoryChecks).apply(() => parent.preflight),
     ];
     const proxy = setProxy(config, host, secrets.proxyLogin, { parent, dependsOn: checks });
-    const prepared = parent.prepare([...checks, ...proxy.written]);
-    const options = { parent, dependsOn: [prepared] };
-    if (ssh.sudo === "scripts") limitSudo(host, options);
+    let prepared = parent.prepare([...checks, ...proxy.written]);
     if (storage.nfs?.host === host.name) {
       const clients = checked.map(({ address }) => address);
-      exported.push(nfsExport({ host, path: storage.nfs.path, clients }, options));
+      const folder = { host, path: storage.nfs.path, clients };
+      // A first export locks the host for half a minute, and a reboot must not interrupt it.
+      prepared = nfsExport(folder, { parent, dependsOn: [prepared] });
+      exported.push(prepared);
     }
+    const options = { parent, dependsOn: [prepared] };
+    if (ssh.sudo === "scripts") limitSudo(host, options);
     const firewall = openPorts(config, host.row, host, options);
     return { ...host, prepared, firewall, proxyFile: proxy.proxyFile };
   });

@@ -5,7 +5,7 @@ import { prepareHosts } from "../../../components/k3s/prepareHosts";
 import { loadSettings } from "../../../config/load";
 
 const { config, secrets } = loadSettings();
-const { prepared, exported } = prepareHosts(config, secrets, pulumi.output("vm"));
+const { prepared } = prepareHosts(config, secrets, pulumi.output("vm"));
 // A test first looks at the host as the preparation has left it.
 for (const host of process.env["BRAMBLE_TEST_REBOOT"] === "true" ? prepared : [])
-  rebootIfNeeded(host, 0, { dependsOn: [host.prepared, ...host.reachable, ...exported] });
+  rebootIfNeeded(host, 0, { dependsOn: [host.prepared, ...host.reachable] });
