@@ -229,8 +229,10 @@ describe("the data of apps", () => {
       await command("cluster", "backup");
       const key = join(folder(), "recovery-key.txt");
       writeFileSync(key, await command("secrets", "show", "recoveryKey"), { mode: 0o600 });
-      const snapshots = async () =>
-        (await asRoot("vault", "ls /copies/app-configs/local/snapshots")).split("\n");
+      // A backup that is being written has a longer name, which it loses.
+      const snapshots = async (): Promise<string[]> =>
+        (await asRoot("vault", "ls /copies/app-configs/local/snapshots")).match(/^\w{64}$/gm) ??
+        assert.fail("the vault has no backup");
       const backups = await snapshots();
       const authority = () =>
         asRoot("bramble-1", "cat /var/lib/rancher/k3s/server/tls/server-ca.crt");

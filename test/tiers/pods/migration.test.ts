@@ -8,7 +8,7 @@ import { onHost, sshKeyPath, up as bootHosts } from "../../../lab/hosts";
 import { registryUrl } from "../../../lab/images/registry";
 import { shellQuote } from "../../../components/remote/render";
 import { bramble } from "../support/bramble";
-import { stack, ask, deploy, folder, lab } from "./support/lab";
+import { stack, answer, ask, deploy, folder, lab } from "./support/lab";
 import { oneServerIsUp } from "./support/oneServer";
 import { labEnvironment } from "../../../lab/command";
 import { eventually } from "../support/eventually";
@@ -109,6 +109,7 @@ describe("bramble apps migrate, from a host with Podman", () => {
         volumes: { "/data": { size: "1Gi" } },
       },
     });
+    await answer(url);
     await ask(`${url}/add?trial`);
   });
 
@@ -147,10 +148,10 @@ describe("bramble apps migrate, from a host with Podman", () => {
   it("goes back to the old app, which has its data", async () => {
     assert.equal(await ask(oldUrl), "", "it is stopped");
     await migrate("--back");
-    const answer = await eventually(
+    const kept = await eventually(
       () => ask(oldUrl),
       (text) => text.startsWith("n1 "),
     );
-    assert.match(answer, /^n1 .*\|n1 /);
+    assert.match(kept, /^n1 .*\|n1 /);
   });
 });
