@@ -1,4 +1,3 @@
-import "../operations/lib/program/leanSdk";
 import { findPulumi } from "../operations/init/installPulumi";
 import { runMain } from "../operations/lib/terminal";
 import { program } from "./program";
