@@ -7,17 +7,26 @@
 # Usage: fsync.sh COMMAND...      which connects to the server
 set -eu
 
-hex() { od -An -v -tx1 | tr -d '\n'; }
-# Other programs would read ahead. Usage: pass COUNT
-pass() { dd bs="$1" count=1 iflag=fullblock status=none; }
+# Programs would read ahead, and each costs a process. A zero is the empty text. Usage: byte VARIABLE
+byte() { IFS='' read -r -d '' -n 1 "$1"; }
+
+# Prints the next bytes, and fails if there are fewer. Usage: take COUNT
+take() {
+  local left="$1" one
+  while [ $((left -= 1)) -ge 0 ]; do
+    byte one || return
+    printf ' %02x' "'$one"
+  done
+}
+
 send() { printf %b "${1// /\\x}"; }
-number() { echo $((0x${1// /})); }
 with_length() { printf ' 00 00 %02x %02x%s' $((${#1} / 3 / 256)) $((${#1} / 3 % 256)) "$1"; }
-string() { with_length "$(printf %s "$1" | hex)"; }
+string() { with_length "$(printf %s "$1" | take ${#1})"; }
 
 zero=" 00 00 00 00"
 fsync=$(string fsync@openssh.com)
 rename=$(string posix-rename@openssh.com)
+here=$(string .)
 greeting="" folder="" last=""
 
 fail() { echo "the server cannot put the backup on its disk: $1" >&2 && exit 1; }
@@ -25,8 +34,7 @@ fail() { echo "the server cannot put the backup on its disk: $1" >&2 && exit 1; 
 # Leaves the server's packet in `answer`. Usage: answers PACKET
 answers() {
   (send "$(with_length "$1")") >&5 2>/dev/null || return
-  answer=$(pass 4 <&6 | hex)
-  [ -n "$answer" ] && answer=$(pass "$(number "$answer")" <&6 | hex)
+  answer=$(take 4 <&6) && answer=$(take $((0x${answer// /})) <&6)
 }
 
 ask() { answers "$1" || fail "its second connection has ended"; }
@@ -34,7 +42,7 @@ ask() { answers "$1" || fail "its second connection has ended"; }
 # A NAS may end a connection that is idle while restic reads the volume. Usage: connect COMMAND...
 connect() {
   local pipes
-  if [ -n "$greeting" ] && answers " 10$zero$(string .)"; then return; fi
+  if [ -n "$greeting" ] && answers " 10$zero$here"; then return; fi
   pipes=$(mktemp -d)
   mkfifo "$pipes/to" "$pipes/from"
   # No open may wait for the other end: BusyBox's shell exits if a child of it ends meanwhile.
@@ -67,7 +75,7 @@ flush_folder() {
 
 # Usage: before_rename PATHS COMMAND...
 before_rename() {
-  local path="${1:12:$((3 * $(number "${1:0:12}")))}"
+  local path="${1:12:$((3 * 0x${1:7:2}${1:10:2}))}"
   shift
   # restic ignores an empty lock.
   case $(send "${path% 2f *}") in */locks) return ;; esac
@@ -78,20 +86,19 @@ before_rename() {
 }
 
 # A packet begins with four bytes of length and one of type. Most are writes of one size, and cost one process each.
-byte() { IFS='' read -r -d '' -n 1 "$1"; }
 # shellcheck disable=SC2154 # `byte` assigns them
 while byte a && byte b && byte c && byte d && byte e; do
   # A zero is read as an empty text, and another byte may be a comma.
   bytes=${a:-00},${b:-00},${c:-00},${d:-00},$e
   if [ "$bytes" != "$last" ]; then
     last=$bytes
-    header=$(for one in "$a" "$b" "$c" "$d" "$e"; do if [ -n "$one" ]; then printf %s "$one"; else printf '\0'; fi; done | hex)
-    size=$(($(number "${header:0:12}") - 1))
+    header=$(printf ' %02x' "'$a" "'$b" "'$c" "'$d" "'$e")
+    size=$((0x${header// /} / 256 - 1))
   fi
   case ${header:12} in
     # REMOVE, RENAME and EXTENDED.
     " 0d" | " 12" | " c8")
-      body=$(pass "$size" | hex)
+      body=$(take "$size")
       request=${body:12}
       case ${header:12}$request in
         " 0d"*) if [ -n "$folder" ]; then connect "$@" && flush_folder; fi ;;
@@ -101,7 +108,7 @@ while byte a && byte b && byte c && byte d && byte e; do
       ;;
     *)
       send "$header"
-      pass "$size"
+      dd bs="$size" count=1 iflag=fullblock status=none
       ;;
   esac
 done
