@@ -31,6 +31,12 @@ export interface SshOptions extends RunOptions {
 /** Type and body of a pinned key, without its comment. */
 const wordsOf = (hostKey: string): string[] => hostKey.trim().split(/\s+/, 2);
 
+/** An option that names a file. ssh splits it like a line of its config, and then expands `%`. */
+export function fileOption(name: string, path: string): string {
+  const word = /^[\w./-]+$/.test(path) ? path : `"${path.replaceAll(/["\\]/g, "\\$&")}"`;
+  return `${name}=${word.replaceAll("%", "%%")}`;
+}
+
 /** Returns the options of a non-interactive connection that accepts only the pinned key. */
 export function endOptions(
   { hostKey }: SshEnd,
@@ -41,13 +47,13 @@ export function endOptions(
     "BatchMode=yes",
     "ConnectTimeout=10",
     "ServerAliveInterval=15",
-    `UserKnownHostsFile=${knownHosts}`,
+    fileOption("UserKnownHostsFile", knownHosts),
     "GlobalKnownHostsFile=/dev/null",
     "LogLevel=ERROR",
     ...(hostKey === undefined
       ? ["StrictHostKeyChecking=no"]
       : ["StrictHostKeyChecking=yes", `HostKeyAlgorithms=${wordsOf(hostKey)[0] ?? ""}`]),
-    ...(identity === undefined ? [] : [`IdentityFile=${identity}`, "IdentitiesOnly=yes"]),
+    ...(identity === undefined ? [] : [fileOption("IdentityFile", identity), "IdentitiesOnly=yes"]),
   ];
   return options.flatMap((option) => ["-o", option]);
 }

@@ -1,4 +1,5 @@
 import { answerTo } from "../lib/terminal";
+import { shellQuote } from "../../components/remote/render";
 
 export interface Expected {
   /** What is wrong with an answer; `undefined` if nothing is. */
@@ -67,8 +68,10 @@ export function questionsWith(given: readonly string[], isInteractive: boolean) 
       if (wrong === undefined) return typed;
       hint = `${wrong}. ${question}`;
     }
-    if (fallback === undefined) open.push(isSecret ? question : `--answer ${id}=…  ${question}`);
-    else if (!isInteractive) assumed.push(`--answer ${id}=${fallback}  ${question}`);
+    if (fallback === undefined)
+      open.push(isSecret ? question : `--answer ${shellQuote(id)}=…  ${question}`);
+    else if (!isInteractive)
+      assumed.push(`--answer ${shellQuote(`${id}=${fallback}`)}  ${question}`);
     return fallback;
   };
   const ask: Ask = async (id, ...rest) => {

@@ -75,7 +75,7 @@ function readState(stack: string, file: string): PastState {
 async function stateFiles(stack: string, directory: string): Promise<string[]> {
   const { url } = JSON.parse(await pulumiCli(["whoami", "--json"], directory)) as { url: string };
   if (!url.startsWith("file://")) return [];
-  const root = resolve(directory, localPath(url.slice("file://".length)));
+  const root = resolve(directory, localPath(decodeURIComponent(url.slice("file://".length))));
   const folder = join(root, ".pulumi", "history", projectName, stack);
   if (!existsSync(folder)) return [];
   const files = readdirSync(folder).filter((name) => name.endsWith(".checkpoint.json"));

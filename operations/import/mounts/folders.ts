@@ -17,6 +17,7 @@ import {
 import { fieldsOf, optionOf, pathsTo, textOf } from "./source";
 import { shortList } from "../notes";
 import type { Ask } from "../questions";
+import { shellQuote } from "../../../components/remote/render";
 
 /** What the translation of mounts needs to know. */
 export interface MountsContext {
@@ -112,7 +113,7 @@ async function existingFolder(
   if (folder !== undefined) return folder;
   const page = manualPage("components/storage.md#an-smb-share");
   const text = /cifs|smb|^\/\//.test([device, kind, textOf(driver)].join())
-    ? `is empty, and not the SMB share: mount that on a host, and add --answer ${root}=host:/<path>; see ${page}`
+    ? `is empty, and not the SMB share: mount that on a host, and add --answer ${shellQuote(root)}=host:/<path>; see ${page}`
     : `is a new volume in place of ${what}; to use the folder, replace \`size\` with \`nfs\` or \`hostPath\``;
   to.note(key, `${target}: ${text}`, type === "bind" ? "check" : "stops");
   return undefined;

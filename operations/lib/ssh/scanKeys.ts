@@ -10,7 +10,7 @@ import {
   sshAddress,
   type SshAddress,
 } from "./hostKeys";
-import { ssh, type SshEnd } from "../../../components/remote/openSsh";
+import { fileOption, ssh, type SshEnd } from "../../../components/remote/openSsh";
 import { withPrivateFolder } from "../../../components/remote/privateFolder";
 
 /**
@@ -45,7 +45,7 @@ export function scanThrough(
         const flags = [
           "StrictHostKeyChecking=accept-new",
           "HashKnownHosts=no",
-          `UserKnownHostsFile=${file}`,
+          fileOption("UserKnownHostsFile", file),
           "PreferredAuthentications=none",
           `HostKeyAlgorithms=${types.join(",")}`,
         ].flatMap((option) => ["-o", option]);

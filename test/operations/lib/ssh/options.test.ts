@@ -56,7 +56,7 @@ describe("operations/lib/ssh/options", () => {
     for (const wanted of [
       "StrictHostKeyChecking=yes",
       "BatchMode=yes",
-      "'IdentityFile=/home/me/my key'",
+      `'IdentityFile="/home/me/my key"'`,
       options.find((one) => one.startsWith("UserKnownHostsFile=")) ?? "the known hosts",
     ])
       assert.ok(proxy.includes(wanted), `${wanted} in ${proxy}`);
