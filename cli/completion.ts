@@ -19,11 +19,13 @@ export const completion = command(
   "completion >> ~/.bashrc",
 ).action((_options, self) => {
   const lines = self.parent === null ? [] : cases(self.parent, "");
-  process.stdout
-    .write(`type complete >/dev/null 2>&1 || { autoload -U bashcompinit && bashcompinit; }
+  process.stdout.write(`type complete >/dev/null 2>&1 || {
+  type compdef >/dev/null 2>&1 || { autoload -U compinit && compinit -i; }
+  autoload -U bashcompinit && bashcompinit
+}
 _bramble() {
   local words="" word next=""
-  for word in "\${COMP_WORDS[@]:1:COMP_CWORD-1}"; do
+  for word in "\${COMP_WORDS[@]:1:$((COMP_CWORD - 1))}"; do
     [[ $word == -* ]] || words="$words$word "
   done
   case $words in
