@@ -1,5 +1,7 @@
 import type { RunningApp } from "../operations/apps/findApp";
 import { action, command, stackCommand, targetOf } from "./command";
+import { refuseOutdatedPulumi } from "../operations/lib/pulumi/version";
+import { shortStackName } from "../config/read/stackFile";
 
 const list = stackCommand(
   "list",
@@ -97,6 +99,7 @@ const rehearse = stackCommand(
   "apps rehearse --stack production",
 ).action(
   action(async (options) => {
+    await refuseOutdatedPulumi();
     const { rehearseApps } = await import("../operations/apps/rehearse/command.ts");
     return rehearseApps(await targetOf(options));
   }),
@@ -152,6 +155,7 @@ const adopt = stackCommand(
   .option("-y, --yes", "take over without asking", false)
   .action(
     action(async ({ yes, ...options }) => {
+      await refuseOutdatedPulumi();
       const { adoptApps } = await import("../operations/apps/adopt.ts");
       return adoptApps({ ...(await targetOf(options)), yes });
     }),
@@ -245,7 +249,7 @@ const promote = stackCommand(
   .action(
     action(async (to, options) => {
       const { promoteApps } = await import("../operations/apps/promote.ts");
-      return promoteApps({ ...(await targetOf(options)), to });
+      return promoteApps({ ...(await targetOf(options)), to: shortStackName(to) });
     }),
   );
 

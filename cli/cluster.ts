@@ -1,5 +1,6 @@
 import { Option } from "@commander-js/extra-typings";
 import { action, command, hostCommand, hostsOf, seconds, stackCommand, targetOf } from "./command";
+import { refuseOutdatedPulumi } from "../operations/lib/pulumi/version";
 
 const kubeconfig = stackCommand(
   "kubeconfig",
@@ -48,6 +49,7 @@ const drift = hostCommand(
   )
   .action(
     action(async ({ heal = false, rate = false, json = false, identity, ...options }) => {
+      if (heal) await refuseOutdatedPulumi();
       const { drift: run, driftRate } = await import("../operations/cluster/drift/drift.ts");
       const target = await targetOf(options);
       return rate ? driftRate(target) : run({ ...target, identity, heal, json });
@@ -67,6 +69,7 @@ const rebuild = hostCommand(
     action(async (node, { wipe = false, within, yes = false, ...options }) => {
       const { drillOf } = await import("../operations/cluster/drill/drill.ts");
       const { rebuild: run } = await import("../operations/cluster/drill/rebuild.ts");
+      await refuseOutdatedPulumi();
       const drill = drillOf(await hostsOf(options), yes);
       return run({ ...drill, node, within, disk: wipe ? "wipe" : "reflash" });
     }),
@@ -146,6 +149,7 @@ const restore = hostCommand(
       if (!(on ?? without ?? resetOnly ?? everything) && isExistingCluster(target)) {
         return restoreObjects({ ...target, snapshot, dryRun, yes });
       }
+      if (everything) await refuseOutdatedPulumi();
       const { restoreCommand } = await import("../operations/cluster/restore/command.ts");
       return restoreCommand({ ...flags, ...(await hostsOf(flags)), snapshot });
     }),
@@ -162,6 +166,7 @@ const adopt = hostCommand(
   .option("--state-only", "fill the state, and change no host yet")
   .action(
     action(async ({ identity, recoveryKey, dryRun = false, stateOnly, ...options }) => {
+      await refuseOutdatedPulumi();
       const { adopt: run } = await import("../operations/cluster/adopt/adopt.ts");
       return run({ ...(await targetOf(options)), identity, recoveryKey, dryRun, stateOnly });
     }),

@@ -2,6 +2,8 @@ import { Command, InvalidArgumentError, Option } from "@commander-js/extra-typin
 import { resolve } from "node:path";
 import { pulumiCli } from "../operations/lib/pulumi/cli";
 import type { StackTarget } from "../operations/lib/pulumi/stackTarget";
+import { hasOrganization, useStack } from "../operations/lib/pulumi/stackName";
+import { shortStackName } from "../config/read/stackFile";
 
 /** Creates a command whose help has a description and examples. */
 export const command = (name: string, description: string, ...examples: readonly string[]) =>
@@ -42,16 +44,18 @@ const print = (text: string): void => {
  */
 export async function targetOf(options: { stack?: string; cwd: string }): Promise<StackTarget> {
   const directory = resolve(options.cwd);
-  if (options.stack !== undefined) return { stack: options.stack, directory, print };
+  if (options.stack !== undefined) return { stack: useStack(options.stack), directory, print };
   const fix = "add --stack <name>, or run pulumi stack select";
-  const selected = await pulumiCli(["stack", "--show-name"], directory).catch((error: unknown) => {
+  const show = ["stack", "--show-name", "--fully-qualify-stack-names"];
+  const selected = await pulumiCli(show, directory).catch((error: unknown) => {
     const reason = String(error).replace("Error: ", "");
     const more = reason.includes("no stack selected")
       ? "; bramble init creates a stack"
       : ` (${reason})`;
     throw new Error(`no stack is selected: ${fix}${more}`);
   });
-  return { stack: selected.trim(), directory, print };
+  const name = selected.trim();
+  return { stack: hasOrganization(name) ? useStack(name) : shortStackName(name), directory, print };
 }
 
 /** Like {@link targetOf}, with the stack's configuration and SSH access to its hosts. */

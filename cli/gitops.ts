@@ -1,5 +1,6 @@
 import { Option } from "@commander-js/extra-typings";
 import { action, command, hostCommand, stackCommand, targetOf } from "./command";
+import { refuseOutdatedPulumi } from "../operations/lib/pulumi/version";
 
 const render = stackCommand(
   "render",
@@ -31,6 +32,7 @@ const handover = stackCommand(
   )
   .action(
     action(async ({ to, apps = false, ...options }) => {
+      await refuseOutdatedPulumi();
       const { handover: run } = await import("../operations/gitops/handover.ts");
       return run({ ...(await targetOf(options)), to, apps });
     }),

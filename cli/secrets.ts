@@ -1,4 +1,5 @@
 import { action, command, stackCommand, targetOf } from "./command";
+import { refuseOutdatedPulumi } from "../operations/lib/pulumi/version";
 
 const list = stackCommand(
   "list",
@@ -62,6 +63,7 @@ const rotate = stackCommand(
   .option("-y, --yes", "do not ask", false)
   .action(
     action(async (names, { yes, ...options }) => {
+      await refuseOutdatedPulumi();
       const { rotateSecrets } = await import("../operations/secrets/rotate.ts");
       return rotateSecrets({ ...options, ...(await targetOf(options)), names, yes });
     }),

@@ -3,11 +3,11 @@ import { join, relative } from "node:path";
 import { local } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
 import { PrivateKey } from "@pulumi/tls/privateKey";
-import { outside } from "../engine/outside";
+import { outside, stackForCli } from "../engine/outside";
 import { projectRoot } from "../engine/project";
 import { runsOf } from "../engine/Task";
 import { keyInUse, type KeyringKey, readKeyring, writeKeyring } from "../../config/stored/keyring";
-import { stackFileIn } from "../../config/read/stackFile";
+import { shortStackName, stackFileIn } from "../../config/read/stackFile";
 import { backupNameEntry, backupNameOf } from "../../config/stored/backupName";
 import { isRehearsal } from "../../config/stored/records";
 import { givenKeyring, requireKeysFile } from "./keysFile";
@@ -111,7 +111,7 @@ export class Keyring extends pulumi.ComponentResource {
     );
     const stack = pulumi.getStack();
     const environment = {
-      STACK: stack,
+      STACK: outside() ? stackForCli() : stack,
       ...(this.backupName !== stack && { BACKUP_NAME: this.backupName }),
       // Relative paths are the same in every checkout.
       ...(outside() && {
@@ -159,8 +159,9 @@ function recordedStanding(): Standing | undefined {
 
 /** The name of the backups in the last run. A rename changes the state's URNs, but no inputs. */
 function recordedBackupName(): string | undefined {
-  const { STACK: before, BACKUP_NAME: name = before } =
-    recordedCommand()?.inputs?.environment ?? {};
+  const { STACK: fullName, BACKUP_NAME: backupName } = recordedCommand()?.inputs?.environment ?? {};
+  const before = fullName && shortStackName(fullName);
+  const name = backupName ?? before;
   const stack = pulumi.getStack();
   if (before === undefined || before === stack || !existsSync(stackFile(before))) return name;
   // A rename moves the file. So the state was copied, or another stack has taken the old name.

@@ -12,7 +12,7 @@ import {
 } from "../../config/read/pulumiConfig";
 import { stackFileIn } from "../../config/read/stackFile";
 import { isRehearsal } from "../../config/stored/records";
-import { outside } from "../engine/outside";
+import { outside, stackForCli } from "../engine/outside";
 import { projectRoot } from "../engine/project";
 
 /** The text of the secret `keyring` that this run has got. */
@@ -69,7 +69,7 @@ function mismatchOf(stack: string, root: string, isPreview: boolean): string | u
   }
   const key =
     (file && differingKey(file, pulumi.runtime.allConfig(), pulumi.getProject())) ??
-    (!isPreview && hasOtherKeyring(stack, root) ? "keyring" : undefined);
+    (!isPreview && hasOtherKeyring(stackForCli(), root) ? "keyring" : undefined);
   return key && `is not the file that this run has read (${key} differs)`;
 }
 

@@ -3,6 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { getEngine, getMonitor } from "@pulumi/pulumi/runtime/settings";
 import * as sdkState from "@pulumi/pulumi/runtime/state";
 import { type Past, readPast, type Recorded } from "./past";
+import { requireEngineVersion } from "./version";
 
 /**
  * The program's permission to reach hosts, the cluster, chart repositories and the Pulumi CLI.
@@ -101,11 +102,8 @@ export class Outside {
   }
 
   private readPast() {
-    const owner = pulumi.getOrganization();
-    // A state in a folder or a bucket has no organization, and its oldest layout rejects one.
-    const stack = `${owner === "organization" ? "" : `${owner}/`}${pulumi.getStack()}`;
     try {
-      return { past: readPast(stack) };
+      return { past: readPast(stackForCli()) };
     } catch (error) {
       const reason = String(error).trim().split("\n").at(-1) ?? "";
       this.warn(
@@ -116,21 +114,40 @@ export class Outside {
   }
 }
 
+/** The name by which the Pulumi CLI finds the stack of this run. */
+export function stackForCli(): string {
+  const owner = pulumi.getOrganization();
+  // A state in a folder or a bucket has no organization, and its oldest layout rejects one.
+  return `${owner === "organization" ? "" : `${owner}/`}${pulumi.getStack()}`;
+}
+
 /** Shows a line while the run lasts. The summary at its end leaves the line out. */
 export const showProgress = (line: string): void =>
   void pulumi.log.info(line, undefined, undefined, true);
 
 const runs = new WeakMap<object, Outside>();
 
+function beginRun(): Outside {
+  // The SDK has no public way to ask for the engine's address.
+  const { getStore } = sdkState as {
+    getStore?: () => { settings: { options: { engineAddr?: string } } };
+  };
+  const address = getStore?.().settings.options.engineAddr;
+  if (address) requireEngineVersion(address);
+  return new Outside();
+}
+
 /**
  * The {@link Outside} of this run. Undefined without Pulumi's engine, as in `bramble plan` and
  * tests.
+ *
+ * @throws pulumi.RunError with one line if the engine is too old.
  */
 export function outside(): Outside | undefined {
   const monitor = getMonitor() as object | undefined;
   // No `instanceof`: a test may have set its mocks with another copy of the SDK.
   if (getEngine() === undefined || monitor === undefined || "mocks" in monitor) return undefined;
-  const handle = runs.get(monitor) ?? new Outside();
+  const handle = runs.get(monitor) ?? beginRun();
   runs.set(monitor, handle);
   return handle;
 }

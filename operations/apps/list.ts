@@ -16,6 +16,7 @@ import { renderTable } from "../lib/table";
 import { appNamespaces, appObjects, appOf, nameLabel, workloadKinds } from "./findApp";
 import { messageOf } from "../lib/messageOf";
 import type { StackTarget } from "../lib/pulumi/stackTarget";
+import { fullStackName } from "../lib/pulumi/stackName";
 
 /**
  * Prints each app of a stack: how many of its pods are ready, its address, how it authenticates
@@ -75,9 +76,9 @@ const findAddress =
 
 function gateLine({ gate }: IngressSettings, stack: string): string {
   if (gate.type === "forward" && gate.url === loginGateUrl)
-    return `shared login: your users, passwords: bramble secrets show loginPasswords -s ${stack}`;
+    return `shared login: your users, passwords: bramble secrets show loginPasswords -s ${fullStackName(stack)}`;
   return gate.type === "basic"
-    ? `shared login: user ${gate.user}, password: bramble secrets show ingressPassword -s ${stack}`
+    ? `shared login: user ${gate.user}, password: bramble secrets show ingressPassword -s ${fullStackName(stack)}`
     : `shared login: ${gate.url}`;
 }
 

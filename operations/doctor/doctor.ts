@@ -18,6 +18,8 @@ import { hostChecks } from "./hostChecks";
 import { type Diagnosis, type Examined, exitCodeOf, renderExamined } from "./report";
 import { examineIngress } from "./ingressChecks";
 import type { StackTargetWithIdentity } from "../lib/pulumi/stackTarget";
+import { outdatedPulumi } from "../lib/pulumi/version";
+import { updatePulumi } from "../../catalogue/pulumi";
 
 export interface DoctorOptions extends StackTargetWithIdentity {
   readonly json: boolean;
@@ -115,6 +117,13 @@ export function examine(
   return [{ subject: "cluster", findings: cluster }, ...hosts];
 }
 
+async function examinePulumi(): Promise<Examined[]> {
+  const problem = await outdatedPulumi();
+  if (problem === undefined) return [];
+  const check = { id: "pulumi", title: "Pulumi's version", fix: updatePulumi };
+  return [{ subject: "this machine", findings: diagnosis(check, fail(problem)) }];
+}
+
 /**
  * Checks the cluster, every host and the connection from this machine to each app. Prints problems
  * with their fixes. Read-only.
@@ -140,6 +149,7 @@ export async function doctor(options: DoctorOptions): Promise<number> {
   const examined = [
     ...examine(inspection, config, Date.now() / 1000, reason, outages),
     ...(runsNothing(reason) ? [] : await examineIngress(config, inspection.objects)),
+    ...(await examinePulumi()),
   ];
   print(json ? `${JSON.stringify(examined, null, 2)}\n` : renderExamined(examined, all));
   return exitCodeOf(examined);

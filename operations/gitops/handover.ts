@@ -22,6 +22,7 @@ import type { GitObject } from "./objects";
 import { changes, readFiles, renderApps, renderStack } from "./render";
 import type { StackTarget } from "../lib/pulumi/stackTarget";
 import { appsNamespace } from "../../catalogue/network";
+import { fullStackName } from "../lib/pulumi/stackName";
 
 export interface HandoverOptions extends StackTarget {
   /** The tool that deploys the workloads after the handover. */
@@ -98,7 +99,7 @@ async function obstacles(
   return atRisk.length === 0
     ? []
     : [
-        `the state does not protect ${atRisk.join(", ")} yet: run pulumi up --stack ${stack}, then hand over`,
+        `the state does not protect ${atRisk.join(", ")} yet: run pulumi up --stack ${fullStackName(stack)}, then hand over`,
       ];
 }
 

@@ -7,6 +7,7 @@ import { noSession } from "../lib/ssh/run";
 import { sshTarget } from "../lib/ssh/options";
 import { hostNamed, readHostConfig } from "../lib/stackFile/read";
 import type { StackTargetWithIdentity } from "../lib/pulumi/stackTarget";
+import { fullStackName } from "../lib/pulumi/stackName";
 
 export interface ConnectOptions extends Omit<StackTargetWithIdentity, "print"> {
   readonly host: string;
@@ -25,7 +26,9 @@ export async function connect(options: ConnectOptions): Promise<number> {
   const config = readHostConfig(stack, directory);
   const host = hostNamed(config, options.host, stack);
   if (host.hostKey === undefined && config.ssh.requireHostKeys) {
-    throw new Error(`${host.name} has no pinned host key: run bramble hosts trust -s ${stack}`);
+    throw new Error(
+      `${host.name} has no pinned host key: run bramble hosts trust -s ${fullStackName(stack)}`,
+    );
   }
   const target = sshTarget(config, host);
   return withPrivateFolder(async (folder) => {

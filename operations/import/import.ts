@@ -25,6 +25,7 @@ import { differingSecrets } from "./secrets/keys";
 import { effectOf, readStack } from "./stackFile/read";
 import { translate } from "./translate/translate";
 import type { StackTarget } from "../lib/pulumi/stackTarget";
+import { fullStackName } from "../lib/pulumi/stackName";
 
 /** Options of `bramble apps import`. */
 export interface ImportAppsOptions extends StackTarget {
@@ -152,7 +153,7 @@ export async function importApps(options: ImportAppsOptions): Promise<number> {
   const [secrets, present] = [new Map<string, string>(), new Map<string, string>()];
   for (const key of appSecretKeys(rows).filter((one) => found.secrets.has(one))) {
     const given = found.secrets.get(key);
-    const question = `The files do not have the secret ${key}. Type it, or first run \`${setSecretCommand(name, key)}\`.`;
+    const question = `The files do not have the secret ${key}. Type it, or first run \`${setSecretCommand(fullStackName(name), key)}\`.`;
     if (!stack.secretKeys.includes(key)) {
       secrets.set(key, given ?? (await ask(key, question, undefined, { isSecret: true })) ?? "");
     } else if (given !== undefined) present.set(key, given);
@@ -185,7 +186,7 @@ export async function importApps(options: ImportAppsOptions): Promise<number> {
     ...known.flatMap(({ app, kept }) => kept.map((line) => `apps.${app}.${line}`)),
     ...differing.kept.map(
       (key) =>
-        `${key}: the files give another secret; to change it, run \`${setSecretCommand(name, key)}\``,
+        `${key}: the files give another secret; to change it, run \`${setSecretCommand(fullStackName(name), key)}\``,
     ),
   ];
   print(section("Kept as it is in the stack file", keptLines));

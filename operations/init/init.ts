@@ -2,6 +2,7 @@ import { randomBytes } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { homedir, userInfo } from "node:os";
 import { basename, dirname, join, resolve } from "node:path";
+import { parseDocument } from "yaml";
 import { shellQuote } from "../../components/remote/render";
 import { type DestinationConfig, destinationKinds } from "../../config/sections/destination";
 import { dnsLabel } from "../../config/values/fields";
@@ -12,6 +13,8 @@ import { sshKeyMistakes } from "../../config/secrets/values";
 import { ownNetwork } from "../lib/ownNetwork";
 import { ownPackage as own, projectDirectory } from "../lib/ownPackage";
 import { pulumiCli } from "../lib/pulumi/cli";
+import { fullStackName, hasOrganization, useStack } from "../lib/pulumi/stackName";
+import { refuseOutdatedPulumi } from "../lib/pulumi/version";
 import { outputOf, run } from "../../components/shared/run";
 import { projectName, readStackConfig, stackFilePath } from "../lib/stackFile/read";
 import { editStackFile, inShortLines, stackTextValue } from "../lib/stackFile/edit";
@@ -37,10 +40,11 @@ function accountHome(): string | undefined {
 const portableState = "file://~/bramble-state";
 
 /** The URL of Pulumi's state. It uses `~` if possible, so that it also works on another machine. */
-const stateUrl = (): string =>
-  accountHome() === resolve(homedir())
-    ? portableState
-    : `file://${resolve(homedir(), "bramble-state")}`;
+function stateUrl(): string {
+  // Pulumi parses the URL after it has replaced `~`, and escapes nothing.
+  const home = resolve(homedir()).replaceAll(/[%#?]/g, (sign) => encodeURIComponent(sign));
+  return accountHome() === home ? portableState : `file://${join(home, "bramble-state")}`;
+}
 
 /**
  * Refuses a folder whose Pulumi.yaml names the state with `~`, if Pulumi would resolve that to a
@@ -56,13 +60,17 @@ function refuseOtherHome(directory: string): void {
   );
 }
 
-/** Files that are the same in every folder. */
-const files = (): Readonly<Record<string, string>> => ({
+const backendLines = (url: string): string =>
+  `# This overrides \`pulumi login\`: change it when you move the state.
+backend: { url: ${JSON.stringify(url)} }
+`;
+
+/** Files that are the same in every folder. Without a URL, `pulumi login` chooses the backend. */
+const files = (url: string | undefined): Readonly<Record<string, string>> => ({
   "Pulumi.yaml": `# The name is part of every resource's identity: keep it.
 name: ${projectName}
 runtime: { name: nodejs, options: { typescript: false } }
-backend: { url: ${JSON.stringify(stateUrl())} }
-`,
+${url === undefined ? "" : backendLines(url)}`,
   "package.json": `${JSON.stringify({ private: true }, null, 2)}\n`,
   ".gitignore": "node_modules/\n",
 });
@@ -135,7 +143,10 @@ const environmentWith = (passphraseFile: string) => ({
  */
 async function prepareStack(stack: string, directory: string, passphrase: string, sshKey: string) {
   const environment = environmentWith(passphrase);
-  await pulumiCli(["stack", "select", stack, "--create"], directory, environment);
+  const name = fullStackName(stack);
+  // Pulumi Cloud would use a key of its own, which the recovery file cannot hold.
+  const secrets = hasOrganization(name) ? ["--secrets-provider", "passphrase"] : [];
+  await pulumiCli(["stack", "select", name, "--create", ...secrets], directory, environment);
   const text = readFileSync(stackFilePath(stack, directory), "utf8");
   if (!hasHosts(text)) return;
   const isInStackFile = stackTextValue(text, "sshPrivateKey") !== undefined;
@@ -264,6 +275,33 @@ function refuseTakenName(stack: string, isNamed: boolean): void {
   }
 }
 
+/** Refuses a stack of Pulumi Cloud in a folder that keeps its state on this machine. */
+function refuseLocalState(name: string, directory: string): void {
+  const project = projectFileIn(directory);
+  if (process.env["PULUMI_BACKEND_URL"] || !existsSync(project)) return;
+  const url = parseDocument(readFileSync(project, "utf8")).getIn(["backend", "url"]);
+  if (typeof url !== "string" || !url.startsWith("file:")) return;
+  throw new Error(
+    `--stack ${name}: ${project} keeps the state in ${url}, which has no organizations: leave the organization out, or use another folder`,
+  );
+}
+
+/** Derives a stack's name from that of its folder: `My_Lab` gives `my-lab`. */
+export function stackNameFor(directory: string): string {
+  const folder = basename(directory);
+  const name = folder
+    .normalize("NFKD")
+    .replaceAll(/\p{Mark}/gu, "")
+    .toLowerCase()
+    .replaceAll(/[^a-z0-9-]+/g, "-")
+    .slice(0, 63)
+    .replaceAll(/^-+|-+$/g, "");
+  if (name !== "") return name;
+  throw new Error(
+    `the folder's name: ${JSON.stringify(folder)} gives no name for the stack: add one, such as --stack home`,
+  );
+}
+
 /**
  * Makes a folder for the user's own cluster, which has Bramble as a dependency, or adds a stack
  * to one. What exists stays as it is, so a second run completes an interrupted one.
@@ -275,19 +313,22 @@ export async function init(options: InitOptions): Promise<number> {
   if (directory === projectDirectory) {
     throw new Error("this is Bramble itself: name a folder of your own, such as ~/home");
   }
-  const { stack = basename(directory) } = options;
+  const stack = useStack(options.stack ?? stackNameFor(directory));
   const { error } = dnsLabel.safeParse(stack);
-  const source = options.stack === undefined ? "the folder's name" : "--stack";
-  if (error !== undefined) throw new Error(`${source}: ${error.issues[0]?.message ?? ""}`);
+  if (error !== undefined) throw new Error(`--stack: ${error.issues[0]?.message ?? ""}`);
+  await refuseOutdatedPulumi();
+  const isInCloud = hasOrganization(fullStackName(stack));
+  if (isInCloud) refuseLocalState(fullStackName(stack), directory);
   const stackFile = stackFilePath(stack, directory);
   const backups = namedBackups(options);
   const recovered = recoveredFrom(options, stack);
   const isNew = recovered === undefined && !existsSync(stackFile);
-  if (isNew) refuseTakenName(stack, options.stack !== undefined);
+  if (isNew && !isInCloud) refuseTakenName(stack, options.stack !== undefined);
   const text = isNew ? await askForStack(options, stack) : (recovered?.stackFile ?? "");
 
   writeMissing(stackFile, text);
-  const wanted = { ...files(), ...recoveredFiles(recovered?.code ?? {}, stateUrl()) };
+  const url = isInCloud ? undefined : stateUrl();
+  const wanted = { ...files(url), ...recoveredFiles(recovered?.code ?? {}, url) };
   for (const [name, content] of Object.entries(wanted))
     writeMissing(
       name === "Pulumi.yaml" ? projectFileIn(directory) : join(directory, name),
@@ -337,12 +378,12 @@ export async function init(options: InitOptions): Promise<number> {
       ]
     : [`turn off in Pulumi.${stack}.yaml what the cluster has already`, "pulumi preview"];
   print(`
-Keep copies of ~/bramble-state and ~/${passphrase}, in different places.
+Keep copies of ${isInCloud ? "" : "~/bramble-state and "}~/${passphrase}, in different places.
 Next, ${next}. Add what is exported to the profile of your shell, too.
 
   cd ${shellQuote(directory)}
 ${isOnPath ? "" : `  export PATH="$HOME/.pulumi/bin:$PATH"\n`}  export PULUMI_CONFIG_PASSPHRASE_FILE=~/${passphrase} PULUMI_OPTION_SUPPRESS_OUTPUTS=true
 ${sshKey === ".ssh/bramble" ? `  export BRAMBLE_IDENTITY=~/${sshKey}\n` : ""}  ${command}
-${recovered === undefined ? "" : `  npx bramble cluster restore --everything --recovery-key ${resolve(options.recoveryKey ?? "")}\n`}`);
+${recovered === undefined ? "" : `  npx bramble cluster restore --everything --recovery-key ${shellQuote(resolve(options.recoveryKey ?? ""))}\n`}`);
   return 0;
 }

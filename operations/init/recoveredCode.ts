@@ -5,7 +5,10 @@ import type { OwnCode } from "../../config/stored/ownCode";
 import { ownPackage } from "../lib/ownPackage";
 
 /** The files of the user's own code in a recovery file, fitted to this machine. */
-export function recoveredFiles(code: OwnCode, stateUrl: string): Record<string, string | Buffer> {
+export function recoveredFiles(
+  code: OwnCode,
+  stateUrl: string | undefined,
+): Record<string, string | Buffer> {
   const files: Record<string, string | Buffer> = {};
   for (const [name, content] of Object.entries(code)) {
     if (content !== null) files[name] = Buffer.from(content, "base64");
@@ -15,8 +18,10 @@ export function recoveredFiles(code: OwnCode, stateUrl: string): Record<string, 
     const document = parseDocument(project.toString());
     // Only a local backend is replaced: a remote one has survived the loss of the laptop.
     const url = document.getIn(["backend", "url"]);
-    if (typeof url !== "string" || url.startsWith("file:"))
-      document.set("backend", { url: stateUrl });
+    if (typeof url !== "string" || url.startsWith("file:")) {
+      if (stateUrl === undefined) document.delete("backend");
+      else document.set("backend", { url: stateUrl });
+    }
     // `init` puts the stack file beside the project file.
     document.delete("stackConfigDir");
     if (typeof document.get("config") === "string") document.delete("config");

@@ -14,6 +14,7 @@ import { projectName, readStackConfig, readStackFile } from "../lib/stackFile/re
 import type { StackTarget } from "../lib/pulumi/stackTarget";
 import { renderTable } from "../lib/table";
 import { messageOf } from "../lib/messageOf";
+import { fullStackName } from "../lib/pulumi/stackName";
 
 /** The state of a secret in a stack. `optional`: not set and not required. */
 export type SecretState =
@@ -112,13 +113,15 @@ export async function listSecrets(options: StackTarget): Promise<number> {
   );
   const problems = rows.flatMap(({ name, state, age }) => {
     if (isSecretName(name)) {
-      const command = setSecretCommand(stack, name);
+      const command = setSecretCommand(fullStackName(stack), name);
       if (state === "missing") return [`${name} is missing: ${command}`];
       if (state === "in clear text")
         return [`${name} is in clear text: change it, then ${command}`];
       if (state === "set" && age?.due === true) return [`${name} is due: ${command}`];
     }
-    return age?.due === true ? [`${name} is due: bramble secrets rotate ${name} -s ${stack}`] : [];
+    return age?.due === true
+      ? [`${name} is due: bramble secrets rotate ${name} -s ${fullStackName(stack)}`]
+      : [];
   });
   for (const line of problems) print(`${line}\n`);
   await requireDeployed(stack, directory).catch((error: unknown) => {

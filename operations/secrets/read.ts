@@ -5,6 +5,7 @@ import { missingStack, requireDeployed } from "../lib/pulumi/deployment";
 import { pulumiCli } from "../lib/pulumi/cli";
 import { recordSecrets } from "./record";
 import { projectDirectory } from "../lib/ownPackage";
+import { fullStackName } from "../lib/pulumi/stackName";
 
 /** The stack to read a secret from, and the reason for the audit log. */
 export interface SecretReading {
@@ -42,7 +43,7 @@ export function readSecretOutput(name: string, reading: SecretReading): Promise<
   return read(name, args, reading).catch(async (error: unknown) => {
     if (!String(error).includes("does not have output property")) throw missingStack(error);
     await requireDeployed(stack, directory);
-    throw new Error(`stack ${stack} has no ${name} yet: run pulumi up -s ${stack}`);
+    throw new Error(`stack ${stack} has no ${name} yet: run pulumi up -s ${fullStackName(stack)}`);
   });
 }
 
@@ -50,7 +51,9 @@ export function readSecretOutput(name: string, reading: SecretReading): Promise<
 export function readConfigSecret(name: SecretName, reading: SecretReading): Promise<string> {
   return read(name, ["config", "get", name], reading).catch((error: unknown) => {
     if (!/configuration key '.*' not found/.test(String(error))) throw error;
-    throw new Error(`${name} is not set: run ${setSecretCommand(reading.stack, name)}`);
+    throw new Error(
+      `${name} is not set: run ${setSecretCommand(fullStackName(reading.stack), name)}`,
+    );
   });
 }
 

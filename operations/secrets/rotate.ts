@@ -19,6 +19,7 @@ import { messageOf } from "../lib/messageOf";
 import { agesOf, secretsInFile } from "./list";
 import { interruptedRotation, recordSecrets } from "./record";
 import type { StackTarget } from "../lib/pulumi/stackTarget";
+import { fullStackName } from "../lib/pulumi/stackName";
 
 export interface RotateOptions extends StackTarget {
   readonly names: readonly string[];
@@ -42,7 +43,7 @@ function refusal(name: string, { stack, directory }: RotateOptions): string | un
   if (!isSecretName(name) || isKept) return undefined;
   const isSet = secretsInFile(stack, directory).encrypted.includes(name);
   return rotation.by === "value" || isSet
-    ? `${name} is a value of yours: ${setSecretCommand(stack, name)}`
+    ? `${name} is a value of yours: ${setSecretCommand(fullStackName(stack), name)}`
     : undefined;
 }
 

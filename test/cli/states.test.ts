@@ -8,7 +8,7 @@ const leaves = ({ commands }: CommandUnknownOpts): string[] =>
     one.commands.length === 0 ? one.name() : leaves(one).map((rest) => `${one.name()} ${rest}`),
   );
 
-describe("the table of ordinary states (N1)", () => {
+describe("the table of ordinary states", () => {
   it("has a row for every command, and for nothing else", () => {
     const commands = leaves(program);
     const named = Object.keys(rows).map(

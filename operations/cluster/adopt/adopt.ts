@@ -17,6 +17,7 @@ import { urnsBefore, existingReleases, importFile, unknownJobs } from "./release
 import { adoptedState } from "./state";
 import type { StackTargetWithIdentity } from "../../lib/pulumi/stackTarget";
 import { tidyKey } from "../../../config/stored/keyring";
+import { fullStackName } from "../../lib/pulumi/stackName";
 
 export interface AdoptOptions extends StackTargetWithIdentity {
   /** File with the recovery key of the backups. Default: a new key. */
@@ -78,7 +79,9 @@ async function askOverSsh(
   if (failures.length > 0) {
     const { states, lost } = await lookAtHosts(access);
     if (lost.length === 0 && states.every(({ role }) => role === "none")) {
-      throw new Error(`nothing to adopt, since no host has k3s: run pulumi up -s ${stack}`);
+      throw new Error(
+        `nothing to adopt, since no host has k3s: run pulumi up -s ${fullStackName(stack)}`,
+      );
     }
     throw new Error(
       ["nothing was adopted: every present host must answer", ...failures].join("\n"),
@@ -195,7 +198,7 @@ export async function adopt(options: AdoptOptions): Promise<number> {
       await recorder.phase("state", () => withSecretFile(state, load));
     }
     if (options.stateOnly) {
-      print(`next: bramble cluster adopt --stack ${stack}\n`);
+      print(`next: bramble cluster adopt --stack ${fullStackName(stack)}\n`);
       return 0;
     }
     await recorder.phase("objects", () =>

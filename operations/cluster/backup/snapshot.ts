@@ -5,6 +5,7 @@ import { type HostContext, runOnHost } from "../../lib/ssh/run";
 import { lookAtHosts } from "../restore/hosts";
 import { messageOf } from "../../lib/messageOf";
 import type { HostConfig } from "../../../config/schema";
+import { fullStackName } from "../../lib/pulumi/stackName";
 
 export interface SnapshotOptions extends HostContext {
   /** Only this server. Default: all servers, since any of them may be lost. */
@@ -45,7 +46,7 @@ export async function backupSnapshot(options: SnapshotOptions): Promise<number> 
         failures.push(messageOf(error));
       });
     }
-    const next = `not every server was backed up: run bramble doctor -s ${access.stack}`;
+    const next = `not every server was backed up: run bramble doctor -s ${fullStackName(access.stack)}`;
     if (failures.length > 0) throw new Error([...failures, next].join("\n"));
   });
   if (!offHost) {

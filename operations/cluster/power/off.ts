@@ -7,6 +7,7 @@ import { renderTable } from "../../lib/table";
 import { until } from "../../lib/until";
 import { type HostContext, namesOf } from "../../lib/ssh/run";
 import { atHome, type PowerRun, powerRun, settled } from "./power";
+import { fullStackName } from "../../lib/pulumi/stackName";
 
 const stopSeconds = 300;
 const haltPatience = { seconds: 120, everySeconds: 3 };
@@ -119,6 +120,6 @@ export async function powerOff(given: PowerOffOptions): Promise<number> {
     print(renderTable(runRows(recorder.run)));
   });
   const back = hostsStayOn ? "" : "switch the hosts on, then ";
-  print(`${stack} is off. To start it: ${back}bramble cluster on -s ${stack}\n`);
+  print(`${stack} is off. To start it: ${back}bramble cluster on -s ${fullStackName(stack)}\n`);
   return 0;
 }

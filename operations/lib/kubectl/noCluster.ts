@@ -3,6 +3,7 @@ import { NoCluster, whyNotDeployed } from "../pulumi/deployment";
 import type { HostAccess } from "../ssh/run";
 import { projectDirectory } from "../ownPackage";
 import type { HostState, LostHost } from "../../cluster/restore/hosts";
+import { fullStackName } from "../pulumi/stackName";
 
 /** The hosts of a stack, as they were found over SSH. */
 export interface SeenHosts {
@@ -19,7 +20,7 @@ export async function whyNoCluster(
   { stack, directory = projectDirectory }: HostAccess,
   { states, lost }: SeenHosts,
 ): Promise<NoCluster> {
-  let start = `bramble cluster on -s ${stack}`;
+  let start = `bramble cluster on -s ${fullStackName(stack)}`;
   if (states.every(({ role }) => role === "none")) {
     try {
       const reason = await whyNotDeployed(stack, directory);
@@ -36,7 +37,7 @@ export async function whyNoCluster(
   const servers = states.filter(({ role }) => role === "server");
   const areAllSeen = lost.every(({ host }) => host.role !== "server");
   if (areAllSeen && servers.length === 0) {
-    const fix = `run pulumi up -s ${stack}, or bramble cluster restore --everything if their disks were replaced`;
+    const fix = `run pulumi up -s ${fullStackName(stack)}, or bramble cluster restore --everything if their disks were replaced`;
     return new NoCluster("down", `no server of stack ${stack} has k3s`, fix);
   }
   if (servers.length > 0 && servers.every(({ active }) => !active)) {
@@ -44,7 +45,7 @@ export async function whyNoCluster(
     return new NoCluster("down", `k3s does not run on the servers of stack ${stack}`, fix);
   }
   const found = `the Kubernetes API of stack ${stack} does not answer`;
-  return new NoCluster("down", found, `run bramble doctor -s ${stack}`);
+  return new NoCluster("down", found, `run bramble doctor -s ${fullStackName(stack)}`);
 }
 
 /**

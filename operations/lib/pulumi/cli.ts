@@ -1,5 +1,6 @@
 import { run } from "../../../components/shared/run";
 import { readState, type State } from "../../../components/engine/state";
+import { fullStackName } from "./stackName";
 
 /** The program to run as the Pulumi CLI: `pulumi`, or the value of BRAMBLE_ENGINE. */
 export function engineProgram(): string {
@@ -11,6 +12,9 @@ export function engineProgram(): string {
 export const takeOver = { PULUMI_K8S_UPSERT_EXISTING_OBJECTS: "true" } as const;
 
 const quiet = { PULUMI_SKIP_UPDATE_CHECK: "1" };
+
+const withFullName = (args: readonly string[]): string[] =>
+  args.map((word, index) => (args[index - 1] === "--stack" ? fullStackName(word) : word));
 
 /**
  * Runs the Pulumi CLI non-interactively and returns its output.
@@ -24,11 +28,15 @@ export async function pulumiCli(
   environment: Readonly<Record<string, string>> = {},
   input = "",
 ): Promise<string> {
-  const { code, stdout, stderr } = await run(engineProgram(), [...args, "--non-interactive"], {
-    cwd: directory,
-    environment: { ...quiet, ...environment },
-    input,
-  });
+  const { code, stdout, stderr } = await run(
+    engineProgram(),
+    [...withFullName(args), "--non-interactive"],
+    {
+      cwd: directory,
+      environment: { ...quiet, ...environment },
+      input,
+    },
+  );
   if (code === 0) return stdout;
   const reason = lastError(stderr);
   const explained = withFix(reason, { ...process.env, ...environment });
@@ -48,7 +56,7 @@ export async function runPulumi(
   directory: string,
   environment: Readonly<Record<string, string>> = {},
 ): Promise<void> {
-  const { code } = await run(engineProgram(), args, {
+  const { code } = await run(engineProgram(), withFullName(args), {
     cwd: directory,
     environment: { ...quiet, ...environment },
     terminal: true,

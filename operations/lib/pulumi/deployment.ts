@@ -1,4 +1,5 @@
 import { stackState } from "./cli";
+import { fullStackName } from "./stackName";
 
 /** Why a stack has no cluster to talk to, and what to do next. */
 export class NoCluster extends Error {
@@ -36,7 +37,7 @@ export function whyNotDeployed(stack: string, directory: string): Promise<NoClus
         (type === "pulumi:pulumi:Stack" && outputs?.["kubeconfig"] !== undefined),
     );
     if (hasCluster) return undefined;
-    const fix = `run pulumi up -s ${stack}`;
+    const fix = `run pulumi up -s ${fullStackName(stack)}`;
     return new NoCluster("not deployed", `stack ${stack} is not deployed`, fix);
   }, missingStack);
 }

@@ -32,7 +32,7 @@ async function stackAfter(cluster: string[], backups = "") {
 
 const withNas = (nas: string) => ["10.0.7.21", "", "", "", "", nas];
 
-describe("where init sends the backups (N4)", () => {
+describe("where init sends the backups", () => {
   it("is the NAS by default, and nothing warns then", async () => {
     const config = await stackAfter(withNas("nas.lan:/export/media"));
     assert.deepEqual(config.k3s.snapshots.offHost?.nfs, {

@@ -2,7 +2,10 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, readFileSync, symlinkSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { init } from "../../../operations/init/init";
+import fc from "fast-check";
+import { dnsLabel } from "../../../config/values/fields";
+import { useStack } from "../../../operations/lib/pulumi/stackName";
+import { init, stackNameFor } from "../../../operations/init/init";
 import { ownPackage, projectDirectory } from "../../../operations/lib/ownPackage";
 import { readStackConfig } from "../../../operations/lib/stackFile/read";
 import { withFiles } from "../../support/files";
@@ -42,7 +45,27 @@ describe("bramble init in a second folder of the same name", () => {
   });
 });
 
-describe("bramble init and backups (N4)", () => {
+describe("the name of a new stack", () => {
+  after(() => useStack("home"));
+
+  it("comes from any folder that has a letter or a digit", () => {
+    const names = ["Homelab", "my_lab", ".Zoë's Pis ", "a--b"].map(stackNameFor);
+    assert.deepEqual(names, ["homelab", "my-lab", "zoe-s-pis", "a--b"]);
+    assert.throws(() => stackNameFor("/home/家"), /"家" gives no name .* --stack home$/);
+    const isValid = (rest: string) =>
+      dnsLabel.safeParse(stackNameFor(`X${rest.replaceAll("/", "")}`)).success;
+    fc.assert(fc.property(fc.string({ maxLength: 200, size: "max" }), isValid), { seed: 1 });
+  });
+
+  it("has no organization in a folder with a local state", () =>
+    withFiles({ "Pulumi.yaml": "backend: { url: file://~/state }" }, async (directory) => {
+      const options = { directory, stack: "acme/home", yes: true, print: () => assert.fail() };
+      await assert.rejects(init(options), /--stack acme\/home: .* has no organizations/);
+      assert.equal(existsSync(join(directory, "Pulumi.home.yaml")), false);
+    }));
+});
+
+describe("bramble init and backups", () => {
   before(function () {
     needsOpenSsh(this);
   });
@@ -70,6 +93,12 @@ describe("bramble init and backups (N4)", () => {
       assert.match(readFileSync(join(folder, "home", page), "utf8"), /^# Backup/);
       assert.equal(readFileSync(join(folder, "home/docs/notes.md"), "utf8"), "mine");
       return Promise.resolve();
+    }));
+
+  it("leaves the backend of a stack in an organization to pulumi login", () =>
+    withFiles({}, (folder) => {
+      initIn(folder, "", "--yes", "--stack", "acme/bramble/home");
+      assert.doesNotMatch(readFileSync(join(folder, "home/Pulumi.yaml"), "utf8"), /backend/);
     }));
 
   it("takes --backups, but never in place of a destination", () =>
