@@ -134,8 +134,9 @@ export const tiers = {
     labs: [],
   },
   package: {
-    trouble: () => undefined,
-    prepare: () => Promise.resolve("the packed tarball, installed by npm"),
+    trouble: () => spawnSync("micromamba", ["--help"]).error && "install micromamba",
+    prepare: () =>
+      Promise.resolve("the package, installed by this npm and by the newest; pulumi STAND-IN"),
     labs: [],
   },
 } satisfies Record<string, Tier>;

@@ -10,6 +10,7 @@ import type { Plan } from "../../../operations/plan/plan";
 import { writeFiles } from "../../support/files";
 import { inTurn } from "../support/order";
 import { moves, releasedModules } from "../../support/released";
+import { newLaptop } from "./laptop";
 
 const readAll = (folder: string) =>
   readdirSync(folder, { withFileTypes: true })
@@ -21,6 +22,15 @@ async function commitAll(cwd: string): Promise<void> {
   for (const words of [["init"], ["add", "--all"], [...person, "commit", "--message", "All"]]) {
     await outputOf("git", words, { cwd });
   }
+}
+
+/** Makes a repository of this checkout, with its uncommitted changes. */
+async function copyRepository(repository: string): Promise<void> {
+  const listing = ["ls-files", "--cached", "--others", "--exclude-standard"];
+  for (const name of (await outputOf("git", listing, { cwd: projectDirectory })).split("\n")) {
+    if (name !== "") cpSync(join(projectDirectory, name), join(repository, name));
+  }
+  await commitAll(repository);
 }
 
 /** STAND-IN for get.pulumi.com: its installer makes a CLI that notes how it is called. */
@@ -76,13 +86,9 @@ describe("a folder of the user's own", () => {
     assert.match(packed, /dist\/components\/index\.d\.ts/);
 
     const repository = join(folder, "repository");
-    const listing = ["ls-files", "--cached", "--others", "--exclude-standard"];
-    for (const name of (await outputOf("git", listing, { cwd: projectDirectory })).split("\n")) {
-      if (name !== "") cpSync(join(projectDirectory, name), join(repository, name));
-    }
-    await commitAll(repository);
+    await copyRepository(repository);
     writeFiles(start, { "package.json": "{}" });
-    const install = ["install", "--no-audit", `git+file://${repository}`];
+    const install = ["install", "--no-audit", "--allow-git=root", `git+file://${repository}`];
     await outputOf("npm", install, { cwd: start, environment });
     const installed = join(start, "node_modules", ownPackage.name);
     const compare = ["-rq", "-x", "node_modules", join(folder, "package"), installed];
@@ -179,7 +185,7 @@ new K3sCluster("d", { hosts: [{ name: "d", address: "10.77.0.11", role: "boss" }
     assert.ok(existsSync(join(home, schema)), schema);
   });
 
-  it("opens the pages that its messages name (N4)", async () => {
+  it("opens the pages that its messages name", async () => {
     const { stdout, stderr } = await bramble(home, ["plan", "--stack", "home"]);
     const [, page = "none"] = /see (\S+backup\.md)/.exec(stdout + stderr) ?? [];
     assert.equal(page, `node_modules/${ownPackage.name}/docs/runbooks/backup.md`);
@@ -271,5 +277,55 @@ new K3sCluster("d", { hosts: [{ name: "d", address: "10.77.0.11", role: "boss" }
     const planned = await outputOf(clone, [...plan, "--cwd", again], { environment });
     const names = (JSON.parse(planned) as Plan).resources.map(({ name }) => name);
     assert.ok(names.includes("greeting") && names.includes("pi-4"));
+  });
+});
+
+describe("the newest Node and npm, without root, in a path with a space", () => {
+  let folder: string, shell: (lines: string) => Promise<string>;
+
+  inTurn();
+  before(async () => {
+    folder = mkdtempSync(join(tmpdir(), "bramble-laptop-"));
+    await copyRepository(join(folder, "repository"));
+    shell = await newLaptop(folder);
+    console.log(await shell('printf "    Node $(node --version), npm $(npm --version)"'));
+    assert.notEqual(await shell("id -u"), "0\n");
+  });
+
+  after(() => {
+    rmSync(folder, { recursive: true, force: true });
+  });
+
+  it("install the package from a Git URL", async () => {
+    await shell(`mkdir start && cd start && echo {} >package.json &&
+      npm install --allow-git=root git+file://${folder}/repository`);
+    assert.equal(
+      await shell("start/node_modules/.bin/bramble --version"),
+      `${ownPackage.version}\n`,
+    );
+  });
+
+  it("make a folder of any name, and print lines that can be pasted", async () => {
+    const printed = await shell('cd start && npx bramble init ~/"My_Home Lab" --yes');
+    const pasted = printed.match(/^ {2}(cd|export) .*/gm) ?? [];
+    const look = ['test -s "$PULUMI_CONFIG_PASSPHRASE_FILE"', "ls Pulumi.*.yaml"];
+    assert.equal(await shell([...pasted, ...look].join(" && ")), "Pulumi.my-home-lab.yaml\n");
+  });
+
+  it("plan with the user's own TypeScript, and without a warning of Node", async () => {
+    const printed = await shell(`cd "My_Home Lab" &&
+      cp ${folder}/repository/examples/own-resource/index.js mine.ts &&
+      echo 'require("./mine.ts");' >>index.js &&
+      npx bramble plan --stack acme/my-home-lab --json`);
+    assert.match(printed, /"name": ?"greeting"/);
+    assert.deepEqual(printed.match(/^\(node:\d+\).*/gm), null);
+  });
+
+  it("complete commands in a zsh without compinit", async () => {
+    const printed = await shell(`source <(start/node_modules/.bin/bramble completion)
+      echo $_comps[bramble]
+      COMP_CWORD=2 words=(bramble apps rest); COMP_WORDS=($words)
+      compgen -F _bramble`);
+    assert.match(printed, /^_bash_complete -F _bramble\n([\w-]+\n)*restore\n/);
   });
 });
