@@ -97,7 +97,7 @@ function dumpOf(source: Source, storage: Storage | undefined) {
       [source.image, source.command].flat().join(" "),
     );
   if (isUsual && volume?.size && !volume.subPath && volume.backup !== false) return kind;
-  const page = manualPage("apps.md#a-database-server-as-an-app");
+  const page = manualPage("apps/storage.md#a-database-server-as-an-app");
   note("volumes", `has no \`dump\`, as its image or ${folder} is unusual: see ${page}`, "stops");
   return undefined;
 }
