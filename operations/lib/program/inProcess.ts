@@ -313,5 +313,3 @@ export async function withoutStackTraces<T>(work: () => Promise<T>): Promise<T> 
     Error.stackTraceLimit = limit;
   }
 }
-
-export { dropDebuggingAids, skipEncoding } from "./leanSdk";
