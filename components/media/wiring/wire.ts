@@ -7,16 +7,26 @@ import { isServarr, wireServarr } from "./servarr.ts";
 import type { Session } from "./session.ts";
 import type { Keys, WiringSpec } from "./spec.ts";
 
-/** What wires one app, by its name, in the order in which the apps need each other. */
-const wirers: readonly (readonly [string, (session: Session) => Promise<void>])[] = [
-  ["qbittorrent", wireQbittorrent],
-  ["sabnzbd", wireSabnzbd],
-  ["plex", wirePlex],
-  ...["radarr", "sonarr", "lidarr", "prowlarr"]
-    .filter(isServarr)
-    .map((app) => [app, (session: Session) => wireServarr(session, app)] as const),
-  ["overseerr", wireOverseerr],
-];
+/** Sets up one app through its own API. */
+function wireApp(session: Session, app: string): Promise<void> {
+  if (isServarr(app)) return wireServarr(session, app);
+  if (app === "qbittorrent") return wireQbittorrent(session);
+  if (app === "sabnzbd") return wireSabnzbd(session);
+  if (app === "plex") return wirePlex(session);
+  if (app === "overseerr") return wireOverseerr(session);
+  throw new Error("nothing sets this app up: add that to components/media/wiring");
+}
+
+/** The declared apps, each after those that it connects to. */
+function inOrder({ apps, links }: WiringSpec): string[] {
+  const seen = new Set<string>();
+  const withNeeds = (app: string): string[] => {
+    if (seen.has(app)) return [];
+    seen.add(app);
+    return [...links.flatMap(({ from, to }) => (from === app ? withNeeds(to) : [])), app];
+  };
+  return Object.keys(apps).flatMap(withNeeds);
+}
 
 /** What a run does, and where it reports it. */
 export interface WireOptions {
@@ -83,7 +93,7 @@ export async function wire(options: WireOptions): Promise<AppResult[]> {
   };
   const deadline = Date.now() + patienceSeconds * 1000;
   const results: AppResult[] = [];
-  for (const [app, work] of wirers) {
+  for (const app of inOrder(spec)) {
     if (!apps.includes(app)) continue;
     let [changes, kept] = [0, 0];
     const person: string[] = [];
@@ -107,7 +117,7 @@ export async function wire(options: WireOptions): Promise<AppResult[]> {
       kept = 0;
       person.length = 0;
       plexToken = await options.plexToken();
-      await work({ ...session, plexToken });
+      await wireApp({ ...session, plexToken }, app);
     };
     try {
       await patiently(attempt, deadline, pauseSeconds, (why) => {
