@@ -18,11 +18,13 @@ import { mebibytesOf } from "../values/quantity";
 
 const text = checkedValue<string | number | boolean>(() => true, "text (put it in quotes)");
 
+const dollars = "Kubernetes reads `$(NAME)` as a variable, and `$$` as one `$`.";
+
 /** Variables in plain text, which the stack file and previews show. */
 export const environment = z
   .record(variableName, text)
   .default({})
-  .describe("Environment variables, in plain text.");
+  .describe(`Environment variables, in plain text. ${dollars}`);
 
 /** A key of the encrypted config. The error omits the rejected text, which may be the secret. */
 export const configKey = z
@@ -215,8 +217,8 @@ export const startMinutes = between(1, 1440)
 export const containerKeys = {
   image: imageName.describe("Container image with its tag or digest."),
   hold,
-  command: argument.min(1).optional().describe("Replaces the image's entrypoint."),
-  args: argument.optional().describe("Replaces the image's arguments."),
+  command: argument.min(1).optional().describe(`Replaces the image's entrypoint. ${dollars}`),
+  args: argument.optional().describe(`Replaces the image's arguments. ${dollars}`),
   environment,
   secrets,
   health,

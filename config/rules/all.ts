@@ -8,6 +8,7 @@ import { databaseProblems } from "./databases";
 import { deliveryProblems } from "../sections/delivery";
 import { backupWarning } from "../derived";
 import { destinationProblems } from "../sections/destination";
+import { dollarWarnings } from "./dollars";
 import { gateWarnings } from "./gate";
 import { homeDnsWarnings } from "./homeDns";
 import { ignoredPlaceProblems, ignoredPlaceWarnings } from "./ignoredPlaces";
@@ -106,6 +107,7 @@ export function checkRules(config: Config): Findings {
       ...serverWarnings(config),
       ...appHostWarnings(config),
       ...usesWarnings(config),
+      ...dollarWarnings(config),
       ...releaseWarnings(config),
       ...gateWarnings(config),
     ],

@@ -16,7 +16,7 @@ export interface TextContext {
 }
 
 /** Kubernetes reads `$$` as `$` and `$(NAME)` as a variable. Only references stay variables. */
-const escaped = (text: string): string =>
+export const escaped = (text: string): string =>
   text.replaceAll(/\$(?=[$(\0])/g, "$$$$").replaceAll(/\0(\w+)\0/g, "$$($1)");
 
 /** A check that only fetches a page of its own container. */

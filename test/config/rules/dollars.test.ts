@@ -1,0 +1,44 @@
+import assert from "node:assert/strict";
+import fc from "fast-check";
+import { checkRules } from "../../../config/rules/all";
+import { configSchema } from "../../../config/schema";
+import { escaped } from "../../../operations/import/translate/variables";
+
+const image = "acme/app:1";
+
+const warnings = (row: object, media: object = {}) =>
+  checkRules(configSchema.parse({ apps: { wiki: { image, ...row } }, media })).warnings.filter(
+    ({ message }) => message.includes("$$"),
+  );
+
+describe("two dollar signs", () => {
+  it("get a warning that names the key, and not the text", () => {
+    const environment = { A: "can$$ary" };
+    const sidecars = { vpn: { image, command: ["canary$$"] } };
+    const found = warnings(
+      { environment, args: ["-p", "CAN$$ARY"], sidecars },
+      { enabled: true, apps: { plex: { environment } } },
+    );
+    assert.deepEqual(
+      found.map(({ path }) => path),
+      [
+        "apps.wiki.environment.A",
+        "apps.wiki.args[1]",
+        "apps.wiki.sidecars.vpn.command[0]",
+        "media.apps.plex.environment.A",
+      ],
+    );
+    assert.doesNotMatch(JSON.stringify(found), /ary/i);
+  });
+
+  it("get none where they are doubled on purpose", () => {
+    const args = ["pa$word", "pa$$$$word", "$$(date)", "cd $$HOME $${a}", "me:$$2y$$10$$abc"];
+    assert.deepEqual(warnings({ args }), []);
+  });
+
+  it("get none in what the import writes", () => {
+    const unit = fc.constantFrom("$", "$$", "(", "{", "a", "A", " ", "2y", "\0NAME\0");
+    const args = fc.sample(fc.string({ unit }), { seed: 1, numRuns: 2000 }).map(escaped);
+    assert.deepEqual(warnings({ args }), []);
+  });
+});
