@@ -2,7 +2,7 @@ import type { ContainerConfig } from "./container";
 import { manualPage } from "../problems/manual";
 
 /** The end of each message that refuses a new major version of PostgreSQL. */
-export const postgresUpgrade = `see ${manualPage("updates.md#a-new-major-version-of-postgresql")}`;
+export const postgresUpgrade = `see ${manualPage("apps/postgres-upgrade.md")}`;
 
 export const isPostgresImage = (image: string): boolean =>
   /(^|\/)(postg(res|resql|is)|pgvect(or|o-rs)|pgrouting|timescaledb(-ha)?|vchord-(postgres|suite)|paradedb)[:@][^/]*$/.test(

@@ -22,7 +22,10 @@ function fileMistake(file: string): PassphraseMistake | undefined {
     }
     return (statSync(file).mode & 0o077) === 0
       ? undefined
-      : { what: `${name} can be read by others`, fix: `chmod 600 ${file}` };
+      : {
+          what: `${name} can be read by others`,
+          fix: 'chmod 600 "$PULUMI_CONFIG_PASSPHRASE_FILE"',
+        };
   } catch {
     return { what: `${name} cannot be read`, fix: "put the file there, or name another" };
   }

@@ -1,6 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
+import { pathToFileURL } from "node:url";
 import { parse, stringify } from "yaml";
 import { strictlyIndented } from "../../../config/read/goYaml";
 import { withPrivateFolder } from "../../../components/remote/privateFolder";
@@ -42,7 +43,7 @@ export function withPulumiRehearsal<T>(
       // beforehand.
       ...takeOver,
       BRAMBLE_REHEARSAL: "true",
-      PULUMI_BACKEND_URL: `file://${join(folder, "state")}`,
+      PULUMI_BACKEND_URL: pathToFileURL(join(folder, "state")).href,
       PULUMI_CONFIG_PASSPHRASE: randomBytes(24).toString("base64"),
     };
     const read = (...args: string[]) => pulumiCli(args, folder, environment);
