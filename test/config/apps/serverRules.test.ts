@@ -39,7 +39,7 @@ describe("a database server as an app", () => {
     ["mirror.gcr.io/library/mariadb:11.8", "mariadb", "/var/lib", "/var/lib/mysql"],
     ["mysql:8.4", "mysql", "/var/lib/mysql/data", "/var/lib/mysql"],
   ] as const)
-    it(`is refused as ${image} with its volume at ${wrong}, with or without a dump (B6)`, () => {
+    it(`is refused as ${image} with its volume at ${wrong}, with or without a dump`, () => {
       for (const more of [{ dump }, {}]) {
         const { problems, warnings } = findings(image, [wrong], more);
         assert.deepEqual([problems.length, warnings], [1, []], problems.join("\n"));
@@ -78,14 +78,14 @@ describe("a database server as an app", () => {
       assert.deepEqual(findings(image, [path], more).problems, []);
     });
 
-  it("is refused with a user who cannot set up a new volume (B6)", () => {
+  it("is refused with a user who cannot set up a new volume", () => {
     assert.match(
       findings("postgres:17", [data], { user: "999:999" }).problems.join("\n"),
       /^bramble:apps\.db\.user: 999:999 cannot set up .*: write `user: root`[^\n]*$/,
     );
   });
 
-  it("gets advice that removes or corrects a dump of a client or of another kind (B6)", () => {
+  it("gets advice that removes or corrects a dump of a client or of another kind", () => {
     for (const [image, paths, more, advice] of [
       ["mariadb:11.8", ["/var/lib/mysql"], { dump: "postgres" }, /write `dump: mariadb`$/],
       ["mariadb:11.8", ["/var/lib/mysql"], { dump: "mysql" }, /write `dump: mariadb`$/],

@@ -16,7 +16,7 @@ function warnings(wiki: object, store: object, more: object = {}): string[] {
     .filter((line) => /^bramble:(apps|services)\S*(uses|environment|networks|rules)/.test(line));
 }
 
-describe("N6: an app that is named, and cannot be called", () => {
+describe("an app that is named, and cannot be called", () => {
   const uses = { uses: ["store"] };
 
   it("is reported with the port to add if it has only a health command", () => {

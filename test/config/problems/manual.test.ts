@@ -3,7 +3,7 @@ import { dirname, join, resolve } from "node:path";
 import { manualPage } from "../../../config/problems/manual";
 import { projectDirectory } from "../../../operations/lib/ownPackage";
 
-describe("the path of a page of the manual (N4)", () => {
+describe("the path of a page of the manual", () => {
   const start = process.cwd();
   afterEach(() => {
     process.chdir(start);

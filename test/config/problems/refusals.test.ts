@@ -52,7 +52,7 @@ function assertFixes(rows: readonly (readonly [string, string, string])[], aroun
 
 const asItIs = (text: string) => text;
 
-describe("N7: a refusal names the fix", () => {
+describe("a refusal names the fix", () => {
   it("for a value of another type", () => {
     assertFixes([
       ["enabled: 'false'", "enabled", '"false" is text: remove the quotes'],
@@ -204,7 +204,7 @@ describe("N7: a refusal names the fix", () => {
   });
 });
 
-describe("N7: a mistake in any setting", () => {
+describe("a mistake in any setting", () => {
   const valid = ["every-key", "apps", "releases", "services", "edge-hosts"].map(
     (name) => parse(readFileSync(join(__dirname, "../valid", `${name}.yaml`), "utf8")) as Values,
   );
@@ -272,7 +272,7 @@ describe("N7: a mistake in any setting", () => {
   });
 });
 
-describe("N7: a key with nothing below it", () => {
+describe("a key with nothing below it", () => {
   const clean = `config:
   cluster: { source: existing }
   media: { enabled: false }

@@ -14,7 +14,7 @@ function ignoring(...ignoredPlaces: string[]) {
   return { refused, warned, isOn: hasAppBackups(config) };
 }
 
-describe("ops.appBackups.ignoredPlaces (B13)", () => {
+describe("ops.appBackups.ignoredPlaces", () => {
   it("takes hosts and destinations", () => {
     const all = ignoring("pi-3", "nas.lan:/export", "https://s3.lan/bucket");
     assert.deepEqual(all, { refused: [], warned: [], isOn: true });
