@@ -8,9 +8,17 @@ import type { Config } from "./schema";
 import { asTyped } from "./read/asTyped";
 import { misplacedKeys } from "./read/misplacedKeys";
 import { passphraseProblems } from "./secrets/passphraseProblems";
-import { didYouMean, problem, type Problem, problemLine, type Problems } from "./problems/problems";
+import {
+  didYouMean,
+  problem,
+  type Problem,
+  problemLine,
+  type Problems,
+  valueAt,
+} from "./problems/problems";
 import { type PulumiConfig, readPulumiConfig } from "./read/pulumiConfig";
 import { renamedKeys } from "./read/renamedKeys";
+import { BeyondLimit } from "./read/yamlLimits";
 import type { SecretRow } from "./secrets/row";
 import {
   isSecretName,
@@ -115,12 +123,23 @@ function fileOf(stack: string, directory: string): PulumiConfig | undefined {
   try {
     return readPulumiConfig(stack, directory);
   } catch (error) {
+    if (error instanceof BeyondLimit)
+      throw new pulumi.RunError(`${error.message}; no changes made`);
     // Only a warning: Pulumi has accepted the file, and its parser is slightly more lenient.
     const reason = error instanceof Error ? error.message : String(error);
     void pulumi.log.warn(`${reason}; until then its numbers and indentation are not checked`);
     return undefined;
   }
 }
+
+/** Whether the file names an environment of Pulumi ESC, and this run has no setting from that. */
+const lacksEnvironment = (file: PulumiConfig | undefined, values: object): boolean =>
+  file !== undefined &&
+  Boolean(valueAt(file.documents[0]?.value, ["environment"])) &&
+  Object.keys(values).every((key) => fullKey(key) in file.values);
+
+const environmentAdvice =
+  "Bramble's commands do not read `environment:` (Pulumi ESC): put the settings below `config:`";
 
 /**
  * Reads and validates the stack's configuration.
@@ -134,6 +153,12 @@ export function loadSettings(directory: string = process.cwd()): Settings {
   const file = fileOf(stack, directory);
   const typed = asTyped(values, file?.changed ?? []);
   const misplaced = file === undefined ? { problems: [], warnings: [] } : misplacedKeys(file);
+  const advice = lacksEnvironment(file, values) ? [environmentAdvice] : [];
+  const found = [Object.keys(values), encrypted, misplaced.problems, misplaced.warnings];
+  if (file !== undefined && found.every(({ length }) => length === 0)) {
+    const [fix = "write them below `config:`, or start in a new folder with bramble init"] = advice;
+    throw new pulumi.RunError(`Pulumi.${stack}.yaml has no settings: ${fix}; no changes made`);
+  }
   const parsed = parseConfig(typed.values);
   const passphrase = passphraseProblems(stack);
   const requiresPassphrase = parsed.draft?.secrets.requirePassphrase ?? false;
@@ -162,7 +187,11 @@ export function loadSettings(directory: string = process.cwd()): Settings {
   }
   if (parsed.config === undefined || problems.length > 0) {
     throw new pulumi.RunError(
-      [`Pulumi.${stack}.yaml has errors; no changes made`, linesOf(problems, stack)].join("\n"),
+      [
+        `Pulumi.${stack}.yaml has errors; no changes made`,
+        linesOf(problems, stack),
+        ...advice,
+      ].join("\n"),
     );
   }
   const config = new pulumi.Config();

@@ -1,15 +1,26 @@
 // YAML as Go's library reads it. The Pulumi CLI and Docker Compose both use that one.
 import {
+  Composer,
+  isCollection,
   isMap,
   isScalar,
+  Lexer,
   LineCounter,
   type Node,
-  parseAllDocuments,
+  type parseAllDocuments,
+  Parser,
   type Scalar,
   visit,
   type YAMLError,
 } from "yaml";
 import { oddCharacterIn } from "../problems/oddCharacters";
+import {
+  aliasTargets,
+  requireLimits,
+  requireWithin,
+  type TokenGuard,
+  tokenGuard,
+} from "./yamlLimits";
 
 /** An unquoted value whose text changes when Go reads it and writes it again. */
 export class Changed {
@@ -130,39 +141,67 @@ export function decoded(bytes: Buffer, what: string): string {
 /** Go needs no space before a comment that follows a quote or a bracket. */
 const isRefused = ({ message }: Error) => !message.startsWith("Comments must be");
 
+type ParseOptions = Parameters<typeof parseAllDocuments>[1];
+
+/** Does what `parseAllDocuments` does, but token by token, so that a guard can stop it. */
+function parseOnce(text: string, options: ParseOptions, guard?: TokenGuard) {
+  const lineCounter = new LineCounter();
+  const parser = new Parser(lineCounter.addNewLine);
+  const line = () => lineCounter.lineStarts.length;
+  let work = text.length / 20;
+  function* trees() {
+    lineCounter.addNewLine(0);
+    for (const token of new Lexer().lex(text)) {
+      work += 1;
+      guard?.(token, parser.stack.length, line);
+      yield* parser.next(token);
+    }
+    yield* parser.end();
+  }
+  const composer = new Composer({ ...options, schema: "failsafe", logLevel: "silent" });
+  // A broken text can have an error for each character, and their stack traces fill the memory.
+  const { stackTraceLimit } = Error;
+  Error.stackTraceLimit = 0;
+  try {
+    const documents = [...composer.compose(trees())];
+    const errors = documents.flatMap((document) => document.errors);
+    const lineAt = (offset: number) => lineCounter.linePos(offset).line;
+    return { text, documents, error: errors.find(isRefused), lineAt, work: work + errors.length };
+  } finally {
+    Error.stackTraceLimit = stackTraceLimit;
+  }
+}
+
+/** About how many tokens all rounds of {@link parseLeniently} may read together. */
+const maxWork = 600_000;
+
 /**
  * Parses YAML and leaves all scalars as strings. Go accepts any indentation inside brackets and
  * quotes, and the `yaml` package does not, so this indents such lines until the text parses.
  *
  * @param rounds the most lines to indent. Each costs one more parse of the whole text.
- * @returns the result for the original text, with its first error, if indenting does not help.
+ * @returns the result of the first parse, with its first error, if indenting does not help.
  */
 export function parseLeniently(
   given: string,
-  options: Parameters<typeof parseAllDocuments>[1],
-  rounds = 200,
+  options: ParseOptions,
+  rounds = 400,
+  newGuard?: () => TokenGuard,
 ) {
-  const parse = (text: string) => {
-    const lineCounter = new LineCounter();
-    const documents = parseAllDocuments(text, {
-      ...options,
-      lineCounter,
-      schema: "failsafe",
-      prettyErrors: false,
-      logLevel: "silent",
-    });
-    const error = documents.flatMap(({ errors }) => errors).find(isRefused);
-    return { text, documents, error, lineAt: (offset: number) => lineCounter.linePos(offset).line };
-  };
-  const first = parse(given);
-  for (let attempt = first, round = 0; round < rounds; round++) {
+  const parse = (text: string) => parseOnce(text, options, newGuard?.());
+  const indentation = " ".repeat(40);
+  // The Pulumi CLI may have written hundreds of unindented closing quotes, so take those at once.
+  const first = parse(given.replaceAll(/\n(?='[,\]}\n])/g, `\n${indentation}`));
+  for (let attempt = first, round = 0, work = 0; round < rounds; round++) {
     const { text, error } = attempt;
     if (error === undefined) return attempt;
     const rest = text.slice(error.pos[0]).trimStart();
     const before = text.slice(0, text.length - rest.length);
     const isShallow = /sufficiently indented|closing .quote/.test(error.message);
     if (!isShallow || !/\n *$/.test(before) || rest === "") break;
-    attempt = parse(before + " ".repeat(40) + rest);
+    work += attempt.work;
+    if (round > 0 && work > maxWork) break;
+    attempt = parse(before + indentation + rest);
   }
   return first;
 }
@@ -191,7 +230,9 @@ const commonMistakes: readonly (readonly [RegExp, string])[] = [
 /** A line without its comment, and with § in place of each quoted string. */
 const skeleton = (line = "") =>
   line
-    .replaceAll(/(?<=(^|[:[{,-]) *)("([^"\\]|\\.)*"|'([^']|'')*')/g, "§")
+    // The patterns for mistakes take quadratic time.
+    .slice(0, 1000)
+    .replaceAll(/(?=["'])(?<=(^|[:[{,-]) *)("([^"\\]|\\.)*"|'([^']|'')*')/g, "§")
     .replace(/(^|\s)#.*/, "");
 
 /**
@@ -206,7 +247,6 @@ function mistakeIn(line: string): string | undefined {
 
 /** For an error of the parser: the line that probably causes it, and the rest of the message. */
 function causeOf({ code, message }: YAMLError, text: string, line: number): [number, string] {
-  if (code === "DUPLICATE_KEY") return [line, ", which repeats a key: keep one"];
   if (code === "BAD_DQ_ESCAPE")
     return [line, ", which has a backslash in double quotes: use single quotes"];
   const lines = text.split("\n").slice(0, line).map(skeleton);
@@ -224,17 +264,22 @@ function causeOf({ code, message }: YAMLError, text: string, line: number): [num
   ];
 }
 
-const parsed = (text: string) =>
-  parseLeniently(text, {
-    merge: true,
-    uniqueKeys: (left, right) => isScalar(left) && isScalar(right) && left.source === right.source,
-  });
+function parsed(text: string, what: string) {
+  requireWithin("bytes", Buffer.byteLength(text), what);
+  // The `yaml` package takes quadratic time to find repeated keys, so `parseGoYaml` finds them.
+  const options = { merge: true, uniqueKeys: false };
+  const result = parseLeniently(text, options, undefined, () => tokenGuard(what));
+  requireLimits(result.documents, what, result.lineAt);
+  return result;
+}
 
 /**
  * Indents YAML so that a strict parser accepts it. The Pulumi CLI itself writes unindented closing
  * quotes.
+ *
+ * @throws BeyondLimit if it is too much for a stack file.
  */
-export const strictlyIndented = (text: string): string => parsed(text).text;
+export const strictlyIndented = (text: string): string => parsed(text, "the stack file").text;
 
 /**
  * Parses YAML as the Pulumi CLI does, whose library mixes YAML 1.1 and 1.2: `022` is 18, `yes` is
@@ -244,7 +289,7 @@ export const strictlyIndented = (text: string): string => parsed(text).text;
  * @throws Error with a line number, but without any of the text, which may hold secrets.
  */
 export function parseGoYaml(bytes: Buffer, what: string): YamlDocument[] {
-  const { text, documents, lineAt } = parsed(decoded(bytes, what).replaceAll(/\r\n?/g, "\n"));
+  const { text, documents, lineAt } = parsed(decoded(bytes, what).replaceAll(/\r\n?/g, "\n"), what);
   const refusal = (line: number, why: string) =>
     new Error(`${what} is not valid YAML: look at line ${String(line)}${why}`);
   const invalid = (at: number, why: string) => refusal(lineAt(at), why);
@@ -253,12 +298,20 @@ export function parseGoYaml(bytes: Buffer, what: string): YamlDocument[] {
     if (error !== undefined) throw refusal(...causeOf(error, text, lineAt(error.pos[0])));
     const startOf = (node: Node) => node.range?.[0] ?? 0;
     const anchors: number[] = [];
-    // Collect the anchors here: the `yaml` package would search the whole document for each alias.
-    const anchored = new Map<string | undefined, Node>();
+    const targets = aliasTargets([document]);
     visit(document, {
-      Collection: (_key, node) => void anchored.set(node.anchor, node),
+      Map: (_key, { items }) => {
+        const seen = new Set<string | undefined>();
+        for (const { key } of items) {
+          if (isCollection(key))
+            throw invalid(startOf(key), ", which has a map or a list as a key: put it in quotes");
+          if (!isScalar(key)) continue;
+          if (seen.has(key.source)) throw invalid(startOf(key), ", which repeats a key: keep one");
+          seen.add(key.source);
+        }
+      },
       Alias: (_key, node, parents) => {
-        const target = anchored.get(node.source);
+        const target = targets.get(node);
         if (target === undefined || parents.includes(target)) {
           const why = ", which has a value that begins with *, but names no anchor above it";
           throw invalid(startOf(node), `${why}: put it in quotes`);
@@ -266,7 +319,6 @@ export function parseGoYaml(bytes: Buffer, what: string): YamlDocument[] {
         anchors.push(startOf(target));
       },
       Scalar: (key, node, parents) => {
-        anchored.set(node.anchor, node);
         const [typed, value] = [node.source ?? "", valueOf(node)];
         const isInFlow = parents.some((parent) => "flow" in parent && parent.flow === true);
         if (Number.isNaN(value) || (isInFlow && node.type === "PLAIN" && /^:|\?/.test(typed))) {
@@ -293,7 +345,7 @@ export function parseGoYaml(bytes: Buffer, what: string): YamlDocument[] {
       )
       .flatMap(({ key }) => (isScalar(key) && key.source !== "<<" ? [key.source] : []));
     try {
-      return { value: document.toJS({ maxAliasCount: 10_000 }) as unknown, unanchoredKeys };
+      return { value: document.toJS({ maxAliasCount: -1 }) as unknown, unanchoredKeys };
     } catch {
       throw new Error(`${what} is not valid YAML: look at its aliases; \`<<\` takes only maps`);
     }

@@ -1,7 +1,8 @@
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { relative } from "node:path";
 import { Changed, parseGoYaml, type YamlDocument } from "./goYaml";
 import { projectFileIn, stackFileIn } from "./stackFile";
+import { readWithinLimit } from "./yamlLimits";
 import { valueAt, valuesIn } from "../problems/problems";
 import { hasKeys } from "../problems/schemaTree";
 
@@ -65,7 +66,7 @@ function setDefault(values: Values, [key = "", ...rest]: readonly string[], valu
 function addProjectConfig(values: Values, directory: string): void {
   const file = projectFileIn(directory);
   if (!existsSync(file)) return;
-  const [project] = parseGoYaml(readFileSync(file), "Pulumi.yaml");
+  const [project] = parseGoYaml(readWithinLimit(file, "Pulumi.yaml"), "Pulumi.yaml");
   // A text there names the folder of the stack files.
   if (typeof valueAt(project?.value, ["config"]) === "string") return;
   for (const [key, row] of entriesOf(project?.value, "Pulumi.yaml")) {
@@ -89,7 +90,7 @@ export function readPulumiConfig(stack: string, directory: string): PulumiConfig
   const file = stackFileIn(stack, directory);
   const name = relative(directory, file);
   if (!existsSync(file)) return undefined;
-  const documents = parseGoYaml(readFileSync(file), name);
+  const documents = parseGoYaml(readWithinLimit(file, name), name);
   const given = Object.fromEntries(
     entriesOf(documents[0]?.value, name).map(([key, value]) => [key, value ?? ""]),
   );

@@ -1,7 +1,9 @@
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { readPulumiConfig } from "../../config/read/pulumiConfig";
 import { stackFileIn } from "../../config/read/stackFile";
+import { BeyondLimit } from "../../config/read/yamlLimits";
 import { git } from "../gitops/git";
 import { outputOf } from "../../components/shared/run";
 import { messageOf } from "../lib/messageOf";
@@ -19,6 +21,15 @@ async function provideDependencies(copy: string, project: string): Promise<void>
     return;
   }
   await outputOf("npm", ["ci", "--no-audit", "--no-fund", "--ignore-scripts"], { cwd: copy });
+}
+
+/** The revision's own Bramble judges its stack file, but may be too old to have limits. */
+function refuseBeyondLimits(stack: string, copy: string): void {
+  try {
+    readPulumiConfig(stack, copy);
+  } catch (error) {
+    if (error instanceof BeyondLimit) throw error;
+  }
 }
 
 /**
@@ -41,6 +52,7 @@ export async function planAt(stack: string, revision: string, project: string): 
     await outputOf("git", words, { cwd: project });
     await outputOf("tar", ["-xf", archive, "-C", root]);
     if (!existsSync(stackFileIn(stack, root))) return { stack, resources: [] };
+    refuseBeyondLimits(stack, root);
     await provideDependencies(root, project);
     const inClone = join(root, "bramble");
     const bramble = existsSync(inClone) ? inClone : join(root, "node_modules", ".bin", "bramble");

@@ -1,14 +1,4 @@
-import {
-  type Alias,
-  isAlias,
-  isMap,
-  isNode,
-  isScalar,
-  isSeq,
-  type Node,
-  type Scalar,
-  visit,
-} from "yaml";
+import { isAlias, isMap, isNode, isScalar, isSeq, type Scalar } from "yaml";
 import { hasKeys } from "../../../config/problems/schemaTree";
 import {
   dateOf,
@@ -18,6 +8,7 @@ import {
   parseLeniently,
   resolveScalar,
 } from "../../../config/read/goYaml";
+import { aliasTargets } from "../../../config/read/yamlLimits";
 import type { Fields } from "../model";
 
 /** Keys that lead to a value. */
@@ -76,10 +67,11 @@ function scalarOf(node: Scalar, path: Path, place: string, reader: Reader): unkn
  */
 export function parseYaml(given: string, name: string): (reader: Reader) => Document[] {
   const text = given.replace(/\r\n?/g, "\n");
-  const rounds = 2 + 2_000_000 / (text.length + 5000);
   // The `yaml` package takes quadratic time to find repeated keys, so `entriesOf` finds them.
-  const { documents, error, lineAt } = parseLeniently(text, { uniqueKeys: false }, rounds);
+  const { documents, error, lineAt } = parseLeniently(text, { uniqueKeys: false });
   if (error !== undefined) {
+    const fence = text.search(/^```/m);
+    if (fence >= 0) throw new Error(`${name}:${lineAt(fence)}: is a fence of Markdown: remove it`);
     const line = lineAt(error.pos[0]);
     const fix = hasOddSpace(text, line)
       ? "write spaces for tabs and no-break spaces"
@@ -89,18 +81,10 @@ export function parseYaml(given: string, name: string): (reader: Reader) => Docu
   }
   const at = (node: unknown) => `${name}:${lineAt(isNode(node) ? (node.range?.[0] ?? 0) : 0)}`;
 
-  // The library would search the whole document for the anchor of each alias.
-  const [anchors, targets] = [new Map<string, Node>(), new Map<Alias, Node>()];
-  for (const document of documents) {
-    visit(document, {
-      Node(_, node) {
-        if (node.anchor !== undefined) anchors.set(node.anchor, node);
-        if (!isAlias(node)) return;
-        const target = anchors.get(node.source);
-        if (target !== undefined) targets.set(node, target);
-        else throw new Error(`${at(node)}: an alias has no anchor: define it above, or use quotes`);
-      },
-    });
+  const targets = aliasTargets(documents);
+  for (const [alias, target] of targets) {
+    if (target === undefined)
+      throw new Error(`${at(alias)}: an alias has no anchor: define it above, or use quotes`);
   }
   const resolved = (node: unknown) => (isAlias(node) ? targets.get(node) : node);
 

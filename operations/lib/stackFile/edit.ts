@@ -26,6 +26,7 @@ import {
 import { decoded, parseGoYaml, quotedForGo, strictlyIndented } from "../../../config/read/goYaml";
 import { valueAt } from "../../../config/problems/problems";
 import { readPulumiConfig } from "../../../config/read/pulumiConfig";
+import { readWithinLimit } from "../../../config/read/yamlLimits";
 import { projectName, stackFilePath } from "./read";
 import { copyOf, inheritedBy, nodeAt, release, releaseAll, writeOutMerges } from "./yamlAliases";
 import { projectDirectory } from "../ownPackage";
@@ -80,9 +81,8 @@ const options = { compat: "yaml-1.1", merge: true, customTags, lineWidth: 0 } as
  * reindented if the given text does not parse.
  */
 function parsed(given: string): { readonly text: string; readonly document: Document } {
-  const first = parseDocument(given, options);
-  const text = first.errors.length === 0 ? given : strictlyIndented(given);
-  const document = text === given ? first : parseDocument(text, options);
+  const text = strictlyIndented(given);
+  const document = parseDocument(text, options);
   const [mistake] = document.errors;
   if (mistake !== undefined) {
     throw new Error(`the stack's file is no YAML: ${mistake.message.split("\n")[0] ?? ""}`);
@@ -265,7 +265,7 @@ export function editStackText(given: string, edits: StackEdits): string {
   const style = { lineWidth: 0, indent: Math.max(2, first?.column ?? 0), doubleQuotedAsJSON: true };
   const rendered = document.toString(style);
   const texts = [text, original.toString(style), rendered];
-  const roots = texts.map((one) => parsed(one).document.contents);
+  const roots = texts.map((one) => (one === text ? original : parsed(one).document).contents);
   const lines = patched(text, patchesFrom(texts, roots) ?? []);
   // A patch can change the meaning of its neighbours: an indented comment below a new block scalar
   // becomes part of it. Then use the new rendering as a whole.
@@ -352,7 +352,8 @@ export function stackText(stack: string, directory: string = projectDirectory): 
   const file = stackFilePath(stack, directory);
   if (file.endsWith(".json"))
     throw new Error(`${file}: Bramble edits only YAML: end this file and Pulumi.json with .yaml`);
-  return decoded(readFileSync(file), `Pulumi.${stack}.yaml`);
+  const name = `Pulumi.${stack}.yaml`;
+  return decoded(readWithinLimit(file, name), name);
 }
 
 /** The stack file's text with the edits; undefined if it has these values already. */

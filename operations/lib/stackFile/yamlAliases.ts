@@ -13,40 +13,54 @@ import {
   visit,
   YAMLMap,
 } from "yaml";
+import { aliasTargets } from "../../../config/read/yamlLimits";
 
-const resolved = (document: Document, node: unknown) =>
-  isAlias(node) ? node.resolve(document) : node;
+/** Resolves any number of aliases with one search of a document, as long as that does not change. */
+function resolverOf(document: Document) {
+  let targets: ReturnType<typeof aliasTargets> | undefined;
+  return (node: unknown) =>
+    isAlias(node) ? (targets ??= aliasTargets([document])).get(node) : node;
+}
 
 const isMerge = ({ key }: Pair) => isScalar(key) && typeof key.value === "symbol";
 
 /**
  * Returns a map's own pairs and those that it inherits through `<<`, without the key `<<` itself.
  */
-function flattened(document: Document, map: YAMLMap): YAMLMap {
+function flattened(document: Document, map: YAMLMap, resolved = resolverOf(document)): YAMLMap {
   const flat = new YAMLMap();
-  const inherited = inheritedBy(document, map).items;
-  for (const pair of [...map.items.filter((one) => !isMerge(one)), ...inherited])
-    if (!flat.has(pair.key)) flat.items.push(pair);
+  const inherited = inheritedBy(document, map, resolved).items;
+  const seen = new Set<unknown>();
+  for (const pair of [...map.items.filter((one) => !isMerge(one)), ...inherited]) {
+    const key = isScalar(pair.key) ? pair.key.value : pair.key;
+    if (!seen.has(key)) flat.items.push(pair);
+    seen.add(key);
+  }
   return flat;
 }
 
 /**
  * Returns the pairs that a map inherits through `<<`. Of two with the same key, the first counts.
  */
-export function inheritedBy(document: Document, map: unknown): YAMLMap {
+export function inheritedBy(
+  document: Document,
+  map: unknown,
+  resolved = resolverOf(document),
+): YAMLMap {
   const items = (isMap(map) ? map.items : [])
     .flatMap((pair) => (isMerge(pair) ? [pair.value] : []))
     .flatMap((value) => (isSeq(value) ? value.items : [value]))
-    .map((source) => resolved(document, source))
-    .flatMap((source) => (isMap(source) ? flattened(document, source).items : []));
+    .map(resolved)
+    .flatMap((source) => (isMap(source) ? flattened(document, source, resolved).items : []));
   return Object.assign(new YAMLMap(), { items });
 }
 
 /** The node that gives a path its value, also through aliases and `<<`. */
 export function nodeAt(document: Document, keys: readonly string[]): unknown {
+  const resolved = resolverOf(document);
   return keys.reduce<unknown>((holder, key) => {
     const own = isCollection(holder) ? holder.get(key, true) : undefined;
-    return resolved(document, own ?? inheritedBy(document, holder).get(key, true));
+    return resolved(own ?? inheritedBy(document, holder, resolved).get(key, true));
   }, document.contents);
 }
 

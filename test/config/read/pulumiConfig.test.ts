@@ -45,6 +45,15 @@ describe("config/read/pulumiConfig", () => {
     assert.deepEqual(await row("\\na\\nb"), await row("a\\nb"));
   });
 
+  it("names a file without settings, and settings that only Pulumi can fetch", async () => {
+    const plan = (text: string) => withStack(text, (folder) => planStack("home", folder));
+    for (const text of ["", "# soon\n", "encryptionsalt: v1:x\nconfig:\n"])
+      await assert.rejects(plan(text), { message: /^Pulumi.home.yaml has no settings: write.*$/ });
+    const shared = "environment: [shared]\n";
+    await assert.rejects(plan(shared), { message: /^.*no settings: .*not read `environment:`.*$/ });
+    await assert.rejects(plan(`${shared}config: { apps: {} }`), /\n.*not read `environment:`/);
+  });
+
   it("merges, also in files that Windows saved", async () => {
     const text = "\ufeffconfig:\r\n  a: &a { x: 1, y: 1 }\r\n  b: { y: 2, <<: *a }\r\n";
     for (const encoding of ["utf8", "utf16le"] as const) {

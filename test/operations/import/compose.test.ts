@@ -142,6 +142,7 @@ describe("reading Compose files", () => {
     ["a broken variable", web("user: ${a b}"), /:4 web.user: `\$\{` starts no variable/],
     ["broken YAML", web("user: 'hidden", "a: b"), /^compose.yaml:\d: is not valid YAML/],
     ["a tab", "services:\n\tweb: {}", /:2: is not valid YAML: write spaces for tabs/],
+    ["a fence of Markdown", "```yaml\nservices: {}\n```\n", /:1: is a fence of Markdown: remove/],
     ["a repeated key", web("image: b"), /:4: repeats a key/],
     [
       "aliases that multiply",
