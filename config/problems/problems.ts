@@ -124,6 +124,9 @@ function keyProblem(
   return problem(formatPath([...path.slice(0, -1), name]), message);
 }
 
+/** Finding a fix takes milliseconds, and a file may have tens of thousands of wrong keys. */
+const mostProblems = 500;
+
 /** Converts zod issues into problems, each with its fix. */
 export function problemsOf(
   error: z.ZodError,
@@ -151,7 +154,7 @@ export function problemsOf(
         at: formatPath(path),
         page,
       };
-      return issue.keys.map((key) => {
+      return issue.keys.slice(0, mostProblems + 1).map((key) => {
         const unknown = { ...location, key, value: valueAt(value, [key]) };
         return keyProblem([...path, key], unknown.value, () => `unknown key: ${fixOfKey(unknown)}`);
       });
@@ -172,7 +175,14 @@ export function problemsOf(
     const wrong = { path, value, schema, isOptional, page };
     return [problem(formatPath(path), describeValue(issue, wrong))];
   };
-  return error.issues.flatMap(describe);
+  const problems: Problem[] = [];
+  for (const issue of error.issues) {
+    problems.push(...describe(issue));
+    const [next] = problems.splice(mostProblems);
+    if (next)
+      return [...problems, problem(next.path, "more problems follow: fix the others first")];
+  }
+  return problems;
 }
 
 /** Warns of keys and values that pass the schema, but begin or end with an odd character. */
