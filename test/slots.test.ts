@@ -67,9 +67,11 @@ describe("the slots of a commit", () => {
   it("have each slot but the emulated host within fourteen commits", () => {
     const runs = plannedRuns();
     assert.ok(runs.length <= 14, `${runs.length} commits`);
-    const never = slots.filter((slot) => !runs.flat().includes(slot)).map(({ name }) => name);
+    // .ci/run runs the tier `slow` at every commit.
+    const planned = [...slotsNamed("slow"), ...runs.flat()];
+    const never = slots.filter((slot) => !planned.includes(slot)).map(({ name }) => name);
     assert.deepEqual(never, ["vm"]);
-    assert.equal(runs.flat().length, slots.length - 1);
+    assert.equal(planned.length, slots.length - 1);
   });
 });
 

@@ -25,6 +25,7 @@ jobs:
       - name: The tag names the version
         run: test "$GITHUB_REF_NAME" = "v$(node -p 'require("./package.json").version')"
       - run: npm test
+      - run: npm run test:slow
       - run: npm run test:package
       # npm accepts the statement only if the package names the repository it comes from.
       - run: npm pkg set "repository.url=git+https://github.com/$GITHUB_REPOSITORY.git"

@@ -10,6 +10,7 @@ import {
 import type { GivenMediaSecrets } from "../../components/media/MediaSecrets";
 import { configSchema } from "../../config/schema";
 import type { MediaStack } from "../../components/media/MediaStack";
+import { withoutStackTraces } from "../../operations/lib/program/inProcess";
 import { media } from "../../stacks/media";
 
 const deploymentType = "kubernetes:apps/v1:Deployment";
@@ -69,9 +70,11 @@ async function run(
     monitoring: undefined,
     backups: { volumesIn: () => [], protect: () => [] },
   };
-  const handle = media(configSchema.parse({ media: section, delivery }), secrets, {}, base);
-  await pulumi.runtime.disconnect();
-  return { registered, handle };
+  return withoutStackTraces(async () => {
+    const handle = media(configSchema.parse({ media: section, delivery }), secrets, {}, base);
+    await pulumi.runtime.disconnect();
+    return { registered, handle };
+  });
 }
 
 /** What the media stack registers. */

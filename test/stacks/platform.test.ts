@@ -3,6 +3,7 @@ import { Provider } from "@pulumi/kubernetes/provider";
 import * as pulumi from "@pulumi/pulumi";
 import { wantedCharts } from "../../components/platform/parts";
 import { configSchema } from "../../config/schema";
+import { withoutStackTraces } from "../../operations/lib/program/inProcess";
 import { platform, type PlatformCluster } from "../../stacks/platform";
 import { monitoringSettings } from "../../components/alerting/settings";
 import { renderNfsClass } from "../../components/platform/csi-driver-nfs/values";
@@ -34,7 +35,9 @@ interface Run {
 }
 
 /** Runs the platform against mocks and records what it registers, options included. */
-async function run(section: object): Promise<Run> {
+const run = (section: object) => withoutStackTraces(() => record(section));
+
+async function record(section: object): Promise<Run> {
   const registrations: Registration[] = [];
   let anchor: pulumi.Resource | undefined;
   let provider: Provider | undefined;

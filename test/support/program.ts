@@ -4,8 +4,8 @@ import {
   type InProcessResult,
   type Registration,
   runInProcess,
+  withoutStackTraces,
 } from "../../operations/lib/program/inProcess";
-import { withoutStackTraces } from "../../operations/lib/program/inProcess";
 import { type EnvironmentOutputs, environment } from "../../stacks/environment";
 
 /** Sections of a configuration, by key. */

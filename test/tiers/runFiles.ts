@@ -18,6 +18,7 @@ interface Rules {
   readonly maySkip: readonly RegExp[];
   /** Runs the tests in a mount namespace of their own. */
   readonly ownMounts?: true | undefined;
+  readonly nodeOptions?: readonly string[] | undefined;
   /** Collects their output. Default: it is printed. */
   readonly log?: string[] | undefined;
 }
@@ -25,7 +26,7 @@ interface Rules {
 /** Runs test files. A hang, an early end and a skip that was not planned are failures. */
 export async function runFiles(
   request: Request,
-  { signal, maySkip, ownMounts, log }: Rules,
+  { signal, maySkip, ownMounts, nodeOptions = [], log }: Rules,
 ): Promise<Outcome> {
   const outcome: Outcome = { passed: 0, skipped: 0, failures: [] };
   const output = log ? "pipe" : "inherit";
@@ -35,7 +36,7 @@ export async function runFiles(
   const child = fork(join(__dirname, "mocha.ts"), [JSON.stringify(request)], {
     detached: true,
     execPath,
-    execArgv,
+    execArgv: [...execArgv, ...nodeOptions],
     stdio: ["ignore", output, output, "ipc"],
   });
   for (const stream of [child.stdout, child.stderr])

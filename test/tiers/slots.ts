@@ -152,6 +152,24 @@ export const slots: readonly Slot[] = [
   of("scripts")("cuts-rotation", 14, "cuts/rotation cuts/moves"),
   of("scripts")("cuts-authorities", 7, "cuts/authorities"),
   of("scripts")("cuts-restore", 9, "cuts/snapshots"),
+  // Every commit runs these two, one on each core. So they are in no turn, and equally long.
+  of("slow")(
+    "stories",
+    5,
+    `components/backup/changes/model components/backup/changes/slowApi
+    components/backup/changes/updates components/backup/changes/writes components/cluster/connect
+    components/engine/outside components/k3s/snapshots components/k3s/updates
+    operations/gitops/handover operations/init/init operations/secrets/rotate`,
+  ),
+  of("slow")(
+    "plans",
+    5,
+    `components/backup/places components/capacity/fit components/namespace/rights
+    operations/cluster/adopt/kinds operations/gitops/apps operations/plan/consequences
+    operations/plan/rights policy/policy stacks/access stacks/appKeys stacks/appNames stacks/apps
+    stacks/changes stacks/cluster stacks/delivery stacks/leaks stacks/moves stacks/rotation
+    stacks/rotationDifference stacks/secrets stacks/snapshots`,
+  ),
   of("model")("every-step", 10, "every-step"),
   of("alerts")("alerts", 4, "rules expressions routes delivery limits"),
   of("media")("media", 1, "downloads"),

@@ -12,6 +12,7 @@ import { testedEngine, testedPlugins } from "./support/engine";
 import { composeVersion, installCompose } from "../../lab/conda";
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
+import { join } from "node:path";
 import { sftpServer } from "./backups/bench";
 import { installJobPrograms } from "./backups/programs";
 
@@ -25,6 +26,8 @@ export interface Tier {
   readonly minutes?: number;
   /** Its tests mount at a fixed path, so each slot gets a mount namespace. */
   readonly ownMounts?: true;
+  /** Options of Node for the process of its tests. */
+  readonly nodeOptions?: readonly string[];
   /** Labs that its tests bring up. */
   readonly labs: readonly string[];
 }
@@ -127,6 +130,13 @@ export const tiers = {
     labs: [],
   },
   media: { trouble: requirements, prepare: () => installClients().then(downloadClients), labs: [] },
+  slow: {
+    trouble: () => undefined,
+    prepare: () => Promise.resolve("unit tests; Kubernetes and Pulumi's engine STAND-IN"),
+    // The same as .mocharc.cjs gives the other unit tests.
+    nodeOptions: ["--max-semi-space-size=128", "--import", join(__dirname, "../support/quiet.ts")],
+    labs: [],
+  },
   model: {
     trouble: () => undefined,
     prepare: () =>

@@ -25,7 +25,7 @@ const turns = [
 
 export const plannedRuns = (): Slot[][] => turns.map((turn) => turn.split(" ").flatMap(slotsNamed));
 
-/** Packages, linters, `npm test`, and the lab's programs, which every run needs. */
+/** Packages, linters, `npm test`, the tier `slow`, and the lab's programs, which every run needs. */
 const baseMinutes = 15;
 
 /** A lab takes both cores. A slot without one takes a single core, so two of those run side by side. */
