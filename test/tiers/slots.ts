@@ -155,15 +155,15 @@ export const slots: readonly Slot[] = [
   // Every commit runs these two, one on each core. So they are in no turn, and equally long.
   of("slow")(
     "stories",
-    5,
+    6,
     `components/backup/changes/model components/backup/changes/slowApi
     components/backup/changes/updates components/backup/changes/writes components/cluster/connect
     components/engine/outside components/k3s/snapshots components/k3s/updates
-    operations/gitops/handover operations/init/init operations/secrets/rotate`,
+    operations/gitops/handover operations/init/init operations/secrets/rotate tools/charts/main`,
   ),
   of("slow")(
     "plans",
-    5,
+    6,
     `components/backup/places components/capacity/fit components/namespace/rights
     operations/cluster/adopt/kinds operations/gitops/apps operations/plan/consequences
     operations/plan/rights policy/policy stacks/access stacks/appKeys stacks/appNames stacks/apps

@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { withFolder } from "../../support/folders";
-import { projectDirectory } from "../../../operations/lib/ownPackage";
+import { withFolder } from "../../../../support/folders";
+import { projectDirectory } from "../../../../../operations/lib/ownPackage";
 
 describe("npm run charts", () => {
   it("gives Helm each release's values, and names the programs that are missing", () =>
