@@ -44,7 +44,7 @@
                 said=`cat "$word"`
                 found=`find "$volume" -mindepth 1 -maxdepth 1 "$@" | head -n 1`
                 if [ ! -e "$volume/.restoring" ]; then
-                  [ -z "$found" ] && [ -r "$volume" ] || exit 0
+                  [ -z "$found" ] && ls "$volume" >/dev/null || exit 0
                   case $said in "$before") ;; "new "*) exit 0 ;; esac
                 fi
                 [ "$said" = "$shown" ] || echo "$WAITS_FOR waits for its data. $said"
