@@ -54,7 +54,7 @@ async function assertWhole(version: string, said: string): Promise<void> {
   for (const count of found) assert.ok(count >= acknowledged && acknowledged > 0);
 }
 
-// Each step of these is interrupted on the fake cluster, in test/components/backup/changes/.
+// Each step of these is interrupted on the fake cluster, in the slots `stories` and `every-step`.
 describe("the writes that an app has acknowledged", () => {
   inTurn();
   before(async () => {

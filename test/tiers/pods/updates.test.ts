@@ -56,7 +56,7 @@ const failedUp = () =>
   );
 
 // One run changes several apps, since runs take the time. The variants are in
-// test/components/backup/changes/, on a fake cluster.
+// the slot `stories`, on a fake cluster.
 describe("a change of apps with data", () => {
   inTurn();
   before(async () => {
