@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { targetOf } from "../../cli/command";
-import { program } from "../../cli/program";
+import { outputOf } from "../../components/shared/run";
 import { doctor } from "../../operations/doctor/doctor";
 import { pulumiCli } from "../../operations/lib/pulumi/cli";
 import { useStack } from "../../operations/lib/pulumi/stackName";
@@ -67,11 +67,21 @@ describe("an old Pulumi CLI", () => {
         "gitops handover",
         "secrets rotate --due",
       ].map((line) => [...line.split(" "), "--stack", "home", "--cwd", folder]);
-      for (const words of [...commands, ["init", folder, "--yes"]])
-        await assert.rejects(
-          program.parseAsync(words, { from: "user" }),
-          /3\.243\.0 is too old: install 3\.244\.0/,
-        );
+      commands.push(["init", folder, "--yes"]);
+      // In this process, other tests have taken the work out of the commands.
+      const script = `const { program } = require("../../cli/program");
+        (async () => {
+          for (const words of ${JSON.stringify(commands)})
+            await program.parseAsync(words, { from: "user" }).catch(({ message }) => console.log(message));
+        })();`;
+      const said = await outputOf(process.execPath, ["--import", "tsx", "--eval", script], {
+        cwd: __dirname,
+      });
+      assert.equal(
+        said.match(/3\.243\.0 is too old: install 3\.244\.0/g)?.length,
+        commands.length,
+        said,
+      );
       assert.deepEqual(readdirSync(folder), ["pulumi"]);
     }));
 
