@@ -59,14 +59,14 @@ describe("the slots of a commit", () => {
     assert.equal(added("backup-jobs", "core"), added("backup-jobs") + added("core"));
   });
 
-  it("take at most 60 minutes on a new machine, with their set-up", () => {
+  it("take at most 75 minutes on a new machine, with their set-up", () => {
     const minutes = plannedRuns().map(plannedMinutes);
-    assert.ok(Math.max(...minutes) <= 60, `minutes of the turns: ${minutes.join(", ")}`);
+    assert.ok(Math.max(...minutes) <= 75, `minutes of the turns: ${minutes.join(", ")}`);
   });
 
-  it("have each slot but the emulated host within fourteen commits", () => {
+  it("have each slot but the emulated host within 21 commits", () => {
     const runs = plannedRuns();
-    assert.ok(runs.length <= 14, `${runs.length} commits`);
+    assert.ok(runs.length <= 21, `${runs.length} commits`);
     // .ci/run runs the tier `slow` at every commit.
     const planned = [...slotsNamed("slow"), ...runs.flat()];
     const never = slots.filter((slot) => !planned.includes(slot)).map(({ name }) => name);

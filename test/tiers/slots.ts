@@ -50,10 +50,11 @@ const of =
   });
 
 const saved: SetUp = {
-  minutes: 2,
+  minutes: 5,
   build: async () => (await import("./pods/support/oneServer.ts")).saved.save(),
 };
 const oneServer = of("pods", { saved });
+const fullLab = of("pods", images(16, baseImages(true)));
 
 const earlierStandin: SetUp = {
   minutes: 1,
@@ -65,7 +66,7 @@ const needsLaterK3s = /BRAMBLE_K3S_LATER_DIRECTORY/;
 
 /** Every test of the deeper tiers is in exactly one of these. */
 export const slots: readonly Slot[] = [
-  of("pods")("core", 16, "core"),
+  of("pods")("core", 24, "core"),
   of("pods")("from-2ccd8a2", 6, "from-2ccd8a2", { formerly: ["first-release"] }),
   of("pods")("from-3d67fa1", 9, "from-3d67fa1", { formerly: ["older-release"] }),
   of("pods")("from-16f079b", 11, "from-16f079b runbooks", {
@@ -73,7 +74,7 @@ export const slots: readonly Slot[] = [
     maySkip: reasons.map(([, reason]) => new RegExp(reason)),
   }),
   of("pods")("from-6031f2a", 9, "from-6031f2a"),
-  of("pods")("slow-api", 8, "slow-api"),
+  of("pods")("slow-api", 22, "slow-api"),
   oneServer("lost-data", 26, "lost-data", {
     formerly: ["dead-host", "everything", "found-data", "rebuilt-host", "removal", "waiting"],
   }),
@@ -81,10 +82,10 @@ export const slots: readonly Slot[] = [
   oneServer("updates", 18, "updates", {
     formerly: ["failed-updates", "failures", "routes", "shared-updates"],
   }),
-  oneServer("undo", 20, "undo"),
+  oneServer("undo", 28, "undo"),
   oneServer("bucket", 9, "bucket"),
   oneServer("full-disk", 9, "full-disk"),
-  oneServer("home-dns", 14, "home-dns"),
+  oneServer("home-dns", 12, "home-dns"),
   oneServer("new-subnet", 14, "new-subnet"),
   oneServer("dumps", 5, "dumps"),
   oneServer("interruptions", 19, "interruptions targets", {
@@ -101,10 +102,8 @@ export const slots: readonly Slot[] = [
     ...images(3, Object.values(homelabImages).flat()),
     formerly: ["homelab-dead-host"],
   }),
-  of("pods")("monitoring", 27, "full/healthy full/alerts full/argocd full/hosts", {
-    ...images(14, baseImages(true)),
-    formerly: ["argocd", "faults-told", "hosts-told"],
-  }),
+  fullLab("monitoring", 30, "full/healthy full/argocd", { formerly: ["argocd"] }),
+  fullLab("faults-told", 26, "full/alerts full/hosts", { formerly: ["hosts-told"] }),
   of("pods")("signatures", 0, "delivery", { maySkip: [needsRealK3s] }),
   of("engine")("servers", 8, "engine"),
   of("engine")("expiry", 13, "brokenChange expiry", { formerly: ["broken-change"] }),
@@ -115,7 +114,7 @@ export const slots: readonly Slot[] = [
     formerly: ["rebuilding", "secrets-key"],
     maySkip: [needsRealK3s],
   }),
-  of("hosts")("cluster-faults", 16, "rebuilding faults-of-a-cluster servers-that-leave", {
+  of("hosts")("cluster-faults", 18, "rebuilding faults-of-a-cluster servers-that-leave", {
     formerly: ["leaving-servers", "rebuilding"],
     maySkip: [needsLaterK3s],
   }),
@@ -128,34 +127,34 @@ export const slots: readonly Slot[] = [
   }),
   of("care")("upkeep", 5, "upkeep", { formerly: ["power"] }),
   of("care")("bastion", 4, "bastion"),
-  of("care")("doctor", 5, "drift doctor"),
+  of("care")("doctor", 12, "drift doctor"),
   of("cluster")("adoption", 3, "adopt backup"),
   of("cluster")("existing", 17, "existing guards people volumes"),
   of("edge")("edge-hosts", 9, "hosts"),
   of("edge")("gitops", 10, "gitops", { formerly: ["rollouts"] }),
   of("vm")("vm", 24, "host"),
   of("lab")("lab", 4, "hosts standin uplink"),
-  of("backups")("backup-jobs", 20, "mariadb model places repositories reuse sequences volumes"),
-  of("backups")("storage", 23, "storage"),
-  of("backups")("destinations", 15, "power refusals snapshots sample slow"),
-  of("backups")("timeline", 1, "download timeline"),
+  of("backups")("backup-jobs", 27, "mariadb model places repositories reuse sequences volumes"),
+  of("backups")("storage", 31, "storage"),
+  of("backups")("destinations", 20, "power refusals snapshots sample slow"),
+  of("backups")("timeline", 2, "download timeline"),
   of("backups")("untidy-data", 4, "programs untidy postgres"),
   of("backups")("dump-scripts", 5, "dumps"),
   of("scripts")(
     "host-scripts",
-    8,
+    28,
     `edge k3s-certificates k3s-copies k3s-install k3s-power k3s-restore k3s-secrets-key k3s-server k3s-teardown kubectl nfs-export operations preflight
     prepare remote send ssh-ca states/commands states/slow-api ups with-api/admission with-api/drift with-api/new-addresses with-api/nodes with-api/volumes`,
   ),
   of("scripts")("cuts-hosts", 13, "cuts/host cuts/changes"),
-  of("scripts")("cuts-install", 9, "cuts/install"),
+  of("scripts")("cuts-install", 12, "cuts/install"),
   of("scripts")("cuts-rotation", 14, "cuts/rotation cuts/moves"),
   of("scripts")("cuts-authorities", 7, "cuts/authorities"),
   of("scripts")("cuts-restore", 9, "cuts/snapshots"),
   // Every commit runs these two, one on each core. So they are in no turn, and equally long.
   of("slow")(
     "stories",
-    6,
+    7,
     `components/backup/changes/model components/backup/changes/slowApi
     components/backup/changes/updates components/backup/changes/writes components/cluster/connect
     components/engine/outside components/k3s/snapshots components/k3s/updates
@@ -163,7 +162,7 @@ export const slots: readonly Slot[] = [
   ),
   of("slow")(
     "plans",
-    6,
+    7,
     `components/backup/places components/capacity/fit components/namespace/rights
     operations/cluster/adopt/kinds operations/gitops/apps operations/plan/consequences
     operations/plan/rights policy/policy stacks/access stacks/appKeys stacks/appNames stacks/apps
@@ -171,9 +170,9 @@ export const slots: readonly Slot[] = [
     stacks/rotationDifference stacks/secrets stacks/snapshots`,
   ),
   of("model")("every-step", 10, "every-step"),
-  of("alerts")("alerts", 4, "rules expressions routes delivery limits"),
+  of("alerts")("alerts", 7, "rules expressions routes delivery limits"),
   of("media")("media", 1, "downloads"),
-  of("package")("package", 4, "own-folder"),
+  of("package")("package", 10, "own-folder"),
   of("compose")("compose", 1, "agreement"),
   of("registry")("registry", 1, "update"),
 ];

@@ -7,26 +7,33 @@ import { type Tier, tiers } from "./tiers";
  * its turn. If a turn grows too long, test/slots.test.ts says so: move a slot to another.
  */
 const turns = [
-  "core upkeep existing lab",
-  "signatures servers first-cluster backup-jobs timeline dump-scripts alerts media package registry",
-  "from-3d67fa1 interruptions homelab",
-  "from-16f079b expiry run-faults going-back bastion",
-  "lost-data edits",
-  "replica dumps migration first-contact edge-hosts",
-  "updates traffic imports untidy-data compose",
+  "core upkeep lab",
+  "signatures servers first-cluster existing",
+  "backup-jobs timeline dump-scripts alerts media package registry",
+  "from-3d67fa1 interruptions",
+  "from-16f079b expiry run-faults",
+  "lost-data bastion",
+  "edits homelab",
+  "replica dumps migration first-contact",
+  "updates traffic untidy-data compose",
   "monitoring",
-  "programs snapshots host-scripts cuts-hosts cuts-rotation cuts-restore",
-  "cluster-faults doctor adoption gitops cuts-install cuts-authorities",
-  "slow-api undo every-step",
-  "from-2ccd8a2 bucket keys storage destinations",
-  "full-disk home-dns new-subnet",
-  "from-6031f2a",
+  "faults-told",
+  "programs host-scripts cuts-hosts cuts-rotation",
+  "snapshots cuts-restore cuts-install cuts-authorities",
+  "cluster-faults doctor adoption",
+  "slow-api every-step",
+  "undo",
+  "storage destinations",
+  "full-disk home-dns going-back",
+  "new-subnet imports",
+  "from-2ccd8a2 from-6031f2a bucket",
+  "edge-hosts gitops keys",
 ];
 
 export const plannedRuns = (): Slot[][] => turns.map((turn) => turn.split(" ").flatMap(slotsNamed));
 
 /** Packages, linters, `npm test`, the tier `slow`, and the lab's programs, which every run needs. */
-const baseMinutes = 15;
+const baseMinutes = 29;
 
 /** A lab takes both cores. A slot without one takes a single core, so two of those run side by side. */
 export const needsLab = ({ tier }: Slot): boolean => tiers[tier].labs.length > 0;
