@@ -58,7 +58,7 @@ function changed(run: Run, gigabytes: number): void {
   const change = `rm -rf cache backup/config/.before-restore-*
     for n in {1..5}; do head -c 4000000 /dev/urandom >backup/config/0000$n; done; sync`;
   const ways = [
-    "restic restore latest:$BACKUP/config --target backup/config --delete; sync -f backup",
+    "restic restore --host home latest:$BACKUP/config --target backup/config --delete; sync -f backup",
     `ACTION=restore COPY=latest sh ${scripts}/restic.sh`,
   ];
   const rounds = [1, 2, 3].map(() =>
