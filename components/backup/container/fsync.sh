@@ -54,12 +54,12 @@ connect() {
   greeting=$answer
 }
 
-# Fails if the server reports an error of its disk. Some servers cannot sync, or open no folder. Usage: flush PATH
+# Fails if the server cannot open the path, or reports an error of its disk. Some servers cannot sync. Usage: flush PATH
 flush() {
   local handle status
   case $greeting in *"$fsync"*) ;; *) return 0 ;; esac
   ask " 03$zero$(with_length "$1") 00 00 00 01$zero"
-  [ "${answer:0:3}" = " 66" ] || return 0
+  [ "${answer:0:3}" = " 66" ] || return 1
   handle=${answer:15}
   ask " c8$zero$fsync$handle"
   status=${answer:15:12}
@@ -68,6 +68,7 @@ flush() {
 }
 
 # A new name is on the disk once its folder is. restic removes its lock last, so that follows every rename.
+# Some servers open no folder.
 flush_folder() {
   [ -z "$folder" ] || flush "$folder" || true
   folder=""
@@ -80,7 +81,7 @@ before_rename() {
   # restic ignores an empty lock.
   case $(send "${path% 2f *}") in */locks) return ;; esac
   connect "$@"
-  flush "$path" || fail "check that its disk has room and no errors"
+  flush "$path" || fail "check that its disk has room and no errors, and that the user may read the backups"
   flush_folder
   folder=${path% 2f *}
 }

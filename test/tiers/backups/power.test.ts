@@ -93,12 +93,24 @@ describe("a server behind SSH that loses power", () => {
   );
 });
 
+const rename = (name: string) => String.raw`printf '\0\0\0\17\22\0\0\0\1\0\0\0\1${name}\0\0\0\1z'`;
+
+describe("a server behind SSH that cannot open a file that it has taken", () => {
+  it(
+    "does not give the file its name",
+    on((bench) => {
+      const log = bench.sh(`touch x
+        ${rename("x")} | busybox ash container/fsync.sh ${sftpServer} -P open 2>&1 >passed || true`);
+      assert.match(log, /cannot put the backup on its disk/);
+      assert.equal(bench.sh("wc -c <passed"), "0");
+    }),
+  );
+});
+
 describe("a server behind SSH that ends idle connections", () => {
   it(
     "still syncs the files that follow",
     on((bench) => {
-      const rename = (name: string) =>
-        String.raw`printf '\0\0\0\17\22\0\0\0\1\0\0\0\1${name}\0\0\0\1z'`;
       const log = bench.sh(`touch x y passed
         { ${rename("x")}; timeout 30 sh -c 'until [ -s passed ]; do sleep 0.1; done'; kill -9 $(<pid); ${rename("y")}; } |
           busybox ash container/fsync.sh sh -c 'echo $$ >pid; exec ${sftpServer} -e -l VERBOSE' 2>&1 >passed`);
