@@ -12,12 +12,12 @@ import type { BackedUpVolume } from "./settings";
 /**
  * Exits when the volume has files and no restore is under way, or when the restorer reports that
  * the volume is new. The restorer's message (`$word`) counts only if it has changed since the
- * script started, because a pod can outlive its volume. A folder that the script cannot read counts
- * as having files: a new folder is readable by everyone.
+ * script started, because a pod can outlive its volume. A folder whose mode keeps the script out
+ * counts as having files: a new folder is readable by everyone.
  *
  * A change of this text restarts every app that has a volume.
  */
-const scriptWith = (canRead: string) => `trap 'exit 1' TERM
+const scriptWith = (hasNoRestore: string, isOpen: string) => `trap 'exit 1' TERM
 volume=$1 word=$2 shown=-
 shift 2
 before=\`cat "$word"\`
@@ -25,8 +25,8 @@ for name in lost+found $IGNORED; do set -- "$@" ! -name "$name"; done
 while :; do
   said=\`cat "$word"\`
   found=\`find "$volume" -mindepth 1 -maxdepth 1 "$@" | head -n 1\`
-  if [ ! -e "$volume/.restoring" ]; then
-    [ -z "$found" ] && ${canRead} || exit 0
+  if ${hasNoRestore}; then
+    [ -z "$found" ] && ${isOpen} || exit 0
     case $said in "$before") ;; "new "*) exit 0 ;; esac
   fi
   [ "$said" = "$shown" ] || echo "$${tagVariable} waits for its data. $said"
@@ -34,10 +34,17 @@ while :; do
   sleep 1
 done`;
 
-export const awaitScript = scriptWith('[ -r "$volume" ]');
+const seesNoRestore = '[ ! -e "$volume/.restoring" ]';
 
-/** BusyBox's `-r` goes by the folder's mode, while a server may map users or have access lists. */
-export const networkAwaitScript = scriptWith('ls "$volume" >/dev/null');
+export const awaitScript = scriptWith(seesNoRestore, '[ -r "$volume" ]');
+
+/**
+ * BusyBox's `-r` goes by the folder's mode, while a server may map users or have access lists. A
+ * server also answers with errors, as when it starts, and those say nothing about the files.
+ */
+export const networkAwaitScript = `says() { ls "$1" 2>&1 >/dev/null | grep -q "$2"; }
+is_closed() { says "$volume" 'Permission denied' && [ ! -r "$volume" ] && [ -d "$volume" ]; }
+${scriptWith(`says "$volume/.restoring" 'No such file' || { ${seesNoRestore} && is_closed; }`, "! is_closed")}`;
 
 /**
  * Renders the init container that keeps an app from starting without its data, and the downward API

@@ -59,21 +59,45 @@ describe("the backup jobs with real servers", () => {
     guest.sh(writeThroughGroup);
   });
 
-  it("an app waits at an empty folder that only all_squash lets it read", () => {
-    const folder = mountVolume(guest, "all_squash", 1000);
+  /** Whether the init container lets an app start. */
+  function starts(): boolean {
     const names = { app: "notes", name: "notes", tag: "notes", claim: "notes" };
     const volume = { ...names, user: 1000, fsGroup: 1000, users: { app: "notes" } };
-    const [, , GATE = ""] = renderAwaitContainer(volume, "data", 1000).container.command;
+    const [, , script = ""] = renderAwaitContainer(volume, "data", 1000).container.command;
     const waits = 7;
-    const ending = () =>
-      guest.run(
-        `setpriv --reuid=1000 --regid=1000 --clear-groups /tools/sh -c "sleep() { exit ${waits}; }; $GATE" gate /backup/config /dev/null`,
-        { GATE },
-      ).status;
+    const { status, stderr } = guest.run(
+      `setpriv --reuid=1000 --regid=1000 --clear-groups /tools/sh -c "$GATE" gate /backup/config /dev/null`,
+      { GATE: `sleep() { exit ${waits}; }; ${script}` },
+    );
+    assert.ok(status === 0 || status === waits, stderr);
+    return status === 0;
+  }
+
+  it("an app waits at an empty folder that only all_squash lets it read", () => {
+    const folder = mountVolume(guest, "all_squash", 1000);
     guest.sh("chmod 770 /backup/config");
-    assert.deepEqual([guest.sh(`stat -c %a:%u ${folder}`), ending()], ["770:1024", waits]);
+    assert.deepEqual([guest.sh(`stat -c %a:%u ${folder}`), starts()], ["770:1024", false]);
     guest.sh("touch /backup/config/file");
-    assert.equal(ending(), 0);
+    assert.equal(starts(), true);
+  });
+
+  it("an app waits while the NAS answers with errors", () => {
+    const folder = mountVolume(guest, "root_squash", 1000);
+    guest.sh(`exportfs -u 127.0.0.1:${folder}; exportfs -f`);
+    const [listed, isStarted] = [guest.run("ls /backup/config"), starts()];
+    guest.sh("exportfs -ra");
+    assert.notEqual(listed.status, 0);
+    assert.equal(isStarted, false, listed.stderr);
+  });
+
+  it("an app waits only for a restore if the folder's owner has closed it to the app", () => {
+    mountVolume(guest, "Bramble's export", 2000);
+    guest.sh("touch /backup/config/file; chmod 700 /backup/config");
+    assert.equal(starts(), true);
+    guest.sh("chmod 711 /backup/config");
+    assert.equal(starts(), true);
+    guest.sh("touch /backup/config/.restoring");
+    assert.equal(starts(), false);
   });
 
   /** Makes the repositories as `up` does. */

@@ -118,6 +118,8 @@ spec:
             - sh
             - -c
             - |-
+              says() { ls "$1" 2>&1 >/dev/null | grep -q "$2"; }
+              is_closed() { says "$volume" 'Permission denied' && [ ! -r "$volume" ] && [ -d "$volume" ]; }
               trap 'exit 1' TERM
               volume=$1 word=$2 shown=-
               shift 2
@@ -126,8 +128,8 @@ spec:
               while :; do
                 said=`cat "$word"`
                 found=`find "$volume" -mindepth 1 -maxdepth 1 "$@" | head -n 1`
-                if [ ! -e "$volume/.restoring" ]; then
-                  [ -z "$found" ] && ls "$volume" >/dev/null || exit 0
+                if says "$volume/.restoring" 'No such file' || { [ ! -e "$volume/.restoring" ] && is_closed; }; then
+                  [ -z "$found" ] && ! is_closed || exit 0
                   case $said in "$before") ;; "new "*) exit 0 ;; esac
                 fi
                 [ "$said" = "$shown" ] || echo "$WAITS_FOR waits for its data. $said"
