@@ -41,7 +41,10 @@ function refuseBeyondLimits(stack: string, copy: string): void {
 export async function planAt(stack: string, revision: string, project: string): Promise<Plan> {
   const verify = ["rev-parse", "--verify", "--quiet", "--end-of-options", `${revision}^{commit}`];
   const commit = await git(project, ...verify);
-  if (commit === undefined) throw new Error(`${revision} is no revision of this repository`);
+  if (commit === undefined)
+    throw new Error(
+      `${revision} is no revision of this repository: name a commit or a branch, after \`git init\` and a first commit if the folder has none`,
+    );
   const folder = mkdtempSync(join(tmpdir(), "bramble-plan-"));
   try {
     const archive = join(folder, "revision.tar");

@@ -58,7 +58,8 @@ function patch(from: string, to: string): string[] {
 function propertyLines({ path, from, to, replaces }: PropertyChange): string[] {
   const note = replaces ? "  # replaces the resource" : "";
   if (isLong(from) && isLong(to)) {
-    const isCommand = /^(create|update|delete)$/.test(path);
+    // A command line is compared by words. A whole script begins with a comment.
+    const isCommand = /^(create|update|delete)$/.test(path) && !to.startsWith("#");
     const inLines = (text: string) =>
       isCommand || !text.includes("\n") ? (text.match(/[^\s']+|'/g) ?? []).join("\n") : text;
     const lines = patch(inLines(from), inLines(to));

@@ -240,6 +240,14 @@ describe("operations/plan/difference", () => {
       ]);
     });
 
+    it("shows whole lines of a command that is a script", () => {
+      const script = (line: string) => ({ create: `# Saves the keys.\n${line}\n` });
+      assert.deepEqual(linesOf(script("exit 0"), script("exit 1")).slice(-2), [
+        "-exit 0",
+        "+exit 1",
+      ]);
+    });
+
     it("keeps one more app on two screens", async () => {
       const app = (host: string) => ({
         image: "acme/app:1",
