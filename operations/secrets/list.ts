@@ -37,6 +37,10 @@ export function stateOf(name: InventoryName, config: Config, file: SecretsInFile
   return kind === "generated" ? "generated" : "optional";
 }
 
+/** Whether the stack file has an encrypted value of this name. Apps name their secrets freely. */
+export const isEncryptedIn = ({ stack, directory }: StackTarget, name: string): boolean =>
+  readStackFile(stack, {}, directory).secretKeys.includes(`${projectName}:${name}`);
+
 export function secretsInFile(stack: string, directory: string): SecretsInFile {
   const { config, secretKeys } = readStackFile(stack, {}, directory);
   const present = secretNames.filter((name) => config[`${projectName}:${name}`] !== undefined);

@@ -16,7 +16,7 @@ import { renderTable } from "../lib/table";
 import { typedWord } from "../lib/terminal";
 import { readChanges } from "../log/changes";
 import { messageOf } from "../lib/messageOf";
-import { agesOf, secretsInFile } from "./list";
+import { agesOf, isEncryptedIn, secretsInFile } from "./list";
 import { interruptedRotation, recordSecrets } from "./record";
 import type { StackTarget } from "../lib/pulumi/stackTarget";
 import { fullStackName } from "../lib/pulumi/stackName";
@@ -35,16 +35,17 @@ export interface RotateOptions extends StackTarget {
 const timestamp = (moment: Date): string => moment.toISOString().replace(/\.\d+Z$/, "Z");
 
 /** Why Bramble cannot rotate a secret; undefined if it can. */
-function refusal(name: string, { stack, directory }: RotateOptions): string | undefined {
-  if (!isInventoryName(name)) return `${name} is not a secret${secretNameHint(name)}`;
+function refusal(name: string, options: RotateOptions): string | undefined {
+  const { stack, directory } = options;
+  const yours = `${name} is a value of yours: ${setSecretCommand(fullStackName(stack), name)}`;
+  if (!isInventoryName(name))
+    return isEncryptedIn(options, name) ? yours : `${name} is not a secret${secretNameHint(name)}`;
   const { rotation, used, isKept } = inventory[name];
   if (rotation.by === "never") return `${name} is never rotated: ${rotation.why}`;
   if (!used(readStackConfig(stack, directory))) return `${name} is not used by this stack`;
   if (!isSecretName(name) || isKept) return undefined;
   const isSet = secretsInFile(stack, directory).encrypted.includes(name);
-  return rotation.by === "value" || isSet
-    ? `${name} is a value of yours: ${setSecretCommand(fullStackName(stack), name)}`
-    : undefined;
+  return rotation.by === "value" || isSet ? yours : undefined;
 }
 
 /** Whether a rotation was interrupted, and no later `pulumi up` has completed it. */

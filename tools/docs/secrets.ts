@@ -31,7 +31,7 @@ Written by \`npm run docs\` from \`config/secrets/given.ts\` and \`config/secret
 
 What you set is in the stack's encrypted config and nowhere else. What is generated is in its encrypted state, or on the
 servers only. [How to set one](configuration.md#secrets), [how to replace one](runbooks/secrets-rotation.md).
-\`npx bramble secrets list\` shows what a stack has.
+\`npx bramble secrets list\` shows what a stack has, except the secrets of your own apps.
 
 ## All secrets
 

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { readSecretOutput } from "../../../operations/secrets/read";
+import { rotateSecrets } from "../../../operations/secrets/rotate";
 import { showSecret } from "../../../operations/secrets/show";
 import { withFakeStack } from "../../support/fakePulumi";
 import { projectDirectory } from "../../../operations/lib/ownPackage";
@@ -46,6 +47,22 @@ describe("reading a secret", () => {
         await assert.rejects(show("radarApiKey"), /did you mean `radarrApiKey`/);
       },
       { radarrApiKey: "c4n4ry", mediaPassword: "made-up" },
+    ));
+
+  it("says how to read or change a secret of an app", () =>
+    withFakeStack(
+      async (fake) => {
+        const options = { ...fake.target, name: "notesPassword", reason: "asked", yes: true };
+        await assert.rejects(
+          showSecret(options),
+          /: pulumi config get notesPassword --stack home$/,
+        );
+        await assert.rejects(
+          rotateSecrets({ ...options, names: [options.name] }),
+          /: pulumi config set --secret notesPassword --stack home$/,
+        );
+      },
+      { notesPassword: "c4n4ry" },
     ));
 
   it("happens in no other place, so that all of it is recorded", () => {
