@@ -8,7 +8,9 @@ describe("a power cut at every step of a rotation of", () => {
     cutAtEveryStep(
       onServer({
         before: (host) =>
-          host.sh(`mkdir -p ${tls}/etcd; cd ${tls}; echo key >service.key
+          // Each `openssl x509` would parse the public authorities, which takes most of its time.
+          host.sh(`rm /etc/ssl/certs/ca-certificates.crt
+            mkdir -p ${tls}/etcd; cd ${tls}; echo key >service.key
             for kind in client server request-header etcd/peer etcd/server; do
               openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=old \\
                 -keyout $kind-ca.key -out $kind-ca.crt
