@@ -44,8 +44,9 @@ async function built(): Promise<Variables> {
   };
 }
 
+/** The folder comes first on PATH, so a CLI in it counts too. */
 const pluginsIn = (folder: string): string[] =>
-  readdirSync(folder).filter((name) => /^pulumi-(resource|language)-[a-z]+$/.test(name));
+  readdirSync(folder).filter((name) => /^pulumi(-(resource|language)-[a-z]+)?$/.test(name));
 
 /** @throws Error with one line unless the folder has plugins, and all of them can be run. */
 export function pluginsFolder(given: string | undefined): string | undefined {
@@ -84,24 +85,24 @@ type Part = [part: string, description: string];
 export function engineParts(source: EngineSource, plugins?: string): Part[] {
   const given = plugins === undefined ? [] : pluginsIn(plugins);
   const own: Part[] = given.map((name) => [
-    name.replace(/.*-/, ""),
+    name === "pulumi" ? "engine" : name.replace(/.*-/, ""),
     `real: ${name} in ${plugins ?? ""}`,
   ]);
+  const isLeft = (name: string) => !own.some(([part]) => part === name);
+  const withOwn = (...parts: Part[]) => [...parts.filter(([part]) => isLeft(part)), ...own];
   if (source === "path")
-    return [["engine", "real: the Pulumi CLI on PATH, with its own plugins"], ...own];
+    return withOwn(["engine", "real: the Pulumi CLI on PATH, with its own plugins"]);
   if (source === "official") {
     const version = dependencies["@pulumi/pulumi"];
-    return [["engine", `real: the official Pulumi CLI ${version} and providers`], ...own];
+    return withOwn(["engine", `real: the official Pulumi CLI ${version} and providers`]);
   }
-  const isLeft = (name: string) => !own.some(([part]) => part === name);
   const standIns = ["command", "random", "tls", "nodejs"].filter(isLeft).join(", ");
-  const parts: Part[] = [
+  return withOwn(
     ["engine", `real: Pulumi CLI ${moduleVersion(modules.pulumi)}, from its Go module`],
     [
       "kubernetes",
       "real: an older provider from its Go module, patched to create, refuse and keep null as 4.30",
     ],
     ["plugins", `STAND-IN: ${standIns || "none"}`],
-  ];
-  return [...parts.filter(([part]) => isLeft(part)), ...own];
+  );
 }
