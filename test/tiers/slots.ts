@@ -66,91 +66,92 @@ const needsLaterK3s = /BRAMBLE_K3S_LATER_DIRECTORY/;
 
 /** Every test of the deeper tiers is in exactly one of these. */
 export const slots: readonly Slot[] = [
-  of("pods")("core", 24, "core"),
-  of("pods")("from-2ccd8a2", 6, "from-2ccd8a2", { formerly: ["first-release"] }),
-  of("pods")("from-3d67fa1", 9, "from-3d67fa1", { formerly: ["older-release"] }),
-  of("pods")("from-16f079b", 11, "from-16f079b runbooks", {
+  of("pods")("core", 46, "core"),
+  of("pods")("from-2ccd8a2", 12, "from-2ccd8a2", { formerly: ["first-release"] }),
+  of("pods")("from-3d67fa1", 18, "from-3d67fa1", { formerly: ["older-release"] }),
+  of("pods")("from-16f079b", 22, "from-16f079b runbooks", {
     formerly: ["platform", "third-release"],
     maySkip: reasons.map(([, reason]) => new RegExp(reason)),
   }),
-  of("pods")("from-6031f2a", 9, "from-6031f2a"),
-  of("pods")("slow-api", 22, "slow-api"),
-  oneServer("lost-data", 26, "lost-data", {
-    formerly: ["dead-host", "everything", "found-data", "rebuilt-host", "removal", "waiting"],
+  of("pods")("from-6031f2a", 18, "from-6031f2a"),
+  of("pods")("slow-api", 40, "slow-api"),
+  oneServer("lost-data", 40, "lost-data", {
+    formerly: ["dead-host", "found-data", "rebuilt-host", "removal", "waiting"],
   }),
-  oneServer("replica", 11, "replica volumes", { formerly: ["volumes"] }),
+  oneServer("everything", 20, "everything"),
+  oneServer("replica", 20, "replica volumes", { formerly: ["volumes"] }),
   oneServer("updates", 18, "updates", {
     formerly: ["failed-updates", "failures", "routes", "shared-updates"],
   }),
-  oneServer("undo", 28, "undo"),
+  oneServer("undo", 40, "undo"),
   oneServer("bucket", 9, "bucket"),
   oneServer("full-disk", 9, "full-disk"),
   oneServer("home-dns", 12, "home-dns"),
   oneServer("new-subnet", 14, "new-subnet"),
-  oneServer("dumps", 5, "dumps"),
-  oneServer("interruptions", 19, "interruptions targets", {
+  oneServer("dumps", 9, "dumps"),
+  oneServer("interruptions", 34, "interruptions targets", {
     formerly: ["first-installs", "targets"],
   }),
-  oneServer("edits", 14, "own-code releases charts edits", { formerly: ["charts", "failures"] }),
+  oneServer("edits", 25, "own-code releases charts edits", { formerly: ["charts", "failures"] }),
   oneServer("traffic", 6, "routes ingress develop pods", { formerly: ["routes"] }),
   oneServer("imports", 12, "compose compose-data", { ...imported, formerly: ["imported-data"] }),
-  oneServer("migration", 8, "databases migration platform", {
+  oneServer("migration", 14, "databases migration platform", {
     ...images(2, platformImages),
     formerly: ["platform"],
   }),
-  oneServer("homelab", 10, "homelab", {
+  oneServer("homelab", 18, "homelab", {
     ...images(3, Object.values(homelabImages).flat()),
     formerly: ["homelab-dead-host"],
   }),
   fullLab("monitoring", 30, "full/healthy full/argocd", { formerly: ["argocd"] }),
   fullLab("faults-told", 26, "full/alerts full/hosts", { formerly: ["hosts-told"] }),
   of("pods")("signatures", 0, "delivery", { maySkip: [needsRealK3s] }),
-  of("engine")("servers", 8, "engine"),
-  of("engine")("expiry", 13, "brokenChange expiry", { formerly: ["broken-change"] }),
-  of("engine")("programs", 3, "stackFile policy waits withExamples"),
+  of("engine")("servers", 14, "engine"),
+  of("engine")("expiry", 23, "brokenChange expiry", { formerly: ["broken-change"] }),
+  of("engine")("programs", 5, "stackFile policy waits withExamples"),
   of("engine")("keys", 5, "keys"),
-  of("hosts")("first-contact", 5, "first-contact sudo card one-host"),
-  of("hosts")("first-cluster", 11, "cluster volumes secrets-key rotation leaving", {
+  of("hosts")("first-contact", 9, "first-contact sudo card one-host"),
+  of("hosts")("first-cluster", 20, "cluster volumes secrets-key rotation leaving", {
     formerly: ["rebuilding", "secrets-key"],
     maySkip: [needsRealK3s],
   }),
-  of("hosts")("cluster-faults", 18, "rebuilding faults-of-a-cluster servers-that-leave", {
+  of("hosts")("cluster-faults", 32, "rebuilding faults-of-a-cluster servers-that-leave", {
     formerly: ["leaving-servers", "rebuilding"],
     maySkip: [needsLaterK3s],
   }),
-  of("hosts")("run-faults", 10, "faults-of-a-run", {
+  of("hosts")("run-faults", 18, "faults-of-a-run", {
     maySkip: [/only the stand-in takes/],
   }),
-  of("hosts")("going-back", 6, "going-back", { builds: earlierStandin, maySkip: [needsLaterK3s] }),
-  of("care")("snapshots", 15, "restore power lost-servers", {
+  of("hosts")("going-back", 11, "going-back", { builds: earlierStandin, maySkip: [needsLaterK3s] }),
+  of("care")("snapshots", 27, "restore power lost-servers", {
     formerly: ["lost-servers", "power"],
   }),
-  of("care")("upkeep", 5, "upkeep", { formerly: ["power"] }),
-  of("care")("bastion", 4, "bastion"),
+  of("care")("upkeep", 9, "upkeep", { formerly: ["power"] }),
+  of("care")("bastion", 7, "bastion"),
   of("care")("doctor", 12, "drift doctor"),
-  of("cluster")("adoption", 3, "adopt backup"),
-  of("cluster")("existing", 17, "existing guards people volumes"),
-  of("edge")("edge-hosts", 9, "hosts"),
-  of("edge")("gitops", 10, "gitops", { formerly: ["rollouts"] }),
-  of("vm")("vm", 24, "host"),
-  of("lab")("lab", 4, "hosts standin uplink"),
+  of("cluster")("adoption", 5, "adopt backup"),
+  of("cluster")("existing", 30, "existing guards people volumes"),
+  of("edge")("edge-hosts", 16, "hosts"),
+  of("edge")("gitops", 18, "gitops", { formerly: ["rollouts"] }),
+  of("vm")("vm", 43, "host"),
+  of("lab")("lab", 7, "hosts standin uplink"),
   of("backups")("backup-jobs", 27, "mariadb model places repositories reuse sequences volumes"),
   of("backups")("storage", 31, "storage"),
   of("backups")("destinations", 20, "power refusals snapshots sample slow"),
   of("backups")("timeline", 2, "download timeline"),
   of("backups")("untidy-data", 4, "programs untidy postgres"),
-  of("backups")("dump-scripts", 5, "dumps"),
+  of("backups")("dump-scripts", 8, "dumps"),
   of("scripts")(
     "host-scripts",
     28,
     `edge k3s-certificates k3s-copies k3s-install k3s-power k3s-restore k3s-secrets-key k3s-server k3s-teardown kubectl nfs-export operations preflight
     prepare remote send ssh-ca states/commands states/slow-api ups with-api/admission with-api/drift with-api/new-addresses with-api/nodes with-api/volumes`,
   ),
-  of("scripts")("cuts-hosts", 13, "cuts/host cuts/changes"),
-  of("scripts")("cuts-install", 12, "cuts/install"),
-  of("scripts")("cuts-rotation", 14, "cuts/rotation cuts/moves"),
-  of("scripts")("cuts-authorities", 7, "cuts/authorities"),
-  of("scripts")("cuts-restore", 9, "cuts/snapshots"),
+  of("scripts")("cuts-hosts", 26, "cuts/host cuts/changes"),
+  of("scripts")("cuts-install", 24, "cuts/install"),
+  of("scripts")("cuts-rotation", 28, "cuts/rotation cuts/moves"),
+  of("scripts")("cuts-authorities", 25, "cuts/authorities"),
+  of("scripts")("cuts-restore", 18, "cuts/snapshots"),
   // Every commit runs these two, one on each core. So they are in no turn, and equally long.
   of("slow")(
     "stories",
@@ -169,10 +170,10 @@ export const slots: readonly Slot[] = [
     stacks/changes stacks/cluster stacks/delivery stacks/leaks stacks/moves stacks/rotation
     stacks/rotationDifference stacks/secrets stacks/snapshots`,
   ),
-  of("model")("every-step", 10, "every-step"),
+  of("model")("every-step", 13, "every-step"),
   of("alerts")("alerts", 7, "rules expressions routes delivery limits"),
-  of("media")("media", 1, "downloads"),
-  of("package")("package", 10, "own-folder"),
+  of("media")("media", 2, "downloads"),
+  of("package")("package", 19, "own-folder"),
   of("compose")("compose", 1, "agreement"),
   of("registry")("registry", 1, "update"),
 ];
