@@ -58,7 +58,7 @@ describe("reading a secret", () => {
           /: pulumi config get notesPassword --stack home$/,
         );
         await assert.rejects(
-          rotateSecrets({ ...options, names: [options.name] }),
+          rotateSecrets({ ...options, names: [options.name], due: false }),
           /: pulumi config set --secret notesPassword --stack home$/,
         );
       },
