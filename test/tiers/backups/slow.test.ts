@@ -33,7 +33,9 @@ describe("a job on a slow line", () => {
   it(
     "goes on while it makes progress, and tells its bytes and the time left",
     on((bench) => {
-      bench.sh("for n in $(seq 24); do head -c 1M /dev/urandom >$V/$n; done");
+      // restic reads some 20 MiB ahead at once, and tells no time left while it expects less than a second.
+      bench.sh("for disk in $V a; do mount -o remount,size=128m $disk; done");
+      bench.sh("for n in $(seq 48); do head -c 1M /dev/urandom >$V/$n; done");
       const files = bench.files();
       wrapRestic(bench, 'set -- --limit-upload 3000 --limit-download 3000 --pack-size 4 "$@"');
       for (const action of ["save", "fill"]) {
@@ -42,7 +44,7 @@ describe("a job on a slow line", () => {
           BRAMBLE_IDLE_SECONDS: "4",
           RESTIC_PROGRESS_FPS: "2",
         });
-        assert.match(log, /^progress: \d+ MiB of 24 MiB, about \d+ min left$/m);
+        assert.match(log, /^progress: \d+ MiB of 48 MiB, about \d+ min left$/m);
         assert.doesNotMatch(log, /\{|Killed/);
       }
       assert.equal(bench.files(), files);
