@@ -69,21 +69,21 @@ export const slots: readonly Slot[] = [
   of("pods")("core", 46, "core"),
   of("pods")("from-2ccd8a2", 12, "from-2ccd8a2", { formerly: ["first-release"] }),
   of("pods")("from-3d67fa1", 18, "from-3d67fa1", { formerly: ["older-release"] }),
-  of("pods")("from-16f079b", 22, "from-16f079b runbooks", {
+  of("pods")("from-16f079b", 37, "from-16f079b runbooks", {
     formerly: ["platform", "third-release"],
     maySkip: reasons.map(([, reason]) => new RegExp(reason)),
   }),
-  of("pods")("from-6031f2a", 18, "from-6031f2a"),
-  of("pods")("slow-api", 40, "slow-api"),
+  of("pods")("from-6031f2a", 20, "from-6031f2a"),
+  of("pods")("slow-api", 12, "slow-api"),
   oneServer("lost-data", 40, "lost-data", {
     formerly: ["dead-host", "found-data", "rebuilt-host", "removal", "waiting"],
   }),
-  oneServer("everything", 20, "everything"),
+  oneServer("everything", 17, "everything"),
   oneServer("replica", 20, "replica volumes", { formerly: ["volumes"] }),
   oneServer("updates", 18, "updates", {
     formerly: ["failed-updates", "failures", "routes", "shared-updates"],
   }),
-  oneServer("undo", 40, "undo"),
+  oneServer("undo", 34, "undo"),
   oneServer("bucket", 9, "bucket"),
   oneServer("full-disk", 9, "full-disk"),
   oneServer("home-dns", 12, "home-dns"),
@@ -137,21 +137,21 @@ export const slots: readonly Slot[] = [
   of("lab")("lab", 4, "hosts standin uplink"),
   of("backups")("backup-jobs", 27, "mariadb model places repositories reuse sequences volumes"),
   of("backups")("storage", 31, "storage"),
-  of("backups")("destinations", 20, "power refusals snapshots sample slow"),
+  of("backups")("destinations", 18, "power refusals snapshots sample slow"),
   of("backups")("timeline", 2, "download timeline"),
   of("backups")("untidy-data", 4, "programs untidy postgres"),
   of("backups")("dump-scripts", 8, "dumps"),
   of("scripts")(
     "host-scripts",
-    28,
+    33,
     `edge k3s-certificates k3s-copies k3s-install k3s-power k3s-restore k3s-secrets-key k3s-server k3s-teardown kubectl nfs-export operations preflight
     prepare remote send ssh-ca states/commands states/slow-api ups with-api/admission with-api/drift with-api/new-addresses with-api/nodes with-api/volumes`,
   ),
-  of("scripts")("cuts-hosts", 26, "cuts/host cuts/changes"),
-  of("scripts")("cuts-install", 24, "cuts/install"),
+  of("scripts")("cuts-hosts", 32, "cuts/host cuts/changes"),
+  of("scripts")("cuts-install", 21, "cuts/install"),
   of("scripts")("cuts-rotation", 28, "cuts/rotation cuts/moves"),
   of("scripts")("cuts-authorities", 25, "cuts/authorities"),
-  of("scripts")("cuts-restore", 18, "cuts/snapshots"),
+  of("scripts")("cuts-restore", 31, "cuts/snapshots"),
   // Every commit runs these two, one on each core. So they are in no turn, and equally long.
   of("slow")(
     "stories",

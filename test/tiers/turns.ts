@@ -11,7 +11,7 @@ const turns = [
   "signatures servers first-cluster upkeep",
   "backup-jobs timeline dump-scripts alerts media package registry",
   "interruptions lab",
-  "from-16f079b expiry",
+  "slow-api expiry",
   "lost-data",
   "edits dumps bastion",
   "replica migration",
@@ -21,7 +21,7 @@ const turns = [
   "programs host-scripts cuts-rotation",
   "snapshots run-faults",
   "cluster-faults doctor",
-  "slow-api",
+  "from-16f079b",
   "undo",
   "storage destinations every-step",
   "full-disk home-dns going-back",
@@ -30,8 +30,8 @@ const turns = [
   "edge-hosts gitops keys",
   "existing adoption",
   "everything homelab",
-  "from-3d67fa1 cuts-hosts cuts-authorities",
-  "cuts-install cuts-restore",
+  "from-3d67fa1 cuts-install cuts-authorities",
+  "cuts-hosts cuts-restore",
 ];
 
 export const plannedRuns = (): Slot[][] => turns.map((turn) => turn.split(" ").flatMap(slotsNamed));
