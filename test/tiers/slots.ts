@@ -67,7 +67,7 @@ const needsLaterK3s = /BRAMBLE_K3S_LATER_DIRECTORY/;
 /** Every test of the deeper tiers is in exactly one of these. */
 export const slots: readonly Slot[] = [
   of("pods")("core", 46, "core"),
-  of("pods")("from-2ccd8a2", 12, "from-2ccd8a2", { formerly: ["first-release"] }),
+  of("pods")("from-2ccd8a2", 11, "from-2ccd8a2", { formerly: ["first-release"] }),
   of("pods")("from-3d67fa1", 18, "from-3d67fa1", { formerly: ["older-release"] }),
   of("pods")("from-16f079b", 37, "from-16f079b runbooks", {
     formerly: ["platform", "third-release"],
@@ -88,7 +88,7 @@ export const slots: readonly Slot[] = [
   oneServer("full-disk", 9, "full-disk"),
   oneServer("home-dns", 12, "home-dns"),
   oneServer("new-subnet", 14, "new-subnet"),
-  oneServer("dumps", 9, "dumps"),
+  oneServer("dumps", 12, "dumps"),
   oneServer("interruptions", 34, "interruptions targets", {
     formerly: ["first-installs", "targets"],
   }),
@@ -149,7 +149,7 @@ export const slots: readonly Slot[] = [
   ),
   of("scripts")("cuts-hosts", 32, "cuts/host cuts/changes"),
   of("scripts")("cuts-install", 21, "cuts/install"),
-  of("scripts")("cuts-rotation", 28, "cuts/rotation cuts/moves"),
+  of("scripts")("cuts-rotation", 37, "cuts/rotation cuts/moves"),
   of("scripts")("cuts-authorities", 25, "cuts/authorities"),
   of("scripts")("cuts-restore", 31, "cuts/snapshots"),
   // Every commit runs these two, one on each core. So they are in no turn, and equally long.
