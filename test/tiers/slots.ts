@@ -79,7 +79,7 @@ export const slots: readonly Slot[] = [
     formerly: ["dead-host", "found-data", "rebuilt-host", "removal", "waiting"],
   }),
   oneServer("everything", 17, "everything"),
-  oneServer("replica", 20, "replica volumes", { formerly: ["volumes"] }),
+  oneServer("replica", 35, "replica volumes", { formerly: ["volumes"] }),
   oneServer("updates", 18, "updates", {
     formerly: ["failed-updates", "failures", "routes", "shared-updates"],
   }),
@@ -95,8 +95,8 @@ export const slots: readonly Slot[] = [
   oneServer("edits", 25, "own-code releases charts edits", { formerly: ["charts", "failures"] }),
   oneServer("traffic", 6, "routes ingress develop pods", { formerly: ["routes"] }),
   oneServer("imports", 12, "compose compose-data", { ...imported, formerly: ["imported-data"] }),
-  oneServer("migration", 14, "databases migration platform", {
-    ...images(2, platformImages),
+  oneServer("migration", 16, "databases migration platform", {
+    ...images(4, platformImages),
     formerly: ["platform"],
   }),
   oneServer("homelab", 18, "homelab", {
@@ -106,11 +106,11 @@ export const slots: readonly Slot[] = [
   fullLab("monitoring", 30, "full/healthy full/argocd", { formerly: ["argocd"] }),
   fullLab("faults-told", 26, "full/alerts full/hosts", { formerly: ["hosts-told"] }),
   of("pods")("signatures", 0, "delivery", { maySkip: [needsRealK3s] }),
-  of("engine")("servers", 14, "engine"),
+  of("engine")("servers", 15, "engine"),
   of("engine")("expiry", 23, "brokenChange expiry", { formerly: ["broken-change"] }),
   of("engine")("programs", 5, "stackFile policy waits withExamples"),
   of("engine")("keys", 5, "keys"),
-  of("hosts")("first-contact", 9, "first-contact sudo card one-host"),
+  of("hosts")("first-contact", 11, "first-contact sudo card one-host"),
   of("hosts")("first-cluster", 20, "cluster volumes secrets-key rotation leaving", {
     formerly: ["rebuilding", "secrets-key"],
     maySkip: [needsRealK3s],
@@ -122,12 +122,12 @@ export const slots: readonly Slot[] = [
   of("hosts")("run-faults", 18, "faults-of-a-run", {
     maySkip: [/only the stand-in takes/],
   }),
-  of("hosts")("going-back", 11, "going-back", { builds: earlierStandin, maySkip: [needsLaterK3s] }),
+  of("hosts")("going-back", 10, "going-back", { builds: earlierStandin, maySkip: [needsLaterK3s] }),
   of("care")("snapshots", 27, "restore power lost-servers", {
     formerly: ["lost-servers", "power"],
   }),
   of("care")("upkeep", 9, "upkeep", { formerly: ["power"] }),
-  of("care")("bastion", 7, "bastion"),
+  of("care")("bastion", 12, "bastion"),
   of("care")("doctor", 12, "drift doctor"),
   of("cluster")("adoption", 5, "adopt backup"),
   of("cluster")("existing", 30, "existing guards people volumes"),
@@ -136,7 +136,7 @@ export const slots: readonly Slot[] = [
   of("vm")("vm", 43, "host"),
   of("lab")("lab", 4, "hosts standin uplink"),
   of("backups")("backup-jobs", 27, "mariadb model places repositories reuse sequences volumes"),
-  of("backups")("storage", 31, "storage"),
+  of("backups")("storage", 32, "storage"),
   of("backups")("destinations", 18, "power refusals snapshots sample slow"),
   of("backups")("timeline", 2, "download timeline"),
   of("backups")("untidy-data", 4, "programs untidy postgres"),
@@ -150,7 +150,7 @@ export const slots: readonly Slot[] = [
   of("scripts")("cuts-hosts", 32, "cuts/host cuts/changes"),
   of("scripts")("cuts-install", 21, "cuts/install"),
   of("scripts")("cuts-rotation", 37, "cuts/rotation cuts/moves"),
-  of("scripts")("cuts-authorities", 25, "cuts/authorities"),
+  of("scripts")("cuts-authorities", 33, "cuts/authorities"),
   of("scripts")("cuts-restore", 31, "cuts/snapshots"),
   // Every commit runs these two, one on each core. So they are in no turn, and equally long.
   of("slow")(
