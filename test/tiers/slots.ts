@@ -89,7 +89,7 @@ export const slots: readonly Slot[] = [
   oneServer("home-dns", 12, "home-dns"),
   oneServer("new-subnet", 14, "new-subnet"),
   oneServer("dumps", 12, "dumps"),
-  oneServer("interruptions", 34, "interruptions targets", {
+  oneServer("interruptions", 25, "interruptions targets", {
     formerly: ["first-installs", "targets"],
   }),
   oneServer("edits", 25, "own-code releases charts edits", { formerly: ["charts", "failures"] }),
@@ -107,15 +107,15 @@ export const slots: readonly Slot[] = [
   fullLab("faults-told", 26, "full/alerts full/hosts", { formerly: ["hosts-told"] }),
   of("pods")("signatures", 0, "delivery", { maySkip: [needsRealK3s] }),
   of("engine")("servers", 15, "engine"),
-  of("engine")("expiry", 23, "brokenChange expiry", { formerly: ["broken-change"] }),
+  of("engine")("expiry", 18, "brokenChange expiry", { formerly: ["broken-change"] }),
   of("engine")("programs", 5, "stackFile policy waits withExamples"),
   of("engine")("keys", 5, "keys"),
   of("hosts")("first-contact", 11, "first-contact sudo card one-host"),
-  of("hosts")("first-cluster", 20, "cluster volumes secrets-key rotation leaving", {
+  of("hosts")("first-cluster", 19, "cluster volumes secrets-key rotation leaving", {
     formerly: ["rebuilding", "secrets-key"],
     maySkip: [needsRealK3s],
   }),
-  of("hosts")("cluster-faults", 32, "rebuilding faults-of-a-cluster servers-that-leave", {
+  of("hosts")("cluster-faults", 36, "rebuilding faults-of-a-cluster servers-that-leave", {
     formerly: ["leaving-servers", "rebuilding"],
     maySkip: [needsLaterK3s],
   }),
@@ -131,7 +131,7 @@ export const slots: readonly Slot[] = [
   of("care")("doctor", 12, "drift doctor"),
   of("cluster")("adoption", 5, "adopt backup"),
   of("cluster")("existing", 30, "existing guards people volumes"),
-  of("edge")("edge-hosts", 16, "hosts"),
+  of("edge")("edge-hosts", 17, "hosts"),
   of("edge")("gitops", 20, "gitops", { formerly: ["rollouts"] }),
   of("vm")("vm", 43, "host"),
   of("lab")("lab", 4, "hosts standin uplink"),
