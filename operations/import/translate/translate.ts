@@ -20,6 +20,7 @@ import type { Storage } from "../mounts/files";
 import { translateMounts } from "../mounts/mounts";
 import { textOf } from "../mounts/source";
 import { appNameOf, claim, longName, plainName, titleOf } from "./names";
+import { dependenciesOf, type Translated } from "../network/dependencies";
 import { networksFor } from "../network/networks";
 import { shortList, type Note } from "../notes";
 import { membersOf, type Pod, podsOf } from "./pods";
@@ -293,6 +294,7 @@ async function translateProject(
   }
   async function writeRows(everywhere: readonly Site[]): Promise<void> {
     const withNames = { ...shared, oldNames: everywhere.flatMap(({ moved }) => [...moved.keys()]) };
+    const translated: Translated[] = [];
     for (const [pod, app] of pods) {
       const [members, reach] = [membersOf(pod), reaches.get(pod)];
       if (reach === undefined) continue;
@@ -301,14 +303,20 @@ async function translateProject(
         (one) => (stack.config.apps[one] ?? { host: one }).host !== undefined,
       );
       const isNeeded = (server: Source) => members.some((one) => needs(one, server, mentions));
+      const row = await rowOf(pod, app, memberships.get(pod), { ...reach, called }, withNames);
+      translated.push({ pod, app, row });
       result.apps.set(app, {
-        row: await rowOf(pod, app, memberships.get(pod), { ...reach, called }, withNames),
+        row,
         origin: originOf(project, directory, pod.main.name),
         hasData:
           members.some(({ service }) => storages.get(service)?.hasData) ||
           shared.databases.some(({ apps }) => apps[0] === app),
         servers: servers.flatMap((one) => (isNeeded(one.main) ? (pods.get(one) ?? []) : [])),
       });
+    }
+    for (const one of translated) {
+      const needed = dependenciesOf(one, translated, stack.config.apps);
+      if (needed.length > 0) one.row.uses = [...new Set([...(one.row.uses ?? []), ...needed])];
     }
     result.notes.push(
       // The notes on mounts come first: missing files and data are certain, while most other notes
