@@ -233,7 +233,7 @@ export class FakeCluster extends FakeData {
     if (!this.workers.has(pod)) return;
     if (!owner || (!isOfJob(pod) && isOrphan(owner))) this.remove("pods", pod);
     if (this.isDown(pod)) return;
-    if (metadata.deletionTimestamp) this.remove("pods", pod, true);
-    else this.workers.get(pod)?.sync();
+    if (!metadata.deletionTimestamp) this.workers.get(pod)?.sync();
+    else if (this.workers.get(pod)?.terminate()) this.remove("pods", pod, true);
   }
 }

@@ -2,7 +2,8 @@ import { tagOf } from "../../../components/backup/restorer/jobs.ts";
 import type { PodSpec } from "../../../components/backup/restorer/objects.ts";
 import { stoppedIn } from "../../../components/backup/restorer/stopped.ts";
 import { FakeApi, type Stored } from "./FakeApi";
-import { type Pod, tagsOf, variable } from "./pods";
+import { appOf, type Pod, tagsOf, variable } from "./pods";
+import type { Role, Service } from "./Service";
 import { Writes } from "./Writes";
 
 /** What a volume or a database holds. */
@@ -25,6 +26,11 @@ export interface Backup extends Content {
 
 /** How a container ends. */
 export type Exit = readonly [exitCode: number, message?: string];
+
+export interface NetworkService {
+  readonly clusterIP?: string;
+  readonly publishNotReadyAddresses?: boolean;
+}
 
 export const restorer = "restorer";
 
@@ -49,6 +55,19 @@ export class FakeData extends FakeApi {
   readonly done: string[] = [];
   /** What must never happen, and has. */
   readonly faults: string[] = [];
+  /** How long the backup job `<action> <tag>` takes, if not three seconds. */
+  readonly jobSeconds = new Map<string, number>();
+  /** The apps whose pods run a {@link Service} instead of what programs.ts says. */
+  roles: Readonly<Record<string, Role>> = {};
+  readonly services = new Set<Service>();
+  /** By app, the spec of the Kubernetes Service behind its names in its networks. */
+  readonly networkServices = new Map<string, NetworkService>();
+  /** The app of each alias. */
+  readonly aliases = new Map<string, string>();
+
+  servicesOf(app: string): Service[] {
+    return [...this.services].filter(({ pod }) => appOf(pod) === app);
+  }
 
   get ledger(): Stored {
     return this.get("configmaps", restorer, "ledger") ?? { metadata: { name: "" } };
@@ -83,7 +102,7 @@ export class FakeData extends FakeApi {
     const found = action === "restore" ? this.backupOf(tag, variable(pod, "COPY")) : undefined;
     const replaces = !this.failing.test(name) && (found !== undefined || action === "empty");
     if (replaces) this.replaceHalf(pod, tag);
-    if (age < 3) return undefined;
+    if (age < (this.jobSeconds.get(name) ?? 3)) return undefined;
     this.done.push(name);
     if (replaces) return this.replace(tag, found);
     if (this.failing.test(name)) return [1, "noise\nthe destination cannot be read\n"];

@@ -20,6 +20,7 @@ import { ownCluster, plausibleOutputs, runProgram, type Sections } from "../prog
 import { pluralOf, type Process, specText, type Stored } from "./FakeApi";
 import { FakeCluster } from "./FakeCluster";
 import { restorer } from "./FakeData";
+import { appOf } from "./pods";
 import { guardedStack } from "../../../components/workloads/declaredApps";
 
 const base = {
@@ -99,7 +100,7 @@ function guardedOf(config: Config) {
 }
 
 const faked =
-  /:(Secret|ConfigMap|Job|Deployment|CronJob|HorizontalPodAutoscaler|Database|ClusterPatch|PersistentVolumeClaimPatch)$/;
+  /:(Service|Secret|ConfigMap|Job|Deployment|CronJob|HorizontalPodAutoscaler|Database|ClusterPatch|PersistentVolumeClaimPatch)$/;
 
 async function resourcesOf(file: Sections, secrets: Record<string, string>): Promise<Resource[]> {
   const { registrations } = await runProgram(
@@ -128,6 +129,8 @@ export class FakeStack {
   /** The sections of the stack file that tests change. */
   file: Sections = {};
   password = "first";
+  /** More secrets of the stack file. */
+  secrets: Readonly<Record<string, string>> = {};
   private readonly state = new Map<string, Resource>();
   private isIncomplete = false;
   /** Until a run has succeeded. The state is also empty after the last app has been removed. */
@@ -154,13 +157,16 @@ export class FakeStack {
     this.file = file;
     const text = JSON.stringify(file);
     const secrets = {
+      ...this.secrets,
       ...(text.includes("shopPassword") && { shopPassword: this.password }),
       ...(text.includes('"s3"') && { snapshotS3AccessKey: "id", snapshotS3SecretKey: "key" }),
     };
     const key = JSON.stringify([file, secrets]);
     const resources = programs.get(key) ?? frozen(await resourcesOf(file, secrets));
     programs.set(key, resources);
-    return this.during((process) => this.deploy(process, resources, isPreview), trouble);
+    if (!isPreview) this.publishNames(resources);
+    const steps = resources.filter(({ inputs }) => inputs.kind !== "Service");
+    return this.during((process) => this.deploy(process, steps, isPreview), trouble);
   }
 
   /** Runs a command for an app. The stack file has what the command has written to it afterwards. */
@@ -236,6 +242,15 @@ export class FakeStack {
       1500,
     );
     await cluster.run(() => false, 8);
+  }
+
+  /** A Service has no hooks, so it is there at once, without a step. */
+  private publishNames(resources: readonly { inputs: Stored }[]): void {
+    for (const { inputs } of resources)
+      if (inputs.kind === "Service" && /-(pods|exposed)$/.test(inputs.metadata.name))
+        this.cluster.networkServices.set(appOf(inputs), inputs.spec ?? {});
+    for (const [app, { aliases }] of Object.entries(this.config.apps))
+      for (const alias of aliases) this.cluster.aliases.set(alias, app);
   }
 
   private async during(

@@ -1,6 +1,8 @@
 import type { Exit, FakeData } from "./FakeData";
-import { isOfJob, isReady, type Pod } from "./pods";
+import { InitContainers } from "./InitContainers";
+import { appOf, imageOf, isOfJob, isReady, type Pod } from "./pods";
 import { isHealthy, runProgram } from "./programs";
+import { Service } from "./Service";
 
 const isTypo = (image = "") => image.endsWith("typo");
 
@@ -14,11 +16,18 @@ export class PodWorker {
   private startsAt = 0;
   private isInitialised = false;
   private lastState: object = {};
+  private readonly service: Service | undefined;
+  private readonly init: InitContainers | undefined;
 
   constructor(
     private readonly cluster: FakeData,
     private readonly pod: Pod,
-  ) {}
+  ) {
+    const role = isOfJob(pod) ? undefined : cluster.roles[appOf(pod)];
+    if (role === undefined) return;
+    cluster.services.add((this.service = new Service(cluster, pod, role)));
+    this.init = new InitContainers(cluster, this.service);
+  }
 
   /** Lets one second pass. */
   sync(): void {
@@ -27,19 +36,35 @@ export class PodWorker {
     if (cluster.second < this.startsAt || (age === 0 && !this.create())) return;
     const { readinessProbe, startupProbe } = pod.spec.containers?.[0] ?? {};
     this.age += 1;
-    this.report("Running", { running: {} }, !readinessProbe || isHealthy(pod, age));
+    const passes = this.service?.isHealthy ?? isHealthy(pod, age);
+    this.report("Running", { running: {} }, !readinessProbe || passes);
     const { periodSeconds = 10, failureThreshold = 3 } = startupProbe ?? {};
-    const isKilled =
-      startupProbe && !isHealthy(pod, age) && age >= periodSeconds * failureThreshold;
-    const exit = isKilled ? ([137] as const) : runProgram(cluster, pod, age);
+    const isKilled = startupProbe && !passes && age >= periodSeconds * failureThreshold;
+    const exit = isKilled ? ([137] as const) : this.run(age);
     if (exit) this.end(exit);
     if (age === 0 || exit) cluster.onStep(`${pod.metadata.name} has ${exit ? "ended" : "started"}`);
+  }
+
+  /** Lets one second pass for a deleted pod. Returns whether its containers have ended. */
+  terminate(): boolean {
+    if (this.service?.shutDown() === false) return false;
+    if (this.service) this.cluster.services.delete(this.service);
+    return true;
   }
 
   /** After a reboot, the kubelet finds the containers gone, and has forgotten its back-off. */
   reboot(): void {
     if (this.age > 0) this.end([255], "Unknown");
     [this.isInitialised, this.backOff, this.startsAt] = [false, 0, 0];
+  }
+
+  private run(age: number): Exit | undefined {
+    const { cluster, pod, service } = this;
+    if (!service) return runProgram(cluster, pod, age);
+    if (!service.role.migrates) return service.run(imageOf(pod), age);
+    // The init container has done the work, and this one only sleeps.
+    service.works = true;
+    return undefined;
   }
 
   /** Returns whether the containers can start now. */
@@ -63,6 +88,7 @@ export class PodWorker {
   private initialise(): boolean {
     const { pod, isInitialised: ready } = this;
     if (isOfJob(pod) || !pod.spec.initContainers?.length) return true;
+    if (this.init) return this.init.sync();
     const state = ready
       ? { terminated: { exitCode: 0, reason: "Completed" } }
       : { running: { startedAt: this.cluster.time } };
@@ -92,6 +118,7 @@ export class PodWorker {
     const startedAt = new Date(now - this.age * 1000).toISOString();
     const state = { terminated: { exitCode, reason, message, startedAt, finishedAt } };
     this.age = 0;
+    this.service?.ended();
     if (isOfJob(this.pod)) {
       this.report(exitCode ? "Failed" : "Succeeded", state);
       return;

@@ -1,0 +1,168 @@
+// Each update here also checks every acknowledged write. The tier `model` tries all services.
+import assert from "node:assert/strict";
+import { store } from "../../../../../support/cluster/groups";
+import { projectNames } from "../../../../../support/cluster/importProject";
+import {
+  type Outcome,
+  type Setup,
+  type Versions,
+  withProject,
+} from "../../../../../support/cluster/Project";
+import { type Case, mainOf, testUpdates } from "../../../../../support/cluster/projectUpdates";
+
+describe("the usual updates of an imported project", () => {
+  testUpdates(
+    projectNames.flatMap((name): Case[] => [
+      { name, target: mainOf(name), version: "crashing" },
+      { name, target: "all", version: "good" },
+      { name, target: "all", version: "good", hasOldRows: true },
+    ]),
+  );
+});
+
+const networks = ["shop"];
+const own = { "/data": { size: "1Gi" } };
+const shared = { "/data": { name: "files", size: "1Gi" } };
+const app = (more: object) => ({ image: "acme/app:1", port: 80, ...more });
+
+const updated = (setup: Setup, versions: Versions) =>
+  withProject(setup, (project) => project.update(versions));
+
+function assertVerdicts({ verdicts, story }: Outcome, wanted: Outcome["verdicts"]): void {
+  assert.deepEqual(verdicts, wanted, `the verdicts are ${JSON.stringify(verdicts)}\n${story}`);
+}
+
+function assertDownAtMost({ down, story }: Outcome, name: string, seconds: number): void {
+  assert.ok((down[name] ?? 0) <= seconds, `${name} was down for over ${seconds} s\n${story}`);
+}
+
+describe("an app with its database and a cache in one network", () => {
+  const apps = {
+    web: app({ networks, volumes: own, environment: { DB_HOST: "store", CACHE_HOST: "cache" } }),
+    store: { ...store("8.0"), networks },
+    cache: { image: "valkey/valkey:8.1", health: { port: 6379 }, networks },
+  };
+
+  it("is undone after a crash, while the cache runs on", async () => {
+    const web = { takes: "requests", database: "store", endsWithout: ["store", "cache"] } as const;
+    const outcome = await updated(
+      { apps, roles: { web, store: {}, cache: {} } },
+      { web: "crashing" },
+    );
+    assertVerdicts(outcome, { web: "undone" });
+    assert.deepEqual([outcome.damaged, outcome.stillDown], [[], []]);
+    assertDownAtMost(outcome, "cache", 0);
+  });
+
+  for (const target of ["web", "store"])
+    it(`saves its buffer at shutdown, in an update of ${target}`, async () => {
+      const roles = {
+        web: { takes: "requests", database: "store" },
+        store: {},
+        cache: {},
+      } as const;
+      assertVerdicts(await updated({ apps, roles }, { [target]: "good" }), { [target]: "updated" });
+    });
+});
+
+describe("an app that needs a peer on its volume, which no row says", () => {
+  const row = app({ networks, volumes: shared });
+  for (const [need, does] of [
+    ["endsWithout", "ends"],
+    ["waitsFor", "waits"],
+  ] as const)
+    it(`is updated at the first try, although it ${does} without the peer`, async () => {
+      const roles = {
+        web: { takes: "requests", [need]: ["api"] },
+        api: { takes: "jobs" },
+      } as const;
+      const outcome = await updated({ apps: { web: row, api: row }, roles }, { web: "good" });
+      assertVerdicts(outcome, { web: "updated" });
+      assert.deepEqual([outcome.error, outcome.stillDown], ["", []]);
+      assertDownAtMost(outcome, "api", 120);
+    });
+});
+
+describe("the other apps on a volume", () => {
+  const setup: Setup = {
+    apps: {
+      subtitles: app({ volumes: shared }),
+      films: app({ volumes: shared }),
+      series: app({ volumes: shared }),
+      player: app({
+        volumes: { "/config": { size: "1Gi" }, "/data": { ...shared["/data"], readOnly: true } },
+      }),
+    },
+    roles: {
+      subtitles: { takes: "jobs" },
+      films: { takes: "jobs" },
+      series: { takes: "jobs" },
+      player: { takes: "requests" },
+    },
+  };
+
+  it("run on beside a hanging version if they only read", async () => {
+    const outcome = await updated(setup, { subtitles: "hanging" });
+    assertVerdicts(outcome, { subtitles: "left" });
+    assertDownAtMost(outcome, "player", 0);
+  });
+
+  it("stop only for the restore if they only read", async () => {
+    const outcome = await updated(setup, { subtitles: "crashing" });
+    assertVerdicts(outcome, { subtitles: "undone" });
+    assert.deepEqual([outcome.damaged, outcome.stillDown], [[], []]);
+    // The four crashes alone take 30 seconds.
+    assertDownAtMost(outcome, "player", 29);
+  });
+
+  it("do not wait again for a version that an earlier run has left", () =>
+    withProject(setup, async (project) => {
+      await project.update({ subtitles: "hanging" });
+      const outcome = await project.update({ subtitles: "hanging", films: "good" });
+      assert.deepEqual(project.stack.cluster.serving("films"), ["acme/app:1-good"], outcome.story);
+      for (const name of ["films", "series"]) assertDownAtMost(outcome, name, 120);
+    }));
+});
+
+describe("a version that works, is never ready, and crashes", () => {
+  const checked = { volumes: own, health: "/health" };
+  const setups: Record<string, Setup> = {
+    "at the address of its host": {
+      apps: { web: app({ ...checked, hostNetwork: true, node: "pi-2" }) },
+      roles: { web: { takes: "requests" } },
+    },
+    "from a member of its network": {
+      apps: { web: app({ ...checked, networks }), front: app({ networks }) },
+      roles: { web: {}, front: { takes: "requests", calls: ["web"] } },
+    },
+    "from a queue": {
+      apps: { web: { image: "acme/worker:1", volumes: own, health: { command: ["check"] } } },
+      roles: { web: { takes: "jobs" } },
+    },
+  };
+  for (const [where, setup] of Object.entries(setups))
+    it(`keeps the writes that it took ${where}`, async () => {
+      assertVerdicts(await updated(setup, { web: "unready" }), { web: "left" });
+    });
+
+  it("is undone if readiness has kept all callers away", async () => {
+    const setup: Setup = { apps: { web: app(checked) }, roles: { web: { takes: "requests" } } };
+    assertVerdicts(await updated(setup, { web: "unready" }), { web: "undone" });
+  });
+});
+
+describe("two good updates in one run", () => {
+  const setup: Setup = {
+    apps: { notes: app({ volumes: own, uses: ["search"] }), search: app({ volumes: own }) },
+    roles: { notes: { takes: "requests", endsWithout: ["search"], calls: ["search"] }, search: {} },
+  };
+
+  it("succeed although one app ends while the other is stopped for a long backup", () =>
+    withProject(setup, async (project) => {
+      project.stack.cluster.jobSeconds.set("checkpoint apps.search-data", 45);
+      const outcome = await project.update({ notes: "good", search: "good" });
+      assertVerdicts(outcome, { notes: "updated", search: "updated" });
+      assert.ok((outcome.stopped["search"] ?? 0) >= 45, outcome.story);
+      assert.deepEqual([outcome.error, outcome.stillDown], ["", []]);
+    }));
+});
