@@ -140,7 +140,9 @@ export class FakeData extends FakeApi {
 
   private replace(tag: string, backup: Backup | undefined): Exit {
     const [run = ""] =
-      stoppedIn(this.ledger.data).find(([, one]) => one.restoring?.steps[0]?.tag === tag) ?? [];
+      stoppedIn(this.ledger.data).find(([, one]) =>
+        one.restoring?.steps.some((step) => step.tag === tag),
+      ) ?? [];
     const { writes = [], unfinished } = backup ?? {};
     if (backup && this.requested.delete(backup)) {
       const later = this.writes.owed(tag).filter((write) => write > backup.last);
