@@ -282,7 +282,12 @@ export function exposeOf(pod: Pod, all: readonly Mention[], more: readonly (numb
   if (!isKnown || given.some((one) => one.includes("-"))) return [];
   const isUdp = ({ text, index }: Mention) => text.value.slice(0, index).endsWith("udp://");
   const udp = found.filter(isUdp).flatMap(({ port }) => (port ? `${port}/udp` : []));
-  const ports = [...given, ...named, ...udp, ...more].map((one) => String(one).replace("/tcp", ""));
+  return asExposed([...given, ...named, ...udp, ...more]);
+}
+
+/** Ports as `expose` lists them, each once. */
+export function asExposed(given: readonly (number | string)[]) {
+  const ports = given.map((one) => String(one).replace("/tcp", ""));
   return [...new Set(ports)].map((one) => Number(one) || one);
 }
 

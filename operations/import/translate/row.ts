@@ -9,6 +9,7 @@ import { serverKinds } from "../../../config/apps/databaseImages";
 import { type Backing, isDatabase, serverKind } from "./backing";
 import { fullName } from "../../../config/apps/names";
 import type { Zone } from "../network/access";
+import { certainPort, runsServer } from "../network/listening";
 import { isTunnel } from "../network/tunnels";
 import type { Image } from "../images";
 import {
@@ -27,7 +28,14 @@ import { isGateway, plainName } from "./names";
 import type { Membership } from "../network/networks";
 import { membersOf, type Pod } from "./pods";
 import { type Ask, expecting, askYesNo, matching } from "../questions";
-import { callsItself, exposeOf, type Reach, serverPort, vpnPorts } from "../network/reach";
+import {
+  asExposed,
+  callsItself,
+  exposeOf,
+  type Reach,
+  serverPort,
+  vpnPorts,
+} from "../network/reach";
 import { podPatch, rightsOf } from "./rights";
 import { fixedAddresses, isCutOff, isOpen, networksOf, type Source, withoutEmpty } from "../source";
 import type { Taken } from "../stackFile/read";
@@ -129,7 +137,11 @@ async function containerOf(
   const content = contentOf(source, owner, Object.fromEntries(changed), shared.texts);
   const ask = withEarlierAnswer(shared.ask, /^\d.*/.exec(String(before?.user))?.[0]);
   const rights = await rightsOf(source, id, facts, storage ?? { volumes: {}, devices: [] }, ask);
-  const port = serverPort(source, image) ?? probed;
+  // A script that something waits for probably starts the server.
+  const isServer =
+    runsServer(source) ||
+    [...shared.placements.keys()].some((one) => needs(one, source, shared.mentions));
+  const port = (isServer ? serverPort(source, image) : undefined) ?? probed;
   const patch = {
     ...rights.patch,
     ...(port === null && !content.keys.health && noProbes),
@@ -336,6 +348,7 @@ async function exposedBy(
   app: string,
   network: string,
   listening: readonly (number | string)[],
+  certain: number | undefined,
   { mentions, placements, files, ask, config }: ProjectContext,
 ) {
   const { main } = pod;
@@ -344,7 +357,9 @@ async function exposedBy(
   const known = exposeOf(pod, found, listening);
   const isServer = (one: Source) =>
     isDatabase(one) || serverPort({ ...one, command: undefined }, `${one.image}:`) !== undefined;
-  if (isServer(main)) return known;
+  const sure =
+    known.length > 0 || certain === undefined ? known : asExposed([certain, ...listening]);
+  if (isServer(main)) return sure;
   const fronts = [...placements.keys()].filter(
     (one) =>
       !membersOf(pod).includes(one) &&
@@ -359,10 +374,11 @@ async function exposedBy(
   const resolver = `with nginx's \`resolver\`, give it the name ${app}.${networkNamespace(network)}.svc.cluster.local`;
   if (known.length > 0 || callsTo(membersOf(pod), mentions).length > 0) {
     if (proxy && needs(proxy, main, mentions)) proxy.note("image", resolver);
-    return known;
+    return sure;
   }
   const caller = fronts.find((one) => main.name in one.depends_on && one.image !== main.image);
-  const usual = config.apps[app]?.expose ?? listening.map((one) => String(one).replace("/tcp", ""));
+  const earlier = config.apps[app]?.expose;
+  const usual = sure.length > 0 && !earlier?.length ? sure : (earlier ?? asExposed(listening));
   const question = `At which ports does ${caller?.name ?? ""} call ${main.name}?`;
   const list = matching(
     /^(unknown|\d+(\/udp)?(,\d+(\/udp)?)*)$/,
@@ -370,6 +386,10 @@ async function exposedBy(
   );
   const answer = caller && (await ask(`${app}.expose`, question, usual.join() || "unknown", list));
   if (answer && answer !== "unknown") return answer.split(",").map((one) => Number(one) || one);
+  if (caller === undefined && sure.length > 0) {
+    proxy?.note("image", resolver);
+    return sure;
+  }
   const { name } = caller ?? proxy ?? {};
   const fix = `${resolver}; if it looks only once, list the ports in \`expose\``;
   if (name) main.note("networks", `${name} may not find it: ${fix}`, "stops");
@@ -393,6 +413,12 @@ function probedPort(pod: Pod, { port, ports }: Reach, { mentions, placements }: 
   return web?.port ?? (isNeeded && port === undefined ? null : undefined);
 }
 
+/** Whether the stack file gives a container a command where the files have none. */
+function hasUsersProgram(source: Source, { placements }: ProjectContext): boolean {
+  const { command = [], args = [] } = placements.get(source)?.before ?? {};
+  return command.length + args.length > 0 && !source.entrypoint && !source.command;
+}
+
 /** Translates a pod to its row. */
 export async function rowOf(
   pod: Pod,
@@ -403,11 +429,24 @@ export async function rowOf(
 ): Promise<Row> {
   const { main, owner } = pod;
   const members = membersOf(pod);
-  const own = await containerOf(main, pod, shared, probedPort(pod, reach, shared));
+  const [network] = membership?.networks ?? [];
+  const certain =
+    network === undefined || hasUsersProgram(main, shared) ? undefined : certainPort(pod, shared);
+  const { name: imageName = "", facts } = shared.images.get(main) ?? {};
+  const listening = [serverPort(main, imageName) ?? [], facts?.ports ?? []].flat();
+  const expose =
+    network === undefined ? [] : await exposedBy(pod, app, network, listening, certain, shared);
+  // A check that is switched off stays off, and an answer that names other ports knows better.
+  const isProbed =
+    certain !== undefined &&
+    reach.port === undefined &&
+    main.healthcheck === undefined &&
+    expose.includes(certain);
+  const probed = isProbed ? certain : probedPort(pod, reach, shared);
+  const own = await containerOf(main, pod, shared, probed);
   const sidecars = [];
   for (const one of pod.sidecars) sidecars.push(await containerOf(one, pod, shared));
   const { image, health, ...keys } = own.keys;
-  const { facts } = shared.images.get(main) ?? {};
   const vpn = pod.isBehindVpn ? sidecars[pod.sidecars.indexOf(owner)] : undefined;
   if (vpn !== undefined) {
     const environment = { ...vpn.keys.environment, ...vpnVariables(pod, reach, shared) };
@@ -419,8 +458,6 @@ export async function rowOf(
     owner.note("sysctls", "are not carried over, as they would change the host: set them there");
   }
   const databases = databasesOf(app, shared);
-  const [network] = membership?.networks ?? [];
-  const listening = [serverPort(main, image) ?? [], facts?.ports ?? []].flat();
   const needsNode = isHostNetwork || [own, ...sidecars].some((one) => one.needsNode);
   const egress = await egressOf(pod, app, reach.host !== undefined, shared);
   const { cluster, k3s } = shared.config;
@@ -435,7 +472,7 @@ export async function rowOf(
     ...databases,
     uses: [...databases.uses, ...("lan" in egress ? called : [])],
     ...membership,
-    expose: network === undefined ? [] : await exposedBy(pod, app, network, listening, shared),
+    expose,
     ...egress,
     node: await nodeOf(pod, app, needsNode, shared),
     sysctls: isHostNetwork ? {} : sysctls,

@@ -42,7 +42,7 @@ describe("bramble apps import", () => {
         networks: ["shop"],
       });
       has(app("shop-backend"), { aliases: ["backend", "api"], expose: [8000], networks: ["shop"] });
-      has(app("shop-cache"), { aliases: ["cache"], expose: undefined, health: { port: 6379 } });
+      has(app("shop-cache"), { aliases: ["cache"], expose: [6379], health: { port: 6379 } });
     });
 
     it("replaces a name with an underscore only where it is a host", async () => {
