@@ -1,4 +1,5 @@
 import {
+  closingEntries,
   withUpdateClosed,
   readHistory,
   writeHistory,
@@ -23,6 +24,7 @@ import {
 } from "../../components/backup/restorer/jobs.ts";
 import { type CronJob, isDatabaseTag } from "../../components/backup/restorer/objects.ts";
 import { backupJobName } from "../../components/backup/settings";
+import { Unavailable } from "../../components/cluster/patience.ts";
 import { findObject, type Kubectl } from "../lib/kubectl/kubectl";
 import { recordRun } from "../lib/records/records";
 import { recoveryKey } from "../lib/pulumi/recoveryKey";
@@ -40,7 +42,7 @@ import {
   withApps,
 } from "./backup";
 import { backupsNear, isBackupId, listBackups, refuseUnknownCopy } from "./backups";
-import { deployedIn } from "./whileStopped";
+import { deployedIn, restorerFinishes } from "./whileStopped";
 import { messageOf } from "../lib/messageOf";
 
 interface RestoreChoice {
@@ -142,23 +144,36 @@ async function chooseBackups(
   );
 }
 
-/** Stops a group of apps, replaces their data, and starts them. Returns the outcomes, by tag. */
+/**
+ * Stops a group of apps, replaces their data, and starts them. Returns the outcomes, by tag.
+ *
+ * @param onRecorded is called once the ledger has the restore, which then outlasts this process.
+ */
 async function restoreGroup(
   options: RestoreAppOptions,
   cluster: Cluster,
   group: readonly App[],
   chosenBackups: ChosenBackups,
+  onRecorded: (stops: Stops) => void,
 ) {
   const stops = new Stops(cluster);
   const work = async (): Promise<ReadonlyMap<string, Outcome>> => {
     const [[data, copy = ""] = []] = chosenBackups;
     if (data && archiveName.test(copy))
       return new Map([[data.tag, await restoreArchive(options, cluster, data, copy)]]);
+    stops.onRestored = await closingEntries(
+      cluster,
+      group.map(({ name }) => name),
+      (history) =>
+        history.update?.state === "tried" ? withUpdateClosed(history).checkpoints : undefined,
+    );
     const {
       outcomes,
       problem = "",
       staysStopped,
-    } = await replaceData(cluster, stops, group, chosenBackups);
+    } = await replaceData(cluster, stops, group, chosenBackups, () =>
+      Promise.resolve(stops).then(onRecorded),
+    );
     if (staysStopped) cluster.tell(problem);
     return outcomes;
   };
@@ -187,7 +202,7 @@ async function restoreGroup(
  * are restored together. Those that fail stay as they were, and do not stop the others.
  *
  * @returns the exit code: 1 if the user did not confirm.
- * @throws Error with one line, after the table, if something was not restored or does not start.
+ * @throws Error after the table, if something was not restored or does not start.
  */
 export async function restoreAppData(options: RestoreAppOptions): Promise<number> {
   const { config, print, app, snapshot = "latest", empty, filled, confirm } = options;
@@ -231,14 +246,27 @@ export async function restoreAppData(options: RestoreAppOptions): Promise<number
   add(filled);
   await recordRun({ ...options, kind: "restore", nodes: [] }, async ({ phase }) => {
     const restored: App[][] = [];
+    /** The errors of the groups that get their data all the same, by app. */
+    const unfinished = new Map<string, string>();
     for (const group of groups) {
       const ofGroup = new Map([...chosenBackups].filter(([one]) => dataOf(group).includes(one)));
       const firstRow = rows.length;
       print(`restoring ${namesOf(group)} …\n`);
+      const run: { stops?: Stops; error?: unknown } = {};
       await phase(`restore ${namesOf(group)}`, () =>
-        restoreGroup(options, cluster, group, ofGroup),
-      ).then(add, (error: unknown) => rows.push([group[0]?.name ?? "", "-", failure(error)]));
-      if (!rows.slice(firstRow).some(hasFailed)) restored.push(group);
+        restoreGroup(options, cluster, group, ofGroup, (stops) => (run.stops = stops)),
+      ).then(add, (error: unknown) => {
+        run.error = error;
+        rows.push([group[0]?.name ?? "", "-", failure(error)]);
+      });
+      const failures = rows.slice(firstRow).filter(hasFailed);
+      if (failures.length === 0) restored.push(group);
+      const { restoring, undo } = run.stops ?? {};
+      const isLeft = Boolean(restoring?.steps.length) || run.error instanceof Unavailable;
+      if (restoring?.state !== "replacing" || undo?.isReverted === false || !isLeft) continue;
+      const then = snapshot === "latest" ? "" : ". After that: bramble apps backup";
+      const line = `the restore has not ended: ${restorerFinishes(namesOf(group), run.error)}${then}`;
+      for (const [name] of failures) unfinished.set(name, line);
     }
     for (const group of restored)
       await awaitStarted(cluster, group).catch((error: unknown) =>
@@ -248,11 +276,28 @@ export async function restoreAppData(options: RestoreAppOptions): Promise<number
       name,
       one,
       time || "-",
-      [result === "failed" ? "FAILED" : result, notes.join("; ")].filter(Boolean).join(": "),
+      [
+        result === "failed" ? (unfinished.has(name) ? "UNFINISHED" : "FAILED") : result,
+        notes.join("; "),
+      ]
+        .filter(Boolean)
+        .join(": "),
     ]);
     print(renderTable([["APP", "DATA", "BACKUP OF", "RESULT"], ...lines]));
-    const failedApps = new Set(rows.filter(hasFailed).map(([name]) => name));
-    if (failedApps.size > 0) throw new Error(`not restored: ${[...failedApps].join(", ")}`);
+    const failedApps = (what: string, isStart: boolean) => {
+      const found = rows
+        .filter(hasFailed)
+        .flatMap(([name, one]) =>
+          !unfinished.has(name) && (one === "its start") === isStart ? name : [],
+        );
+      return found.length > 0 ? [`${what}: ${[...new Set(found)].join(", ")}`] : [];
+    };
+    const errors = [
+      ...failedApps("not restored", false),
+      ...failedApps("restored, but not started", true),
+      ...new Set(unfinished.values()),
+    ];
+    if (errors.length > 0) throw new Error(errors.join("\n"));
   });
   // Back the restored data up. Otherwise the restorer would fill a lost volume from the newest
   // backup, which the user has just rejected.

@@ -1,7 +1,9 @@
 import {
+  closingEntries,
+  editHistory,
+  type History,
   readHistory,
   rollbackTargets,
-  writeHistory,
 } from "../../components/backup/changes/checkpoints";
 import {
   containersIn,
@@ -19,6 +21,7 @@ import {
 import { awaitStarted, Stops } from "../../components/backup/changes/Stops";
 import { differs, imageOf, type Version } from "../../components/backup/changes/version";
 import type { Config } from "../../config/schema";
+import { messageOf } from "../lib/messageOf";
 import { recordRun } from "../lib/records/records";
 import {
   checkStackEdits,
@@ -30,7 +33,7 @@ import { typedWord } from "../lib/terminal";
 import { trustFolder } from "../../components/app/spec";
 import { backUp, backedUpOf } from "./backup";
 import type { RunningApp } from "./findApp";
-import { deployedIn } from "./whileStopped";
+import { deployedIn, restorerFinishes } from "./whileStopped";
 
 type Container = ReturnType<typeof containersIn>[number];
 
@@ -105,9 +108,19 @@ function beforeEdit(config: Config, { name, before }: Version): StackEdits {
   return { [`apps.${name}.before`]: before.length > 0 ? inShortLines(before) : undefined };
 }
 
+/** How much of a rollback is known to be in the ledger. */
+type Recorded = "plan" | "versions" | undefined;
+
+/** An error's message without its advice to repeat the command, which could go back too far. */
+const withoutRepeat = (error: unknown) => messageOf(error).replace(/\n→ .*run this again.*/, "");
+
+const afterwards = (app: string) =>
+  `The stack file has the earlier version, and another rollback would go back one more update. When ${app} runs: bramble apps backup`;
+
 /**
  * `bramble apps rollback --data`: returns an app to its last checkpoint, together with the apps
- * that share its data. It deletes the checkpoint last, so that an interrupted run can be repeated.
+ * that share its data. The checkpoint stays until all data is back, so that a rollback that has
+ * failed can be repeated.
  */
 export async function rollBackData(
   app: RunningApp,
@@ -169,29 +182,51 @@ export async function rollBackData(
   for (const key of Object.keys(edits)) print(`Pulumi.${stack}.yaml: ${key} is set back\n`);
   if (!(await confirm(`This stops ${namesOf(group)}.`, name))) return 1;
 
+  const stops = new Stops(cluster);
+  const names = reverts.map(({ version }) => version.name);
+  const older = ({ checkpoints }: History) =>
+    checkpoints.filter(({ time }) => time < checkpoint.time);
+  stops.onRestored = await closingEntries(cluster, names, older);
+  let recorded: Recorded;
+  let replaced: StackEdits = {};
+  const onRecorded = (what: Recorded) => {
+    recorded = what;
+    // From here on, the apps start only in their earlier versions, even if this process is killed.
+    if (what === "plan") replaced = editStackFile(stack, edits, directory);
+  };
   const outcomes = await recordRun({ stack, directory, kind: "restore", nodes: [] }, ({ phase }) =>
     phase(`roll ${name} back`, () =>
-      revertApps(cluster, new Stops(cluster), group, reverts, chosenBackups, { app: name }),
+      revertApps(cluster, stops, group, reverts, chosenBackups, { app: name, onRecorded }),
     ),
   ).catch((error: unknown) => {
-    throw new Error(`${name} is not rolled back: ${(error as Error).message}`);
+    const hasReturned = stops.restoring?.state === "returning" && stops.undo === undefined;
+    if (hasReturned) editStackFile(stack, replaced, directory);
+    if (hasReturned || recorded === undefined)
+      throw new Error(`${name} is not rolled back: ${messageOf(error)}`);
+    const next =
+      recorded === "versions" && stops.undo?.isReverted !== false
+        ? `${restorerFinishes(namesOf(group), error)}. ${afterwards(name)}`
+        : `if bramble doctor says that ${name} stays stopped, run this again`;
+    throw new Error(`the rollback of ${name} has not ended: ${withoutRepeat(error)}\n→ ${next}`);
   });
   for (const [tag, { result, notes }] of outcomes)
     print(`${tag}: ${[result, ...notes].join("; ")}\n`);
-  editStackFile(stack, edits, directory);
-  for (const { live, version } of reverts) {
-    const { checkpoints } = await readHistory(cluster, version.name);
-    await writeHistory(cluster, version.name, {
-      checkpoints: checkpoints.filter(({ time }) => time < checkpoint.time),
-    });
+  for (const { live, version } of reverts)
     for (const part of ["files", "secrets"] as const)
       if (differs(version.template, podTemplate(live), [part]))
         print(
           `${version.name} had other ${part}: the next pulumi up gives it those of the stack file\n`,
         );
+  try {
+    for (const one of names)
+      await editHistory(cluster, one, (old) => ({ checkpoints: older(old) }));
+    await awaitStarted(cluster, group);
+    // Back the restored data up. Otherwise the restorer could fill a lost volume with the update's
+    // data.
+    return await backUp(app, items);
+  } catch (error) {
+    throw new Error(`${name} is rolled back, but ${withoutRepeat(error)}\n→ ${afterwards(name)}`, {
+      cause: error,
+    });
   }
-  await awaitStarted(cluster, group);
-  // Back the restored data up. Otherwise the restorer could fill a lost volume with the update's
-  // data.
-  return backUp(app, items);
 }

@@ -2,6 +2,7 @@ import { type Cluster, readDeployed } from "../../components/backup/changes/depl
 import { Stops } from "../../components/backup/changes/Stops";
 import type { Api } from "../../components/cluster/api";
 import { apiThrough } from "../../components/cluster/kubectl";
+import { Unavailable } from "../../components/cluster/patience.ts";
 import { type Clock, realClock } from "../../components/cluster/waiting";
 import type { Config } from "../../config/schema";
 import type { Kubectl } from "../lib/kubectl/kubectl";
@@ -33,6 +34,10 @@ export async function deployedIn(reached: ReachedCluster) {
   const cluster = clusterOf(reached);
   return { cluster, ...(await readDeployed(cluster.api, guardedStack(reached.config))) };
 }
+
+/** What becomes of a restore that is in the ledger, and that its command could not finish. */
+export const restorerFinishes = (apps: string, error?: unknown): string =>
+  `the restorer finishes it${error instanceof Unavailable ? " when the cluster is back" : ""}, and then starts ${apps}`;
 
 /** Stops apps, does work on their data, and starts them again. */
 export async function whileStopped<T>(

@@ -1,4 +1,6 @@
+import { createHash } from "node:crypto";
 import { type Api, read } from "../../cluster/api";
+import { readLedger } from "../observe";
 import { jobFrom } from "../restorer/jobs.ts";
 import { isDatabaseTag, pathOf } from "../restorer/objects.ts";
 import {
@@ -58,7 +60,7 @@ const maxBytes = 1_000_000;
 const historyPath = (restorer: string, app: string) =>
   pathOf("configmaps", restorer, historyName(app));
 
-export async function readHistory(
+async function storedHistory(
   { api, restorer }: Pick<Cluster, "api" | "restorer">,
   app: string,
 ): Promise<History> {
@@ -68,6 +70,52 @@ export async function readHistory(
     update: update === undefined ? undefined : (JSON.parse(update) as Checkpoint),
     checkpoints: JSON.parse(checkpoints) as Checkpoint[],
   };
+}
+
+/**
+ * The key `history.<app>` of the ledger. The restorer may write only the ledger, so this is how a
+ * restore changes a history, whoever finishes it.
+ */
+interface Remainder {
+  /** The digest of the stored history. Once that is written again, this entry no longer counts. */
+  readonly of: string;
+  /** The times of the checkpoints that stay. No update stays open. */
+  readonly kept: readonly string[];
+}
+
+const digestOf = (history: History) =>
+  createHash("sha256").update(JSON.stringify(history)).digest("hex").slice(0, 16);
+
+export async function readHistory(
+  cluster: Pick<Cluster, "api" | "restorer">,
+  app: string,
+): Promise<History> {
+  const stored = await storedHistory(cluster, app);
+  const targets = rollbackTargets(stored);
+  if (targets.length === 0 && !stored.update) return stored;
+  const ledger = await readLedger(cluster.api, cluster.restorer);
+  const remainder = JSON.parse(ledger?.[`history.${app}`] ?? "null") as Remainder | null;
+  if (remainder?.of !== digestOf(stored)) return stored;
+  return { checkpoints: targets.filter(({ time }) => remainder.kept.includes(time)) };
+}
+
+/**
+ * The entries for `onRestored` of `Stops` that close the open updates of these apps.
+ *
+ * @param keep chooses the checkpoints that stay. If it returns nothing, the history stays as it is.
+ */
+export async function closingEntries(
+  cluster: Cluster,
+  apps: readonly string[],
+  keep: (history: History) => readonly Checkpoint[] | undefined,
+): Promise<Record<string, string>> {
+  const entries: Record<string, string> = {};
+  for (const app of apps) {
+    const of = digestOf(await storedHistory(cluster, app));
+    const kept = keep(await readHistory(cluster, app))?.map(({ time }) => time);
+    if (kept) entries[`history.${app}`] = JSON.stringify({ of, kept } satisfies Remainder);
+  }
+  return entries;
 }
 
 /** The checkpoints that an app can go back to, the newest first. */

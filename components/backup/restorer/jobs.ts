@@ -166,6 +166,18 @@ export interface Restored extends Outcome {
 
 export const failed = (why: string): Outcome => ({ result: "failed", time: "", notes: [why] });
 
+/** Why a step has ended without a message of its own. `reason` is the word of Kubernetes. */
+function causeOf({ spec }: Pod, step: string, reason: string, exitCode = 0): string {
+  const host = spec.nodeName ?? "its host";
+  // containerd says the first of a container that is gone after a boot, and the kubelet the second.
+  if (reason === "Unknown") return `the job was cut off, because ${host} lost power or restarted`;
+  if (reason === "ContainerStatusUnknown")
+    return `the job was cut off, because ${host} restarted or removed its pod`;
+  if (reason === "Error" && [137, 143].includes(exitCode))
+    return `the job was stopped from outside, as by a shutdown of ${host}`;
+  return `${step}: ${reason}`;
+}
+
 export function outcomeOf(pod: Pod): Outcome {
   let outcome: Outcome = { result: "empty", time: "", notes: [] };
   for (const { name, state } of statusesOf(pod)) {
@@ -176,7 +188,7 @@ export function outcomeOf(pod: Pod): Outcome {
         .trim()
         .split("\n")
         .findLast((line) => !line.startsWith("progress: "));
-      return failed(last && reason === "Error" ? last : `${name}: ${reason}`);
+      return failed(last && reason === "Error" ? last : causeOf(pod, name, reason, exitCode));
     }
     const told = JSON.parse(message || "{}") as Partial<Outcome>;
     outcome = { ...outcome, ...told, notes: [...outcome.notes, ...(told.notes ?? [])] };

@@ -65,6 +65,7 @@ export interface Database extends Stored {
  * - `emptied.<tag>`: the time of `apps restore --empty`, until the next backup or restore.
  * - `compared.<tag>`: whether a database is known not to be older than its newest backup.
  * - `stopped`, `stopped.<id>`: see stopped.ts.
+ * - `history.<app>`: what a finished restore has left of the app's history; see changes/checkpoints.ts.
  * - `waits.<tag>`: why its data is not back yet. `restored.<tag>`: a `Restored`.
  */
 export type Ledger = Readonly<Record<string, string | undefined>>;

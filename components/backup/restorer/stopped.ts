@@ -36,6 +36,8 @@ export interface Stopped {
   readonly migrating?: Readonly<Record<string, string>> | undefined;
   /** The apps go back to the checkpoint of `app`. `isReverted`: they have its versions already. */
   readonly undo?: { readonly app: string; readonly isReverted: boolean } | undefined;
+  /** Entries that the ledger gets in the same write that records the success of the restore. */
+  readonly onRestored?: Readonly<Record<string, string>> | undefined;
   /** What the restorer last got from {@link holdOf}. */
   readonly hold?: Hold | undefined;
 }
@@ -52,6 +54,12 @@ export const stoppedIn = (ledger: Ledger = {}): [key: string, Stopped][] =>
   Object.entries(ledger).flatMap(([key, text]) =>
     /^stopped(\.|$)/.test(key) && text ? [[key, JSON.parse(text) as Stopped]] : [],
   );
+
+/** The `onRestored` of a record, once its apps have all the data and versions that were asked for. */
+export const restoredEntries = ({ restoring, undo, onRestored }: Stopped) =>
+  restoring?.state === "replacing" && restoring.steps.length === 0 && undo?.isReverted !== false
+    ? onRestored
+    : undefined;
 
 /** The namespace and name of each app of a record. */
 export const appsIn = ({ apps }: Stopped) =>
@@ -159,14 +167,15 @@ export function starter(api: Api, home: string): (seen: Seen, now: number) => Pr
     // A fill, which `reconcile` collects.
     if (labels?.[actionLabel] === "fill") return false;
     const outcome =
-      pod && !isLost
+      pod && (!isLost || wasCutOff(pod))
         ? outcomeOf(pod)
         : failed(`job ${job.metadata.name} was cut off on ${pod?.spec.nodeName ?? "its host"}`);
     const next = isIt
       ? advance(record.undo ? { ...now, isMixed: true } : now, outcome, isLost)
       : now;
     const notes = isIt && notesOf(step, outcome, Date.now());
-    const data = { ...notes, [key]: JSON.stringify({ ...record, restoring: next }) };
+    const advanced = { ...record, restoring: next };
+    const data = { ...notes, ...restoredEntries(advanced), [key]: JSON.stringify(advanced) };
     if ((await write(seen, data)) === undefined) return false;
     collected.add(uid);
     const options = { propagationPolicy: "Background", preconditions: { uid } };
