@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { registerChangeGuard } from "../components/backup/changes/registerChangeGuard";
+import { clientsOf } from "../components/backup/dataServers";
 import { namespacesBeforeDestroy, restorerNamespace } from "../components/workloads/backups";
 import { guardedStack, isData } from "../components/workloads/declaredApps";
 import { stackWorkloads } from "../components/workloads/workloads";
@@ -16,9 +17,11 @@ export function guardChanges(config: Config) {
     beforeDestroy: (kubeconfig: pulumi.Input<string> | undefined): void => {
       const { source, context } = config.cluster;
       const [restorer, namespaces] = [restorerNamespace(config), namespacesBeforeDestroy(config)];
+      const names = clientsOf(config.apps);
+      const clients = names.length > 0 ? names : undefined;
       const stack = pulumi
         .output(kubeconfig ?? "")
-        .apply((text) => ({ kubeconfig: text, source, context, restorer, namespaces }));
+        .apply((text) => ({ kubeconfig: text, source, context, restorer, namespaces, clients }));
       const hasData = stackWorkloads(config).some(({ backedUp }) => backedUp.some(isData));
       guard.beforeDestroy(namespaces.length > 0 ? stack : undefined, hasData);
     },

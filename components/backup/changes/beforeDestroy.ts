@@ -16,18 +16,26 @@ export interface DestroyedStack {
   readonly context?: string | undefined;
   readonly restorer: string;
   readonly namespaces: readonly string[];
+  /** The apps that can reach a database server or a queue. Earlier releases did not record them. */
+  readonly clients?: readonly string[] | undefined;
 }
 
 async function main(): Promise<void> {
-  const { kubeconfig, source, context, restorer, namespaces } = JSON.parse(
-    await text(process.stdin),
-  ) as DestroyedStack;
+  const {
+    kubeconfig,
+    source,
+    context,
+    restorer,
+    namespaces,
+    clients = [],
+  } = JSON.parse(await text(process.stdin)) as DestroyedStack;
   const patience = { mayBeOff: true };
   const api =
     source === "k3s" ? ownApi(kubeconfig, patience) : foreignApi(kubeconfig, context, patience);
   const cluster = { api, restorer, clock: realClock, tell: console.log };
   const { apps, data } = await readSettled(cluster, { namespaces });
-  await lastBackup(cluster, new Stops(cluster, deletionSeconds), apps, data);
+  const callers = apps.filter(({ name }) => clients.includes(name));
+  await lastBackup(cluster, new Stops(cluster, deletionSeconds), apps, data, callers);
 }
 
 main().catch((error: unknown) => {

@@ -1,10 +1,12 @@
 import { manualPage } from "../../../config/problems/manual";
 import { Unavailable } from "../../cluster/patience.ts";
+import { isServerImage } from "../dataServers";
 import { templateOf } from "../restorer/jobs.ts";
 import type { Container } from "../restorer/objects.ts";
-import type { App, Cluster, Controller, Data } from "./deployed";
+import { type App, type Cluster, type Controller, type Data, podTemplate } from "./deployed";
 import { runJobs } from "./runJobs";
 import type { Stops } from "./Stops";
+import { imageOf } from "./version";
 
 /** The environment variable that lets a change go ahead without its backup, if it is `true`. */
 export const skipVariable = "BRAMBLE_SKIP_BACKUP";
@@ -65,12 +67,28 @@ export function regularJob(
   };
 }
 
-/** Stops apps that are about to be deleted, and makes the backups that would restore them. */
+/** Whether an app is a database server or a queue. The job that dumps a server has its image. */
+function isServer({ controllers, data }: App): boolean {
+  const steps = data.flatMap(({ cronJob }) => templateOf(cronJob).initContainers ?? []);
+  const dumped = steps.flatMap((step) =>
+    step.name === "dump" && "image" in step ? [step.image] : [],
+  );
+  return controllers
+    .map((one) => imageOf({ template: podTemplate(one) }))
+    .some((image) => isServerImage(image) || dumped.includes(image));
+}
+
+/**
+ * Stops apps that are about to be deleted, and makes the backups that would restore them.
+ *
+ * @param clients more apps to stop, because they may write to a server that is backed up.
+ */
 export async function lastBackup(
   cluster: Cluster,
   stops: Stops,
   apps: readonly App[],
   data: readonly Data[],
+  clients: readonly App[] = [],
 ) {
   const existing = data.filter(({ exists }) => exists);
   const stopped = apps.filter(
@@ -78,7 +96,15 @@ export async function lastBackup(
       app.controllers.every(isDeployedByPulumi) && app.data.some((one) => existing.includes(one)),
   );
   const isStopped = (one: Data) => stopped.some((app) => app.data.includes(one));
-  await stops.during(stopped, async () => {
+  const ending = clients.filter((app) => app.controllers.every(isDeployedByPulumi));
+  const all = [...new Set([...stopped, ...ending])];
+  // No stack file says any more which of these apps calls which, so `Stops` cannot order them.
+  if (all.some(isServer))
+    await stops.during(
+      all.filter((app) => !isServer(app)),
+      () => Promise.resolve(),
+    );
+  await stops.during(all, async () => {
     const jobOf = (one: Data) => regularJob(one, { isStopped: isStopped(one) });
     // An incomplete backup will do for an update, which keeps the volume. Here the files that it
     // lacks may be deleted.

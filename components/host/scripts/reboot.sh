@@ -18,8 +18,11 @@ request() {
   # Without a listener the next connection is made only after the reboot, never to the old system.
   # This session lasts until it has printed its boot id. Not every system has both units.
   systemctl stop ssh.socket ssh.service 2>/dev/null || true
+  # systemd would end the pods that no drain has moved all at once, databases with their clients.
+  # shellcheck disable=SC2016 # the inner shell expands it
   systemd-run --quiet --no-block --collect --unit=bramble-reboot \
-    /bin/sh -c 'sleep 2; systemctl reboot || systemctl start ssh.service' || {
+    /bin/sh -c 'sleep 2; "$0" stop-clients; systemctl reboot || { systemctl start ssh.service; "$0" start; }' \
+    "$(realpath "$(dirname "$0")")/power.sh" || {
     systemctl start ssh.service
     fail "the reboot cannot be scheduled: run 'sudo systemctl reboot' and then pulumi up again"
   }

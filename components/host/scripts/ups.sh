@@ -61,10 +61,12 @@ watch() {
   mkdir -p "$(dirname "$ups_silence")"
   await_low "${option[ups]}" "${option[at]}"
   say "the UPS runs low: switching off in ${option[wait]} s"
-  sleep "${option[wait]}"
   # The battery runs out whatever fails here.
   [[ ${option[ups]} != *@localhost ]] || printf upsmon-shutdown-file >"$cut_power" || say "the UPS will not cut its output"
-  "$(dirname "$0")/power.sh" off || systemctl poweroff
+  "$(dirname "$0")/power.sh" off --wait "${option[wait]}" || {
+    sleep "${option[wait]}"
+    systemctl poweroff
+  }
 }
 
 declare -A option=()

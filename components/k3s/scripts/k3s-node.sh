@@ -138,7 +138,7 @@ release_monitoring() {
 drain_for_good() {
   local output
   for _ in {1..10}; do
-    output=$(kubectl drain "$1" --ignore-daemonsets --delete-emptydir-data --force --timeout=180s) && return 0
+    output=$(drain_in_order "$1" 180 --force) && return 0
     [[ $output == *" evicted"* ]] && all_ready "$1" || return 1
     say "waiting: pods still leave $1" >&2
   done

@@ -2,8 +2,9 @@
 # Stops and starts this host's part of the cluster. Data stays, and k3s starts at boot.
 # Usage: power.sh snapshot              saves an etcd snapshot, on a server
 #        power.sh stop [--virtual-ip ADDRESS]   stops k3s, then its pods
+#        power.sh stop-clients [--virtual-ip ADDRESS]   the same, but database servers and queues run on
 #        power.sh halt                  switches the host off, in two seconds
-#        power.sh off                   stops k3s and its pods, then the host: for a UPS that runs low
+#        power.sh off [--wait SECONDS]  stops k3s and its pods, then the host: for a UPS that runs low
 #        power.sh start                 starts k3s where it is installed
 #        power.sh await --nodes 'A B'   waits until kubelets answer and the nodes are Ready
 #        power.sh uncordon              uncordons the nodes that Bramble has cordoned
@@ -15,6 +16,8 @@ source "$(dirname "$0")/touch.sh"
 source "$(dirname "$0")/stopping.sh"
 
 readonly pod_patience=30
+# Each host reads the UPS every five seconds, and then stops k3s before its clients.
+readonly other_hosts_patience=$((pod_patience + 10))
 readonly node_patience=600
 
 unit_here() {
@@ -26,13 +29,37 @@ unit_here() {
 
 forget_failure() { if systemctl is-failed --quiet "$1"; then systemctl reset-failed "$1"; fi; }
 
-stop() {
+stop_k3s() {
   local unit
   unit=$(unit_here)
   if [[ -n $unit ]]; then
     systemctl stop "$unit"
     forget_failure "$unit"
   fi
+}
+
+stop_clients() {
+  stop_k3s
+  end_some clients "$pod_patience"
+  release_virtual_ip "$1"
+}
+
+# Hosts on a UPS do not talk to each other. So all end their clients at once, and one that has servers
+# waits for as long as the others may need. Usage: off SECONDS
+off() {
+  local last=$1
+  [[ $last -ge $other_hosts_patience || -z $(container_pids servers) ]] || last=$other_hosts_patience
+  # Without the lock: a battery waits for no other run, and for no step that fails.
+  stop_clients "" || true
+  sleep "$((last > SECONDS ? last - SECONDS : 0))"
+  stop "" || true
+  systemctl poweroff
+}
+
+stop() {
+  local unit
+  unit=$(unit_here)
+  stop_k3s
   end_containers "$pod_patience"
   release_virtual_ip "$1"
   sync
@@ -109,17 +136,17 @@ main() {
       lock
       stop "${option[virtual-ip]:-}"
       ;;
+    stop-clients)
+      lock
+      stop_clients "${option[virtual-ip]:-}"
+      ;;
     start)
       lock
       start
       ;;
     halt) halt ;;
-    off)
-      # Without the lock: a battery waits for no other run, and for no step that fails.
-      stop "" || true
-      systemctl poweroff
-      ;;
-    *) fail "unknown verb '$verb': use snapshot, stop, halt, off, start, await or uncordon" ;;
+    off) off "${option[wait]:-0}" ;;
+    *) fail "unknown verb '$verb': use snapshot, stop, stop-clients, halt, off, start, await or uncordon" ;;
   esac
 }
 

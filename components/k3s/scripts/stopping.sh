@@ -23,22 +23,52 @@ kill_containers() {
   for pid in $(pod_pids); do kill -KILL "$pid" 2>/dev/null || true; done
 }
 
-# Asks every container to end, as kubelet would, and kills what is left. For when k3s is off.
-# Usage: end_containers SECONDS [TEXT]     with it, only those that mount such a path are waited for
-end_containers() {
-  local patience=$1 waited=0 pid child left
-  for pid in $(shim_pids); do pkill -TERM -P "$pid" 2>/dev/null || true; done
-  while [[ $waited -lt $patience ]]; do
+# Database servers, queues, and the name server through which their clients find them. They are known by
+# their programs, because the API is off when containers are ended.
+readonly server_programs='postgres|postmaster|mariadbd|mysqld|mongod|(redis|valkey|keydb)-server|dragonfly|coredns'
+
+# The first process of each container. Usage: container_pids all|clients|servers
+container_pids() {
+  local pid shim kind serving=" "
+  # A server may run below an entry point or an operator's manager.
+  for pid in $(pgrep --exact "$server_programs" 2>/dev/null || true); do
+    while [[ ${pid:-0} -gt 1 && $serving != *" $pid "* ]]; do
+      serving+="$pid "
+      pid=$(ps -o ppid= -p "$pid" | tr -d ' ' || true)
+    done
+  done
+  for shim in $(shim_pids); do
+    for pid in $(pgrep -P "$shim" || true); do
+      kind=clients
+      [[ $serving != *" $pid "* ]] || kind=servers
+      [[ $1 != all && $1 != "$kind" ]] || say "$pid"
+    done
+  done
+}
+
+# Asks containers to end, as kubelet would, and kills those that do not.
+# Usage: end_some all|clients SECONDS [TEXT]     with it, only those that mount such a path are waited for
+end_some() {
+  local waited=0 pids pid left
+  pids=$(container_pids "$1")
+  for pid in $pids; do kill -TERM "$pid" 2>/dev/null || true; done
+  while [[ $waited -lt $2 ]]; do
     left=0
-    for pid in $(shim_pids); do
-      for child in $(pgrep -P "$pid"); do
-        if [[ -z ${2:-} ]] || grep -qsF "$2" "/proc/$child/mountinfo"; then left=$((left + 1)); fi
-      done
+    for pid in $pids; do
+      if grep -qsF "${3:-/}" "/proc/$pid/mountinfo"; then left=$((left + 1)); fi
     done
     [[ $left -gt 0 ]] || break
     sleep 1
     waited=$((waited + 1))
   done
+  for pid in $(container_pids "$1"); do kill -KILL "$pid" 2>/dev/null || true; done
+}
+
+# Ends every container, and the servers last: their clients may still have something to save. For when
+# k3s is off. Usage: end_containers SECONDS [TEXT]     as for end_some; both rounds get that time
+end_containers() {
+  [[ -z $(container_pids servers) ]] || end_some clients "$1"
+  end_some all "$@"
   kill_containers
 }
 

@@ -145,6 +145,26 @@ none_reboots() { [[ -z $(rebooting_others "$1") ]]; }
 
 await_reboots() { await "$reboot_seconds" "another node reboots for its updates" "rebooting_others $1" none_reboots "$1"; }
 
+# The names of the images of database servers and queues; see backup/dataServers.ts.
+readonly server_images='postg(res|resql|is)|(pgvect|timescaledb|vchord-)[^/]*|pgautoupgrade|paradedb|(mysql|percona|redis-stack)(-server)?|([^/:]*-)?mariadb(-aria)?|mongo(db(-community-server)?)?|redis|valkey|keydb|dragonfly'
+
+# Evicts database servers and queues last, so that their clients can save what they have buffered.
+# Usage: drain_in_order NODE SECONDS [FLAG...]
+drain_in_order() {
+  local node=$1 left=$2 began=$SECONDS servers flags=(--ignore-daemonsets --delete-emptydir-data "${@:3}")
+  servers=$(kubectl get pods --all-namespaces --field-selector "spec.nodeName=$node" --output \
+    'jsonpath={range .items[*]}/{.spec.containers[0].image} {.metadata.labels.app\.kubernetes\.io/name} {.metadata.labels.cnpg\.io/cluster}{"\n"}{end}' |
+    awk -v image="/($server_images)([:@][^/]*)?\$" 'NF > 2 || (NF == 2 && $1 ~ image) {print $2}' | paste -sd ,) || return 1
+  if [[ -n $servers ]]; then
+    kubectl drain "$node" "${flags[@]}" --timeout="${left}s" \
+      --pod-selector "app.kubernetes.io/name notin ($servers),"'!cnpg.io/cluster' || return 1
+    # The servers get time to end, however long their clients have taken.
+    left=$((left - SECONDS + began))
+    [[ $left -ge 60 ]] || left=$(($2 < 60 ? $2 : 60))
+  fi
+  kubectl drain "$node" "${flags[@]}" --timeout="${left}s" || return 1
+}
+
 # Cordons a node and drains it, PodDisruptionBudgets respected.
 # Usage: begin_maintenance NODE SECONDS       0 seconds: pods stay, k3s restarts under them
 begin_maintenance() {
@@ -163,7 +183,7 @@ begin_maintenance() {
     kubectl cordon "$node" >/dev/null
   fi
   say "draining $node"
-  if ! output=$(kubectl drain "$node" --ignore-daemonsets --delete-emptydir-data --timeout="${patience}s" 2>&1); then
+  if ! output=$(drain_in_order "$node" "$patience" 2>&1); then
     end_maintenance "$node"
     fail "draining $node did not finish in $patience s, so nothing was changed: $(grep -E 'error|Cannot evict|cannot' <<<"$output" | tail -n 1 | cut -c 1-300); see 'kubectl get poddisruptionbudgets -A', or set k3s.drainTimeout"
   fi

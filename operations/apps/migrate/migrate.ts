@@ -1,4 +1,5 @@
 import { databaseServers } from "../../../catalogue/services";
+import { clientsOf, isDataServer } from "../../../components/backup/dataServers";
 import { shellQuote } from "../../../components/remote/render";
 import { linkedApps, ownClaims } from "../../../config/apps/volumes";
 import { databasesIn } from "../../../config/derived";
@@ -62,6 +63,25 @@ async function findMoves(first: RunningApp, from: string) {
 }
 
 type Moves = Awaited<ReturnType<typeof findMoves>>;
+
+/**
+ * The old containers that can reach a database server which moves without them. Only those of its
+ * Compose project count: systemd itself stops the units that require another.
+ */
+function oldClients({ apps }: Config, moves: Moves) {
+  const moving = moves.map(({ app }) => app.app);
+  const found = moves.flatMap(({ app, old }) =>
+    clientsOf(apps, old.project === "" ? [] : [app.app])
+      .filter((name) => !moving.includes(name))
+      .flatMap((name) =>
+        containersOfApp(old.beside, name, apps[name]?.aliases).map((one) => ({
+          ...one,
+          app: name,
+        })),
+      ),
+  );
+  return [...new Map(found.map((one) => [one.name, one])).values()];
+}
 
 function findDatabases(
   { config, cluster, kubectl }: RunningApp,
@@ -149,7 +169,14 @@ export async function migrateApp(
   const { app: name, config, stack, directory, kubectl, namespace, print } = app;
   const moves = await findMoves(app, from);
   const names = moves.map((move) => move.app.app);
-  const oldContainers = moves.flatMap(({ containers }) => containers);
+  const clients = oldClients(config, moves);
+  const runningClients = back ? [] : clients.filter(({ isRunning }) => isRunning);
+  const rank = (move: Moves[number]) => Number(isDataServer(config.apps[move.app.app]));
+  // Clients stop before their servers, so that they can save what they have buffered.
+  const oldContainers = [
+    ...runningClients,
+    ...moves.toSorted((a, b) => rank(a) - rank(b)).flatMap(({ containers }) => containers),
+  ];
   // Sidecars first: an app may be in the network of its VPN.
   const start = () =>
     onOldHost(
@@ -168,6 +195,10 @@ export async function migrateApp(
     await start();
     await share(100);
     print(`${name} runs on ${from} again.\n`);
+    for (const one of clients.filter(({ isRunning }) => !isRunning))
+      print(
+        `Its client ${one.name} is stopped there: bramble apps migrate ${one.app} --from ${from} --back\n`,
+      );
     return 0;
   }
   const databases = findDatabases(app, from, moves);
@@ -177,6 +208,8 @@ export async function migrateApp(
     await kubectl(["get", traefikServices, `${one}-previous`, "--namespace", namespace]);
   }
   print(await planOf(moves, databases));
+  for (const one of runningClients)
+    print(`Its client ${one.name} stops first, and stays stopped.\n`);
   if (!(await confirm("Move it?", name))) return 1;
   const withVolumes = moves.filter(({ volumes }) => volumes.length > 0);
   const all = moves.flatMap(({ volumes }) => volumes);

@@ -18,14 +18,17 @@ export function shutdownOrder(hosts: readonly HostConfig[]): HostConfig[] {
   return [...of("agent"), ...of("server")];
 }
 
-/** Stops k3s and its pods, one host at a time. */
+/** Stops k3s and its pods, one host at a time. Databases outlast their clients on all hosts. */
 async function stopAll({ access, recorder }: PowerRun, hosts: readonly HostConfig[]) {
   const { virtualIp } = access.config.k3s;
   for (const host of shutdownOrder(hosts)) {
     const args =
-      host.role === "server" && virtualIp ? ["stop", "--virtual-ip", virtualIp] : ["stop"];
+      host.role === "server" && virtualIp
+        ? ["stop-clients", "--virtual-ip", virtualIp]
+        : ["stop-clients"];
     await recorder.phase(`stop ${host.name}`, () => powerRun(access, [host], args, stopSeconds));
   }
+  await recorder.phase("stop the databases", () => powerRun(access, hosts, ["stop"], stopSeconds));
 }
 
 /** Powers off hosts and waits until they stop answering. */

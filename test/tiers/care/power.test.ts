@@ -31,7 +31,14 @@ describe("the whole cluster is switched off and on", () => {
     assert.equal(run?.outcome, "succeeded");
     assert.deepEqual(
       run.phases.map(({ name }) => name),
-      ["snapshot", `stop ${third}`, `stop ${second}`, `stop ${first}`, "switch off"],
+      [
+        "snapshot",
+        `stop ${third}`,
+        `stop ${second}`,
+        `stop ${first}`,
+        "stop the databases",
+        "switch off",
+      ],
     );
   });
 

@@ -12,7 +12,41 @@ function startPod(host: Host, name: string, container: string): void {
     ${until(`[ -e /run/${name}.up ]`)}`);
 }
 
+/** A server below an entry point, and a client that needs it a second after SIGTERM. */
+function startClientAndServer(host: Host): void {
+  host.sh("cp /bin/sleep /usr/local/bin/postgres");
+  startPod(host, "server", "postgres 600 & trap 'kill $!; touch /run/closed; exit' TERM");
+  startPod(host, "client", "trap '/bin/sleep 1; pgrep -x postgres && touch /run/saved; exit' TERM");
+}
+
 describe("power.sh and stopping.sh", () => {
+  for (const [verb, isClosed] of [
+    ["stop", true],
+    ["stop-clients", false],
+  ] as const)
+    it(
+      `lets a client save to its database in ${verb}`,
+      onHost((host) => {
+        startClientAndServer(host);
+        succeeded(host.script("power.sh", [verb]));
+        assert.deepEqual([host.exists("/run/saved"), host.exists("/run/closed")], [true, isClosed]);
+      }),
+    );
+
+  it(
+    "keeps a database for the clients on other hosts when the UPS runs low",
+    onHost((host) => {
+      startClientAndServer(host);
+      host.standIn(
+        "sleep",
+        '[ "$1" -lt 10 ] || ls /run/saved /run/closed >/run/meanwhile; /bin/sleep 0.5',
+      );
+      succeeded(host.script("power.sh", ["off", "--wait", "0"]));
+      assert.equal(host.read("/run/meanwhile"), "/run/saved\n");
+      assert.ok(host.exists("/run/closed"));
+    }),
+  );
+
   it(
     "switches off after the pods have ended, of which pause ends at once",
     onHost((host) => {

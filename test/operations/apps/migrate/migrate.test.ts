@@ -115,6 +115,45 @@ describe("bramble apps migrate", () => {
       assert.match(readFileSync(file, "utf8"), /percent: 100/);
     }));
 
+  it("stops the old clients of a database server before it, and nothing else", () => {
+    const containers = ["store", "web", "other"].map((name) =>
+      container(name, {}, { "com.docker.compose.project": "notes" }),
+    );
+    return withHost(containers, async (changes, directory) => {
+      const config = configSchema.parse({
+        apps: {
+          store: { image: "redis:8", networks: ["notes"] },
+          web: { image: "acme/web:1", networks: ["notes"] },
+          other: { image: "acme/other:1" },
+        },
+      });
+      const items = ownAppSpecs(config.apps).map((spec) => renderDeployment(spec));
+      const status = { replicas: 1, updatedReplicas: 1, availableReplicas: 1 };
+      const kubectl = (args: readonly string[]) =>
+        Promise.resolve(
+          JSON.stringify(
+            args.includes("--all-namespaces") ? { items } : { metadata: {}, spec: {}, status },
+          ),
+        );
+      await migrateApp(
+        {
+          stack: "home",
+          directory,
+          app: "store",
+          namespace: "apps",
+          cluster: [],
+          config,
+          kubectl,
+          workload: await findWorkload(kubectl, config, "store"),
+          print: () => undefined,
+          attached: () => Promise.resolve(0),
+        },
+        { from: "old", back: false, confirm: () => Promise.resolve(true) },
+      );
+      assert.equal(changes(), "podman stop web\npodman stop store\n");
+    });
+  });
+
   it("moves apps that share a volume together, with sidecars and writable files, and no folder of a NAS", () =>
     withHost([], async (changes, directory) => {
       const image = "ghcr.io/acme/notes:1";

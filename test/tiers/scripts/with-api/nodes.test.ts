@@ -104,6 +104,50 @@ describe("k3s-node.sh and volumes.sh", () => {
     }),
   );
 
+  for (const [name, drain] of Object.entries({
+    away,
+    evacuate: (host: Host) => run(host, "evacuate"),
+  }))
+    it(
+      `evicts databases and queues after their clients in ${name}`,
+      withApi((host) => {
+        const pod = (app: string, image: string, label = "app.kubernetes.io/name") => ({
+          apiVersion: "v1",
+          kind: "Pod",
+          metadata: {
+            name: app,
+            labels: { [label]: app },
+            ownerReferences: [
+              { apiVersion: "apps/v1", kind: "ReplicaSet", name: app, uid: app, controller: true },
+            ],
+          },
+          spec: {
+            nodeName: "pi-2",
+            terminationGracePeriodSeconds: 0,
+            containers: [{ name: app, image }],
+          },
+        });
+        create(
+          host,
+          server("pi-1"),
+          node("pi-2"),
+          pod("web", "acme/web:1-mariadb"),
+          pod("admin", "mongo-express:1"),
+          pod("db", "ghcr.io/immich-app/postgres:14@sha256:ab"),
+          pod("queue", "redis"),
+          pod("shared", "ghcr.io/cloudnative-pg/postgresql:18", "cnpg.io/cluster"),
+        );
+        host.write("/run/rounds", "");
+        k3sAnswers(
+          host,
+          '"kubectl drain "*) kubectl get pods --output name | xargs >>/run/rounds ;;',
+        );
+        succeeded(drain(host));
+        assert.equal(host.read("/run/rounds").split("\n")[1], "pod/db pod/queue pod/shared");
+        assert.deepEqual(fields(host, "pods"), []);
+      }),
+    );
+
   it(
     "drains a node that leaves for as long as pods go",
     withApi((host) => {
