@@ -188,7 +188,7 @@ export function outcomeOf(pod: Pod): Outcome {
         .trim()
         .split("\n")
         .findLast((line) => !line.startsWith("progress: "));
-      return failed(last && reason === "Error" ? last : causeOf(pod, name, reason, exitCode));
+      return failed(last && reason === "Error" ? last : causeOf(pod, name ?? "", reason, exitCode));
     }
     const told = JSON.parse(message || "{}") as Partial<Outcome>;
     outcome = { ...outcome, ...told, notes: [...outcome.notes, ...(told.notes ?? [])] };
