@@ -2,31 +2,35 @@ import * as pulumi from "@pulumi/pulumi";
 import { change, read } from "../../cluster/api";
 import { readinessOf } from "../../cluster/ClusterProvider";
 import type { Failure, Rollouts } from "../../cluster/rollout/Rollouts";
+import type { Workload } from "../../cluster/rollout/workloads";
 import { runError } from "../../cluster/runError";
-import { waitUntil, type Watch } from "../../cluster/waiting";
+import { type Wait, waitUntil, type Watch } from "../../cluster/waiting";
 import { type Outside, valueOf, withHook } from "../../engine/outside";
 import { ageOf } from "../observe";
 import { unwatchedSeconds, maintenanceJobName, sharedName } from "../settings";
 import { deleteHistory, existingData, readHistory, staysUp } from "./checkpoints";
 import {
   type App,
+  asWriter,
   type Controller,
   controllerPath,
   controllersOf,
   dataOf,
   type DeclaredStack,
-  groupOf,
-  groupsOf,
   isCanary,
   keyOf,
   appNameIn,
   namesOf,
   podTemplate,
   readSettled,
+  storageOf,
   tagsOf,
 } from "./deployed";
+import { forecastOf } from "./forecast";
+import { type Group, groupApps } from "./Group";
 import { lastBackup, notBackedUp, skipVariable } from "./lastBackup";
-import { Order, type Step } from "./Order";
+import { besideCanary, type Scope } from "./obstacle";
+import { Order, Signal, type Step } from "./Order";
 import {
   hasStorage,
   isController,
@@ -37,7 +41,7 @@ import {
 } from "./ProgramApps";
 import { clientImage, pullClient, pullImages } from "./pullImages";
 import { awaitRelease, deletionSeconds, Stops } from "./Stops";
-import { type Run, type Scope, Update } from "./Update";
+import { type Run, Update } from "./Update";
 import { differs } from "./version";
 
 export interface GuardedStack extends Required<DeclaredStack> {
@@ -76,6 +80,9 @@ export class ChangeGuard {
   /** The keys of the controllers that this run has stopped in order to remove them. */
   private stoppedForRemoval: readonly string[] = [];
   private removal: Stops | undefined;
+  private readonly connected = new Signal();
+  private grouping: Promise<Group[]> | undefined;
+  private knownGroups: readonly Group[] = [];
   private run: Run | undefined;
   private rollouts: Rollouts | undefined;
 
@@ -85,7 +92,7 @@ export class ChangeGuard {
   ) {
     this.isNew = outside.past?.resources.some(({ type }) => isController(type)) === false;
     this.apps = new ProgramApps(outside.past, stack.apps, stack.restorer);
-    this.order = new Order(stack.declared, this.apps);
+    this.order = new Order(() => this.groups());
   }
 
   /**
@@ -96,16 +103,43 @@ export class ChangeGuard {
   connect(watch: Watch | undefined, rollouts?: Rollouts): void {
     this.rollouts = rollouts;
     if (rollouts) rollouts.beforeFailure = this.endUpdates;
+    if (rollouts) rollouts.absentPeers = this.absentPeers;
     this.run = watch && {
       ...watch,
       restorer: this.stack.restorer,
       undoes: this.stack.undoes,
       inTurn: (work) => (this.queue = this.queue.then(work, work)),
       beforeOf: (key) => this.apps.beforeOf(key),
-      changes: (key) => this.apps.changes(key),
+      order: this.order,
       added: this.added,
     };
+    this.connected.give();
   }
+
+  /** The groups of this run. They are read once, before the first step of any app. */
+  private groups(): Promise<Group[]> {
+    const { undoes, hasBackups } = this.stack;
+    const settings = { undoes, backsUp: hasBackups && !this.isSkipped };
+    return (this.grouping ??= this.connected.given.then(async () => {
+      const removed = this.apps.removed().filter(hasStorage).map(keyOf);
+      const { apps = [] } = this.run ? await readSettled(this.run, this.stack) : {};
+      const isRemoved = (app: App) => app.controllers.some((one) => removed.includes(keyOf(one)));
+      const remaining = apps.filter((app) => !isRemoved(app));
+      return (this.knownGroups = await groupApps(remaining, this.apps, settings));
+    }));
+  }
+
+  private async groupOf(name: string): Promise<Group | undefined> {
+    return (await this.groups()).find((group) => group.member(name));
+  }
+
+  private readonly absentPeers = async ({ name, namespace }: Workload): Promise<Wait[]> => {
+    const caller = this.updates.length > 0 && (await this.groupOf(name))?.member(name);
+    if (!caller || caller.namespace !== namespace) return [];
+    const isCrashing = (app: string) => this.rollouts?.isCrashing(app) === true;
+    const waits = this.updates.map(({ starts }) => starts.absentFor(caller, isCrashing));
+    return (await Promise.all(waits)).flat();
+  };
 
   /**
    * Adds the hooks. It reads plain inputs, so register it before any transformation that turns
@@ -148,7 +182,12 @@ export class ChangeGuard {
     // An adopted app has no `spec`: Pulumi never changes its pod, so it needs no hook.
     if (!this.apps.isOfApp(inputs) || (isController(type) && !inputs.spec)) return undefined;
     const part = isController(type) ? "pod" : kind === "Job" ? "before" : "config";
-    const step: Step = { key: owner, part, resource };
+    const step: Step = {
+      key: owner,
+      part,
+      resource,
+      ready: () => readinessOf(opts)?.ready(resource),
+    };
     this.order.steps.push(step);
     const before = () => this.beforeStep(step);
     if (part !== "config") return hooked(before, step, () => (step.work = this.afterStep(step)));
@@ -198,11 +237,15 @@ export class ChangeGuard {
   };
 
   private async announceVerdicts(): Promise<void> {
-    for (const { key, part, work } of this.outside.isPreview || !this.run ? [] : this.order.steps) {
+    if (this.outside.isPreview) return;
+    // The groups may be waiting for a resource that has failed.
+    const members = this.knownGroups.flatMap((group) => group.members);
+    for (const { key, part, work } of this.order.steps) {
+      const { change } = members.find(({ name }) => name === appNameIn(key)) ?? {};
       if (part !== "pod" || isCanary(key)) continue;
       const verdict =
         this.begun.get(key)?.update.verdictOf(key) ??
-        (!work && this.apps.changes(key) && "not begun");
+        (!work && (change === "version" || change === "added") && "not begun");
       if (verdict)
         await this.outside.announce(
           `${appNameIn(key)}: ${verdict}`,
@@ -217,20 +260,22 @@ export class ChangeGuard {
   }
 
   async beforeRemoval(): Promise<void> {
-    const removed = this.apps.removed();
+    const removed = this.apps.removed().filter(hasStorage);
     if (removed.length === 0) return;
     const names = namesOf(removed.map(({ metadata }) => metadata));
     await this.whenConnected(`${names} is not removed`, async (run) => {
-      const isRemoved = (app: Controller) => removed.map(keyOf).includes(keyOf(app));
+      const isRemoved = (app: Controller) => this.apps.removed().map(keyOf).includes(keyOf(app));
       if (!(await this.skipsBackup(names))) {
         const namespaces = [
           ...this.stack.namespaces,
           ...removed.map((one) => one.metadata.namespace),
         ];
         const { apps } = await readSettled(run, { ...this.stack, namespaces });
-        const data = existingData(apps.filter(({ controllers }) => controllers.some(isRemoved)));
+        const leaving = apps.filter(({ controllers }) => controllers.some(isRemoved));
+        const data = existingData(leaving);
         const users = apps.filter(
-          (app) => app.controllers.length > 0 && app.data.some((one) => data.includes(one)),
+          (app) =>
+            app.controllers.length > 0 && asWriter(app).data.some((one) => data.includes(one)),
         );
         if (data.length === 0) return;
         await this.outside.announce(
@@ -239,7 +284,7 @@ export class ChangeGuard {
         this.stoppedForRemoval = removed.map(keyOf);
         if (this.outside.isPreview) return;
         const stops = (this.removal = new Stops(run));
-        await lastBackup(run, stops, users, data);
+        await lastBackup(run, stops, users, data, leaving);
         await stops.start(controllersOf(users).filter((one) => !isRemoved(one)));
         stops.seconds = deletionSeconds;
         await stops.save();
@@ -252,22 +297,26 @@ export class ChangeGuard {
   /** The apps in the cluster, except those that this run has stopped in order to remove them. */
   private async remainingApps(run: Run): Promise<App[]> {
     const { apps } = await readSettled(run, this.stack);
-    return apps.filter(
-      ({ controllers }) => !controllers.some((one) => this.stoppedForRemoval.includes(keyOf(one))),
-    );
+    return apps
+      .map(asWriter)
+      .filter(
+        ({ controllers }) =>
+          !controllers.some((one) => this.stoppedForRemoval.includes(keyOf(one))),
+      );
   }
 
   /**
    * Runs before Pulumi changes a part of an app. If that change makes a new version, it pulls the
    * images and backs the data up.
    */
-  private beforeStep({ key, part }: Step): Promise<void> {
+  private beforeStep(step: Step): Promise<void> {
+    const { key, part } = step;
     const [name, wanted, { isPreview }] = [appNameIn(key), this.apps.wanted.get(key), this.outside];
     const work = async (run: Run) => {
-      if (!wanted?.spec) return;
+      const group = await this.groupOf(name);
+      if (!wanted?.spec || !group) return;
       this.updateOf(name)?.refuseIfEnded(name);
-      if (!this.updateOf(name))
-        await awaitRelease(run, this.stack, this.order.groupOf(name), isPreview);
+      if (!this.updateOf(name)) await awaitRelease(run, this.stack, group.members, isPreview);
       const live = await this.apps.liveOf(run.api, wanted);
       if (live === undefined) {
         // The `before` of a new app migrates the data of its group like any other.
@@ -282,15 +331,18 @@ export class ChangeGuard {
       const template = (await valueOf<object>(podTemplate(wanted))) ?? {};
       const isNewVersion = part === "before" || differs(template, podTemplate(live));
       if (!isNewVersion && (part === "config" || isPreview)) return;
-      if (part === "config") this.apps.rotated.add(key);
       if (this.isClosed) throw runError(`${name} is not updated, because the run has failed`);
-      const update = await this.updateFor(run, live, isNewVersion);
-      if (isNewVersion) await this.announce(update);
+      // On its own, a step that changes only limits could start its app during the group's backup.
+      const joins =
+        group.member(name)?.change === "pod" && group.has("version") && group.terms.isArmed;
+      const update = await this.updateFor(run, group, step, live, isNewVersion || joins);
+      if (isNewVersion) await this.announce(update, key, wanted);
       if (isPreview) return;
       this.begun.set(key, { update, live });
       try {
         // Pull the images of the whole group, so that a typo shows before any app is stopped.
-        for (const app of isNewVersion ? update.group : []) await this.pull(run, app, live, wanted);
+        for (const app of update.scope === "pod" ? [] : update.apps)
+          await this.pull(run, app, live, wanted);
         await update.prepare(live, await this.apps.secretOf(key));
         if (part !== "config") await update.begin(key, live, part);
       } catch (error) {
@@ -303,25 +355,38 @@ export class ChangeGuard {
 
   /** The update of an app's group in this run. */
   private updateOf(name: string): Update | undefined {
-    return this.updates.find((one) => one.scope !== "pod" && one.has(name));
+    return this.updates.find((one) => one.scope !== "pod" && !one.isSettled && one.has(name));
   }
 
-  private async updateFor(run: Run, live: Controller, isNewVersion: boolean): Promise<Update> {
+  private async updateFor(
+    run: Run,
+    group: Group,
+    step: Step,
+    live: Controller,
+    isNewVersion: boolean,
+  ): Promise<Update> {
     const name = appNameIn(keyOf(live));
-    const apps = this.updateOf(name)?.group ?? (await this.remainingApps(run));
+    const apps = this.updateOf(name)?.apps ?? (await this.remainingApps(run));
     const named = apps.filter((app) => app.name === name);
     const hasData =
-      hasStorage(live) || writesFiles(live) || named.some(({ servers }) => servers.length > 0);
+      storageOf(podTemplate(live)).databases.length > 0 ||
+      writesFiles(live) ||
+      named.some(({ servers }) => servers.length > 0);
     let scope: Scope = isNewVersion ? "version" : "pod";
     if (isNewVersion && hasData && (await this.skipsBackup(name, dataOf(named).length > 0)))
       scope = "versionWithoutBackup";
     const begun = this.updateOf(name);
     if (begun) return begun;
-    const update = new Update(run, scope === "version" ? groupOf(named, apps) : named, scope);
+    const members = scope === "version" ? apps.filter((app) => group.member(app.name)) : named;
+    const readers = apps.filter(
+      (app) =>
+        !members.includes(app) &&
+        app.controllers.length > 0 &&
+        existingData(members).some(({ tag }) => app.reads.includes(tag)),
+    );
+    const update = new Update(run, group, members, scope, readers);
     this.updates.push(update);
-    // A step that fails ends the update, or else the run, and reports its own error.
-    const steps = this.order.steps.filter(({ key }) => update.has(appNameIn(key)));
-    void Promise.allSettled([this.order.ended(steps).then(() => update.end())]);
+    if (!this.outside.isPreview) this.order.endUpdate(group, members, step, () => update.end());
     return update;
   }
 
@@ -416,11 +481,9 @@ export class ChangeGuard {
         this.begun.delete(key);
         return undefined;
       }
-      const peers = this.stack.declared.find((app) => app.name === name)?.calls ?? [];
+      const peers = this.stack.declared.find((app) => app.name === name)?.reaches ?? [];
       const workload = { kind: "Deployment", namespace, name, wanted: spec } as const;
-      return rollouts?.trial(workload, peers, isOver, (pods) => {
-        update.observe(name, pods);
-      });
+      return rollouts?.trial(workload, peers, isOver, update.starts.watcherOf(name));
     });
   }
 
@@ -450,9 +513,11 @@ export class ChangeGuard {
       const users = apps.filter((app) =>
         existingData([app]).some(({ cronJob }) => cronJob.metadata.namespace === server),
       );
-      for (const group of groupsOf(users, apps)) {
-        await this.announceBackup(group, ` of ${server}`);
-        if (!this.outside.isPreview) await new Update(run, group, "version").saveOnly();
+      for (const group of await this.groups()) {
+        const members = apps.filter(({ name }) => group.member(name));
+        if (!members.some((app) => users.includes(app))) continue;
+        await this.announceBackup(members, ` of ${server}`);
+        if (!this.outside.isPreview) await new Update(run, group, members, "version").saveOnly();
       }
     });
   }
@@ -467,15 +532,16 @@ export class ChangeGuard {
     );
   }
 
-  private async announce(update: Update): Promise<void> {
-    const { outside, stack } = this;
-    if (update.scope === "versionWithoutBackup") return;
-    await this.announceBackup(update.group);
-    await outside.announce(
-      stack.undoes
-        ? "if a new version cannot start, its app goes back to the earlier version and data; see ops.undoFailedUpdates"
-        : "if a new version cannot start, it stays, because ops.undoFailedUpdates is false",
-    );
+  private async announce(update: Update, key: string, wanted: Controller): Promise<void> {
+    const { group, terms, readers } = update;
+    if (update.scope === "version") await this.announceBackup(update.apps);
+    const app = group.member(appNameIn(key));
+    const untried = [
+      isCanary(key) && besideCanary,
+      wanted.spec.jobTemplate !== undefined && "it runs only on its `schedule`",
+      this.rollouts === undefined && "BRAMBLE_SKIP_AWAIT is set",
+    ].find((why) => why !== false);
+    if (app) await this.outside.announce(forecastOf(group, app, terms, readers, untried));
   }
 
   private async announceBackup(group: readonly App[], ofServer = ""): Promise<void> {

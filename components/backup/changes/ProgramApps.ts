@@ -5,6 +5,7 @@ import { valueOf } from "../../engine/outside";
 import { pathOf } from "../restorer/objects.ts";
 import { readHistory } from "./checkpoints";
 import {
+  type App,
   containersIn,
   type Controller,
   controllerPath,
@@ -61,14 +62,20 @@ export async function lacksFiles(api: Api, configMap: Named): Promise<boolean> {
   );
 }
 
+/**
+ * What a run does to an app.
+ *
+ * - `added`: the cluster does not have it.
+ * - `version`: it gets another image, command, variable, file or secret.
+ * - `pod`: it gets other limits, probes or the like, or was stopped.
+ * - `none`: its pod stays as it is.
+ */
+export type Change = "added" | "version" | "pod" | "none";
+
 /** The apps as the program wants them, and as Pulumi's state has them. Keys are `<namespace>/<name>`. */
 export class ProgramApps {
   readonly wanted = new Map<string, Controller>();
-  /** The apps whose Secret gets other values. Only its hook can tell, since they are outputs. */
-  readonly rotated = new Set<string>();
   private readonly secrets = new Map<string, ConfigMapOrSecret>();
-  /** The controllers as this run has found them. */
-  private readonly found = new Map<string, Controller>();
   private readonly recorded: readonly Recorded[];
 
   /** @param appKeys the keys of the user's own apps and of the media apps. */
@@ -106,7 +113,6 @@ export class ProgramApps {
     const { inputs, outputs } = this.recordedAs(key) ?? {};
     const live = inputs && (await read<Controller>(api, controllerPath(inputs as Controller)));
     if (!live) return false;
-    this.found.set(key, live);
     // An update that has never ended needs a step too, whose hook reports and closes it.
     const history =
       object.kind === inputs.kind &&
@@ -125,22 +131,27 @@ export class ProgramApps {
     );
   }
 
-  isNew(key: string): boolean {
-    return this.recordedAs(key) === undefined;
+  async changeOf({ namespace, name, controllers }: App): Promise<Change> {
+    const key = `${namespace}/${name}`;
+    const [wanted, live] = [this.wanted.get(key), controllers.find((one) => keyOf(one) === key)];
+    if (!wanted?.spec || !this.appKeys.includes(key)) return "none";
+    if (live === undefined) return "added";
+    // The checksum of the secrets is an output. A preview does not know that of new ones.
+    const template = (await valueOf<object>(podTemplate(wanted))) ?? {};
+    if (differs(template, podTemplate(live))) return "version";
+    const recorded = podTemplate({ spec: {}, ...this.recordedAs(key)?.inputs } as Controller);
+    const isSame =
+      controllerPath(live) === controllerPath(wanted) &&
+      live.spec.replicas !== 0 &&
+      !differs(JSON.parse(JSON.stringify(template)) as object, recorded, ["pod"]);
+    return isSame ? "none" : "pod";
   }
 
-  /** Whether an app is new, or gets another image, command, variable, file or secret. */
-  changes(key: string): boolean {
-    const old = this.found.get(key) ?? (this.recordedAs(key)?.inputs as Controller | undefined);
-    const wanted = podTemplate(this.wanted.get(key) ?? { spec: {} });
-    return !old || this.rotated.has(key) || differs(wanted, podTemplate(old), ["program", "files"]);
-  }
-
-  /** The apps with data that this run removes or disables, as the state has them. */
+  /** The apps that this run removes or disables, as the state has them. */
   removed(): Controller[] {
     return this.recorded
       .flatMap(({ type, inputs }) => (isController(type) ? (inputs as Controller) : []))
-      .filter((app) => !this.isOfApp({ ...app, kind: "Deployment" }) && hasStorage(app));
+      .filter((app) => !this.isOfApp({ ...app, kind: "Deployment" }));
   }
 
   /** An app's `before` command in the state: empty if it has none, undefined without a state. */

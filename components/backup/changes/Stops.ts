@@ -1,4 +1,5 @@
 import { randomBytes } from "node:crypto";
+import { isDeepStrictEqual } from "node:util";
 import { change, list, read } from "../../cluster/api";
 import { deadHost } from "../../cluster/nodes";
 import { Unavailable } from "../../cluster/patience.ts";
@@ -23,6 +24,7 @@ import {
   appsIn,
   holdOf,
   migrating,
+  restoredEntries,
   type Running,
   type Stopped,
   stoppedIn,
@@ -39,7 +41,9 @@ import {
   type DeclaredStack,
   isCanary,
   livePods,
+  mayWriteTo,
   namesOf,
+  reachable,
   readDeployed,
   savedFolder,
   storageOf,
@@ -66,6 +70,9 @@ export const deletionSeconds = 300;
 /** Seconds without a heartbeat after which another run counts as ended. */
 const silentSeconds = 15;
 
+/** The entry of an app that runs again: the restorer has no field of it to set back. */
+const resumed: Running = {};
+
 const stopPathOf = (app: Controller) =>
   controllerPath(app) + (app.spec.jobTemplate ? "" : "/scale");
 
@@ -73,6 +80,19 @@ export const runningOf = ({ spec }: Controller): Running =>
   spec.jobTemplate ? { suspend: spec.suspend ?? false } : { replicas: spec.replicas ?? 1 };
 
 const isScheduled = ({ spec }: Controller) => spec.jobTemplate !== undefined;
+
+/** The order in which apps stop: each can still save what it has buffered to those after it. */
+function callersFirst(apps: readonly App[]): App[][] {
+  if (apps.length === 0) return [];
+  const behind = new Map(
+    apps.map((app) => [app, reachable(app, (by) => apps.filter((one) => mayWriteTo(by, one)))]),
+  );
+  const precedes = (one: App, other: App) =>
+    behind.get(one)?.includes(other) === true &&
+    (!behind.get(other)?.includes(one) || (other.role === "database" && one.role !== "database"));
+  const later = apps.filter((app) => apps.some((other) => precedes(other, app)));
+  return [apps.filter((app) => !later.includes(app)), ...callersFirst(later)];
+}
 
 /**
  * Stops apps, and pauses Argo CD for them, for as long as this process lives. It records the
@@ -85,6 +105,8 @@ export class Stops {
   /** See `Stopped` for these two. */
   readonly migrating = new Map<string, string>();
   undo: Stopped["undo"];
+  onRestored: Stopped["onRestored"];
+  /** By API path, how each app ran before it was stopped. */
   private readonly apps = new Map<string, Running>();
   private readonly key = `stopped.${randomBytes(4).toString("hex")}`;
   private readonly ledger: string;
@@ -150,12 +172,17 @@ export class Stops {
   async resume(apps: readonly Controller[], running?: Running): Promise<void> {
     for (const path of apps.map(stopPathOf).filter((one) => this.isStopped(one))) {
       await this.setRunning(path, running ?? this.apps.get(path) ?? {});
-      this.apps.set(path, {});
+      this.apps.set(path, resumed);
     }
   }
 
+  /** Whether this run has stopped an app, and has not started it again. */
+  holds({ controllers }: App): boolean {
+    return controllers.some((one) => !isScheduled(one) && this.isStopped(stopPathOf(one)));
+  }
+
   private isStopped(path: string): boolean {
-    return Object.keys(this.apps.get(path) ?? {}).length > 0;
+    return !isDeepStrictEqual(this.apps.get(path) ?? resumed, resumed);
   }
 
   /** Drops a controller from the record, so that nothing starts it again. */
@@ -185,6 +212,7 @@ export class Stops {
         apps,
         restoring,
         undo,
+        onRestored: this.onRestored,
         migrating: Object.fromEntries(this.migrating),
       };
       const isNeeded = this.apps.size > 0 || Boolean(restoring?.steps.length);
@@ -193,7 +221,12 @@ export class Stops {
       const hasLedger = await change<Kinds["configmaps"]>(this.cluster, this.ledger, (live) => {
         outcome.isTaken = this.isRecorded && isNeeded && live.data?.[this.key] === undefined;
         const recordText = isNeeded && !outcome.isTaken ? JSON.stringify(record) : null;
-        const merged = Object.entries({ ...live.data, ...entries, [this.key]: recordText });
+        const merged = Object.entries({
+          ...live.data,
+          ...entries,
+          ...restoredEntries(record),
+          [this.key]: recordText,
+        });
         return {
           ...live,
           data: Object.fromEntries(merged.map(([key, text]) => [key, text ?? undefined])),
@@ -264,15 +297,21 @@ export class Stops {
         ];
       },
     );
-    const look = async () => {
-      const pods = await Promise.all(controllers.map((one) => this.pods([one])));
-      controllers.forEach(({ metadata }, index) => observe?.(metadata.name, pods[index] ?? []));
-      return pods.flat();
+    const look = async (awaited: readonly Controller[]) => {
+      const left: Pod[] = [];
+      for (const one of observe ? controllers : awaited) {
+        const pods = await this.pods([one]);
+        observe?.(one.metadata.name, pods);
+        if (awaited.includes(one)) left.push(...pods);
+      }
+      return left;
     };
-    if (observe) await look();
-    for (const one of controllers)
-      if (!isScheduled(one)) await this.setRunning(stopPathOf(one), { replicas: 0 });
-    await this.awaitPodsEnded(`stopping ${namesOf(apps)}`, 180, look);
+    await look([]);
+    for (const next of callersFirst(apps.filter((app) => app.controllers.length > 0))) {
+      for (const one of controllersOf(next))
+        if (!isScheduled(one)) await this.setRunning(stopPathOf(one), { replicas: 0 });
+      await this.awaitPodsEnded(`stopping ${namesOf(next)}`, 180, () => look(controllersOf(next)));
+    }
     // If the restorer has taken over meanwhile, only this run knows that the apps are stopped.
     await this.save();
     for (const app of apps) if (app.isRelease) await refuseOtherPods(this.cluster, app);

@@ -1,11 +1,10 @@
 import { read } from "../../cluster/api";
-import { containersOf, type Pod } from "../../cluster/rollout/pods";
 import type { Failure } from "../../cluster/rollout/Rollouts";
-import { hasBeenReady } from "../../cluster/rollout/workloads";
 import { runError } from "../../cluster/runError";
 import {
   beginBackup,
   type Checkpoint,
+  closingEntries,
   editHistory,
   existingData,
   readHistory,
@@ -20,15 +19,18 @@ import {
   type Controller,
   controllerPath,
   controllersOf,
-  hasProbe,
   isCanary,
   keyOf,
   namesOf,
   podTemplate,
 } from "./deployed";
+import type { Group } from "./Group";
 import { regularJob } from "./lastBackup";
+import { besideCanary, obstacleOf, type Scope, type Terms } from "./obstacle";
+import type { Order } from "./Order";
 import { checkpointBackups, planReverts, type Revert, revertApps } from "./replaceData";
 import { runJobs } from "./runJobs";
+import { Starts } from "./Starts";
 import { awaitStarted, endMigrations, runningOf, Stops } from "./Stops";
 import {
   type ConfigMapOrSecret,
@@ -50,20 +52,10 @@ export interface Run extends Cluster {
   readonly inTurn: <T>(work: () => Promise<T>) => Promise<T>;
   /** An app's `before` command, as Pulumi has recorded it. */
   readonly beforeOf: (key: string) => readonly string[] | undefined;
-  /** Whether this run gives an app another image, command, variable, file or secret. */
-  readonly changes: (key: string) => boolean;
+  readonly order: Order;
   /** The names of the apps that this run has begun to create. */
   readonly added: ReadonlySet<string>;
 }
-
-/**
- * What an update changes.
- *
- * - `version`: the apps' version, after a backup of their data, if they have any.
- * - `versionWithoutBackup`: their version, although their data gets no backup.
- * - `pod`: only limits, probes and the like, which need neither a backup nor a checkpoint.
- */
-export type Scope = "version" | "versionWithoutBackup" | "pod";
 
 /**
  * - `preparing`: the earlier versions run, while images are pulled and the data is backed up.
@@ -78,58 +70,73 @@ const transitions: Readonly<Partial<Record<State, readonly State[]>>> = {
   ending: ["updated", "undone", "left"],
 };
 
-/** How far an app has come in an update. It never goes back. */
-const stages = ["stopped", "applying", "applied", "started", "ready"] as const;
-
-type Stage = (typeof stages)[number];
-
 /**
  * The update of a group of apps that share data; see docs/updates.md. Only this object puts its
- * checkpoint back unasked, and only while {@link servedBy} is empty and its stop is in the ledger.
+ * checkpoint back unasked, and only while {@link obstacleOf} finds nothing and its stop is in the ledger.
  */
 export class Update {
   state: State = "preparing";
+  /** It has ended without a failure, so another update of its apps may follow in this run. */
+  isSettled = false;
+  readonly terms: Terms;
+  readonly starts: Starts;
   private readonly stops: Stops;
   /** By key, the apps that this run changes. */
   private readonly changes = new Map<
     string,
     { live: Controller; earlier: Promise<Version>; secret: ConfigMapOrSecret | undefined }
   >();
-  /** By the name of a controller, or of a `before` Job. */
-  private readonly stages = new Map<string, Stage>();
+  /** The apps whose `before` has begun, by the name of their controller. */
+  private readonly migrations = new Set<string>();
+  /** The controllers that Pulumi has begun to change, by name. */
+  private readonly applied = new Set<string>();
   private draft: ReturnType<typeof beginBackup> | undefined;
   private checkpoint: Promise<Checkpoint> | undefined;
   private report: Promise<string> | undefined;
 
+  /**
+   * @param apps the members of the group that it concerns, as the cluster has them now.
+   * @param readers the other apps that read their volumes.
+   */
   constructor(
     private readonly run: Run,
-    readonly group: readonly App[],
+    readonly group: Group,
+    readonly apps: readonly App[],
     readonly scope: Scope,
+    readonly readers: readonly App[] = [],
   ) {
+    this.terms = { undoes: run.undoes, scope, isArmed: this.hasBackup && !staysUp(apps) };
     this.stops = new Stops(run);
+    this.starts = new Starts(run, this, this.stops);
   }
 
   get isOpen(): boolean {
     return this.state === "preparing" || this.state === "trying";
   }
 
+  get hasEnded(): boolean {
+    return transitions[this.state] === undefined;
+  }
+
   has(app: string): boolean {
-    return this.group.some(({ name }) => name === app);
+    return this.apps.some(({ name }) => name === app);
   }
 
   verdictOf(key: string): State | undefined {
     const name = this.changes.get(key)?.live.metadata.name;
     if (name === undefined) return undefined;
-    if (this.stages.has(name)) return this.state;
-    if (!this.stages.has(`${name}-before`)) return "not begun";
+    if (this.applied.has(name)) return this.state;
+    if (!this.migrations.has(name)) return "not begun";
     // With `--target`, a `before` may run without its version.
-    return this.state === "updated" && this.run.changes(key) ? "left" : this.state;
+    return this.state === "updated" && this.group.member(name)?.change === "version"
+      ? "left"
+      : this.state;
   }
 
   refuseIfEnded(app: string): void {
     if (!this.isOpen)
       throw runError(
-        `${app} is not updated, because the update of ${namesOf(this.group)} has ended`,
+        `${app} is not updated, because the update of ${namesOf(this.apps)} has ended`,
       );
   }
 
@@ -153,12 +160,13 @@ export class Update {
     const update = { ...(await (this.checkpoint ??= this.stopAndSave())), state: "tried" as const };
     if (this.scope !== "pod")
       await editHistory(this.run, this.ownerFor(key), (history) => ({ ...history, update }));
-    await this.startNeeded(app, "servers");
+    await this.starts.prepare(app, part);
     this.refuseIfEnded(app);
     if (part === "before") this.stops.migrating.set(key, this.ownerFor(key));
     await this.stops.save();
     this.refuseIfEnded(app);
-    this.reach(part === "pod" ? name : `${name}-before`, part === "pod" ? "applying" : "started");
+    (part === "pod" ? this.applied : this.migrations).add(name);
+    if (part === "pod") this.starts.reach(name, "applying");
   }
 
   /** Records that an app's `before` has succeeded. */
@@ -169,7 +177,7 @@ export class Update {
   /** Starts an app that Pulumi has applied. `trial` waits until it is ready, or has failed. */
   async start(live: Controller, wanted: Controller, trial: () => Promise<Failure | undefined>) {
     const { name } = live.metadata;
-    this.reach(name, "applied");
+    this.starts.reach(name, "applied");
     if (!this.isOpen) return undefined;
     // Pulumi's step neither scales up an app that has an autoscaler, nor resumes a CronJob.
     if (controllerPath(live) === controllerPath(wanted))
@@ -178,28 +186,17 @@ export class Update {
     else if (keyOf(live) === keyOf(wanted)) await this.stops.leave(live);
     // An app serves beside its new canary.
     else await this.stops.resume([live]);
-    // Kubernetes sends requests to a pod without a health check at once, and a worker needs none.
-    if (!hasProbe(wanted) && this.isArmed) this.reach(name, "ready");
-    await this.startNeeded(appNameIn(keyOf(live)), "uses");
+    this.starts.releaseNeeds(appNameIn(keyOf(live)));
     const failure = await trial();
-    if (failure === undefined && this.state === "trying") this.reach(name, "ready");
+    if (failure === undefined && this.state === "trying") this.starts.reach(name, "ready");
     return failure;
   }
-
-  /** Records how far the pods of a controller have come since the backup. */
-  readonly observe = (name: string, pods: readonly Pod[]): void => {
-    for (const pod of pods) {
-      const own = containersOf(pod).filter((one) => !one.name.startsWith("await-"));
-      if (hasBeenReady(pod) || !this.stages.has(name)) this.reach(name, "ready");
-      else if (own.some(({ state, last }) => state.running ?? last)) this.reach(name, "started");
-    }
-  };
 
   /** Backs the apps up for a change of their database server, and starts them again. */
   async saveOnly(): Promise<void> {
     const checkpoint = await this.stopAndSave();
     await this.stops.start();
-    for (const { name } of this.group)
+    for (const { name } of this.apps)
       await editHistory(this.run, name, (history) => ({
         checkpoints: [checkpoint, ...withUpdateClosed(history).checkpoints],
       }));
@@ -215,14 +212,17 @@ export class Update {
       // The hook that has begun the backup reports its error.
       const [saved] = await Promise.allSettled([this.checkpoint]);
       this.moveTo(this.state === "preparing" ? "not begun" : "ending");
+      this.isSettled = failed === undefined;
       if (saved.status === "rejected" || saved.value === undefined) return "";
       try {
+        await this.starts.settled();
         if (failed === undefined) return await this.succeed();
         const obstacle = failed.doubt ?? this.whyNotUndone(failed.key);
         return await (obstacle
           ? this.leave(failed.key, obstacle)
           : this.undo(failed.key, saved.value));
       } catch (error) {
+        this.isSettled = false;
         this.stops.abandon();
         const isUndone = this.stops.undo?.isReverted === true;
         if (this.state === "ending") this.moveTo(isUndone ? "undone" : "left");
@@ -245,50 +245,17 @@ export class Update {
     return names.find((name) => name === appNameIn(key)) ?? names[0] ?? "";
   }
 
-  /** Advice for an app that may have failed only because another was kept stopped. */
-  private lackedPeers(key: string): string[] {
-    const { name = "", calls = [] } = this.group.find((app) => app.name === appNameIn(key)) ?? {};
-    const kept = this.group.filter((app) => calls.includes(app.name) && !this.stages.has(app.name));
-    if (!this.isArmed || !this.stages.has(name) || kept.length === 0) return [];
-    return [
-      `→ if ${name} cannot start while ${namesOf(kept)} is stopped, name that in its \`uses\``,
-    ];
-  }
-
-  private reach(name: string, stage: Stage): void {
-    if (stages.indexOf(stage) > stages.indexOf(this.stages.get(name) ?? "stopped"))
-      this.stages.set(name, stage);
-  }
-
   private get hasBackup(): boolean {
-    return this.scope === "version" && existingData(this.group).length > 0;
-  }
-
-  /** Whether the group is stopped for its backup, which then has all that the apps have written. */
-  private get isArmed(): boolean {
-    return this.hasBackup && !staysUp(this.group);
-  }
-
-  /** The apps that Bramble has not kept from serving. A database server serves only its clients. */
-  private servedBy(): App[] {
-    const servers = this.group.flatMap((app) => app.servers);
-    return this.group.filter(({ name, isExposed }) => {
-      const reached = [name, `${name}-canary`].map((one) => this.stages.get(one));
-      if (reached.includes("applying") || this.run.added.has(name)) return true;
-      return reached.includes("ready") && (isExposed === true || !servers.includes(name));
-    });
+    return this.scope === "version" && existingData(this.apps).length > 0;
   }
 
   private whyNotUndone(key: string): string | undefined {
-    if (!this.run.undoes) return "ops.undoFailedUpdates is false";
-    if (this.scope === "versionWithoutBackup") return "its data got no backup";
-    if (isCanary(key)) return "its app serves beside a canary";
-    const served = this.servedBy();
-    return served.length > 0 ? `${namesOf(served)} may have served meanwhile` : undefined;
+    if (isCanary(key)) return besideCanary;
+    return obstacleOf(this.group, this.terms, this.starts.reached(appNameIn(key)))?.why;
   }
 
   private saveDraft(): ReturnType<typeof beginBackup> {
-    return (this.draft ??= this.run.inTurn(() => beginBackup(this.run, this.group)));
+    return (this.draft ??= this.run.inTurn(() => beginBackup(this.run, this.apps)));
   }
 
   /** The version that runs. An interrupted run may have changed its files, and recorded the old. */
@@ -312,43 +279,26 @@ export class Update {
   }
 
   private async stopAndSave(): Promise<Checkpoint> {
-    const { run, group, stops } = this;
-    const apps: Checkpoint["apps"][number][] = [];
-    for (const app of group) {
+    const { run, apps, stops } = this;
+    const versions: Checkpoint["apps"][number][] = [];
+    for (const app of apps) {
       for (const known of app.controllers) {
         const live = (await read<Controller>(run.api, controllerPath(known))) ?? known;
         const version = await (this.changes.get(keyOf(live))?.earlier ?? this.versionOf(live));
-        apps.push({ ...version, tags: existingData([app]).map(({ tag }) => tag) });
+        versions.push({ ...version, tags: existingData([app]).map(({ tag }) => tag) });
       }
     }
     const finish = this.hasBackup ? await this.saveDraft() : undefined;
-    this.refuseIfEnded(namesOf(group));
+    this.refuseIfEnded(namesOf(apps));
     const backups = finish ? await run.inTurn(() => finish(stops, () => this.revertConfig())) : {};
     this.moveTo("trying");
-    return { time: new Date(run.clock.now()).toISOString(), backups, apps };
+    return { time: new Date(run.clock.now()).toISOString(), backups, apps: versions };
   }
 
   /** Gives the apps that Pulumi has not applied their earlier files and secrets again. */
   private async revertConfig(): Promise<void> {
     for (const { live, earlier } of this.changes.values())
-      if (!this.stages.has(live.metadata.name)) await revertTo(this.run, await earlier, live);
-  }
-
-  /** Starts the stopped apps that an app cannot start without, and waits for its database servers. */
-  private async startNeeded(app: string, which: "servers" | "uses"): Promise<void> {
-    if (!this.isArmed || !this.isOpen) return;
-    const names = new Set(this.group.find(({ name }) => name === app)?.[which]);
-    for (const name of which === "uses" ? names : [])
-      for (const { uses, servers } of this.group.filter((one) => one.name === name))
-        for (const other of [...uses, ...servers]) names.add(other);
-    const needed = this.group.filter(({ name }) => name !== app && names.has(name));
-    // Pulumi starts an app that gets a new version, and its servers have had their turn.
-    const kept = controllersOf(needed).filter(
-      (one) => which === "servers" || !this.run.changes(keyOf(one)),
-    );
-    for (const { metadata } of kept) this.reach(metadata.name, "ready");
-    await this.stops.resume(kept);
-    if (which === "servers") await awaitStarted(this.run, needed);
+      if (!this.applied.has(live.metadata.name)) await revertTo(this.run, await earlier, live);
   }
 
   private async succeed(): Promise<string> {
@@ -369,45 +319,52 @@ export class Update {
   }
 
   private async leave(key: string, obstacle: string): Promise<string> {
-    const [{ run, group, stops }, name] = [this, this.ownerFor(key)];
+    const [{ run, apps, stops }, name] = [this, this.ownerFor(key)];
     await this.revertConfig();
     await stops.start();
     const lines = [`The update is not undone, because ${obstacle}. The data stays as it is.`];
-    for (const known of controllersOf(group)) {
+    for (const known of controllersOf(apps)) {
       const live = (await read<Controller>(run.api, controllerPath(known))) ?? known;
       const is = live.spec.replicas === 0 || live.spec.suspend ? "stays stopped" : "is";
       lines.push(`  ${known.metadata.name} ${is} at ${imageOf({ template: podTemplate(live) })}`);
     }
     const back = `bramble apps rollback ${name}`;
     const choices = [
-      stops.migrating.size > 0 && this.isArmed ? [] : "→ correct the stack file, and run pulumi up",
+      stops.migrating.size > 0 && this.terms.isArmed
+        ? []
+        : "→ correct the stack file, and run pulumi up",
       `→ the earlier version with the data as it is: ${back}`,
       this.hasBackup
         ? `→ with the data from before the update, and without the writes since: ${back} --data`
         : [],
     ];
     this.moveTo("left");
-    return [...lines, ...this.lackedPeers(key), ...choices.flat()].join("\n");
+    return [...lines, ...choices.flat()].join("\n");
   }
 
   private async undo(key: string, checkpoint: Checkpoint): Promise<string> {
-    const { run, group, stops, isArmed } = this;
+    const [{ run, apps, stops, starts }, { isArmed }] = [this, this.terms];
     const names = [...this.changes.values()].map(({ live }) => live.metadata.name);
-    const reverts = await planReverts(run, checkpoint, group, names);
+    const reverts = await planReverts(run, checkpoint, apps, names);
     const isSame = ({ live, version }: Revert) =>
       !differs(version.template, podTemplate(live), ["pod"]);
     if (this.scope === "pod" && reverts.every(isSame))
       return this.leave(key, "this run has not changed the pod");
     // A pod may become ready until it has ended, so the decision follows the stop.
-    if (isArmed) await stops.stop(group, true, this.observe);
-    else await endMigrations(run, group);
+    if (isArmed) await stops.stop(apps, true, starts.observe);
+    else await endMigrations(run, apps);
     const obstacle = this.whyNotUndone(key);
     if (obstacle) return this.leave(key, obstacle);
     run.tell(`undoing the update of ${names.join(", ")}`);
-    const hasRun = isArmed && [...this.stages.values()].some((stage) => stage !== "applied");
-    const backups = hasRun ? checkpointBackups(checkpoint, group) : new Map<never, never>();
+    const hasRun = isArmed && (this.migrations.size > 0 || starts.hasRun);
+    const backups = hasRun ? checkpointBackups(checkpoint, apps) : new Map<never, never>();
     const options = { app: this.ownerFor(key), isFinal: true };
-    const outcomes = await revertApps(run, stops, isArmed ? group : [], reverts, backups, options);
+    if (isArmed) stops.onRestored = await closingEntries(run, names, (old) => old.checkpoints);
+    const readers = hasRun ? this.readers : [];
+    const stopped = isArmed ? [...apps, ...readers] : [];
+    const revert = () => revertApps(run, stops, stopped, reverts, backups, options);
+    // An app may read the volumes of two groups, and only one undo can stop it at a time.
+    const outcomes = await (readers.length > 0 ? run.inTurn(revert) : revert());
     const hasServed = this.hasBackup && !isArmed;
     for (const name of this.scope === "pod" ? [] : names)
       await editHistory(run, name, (old) =>
@@ -424,13 +381,13 @@ export class Update {
         `It has served meanwhile, so its data stays. To put that back too: bramble apps rollback ${options.app} --data`,
       );
     const but = (error: unknown) => lines.push(`But ${(error as Error).message}`);
-    await awaitStarted(run, group).catch(but);
+    await awaitStarted(run, [...apps, ...readers]).catch(but);
     // Back the restored data up: a scheduled backup may have saved what the new version has left.
     await runJobs(run, [...backups.keys()], (one) => regularJob(one)).catch(but);
     this.moveTo("undone");
     return [
       ...lines,
-      ...this.lackedPeers(key),
+      ...starts.lackedPeers(appNameIn(key)),
       "→ the stack file still has the new version: correct it, or change it back",
     ].join("\n");
   }

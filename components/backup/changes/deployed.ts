@@ -37,20 +37,46 @@ export interface Controller extends Stored {
   readonly status?: Sparse<apps.v1.DeploymentStatus>;
 }
 
+/** Whom an app calls, and how work reaches it. */
+export interface Relations {
+  /**
+   * - `database`: a server with `dump`.
+   * - `passive`: a cache, a queue or a converter, which only answers.
+   * - `proxy`: a web server, which calls no database.
+   * - `worker`: it fetches its work itself.
+   * - `task`: it does its work once, as it starts.
+   */
+  readonly role?: "database" | "passive" | "proxy" | "worker" | "task" | undefined;
+  /** The apps that run its database servers. */
+  readonly servers: readonly string[];
+  /** The apps that it may call. */
+  readonly reaches: readonly string[];
+  /** Those of them that its settings name. */
+  readonly calls: readonly string[];
+  /** Those of them that it names in `uses`. */
+  readonly uses: readonly string[];
+  readonly aliases?: readonly string[];
+  /** It has a volume or a secret file, which may name more apps than the stack file does. */
+  readonly hasHiddenSettings?: boolean;
+  readonly hasNoPort?: boolean;
+  /** The key that opens it to clients outside the cluster. */
+  readonly door?: "hostNetwork" | "address" | "host" | undefined;
+  /** The apps for which its name resolves to its pod, whether or not that is ready. */
+  readonly directCallers?: readonly string[];
+  /** A sidecar that works whether or not the pod is ready. */
+  readonly activeSidecar?: string | undefined;
+}
+
+export const unrelated: Relations = { servers: [], reaches: [], calls: [], uses: [] };
+
 /** What the stack file says of an app. */
-export interface DeclaredApp {
+export interface DeclaredApp extends Relations {
   readonly name: string;
   readonly namespace: string;
   /** The tags of its backed-up volumes and databases, including those of its `servers`. */
   readonly tags: readonly string[];
-  /** The apps that run its database servers. */
-  readonly servers: readonly string[];
-  /** The apps that it may call. */
-  readonly calls: readonly string[];
-  /** Those of them that it names in `uses`. */
-  readonly uses: readonly string[];
-  /** It can be reached from outside the cluster, or by apps that are not its known clients. */
-  readonly isExposed?: boolean;
+  /** Those of them that it only reads. */
+  readonly reads: readonly string[];
   /** The app is a Helm release of this name. */
   readonly isRelease?: boolean;
   /** API path of the Argo CD Application that delivers it. */
@@ -240,11 +266,14 @@ export async function readDeployed(
     .filter((one) => !declared.some((app) => isControllerOf(app, one)))
     .map(({ metadata: { name, namespace } }) => ({ name: withoutCanary(name), namespace }))
     .filter((one, index, list) => list.findIndex(({ name }) => name === one.name) === index)
-    .map((one): DeclaredApp => ({ ...one, tags: [], servers: [], calls: [], uses: [] }));
+    .map((one): DeclaredApp => ({ ...one, ...unrelated, tags: [], reads: [] }));
   const apps = [...declared, ...undeclared].map((app) => {
     const own = controllers.filter((one) => isControllerOf(app, one));
     const isUsed = (one: Data) => app.tags.includes(one.tag) || own.some((by) => isUsedBy(by, one));
-    return { ...app, controllers: own, data: data.filter(isUsed) };
+    const isWritten = (tag: string) =>
+      data.some((one) => one.tag === tag && own.some((by) => isUsedBy(by, one)));
+    const reads = app.reads.filter((tag) => !isWritten(tag));
+    return { ...app, reads, controllers: own, data: data.filter(isUsed) };
   });
   return { apps, data, awaited };
 }
@@ -269,21 +298,40 @@ export const dataOf = (apps: readonly App[]): Data[] => [
 export const controllersOf = (apps: readonly App[]): Controller[] =>
   apps.flatMap(({ controllers }) => controllers);
 
+/** An app without the volumes that it only reads. It need not stop for their backup. */
+export const asWriter = (app: App): App => ({
+  ...app,
+  tags: app.tags.filter((tag) => !app.reads.includes(tag)),
+  data: app.data.filter(({ tag }) => !app.reads.includes(tag)),
+});
+
+/** Whether an app may hand its writes to another. Many images have the name of their queue built in. */
+export const mayWriteTo = (app: DeclaredApp, { name, role }: DeclaredApp): boolean =>
+  (role === "database" || role === "passive" ? app.reaches : app.calls).includes(name);
+
+/** All that can be reached from `start` in one or more steps, without `start` itself. */
+export function reachable<T>(start: T, next: (from: T) => readonly T[]): T[] {
+  const found = new Set([start]);
+  for (const one of found) for (const other of next(one)) found.add(other);
+  return [...found].slice(1);
+}
+
 /**
  * These apps and all that share data with them, directly or not. Their data is consistent only if
  * they are stopped and backed up together.
  */
-export function groupOf(members: readonly App[], all: readonly App[]): App[] {
-  const shared = dataOf(members);
+export function groupOf<T extends App>(members: readonly T[], all: readonly T[]): T[] {
+  const tagsIn = ({ tags, data }: App) => [...tags, ...data.map(({ tag }) => tag)];
+  const shared = members.flatMap(tagsIn);
   const group = all.filter(
-    (app) => members.includes(app) || app.data.some((one) => shared.includes(one)),
+    (app) => members.includes(app) || tagsIn(app).some((tag) => shared.includes(tag)),
   );
   return group.length > members.length ? groupOf(group, all) : group;
 }
 
 /** The groups that these apps belong to, each group once. */
-export function groupsOf(members: readonly App[], all: readonly App[]): App[][] {
-  return members.reduce<App[][]>(
+export function groupsOf<T extends App>(members: readonly T[], all: readonly T[]): T[][] {
+  return members.reduce<T[][]>(
     (groups, app) => (groups.flat().includes(app) ? groups : [...groups, groupOf([app], all)]),
     [],
   );

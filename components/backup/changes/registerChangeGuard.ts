@@ -6,6 +6,7 @@ import { Task } from "../../engine/Task";
 import { backUpBeforeDestroy } from "./backUpBeforeDestroy";
 import type { DestroyedStack } from "./beforeDestroy";
 import { ChangeGuard, type GuardedStack } from "./ChangeGuard";
+import { hasStorage } from "./ProgramApps";
 
 /** Polls more often than `realClock`, because an app is down during some waits of an update. */
 const eager = { now: Date.now, pause: () => sleep(250) };
@@ -43,7 +44,7 @@ export function registerChangeGuard(stack: GuardedStack) {
       const watch = rollouts && { api: rollouts.api, tell: rollouts.tell, clock: eager };
       guard?.connect(watch, readiness.isSkipped ? undefined : rollouts);
       if (guard) readiness.include(guard.finished());
-      decide(watch !== undefined && guard !== undefined && guard.apps.removed().length > 0);
+      decide(watch !== undefined && guard !== undefined && guard.apps.removed().some(hasStorage));
       await valueOf(removal.urn);
     },
     /** @param destroyed unset if the stack has no backups. */

@@ -7,7 +7,7 @@ import { fixFor, slowStartFix } from "./fixes";
 import { awaitVariable, containersOf, diagnose, patience, type Pod, type Trouble } from "./pods";
 import { cutOffWarning, isCutOff } from "./sites";
 import { extended, isStartingUp, startupTimeout } from "./startup";
-import { hasBeenReady, progressOf, type Workload, workloadsOf } from "./workloads";
+import { hasBeenReady, progressOf, restartCrashing, type Workload, workloadsOf } from "./workloads";
 
 /** One workload that is waited for. */
 interface Rollout {
@@ -15,7 +15,9 @@ interface Rollout {
   /** The names of the apps that the workload calls. */
   readonly peers: readonly string[];
   /** Set in a trial. It gets the pods of the new version at each poll. */
-  readonly observe?: (pods: readonly Pod[]) => void;
+  readonly observe?: (pods: readonly Pod[]) => Promise<void> | undefined;
+  /** An app that has crashed while this run kept a peer down gets a new pod, once. */
+  newTry?: "due" | "given";
   /**
    * By pod, the restarts that do not count: those from before this run, or before a peer was ready.
    */
@@ -56,7 +58,7 @@ function progressOfPeer({ culprit, workload, startLimit = 0 }: Rollout, caller: 
 }
 
 /**
- * Waits for the workloads of one `pulumi up`. It only reads. The provider's own wait will not do:
+ * Waits for the workloads of one `pulumi up`. The provider's own wait will not do:
  * it can mistake the old pods of a `Recreate` for the new ones, and like Helm it waits until its
  * timeout for a pod that can never start.
  */
@@ -65,6 +67,8 @@ export class Rollouts {
   dataWaits: (app: string) => Promise<readonly Wait[]> = () => Promise.resolve([]);
   /** Why an app is stopped, if Bramble has stopped it. */
   stoppedWaits: (app: string) => Promise<readonly Wait[]> = () => Promise.resolve([]);
+  /** The peers of an app that this run has stopped, and that are on their way back. */
+  absentPeers: (workload: Workload) => Promise<readonly Wait[]> = () => Promise.resolve([]);
   /** Why the cluster's DNS does not work. */
   dnsWaits: () => Promise<readonly Wait[]> = () => Promise.resolve([]);
   /** Reports what could not be checked. */
@@ -151,6 +155,13 @@ export class Rollouts {
     return isFirst;
   }
 
+  /** Whether the new version of an app is being tried, and has crashed. */
+  isCrashing(app: string): boolean {
+    return [...this.running].some(
+      ({ workload, culprit }) => workload.name === app && mayNeedPeer(culprit?.trouble),
+    );
+  }
+
   private async watch(rollout: Rollout, isOver: () => boolean): Promise<Failure | undefined> {
     const name = `${rollout.workload.namespace}/${rollout.workload.name}`;
     let lastPrinted = "";
@@ -190,7 +201,7 @@ export class Rollouts {
     if (await this.isAtCutOffSite(rollout.workload)) return [];
     const all = await pods();
     const staying = all.filter(({ metadata }) => !metadata?.deletionTimestamp);
-    rollout.observe?.(staying);
+    await rollout.observe?.(staying);
     rollout.isStartingUp = startLimit !== undefined && staying.some(isStartingUp);
     const oldRestarts = (rollout.oldRestarts ??= new Map(
       staying.map((pod) => [pod.metadata?.uid, restartsOf(pod)]),
@@ -218,12 +229,23 @@ export class Rollouts {
       return isInitialising ? [...waits, ...(await this.dataWaits(rollout.workload.name))] : waits;
     }
     const { pod, trouble } = culprit;
+    const absent = mayNeedPeer(trouble) ? await this.absentPeers(rollout.workload) : [];
+    if (absent.length > 0) {
+      oldRestarts.set(pod.metadata?.uid, restartsOf(pod));
+      rollout.newTry ??= "due";
+      return [...waits, ...absent];
+    }
     if (mayNeedPeer(trouble) && this.awaitedPeers(rollout).length > 0) {
       oldRestarts.set(pod.metadata?.uid, restartsOf(pod));
       return [
         ...waits,
         ...this.awaitedPeers(rollout).flatMap((peer) => progressOfPeer(peer, rollout)),
       ];
+    }
+    if (rollout.newTry === "due") {
+      rollout.newTry = "given";
+      oldRestarts.set(pod.metadata?.uid, restartsOf(pod));
+      await restartCrashing(this.api, rollout.workload, this.tell);
     }
     // This crash does not count, and the container has not been restarted since.
     if (trouble.ended && oldRestarts.get(pod.metadata?.uid) === restartsOf(pod)) return waits;

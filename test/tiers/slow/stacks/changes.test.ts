@@ -7,7 +7,8 @@ import { configSchema } from "../../../../config/schema";
 import { editsBack } from "../../../../operations/apps/rollbackData";
 import { FakeApi, pluralOf, type Stored } from "../../../support/cluster/FakeApi";
 import { existingCluster, runProgram } from "../../../support/program";
-import { databaseApps, guardedStack } from "../../../../components/workloads/declaredApps";
+import { guardedStack } from "../../../../components/workloads/declaredApps";
+import { databaseApps } from "../../../../components/workloads/relations";
 
 const volumes = { "/data": { size: "1Gi" } };
 const shop = { image: "acme/shop:1", uses: ["postgres"], database: { name: "shop" } };

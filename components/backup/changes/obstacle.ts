@@ -1,0 +1,144 @@
+// Decides whether a failed update may be undone. The preview asks with the stages that it expects,
+// and the run with those that it has seen.
+import { namesOf } from "./deployed";
+import type { Group, Member } from "./Group";
+
+/**
+ * What an update changes.
+ *
+ * - `version`: the apps' version, after a backup of their data, if they have any.
+ * - `versionWithoutBackup`: their version, although their data gets no backup.
+ * - `pod`: only limits, probes and the like, which need neither a backup nor a checkpoint.
+ */
+export type Scope = "version" | "versionWithoutBackup" | "pod";
+
+export interface Terms {
+  /** The setting `ops.undoFailedUpdates`. */
+  readonly undoes: boolean;
+  readonly scope: Scope;
+  /** The group is stopped for its backup, so an undo would put that data back. */
+  readonly isArmed: boolean;
+}
+
+/**
+ * How far an app has come since the backup. An app without a stage is still stopped.
+ *
+ * - `applying`: Pulumi is changing it, and nobody watches its pods yet.
+ * - `applied`: its pods are watched, and none has run a container.
+ * - `started`: a container of the new version has run.
+ * - `ready`: the new version has passed its health check.
+ * - `resumed`: it runs again as it did before.
+ * - `added`: this run has created it, so it was never stopped.
+ */
+export const stages = ["applying", "applied", "started", "ready", "resumed", "added"] as const;
+
+export type Stage = (typeof stages)[number];
+
+export interface Obstacle {
+  /** Follows the word "because". */
+  readonly why: string;
+  /** The change of the stack file that removes the obstacle. */
+  readonly fix?: string | undefined;
+}
+
+export const besideCanary = "its app serves beside a canary";
+
+/** How work reaches an app that is not ready. Undefined if its health check holds all work back. */
+function wayPastReadiness(group: Group, app: Member): Obstacle | undefined {
+  const { name, activeSidecar, directCallers = [] } = app;
+  if (app.door === "hostNetwork")
+    return {
+      why: "with hostNetwork, clients reach it before it is ready",
+      fix: `remove apps.${name}.hostNetwork, if a \`host\` or an \`address\` will do`,
+    };
+  if (group.isWorker(app))
+    return {
+      why: "a worker takes work as soon as it runs",
+      fix: app.role ? undefined : `set apps.${name}.port, if it only answers requests`,
+    };
+  if (activeSidecar !== undefined)
+    return {
+      why: `its sidecar ${activeSidecar} works before the pod is ready`,
+      fix: `make ${activeSidecar} an app of its own`,
+    };
+  if (!app.hasProbe) return { why: "it has no health check", fix: `set apps.${name}.health` };
+  const callers = group.outsideCallers(app).filter((one) => directCallers.includes(one.name));
+  if (callers.length === 0) return undefined;
+  return {
+    why: `${namesOf(callers)} can call it before it is ready`,
+    fix: `list its ports in apps.${name}.expose`,
+  };
+}
+
+/** Who can write to a database server while its clients are stopped. */
+function wayToServer(group: Group, server: Member): Obstacle | undefined {
+  const [{ name, door }, callers] = [server, group.outsideCallers(server)];
+  if (door)
+    return { why: `it is open through its \`${door}\``, fix: `remove apps.${name}.${door}` };
+  if (callers.length === 0) return undefined;
+  return {
+    why: `${namesOf(callers)} can write to it`,
+    fix: `add ${name} to the \`uses\` of ${namesOf(callers)}, or give ${name} and its clients a network of their own`,
+  };
+}
+
+/** Why an app may have acknowledged a write at this stage. */
+function servingOf(group: Group, { isArmed }: Terms, app: Member, stage: Stage) {
+  if (stage === "applying") return { why: "Pulumi was still changing it" };
+  if (stage === "added")
+    return { why: "this run adds it", fix: `add ${app.name} in a run of its own` };
+  // A task migrates data, like a `before`.
+  if (app.role === "task") return undefined;
+  const serving =
+    stage === "resumed"
+      ? { why: "it has to run beside the new version" }
+      : stage === "ready"
+        ? { why: "it is past its health check" }
+        : isArmed
+          ? wayPastReadiness(group, app)
+          : undefined;
+  return serving && app.role === "database" ? wayToServer(group, app) : serving;
+}
+
+/** The setting with which `app` would stay stopped while `tried` starts. */
+function holdingBack(tried: Member, app: Member): string | undefined {
+  if (tried.uses.includes(app.name))
+    return `remove ${app.name} from apps.${tried.name}.uses, if ${tried.name} works without it`;
+  if (app.change !== "none") return `update ${tried.name} in a run of its own`;
+  return tried.reaches.includes(app.name)
+    ? `add ${tried.name} to apps.${app.name}.uses, if ${tried.name} can start first`
+    : undefined;
+}
+
+/**
+ * Why an update must not be undone.
+ *
+ * @param reached by app, with the one that has failed first.
+ */
+export function obstacleOf(
+  group: Group,
+  terms: Terms,
+  reached: ReadonlyMap<string, Stage>,
+): Obstacle | undefined {
+  if (!terms.undoes)
+    return { why: "ops.undoFailedUpdates is false", fix: "remove ops.undoFailedUpdates" };
+  if (terms.scope === "versionWithoutBackup")
+    return { why: "its data got no backup", fix: "keep its data in a volume that is backed up" };
+  const tried = group.member([...reached.keys()][0] ?? "");
+  const found = [...reached].flatMap(([name, stage]) => {
+    const app = group.member(name);
+    const serving: Obstacle | undefined = app && servingOf(group, terms, app, stage);
+    if (!app || !serving) return [];
+    const fix = serving.fix ?? (tried && tried !== app ? holdingBack(tried, app) : undefined);
+    return { name, why: serving.why, fix };
+  });
+  const [first, ...more] = found;
+  if (first === undefined) return undefined;
+  const others = more.length > 0 ? `. So may ${namesOf(more)}` : "";
+  const fixes = new Set(found.map(({ fix }) => fix));
+  return {
+    why: `${first.name} may have served meanwhile: ${first.why}${others}`,
+    // Removing only some of the obstacles would change nothing.
+    fix: fixes.has(undefined) ? undefined : [...fixes].join("; "),
+  };
+}
