@@ -2,8 +2,15 @@
 import { read } from "../../cluster/api";
 import { unfinishedRestore } from "../observe";
 import { failed, type Outcome } from "../restorer/jobs.ts";
-import { type CronJob, pathOf } from "../restorer/objects.ts";
-import { advance, jobOf, notesOf, type Restoring, restoring } from "../restorer/restoring.ts";
+import { type CronJob, isDatabaseTag, pathOf } from "../restorer/objects.ts";
+import {
+  advance,
+  jobOf,
+  notesOf,
+  type Restoring,
+  restoring,
+  type Step,
+} from "../restorer/restoring.ts";
 import type { Checkpoint } from "./checkpoints";
 import {
   type App,
@@ -17,7 +24,7 @@ import {
   namesOf,
   podTemplate,
 } from "./deployed";
-import { runJob } from "./runJobs";
+import { inParallel, runJob } from "./runJobs";
 import type { Stops } from "./Stops";
 import { checkRevert, differs, readVersion, revertTo, type Version } from "./version";
 
@@ -32,6 +39,15 @@ export interface Replaced {
    */
   readonly problem: string | undefined;
   readonly staysStopped: boolean;
+}
+
+/**
+ * Sorts the steps of a restore into queues that run side by side. The order of databases and volumes
+ * matters only for the way back. Volumes always take turns, since each counts on its disk's free space.
+ */
+function queuesOf(isFinal: boolean): ((step: Step) => boolean)[] {
+  const isDatabase = ({ tag }: Step) => isDatabaseTag(tag);
+  return isFinal ? [isDatabase, (step) => !isDatabase(step)] : [() => true];
 }
 
 /**
@@ -76,18 +92,15 @@ export async function replaceData(
   await begin?.();
   const outcomes = new Map<string, Outcome>();
   let problem: string | undefined;
-  for (
-    let [step] = progress.steps;
-    step && progress.problem === undefined;
-    [step] = progress.steps
-  ) {
+  const take = async (step: Step) => {
     const { tag, namespace, cronJob: name, action } = step;
     const cronJob = await read<CronJob>(cluster.api, pathOf("cronjobs", namespace, name));
     const hosts = dataOf(group).find((one) => one.tag === tag)?.hosts;
     const { isLost, ...outcome } = cronJob
       ? await runJob(cluster, jobOf(cronJob, step, progress), hosts, () => stops.save())
       : { ...failed(`the CronJob ${name} is missing: run pulumi up`), isLost: false };
-    const next = advance(progress, outcome, isLost);
+    const others = progress.steps.filter((one) => one !== step);
+    const next = advance({ ...progress, steps: [step, ...others] }, outcome, isLost);
     const earlier = outcomes.get(tag)?.notes ?? [];
     if (next.state !== progress.state || next.problem !== undefined) {
       problem ??= `${tag}: ${outcome.notes.join("; ")}`;
@@ -97,11 +110,17 @@ export async function replaceData(
     } else if (action !== "safety" || outcome.result === "saved") {
       outcomes.set(tag, { ...outcome, notes: [...outcome.notes, ...earlier] });
     }
-    progress = stops.restoring = next;
+    // A step that has failed meanwhile stays the next one, and keeps its problem.
+    progress = stops.restoring = { ...next, problem: next.problem ?? progress.problem };
     // The present data comes back, which does not fit the earlier versions.
     if (next.state === "returning" && stops.undo) stops.undo = { ...stops.undo, isReverted: false };
     await stops.save(notesOf(step, outcome, cluster.clock.now()));
-  }
+  };
+  await inParallel(queuesOf(isFinal), async (isInQueue) => {
+    const nextStep = () => progress.steps.find(isInQueue);
+    for (let step = nextStep(); step && progress.problem === undefined; step = nextStep())
+      await take(step);
+  });
   if (progress.problem !== undefined)
     return {
       outcomes,
@@ -153,6 +172,13 @@ export const checkpointBackups = ({ backups }: Checkpoint, group: readonly App[]
     ),
   );
 
+interface RevertOptions {
+  readonly app?: string;
+  readonly isFinal?: boolean;
+  /** Called when the ledger has the plan, and again when it says that the versions are back. */
+  readonly onRecorded?: (what: "plan" | "versions") => void;
+}
+
 /**
  * Reverts apps to earlier versions, restores their data, and starts them.
  *
@@ -167,7 +193,7 @@ export async function revertApps(
   group: readonly App[],
   reverts: readonly Revert[],
   chosenBackups: ChosenBackups,
-  { app = reverts[0]?.version.name ?? "", isFinal = false } = {},
+  { app = reverts[0]?.version.name ?? "", isFinal = false, onRecorded }: RevertOptions = {},
 ): Promise<Replaced["outcomes"]> {
   const presentVersions: Revert[] = [];
   for (const { live } of reverts)
@@ -182,9 +208,11 @@ export async function revertApps(
       stops.undo = { app, isReverted: false };
       // Revert the versions first: if this process ends, the restorer can finish only the data.
       const begin = async () => {
+        onRecorded?.("plan");
         await applyVersions(reverts);
         stops.undo = { app, isReverted: true };
         await stops.save();
+        onRecorded?.("versions");
       };
       const replaced = await replaceData(
         cluster,
