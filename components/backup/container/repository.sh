@@ -193,13 +193,14 @@ create() {
 
 # Removes what jobs have left that lost the race in `create`, or were killed there. Call it only once
 # the repository exists. A failure is harmless: nothing reads these folders, and the weekly job tries again.
+# Usage: remove_unfinished [JOB]
 remove_unfinished() {
-  local path="${RESTIC_REPOSITORY#sftp:*:}" folder
+  local path="${RESTIC_REPOSITORY#sftp:*:}" new=".new-${1:-}" folder
   case $RESTIC_REPOSITORY in
-    /*) rm -rf "$path".new-* ;;
+    /*) rm -rf "$path$new"* ;;
     sftp:*)
       say "ls -1 \"${path%/*}\"" | on_server | while IFS= read -r folder; do
-        case ${folder##*/} in "${path##*/}".new-*) folder=${path%/*}/${folder##*/} ;; *) continue ;; esac
+        case ${folder##*/} in "${path##*/}$new"*) folder=${path%/*}/${folder##*/} ;; *) continue ;; esac
         # sftp removes no folder with contents, and goes on after a command that begins with `-`.
         printf -- '-rm "%s"/%s\n' "$folder" 'config*' "$folder" 'keys/*'
         { seq 0 255 | xargs printf 'data/%02x\n' && printf '%s\n' data index keys locks snapshots ''; } |
@@ -224,7 +225,8 @@ prepare() {
       # Another job may have been faster.
       read_snapshots "$present" || { problem "it cannot be made: $why" && return 1; }
     fi
-    remove_unfinished
+    # Other jobs may still write to their folders, and would retry for minutes if those were gone.
+    remove_unfinished "$(basename "$work")"
   elif [ "$RESTIC_PASSWORD_FILE" != "$present" ]; then
     patiently --quiet key add --new-password-file "$present" || { problem "it does not take the new password" && return 1; }
     RESTIC_PASSWORD_FILE=$present

@@ -361,6 +361,17 @@ case "$*" in *" init") mv ${bench.path("a/winner")} ${bench.repository("a")} ;; 
       }),
     );
 
+  for (const way of ["SFTP", "NFS"])
+    it(
+      `takes no files over ${way} from a job that is still making the repository`,
+      on((bench) => {
+        const place = way === "SFTP" ? behindSsh(bench, "never") : {};
+        bench.sh("mv $RESTIC_REPOSITORY $RESTIC_REPOSITORY.new-slower");
+        bench.succeeds("prove", place);
+        assert.equal(bench.sh("ls a/app-configs"), "home\nhome.new-slower");
+      }),
+    );
+
   it(
     "says why a NAS refuses, not what its banner or a warning says",
     on(async (bench) => {
