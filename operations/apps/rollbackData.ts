@@ -6,6 +6,8 @@ import {
   rollbackTargets,
 } from "../../components/backup/changes/checkpoints";
 import {
+  type App,
+  asWriter,
   containersIn,
   groupOf,
   namesOf,
@@ -140,11 +142,12 @@ export async function rollBackData(
   );
   if (lacking)
     throw new Error(`the stack file no longer has ${lacking}: add it again, and run pulumi up`);
-  const users = apps.filter(
-    (one) => one.name === name || one.data.some(({ tag }) => tags.includes(tag)),
-  );
-  const group = groupOf(users, apps);
-  for (const one of group) {
+  const isUser = (one: App) => one.name === name || one.data.some(({ tag }) => tags.includes(tag));
+  const writers = apps.map(asWriter);
+  const sharing = groupOf(writers.filter(isUser), writers).map((one) => one.name);
+  // A reader stops too, but the apps with which it shares other data do not.
+  const group = apps.filter((one) => isUser(one) || sharing.includes(one.name));
+  for (const one of group.filter((one) => sharing.includes(one.name))) {
     if (one.application)
       throw new Error(
         `Argo CD delivers ${one.name}: roll back without --data, then use bramble apps restore`,
