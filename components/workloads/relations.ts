@@ -1,6 +1,7 @@
 // Reads from the stack file who calls whom, and how work reaches each app.
 import { secretVariables, variablesOf } from "../../config/apps/container";
 import { kindOfImage } from "../../config/apps/databaseImages";
+import { isBroker, isPassive, isProxy, programOf } from "../../config/apps/programs";
 import { containersOf, type OwnAppConfig } from "../../config/apps/schema";
 import { isTunnelImage } from "../../config/apps/tunnels";
 import { mountsOf } from "../../config/apps/volumes";
@@ -10,16 +11,7 @@ import type { Relations } from "../backup/changes/deployed";
 
 type Apps = Config["apps"];
 
-/** Caches, queues, search engines and converters. They answer calls, and call no app. */
-const passivePrograms =
-  /^((redis|valkey|keydb)(-stack)?(-server)?|redict|dragonfly|memcached|rabbitmq|nats|(eclipse-)?mosquitto|(elastic|open|meili)search|typesense|solr|qdrant|tika|gotenberg|imaginary|clamav|ollama|immich-machine-learning)$/;
-
-const proxyPrograms = /^(nginx(-unprivileged)?|caddy|httpd|haproxy|traefik)$/;
-
 const workerWords = /^(worker|sidekiq|celery|crond?|scheduler|consumer|queue|horizon|rqworker)$/;
-
-const programOf = (image: string) =>
-  image.replace(/@.*/, "").replace(/.*\//, "").replace(/:.*/, "");
 
 const shareNetwork = (one: OwnAppConfig, other: OwnAppConfig) =>
   one.networks.some((network) => other.networks.includes(network));
@@ -30,6 +22,20 @@ const secretsOf = (row: OwnAppConfig) =>
 const filesOf = (row: OwnAppConfig) =>
   containersOf(row).flatMap(([, { files }]) => Object.values(files));
 
+const fileTextsOf = (row: OwnAppConfig) =>
+  filesOf(row).flatMap((file) =>
+    typeof file === "string" ? file : "text" in file ? file.text : [],
+  );
+
+/** The secrets that an app gets in variables with a name such as DATABASE_URL. */
+const connectionSecretsOf = (row: OwnAppConfig) =>
+  containersOf(row)
+    .flatMap(([, one]) => Object.entries(secretVariables(one)))
+    .filter(([variable]) =>
+      /(^|_)(DB|PG)|DATABASE|DSN|CONN|SQL|POSTGRES|MARIA|MONGO/i.test(variable),
+    )
+    .map(([, key]) => key);
+
 /** The host names in an app's variables, commands and files. A word alone may be a user's name. */
 function hostsIn(row: OwnAppConfig): string[] {
   const containers = containersOf(row).map(([, one]) => one);
@@ -39,7 +45,7 @@ function hostsIn(row: OwnAppConfig): string[] {
       /(HOST(NAME)?|SERVER|ADDR(ESS)?|ENDPOINT|UPSTREAM|UR[LI])$/i.test(name) ? `@${value}` : value,
     ),
     ...containers.flatMap(({ command = [], args = [] }) => [...command, ...args]),
-    ...filesOf(row).map((file) => (typeof file === "string" ? file : valueAt(file, ["text"]))),
+    ...fileTextsOf(row),
   ].join("\n");
   const hosts = /(?<=\/\/|@)[\w-]+(?=$|[^\w.:-]|\.apps\b|\.network-)|(?<![\w.-])[\w-]+(?=:\d)/g;
   return text.match(hosts) ?? [];
@@ -52,8 +58,8 @@ function roleOf(name: string, row: OwnAppConfig): Relations["role"] {
   // The import runs a service that does its work and ends in the init containers of such a pod.
   if (command.join(" ") === "sleep 2147483647" && lastingSidecars(row).length === 0) return "task";
   if (row.schedule !== undefined) return "worker";
-  if ([program, name, ...row.aliases].some((one) => passivePrograms.test(one))) return "passive";
-  if (proxyPrograms.test(program)) return "proxy";
+  if ([program, name, ...row.aliases].some(isPassive)) return "passive";
+  if (isProxy(program)) return "proxy";
   // A long argument is a script, whose words say nothing about the role.
   const words = [...command, ...args]
     .filter((one) => one.length < 100)
@@ -80,7 +86,7 @@ function activeSidecarOf(app: string, row: OwnAppConfig): string | undefined {
     const program = programOf(image);
     if (isTunnelImage(image) || /tailscale|netbird|zerotier/.test(program)) return true;
     if (dump ?? kindOfImage(image)) return false;
-    if (passivePrograms.test(program) || proxyPrograms.test(program)) return false;
+    if (isPassive(program) || isProxy(program)) return false;
     return (
       program === programOf(row.image) ||
       name.split("-").some((word) => workerWords.test(word)) ||
@@ -98,9 +104,10 @@ function activeSidecarOf(app: string, row: OwnAppConfig): string | undefined {
 export function databaseApps(apps: Apps): Map<string, string[]> {
   const rows = Object.entries(apps);
   const wordsOf = (row: OwnAppConfig) =>
-    containersOf(row).flatMap(([, { environment, command, args }]) =>
-      JSON.stringify([environment, command, args]).split(/[^\w-]+/),
-    );
+    containersOf(row)
+      .flatMap(([, { environment, command, args }]) => JSON.stringify([environment, command, args]))
+      .concat(isProxy(programOf(row.image)) ? [] : fileTextsOf(row))
+      .flatMap((text) => text.split(/[^\w-]+/));
   const found = new Map(rows.map(([name]) => [name, new Array<string>()]));
   for (const [server, serverRow] of rows.filter(([, { dump }]) => dump !== undefined)) {
     const identifiers = [server, ...serverRow.aliases, ...secretsOf(serverRow)];
@@ -115,7 +122,13 @@ export function databaseApps(apps: Apps): Map<string, string[]> {
         identifiers.includes(one),
       ),
     );
-    for (const [name] of naming.length > 0 ? naming : reaching) found.get(name)?.push(server);
+    // A worker often gets its connection in the same way as its app, without naming the server.
+    const isLike = (name: string, row: OwnAppConfig, client: OwnAppConfig) =>
+      row === client ||
+      connectionSecretsOf(row).some((key) => secretsOf(client).includes(key)) ||
+      (roleOf(name, row) === "worker" && programOf(row.image) === programOf(client.image));
+    const clients = reaching.filter((one) => naming.some(([, client]) => isLike(...one, client)));
+    for (const [name] of naming.length > 0 ? clients : reaching) found.get(name)?.push(server);
   }
   return found;
 }
@@ -133,8 +146,8 @@ export function relationsOf(apps: Apps): Map<string, Relations> {
     );
     const uses = row.uses.filter((used) => used !== name);
     const withUses = (more: typeof rows) => [...new Set([...uses, ...more.map((one) => one.name)])];
-    const hasHiddenSettings =
-      mountsOf(name, row).some(({ volume }) => volume.tmpfs === undefined) ||
+    const hasSecretSettings =
+      connectionSecretsOf(row).length > 0 ||
       filesOf(row).some((file) => valueAt(file, ["secret"]) !== undefined);
     return [
       name,
@@ -145,10 +158,12 @@ export function relationsOf(apps: Apps): Map<string, Relations> {
         calls: withUses(named),
         reaches: withUses(onlyAnswers(role) ? [] : neighbours),
         aliases: row.aliases,
-        hasHiddenSettings,
+        hasSecretSettings,
+        hasVolumes: mountsOf(name, row).some(({ volume }) => volume.tmpfs === undefined),
+        broker: withUses(named).find((one) => isBroker(programOf(apps[one]?.image ?? ""))),
         hasNoPort: [row.port ?? [], Object.keys(row.ports), row.expose].flat().length === 0,
         door: (["hostNetwork", "address", "host"] as const).find((key) => row[key]),
-        directCallers: row.expose.length === 0 ? neighbours.map((one) => one.name) : [],
+        directCallers: row.expose.length === 0 ? neighbours.map((one) => one.name) : undefined,
         activeSidecar: activeSidecarOf(name, row),
       },
     ];

@@ -121,10 +121,7 @@ export class ChangeGuard {
     const { undoes, hasBackups } = this.stack;
     const settings = { undoes, backsUp: hasBackups && !this.isSkipped };
     return (this.grouping ??= this.connected.given.then(async () => {
-      const removed = this.apps.removed().filter(hasStorage).map(keyOf);
-      const { apps = [] } = this.run ? await readSettled(this.run, this.stack) : {};
-      const isRemoved = (app: App) => app.controllers.some((one) => removed.includes(keyOf(one)));
-      const remaining = apps.filter((app) => !isRemoved(app));
+      const remaining = this.run ? await this.remainingApps(this.run) : [];
       return (this.knownGroups = await groupApps(remaining, this.apps, settings));
     }));
   }
@@ -191,7 +188,7 @@ export class ChangeGuard {
     this.order.steps.push(step);
     const before = () => this.beforeStep(step);
     if (part !== "config") return hooked(before, step, () => (step.work = this.afterStep(step)));
-    if (kind === "Secret") return hooked(before);
+    if (kind === "Secret") return hooked(before, step);
     const files = { areOutdated: false };
     const first = async () => {
       await before();
@@ -294,7 +291,7 @@ export class ChangeGuard {
     });
   }
 
-  /** The apps in the cluster, except those that this run has stopped in order to remove them. */
+  /** The apps in the cluster with the data that they write, except those stopped for a removal. */
   private async remainingApps(run: Run): Promise<App[]> {
     const { apps } = await readSettled(run, this.stack);
     return apps

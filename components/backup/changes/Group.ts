@@ -1,7 +1,10 @@
+import { isPassive, programOf } from "../../../config/apps/programs";
+import { networkLabel } from "../../app/renderNetwork";
 import { existingData, staysUp } from "./checkpoints";
-import { type App, asWriter, groupsOf, hasProbe, mayWriteTo, reachable } from "./deployed";
+import { type App, groupsOf, hasProbe, mayWriteTo, podTemplate, reachable } from "./deployed";
 import { type Obstacle, obstacleOf, type Stage, type Terms } from "./obstacle";
 import type { Change, ProgramApps } from "./ProgramApps";
+import { imageOf } from "./version";
 
 /** An app as the run has found it, and what the run is going to do to it. */
 export interface Member extends App {
@@ -24,13 +27,19 @@ export class Group {
   ) {
     const isArmed = backsUp && existingData(members).length > 0 && !staysUp(members);
     this.terms = { undoes, isArmed, scope: "version" };
-    this.early = members.filter(
+    const undoable = members.filter(
       (app) =>
         app.change === "version" &&
         app.role !== "database" &&
         (app.role === "task" || (app.hasProbe && !this.isWorker(app))) &&
         !obstacleOf(this, this.terms, this.stagesAtCrash(app, this.terms, [])),
     );
+    // The first app that is ready ends the chance of all others, so the main app starts alone.
+    const weightOf = ({ door, tags }: Member) => tags.length + (door ? 1000 : 0);
+    const [main] = undoable
+      .filter(({ role }) => role !== "task")
+      .sort((one, other) => weightOf(other) - weightOf(one));
+    this.early = undoable.filter((app) => app === main || app.role === "task");
   }
 
   member(name: string): Member | undefined {
@@ -61,13 +70,38 @@ export class Group {
       if (app.calls.includes(name)) return true;
       if (role === "database" && app.role === "proxy") return false;
       if (app.role === "task" && app.change === "none") return false;
-      if (app.door !== undefined) return true;
+      if (app.door !== undefined || app.hasSecretSettings) return true;
       // A converter is idle while its only callers are stopped.
       const isIdle = isCalledBy(this.members, app) && !isCalledBy(this.others, app);
       if (isIdle && app.role !== "worker") return false;
       // The stack file has all settings of a helper, and they name only other members.
-      return app.hasHiddenSettings === true || !app.calls.some((one) => this.member(one));
+      return app.hasVolumes === true || !app.calls.some((one) => this.member(one));
     });
+  }
+
+  /** The apps that run until their removal, and may call a member. Their rows are gone. */
+  leavingCallers(member: Member): Member[] {
+    const networksOf = ({ controllers }: Member) =>
+      controllers
+        .flatMap((one) => Object.keys(podTemplate(one).metadata?.labels ?? {}))
+        .filter((label) => label.startsWith(networkLabel("")));
+    return this.others.filter(
+      (app) =>
+        app.change === "removed" &&
+        app.namespace === member.namespace &&
+        app.controllers.some(
+          (one) => !isPassive(programOf(imageOf({ template: podTemplate(one) }))),
+        ) &&
+        (member.role === "database" ||
+          networksOf(app).some((label) => networksOf(member).includes(label))),
+    );
+  }
+
+  /** The apps outside the group to whose data a member may write. An undo leaves that data alone. */
+  outsideStores({ calls }: Member): Member[] {
+    return this.others.filter(
+      ({ name, role, data }) => calls.includes(name) && !role && data.length > 0,
+    );
   }
 
   /** The members that `uses` puts before an app. Apps that use each other start together. */
@@ -134,7 +168,7 @@ export async function groupApps(
   for (const app of apps) {
     const wanted = program.wanted.get(`${app.namespace}/${app.name}`);
     const isProbed = wanted?.spec !== undefined && hasProbe(wanted);
-    all.push({ ...asWriter(app), change: await program.changeOf(app), hasProbe: isProbed });
+    all.push({ ...app, change: await program.changeOf(app), hasProbe: isProbed });
   }
   return groupsOf(all, all).map((members) => {
     const others = all.filter((app) => !members.includes(app));
@@ -148,7 +182,8 @@ export async function groupApps(
  */
 export function orderOfGroups(groups: readonly Group[]): Map<Group, Group[]> {
   const first = new Map(groups.map((group) => [group, new Array<Group>()]));
-  const changing = groups.filter((group) => group.has("version") || group.has("pod"));
+  const isUpdated = (group: Group) => group.has("version") || group.has("pod");
+  const changing = groups.filter((group) => isUpdated(group) || group.has("added"));
   const linked = (isLinked: (app: Member, other: Member) => boolean) => (group: Group) =>
     changing.filter(
       (other) =>
@@ -156,10 +191,11 @@ export function orderOfGroups(groups: readonly Group[]): Map<Group, Group[]> {
         group.members.some((app) => other.members.some((one) => isLinked(app, one))),
     );
   const writers = linked(({ reads }, { tags }) => tags.some((tag) => reads.includes(tag)));
-  const called = linked(mayWriteTo);
+  // The clients of a database server are in its group, so its other neighbours need not wait.
+  const called = linked((app, other) => other.role !== "database" && mayWriteTo(app, other));
   const add = (group: Group, other: Group) => {
     const isCycle = reachable(other, (one) => first.get(one) ?? []).includes(group);
-    if (!isCycle) first.get(group)?.push(other);
+    if (!isCycle && isUpdated(other)) first.get(group)?.push(other);
   };
   for (const group of groups) for (const other of writers(group)) add(group, other);
   for (const group of groups)

@@ -100,9 +100,11 @@ export class Order {
     const app = group?.member(name);
     // A canary has no turn, because its app may wait for it.
     if (!group || !app || isCanary(step.key)) return;
+    // New apps have no data to lose, and a new version in another group may need them.
+    if (group.members.every(({ change }) => change === "added")) return;
     for (const other of (this.first ??= orderOfGroups(groups)).get(group) ?? [])
       await this.updated(other);
-    if (step.part === "config" || group.members.every(({ change }) => change === "added")) return;
+    if (step.part === "config") return;
     await (comesLast(group, step) ? this.updated(group) : this.turnOf(group, app, step.part));
   }
 

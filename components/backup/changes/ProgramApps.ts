@@ -68,9 +68,10 @@ export async function lacksFiles(api: Api, configMap: Named): Promise<boolean> {
  * - `added`: the cluster does not have it.
  * - `version`: it gets another image, command, variable, file or secret.
  * - `pod`: it gets other limits, probes or the like, or was stopped.
+ * - `removed`: it is deleted at the end of the run.
  * - `none`: its pod stays as it is.
  */
-export type Change = "added" | "version" | "pod" | "none";
+export type Change = "added" | "version" | "pod" | "removed" | "none";
 
 /** The apps as the program wants them, and as Pulumi's state has them. Keys are `<namespace>/<name>`. */
 export class ProgramApps {
@@ -134,6 +135,7 @@ export class ProgramApps {
   async changeOf({ namespace, name, controllers }: App): Promise<Change> {
     const key = `${namespace}/${name}`;
     const [wanted, live] = [this.wanted.get(key), controllers.find((one) => keyOf(one) === key)];
+    if (!wanted && this.removed().map(keyOf).includes(key)) return "removed";
     if (!wanted?.spec || !this.appKeys.includes(key)) return "none";
     if (live === undefined) return "added";
     // The checksum of the secrets is an output. A preview does not know that of new ones.

@@ -159,12 +159,13 @@ export class Starts {
     const kept = group.members.filter(
       (app) =>
         group.member(name)?.reaches.includes(app.name) &&
+        app.role !== "worker" &&
         !app.uses.includes(name) &&
         !this.stages.has(app.name),
     );
     if (!terms.isArmed || !this.stages.has(name) || kept.length === 0) return [];
     return [
-      `→ if ${name} cannot start while ${namesOf(kept)} is stopped, name that in its \`uses\``,
+      `→ if ${name} cannot start while ${namesOf(kept).replaceAll(", ", " or ")} is stopped, name that in its \`uses\``,
     ];
   }
 

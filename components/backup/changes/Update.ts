@@ -147,6 +147,7 @@ export class Update {
    * @param secret the Secret that the app is about to get.
    */
   async prepare(live: Controller, secret: ConfigMapOrSecret | undefined): Promise<void> {
+    this.refuseIfEnded(appNameIn(keyOf(live)));
     const known = this.changes.get(keyOf(live));
     const earlier = known?.earlier ?? this.recordVersion(live, secret);
     this.changes.set(keyOf(live), { live, earlier, secret: known?.secret ?? secret });
@@ -213,7 +214,8 @@ export class Update {
       const [saved] = await Promise.allSettled([this.checkpoint]);
       this.moveTo(this.state === "preparing" ? "not begun" : "ending");
       this.isSettled = failed === undefined;
-      if (saved.status === "rejected" || saved.value === undefined) return "";
+      if (saved.status === "rejected") return "";
+      if (saved.value === undefined) return failed ? this.withdraw() : "";
       try {
         await this.starts.settled();
         if (failed === undefined) return await this.succeed();
@@ -225,7 +227,7 @@ export class Update {
         this.isSettled = false;
         this.stops.abandon();
         const isUndone = this.stops.undo?.isReverted === true;
-        if (this.state === "ending") this.moveTo(isUndone ? "undone" : "left");
+        this.moveTo(isUndone ? "undone" : "left");
         const end = isUndone ? "The restorer finishes the undo" : "The update is left as it is";
         return `${end}: ${(error as Error).message}`;
       }
@@ -301,6 +303,15 @@ export class Update {
       if (!this.applied.has(live.metadata.name)) await revertTo(this.run, await earlier, live);
   }
 
+  /** Ends an update that has stopped nothing. The old version would load the new files at a restart. */
+  private withdraw(): Promise<string> {
+    return this.revertConfig().then(
+      () => "",
+      (error: unknown) =>
+        `${namesOf(this.apps)} may have the new files until the next pulumi up: ${(error as Error).message}`,
+    );
+  }
+
   private async succeed(): Promise<string> {
     await this.stops.start();
     for (const [key, { secret }] of this.changes) {
@@ -359,7 +370,7 @@ export class Update {
     const hasRun = isArmed && (this.migrations.size > 0 || starts.hasRun);
     const backups = hasRun ? checkpointBackups(checkpoint, apps) : new Map<never, never>();
     const options = { app: this.ownerFor(key), isFinal: true };
-    if (isArmed) stops.onRestored = await closingEntries(run, names, (old) => old.checkpoints);
+    stops.onRestored = await closingEntries(run, names, (old) => old.checkpoints);
     const readers = hasRun ? this.readers : [];
     const stopped = isArmed ? [...apps, ...readers] : [];
     const revert = () => revertApps(run, stops, stopped, reverts, backups, options);

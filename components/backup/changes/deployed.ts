@@ -56,13 +56,17 @@ export interface Relations {
   /** Those of them that it names in `uses`. */
   readonly uses: readonly string[];
   readonly aliases?: readonly string[];
-  /** It has a volume or a secret file, which may name more apps than the stack file does. */
-  readonly hasHiddenSettings?: boolean;
+  /** It has a secret file, or a secret such as DATABASE_URL, which may name any server. */
+  readonly hasSecretSettings?: boolean;
+  /** A volume may hold settings too. */
+  readonly hasVolumes?: boolean;
+  /** A message broker that it calls. */
+  readonly broker?: string | undefined;
   readonly hasNoPort?: boolean;
   /** The key that opens it to clients outside the cluster. */
   readonly door?: "hostNetwork" | "address" | "host" | undefined;
-  /** The apps for which its name resolves to its pod, whether or not that is ready. */
-  readonly directCallers?: readonly string[];
+  /** The apps for which its name resolves to its pod, ready or not. Unset with `expose`. */
+  readonly directCallers?: readonly string[] | undefined;
   /** A sidecar that works whether or not the pod is ready. */
   readonly activeSidecar?: string | undefined;
 }

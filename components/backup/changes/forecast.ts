@@ -2,22 +2,6 @@ import { type App, namesOf } from "./deployed";
 import type { Group, Member } from "./Group";
 import type { Terms } from "./obstacle";
 
-/** What can still keep a crash from being undone, and is not known before the run. */
-function conditionsOf(group: Group, app: Member, { isArmed }: Terms): string[] {
-  const peers = group.members.filter(
-    (one) => one !== app && one.role !== "database" && one.role !== "task",
-  );
-  const rivals = group.early.includes(app) ? peers.filter((one) => group.early.includes(one)) : [];
-  const stopped = peers.filter(
-    (one) => isArmed && app.reaches.includes(one.name) && !rivals.includes(one),
-  );
-  const oneOf = (apps: readonly Member[]) => namesOf(apps).replaceAll(", ", " or ");
-  return [
-    ...(rivals.length > 0 ? [`${oneOf(rivals)} is ready first`] : []),
-    ...(stopped.length > 0 ? [`it seems to wait for ${oneOf(stopped)}`] : []),
-  ];
-}
-
 /**
  * Tells the user what the update of an app stops, and whether its crash would be undone.
  *
@@ -37,11 +21,17 @@ export function forecastOf(
   const { why, fix } = group.forecast(app, terms) ?? {};
   if (why !== undefined)
     return `${start} not be undone, because ${why}${fix ? `. To change that, ${fix}` : ""}`;
-  const conditions = conditionsOf(group, app, terms).join(", or ");
+  if (!terms.isArmed) return `${start} be undone${app.data.length > 0 ? " without its data" : ""}`;
+  const stopped = group.members.filter(
+    ({ name, role }) => app.reaches.includes(name) && role !== "database" && role !== "task",
+  );
+  const stores = group.outsideStores(app);
   return [
-    `${start} be undone`,
-    terms.isArmed ? " with its data" : app.data.length > 0 ? " without its data" : "",
-    conditions && `, unless ${conditions}`,
-    terms.isArmed && readers.length > 0 ? `. That would briefly stop ${namesOf(readers)}` : "",
+    `${start} be undone with its data`,
+    stopped.length > 0
+      ? `, unless it seems to wait for ${namesOf(stopped).replaceAll(", ", " or ")}`
+      : "",
+    readers.length > 0 ? `. That would briefly stop ${namesOf(readers)}` : "",
+    stores.length > 0 ? `. The data of ${namesOf(stores)} would stay as it is` : "",
   ].join("");
 }

@@ -43,61 +43,71 @@ export interface Obstacle {
 
 export const besideCanary = "its app serves beside a canary";
 
-/** How work reaches an app that is not ready. Undefined if its health check holds all work back. */
-function wayPastReadiness(group: Group, app: Member): Obstacle | undefined {
-  const { name, activeSidecar, directCallers = [] } = app;
+/** The ways by which work reaches an app that is not ready. */
+function* waysPastReadiness(group: Group, app: Member): Generator<Obstacle> {
+  const { name, activeSidecar, broker, directCallers } = app;
   if (app.door === "hostNetwork")
-    return {
+    yield {
       why: "with hostNetwork, clients reach it before it is ready",
       fix: `remove apps.${name}.hostNetwork, if a \`host\` or an \`address\` will do`,
     };
   if (group.isWorker(app))
-    return {
+    yield {
       why: "a worker takes work as soon as it runs",
       fix: app.role ? undefined : `set apps.${name}.port, if it only answers requests`,
     };
+  else if (!app.hasProbe) yield { why: "it has no health check", fix: `set apps.${name}.health` };
+  if (broker !== undefined) yield { why: `it can take messages from ${broker} before it is ready` };
   if (activeSidecar !== undefined)
-    return {
+    yield {
       why: `its sidecar ${activeSidecar} works before the pod is ready`,
       fix: `make ${activeSidecar} an app of its own`,
     };
-  if (!app.hasProbe) return { why: "it has no health check", fix: `set apps.${name}.health` };
-  const callers = group.outsideCallers(app).filter((one) => directCallers.includes(one.name));
-  if (callers.length === 0) return undefined;
-  return {
-    why: `${namesOf(callers)} can call it before it is ready`,
-    fix: `list its ports in apps.${name}.expose`,
-  };
+  if (directCallers === undefined) return;
+  const callers = group
+    .outsideCallers(app)
+    .filter((one) => directCallers.includes(one.name))
+    .concat(group.leavingCallers(app));
+  if (callers.length > 0)
+    yield {
+      why: `${namesOf(callers)} can call it before it is ready`,
+      fix: `list its ports in apps.${name}.expose`,
+    };
 }
 
-/** Who can write to a database server while its clients are stopped. */
-function wayToServer(group: Group, server: Member): Obstacle | undefined {
-  const [{ name, door }, callers] = [server, group.outsideCallers(server)];
-  if (door)
-    return { why: `it is open through its \`${door}\``, fix: `remove apps.${name}.${door}` };
-  if (callers.length === 0) return undefined;
-  return {
-    why: `${namesOf(callers)} can write to it`,
-    fix: `add ${name} to the \`uses\` of ${namesOf(callers)}, or give ${name} and its clients a network of their own`,
-  };
+/** The ways by which others can write to a database server while its clients are stopped. */
+function* waysToServer(group: Group, server: Member): Generator<Obstacle> {
+  const { name, door } = server;
+  const [callers, leaving] = [group.outsideCallers(server), group.leavingCallers(server)];
+  if (door) yield { why: `it is open through its \`${door}\``, fix: `remove apps.${name}.${door}` };
+  // Without any `uses`, a client would seem to need the apps that join its group.
+  const clients = group.members.filter(
+    (app) => app.servers.includes(name) && !app.uses.includes(name),
+  );
+  if (callers.length > 0)
+    yield {
+      why: `${namesOf(callers)} can write to it`,
+      fix: `add ${name} to the \`uses\` of ${namesOf([...callers, ...clients])}, or give ${name} and its clients a network of their own`,
+    };
+  if (leaving.length > 0)
+    yield {
+      why: `${namesOf(leaving)} can write to it until the end of this run`,
+      fix: `remove ${namesOf(leaving)} in a run of its own`,
+    };
 }
 
-/** Why an app may have acknowledged a write at this stage. */
-function servingOf(group: Group, { isArmed }: Terms, app: Member, stage: Stage) {
-  if (stage === "applying") return { why: "Pulumi was still changing it" };
+/** The reasons why an app may have acknowledged a write at this stage. */
+function servingOf(group: Group, { isArmed }: Terms, app: Member, stage: Stage): Obstacle[] {
+  if (stage === "applying") return [{ why: "Pulumi was still changing it" }];
   if (stage === "added")
-    return { why: "this run adds it", fix: `add ${app.name} in a run of its own` };
+    return [{ why: "this run adds it", fix: `add ${app.name} in a run of its own` }];
   // A task migrates data, like a `before`.
-  if (app.role === "task") return undefined;
-  const serving =
-    stage === "resumed"
-      ? { why: "it has to run beside the new version" }
-      : stage === "ready"
-        ? { why: "it is past its health check" }
-        : isArmed
-          ? wayPastReadiness(group, app)
-          : undefined;
-  return serving && app.role === "database" ? wayToServer(group, app) : serving;
+  if (app.role === "task") return [];
+  const reasons: Obstacle[] = [];
+  if (stage === "resumed") reasons.push({ why: "it has to run beside the new version" });
+  else if (stage === "ready") reasons.push({ why: "it is past its health check" });
+  else if (isArmed) reasons.push(...waysPastReadiness(group, app));
+  return reasons.length > 0 && app.role === "database" ? [...waysToServer(group, app)] : reasons;
 }
 
 /** The setting with which `app` would stay stopped while `tried` starts. */
@@ -127,13 +137,19 @@ export function obstacleOf(
   const tried = group.member([...reached.keys()][0] ?? "");
   const found = [...reached].flatMap(([name, stage]) => {
     const app = group.member(name);
-    const serving: Obstacle | undefined = app && servingOf(group, terms, app, stage);
-    if (!app || !serving) return [];
-    const fix = serving.fix ?? (tried && tried !== app ? holdingBack(tried, app) : undefined);
-    return { name, why: serving.why, fix };
+    if (app === undefined) return [];
+    const holding = tried && tried !== app ? holdingBack(tried, app) : undefined;
+    return servingOf(group, terms, app, stage).map(({ why, fix = holding }) => ({
+      name,
+      why,
+      fix,
+    }));
   });
-  const [first, ...more] = found;
+  const [first] = found;
   if (first === undefined) return undefined;
+  const more = group.members.filter(
+    (app) => app.name !== first.name && found.some(({ name }) => name === app.name),
+  );
   const others = more.length > 0 ? `. So may ${namesOf(more)}` : "";
   const fixes = new Set(found.map(({ fix }) => fix));
   return {

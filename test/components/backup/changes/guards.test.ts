@@ -408,12 +408,28 @@ describe("an update that ends", () => {
   inGroup("keeps no app stopped for a `before` that it has refused", async (up) => {
     await up.migrate("1");
     await up.update.migrated("apps/shop");
+    await up.update.prepare(up.live("mailer"), undefined);
     const report = up.fail(doubt);
     const revert = await up.hold(/^PUT .*deployments\/shop(\?|$)/);
-    await assert.rejects(up.begin("mailer", "before"), hasEnded);
+    await assert.rejects(up.update.begin("apps/mailer", up.live("mailer"), "before"), hasEnded);
     revert();
     await report;
     await up.serves("1");
+  });
+
+  inGroup("opens no update in the history for a step that comes after its undo", async (up) => {
+    await up.tryVersion("crash");
+    await up.fail();
+    await assert.rejects(up.begin(), hasEnded);
+    assert.deepEqual(await up.history(), []);
+  });
+
+  inGroup("takes the new files back if the run ends before anything has stopped", async (up) => {
+    await up.changeFile("2");
+    assert.equal(await up.fail(doubt), "");
+    assert.deepEqual(Object.values(up.cluster.get("configmaps", "apps", "shop")?.data ?? {}), [
+      "1",
+    ]);
   });
 
   inGroup(

@@ -135,6 +135,13 @@ describe("a version that works, is never ready, and crashes", () => {
       apps: { web: app({ ...checked, networks }), front: app({ networks }) },
       roles: { web: {}, front: { takes: "requests", calls: ["web"] } },
     },
+    "from a message broker": {
+      apps: {
+        web: app({ ...checked, uses: ["mqtt"] }),
+        mqtt: app({ image: "eclipse-mosquitto:2" }),
+      },
+      roles: { web: { takes: "jobs" }, mqtt: {} },
+    },
     "from a queue": {
       apps: { web: { image: "acme/worker:1", volumes: own, health: { command: ["check"] } } },
       roles: { web: { takes: "jobs" } },
@@ -165,4 +172,80 @@ describe("two good updates in one run", () => {
       assert.ok((outcome.stopped["search"] ?? 0) >= 45, outcome.story);
       assert.deepEqual([outcome.error, outcome.stillDown], ["", []]);
     }));
+});
+
+describe("the neighbours of a web app with a database", () => {
+  const db = { ...store("8.0"), networks };
+  const web = app({ networks, expose: [80], uses: ["db"] });
+  const other = (more: object) => ({ image: "acme/other:1", networks, ...more });
+  const serves = { takes: "requests", database: "db" } as const;
+  const roles = { db: {}, web: serves, other: { takes: "jobs", database: "db" } } as const;
+
+  it("keep their writes if only a secret names the database, and the advice gets the undo", () => {
+    const secrets = { DATABASE_URL: "dbUrl" };
+    const apps = { db, web, other: other({ uses: ["web"], secrets }) };
+    return withProject({ apps, roles, secrets: { dbUrl: "mongodb://db/a" } }, async (project) => {
+      const outcome = await project.update({ web: "crashing" });
+      assertVerdicts(outcome, { web: "left" });
+      assert.match(outcome.preview, /To change that, add db to the `uses` of other,/);
+      apps.other = other({ uses: ["web", "db"], secrets });
+      await project.update({});
+      assertVerdicts(await project.update({ web: "crashing" }), { web: "undone" });
+    });
+  });
+
+  it("stop with it if a file names the database", async () => {
+    const apps = { db, web, other: other({ files: { "/a.yml": "database:\n  host: db\n" } }) };
+    assertVerdicts(await updated({ apps, roles }, { web: "crashing" }), { web: "undone" });
+  });
+
+  it("keep their writes if the failing run disables them", () => {
+    const apps = { db, web, other: other({ uses: ["db"] }) };
+    return withProject({ apps, roles }, async (project) => {
+      apps.other = other({ uses: ["db"], enabled: false });
+      const outcome = await project.update({ web: "crashing" });
+      assertVerdicts(outcome, { web: "left" });
+      assert.match(outcome.preview, /To change that, remove other in a run of its own/);
+    });
+  });
+
+  it("do not spoil its undo with a good version of their own", async () => {
+    const apps = { db, other: web, web: { ...web, volumes: own } };
+    const outcome = await updated({ apps, roles }, { web: "crashing", other: "good" });
+    assertVerdicts(outcome, { web: "undone", other: "not begun" });
+    assert.match(outcome.preview, /^other: .*not be undone.*update other in a run of its own/m);
+  });
+
+  for (const need of ["endsWithout", "waitsFor"])
+    it(`start if no row says that it ${need} them, and they have no port`, async () => {
+      const apps = { db, web, other: other({ uses: ["db"] }) };
+      const needing = { ...roles, web: { ...serves, [need]: ["other"] } };
+      const outcome = await updated({ apps, roles: needing }, { web: "good" });
+      assertVerdicts(outcome, { web: "updated" });
+      assert.match(outcome.said, /starting other, which web may need/);
+      assertDownAtMost(outcome, "other", 120);
+    });
+
+  it("may be added for its new version, and call it in turn", () => {
+    const setup = { apps: { db, web }, roles: { db: {}, web: serves } };
+    return withProject(setup, async (project) => {
+      Object.assign(setup.apps, {
+        web: { ...web, uses: ["db", "push"] },
+        push: other({ port: 80, environment: { WEB_URL: "http://web" } }),
+      });
+      Object.assign(setup.roles, { push: {}, web: { ...serves, endsWithout: ["push"] } });
+      assertVerdicts(await project.update({ web: "good" }), { web: "updated" });
+    });
+  });
+
+  it("may be stopped for a long backup of their own, although no row says that it needs them", () => {
+    const apps = { web: app({ networks, volumes: own }), wiki: other({ port: 80, volumes: own }) };
+    const needing = { wiki: {}, web: { takes: "requests", endsWithout: ["wiki"] } } as const;
+    return withProject({ apps, roles: needing }, async (project) => {
+      project.stack.cluster.jobSeconds.set("checkpoint apps.wiki-data", 90);
+      const outcome = await project.update({ web: "good", wiki: "good" });
+      assertVerdicts(outcome, { web: "updated", wiki: "updated" });
+      assert.match(outcome.said, /web ended with exit code/);
+    });
+  });
 });

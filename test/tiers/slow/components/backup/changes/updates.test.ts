@@ -107,7 +107,7 @@ describe("an update whose version cannot start", () => {
       const { said, process } = await stack.up(only("2"), {}, true);
       assert.match(
         said,
-        /if a new version cannot start, its app goes back to the earlier version and data/,
+        /^shop: the update stops shop. A crash would be undone with its data$/m,
       );
       assert.deepEqual(process.writes, []);
     }),
