@@ -86,6 +86,7 @@ export const slots: readonly Slot[] = [
     formerly: ["failed-updates", "failures", "routes", "shared-updates"],
   }),
   oneServer("undo", 34, "undo"),
+  oneServer("projects", 15, "projects"),
   oneServer("bucket", 6, "bucket"),
   oneServer("full-disk", 4, "full-disk"),
   oneServer("home-dns", 8, "home-dns"),
@@ -169,8 +170,8 @@ export const slots: readonly Slot[] = [
   // Every commit runs these two, one on each core. So they are in no turn, and equally long.
   of("slow")(
     "stories",
-    7,
-    `components/backup/changes/model components/backup/changes/slowApi
+    8,
+    `components/backup/changes/model components/backup/changes/projects components/backup/changes/slowApi
     components/backup/changes/updates components/backup/changes/writes components/cluster/connect
     components/engine/outside components/k3s/snapshots components/k3s/updates
     operations/gitops/handover operations/init/init operations/secrets/rotate tools/charts/main`,
@@ -185,6 +186,7 @@ export const slots: readonly Slot[] = [
     stacks/rotationDifference stacks/secrets stacks/snapshots`,
   ),
   of("model")("every-step", 13, "every-step"),
+  of("model")("every-project", 7, "projects"),
   of("alerts")("alerts", 7, "rules expressions routes delivery limits"),
   of("media")("media", 2, "downloads"),
   of("package")("package", 19, "own-folder"),

@@ -63,12 +63,6 @@ describe("the writes that an app has acknowledged", () => {
     await answer(counterUrl);
   });
 
-  it("stay if the new version of its worker crashes", async () => {
-    const said = await failedUp({ counter: web("1"), worker: worker("1", { command: ["false"] }) });
-    await assertWhole("1", said);
-    assert.match(said, /worker: undone/);
-  });
-
   it("come back if its migration empties the table and fails, while its worker is updated too", async () => {
     const before = ["sh", "-c", "sleep 10; psql -c 'TRUNCATE entries'; exit 1"];
     const said = await failedUp({ counter: web("2", { before }), worker: worker("2") });
@@ -76,6 +70,13 @@ describe("the writes that an app has acknowledged", () => {
     assert.match(said, /counter: undone/);
     assert.match(said, /worker: not begun/);
     assert.doesNotMatch(await kubectl("get replicasets -n apps --output yaml"), /value: "2"/);
+  });
+
+  it("stay if the new version of its worker crashes", async () => {
+    const said = await failedUp({ counter: web("1"), worker: worker("1", { command: ["false"] }) });
+    await assertWhole("1", said);
+    assert.match(said, /is not undone, because worker may have served meanwhile: a worker takes/);
+    assert.match(said, /worker: left/);
   });
 
   it("stay after a killed update, a restart and the next update", async () => {
@@ -110,5 +111,8 @@ describe("the writes that an app has acknowledged", () => {
     await Promise.all(hosts.map((host) => boot(lab, host)));
     await assertWhole("4", said);
     assert.match(said, /The restorer finishes the undo/);
+    assert.doesNotMatch(said, /restic: Unknown/);
+    writeApps({ counter: web("4") });
+    assert.doesNotMatch(await up(), /has never ended/);
   });
 });

@@ -169,7 +169,7 @@ describe("a change of apps with data", () => {
         async () => (said = await failedUp()),
         5000,
       );
-      assert.match(said, /if a new version cannot start, its app goes back/);
+      assert.match(said, /counter: the update stops counter\. A crash would be undone with its/);
       assert.match(
         said,
         /exit code 3 \(Error\)[^]*the entries cannot be converted[^]*The update is undone: counter is back/,
