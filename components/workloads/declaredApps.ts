@@ -32,12 +32,17 @@ function declaredApps(config: Config): DeclaredApp[] {
       const own = mounts.filter((one) => one.claim === claim);
       return own.length > 0 && own.every(({ volume }) => volume.readOnly);
     };
+    // A web server looks a name up only once, so it has to restart with a pod that it calls directly.
+    const isUpstream = (user: string) => {
+      const { role, directCallers = [] } = relations.get(user) ?? {};
+      return related.role === "proxy" && role === undefined && directCallers.includes(name);
+    };
     const used = backedUp.filter((one) => appsOf(one).some(isUsed));
     const read = used.filter(
       (one) =>
         "claim" in one &&
         isOnlyRead(one.claim) &&
-        !appsOf(one).some((user) => related.servers.includes(user)),
+        !appsOf(one).some((user) => related.servers.includes(user) || isUpstream(user)),
     );
     return {
       name,

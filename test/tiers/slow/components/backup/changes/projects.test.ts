@@ -249,3 +249,17 @@ describe("the neighbours of a web app with a database", () => {
     });
   });
 });
+
+describe("a web server that reads the volume of an app without `expose`", () => {
+  it("restarts with that app, whose address changes", async () => {
+    const volumes = { "/data": { ...shared["/data"], readOnly: true } };
+    const apps = {
+      php: app({ networks, volumes: shared }),
+      front: app({ image: "nginx:1", networks, volumes }),
+    };
+    const roles = { php: {}, front: { takes: "requests", calls: ["php"] } } as const;
+    const outcome = await updated({ apps, roles }, { php: "good" });
+    assertVerdicts(outcome, { php: "updated" });
+    assert.deepEqual(Object.keys(outcome.stopped).sort(), ["front", "php"]);
+  });
+});

@@ -105,10 +105,7 @@ describe("an update whose version cannot start", () => {
     "is announced by a preview, which writes nothing",
     from(only("1"), async (stack) => {
       const { said, process } = await stack.up(only("2"), {}, true);
-      assert.match(
-        said,
-        /^shop: the update stops shop. A crash would be undone with its data$/m,
-      );
+      assert.match(said, /^shop: the update stops shop. A crash would be undone with its data$/m);
       assert.deepEqual(process.writes, []);
     }),
   );
