@@ -3,15 +3,8 @@ import { networkLabel } from "../../app/renderNetwork";
 import { existingData, staysUp } from "./checkpoints";
 import { type App, groupsOf, hasProbe, mayWriteTo, podTemplate, reachable } from "./deployed";
 import { type Obstacle, obstacleOf, type Stage, type Terms } from "./obstacle";
-import type { Change, ProgramApps } from "./ProgramApps";
+import type { Change, Member, ProgramApps } from "./ProgramApps";
 import { imageOf } from "./version";
-
-/** An app as the run has found it, and what the run is going to do to it. */
-export interface Member extends App {
-  readonly change: Change;
-  /** Whether the version in the stack file has a health check. */
-  readonly hasProbe: boolean;
-}
 
 /** Apps that write the same data. They are stopped, backed up and restored together. */
 export class Group {

@@ -1,7 +1,8 @@
 import { containersOf, type Pod } from "../../cluster/rollout/pods";
 import { allowedSeconds } from "../../cluster/rollout/startup";
 import type { Watch } from "../../cluster/waiting";
-import type { Group, Member } from "./Group";
+import type { Group } from "./Group";
+import type { Member } from "./ProgramApps";
 
 /** How programs say that a host does not answer. */
 const noAnswer =

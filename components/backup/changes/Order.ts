@@ -1,7 +1,8 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { valueOf } from "../../engine/outside";
 import { appNameIn, isCanary } from "./deployed";
-import { type Group, type Member, orderOfGroups } from "./Group";
+import { type Group, orderOfGroups } from "./Group";
+import type { Member } from "./ProgramApps";
 
 /** A resource of an app: its ConfigMap or Secret, its `before` Job, or its Deployment or CronJob. */
 export interface Step {

@@ -73,6 +73,13 @@ export async function lacksFiles(api: Api, configMap: Named): Promise<boolean> {
  */
 export type Change = "added" | "version" | "pod" | "removed" | "none";
 
+/** An app as the run has found it, and what the run is going to do to it. */
+export interface Member extends App {
+  readonly change: Change;
+  /** Whether the version in the stack file has a health check. */
+  readonly hasProbe: boolean;
+}
+
 /** The apps as the program wants them, and as Pulumi's state has them. Keys are `<namespace>/<name>`. */
 export class ProgramApps {
   readonly wanted = new Map<string, Controller>();

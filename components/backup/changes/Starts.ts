@@ -2,11 +2,12 @@ import { containersOf, patience, type Pod, troubleOf } from "../../cluster/rollo
 import { hasBeenReady, progressOf } from "../../cluster/rollout/workloads";
 import { timeoutOf, type Wait } from "../../cluster/waiting";
 import { type App, type Cluster, controllersOf, namesOf } from "./deployed";
-import type { Group, Member } from "./Group";
+import type { Group } from "./Group";
 import { MissedPeers } from "./MissedPeers";
 import { obstacleOf, type Stage, stages, type Terms } from "./obstacle";
 import type { Order } from "./Order";
 import { awaitStarted, type Stops } from "./Stops";
+import type { Member } from "./ProgramApps";
 
 interface Starting extends Cluster {
   readonly order: Order;

@@ -1,6 +1,7 @@
 import { type App, namesOf } from "./deployed";
-import type { Group, Member } from "./Group";
+import type { Group } from "./Group";
 import type { Terms } from "./obstacle";
+import type { Member } from "./ProgramApps";
 
 /**
  * Tells the user what the update of an app stops, and whether its crash would be undone.

@@ -1,7 +1,16 @@
 // Decides whether a failed update may be undone. The preview asks with the stages that it expects,
 // and the run with those that it has seen.
 import { namesOf } from "./deployed";
-import type { Group, Member } from "./Group";
+import type { Member } from "./ProgramApps";
+
+/** What the decision reads of a group; see Group.ts. */
+interface Group {
+  readonly members: readonly Member[];
+  member(name: string): Member | undefined;
+  isWorker(app: Member): boolean;
+  outsideCallers(app: Member): Member[];
+  leavingCallers(app: Member): Member[];
+}
 
 /**
  * What an update changes.
@@ -150,7 +159,7 @@ export function obstacleOf(
   const more = group.members.filter(
     (app) => app.name !== first.name && found.some(({ name }) => name === app.name),
   );
-  const others = more.length > 0 ? `. So may ${namesOf(more)}` : "";
+  const others = more.length > 0 ? `; ${namesOf(more)} may have served too` : "";
   const fixes = new Set(found.map(({ fix }) => fix));
   return {
     why: `${first.name} may have served meanwhile: ${first.why}${others}`,

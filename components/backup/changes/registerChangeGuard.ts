@@ -44,7 +44,7 @@ export function registerChangeGuard(stack: GuardedStack) {
       const watch = rollouts && { api: rollouts.api, tell: rollouts.tell, clock: eager };
       guard?.connect(watch, readiness.isSkipped ? undefined : rollouts);
       if (guard) readiness.include(guard.finished());
-      decide(watch !== undefined && guard !== undefined && guard.apps.removed().some(hasStorage));
+      decide(watch !== undefined && guard?.apps.removed().some(hasStorage) === true);
       await valueOf(removal.urn);
     },
     /** @param destroyed unset if the stack has no backups. */

@@ -195,9 +195,9 @@ export async function migrateApp(
     await start();
     await share(100);
     print(`${name} runs on ${from} again.\n`);
-    for (const one of clients.filter(({ isRunning }) => !isRunning))
+    for (const { name: client, app: owner } of clients.filter(({ isRunning }) => !isRunning))
       print(
-        `Its client ${one.name} is stopped there: bramble apps migrate ${one.app} --from ${from} --back\n`,
+        `Its client ${client} is stopped there: bramble apps migrate ${owner} --from ${from} --back\n`,
       );
     return 0;
   }

@@ -1,5 +1,6 @@
 import { serviceNames } from "../../../catalogue/services";
 import type { Config } from "../../../config/schema";
+import { leadsTo } from "./mentions";
 import { membersOf, type Pod } from "../translate/pods";
 import type { Row } from "../translate/row";
 
@@ -8,13 +9,6 @@ export interface Translated {
   readonly pod: Pod;
   readonly app: string;
   readonly row: Row;
-}
-
-/** Whether one or more steps lead from one of `all` to another, or back to itself. */
-export function leadsTo<T>(from: T, to: T, all: readonly T[], isStep: (a: T, b: T) => boolean) {
-  const reached = new Set(all.filter((one) => one !== from && isStep(from, one)));
-  for (const one of reached) for (const next of all) if (isStep(one, next)) reached.add(next);
-  return reached.has(to);
 }
 
 const awaitedIn = (caller: Pod, other: Pod) =>

@@ -1,7 +1,6 @@
 // Finds the port at which a container is certain to listen. A probe at a wrong port keeps an app
 // from starting, and `expose` cuts off every port that it lacks, so any doubt means no port.
-import { leadsTo } from "./dependencies";
-import { type Mention, type Mentions, needs, type Text } from "./mentions";
+import { leadsTo, type Mention, type Mentions, needs, type Text } from "./mentions";
 import { serverPort } from "./reach";
 import type { Image } from "../images";
 import type { Source } from "../source";

@@ -132,3 +132,10 @@ export const namesLan = (text: Text, served: readonly string[] = []): boolean =>
       (isPrivateAddress(word) && (isHost || text.value[index + word.length] !== "/")) ||
       (isHost && /\.(lan|local|home|home\.arpa|fritz\.box)$/.test(word) && !served.includes(word)),
   );
+
+/** Whether one or more steps lead from one of `all` to another, or back to itself. */
+export function leadsTo<T>(from: T, to: T, all: readonly T[], isStep: (a: T, b: T) => boolean) {
+  const reached = new Set(all.filter((one) => one !== from && isStep(from, one)));
+  for (const one of reached) for (const next of all) if (isStep(one, next)) reached.add(next);
+  return reached.has(to);
+}

@@ -2,9 +2,10 @@ import type { Template } from "../../../components/backup/changes/deployed";
 import { awakeClock, starter } from "../../../components/backup/restorer/stopped.ts";
 import { Transient, Unavailable } from "../../../components/cluster/patience.ts";
 import { specText, type Stored } from "./FakeApi";
-import { FakeData, restorer } from "./FakeData";
+import { restorer } from "./FakeData";
 import { isOfJob, isReady, type Pod } from "./pods";
 import { PodWorker } from "./PodWorker";
+import { FakeServices } from "./Service";
 
 export type Workload = Stored & {
   spec: {
@@ -31,7 +32,7 @@ const [noticeSeconds, evictSeconds] = [40, 340];
  * real. programs.ts says what each image does. All apps and their volumes are on pi-2; the shared
  * database servers are on pi-1.
  */
-export class FakeCluster extends FakeData {
+export class FakeCluster extends FakeServices {
   /** The second at which pi-2 has died. */
   diedAt: number | undefined;
   private bootsAt: number | undefined;

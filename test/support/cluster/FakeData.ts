@@ -2,8 +2,7 @@ import { tagOf } from "../../../components/backup/restorer/jobs.ts";
 import type { PodSpec } from "../../../components/backup/restorer/objects.ts";
 import { stoppedIn } from "../../../components/backup/restorer/stopped.ts";
 import { FakeApi, type Stored } from "./FakeApi";
-import { appOf, type Pod, tagsOf, variable } from "./pods";
-import type { Role, Service } from "./Service";
+import { type Pod, tagsOf, variable } from "./pods";
 import { Writes } from "./Writes";
 
 /** What a volume or a database holds. */
@@ -26,11 +25,6 @@ export interface Backup extends Content {
 
 /** How a container ends. */
 export type Exit = readonly [exitCode: number, message?: string];
-
-export interface NetworkService {
-  readonly clusterIP?: string;
-  readonly publishNotReadyAddresses?: boolean;
-}
 
 export const restorer = "restorer";
 
@@ -57,17 +51,6 @@ export class FakeData extends FakeApi {
   readonly faults: string[] = [];
   /** How long the backup job `<action> <tag>` takes, if not three seconds. */
   readonly jobSeconds = new Map<string, number>();
-  /** The apps whose pods run a {@link Service} instead of what programs.ts says. */
-  roles: Readonly<Record<string, Role>> = {};
-  readonly services = new Set<Service>();
-  /** By app, the spec of the Kubernetes Service behind its names in its networks. */
-  readonly networkServices = new Map<string, NetworkService>();
-  /** The app of each alias. */
-  readonly aliases = new Map<string, string>();
-
-  servicesOf(app: string): Service[] {
-    return [...this.services].filter(({ pod }) => appOf(pod) === app);
-  }
 
   get ledger(): Stored {
     return this.get("configmaps", restorer, "ledger") ?? { metadata: { name: "" } };

@@ -1,6 +1,6 @@
-import type { Exit, FakeData } from "./FakeData";
+import type { Exit } from "./FakeData";
 import type { Pod } from "./pods";
-import type { Service } from "./Service";
+import type { FakeServices, Service } from "./Service";
 
 type Container = NonNullable<Pod["spec"]["initContainers"]>[number];
 
@@ -10,7 +10,7 @@ export class InitContainers {
   private current = { age: 0, failures: 0, startsAt: 0, lastState: {} };
 
   constructor(
-    private readonly cluster: FakeData,
+    private readonly cluster: FakeServices,
     private readonly service: Service,
   ) {}
 

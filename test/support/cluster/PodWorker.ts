@@ -1,8 +1,8 @@
-import type { Exit, FakeData } from "./FakeData";
+import type { Exit } from "./FakeData";
 import { InitContainers } from "./InitContainers";
 import { appOf, imageOf, isOfJob, isReady, type Pod } from "./pods";
 import { isHealthy, runProgram } from "./programs";
-import { Service } from "./Service";
+import { type FakeServices, Service } from "./Service";
 
 const isTypo = (image = "") => image.endsWith("typo");
 
@@ -20,7 +20,7 @@ export class PodWorker {
   private readonly init: InitContainers | undefined;
 
   constructor(
-    private readonly cluster: FakeData,
+    private readonly cluster: FakeServices,
     private readonly pod: Pod,
   ) {
     const role = isOfJob(pod) ? undefined : cluster.roles[appOf(pod)];

@@ -1,7 +1,7 @@
 // The program of an app that has a role in a project. It knows only what the real program would:
 // its image, its mounts, and whether a peer answers.
 import { storageOf } from "../../../components/backup/changes/deployed";
-import type { Exit, FakeData } from "./FakeData";
+import { type Exit, FakeData } from "./FakeData";
 import { appOf, isReady, type Pod } from "./pods";
 
 /** What an app really does, whatever its row says. All names are those of apps. */
@@ -54,7 +54,7 @@ export class Service {
   private buffer: number[] = [];
 
   constructor(
-    private readonly cluster: FakeData,
+    private readonly cluster: FakeServices,
     readonly pod: Pod,
     readonly role: Role,
   ) {
@@ -173,5 +173,25 @@ export class Service {
   private store(tags: readonly string[], writes: readonly number[]): void {
     for (const tag of tags)
       this.cluster.change([tag], { writes: this.cluster.contentOf(tag).writes.concat(writes) });
+  }
+}
+
+interface NetworkService {
+  readonly clusterIP?: string;
+  readonly publishNotReadyAddresses?: boolean;
+}
+
+/** Adds the programs of projects, and the names by which they find each other. */
+export class FakeServices extends FakeData {
+  /** The apps whose pods run a {@link Service} instead of what programs.ts says. */
+  roles: Readonly<Record<string, Role>> = {};
+  readonly services = new Set<Service>();
+  /** By app, the spec of the Kubernetes Service behind its names in its networks. */
+  readonly networkServices = new Map<string, NetworkService>();
+  /** The app of each alias. */
+  readonly aliases = new Map<string, string>();
+
+  servicesOf(app: string): Service[] {
+    return [...this.services].filter(({ pod }) => appOf(pod) === app);
   }
 }

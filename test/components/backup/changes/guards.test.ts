@@ -11,7 +11,7 @@ import {
   readDeployed,
   unrelated,
 } from "../../../../components/backup/changes/deployed";
-import { Group, type Member } from "../../../../components/backup/changes/Group";
+import { Group } from "../../../../components/backup/changes/Group";
 import { obstacleOf, type Scope, type Stage } from "../../../../components/backup/changes/obstacle";
 import { Order, Signal } from "../../../../components/backup/changes/Order";
 import { type Run, Update } from "../../../../components/backup/changes/Update";
@@ -24,6 +24,7 @@ import { FakeStack, shop, tags } from "../../../support/cluster/FakeStack";
 import { groups, mailer } from "../../../support/cluster/groups";
 import { appOf } from "../../../support/cluster/pods";
 import { assertWhole, only } from "../../../support/cluster/versions";
+import type { Member } from "../../../../components/backup/changes/ProgramApps";
 
 const crash = { message: "it has crashed", isCertain: true };
 const doubt = "the run has ended";
