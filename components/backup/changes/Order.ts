@@ -87,6 +87,12 @@ export class Order {
     return { ...opts, dependsOn: [first, ...others, turn] };
   }
 
+  /** Whether Pulumi has yet to change or create the pod of an app. */
+  isPending(app: Member): boolean {
+    const steps = this.stepsOf([app]).filter(({ key, part }) => part === "pod" && !isCanary(key));
+    return app.change !== "none" && steps.some(({ work }) => work === undefined);
+  }
+
   /** Resolves when a stopped app may run again, and no step of Pulumi is going to start it. */
   async free(group: Group, app: Member): Promise<void> {
     await this.turnOf(group, app, "pod");

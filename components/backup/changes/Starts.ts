@@ -80,7 +80,7 @@ export class Starts {
 
   /** Returns the observer for the trial of an app. It also starts what the app seems to miss. */
   watcherOf(name: string): (pods: readonly Pod[]) => Promise<void> {
-    const [{ run }, { group, terms }] = [this, this.update];
+    const [{ run }, { group }] = [this, this.update];
     const app = group.member(name);
     const missed = app && new MissedPeers(run, group, app);
     return async (pods) => {
@@ -90,7 +90,7 @@ export class Starts {
           one.role !== "database" &&
           !this.stages.has(one.name) &&
           !run.order.release(one).isGiven &&
-          (one.change !== "none" || (terms.isArmed && this.stops.holds(one))),
+          (run.order.isPending(one) || this.stops.holds(one)),
       );
       const peers = pods[0] && missed ? await missed.among(held, pods[0]) : [];
       if (peers.length > 0) run.tell(`starting ${namesOf(peers)}, which ${name} may need`);
