@@ -1,5 +1,5 @@
 # shellcheck shell=dash
-# shellcheck disable=SC2154 # common.sh and repository.sh assign the rest
+# shellcheck disable=SC2154 # common.sh, repository.sh and room.sh assign the rest
 # Sourced: choosing a backup and downloading it.
 
 # Lists the backups to try in the file `chosen`, the best first. Usage: choose TAG latest|DAY|TIME|ID|@GENERATION
@@ -47,13 +47,6 @@ next_copy() {
     fail "the backup of $time has format $written, and this Bramble reads up to $format: update Bramble"
 }
 
-# Kilobytes that can be written in a folder, leaving 5 % of its disk or 1 GiB.
-room_in() {
-  # The kubelet's disk needs more.
-  [ "$(stat -c %d "$1")" != "$(stat -c %d "$work")" ] || { scratch_room "$1"; return; }
-  df -Pk "$1" | awk 'END {spare = ($(NF-3) + $(NF-2)) / 20; printf "%.0f\n", $(NF-2) - (spare < 1048576 ? spare : 1048576)}'
-}
-
 cannot_read() { fail "the backup of $time cannot be read: $(last_failure)"; }
 
 # Reads a file of the backup's folder `databases`. It returns a failure if the backup lacks the file or
@@ -63,20 +56,6 @@ read_saved() {
   grep -q 'not found in snapshot' "$work/complaints" || shows_damage || cannot_read
   return 1
 }
-
-# Usage: fits KILOBYTES
-fits() {
-  local measured
-  if [ "$kilobytes" = 0 ]; then
-    kilobytes=$(run --no-lock --json stats "$id" | jq '.total_size / 1024 + 2 * .total_file_count | ceil')
-  fi
-  # If its size cannot be read, neither can the backup, and the download says so.
-  [ "${kilobytes:=0}" -gt "$1" ] || return 0
-  # Sparse files and hard links need less than their sizes.
-  read_saved .bramble-kilobytes "$work/measured" && measured=$(cat "$work/measured") && [ $((measured - ${reused:-0})) -le "$1" ]
-}
-
-no_room() { fail "not enough space: the backup of $time needs $((kilobytes / 1024 + 1)) MiB, and $(($(room_in "$1") / 1024)) MiB are free; no changes made"; }
 
 # Usage: some_of FILE
 some_of() { awk 'NR <= 3 {printf "%s%s", (NR > 1 ? ", " : ""), $0} END {if (NR > 3) printf " and %d more", NR - 3}' "$1"; }
@@ -88,7 +67,7 @@ some_of() { awk 'NR <= 3 {printf "%s%s", (NR > 1 ? ", " : ""), $0} END {if (NR >
 # Usage: restore_to FOLDER OPTION...
 restore_to() {
   : >"$work/left-out"
-  with_progress "$work/summary" run --quiet --json --no-lock restore "$id:$root" --sparse \
+  within_room with_progress "$work/summary" run --quiet --json --no-lock restore "$id:$root" --sparse \
     --exclude-xattr 'security.*' --exclude-xattr 'trusted.*' --exclude-xattr 'system.nfs4_*' --target "$@" 2>"$work/errors" ||
     jq -Rnr '[inputs | fromjson?] | map(select(.item and (.error.message | startswith("symlink  /") | not))) as $errors
       | if any(.message // "" | test("There were [0-9]+ errors")) and all($errors[]; .error.message | test("^(mknod|xattr|lchown).*(not permitted|not supported)$"; "ip"))
@@ -109,6 +88,37 @@ download() {
 # Prints the names in a file that a download lacks. Usage: lacking FOLDER FILE
 lacking() { while IFS= read -r name; do [ -e "$1/config/$name" ] || [ -e "$1/databases/$name" ] || say "$name"; done <"$2"; }
 
+# In restic's patterns, `?` stands for any one character. A database needs its journals. Usage: patterns_of FILE FOLDERS
+patterns_of() {
+  jq -Rr --arg folders "$2" 'gsub("[\\[\\]*\\\\$\\s\ufffd]"; "?") | . + ("", "-wal", "-journal") | "/\($folders | split(" ")[])/\(.)"' "$1"
+}
+
+# Prints the size and the path of what older backups have for a list in the chosen one.
+# Usage: older_files missing|damaged FOLDERS
+older_files() (
+  local newest="$order"
+  { grep -q " \./databases/\.bramble-$1\$" "$work/listed" && read_saved ".bramble-$1" "$work/sought" && choose "$TAG" latest; } || exit 0
+  while [ -s "$work/sought" ] && next_copy <&6; do
+    [ "$order" -lt "$newest" ] || continue
+    patterns_of "$work/sought" "$2" >"$work/wanted"
+    compare "$work/nothing" --include-file "$work/wanted" >&2 || { shows_damage && continue; } || cannot_read
+    newest=$order
+    planned_writes >"$work/offered"
+    cat "$work/offered"
+    cut -d / -f 3- "$work/offered" >"$work/names"
+    lines_of "$work/sought" outside "$work/names" >"$work/rest"
+    mv "$work/rest" "$work/sought"
+    [ "$1 $whole" != "missing true" ] || break
+  done 6<"$work/chosen"
+)
+
+# The room that `fetch_missing` and `replace_damaged` need.
+older_kilobytes() {
+  older_files missing "config databases" >"$work/older-files"
+  older_files damaged databases >>"$work/older-files"
+  awk '!seen[substr($0, length($1) + 1)]++ {print $1 + 1}' "$work/older-files" | total
+}
+
 # Files that a backup could not read come from the last one that could. They are downloaded first, so
 # that their folders get the owners, modes and times of the newer backup. Usage: fetch_missing FOLDER
 fetch_missing() (
@@ -119,8 +129,7 @@ fetch_missing() (
   choose "$TAG" latest || : >"$work/chosen"
   while [ -s "$work/missing" ] && next_copy <&6; do
     [ "$order" -lt "$newest" ] || continue
-    # In restic's patterns, `?` stands for any one character. A database needs its journals.
-    jq -Rr 'gsub("[\\[\\]*\\\\$\\s\ufffd]"; "?") | . + ("", "-wal", "-journal") | "/config/\(.)", "/databases/\(.)"' "$work/missing" >"$work/wanted"
+    patterns_of "$work/missing" "config databases" >"$work/wanted"
     download "$1" --include-file "$work/wanted" --overwrite never || {
       shows_damage || cannot_read
       # restic leaves the files that it could not complete, and would not write them again.
@@ -151,13 +160,13 @@ replace_damaged() {
       while next_copy <&6; do
         read_saved "$name" "$1/whole" || continue
         mkdir -p "$(dirname "$1/config/$kept/$name")" || exit
-        # The damaged file may be a link to the volume's own, so the whole one is written to a copy.
-        mv "$1/config/$name" "$1/config/$kept/$name" && cp -p "$1/config/$kept/$name" "$1/config/$name" || exit
-        cat "$1/whole" >"$1/config/$name" && rm -f "$1/config/$name-shm" || exit
+        mv "$1/config/$name" "$1/config/$kept/$name" && mv "$1/whole" "$1/config/$name" && rm -f "$1/config/$name-shm" || exit
+        copy_access "$1/config/$kept/$name" "$1/config/$name"
         for part in "$name-wal" "$name-journal"; do
           [ ! -e "$1/config/$part" ] || mv "$1/config/$part" "$1/config/$kept/$part" || exit
           read_saved "$part" "$1/whole" || continue
-          cp -p "$1/config/$name" "$1/config/$part" && cat "$1/whole" >"$1/config/$part" || exit
+          mv "$1/whole" "$1/config/$part" || exit
+          copy_access "$1/config/$name" "$1/config/$part"
         done
         note "$name was damaged, and comes from the backup of $time; the damaged file is in $kept in the volume"
         exit 0
@@ -190,27 +199,40 @@ assemble() {
   done
 }
 
-# Downloads the first of `chosen` that can be read. Usage: fetch FOLDER WHEN_SHORT_OF_ROOM
+# As `make_room`, for the dump of a database. Usage: prepare_folder FOLDER
+prepare_folder() {
+  remove "$1"
+  mkdir -p "$1"
+  room=$(room_in "$1") verdict=ready
+  fits "$room" || verdict=large needed=$kilobytes
+}
+
+is_safety_copy() { choose_safety_copy && grep -q "^$id " "$work/chosen"; }
+
+# Downloads the first of `chosen` that can be read. If that is the safety copy in the place of a damaged
+# backup, `given_up` is the time of that backup. Usage: fetch FOLDER
 fetch() {
-  local unread="" first="" tried=0 why doubt=""
+  local unread="" first="" tried=0 why="" doubt=""
   cp "$work/chosen" "$work/trying"
   # shellcheck disable=SC2094 # it is only read
   while next_copy <&5; do
+    if [ "$KIND" = volume ]; then make_room "$1"; else prepare_folder "$1"; fi
+    if [ "$verdict" = large ]; then
+      # See `choose_after_clearing` in restic.sh.
+      if is_safety_copy && ! tail -n 1 "$work/trying" | grep -q "^[^ ]* $order "; then continue; fi
+      no_room "$needed" "$room"
+    fi
     first=${first:-$order}
-    [ "$KIND" = volume ] || remove "$1"
-    mkdir -p "$1"
-    reused=0
-    [ "$KIND" != volume ] || reuse "$1"
-    [ -z "$reused" ] || fits "$(room_in "$1")" || "$2" "$1"
     cp "$work/notes" "$work/earlier-notes"
-    if [ -n "$reused" ] && { [ "$whole" = true ] || fetch_missing "$1"; } && download_rest "$1" && assemble "$1"; then
+    if [ "$verdict" = ready ] && mkdir -p "$1" && { [ "$whole" = true ] || fetch_missing "$1"; } &&
+      download "$1" --overwrite if-changed && assemble "$1"; then
       [ "$first" = "$order" ] || note "the newer backup of $unread is damaged"
       [ ! -s "$work/unread" ] || note "$(problems unread)"
       [ ! -s "$work/damaged" ] || note "$(problems damaged)"
       return 0
     fi
     cp "$work/earlier-notes" "$work/notes"
-    [ "$(room_in "$1")" -gt 0 ] || { remove "$1" && fail "the disk ran full while the backup of $time was downloaded"; }
+    [ "$verdict" != ready ] || [ "$(room_in "$1")" -gt 0 ] || { remove "$1" && fail "the disk ran full while the backup of $time was downloaded"; }
     # Only damage to each of its copies is a reason to take an older backup. It must show twice, since
     # a prune moves data while it is read. A keeper that is away may have a whole copy.
     why=$(last_failure)
@@ -219,6 +241,13 @@ fetch() {
       [ -z "$doubt" ] || fail "the backup of $time could not be downloaded: $doubt"
       [ ! -s "$work/problems" ] || fail "the backup of $time is damaged at $RESTIC_REPOSITORY, and may be whole at $(problems)"
       tried=0
+      # The download has files of the volume that were not read back, and an older backup would drop them.
+      if ! is_safety_copy && choose_safety_copy; then
+        # shellcheck disable=SC2034 # restic.sh reads it
+        given_up=$time
+        fetch "$1"
+        return
+      fi
     fi
     unread=${unread:-$time}
   done 5<"$work/trying"

@@ -63,6 +63,8 @@ read_snapshots() {
   if grep -q 'unable to start the sftp session' "$work/complaints" && [ -s "$work/bin/ssh.reason" ]; then
     mv "$work/bin/ssh.reason" "$work/complaints"
   fi
+  # A restic that is ended while it asks for the keys says that none of them fits.
+  [ "$code" != 12 ] || [ ! -s "$work/refusal" ] || code=1
   [ "$code" = 0 ] || return "$code"
   # restic only warns of what it cannot read. A damaged file never heals, so it must not stop all backups.
   ! grep -E '^(Ignoring |could not load snapshots)' "$work/complaints" | grep -qv 'invalid data returned' || return 1

@@ -12,6 +12,8 @@
 #   settle    puts files in place that volume-archive.sh has unpacked
 #   list      prints the newest backup of each tag
 #   backups   prints all backups; see operations/apps/backups.ts
+#   owned     prints all backups, and whether this stack may delete them; see operations/apps/removed/
+#   forget    deletes this stack's backups of TAGS at every place
 #   hold      keeps the pod for `kubectl exec` with the next two; see operations/apps/download.ts
 #   inspect   prints which backup COPY is, and what it has at the path ENTRY of the volume
 #   stream    prints the file ENTRY of the backup COPY at KEEPER, or the folder as a tar archive
@@ -27,10 +29,12 @@
 . "$(dirname "$0")/progress.sh"
 . "$(dirname "$0")/fetch.sh"
 . "$(dirname "$0")/reuse.sh"
+. "$(dirname "$0")/room.sh"
 . "$(dirname "$0")/save.sh"
 . "$(dirname "$0")/verify.sh"
 . "$(dirname "$0")/prove.sh"
 . "$(dirname "$0")/sample.sh"
+. "$(dirname "$0")/forget.sh"
 
 # An NFS export is shared by jobs of different users with one group.
 umask 007
@@ -42,9 +46,10 @@ note() { say "$*" | tee -a "$work/notes"; }
 # Usage: finish RESULT [TIME]
 finish() {
   jq -cn --arg result "$1" --arg time "${2:-}" --rawfile notes "$work/notes" --rawfile places "$work/places" --arg generation "${generation:-}" \
-    --arg missing "$([ ! -e "$missing" ] || say yes)" \
+    --arg missing "$([ ! -e "$missing" ] || say yes)" --arg bytes "${saved_bytes:-}" \
     '{$result, $time, notes: [$notes | split("\n")[:-1][:8][] | .[:400]]}
     + if $time != "" and $places != "" then {generation: ($generation | tonumber), places: ($places | split("\n")[:-1])} else {} end
+    + if $bytes == "" then {} else {bytes: ($bytes | tonumber)} end
     + if $missing == "" then {} else {isIncomplete: true} end' >"$result_file"
   [ "$1" != failed ] || exit 1
   exit 0
@@ -108,11 +113,13 @@ save_anywhere() {
 # Saves a dump, or the files without copies of their databases. Usage: save_plain TAG
 save_plain() {
   write_patterns
-  save_anywhere "$1" --exclude-caches --exclude-file "$work/patterns" || fail "$(problems)"
+  # A volume that moves takes its caches along.
+  [ -n "${WITH_CACHES:-}" ] || set -- "$1" --exclude-caches
+  save_anywhere "$@" --exclude-file "$work/patterns" || fail "$(problems)"
 }
 
 # Does what databases.py does for a regular backup, so that a restore knows the room that sparse files need.
-measure() { mkdir -p "$backup/databases" && du -sk "$config" 2>/dev/null | cut -f 1 >"$backup/databases/.bramble-kilobytes"; }
+measure() { mkdir -p "$backup/databases" && kilobytes_in "$config" >"$backup/databases/.bramble-kilobytes"; }
 
 # As in databases.py, a volume that is full is saved without a mark.
 leave_mark() {
@@ -148,10 +155,17 @@ checkpoint() {
 safety() {
   recover
   survey
+  if is_cleared; then
+    choose_safety_copy || no_backup "not saved: the volume waits for its data"
+    next_copy <"$work/chosen"
+    generation=$order
+    cut -d ' ' -f 9- "$work/chosen" >"$work/places"
+    finish saved "$time"
+  fi
   before=$(restores) lock_minutes=0
   measure
   save_plain "$TAG-before-restore,spare"
-  note "what was there is the backup $(say "$saved" | cut -c 1-8)"
+  note_safety_copy "$saved"
   finish saved "$saved_at"
 }
 
@@ -164,45 +178,25 @@ emptied() {
   finish empty
 }
 
-# Saves everything as it is, and leaves the ID in `saved`.
-safety_copy() {
-  before=$(restores) lock_minutes=0
-  save_anywhere "$TAG-before-restore" --exclude "$stage" || fail "what is there cannot be saved first: $(problems); no changes made"
-  [ ! -e "$missing" ] || fail "what is there cannot be saved first: user $(id -u) cannot read $(some_of "$missing"); no changes made"
-  note "what was there is the backup $(say "$saved" | cut -c 1-8)"
-}
-
-# Deletes the volume's files once a safety copy of them has been read back.
-give_up_files() {
-  safety_copy
-  survey
-  { choose "$TAG" "$saved" && next_copy <"$work/chosen" && is_readable; } || fail "the backup of what is there cannot be read; no changes made"
-  clear_volume "$saved"
-}
-
-# For a disk that cannot hold the changed files twice. The others stay, as links in the download.
-make_room() {
-  { has_files && fits $(($(room_in "$1") + $(du -sk "$config" | cut -f 1) - reused)); } || no_room "$1"
-  is_readable || fail "the backup of $time cannot be read; no changes made: $(last_failure)"
-  (give_up_files)
-}
-
-# Usage: put_back WHEN_SHORT_OF_ROOM
+# Puts the first of `chosen` that can be read in the place of the data.
 put_back() {
   # Also if an older backup is restored, the newest one must not replace it in the next cluster.
   newest_mark >"$backup/newest"
   if [ "$KIND" = volume ]; then
     # With this file, the folder outlasts a failure. The gate of an empty volume takes it for data if
     # it vanishes between two looks, and another script for the gate would restart every app.
-    has_files || { mkdir -p "$stage" && : >"$stage/found"; }
+    is_cleared || has_files || { mkdir -p "$stage" && : >"$stage/found"; }
     trap settle EXIT
-    if [ -d "$unfinished" ] && [ ! -e "$stage/fetched" ]; then mkdir -p "$stage" && mv "$unfinished" "$stage/fetched"; fi
-    fetch "$stage/fetched" "$1"
+    first_free=${was_free:-$(free_in "$config")}
+    if [ -d "$unfinished" ]; then
+      { [ ! -e "$stage/fetched" ] && mkdir -p "$stage" && mv "$unfinished" "$stage/fetched"; } || remove "$unfinished"
+    fi
+    fetch "$stage/fetched"
     # The folder may be read-only.
     [ ! -s "$backup/newest" ] || cat "$backup/newest" >>"$stage/fetched/config/.bramble" || true
     commit
   else
-    fetch "$backup/fetched" no_room
+    fetch "$backup/fetched"
   fi
 }
 
@@ -224,15 +218,34 @@ is_outdated() {
   fi
 }
 
-# Ends what an interrupted restore has left.
+# Ends what an interrupted job has left, without any backup. The volume is then whole, empty or cleared.
 recover() {
   [ "$KIND" = volume ] || return 0
   settle
-  [ -e "$stage/cleared" ] || return 0
-  survey
-  choose "$TAG" "$(cat "$stage/cleared")" || fail "an interrupted restore needs the backup that it made first: $(problems unread)"
-  clear_volume "$(cat "$stage/cleared")"
-  put_back no_room
+  is_cleared || return 0
+  clear_volume ""
+  read_cleared
+  [ -z "$safety_copy" ] || note_safety_copy "$safety_copy"
+}
+
+# A cleared volume gets back what it had, like the app's other data after a restore that has failed. If
+# that would fill the disk again, or was never compared with the backups, the restore is finished instead.
+choose_after_clearing() {
+  : >"$work/undo"
+  if choose_safety_copy; then
+    next_copy <"$work/chosen"
+    if { [ -z "$intended" ] || [ ! -e "$stage/found" ]; } && fits $(($(room_in "$config") + $(kilobytes_in "$stage"))); then
+      cp "$work/chosen" "$work/undo"
+    fi
+  elif [ -s "$work/unread" ]; then
+    fail "an interrupted restore needs the backup that it made first: $(problems unread)"
+  fi
+  if ! choose "$TAG" "@$intended" && ! choose "$TAG-empty" "@$intended"; then
+    [ -s "$work/undo" ] || require_newest
+    choose "$TAG" latest || choose_safety_copy || no_backup "it has had backups, but the destination has none"
+  fi
+  awk '!seen[$0]++' "$work/undo" "$work/chosen" >"$work/both"
+  mv "$work/both" "$work/chosen"
 }
 
 no_backup() {
@@ -242,6 +255,13 @@ no_backup() {
 
 fill() {
   recover
+  if is_cleared; then
+    survey
+    choose_after_clearing
+    put_back
+    if choose "$TAG" "${safety_copy:-none}" && grep -q "^[^ ]* $order " "$work/chosen"; then finish unchanged; fi
+    finish restored "$time"
+  fi
   if [ "$KIND" = volume ] && has_files && [ ! -e "$stage/found" ]; then finish unchanged; fi
   survey
   require_newest
@@ -254,7 +274,7 @@ fill() {
     note "the folder that was found on the host is older"
   fi
   choose "$TAG" latest || no_backup "it has had backups, but the destination has none"
-  put_back no_room
+  put_back
   finish restored "$time"
 }
 
@@ -277,15 +297,15 @@ restore() {
         ;;
     esac
   fi
-  put_back make_room
+  put_back
+  [ -z "${given_up:-}" ] || fail "the backup of $given_up is damaged, and the volume has its files back: choose another with --copy"
   finish restored "$time"
 }
 
 empty() {
-  settle
-  if [ -e "$stage/cleared" ]; then
-    clear_volume "$(cat "$stage/cleared")"
-  elif has_files; then
+  recover
+  remove "$unfinished"
+  if ! is_cleared && has_files; then
     survey
     give_up_files
   fi
@@ -338,7 +358,7 @@ stream() {
 }
 
 release_folder() {
-  rm -f "$stage/found"
+  [ ! -e "$stage/found" ] || rm "$stage/found"
   settle
   if has_files || [ -e "$stage" ]; then finish unchanged; else finish empty; fi
 }
@@ -354,12 +374,12 @@ sync_keepers() {
 }
 
 case $ACTION in
-  save | checkpoint | safety | fill | restore | empty | sample | verify | trial) while_progressing "$ACTION" ;;
+  save | checkpoint | safety | fill | restore | empty | sample | verify | trial | forget) while_progressing "$ACTION" ;;
   create) while_progressing release_folder ;;
   settle) while_progressing settle_archive ;;
   sync) while_progressing sync_keepers ;;
   # Somebody waits for it, and it moves little.
   prove) watched 5 drop_cache prove ;;
-  emptied | list | backups | hold | inspect | stream) "$ACTION" ;;
+  emptied | list | backups | owned | hold | inspect | stream) "$ACTION" ;;
   *) fail "unknown action '$ACTION': run pulumi up" ;;
 esac

@@ -15,15 +15,15 @@ describe("a restore onto a volume that has files", () => {
       on((bench) => {
         saved(bench, photos);
         const packs = largePacks(bench);
-        bench.sh("cd $V; echo saved >file; echo gone >deleted; chmod 555 photos");
+        bench.sh("cd $V; echo saved >file; echo gone >deleted; echo key >key; chmod 555 photos");
         if (user !== 0) bench.runAs(user);
         const wanted = saved(bench, ":");
-        bench.sh(`rm ${packs}; cd $V; echo live >file; rm deleted; chmod 600 photos/1
+        bench.sh(`rm ${packs}; cd $V; echo live >file; rm deleted; chmod 600 key
           mkdir -m 777 new; echo added >new/file`);
         bench.leave("$V", 1000);
         assert.doesNotMatch(bench.succeeds("restore").log, /is the backup|damaged/);
         assert.equal(bench.files(), wanted);
-        assert.deepEqual(keptAside(bench), ["./file", "./new/file"]);
+        assert.deepEqual(keptAside(bench), ["./file", "./key", "./new/file"]);
         assert.equal(bench.sh("find $V -type f -links +1"), "");
       }),
     );

@@ -53,12 +53,15 @@ describe("restores in a row", () => {
 
 describe("a restore onto a disk without a free block", () => {
   it(
-    "says so, and lets the app run on",
+    "succeeds, and has what was there in a backup",
     on((bench) => {
-      saved(bench, "echo saved >file");
+      const wanted = saved(bench, "echo saved >file");
       bench.sh("echo live >$V/file; ! cat /dev/zero >$V/log");
       const before = bench.files();
-      bench.fails("restore", /free some space on its disk\n$/);
+      const [, COPY = ""] = /is the backup (\w+)/.exec(bench.succeeds("restore").log) ?? [];
+      assert.deepEqual([bench.starts(), bench.files()], [true, wanted]);
+      bench.leave("$V", 100_000);
+      bench.succeeds("restore", { COPY });
       assert.equal(bench.files(), before);
       assert.ok(bench.starts());
     }),
