@@ -55,7 +55,7 @@ const backups = stackCommand(
   "apps backups",
   "apps backups notes",
 )
-  .argument("[app]", "only those of this app")
+  .argument("[app]", "only those of this app, which may be a removed one")
   .action(
     action(async (app, options) => {
       const { showBackups } = await import("../operations/apps/backups.ts");
@@ -90,6 +90,22 @@ const restore = stackCommand(
       }
       const { restoreApp } = await import("../operations/apps/restore.ts");
       return restoreApp({ ...(await targetOf(options)), app, snapshot: copy, empty, yes });
+    }),
+  );
+
+const deleting = stackCommand(
+  "delete",
+  "delete the volumes and databases that a removed app has left, or the old copies of an app's data",
+  "apps delete notes",
+  "apps delete notes --backups",
+)
+  .argument("<app>", "the app, or one of its volumes or databases")
+  .option("--backups", "also delete the backups of that data, at every place", false)
+  .option("-y, --yes", "delete without asking", false)
+  .action(
+    action(async (app, { backups, yes, ...options }) => {
+      const { deleteApp } = await import("../operations/apps/removed/delete.ts");
+      return deleteApp({ ...(await targetOf(options)), app, backups, yes });
     }),
   );
 
@@ -288,20 +304,23 @@ const canary = stackCommand(
 
 const migrate = stackCommand(
   "migrate",
-  "move an app's volumes and database here from Podman or Docker on another host",
+  "move an app's data here from a folder, or from Podman or Docker on another host",
+  "apps migrate notes --from ./photos --path /data/photos",
+  "apps migrate notes --from bramble-2:/mnt/usb/notes",
   "apps migrate notes --from pi@10.69.1.20",
   "apps migrate notes --from pi@10.69.1.20 --back",
 )
   .argument("<app>")
-  .requiredOption("--from <host>", "the other host, as for ssh; its user needs sudo")
+  .requiredOption("--from <source>", "./folder, host:/folder, or the old app's host, as for ssh")
+  .option("--path <path>", "where a folder's files go, as the app sees it or in its volume")
   .option("--back", "start the old app again, and send it the requests", false)
   .option("-y, --yes", "move without asking", false)
   .action(
-    action((name, { from, back, yes, ...options }) =>
+    action((name, { from, path, back, yes, ...options }) =>
       onApp(name, options, async (app) => {
         const { migrateApp } = await import("../operations/apps/migrate/migrate.ts");
         const confirm = yes ? () => Promise.resolve(true) : undefined;
-        return migrateApp(app, { from, back, confirm });
+        return migrateApp(app, { from, path, back, confirm });
       }),
     ),
   );
@@ -337,4 +356,5 @@ export const apps = command("apps", "list, inspect, import, back up and restore 
   .addCommand(backup)
   .addCommand(backups)
   .addCommand(restore)
+  .addCommand(deleting)
   .addCommand(rehearse);

@@ -3,43 +3,9 @@ import { type Api, list } from "../cluster/api";
 import { type Database, databaseTag, pathOf, type Stored } from "../backup/restorer/objects.ts";
 import type { WantedClaim } from "../backup/settings";
 import type { Sparse } from "../shared/sparse";
-import { manualPage } from "../../config/problems/manual";
 import { mebibytesOf } from "../../config/values/quantity";
-import { hostsOf } from "../cluster/nodes";
 
 type Claim = Stored & Sparse<Pick<core.v1.PersistentVolumeClaim, "metadata" | "spec">>;
-
-const howToMove = `or move its data: see ${manualPage("runbooks/restore.md#move-a-volume")}`;
-
-/**
- * Refuses another storage class: Kubernetes cannot change a claim's class, not even to the default.
- */
-function classErrors({ metadata, spec }: Claim, wanted: WantedClaim | undefined): string[] {
-  if (wanted?.classPath === undefined) return [];
-  const liveClass = spec?.storageClassName ?? "";
-  const wasNamed = metadata.managedFields?.some(
-    ({ manager = "", fieldsV1 }) =>
-      manager.startsWith("pulumi") && JSON.stringify(fieldsV1 ?? {}).includes("f:storageClassName"),
-  );
-  if (wanted.storageClass === undefined ? !wasNamed : wanted.storageClass === liveClass) return [];
-  return [
-    `bramble:${wanted.classPath}: the volume ${metadata.name} has the class ${liveClass}, which cannot change: set it as it was, ${howToMove}`,
-  ];
-}
-
-type Volume = Sparse<Pick<core.v1.PersistentVolume, "spec" | "status">>;
-
-/** Refuses to pin an app to a host that lacks its volume: the pod would never be scheduled. */
-function hostErrors(volume: Volume, wanted: WantedClaim | undefined, gone: readonly string[]) {
-  const { status } = volume;
-  const hosts = hostsOf(volume).filter((host) => !gone.includes(host));
-  const { node, name = "" } = wanted ?? {};
-  if (!node || hosts.length === 0 || hosts.includes(node.name) || status?.phase === "Released")
-    return [];
-  return [
-    `bramble:${node.path}: ${node.name} does not have the volume ${name}, which is on the disk of ${hosts.join(", ")}: name that host, ${howToMove}`,
-  ];
-}
 
 /**
  * Compares the data in the cluster with the stack file. Errors are changes that the volumes cannot
@@ -49,7 +15,6 @@ export async function compareData(
   api: Api,
   wanted: readonly WantedClaim[],
   databaseTags: readonly string[],
-  goneHosts: readonly string[] = [],
 ) {
   const [claims, volumes, databases, accounts] = await Promise.all([
     list<Claim>(api, "/api/v1/persistentvolumeclaims"),
@@ -59,7 +24,7 @@ export async function compareData(
   ]);
   const wantedFor = (one: Sparse<core.v1.ObjectReference>) =>
     wanted.find(({ namespace, name }) => namespace === one.namespace && name === one.name);
-  const sizeErrors = claims.flatMap(({ metadata, spec }) => {
+  const errors = claims.flatMap(({ metadata, spec }) => {
     const { storage = "0" } = spec?.resources?.requests ?? {};
     const { path = "", size = storage } = wantedFor(metadata) ?? {};
     return mebibytesOf(size) < mebibytesOf(storage)
@@ -68,14 +33,12 @@ export async function compareData(
         ]
       : [];
   });
-  const errors = [
-    ...sizeErrors,
-    ...claims.flatMap((claim) => classErrors(claim, wantedFor(claim.metadata))),
-    ...volumes.flatMap((one) => hostErrors(one, wantedFor(one.spec?.claimRef ?? {}), goneHosts)),
-  ];
+  // `pulumi up` itself discards the claim into which an interrupted move was copying.
+  const isLeft = (one: Sparse<core.v1.ObjectReference>) =>
+    !wantedFor(one) && !one.name?.endsWith(".incoming");
   const orphanWarning = (kind: string, name: string, app?: string) => {
     const first = app !== undefined && name.startsWith(app) ? app : "<its first name>";
-    return `The ${kind} ${name} belongs to no app and is not backed up any more. Renamed the app? Add \`formerly: ${first}\` to it.`;
+    return `The ${kind} ${name} belongs to no app and is not backed up any more. Renamed the app? Add \`formerly: ${first}\` to it. To delete it: bramble apps delete ${app ?? name}`;
   };
   const unused = claims
     .filter(({ metadata }) => metadata.labels?.["app.kubernetes.io/part-of"] === "media-stack")
@@ -83,23 +46,25 @@ export async function compareData(
   const warnings = [
     ...(unused.length > 0
       ? [
-          `The media stack no longer uses ${unused.join(", ")}. These volumes are not backed up any more; they stay, unless the stack is turned off with media.storage.discardVolumes.`,
+          `The media stack no longer uses ${unused.join(", ")}. These volumes are not backed up any more; they stay, unless the stack is turned off with media.storage.discardVolumes. To delete the settings of one app: bramble apps delete <app>`,
         ]
       : []),
     ...claims
       .filter(
         ({ metadata }) =>
-          metadata.labels?.["app.kubernetes.io/part-of"] === "apps" && !wantedFor(metadata),
+          metadata.labels?.["app.kubernetes.io/part-of"] === "apps" && isLeft(metadata),
       )
-      .map(
-        ({ metadata: { name, labels } }) =>
-          `${orphanWarning("volume", name, labels?.["app.kubernetes.io/name"])} To delete it: kubectl -n apps delete pvc ${name}`,
+      .map(({ metadata: { name, labels } }) =>
+        orphanWarning("volume", name, labels?.["app.kubernetes.io/name"]),
       ),
-    ...volumes.flatMap(({ spec: { claimRef } = {}, status }) =>
-      status?.phase !== "Bound" && claimRef?.namespace === "apps" && !wantedFor(claimRef)
-        ? orphanWarning("volume", claimRef.name ?? "")
-        : [],
-    ),
+    ...volumes.flatMap(({ metadata, spec: { claimRef } = {}, status }) => {
+      if (status?.phase === "Bound" || claimRef?.namespace !== "apps" || !isLeft(claimRef))
+        return [];
+      const name = claimRef.name?.replace(/\.unused$/, "") ?? "";
+      if (name === claimRef.name) return orphanWarning("volume", name);
+      const app = metadata?.labels?.["app.kubernetes.io/name"] ?? name;
+      return `The old copy of ${name} is still kept from its move. To delete it: bramble apps delete ${app}`;
+    }),
     ...databases
       .filter(
         ({ metadata }) =>

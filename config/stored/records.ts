@@ -21,6 +21,7 @@ export const runKinds = [
   "migration",
   "bootstrap",
   "manual",
+  "deletion",
 ] as const;
 
 export type RunKind = (typeof runKinds)[number];

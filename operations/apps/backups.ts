@@ -10,8 +10,14 @@ import { awaitJob, withJob } from "../lib/kubectl/jobs";
 import { findObject } from "../lib/kubectl/kubectl";
 import type { StackTarget } from "../lib/pulumi/stackTarget";
 import { renderTable } from "../lib/table";
-import { type AppDataContext, backedUpOf, labelOf, requiredSettings, withApps } from "./backup";
+import { type AppDataContext, backedUpOf, requiredSettings, withApps } from "./backup";
 import { destinationOf } from "../../components/backup/places";
+import { dataNamespaces } from "../../components/workloads/backups";
+import { guardedStack } from "../../components/workloads/declaredApps";
+import { nearest } from "../../config/problems/problems";
+import { dataTagOf, readOwners, relationOf } from "./removed/owners";
+import { withData, withOwnReader } from "./removed/ownReader";
+import { labelOfTag, nameOfTag } from "./removed/tags";
 
 /**
  * The restic snapshots at all places, as `backups` in components/backup/container/restic.sh prints
@@ -130,8 +136,21 @@ export function backupsNear(
   );
 }
 
+type Variables = Record<string, string>;
+
+function namedJob(template: CronJob, action: Action, variables: Variables) {
+  const job = jobFrom(template, action, { variables });
+  // A random name, because several commands may read the backups at once.
+  const name = `${job.metadata.name}-${randomBytes(3).toString("hex")}`;
+  return { ...job, metadata: { ...job.metadata, name } };
+}
+
 /** A Job that reaches the backups of all apps. It mounts no volume, so any host can run it. */
-export async function readerJob({ config, kubectl }: AppDataContext, action: Action) {
+export async function readerJob(
+  { config, kubectl }: AppDataContext,
+  action: Action,
+  variables: Variables = {},
+) {
   for (const { namespace } of requiredSettings(config)) {
     const verify = await findObject<CronJob>(
       kubectl,
@@ -140,35 +159,75 @@ export async function readerJob({ config, kubectl }: AppDataContext, action: Act
       "--namespace",
       namespace,
     );
-    if (verify === undefined) continue;
-    const job = jobFrom(verify, action);
-    // A random name, because several commands may read the backups at once.
-    const name = `${job.metadata.name}-${randomBytes(3).toString("hex")}`;
-    return { ...job, metadata: { ...job.metadata, name } };
+    if (verify !== undefined) return namedJob(verify, action, variables);
   }
   throw new Error("the cluster has no backup jobs yet: run pulumi up");
+}
+
+/** Runs such a Job during `work`, also in a stack whose last app with data has been removed. */
+export async function withReader<T>(
+  context: AppDataContext,
+  action: Action,
+  work: (job: ReturnType<typeof namedJob>) => Promise<T>,
+  variables: Variables = {},
+): Promise<T> {
+  const run: typeof work = (job) => withJob(context.kubectl, job, () => work(job));
+  return dataNamespaces(context.config).length > 0
+    ? run(await readerJob(context, action, variables))
+    : withOwnReader(context, (template) => run(namedJob(template, action, variables)));
 }
 
 /** Reads the one line of JSON among the warnings of ssh and restic. */
 export const jsonIn = (output: string): unknown =>
   JSON.parse(output.split("\n").findLast((line) => line.startsWith("{")) ?? output);
 
-async function readInventory(context: AppDataContext): Promise<Inventory> {
+/** Runs an action of container/restic.sh on the backups of all apps, and returns its JSON. */
+export function askPlaces(
+  context: AppDataContext,
+  action: Action,
+  variables?: Variables,
+): Promise<unknown> {
   const { kubectl } = context;
-  const job = await readerJob(context, "backups");
-  const { name, namespace } = job.metadata;
-  return withJob(kubectl, job, async () => {
-    await awaitJob(kubectl, namespace, name, job.spec.activeDeadlineSeconds);
+  const answerOf = async ({ metadata: { name, namespace }, spec }: ReturnType<typeof namedJob>) => {
+    await awaitJob(kubectl, namespace, name, spec.activeDeadlineSeconds);
     // Read the log again: `awaitJob` returns only its end.
-    const log = await kubectl(["logs", `job/${name}`, "--namespace", namespace, "--tail=-1"]);
-    return jsonIn(log) as Inventory;
-  });
+    return jsonIn(await kubectl(["logs", `job/${name}`, "--namespace", namespace, "--tail=-1"]));
+  };
+  return withReader(context, action, answerOf, variables);
 }
 
-const tagsOf = (config: Config) => backedUpOf(config, undefined).map(({ item }) => item.tag);
+/** Whether the stack file backs up data of an app. */
+export const isBackedUp = (config: Config, app: string): boolean =>
+  dataNamespaces(config).length > 0 &&
+  guardedStack(config).declared.some(({ name, tags }) => name === app && tags.length > 0);
+
+/**
+ * The tags of the backups that an app has left.
+ *
+ * @throws Error with one line if there are none, or with one for each place that may have some.
+ */
+export async function leftTags(
+  context: AppDataContext,
+  { snapshots, unread }: Inventory,
+  app: string,
+) {
+  const owners = await readOwners(context);
+  const all = [...new Set(snapshots.map(({ tag }) => dataTagOf(owners, tag)))].sort();
+  const tags = all.filter((tag) => relationOf(owners, app, tag) !== undefined);
+  if (tags.length > 0) return tags;
+  if (unread.length > 0) throw new Error(unreadLines(context.config, unread).trimEnd());
+  const names = all.flatMap((tag) => owners.last.get(tag) ?? nameOfTag(tag));
+  throw new Error(
+    `${app} has no backups${owners.names.has(app) ? "" : nearest(app, [...new Set(names)])}`,
+  );
+}
+
+const tagsOf = (config: Config) =>
+  dataNamespaces(config).flatMap(({ backedUp }) => backedUp.map(({ tag }) => tag));
 
 /** The name of the host or the destination that has the repository at a location. */
-function placeName(config: Config, location: string): string {
+export function placeName(stack: Config, location: string): string {
+  const config = withData(stack);
   const destination = appBackupDestination(config);
   const isPresent = ({ repository }: AppBackupSettings) => repository.location === location;
   if (destination && requiredSettings(config).some(isPresent))
@@ -184,17 +243,24 @@ export const unreadLines = (config: Config, unread: Inventory["unread"]): string
     .map((line) => `${line.replace(/^\S+(?=: )/, (location) => placeName(config, location))}\n`)
     .join("");
 
+const readInventory = async (context: AppDataContext) =>
+  (await askPlaces(context, "backups")) as Inventory;
+
 /** The backups of all apps, the newest first. It prints which places cannot be read. */
 export async function listBackups(context: AppDataContext): Promise<Backup[]> {
-  const inventory = await readInventory(context);
-  const backups = backupsIn(inventory, tagsOf(context.config));
+  return readableBackups(context, await readInventory(context), []);
+}
+
+/** @param more the tags of apps that the stack file does not back up. */
+function readableBackups(context: AppDataContext, inventory: Inventory, more: readonly string[]) {
+  const backups = backupsIn(inventory, [...tagsOf(context.config), ...more]);
   const unread = unreadLines(context.config, inventory.unread);
   if (unread !== "" && backups.length === 0) throw new Error(unread.trimEnd());
   if (unread !== "") context.print(unread);
   return backups;
 }
 
-function sizeOf(bytes: number | undefined): string {
+export function sizeOf(bytes: number | undefined): string {
   if (bytes === undefined) return "-";
   const power = Math.min(4, Math.floor(Math.log2(Math.max(bytes, 1)) / 10));
   return `${(bytes / 1024 ** power).toFixed(power && 1)} ${["B", "KiB", "MiB", "GiB", "TiB"][power] ?? ""}`;
@@ -203,13 +269,15 @@ function sizeOf(bytes: number | undefined): string {
 /** Prints the table of an app's backups, or of all. */
 export async function printBackups(context: AppDataContext, app: string | undefined) {
   const { config, print } = context;
-  const items = new Map(backedUpOf(config, app).map(({ item }) => [item.tag, item]));
-  const rows = (await listBackups(context)).flatMap((backup) => {
-    const item = items.get(backup.tag);
-    if (item === undefined) return [];
+  const isRemoved = app !== undefined && !isBackedUp(config, app);
+  const items = isRemoved ? [] : backedUpOf(config, app).map(({ item }) => item);
+  const inventory = await readInventory(context);
+  const tags = isRemoved ? await leftTags(context, inventory, app) : items.map(({ tag }) => tag);
+  const rows = readableBackups(context, inventory, tags).flatMap((backup) => {
+    if (!tags.includes(backup.tag)) return [];
     const row = [
-      app ?? item.app,
-      labelOf(item),
+      app ?? items.find(({ tag }) => tag === backup.tag)?.app ?? "",
+      labelOfTag(backup.tag),
       backup.ids[0]?.slice(0, 8) ?? "",
       backup.time,
       backup.isWhole ? backup.reason : `${backup.reason}, incomplete`,

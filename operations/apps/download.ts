@@ -2,7 +2,7 @@ import { existsSync, lstatSync, readdirSync, statSync } from "node:fs";
 import { chmod, mkdir, rename, rm } from "node:fs/promises";
 import { dirname, join, posix, resolve } from "node:path";
 import { outputOf } from "../../components/shared/run";
-import { awaitPod, withJob } from "../lib/kubectl/jobs";
+import { awaitPod } from "../lib/kubectl/jobs";
 import {
   clusterOptions,
   kubectlWith,
@@ -18,13 +18,18 @@ import {
   backupsIn,
   backupsNear,
   type Inventory,
-  readerJob,
+  isBackedUp,
+  leftTags,
+  withReader,
   unreadLines,
   isBackupId,
   refuseUnknownCopy,
 } from "./backups";
 import { type Controller, podTemplate } from "../../components/backup/changes/deployed";
 import { receive } from "./receiveFromPod";
+import { isDatabaseTag } from "../../components/backup/restorer/objects.ts";
+import { claimName } from "../../config/apps/volumes";
+import { nameOfTag } from "./removed/tags";
 
 interface DownloadOptions {
   readonly app?: string | undefined;
@@ -96,13 +101,13 @@ async function mountsOf({ kubectl }: Context, app: string, { settings, item }: B
   });
 }
 
+const entry = (...names: string[]) => posix.resolve("/", posix.join(...names)).replace(/^\/$/, "");
+
 /**
  * Translates `--path` into a path in each volume that may have it, by tag. That path starts with a
  * slash, or is empty for the whole volume.
  */
 async function entriesOf(context: Context, app: string, items: readonly BackedUp[], path?: string) {
-  const entry = (...names: string[]) =>
-    posix.resolve("/", posix.join(...names)).replace(/^\/$/, "");
   if (path === undefined) return new Map(items.map(({ item }) => [item.tag, ""]));
   const mounts = path.startsWith("/")
     ? await Promise.all(items.map((one) => mountsOf(context, app, one)))
@@ -113,6 +118,17 @@ async function entriesOf(context: Context, app: string, items: readonly BackedUp
     .sort((one, other) => other.at.length - one.at.length);
   if (mount) return new Map([[mount.tag, entry(mount.folder, entry(path).slice(mount.at.length))]]);
   return new Map(items.flatMap(({ item }) => ("claim" in item ? [[item.tag, entry(path)]] : [])));
+}
+
+/** Like {@link entriesOf}, for a removed app. Only the names of its volumes tell where they were mounted. */
+function leftEntries(app: string, tags: readonly string[], path?: string): Map<string, string> {
+  if (path === undefined) return new Map(tags.map((tag) => [tag, ""]));
+  const names = path.startsWith("/") ? entry(path).split("/") : [];
+  for (let depth = names.length; depth > 1; depth--) {
+    const tag = `apps.${claimName(app, names.slice(0, depth).join("/"))}`;
+    if (tags.includes(tag)) return new Map([[tag, entry(...names.slice(depth))]]);
+  }
+  return new Map(tags.filter((tag) => !isDatabaseTag(tag)).map((tag) => [tag, entry(path)]));
 }
 
 const script = (variables: Readonly<Record<string, string>>) => [
@@ -164,30 +180,30 @@ async function fetch(
 export async function download(context: Context, options: DownloadOptions): Promise<number> {
   const { config, kubectl, print } = context;
   const { app, copy, folder, path } = checkOptions(options);
-  const items = backedUpOf(config, app);
-  const entries = await entriesOf(context, app, items, path);
-  const job = await readerJob(context, "hold");
-  const { name, namespace } = job.metadata;
-  const pod = [`job/${name}`, "--namespace", namespace];
-  const runScript = async (variables: Record<string, string>) =>
-    jsonIn(await wholeOutput(kubectl, pod, script(variables)));
-  return withJob(kubectl, job, async () => {
+  const items = isBackedUp(config, app) ? backedUpOf(config, app) : undefined;
+  return withReader(context, "hold", async ({ metadata: { name, namespace } }) => {
+    const pod = [`job/${name}`, "--namespace", namespace];
+    const runScript = async (variables: Record<string, string>) =>
+      jsonIn(await wholeOutput(kubectl, pod, script(variables)));
     await awaitPod(kubectl, namespace, `--selector=job-name=${name}`);
     const inventory = (await runScript({ ACTION: "backups" })) as Inventory;
+    const tags = items?.map(({ item }) => item.tag) ?? (await leftTags(context, inventory, app));
+    const entries = items
+      ? await entriesOf(context, app, items, path)
+      : leftEntries(app, tags, path);
     print(unreadLines(config, inventory.unread));
-    const tags = items.map(({ item }) => item.tag);
     const chosenBackups = isBackupId(copy)
       ? backupsNear(backupsIn(inventory, tags), copy, tags)
       : new Map(tags.map((tag) => [tag, copy]));
     const wanted = [];
-    for (const { item } of items) {
-      const [COPY, ENTRY] = [chosenBackups.get(item.tag), entries.get(item.tag)];
+    for (const tag of tags) {
+      const [COPY, ENTRY] = [chosenBackups.get(tag), entries.get(tag)];
       if (COPY === undefined || ENTRY === undefined) continue;
-      const found = (await runScript({ ACTION: "inspect", TAG: item.tag, COPY, ENTRY })) as
+      const found = (await runScript({ ACTION: "inspect", TAG: tag, COPY, ENTRY })) as
         Inspection | { id?: never };
       // A volume and a database may have the same name.
-      const subfolder = "image" in item ? item.tag : item.name;
-      if (found.id !== undefined) wanted.push({ tag: item.tag, subfolder, entry: ENTRY, found });
+      const subfolder = isDatabaseTag(tag) ? tag : nameOfTag(tag);
+      if (found.id !== undefined) wanted.push({ tag, subfolder, entry: ENTRY, found });
       else print(`${subfolder}: it has no such backup\n`);
     }
     if (wanted.length === 0 && entries.size > 0)

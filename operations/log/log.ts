@@ -68,6 +68,8 @@ function textOf(record: LogRecord): readonly [what: string, result: string] {
     case "change":
       return [`pulumi ${record.kind}: ${changed(record) || "no changes"}`, resultOf(record)];
     case "run":
+      if (record.kind === "deletion")
+        return [`deletion of what ${record.measured["app"] ?? ""} has left`, resultOf(record)];
       return [[record.kind, ...record.nodes].join(" "), resultOf(record)];
     case "drift":
       return [

@@ -155,6 +155,7 @@ export const rows: Readonly<Record<string, Row | string>> = {
   "apps backup": byApi,
   "apps backups": byApi,
   "apps restore radarr --yes": byApi,
+  "apps delete notes --yes": byApi,
   "apps rehearse": byApi,
   "secrets list": {
     ...each(() => listed),

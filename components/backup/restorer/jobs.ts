@@ -21,6 +21,8 @@ export type Action =
   | "list"
   | "sync"
   | "backups"
+  | "owned"
+  | "forget"
   | "hold";
 
 /** Name of the job that tries the backups of a namespace. */
@@ -57,7 +59,7 @@ export function tagOf(pod: PodSpec): string | undefined {
 export const restoreJobName = (backup: string): string => backup.replace("backup-", "restore-");
 
 /** The actions that work on the backups of all apps, and on no volume or database. */
-const overall: readonly Action[] = ["list", "sync", "backups", "hold"];
+const overall: readonly Action[] = ["list", "sync", "backups", "owned", "forget", "hold"];
 
 function stepsFor(action: Action, steps: readonly Container[]): Container[] {
   const named = (...names: string[]) =>
@@ -102,7 +104,10 @@ export function jobFrom(
       .flatMap((one) => (one.startsWith(formerExports) ? (one.split("/")[2] ?? []) : []));
   const steps = stepsFor(action, stepsOf(pod)).map((step) => ({
     ...step,
-    env: [...(step.env ?? []).filter((one) => one.name !== "ACTION"), ...own],
+    env: [
+      ...(step.env ?? []).filter((one) => !own.some((given) => given.name === one.name)),
+      ...own,
+    ],
     volumeMounts: [
       ...(step.volumeMounts ?? [])
         .filter((one) => action !== "create" || one.name !== "repository")
@@ -135,7 +140,9 @@ export function jobFrom(
     spec: {
       backoffLimit: 0,
       // See `backupJobSeconds` in settings.ts.
-      activeDeadlineSeconds: ["list", "emptied", "backups"].includes(action) ? 180 : 90 * 24 * 3600,
+      activeDeadlineSeconds: ["list", "emptied", "backups", "owned"].includes(action)
+        ? 180
+        : 90 * 24 * 3600,
       ttlSecondsAfterFinished: 3600,
       template: { metadata: { labels, ...(annotations && { annotations }) }, spec },
     },

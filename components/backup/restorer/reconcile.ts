@@ -36,6 +36,11 @@ async function runRound(round: Round, home: string): Promise<void> {
   // The answers of an earlier destination no longer count.
   if (destination !== undefined && destination !== memory.inquiry.destination)
     memory.inquiry = { destination };
+  // Nor does a listing from before backups were deleted.
+  if (ledger.data["forgotten"] !== memory.forgotten) {
+    memory.forgotten = ledger.data["forgotten"];
+    memory.inquiry = { destination: memory.inquiry.destination, isSynced: memory.inquiry.isSynced };
+  }
 
   recordBackups(round);
   const needsListing = await reconcileEach(round);

@@ -50,6 +50,8 @@ type Work = "list" | `data/${string}` | `role/${string}`;
 /** What lasts between rounds. It is not in the ledger, which may come from an old etcd snapshot. */
 export interface Memory {
   inquiry: Inquiry;
+  /** The key of this name in the ledger, as it was last seen. */
+  forgotten?: string | undefined;
   readonly pauses: Map<Work, { until: number; failures: number }>;
   /** The UIDs of deleted Jobs. The watch still shows such a Job for a moment. */
   readonly deletedJobs: Set<string | undefined>;

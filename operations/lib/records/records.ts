@@ -82,6 +82,8 @@ export interface RunRecorder {
 export interface RunStart extends Pick<StackTarget, "stack" | "directory"> {
   readonly kind: RunKind;
   readonly nodes: readonly string[];
+  /** What is known at the start, so that the record of a killed run has it too. */
+  readonly measured?: ProvisioningRun["measured"];
 }
 
 /**
@@ -94,7 +96,7 @@ export interface RunStart extends Pick<StackTarget, "stack" | "directory"> {
  * @throws the error of the function, after its first line is recorded.
  */
 export async function recordRun<T>(
-  { stack, kind, nodes, directory }: RunStart,
+  { stack, kind, nodes, directory, measured }: RunStart,
   work: (recorder: RunRecorder) => Promise<T>,
 ): Promise<T> {
   const run: ProvisioningRun = {
@@ -106,7 +108,7 @@ export async function recordRun<T>(
     outcome: "running",
     nodes: [...nodes],
     phases: [],
-    measured: {},
+    measured: { ...measured },
   };
   const save = () => addRecord(stack, run, directory);
   let underWay = "its beginning";
