@@ -199,7 +199,7 @@ export function renderBackups(settings: AppBackupSettings) {
       name: backupJobName(item.name),
       description: `Copies the ${what} of ${item.name}`,
       annotations: {
-        // volumes.sh reads this annotation, and deletes no volume that lacks a backup.
+        // unsaved.sh reads this annotation, and deletes no volume that lacks a backup.
         "bramble.dev/copies": claims,
         [appAnnotation]: item.app,
       },

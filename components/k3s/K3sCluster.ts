@@ -12,7 +12,7 @@ import { baselineOf, K3sRotation, raisedCounters } from "./K3sRotation";
 import { renderKubeconfig } from "./kubeconfig";
 import { currentKubeconfig } from "./renewedKubeconfig";
 import { nothing, step } from "../remote/step";
-import { lostDiskOptions, renewableOption } from "./volumeOptions";
+import { lostDiskOptions, pinnedOption, type PlacedClaim, renewableOption } from "./volumeOptions";
 import { configOf, type K3sClusterArgs, registriesOf } from "./plainCluster";
 import type { Registries, RegistryLogins } from "./registries";
 import { registryFiles } from "./registryFiles";
@@ -24,6 +24,7 @@ interface PreparedCluster {
   readonly hosts: readonly PreparedHost[];
   /** Hosts with `state: gone`: they are dead and must be removed from the cluster. */
   readonly gone: readonly HostConfig[];
+  readonly claims?: readonly PlacedClaim[];
   readonly k3s: K3sConfig;
   /** The domain of the apps, which pods must not search. */
   readonly domain?: string | undefined;
@@ -84,7 +85,8 @@ export class K3sCluster extends pulumi.ComponentResource {
     const permit = this.baseline(rotation, this.permitInitialisation(virtualIp));
     // A dead member still counts towards the etcd quorum. Remove it before disturbing other nodes.
     const gone = args.gone.map(
-      (host) => new GoneNode({ host, survivor: first, permit }, { parent: this }),
+      (host) =>
+        new GoneNode({ host, survivor: first, permit, claims: args.claims }, { parent: this }),
     );
     const forgotten = gone.map((node) => node.forgotten);
     const reachable = hosts.flatMap((host) => host.reachable);
@@ -248,6 +250,7 @@ export class K3sCluster extends pulumi.ComponentResource {
 interface GoneNodeArgs {
   readonly host: HostConfig;
   readonly survivor: PreparedHost;
+  readonly claims: readonly PlacedClaim[] | undefined;
   /** Records on the survivor whether the cluster is new. A new cluster has no node to remove. */
   readonly permit: pulumi.Resource;
 }
@@ -267,7 +270,10 @@ class GoneNode extends pulumi.ComponentResource {
    */
   readonly moveVolumes: (after: pulumi.Resource) => pulumi.Resource;
 
-  constructor({ host, survivor, permit }: GoneNodeArgs, opts: pulumi.ComponentResourceOptions) {
+  constructor(
+    { host, survivor, permit, claims = [] }: GoneNodeArgs,
+    opts: pulumi.ComponentResourceOptions,
+  ) {
     const { name, discardVolumes } = host;
     // Uses the type token of the former K3sNode, so that Pulumi updates the same resources.
     super("bramble:k3s:K3sNode", name, {}, opts);
@@ -283,7 +289,7 @@ class GoneNode extends pulumi.ComponentResource {
     });
     const create = {
       script: "k3s-node.sh",
-      args: ["reassign", "--node", name, ...renewableOption],
+      args: ["reassign", "--node", name, ...renewableOption, ...pinnedOption(claims)],
       timeoutSeconds: 3600,
     } as const;
     this.moveVolumes = (before) =>

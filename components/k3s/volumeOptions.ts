@@ -18,6 +18,21 @@ export const renewableClaims: readonly string[] = [
  */
 export const renewableOption = ["--renewable", renewableClaims.join(" ")];
 
+/** A claim, and the host that one of its apps has to run on. */
+export interface PlacedClaim {
+  readonly namespace: string;
+  readonly name: string;
+  readonly node?: { readonly name: string } | undefined;
+}
+
+/** Option that sends the volumes of a dead host to the hosts that their apps name now. */
+export function pinnedOption(claims: readonly PlacedClaim[]): string[] {
+  const pins = claims.flatMap(({ namespace, name, node }) =>
+    node ? `${namespace}/${name}=${node.name}` : [],
+  );
+  return pins.length > 0 ? ["--pinned", pins.join(" ")] : [];
+}
+
 /**
  * Jaeger's claim. Nothing creates it again, so it is moved like an app's claim. It has no backup.
  */

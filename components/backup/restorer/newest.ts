@@ -10,7 +10,12 @@ export function recordBackups(round: Round): void {
   for (const pod of pods) {
     const tag = tagOf(pod.spec);
     const isRegular = pod.metadata.labels?.[actionLabel] === undefined;
-    if (tag !== undefined && isRegular) recordBackup(round, tag, outcomeOf(pod), "job");
+    if (tag === undefined || !isRegular) continue;
+    const outcome = outcomeOf(pod);
+    if (outcome.result !== "empty") recordBackup(round, tag, outcome, "job");
+    // A listing has it under this tag too. scripts/unsaved.sh needs it once the app is removed.
+    else if (pod.status.phase === "Succeeded")
+      recordBackup(round, `${tag}-empty`, { time: pod.metadata.creationTimestamp ?? "" }, "job");
   }
   for (const [tag, outcome] of madeIn(ledger.data)) {
     recordBackup(round, tag, outcome, "job");

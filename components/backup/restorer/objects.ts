@@ -64,6 +64,7 @@ export interface Database extends Stored {
  * - `made.<tag>`: the `Outcome` of a backup before an update, until the restorer has moved it into those keys.
  * - `emptied.<tag>`: the time of `apps restore --empty`, until the next backup or restore.
  * - `compared.<tag>`: whether a database is known not to be older than its newest backup.
+ * - `forgotten`: changes whenever `apps delete --backups` has deleted backups.
  * - `stopped`, `stopped.<id>`: see stopped.ts.
  * - `history.<app>`: what a finished restore has left of the app's history; see changes/checkpoints.ts.
  * - `waits.<tag>`: why its data is not back yet. `restored.<tag>`: a `Restored`.

@@ -2,12 +2,14 @@
 # shellcheck disable=SC2154 # lib.sh and volumes.sh assign the rest
 # Sourced on a server: takes the local-path volumes off a node. Each PersistentVolume is made again
 # under its name for another node, so its claim, and what Pulumi knows of that, stay as they are.
-# Needs lib.sh, volumes.sh and kubectl.sh; move_volumes also touch.sh.
+# Needs lib.sh, volumes.sh and kubectl.sh; move_volumes also touch.sh and unsaved.sh.
 
 # As in catalogue/images.ts.
 readonly helper_image=docker.io/busybox:1.37.0
 # Objects that are deleted in order to be made again. After an interruption the next run makes them.
 readonly moving_dir=$state_dir/moving
+# NAMESPACE/CLAIM=NODE for each claim whose app has a `node` in the stack file.
+pinned=""
 
 stop_helpers() {
   kubectl delete pods --namespace kube-system --selector "bramble.dev/helper${1:+=$1}" --grace-period 1 >/dev/null
@@ -36,6 +38,12 @@ END
   kubectl wait --namespace kube-system "pod/bramble-$1" --for condition=PodScheduled --timeout 60s >/dev/null &&
     kubectl wait --namespace kube-system "pod/bramble-$1" --for condition=Ready --timeout 300s >/dev/null &&
     kubectl get --namespace kube-system "pod/bramble-$1" --output 'jsonpath={.spec.nodeName}'
+}
+
+# Usage: start_helper_on NAME NODE
+start_helper_on() {
+  start_helper "$1" "nodeName: '$2'
+  tolerations: [{ operator: Exists }]"
 }
 
 # Runs one of the functions below on a helper's host. Usage: on_host HELPER FUNCTION ARGUMENT...
@@ -83,21 +91,39 @@ choose_target() {
   return 1
 }
 
+# Prints the node that the stack file names for an app of these volumes. One at another site may not
+# have joined yet. Usage: pinned_target ROWS
+pinned_target() {
+  local pin
+  for pin in $pinned; do
+    [[ $'\n'$1 == *$'\n'"${pin%=*} "* ]] || continue
+    all_ready "${pin#*=}" || continue
+    start_helper_on target "${pin#*=}"
+    return
+  done
+  return 1
+}
+
+# Deletes a volume from the cluster, and leaves its folder. Usage: drop_volume NAME
+drop_volume() {
+  local volume left
+  volume=$(kubectl get persistentvolume "$1" --ignore-not-found --output name)
+  [[ -n $volume ]] || return 0
+  kubectl patch "$volume" --patch '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}' >/dev/null
+  kubectl delete "$volume" --wait=false >/dev/null
+  # One that no claim holds is gone by now. A repeated `create` would take any other for its own work.
+  if ! api_errors=hide kubectl patch "$volume" --type merge --patch '{"metadata":{"finalizers":null}}' >/dev/null; then
+    left=$(kubectl get "$volume" --ignore-not-found --output name)
+    [[ -z $left ]] || fail "$volume cannot be replaced yet, and its data is kept: run again"
+  fi
+}
+
 # Makes the volumes in the folder `volumes` again, as their files there describe them.
 replace_volumes() {
-  local file volume left
+  local file
   for file in "$moving_dir"/volumes/*; do
     [[ -e $file ]] || continue
-    volume=$(kubectl get persistentvolume "$(basename "$file")" --ignore-not-found --output name)
-    if [[ -n $volume ]]; then
-      kubectl patch "$volume" --patch '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}' >/dev/null
-      kubectl delete "$volume" --wait=false >/dev/null
-      # One that no claim holds is gone by now. A repeated `create` would take any other for its own work.
-      if ! api_errors=hide kubectl patch "$volume" --type merge --patch '{"metadata":{"finalizers":null}}' >/dev/null; then
-        left=$(kubectl get "$volume" --ignore-not-found --output name)
-        [[ -z $left ]] || fail "$volume cannot be replaced yet, and its data is kept: run again"
-      fi
-    fi
+    drop_volume "${file##*/}"
     kubectl create --filename "$file" >/dev/null
     rm "$file"
   done
@@ -105,13 +131,26 @@ replace_volumes() {
   flush
 }
 
+# PostgreSQL does not start on an empty folder. Usage: may_stay_behind NODE ROWS
+may_stay_behind() {
+  local claim
+  read_backups
+  while read -r claim _; do
+    [[ $claim != postgres/* ]] && is_saved_leftover "$1" "$claim" || return 1
+  done <<<"$2"
+}
+
 # Moves volumes that one pod may need together. Usage: move_group NODE copy|empty ROWS
 move_group() {
   local node=$1 how=$2 rows=$3 claim path volume size=0 target paths sent came
   mapfile -t paths < <(cut -d ' ' -f 2 <<<"$rows")
   [[ $how != copy ]] || size=$(on_host source kilobytes_of "${paths[@]}")
-  target=$(choose_target "$node" "${rows%% *}" "$size") ||
-    fail "no other node can take ${rows%% *} ($((size / 1024)) MB) and its app: add a host or free space, and run again"
+  if ! target=$(pinned_target "$rows" || choose_target "$node" "${rows%% *}" "$size"); then
+    { [[ $how == copy ]] && may_stay_behind "$node" "$rows" && target=$(choose_target "$node" "${rows%% *}" 0); } ||
+      fail "no other node can take ${rows%% *} ($((size / 1024)) MB) and its app: add a host or free space, and run again"
+    say "note: no app uses ${rows%% *}, and no node has room for its files: they stay in the backups, and on the disk of $node" >&2
+    how=empty
+  fi
   rm -rf "$moving_dir/next"
   mkdir -p "$moving_dir/next"
   while read -r claim path volume; do
@@ -127,10 +166,10 @@ move_group() {
 spec: { $(node_affinity "$target") }" >"$moving_dir/next/$volume"
     say "moving $claim from $node to $target"
   done <<<"$rows"
-  [[ $how != copy ]] || printf '%s\n' "${paths[@]}" >"$moving_dir/left-on-$node"
+  [[ $2 != copy ]] || printf '%s\n' "${paths[@]}" >"$moving_dir/left-on-$node"
   commit "$moving_dir/next" "$moving_dir/volumes"
   replace_volumes
-  [[ $how != copy ]] || put_aside_moved "$node"
+  [[ $2 != copy ]] || put_aside_moved "$node"
 }
 
 # A later cluster would take the folders that moved volumes leave behind for their data.
@@ -150,7 +189,7 @@ movable_volumes() {
   volumes_of "$1" | while read -r claim path volume; do
     if [[ $path != "$storage_dir"/* ]]; then
       say "note: $claim is no volume of local-path, and stays in $path on $1" >&2
-    elif ! is_renewable "$claim"; then
+    elif ! is_renewable "$claim" && ! is_spare_copy "$claim"; then
       say "$claim $path $volume"
     fi
   done
@@ -201,8 +240,7 @@ move_volumes() {
   if [[ ${#groups[@]} -gt 0 || ($2 == copy && -e $moving_dir/left-on-$1) ]]; then
     # shellcheck disable=SC2064 # the node is known now, the exit code then
     trap "end_moves \$? $1" EXIT
-    [[ $2 != copy ]] || start_helper source "nodeName: '$1'
-  tolerations: [{ operator: Exists }]" >/dev/null || fail "no pod starts on $1 to read its volumes: fix the node, or set its state to gone"
+    [[ $2 != copy ]] || start_helper_on source "$1" >/dev/null || fail "no pod starts on $1 to read its volumes: fix the node, or set its state to gone"
     [[ $2 != copy ]] || put_aside_moved "$1"
     for group in "${groups[@]}"; do move_group "$1" "$2" "${group%$'\n'}"; done
     # The program, which waits for restored apps, has ended by the time Pulumi removes a host.
@@ -232,12 +270,26 @@ delete_instances() {
   [[ -z $names ]] || api_patience=0 in_postgres delete persistentvolumeclaims,pods $names --ignore-not-found --wait=false
 }
 
+# The operator goes with the last app that has a database, and its Cluster stays. The next such app gets
+# a new one, which the restorer fills. Usage: delete_unused_postgres VOLUME...
+delete_unused_postgres() {
+  local kind
+  kind=$(kubectl get customresourcedefinition clusters.postgresql.cnpg.io --ignore-not-found --output name)
+  [[ -z $kind ]] || in_postgres delete clusters.postgresql.cnpg.io/postgres --ignore-not-found --wait=false >/dev/null
+  patiently delete_instances "$@"
+}
+
 # CloudNativePG replaces an instance without a claim from the others. It does not start again without
 # any, so then its Cluster is made anew, and the restorer fills that. Usage: lose_postgres VOLUME...
 lose_postgres() {
-  local claims lost left text cluster=clusters.postgresql.cnpg.io/postgres file=$moving_dir/postgres
+  local claims volume phase lost operator left text cluster=clusters.postgresql.cnpg.io/postgres file=$moving_dir/postgres
   if [[ $# -gt 0 && ! -e $file ]]; then
     claims=$(postgres_claims)
+    # A volume that was found on the host would draw the next instance of its name to the lost folder.
+    for volume; do
+      phase=$(kubectl get persistentvolume "$volume" --ignore-not-found --output 'jsonpath={.status.phase}')
+      [[ $phase == Bound || -n $(claims_on "$volume" <<<"$claims") ]] || drop_volume "$volume"
+    done
     mapfile -t lost < <(claims_on "$@" <<<"$claims")
     [[ ${#lost[@]} -gt 0 ]] || return 0
     if [[ $(awk 'NF == 2' <<<"$claims" | wc -l) -gt ${#lost[@]} ]]; then
@@ -246,6 +298,8 @@ lose_postgres() {
       patiently delete_instances "$@"
       return
     fi
+    operator=$(kubectl get deployments --namespace cnpg-system --output name)
+    [[ -n $operator ]] || { delete_unused_postgres "$@"; return; }
     mkdir -p "$moving_dir"
     text=$(in_postgres get "$cluster" --show-managed-fields --output json)
     install_text "$file" 0600 <<<"$text" >/dev/null

@@ -19,7 +19,8 @@
 #        k3s-node.sh may-forget --node NAME      refuses if etcd cannot spare it
 #        k3s-node.sh forget --node NAME [--discard 'NAMESPACE/CLAIM ...']
 #                                          as remove, for a host that is dead: nothing is drained
-#        k3s-node.sh reassign --node NAME  its volumes start on other nodes, to be filled from their backups
+#        k3s-node.sh reassign --node NAME [--pinned 'NAMESPACE/CLAIM=NODE ...']
+#                                          its volumes start on other nodes, to be filled from their backups
 # The verbs that take volumes off a node also take --renewable 'PATTERN ...', see volumes.sh.
 source "$(dirname "$0")/lib.sh"
 source "$(dirname "$0")/kubectl.sh"
@@ -27,6 +28,8 @@ source "$(dirname "$0")/etcd.sh"
 source "$(dirname "$0")/service.sh"
 source "$(dirname "$0")/touch.sh"
 source "$(dirname "$0")/volumes.sh"
+# shellcheck source=components/backup/scripts/unsaved.sh
+source "$(dirname "$0")/unsaved.sh"
 # shellcheck source=components/backup/scripts/moves.sh
 source "$(dirname "$0")/moves.sh"
 
@@ -133,6 +136,32 @@ release_monitoring() {
   done <<<"$rows"
 }
 
+# Usage: release_spare_copies NODE
+release_spare_copies() {
+  local claim path volume bound rows
+  rows=$(volumes_of "$1")
+  while read -r claim path volume; do
+    is_spare_copy "$claim" || continue
+    # A later move may have made a claim of this name on another node.
+    bound=$(kubectl get persistentvolumeclaim "${claim#*/}" --namespace "${claim%/*}" --ignore-not-found --output 'jsonpath={.spec.volumeName}')
+    [[ $bound != "$volume" ]] || kubectl delete persistentvolumeclaim "${claim#*/}" --namespace "${claim%/*}" --wait=false >/dev/null
+    drop_volume "$volume"
+    say "note: an unused copy of ${claim%.*} leaves with the disk of $1, in $path" >&2
+  done <<<"$rows"
+}
+
+# A claim whose volume was never made still names the node that the scheduler chose for it, and its pod
+# may run nowhere else. Usage: release_unbound_claims NODE
+release_unbound_claims() {
+  local namespace claim node volume
+  kubectl get persistentvolumeclaims --all-namespaces --output \
+    'jsonpath={range .items[*]}{.metadata.namespace};{.metadata.name};{.metadata.annotations.volume\.kubernetes\.io/selected-node};{.spec.volumeName}{"\n"}{end}' |
+    while IFS=';' read -r namespace claim node volume; do
+      [[ $node != "$1" || -n $volume ]] ||
+        kubectl annotate persistentvolumeclaim "$claim" --namespace "$namespace" volume.kubernetes.io/selected-node- >/dev/null
+    done
+}
+
 # A disruption budget holds a pod until another has pulled its image, so the drain goes on while pods leave.
 # The rounds are counted, because a pod that tolerates the cordon comes back each time.
 drain_for_good() {
@@ -184,6 +213,8 @@ remove_node() {
   # Only saves the minute that Kubernetes would take to start them elsewhere.
   kubectl delete pods --all-namespaces --field-selector "spec.nodeName=$node" --force --wait=false >/dev/null 2>&1 || true
   release_monitoring "$node"
+  release_spare_copies "$node"
+  release_unbound_claims "$node"
   say "removed $node from the cluster"
   # Without this a host of the same name is refused ("Node password rejected").
   kubectl delete secret --namespace kube-system "$node.node-password.k3s" --ignore-not-found >/dev/null
@@ -267,6 +298,7 @@ main() {
   local -A option=()
   read_options option "$@"
   renewable=${option[renewable]:-}
+  pinned=${option[pinned]:-}
   case $verb in none | forget | make-room | lost | stop) ;; *) require_k3s ;; esac
   # The others change nothing that two could not change at once.
   case $verb in remove | evacuate | vacate | stop | reassign | lost | forget | make-room) lock ;; esac

@@ -27,42 +27,10 @@ is_renewable() {
   return 1
 }
 
+# Whether a claim is the old or the unfinished copy of a volume that moves; see components/volumeMoves.
+is_spare_copy() { [[ $1 == apps/*.unused || $1 == apps/*.incoming ]]; }
+
 node_affinity() { say "nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions: [{ key: kubernetes.io/hostname, operator: In, values: ['$1'] }] }] } }"; }
 
 # Keeps an outdated folder for people, under a name that no cluster takes for a volume.
 put_aside() { [[ ! -e $1 ]] || { mv --verbose -T "$1" "$1.unused-$(date -u +%Y%m%dT%H%M%SZ)" && sync "${1%/*}"; }; }
-
-# The backup jobs of the apps, one per line: NAMESPACE/CLAIMS TIME-OF-THE-LAST-COPY. CLAIMS is a pattern.
-backups() {
-  # shellcheck disable=SC2016 # the template is kubectl's
-  kubectl get cronjobs --all-namespaces --selector app.kubernetes.io/part-of=app-backups --output 'go-template={{range .items}}{{$job := .}}{{with index .metadata.annotations "bramble.dev/copies"}}{{$job.metadata.namespace}}/{{.}} {{with $job.status.lastSuccessfulTime}}{{.}}{{else}}-{{end}}{{"\n"}}{{end}}{{end}}'
-}
-
-# The time of the oldest copy among the jobs that save a claim. Usage: saved_at NAMESPACE/CLAIM COPIES
-saved_at() {
-  local pattern taken oldest=""
-  while read -r pattern taken; do
-    # shellcheck disable=SC2053 # a pattern
-    [[ $1 == $pattern && (-z $oldest || $taken < $oldest) ]] && oldest=$taken
-  done <<<"$2"
-  say "${oldest:--}"
-}
-
-# Ends the script while a local-path volume on a node has no backup, unless its claim is named as
-# one whose data may go. Every such volume is one line with its fix.
-# Usage: refuse_unsaved_volumes NODE 'NAMESPACE/CLAIM ...'
-refuse_unsaved_volumes() {
-  local node=$1 discarded=" $2 " claim path unsaved=0 rows copies
-  rows=$(volumes_of "$node") || fail "the volumes on $node cannot be listed: see that the API answers and run again"
-  copies=$(backups) || fail "the backups of volumes cannot be listed: see that the API answers and run again"
-  while read -r claim path _; do
-    [[ -n $claim && $discarded != *" $claim "* ]] || continue
-    ! is_renewable "$claim" || continue
-    [[ $(saved_at "$claim" "$copies") == - ]] || continue
-    unsaved=$((unsaved + 1))
-    printf 'bramble: %s: volume %s (%s) on %s has no backup: give its data up with discardVolumes: [%s] in the row of %s\n' \
-      "$(uname -n)" "$claim" "$path" "$node" "$claim" "$node" >&2
-  done <<<"$rows"
-  [[ $unsaved -eq 0 ]] ||
-    fail "$unsaved volume(s) on $node would be lost; no changes made: start the host with its disk again, or list them in discardVolumes, see above"
-}

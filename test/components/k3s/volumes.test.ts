@@ -2,6 +2,8 @@ import assert from "node:assert/strict";
 import { renewableClaims } from "../../../components/k3s/volumeOptions";
 import { runSourced } from "../../support/shell";
 
+const unsaved = "../../backup/scripts/unsaved.sh";
+
 const ago = (hours: number) =>
   new Date(Date.now() - hours * 3_600_000).toISOString().replace(/\.\d+Z$/, "Z");
 
@@ -10,8 +12,9 @@ function guard(rows: readonly (readonly [string, string])[], discarded = "") {
   const volumes = rows.map(([claim]) => `${claim.replace("*", "1")} /srv/pvc-1`).join("\n");
   const backups = rows.map((row) => row.join(" ")).join("\n");
   return runSourced(
-    ["volumes.sh"],
+    ["volumes.sh", unsaved],
     `volumes_of() { printf '%s\\n' '${volumes}'; }
+     kubectl() { :; }
      backups() { printf '%s\\n' '${backups}'; }
      renewable='${renewableClaims.join(" ")}'
      refuse_unsaved_volumes pi-2 '${discarded}'
@@ -43,9 +46,9 @@ describe("volumes.sh and moves.sh", () => {
   /** The claims that move off a host that leaves, and those that need a backup when it is dead. */
   function kept(renewable: readonly string[]) {
     const { stdout, stderr } = runSourced(
-      ["volumes.sh", "../../backup/scripts/moves.sh"],
+      ["volumes.sh", unsaved, "../../backup/scripts/moves.sh"],
       `volumes_of() { printf "%s $storage_dir/pvc-1 pvc-1\\n" ${all.join(" ")}; }
-       backups() { :; }
+       kubectl() { :; }
        renewable='${renewable.join(" ")}'
        movable_volumes pi-2
        refuse_unsaved_volumes pi-2 ''`,
@@ -63,7 +66,7 @@ describe("volumes.sh and moves.sh", () => {
   });
 });
 
-describe("volumes.sh", () => {
+describe("unsaved.sh", () => {
   it("lets go of a host without volumes, or with backups of all, however old", () => {
     assert.equal(guard([]).stdout, "went on\n");
     assert.equal(guard([row("media/radarr", ago(230)), row("ops/a", ago(0))]).stdout, "went on\n");

@@ -66,7 +66,7 @@ async function startApi(host: Host): Promise<void> {
 
 /** Takes away all that a test has left; objects in etcd itself, since their finalizers would stay. */
 export const clear = `{ echo
-    printf 'del --prefix /registry/%s\\n' minions persistentvolume pods secrets cronjobs configmaps/apps configmaps/default leases/kube-node-lease
+    printf 'del --prefix /registry/%s\\n' minions persistentvolume pods secrets cronjobs deployments configmaps/restorer configmaps/apps configmaps/default leases/kube-node-lease
     echo; echo; } | etcdctl txn
   rm -rf /run/k3s-cases /run/seen /usr/local/sbin/{sleep,mount} /var/lib/bramble/moving /srv/* ${storage}
   mkdir -p /srv/disks/pi-{1,2} ${storage}
