@@ -100,6 +100,7 @@ function ownCluster(
     identity,
     hosts: prepared,
     gone: config.hosts.filter(({ state }) => state === "gone"),
+    claims: wantedClaims(stackWorkloads(config)),
     k3s: config.k3s,
     domain: config.network.domain,
     registries: registriesOf(config),

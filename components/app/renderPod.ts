@@ -200,7 +200,7 @@ export function renderServiceAccount(app: AppSpec) {
  */
 export function renderClaim(
   metadata: { readonly name: string; readonly annotations: Texts },
-  { name, storageClass, size, accessMode, movesWith }: ClaimSpec,
+  { name, storageClass, size, accessMode, movesWith, isNotBackedUp }: ClaimSpec,
 ) {
   return {
     apiVersion: "v1" as const,
@@ -212,6 +212,7 @@ export function renderClaim(
         ...metadata.annotations,
         ...unawaited,
         ...(movesWith !== undefined && { "bramble.dev/moves-with": movesWith }),
+        ...(isNotBackedUp && { "bramble.dev/backup": "false" }),
       },
     },
     spec: {

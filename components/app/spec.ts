@@ -51,6 +51,8 @@ export interface ClaimSpec {
    * with all claims of the namespace that have no value.
    */
   readonly movesWith?: string | undefined;
+  /** Its backups are turned off, so those that it has had before are outdated. */
+  readonly isNotBackedUp?: boolean;
 }
 
 /** A selection of other pods. Without `namespace`, it applies to all namespaces. */

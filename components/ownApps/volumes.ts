@@ -12,6 +12,7 @@ export function claimSpec({ claim, size, volume, movesWith }: OwnClaim): ClaimSp
     storageClass: volume.storageClass ?? (volume.shared ? nfsStorageClass : undefined),
     accessMode: volume.shared ? "ReadWriteMany" : "ReadWriteOnce",
     ...(!volume.shared && { movesWith }),
+    ...(!volume.backup && { isNotBackedUp: true }),
   };
 }
 

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { type Api, read } from "../../cluster/api";
 import { readLedger } from "../observe";
-import { jobFrom } from "../restorer/jobs.ts";
+import { jobFrom, type Outcome } from "../restorer/jobs.ts";
 import { isDatabaseTag, pathOf } from "../restorer/objects.ts";
 import {
   type App,
@@ -212,6 +212,15 @@ export function staysUp(group: readonly App[]): boolean {
   );
 }
 
+/** The entries that tell the ledger of backups, by tag. An empty volume's has a tag of its own. */
+export const madeEntries = (backups: readonly (readonly [string, Outcome])[]) =>
+  Object.fromEntries(
+    backups.map(([tag, one]) => [
+      `made.${tag}${one.result === "empty" ? "-empty" : ""}`,
+      JSON.stringify(one),
+    ]),
+  );
+
 /**
  * Saves a draft of the apps' data while they run, which takes most of a backup's time.
  *
@@ -232,10 +241,7 @@ export async function beginBackup(cluster: Cluster, group: readonly App[]) {
       staysUp(group) ? [] : group,
       async () => {
         const finals = [...(await save((tag) => drafts.get(tag)?.places))];
-        const made = finals.filter(([, { result }]) => result !== "empty");
-        await stops.save(
-          Object.fromEntries(made.map(([tag, one]) => [`made.${tag}`, JSON.stringify(one)])),
-        );
+        await stops.save(madeEntries(finals));
         return Object.fromEntries(finals.map(([tag, { generation: sequence }]) => [tag, sequence]));
       },
       { onFailure },
