@@ -5,15 +5,23 @@ import { namespacesBeforeDestroy, restorerNamespace } from "../components/worklo
 import { guardedStack, isData } from "../components/workloads/declaredApps";
 import { stackWorkloads } from "../components/workloads/workloads";
 import type { Config } from "../config/schema";
+import type { Readiness } from "../components/cluster/rollout/Readiness";
+import { registerMoves } from "../components/volumeMoves/registerMoves";
 
 /**
- * Backs apps up before they are changed, removed or destroyed. Call it before all other
- * transformations are registered.
+ * Moves volumes, and backs apps up before they are changed, removed or destroyed. Call it before all
+ * other transformations are registered.
  */
 export function guardChanges(config: Config) {
-  const guard = registerChangeGuard(guardedStack(config));
+  const guarded = guardedStack(config);
+  const guard = registerChangeGuard(guarded);
+  const moveVolumes = registerMoves(config, guarded);
   return {
     ...guard,
+    beforeChanges: async (readiness: Readiness): Promise<void> => {
+      await moveVolumes(readiness);
+      await guard.beforeChanges(readiness);
+    },
     beforeDestroy: (kubeconfig: pulumi.Input<string> | undefined): void => {
       const { source, context } = config.cluster;
       const [restorer, namespaces] = [restorerNamespace(config), namespacesBeforeDestroy(config)];

@@ -2,6 +2,7 @@ import type { core } from "@pulumi/kubernetes/types/input";
 import { type Image, imageReference, images } from "../../catalogue/images";
 import { leastPrivilege } from "../shared/podSecurity";
 import { caKey, exportPath, homePath, passwordKey, secretKeys, secretsPath } from "./repository";
+import { reservePercent } from "./keeperRoom";
 import {
   type AppBackupSettings,
   type BackedUpDatabase,
@@ -38,9 +39,6 @@ const systemRoots = "/etc/ssl/certs/ca-certificates.crt";
 
 /** The folder that the steps of a job share. Its path is part of every backup. */
 export const backupPath = "/backup";
-
-/** The share of a host's disk that backups leave free. k3s evicts pods below 5 %. */
-const reservePercent = 10;
 
 export const fromSecret = (name: string, key: string) => ({ secretKeyRef: { name, key } });
 
@@ -144,7 +142,7 @@ export const resticLimits = { GOMEMLIMIT: "900MiB", GOGC: "50", GOMAXPROCS: "2" 
 /** They let root read and restore the files of any owner. The `baseline` level allows them. */
 export const ownerCapabilities = ["CHOWN", "DAC_OVERRIDE", "FOWNER", "FSETID"];
 
-const ownerSecurity = {
+export const ownerSecurity = {
   ...leastPrivilege,
   capabilities: { drop: ["ALL"], add: ownerCapabilities },
 };

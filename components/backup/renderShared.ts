@@ -31,6 +31,9 @@ const scripts = () =>
     .filter((name) => /\.(sh|py|sed)$/.test(name))
     .map((name) => [name, readFileSync(join(folder, name), "utf8")] as const);
 
+export const passwdLine = (user: number, group: number): string =>
+  `backup:x:${String(user)}:${String(group)}::${homePath}:/sbin/nologin\n`;
+
 /** The scripts, the ssh configuration, and the name of the stack, with which its backups are tagged. */
 export function renderConfigMap(settings: AppBackupSettings, stack: string) {
   const { repository, userId, groupId } = settings;
@@ -39,7 +42,7 @@ export function renderConfigMap(settings: AppBackupSettings, stack: string) {
     config: repository.ssh.config,
     known_hosts: repository.ssh.knownHosts,
     users: [...new Set([userId, ...volumes.map(({ user }) => user)])]
-      .map((id) => `backup:x:${String(id)}:${String(groupId)}::${homePath}:/sbin/nologin\n`)
+      .map((id) => passwdLine(id, groupId))
       .join(""),
   };
   return {

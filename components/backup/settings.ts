@@ -165,8 +165,6 @@ export interface WantedClaim {
   readonly storageClass?: string | undefined;
   /** Where the stack file has its size. */
   readonly path: string;
-  /** Where the stack file has its class. Unset: the class is not compared. */
-  readonly classPath?: string;
   /** The host that one of its apps has to run on, and where the stack file says so. */
   readonly node?: { readonly name: string; readonly path: string } | undefined;
 }

@@ -11,6 +11,7 @@ import { restorerNamespace } from "../workloads/backups";
 import { backedUpData } from "./observeData";
 import { compareData } from "./compareData";
 import { onFormerNfsServers } from "./nfsServers";
+import { movesIn } from "../volumeMoves/VolumeMoves";
 
 /**
  * Compares the cluster's data and memory with the stack file. Logs warnings, and returns errors.
@@ -18,11 +19,10 @@ import { onFormerNfsServers } from "./nfsServers";
 export async function checkData(config: Config, api: Api): Promise<string[]> {
   const workloads = stackWorkloads(config);
   const tags = databasesOf(workloads).map(({ tag }) => tag);
-  // The volumes of a dead host are created again on another host, so they pin no app.
   const gone = config.hosts.flatMap(({ name, state }) => (state === "gone" ? name : []));
-  const { errors, warnings } = await compareData(api, wantedClaims(workloads), tags, gone);
+  const { errors, warnings } = await compareData(api, wantedClaims(workloads), tags);
   const postgres = await comparePostgres(config, api);
-  errors.push(...postgres.errors);
+  errors.push(...postgres.errors, ...(await movesIn(config, api)).errors);
   warnings.push(...postgres.warnings, ...(await onFormerNfsServers(config, api)));
   for (const release of gone.length > 0 ? ownReleases(config) : [])
     if (release.backup) warnings.push(...(await onGoneHosts(api, release, gone)));

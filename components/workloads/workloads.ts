@@ -192,7 +192,6 @@ function ownWorkload(config: Config): Workload {
       ...claimSpec(claim),
       namespace: appsNamespace,
       path: `${claim.path}.size`,
-      classPath: `${claim.path}.${claim.volume.shared ? "shared" : "storageClass"}`,
       node: claim.users.flatMap((app) => {
         const name = apps[app]?.node;
         return name === undefined ? [] : { name, path: `apps.${app}.node` };

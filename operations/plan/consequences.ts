@@ -127,11 +127,13 @@ function holdsOnlyNames({ resources }: Plan, namespace: string | undefined): boo
  * completes the sentence "<name>: …".
  */
 export function lossOf(
-  { type, inputs, retainOnDelete }: PlannedResource,
+  { urn, type, inputs, retainOnDelete }: PlannedResource,
   change: "removed" | "replaced",
   before: Plan,
 ): string | undefined {
   if (change === "replaced" && /^kubernetes:core\/v1:PersistentVolumeClaim(Patch)?$/.test(type)) {
+    // `pulumi up` moves the data of the user's own apps into the new claim.
+    if (urn.includes("bramble:workload:OwnApps$")) return undefined;
     return "a claim cannot be changed in this way: a new one would be empty";
   }
   if (retainOnDelete) return undefined;

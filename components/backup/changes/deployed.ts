@@ -127,6 +127,14 @@ export const appNameIn = (key: string): string => withoutCanary(key.split("/")[1
 export const podTemplate = ({ spec }: Pick<Controller, "spec">): Template =>
   spec.template ?? spec.jobTemplate?.spec?.template ?? {};
 
+export function withTemplate({ spec, ...app }: Controller, template: Template): Controller {
+  const { jobTemplate } = spec;
+  const changed = jobTemplate
+    ? { jobTemplate: { ...jobTemplate, spec: { ...jobTemplate.spec, template } } }
+    : { template };
+  return { ...app, spec: { ...spec, ...changed } };
+}
+
 export const hasProbe = (app: Controller): boolean =>
   podTemplate(app).spec?.containers?.[0]?.readinessProbe !== undefined;
 

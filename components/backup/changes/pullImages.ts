@@ -43,6 +43,10 @@ export async function pullImages(cluster: Cluster, app: App, live: Controller, w
     await pull(cluster, live.metadata, images, wanted, host);
 }
 
+/** Pulls an app's present images on the host to which it is about to move. */
+export const pullOnHost = (cluster: Cluster, app: Controller, host: string): Promise<void> =>
+  pull(cluster, app.metadata, imagesIn(podTemplate(app)), podTemplate(app), host);
+
 /**
  * Pulls a backup job's new client image before the job gets it. The job uses the image of the
  * database server, and is updated before that server. A typo in the image would otherwise break the

@@ -9,7 +9,7 @@ import { ChangeGuard, type GuardedStack } from "./ChangeGuard";
 import { hasStorage } from "./ProgramApps";
 
 /** Polls more often than `realClock`, because an app is down during some waits of an update. */
-const eager = { now: Date.now, pause: () => sleep(250) };
+export const eager = { now: Date.now, pause: () => sleep(250) };
 
 /** Registers the hooks of a {@link ChangeGuard}, and the resources that back up before a deletion. */
 export function registerChangeGuard(stack: GuardedStack) {

@@ -48,7 +48,8 @@ const withSuspend = (job: Job | NewJob, suspend: boolean) => ({
 });
 
 /** The progress line of a Job, such as "backing up the database of notes". */
-function doingOf({ metadata: { name, labels }, spec }: NewJob): string {
+function doingOf({ metadata: { name, labels, annotations }, spec }: NewJob): string {
+  if (annotations?.["description"]) return annotations["description"];
   const [action = "checkpoint", tag] = [labels?.[actionLabel], tagOf(spec.template.spec)];
   if (action === "pull") return `pulling the images of ${name.replace("pull-", "")}`;
   const verb = verbs[action];

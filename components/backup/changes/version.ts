@@ -11,8 +11,10 @@ import {
   controllerPath,
   podTemplate,
   type Template,
+  withTemplate,
 } from "./deployed";
 import { annotated } from "./Stops";
+import { hostsOfVolumes } from "../../cluster/rollout/hosts";
 
 type Texts = Readonly<Record<string, string | undefined>>;
 
@@ -273,11 +275,11 @@ export async function revertTo(cluster: Cluster, version: Version, app: Controll
   await revertSecrets(cluster, version);
   const path = pathOf("configmaps", namespace, name);
   if (files) await upsert(cluster, path, (live) => ({ ...live, data: files }));
-  await change<Controller>(cluster, controllerPath(app), ({ spec, ...live }) => {
-    const { jobTemplate } = spec;
-    const withTemplate = jobTemplate
-      ? { jobTemplate: { ...jobTemplate, spec: { ...jobTemplate.spec, template } } }
-      : { template };
-    return { ...live, spec: { ...spec, ...withTemplate } };
+  // The app's volumes may have moved to another host since, and they do not move back.
+  const hosts = await hostsOfVolumes(cluster.api, { metadata: { namespace }, spec: template.spec });
+  await change<Controller>(cluster, controllerPath(app), (live) => {
+    const { nodeSelector, tolerations } = podTemplate(live).spec ?? {};
+    const spec = { ...template.spec, ...(hosts.length > 0 && { nodeSelector, tolerations }) };
+    return withTemplate(live, { ...template, spec });
   });
 }

@@ -17,9 +17,13 @@ export function faultOf(node: Node): string | undefined {
 }
 
 /** The hosts to which a pod is tied. Empty if it can run anywhere. */
-async function hostsFor(api: Api, { metadata, spec }: Pod): Promise<string[]> {
-  const named = spec?.nodeName ?? spec?.nodeSelector?.["kubernetes.io/hostname"];
-  if (named !== undefined) return [named];
+async function hostsFor(api: Api, pod: Pod): Promise<string[]> {
+  const named = pod.spec?.nodeName ?? pod.spec?.nodeSelector?.["kubernetes.io/hostname"];
+  return named === undefined ? hostsOfVolumes(api, pod) : [named];
+}
+
+/** The hosts on whose disks the volumes of a pod are. */
+export async function hostsOfVolumes(api: Api, { metadata, spec }: Pod): Promise<string[]> {
   const claims = `/api/v1/namespaces/${metadata?.namespace ?? ""}/persistentvolumeclaims`;
   const hosts: string[] = [];
   for (const { persistentVolumeClaim: { claimName } = {} } of spec?.volumes ?? []) {

@@ -1,0 +1,188 @@
+import { RunError } from "@pulumi/pulumi";
+import type { Config } from "../../config/schema";
+import type { GuardedStack } from "../backup/changes/ChangeGuard";
+import {
+  type App,
+  type Cluster,
+  controllersOf,
+  livePods,
+  namesOf,
+  podTemplate,
+  reachable,
+  readSettled,
+} from "../backup/changes/deployed";
+import { awaitRelease } from "../backup/changes/Stops";
+import { outcomeOf } from "../backup/restorer/jobs.ts";
+import type { Api } from "../cluster/api";
+import { Unavailable } from "../cluster/patience.ts";
+import { runError } from "../cluster/runError";
+import type { Watch } from "../cluster/waiting";
+import type { Outside } from "../engine/outside";
+import { hasEnded, holdersOf, isOfBackups, mounts } from "./claims";
+import { abandonedCopies, discard, type Incoming } from "./incoming";
+import { type Batch, moveTogether, prepare } from "./moveTogether";
+import { changesClaim, type Move, planMoves, refusalOf } from "./plan";
+import { close, openSwitches, settle } from "./switches";
+import { wantedVolumes } from "./wanted";
+
+/** Moves the volumes of the user's apps to where the stack file wants them, before any app changes. */
+export class VolumeMoves {
+  private readonly cluster: Cluster;
+
+  constructor(
+    private readonly outside: Pick<Outside, "announce" | "isPreview">,
+    private readonly config: Config,
+    private readonly stack: GuardedStack,
+    watch: Watch,
+  ) {
+    this.cluster = { ...watch, restorer: stack.restorer };
+  }
+
+  /** Whether {@link run} has work, and the claims that get another class or access mode in it. */
+  async survey(): Promise<{ isDue: boolean; replaced: string[] }> {
+    const { api } = this.cluster;
+    const [{ moves, errors }, open] = [await movesIn(this.config, api), await openSwitches(api)];
+    const work = [...moves, ...errors, ...open, ...(await abandonedCopies(api, moves))];
+    const replaced = [...open, ...moves.filter(changesClaim).map(({ wanted }) => wanted)];
+    return { isDue: work.length > 0, replaced: replaced.map(({ name }) => name) };
+  }
+
+  /** In a preview, this only says what it would do. */
+  async run(): Promise<void> {
+    const { cluster, outside } = this;
+    await this.resume();
+    const { moves, errors } = await movesIn(this.config, cluster.api);
+    if (errors.length > 0) throw runError(errors.join("\n"));
+    for (const one of outside.isPreview ? [] : await abandonedCopies(cluster.api, moves))
+      await discard(cluster, one).catch(this.warning(`the unfinished copy ${one.name} stays`));
+    const batches = await this.batchesOf(moves);
+    for (const batch of batches) await this.announce(batch);
+    if (outside.isPreview) return;
+    // No app stops before all volumes are known to fit.
+    const copies: Incoming[] = [];
+    for (const batch of batches) {
+      await awaitRelease(cluster, this.stack, batch.apps, false);
+      copies.push(...(await prepare(cluster, batch)));
+    }
+    for (const batch of batches) await this.move(batch, copies);
+  }
+
+  private async resume(): Promise<void> {
+    const { cluster, outside } = this;
+    for (const one of await openSwitches(cluster.api)) {
+      await outside.announce(`the move of ${one.name} was interrupted, and this run ends it`);
+      const failure = outside.isPreview ? undefined : await settle(cluster, one);
+      if (failure) await this.warning(`${one.name} stays where it was`)(failure);
+    }
+    if (!outside.isPreview) await this.closeSwitches();
+  }
+
+  private async move(batch: Batch, copies: readonly Incoming[]): Promise<void> {
+    await moveTogether(this.cluster, batch, copies).catch((error: unknown) => {
+      if (RunError.isInstance(error)) throw error;
+      const names = namesOf(batch.moves.map(({ wanted }) => wanted));
+      throw runError(
+        `the move of ${names} has failed, and all its data is kept: ${(error as Error).message}`,
+      );
+    });
+    await this.closeSwitches();
+    for (const { wanted, from, to, copy } of batch.moves) {
+      const { name, app } = wanted;
+      const line = `the volume ${name} has moved to ${to}. Its old copy stays on ${from}; to delete that: bramble apps delete ${app}`;
+      if (copy) await this.outside.announce(line, "info");
+    }
+  }
+
+  /** The apps run by now, so a failure does not end the run. */
+  private async closeSwitches(): Promise<void> {
+    for (const one of await openSwitches(this.cluster.api))
+      await close(this.cluster, one).catch(
+        this.warning(`the next run has to put the old copy of ${one.name} aside`),
+      );
+  }
+
+  private warning(what: string) {
+    return (error: unknown) =>
+      error instanceof Unavailable
+        ? Promise.reject(error)
+        : this.outside.announce(`${what}: ${(error as Error).message}`);
+  }
+
+  /** Groups the moves that stop the same apps: those that mount a volume, and a server's clients. */
+  private async batchesOf(moves: readonly Move[]): Promise<Batch[]> {
+    if (moves.length === 0) return [];
+    const { apps, awaited } = await readSettled(this.cluster, this.stack);
+    const usersOf = ({ wanted, claim }: Move) => {
+      const near = apps.filter(({ namespace }) => namespace === claim.metadata.namespace);
+      const isMounted = ({ controllers }: App) =>
+        controllers.some((one) => mounts(podTemplate(one), wanted.name));
+      const names = near.filter(isMounted).map(({ name }) => name);
+      return near.filter(
+        ({ name, servers, controllers }) =>
+          controllers.length > 0 && [name, ...servers].some((one) => names.includes(one)),
+      );
+    };
+    const linkedTo = (move: Move) =>
+      moves.filter((other) => usersOf(other).some((app) => usersOf(move).includes(app)));
+    const batches: Batch[] = [];
+    for (const move of moves) {
+      const obstacle = await this.obstacleOf(move, usersOf(move), awaited);
+      if (obstacle !== undefined) throw runError(refusalOf(move, obstacle));
+      if (batches.some((batch) => batch.moves.includes(move))) continue;
+      const together = [move, ...reachable(move, linkedTo)];
+      batches.push({ moves: together, apps: [...new Set(together.flatMap(usersOf))] });
+    }
+    return batches;
+  }
+
+  private async obstacleOf(move: Move, users: readonly App[], awaited: readonly string[]) {
+    const [{ api }, { name }] = [this.cluster, move.wanted];
+    if (move.copy && awaited.includes(move.copy.data.tag))
+      return "it waits for its data: set it as it was until its app runs";
+    if (!this.outside.isPreview && (await openSwitches(api)).some((one) => one.name === name))
+      return "the old copy from its last move is not put aside yet: fix that first";
+    const holders = await holdersOf(api, name);
+    const own = await Promise.all(controllersOf(users).map((one) => livePods(api, one)));
+    const other = holders.find(
+      (pod) =>
+        !(hasEnded(pod) || isOfBackups(pod) || pod.metadata.deletionTimestamp) &&
+        !own.flat().some(({ metadata }) => metadata.uid === pod.metadata.uid),
+    );
+    return other && `pod ${other.metadata.name} uses it too: stop what runs that pod, and repeat`;
+  }
+
+  private async announce({ moves, apps }: Batch): Promise<void> {
+    const cost = apps.length > 0 ? `this stops ${namesOf(apps)}` : "no app stops";
+    for (const { wanted, from, to, copy } of moves) {
+      const size = [wanted.size, ...(await savedSize(this.cluster.api, wanted.name))].join(", ");
+      const what = copy ? `moves from ${from} to ${to}` : `gets the class ${to}, without a copy`;
+      await this.outside.announce(`the volume ${wanted.name} (${size}) ${what}; ${cost}`);
+    }
+    const delivered = apps.filter(({ application }) => application !== undefined);
+    if (delivered.length > 0 && moves.some(({ wanted }) => wanted.pin))
+      await this.outside.announce(
+        `Argo CD keeps the \`node\` that Git has for ${namesOf(delivered)}: commit the output of \`bramble gitops render\` with this move`,
+      );
+  }
+}
+
+/** The moves that the stack file asks for, and a line for each that cannot be done. */
+export function movesIn(config: Config, api: Api) {
+  const gone = config.hosts.flatMap(({ name, state }) => (state === "gone" ? name : []));
+  return planMoves(api, wantedVolumes(config), gone);
+}
+
+/** A preview starts no Job that could measure a volume, so it asks the pod of the last backup. */
+async function savedSize(api: Api, claim: string): Promise<string[]> {
+  return (await holdersOf(api, claim))
+    .filter((pod) => isOfBackups(pod) && hasEnded(pod))
+    .sort((a, b) =>
+      (a.metadata.creationTimestamp ?? "").localeCompare(b.metadata.creationTimestamp ?? ""),
+    )
+    .flatMap((pod) => (outcomeOf(pod) as { readonly bytes?: number }).bytes ?? [])
+    .slice(-1)
+    .map((bytes) =>
+      bytes < 2 ** 30 ? `${Math.ceil(bytes / 2 ** 20)} MiB` : `${(bytes / 2 ** 30).toFixed(1)} GiB`,
+    )
+    .map((size) => `with ${size} in its last backup`);
+}

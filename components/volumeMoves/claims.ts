@@ -1,0 +1,136 @@
+// Binds claims to volumes, and releases them, in such a way that no provisioner deletes any data.
+import { isDeepStrictEqual } from "node:util";
+import type { core } from "@pulumi/kubernetes/types/output";
+import { appsNamespace } from "../../catalogue/network";
+import type { Template } from "../backup/changes/deployed";
+import { pathOf, type Pod } from "../backup/restorer/objects.ts";
+import { sharedName } from "../backup/settings";
+import { type Api, change, list, read } from "../cluster/api";
+import type { Metadata } from "../cluster/objects";
+import { until, type Watch } from "../cluster/waiting";
+import type { Sparse } from "../shared/sparse";
+
+type Stored<Kind> = Sparse<Omit<Kind, "metadata">> & { readonly metadata: Metadata };
+export type Claim = Stored<core.v1.PersistentVolumeClaim>;
+export type Volume = Stored<core.v1.PersistentVolume>;
+
+export const claimsPath = `/api/v1/namespaces/${appsNamespace}/persistentvolumeclaims`;
+export const volumesPath = "/api/v1/persistentvolumes";
+
+/** A name in the stack file has no dot, so no app has a claim with one of these endings. */
+export const [incomingSuffix, unusedSuffix] = [".incoming", ".unused"];
+
+/** Pulumi's provider would take over the fields of the manager `kubectl`, and remove `volumeName`. */
+const asBramble = "?fieldManager=bramble";
+
+export const readClaim = (api: Api, name: string) => read<Claim>(api, `${claimsPath}/${name}`);
+
+export async function volumeOf(api: Api, claim: Claim | undefined): Promise<Volume | undefined> {
+  const name = claim?.spec?.volumeName;
+  return name ? read<Volume>(api, `${volumesPath}/${name}`) : undefined;
+}
+
+/** Creates a claim unless it exists, without what Kubernetes has noted about an earlier binding. */
+export async function createClaim(api: Api, { metadata, spec }: Claim): Promise<void> {
+  const { name, labels } = metadata;
+  const annotations = Object.fromEntries(
+    Object.entries(metadata.annotations ?? {}).filter(([key]) => !/^(pv|volume)\./.test(key)),
+  );
+  await api(claimsPath + asBramble, "POST", {
+    apiVersion: "v1",
+    kind: "PersistentVolumeClaim",
+    metadata: { name, namespace: appsNamespace, labels, annotations },
+    spec,
+  });
+}
+
+export const setPolicy = (watch: Watch, { metadata }: Volume, policy = "Retain") =>
+  change<Volume>(watch, `${volumesPath}/${metadata.name}`, (live) => ({
+    ...live,
+    spec: { ...live.spec, persistentVolumeReclaimPolicy: policy },
+  }));
+
+/** Deletes a PersistentVolume, and keeps its data. */
+export async function forgetVolume(watch: Watch, volume: Volume): Promise<void> {
+  const { name } = volume.metadata;
+  await setPolicy(watch, volume);
+  await watch.api(`${volumesPath}/${name}`, "DELETE");
+  const line = `the PersistentVolume ${name} is still being deleted`;
+  await until(watch, `waiting for the PersistentVolume ${name}`, async () =>
+    (await watch.api(`${volumesPath}/${name}`)) ? [{ line, patience: 300 }] : [],
+  );
+}
+
+const sourceOf = ({ spec }: Volume) => spec?.local ?? spec?.hostPath ?? spec?.csi;
+
+/**
+ * Writes a PersistentVolume that no claim holds. It gets the policy Retain: Kubernetes reports it
+ * as released for a moment longer, and its provisioner would delete it.
+ */
+export async function putVolume(watch: Watch, wanted: Volume): Promise<void> {
+  const { name, labels, annotations } = wanted.metadata;
+  const path = `${volumesPath}/${name}`;
+  const spec = { ...wanted.spec, persistentVolumeReclaimPolicy: "Retain" };
+  const live = await read<Volume>(watch.api, path);
+  // Kubernetes cannot change the folder of a volume.
+  const isReplaced = live && !isDeepStrictEqual(sourceOf(live), sourceOf(wanted));
+  if (isReplaced || live?.metadata.deletionTimestamp) await forgetVolume(watch, wanted);
+  const edit = (one: Volume) => ({ ...one, metadata: { ...one.metadata, labels }, spec });
+  if (await change(watch, path, edit)) return;
+  const metadata = { name, labels, annotations };
+  const created = { apiVersion: "v1", kind: "PersistentVolume", metadata, spec };
+  await watch.api(volumesPath + asBramble, "POST", created);
+}
+
+export const mounts = ({ spec }: Template, claim: string): boolean =>
+  spec?.volumes?.some((one) => one.persistentVolumeClaim?.claimName === claim) === true;
+
+export const isOfBackups = ({ metadata }: Pod): boolean =>
+  metadata.labels?.["app.kubernetes.io/part-of"] === sharedName;
+
+export const hasEnded = ({ status }: Pod): boolean =>
+  status.phase === "Succeeded" || status.phase === "Failed";
+
+/** The pods that keep a claim from being deleted. One that has ended does that too. */
+export async function holdersOf(api: Api, claim: string): Promise<Pod[]> {
+  const pods = await list<Pod>(api, pathOf("pods", appsNamespace));
+  return pods.filter((pod) => pod.spec.nodeName !== undefined && mounts(pod, claim));
+}
+
+/**
+ * Deletes the pods that hold a claim. If the claim is being deleted, it waits until that is gone.
+ *
+ * @returns the name of one of those pods that was no backup job, and so may have written.
+ */
+export async function vacate(watch: Watch, claim: string): Promise<string | undefined> {
+  const { api } = watch;
+  let writer: string | undefined;
+  await until(watch, `releasing the volume ${claim}`, async () => {
+    const isDeleted = Boolean((await readClaim(api, claim))?.metadata.deletionTimestamp);
+    const pods = await holdersOf(api, claim);
+    for (const pod of pods) {
+      const { name, labels, deletionTimestamp } = pod.metadata;
+      const job = labels?.["job-name"];
+      if (!isOfBackups(pod)) writer = name;
+      if (deletionTimestamp) continue;
+      if (!isDeleted && !isOfBackups(pod) && !hasEnded(pod))
+        throw new Error(`pod ${name} has started meanwhile\n→ run this again`);
+      // The Job of a running backup would start another pod.
+      if (job && isOfBackups(pod) && !hasEnded(pod))
+        await api(`${pathOf("jobs", appsNamespace, job)}?propagationPolicy=Background`, "DELETE");
+      await api(pathOf("pods", appsNamespace, name), "DELETE");
+    }
+    const lines = pods.map(({ metadata }) => `pod ${metadata.name} still uses ${claim}`);
+    if (isDeleted) lines.push(`the claim ${claim} is still being deleted`);
+    return lines.map((line) => ({ line, patience: 300 }));
+  });
+  return writer;
+}
+
+/** Deletes a claim, and keeps its volume. Returns the same as {@link vacate}. */
+export async function release(watch: Watch, claim: string): Promise<string | undefined> {
+  const volume = await volumeOf(watch.api, await readClaim(watch.api, claim));
+  if (volume) await setPolicy(watch, volume);
+  await watch.api(`${claimsPath}/${claim}`, "DELETE");
+  return vacate(watch, claim);
+}

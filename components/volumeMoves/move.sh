@@ -1,0 +1,78 @@
+#!/bin/sh
+# shellcheck shell=dash
+# The small steps of a volume's move. They run in BusyBox, in the folder that the pod has mounted.
+# Usage: move.sh measure                           tells the size of the volume that moves
+#        move.sh check KILOBYTES RESERVE OWNERS    fails unless this volume can take that one
+#        move.sh delete PATTERN                    deletes the entries that match
+#        move.sh rename FROM TO                    succeeds only if TO is what FROM was
+#        move.sh aside FROM TO                     the same, but FROM may be missing
+set -eu
+export LC_ALL=C
+
+fail() { printf '%s\n' "$*" >&2 && exit 1; }
+
+# Runs a command on the entries of the volume that a backup has.
+on_entries() { find . -mindepth 1 -maxdepth 1 ! -name lost+found ! -name '.before-restore-*' -exec "$@" {} +; }
+
+# The app runs, so files vanish meanwhile. The restore looks for room again, with the exact size.
+kilobytes() { on_entries du -sk 2>/dev/null | awk '{sum += $1} END {printf "%.0f\n", sum}'; }
+
+find_in_entries() { find . -mindepth 1 \( -path ./lost+found -o -path './.before-restore-*' \) -prune -o "$@"; }
+
+# Only a try tells whether a file can be read, because a NAS may map users. As for a backup, the
+# shell history of another user does not count.
+first_unreadable() {
+  # shellcheck disable=SC2016 # the inner shell expands it
+  find_in_entries -type f ! -name '.*[_-]history' -exec sh -c 'for f; do true <"$f"; done' sh {} + 2>&1 |
+    sed -n 's|^[^/]*/\(.*\): Permission denied$|\1|p' | head -n 1
+}
+
+measure() {
+  local entries denied result=unchanged owners=false
+  entries=$(on_entries echo) || fail "the volume cannot be read"
+  [ -n "$entries" ] || result=empty
+  denied=$(first_unreadable)
+  [ -z "$denied" ] || fail "user $(id -u) cannot read $denied: give it to that user, or delete it"
+  [ -z "$(find_in_entries ! -user 0 -print 2>/dev/null | head -n 1)" ] || owners=true
+  printf '{"result":"%s","kilobytes":%s,"hasOwners":%s}\n' "$result" "$(kilobytes)" "$owners" >"${RESULT_FILE:-/dev/termination-log}"
+}
+
+# RESERVE is the percentage of the disk that stays free. What an earlier try has copied counts as room.
+check() {
+  local free probe=.before-restore-probe
+  free=$(df -Pk . | awk -v reserve="$2" -v copied="$(du -sk . | cut -f 1)" \
+    'END {free = $(NF - 2) + copied - ($(NF - 3) + $(NF - 2)) * reserve / 100; printf "%.0f\n", (free > 0 ? free : 0)}')
+  [ "$1" -le "$free" ] || fail "it needs $((($1 + 1023) / 1024)) MiB, and there is room for $((free / 1024)) MiB: free space there, or choose another place"
+  rm -f "$probe"
+  touch "$probe" || fail "user $(id -u) cannot write there: for NFS, export the folder with rw and no_root_squash"
+  if [ "$3" = true ] && [ "$(id -u)" = 0 ] && ! { chown 1:1 "$probe" && [ "$(stat -c %u "$probe")" = 1 ]; }; then
+    rm "$probe"
+    fail "its files would lose their owners there: export the folder with no_root_squash, or give the app a numeric user"
+  fi
+  rm "$probe"
+}
+
+delete() {
+  find . -mindepth 1 -maxdepth 1 -name "$1" ! -name lost+found \
+    -exec sh -c 'rm -rf "$@" 2>/dev/null || { chmod -R u+rwX "$@" && rm -rf "$@"; }' sh {} +
+  sync -f .
+}
+
+# Unlike `test -e`, this fails the script if the folder cannot be read.
+has() {
+  local found
+  found=$(find . -mindepth 1 -maxdepth 1 -name "$1") || fail "the folder that holds $1 cannot be read"
+  [ -n "$found" ]
+}
+
+aside() {
+  ! has "$1" || mv -T "./$1" "./$2"
+  sync -f .
+}
+
+rename() {
+  aside "$1" "$2"
+  has "$2" || fail "the folder $1 is missing"
+}
+
+"$@"

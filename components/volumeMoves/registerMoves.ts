@@ -1,0 +1,64 @@
+import * as pulumi from "@pulumi/pulumi";
+import { appsNamespace } from "../../catalogue/network";
+import type { Config } from "../../config/schema";
+import type { GuardedStack } from "../backup/changes/ChangeGuard";
+import { eager } from "../backup/changes/registerChangeGuard";
+import type { Readiness } from "../cluster/rollout/Readiness";
+import { runError } from "../cluster/runError";
+import { outside, valueOf } from "../engine/outside";
+import { Task } from "../engine/Task";
+import type { Claim } from "./claims";
+import { VolumeMoves } from "./VolumeMoves";
+
+type Survey = Awaited<ReturnType<VolumeMoves["survey"]>>;
+
+const idle: Survey = { isDue: false, replaced: [] };
+
+/**
+ * A preview has not replaced the claims, so the API would refuse the dry run of their new class. An
+ * unknown input makes the provider skip that dry run.
+ */
+function withUnknownVolume(survey: Promise<Survey>): pulumi.ResourceTransformation {
+  return ({ type, props, opts }) => {
+    if (!type.endsWith(":PersistentVolumeClaimPatch")) return undefined;
+    const { metadata, spec } = props as Partial<Claim>;
+    if (metadata?.namespace !== appsNamespace || !Array.isArray(spec?.accessModes))
+      return undefined;
+    const volumeName = survey.then(({ replaced }) =>
+      replaced.includes(metadata.name) ? pulumi.runtime.unknownValue : spec.volumeName,
+    );
+    return { props: { ...props, spec: { ...spec, volumeName } }, opts };
+  };
+}
+
+/** Registers the task that moves volumes. Returns the function that lets it run, and waits for it. */
+export function registerMoves(config: Config, stack: GuardedStack) {
+  let decide: (survey: Survey) => void;
+  const survey = new Promise<Survey>((resolve) => (decide = resolve));
+  const work: { due?: VolumeMoves | undefined; hasRun?: true } = {};
+  if (outside()?.isPreview) pulumi.runtime.registerStackTransformation(withUnknownVolume(survey));
+  const task = new Task("move-volumes", {
+    isDue: async () => (await survey).isDue,
+    run: async () => {
+      work.hasRun = true;
+      await work.due?.run();
+    },
+    isPreviewed: true,
+  });
+  return async (readiness: Readiness): Promise<void> => {
+    const [run, rollouts] = [readiness.outside, await readiness.rollouts];
+    const watch = rollouts && { api: rollouts.api, tell: rollouts.tell, clock: eager };
+    const moves = watch && new VolumeMoves(run, config, stack, watch);
+    const found = await (moves?.survey() ?? Promise.resolve(idle)).catch((error: unknown) => {
+      const line = `whether a volume has to move is unknown, because ${(error as Error).message}`;
+      if (!run.isPreview) throw runError(line);
+      run.warn(line);
+      return idle;
+    });
+    work.due = found.isDue ? moves : undefined;
+    decide(found);
+    const urn = await valueOf(task.urn);
+    if (work.due && !work.hasRun)
+      run.warn(`this run moves no volume; with --target, that needs the target ${urn ?? ""}`);
+  };
+}

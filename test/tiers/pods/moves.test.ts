@@ -1,0 +1,143 @@
+import assert from "node:assert/strict";
+import { inTurn } from "../support/order";
+import { counter, counterUrl, counts } from "./support/counter";
+import { inApp, placeOf } from "./support/diary";
+import { interruptUp } from "./support/interrupt";
+import {
+  answer,
+  asRoot,
+  assertSettled,
+  callWhile,
+  command,
+  deploy,
+  kubectl,
+  pulumi,
+  up,
+  writeApps,
+} from "./support/lab";
+import { oneServerIsUp } from "./support/oneServer";
+
+/** The server is real. This script stands in for the entrypoint of its image. */
+const startPostgres = `if [ ! -s $PGDATA/PG_VERSION ]; then
+  initdb -N -U postgres
+  echo host all all all trust >>$PGDATA/pg_hba.conf
+fi
+chmod 700 $PGDATA; exec postgres -h '*' -k /tmp`;
+
+/** An app that writes to its volume, and to a database server that is an app with `dump`. */
+const apps = (node: string, volume = {}, serverNode = node) => ({
+  counter: {
+    ...counter,
+    node,
+    uses: ["store"],
+    environment: { VERSION: "1", PGHOST: "store", PGUSER: "postgres" },
+    volumes: { "/data": { size: "2Gi", ...volume } },
+  },
+  store: {
+    image: counter.image,
+    command: ["sh", "-ec", startPostgres],
+    node: serverNode,
+    environment: { PGDATA: "/pg/data", POSTGRES_HOST_AUTH_METHOD: "trust" },
+    health: { port: 5432 },
+    volumes: { "/pg": { size: "1Gi" } },
+    user: 26,
+    dump: "postgres",
+  },
+});
+
+const oddFiles = `cd /data; mkdir -p odd/empty odd/cache; cd odd
+echo "Signature: 8a477f597d28d172789f06886806bc55" >cache/CACHEDIR.TAG
+head -c 20M /dev/urandom >"cache/a film"; echo key >key; chmod 600 key; ln key again; ln -s key link`;
+
+const tree = () =>
+  inApp(
+    "counter",
+    'cd /data/odd; { find . -printf "%p %y %m %U %n %Ts\\n"; find . -type f -exec sha256sum {} +; } | sort',
+  );
+
+const oldCopies = async (host: string) =>
+  (await asRoot(host, "ls /var/lib/rancher/k3s/storage")).match(/counter-data\.unused/g) ?? [];
+
+const aboutVolumes = (said: string) =>
+  [...new Set(said.match(/the (volume|move of) \S+ .*/g))].join("\n");
+
+// Each step is interrupted on the fake cluster, which also has NFS.
+describe("a volume whose place changes in the stack file", () => {
+  inTurn();
+  let [acknowledged, files] = [0, ""];
+
+  /** Does work while a client writes, and asserts that the app has everything on this host then. */
+  async function assertMoved(host: string, work: () => Promise<string>): Promise<string> {
+    let said = "";
+    const run = async () => {
+      said = await work();
+      await answer(counterUrl);
+    };
+    const { answered, longest } = await callWhile(`${counterUrl}write`, run, 5000);
+    acknowledged += answered;
+    const found = await counts();
+    console.log(aboutVolumes(said));
+    console.log(
+      `    ${found.join(" and ")} of ${acknowledged} writes; down for ${Math.round(longest / 1000)} s`,
+    );
+    for (const count of found) assert.ok(count >= acknowledged && answered > 0);
+    assert.equal(await tree(), files);
+    const { node, folder } = await placeOf("counter-data");
+    assert.deepEqual([node, folder.replace(/.*_apps_/, "")], [host, "counter-data"]);
+    return said;
+  }
+
+  before(async () => {
+    await oneServerIsUp();
+    await deploy(apps("bramble-4"));
+    await inApp("counter", oddFiles);
+    files = await tree();
+    await command("apps", "backup", "counter");
+  });
+
+  it("moves to another host with every write, beside a database with `dump`", async () => {
+    writeApps(apps("bramble-1"));
+    const said = await assertMoved("bramble-1", up);
+    assert.match(
+      said.slice(0, said.indexOf("Updating (")),
+      /counter-data \(2Gi, with 2\d MiB .*\) moves from bramble-4 to bramble-1; this stops counter, store/,
+    );
+    assert.equal((await placeOf("store-pg")).node, "bramble-1");
+    assert.equal((await oldCopies("bramble-4")).length, 1);
+    await assertSettled();
+  });
+
+  it("moves back with another class, although a run is killed while it has no claim", async () => {
+    writeApps(apps("bramble-4", { storageClass: "local-path-retain" }, "bramble-1"));
+    const said = await assertMoved("bramble-4", async () => {
+      await interruptUp(
+        "SIGKILL",
+        "get configmap -n apps counter-data.moving -o json | grep -q next",
+      );
+      return up();
+    });
+    assert.match(said, /the move of counter-data was interrupted/);
+    assert.match(await kubectl("get pv"), /Retain +Bound +apps\/counter-data +local-path-retain/);
+  });
+
+  it("gets the default class again without a copy", async () => {
+    const place = await placeOf("counter-data");
+    writeApps(apps("bramble-4", {}, "bramble-1"));
+    await assertMoved("bramble-4", up);
+    assert.deepEqual(await placeOf("counter-data"), place);
+    await assertSettled();
+  });
+
+  it("is refused for a class that the cluster lacks", async () => {
+    writeApps(apps("bramble-4", { storageClass: "fast" }, "bramble-1"));
+    await assert.rejects(pulumi(["preview"]), /storageClass: .* has no storage class fast/);
+    writeApps(apps("bramble-4", {}, "bramble-1"));
+  });
+
+  it("keeps its old copies until they are deleted, and is backed up in its new place", async () => {
+    console.log(await command("apps", "delete", "counter", "--yes"));
+    for (const host of ["bramble-1", "bramble-4"]) assert.deepEqual(await oldCopies(host), []);
+    assert.equal(await tree(), files);
+    await command("apps", "backup", "counter");
+  });
+});
