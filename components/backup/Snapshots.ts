@@ -1,9 +1,12 @@
 import * as pulumi from "@pulumi/pulumi";
+import { outside } from "../engine/outside";
+import type { Recorded } from "../engine/past";
 import type { PreparedHost, StagedFile } from "../host/Host";
 import { remoteFile, remoteScript, sentFile } from "../remote/remoteScript";
 import { checksum } from "../shared/checksum";
 import { skipVariable } from "./changes/lastBackup";
 import { asFile, type DestinationSettings, type Place, renderDestination } from "./destination";
+import type { Keeper } from "./warnOfKeepers";
 
 /** Secret files of a destination, by name; see offhost.sh. */
 type DestinationSecrets = Readonly<Record<string, pulumi.Output<string> | undefined>>;
@@ -48,6 +51,14 @@ const directory = "/etc/bramble/snapshots";
 /** Delay between the timers of two servers, so that they do not load the store at the same time. */
 const staggerSeconds = 600;
 
+/** A revision that changes after each run in which copies.sh has postponed the move of a store. */
+export function retryOf({ inputs, outputs }: Pick<Recorded, "inputs" | "outputs"> = {}) {
+  const isPostponed = typeof outputs?.stdout === "string" && /^postponed:/m.test(outputs.stdout);
+  const retries =
+    Number(/ retry-(\d+)$/.exec(inputs?.create ?? "")?.[1] ?? 0) + Number(isPostponed);
+  return retries === 0 ? undefined : `retry-${retries}`;
+}
+
 /**
  * Encrypted off-host copies of the etcd snapshots. Every server gets the destination, its
  * credentials, the public key and a timer.
@@ -55,23 +66,29 @@ const staggerSeconds = 600;
  * Nothing here depends on k3s, so a blank host can be restored from a copy.
  */
 export class Snapshots extends pulumi.ComponentResource {
+  readonly keepers: readonly Keeper[];
+
   constructor(name: string, args: SnapshotsArgs, opts?: pulumi.ComponentResourceOptions) {
     super("bramble:k3s:Snapshots", name, {}, opts);
     args.servers.forEach((host, index) => {
       this.setUpServer(host, index, args);
     });
-    for (const host of args.keepers) {
-      remoteScript(
+    this.keepers = args.keepers.map((host) => {
+      const disk = host.dataDisk === undefined ? [] : ["--data-disk", host.dataDisk];
+      const store = remoteScript(
         `${host.name}-copies`,
         {
           host,
-          create: { script: "copies.sh", args: ["converge"], timeoutSeconds: 120 },
+          // It may have to move all backups to or from the data disk.
+          create: { script: "copies.sh", args: ["converge", ...disk], timeoutSeconds: 86_400 },
           delete: { script: "copies.sh", args: ["remove"], timeoutSeconds: 120 },
           stdin: args.keepersKey,
+          revision: retryOf(outside()?.recorded("command:remote:Command", `${host.name}-copies`)),
         },
         { parent: this, dependsOn: [host.prepared] },
       );
-    }
+      return { host, store };
+    });
     for (const host of args.gone) {
       for (const kind of ["snapshots", "copies"]) this.forget(`${host}-${kind}`, args.survivor);
     }

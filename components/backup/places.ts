@@ -3,6 +3,7 @@ import type { DestinationConfig } from "../../config/sections/destination";
 import type { Config } from "../../config/schema";
 import { outside } from "../engine/outside";
 import { searchedHosts } from "../../config/derived";
+import { dataDisksFirst } from "./keeperRoom";
 
 /** The configured destination. The schema ensures that there is exactly one. */
 export function destinationOf({ s3, nfs, ssh }: DestinationConfig): Destination {
@@ -17,7 +18,8 @@ const keeperAccount = { user: "bramble-copies", path: "/var/lib/bramble-copies/s
 
 /** The hosts that keep backups or may have kept some, as places. */
 export function hostPlaces(config: Config): Extract<Place, { kind: "ssh" }>[] {
-  return searchedHosts(config).map(({ name, address, port = config.ssh.port, hostKey = "" }) => ({
+  const hosts = dataDisksFirst(searchedHosts(config));
+  return hosts.map(({ name, address, port = config.ssh.port, hostKey = "" }) => ({
     ...{ kind: "ssh", host: address, port, hostKey, hostName: name },
     ...keeperAccount,
   }));

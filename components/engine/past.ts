@@ -29,6 +29,8 @@ interface Outputs {
   readonly metadata?: Metadata;
   readonly status?: { readonly revision?: number };
   readonly result?: string;
+  /** That of a command. A secret one is an object. */
+  readonly stdout?: unknown;
 }
 
 export type Recorded = StateResource<Inputs, Outputs>;

@@ -1,8 +1,13 @@
 // Tells what fills a host. Files are deleted by SSH, because a full host runs no pods.
 import { posix } from "node:path";
+import { appsNamespace } from "../../catalogue/network";
 import { ofKind } from "../../components/cluster/objects";
 import { shellQuote } from "../../components/remote/render";
+import { kindOfImage } from "../../config/apps/databaseImages";
+import { isClient } from "../../config/apps/dumps";
+import { mountsOf } from "../../config/apps/volumes";
 import { manualPage } from "../../config/problems/manual";
+import type { Config } from "../../config/schema";
 import type { Inspection } from "../lib/inspect/inspect";
 import { size } from "./check";
 
@@ -22,7 +27,24 @@ const aside = (name: string, kb: number | null, command: string): Use => ({
   fix: `if you no longer need it: \`${command}\``,
 });
 
-function folderUse(host: string, path: string, kb: number | null, { objects }: Inspection): Use {
+/** The claims of the user's database servers. A server may keep its log in a second volume. */
+function databaseClaims(apps: Config["apps"]): string[] {
+  return Object.entries(apps).flatMap(([app, row]) =>
+    mountsOf(app, row).flatMap(({ sidecar, claim }) => {
+      const container = (sidecar === undefined ? undefined : row.sidecars[sidecar]) ?? row;
+      const isServer = container.dump ?? (kindOfImage(container.image) && !isClient(container));
+      return isServer && claim !== undefined ? `${appsNamespace}/${claim}` : [];
+    }),
+  );
+}
+
+function folderUse(
+  host: string,
+  path: string,
+  kb: number | null,
+  { objects }: Inspection,
+  apps: Config["apps"],
+): Use {
   // Apps choose the names of their files, and both the user's shell and the host's read them.
   const onHost = (command: string) =>
     `bramble hosts ssh ${host} -- sudo ${command} ${shellQuote(shellQuote(path))}`;
@@ -35,6 +57,8 @@ function folderUse(host: string, path: string, kb: number | null, { objects }: I
     const fix = `do not delete it: lower ops.appBackups.keep and run \`bramble apps backup\`, or see ${manualPage("runbooks/backup.md#the-two-keepers")}`;
     return { title: "kept aside", name: "this keeper's store of backups", kb, fix };
   }
+  if (folder === ".before-restore-incoming")
+    return aside(`an unfinished copy of apps migrate in ${name}`, kb, onHost("rm -r"));
   if (folder.startsWith(".before-restore-"))
     return aside(`what a restore has left in ${name}`, kb, onHost("rm -r"));
   if (/\.unused-\d{8}T\d{6}Z$/.test(folder))
@@ -59,21 +83,24 @@ function folderUse(host: string, path: string, kb: number | null, { objects }: I
       `kubectl delete pv ${names} && ${onHost("rm -r")}`,
     );
   }
-  const fix = ["postgres", "mariadb"].includes(namespace ?? "")
+  const isDatabase =
+    ["postgres", "mariadb", "valkey"].includes(namespace ?? "") ||
+    databaseClaims(apps).includes(name);
+  const fix = isDatabase
     ? "never delete its files: make room elsewhere, and run this again when the server runs"
     : `list its largest files with \`${onHost("du -ah")} | sort -h | tail\`, and delete some with \`sudo rm\` in the same way`;
   return { title: "large volume", name, kb, fix };
 }
 
 /** The three largest volumes of a host whose disk is filling, and all that Bramble keeps there. Largest first. */
-export function diskUse(name: string, inspection: Inspection): Use[] {
+export function diskUse(name: string, inspection: Inspection, apps: Config["apps"] = {}): Use[] {
   const { hosts } = inspection;
   const folders = hosts.find(({ host }) => host.name === name)?.facts?.folders ?? [];
   const hasPostgres = folders.some(({ path }) => /_postgres_postgres-\d+$/.test(path));
   const databases = hosts.map(({ facts }) => facts?.asideDatabases).find(Boolean) ?? [];
   const weight = ({ kb }: Use) => kb ?? Number.MAX_SAFE_INTEGER;
   const all = [
-    ...folders.map(({ path, kb }) => folderUse(name, path, kb, inspection)),
+    ...folders.map(({ path, kb }) => folderUse(name, path, kb, inspection, apps)),
     ...(hasPostgres ? databases : []).map(({ name: database, kb }) =>
       aside(
         `the database ${database}`,

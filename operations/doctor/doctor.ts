@@ -1,5 +1,6 @@
 import { eviction } from "../../catalogue/eviction";
-import type { Config } from "../../config/schema";
+import { storeProblem } from "../../components/backup/keeperRoom";
+import type { Config, HostConfig } from "../../config/schema";
 import { type NoCluster, runsNothing } from "../lib/pulumi/deployment";
 import {
   inspect,
@@ -12,7 +13,7 @@ import { missingApps } from "../lib/inspect/missingApps";
 import { type Outage, outageKinds, outageLine, outagesOf } from "../lib/inspect/outages";
 import { whyNoCluster } from "../lib/kubectl/noCluster";
 import { readStackConfig } from "../lib/stackFile/read";
-import { fail, type Finding, ok, unknown, warn } from "./check";
+import { fail, type Finding, ok, size, unknown, warn } from "./check";
 import { clusterChecks } from "./clusterChecks";
 import { diskUse, useLine } from "./diskUse";
 import { hostChecks } from "./hostChecks";
@@ -66,6 +67,16 @@ function outageFindings(outages: readonly Outage[], inspection: Inspection): Dia
   });
 }
 
+function storeFindings(host: HostConfig, { hosts }: Inspection, config: Config): Diagnosis[] {
+  const stores = new Map(hosts.map((one) => [one.host.name, one.facts?.store]));
+  const store = stores.get(host.name);
+  if (!store) return [];
+  const check = { id: "keeper", title: "backups on this host" };
+  const problem = storeProblem(config, host, stores);
+  if (problem === undefined) return [{ ...check, ...ok(`${size(store.freeKb)} free`) }];
+  return [{ ...check, ...(problem.isFailure ? fail : warn)(`it ${problem.found}`, problem.fix) }];
+}
+
 /**
  * Runs all checks: the cluster first, then each host.
  * @param now epoch seconds.
@@ -105,14 +116,19 @@ export function examine(
     const lacksRoom =
       findings.some(({ id, state }) => id === "space" && state !== "ok") ||
       outages?.some(({ full }) => full === name);
-    const uses = (lacksRoom ? diskUse(name, inspection) : []).flatMap((use) =>
+    const uses = (lacksRoom ? diskUse(name, inspection, config.apps) : []).flatMap((use) =>
       diagnosis({ ...use, id: "disk-use" }, warn(useLine(use))),
     );
     return {
       subject: name,
       role,
       address,
-      findings: [...diagnosis(reachable, finding), ...findings, ...uses],
+      findings: [
+        ...diagnosis(reachable, finding),
+        ...findings,
+        ...storeFindings(host, inspection, config),
+        ...uses,
+      ],
     };
   });
   return [{ subject: "cluster", findings: cluster }, ...hosts];

@@ -4,6 +4,7 @@
 # delete. Needs lib.sh. Whatever goes there has been encrypted before.
 
 readonly offhost_dir=$desired_dir/snapshots
+readonly keepers_store=/var/lib/bramble-copies/store
 offhost_work=""
 offhost_mount=""
 declare -A off=()
@@ -197,6 +198,8 @@ sftp_failed() {
     *" ls: "*) fix="check that this folder exists, and that ${off[user]} may enter it" ;;
     *Failure) fix="check that its disk has room and is not read-only" ;;
   esac
+  [[ ${off[path]} != "$keepers_store" || $cause != *@(" ls: "*|denied) ]] ||
+    fix+="; if that host has a dataDisk, first check that it is mounted"
   cannot "$1" "$cause" "$fix"
 }
 
@@ -277,6 +280,18 @@ offhost_list() {
   }' | sort | cut -d ' ' -f 2-
 }
 
+# Refuses the one file that would make a keeper's kubelet evict its pods, which it does below 5 %. The apps'
+# backups stop much earlier, but a snapshot is small, and a repair may need one. Usage: spare_keeper FILE NAME
+spare_keeper() {
+  local size free spare
+  [[ ${off[path]:-} == "$keepers_store" ]] || return 0
+  size=$(sftp_batch "tell its free space" "df \"${off[path]}\"")
+  read -r size _ free _ <<<"${size##*$'\n'}"
+  spare=$(((free - size / 20) * 1024))
+  [[ $spare -lt 0 || $spare -gt $(stat --format %s "$1") ]] ||
+    cannot "write $2" "less than 5 % of its disk would be free, and that host would evict its pods" "free some space there"
+}
+
 # Stores a file and reads it back: what came back differs from what was sent on a bad disk or store.
 # Usage: offhost_store FILE NAME
 offhost_store() {
@@ -284,6 +299,7 @@ offhost_store() {
   sent=$(digest <"$1")
   # The listing comes first, because some stores create a mistyped bucket for the first file.
   offhost_files >/dev/null
+  spare_keeper "$1" "$2"
   offhost_put "$1" "$2"
   offhost_get "$2" "$came"
   [[ $(digest <"$came") == "$sent" ]] ||

@@ -1,4 +1,5 @@
 import type { StoredObject } from "../../../components/cluster/objects";
+import { storeStatus } from "../../../components/backup/keeperRoom";
 import { z } from "zod";
 import { jsonAs } from "../../../config/read/parseQuietly";
 
@@ -72,6 +73,8 @@ const hostFacts = z.object({
   disk: z.object({ kind: z.string(), life: z.number().nullable() }).nullish(),
   /** Volumes and what Bramble keeps aside, once the disk fills. `kb` is null if it took too long. */
   folders: z.array(z.object({ path: z.string(), kb: z.number().nullable() })).nullish(),
+  /** The backups that this host keeps. */
+  store: storeStatus.nullish(),
   /** The databases that restores have left in PostgreSQL. */
   asideDatabases: z.array(z.object({ name: z.string(), kb: z.number() })).nullish(),
   memory: z.object({ totalKb: z.number(), availableKb: z.number() }).nullish(),

@@ -298,6 +298,7 @@ main() {
     member certificates certificates
     member filesystems filesystems
     member folders folders
+    member store ./copies.sh status
     member disk disk
     member memory memory
     member board board

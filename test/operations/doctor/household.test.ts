@@ -136,3 +136,34 @@ describe("accounts that the login page has locked", () => {
     assert.doesNotMatch(text(false), /login_locks/);
   });
 });
+
+describe("bramble doctor, on a full disk", () => {
+  it("advises deleting files only in a volume that holds no database", () => {
+    const volumes = { "/var/lib/postgresql/data": { size: "5Gi", name: "large" } };
+    const server = { image: "postgres:17", volumes };
+    const path = "/var/lib/rancher/k3s/storage/pvc-1_apps_large";
+    const full = {
+      mount: "/",
+      sizeKb: 9000,
+      freeKb: 0,
+      inodes: 0,
+      freeInodes: 0,
+      readOnly: false,
+      errors: 0,
+    };
+    const { inspection } = inspected({
+      "pi-4": { folders: [{ path, kb: 5000 }], filesystems: [full] },
+    });
+    const fixFor = (app: object) =>
+      examine(inspection, configOf({ apps: { app } }), now)
+        .flatMap(({ findings }) => findings)
+        .find(({ id }) => id === "disk-use")?.fix ?? "";
+    for (const app of [
+      { image, volumes, dump: "postgres" },
+      server,
+      { image, sidecars: { server } },
+    ])
+      assert.match(fixFor(app), /^never delete its files/);
+    assert.match(fixFor({ image, volumes }), /sudo rm/);
+  });
+});
