@@ -222,9 +222,10 @@ fetch() {
       if is_safety_copy && ! tail -n 1 "$work/trying" | grep -q "^[^ ]* $order "; then continue; fi
       no_room "$needed" "$room"
     fi
+    [ "$verdict" != ready ] || mkdir -p "$1"
     first=${first:-$order}
     cp "$work/notes" "$work/earlier-notes"
-    if [ "$verdict" = ready ] && mkdir -p "$1" && { [ "$whole" = true ] || fetch_missing "$1"; } &&
+    if [ "$verdict" = ready ] && { [ "$whole" = true ] || fetch_missing "$1"; } &&
       download "$1" --overwrite if-changed && assemble "$1"; then
       [ "$first" = "$order" ] || note "the newer backup of $unread is damaged"
       [ ! -s "$work/unread" ] || note "$(problems unread)"

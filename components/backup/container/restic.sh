@@ -6,6 +6,7 @@
 #   checkpoint  saves a draft while the app runs; with KEEPER, the places of that draft, it makes the backup before an update
 #   fill      brings the newest backup back, unless the volume has its data, or newer data
 #   restore   brings the backup COPY back: latest, a day, a time, an ID, or @ and its generation
+#             COPY=folder puts in place what `apps migrate` has sent; see folder.sh
 #   create    tells whether the volume is empty, without the destination
 #   empty     saves the volume and empties it
 #   emptied   records that a volume which was empty already has been given up
@@ -223,7 +224,7 @@ recover() {
   [ "$KIND" = volume ] || return 0
   settle
   is_cleared || return 0
-  clear_volume ""
+  [ -e "$stage/deleted" ] || clear_volume ""
   read_cleared
   [ -z "$safety_copy" ] || note_safety_copy "$safety_copy"
 }
@@ -278,9 +279,16 @@ fill() {
   finish restored "$time"
 }
 
+place_folder() {
+  ! is_cleared || fail "a restore of the volume was interrupted: end it with bramble apps restore; no changes made"
+  sh "${0%/*}/folder.sh" "$config" >>"$work/notes"
+  finish restored
+}
+
 choose_copy() { choose "$TAG" "$COPY" || choose "$TAG-empty" "$COPY"; }
 
 restore() {
+  [ "$COPY" != folder ] || place_folder
   recover
   survey
   # What the other places have from before that time may be much older.
@@ -305,7 +313,7 @@ restore() {
 empty() {
   recover
   remove "$unfinished"
-  if ! is_cleared && has_files; then
+  if has_files; then
     survey
     give_up_files
   fi

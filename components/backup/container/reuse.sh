@@ -58,7 +58,7 @@ planned() { jq -r --arg action "$1" 'select(.action == $action).item | select(co
 # Puts into the folder all files that may be of use. Usage: gather FOLDER
 gather() {
   keep_downloaded "$1"
-  if [ "$1" = "$stage/fetched" ] && ! is_cleared && has_files &&
+  if [ "$1" = "$stage/fetched" ] && has_files &&
     has_room_for_folders "$(find "$config" -type d 2>/dev/null | wc -l)" && mkdir "$1/linked" 2>/dev/null; then
     link_volume "$1/linked"
     if [ -d "$1/config" ]; then

@@ -144,7 +144,7 @@ make_room() {
     return
   fi
   verdict=large
-  { [ "$ACTION" = restore ] && ! is_cleared && has_files; } || { needed=$((needed + copies)) && return 0; }
+  { [ "$ACTION" = restore ] && has_files; } || { needed=$((needed + copies)) && return 0; }
   # A restore that is interrupted must still fit beside its own folders.
   room=$((room + $(freeable) - 16))
   [ "$needed" -le "$room" ] || return 0

@@ -6,6 +6,7 @@
 #   ready     complete and on disk; from here on a restore is finished, never taken back
 #   moving    the same, once the volume's own files are in `old`
 #   cleared   the volume's own files are in a safety copy, and are deleted; any backup may take their place
+#   deleted   with `cleared`: the deletion has ended, so what an app without a gate has written since is kept
 #   found     the folder is empty or from an earlier cluster, and waits to be compared with the backups
 # On a disk without a block for a folder, `.restoring` is an empty file at first, which means `cleared`.
 
@@ -178,4 +179,5 @@ clear_volume() {
   sync -f "$config"
   [ ! -f "$stage" ] || rm "$stage"
   [ -s "$stage/cleared" ] || mark_cleared "$1"
+  [ ! -d "$stage" ] || touch "$stage/deleted"
 }
