@@ -1,5 +1,5 @@
 import { spawn } from "node:child_process";
-import { pipeline, Readable } from "node:stream";
+import { pipeline, Readable, type Writable } from "node:stream";
 import { isAgentStale } from "./sshAgent";
 
 export interface RunOptions {
@@ -9,7 +9,9 @@ export interface RunOptions {
   /** The environment to start from. Default: that of this process. */
   readonly inherited?: NodeJS.ProcessEnv;
   /** Standard input, as a string or a stream. Pass secrets only here. */
-  readonly input?: string | AsyncIterable<string> | undefined;
+  readonly input?: string | Buffer | AsyncIterable<string> | undefined;
+  /** Gets standard output as bytes; it is then not returned. */
+  readonly output?: Writable;
   /** Attaches the program to the terminal; its output is then not returned. */
   readonly terminal?: boolean;
   /** Timeout in seconds. Default: none. */
@@ -74,10 +76,12 @@ export function run(
     });
     let stdout = "";
     let stderr = "";
-    child.stdout?.setEncoding("utf8").on("data", (text: string) => {
-      stdout += text;
-      onOutput?.(text);
-    });
+    if (options.output && child.stdout) pipeline(child.stdout, options.output, () => undefined);
+    else
+      child.stdout?.setEncoding("utf8").on("data", (text: string) => {
+        stdout += text;
+        onOutput?.(text);
+      });
     child.stderr?.setEncoding("utf8").on("data", (text: string) => (stderr += text));
     child.on("error", (error: NodeJS.ErrnoException) => {
       const source = installation[program];

@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import { databaseServers } from "../../../catalogue/services";
 import { clientsOf, isDataServer } from "../../../components/backup/dataServers";
 import { shellQuote } from "../../../components/remote/render";
@@ -5,6 +6,7 @@ import { linkedApps, ownClaims } from "../../../config/apps/volumes";
 import { databasesIn } from "../../../config/derived";
 import type { Config } from "../../../config/schema";
 import { awaitPod } from "../../lib/kubectl/jobs";
+import { messageOf } from "../../lib/messageOf";
 import { recordRun, type RunRecorder } from "../../lib/records/records";
 import { awaitRollouts } from "../../lib/kubectl/rollouts";
 import { editStackFile } from "../../lib/stackFile/edit";
@@ -13,6 +15,8 @@ import { findWorkload, reference, type RunningApp } from "../findApp";
 import { readStack } from "../../import/stackFile/read";
 import { whileStopped } from "../whileStopped";
 import { copyDatabase, type DatabaseMove } from "./databases";
+import { copyFolder } from "./folder/copyFolder";
+import { folderIn } from "./folder/source";
 import { findOldApp, containersOfApp, oldServerOf, onOldHost } from "./oldHost";
 import { copyFiles, copyPodName, renderPod, volumesOf } from "./volumes";
 
@@ -148,8 +152,10 @@ async function planOf(moves: Moves, databases: readonly DatabaseMove[]): Promise
 }
 
 export interface MigrateOptions {
-  /** SSH destination of the old host. */
+  /** SSH destination of the old host, or a folder; see {@link folderIn}. */
   readonly from: string;
+  /** Where the files of a folder go. */
+  readonly path?: string | undefined;
   /** Returns to the old host instead. */
   readonly back: boolean;
   readonly confirm: typeof typedWord | undefined;
@@ -157,17 +163,27 @@ export interface MigrateOptions {
 
 /**
  * Moves the data of an app from a container on another host to the cluster, and then its requests.
- * After an interruption, the same command continues.
+ * Or it copies a folder in. After an interruption, the same command continues.
  *
  * @returns the exit code: 1 if the user did not confirm.
  * @throws Error with one line if anything fails; then the old app runs again.
  */
 export async function migrateApp(
   app: RunningApp,
-  { from, back, confirm = typedWord }: MigrateOptions,
+  { from, path, back, confirm = typedWord }: MigrateOptions,
 ): Promise<number> {
   const { app: name, config, stack, directory, kubectl, namespace, print } = app;
-  const moves = await findMoves(app, from);
+  const folder = folderIn(from);
+  if (folder && back) throw new Error(`--back returns to an old host, and ${from} is a folder`);
+  if (folder) return copyFolder(app, { from: folder, path, confirm });
+  if (path !== undefined)
+    throw new Error(`--path needs a folder: write --from ./${from} or --from ${from}:/folder`);
+  const moves = await findMoves(app, from).catch((error: unknown) => {
+    if (!existsSync(from)) throw error;
+    throw new Error(`${messageOf(error)}; for the folder, write --from ./${from}`, {
+      cause: error,
+    });
+  });
   const names = moves.map((move) => move.app.app);
   const clients = oldClients(config, moves);
   const runningClients = back ? [] : clients.filter(({ isRunning }) => isRunning);

@@ -54,7 +54,7 @@ export function volumesOf(app: RunningApp, sidecar: string | undefined, old: Old
   });
 }
 
-const isWithin = (folder: string, path: string) =>
+export const isWithin = (folder: string, path: string): boolean =>
   `${path}/`.startsWith(folder.replace(/\/*$/, "/"));
 
 export const copyPodName = ({ app }: RunningApp): string => `migrate-${app}`;

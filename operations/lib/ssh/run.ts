@@ -61,13 +61,27 @@ export const noSession = 255;
 const decrypted = new Map<string, Promise<string>>();
 
 /** The password for sudo on a host; undefined if it needs none. It is decrypted once per command. */
-async function sudoPassword({ stack, directory, config }: HostAccess, name: string, user: string) {
+export async function sudoPassword(
+  { stack, directory, config }: HostAccess,
+  name: string,
+  user: string,
+) {
   if (config.ssh.sudo !== "password" || user === "root") return undefined;
   const key = JSON.stringify([directory, stack]);
   const secret =
     decrypted.get(key) ?? readConfigSecret("sudoPassword", { stack, directory, reason: "sudo" });
   decrypted.set(key, secret);
   return sudoPasswordOf((await secret).replace(/\n$/, ""), name);
+}
+
+/** The problem and its fix, if the stack requires a key of a host or its bastion that is not pinned. */
+export function missingHostKey(config: Config, host: HostConfig): string | undefined {
+  const { bastion } = sshTarget(config, host);
+  for (const [what, end] of Object.entries({ "": host, "the bastion ": bastion })) {
+    if (end === undefined || end.hostKey !== undefined || !config.ssh.requireHostKeys) continue;
+    return `${host.name}: ${what}has no pinned host key: run \`bramble hosts trust\``;
+  }
+  return undefined;
 }
 
 /** Like {@link runOnHosts}, for one host. */
@@ -77,11 +91,8 @@ export async function askHost(access: HostAccess, call: HostCall): Promise<HostA
   const nothing = { host, code: noSession, stdout: "", stderr: "" };
   const target = sshTarget(config, host);
   const { address, user, bastion } = target;
-  for (const [what, end] of Object.entries({ "": host, "the bastion ": bastion })) {
-    if (end === undefined || end.hostKey !== undefined || !config.ssh.requireHostKeys) continue;
-    const fix = "run `bramble hosts trust`";
-    return { ...nothing, unreachable: `${host.name}: ${what}has no pinned host key: ${fix}` };
-  }
+  const untrusted = missingHostKey(config, host);
+  if (untrusted !== undefined) return { ...nothing, unreachable: untrusted };
   const { name } = host;
   const password = await sudoPassword(access, name, user);
   const command = renderTransient(user, script, args, timeoutSeconds);
