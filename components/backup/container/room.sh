@@ -129,7 +129,7 @@ choose_safety_copy() {
 make_room() {
   local folder="$1" copies
   # A full disk may not even take a folder.
-  mkdir -p "$folder" 2>/dev/null || folder=$(mktemp -d)
+  [ -d "$folder" ] || { has_room_for_folders 0 && mkdir -p "$folder" 2>/dev/null; } || folder=$(mktemp -d)
   verdict=unreadable
   list_backup || return 0
   gather "$folder"
