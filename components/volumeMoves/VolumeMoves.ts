@@ -69,12 +69,12 @@ export class VolumeMoves {
 
   private async resume(): Promise<void> {
     const { cluster, outside } = this;
-    for (const one of await openSwitches(cluster.api)) {
-      await outside.announce(`the move of ${one.name} was interrupted, and this run ends it`);
-      const failure = outside.isPreview ? undefined : await settle(cluster, one);
-      if (failure) await this.warning(`${one.name} stays where it was`)(failure);
-    }
-    if (!outside.isPreview) await this.closeSwitches();
+    for (const { name } of await openSwitches(cluster.api))
+      await outside.announce(`the move of ${name} was interrupted, and this run ends it`);
+    if (outside.isPreview) return;
+    const failure = await settle(cluster);
+    if (failure) await this.warning("the interrupted move is taken back")(failure);
+    await this.closeSwitches();
   }
 
   private async move(batch: Batch, copies: readonly Incoming[]): Promise<void> {
@@ -167,9 +167,10 @@ export class VolumeMoves {
 }
 
 /** The moves that the stack file asks for, and a line for each that cannot be done. */
-export function movesIn(config: Config, api: Api) {
+export async function movesIn(config: Config, api: Api) {
   const gone = config.hosts.flatMap(({ name, state }) => (state === "gone" ? name : []));
-  return planMoves(api, wantedVolumes(config), gone);
+  const switching = (await openSwitches(api)).map(({ name }) => name);
+  return planMoves(api, wantedVolumes(config), gone, switching);
 }
 
 /** A preview starts no Job that could measure a volume, so it asks the pod of the last backup. */

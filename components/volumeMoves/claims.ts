@@ -6,6 +6,7 @@ import type { Template } from "../backup/changes/deployed";
 import { pathOf, type Pod } from "../backup/restorer/objects.ts";
 import { sharedName } from "../backup/settings";
 import { type Api, change, list, read } from "../cluster/api";
+import { deadHost, hostsOf } from "../cluster/nodes";
 import type { Metadata } from "../cluster/objects";
 import { until, type Watch } from "../cluster/waiting";
 import type { Sparse } from "../shared/sparse";
@@ -28,6 +29,12 @@ export const readClaim = (api: Api, name: string) => read<Claim>(api, `${claimsP
 export async function volumeOf(api: Api, claim: Claim | undefined): Promise<Volume | undefined> {
   const name = claim?.spec?.volumeName;
   return name ? read<Volume>(api, `${volumesPath}/${name}`) : undefined;
+}
+
+/** Whether a volume is on a host that has left the cluster. */
+export async function hasLostHost(api: Api, volume: Volume): Promise<boolean> {
+  const [host] = hostsOf(volume);
+  return host !== undefined && (await api(`/api/v1/nodes/${host}`)) === undefined;
 }
 
 /** Creates a claim unless it exists, without what Kubernetes has noted about an earlier binding. */
@@ -100,14 +107,20 @@ export async function holdersOf(api: Api, claim: string): Promise<Pod[]> {
 /**
  * Deletes the pods that hold a claim. If the claim is being deleted, it waits until that is gone.
  *
+ * @param confirm throws if the apps may run again. Their pods would come back for ever.
  * @returns the name of one of those pods that was no backup job, and so may have written.
  */
-export async function vacate(watch: Watch, claim: string): Promise<string | undefined> {
+export async function vacate(
+  watch: Watch,
+  claim: string,
+  confirm?: () => Promise<void>,
+): Promise<string | undefined> {
   const { api } = watch;
   let writer: string | undefined;
   await until(watch, `releasing the volume ${claim}`, async () => {
     const isDeleted = Boolean((await readClaim(api, claim))?.metadata.deletionTimestamp);
     const pods = await holdersOf(api, claim);
+    if (pods.length > 0) await confirm?.();
     for (const pod of pods) {
       const { name, labels, deletionTimestamp } = pod.metadata;
       const job = labels?.["job-name"];
@@ -120,6 +133,9 @@ export async function vacate(watch: Watch, claim: string): Promise<string | unde
         await api(`${pathOf("jobs", appsNamespace, job)}?propagationPolicy=Background`, "DELETE");
       await api(pathOf("pods", appsNamespace, name), "DELETE");
     }
+    const running = pods.filter((pod) => !hasEnded(pod));
+    const dead = await deadHost(api, ...running.map(({ spec }) => [spec.nodeName]));
+    if (dead) return [{ line: `a pod still uses ${claim}: ${dead}`, patience: 0 }];
     const lines = pods.map(({ metadata }) => `pod ${metadata.name} still uses ${claim}`);
     if (isDeleted) lines.push(`the claim ${claim} is still being deleted`);
     return lines.map((line) => ({ line, patience: 300 }));

@@ -14,6 +14,7 @@ import {
   claimsPath,
   createClaim,
   forgetVolume,
+  hasLostHost,
   incomingSuffix,
   readClaim,
   release,
@@ -22,11 +23,14 @@ import {
   volumeOf,
   volumesPath,
 } from "./claims";
-import { folderOf, unusedAt } from "./folders";
+import { type Folder, folderOf, unusedAt } from "./folders";
 import { changeFolder, type Copy, onSource, onTarget, runStep, withScript } from "./jobs";
 import { isLocal, type Move } from "./plan";
 
 export const withoutIncoming = (name: string): string => name.slice(0, -incomingSuffix.length);
+
+/** Marks an incoming volume whose folder may have got its lasting name in a switch that failed. */
+export const renamedLabel = "bramble.dev/renamed";
 
 export const claimSpecOf = ({ wanted, storageClass }: Move) => ({
   accessModes: [wanted.accessMode],
@@ -84,14 +88,10 @@ export class Incoming {
    * that the copy can be renamed later.
    */
   private async freeFolderName(): Promise<void> {
-    const { watch, name, move } = this;
     const incoming = folderOf(await this.volume());
-    if (incoming === undefined) return;
-    const folder = { ...incoming, path: withoutIncoming(incoming.path) };
-    // One server may go by two names, so only the paths are compared.
-    if (folder.path === folderOf(move.volume)?.path)
-      throw new Error(`both classes keep it in ${folder.path}: move it to a host's disk first`);
-    await changeFolder(watch, name, folder, "aside", unusedAt(watch.clock.now()));
+    if (incoming === undefined || (await freeName(this.watch, this.name, incoming))) return;
+    const path = withoutIncoming(incoming.path);
+    throw new Error(`both classes keep it in ${path}: move it to a host's disk first`);
   }
 
   /** Makes a draft or, at the places of that draft, the backup of the files at rest. */
@@ -161,12 +161,28 @@ export async function abandonedCopies(api: Api, moves: readonly Move[]): Promise
 export async function discard(watch: Watch, { name, volume }: Abandoned): Promise<void> {
   await release(watch, name);
   if (volume === undefined) return;
-  const folder = folderOf(volume);
-  // The NFS driver keeps a folder whatever the volume's policy is.
+  if (await hasLostHost(watch.api, volume)) return forgetVolume(watch, volume);
+  const [folder, claim] = [folderOf(volume), withoutIncoming(name)];
+  if (folder && volume.metadata.labels?.[renamedLabel]) await freeName(watch, claim, folder);
   if (folder?.server === undefined) {
     await setPolicy(watch, volume, "Delete");
     return;
   }
-  await forgetVolume(watch, volume);
-  await changeFolder(watch, withoutIncoming(name), folder, "delete");
+  // The NFS driver keeps a folder whatever the volume's policy is. The volume goes even after a
+  // failure, because the next copy gets the same folder.
+  await changeFolder(watch, claim, folder, "delete").finally(() => forgetVolume(watch, volume));
+}
+
+/**
+ * Puts aside the folder that has the lasting name of a copy.
+ *
+ * @returns false if the claim uses that folder.
+ */
+async function freeName(watch: Watch, claim: string, incoming: Folder): Promise<boolean> {
+  const folder = { ...incoming, path: withoutIncoming(incoming.path) };
+  const inUse = folderOf(await volumeOf(watch.api, await readClaim(watch.api, claim)));
+  // One server may go by two names, so only the paths are compared.
+  if (folder.path === inUse?.path) return false;
+  await changeFolder(watch, claim, folder, "aside", unusedAt(watch.clock.now()));
+  return true;
 }

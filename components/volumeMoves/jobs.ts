@@ -152,7 +152,8 @@ export async function changeFolder(
     terminationGracePeriodSeconds: 1,
     volumes: [{ name: "config", ...source }],
   };
-  const doing = `${rename ? "renaming" : "deleting"} ${path} on ${host ?? server ?? ""}`;
+  const words = { rename: "renaming", aside: "freeing the name", delete: "deleting" };
+  const doing = `${words[verb]} ${path} on ${host ?? server ?? ""}`;
   const pod = withScript({ spec }, verb, name, ...(rename ? [rename(name)] : []));
   await runStep(watch, { claim, namespace: "kube-system", doing }, pod);
 }

@@ -16,7 +16,7 @@ import { runError } from "../cluster/runError";
 import { mounts, readClaim, release, vacate, type Volume } from "./claims";
 import { claimSpecOf, Incoming } from "./incoming";
 import { isLocal, type Move, namedClassAnnotation, refusalOf } from "./plan";
-import { type Binding, openSwitches, record, settle, type Switch } from "./switches";
+import { type Binding, record, settle, type Switch } from "./switches";
 
 /** Volumes that move at once, and the apps that stop for them. */
 export interface Batch {
@@ -53,6 +53,8 @@ function nextBinding(move: Move, copied: Volume | undefined): Binding {
   const annotations = {
     ...claim.metadata.annotations,
     "bramble.dev/moves-with": wanted.movesWith,
+    // Pulumi could never remove an annotation that this run has written.
+    "bramble.dev/backup": undefined,
     [namedClassAnnotation]: wanted.storageClass,
   };
   // Only its driver can grow a volume that stays, which it does when Pulumi changes the claim.
@@ -76,11 +78,17 @@ async function generationsOf({ api }: Cluster, apps: readonly App[]): Promise<st
 /** Completes the copies, deletes the old claims, and records which volumes the new ones get. */
 async function handOver(cluster: Cluster, batch: Batch, copies: readonly Incoming[], stops: Stops) {
   const stopped = await generationsOf(cluster, batch.apps);
+  const confirm = async (writer?: string) => {
+    await stops.save();
+    if (writer === undefined && stopped === (await generationsOf(cluster, batch.apps))) return;
+    const who = writer === undefined ? "an app" : `pod ${writer}`;
+    throw new Error(`${who} was started after the copy had begun\n→ run this again`);
+  };
   const switches: Switch[] = [];
   for (const move of batch.moves) {
     const { wanted, claim, volume } = move;
     const { name, app, pin } = wanted;
-    await vacate(cluster, name);
+    await vacate(cluster, name, confirm);
     if ((await readClaim(cluster.api, name))?.spec?.volumeName !== volume?.metadata.name)
       throw runError(refusalOf(move, "its claim has changed meanwhile: run this again"));
     const incoming = copies.find((one) => one.move === move);
@@ -90,12 +98,6 @@ async function handOver(cluster: Cluster, batch: Batch, copies: readonly Incomin
     const next = nextBinding(move, await incoming?.volume());
     switches.push({ name, app, pin, time: cluster.clock.now(), old, next });
   }
-  const confirm = async (writer?: string) => {
-    await stops.save();
-    if (writer === undefined && stopped === (await generationsOf(cluster, batch.apps))) return;
-    const who = writer === undefined ? "an app" : `pod ${writer}`;
-    throw new Error(`${who} was started after the copy had begun\n→ run this again`);
-  };
   await confirm();
   for (const one of switches) {
     await record(cluster, { ...one, next: undefined });
@@ -108,18 +110,13 @@ async function handOver(cluster: Cluster, batch: Batch, copies: readonly Incomin
 /** Stops the apps, switches their volumes, and starts them: after a failure, on the old volumes. */
 export async function moveTogether(cluster: Cluster, batch: Batch, copies: readonly Incoming[]) {
   const stops = new Stops(cluster);
-  const settleAll = async () => {
-    const failures: (Error | undefined)[] = [];
-    for (const one of await openSwitches(cluster.api)) failures.push(await settle(cluster, one));
-    return failures.find(Boolean);
-  };
   const work = async () => {
     await handOver(cluster, batch, copies, stops);
-    const failure = await settleAll();
+    const failure = await settle(cluster);
     if (failure) throw failure;
   };
   try {
-    await stops.during(batch.apps, work, { onFailure: async () => void (await settleAll()) });
+    await stops.during(batch.apps, work, { onFailure: async () => void (await settle(cluster)) });
     await stops.start();
   } finally {
     stops.abandon();

@@ -133,11 +133,15 @@ function unclaimedErrors(wanted: WantedVolume, volumes: readonly Volume[]): stri
     );
 }
 
-/** @param gone the dead hosts. Their volumes are made again elsewhere, without a move. */
+/**
+ * @param gone the dead hosts. Their volumes are made again elsewhere, without a move.
+ * @param switching the claims of interrupted moves. The run makes those again that are missing.
+ */
 export async function planMoves(
   api: Api,
   all: readonly WantedVolume[],
   gone: readonly string[] = [],
+  switching: readonly string[] = [],
 ): Promise<{ moves: Move[]; errors: string[] }> {
   const [moves, errors, found]: [Move[], string[], Found[]] = [[], [], []];
   if (all.length === 0) return { moves, errors };
@@ -150,7 +154,7 @@ export async function planMoves(
     const claim = claims.find(({ metadata }) => metadata.name === wanted.name);
     const volume = volumes.find(({ metadata }) => metadata.name === claim?.spec?.volumeName);
     if (claim) found.push({ wanted, claim, volume });
-    else errors.push(...unclaimedErrors(wanted, volumes));
+    else if (!switching.includes(wanted.name)) errors.push(...unclaimedErrors(wanted, volumes));
   }
   const changed = found.filter((one) => changesClaim(one) || changesHost(one));
   if (changed.length === 0) return { moves, errors };

@@ -5,16 +5,19 @@
 //   no claim, and no `next`       the old volume gets its claim back
 //   no claim, and a `next`        both volumes have all writes, and the new one gets the claim
 //   the new claim exists          the old volume is put aside
+//
+// The volumes of one stop all go the same way, because an app cannot run on two hosts.
 import { appsNamespace } from "../../catalogue/network";
 import { mebibytesOf } from "../../config/values/quantity";
 import { type Kinds, pathOf } from "../backup/restorer/objects.ts";
-import { type Api, change, create, list } from "../cluster/api";
+import { type Api, change, create, list, read } from "../cluster/api";
 import { hostsOf } from "../cluster/nodes";
 import { Unavailable } from "../cluster/patience.ts";
 import { until, type Watch } from "../cluster/waiting";
 import {
   type Claim,
   createClaim,
+  hasLostHost,
   incomingSuffix,
   putVolume,
   readClaim,
@@ -24,9 +27,10 @@ import {
   vacate,
   type Volume,
   volumeOf,
+  volumesPath,
 } from "./claims";
 import { folderOf, renamed, unusedAt } from "./folders";
-import { withoutIncoming } from "./incoming";
+import { renamedLabel, withoutIncoming } from "./incoming";
 import { changeFolder } from "./jobs";
 import { followVolume } from "./placement";
 import type { Pin } from "./wanted";
@@ -81,42 +85,82 @@ async function bind(watch: Watch, { claim, volume }: Binding): Promise<void> {
   await createClaim(watch.api, { ...claim, spec });
 }
 
+/** Hosts change before volumes move, so a volume may have left its host, or the cluster, since. */
+async function asItIs(api: Api, binding: Binding): Promise<Binding> {
+  const { volume } = binding;
+  if (volume === undefined) return binding;
+  const live = (await read<Volume>(api, `${volumesPath}/${volume.metadata.name}`)) ?? volume;
+  // The claim then gets an empty volume, which the restorer fills.
+  return { ...binding, volume: (await hasLostHost(api, live)) ? undefined : live };
+}
+
+const copyOf = ({ name, next }: Switch) =>
+  next?.volume?.spec?.claimRef?.name === name + incomingSuffix ? next.volume : undefined;
+
 /** Takes the new volume from its incoming claim, and gives its folder the lasting name. */
-async function takeIncoming(watch: Watch, name: string, next: Binding): Promise<Binding> {
-  const { volume } = next;
-  if (volume?.spec?.claimRef?.name !== name + incomingSuffix) return next;
+async function takeNext(watch: Watch, one: Switch): Promise<Binding> {
+  const [{ name, old, next = old }, volume] = [one, copyOf(one)];
+  if (volume === undefined) return asItIs(watch.api, next);
+  if (await hasLostHost(watch.api, volume)) throw new Error("its new host has left the cluster");
   await release(watch, name + incomingSuffix);
   const folder = folderOf(volume);
   if (folder) await changeFolder(watch, name, folder, "rename", withoutIncoming);
   return { ...next, volume: renamed(volume, withoutIncoming) };
 }
 
-/** @returns the error for which the claim has got its old volume back. */
-async function claimAgain(watch: Watch, one: Switch): Promise<Error | undefined> {
-  let [binding, failure]: [Binding, Error?] = [one.old];
-  try {
-    if (one.next) binding = await takeIncoming(watch, one.name, one.next);
-  } catch (error) {
-    if (error instanceof Unavailable) throw error;
-    await record(watch, { ...one, next: undefined });
-    failure = error as Error;
+/** Makes the new volume an unfinished copy again, which a later run discards. */
+async function takeOld(watch: Watch, one: Switch): Promise<Binding> {
+  const copy = copyOf(one);
+  if (copy) {
+    const metadata = { ...copy.metadata, labels: { [renamedLabel]: "true" } };
+    await putVolume(watch, { ...copy, metadata });
   }
-  await bind(watch, binding);
+  if (one.next) await record(watch, { ...one, next: undefined });
+  return asItIs(watch.api, one.old);
+}
+
+/** @returns the error for which the claims have got their old volumes back. */
+async function claimAgain(watch: Watch, all: readonly Switch[]): Promise<Error | undefined> {
+  const each = async (take: typeof takeOld) => {
+    const taken: Binding[] = [];
+    for (const one of all) taken.push(await take(watch, one));
+    return taken;
+  };
+  let failure: Error | undefined;
+  const fallBack = (error: unknown) => {
+    if (error instanceof Unavailable) throw error;
+    failure = error as Error;
+    return each(takeOld);
+  };
+  const bindings = all.every(({ next }) => next) ? each(takeNext).catch(fallBack) : each(takeOld);
+  for (const binding of await bindings) await bind(watch, binding);
   return failure;
 }
 
 /**
- * Leaves a claim bound to a volume that has all writes, and its apps able to start.
+ * Leaves the claim of each open switch bound to a volume that has all writes, and its apps able to
+ * start.
  *
- * @returns the error for which that is the old volume, although the new one was complete.
+ * @returns the error for which those are the old volumes, although the new ones were complete.
  */
-export async function settle(watch: Watch, one: Switch): Promise<Error | undefined> {
+export async function settle(watch: Watch): Promise<Error | undefined> {
+  const [open, unclaimed] = [await openSwitches(watch.api), [] as Switch[]];
+  for (const one of open) {
+    const claim = await readClaim(watch.api, one.name);
+    if (claim && !claim.metadata.deletionTimestamp) continue;
+    await vacate(watch, one.name);
+    unclaimed.push(one);
+  }
+  const failure = await claimAgain(watch, unclaimed);
+  for (const one of open) await finishBinding(watch, one);
+  return failure;
+}
+
+async function finishBinding(watch: Watch, one: Switch): Promise<void> {
   const [{ api }, { name, old, next }] = [watch, one];
-  if ((await readClaim(api, name))?.metadata.deletionTimestamp) await vacate(watch, name);
-  const failure = (await readClaim(api, name)) ? undefined : await claimAgain(watch, one);
   const claim = await readClaim(api, name);
   const binding = [next, old].find((its) => its?.volume?.metadata.name === claim?.spec?.volumeName);
-  if (binding?.volume === undefined) return failure;
+  if (binding?.volume === undefined) return;
   await until(watch, `binding the volume ${name}`, async () => {
     const live = await readClaim(api, name);
     const both = [live, await volumeOf(api, live)];
@@ -126,16 +170,13 @@ export async function settle(watch: Watch, one: Switch): Promise<Error | undefin
   await setPolicy(watch, binding.volume, binding.policy);
   if (binding === next && one.pin && hostsOf(binding.volume).includes(one.pin.host))
     await followVolume(watch, name, one.pin);
-  return failure;
 }
 
 /** Keeps the old volume of a settled switch as an old copy, and deletes the record. */
 export async function close(watch: Watch, one: Switch): Promise<void> {
   const [{ api }, { name, app, time }, { volume }] = [watch, one, one.old];
-  const [host] = hostsOf(volume ?? {});
-  const hasLeft = host !== undefined && (await api(`/api/v1/nodes/${host}`)) === undefined;
   const { volumeName } = (await readClaim(api, name))?.spec ?? {};
-  if (volume && !hasLeft && volumeName !== volume.metadata.name) {
+  if (volume && volumeName !== volume.metadata.name && !(await hasLostHost(api, volume))) {
     const asOldCopy = ({ metadata, spec }: Volume): Volume => ({
       metadata: { ...metadata, labels: { "app.kubernetes.io/name": app } },
       spec: { ...spec, claimRef: { ...spec?.claimRef, name: name + unusedSuffix } },

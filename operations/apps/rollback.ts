@@ -11,6 +11,7 @@ import { planReverts, revertApps } from "../../components/backup/changes/replace
 import { Stops, stoppedWithHolds } from "../../components/backup/changes/Stops";
 import { checkRevert, differs, imageOf, revertTo } from "../../components/backup/changes/version";
 import { list } from "../../components/cluster/api";
+import { hostsOfVolumes } from "../../components/cluster/rollout/hosts";
 import { applicationOf } from "../../components/gitops/renderAppsDelivery";
 import { pause } from "../gitops/applications";
 import { stackFilePath } from "../lib/stackFile/read";
@@ -65,6 +66,10 @@ export async function rollBack(
   const current = podTemplate(live);
   const records = await stoppedWithHolds(cluster);
   if (records.some(([, { hold }]) => hold?.app === name)) return startAsItIs(app, confirm);
+  // A volume does not move back, so its app's former host makes no earlier version.
+  const hosts = await hostsOfVolumes(cluster.api, { metadata: { namespace }, spec: current.spec });
+  const compared = (one: typeof current) =>
+    hosts.length > 0 ? { ...one, spec: { ...one.spec, nodeSelector: {}, tolerations: [] } } : one;
   const template = (
     await list<Controller>(cluster.api, `/apis/apps/v1/namespaces/${namespace}/replicasets`)
   )
@@ -72,7 +77,7 @@ export async function rollBack(
     .sort((a, b) => revisionOf(b) - revisionOf(a))
     .map(podOf)
     // Skip ReplicaSets that differ only by a restart or a rotated secret.
-    .find((one) => differs(one, current, ["pod", "files"]));
+    .find((one) => differs(compared(one), compared(current), ["pod", "files"]));
   if (template === undefined) throw new Error(`the cluster has no earlier version of ${name}`);
   const history = await readHistory(cluster, name);
   const recorded = rollbackTargets(history)
