@@ -9,6 +9,7 @@ import { datedKey, type Keyring } from "../components/backup/Keyring";
 import { destinationOf, keeperOf, hostPlaces } from "../components/backup/places";
 import { recoveryKeys } from "../components/backup/recoveryKeys";
 import type { Secrets } from "../config/secrets/given";
+import { warnOfKeepers } from "../components/backup/warnOfKeepers";
 
 /** Keys that open the copies off the hosts. */
 export interface CopyKeys {
@@ -47,7 +48,7 @@ export function snapshots(
   const account = first && datedKey("copies-key", rotated.keepersKey, parent);
   const keepersKey = account && pulumi.secret(account.privateKeyOpenssh);
   const { retention, schedule } = offHost ?? usualCopies;
-  new Snapshots(`${config.cluster.name}-snapshots`, {
+  const copies = new Snapshots(`${config.cluster.name}-snapshots`, {
     settings: { cluster: config.cluster.name, retention, group: config.media.pgid },
     exported,
     destinationOf: (server) =>
@@ -69,5 +70,11 @@ export function snapshots(
     survivor: hosts.find(({ site }) => site === undefined),
     servers: isCopied ? hosts.filter(({ role }) => role === "server") : [],
   });
-  return { recoveryKey, keepersKey };
+  void warnOfKeepers(config, copies.keepers);
+  // A store is closed for a moment while it moves, so the jobs of this run wait for that.
+  const moved = copies.keepers.flatMap(({ host, store }) => (host.dataDisk ? store.urn : []));
+  return {
+    recoveryKey,
+    keepersKey: keepersKey && pulumi.all([keepersKey, pulumi.all(moved)]).apply(([key]) => key),
+  };
 }
