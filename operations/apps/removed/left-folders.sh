@@ -22,7 +22,7 @@ list() {
 measure() { du -skx "$storage_dir/$1" | cut -f 1; }
 
 delete() {
-  local folder=$storage_dir/$1
+  local folder=$storage_dir/$1 errors
   [[ -e $folder ]] || return 0
   # After a power cut, no later cluster may take half a folder for the app's data.
   if [[ $1 != *.unused-* ]]; then
@@ -30,7 +30,7 @@ delete() {
     mv -T "$storage_dir/$1" "$folder"
     sync "$storage_dir"
   fi
-  rm -rf --one-file-system "$folder"
+  errors=$(rm -rf --one-file-system "$folder" 2>&1) || fail "${errors%%$'\n'*}"
   sync -f "$storage_dir"
 }
 
