@@ -1,11 +1,15 @@
-// The steps of the backup jobs against plain restic, with the same limits, on this machine's disk.
+// The steps of the backup jobs against plain restic, with the same limits. `large` needs root for its sshd.
 // Usage: npm run benchmark:backups [-- large|many|changed [GIGABYTES]]
 import { execFileSync } from "node:child_process";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { memoryLimit, resticLimits } from "../../components/backup/renderPod";
+import { shellQuote } from "../../components/remote/render";
 import { runMain } from "../../operations/lib/terminal";
 import { withFolder } from "../support/folders";
 import { installJobPrograms, jobsPrefix } from "../tiers/backups/programs";
+import { sshdCommands } from "../tiers/backups/sshd";
+import { freePort } from "../../operations/apps/podCommands";
 import { projectDirectory } from "../../operations/lib/ownPackage";
 
 const scripts = join(projectDirectory, "components/backup/container");
@@ -13,12 +17,12 @@ const save = `python3 ${scripts}/databases.py copy $BACKUP; ACTION=save sh ${scr
 const fill = `ACTION=fill sh ${scripts}/restic.sh`;
 const lose = "rm -rf backup cache; mkdir -p backup/config; sync";
 
-/** Runs its argument, and prints the most memory that one of its processes had, in MiB. */
-const measuring = `import resource, subprocess, sys
-subprocess.run(["bash", "--norc", "-ec", sys.argv[1]], check=True, stdout=subprocess.DEVNULL)
-print(resource.getrusage(resource.RUSAGE_CHILDREN).ru_maxrss // 1024)`;
+const measuring = join(__dirname, "measure.py");
 
-type Run = (command: string) => { seconds: number; mebibytes: number };
+/** Wall time, CPU time, and the most memory that one process had. */
+type Cost = Record<"seconds" | "cpu" | "mebibytes", number>;
+
+type Run = (command: string) => Cost;
 
 const median = (rounds: number[][], column: number) =>
   rounds.map((round) => round[column] ?? NaN).sort((a, b) => a - b)[1] ?? NaN;
@@ -29,25 +33,56 @@ function compare(what: string, own: number, plain: number): void {
   );
 }
 
-function large(run: Run): void {
-  run(`${lose}; for n in {1..500}; do head -c 4000000 /dev/urandom >backup/config/$n; done`);
-  const ways = [
-    [
+const times = ["CPU time", "CPU time of the client", "CPU time of the server", "wall time"];
+
+/** Sets up a keeper. Its sshd starts anew for each command, of which the result has the `times`. */
+async function keeper(run: Run, folder: string): Promise<(command: string) => number[]> {
+  const port = await freePort();
+  const { prepare, start } = sshdCommands(jobsPrefix, port, "LogLevel QUIET");
+  run(`mkdir tools; busybox --install -s tools; ${prepare}
+    echo 'restrict,command="internal-sftp"' "$(cat user.pub)" >allowed`);
+  const costOf = (side: string) => JSON.parse(readFileSync(join(folder, side), "utf8")) as Cost;
+  return (command) => {
+    const client = `export PATH=$PWD/tools:$PATH RESERVE_PERCENT=1
+      export RESTIC_REPOSITORY=sftp:127.0.0.1:$RESTIC_REPOSITORY; ${command}`;
+    // The server runs until its input ends.
+    run(`set -o pipefail; {
+      timeout 20 bash -c 'until : </dev/tcp/127.0.0.1/${port}; do sleep 0.1; done' 2>/dev/null
+      python3 ${measuring} ${shellQuote(client)} >client
+    } | python3 ${measuring} ${shellQuote(`${start} & cat`)} >server`);
+    const [{ cpu, seconds }, server] = [costOf("client"), costOf("server")];
+    return [cpu + server.cpu, cpu, server.cpu, seconds];
+  };
+}
+
+/** A first backup to one keeper, and its restore onto an empty volume. */
+async function large(run: Run, gigabytes: number, folder: string): Promise<void> {
+  const withKeeper = await keeper(run, folder);
+  // restic times its key derivation when it makes a repository, so all rounds share one key.
+  run(`${lose}; restic init --repo blank
+    for n in {1..${Math.ceil(gigabytes * 250)}}; do head -c 4000000 /dev/urandom >backup/config/$n; done
+    cksum backup/config/* >sums`);
+  const thereAndBack = (there: string, back: string) => {
+    run("rm -rf repository cache; cp -a blank repository; sync");
+    const backup = withKeeper(there);
+    run(lose);
+    const restore = withKeeper(back);
+    run("cksum backup/config/* | cmp - sums");
+    return { backup, restore };
+  };
+  const rounds = [1, 2, 3].map(() => ({
+    plain: thereAndBack(
       "restic backup $BACKUP/config",
       "restic restore latest:$BACKUP/config --target backup/config; sync -f backup",
-    ],
-    [save, fill],
-  ] as const;
-  const rounds = [1, 2, 3].map(() =>
-    ways.flatMap(([there, back]) => {
-      run("rm -rf repository cache; restic init; sync");
-      const backup = run(there).seconds;
-      run(lose);
-      return [backup, run(back).seconds];
-    }),
-  );
-  for (const [column, name] of ["backup", "restore"].entries())
-    compare(`${name} of 2 GB`, median(rounds, column + 2), median(rounds, column));
+    ),
+    own: thereAndBack(save, fill),
+  }));
+  for (const step of ["backup", "restore"] as const) {
+    const own = rounds.map((round) => round.own[step]);
+    const plain = rounds.map((round) => round.plain[step]);
+    for (const [column, time] of times.entries())
+      compare(`${step} of ${gigabytes} GB, ${time}`, median(own, column), median(plain, column));
+  }
 }
 
 /** A restore onto a volume of which 20 MB have changed. */
@@ -106,15 +141,12 @@ runMain(([only, gigabytes = "2"]) =>
       KIND: "volume",
       TAG: "notes",
     };
-    const run: Run = (command) => {
-      const began = performance.now();
-      const mebibytes = Number(
-        execFileSync("python3", ["-c", measuring, command], { cwd, env, encoding: "utf8" }),
-      );
-      return { seconds: (performance.now() - began) / 1000, mebibytes };
-    };
+    const run: Run = (command) =>
+      JSON.parse(
+        execFileSync("python3", [measuring, command], { cwd, env, encoding: "utf8" }),
+      ) as Cost;
     run("echo example >password; : >former");
     for (const [name, measure] of Object.entries({ large, changed, many }))
-      if (name === (only ?? name)) measure(run, Number(gigabytes));
+      if (name === (only ?? name)) await measure(run, Number(gigabytes), cwd);
   }),
 );

@@ -1,20 +1,22 @@
-# shellcheck shell=bash
+# shellcheck shell=bash source-path=SCRIPTDIR
 # Passes restic's SFTP requests on, and has the server put each file on its disk first. It runs in BusyBox's ash.
 # restic writes a file under another name and renames it, but over SFTP it never syncs. So a power cut
 # would leave empty files with good names, also after a pruning has deleted what they replace.
 # restic accepts no answer that it has not asked for, so the syncs have a connection of their own.
 # Bytes are written as od prints them: " 00 1f". The packets are those of version 3 of SFTP.
 # Usage: fsync.sh COMMAND...      which connects to the server
+# If the server cannot sync, this makes the file that UNSYNCED names.
 set -eu
+. "${0%/*}/spool.sh"
 
 # Programs would read ahead, and each costs a process. A zero is the empty text. Usage: byte VARIABLE
 byte() { IFS='' read -r -d '' -n 1 "$1"; }
 
-# Prints the next bytes, and fails if there are fewer. Usage: take COUNT
+# Prints the next bytes, and fails if there are fewer. Usage: take COUNT [READER]
 take() {
   local left="$1" one
   while [ $((left -= 1)) -ge 0 ]; do
-    byte one || return
+    "${2:-byte}" one || return
     printf ' %02x' "'$one"
   done
 }
@@ -54,17 +56,21 @@ connect() {
   greeting=$answer
 }
 
+cannot_sync() { : >"${UNSYNCED:-/dev/null}"; }
+
 # Fails if the server cannot open the path, or reports an error of its disk. Some servers cannot sync. Usage: flush PATH
 flush() {
   local handle status
-  case $greeting in *"$fsync"*) ;; *) return 0 ;; esac
+  case $greeting in *"$fsync"*) ;; *) cannot_sync; return ;; esac
   ask " 03$zero$(with_length "$1") 00 00 00 01$zero"
   [ "${answer:0:3}" = " 66" ] || return 1
   handle=${answer:15}
   ask " c8$zero$fsync$handle"
   status=${answer:15:12}
   ask " 04$zero$handle"
-  [ "$status" != " 00 00 00 04" ]
+  [ "$status" != " 00 00 00 04" ] || return
+  # A server may offer the extension and still refuse it. For a folder that is common.
+  [ "$status" = "$zero" ] || [ "$1" = "$folder" ] || cannot_sync
 }
 
 # A new name is on the disk once its folder is. restic removes its lock last, so that follows every rename.
@@ -86,9 +92,9 @@ before_rename() {
   folder=${path% 2f *}
 }
 
-# A packet begins with four bytes of length and one of type. Most are writes of one size, and cost one process each.
-# shellcheck disable=SC2154 # `byte` assigns them
-while byte a && byte b && byte c && byte d && byte e; do
+# A packet begins with four bytes of length and one of type. Most are writes of one size.
+# shellcheck disable=SC2154 # `request_byte` assigns them
+while request_byte a && request_byte b && request_byte c && request_byte d && request_byte e; do
   # A zero is read as an empty text, and another byte may be a comma.
   bytes=${a:-00},${b:-00},${c:-00},${d:-00},$e
   if [ "$bytes" != "$last" ]; then
@@ -99,7 +105,7 @@ while byte a && byte b && byte c && byte d && byte e; do
   case ${header:12} in
     # REMOVE, RENAME and EXTENDED.
     " 0d" | " 12" | " c8")
-      body=$(take "$size")
+      body=$(take "$size" request_byte)
       request=${body:12}
       case ${header:12}$request in
         " 0d"*) if [ -n "$folder" ]; then connect "$@" && flush_folder; fi ;;
@@ -109,7 +115,12 @@ while byte a && byte b && byte c && byte d && byte e; do
       ;;
     *)
       send "$header"
-      dd bs="$size" count=1 iflag=fullblock status=none
+      pass "$size"
+      # A WRITE of the full 32 KiB is seldom the last.
+      if [ "${header:12}" = " 06" ] && [ "$size" -gt 32768 ]; then
+        start_spool
+        pass_alike "$header" "$size"
+      fi
       ;;
   esac
 done

@@ -18,13 +18,23 @@ watch_requests() {
     /\) failed: / && !isRefused && !/^Load\(<lock.*(not exist|no such file)/ { refuse() }
     sub(/returned error, retrying after [^ ]*/, "failed:") {
       if (!(request in since)) since[request] = systime()
+      # restic never opens an SFTP connection again.
+      isLost = /: (connection lost$|failed to send packet)/
       # Only a bucket has errors that pass, such as those of a new pod, before the repository is open.
-      if (systime() - since[request] < patience && (request !~ /^Stat/ || ENVIRON["RESTIC_REPOSITORY"] ~ /^s3:/)) next
+      if (!isLost && systime() - since[request] < patience && (request !~ /^Stat/ || ENVIRON["RESTIC_REPOSITORY"] ~ /^s3:/)) next
       refuse()
       isEnded = 1
       getline pid <(work "/pid")
-      system("kill " pid)
+      # Asked politely, it would try for another minute to remove its lock.
+      system("kill " (isLost ? "-KILL " : "") pid)
     }'
+}
+
+# The proof tells of a new destination, and a backup of one that was proven earlier.
+note_unsynced() {
+  local text="the SSH server cannot sync files (fsync@openssh.com), so a power cut there can damage the backups: serve SFTP with a current OpenSSH, or give the server a UPS"
+  rm "$work/unsynced"
+  case $ACTION in prove | save) grep -qsxF "$text" "$work/notes" || note "$text" >/dev/null ;; esac
 }
 
 run() {
@@ -39,10 +49,11 @@ run() {
   # shellcheck disable=SC2016 # the inner shell expands them
   {
     {
-      FSYNC=$fsync sh -c 'echo $$ >"$0" && exec restic "$@"' "$work/pid" --option "$lookup" --option s3.retries=1 \
+      FSYNC=$fsync UNSYNCED=$work/unsynced sh -c 'echo $$ >"$0" && exec restic "$@"' "$work/pid" --option "$lookup" --option s3.retries=1 \
         --stuck-request-timeout "${request_seconds}s" "$@" 2>&1 >&3 3>&- || say $? >"$work/code"
     } | watch_requests >&2
   } 3>&1
+  [ ! -e "$work/unsynced" ] || note_unsynced
   return "$(cat "$work/code")"
 }
 

@@ -5,6 +5,7 @@ import { writeFileSync } from "node:fs";
 import { freePort } from "../../../operations/apps/podCommands";
 import { eventually } from "../support/eventually";
 import { type Bench, on, sftpServer } from "./bench";
+import { sshdCommands } from "./sshd";
 import { projectDirectory } from "../../../operations/lib/ownPackage";
 
 function save(bench: Bench, word: string, more = {}) {
@@ -377,19 +378,10 @@ case "$*" in *" init") mv ${bench.path("a/winner")} ${bench.repository("a")} ;; 
     on(async (bench) => {
       const [port, programs] = [await freePort(), bench.path("programs")];
       // As old as a NAS: it has no post-quantum key exchange.
-      bench.sh(`for key in host user; do ssh-keygen -qt ed25519 -N '' -f $key; done
-        echo 'Welcome to the NAS' >banner; : >allowed; mkdir empty
-        printf '%s\\n' "ListenAddress 127.0.0.1:${port}" "HostKey $PWD/host" "Banner $PWD/banner" "PidFile none" \\
-          "KexAlgorithms curve25519-sha256" "AuthorizedKeysFile $PWD/allowed" "StrictModes no" "Subsystem sftp internal-sftp" \\
-          "SshdSessionPath ${programs}/libexec/sshd-session" "SshdAuthPath ${programs}/libexec/sshd-auth" >sshd_config
-        printf '#!/bin/sh\\nexec %s -F none -p ${port} -i %s -o BatchMode=yes -o UserKnownHostsFile=%s "$@"' \\
-          ${programs}/bin/ssh $PWD/user $PWD/known >tools/ssh; chmod +x tools/ssh
-        echo "[127.0.0.1]:${port} $(cat host.pub)" >known
-        sed '/^sshd:/d; $a sshd:x:65534:65534::/:/bin/false' /etc/passwd | sed 's/^root:[^:]*:/root:*:/' >passwd`);
-      // sshd wants a user and an empty folder of its own.
-      const start = `mount --bind passwd /etc/passwd; mount -t tmpfs -o mode=755 tmpfs /var; mkdir /var/empty
-        exec ${programs}/bin/sshd -D -e -f sshd_config`;
-      const sshd = spawn("unshare", ["--mount", "sh", "-ec", start], {
+      const settings = ["KexAlgorithms curve25519-sha256", "Banner $PWD/banner"];
+      const { prepare, start } = sshdCommands(programs, port, ...settings);
+      bench.sh(`echo 'Welcome to the NAS' >banner; ${prepare}`);
+      const sshd = spawn("sh", ["-c", start], {
         cwd: bench.root,
         stdio: "ignore",
       });
