@@ -141,6 +141,8 @@ checkpoint() {
   survey
   refuse_outdated fail
   if [ -z "${KEEPER:-}" ]; then
+    # Only a move restores its draft.
+    [ -z "${WITH_CACHES:-}" ] || measure
     save_plain "$TAG+draft"
   elif has_files; then
     [ "$KIND" != volume ] || { leave_mark && measure; }
@@ -235,7 +237,11 @@ choose_after_clearing() {
   : >"$work/undo"
   if choose_safety_copy; then
     next_copy <"$work/chosen"
-    if { [ -z "$intended" ] || [ ! -e "$stage/found" ]; } && fits $(($(room_in "$config") + $(kilobytes_in "$stage"))); then
+    if [ "$intended" = "$order" ]; then
+      # The volume was being emptied, so the newest backup is only the last resort.
+      intended=""
+      cp "$work/chosen" "$work/undo"
+    elif { [ -z "$intended" ] || [ ! -e "$stage/found" ]; } && fits $(($(room_in "$config") + $(kilobytes_in "$stage"))); then
       cp "$work/chosen" "$work/undo"
     fi
   elif [ -s "$work/unread" ]; then

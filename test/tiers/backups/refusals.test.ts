@@ -121,7 +121,9 @@ describe("a bucket", () => {
       for (const [answer, cause] of causes)
         it(`lets the app wait if it answers ${answer} for ${what}`, () => {
           store.answer([request(), answer]);
-          assertNames(waits(bench, impatient), cause);
+          const line = waits(bench, impatient);
+          assertNames(line, cause);
+          assert.doesNotMatch(line, /another password/);
           // The other answers take seconds, and the list ends with them as the restore does.
           if (isListed && (answer === 403 || answer === 404))
             assert.equal(verdict(bench, { ...impatient, FORMER: "" }), "unknown");
