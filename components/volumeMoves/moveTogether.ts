@@ -6,13 +6,16 @@ import {
   type Controller,
   controllerPath,
   controllersOf,
+  namesOf,
   podTemplate,
 } from "../backup/changes/deployed";
 import { pullOnHost } from "../backup/changes/pullImages";
-import { Stops } from "../backup/changes/Stops";
+import { stoppedWithHolds, Stops } from "../backup/changes/Stops";
+import { appsIn } from "../backup/restorer/stopped.ts";
 import { read } from "../cluster/api";
 import { Unavailable } from "../cluster/patience.ts";
 import { runError } from "../cluster/runError";
+import { timeoutOf } from "../cluster/waiting";
 import { mounts, readClaim, release, vacate, type Volume } from "./claims";
 import { claimSpecOf, Incoming } from "./incoming";
 import { isLocal, type Move, namedClassAnnotation, refusalOf } from "./plan";
@@ -30,8 +33,22 @@ const blame = (move: Move) => (error: unknown) => {
   throw runError(refusalOf(move, (error as Error).message));
 };
 
+/**
+ * Lets the restorer start the apps that a killed run has stopped, or it might do that just as this
+ * run stops them. If it takes longer, `Stops` takes them over.
+ */
+async function awaitRestorer(cluster: Cluster, apps: readonly App[]): Promise<void> {
+  await timeoutOf(cluster, `waiting for the run that has stopped ${namesOf(apps)}`, async () =>
+    (await stoppedWithHolds(cluster))
+      .flatMap(([, one]) => appsIn(one))
+      .filter(({ name }) => apps.some((app) => app.name === name))
+      .map(({ name }) => ({ line: `${name} is stopped`, patience: 45 })),
+  );
+}
+
 /** Does all that can be done while the apps run. Returns the copies. */
 export async function prepare(cluster: Cluster, { moves, apps }: Batch): Promise<Incoming[]> {
+  await awaitRestorer(cluster, apps);
   const [copies, pulled] = [[] as Incoming[], new Set<Controller>()];
   for (const move of moves) {
     const { copy, storageClass, from, wanted } = move;
@@ -116,7 +133,9 @@ export async function moveTogether(cluster: Cluster, batch: Batch, copies: reado
     if (failure) throw failure;
   };
   try {
-    await stops.during(batch.apps, work, { onFailure: async () => void (await settle(cluster)) });
+    await stops.during(batch.apps, work, {
+      onFailure: () => settle(cluster).then(() => undefined),
+    });
     await stops.start();
   } finally {
     stops.abandon();

@@ -29,11 +29,12 @@ const groups = {
   "/api/v1": "Pod ConfigMap Secret Node PersistentVolume PersistentVolumeClaim Event",
   "/apis/apps/v1": "Deployment StatefulSet ReplicaSet",
   "/apis/batch/v1": "Job CronJob",
+  "/apis/storage.k8s.io/v1": "StorageClass",
   "/apis/postgresql.cnpg.io/v1": "Database",
   "/apis/argoproj.io/v1alpha1": "Application",
 };
 
-export const pluralOf = (kind: string) => `${kind.toLowerCase()}s`;
+export const pluralOf = (kind: string) => kind.toLowerCase() + (kind.endsWith("s") ? "es" : "s");
 
 const copy = <T>(value: T) => JSON.parse(JSON.stringify(value)) as T;
 

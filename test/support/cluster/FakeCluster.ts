@@ -27,13 +27,20 @@ export type Workload = Stored & {
 /** Seconds after which Kubernetes notices a dead host, and after which it evicts the pods there. */
 const [noticeSeconds, evictSeconds] = [40, 340];
 
+export function affinityTo(host: string) {
+  const matchExpressions = [{ key: "kubernetes.io/hostname", operator: "In", values: [host] }];
+  return { required: { nodeSelectorTerms: [{ matchExpressions }] } };
+}
+
 /**
  * Stands in for Kubernetes' controllers and Argo CD's self-heal. The restorer's part in a stop is
  * real. programs.ts says what each image does. All apps and their volumes are on pi-2; the shared
- * database servers are on pi-1.
+ * database servers are on pi-1. StorageCluster has volumes that can be elsewhere.
  */
 export class FakeCluster extends FakeServices {
-  /** The second at which pi-2 has died. */
+  hosts = ["pi-1", "pi-2"];
+  /** The host that can die, and the second at which it has. */
+  mortal = "pi-2";
   diedAt: number | undefined;
   private bootsAt: number | undefined;
   private readonly workers = new WeakMap<Pod, PodWorker>();
@@ -73,6 +80,30 @@ export class FakeCluster extends FakeServices {
       );
   }
 
+  applyClaim(inputs: Stored): Stored {
+    this.addVolume(inputs, "pi-2");
+    return this.put("persistentvolumeclaims", inputs);
+  }
+
+  addVolume({ metadata }: Stored, host: string): void {
+    this.put("persistentvolumes", {
+      metadata: { name: metadata.name },
+      spec: { claimRef: metadata, nodeAffinity: affinityTo(host) },
+      status: { phase: "Bound" },
+    });
+  }
+
+  /** The host for a pod that names none. Undefined: it has to wait. */
+  protected schedule({ metadata }: Pod): string | undefined {
+    return ["postgres", "mariadb"].includes(metadata.namespace ?? "") ? "pi-1" : "pi-2";
+  }
+
+  protected canMount?(pod: Pod): boolean;
+
+  protected isDead(host: string | undefined): boolean {
+    return this.diedAt !== undefined && host === this.mortal;
+  }
+
   private startRestorer() {
     const process = this.process();
     const [start, awake] = [starter(process.api, restorer), awakeClock()];
@@ -98,13 +129,13 @@ export class FakeCluster extends FakeServices {
   }
 
   private isDown(pod: Pod): boolean {
-    return this.diedAt !== undefined && pod.spec.nodeName === "pi-2";
+    return this.isDead(pod.spec.nodeName);
   }
 
   private nodes(): void {
     const silent = this.second - (this.diedAt ?? Infinity);
-    for (const name of ["pi-1", "pi-2"]) {
-      const status = name === "pi-2" && silent > noticeSeconds ? "Unknown" : "True";
+    for (const name of this.hosts) {
+      const status = name === this.mortal && silent > noticeSeconds ? "Unknown" : "True";
       const node =
         this.get("nodes", undefined, name) ?? this.put<Stored>("nodes", { metadata: { name } });
       node.status = { conditions: [{ type: "Ready", status }] };
@@ -140,7 +171,6 @@ export class FakeCluster extends FakeServices {
   }
 
   private addPod({ metadata: owner, spec: { template } }: Workload, labels: object): void {
-    const isOfServer = ["postgres", "mariadb"].includes(owner.namespace ?? "");
     const pod = this.put("pods", {
       metadata: {
         ...(template.metadata as object),
@@ -149,7 +179,7 @@ export class FakeCluster extends FakeServices {
         labels: { ...(template.metadata?.labels as object), ...labels },
         ownerReferences: [{ uid: owner.uid }],
       },
-      spec: { ...template.spec, nodeName: isOfServer ? "pi-1" : "pi-2" },
+      spec: { ...template.spec },
       status: { phase: "Pending", startTime: this.time },
     });
     this.workers.set(pod, new PodWorker(this, pod));
@@ -233,8 +263,11 @@ export class FakeCluster extends FakeServices {
       );
     if (!this.workers.has(pod)) return;
     if (!owner || (!isOfJob(pod) && isOrphan(owner))) this.remove("pods", pod);
-    if (this.isDown(pod)) return;
-    if (!metadata.deletionTimestamp) this.workers.get(pod)?.sync();
-    else if (this.workers.get(pod)?.terminate()) this.remove("pods", pod, true);
+    if (!pod.spec.nodeName) pod.spec = { ...pod.spec, nodeName: this.schedule(pod) };
+    if (!pod.spec.nodeName || this.isDown(pod)) return;
+    if (metadata.deletionTimestamp) {
+      if (this.workers.get(pod)?.terminate()) this.remove("pods", pod, true);
+    } else if (pod.status.phase !== "Pending" || this.canMount?.(pod) !== false)
+      this.workers.get(pod)?.sync();
   }
 }

@@ -32,6 +32,7 @@ export const restorer = "restorer";
 export class FakeData extends FakeApi {
   readonly data = new Map<string, Content>();
   readonly backups: Backup[] = [];
+  private readonly drafts: Backup[] = [];
   readonly writes = new Writes();
   readonly acknowledged = this.writes.acknowledged;
   /** The backups that the user has asked for. Each excuses the writes after it, once. */
@@ -72,7 +73,9 @@ export class FakeData extends FakeApi {
   /** The backup that a restore names. */
   backupOf(tag: string, copy = ""): Backup | undefined {
     return copy.startsWith("@")
-      ? this.backups.find((one) => one.tag === tag && `@${one.generation}` === copy)
+      ? [...this.backups, ...this.drafts].find(
+          (one) => one.tag === tag && `@${one.generation}` === copy,
+        )
       : this.newest(tag);
   }
 
@@ -97,8 +100,9 @@ export class FakeData extends FakeApi {
   private save(tag: string, reason: string, isDraft: boolean): Exit {
     const [{ time }, last] = [this, this.acknowledged.length];
     const generation = this.second * 10 + (this.backups.length % 10);
-    if (!isDraft)
-      this.backups.push({ ...this.contentOf(tag), tag, generation, reason, time, last });
+    const backup = { ...this.contentOf(tag), tag, generation, reason, time, last };
+    if (isDraft) this.drafts.push({ ...backup, tag: `${tag}+draft` });
+    else this.backups.push(backup);
     const lacks = this.unreadable === tag && { isIncomplete: true, notes: ["saved without: key"] };
     const hasFailed = lacks !== false && reason === "save";
     const result = hasFailed ? "failed" : "saved";

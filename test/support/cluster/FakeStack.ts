@@ -12,6 +12,7 @@ import { type Inputs, keyOf, type Recorded } from "../../../components/engine/pa
 import { Rollouts } from "../../../components/cluster/rollout/Rollouts";
 import type { Workload } from "../../../components/cluster/rollout/workloads";
 import { applicationOf } from "../../../components/gitops/renderAppsDelivery";
+import { VolumeMoves } from "../../../components/volumeMoves/VolumeMoves";
 import { type Config, configSchema } from "../../../config/schema";
 import type { RunningApp } from "../../../operations/apps/findApp";
 import { withFolder } from "../folders";
@@ -77,7 +78,7 @@ export interface Trouble {
   readonly killedAfter?: number;
   /** At the step of this number, or at the first one that matches. */
   readonly interrupted?: {
-    readonly by: (typeof interruptions)[number];
+    readonly by: (typeof interruptions)[number] | "dead host";
     readonly step: number | RegExp;
   };
   readonly fault?: Process["fault"];
@@ -125,7 +126,6 @@ const phases = [["Secret", "ConfigMap"], ["Job"], ["Deployment", "CronJob"]];
  * deletes last. Like the engine, it begins no step after one has failed.
  */
 export class FakeStack {
-  readonly cluster = new FakeCluster();
   /** The sections of the stack file that tests change. */
   file: Sections = {};
   password = "first";
@@ -137,7 +137,10 @@ export class FakeStack {
   private isFirst = true;
   private running: Process | undefined;
 
-  constructor(readonly directory: string) {}
+  constructor(
+    readonly directory: string,
+    readonly cluster = new FakeCluster(),
+  ) {}
 
   get config() {
     const sections = { ...base, ops: backedUp, ...this.file };
@@ -273,6 +276,7 @@ export class FakeStack {
       interrupted = undefined;
       own.tell(`(${by}: ${what})`);
       if (by === "kill") this.kill();
+      else if (by === "dead host") cluster.diedAt = cluster.second;
       else if (by === "sleep") own.wakesAt = cluster.second + (own.sleptSeconds = 90);
       else cluster.cutPower(by === "power cut" ? Infinity : 40);
     };
@@ -306,18 +310,19 @@ export class FakeStack {
   ): Promise<void> {
     const { cluster, state } = this;
     const past = { resources: [...state.values()], pending: [], isIncomplete: this.isIncomplete };
+    const announce = (line: string) =>
+      Promise.resolve(own.said.some(([, said]) => said === line) ? undefined : line).then(
+        (fresh) => {
+          if (fresh) own.tell(fresh);
+        },
+      );
     const guard = new ChangeGuard(
       {
         isPreview,
         past,
         hook: (_name, callback, options) =>
           isPreview && !options?.onDryRun ? undefined : ({ callback } as ResourceHook),
-        announce: (line) =>
-          Promise.resolve(own.said.some(([, said]) => said === line) ? undefined : line).then(
-            (fresh) => {
-              if (fresh) own.tell(fresh);
-            },
-          ),
+        announce,
       },
       guardedOf(this.config),
     );
@@ -347,6 +352,13 @@ export class FakeStack {
       isOutdated: (object) => guard.apps.isOutdated(own.api, object),
     });
     this.isIncomplete ||= !isPreview;
+    const moves = new VolumeMoves(
+      { isPreview, announce },
+      this.config,
+      guardedOf(this.config),
+      own,
+    );
+    if ((await moves.survey()).isDue) await moves.run();
     guard.connect(own, rollouts);
     await guard.beforeRemoval();
     const run = { hasFailed: false };
@@ -468,25 +480,18 @@ export class FakeStack {
     const { replicas } = (old?.spec ?? {}) as { replicas?: number };
     const isScaled =
       replicas !== undefined && typeof this.config.apps[metadata.name]?.replicas === "object";
-    const live = cluster.put(pluralOf(kind), {
+    const applied = {
       ...inputs,
       ...(isScaled && { spec: { ...inputs.spec, replicas } }),
       ...(inputs.data && { data: { ...Object.fromEntries(kept), ...inputs.data } }),
       metadata: { ...metadata, managedFields: [...managedFields, ...others] },
-    });
+    };
+    const live =
+      kind === "PersistentVolumeClaim"
+        ? cluster.applyClaim(applied)
+        : cluster.put(pluralOf(kind), applied);
     if (kind === "Database") live.status = { applied: true };
-    if (kind === "PersistentVolumeClaim" || kind === "Cluster") {
-      const values = [kind === "Cluster" ? "pi-1" : "pi-2"];
-      const nodeSelectorTerms = [
-        { matchExpressions: [{ key: "kubernetes.io/hostname", operator: "In", values }] },
-      ];
-      const spec = { claimRef: metadata, nodeAffinity: { required: { nodeSelectorTerms } } };
-      cluster.put("persistentvolumes", {
-        metadata: { name: metadata.name },
-        spec,
-        status: { phase: "Bound" },
-      });
-    }
+    if (kind === "Cluster") cluster.addVolume(inputs, "pi-1");
     return JSON.parse(JSON.stringify(live)) as Stored;
   }
 }

@@ -20,6 +20,11 @@ export const isOfJob = ({ metadata }: Pod) => metadata.labels?.["job-name"] !== 
 export const isReady = ({ status, metadata }: Pod) =>
   status.conditions?.[0]?.status === "True" && !metadata.deletionTimestamp;
 
+export const hasEnded = ({ status }: Pod) => ["Succeeded", "Failed"].includes(status.phase ?? "");
+
+export const claimsOf = ({ spec }: Pick<Pod, "spec">) =>
+  spec.volumes?.flatMap((one) => one.persistentVolumeClaim?.claimName ?? []) ?? [];
+
 /** Each write asks for the tags of its pod, and a stored spec does not change. */
 const known = new WeakMap<Pod["spec"], readonly string[]>();
 
