@@ -25,6 +25,13 @@ volumes() {
   for node in ${option[nodes]}; do volumes_of "$node" | awk -v node="$node" '{print node, $2}'; done
 }
 
+# A move makes its claim anew, under this field manager; see volumeMoves/claims.ts. Usage: moved_since TIME
+moved_since() {
+  api_patience=0 api_try_seconds=20 kubectl get persistentvolumeclaims --namespace apps --show-managed-fields --output \
+    'jsonpath={range .items[*]}{.metadata.name} {.metadata.creationTimestamp} {.metadata.managedFields[*].manager} {"\n"}{end}' |
+    awk -v since="$1" '/ bramble / && $1 !~ /\./ && $2 >= since {print $1}'
+}
+
 # As their provisioner makes them: kubelet would make them for root alone.
 # The folders are on standard input, one a line; other lines are ignored. Prints those without data.
 make_volumes() {

@@ -266,6 +266,23 @@ describe("restored.sh", () => {
   );
 
   it(
+    "names the volumes that have moved since a snapshot",
+    withApi((host) => {
+      const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
+      const makers = { moved: "bramble", "moving.incoming": "bramble", added: "pulumi-kubernetes" };
+      for (const [name, maker] of Object.entries(makers)) {
+        const claim = { apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name }, spec };
+        const command = `kubectl create --validate=false -n apps --field-manager ${maker} -f -`;
+        host.sh(command, JSON.stringify(claim));
+      }
+      const since = (year: number) => run(host, "moved", "--since", `${year}-01-01T00:00:00Z`);
+      assert.deepEqual([succeeded(since(2020)), succeeded(since(2999))], ["moved\n", ""]);
+      apiFails(host, '"kubectl get persistentvolumeclaims"*');
+      assert.equal(since(2020).code, 1);
+    }),
+  );
+
+  it(
     "does not believe a node that is Ready only in the snapshot",
     withApi((host) => {
       create(host, server("pi-1"), lease("pi-1"));
