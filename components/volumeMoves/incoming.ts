@@ -6,7 +6,9 @@ import type { Template } from "../backup/changes/deployed";
 import { runJobs } from "../backup/changes/runJobs";
 import { reservePercent } from "../backup/keeperRoom";
 import { failed, jobFrom, type Outcome } from "../backup/restorer/jobs.ts";
-import { type Api, list } from "../cluster/api";
+import { type Kinds, pathOf } from "../backup/restorer/objects.ts";
+import { sharedName } from "../backup/settings";
+import { type Api, list, read } from "../cluster/api";
 import { hostsOf } from "../cluster/nodes";
 import type { Watch } from "../cluster/waiting";
 import {
@@ -38,6 +40,15 @@ export const claimSpecOf = ({ wanted, storageClass }: Move) => ({
   resources: { requests: { storage: wanted.size } },
 });
 
+/** In the first run after an update of Bramble, the cluster still has the earlier backup scripts. */
+async function refuseEarlierJobs(api: Api, hasCaches: boolean): Promise<void> {
+  const path = pathOf("configmaps", appsNamespace, sharedName);
+  const script = (await read<Kinds["configmaps"]>(api, path))?.data?.["restic.sh"];
+  if (script?.includes(hasCaches ? "WITH_CACHES" : "+draft")) return;
+  const loss = hasCaches ? ", which leaves out its folders with a CACHEDIR.TAG" : "";
+  throw new Error(`its backup job is of an earlier release${loss}: set it as it was for one run`);
+}
+
 /** The copy of one volume. A later run continues it, because a restore reuses the files it finds. */
 export class Incoming {
   private readonly name: string;
@@ -55,6 +66,7 @@ export class Incoming {
   async prepare(): Promise<void> {
     const { watch, move, copy, name } = this;
     const found = await this.step(`measuring ${name}`, withScript(onSource(copy), "measure"));
+    await refuseEarlierJobs(watch.api, found.hasCaches === true);
     const metadata = { name: name + incomingSuffix };
     await createClaim(watch.api, { metadata, spec: claimSpecOf(move) });
     const reserve = isLocal(move.storageClass) ? reservePercent : 0;
@@ -154,7 +166,11 @@ export async function abandonedCopies(api: Api, moves: readonly Move[]): Promise
       ? { name: claimRef.name ?? "", volume }
       : [];
   });
-  return [...claimed, ...released].filter(({ name }) => name.endsWith(incomingSuffix));
+  // Somebody else's claim may have the same ending, above all in an existing cluster.
+  const own = claims
+    .filter(({ metadata }) => metadata.labels?.["app.kubernetes.io/part-of"] === appsNamespace)
+    .map(({ metadata }) => metadata.name + incomingSuffix);
+  return [...claimed, ...released].filter(({ name }) => own.includes(name));
 }
 
 /** Deletes a copy that no app has ever used. */

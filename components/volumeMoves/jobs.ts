@@ -27,6 +27,7 @@ export interface Copy {
 export interface Measures extends Outcome {
   readonly kilobytes?: number;
   readonly hasOwners?: boolean;
+  readonly hasCaches?: boolean;
 }
 
 const passwdAnnotation = "bramble.dev/passwd";

@@ -28,13 +28,14 @@ first_unreadable() {
 }
 
 measure() {
-  local entries denied result=unchanged owners=false
+  local entries denied result=unchanged owners=false caches=false
   entries=$(on_entries echo) || fail "the volume cannot be read"
   [ -n "$entries" ] || result=empty
   denied=$(first_unreadable)
   [ -z "$denied" ] || fail "user $(id -u) cannot read $denied: give it to that user, or delete it"
   [ -z "$(find_in_entries ! -user 0 -print 2>/dev/null | head -n 1)" ] || owners=true
-  printf '{"result":"%s","kilobytes":%s,"hasOwners":%s}\n' "$result" "$(kilobytes)" "$owners" >"${RESULT_FILE:-/dev/termination-log}"
+  [ -z "$(find_in_entries -name CACHEDIR.TAG -print 2>/dev/null | head -n 1)" ] || caches=true
+  printf '{"result":"%s","kilobytes":%s,"hasOwners":%s,"hasCaches":%s}\n' "$result" "$(kilobytes)" "$owners" "$caches" >"${RESULT_FILE:-/dev/termination-log}"
 }
 
 # RESERVE is the percentage of the disk that stays free. What an earlier try has copied counts as room.
@@ -52,9 +53,17 @@ check() {
   rm "$probe"
 }
 
+# Files may be links to those that stay, so only folders get another mode.
 delete() {
-  find . -mindepth 1 -maxdepth 1 -name "$1" ! -name lost+found \
-    -exec sh -c 'rm -rf "$@" 2>/dev/null || { chmod -R u+rwX "$@" && rm -rf "$@"; }' sh {} +
+  local entry
+  ls >/dev/null || fail "the folder that holds $1 cannot be read"
+  for entry in ./* ./.[!.]* ./..?*; do
+    # shellcheck disable=SC2254 # it is a pattern
+    case ${entry#./} in
+      lost+found) ;;
+      $1) rm -rf "$entry" 2>/dev/null || { find "$entry" -type d ! -perm -700 -exec chmod u+rwx {} \; && rm -rf "$entry"; } || exit ;;
+    esac
+  done
   sync -f .
 }
 

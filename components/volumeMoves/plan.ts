@@ -112,7 +112,7 @@ function moveOf(
   if (staysInPlace(found, storageClass))
     return { ...found, storageClass, from: present, to, copy: undefined };
   if (data === undefined)
-    return `it moves through a backup, and has no backup job: turn its backups on first, in a run of its own; see ${manualPage("apps/storage.md#move-a-volume")}`;
+    return `it moves through a backup, and has no backup job: deploy its app once in the old place, with backups turned on; see ${manualPage("apps/storage.md#move-a-volume")}`;
   if (host === undefined) return "no host takes pods now: run bramble doctor";
   const [from = present] = hostsOf(volume ?? {});
   const copy = { wanted, data, host };

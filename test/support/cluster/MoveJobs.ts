@@ -3,6 +3,8 @@ import { claimsOf, type Pod, variable } from "./pods";
 
 /** What the Jobs of a move do to folders. tiers/backups/moves.test.ts runs their real scripts. */
 export class MoveJobs {
+  hasCaches = false;
+
   constructor(private readonly cluster: FakeData & { folder(claim: string): string }) {}
 
   /** Runs a Job for one second. Its work is done before it ends, so a result can get lost. */
@@ -23,7 +25,8 @@ export class MoveJobs {
 
   private inVolume(pod: Pod, folder: string, work: string, age: number): Exit {
     const { cluster } = this;
-    if (work === "measure") return [0, '{"result":"unchanged","kilobytes":9,"hasOwners":false}'];
+    const measures = { kilobytes: 9, hasOwners: false, hasCaches: this.hasCaches };
+    if (work === "measure") return [0, JSON.stringify({ result: "unchanged", ...measures })];
     if (work === "delete *") cluster.change([folder], { writes: [] });
     if (work !== "copy") return [0];
     const backup = cluster.backupOf(variable(pod, "TAG") ?? "", variable(pod, "COPY"));
