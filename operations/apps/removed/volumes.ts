@@ -151,7 +151,11 @@ export async function findVolumes(
     found.push({ tag, what: labelOfTag(tag), where: "on no disk", size: "-", remove });
   }
   for (const folder of [...disks.folders, ...(await sharedFolders(context, search))]) {
-    const isCopy = folder.path.includes(".unused-");
+    // A rebuild leaves the unfinished copy of a move without a claim, and no run continues it.
+    const isGivenUp =
+      folder.path.endsWith(`_${nameOfTag(folder.tag)}.incoming`) &&
+      !usage.claims.some(({ metadata }) => folder.path.endsWith(`_${metadata.name}`));
+    const isCopy = isGivenUp || folder.path.includes(".unused-");
     if (!volumes.some((one) => isSame(folder, one.folder)) && offers(folder.tag, isCopy))
       await addFolder(folder, `folder ${posix.basename(folder.path)}`, isCopy);
   }

@@ -309,6 +309,18 @@ describe("bramble apps delete", () => {
     assert.deepEqual([left(), objects.size], [["notes-data"], 2]);
   });
 
+  it("offers a present app the unfinished copy of a move from before a rebuild", async () => {
+    const [rebuilt, moving] = [home({ notes: app() }), home({ notes: app() })];
+    for (const site of [rebuilt, moving]) {
+      site.volume("notes-data", "notes");
+      site.folder("notes-data.incoming");
+    }
+    moving.put("persistentvolumeclaims", "notes-data.incoming");
+    for (const site of [rebuilt, moving]) await site.run("notes");
+    assert.deepEqual(rebuilt.left(), ["notes-data"]);
+    assert.deepEqual(moving.left(), ["notes-data", "notes-data.incoming"]);
+  });
+
   it("finds the folders of a shared volume on the NFS server after a rebuild", async () => {
     const notes = app("/data", {}, { shared: true });
     const { run, state } = home({}, { notes, wiki: notes });
