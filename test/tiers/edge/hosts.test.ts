@@ -250,7 +250,9 @@ describe("hosts as they are", () => {
     assert.deepEqual(await Promise.all([ufw(), firewalld()]), found);
     const left =
       "ls -d /var/lib/rancher /etc/bramble/proxy.env /etc/apt/apt.conf.d/90bramble* /etc/systemd/system/{k3s*,var-lib-*}";
-    assert.equal((await tryRoot("hub", left)).stdout, "");
+    // The backups stay at their documented path, so their mount does too.
+    const storeMount = "/etc/systemd/system/var-lib-bramble\\x2dcopies-store.mount\n";
+    assert.equal((await tryRoot("hub", left)).stdout, storeMount);
     assert.equal(await asRoot("desk", "cd /mnt/ssd; ls bramble-k3s; cat photo"), "storage\nmine\n");
   });
 
