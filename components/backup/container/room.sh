@@ -36,9 +36,10 @@ freeable() {
 }
 
 # Whether the volume's disk can take some folders for links. Those spare a download, so root may use
-# the blocks that are reserved for it. Usage: has_room_for_folders COUNT
+# the blocks that are reserved for it, but ext4 keeps up to 4096 of them for itself. Usage: has_room_for_folders COUNT
 has_room_for_folders() {
-  stat -f -c '%a %f %S' "$config" | awk -v user="$(id -u)" -v count="$1" '{exit (user == 0 ? $2 : $1) * $3 / 2 < 4096 * (count + 4)}'
+  stat -f -c '%a %f %S' "$config" | awk -v user="$(id -u)" -v count="$1" '
+    {exit (user == 0 && $2 - 4096 > $1 ? $2 - 4096 : $1) * $3 / 2 < 4096 * (count + 4)}'
 }
 
 # What the chosen backup took on its disk, if that is known. Sparse files take less than their sizes.

@@ -114,8 +114,10 @@ class Story {
     const least = Math.min(size / 20, Math.min(free, this.firstFree) / 2);
     assert.ok(leastFree >= least, `only ${leastFree} kB were left`);
     const copy = safetyCopyOf(outcome);
+    // A job may be killed after it has read its safety copy back, and before it names it.
+    const readBack = copy !== undefined || outcome.isKilled ? before.kilobytes : 0;
     // restic also reads gaps of up to 1 MiB between the blocks that it needs.
-    const most = wanted.kilobytes + (copy ? before.kilobytes : 0) + 2048;
+    const most = wanted.kilobytes + readBack + 2048;
     assert.ok(downloaded <= most, `${downloaded} kB were downloaded`);
     if (copy && wasWhole) this.safetyCopies.set(copy, before);
     if (outcome.isKilled) {

@@ -161,14 +161,14 @@ describe("a restore with little room", () => {
   it(
     "ends when another program takes the disk's reserve",
     onExt4((bench) => {
-      saved(bench, random("4M", "file"));
+      saved(bench, random("500k", "file"));
       const before = savedTree(bench, "rm file");
-      const fill = `fallocate -l ${space(bench).free - 4500}k disk/other`;
-      const slowly = `exec ${bench.sh("command -v restic")} --limit-download 300 "$@"`;
+      const fill = `fallocate -l ${space(bench).free - 800}k disk/other`;
+      const slowly = `exec ${bench.sh("command -v restic")} --limit-download 30 "$@"`;
       aroundRestic(bench, `case "$*" in *--sparse*) ${fill}; ${slowly} ;; esac`);
       bench.fails("restore", /the disk ran full/, { COPY: bench.snapshots()[0]?.id ?? "" });
       assertHas(bench, before);
-      assert.ok(space(bench).free > 4000);
+      assert.ok(space(bench).free > 700);
     }),
   );
 });
