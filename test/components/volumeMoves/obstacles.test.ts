@@ -149,6 +149,16 @@ describe("an interrupted move loses nothing", () => {
   it("when it is taken back between the records of two volumes", () =>
     interruptMove("of two volumes", takenBack, /PUT .*shop-photos\.moving/));
 
+  it("when the next run comes before the restorer has started the app", () =>
+    interruptMove(
+      "to another host",
+      { by: "kill", isHurried: true },
+      /DELETE .*claims\/shop-data$/,
+    ));
+
+  it("if the new host dies before the app has started there", () =>
+    interruptMove("to another host", { by: "dead host", host: "pi-3" }, /POST .*volumes\?/));
+
   it("in a power cut while it has no claim", () =>
     interruptMove("from the NAS", { by: "power cut" }, /POST .*persistentvolumes\?/));
 

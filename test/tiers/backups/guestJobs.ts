@@ -71,7 +71,7 @@ export function installJobs(guest: NfsGuest): void {
 
 /** The jobs of one volume, which is mounted at /backup/config. */
 export class GuestJobs {
-  private readonly settings: AppBackupSettings;
+  readonly settings: AppBackupSettings;
   private readonly backup: Pod;
 
   constructor(
@@ -152,6 +152,11 @@ export class GuestJobs {
 
   run(action: string, more: Variables = {}) {
     return this.runPod(this.podFor(action), { ACTION: action, COPY: "latest", ...more });
+  }
+
+  /** Runs any pod. A shell reads the words of its commands. */
+  runSpec(spec: unknown) {
+    return this.runPod(pod.parse(spec), {});
   }
 
   /** Returns the job's log. */

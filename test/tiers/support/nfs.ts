@@ -23,7 +23,7 @@ export const installGuest = (): Promise<string> =>
 
 const patienceMinutes = 10;
 
-const quoted = (text: string) => `'${text.replaceAll("'", "'\\''")}'`;
+export const quoted = (text: string) => `'${text.replaceAll("'", "'\\''")}'`;
 
 const textOf = (file: string) => (fs.existsSync(file) ? fs.readFileSync(file, "utf8") : "");
 
