@@ -233,7 +233,11 @@ fetch() {
       return 0
     fi
     cp "$work/earlier-notes" "$work/notes"
-    [ "$verdict" != ready ] || [ "$(room_in "$1")" -gt 0 ] || { remove "$1" && fail "the disk ran full while the backup of $time was downloaded"; }
+    if [ "$verdict" = ready ] && [ "$(room_in "$1")" -le 0 ]; then
+      # The download of a cleared volume has the last whole copy of a file that is damaged in the backups.
+      if ! is_cleared || is_readable; then remove "$1"; fi
+      fail "the disk ran full while the backup of $time was downloaded"
+    fi
     # Only damage to each of its copies is a reason to take an older backup. It must show twice, since
     # a prune moves data while it is read. A keeper that is away may have a whole copy.
     why=$(last_failure)
