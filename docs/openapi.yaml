@@ -198,6 +198,7 @@ components:
             - migration
             - bootstrap
             - manual
+            - deletion
         endedAt:
           type: string
           format: date-time

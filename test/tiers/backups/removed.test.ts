@@ -1,9 +1,7 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { scriptText } from "../../../components/remote/scripts";
 import { run } from "../../../components/shared/run";
 import { jsonIn } from "../../../operations/apps/backups";
 import { freePort } from "../../../operations/apps/podCommands";
@@ -168,35 +166,6 @@ describe("nfs-folder.py", () => {
       assert.match(ask("measure"), /"bytes": 10\d{5}\}/);
       ask("delete");
       assert.equal(bench.sh("ls apps; cat apps/notes-db/file"), "notes-db\nnotes.unused-1\nkept");
-    }),
-  );
-});
-
-describe("left-folders.sh", () => {
-  it(
-    "deletes one folder, sets it aside first, and does not take a missing disk for an empty one",
-    on((bench) => {
-      for (const name of ["lib.sh", "volumes.sh", "data-disk.sh"] as const)
-        writeFileSync(bench.path(name), scriptText(name));
-      const storage = "lib/rancher/k3s/storage";
-      bench.sh(`cp ${projectDirectory}/operations/apps/removed/left-folders.sh .
-      mkdir -p etc/systemd/system ${storage}/{pvc-1_apps_notes/busy,pvc-2_mariadb_mariadb/data/blog}`);
-      const onHost = (words: string, first = ":") =>
-        bench.sh(
-          `unshare --mount sh -ec 'mount --bind lib /var/lib; mount --bind etc /etc; mount -t tmpfs none /run; ${first}; bash ./left-folders.sh ${words}'`,
-        );
-      assert.match(onHost("measure pvc-1_apps_notes"), /^\d+$/);
-      assert.throws(() => onHost("delete pvc-1_apps_notes/.."), /is not the folder of a volume/);
-      const busy = `mount -t tmpfs none /var/${storage}/pvc-1_apps_notes/busy`;
-      assert.throws(() => onHost("delete pvc-1_apps_notes", busy), /rm: .*\/busy/);
-      const [rest = ""] = onHost("list").split("\n");
-      assert.match(rest, /^pvc-1_apps_notes\.unused-/);
-      onHost(`delete ${rest}`);
-      assert.equal(onHost("list"), "pvc-2_mariadb_mariadb/blog");
-      bench.sh(
-        "echo AssertPathIsMountPoint=/mnt/ssd >etc/systemd/system/var-lib-rancher-k3s.mount",
-      );
-      assert.throws(() => onHost("list"), /mount that disk/);
     }),
   );
 });

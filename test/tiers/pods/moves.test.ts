@@ -47,12 +47,12 @@ const apps = (node: string, volume = {}, serverNode = node) => ({
 
 const oddFiles = `cd /data; mkdir -p odd/empty odd/cache; cd odd
 echo "Signature: 8a477f597d28d172789f06886806bc55" >cache/CACHEDIR.TAG
-head -c 20M /dev/urandom >"cache/a film"; echo key >key; chmod 600 key; ln key again; ln -s key link`;
+head -c 21000000 /dev/urandom >"cache/a film"; echo key >key; chmod 600 key; ln key again; ln -s key link`;
 
 const tree = () =>
   inApp(
     "counter",
-    'cd /data/odd; { find . -printf "%p %y %m %U %n %Ts\\n"; find . -type f -exec sha256sum {} +; } | sort',
+    'cd /data/odd; { find . -exec stat -c "%n %F %a %u %h %Y" {} +; find . -type f -exec sha256sum {} +; } | sort',
   );
 
 const oldCopies = async (host: string) =>

@@ -225,3 +225,34 @@ describe("benchmark.sh", () => {
     }),
   );
 });
+
+describe("left-folders.sh", () => {
+  it(
+    "deletes one folder, sets it aside first, and does not take a missing disk for an empty one",
+    onHost((host) => {
+      const storage = "/var/lib/rancher/k3s/storage";
+      host.sh(
+        `mkdir -p ${storage}/pvc-1_apps_notes/files ${storage}/pvc-2_mariadb_mariadb/data/blog`,
+      );
+      const run = (...words: string[]) =>
+        succeeded(host.operate("apps/removed/left-folders.sh", words)).trim();
+      assert.match(run("measure", "pvc-1_apps_notes"), /^\d+$/);
+      assert.throws(() => run("delete", "pvc-1_apps_notes/.."), /is not the folder of a volume/);
+      host.standIn(
+        "rm",
+        'case $* in *unused*) echo "rm: I/O error"; exit 1 ;; esac; exec /usr/bin/rm "$@"',
+      );
+      assert.throws(() => run("delete", "pvc-1_apps_notes"), /rm: I\/O error/);
+      host.standIn("rm", 'exec /usr/bin/rm "$@"');
+      const [rest = ""] = run("list").split("\n");
+      assert.match(rest, /^pvc-1_apps_notes\.unused-/);
+      run("delete", rest);
+      assert.equal(run("list"), "pvc-2_mariadb_mariadb/blog");
+      host.write(
+        "/etc/systemd/system/var-lib-rancher-k3s.mount",
+        "AssertPathIsMountPoint=/mnt/ssd\n",
+      );
+      assert.throws(() => run("list"), /mount that disk/);
+    }),
+  );
+});
