@@ -223,14 +223,16 @@ export class FakeCluster extends FakeServices {
       this.remove("pods", pod);
     if (own.length < replicas && (isRolling || old.length === 0))
       this.addPod(current, { "pod-template-hash": current.metadata.name });
-    const isComplete = available === replicas && old.length === 0;
+    // A ReplicaSet does not count a pod that is being deleted; see IsPodActive in Kubernetes.
+    const active = old.filter((pod) => !pod.metadata.deletionTimestamp);
+    const isComplete = available === replicas && active.length === 0;
     const stays = isNewest && live.status?.conditions?.[0]?.reason === "NewReplicaSetAvailable";
     const reason = isComplete || stays ? "NewReplicaSetAvailable" : "ReplicaSetUpdated";
     live.status = {
       conditions: [{ type: "Progressing", reason }],
       ...{
         observedGeneration: metadata.generation,
-        replicas: own.length + old.length,
+        replicas: own.length + active.length,
         updatedReplicas: own.length,
         availableReplicas: [...own, ...old].filter(isAvailable).length,
       },
