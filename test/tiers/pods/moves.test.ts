@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { storeImages } from "../../../lab/images/registry";
 import { inTurn } from "../support/order";
 import { counter, counterUrl, counts } from "./support/counter";
 import { inApp, placeOf } from "./support/diary";
@@ -11,11 +12,14 @@ import {
   command,
   deploy,
   kubectl,
+  lab,
   pulumi,
   up,
   writeApps,
 } from "./support/lab";
 import { oneServerIsUp } from "./support/oneServer";
+
+const replaces = { repository: "docker.io/example/servers", tag: "1" };
 
 /** The server is real. This script stands in for the entrypoint of its image. */
 const startPostgres = `if [ ! -s $PGDATA/PG_VERSION ]; then
@@ -29,18 +33,18 @@ const apps = (node: string, volume = {}, serverNode = node) => ({
   counter: {
     ...counter,
     node,
-    uses: ["store"],
-    environment: { VERSION: "1", PGHOST: "store", PGUSER: "postgres" },
+    uses: ["db"],
+    environment: { VERSION: "1", PGHOST: "db", PGUSER: "postgres" },
     volumes: { "/data": { size: "2Gi", ...volume } },
   },
-  store: {
-    image: counter.image,
+  db: {
+    image: `${replaces.repository}:${replaces.tag}`,
     command: ["sh", "-ec", startPostgres],
     node: serverNode,
     environment: { PGDATA: "/pg/data", POSTGRES_HOST_AUTH_METHOD: "trust" },
     health: { port: 5432 },
     volumes: { "/pg": { size: "1Gi" } },
-    user: 26,
+    user: 999,
     dump: "postgres",
   },
 });
@@ -89,6 +93,7 @@ describe("a volume whose place changes in the stack file", () => {
 
   before(async () => {
     await oneServerIsUp();
+    await storeImages(lab, [{ replaces, layers: ["mariadb", "databases"], entrypoint: [] }]);
     await deploy(apps("bramble-4"));
     await inApp("counter", oddFiles);
     files = await tree();
@@ -100,9 +105,9 @@ describe("a volume whose place changes in the stack file", () => {
     const said = await assertMoved("bramble-1", up);
     assert.match(
       said.slice(0, said.indexOf("Updating (")),
-      /counter-data \(2Gi, with 2\d MiB .*\) moves from bramble-4 to bramble-1; this stops counter, store/,
+      /counter-data \(2Gi, with 2\d MiB .*\) moves from bramble-4 to bramble-1; this stops counter, db/,
     );
-    assert.equal((await placeOf("store-pg")).node, "bramble-1");
+    assert.equal((await placeOf("db-pg")).node, "bramble-1");
     assert.equal((await oldCopies("bramble-4")).length, 1);
     await assertSettled();
   });

@@ -252,6 +252,7 @@ describe("left-folders.sh", () => {
         "/etc/systemd/system/var-lib-rancher-k3s.mount",
         "AssertPathIsMountPoint=/mnt/ssd\n",
       );
+      host.standIn("systemctl", "exit 1");
       assert.throws(() => run("list"), /mount that disk/);
     }),
   );
