@@ -185,5 +185,5 @@ async function savedSize(api: Api, claim: string): Promise<string[]> {
     .map((bytes) =>
       bytes < 2 ** 30 ? `${Math.ceil(bytes / 2 ** 20)} MiB` : `${(bytes / 2 ** 30).toFixed(1)} GiB`,
     )
-    .map((size) => `with ${size} in its last backup`);
+    .map((size) => `with ${size} used at its last backup`);
 }

@@ -44,13 +44,16 @@ umask 007
 
 note() { say "$*" | tee -a "$work/notes"; }
 
+# What the volume takes on its disk. The preview of a move reads that in the result of a backup.
+size_file=$backup/databases/.bramble-kilobytes
+
 # Usage: finish RESULT [TIME]
 finish() {
   jq -cn --arg result "$1" --arg time "${2:-}" --rawfile notes "$work/notes" --rawfile places "$work/places" --arg generation "${generation:-}" \
-    --arg missing "$([ ! -e "$missing" ] || say yes)" --arg bytes "${saved_bytes:-}" \
+    --arg missing "$([ ! -e "$missing" ] || say yes)" --arg size "$([ ! -e "$size_file" ] || cat "$size_file")" \
     '{$result, $time, notes: [$notes | split("\n")[:-1][:8][] | .[:400]]}
     + if $time != "" and $places != "" then {generation: ($generation | tonumber), places: ($places | split("\n")[:-1])} else {} end
-    + if $bytes == "" then {} else {bytes: ($bytes | tonumber)} end
+    + if $size == "" then {} else {bytes: (($size | tonumber) * 1024)} end
     + if $missing == "" then {} else {isIncomplete: true} end' >"$result_file"
   [ "$1" != failed ] || exit 1
   exit 0
@@ -120,7 +123,7 @@ save_plain() {
 }
 
 # Does what databases.py does for a regular backup, so that a restore knows the room that sparse files need.
-measure() { mkdir -p "$backup/databases" && kilobytes_in "$config" >"$backup/databases/.bramble-kilobytes"; }
+measure() { mkdir -p "$backup/databases" && kilobytes_in "$config" >"$size_file"; }
 
 # As in databases.py, a volume that is full is saved without a mark.
 leave_mark() {

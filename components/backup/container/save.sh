@@ -95,7 +95,6 @@ save_to() {
     run --quiet forget "$first" >/dev/null 2>&1 || true
   fi
   saved=$made
-  saved_bytes=$(jq -Rr 'fromjson? | .total_bytes_processed // empty' "$work/summary")
   case $ACTION in save | checkpoint | safety) say "$RESTIC_REPOSITORY" >>"$work/places" ;; esac
 }
 

@@ -11,13 +11,12 @@ export LC_ALL=C
 
 fail() { printf '%s\n' "$*" >&2 && exit 1; }
 
-# Runs a command on the entries of the volume that a backup has.
-on_entries() { find . -mindepth 1 -maxdepth 1 ! -name lost+found ! -name '.before-restore-*' -exec "$@" {} +; }
-
-# The app runs, so files vanish meanwhile. The restore looks for room again, with the exact size.
-kilobytes() { on_entries du -sk 2>/dev/null | awk '{sum += $1} END {printf "%.0f\n", sum}'; }
-
+# Runs find over the files of the volume that a backup has.
 find_in_entries() { find . -mindepth 1 \( -path ./lost+found -o -path './.before-restore-*' \) -prune -o "$@"; }
+
+# BusyBox's du takes quadratic time for hard links. The app runs, so files vanish meanwhile; the
+# restore looks for room again, with the exact size. Usage: kilobytes FIND...
+kilobytes() { "$@" -exec stat -c '%i %b' {} + 2>/dev/null | sort -u | awk '{sum += $2} END {printf "%.0f\n", sum / 2}'; }
 
 # Only a try tells whether a file can be read, because a NAS may map users. As for a backup, the
 # shell history of another user does not count.
@@ -29,19 +28,19 @@ first_unreadable() {
 
 measure() {
   local entries denied result=unchanged owners=false caches=false
-  entries=$(on_entries echo) || fail "the volume cannot be read"
+  entries=$(find_in_entries -prune -print) || fail "the volume cannot be read"
   [ -n "$entries" ] || result=empty
   denied=$(first_unreadable)
   [ -z "$denied" ] || fail "user $(id -u) cannot read $denied: give it to that user, or delete it"
   [ -z "$(find_in_entries ! -user 0 -print 2>/dev/null | head -n 1)" ] || owners=true
   [ -z "$(find_in_entries -name CACHEDIR.TAG -print 2>/dev/null | head -n 1)" ] || caches=true
-  printf '{"result":"%s","kilobytes":%s,"hasOwners":%s,"hasCaches":%s}\n' "$result" "$(kilobytes)" "$owners" "$caches" >"${RESULT_FILE:-/dev/termination-log}"
+  printf '{"result":"%s","kilobytes":%s,"hasOwners":%s,"hasCaches":%s}\n' "$result" "$(kilobytes find_in_entries)" "$owners" "$caches" >"${RESULT_FILE:-/dev/termination-log}"
 }
 
 # RESERVE is the percentage of the disk that stays free. What an earlier try has copied counts as room.
 check() {
   local free probe=.before-restore-probe
-  free=$(df -Pk . | awk -v reserve="$2" -v copied="$(du -sk . | cut -f 1)" \
+  free=$(df -Pk . | awk -v reserve="$2" -v copied="$(kilobytes find .)" \
     'END {free = $(NF - 2) + copied - ($(NF - 3) + $(NF - 2)) * reserve / 100; printf "%.0f\n", (free > 0 ? free : 0)}')
   [ "$1" -le "$free" ] || fail "it needs $((($1 + 1023) / 1024)) MiB, and there is room for $((free / 1024)) MiB: free space there, or choose another place"
   rm -f "$probe"

@@ -273,13 +273,22 @@ describe("a volume that is emptied", () => {
 
 describe("the checkpoint of a volume that moves", () => {
   it(
-    "has its caches and its size, and is restored over its draft",
+    "is as large as a regular backup reports, although that leaves the caches out",
+    onExt4((bench) => {
+      bench.sh(`cd $V; mkdir cache; ${random("2M", "cache/file")}
+        echo 'Signature: 8a477f597d28d172789f06886806bc55' >cache/CACHEDIR.TAG`);
+      bench.succeeds("save");
+      assert.equal(bench.sh("jq '.bytes / 1048576 | round' tmp/result"), "2");
+    }),
+  );
+
+  it(
+    "has its caches, and is restored over its draft",
     onExt4((bench) => {
       bench.sh(`cd $V; mkdir cache; ${random("2M", "cache/file")}
         echo 'Signature: 8a477f597d28d172789f06886806bc55' >cache/CACHEDIR.TAG`);
       const more = { WITH_CACHES: "yes" };
       const { generation = 0 } = bench.succeeds("checkpoint", more);
-      assert.equal(bench.sh("jq '.bytes / 1024 | floor' tmp/result"), "2048");
       checkpoint(bench, "echo last >entries", more);
       const wanted = tree(bench);
       bench.lose();
