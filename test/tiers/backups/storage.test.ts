@@ -173,7 +173,7 @@ describe("the backup jobs with real servers", () => {
         [],
       );
 
-      asApp("chmod u+w shelf; find . -mindepth 1 -delete");
+      asApp("chmod u+w shelf .before-restore-*/shelf; find . -mindepth 1 -delete");
       jobs.succeeds("fill");
       assert.equal(files(), wanted);
       if (kind !== "a local disk")
