@@ -61,15 +61,6 @@ describe("what a change of Bramble's own program is said to do", () => {
     assert.deepEqual(difference(own, own).byHand, []);
   });
 
-  it("loses nothing with a volume of an own app that becomes shared", async () => {
-    const file = (shared: boolean) => ({
-      apps: { notes: { image: "acme/notes:1", volumes: { "/data": { size: "1Gi", shared } } } },
-    });
-    const found = await changed({ ...ownCluster, ...file(false) }, file(true));
-    assert.ok(found.changed.some(({ resource }) => resource.name === "notes-data"));
-    assert.deepEqual(found.losses, []);
-  });
-
   it("loses the traces with their claim", async () => {
     const { losses } = await from({ platform: { tracing: { enabled: false } } });
     assert.deepEqual(losses, [

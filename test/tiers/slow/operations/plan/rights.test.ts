@@ -70,7 +70,7 @@ describe("the consequences of a change to an app's volumes", () => {
     }
   });
 
-  it("are a retained claim when it gets another name, and a loss with another class", async () => {
+  it("are a retained claim when it gets another name, and no loss when it moves", async () => {
     const before = await notes({ volumes: data() });
     const changed = async (more: object) =>
       difference(before, await notes({ volumes: data(more) }));
@@ -81,7 +81,10 @@ describe("the consequences of a change to an app's volumes", () => {
     );
     assert.match(renderDifference(renamed, "main"), /^- \w+ notes-data: retained, /m);
     assert.match(renderMarkdown(renamed, "main"), /^- `\w+ notes-data`: retained, /m);
-    const { losses } = await changed({ storageClass: "fast" });
-    assert.match(losses.join(), /^notes-data: a claim cannot be changed/);
+    for (const place of [{ storageClass: "fast" }, { shared: true }]) {
+      const moved = await changed(place);
+      assert.ok(moved.changed.some(({ resource }) => resource.name === "notes-data"));
+      assert.deepEqual(moved.losses, []);
+    }
   });
 });
