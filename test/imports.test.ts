@@ -48,7 +48,9 @@ function wrongChains(
 
 /** The folders of `components/`, from the bottom up. Each imports only those before it. */
 const componentOrder = `shared engine remote cluster host k3s namespace ingress gitops app backup
-  appNamespace helm platform ownApps media ops workloads alerting capacity volumeMoves dataChecks`.split(/\s+/);
+  appNamespace helm platform ownApps media ops workloads alerting capacity volumeMoves dataChecks`.split(
+  /\s+/,
+);
 
 const levelOf = (file: string) =>
   componentOrder.findIndex((folder) => file.startsWith(`components/${folder}/`));

@@ -25,7 +25,10 @@ const fixes: readonly (readonly [says: RegExp, fix: string])[] = [
   [/^Pulling image/, "the download is slow, and goes on: run this again"],
   [/was evicted/, "its host lacks disk space or memory, or was drained: bramble doctor"],
   [/OOMKilled/, "it needs more memory: raise `resources.memory`"],
-  [/(secret|configmap|persistentvolumeclaim) \S+ not found|find key/, "run pulumi up: it creates what is missing"],
+  [
+    /(secret|configmap|persistentvolumeclaim) \S+ not found|find key/,
+    "run pulumi up: it creates what is missing",
+  ],
   [/exceeded quota/, "raise the namespace's quota in bramble:platform.namespaces.quotas"],
   [/volume node affinity|Node is not ready/, "its host is away or full: bramble cluster status"],
   [/Insufficient (cpu|memory)/, "no host has that much free: lower `resources`, or add a host"],

@@ -113,7 +113,9 @@ describe("a folder that goes into a volume, with receive.py and folder.sh", () =
     it(
       `continues within a file that a ${where} could not read to its end`,
       on(async (bench) => {
-        bench.sh("mkdir from; seq 9 >from/a; head -c 5000000 /dev/urandom >from/b; cp -p from/b whole");
+        bench.sh(
+          "mkdir from; seq 9 >from/a; head -c 5000000 /dev/urandom >from/b; cp -p from/b whole",
+        );
         const source = sourceOf(bench.path("from"));
         await assert.rejects(
           send(bench, { source, afterPlan: "truncate -s 3000000 from/b" }),

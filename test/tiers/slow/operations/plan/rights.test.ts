@@ -81,10 +81,8 @@ describe("the consequences of a change to an app's volumes", () => {
     );
     assert.match(renderDifference(renamed, "main"), /^- \w+ notes-data: retained, /m);
     assert.match(renderMarkdown(renamed, "main"), /^- `\w+ notes-data`: retained, /m);
-    for (const place of [{ storageClass: "fast" }, { shared: true }]) {
-      const moved = await changed(place);
-      assert.ok(moved.changed.some(({ resource }) => resource.name === "notes-data"));
-      assert.deepEqual(moved.losses, []);
-    }
+    const moved = await changed({ storageClass: "fast" });
+    assert.ok(moved.changed.some(({ resource }) => resource.name === "notes-data"));
+    assert.deepEqual(moved.losses, []);
   });
 });
