@@ -9,11 +9,17 @@ export const hasLab = existsSync(join(__dirname, "..", "lab"));
 const labCommand = (name: string, description: string, ...examples: readonly string[]) =>
   command(name, description, ...examples).option("--name <name>", "the lab", "bramble-lab");
 
+async function asRoot(name: string, work: () => Promise<number>): Promise<number> {
+  return (await import("../lab/sudo.ts")).asRoot(name, work);
+}
+
 const up = labCommand(
   "up",
   "start four throw-away hosts on this machine, and deploy the stack `local` to them",
   "lab up",
+  "lab up --small",
 )
+  .option("--small", "only two hosts, without the media apps, monitoring, logs, traces and Argo CD")
   .addOption(
     new Option(
       "--engine <engine>",
@@ -45,24 +51,40 @@ const up = labCommand(
     ).env("BRAMBLE_LAB_PLUGINS"),
   )
   .action(
-    action(async ({ name, engine, k3s, k3sDirectory, charts, plugins, full }) => {
-      const { labUp } = await import("../lab/lab.ts");
-      return labUp({ name, engine, k3s, k3sDirectory, mirror: charts, plugins, full });
-    }),
+    action(({ name, engine, k3s, k3sDirectory, charts, plugins, full, small }) =>
+      asRoot(name, async () => {
+        const { labUp } = await import("../lab/lab.ts");
+        return labUp({
+          name,
+          engine,
+          k3s,
+          k3sDirectory,
+          mirror: charts,
+          plugins,
+          full,
+          oneServer: small,
+          isForUser: true,
+        });
+      }),
+    ),
   );
 
 const down = labCommand("down", "remove the lab and everything in it", "lab down").action(
-  action(async ({ name }) => {
-    const { labDown } = await import("../lab/lab.ts");
-    return labDown(name);
-  }),
+  action(({ name }) =>
+    asRoot(name, async () => {
+      const { labDown } = await import("../lab/lab.ts");
+      return labDown(name);
+    }),
+  ),
 );
 
 const status = labCommand("status", "show the lab's nodes and apps", "lab status").action(
-  action(async ({ name }) => {
-    const { labStatus } = await import("../lab/lab.ts");
-    return labStatus(name);
-  }),
+  action(({ name }) =>
+    asRoot(name, async () => {
+      const { labStatus } = await import("../lab/lab.ts");
+      return labStatus(name);
+    }),
+  ),
 );
 
 const run = labCommand(
@@ -75,10 +97,12 @@ const run = labCommand(
   .argument("<command...>")
   .passThroughOptions()
   .action(
-    action(async (words, { name }) => {
-      const { runCommandInLab } = await import("../lab/command.ts");
-      return runCommandInLab(name, words);
-    }),
+    action((words, { name }) =>
+      asRoot(name, async () => {
+        const { runCommandInLab } = await import("../lab/command.ts");
+        return runCommandInLab(name, words);
+      }),
+    ),
   );
 
 export const lab = command("lab", "a whole cluster on one Linux machine, to try and test", "lab up")

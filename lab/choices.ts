@@ -22,8 +22,10 @@ export interface LabOptions {
   readonly plugins?: string | undefined;
   /** Uses the lab's own images, also with a k3s release and internet access. */
   readonly ownImages?: true;
-  /** Leaves out the other servers and the media stack, for tests that need neither. */
-  readonly oneServer?: true;
+  /** Leaves out the other servers and the media stack: `--small`. */
+  readonly oneServer?: true | undefined;
+  /** Set by the command line. Tests know their machine, and keep the whole lab in one folder. */
+  readonly isForUser?: true;
   /** Also runs the parts of the platform that take long to build, where their images cannot be had. */
   readonly full?: boolean | undefined;
 }

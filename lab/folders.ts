@@ -1,5 +1,6 @@
+import { lstatSync, readlinkSync } from "node:fs";
 import { homedir } from "node:os";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 
 /** The cache that outlives labs and checkouts: `$XDG_CACHE_HOME/bramble` or `~/.cache/bramble`. */
 export function cacheFolder(): string {
@@ -19,7 +20,12 @@ export function labFolder(lab: string): string {
   return join(process.env.BRAMBLE_LAB_HOME ?? join(cacheFolder(), "labs"), lab);
 }
 
+/** The stack's folder, or a link to it if it is in the home folder of an ordinary user. */
+export const stackLink = (lab: string): string => join(labFolder(lab), "stack");
+
 /** The folder of the lab's stack file and Pulumi state. */
 export function stackFolder(lab: string): string {
-  return join(labFolder(lab), "stack");
+  const path = stackLink(lab);
+  const isLink = lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() === true;
+  return isLink ? resolve(labFolder(lab), readlinkSync(path)) : path;
 }

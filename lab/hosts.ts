@@ -8,6 +8,7 @@ import { isDeepStrictEqual } from "node:util";
 import { outputOf, run } from "../components/shared/run";
 import { cacheFolder, labFolder } from "./folders";
 import { fullOutputOf } from "./programs";
+import { userFolder } from "./userFiles";
 import { projectDirectory } from "../operations/lib/ownPackage";
 
 /** The settings of a lab host. */
@@ -85,7 +86,16 @@ export function onPath(program: string): boolean {
   return (process.env["PATH"] ?? "").split(":").some((path) => existsSync(join(path, program)));
 }
 
+/** Debian leaves these folders out of an ordinary user's PATH, which sudo may have been given. */
+export function addSystemFolders(): void {
+  const folders = (process.env["PATH"] ?? "").split(":");
+  process.env["PATH"] = [...new Set([...folders, "/usr/local/sbin", "/usr/sbin", "/sbin"])].join(
+    ":",
+  );
+}
+
 function missingPackages(): string[] {
+  addSystemFolders();
   const missing = Object.entries(packages)
     .filter(([program]) => !onPath(program))
     .map(([, name]) => name);
@@ -200,11 +210,15 @@ function firstProcess(lab: string, name: string): number | undefined {
   }
 }
 
+/** Names of the lab's hosts, whether they run or not. */
+export function hostNames(lab: string): string[] {
+  const folder = join(labFolder(lab), "hosts");
+  return existsSync(folder) ? readdirSync(folder).sort() : [];
+}
+
 /** Names of the lab's running hosts. */
 export function running(lab: string): string[] {
-  const folder = join(labFolder(lab), "hosts");
-  const names = existsSync(folder) ? readdirSync(folder).sort() : [];
-  return names.filter((name) => firstProcess(lab, name) !== undefined);
+  return hostNames(lab).filter((name) => firstProcess(lab, name) !== undefined);
 }
 
 function saveSpec(lab: string, spec: LabHostSpec): void {
@@ -287,7 +301,9 @@ export async function up(lab: string, specs: readonly LabHostSpec[]): Promise<La
 
 /** Deletes a lab: its processes, cgroups, network and files. Only the cache is kept. */
 export async function down(lab: string): Promise<void> {
+  const ofUser = userFolder(lab);
   await script("down.sh", "down", lab, labFolder(lab));
+  if (ofUser !== undefined) rmSync(ofUser, { recursive: true, force: true });
 }
 
 /** Lists what is left of a lab on this machine, one per line; empty after `down`. */

@@ -24,6 +24,8 @@ import { buildLayers, registryUrl, startRegistry } from "./images/registry";
 import type { LabRequest } from "./run";
 import { startPage } from "./services";
 import { labHostSpecs, type LabOverrides, labStack } from "./settings";
+import { hasOneServer } from "./size";
+import { placeStack } from "./userFiles";
 import { buildStandin, standinRequirements } from "./standin";
 import { buildMirror } from "./charts/charts";
 import { buildTools, toolsFolder, toolsProgress } from "./goPrograms";
@@ -92,16 +94,18 @@ export async function labUp(
   { name: lab, ...options }: LabOptions & { readonly name: string },
   program?: string,
 ): Promise<number> {
+  const oneServer = hasOneServer(lab, options.oneServer);
   await installMissingPackages((line) => process.stdout.write(`${line}\n`));
   refuse(requirements());
   const started = Date.now();
-  const choices = await choose(options);
+  const choices = await choose({ ...options, oneServer });
   const isRelease = choices.k3s === "release";
   const { ownImages, chartsFolder, full } = choices;
   const compiles = ownImages || choices.engine === "built";
   if (compiles) refuse(standinRequirements());
   refuseWithoutState(lab);
   lock(lab);
+  if (options.isForUser) placeStack(lab);
   const parts = renderTable(`Lab ${lab}: stack local`, ["part", "what"], choices.parts);
   process.stdout.write(`${parts}\n`);
 
@@ -121,7 +125,7 @@ export async function labUp(
     step.end(`${name}: ${seconds.toFixed(1)} s`);
     return result;
   };
-  const { k3sDirectory, oneServer } = options;
+  const { k3sDirectory } = options;
   const images = imagesFor(readStackConfig(labStack), full);
   const deploymentSeconds = ownImages
     ? usualSeconds[full ? "full" : "deployment"]
