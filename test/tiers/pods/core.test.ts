@@ -29,7 +29,7 @@ import {
 } from "./support/lab";
 import { assertUpdatesInPlace, keys, releasedProgram } from "./support/release";
 
-const release = "0916872";
+const release = "7828f83";
 
 describe(`a stack of the last release, ${release}`, () => {
   let password: string;
