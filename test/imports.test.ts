@@ -1,34 +1,9 @@
 import assert from "node:assert/strict";
-import { readdirSync, readFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { readdirSync } from "node:fs";
+import { join } from "node:path";
+import { files, importsOf } from "./support/imports";
 
 const root = join(__dirname, "..");
-
-const folders = "catalogue cli components config lab operations policy stacks test tools".split(
-  " ",
-);
-
-const files = new Set(
-  [
-    ...readdirSync(root),
-    ...folders.flatMap((folder) =>
-      readdirSync(join(root, folder), { recursive: true, encoding: "utf8" }).map((name) =>
-        join(folder, name),
-      ),
-    ),
-  ].filter((name) => name.endsWith(".ts")),
-);
-
-/** The project's files that a file imports. Types and lazy imports count too. */
-function importsOf(file: string): string[] {
-  const text = readFileSync(join(root, file), "utf8");
-  return [...text.matchAll(/\b(?:from |import |import\(|require\()"(\.[^"]*)"/g)].flatMap(
-    ([, name = ""]) => {
-      const path = join(dirname(file), name);
-      return [path, `${path}.ts`, join(path, "index.ts")].find((one) => files.has(one)) ?? [];
-    },
-  );
-}
 
 /** Follows all imports from some files, and returns each chain that ends in a wrong import. */
 function wrongChains(

@@ -64,14 +64,14 @@ describe("the slots of a commit", () => {
     assert.ok(Math.max(...minutes) <= 75, `minutes of the turns: ${minutes.join(", ")}`);
   });
 
-  it("have each slot but the emulated host within 25 commits", () => {
+  it("have each slot but the emulated hosts within 27 commits", () => {
     const runs = plannedRuns();
-    assert.ok(runs.length <= 25, `${runs.length} commits`);
+    assert.ok(runs.length <= 27, `${runs.length} commits`);
     // .ci/run runs the tier `slow` at every commit.
     const planned = [...slotsNamed("slow"), ...runs.flat()];
     const never = slots.filter((slot) => !planned.includes(slot)).map(({ name }) => name);
-    assert.deepEqual(never, ["vm"]);
-    assert.equal(planned.length, slots.length - 1);
+    assert.deepEqual(never, ["vm", "laptop"]);
+    assert.equal(planned.length, slots.length - never.length);
   });
 });
 

@@ -1,38 +1,54 @@
-import { execFileSync } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { down } from "../../lab/hosts";
 import { renderTable } from "../../operations/lib/table";
 import { runMain } from "../../operations/lib/terminal";
+import { slotsFor } from "./changed";
+import { changedPaths, commitCount, recentPaths } from "./history";
 import { type Outcome, runFiles } from "./runFiles";
 import { type Slot, slots, slotsNamed } from "./slots";
 import { type Tier, tiers } from "./tiers";
-import { longestFirst, needsLab, plannedRuns } from "./turns";
+import { allowedMinutes, choose, longestFirst, needsLab } from "./turns";
 
 const usage = `usage: npm run tier -- <tier or slot>... [--grep TEXT] [--keep]
-  all        every slot
-  chosen     the slots of this commit
-  --list     prints their names, and runs nothing
-  --prepare  builds the programs that they need, and runs nothing
-  --grep     only tests whose name holds TEXT; may be repeated
-  --keep     leaves the last lab as the tests left it
+  all                 every slot
+  changed [REVISION]  the slots that test what has changed since REVISION. Default: what is not
+                      committed or not pushed, or else the last commit
+  chosen [REVISION]   as many of those as fit in a run of .ci/run, and others in turn
+  --list              prints their names, and runs nothing
+  --prepare           builds the programs that they need, and runs nothing
+  --grep              only tests whose name holds TEXT; may be repeated
+  --keep              leaves the last lab as the tests left it
 tiers: ${Object.keys(tiers).join(" ")}
 slots: ${slots.map(({ name }) => name).join(" ")}`;
 
 /** Minutes after which a step counts as hung. Far more than it takes: this is no test of speed. */
 const limits = { prepare: 45, of: ({ minutes }: Slot) => 15 + 2 * minutes };
 
-function named(word: string): readonly Slot[] {
-  if (word === "all") return slots;
-  if (word === "chosen") {
-    const commits = execFileSync("git", ["rev-list", "--count", "HEAD"], { encoding: "utf8" });
-    const runs = plannedRuns();
-    return runs[Number(commits) % runs.length] ?? [];
+const namesOf = (some: readonly Slot[]) => some.map(({ name }) => name).join(" ");
+
+function chosenSince(revision?: string): readonly Slot[] {
+  const changes = [changedPaths(".", revision), revision === undefined ? recentPaths(".") : []];
+  const { concerned, inTurn, leftOut } = choose(changes.flatMap(slotsFor), commitCount("."));
+  // Standard output has only the names, because scripts read them.
+  console.error(`for the change: ${namesOf(concerned) || "none"}`);
+  console.error(`in turn: ${namesOf(inTurn) || "none"}`);
+  if (leftOut.length > 0)
+    console.error(`left out, to stay within ${allowedMinutes} minutes: ${namesOf(leftOut)}`);
+  return [...concerned, ...inTurn];
+}
+
+function named([word, ...rest]: readonly string[]): readonly Slot[] {
+  if (word === undefined) return [];
+  if (word === "changed" || word === "chosen") {
+    const revision = slotsNamed(rest[0] ?? "").length === 0 ? rest.shift() : undefined;
+    const found = word === "chosen" ? chosenSince(revision) : slotsFor(changedPaths(".", revision));
+    return [...found, ...named(rest)];
   }
-  const found = slotsNamed(word);
+  const found = word === "all" ? slots : slotsNamed(word);
   if (found.length === 0) throw new Error(usage);
-  return found;
+  return [...found, ...named(rest)];
 }
 
 const stopped = new AbortController();
@@ -140,8 +156,12 @@ runMain(async (argv) => {
     },
   });
   if (words.length === 0) throw new Error(usage);
-  const chosen = [...new Set(words.flatMap(named))];
-  console.log(`${options.list ? "" : "slots: "}${chosen.map(({ name }) => name).join(" ")}`);
+  const chosen = [...new Set(named(words))];
+  if (chosen.length === 0) {
+    console.error("no slot tests what has changed: npm test is enough");
+    return 0;
+  }
+  console.log(`${options.list ? "" : "slots: "}${namesOf(chosen)}`);
   if (options.list) return 0;
   if (options.prepare) {
     for (const slot of chosen) await prepare(slot, false);

@@ -76,6 +76,8 @@ export const slots: readonly Slot[] = [
     maySkip: reasons.map(([, reason]) => new RegExp(reason)),
   }),
   of("pods")("from-6031f2a", 20, "from-6031f2a"),
+  of("pods")("from-0916872", 20, "from-0916872"),
+  of("pods")("tutorial", 25, "tutorial"),
   of("pods")("slow-api", 12, "slow-api"),
   oneServer("lost-data", 40, "lost-data", {
     formerly: ["dead-host", "found-data", "rebuilt-host", "removal", "waiting"],
@@ -152,6 +154,7 @@ export const slots: readonly Slot[] = [
   of("edge")("edge-hosts", 17, "hosts"),
   of("edge")("gitops", 20, "gitops", { formerly: ["rollouts"] }),
   of("vm")("vm", 25, "host"),
+  of("vm")("laptop", 25, "laptop"),
   of("lab")("lab", 4, "hosts standin uplink"),
   of("backups")("backup-jobs", 27, "mariadb model places repositories reuse sequences volumes"),
   of("backups")("storage", 32, "storage"),

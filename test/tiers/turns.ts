@@ -3,7 +3,7 @@ import { type SetUp, type Slot, slotsNamed } from "./slots";
 import { type Tier, tiers } from "./tiers";
 
 /**
- * Commits take these in turn. The list is fixed, so that a change of a slot's minutes lets no slot miss
+ * Commits take these in turn, in the time that their own slots leave. The list is fixed, so that a change of a slot's minutes lets no slot miss
  * its turn. If a turn grows too long, test/slots.test.ts says so: move a slot to another.
  */
 const turns = [
@@ -32,6 +32,8 @@ const turns = [
   "everything homelab",
   "from-3d67fa1 cuts-install destinations chores",
   "cuts-hosts cuts-restore bastion",
+  "tutorial",
+  "from-0916872",
 ];
 
 export const plannedRuns = (): Slot[][] => turns.map((turn) => turn.split(" ").flatMap(slotsNamed));
@@ -55,4 +57,35 @@ export function plannedMinutes(run: readonly Slot[]): number {
   for (const { minutes } of longestFirst(run.filter((slot) => !needsLab(slot))))
     [shorter, longer] = [Math.min(shorter + minutes, longer), Math.max(shorter + minutes, longer)];
   return [...serial].reduce((sum, step) => sum + (step?.minutes ?? 0), baseMinutes + longer);
+}
+
+/** What a run of `.ci/run` is planned to take at most. */
+export const allowedMinutes = 75;
+
+export interface Choice {
+  readonly concerned: readonly Slot[];
+  readonly inTurn: readonly Slot[];
+  /** The slots that the change concerns, and for which there is no time. */
+  readonly leftOut: readonly Slot[];
+}
+
+/**
+ * Takes each slot of a change that still fits, and then those of this commit's turn and the next ones.
+ *
+ * @param wanted the slots of the change, the most important first.
+ */
+export function choose(wanted: readonly Slot[], commits: number): Choice {
+  const runs = plannedRuns();
+  const turn = commits % runs.length;
+  const next = [...runs.slice(turn), ...runs.slice(0, turn)].flat();
+  // .ci/run runs the tier `slow` at every commit.
+  const own = new Set(wanted.filter(({ tier }) => tier !== "slow"));
+  const taken: Slot[] = [];
+  for (const slot of new Set([...own, ...next]))
+    if (plannedMinutes([...taken, slot]) <= allowedMinutes) taken.push(slot);
+  return {
+    concerned: taken.filter((slot) => own.has(slot)),
+    inTurn: taken.filter((slot) => !own.has(slot)),
+    leftOut: [...own].filter((slot) => !taken.includes(slot)),
+  };
 }
