@@ -2,7 +2,7 @@ import { writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { run } from "../components/shared/run";
-import { readStackConfig } from "../operations/lib/stackFile/read";
+import { readStackConfig, stackFilePath } from "../operations/lib/stackFile/read";
 import { runMain } from "../operations/lib/terminal";
 import { kubeconfigFile, type LabApp, listApps, listNodes } from "./cluster";
 import { messagesFile } from "./full/receiver";
@@ -30,6 +30,7 @@ export interface LabRequest {
   readonly overrides: LabOverrides;
   /** See `configureStack`. */
   readonly program: string | undefined;
+  readonly keepEdits?: boolean | undefined;
 }
 
 const runningSeconds = 300;
@@ -150,7 +151,12 @@ async function up(request: LabRequest): Promise<number> {
     const began = Date.now();
     const stack = await stackOf(lab);
     const overrides = { ...request.overrides, generations: labGenerations(lab) };
-    await configureStack(stack, labConfig(overrides, sshKeyPath(lab)), request.program);
+    await configureStack(
+      stack,
+      labConfig(overrides, sshKeyPath(lab)),
+      request.program,
+      request.keepEdits,
+    );
     const changes = [...request.done, ...(await deploy(stack, progress))];
     const deployed = ["pulumi up", (Date.now() - began) / 1000] as const;
     const outputs = await pulumi(stack, ["stack", "output", "--json", "--show-secrets"]);
@@ -180,6 +186,7 @@ async function up(request: LabRequest): Promise<number> {
         ? [`The password of ${user}: ./bramble lab run${named} secrets show ingressPassword`]
         : []),
       ...(overrides.workloads === "full" ? [`Alerts arrive in ${messagesFile(lab)}`] : []),
+      `The stack file: ${stackFilePath(stack.name, stack.folder)}`,
       `The apps: ${pageAddress(lab)}\n`,
     ];
     process.stdout.write(lines.join("\n"));

@@ -69,14 +69,11 @@ function kubeletArguments(): string[] {
 
 const off = { enabled: false };
 
+/** The parts of the platform that a small lab leaves out, because they need the most memory. */
+const largeParts = { monitoring: off, logging: off, tracing: off, argocd: off };
+
 /** The parts of the platform whose programs a plain lab does not have. */
-export const unpackaged = {
-  certManager: off,
-  monitoring: off,
-  logging: off,
-  tracing: off,
-  argocd: off,
-};
+export const unpackaged = { certManager: off, ...largeParts };
 
 const tagged = ({ tag }: { readonly tag: string }) => ({ values: { image: { tag } } });
 
@@ -143,6 +140,7 @@ export function labConfig(overrides: LabOverrides, sshKeyFile: string): InProces
     ...(hasIngress && { apps: { guestbook } }),
     ...(charts && { charts: { mirror: charts } }),
     ...(oneServer && { media: off }),
+    ...(oneServer && workloads === "all" && { platform: largeParts }),
   };
   const wanted = mergeValues(values, changes[workloads]);
   const before = Object.fromEntries(

@@ -56,6 +56,14 @@ describe("lab/settings", () => {
     assert.ok(hasAppBackups(config) && hasSnapshotCopies(config));
   });
 
+  it("has certificates but no monitoring in a small lab with real images", () => {
+    const { config } = configOf({ ...overrides, workloads: "all", oneServer: true });
+    assert.ok(config);
+    const { certManager, monitoring, logging, tracing, argocd } = config.platform;
+    assert.ok(certManager.enabled);
+    assert.ok([monitoring, logging, tracing, argocd].every(({ enabled }) => !enabled));
+  });
+
   it("hands the SSH key over as a secret only", () => {
     const { config, secretKeys } = labConfig(overrides, join(folder, "key"));
     assert.deepEqual(secretKeys, ["bramble:sshPrivateKey"]);
