@@ -108,6 +108,15 @@ export const serviceImages = {
   },
 } satisfies Record<string, LabImage>;
 
+/** The calendar server of the tutorial, with the user and the paths of its makers' image. */
+export const tutorialImage: LabImage = {
+  replaces: { repository: "ghcr.io/kozea/radicale", tag: "3.9.3" },
+  // The layer `backup` has Python.
+  layers: [...alpine, "backup", "radicale"],
+  entrypoint: ["python3", "-m", "radicale"],
+  config: { Cmd: ["--hosts", "0.0.0.0:5232,[::]:5232"], User: "1000", WorkingDir: "/app" },
+};
+
 /** {@link labImages}, with those of `lab up --full` or without. */
 export function baseImages(full = false): readonly LabImage[] {
   const more: readonly LabImage[] = full ? Object.values(fullImages) : [];
@@ -120,5 +129,5 @@ export function imagesFor(config: Config, full = false): readonly LabImage[] {
   const used: string[] = usedServices(config);
   if (extensionsOf(config, Object.keys(config.apps)).includes("vector")) used.push("pgvector");
   const wanted = Object.entries(serviceImages).filter(([name]) => used.includes(name));
-  return [...baseImages(full), ...wanted.map(([, image]) => image)];
+  return [...baseImages(full), tutorialImage, ...wanted.map(([, image]) => image)];
 }

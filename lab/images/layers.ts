@@ -154,13 +154,19 @@ function fromConda(...packages: readonly string[]): Recipe {
 
 /** Packages of PyPI, in /app. */
 function fromPyPi(...packages: readonly string[]): Recipe {
-  // For the Python of the layer `backup`, whichever this machine has.
+  // The packages run on the Python of the layer `backup`.
   const python = `--python-version=${shipped.python.programs.python}`;
   const options = ["--quiet", "--no-compile", "--only-binary=:all:", python];
   return {
     inputs: () => [options, packages],
-    fill: (root) =>
-      fullOutputOf("pip3", ["install", ...options, `--target=${root}/app`, ...packages]),
+    fill: async (root) => {
+      // This machine may have no pip, but it has micromamba.
+      const tools = join(root, "tools");
+      await condaFolder(tools, ...jobPackages.packages, "pip");
+      const install = ["-m", "pip", "install", ...options, `--target=${root}/app`, ...packages];
+      await fullOutputOf(join(tools, "bin/python3"), install);
+      rmSync(tools, { recursive: true });
+    },
   };
 }
 
