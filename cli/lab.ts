@@ -20,6 +20,7 @@ const up = labCommand(
   "lab up --small",
 )
   .option("--small", "only two hosts, without the media apps, monitoring, logs, traces and Argo CD")
+  .option("--ignore-memory", "start the lab although this machine has too little memory for it")
   .addOption(
     new Option(
       "--engine <engine>",
@@ -51,7 +52,7 @@ const up = labCommand(
     ).env("BRAMBLE_LAB_PLUGINS"),
   )
   .action(
-    action(({ name, engine, k3s, k3sDirectory, charts, plugins, full, small }) =>
+    action(({ name, engine, k3s, k3sDirectory, charts, plugins, full, small, ignoreMemory }) =>
       asRoot(name, async () => {
         const { labUp } = await import("../lab/lab.ts");
         return labUp({
@@ -63,6 +64,7 @@ const up = labCommand(
           plugins,
           full,
           oneServer: small,
+          ignoreMemory,
           isForUser: true,
         });
       }),
@@ -89,7 +91,7 @@ const status = labCommand("status", "show the lab's nodes and apps", "lab status
 
 const run = labCommand(
   "run",
-  "run pulumi or another bramble command against the lab's hosts",
+  "run pulumi, curl or another bramble command against the lab's hosts",
   "lab run pulumi preview",
   "lab run cluster drift",
   "lab run cluster drill failover bramble-1 --watch 15",

@@ -7,7 +7,7 @@ import { labFolder } from "./folders";
 import { modules, moduleVersion } from "./goPrograms";
 import { onPath } from "./hosts";
 import { condaVersions } from "./images/layers";
-import { canReachRelease } from "./k3s";
+import { whyNoRelease } from "./k3s";
 import { engineParts, type EngineSource, pluginsFolder } from "./pulumi/engine";
 
 /** Options of `bramble lab up`. */
@@ -26,6 +26,8 @@ export interface LabOptions {
   readonly oneServer?: true | undefined;
   /** Set by the command line. Tests know their machine, and keep the whole lab in one folder. */
   readonly isForUser?: true;
+  /** Starts the lab on a machine with less memory than it needs. */
+  readonly ignoreMemory?: true | undefined;
   /** Also runs the parts of the platform that take long to build, where their images cannot be had. */
   readonly full?: boolean | undefined;
 }
@@ -38,6 +40,8 @@ export interface Choices {
   readonly k3s: "release" | "stand-in";
   /** Whether the lab can reach the internet. */
   readonly uplink: boolean;
+  /** Why it cannot. */
+  readonly offline?: string | undefined;
   /** Whether nodes pull images that the lab assembled, because they cannot reach the real ones. */
   readonly ownImages: boolean;
   /** Whether these include monitoring, Argo CD, Jaeger, Gatus and metrics-server. */
@@ -105,18 +109,49 @@ function packagedParts(folder: string | undefined, full: boolean): Choices["part
 
 const asked = "as asked for";
 
+/** Whether the machine has internet access, and which k3s follows from that and from the options. */
+export interface Access {
+  /** Why it has none. */
+  readonly offline: string | undefined;
+  /** Why k3s is a stand-in, even with internet access. */
+  readonly standIn: string | undefined;
+}
+
+/**
+ * Asks the network, but not for a lab that exists: its k3s and images must not be exchanged because the
+ * laptop is in another place today.
+ */
+export async function accessOf(
+  options: LabOptions,
+  log: (line: string) => void,
+  lab?: string,
+): Promise<Access> {
+  const standIn = options.k3s === "stand-in" ? asked : undefined;
+  const asksForRelease = options.k3s === "release" || options.k3sDirectory !== undefined;
+  const kept = lab !== undefined && existsSync(choicesFile(lab)) ? keptChoices(lab) : undefined;
+  if (kept === undefined || (asksForRelease && kept.k3s === "stand-in")) {
+    const reason = await whyNoRelease(log);
+    return { offline: reason && `no release of k3s can be reached from here: ${reason}`, standIn };
+  }
+  return {
+    offline: kept.uplink ? undefined : "this lab was created without internet access",
+    standIn: standIn ?? (kept.k3s === "stand-in" ? "as when this lab was created" : undefined),
+  };
+}
+
 /** Detects which parts can be real on this machine. */
-export async function choose(options: LabOptions): Promise<Choices> {
+export async function choose(options: LabOptions, known?: Access): Promise<Choices> {
   const chartsFolder = chartsFolderOf(options.mirror);
   const plugins = pluginsFolder(options.plugins);
-  const offline = !(await canReachRelease())
-    ? "no release of k3s can be reached from here"
-    : onPath("slirp4netns")
+  const access = known ?? (await accessOf(options, () => undefined));
+  const offline =
+    access.offline ??
+    (onPath("slirp4netns")
       ? undefined
-      : "its images need a way out of the lab: apt-get install slirp4netns";
+      : "its images need a way out of the lab: apt-get install slirp4netns");
   const uplink = offline === undefined;
   const missing = options.k3sDirectory === undefined ? offline : undefined;
-  const noRelease = options.k3s === "stand-in" ? asked : missing;
+  const noRelease = access.standIn ?? missing;
   if (options.k3s === "release" && noRelease !== undefined) throw new Error(noRelease);
   const isRelease = noRelease === undefined;
 
@@ -137,6 +172,7 @@ export async function choose(options: LabOptions): Promise<Choices> {
     plugins,
     k3s: isRelease ? "release" : "stand-in",
     uplink,
+    offline,
     ownImages,
     full,
     chartsFolder,

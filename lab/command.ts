@@ -19,7 +19,7 @@ export async function labEnvironment(lab: string): Promise<NodeJS.ProcessEnv> {
 }
 
 /**
- * Runs a `bramble` command, or `pulumi`, against the lab's hosts, inside the lab's network.
+ * Runs a `bramble` command, `pulumi` or `curl` against the lab's hosts, inside the lab's network.
  *
  * @param words the command, such as `cluster drift`.
  * @returns its exit code.
@@ -30,6 +30,8 @@ export async function runCommandInLab(lab: string, words: readonly string[]): Pr
   const start =
     words[0] === "pulumi"
       ? ["env", "--chdir", stackFolder(lab)]
-      : [join(projectDirectory, "bramble")];
+      : words[0] === "curl"
+        ? []
+        : [join(projectDirectory, "bramble")];
   return runInside(lab, [...start, ...words], () => environment);
 }

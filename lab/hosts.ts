@@ -7,6 +7,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { outputOf, run } from "../components/shared/run";
 import { cacheFolder, labFolder } from "./folders";
+import { prepareKernel } from "./kernel";
 import { fullOutputOf } from "./programs";
 import { userFolder } from "./userFiles";
 import { projectDirectory } from "../operations/lib/ownPackage";
@@ -286,7 +287,15 @@ export async function boot(lab: string, name: string): Promise<LabHost> {
 }
 
 /** Boots all hosts of a lab in parallel. Hosts that are already running stay up. */
-export async function up(lab: string, specs: readonly LabHostSpec[]): Promise<LabHost[]> {
+export async function up(
+  lab: string,
+  specs: readonly LabHostSpec[],
+  log = (line: string): void => {
+    process.stdout.write(`${line}\n`);
+  },
+): Promise<LabHost[]> {
+  addSystemFolders();
+  await prepareKernel(log);
   await rootFileSystem();
   const keys = join(labFolder(lab), "ssh");
   mkdirSync(keys, { recursive: true, mode: 0o700 });

@@ -1,11 +1,10 @@
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { createReadStream, createWriteStream, existsSync, mkdirSync, readFileSync } from "node:fs";
+import { createReadStream, existsSync, mkdirSync, readFileSync } from "node:fs";
 import { readdirSync, renameSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { Readable } from "node:stream";
-import { pipeline } from "node:stream/promises";
 import { k3sDefaults } from "../catalogue/k3s";
+import { download, whyUnreachable } from "./download";
 import { cacheFolder } from "./folders";
 import { onHost } from "./hosts";
 import { buildStandin } from "./standin";
@@ -68,12 +67,12 @@ function releaseFolder(): string {
 /** Whether the pinned k3s release is cached or can be downloaded. */
 export async function canReachRelease(): Promise<boolean> {
   if (releaseFiles.every((file) => existsSync(join(releaseFolder(), file)))) return true;
-  try {
-    const signal = AbortSignal.timeout(4000);
-    return (await fetch(releaseUrl(sumsFile), { method: "HEAD", signal })).ok;
-  } catch {
-    return false;
-  }
+  return (await whyNoRelease(() => undefined)) === undefined;
+}
+
+/** Why the pinned release cannot be downloaded, which the lab takes for having no internet access. */
+export function whyNoRelease(log: (line: string) => void): Promise<string | undefined> {
+  return whyUnreachable(releaseUrl(sumsFile), log);
 }
 
 async function digestOf(path: string): Promise<string> {
@@ -95,19 +94,16 @@ export async function downloadRelease(log: (line: string) => void): Promise<Chos
     const target = join(directory, file);
     if (existsSync(target)) continue;
     log(`downloading ${file}`);
-    const response = await fetch(releaseUrl(file));
-    if (!response.ok || response.body === null) {
-      throw new Error(`${releaseUrl(file)}: HTTP ${String(response.status)}`);
-    }
     const part = `${target}.part`;
-    const mode = file === binaryFile ? 0o755 : 0o644;
-    await pipeline(Readable.fromWeb(response.body), createWriteStream(part, { mode }));
+    await download(releaseUrl(file), part, file === binaryFile ? 0o755 : 0o644);
     if (target !== sums) {
       const wanted = readFileSync(sums, "utf8")
         .split("\n")
         .find((line) => line.endsWith(` ${file}`));
       if (wanted?.split(" ")[0] !== (await digestOf(part))) {
         rmSync(part);
+        // The list of checksums may be the damaged file.
+        rmSync(sums);
         throw new Error(
           `${releaseUrl(file)}: the download does not match its checksum: run this again`,
         );

@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { readStackConfig } from "../operations/lib/stackFile/read";
-import { refuseWithoutState, choose, keepChoices, type LabOptions } from "./choices";
+import { accessOf, refuseWithoutState, choose, keepChoices, type LabOptions } from "./choices";
 import { labFolder } from "./folders";
 import { fullPrograms } from "./full/programs";
 import { startReceiver } from "./full/receiver";
@@ -18,6 +18,7 @@ import {
   up,
 } from "./hosts";
 import { downloadRelease, k3sIn, prepareForRealK3s } from "./k3s";
+import { checkMemory, machineMemory } from "./memory";
 import { createProgress, type Progress, renderTable } from "./progress";
 import { imagesFor } from "./images/images";
 import { buildLayers, registryUrl, startRegistry } from "./images/registry";
@@ -37,6 +38,10 @@ function refuse(problem: string | undefined): void {
   throw new Error(
     `${problem}; without hosts, bramble plan -s local shows what the stack creates; or use a cluster you have (k3d, kind, Docker Desktop) with cluster.source: existing`,
   );
+}
+
+function print(line: string): void {
+  process.stdout.write(`${line}\n`);
 }
 
 /** Locks the lab for this process, because two commands on the same lab would conflict. */
@@ -95,19 +100,33 @@ export async function labUp(
   program?: string,
 ): Promise<number> {
   const oneServer = hasOneServer(lab, options.oneServer);
-  await installMissingPackages((line) => process.stdout.write(`${line}\n`));
+  if (process.platform !== "linux") refuse(requirements());
+  const access = await accessOf(options, print, lab);
+  // A lab that runs has its memory already.
+  if (options.isForUser && !options.ignoreMemory && running(lab).length === 0) {
+    const kind = {
+      small: oneServer === true,
+      ownImages: (access.offline ?? access.standIn) !== undefined,
+      full: options.full === true,
+    };
+    const warning = checkMemory(kind, machineMemory());
+    if (warning !== undefined) print(warning);
+  }
+  await installMissingPackages(print);
   refuse(requirements());
   const started = Date.now();
-  const choices = await choose({ ...options, oneServer });
+  const choices = await choose(options, access);
   const isRelease = choices.k3s === "release";
   const { ownImages, chartsFolder, full } = choices;
   const compiles = ownImages || choices.engine === "built";
-  if (compiles) refuse(standinRequirements());
+  const missing = compiles ? standinRequirements() : undefined;
+  // Whoever has internet access should fix that, and not install compilers.
+  refuse(missing && choices.offline ? `${choices.offline}; ${missing}` : missing);
   refuseWithoutState(lab);
   lock(lab);
   if (options.isForUser) placeStack(lab);
   const parts = renderTable(`Lab ${lab}: stack local`, ["part", "what"], choices.parts);
-  process.stdout.write(`${parts}\n`);
+  print(parts);
 
   const progress = createProgress(started, process.stdout);
   const phases: [string, number][] = [];
@@ -156,7 +175,11 @@ export async function labUp(
   await Promise.allSettled(steps);
   const [k3s, charts] = await Promise.all(steps);
   const before = running(lab);
-  const hosts = await timed("hosts up", () => up(lab, labHostSpecs(oneServer)));
+  const hosts = await timed("hosts up", () =>
+    up(lab, labHostSpecs(oneServer), (line) => {
+      progress.say(line);
+    }),
+  );
   if (choices.uplink) await timed("uplink", () => connectUplink(lab));
   if (choices.ownImages) await startRegistry(lab, images);
   if (full) await startReceiver(lab);
@@ -178,7 +201,16 @@ export async function labUp(
       }
     : { hosts, k3s, charts, oneServer, workloads: "all" };
   const expectedSeconds = booted.length > 0 ? deploymentSeconds : 0;
-  const request: LabRequest = { lab, started, expectedSeconds, phases, overrides, done, program };
+  const request: LabRequest = {
+    lab,
+    started,
+    expectedSeconds,
+    phases,
+    overrides,
+    done,
+    program,
+    keepEdits: options.isForUser && oneServer,
+  };
   return runInside(lab, runNode("run.ts", "up", JSON.stringify(request)));
 }
 

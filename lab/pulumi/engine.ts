@@ -1,10 +1,12 @@
 import { accessSync, constants, readdirSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
+import { outputOf } from "../../components/shared/run";
+import { downloadPulumi } from "../../operations/init/installPulumi";
+import { messageOf } from "../../operations/lib/messageOf";
 import { dependencies } from "../../package.json";
 import { cached, folderFor } from "../cache";
 import { cacheFolder } from "../folders";
 import { buildTools, modules, moduleVersion } from "../goPrograms";
-import { fullOutputOf } from "../programs";
 import { bundleStandIns } from "./stand-ins/bundle";
 
 /** Where the Pulumi CLI and its plugins come from. */
@@ -23,12 +25,14 @@ async function official(): Promise<Variables> {
   const environmentOf = (root: string) => ({ PATH: first(join(root, "bin")), PULUMI_HOME: root });
   const folder = folderFor("pulumi", [dependencies["@pulumi/pulumi"], providers]);
   await cached(folder, async (root) => {
-    const { PulumiCommand } = await import("@pulumi/pulumi/automation/cmd.js");
-    // The release of the SDK's own version.
-    await PulumiCommand.install({ root });
+    await downloadPulumi(root);
     for (const provider of providers) {
-      await fullOutputOf("pulumi", ["plugin", "install", "resource", ...provider], {
-        environment: environmentOf(root),
+      await outputOf("pulumi", ["plugin", "install", "resource", ...provider], {
+        environment: { ...environmentOf(root), PULUMI_SKIP_UPDATE_CHECK: "1" },
+      }).catch((error: unknown) => {
+        throw new Error(
+          `the provider ${provider.join(" ")} was not installed (${messageOf(error)}): run this again`,
+        );
       });
     }
   });

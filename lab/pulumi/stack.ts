@@ -11,6 +11,7 @@ import {
   stackFilePath,
 } from "../../operations/lib/stackFile/read";
 import { fullOutputOf } from "../programs";
+import { withChanges } from "./edits";
 import type { Variables } from "./engine";
 import { inventory, inventoryNames } from "../../config/secrets/inventory";
 import { isDeepStrictEqual } from "node:util";
@@ -95,6 +96,25 @@ export function writeValues(
   });
 }
 
+/** Like {@link writeValues} the first time. Later, it keeps what the user has changed in the file. */
+export function updateValues(stack: Omit<LabStack, "engine">, values: InProcessConfig): void {
+  const record = join(stack.folder, ".lab-values.json");
+  const wanted = Object.fromEntries(
+    Object.entries(values.config)
+      .filter(([key]) => !values.secretKeys.includes(key))
+      .map(([key, text]): [string, unknown] => [key, readValue(text)]),
+  );
+  // A file without hosts is one that the user has deleted or emptied.
+  if (existsSync(record) && `${projectName}:hosts` in (stackFileOf(stack).config ?? {})) {
+    const file = stackFilePath(stack.name, stack.folder);
+    const former: unknown = JSON.parse(readFileSync(record, "utf8"));
+    writeFileSync(file, withChanges(readFileSync(file, "utf8"), former, wanted));
+  } else {
+    writeValues(stack, values);
+  }
+  writeFileSync(record, JSON.stringify(wanted), { mode: 0o600 });
+}
+
 function writeProject(folder: string, program: string): void {
   const write = (name: string, text: string) => {
     writeFileSync(join(folder, name), text, { mode: 0o600 });
@@ -115,11 +135,13 @@ function writeProject(folder: string, program: string): void {
  * Creates a stack or changes its config. Secrets travel by standard input.
  *
  * @param program the module that Pulumi runs. Default: that of this checkout.
+ * @param keepEdits whether the user's changes to the stack file stay.
  */
 export async function configureStack(
   stack: LabStack,
   values: InProcessConfig,
   program = join(projectDirectory, "index.ts"),
+  keepEdits = false,
 ): Promise<void> {
   writeProject(stack.folder, program);
   const place = (kind: string) => join(stack.folder, "state", ".pulumi", kind);
@@ -135,5 +157,6 @@ export async function configureStack(
     if (known[key]?.value?.trimEnd() === input?.trimEnd()) continue;
     await pulumi(stack, ["config", "set", "--secret", key], { input });
   }
-  writeValues(stack, values);
+  if (keepEdits) updateValues(stack, values);
+  else writeValues(stack, values);
 }
