@@ -20,6 +20,8 @@ api_faults+='|connection (reset|refused|lost)|was refused|broken pipe|: (unexpec
 api_faults+='|\((TooManyRequests|InternalError|ServiceUnavailable|Timeout|ServerTimeout)\)|[Tt]oo many requests'
 api_faults+='|an error on the server|unable to handle the request|etcdserver: |rpc error: |failed calling webhook'
 api_faults+='|apiserver (not ready|is shutting down)|: starting$|storage is \(re\)initializing|not yet ready to handle'
+api_faults+='|read: (connection|operation) timed out|closed (idle|network) connection|status unknown for quota'
+api_faults+='|Internal error occurred: |could not be completed at this time|before all known HTTP paths'
 # These count as a no, whatever else the line says.
 api_refusals='is invalid|denied the request|x509: |request is too large|database space exceeded|unable to transform key'
 
