@@ -1,6 +1,6 @@
 # shellcheck shell=sh
 # Sourced by ./bramble for `lab`, before Node is known to be on PATH. sudo replaces PATH, which hides
-# what a user has installed in their home folder: Node from nvm, Go and micromamba.
+# what a user has installed in their home folder: Node from nvm, Go, micromamba and kubectl.
 
 # Prints what the user's own shell finds. Version managers set PATH in the file for interactive shells.
 ask_shell() {
@@ -20,7 +20,7 @@ if [ "$(id -u)" = 0 ] && [ "${SUDO_USER:-root}" != root ]; then
   if ! has_node; then
     found=$(ask_shell)
     PATH=${found:+$found:}$PATH
-  elif ! command -v go >/dev/null || ! command -v micromamba >/dev/null; then
+  elif ! command -v go >/dev/null || ! command -v micromamba >/dev/null || ! command -v kubectl >/dev/null; then
     found=$(ask_shell)
     PATH=$PATH${found:+:$found}
   fi

@@ -1,5 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { availableParallelism, totalmem } from "node:os";
 import { join } from "node:path";
 import { folderFor } from "./cache";
 import { cacheFolder } from "./folders";
@@ -72,6 +73,8 @@ export const goEnvironment = {
   // The compiler collects garbage only when it has to, which saves a tenth of its time.
   GOGC: "off",
   GOMEMLIMIT: "2GiB",
+  // Go starts a compiler on each core, and a laptop has more cores than memory for those.
+  GOMAXPROCS: String(Math.min(availableParallelism(), Math.ceil(totalmem() / 2 ** 30 / 3))),
 } as const;
 
 /**

@@ -81,6 +81,9 @@ const packages = {
   zstd: "zstd",
 } as const;
 
+/** All Debian packages that {@link requirements} asks for. */
+export const hostPackages = [...Object.values(packages), "debian-archive-keyring"];
+
 const archiveKeys = "/usr/share/keyrings/debian-archive-keyring.gpg";
 
 export function onPath(program: string): boolean {
