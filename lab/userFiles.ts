@@ -1,5 +1,5 @@
 import { execFileSync, spawnSync } from "node:child_process";
-import { existsSync, lstatSync, statSync, symlinkSync } from "node:fs";
+import { existsSync, statSync, symlinkSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { projectDirectory } from "../operations/lib/ownPackage";
 import { cacheFolder, labFolder, stackFolder, stackLink } from "./folders";
@@ -26,7 +26,12 @@ export function userFolder(lab: string): string | undefined {
 export function placeStack(lab: string): void {
   const user = sudoUser();
   if (user === undefined || !existsSync(user.home)) return;
-  if (lstatSync(stackLink(lab), { throwIfNoEntry: false }) !== undefined) return;
+  if (existsSync(stackFolder(lab))) return;
+  if (stackFolder(lab) !== stackLink(lab)) {
+    throw new Error(
+      `${stackFolder(lab)} is gone, with the lab's state: run bramble lab down first`,
+    );
+  }
   const folder = join(user.home, ".cache", "bramble", "labs", lab);
   if (folder === labFolder(lab)) return;
   if (existsSync(folder)) {
