@@ -57,7 +57,10 @@ async function mirrorFolder(images: string, listed = images): Promise<string> {
   }
   const sums = `sha256sum-${architecture}.txt`;
   const digest = createHash("sha256").update(listed).digest("hex");
-  const own = readFileSync(join(directory, sums), "utf8").trimEnd();
+  // A real release also lists its own images, which this mirror does not have.
+  const own = readFileSync(join(directory, sums), "utf8")
+    .replaceAll(/^.*k3s-airgap-images-.*\n?/gm, "")
+    .trimEnd();
   writeFileSync(join(folder, sums), `${own}\n${digest}  ${imagesFile}\n`);
   writeFileSync(join(folder, imagesFile), images);
   return root;

@@ -1,5 +1,6 @@
 import { strict as assert } from "node:assert";
 import { sshKeyPath } from "../../../lab/hosts";
+import { chosenK3s } from "../../../lab/k3s";
 import type { ProgramResult } from "../support/run";
 import {
   clusterUp,
@@ -204,7 +205,9 @@ describe("snapshots leave the hosts and bring a cluster back", () => {
     const before = await asRoot(second, configuration);
     const { code, stderr } = await operator("restore", damaged, "--yes");
     assert.equal(code, 1);
-    assert.match(stderr, /bramble-2: k3s could not reset to changed-.*different token/);
+    // k3s finds the data under its token's key, so it passes on the error of Go's cipher.
+    const cause = (await chosenK3s()).real ? "message authentication failed" : "different token";
+    assert.match(stderr, new RegExp(`bramble-2: k3s could not reset to changed-.*${cause}`));
     assert.match(stderr, /^the cluster is as it was before the restore$/m);
     assert.deepEqual(
       await units(),

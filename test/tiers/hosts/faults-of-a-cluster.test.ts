@@ -12,7 +12,7 @@ import {
   settledNodes,
   whole,
 } from "./cluster";
-import { when, asRoot, blank, converge, lab, row, spare, tryOn } from "./lab";
+import { when, asRoot, blank, converge, lab, row, spare, testedK3s, tryOn } from "./lab";
 import { commandOf, readyNodes } from "./observe";
 import { laterRelease } from "./releases";
 import { eventually } from "../support/eventually";
@@ -110,7 +110,11 @@ describe("faults of a cluster", () => {
           },
         }),
       );
-      assert.match(failed.message, /bramble-5: k3s-agent\.service does not serve after 15 starts/);
+      // The stand-in ends when it is refused. The agent of k3s keeps asking, until the run gives up.
+      const refusal = (await testedK3s()).real
+        ? /bramble-5: k3s-agent\.service does not serve after \d+ s[^]*(not |un)authorized/i
+        : /bramble-5: k3s-agent\.service does not serve after 15 starts/;
+      assert.match(failed.message, refusal);
       const told = [failed.message, ...failed.log].join("\n");
       for (const secret of [wrong, ...failed.passwords]) assert.ok(!told.includes(secret));
       assert.deepEqual(await readyNodes("bramble-1"), whole);

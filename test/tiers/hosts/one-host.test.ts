@@ -4,9 +4,10 @@ import { scriptBundle } from "../../../components/remote/scripts";
 import { boot, powerCut } from "../../../lab/hosts";
 import { eventually } from "../support/eventually";
 import { fault } from "../support/faults";
+import { mirrorFor } from "../support/mirror";
 import { setUp } from "../support/order";
 import type { Hooks } from "../support/run";
-import { when, forget, asRoot, blank, converge, lab, row, spare, tryOn } from "./lab";
+import { when, forget, asRoot, blank, converge, lab, row, spare, testedK3s, tryOn } from "./lab";
 import { bootId, readyNodes, runningSince } from "./observe";
 import { failure } from "../support/run";
 
@@ -39,6 +40,7 @@ async function fillBeforeToken(_kill: unknown, made: () => string[]): Promise<vo
     "registration",
     "30-eviction",
     "drained",
+    ...(mirrorFor(await testedK3s()) ? ["registries"] : []),
   ];
   await eventually(made, (names) => others.every((step) => names.includes(`${spare}-${step}`)));
   await fillBut(0);
@@ -101,8 +103,10 @@ describe("bad days of one host", () => {
     const { message } = await failure(run({}, { checksums: { amd64: wanted, arm64: wanted } }));
     assert.match(message, /bramble-5: checksum mismatch for k3s\S* v\S+: wanted 0+, got [0-9a-f]+/);
     assert.match(message, /nothing was installed/);
-    assert.equal(await installed(), "");
-    assert.equal(await asRoot(spare, "ls /var/lib/bramble/k3s"), "");
+    const left = (await installed()) + (await asRoot(spare, "ls /var/lib/bramble/k3s"));
+    // A real release has images. They are staged before the binary, and their own checksum is right.
+    const images = /^(\/var\/lib\/rancher(\/k3s(\/agent(\/images.*)?)?)?|images\.sha256)\n/gm;
+    assert.equal((await testedK3s()).real ? left.replaceAll(images, "") : left, "");
   });
 
   it("waits for whoever holds apt's locks, then installs", async () => {

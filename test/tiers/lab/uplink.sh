@@ -6,7 +6,10 @@ set -euo pipefail
 [[ $$ == 1 ]] || exec unshare --net --mount --pid --fork --kill-child --mount-proc bash "$0" "$@"
 readonly public=192.0.2.1 private=10.99.0.53
 
+# With systemd-resolved, as on Ubuntu, this is a link into /run, and must not be left dangling.
+resolver_file=$(readlink -m /etc/resolv.conf)
 mount -t tmpfs tmpfs /run
+[[ $resolver_file != /run/* ]] || install -D /dev/null "$resolver_file"
 cp -r "$1" /run/hosts
 # The cgroups are those of the machine, and a network needs none.
 printf '#!/bin/sh\n' >/run/hosts/cgroups.sh

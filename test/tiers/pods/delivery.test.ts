@@ -95,11 +95,9 @@ describe("an app from its repository to the cluster", () => {
   before(async function () {
     if (!(await chosenK3s()).real)
       skipBecause(this, "signatures need k3s 1.35.3 or newer: set BRAMBLE_K3S_DIRECTORY");
-    const missing = ["buildah", "skopeo", "jq", "cosign"].filter((name) => !onPath(name));
-    if (missing.length > 0) skipBecause(this, `needs ${missing.join(", ")}`);
     await oneServerIsUp();
     mkdirSync(place("release"), { recursive: true });
-    copyFileSync(join(__dirname, "docker.sh"), place("docker"));
+    copyFileSync(join(__dirname, "support/docker.sh"), place("docker"));
     const pair = ["env", "-C", place(), "cosign", "generate-key-pair"];
     assert.equal((await finish(pair, "", environment())).code, 0);
     mkdirSync(place(".config", "containers"), { recursive: true });

@@ -18,12 +18,18 @@ import {
   writeApps,
 } from "./support/lab";
 
+/** The stand-in starts the API server as a child. In k3s it is part of the unit's main process. */
+const signal = (name: string) =>
+  labOptions.k3s === "stand-in"
+    ? `pkill -${name} kube-apiserver`
+    : `systemctl kill --kill-whom=main --signal=${name} k3s`;
+
 /** Stops the API server for 12 s in every minute, and counts the pauses. */
-const pauses = `trap 'pkill -CONT kube-apiserver' EXIT
+const pauses = `trap '${signal("CONT")}' EXIT
 while sleep 48; do
-  if pkill -STOP kube-apiserver; then echo >>/run/pauses; fi
+  if ${signal("STOP")}; then echo >>/run/pauses; fi
   sleep 12
-  pkill -CONT kube-apiserver
+  ${signal("CONT")}
 done`;
 
 const onServer = (script: string) => asRoot("bramble-1", script);

@@ -18,6 +18,6 @@ export function hostsOf(lab: string) {
   return { tryOn, tryRoot, asRoot, when };
 }
 
-/** A script that prints what is left of k3s on a host. */
+/** A script that prints what is left of k3s on a host. Real k3s runs as `k3s-server` or `k3s-agent`. */
 export const remains =
-  "ls -d /usr/local/bin/k3s /usr/local/bin/kubectl /etc/rancher /var/lib/rancher/k3s/{server,agent} /var/lib/kubelet /var/tmp/k3s* /var/tmp/sha256sum* /etc/systemd/system/k3s* /etc/bramble/k3s 2>/dev/null || true; pgrep -a -x k3s || true; iptables-save 2>/dev/null | grep KUBE- || true";
+  "ls -d /usr/local/bin/k3s /usr/local/bin/kubectl /etc/rancher /var/lib/rancher/k3s/{server,agent} /var/lib/kubelet /var/tmp/k3s* /var/tmp/sha256sum* /etc/systemd/system/k3s* /etc/bramble/k3s 2>/dev/null || true; pgrep -a -x 'k3s(-.*)?' || true; iptables-save 2>/dev/null | grep KUBE- || true";
