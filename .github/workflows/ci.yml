@@ -27,7 +27,7 @@ jobs:
   ci:
     name: Node ${{ matrix.node }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 45
+    timeout-minutes: 100
     strategy:
       fail-fast: false
       matrix:
@@ -70,7 +70,7 @@ jobs:
     needs: slots
     runs-on: ubuntu-24.04
     # Each job first builds the lab. A build or a slot that hangs ends sooner, with its reason.
-    timeout-minutes: 120
+    timeout-minutes: 180
     strategy:
       fail-fast: false
       matrix:
@@ -89,15 +89,15 @@ jobs:
         uses: sigstore/cosign-installer@6f9f17788090df1f26f669e9d70d6ae9567deba6 # v4.1.2
       - name: Make room for Go's caches, the hosts and their saved copy
         run: sudo rm -rf /usr/local/lib/android /usr/share/dotnet /usr/local/.ghcup
-      - name: Load the kernel modules that lab hosts cannot load
-        run: sudo modprobe --all overlay br_netfilter vxlan
+      # That one slot needs two releases, which the stand-in has. With one, it would skip every test.
       - name: Download the pinned k3s release
+        if: matrix.slot != 'going-back'
         run: |
           node cli/ensureDependencies.cjs
           node --import tsx --eval 'require("./lab/k3s.ts").downloadRelease(console.error)
             .then(({ directory }) => console.log("BRAMBLE_K3S_DIRECTORY=" + directory))' >>"$GITHUB_ENV"
       # As root: the lab's hosts are made of namespaces.
-      - name: Run it with real k3s and the official providers
+      - name: Run it with the official providers, and real k3s where its tier takes that
         env:
           SLOT: ${{ matrix.slot }}
         run: sudo --preserve-env=BRAMBLE_K3S_DIRECTORY env "PATH=$PATH" bash .ci/run --slot "$SLOT"

@@ -37,20 +37,20 @@ jobs:
           node-version: 22
       - name: Make room for the images of four hosts
         run: sudo rm -rf /usr/local/lib/android /usr/share/dotnet /usr/local/.ghcup
-      - name: Load the kernel modules that lab hosts cannot load
-        run: sudo modprobe --all overlay br_netfilter vxlan
+      # As on a laptop, the lab calls sudo and loads its kernel modules. A public repository's runner has
+      # 16 GB, which is close to what the lab asks for, so the run itself decides whether that is enough.
       - name: Deploy, and ask the guestbook over HTTPS
-        run: sudo env "PATH=$PATH" ./bramble lab up --k3s release | tee lab.log
+        run: ./bramble lab up --k3s release --ignore-memory | tee lab.log
       - name: Nothing was a stand-in or skipped
         run: if grep -E 'STAND-IN|skipped:' lab.log; then exit 1; fi
       - name: A second update changes nothing
-        run: sudo env "PATH=$PATH" ./bramble lab run pulumi up --yes --expect-no-changes
+        run: ./bramble lab run pulumi up --yes --expect-no-changes
       - name: The apps answer
-        run: sudo env "PATH=$PATH" ./bramble lab run apps check
+        run: ./bramble lab run apps check
       - name: Grafana's data sources answer, and a pod's log is in Loki
         run: sudo env "PATH=$PATH" .github/ask-grafana.sh
       - name: Destroy
-        run: sudo env "PATH=$PATH" ./bramble lab run pulumi destroy --yes
+        run: ./bramble lab run pulumi destroy --yes
       - name: What is wrong
         if: failure()
-        run: sudo env "PATH=$PATH" ./bramble lab run doctor
+        run: ./bramble lab run doctor

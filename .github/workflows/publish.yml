@@ -8,12 +8,36 @@ on:
 
 permissions:
   contents: read
-  id-token: write
 
 jobs:
-  publish:
+  test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 40
+    timeout-minutes: 150
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: mamba-org/setup-micromamba@v3
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 24
+      - name: The tag names the version
+        run: test "$GITHUB_REF_NAME" = "v$(node -p 'require("./package.json").version')"
+      # As root: it installs system packages.
+      - name: Checks and unit tests
+        run: sudo env "PATH=$PATH" bash .ci/run --checks
+      - name: The package installs and runs
+        run: sudo env "PATH=$PATH" bash .ci/run --slot package
+
+  # The tests run the newest releases of other people's packages, so only this job may sign.
+  publish:
+    needs: test
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    permissions:
+      contents: read
+      id-token: write
     steps:
       - uses: actions/checkout@v5
         with:
@@ -22,11 +46,7 @@ jobs:
         with:
           node-version: 24
           registry-url: https://registry.npmjs.org
-      - name: The tag names the version
-        run: test "$GITHUB_REF_NAME" = "v$(node -p 'require("./package.json").version')"
-      - run: npm test
-      - run: npm run test:slow
-      - run: npm run test:package
+      - run: npm ci --no-audit --no-fund
       # npm accepts the statement only if the package names the repository it comes from.
       - run: npm pkg set "repository.url=git+https://github.com/$GITHUB_REPOSITORY.git"
       - run: npm publish --provenance --access public

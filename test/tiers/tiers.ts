@@ -1,9 +1,9 @@
-import { alertToolsTrouble, alertToolVersions, buildAlertTools } from "../../lab/alertTools";
-import { requirements, rootFileSystem } from "../../lab/hosts";
+import { alertToolVersions, buildAlertTools } from "../../lab/alertTools";
+import { rootFileSystem } from "../../lab/hosts";
 import { buildLayers } from "../../lab/images/registry";
 import { type ChosenK3s, chosenK3s } from "../../lab/k3s";
 import { engineParts, installEngine } from "../../lab/pulumi/engine";
-import { buildStandin, standinRequirements } from "../../lab/standin";
+import { buildStandin } from "../../lab/standin";
 import { chosenMachine, installEmulator, vmImage } from "../../lab/vm/image";
 import { accessParts, installAccessPrograms, installPython } from "./access/programs";
 import { downloadClients, installClients } from "./media/programs";
@@ -11,16 +11,24 @@ import { installServers } from "./registry/servers";
 import { debianRoot, suite } from "./scripts/debian";
 import { testedEngine, testedPlugins } from "./support/engine";
 import { composeVersion, installCompose } from "../../lab/conda";
-import { spawnSync } from "node:child_process";
-import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { sftpServer } from "./backups/bench";
 import { installJobPrograms } from "./backups/programs";
+import {
+  alertPrograms,
+  history,
+  labHosts,
+  labPrograms,
+  micromamba,
+  mounts,
+  needing,
+  type Needs,
+  program,
+  sftp,
+  withRealK3s,
+} from "./needs";
 
 /** A deeper tier of tests: what it needs, what it runs on, and what it leaves when it is stopped. */
-export interface Tier {
-  /** Why it cannot run here, in one line with the fix; undefined when it can. */
-  readonly trouble: () => string | undefined;
+export interface Tier extends Needs {
   /** Builds what must be there, once; `log` gets its progress. Returns what the tier runs on. */
   readonly prepare: (log: (line: string) => void) => Promise<string>;
   /** About what that takes on a new machine, beyond the lab's programs. Default: no time. */
@@ -37,9 +45,14 @@ export interface Tier {
 
 const standin = async (): Promise<ChosenK3s> => ({ ...(await buildStandin()), real: false });
 
+const [busybox, chromium] = [program("busybox", "busybox-static"), program("chromium")];
+const [curl, go, openssl] = [program("curl"), program("go"), program("openssl")];
+const [python, pip] = [program("python3"), program("pip3", "python3-pip")];
+const ofClusters = [labHosts, labPrograms, curl, openssl];
+
 function onLabHosts(findK3s: typeof standin, ...labs: string[]): Tier {
   return {
-    trouble: () => requirements() ?? standinRequirements(),
+    ...needing(ofClusters),
     prepare: async (log) => {
       const source = await testedEngine();
       const building = setTimeout(log, 5000, "building the lab's parts, once");
@@ -57,7 +70,10 @@ function onLabHosts(findK3s: typeof standin, ...labs: string[]): Tier {
 
 /** Every deeper tier by name; its tests are in the folder of that name. */
 export const tiers = {
-  lab: onLabHosts(standin, "bramble-hosts-test", "bramble-standin-test"),
+  lab: {
+    ...onLabHosts(standin, "bramble-hosts-test", "bramble-standin-test"),
+    ...needing([...ofClusters, program("slirp4netns")]),
+  },
   hosts: onLabHosts(chosenK3s, "bramble-test"),
   care: onLabHosts(
     chosenK3s,
@@ -69,10 +85,30 @@ export const tiers = {
   ),
   cluster: onLabHosts(standin, "bramble-cluster"),
   engine: onLabHosts(standin, "bramble-engine-tier"),
-  edge: onLabHosts(standin, "bramble-edge"),
-  pods: onLabHosts(chosenK3s, "bramble-pods"),
+  edge: {
+    ...onLabHosts(standin, "bramble-edge"),
+    ...needing(ofClusters, { "edge-hosts": [python] }),
+  },
+  pods: {
+    ...onLabHosts(chosenK3s, "bramble-pods"),
+    ...needing(ofClusters, {
+      core: [history, chromium],
+      "from-2ccd8a2": [history],
+      "from-3d67fa1": [history],
+      "from-16f079b": [history],
+      "from-6031f2a": [history],
+      "from-0916872": [history],
+      tutorial: [program("kubectl")],
+      edits: [python, program("pkill", "procps")],
+      imports: [chromium],
+      migration: [chromium],
+      public: [chromium, pip],
+      household: [chromium, pip, program("certutil", "libnss3-tools")],
+      signatures: ["buildah", "cosign", "jq", "skopeo"].map((name) => withRealK3s(program(name))),
+    }),
+  },
   vm: {
-    trouble: () => requirements() ?? standinRequirements(),
+    ...needing([labHosts, labPrograms]),
     prepare: async (log) => {
       const source = await testedEngine();
       await installEmulator(log);
@@ -84,15 +120,14 @@ export const tiers = {
     labs: ["bramble-vm"],
   },
   access: {
-    trouble: () =>
-      requirements() ?? (spawnSync("micromamba", ["--help"]).error && "install micromamba"),
+    ...needing([labHosts, micromamba, busybox, openssl]),
     prepare: () => installAccessPrograms().then(installPython).then(accessParts),
     ownNetwork: true,
     nodeOptions: ["--import", join(__dirname, "../support/quiet.ts")],
     labs: [],
   },
   alerts: {
-    trouble: alertToolsTrouble,
+    ...needing([alertPrograms]),
     prepare: async (log) => {
       await buildAlertTools(log);
       return alertToolVersions;
@@ -101,16 +136,19 @@ export const tiers = {
     labs: [],
   },
   backups: {
-    trouble: () => {
-      const missing = ["curl", "go", "micromamba", "mmdebstrap", "openssl", "setpriv"].filter(
-        (name) => spawnSync(name, ["--help"]).error,
-      );
-      if (!existsSync(sftpServer)) missing.push("openssh-sftp-server");
-      if (missing.length > 0) return `install ${missing.join(", ")}`;
-      return process.platform === "linux" && process.getuid?.() === 0
-        ? undefined
-        : "it mounts small disks: run it as root on Linux";
-    },
+    ...needing(
+      [
+        mounts,
+        curl,
+        go,
+        micromamba,
+        openssl,
+        sftp,
+        program("mmdebstrap"),
+        program("setpriv", "util-linux"),
+      ],
+      { "backup-jobs": [history], "untidy-data": [history] },
+    ),
     prepare: () =>
       installJobPrograms().then(
         () => "the scripts of the backup jobs, with the programs of their images",
@@ -119,13 +157,12 @@ export const tiers = {
     labs: [],
   },
   compose: {
-    trouble: () => spawnSync("micromamba", ["--help"]).error && "install micromamba",
+    ...needing([micromamba]),
     prepare: () => installCompose().then(() => `Docker Compose ${composeVersion}, without Docker`),
     labs: [],
   },
   registry: {
-    trouble: () =>
-      requirements() ?? (spawnSync("micromamba", ["--help"]).error && "install micromamba"),
+    ...needing([labHosts, micromamba, openssl]),
     prepare: () =>
       installServers().then(
         () =>
@@ -134,28 +171,31 @@ export const tiers = {
     labs: [],
   },
   scripts: {
-    trouble: () =>
-      requirements() ?? (spawnSync("micromamba", ["--help"]).error && "install micromamba"),
+    ...needing([labHosts, micromamba], { "host-scripts": [history, go, openssl] }),
     prepare: () => debianRoot().then(() => `the host scripts on Debian ${suite}; systemd STAND-IN`),
     minutes: 1,
     labs: [],
   },
-  media: { trouble: requirements, prepare: () => installClients().then(downloadClients), labs: [] },
+  media: {
+    ...needing([labHosts, busybox]),
+    prepare: () => installClients().then(downloadClients),
+    labs: [],
+  },
   slow: {
-    trouble: () => undefined,
+    ...needing([]),
     prepare: () => Promise.resolve("unit tests; Kubernetes and Pulumi's engine STAND-IN"),
     // The same as .mocharc.cjs gives the other unit tests.
     nodeOptions: ["--max-semi-space-size=128", "--import", join(__dirname, "../support/quiet.ts")],
     labs: [],
   },
   model: {
-    trouble: () => undefined,
+    ...needing([]),
     prepare: () =>
       Promise.resolve("the fake cluster; Kubernetes, Pulumi's engine and the backup jobs STAND-IN"),
     labs: [],
   },
   package: {
-    trouble: () => spawnSync("micromamba", ["--help"]).error && "install micromamba",
+    ...needing([micromamba]),
     prepare: () =>
       Promise.resolve("the package, installed by this npm and by the newest; pulumi STAND-IN"),
     labs: [],
