@@ -28,6 +28,31 @@ describe("k3s-volumes.sh and kept-volumes.sh", () => {
   );
 
   it(
+    "offers folders to claims of any size, also those of the retaining class, which it never discards",
+    withApi((host) => {
+      const ofClass = (name: string, storageClassName: string, policy: string) => {
+        const plain = volume(name, "pi-1", "apps", policy);
+        return { ...plain, spec: { ...plain.spec, storageClassName } };
+      };
+      create(
+        host,
+        ofClass("a", "local-path", "Delete"),
+        ofClass("b", "local-path-retain", "Retain"),
+        ofClass("c", "longhorn", "Delete"),
+      );
+      succeeded(run(host, "keep"));
+      host.sh("kubectl patch pv a b c --subresource status --patch 'status: { phase: Released }'");
+      succeeded(run(host, "rebind"));
+      assert.deepEqual(
+        fields(host, "persistentvolumes", "{.spec.capacity.storage}{.spec.claimRef.uid}"),
+        ["1Pi", "1Pi", "1Gi"],
+      );
+      succeeded(run(host, "discard"));
+      assert.equal(policies(host), "Delete Retain Delete");
+    }),
+  );
+
+  it(
     "fails, so that the namespace stays, when the list or one of the volumes is refused",
     withApi((host) => {
       create(host, volume("a", "pi-1"), volume("b", "pi-1"));
