@@ -27,13 +27,32 @@ function needOf(name: InventoryName, stack: string): string {
 export function secretsPage(stacks: readonly string[]): string {
   return `# Secrets
 
-Written by \`npm run docs\` from \`config/secrets/given.ts\` and \`config/secrets/generated.ts\`; do not edit it by hand.
+Bramble generates most passwords and keys itself. You set only those that come from elsewhere, such as the login of an
+S3 bucket. This command lists the secrets of your stack, except those of your own apps:
 
-What you set is in the stack's encrypted config and nowhere else. What is generated is in its encrypted state, or on the
-servers only. [How to set one](configuration.md#secrets), [how to replace one](runbooks/secrets-rotation.md).
-\`npx bramble secrets list\` shows what a stack has, except the secrets of your own apps.
+\`\`\`sh
+npx bramble secrets list
+\`\`\`
+
+\`\`\`text
+SECRET                STATE      AGE  USED BY
+sshPrivateKey         missing    -    every command on a host
+appBackupPassword     generated  -    backup jobs
+grafanaPassword       generated  -    Grafana, people
+…
+sshPrivateKey is missing: pulumi config set --secret sshPrivateKey --stack home < ~/.ssh/id_ed25519
+\`\`\`
+
+- To read a secret, name it: \`npx bramble secrets show grafanaPassword\`.
+- To [set one](configuration.md#secrets), run \`pulumi config set --secret <name>\`, which asks for the value.
+- To [replace a generated one](runbooks/secrets-rotation.md), run \`npx bramble secrets rotate <name>\`.
+
+A secret that you set is stored in the stack file, encrypted. A generated secret is encrypted in Pulumi's state, or
+exists only on the servers. Those that must outlive the cluster are also in the [keyring](glossary.md#keyring).
 
 ## All secrets
+
+The last column says when a secret is due to be replaced, and how.
 
 ${table(
   ["Secret", "Meaning", "Used by", "Replaced"],
@@ -45,7 +64,7 @@ ${table(
 
 ## Which stack needs it
 
-For the stack files of this repository. They use none of the other secrets.
+The three example stacks in Bramble's repository use these secrets, and no others.
 
 ${table(
   ["Secret", ...stacks],
@@ -54,5 +73,7 @@ ${table(
     return needs.every((need) => need === unused) ? [] : [[`\`${name}\``, ...needs]];
   }),
 )}
+
+\`npm run docs\` writes this page from \`config/secrets/given.ts\` and \`config/secrets/generated.ts\`. Do not edit it by hand.
 `;
 }
