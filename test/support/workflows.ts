@@ -38,7 +38,7 @@ export const workflows = readdirSync(join(projectDirectory, ".github/workflows")
  *
  * @see https://github.com/actions/runner-images/blob/main/images/ubuntu/Ubuntu2404-Readme.md
  */
-const onRunner = ["buildah", "chromium", "go", "kubectl", "skopeo"];
+const onRunner = ["buildah", "chromium", "go", "kubectl", "skopeo", "sudo"];
 
 const installers = {
   micromamba: "mamba-org/setup-micromamba@",

@@ -72,7 +72,7 @@ function onLabHosts(findK3s: typeof standin, ...labs: string[]): Tier {
 export const tiers = {
   lab: {
     ...onLabHosts(standin, "bramble-hosts-test", "bramble-standin-test"),
-    ...needing([...ofClusters, program("slirp4netns")]),
+    ...needing([...ofClusters, program("slirp4netns"), program("sudo")]),
   },
   hosts: onLabHosts(chosenK3s, "bramble-test"),
   care: onLabHosts(
