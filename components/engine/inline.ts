@@ -1,5 +1,7 @@
-import { RunError } from "@pulumi/pulumi";
+import { getProject, getStack, RunError, runtime } from "@pulumi/pulumi";
 import * as sdkState from "@pulumi/pulumi/runtime/state";
+import { valueAt } from "../../config/problems/problems";
+import { readValue } from "../../config/read/parse";
 import { outside } from "./outside";
 
 /** The SDK has no public way to tell an inline run. It gives each one a store of its own. */
@@ -9,6 +11,8 @@ const refusal = (what: string) =>
   new RunError(
     `${what}, because a second run would delete the stack: give the Automation API your folder as workDir, without program; no changes made`,
   );
+
+const onlyOnce = "Bramble runs inline only once in a process";
 
 /**
  * Node runs a module once, so a second inline run of the Automation API would register nothing, and
@@ -24,11 +28,50 @@ export function refuseSecondRun(program: NodeJS.Module): void {
     set: (value: unknown) => (exported = value),
     get: () => {
       if ((inlineRun() ?? run) === run) return exported;
-      throw refusal("Bramble runs inline only once in a process");
+      throw refusal(onlyOnce);
     },
   });
   const { parent } = program as { parent?: NodeJS.Module | null };
-  // Nothing can notice a second `import()`.
-  if (!parent) throw refusal("An inline program cannot load Bramble with import()");
-  refuseSecondRun(parent);
+  // A module that `import()` has loaded has no parent.
+  if (parent) refuseSecondRun(parent);
+  else refuseLaterRuns();
+}
+
+/**
+ * A second `import()` runs none of Bramble's code, so this stops later runs of Bramble's stacks as
+ * they begin. The SDK begins each run by setting the global `stackResource`. It is too late at the end
+ * of a run: the SDK lets the engine delete before it looks at the errors that were logged.
+ *
+ * @throws RunError if another run could go unnoticed. Node then fails every `import()` of Bramble.
+ */
+export function refuseLaterRuns(): void {
+  const [run, project, stack] = [inlineRun(), getProject(), getStack()];
+  const running = countInlineRuns();
+  if (running > 1) throw refusal("Bramble cannot be imported while another inline program runs");
+  if (running === 0 || !Object.hasOwn(globalThis, "stackResource"))
+    throw refusal("With this Pulumi SDK, an inline program cannot load Bramble with import()");
+  let current: unknown = Reflect.get(globalThis, "stackResource");
+  Object.defineProperty(globalThis, "stackResource", {
+    get: () => current,
+    set: (value: unknown) => {
+      if ((inlineRun() ?? run) !== run) {
+        const isSameStack = getProject() === project && getStack() === stack;
+        if (isSameStack || hasBrambleSettings()) throw refusal(onlyOnce);
+      }
+      current = value;
+    },
+  });
+}
+
+/** The SDK keeps no list of its inline runs, but each has this listener for as long as it lasts. */
+const countInlineRuns = () =>
+  process.listeners("unhandledRejection").filter((one) => String(one).includes("errorSet")).length;
+
+/** Each of Bramble's stacks has hosts or an existing cluster. Stacks of other programs may still run. */
+function hasBrambleSettings(): boolean {
+  const setting = (key: string) => readValue(runtime.allConfig()[`${getProject()}:${key}`] ?? "");
+  return (
+    valueAt(setting("hosts"), [0, "address"]) !== undefined ||
+    valueAt(setting("cluster"), ["source"]) === "existing"
+  );
 }
