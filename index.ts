@@ -1,7 +1,6 @@
 import { getStack, log, RunError, runtime } from "@pulumi/pulumi";
 import { loadSettings } from "./config/load";
 import { recordChange } from "./config/stored/records";
-import { requireKeysFile } from "./components/backup/keysFile";
 import { outside } from "./components/engine/outside";
 import { refuseSecondRun } from "./components/engine/inline";
 import { projectRoot } from "./components/engine/project";
@@ -14,8 +13,6 @@ refuseSecondRun(module);
 if (outside()?.isPreview === false) recordChange(getStack(), projectRoot());
 
 const settings = loadSettings(projectRoot());
-// The keyring checks this too, but it is not the first resource.
-requireKeysFile();
 const { cluster, ssh } = settings.config;
 const noLogin = cluster.source === "k3s" ? agentProblem(ssh.auth, process.env) : undefined;
 if (noLogin !== undefined) {

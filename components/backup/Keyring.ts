@@ -10,7 +10,7 @@ import { keyInUse, type KeyringKey, readKeyring, writeKeyring } from "../../conf
 import { shortStackName, stackFileIn } from "../../config/read/stackFile";
 import { backupNameEntry, backupNameOf } from "../../config/stored/backupName";
 import { isRehearsal } from "../../config/stored/records";
-import { givenKeyring, requireKeysFile } from "./keysFile";
+import { findKeysFile, givenKeyring, type KeysFile } from "./keysFile";
 import type { Standing } from "./standing";
 
 /** The keys that users keep a copy of, and can set again as secrets of these names. */
@@ -40,16 +40,19 @@ export class Keyring extends pulumi.ComponentResource {
   readonly isNew: boolean;
   /** The name under which the stack files its backups. `pulumi stack rename` does not change it. */
   readonly backupName: string;
+  readonly file = findKeysFile();
 
   /** The state keeps it with the keys, so that both change in one step. */
   standing = recordedStanding();
 
   constructor(private readonly given: GivenKeys) {
-    requireKeysFile();
     super("bramble:backup:Keyring", "keys");
     [this.stored, this.resolve] = pulumi.deferredOutput();
     this.inStackFile = pulumi.output(given.keyring).apply(readKeyring);
-    this.isNew = given.keyring === undefined && given.appBackupPassword === undefined;
+    // Unsaved keys outlast a destroy in the state, and so do the backups that were made with them.
+    const hasUnsavedKeys = !this.file.isRead && recordedCommand() !== undefined;
+    this.isNew =
+      given.keyring === undefined && given.appBackupPassword === undefined && !hasUnsavedKeys;
     const stack = pulumi.getStack();
     const kept = readKeyring(givenKeyring())[backupNameEntry];
     this.backupName = backupNameOf(stack, kept, recordedBackupName());
@@ -125,12 +128,15 @@ export class Keyring extends pulumi.ComponentResource {
       [
         line("keyring", wanted(inStackFile, keys)),
         ...exportedKeys.flatMap((name) => (keys[name] ? line(name, keys[name].value) : [])),
+        // By this line, a destroy recognises the file that this run has read.
+        this.file.isRead ? "" : line("given", givenKeyring() ?? ""),
       ].join(""),
     );
+    const { file } = this;
     const isLacking = all.apply(
       ([inStackFile, keys]) =>
         !isRehearsal() &&
-        existsSync(stackFile()) &&
+        (!file.isRead || existsSync(file.path)) &&
         wanted(inStackFile, keys) !== writeKeyring(inStackFile),
     );
     const stack = pulumi.getStack();
@@ -141,12 +147,18 @@ export class Keyring extends pulumi.ComponentResource {
       ...(outside() && {
         PROJECT_FOLDER: relative(process.cwd(), projectRoot()) || ".",
         STACK_FILE: shown(stackFile()),
+        ...(file.named !== undefined && { CONFIG_FILE: file.named }),
+        // A destroy does not run the program, so the state must say whether the keys are saved.
+        ...(!file.isRead && {
+          UNKNOWN_FILE: pulumi.unsecret(isLacking.apply((is) => (is ? "lacks-keys" : "has-keys"))),
+        }),
         ...(this.standing && { DESTINATION: JSON.stringify(this.standing) }),
       }),
     };
     // `RUNS` goes up, and the command runs again, in each checkout that lacks the keys, as on CI.
     const recorded = recordedCommand();
-    const runs = recorded && runsOf(recorded.inputs?.environment?.["RUNS"], isLacking);
+    const runs =
+      recorded && runsOf(recorded.inputs?.environment?.["RUNS"], file.isRead && isLacking);
     const script = readFileSync(join(__dirname, "store-keys.sh"), "utf8");
     const command = new local.Command(
       keyringResource,
@@ -164,7 +176,9 @@ export class Keyring extends pulumi.ComponentResource {
       { parent: this, additionalSecretOutputs: ["stdout", "stderr"] },
     );
     if (outside()?.isPreview === false)
-      pulumi.all([isLacking, command.stdout]).apply(reportWrittenKeys);
+      pulumi.all([isLacking, command.stdout]).apply(async ([wasLacking, stdout]) => {
+        if (wasLacking) await reportWrittenKeys(file, stdout);
+      });
     this.resolve(command.stdout);
     this.registerOutputs();
   }
@@ -196,10 +210,13 @@ function recordedBackupName(): string | undefined {
 }
 
 /** Tells the user whether the keys that the stack file lacked have been written to it. */
-async function reportWrittenKeys([wasLacking, stdout]: readonly [boolean, string]): Promise<void> {
-  if (!wasLacking) return;
-  const file = shown(stackFile());
-  if (stdout === "not written" || !readFileSync(stackFile(), "utf8").includes("bramble:keyring")) {
+async function reportWrittenKeys({ path, isRead }: KeysFile, stdout: string): Promise<void> {
+  const file = shown(path);
+  if (!isRead) {
+    await pulumi.log.warn(
+      "Keys of the backups are only in Pulumi's state, and pulumi destroy will refuse to delete them: run pulumi up with PULUMI_OPTION_CONFIG_FILE set, and commit that file",
+    );
+  } else if (stdout === "not written" || !readFileSync(path, "utf8").includes("bramble:keyring")) {
     await pulumi.log.warn(
       `${file} lacks keys of the backups: with PULUMI_CONFIG_PASSPHRASE_FILE set, run pulumi up again, and commit the file`,
     );

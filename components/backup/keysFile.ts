@@ -1,6 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
-import { relative } from "node:path";
+import { relative, resolve } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import * as pulumi from "@pulumi/pulumi";
 import { valueAt } from "../../config/problems/problems";
@@ -12,7 +12,7 @@ import {
 } from "../../config/read/pulumiConfig";
 import { stackFileIn } from "../../config/read/stackFile";
 import { isRehearsal } from "../../config/stored/records";
-import { outside, stackForCli } from "../engine/outside";
+import { type Outside, outside, stackForCli } from "../engine/outside";
 import { projectRoot } from "../engine/project";
 
 /** The text of the secret `keyring` that this run has got. */
@@ -59,35 +59,45 @@ function hasOtherKeyring(stack: string, cwd: string): boolean {
   return status === 0 && stdout.trim() !== given.trim();
 }
 
-function mismatchOf(stack: string, root: string, isPreview: boolean): string | undefined {
-  if (!existsSync(stackFileIn(stack, root))) return "does not exist";
+function mismatchOf(path: string, root: string, isPreview: boolean): string | undefined {
+  if (!existsSync(path)) return "does not exist";
   let file: PulumiConfig | undefined;
   try {
-    file = readPulumiConfig(stack, root);
+    file = readPulumiConfig(pulumi.getStack(), root, path);
   } catch {
-    // Pulumi's parser is slightly more lenient. `loadSettings` has warned of this file.
+    // Pulumi's parser is slightly more lenient. The keyrings are still compared.
   }
+  if (file && "bramble:keyring" in file.values && givenKeyring() === undefined)
+    return "has keys that this run has not got, and earlier backups may need them";
   const key =
     (file && differingKey(file, pulumi.runtime.allConfig(), pulumi.getProject())) ??
     (!isPreview && hasOtherKeyring(stackForCli(), root) ? "keyring" : undefined);
   return key && `is not the file that this run has read (${key} differs)`;
 }
 
-const checkedRuns = new WeakSet<object>();
+/** The file that gets the keys, and goes into the recovery file. */
+export interface KeysFile {
+  readonly path: string;
+  /** The path as the user has named it, unless this is the usual stack file. */
+  readonly named?: string;
+  /** False if the run has its config from elsewhere. No file gets the keys then. */
+  readonly isRead: boolean;
+}
 
-/**
- * Checks that the keys can go into the file that the next run will read. A preview only warns.
- *
- * @throws pulumi.RunError with one line.
- */
-export function requireKeysFile(): void {
-  const run = outside();
-  if (run === undefined || isRehearsal() || checkedRuns.has(run)) return;
-  checkedRuns.add(run);
-  const [stack, root] = [pulumi.getStack(), projectRoot()];
-  const mismatch = mismatchOf(stack, root, run.isPreview);
-  if (mismatch === undefined) return;
-  const line = `${relative(root, stackFileIn(stack, root))} ${mismatch}, so the keys of the backups cannot be saved: put the stack's settings into that file, and run pulumi up without --config-file`;
-  if (run.isPreview) run.warn(line);
-  else throw new pulumi.RunError(`${line}; no changes made`);
+/** Finds the file that this run has read, and warns if it cannot. */
+export function findKeysFile(
+  run: Pick<Outside, "isPreview" | "warn"> | undefined = outside(),
+  root = projectRoot(),
+  // A program cannot see the flag `--config-file`, but it inherits the variable for that flag.
+  named = process.env["PULUMI_OPTION_CONFIG_FILE"],
+): KeysFile {
+  const usual = stackFileIn(pulumi.getStack(), root);
+  if (run === undefined || isRehearsal()) return { path: usual, isRead: true };
+  const path = named ? resolve(root, named) : usual;
+  const mismatch = mismatchOf(path, root, run.isPreview);
+  if (mismatch === undefined) return { path, isRead: true, ...(path !== usual && { named }) };
+  run.warn(
+    `${relative(root, path)} ${mismatch}. Bramble cannot find this run's config file, so it saves no new keys there, and the recovery file lacks it: set PULUMI_OPTION_CONFIG_FILE to its absolute path, in place of --config-file`,
+  );
+  return { path: usual, isRead: false };
 }

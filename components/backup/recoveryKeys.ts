@@ -34,7 +34,11 @@ export function recoveryKeys(since: string | undefined, keyring: Keyring, parent
     pulumi
       .all([recoveryKey, owner, keyring.stored])
       .apply(([secret, id]) =>
-        sealRecovery(recoveryContents(stack, process.env, projectRoot()), secret, id),
+        sealRecovery(
+          recoveryContents(stack, process.env, projectRoot(), keyring.file.path),
+          secret,
+          id,
+        ),
       );
   return { recoveryKey, recipient, owner, sealRecoveryFile };
 }

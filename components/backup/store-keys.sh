@@ -6,7 +6,10 @@ export PULUMI_SKIP_UPDATE_CHECK=1
 # A rehearsal has no data to keep.
 [[ -z ${BRAMBLE_REHEARSAL:-} ]] || exit 0
 cd "./${PROJECT_FOLDER:-}"
-file=${STACK_FILE:-Pulumi.$STACK.yaml}
+# The CLI takes this variable for --config-file. CONFIG_FILE has the value that the last `up` saw.
+named=${PULUMI_OPTION_CONFIG_FILE:-${CONFIG_FILE:-}}
+[[ -z $named ]] || export PULUMI_OPTION_CONFIG_FILE=$named
+file=${named:-${STACK_FILE:-Pulumi.$STACK.yaml}}
 fix="set PULUMI_CONFIG_PASSPHRASE_FILE, see that pulumi is on PATH and $file can be written, and run it again"
 
 config() { pulumi config "$@" --stack "$STACK" --non-interactive; }
@@ -19,6 +22,7 @@ write_keys() {
     return 1
   fi
   while read -r name coded; do
+    [[ $name != given ]] || continue
     value=$(printf %s "$coded" | base64 -d) || return
     if grep -Eq "bramble:$name\"?:" "$file"; then
       [[ ! $name =~ $1 && $(config get "$name" </dev/null) != "$value" ]] || continue
@@ -28,7 +32,10 @@ write_keys() {
 }
 
 # A passphrase that was typed does not get here. That must not stop a deployment, only a destroy.
-store_keys() { write_keys '^$' || echo "not written"; }
+# UNKNOWN_FILE says that the run has read another file, so the keys in this one must stay.
+store_keys() {
+  if [[ -n ${UNKNOWN_FILE:-} ]] || ! write_keys '^$'; then echo "not written"; fi
+}
 
 # Whether the file has changes that end with the job of a CI runner.
 is_thrown_away() { [[ -n ${CI:-} && -n $(git status --porcelain --untracked-files=no -- "$file" 2>/dev/null) ]]; }
@@ -46,12 +53,30 @@ has_moved() {
   return 1
 }
 
+# Usage: value_of NAME LINES
+value_of() { printf '%s\n' "$2" | sed -n "s/^$1 //p" | base64 -d; }
+
+# Whether the file's keyring is neither the one that the last `up` got nor the one that it made.
+# Usage: has_other_keys LINES
+has_other_keys() {
+  local found
+  grep -Eqs 'bramble:keyring"?:' "$file" || return 1
+  found=$(config get keyring) || return 0
+  [[ $found != "$(value_of given "$1")" && $found != "$(value_of keyring "$1")" ]]
+}
+
 # A key that somebody has set since the last `up` stays. The keyring has the one that was in use.
 store_before_destroy() {
   local keys
   keys=$(cat)
-  if has_moved "$(printf '%s\n' "$keys" | sed -n 's/^keyring //p' | base64 -d)"; then return 0; fi
-  if write_keys '^(recoveryKey|appBackupPassword)$' < <(printf '%s\n' "$keys"); then
+  [[ ${UNKNOWN_FILE:-} != has-keys ]] || return 0
+  if [[ -n ${UNKNOWN_FILE:-} && -z $named ]]; then
+    fix="set PULUMI_OPTION_CONFIG_FILE to the absolute path of the stack's config file, and run it again"
+  elif [[ -n ${UNKNOWN_FILE:-} ]] && has_other_keys "$keys"; then
+    fix="$file has other keys, or does not open: set PULUMI_OPTION_CONFIG_FILE to the file that the last pulumi up has read"
+  elif has_moved "$(value_of keyring "$keys")"; then
+    return 0
+  elif write_keys '^(recoveryKey|appBackupPassword)$' < <(printf '%s\n' "$keys"); then
     is_thrown_away || return 0
     fix="they are only in this CI runner's $file: commit it, or destroy from your own checkout"
   fi

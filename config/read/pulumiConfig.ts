@@ -83,11 +83,15 @@ function addProjectConfig(values: Values, directory: string): void {
 /**
  * Reads the config of a stack from its file and from Pulumi.yaml.
  *
+ * @param file the stack file, if it is not in its usual place.
  * @returns undefined if the stack has no file.
  * @throws Error with one line if Pulumi could not read it.
  */
-export function readPulumiConfig(stack: string, directory: string): PulumiConfig | undefined {
-  const file = stackFileIn(stack, directory);
+export function readPulumiConfig(
+  stack: string,
+  directory: string,
+  file = stackFileIn(stack, directory),
+): PulumiConfig | undefined {
   const name = relative(directory, file);
   if (!existsSync(file)) return undefined;
   const documents = parseGoYaml(readWithinLimit(file, name), name);

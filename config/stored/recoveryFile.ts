@@ -35,8 +35,8 @@ export function recoveryContents(
   stack: string,
   environment: Environment = process.env,
   directory: string = process.cwd(),
+  stackFile = stackFileIn(stack, directory),
 ): RecoveryContents {
-  const stackFile = stackFileIn(stack, directory);
   const file = environment["PULUMI_CONFIG_PASSPHRASE_FILE"] ?? "";
   const code = ownCode(directory);
   return {

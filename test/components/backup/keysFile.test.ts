@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { differingKey } from "../../../components/backup/keysFile";
+import { getProject, getStack, runtime } from "@pulumi/pulumi";
+import { differingKey, findKeysFile } from "../../../components/backup/keysFile";
 import { readPulumiConfig } from "../../../config/read/pulumiConfig";
 import { stackFileIn } from "../../../config/read/stackFile";
 import { withFolder } from "../../support/folders";
@@ -19,6 +20,34 @@ describe("the file that gets the keys", () => {
         assert.equal(stackFileIn("home", folder), join(folder, wanted));
       }));
   }
+
+  it("is the one that the run has read, or else there is a warning", () =>
+    withFolder((folder) => {
+      const [usual, other] = [stackFileIn(getStack(), folder), join(folder, "other.yaml")];
+      const warnings: string[] = [];
+      const run = { isPreview: true, warn: (line: string) => void warnings.push(line) };
+      const before = runtime.allConfig();
+      runtime.setAllConfig({ [`${getProject()}:a`]: "1" });
+      try {
+        for (const file of [usual, other]) writeFileSync(file, "config: { a: 1 }");
+        assert.deepEqual(findKeysFile(run, folder, ""), { path: usual, isRead: true });
+        for (const named of ["other.yaml", other])
+          assert.deepEqual(findKeysFile(run, folder, named), { path: other, isRead: true, named });
+        assert.equal(warnings.length, 0);
+        writeFileSync(usual, "config: { a: 1, keyring: { secure: abc } }");
+        writeFileSync(other, "config: { a: 2 }");
+        for (const [named, warning] of [
+          ["", /has keys that this run has not got/],
+          ["other.yaml", /^other\.yaml is not the file .*:a differs/],
+          ["gone.yaml", /^gone\.yaml does not exist/],
+        ] as const) {
+          assert.deepEqual(findKeysFile(run, folder, named), { path: usual, isRead: false });
+          assert.match(warnings.pop() ?? "", warning);
+        }
+      } finally {
+        runtime.setAllConfig(before);
+      }
+    }));
 
   it("is told from another by a key that is added, missing or changed", () =>
     withFolder((folder) => {

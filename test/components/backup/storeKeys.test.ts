@@ -23,6 +23,42 @@ const destroy = (committed: string, CI: string) =>
     return run("bash", ["-c", text], { cwd, input, environment: { CI, STACK: "home" } });
   });
 
+describe("the keys of a run that has read an unknown file", () => {
+  const [bare, keyed] = ["config:\n", "config:\n  bramble:keyring: keys\n"];
+  const named = { PULUMI_OPTION_CONFIG_FILE: "other.yaml" };
+
+  /** Calls a function of the script, which must leave the usual stack file alone. */
+  const call = (name: string, variables: Record<string, string>, other = bare, given = "") =>
+    withFolder(async (cwd) => {
+      writeFileSync(join(cwd, "Pulumi.home.yaml"), bare);
+      writeFileSync(join(cwd, "other.yaml"), other);
+      const { code } = await run("bash", ["-c", `${pulumi}\n${script}${name}`], {
+        cwd,
+        input: `keyring ${btoa("new")}\ngiven ${btoa(given)}\n`,
+        environment: { CI: "", STACK: "home", UNKNOWN_FILE: "lacks-keys", ...variables },
+      });
+      assert.equal(readFileSync(join(cwd, "Pulumi.home.yaml"), "utf8"), bare);
+      return [code, readFileSync(join(cwd, "other.yaml"), "utf8").slice(other.length).trim()];
+    });
+
+  it("go into no file, and the update succeeds", async () => {
+    assert.deepEqual(await call("store_keys", {}), [0, ""]);
+    assert.deepEqual(await call("store_keys", named), [0, ""]);
+  });
+
+  it("stop a destroy, unless that file had them", async () => {
+    assert.deepEqual(await call("store_before_destroy", {}), [1, ""]);
+    assert.deepEqual(await call("store_before_destroy", { UNKNOWN_FILE: "has-keys" }), [0, ""]);
+  });
+
+  it("go into the file that a destroy names, unless it has other keys", async () => {
+    const saved = [0, "bramble:keyring: new"];
+    assert.deepEqual(await call("store_before_destroy", named), saved);
+    assert.deepEqual(await call("store_before_destroy", named, keyed, "keys"), saved);
+    assert.deepEqual(await call("store_before_destroy", named, keyed), [1, ""]);
+  });
+});
+
 describe("`pulumi destroy` and the keys of the backups", () => {
   it("stops on a CI runner whose checkout would be their only place", async () => {
     const { code, stderr } = await destroy("config:\n", "true");
