@@ -38,6 +38,10 @@ describe("the keys of the backups, with the Pulumi CLI", () => {
 
   async function up(name: string, ...flags: string[]) {
     await cli(name, "up", ...now, ...flags);
+    return outputs(name);
+  }
+
+  async function outputs(name: string) {
     const shown = await cli(name, "stack", "output", "--json", "--show-secrets");
     return JSON.parse(shown) as Record<"name" | "owner" | "key" | "sealed", string>;
   }
@@ -69,29 +73,57 @@ describe("the keys of the backups, with the Pulumi CLI", () => {
     assert.equal((await up("home")).key, key);
   });
 
-  it("stop the whole program with --config-file, before it makes anything", async () => {
-    writeFileSync(at("index.js"), `module.exports = ${load("index.cjs")};`);
-    // No server can listen on this port.
-    writeFileSync(at("kubeconfig"), kubeconfig("key").replace(":6443", ":0"));
-    const salt = /^encryptionsalt.*/m.exec(read("Pulumi.home.yaml"))?.[0] ?? "";
-    const config = {
-      cluster: { source: "existing", kubeconfigPath: "kubeconfig" },
-      platform: { metallb: { enabled: false } },
-    };
-    writeFileSync(at("other.yaml"), `${salt}\nconfig: ${JSON.stringify(config)}\n`);
-    const other = () => up("home", "--config-file", "other.yaml");
-    await assert.rejects(other, /home\.yaml is not the file .*\(bramble:cluster differs\)/);
-    rmSync(at("Pulumi.home.yaml"));
-    await assert.rejects(other, /home\.yaml does not exist, so the keys/);
-    const made = (await resources()).filter(({ type }) => type !== "pulumi:pulumi:Stack");
-    assert.deepEqual(made, []);
+  /** Runs the CLI with the variable that stands for `--config-file`. */
+  const naming = (file: string, ...words: string[]) =>
+    pulumi(stack, words, {
+      environment: { ...pulumiEnvironment(stack), PULUMI_OPTION_CONFIG_FILE: file },
+    });
+
+  it("outlast a destroy with --config-file, which ends once they are saved", async () => {
+    const usual = read("Pulumi.home.yaml");
+    writeFileSync(at("other.yaml"), usual.replace("name: a", "name: b"));
+    const flag = "--config-file=other.yaml";
+    const said = await cli("home", "up", "--yes", flag);
+    assert.match(said, /home\.yaml is not the file .*\(bramble:cluster differs\)/);
+    assert.match(said, /only in Pulumi's state/);
+    const { key } = await outputs("home");
+    await cli("home", "preview", flag, "--expect-no-changes");
+    await assert.rejects(cli("home", "destroy", ...now, flag), /set PULUMI_OPTION_CONFIG_FILE/);
+    // The restorer must not take the rebuilt cluster for one without backups.
+    writeFileSync(at("index.js"), `${keysProgram}require("node:assert").ok(!keyring.isNew);`);
+    assert.equal((await up("home", flag)).key, key);
+    await naming("other.yaml", "destroy", ...now);
+    assert.equal((await up("home", flag)).key, key);
+    await cli("home", "destroy", ...now, flag);
+    assert.deepEqual(await resources(), []);
+    assert.equal(read("Pulumi.home.yaml"), usual);
+  });
+
+  it("go into the file of PULUMI_OPTION_CONFIG_FILE, and that into the recovery file", async () => {
+    appendFileSync(at("Pulumi.yaml"), "main: src/\n");
+    for (const folder of ["my stacks", "src"]) mkdirSync(at(folder));
+    const file = "my stacks/other.yaml";
+    renameSync(at("index.js"), at("src/index.js"));
+    renameSync(at("Pulumi.home.yaml"), at(file));
+    const bare = read(file);
+    assert.match(await naming(file, "up", ...now), /written to my stacks\/other\.yaml/);
+    const { key, sealed } = await outputs("home");
+    assert.equal(openRecovery(sealed, key).stackFile, read(file));
+    assert.doesNotMatch(await naming(file, "preview", "--expect-no-changes"), /cannot find/);
+    // Another checkout lacks the keys, and uses the flag.
+    writeFileSync(at(file), bare);
+    await cli("home", "destroy", ...now, "--config-file", file);
+    assert.equal((await up("home", "--config-file", at(file))).key, key);
   });
 
   it("do not overwrite those of a file with the same settings", async () => {
-    await up("home");
+    const { key } = await up("home");
     copyFileSync(at("Pulumi.home.yaml"), at("other.yaml"));
     await cli("home", "config", "set", "--secret", "keyring", '{"format":3,"keys":{}}');
-    await assert.rejects(up("home", "--config-file", "other.yaml"), /\(keyring differs\)/);
+    const usual = read("Pulumi.home.yaml");
+    assert.equal((await up("home", "--config-file", "other.yaml")).key, key);
+    await cli("home", "destroy", ...now, "--config-file", "other.yaml");
+    assert.equal(read("Pulumi.home.yaml"), usual);
   });
 
   it("keep their owner through a rename and a destroy, and no copy gets it", async () => {
@@ -128,26 +160,89 @@ describe("the keys of the backups, with the Pulumi CLI", () => {
     assert.equal((await cli("home", "config", "get", "keyring")).trim(), "of the new stack");
   });
 
-  it("survive an inline program, which runs once in a process", async () => {
-    await up("home");
-    const urns = async () => (await resources()).map(({ urn }) => urn).sort();
-    const before = await urns();
+  /** Runs steps of the Automation API in one process, and returns what they have printed. */
+  async function inline(steps: string, cwd = stack.folder) {
     const guard = `${load("cli/load.cjs")}("components/engine/inline").refuseSecondRun(module);`;
     writeFileSync(at("keys.js"), guard + keysProgram);
     writeFileSync(at("index.js"), 'module.exports = { ...require("./keys.js") };');
+    writeFileSync(at("mine.mjs"), 'export { default } from "./keys.js";');
     const script = `const { LocalWorkspace } = require("@pulumi/pulumi/automation");
       const required = async () => ({ ...require("./index.js") });
-      const imported = () => import(${JSON.stringify(join(projectDirectory, "index.cjs"))});
-      LocalWorkspace.selectStack({ stackName: "home", projectName: "bramble", program: required }, { workDir: "." }).then(async (stack) => {
-        for (const program of [required, required, imported])
-          console.log(await stack.up({ program }).then(() => "ran", (error) => /only once|with import/.exec(error)?.[0] ?? error));
-      });`;
-    const said = await fullOutputOf(process.execPath, ["--eval", script], {
-      cwd: stack.folder,
+      const imported = async () => (await import("./mine.mjs")).default;
+      const select = (stackName, program) =>
+        LocalWorkspace.createOrSelectStack({ stackName, projectName: "bramble", program }, { workDir: __dirname });
+      const tell = (run) => run.then(() => "ran", (error) => /only once/.exec(error)?.[0] ?? error).then(console.log);
+      (async () => { ${steps} })();`;
+    writeFileSync(at("script.js"), script);
+    const said = await fullOutputOf(process.execPath, [at("script.js")], {
+      cwd,
       // The CLI that the lab builds has no version.
       environment: { ...pulumiEnvironment(stack), PULUMI_AUTOMATION_API_SKIP_VERSION_CHECK: "1" },
     });
-    assert.equal(said.trim(), "ran\nonly once\nwith import");
+    return said.trim().split("\n");
+  }
+
+  const urns = async () => (await resources()).map(({ urn }) => urn).sort();
+
+  for (const program of ["required", "imported"]) {
+    it(`survive an inline program that is ${program}, which runs once in a process`, async () => {
+      const home = `const home = await select("home", ${program});`;
+      assert.deepEqual(await inline(`${home} await tell(home.up());`), ["ran"]);
+      assert.match(read("Pulumi.home.yaml"), /bramble:keyring/);
+      const before = await urns();
+      const said = await inline(`${home} await tell(home.preview()); await tell(home.up());`);
+      assert.deepEqual(said, ["ran", "only once"]);
+      assert.deepEqual(await urns(), before);
+    });
+  }
+
+  it("survive the inline program of another stack, after which other programs still run", async () => {
+    await cli("home", "config", "set", "--path", "cluster.source", "existing");
+    await up("home");
+    const before = await urns();
+    const said = await inline(`const attic = await select("attic", imported);
+      await tell(attic.up());
+      await tell(attic.up());
+      await tell((await select("home", imported)).up());
+      await tell((await select("dns", async () => ({ zone: "example.org" }))).up());
+      await tell(attic.destroy());`);
+    assert.deepEqual(said, ["ran", "only once", "only once", "ran", "ran"]);
     assert.deepEqual(await urns(), before);
+  });
+
+  it("outlast an inline program that was started in another folder", async () => {
+    const elsewhere = mkdtempSync(join(tmpdir(), "bramble-elsewhere-"));
+    const steps = `await tell((await select("home", imported)).up());`;
+    const said = await inline(steps, elsewhere).finally(() => {
+      rmSync(elsewhere, { recursive: true });
+    });
+    assert.deepEqual(said, ["ran"]);
+    const { key } = await outputs("home");
+    await assert.rejects(cli("home", "destroy", ...now), /could not be saved/);
+    await naming(at("Pulumi.home.yaml"), "destroy", ...now);
+    assert.equal((await up("home")).key, key);
+  });
+
+  it("are made by the whole program, imported inline and with another config file", async () => {
+    // No server can listen on this port.
+    writeFileSync(at("kubeconfig"), kubeconfig("key").replace(":6443", ":0"));
+    const salt = /^encryptionsalt.*/m.exec(read("Pulumi.home.yaml"))?.[0] ?? "";
+    const config = {
+      cluster: { source: "existing", kubeconfigPath: "kubeconfig" },
+      media: { enabled: false },
+      ops: { appBackups: { enabled: false }, statusPage: { enabled: false } },
+      platform: Object.fromEntries(
+        ["metallb", "traefik", "certManager", "monitoring", "logging", "tracing", "argocd"].map(
+          (part) => [part, { enabled: false }],
+        ),
+      ),
+    };
+    writeFileSync(at("other.yaml"), `${salt}\nconfig: ${JSON.stringify(config)}\n`);
+    const entry = JSON.stringify(join(projectDirectory, "index.cjs"));
+    const said = await inline(`const home = await select("home", () => import(${entry}));
+      await tell(home.up({ configFile: "other.yaml" }));
+      await tell(home.up({ configFile: "other.yaml" }));`);
+    assert.deepEqual(said, ["ran", "only once"]);
+    assert.match((await urns()).join(), /Command::keyring/);
   });
 });
