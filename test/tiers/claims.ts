@@ -27,7 +27,7 @@ export const claims: Readonly<Record<string, string>> = {
   "catalogue/routes": doors,
 
   "cli/": "package host-scripts tutorial",
-  "cli/lab": "tutorial laptop",
+  "cli/lab": "lab tutorial laptop",
 
   "components/alerting/": monitoring,
   "components/app/": "plans traffic edits imports core",
@@ -143,14 +143,13 @@ export const claims: Readonly<Record<string, string>> = {
   "stacks/": `plans stories existing ${releases}`,
   "index.": "programs package core",
   "Pulumi.": "plans existing core",
-  bramble: "package laptop",
+  bramble: "lab package laptop",
   package: "package programs core",
   tsconfig: "package",
   "tools/charts/": "stories",
   "tools/docs/": "",
   "examples/": "programs",
   "examples/platform/": "migration",
-  "examples/tutorial/": "tutorial",
 
   "lab/": "lab traffic tutorial laptop",
   "lab/alertTools": "alerts",

@@ -72,7 +72,7 @@ async function within<T>(minutes: number, work: (signal: AbortSignal) => Promise
 function prepare(slot: Slot, withCluster: boolean): Promise<string> {
   const tier = tiers[slot.tier];
   const build = async () => {
-    const trouble = tier.trouble();
+    const trouble = tier.trouble(slot.name);
     if (trouble !== undefined) throw new Error(`skipped: ${trouble}`);
     const madeOf = await tier.prepare(console.log);
     await slot.builds?.build();

@@ -1,4 +1,4 @@
-import { baseImages } from "../../lab/images/images";
+import { baseImages, tutorialImage } from "../../lab/images/images";
 import type { LabImage } from "../../lab/images/layers";
 import { buildLayers } from "../../lab/images/registry";
 import { reasons } from "../support/runbooks";
@@ -8,6 +8,7 @@ import { householdImages } from "./pods/support/household/images";
 import { platformImages } from "./pods/support/platform";
 import { installCalDav } from "./pods/support/public/caldav";
 import type { tiers } from "./tiers";
+import { buildLaptop } from "./vm/laptop/laptop";
 
 /** Something that is built once in a run, however many slots need it. */
 export interface SetUp {
@@ -77,7 +78,10 @@ export const slots: readonly Slot[] = [
   }),
   of("pods")("from-6031f2a", 20, "from-6031f2a"),
   of("pods")("from-0916872", 20, "from-0916872"),
-  of("pods")("tutorial", 25, "tutorial"),
+  of("pods")("tutorial", 25, "tutorial", {
+    ...images(1, [tutorialImage]),
+    maySkip: [/^tinyauth is in no package registry/],
+  }),
   of("pods")("slow-api", 12, "slow-api"),
   oneServer("lost-data", 40, "lost-data", {
     formerly: ["dead-host", "found-data", "rebuilt-host", "removal", "waiting"],
@@ -125,11 +129,14 @@ export const slots: readonly Slot[] = [
   }),
   fullLab("monitoring", 30, "full/healthy full/argocd", { formerly: ["argocd"] }),
   fullLab("faults-told", 21, "full/alerts full/hosts", { formerly: ["hosts-told"] }),
-  of("pods")("signatures", 0, "delivery", { maySkip: [needsRealK3s] }),
+  // Without real k3s, all of its tests are skipped.
+  of("pods")("signatures", process.env["BRAMBLE_K3S_DIRECTORY"] ? 20 : 0, "delivery", {
+    maySkip: [needsRealK3s],
+  }),
   of("engine")("servers", 15, "engine"),
   of("engine")("expiry", 18, "brokenChange expiry", { formerly: ["broken-change"] }),
   of("engine")("programs", 5, "stackFile policy waits withExamples"),
-  of("engine")("keys", 7, "keys authority"),
+  of("engine")("keys", 9, "keys authority"),
   of("hosts")("first-contact", 11, "first-contact sudo card one-host"),
   of("hosts")("first-cluster", 19, "cluster volumes secrets-key rotation leaving", {
     formerly: ["rebuilding", "secrets-key"],
@@ -154,8 +161,8 @@ export const slots: readonly Slot[] = [
   of("edge")("edge-hosts", 17, "hosts"),
   of("edge")("gitops", 20, "gitops", { formerly: ["rollouts"] }),
   of("vm")("vm", 25, "host"),
-  of("vm")("laptop", 25, "laptop"),
-  of("lab")("lab", 4, "hosts standin uplink"),
+  of("vm")("laptop", 25, "laptop", { builds: { minutes: 3, build: buildLaptop } }),
+  of("lab")("lab", 7, "hosts standin uplink sudo downloads"),
   of("backups")("backup-jobs", 27, "mariadb model places repositories reuse sequences volumes"),
   of("backups")("storage", 32, "storage"),
   of("backups")("destinations", 19, "connections power refusals snapshots sample slow"),
