@@ -33,12 +33,12 @@ prepare() {
   done
 }
 
-# cgroup v2: systemd enables only the controllers that its own units need, and k3s needs these.
+# cgroup v2: systemd enables only the controllers that its own units need, and the hosts need these.
 # The top of a container has cgroup.type, and enabling them there would make its children unusable.
 enable_controllers() {
   local top=$1 controller
   [[ -f $top/cgroup.subtree_control && ! -e $top/cgroup.type ]] || return 0
-  for controller in cpu cpuset memory pids; do
+  for controller in cpu cpuset io memory pids; do
     echo "+$controller" >>"$top/cgroup.subtree_control" 2>/dev/null || true
   done
 }

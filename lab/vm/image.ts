@@ -42,13 +42,17 @@ export async function installEmulator(log: (line: string) => void): Promise<void
     });
 }
 
-/** The folder with `card.img`, `kernel` and `initrd`. It is built once for each architecture. */
-export async function vmImage(): Promise<string> {
+/**
+ * The folder with `card.img`, `kernel` and `initrd`. It is built once for each architecture.
+ *
+ * @param packages what it has beyond the packages of a Pi.
+ */
+export async function vmImage(packages: readonly string[] = []): Promise<string> {
   const { architecture } = chosenMachine();
   const [rootScript, imageScript] = [join(__dirname, "root.sh"), join(__dirname, "image.sh")];
-  const recipe = [rootScript, join(__dirname, "../hosts/debian.sh")].map(digestOf);
+  const recipe = [rootScript, join(__dirname, "../hosts/debian.sh")].map(digestOf).concat(packages);
   const root = await cached(folderFor(`vm-root-${architecture}`, recipe), (folder) =>
-    fullOutputOf(rootScript, [folder, architecture]),
+    fullOutputOf(rootScript, [folder, architecture, ...packages]),
   );
   return cached(folderFor(`vm-${architecture}`, [recipe, digestOf(imageScript)]), (folder) =>
     fullOutputOf(imageScript, [folder, root]),

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Fills a folder with Debian 13 and its kernel. It lacks what Bramble is to install with apt.
-# Usage: root.sh TARGET amd64|arm64
+# Usage: root.sh TARGET amd64|arm64 [PACKAGE...]
 set -euo pipefail
 
 target=${1:?target folder}
@@ -12,6 +12,7 @@ packages=(
   e2fsprogs dosfstools openssh-server sudo
   # As on Raspberry Pi OS.
   cloud-init netplan.io network-manager systemd-timesyncd systemd-zram-generator
+  "${@:3}"
 )
 # shellcheck disable=SC2016 # $1 belongs to the shell that runs the hook
 build=(

@@ -20,6 +20,16 @@ function kernelArguments(file: string): string {
   return off + line.replace("serial0", chosenMachine().console);
 }
 
+/** How a guest differs from a Pi. */
+interface Equipment {
+  /** More Debian packages on its card. */
+  readonly packages?: readonly string[];
+  /** Default: 2048. */
+  readonly memoryMb?: number;
+  /** The image of a second disk, `/dev/vdb`. It must exist when the guest is switched on. */
+  readonly disk?: string;
+}
+
 /** A host with its own kernel, under QEMU's emulation. The lab's `down` ends it. */
 export class Vm {
   private readonly folder: string;
@@ -31,6 +41,7 @@ export class Vm {
   private constructor(
     private readonly lab: string,
     private readonly image: string,
+    private readonly equipment: Equipment,
   ) {
     this.folder = labFolder(lab);
     this.card = join(this.folder, "card.img");
@@ -41,8 +52,8 @@ export class Vm {
    * Makes a lab with one host that is off and has a freshly flashed card. Its only way out leads
    * to Debian's mirror, through this process.
    */
-  static async flash(lab: string): Promise<Vm> {
-    const vm = new Vm(lab, await vmImage());
+  static async flash(lab: string, equipment: Equipment = {}): Promise<Vm> {
+    const vm = new Vm(lab, await vmImage(equipment.packages), equipment);
     await up(lab, []);
     await outputOf("cp", ["--sparse=always", join(vm.image, "card.img"), vm.card]);
     await outputOf("ip", ["-n", lab, "tuntap", "add", "v-vm", "mode", "tap"]);
@@ -92,9 +103,10 @@ export class Vm {
 
   /** Switches the host on. Each boot reads `cmdline.txt` anew. */
   async powerOn(): Promise<void> {
+    const { memoryMb = 2048, disk } = this.equipment;
     const options = {
       accel: "tcg",
-      m: "2048",
+      m: String(memoryMb),
       display: "none",
       kernel: join(this.image, "kernel"),
       initrd: join(this.image, "initrd"),
@@ -107,6 +119,7 @@ export class Vm {
     const command = [
       ...[...chosenMachine().command, "-nodefaults", "-no-reboot"],
       ...Object.entries(options).flatMap(([name, value]) => [`-${name}`, value]),
+      ...(disk === undefined ? [] : ["-drive", `file=${disk},format=raw,if=virtio`]),
       ...["-device", "virtio-net-pci,netdev=lan,romfile=", "-device", "virtio-rng-pci"],
     ];
     const service = join(__dirname, "../hosts/service.sh");

@@ -115,9 +115,9 @@ export const tiers = {
       await Promise.all([installEngine(source), rootFileSystem(), vmImage()]);
       const engine = engineParts(source, testedPlugins()).map((part) => part.join(" "));
       const host = `Debian 13 on ${chosenMachine().architecture} under QEMU`;
-      return [host, "firmware STAND-IN", "no k3s", ...engine].join("; ");
+      return [host, "firmware STAND-IN", "k3s STAND-IN, only on the laptop", ...engine].join("; ");
     },
-    labs: ["bramble-vm"],
+    labs: ["bramble-vm", "bramble-laptop"],
   },
   access: {
     ...needing([labHosts, micromamba, busybox, openssl]),
