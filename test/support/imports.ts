@@ -30,10 +30,10 @@ export function importsOf(file: string): string[] {
   );
 }
 
-/** The files that a file names by a relative path, such as a program that a test starts. */
+/** The files that a file names by their path, such as a program that a test starts. */
 export function mentionsOf(file: string): string[] {
   const text = readFileSync(join(root, file), "utf8");
-  return [...text.matchAll(/"([\w./-]+\.ts)"/g)]
-    .map(([, name = ""]) => join(dirname(file), name))
+  return [...text.matchAll(/(?:"|tsx )([\w./-]+\.ts)\b/g)]
+    .flatMap(([, name = ""]) => [name, join(dirname(file), name)])
     .filter((path) => files.has(path));
 }

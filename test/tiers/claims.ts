@@ -171,7 +171,7 @@ export const claims: Readonly<Record<string, string>> = {
   "test/fixtures/import/": "compose every-project",
   "test/fixtures/projects/": "every-project stories",
   "test/fixtures/released-modules.txt": "package",
-  "test/tiers/lab/uplink.sh": "lab",
+  "test/tiers/lab/": "lab",
   "test/tiers/pods/support/compose/": "imports",
   "test/tiers/pods/support/docker.sh": "signatures",
   "test/tiers/pods/support/homelab/": "homelab public household",

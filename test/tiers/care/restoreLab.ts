@@ -91,7 +91,7 @@ export const storeFolder = (): string => join(labFolder(vaultLab), "store");
 /** A destination by S3: a small store inside the lab's network. */
 export async function s3Destination(): Promise<Stack> {
   const secret = "s3cr3t-canary/of+the=store";
-  const script = join(__dirname, "..", "support", "s3.ts");
+  const script = join(__dirname, "../support/s3.ts");
   const [file = "", ...args] = inside(vaultLab, [
     ...[process.execPath, "--import", "tsx", script, storeFolder(), "9000", "ACCESSKEY"],
   ]);
