@@ -65,7 +65,10 @@ mount_proc() {
 
 # Like a Pi, such a host has no memory controller until the boot file asks for it.
 mount_pi() {
-  echo "$(</proc/cmdline) $(head -n 1 "$root/boot/firmware/cmdline.txt")" >"$run/cmdline"
+  local machine
+  # The machine itself may have been booted with that word, as guides for Docker advise.
+  machine=$(</proc/cmdline)
+  echo "${machine//cgroup_enable=memory/} $(head -n 1 "$root/boot/firmware/cmdline.txt")" >"$run/cmdline"
   bind_read_only "$run/cmdline" "$root/proc/cmdline"
   mount -t tmpfs -o mode=755,nosuid,nodev,noexec tmpfs "$root/sys/firmware"
   mkdir -p "$root/sys/firmware/devicetree/base"
