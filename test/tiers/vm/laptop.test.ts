@@ -4,7 +4,7 @@ import { renderCall, renderInstall, shellQuote } from "../../../components/remot
 import { scriptBundle, scriptDirectory } from "../../../components/remote/scripts";
 import { eventually } from "../support/eventually";
 import { inTurn } from "../support/order";
-import { k3sSettings, limit, pod } from "./laptop/cluster";
+import { giveLeaseAway, k3sEnvironment, k3sSettings, limit, pod } from "./laptop/cluster";
 import { asUser, bootLaptop, buildLaptop, home, tryAsUser } from "./laptop/laptop";
 import { innerLab, pi, server, type Started } from "./laptop/parts";
 
@@ -84,23 +84,33 @@ describe("the lab on a laptop with cgroup v2", () => {
       server,
       renderCall({ script: "prepare.sh", args, timeoutSeconds: 900, user: "root" }, []),
     );
+    // The timers for metrics and certificates would take half of the emulator's time.
+    await onHost(server, "systemctl stop 'bramble-*'");
+    // The stand-in would apply this file again and again, because it allows only a minute for that.
+    const roles = "/var/lib/rancher/k3s/server/manifests/stand-in-node.yaml";
     const install = `install /dev/stdin /usr/local/bin/k3s
       ${text(JSON.stringify(k3sSettings))} | install -D /dev/stdin /etc/rancher/k3s/config.yaml
       source ${scriptDirectory}/service.sh
       unit_text server >/etc/systemd/system/k3s.service
+      ${text(k3sEnvironment)} >/etc/default/k3s
+      install -D /dev/null ${roles}.skip
+      systemctl start --no-block k3s
+      ${giveLeaseAway}
       timeout 900 systemctl start k3s || { journalctl --unit k3s --lines 40; false; }`;
     await onHost(server, install, `sudo sh -c 'cat ${started.k3s}/k3s*'`);
-    await kubectl("create --validate=false --filename -", text(JSON.stringify(pod)));
+    await kubectl(`create --validate=false -f ${roles} -f -`, text(JSON.stringify(pod)));
     await kubectl("wait pod/limited --for condition=Ready --timeout 15m");
   });
 
-  it("lets the pod reach a Service on its own host", async () => {
-    await kubectl("wait -n kube-system deploy/coredns --for condition=Available --timeout 10m");
+  it("filters the traffic of its bridge, and lets the pod reach a Service", async () => {
+    assert.equal(await onHost(server, "cat /proc/sys/net/bridge/bridge-nf-call-iptables"), "1");
     await eventually(
-      () =>
-        kubectl("exec limited -- busybox nslookup -type=a kubernetes.default.svc.cluster.local"),
-      (answer) => /^Address: 10\.43\.0\.1$/m.test(answer),
+      () => onHost(server, "iptables -t nat -S KUBE-SERVICES"),
+      (rules) => rules.includes("10.43.0.1/32"),
     );
+    // This is how the API server answers a request without TLS.
+    const ask = "exec limited -- busybox wget -O - http://10.43.0.1:443/ 2>&1 || true";
+    assert.match(await kubectl(ask), /400 Bad Request/);
   });
 
   it("has enough inotify instances for four hosts and 200 containers", async () => {
