@@ -119,13 +119,13 @@ describe("kept-volumes.sh", () => {
     );
 
   const rows = [
-    "media/radarr older Retain Released true",
-    "media/radarr newer Retain Released true",
-    "media/plex used Retain Bound true",
-    "media/sonarr fresh Delete Bound ",
-    "media/films nfs Retain Released ",
-    "media-test/radarr other Delete Released true",
-    "/ media Delete Available ",
+    "media/radarr older Retain Released class=longhorn true",
+    "media/radarr newer Retain Released class=longhorn true",
+    "media/plex used Retain Bound class=local-path true",
+    "media/sonarr fresh Delete Bound class=local-path ",
+    "media/films nfs Retain Released class= ",
+    "media-test/radarr other Delete Released class=local-path true",
+    "/ media Delete Available class= ",
   ];
 
   it("touches one namespace's volumes alone, and gives a claim the newest of its name", () => {
