@@ -20,8 +20,8 @@ function enabledAtTop(...files: string[]): Promise<string> {
 }
 
 (process.platform === "linux" ? describe : describe.skip)("the lab's cgroups.sh", () => {
-  it("hands down the controllers without which k3s does not start", async () => {
-    assert.equal(await enabledAtTop(), "+cpu\n+cpuset\n+memory\n+pids\n");
+  it("hands down the controllers that k3s and a slowed disk need", async () => {
+    assert.equal(await enabledAtTop(), "+cpu\n+cpuset\n+io\n+memory\n+pids\n");
   });
 
   it("leaves the top of a container's cgroups alone", async () => {
