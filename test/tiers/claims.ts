@@ -172,6 +172,7 @@ export const claims: Readonly<Record<string, string>> = {
   "test/fixtures/projects/": "every-project stories",
   "test/fixtures/released-modules.txt": "package",
   "test/tiers/lab/": "lab",
+  "test/tiers/laptop/": "laptop",
   "test/tiers/pods/support/compose/": "imports",
   "test/tiers/pods/support/docker.sh": "signatures",
   "test/tiers/pods/support/homelab/": "homelab public household",
@@ -182,7 +183,6 @@ export const claims: Readonly<Record<string, string>> = {
   "test/tiers/scripts/stand-ins/": "host-scripts",
   "test/tiers/slow/components/k3s/updates.sh": "stories",
   "test/tiers/support/nfs-guest.sh": "destinations storage",
-  "test/tiers/vm/": "laptop vm",
 
   ".": "",
   "docs/": "",

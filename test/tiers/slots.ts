@@ -8,7 +8,6 @@ import { householdImages } from "./pods/support/household/images";
 import { platformImages } from "./pods/support/platform";
 import { installCalDav } from "./pods/support/public/caldav";
 import type { tiers } from "./tiers";
-import { buildLaptop } from "./vm/laptop/laptop";
 
 /** Something that is built once in a run, however many slots need it. */
 export interface SetUp {
@@ -161,7 +160,7 @@ export const slots: readonly Slot[] = [
   of("edge")("edge-hosts", 17, "hosts"),
   of("edge")("gitops", 20, "gitops", { formerly: ["rollouts"] }),
   of("vm")("vm", 25, "host"),
-  of("vm")("laptop", 25, "laptop", { builds: { minutes: 3, build: buildLaptop } }),
+  of("laptop")("laptop", 45, "laptop"),
   of("lab")("lab", 7, "hosts standin uplink sudo downloads"),
   of("backups")("backup-jobs", 27, "mariadb model places repositories reuse sequences volumes"),
   of("backups")("storage", 32, "storage"),

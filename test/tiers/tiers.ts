@@ -6,6 +6,7 @@ import { engineParts, installEngine } from "../../lab/pulumi/engine";
 import { buildStandin } from "../../lab/standin";
 import { chosenMachine, installEmulator, vmImage } from "../../lab/vm/image";
 import { accessParts, installAccessPrograms, installPython } from "./access/programs";
+import { buildLaptop, outerLab } from "./laptop/laptop";
 import { downloadClients, installClients } from "./media/programs";
 import { installServers } from "./registry/servers";
 import { debianRoot, suite } from "./scripts/debian";
@@ -115,9 +116,19 @@ export const tiers = {
       await Promise.all([installEngine(source), rootFileSystem(), vmImage()]);
       const engine = engineParts(source, testedPlugins()).map((part) => part.join(" "));
       const host = `Debian 13 on ${chosenMachine().architecture} under QEMU`;
-      return [host, "firmware STAND-IN", "k3s STAND-IN, only on the laptop", ...engine].join("; ");
+      return [host, "firmware STAND-IN", "no k3s", ...engine].join("; ");
     },
-    labs: ["bramble-vm", "bramble-laptop"],
+    labs: ["bramble-vm"],
+  },
+  laptop: {
+    ...needing([labHosts, labPrograms]),
+    prepare: async (log) => {
+      await installEmulator(log);
+      await buildLaptop();
+      return "Debian 13 under QEMU, with lab hosts in it; k3s STAND-IN";
+    },
+    minutes: 3,
+    labs: [outerLab],
   },
   access: {
     ...needing([labHosts, micromamba, busybox, openssl]),

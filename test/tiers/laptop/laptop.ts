@@ -2,14 +2,14 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 import { dirname, join, relative } from "node:path";
-import { cacheFolder, labFolder } from "../../../../lab/folders";
-import { inside, rootFileSystem, sshKeyPath } from "../../../../lab/hosts";
-import { buildLayers } from "../../../../lab/images/registry";
-import { buildStandin } from "../../../../lab/standin";
-import { chosenMachine, vmImage } from "../../../../lab/vm/image";
-import { Vm } from "../../../../lab/vm/vm";
-import { eventually } from "../../support/eventually";
-import { finish, type Finished, succeeded } from "../../support/finish";
+import { cacheFolder, labFolder } from "../../../lab/folders";
+import { inside, rootFileSystem, sshKeyPath } from "../../../lab/hosts";
+import { buildLayers } from "../../../lab/images/registry";
+import { buildStandin } from "../../../lab/standin";
+import { chosenMachine, vmImage } from "../../../lab/vm/image";
+import { Vm } from "../../../lab/vm/vm";
+import { eventually } from "../support/eventually";
+import { finish, type Finished, succeeded } from "../support/finish";
 import { laptopPackages, podImages } from "./parts";
 
 /** The lab of this machine, whose only host is the laptop. */

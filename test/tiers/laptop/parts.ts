@@ -1,5 +1,5 @@
-import { images } from "../../../../catalogue/images";
-import { labImages } from "../../../../lab/images/images";
+import { images } from "../../../catalogue/images";
+import { labImages } from "../../../lab/images/images";
 
 /** What `lab up` would install with apt, and what a desktop has that a Pi's card lacks. */
 export const laptopPackages = [

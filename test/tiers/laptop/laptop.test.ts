@@ -4,9 +4,9 @@ import { renderCall, renderInstall, shellQuote } from "../../../components/remot
 import { scriptBundle, scriptDirectory } from "../../../components/remote/scripts";
 import { eventually } from "../support/eventually";
 import { inTurn } from "../support/order";
-import { giveLeaseAway, k3sEnvironment, k3sSettings, limit, pod } from "./laptop/cluster";
-import { asUser, bootLaptop, buildLaptop, home, tryAsUser } from "./laptop/laptop";
-import { innerLab, pi, server, type Started } from "./laptop/parts";
+import { giveLeaseAway, k3sEnvironment, k3sSettings, limit, pod } from "./cluster";
+import { asUser, bootLaptop, buildLaptop, home, tryAsUser } from "./laptop";
+import { innerLab, pi, server, type Started } from "./parts";
 
 const modules = ["overlay", "br_netfilter", "nf_conntrack", "veth", "vxlan", "loop"];
 
@@ -67,7 +67,7 @@ describe("the lab on a laptop with cgroup v2", () => {
   });
 
   it("starts hosts for an ordinary user, with the modules and limits that they need", async () => {
-    const said = await asUser("node --import tsx test/tiers/vm/laptop/start.ts");
+    const said = await asUser("node --import tsx test/tiers/laptop/start.ts");
     started = JSON.parse(said.split("\n").at(-1) ?? "") as Started;
     assert.deepEqual(await loadedModules(), modules);
     assert.equal(await asUser(inotifyLimit), "1024");

@@ -1,4 +1,4 @@
-import { images } from "../../../../catalogue/images";
+import { images } from "../../../catalogue/images";
 import { server } from "./parts";
 
 /** The controllers that one pod does without. Each costs an emulator seconds to start. */

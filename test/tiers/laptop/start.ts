@@ -1,10 +1,10 @@
 // The laptop's user runs this. It takes the steps of `lab up` that come before Pulumi.
-import { requirements, sshCommand, up } from "../../../../lab/hosts";
-import { startRegistry } from "../../../../lab/images/registry";
-import { buildStandin } from "../../../../lab/standin";
-import { asRoot } from "../../../../lab/sudo";
-import { placeStack } from "../../../../lab/userFiles";
-import { runMain } from "../../../../operations/lib/terminal";
+import { requirements, sshCommand, up } from "../../../lab/hosts";
+import { startRegistry } from "../../../lab/images/registry";
+import { buildStandin } from "../../../lab/standin";
+import { asRoot } from "../../../lab/sudo";
+import { placeStack } from "../../../lab/userFiles";
+import { runMain } from "../../../operations/lib/terminal";
 import { innerLab, pi, podImages, server, type Started } from "./parts";
 
 runMain(() =>
