@@ -53,6 +53,8 @@ describe("the lab on a laptop with cgroup v2", () => {
 
   before(async () => {
     await bootLaptop(await buildLaptop());
+    // This service has a network namespace of its own, and would end by itself soon after the boot.
+    await asUser("sudo systemctl stop systemd-hostnamed");
     atFirst.ownState = await ownState();
     atFirst.traces = await traces();
   });
