@@ -17,6 +17,9 @@ export interface SecretReading {
   readonly environment?: Readonly<Record<string, string>>;
 }
 
+/** The stack is deployed, and lacks an output. */
+export class NoOutput extends Error {}
+
 /** Outputs whose name differs from the name of the secret. */
 const outputs: Readonly<Record<string, string>> = {
   mediaLoginPassword: "mediaPassword",
@@ -46,7 +49,9 @@ export function readSecretOutput(name: string, reading: SecretReading): Promise<
   return read(name, args, reading).catch(async (error: unknown) => {
     if (!String(error).includes("does not have output property")) throw missingStack(error);
     await requireDeployed(stack, directory);
-    throw new Error(`stack ${stack} has no ${name} yet: run pulumi up -s ${fullStackName(stack)}`);
+    throw new NoOutput(
+      `stack ${stack} has no ${name} yet: run pulumi up -s ${fullStackName(stack)}`,
+    );
   });
 }
 

@@ -1,11 +1,16 @@
 import { privateIssuer } from "../../components/ingress/renderCertificates";
-import { isInventoryName, secretNameHint } from "../../config/secrets/inventory";
+import {
+  inventory,
+  type InventoryName,
+  isInventoryName,
+  secretNameHint,
+} from "../../config/secrets/inventory";
 import { isSecretName } from "../../config/secrets/given";
 import { fullStackName } from "../lib/pulumi/stackName";
 import type { StackTarget } from "../lib/pulumi/stackTarget";
 import { readStackConfig } from "../lib/stackFile/read";
 import { isEncryptedIn, secretsInFile } from "./list";
-import { readConfigSecret, readSecretOutput, type SecretReading } from "./read";
+import { NoOutput, readConfigSecret, readSecretOutput, type SecretReading } from "./read";
 import { mediaSecrets } from "../../components/media/mediaApps";
 import { storedKeys } from "../lib/pulumi/recoveryKey";
 
@@ -17,11 +22,22 @@ function requirePrivateIssuer({ stack, directory }: StackTarget): void {
 }
 
 /** The generated keys of the media apps are no stack outputs, but the keyring has them. */
-async function readGenerated(name: string, reading: SecretReading): Promise<string> {
+async function readGenerated(
+  name: InventoryName,
+  reading: StackTarget & SecretReading,
+): Promise<string> {
   const { key } = mediaSecrets.find(({ configKey }) => configKey === name) ?? {};
   const reason = `${reading.reason} (${name})`;
   const kept = key === undefined ? undefined : (await storedKeys({ ...reading, reason }))[key];
-  return kept?.value ?? readSecretOutput(name, reading);
+  if (kept !== undefined) return kept.value;
+  return readSecretOutput(name, reading).catch((error: unknown) => {
+    const { stack, directory } = reading;
+    if (!(error instanceof NoOutput) || inventory[name].used(readStackConfig(stack, directory)))
+      throw error;
+    throw new Error(
+      `stack ${stack} does not use ${name}: \`bramble secrets list\` shows its secrets`,
+    );
+  });
 }
 
 /** Prints a secret in plain text and records who read it. */

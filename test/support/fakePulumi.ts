@@ -24,7 +24,11 @@ const answers = {
     const row = "config:\\n  bramble:" + words[1] + ":\\n    secure: v1:AAAA:BBBB\\n";
     if (own >= 0) appendFileSync(words[own + 1], row);
   },
-  "stack output": () => secrets[words[0]],
+  "stack output": () => {
+    if (words[0] in secrets) return secrets[words[0]];
+    console.error("error: current stack does not have output property '" + words[0] + "'");
+    process.exitCode = 255;
+  },
   "stack export": () => readFileSync(file("state.json"), "utf8"),
   "up --stack": () => {
     if (existsSync(file("broken"))) process.exitCode = 255;

@@ -71,6 +71,16 @@ describe("reading a secret", () => {
       { authorityCertificate: "certificate" },
     ));
 
+  it("advises `pulumi up` for a missing secret only if that would make it", () =>
+    withFakeStack(async (fake) => {
+      const show = (name: string) => showSecret({ ...fake.target, name, reason: "asked" });
+      await assert.rejects(show("ingressPassword"), /no ingressPassword yet: run pulumi up/);
+      await assert.rejects(
+        show("loginPasswords"),
+        /stack home does not use loginPasswords: `bramble secrets list` shows its secrets$/,
+      );
+    }));
+
   it("says how to read or change a secret of an app", () =>
     withFakeStack(
       async (fake) => {
