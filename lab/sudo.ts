@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process";
 import { dirname } from "node:path";
 import { addSystemFolders, onPath } from "./hosts";
-import { handBack } from "./userFiles";
+import { handBack, noteNewPaths } from "./userFiles";
 
 /**
  * The variables that reach root: Bramble's own, and those that say how to reach the Internet and the
@@ -42,9 +42,11 @@ export async function asRoot(lab: string, work: () => Promise<number>): Promise<
   }
   addSystemFolders();
   const began = new Date();
+  const handBackNewPaths = noteNewPaths(process.argv.slice(2));
   try {
     return await work();
   } finally {
     handBack(lab, began);
+    handBackNewPaths();
   }
 }

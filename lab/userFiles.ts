@@ -1,6 +1,6 @@
 import { execFileSync, spawnSync } from "node:child_process";
-import { existsSync, statSync, symlinkSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { existsSync, lchownSync, readdirSync, statSync, symlinkSync } from "node:fs";
+import { dirname, join, resolve } from "node:path";
 import { projectDirectory } from "../operations/lib/ownPackage";
 import { cacheFolder, labFolder, stackFolder, stackLink } from "./folders";
 
@@ -74,4 +74,27 @@ export function handBack(lab: string, began: Date): void {
     "-newerct",
     since,
   ]);
+}
+
+const firstMissing = (path: string): string =>
+  existsSync(dirname(path)) ? path : firstMissing(dirname(path));
+
+const isEmptyFolder = (path: string) => statSync(path).isDirectory() && !readdirSync(path).length;
+
+/**
+ * Notes the paths on a command line that are missing or empty, such as the folder of `--to`.
+ *
+ * @returns a function that gives the user what the command has written there.
+ */
+export function noteNewPaths(words: readonly string[]): () => void {
+  const user = sudoUser();
+  if (user === undefined) return () => undefined;
+  const paths = words.map((word) => resolve(projectDirectory, word.replace(/^--[\w-]+=/, "")));
+  const missing = paths.filter((path) => !existsSync(path)).map(firstMissing);
+  const empty = paths.filter((path) => existsSync(path) && isEmptyFolder(path));
+  return () => {
+    const made = missing.filter((path) => existsSync(path));
+    for (const path of made) lchownSync(path, user.uid, user.gid);
+    for (const path of [...made, ...empty]) giveToOwner(path);
+  };
 }

@@ -29,6 +29,16 @@ describe("the lab for an ordinary user with Node from nvm, with the real sudo", 
     });
   }
 
+  it("gives the user the downloads that a command has written to the folders that they named", async () => {
+    const { code, stdout, stderr } = await onLaptop(`
+      mkdir ~/empty
+      printf piped | node --import tsx test/tiers/lab/sudo/stackOnly.ts bramble-sudo ~/new/one ../empty
+      cat ~/new/one/download ~/empty/download
+      rm -r ~/new ~/empty`);
+    assert.equal(code, 0, stderr);
+    assert.equal(stdout, "piped \npiped \n");
+  });
+
   it("says first that the memory is too little", async () => {
     const { code, stdout, stderr } = await onLaptop("./bramble lab up --name bramble-sudo", 5);
     assert.deepEqual([code, stdout], [1, ""]);
