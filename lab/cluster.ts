@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { apps, core, networking } from "@pulumi/kubernetes/types/output";
 import { imageReference } from "../catalogue/images";
@@ -7,6 +7,8 @@ import { mediaAppNames } from "../components/media/mediaApps";
 import { keptChoices } from "./choices";
 import { labFolder } from "./folders";
 import { baseImages } from "./images/images";
+import { pulumi } from "./pulumi/stack";
+import { stackOf } from "./settings";
 
 /** The API leaves out what is empty. */
 type Sparse<T> = T extends (infer Item)[]
@@ -15,6 +17,20 @@ type Sparse<T> = T extends (infer Item)[]
 
 /** The file with the admin kubeconfig of a lab. */
 export const kubeconfigFile = (lab: string): string => join(labFolder(lab), "kubeconfig");
+
+interface Outputs {
+  readonly kubeconfig?: string;
+  readonly ingressPassword?: string;
+}
+
+/** Returns the outputs of a lab's stack, and saves the kubeconfig among them, which a rebuild changes. */
+export async function saveOutputs(lab: string): Promise<Outputs> {
+  const text = await pulumi(await stackOf(lab), ["stack", "output", "--json", "--show-secrets"]);
+  const outputs = JSON.parse(text) as Outputs;
+  if (outputs.kubeconfig !== undefined)
+    writeFileSync(kubeconfigFile(lab), outputs.kubeconfig, { mode: 0o600 });
+  return outputs;
+}
 
 async function list<T>(lab: string, path: string): Promise<Sparse<T>[]> {
   if (!existsSync(kubeconfigFile(lab)))

@@ -1,4 +1,5 @@
 import { join } from "node:path";
+import { saveOutputs } from "./cluster";
 import { stackFolder } from "./folders";
 import { runInside, sshKeyPath } from "./hosts";
 import { pulumiEnvironment } from "./pulumi/stack";
@@ -27,11 +28,17 @@ export async function labEnvironment(lab: string): Promise<NodeJS.ProcessEnv> {
  */
 export async function runCommandInLab(lab: string, words: readonly string[]): Promise<number> {
   const environment = await labEnvironment(lab);
+  if (words[0] === "curl") return runInside(lab, words, () => environment);
   const start =
     words[0] === "pulumi"
       ? ["env", "--chdir", stackFolder(lab)]
-      : words[0] === "curl"
-        ? []
-        : [join(projectDirectory, "bramble")];
-  return runInside(lab, [...start, ...words], () => environment);
+      : [join(projectDirectory, "bramble")];
+  const code = await runInside(lab, [...start, ...words], () => environment);
+  // The command may have made a new cluster. The text of an error here could contain secrets.
+  await saveOutputs(lab).catch(() => {
+    process.stderr.write(
+      "warning: the stack's outputs cannot be read, so the start page may be out of date: run bramble lab up\n",
+    );
+  });
+  return code;
 }

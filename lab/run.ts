@@ -4,7 +4,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { run } from "../components/shared/run";
 import { readStackConfig, stackFilePath } from "../operations/lib/stackFile/read";
 import { runMain } from "../operations/lib/terminal";
-import { kubeconfigFile, type LabApp, listApps, listNodes } from "./cluster";
+import { type LabApp, listApps, listNodes, saveOutputs } from "./cluster";
 import { messagesFile } from "./full/receiver";
 import { sshKeyPath } from "./hosts";
 import { askIngress } from "./ingress";
@@ -87,7 +87,8 @@ async function deploy(stack: LabStack, progress: Progress): Promise<string[]> {
  */
 async function tryGuestbook(apps: readonly LabApp[], login: string | undefined): Promise<string> {
   const ingress = apps.find(({ name }) => name === "guestbook")?.ingress;
-  if (login === undefined) return "skipped: the guestbook's login; the stack has no basic auth";
+  if (login === undefined)
+    return "skipped: signing in to the guestbook, because the stack has no shared password";
   if (ingress === undefined) throw new Error("the guestbook has no route through Traefik");
   const { address, name } = ingress;
   const [without, within] = await Promise.all([
@@ -159,12 +160,7 @@ async function up(request: LabRequest): Promise<number> {
     );
     const changes = [...request.done, ...(await deploy(stack, progress))];
     const deployed = ["pulumi up", (Date.now() - began) / 1000] as const;
-    const outputs = await pulumi(stack, ["stack", "output", "--json", "--show-secrets"]);
-    const { kubeconfig, ingressPassword } = JSON.parse(outputs) as {
-      kubeconfig: string;
-      ingressPassword?: string;
-    };
-    writeFileSync(kubeconfigFile(lab), kubeconfig, { mode: 0o600 });
+    const { ingressPassword } = await saveOutputs(lab);
     const { user } = readStackConfig(stack.name, stack.folder).platform.ingress.authentication;
     const { nodes, apps, seen } = await awaitRunning(
       lab,

@@ -19,5 +19,5 @@ function errorsIn(output: string): string[] {
 /** What `lab up` prints when `pulumi up` has failed. `log` is the file with the whole output. */
 export function failureReport(output: string, log: string): string {
   const reason = errorsIn(output).join("\n") || output.trim().split("\n").slice(-5).join("\n");
-  return `pulumi up has failed: ${reason}\nRun the same command again: it continues where it stopped. Pulumi's whole output is in ${log}`;
+  return `pulumi up has failed: ${reason}\nFix the cause, and run the same command again: it continues where it stopped. Pulumi's whole output is in ${log}`;
 }

@@ -23,11 +23,14 @@ describe("the report of a failed `lab up`", () => {
     assert.deepEqual(failureReport(output, "up.log").split("\n"), [
       "pulumi up has failed: Secret apps/a is not created, because the cluster is off",
       "→ switch it on",
-      "Run the same command again: it continues where it stopped. Pulumi's whole output is in up.log",
+      "Fix the cause, and run the same command again: it continues where it stopped. Pulumi's whole output is in up.log",
     ]);
   });
 
   it("has the last words of a Pulumi that has ended without an error", () => {
-    assert.match(failureReport("Killed\n", "up.log"), /^pulumi up has failed: Killed\nRun /);
+    assert.match(
+      failureReport("Killed\n", "up.log"),
+      /^pulumi up has failed: Killed\nFix the cause, /,
+    );
   });
 });
