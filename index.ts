@@ -2,12 +2,13 @@ import { getStack, log, RunError, runtime } from "@pulumi/pulumi";
 import { loadSettings } from "./config/load";
 import { recordChange } from "./config/stored/records";
 import { outside } from "./components/engine/outside";
-import { refuseSecondRun } from "./components/engine/inline";
+import { endInlineRunOnError, refuseSecondRun } from "./components/engine/inline";
 import { projectRoot } from "./components/engine/project";
 import { agentProblem } from "./components/shared/sshAgent";
 import { deploy, type EnvironmentOutputs, type Handles } from "./stacks/environment";
 
 refuseSecondRun(module);
+endInlineRunOnError();
 
 // Pulumi keeps when, what and how it ended, but not who.
 if (outside()?.isPreview === false) recordChange(getStack(), projectRoot());

@@ -3,6 +3,7 @@ import * as sdkState from "@pulumi/pulumi/runtime/state";
 import { valueAt } from "../../config/problems/problems";
 import { readValue } from "../../config/read/parse";
 import { outside } from "./outside";
+import { Task } from "./Task";
 
 /** The SDK has no public way to tell an inline run. It gives each one a store of its own. */
 const inlineRun = () => (sdkState as { getLocalStore?: () => unknown }).getLocalStore?.();
@@ -61,6 +62,28 @@ export function refuseLaterRuns(): void {
       current = value;
     },
   });
+}
+
+/**
+ * Ends an inline run at its first error. The SDK only logs an error in a resource's input, and then
+ * waits for ever for the resources that depend on that one. A failed step makes the engine end the run.
+ */
+export function endInlineRunOnError(): void {
+  const run = inlineRun();
+  if (run === undefined || outside() === undefined) return;
+  const fail = (error: unknown) => {
+    if (inlineRun() !== run) return;
+    stopListening();
+    const reason = error instanceof Error ? error : new Error(String(error));
+    new Task("stop", { isDue: () => true, run: () => Promise.reject(reason), isPreviewed: true });
+  };
+  // A listener that outlasts the run would hide the later errors of the user's process.
+  const afterRun = () => {
+    if (countInlineRuns() === 0) stopListening();
+  };
+  const stopListening = () =>
+    process.off("removeListener", afterRun).off("unhandledRejection", fail);
+  process.on("unhandledRejection", fail).on("removeListener", afterRun);
 }
 
 /** The SDK keeps no list of its inline runs, but each has this listener for as long as it lasts. */

@@ -85,7 +85,10 @@ export const tiers = {
     "bramble-astray",
   ),
   cluster: onLabHosts(standin, "bramble-cluster"),
-  engine: onLabHosts(standin, "bramble-engine-tier"),
+  engine: {
+    ...onLabHosts(standin, "bramble-engine-tier"),
+    ...needing(ofClusters, { keys: [program("kubectl")] }),
+  },
   edge: {
     ...onLabHosts(standin, "bramble-edge"),
     ...needing(ofClusters, { "edge-hosts": [python] }),

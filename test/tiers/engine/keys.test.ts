@@ -1,6 +1,9 @@
 import assert from "node:assert/strict";
+import { once } from "node:events";
 import { appendFileSync, copyFileSync, mkdirSync, mkdtempSync, readFileSync } from "node:fs";
 import { renameSync, rmSync, writeFileSync } from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseState } from "../../../components/engine/state";
@@ -223,9 +226,17 @@ describe("the keys of the backups, with the Pulumi CLI", () => {
     assert.equal((await up("home")).key, key);
   });
 
-  it("are made by the whole program, imported inline and with another config file", async () => {
-    // No server can listen on this port.
-    writeFileSync(at("kubeconfig"), kubeconfig("key").replace(":6443", ":0"));
+  /** Runs the whole program inline, against a STAND-IN for an API server that has only one answer. */
+  async function inlineWithApi(status: 403 | 404, steps: string) {
+    const reason = status === 403 ? "Forbidden" : "NotFound";
+    const answer = { apiVersion: "v1", kind: "Status", status: "Failure", reason, code: status };
+    const api = createServer((_request, response) => {
+      response.writeHead(status, { "Content-Type": "application/json" });
+      response.end(JSON.stringify({ ...answer, message: reason }));
+    });
+    await once(api.listen(0, "127.0.0.1"), "listening");
+    const server = `http://127.0.0.1:${(api.address() as AddressInfo).port}`;
+    writeFileSync(at("kubeconfig"), kubeconfig("S2V5").replace("https://127.0.0.1:6443", server));
     const salt = /^encryptionsalt.*/m.exec(read("Pulumi.home.yaml"))?.[0] ?? "";
     const config = {
       cluster: { source: "existing", kubeconfigPath: "kubeconfig" },
@@ -239,10 +250,23 @@ describe("the keys of the backups, with the Pulumi CLI", () => {
     };
     writeFileSync(at("other.yaml"), `${salt}\nconfig: ${JSON.stringify(config)}\n`);
     const entry = JSON.stringify(join(projectDirectory, "index.cjs"));
-    const said = await inline(`const home = await select("home", () => import(${entry}));
-      await tell(home.up({ configFile: "other.yaml" }));
-      await tell(home.up({ configFile: "other.yaml" }));`);
-    assert.deepEqual(said, ["ran", "only once"]);
+    return inline(`const home = await select("home", () => import(${entry}));
+      const up = () => home.up({ configFile: "other.yaml" });
+      ${steps}`).finally(() => api.close());
+  }
+
+  it("are made by the whole program, imported inline and with another config file", async () => {
+    const listeners = `console.log(process.listenerCount("unhandledRejection"));`;
+    const said = await inlineWithApi(404, `await tell(up()); ${listeners} await tell(up());`);
+    assert.deepEqual(said, ["ran", "0", "only once"]);
     assert.match((await urns()).join(), /Command::keyring/);
+  });
+
+  it("outlast an inline run that the cluster refuses, which ends with the reason", async () => {
+    await inlineWithApi(404, "await up();");
+    const before = await urns();
+    const said = await inlineWithApi(403, "await tell(up());");
+    assert.match(said.join("\n"), /error: the cluster's .* were not checked, because .*Forbidden/);
+    assert.deepEqual(await urns(), before);
   });
 });
