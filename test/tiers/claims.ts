@@ -182,7 +182,7 @@ export const claims: Readonly<Record<string, string>> = {
     "cuts-store cuts-install cuts-hosts cuts-restore cuts-authorities cuts-rotation",
   "test/tiers/scripts/stand-ins/": "host-scripts",
   "test/tiers/slow/components/k3s/updates.sh": "stories",
-  "test/tiers/support/nfs-guest.sh": "destinations storage",
+  "test/tiers/support/nfs-guest": "chores destinations storage",
 
   ".": "",
   "docs/": "",

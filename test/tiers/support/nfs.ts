@@ -1,7 +1,7 @@
 // Linux's own NFS server and client. The machine's kernel may have neither, so both run in Debian's
 // user-mode-linux, which is a plain process. It is slow at starting processes: boot it once for a file.
 import assert from "node:assert/strict";
-import { type ChildProcess, spawn } from "node:child_process";
+import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import * as fs from "node:fs";
 import { tmpdir } from "node:os";
@@ -26,6 +26,17 @@ const patienceMinutes = 10;
 export const quoted = (text: string) => `'${text.replaceAll("'", "'\\''")}'`;
 
 const textOf = (file: string) => (fs.existsSync(file) ? fs.readFileSync(file, "utf8") : "");
+
+/** The words to put before the guest's kernel, which cannot start a process by itself if the processor has AMX. */
+function forThisProcessor(folder: string): string[] {
+  if (!textOf("/proc/cpuinfo").includes(" amx_tile")) return [];
+  const [source, library] = [
+    join(__dirname, "nfs-guest-registers.c"),
+    join(folder, "registers.so"),
+  ];
+  execFileSync("gcc", ["-D_GNU_SOURCE", "-O2", "-shared", "-fPIC", "-o", library, source]);
+  return ["env", `LD_PRELOAD=${library}`];
+}
 
 /**
  * The guest sees the machine's files as they were when it first looked, and keeps its changes to
@@ -65,7 +76,8 @@ export class NfsGuest {
     // Each system call passes between two processes of the machine, which is quicker on one core.
     const core = textOf("/proc/self/stat").replace(/.*\) /, "").split(" ")[36] ?? "0";
     this.start(
-      ...["taskset", "--cpu-list", core, `${debian}/usr/bin/linux.uml`],
+      ...["taskset", "--cpu-list", core, ...forThisProcessor(this.shared)],
+      `${debian}/usr/bin/linux.uml`,
       ...["mem=1536M", "rootfstype=hostfs", "ro", "quiet", "con=null", "con0=null,fd:1"],
       ...[`ubd0=${at("disk")}`, `vec0:transport=bess,dst=${at("cable")}`, `uml_dir=${this.shared}`],
       ...[`DEBIAN=${debian}`, `SHARED=${this.shared}`, `init=${join(__dirname, "nfs-guest.sh")}`],
