@@ -79,8 +79,10 @@ describe("a server behind SSH that loses power", () => {
     "keeps the data that a pruning moves to other files, after each step",
     on((bench) => {
       saved(bench, `${photo} >kept; ${photo} >deleted`);
+      // Both backups may have the same second as their time, so only its ID tells the first one.
+      const first = bench.snapshots()[0]?.id ?? assert.fail("no backup");
       saved(bench, "rm deleted; echo second >word");
-      bench.sh("restic forget --group-by host --keep-last 1");
+      bench.sh(`restic forget ${first}`);
       const packs = () => bench.sh("find a -path '*/data/*' -size +500k");
       assert.notEqual(packs(), "");
       const cutAt = onExt4(bench, "data");
