@@ -1,4 +1,5 @@
 import { formatAddress, parseRange } from "./values/addresses";
+import { establishedZone, presentZone } from "./values/timeZones";
 import { databaseName } from "./apps/schema";
 import { hasBackedUpVolume } from "./apps/volumes";
 import { type DestinationConfig, destinationKinds } from "./sections/destination";
@@ -64,9 +65,10 @@ export function clusterDns({ cluster, k3s }: Pick<Config, "cluster" | "k3s">): s
   return range && formatAddress(range.first + 10);
 }
 
-/** The time zone of the apps' backups and schedules, and of the hosts' updates. */
+/** The time zone of the apps' backups and schedules, and of the hosts' updates, as hosts name it. */
 export function timeZoneOf({ cluster, media }: Pick<Config, "cluster" | "media">): string {
-  return cluster.timeZone ?? media.timeZone;
+  const name = cluster.timeZone ?? media.timeZone;
+  return cluster.source === "existing" ? establishedZone(name) : presentZone(name);
 }
 
 /** The URL of a host's proxy; undefined if it has none. */

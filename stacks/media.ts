@@ -2,6 +2,7 @@ import type { GivenMediaSecrets } from "../components/media/MediaSecrets";
 import { MediaStack } from "../components/media/MediaStack";
 import type { NamespaceServices } from "../components/appNamespace/prepareNamespace";
 import { childOptions, type ChildScope } from "../components/shared/options";
+import { timeZoneOf } from "../config/derived";
 import type { Settings } from "../config/load";
 import type { Config } from "../config/schema";
 import type { PlatformHandle } from "./platform";
@@ -28,7 +29,7 @@ export function media(
       media: config.media,
       secrets,
       sidecarSecrets,
-      timeZone: config.cluster.timeZone,
+      timeZone: config.cluster.timeZone && timeZoneOf(config),
       keyring,
       since: config.secrets.rotated,
       delivery: config.delivery.by,

@@ -1,5 +1,6 @@
 import type { apps, autoscaling, batch, core, policy } from "@pulumi/kubernetes/types/input";
 import type { Input } from "@pulumi/pulumi";
+import { establishedZone } from "../../config/values/timeZones";
 import { waitSeconds } from "../cluster/rollout/startup";
 import { appMetadata, awaited, selectorLabels } from "./renderMetadata";
 import { probes, renderServer, renderTask, template } from "./renderPod";
@@ -95,7 +96,7 @@ export function renderCronJob(app: AppSpec, schedule: string, secretChecksum?: I
     metadata: appMetadata(app),
     spec: {
       schedule,
-      timeZone: app.timeZone,
+      timeZone: app.timeZone && establishedZone(app.timeZone),
       concurrencyPolicy: "Forbid",
       startingDeadlineSeconds: 600,
       // Two, so that a scheduled run does not delete the Job of `bramble apps restart`.

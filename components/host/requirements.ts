@@ -1,5 +1,7 @@
 import { hasSnapshotCopies, proxyOf, timeZoneOf } from "../../config/derived";
 import type { Config, HostConfig } from "../../config/schema";
+import { zoneOfCalendar, zoneOfCron } from "../../config/values/schedules";
+import { presentZone } from "../../config/values/timeZones";
 
 /** Settings that the preflight checks of a host depend on. */
 export interface HostRequirements {
@@ -28,16 +30,23 @@ const ports = {
 /** Port of the embedded registry mirror, on every node. */
 const embeddedRegistryPort = "5001";
 
-/** Packages that k3s and NFS volumes need in addition to a minimal Debian. */
-export const hostPackages = ["ca-certificates", "curl", "iptables", "nfs-common"] as const;
+/**
+ * Packages that k3s and NFS volumes need in addition to a minimal Debian. k3s has no time zones of its
+ * own, and refuses a CronJob whose zone is not in `tzdata`.
+ */
+export const hostPackages = [
+  "ca-certificates",
+  "curl",
+  "iptables",
+  "nfs-common",
+  "tzdata",
+] as const;
 
 /** The packages that Bramble needs on a host, and those from the host's `packages`. */
 export function packagesOf(config: Config, { name, site, packages = [] }: HostConfig): string[] {
   const { k3s, storage, ups, updates } = config;
   return [
     ...hostPackages,
-    // k3s and systemd look the zone of a schedule up there, and minimal images may lack it.
-    ...(config.cluster.timeZone === undefined ? [] : ["tzdata"]),
     ...(storage.nfs?.host === name ? ["nfs-kernel-server"] : []),
     // These encrypt the off-host copies and upload them.
     ...(hasSnapshotCopies(config) ? ["age"] : []),
@@ -70,7 +79,18 @@ export function hasUps({ host, server }: Config["ups"]): boolean {
 const diskArgs = ({ dataDisk }: Partial<HostConfig>) =>
   dataDisk === undefined ? [] : ["--data-disk", dataDisk];
 
-/** Arguments of prepare.sh about kernel modules, disk, proxy, UPS and security updates of a host. */
+/** The time zones that k3s and systemd look up for the stack's schedules. */
+function zonesOf(config: Config): string[] {
+  const { schedule, offHost } = config.k3s.snapshots;
+  const zones = [
+    timeZoneOf(config),
+    zoneOfCron(schedule),
+    offHost && zoneOfCalendar(offHost.schedule),
+  ];
+  return [...new Set(zones.filter((zone) => zone !== undefined).map(presentZone))];
+}
+
+/** Arguments of prepare.sh about time zones, kernel modules, disk, proxy, UPS and security updates of a host. */
 export function upkeepArgs(config: Config, name: string): string[] {
   const { ups, updates, hosts, storage, k3s } = config;
   const row = hosts.find((host) => host.name === name);
@@ -83,6 +103,7 @@ export function upkeepArgs(config: Config, name: string): string[] {
       ? shutdownDelay.export
       : 0;
   return [
+    ...["--zones", zonesOf(config).join(" ")],
     ...(k3s.flannelBackend === "vxlan" ? ["--modules", "vxlan"] : []),
     ...diskArgs(row ?? {}),
     ...(row && proxyOf(config, row) !== undefined ? ["--proxy", "yes"] : []),

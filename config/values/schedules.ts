@@ -1,6 +1,7 @@
 import { Cron } from "croner";
 import { z } from "zod";
 import { checkedString, shown } from "./fields";
+import { presentZone } from "./timeZones";
 
 const zoneNames = Intl.supportedValuesOf("timeZone");
 
@@ -16,7 +17,7 @@ const zoneAlias = new RegExp(
   ].join("|"),
 );
 
-/** Whether Go and systemd find this zone. Both look for a file of exactly that name. */
+/** Whether this is a name of a zone, present or old. Schedules get it through `presentZone`. */
 function isTimeZone(text: string): boolean {
   const listed = zoneNames.find((name) => name.toLowerCase() === text.toLowerCase());
   if (listed !== undefined) return listed === text;
@@ -34,11 +35,18 @@ export const timeZone = z
   .superRefine((text, context) => {
     if (isTimeZone(text)) return;
     const city = (name: string) => name.split("/").at(-1)?.toLowerCase().replaceAll(" ", "_");
-    const meant = zoneNames.find((name) => city(name) === city(text));
-    const fix = meant === undefined ? " (such as Europe/Berlin or UTC)" : `: write ${meant}`;
+    const meant = [...zoneNames, ...zoneNames.map(presentZone)].find(
+      (name) => city(name) === city(text),
+    );
+    const fix =
+      meant === undefined ? " (such as Europe/Berlin or UTC)" : `: write ${presentZone(meant)}`;
     context.addIssue(`${shown(text)} is not a time zone${fix}`);
   })
   .meta({ expected: "a time zone (such as Europe/Berlin)" });
+
+/** The time zone of this machine, or UTC if it has none that is known. */
+export const ownZone = (): string =>
+  presentZone(timeZone.catch("UTC").parse(Intl.DateTimeFormat().resolvedOptions().timeZone));
 
 const descriptor =
   /^@(yearly|annually|monthly|weekly|daily|midnight|hourly|every ((\d+\.?\d*|\.\d+)([nuµm]?s|m|h))+)$/;
@@ -103,12 +111,24 @@ function schedule(mistakeOf: (text: string) => string | undefined) {
 
 export const cron = schedule(cronMistake);
 
+const cronZone = /^(?:CRON_)?TZ=(\S+) +(.*)$/;
+
 /** The schedule of etcd snapshots. Unlike a CronJob, it may begin with its time zone. */
 export const snapshotCron = schedule((text) => {
-  const [, zone, rest = text] = /^(?:CRON_)?TZ=(\S+) +(.*)$/.exec(text) ?? [];
+  const [, zone, rest = text] = cronZone.exec(text) ?? [];
   if (zone !== undefined && !isTimeZone(zone)) return `${zone} is not a time zone`;
   return cronMistake(rest) ?? (neverRuns(rest) ? "there is no such day" : undefined);
 });
+
+/** The time zone that a valid schedule of snapshots names. */
+export const zoneOfCron = (text: string): string | undefined => cronZone.exec(text)?.[1];
+
+/** A valid schedule of snapshots with the present name of its own time zone, or else of `zone`. */
+export function cronIn(text: string, zone: string | undefined): string {
+  const own = zoneOfCron(text);
+  if (own !== undefined) return text.replace(`=${own}`, `=${presentZone(own)}`);
+  return zone === undefined ? text : `CRON_TZ=${presentZone(zone)} ${text}`;
+}
 
 const weekdays = String.raw`(?:(?:mon|tue|wed|thu|fri|sat|sun)[a-z]*(?:,|\.\.|-)?)+`;
 const part = String.raw`(?:\*|\d[\d,./]*)`;
@@ -139,8 +159,18 @@ export const calendar = checkedString((text) => {
   );
 }, "a calendar expression (such as *-*-* 00/6:30:00)");
 
-/** Adds a time zone to a valid calendar event, unless that names its own. */
+const lastWordOf = (text: string) => calendarForm.exec(`${fieldsOf(text).join(" ")} `)?.[6];
+
+/** The time zone that a valid calendar event names. An abbreviation of the host's own, such as CEST, is none. */
+export function zoneOfCalendar(text: string): string | undefined {
+  const word = lastWordOf(text);
+  return word !== undefined && isTimeZone(word) ? word : undefined;
+}
+
+/** A valid calendar event with the present name of its own time zone, or else of `zone`. */
 export function calendarIn(text: string, zone: string | undefined): string {
-  const event = fieldsOf(text).join(" ");
-  return zone === undefined || calendarForm.exec(`${event} `)?.[6] ? text : `${event} ${zone}`;
+  const own = zoneOfCalendar(text);
+  if (own !== undefined) return text.replace(/\S+(?= *$)/, presentZone(own));
+  if (zone === undefined || lastWordOf(text) !== undefined) return text;
+  return `${fieldsOf(text).join(" ")} ${presentZone(zone)}`;
 }

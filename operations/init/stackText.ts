@@ -8,7 +8,7 @@ import { quotedForGo } from "../../config/read/goYaml";
 import { parseConfig } from "../../config/read/parse";
 import { problemLine } from "../../config/problems/problems";
 import type { Config } from "../../config/schema";
-import { timeZone } from "../../config/values/schedules";
+import { ownZone } from "../../config/values/schedules";
 import { isIn, type OwnNetwork } from "../lib/ownNetwork";
 import { fits, savings } from "./savings";
 
@@ -61,8 +61,6 @@ function configOf(text: string): Config {
   if (!draft || mistakes.length > 0) throw new Error(mistakes.map(problemLine).join("\n"));
   return draft;
 }
-
-const ownZone = () => timeZone.catch("UTC").parse(Intl.DateTimeFormat().resolvedOptions().timeZone);
 
 /** The stack file for a cluster that exists, without what needs addresses or storage classes. */
 async function existingText(ask: Ask, name: string): Promise<string> {

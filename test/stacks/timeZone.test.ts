@@ -1,8 +1,18 @@
 import assert from "node:assert/strict";
+import { upkeepArgs } from "../../components/host/requirements";
+import { timeZoneOf } from "../../config/derived";
 import { valueAt } from "../../config/problems/problems";
 import { parseConfig } from "../../config/read/parse";
+import { configSchema } from "../../config/schema";
 import { calendarIn } from "../../config/values/schedules";
-import { find, ownCluster, plausibleOutputs, remoteOnes, runProgram } from "../support/program";
+import {
+  existingCluster,
+  find,
+  ownCluster,
+  plausibleOutputs,
+  remoteOnes,
+  runProgram,
+} from "../support/program";
 
 const cluster = { name: "home", timeZone: "Europe/Oslo" };
 const earlier = {
@@ -18,6 +28,7 @@ async function zonesOf(sections: Record<string, unknown>) {
   return {
     jobs: new Set(jobs.map(({ inputs }) => valueAt(inputs, ["spec", "timeZone"]))),
     media: valueAt(find(registrations, "media-common-config").inputs, ["data", "TZ"]),
+    own: /"TZ","value":"(.*?)"/.exec(JSON.stringify(jobs.map(({ inputs }) => inputs)))?.[1],
     hosts: JSON.stringify(remoteOnes(registrations).map(({ inputs }) => inputs)),
   };
 }
@@ -38,7 +49,51 @@ describe("cluster.timeZone", () => {
     const { jobs, media, hosts } = await zonesOf(earlier);
     assert.deepEqual([jobs, media], [new Set(["Asia/Tokyo", undefined]), "Asia/Tokyo"]);
     assert.ok(hosts.includes("--time-zone Asia/Tokyo"));
-    assert.ok(!/CRON_TZ|:00 Asia|tzdata/.test(hosts));
+    assert.ok(!/CRON_TZ|:00 Asia/.test(hosts));
+    assert.ok(hosts.includes("nfs-common tzdata"));
+  });
+
+  it("gives schedules the present name of an old one, and restarts no app for it", async () => {
+    const old = { ...earlier, cluster: { name: "home", timeZone: "Europe/Kiev" } };
+    const { jobs, media, own, hosts } = await zonesOf(old);
+    assert.deepEqual([jobs, media, own], [new Set(["Europe/Kyiv"]), "Europe/Kiev", "Europe/Kiev"]);
+    assert.doesNotMatch(hosts, /Kiev/);
+    for (const text of ["--zones ", "--time-zone ", "00/6:30:00 ", "CRON_TZ="])
+      assert.ok(hosts.includes(`${text}Europe/Kyiv`), text);
+  });
+
+  it("keeps an old name on an existing cluster only if its hosts may lack the present one", () => {
+    const zoneIn = (timeZone: string) =>
+      timeZoneOf(configSchema.parse({ ...existingCluster, media: { timeZone } }));
+    assert.deepEqual(["Asia/Calcutta", "Europe/Kiev", "Europe/Kyiv"].map(zoneIn), [
+      "Asia/Kolkata",
+      "Europe/Kiev",
+      "Europe/Kyiv",
+    ]);
+  });
+
+  it("warns of an old name, which an app's image may lack", () => {
+    const warned = (timeZone: string) =>
+      parseConfig({ ...ownCluster, cluster: { name: "home", timeZone } })
+        .warnings.filter(({ path }) => path === "cluster.timeZone")
+        .map(({ message }) => /write (\S+),/.exec(message)?.[1]);
+    assert.deepEqual(["US/Pacific", "Asia/Kolkata", "Etc/UTC", "GMT"].map(warned), [
+      ["America/Los_Angeles"],
+      [],
+      [],
+      [],
+    ]);
+  });
+
+  it("has the hosts provide the present name of a zone that a schedule names itself", () => {
+    const offHost = { nfs: { server: "nas.lan", path: "/etcd" }, schedule: "03:00 CET" };
+    const k3s = { ...ownCluster.k3s, snapshots: { schedule: "TZ=Japan 0 1 * * *", offHost } };
+    const { draft, problems } = parseConfig({ ...ownCluster, cluster, k3s });
+    assert.ok(draft, JSON.stringify(problems));
+    assert.equal(draft.k3s.snapshots.schedule, "TZ=Asia/Tokyo 0 1 * * *");
+    assert.equal(upkeepArgs(draft, "pi-1")[1], "Europe/Oslo Asia/Tokyo Europe/Brussels");
+    assert.equal(calendarIn(offHost.schedule, undefined), "03:00 Europe/Brussels");
+    assert.equal(calendarIn("03:00 CEST", "Europe/Oslo"), "03:00 CEST");
   });
 
   it("warns only of a media.timeZone that was written and differs", () => {

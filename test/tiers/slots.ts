@@ -174,7 +174,7 @@ export const slots: readonly Slot[] = [
     "host-scripts",
     37,
     `edge k3s-certificates k3s-copies k3s-install k3s-power k3s-restore k3s-secrets-key k3s-server k3s-teardown kubectl nfs-export operations preflight
-    prepare remote send ssh-ca states/commands states/slow-api store ups with-api/admission with-api/dead-host with-api/drift with-api/new-addresses with-api/nodes with-api/volumes`,
+    prepare remote send ssh-ca states/commands states/slow-api store time-zones ups with-api/admission with-api/dead-host with-api/drift with-api/new-addresses with-api/nodes with-api/volumes`,
   ),
   of("scripts")("cuts-hosts", 32, "cuts/host cuts/changes"),
   of("scripts")("cuts-store", 10, "cuts/store"),

@@ -2,7 +2,7 @@
 # Prepares the operating system for k3s: packages, kernel command line, modules, sysctls, swap,
 # journal, hostname. Never reboots; what needs a reboot is noted for reboot.sh.
 # Usage: prepare.sh check|converge --name HOSTNAME [--packages 'a b'] [--data-disk PATH] [--proxy yes]
-#          [--ups-driver DRIVER] [--ups 'ARGUMENTS of ups.sh watch']
+#          [--zones 'ZONE ZONE'] [--ups-driver DRIVER] [--ups 'ARGUMENTS of ups.sh watch']
 #          [--update-hours 'H,H' --time-zone ZONE --drain-timeout SECONDS]
 source "$(dirname "$0")/lib.sh"
 source "$(dirname "$0")/upkeep.sh"
@@ -37,12 +37,28 @@ install_packages() {
   done
   [[ ${#missing[@]} -gt 0 ]] || return 0
   change "install packages: ${missing[*]}" || return 0
+  install_newest "${missing[@]}"
+}
+
+install_newest() {
   update_lists
   # apt refuses while a package is half installed, as an interrupted run leaves it. Where this fails,
   # another run holds the lock, or apt tells why below.
   dpkg --configure -a >/dev/null 2>&1 || true
-  "${apt[@]}" install --no-install-recommends "${missing[@]}" >/dev/null ||
-    fail "installing ${missing[*]} failed: run 'sudo apt-get install ${missing[*]}' on the host to see why"
+  "${apt[@]}" install --no-install-recommends "$@" >/dev/null ||
+    fail "installing $* failed: run 'sudo apt-get install $*' on the host to see why"
+}
+
+# A system that was never updated lacks the newer names, such as Europe/Kyiv. Usage: provide_zones 'ZONE ZONE'
+provide_zones() {
+  local zone
+  for zone in $1; do
+    [[ ! -f /usr/share/zoneinfo/$zone ]] || continue
+    change "update tzdata, which lacks the time zone $zone" || continue
+    install_newest tzdata
+    [[ -f /usr/share/zoneinfo/$zone ]] ||
+      fail "the newest tzdata that apt offers lacks the time zone $zone: add the system's updates to apt's sources, or name another zone in the stack file"
+  done
 }
 
 # The Pi's firmware reads one line; a second line would be ignored.
@@ -194,6 +210,7 @@ main() {
   lock
   [[ -n ${option[proxy]:-} ]] || forget_proxy
   install_packages "${option[packages]:-}"
+  provide_zones "${option[zones]:-}"
   # The data of a k3s that is installed moves in its turn, in k3s.sh.
   has_k3s_unit || place_data "${option[data-disk]:-}"
   set_hostname "${option[name]}"

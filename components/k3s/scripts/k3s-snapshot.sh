@@ -60,9 +60,17 @@ forget_unnamed() {
   done < <(unnamed_files "$offhost_dir" "${option[files]}")
 }
 
+is_calendar() { systemd-analyze calendar "$1" >/dev/null 2>&1; }
+
+# The last word may be a time zone, and that may come from cluster.timeZone. Usage: refuse_schedule CALENDAR
+refuse_schedule() {
+  [[ ${1##* } != [A-Za-z]* ]] || ! is_calendar "${1% *}" ||
+    fail "this host does not know the time zone ${1##* }: update its package tzdata, or name another zone in cluster.timeZone or k3s.snapshots.offHost.schedule"
+  fail "k3s.snapshots.offHost.schedule '$1' is no calendar expression of systemd: such as '*-*-* 03:00:00', see 'man systemd.time'"
+}
+
 apply_schedule() {
-  systemd-analyze calendar "${option[schedule]}" >/dev/null 2>&1 ||
-    fail "k3s.snapshots.offHost.schedule '${option[schedule]}' is no calendar expression of systemd: such as '*-*-* 03:00:00', see 'man systemd.time'"
+  is_calendar "${option[schedule]}" || refuse_schedule "${option[schedule]}"
   keep_text "/etc/systemd/system/$unit.service" "$(unit_text "${option[delay]}")" || true
   keep_unit "$unit.timer" "$(timer_text "${option[schedule]}")"
 }

@@ -1,5 +1,7 @@
 import { tunDevice } from "../../../config/apps/container";
 import type { Config } from "../../../config/schema";
+import { ownZone } from "../../../config/values/schedules";
+import { presentZone } from "../../../config/values/timeZones";
 import { kindOf } from "./disk";
 import type { MountUse } from "./files";
 import { fieldsOf, textOf } from "./source";
@@ -37,8 +39,9 @@ function setZone(
   ) {
     note(key, `${source}: left out, because cluster.timeZone gives the time zone`, "minor");
   } else if (!("TZ" in storage.environment)) {
-    const usual = media.enabled ? media.timeZone : Intl.DateTimeFormat().resolvedOptions().timeZone;
-    const zone = /\/zoneinfo\/(.+)/.exec(source)?.[1] ?? cluster.timeZone ?? usual;
+    const usual = media.enabled ? media.timeZone : ownZone();
+    const named = /\/zoneinfo\/(?:posix\/)?(.+)/.exec(source)?.[1];
+    const zone = presentZone(named ?? cluster.timeZone ?? usual);
     storage.environment["TZ"] = zone;
     note(key, `${source}: is now TZ=${zone}; correct it if the old host had another zone`, "minor");
   }

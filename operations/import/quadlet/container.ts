@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { jsonAs } from "../../../config/read/parseQuietly";
+import { presentZone } from "../../../config/values/timeZones";
 import { type Findings, variablesText } from "./expand";
 import { type Library, podmanName } from "./library";
 import { withoutEmpty } from "../source";
@@ -90,7 +91,7 @@ function environmentOf(reader: Reader, { environment }: Command, findings: Findi
   const found = new Map(isOn("env-host") ? environment : []);
   for (const { value, place } of all("tz")) {
     if (value === "local") findings.notes.add(`${place}: set TZ to the time zone of the old host`);
-    else found.set("TZ", value);
+    else found.set("TZ", presentZone(value));
   }
   for (const line of [...lines, ...all("env")]) {
     const [name, value = environment.get(name)] = cut(line.value, "=");

@@ -71,5 +71,7 @@ describe("config/values/schedules", () => {
       ["utc", "europe/berlin", "Asia/kolkata", "ASIA/KOLKATA", "PST", "+01:00", "UTC+1", "Local"],
     );
     assert.equal(mistake(timeZone, "Berlin"), "Berlin is not a time zone: write Europe/Berlin");
+    for (const city of ["Kiev", "Kyiv"])
+      assert.equal(mistake(timeZone, city), `${city} is not a time zone: write Europe/Kyiv`);
   });
 });

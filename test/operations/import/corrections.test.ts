@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import fc from "fast-check";
+import { ownZone } from "../../../config/values/schedules";
 import { readCompose } from "../../../operations/import/compose/read";
 import { imagesWith } from "../../../operations/import/images";
 import type { Project } from "../../../operations/import/model";
@@ -160,7 +161,7 @@ describe("what an import makes of containers", () => {
   });
 
   it("takes an empty TZ for none (empty-time-zone)", async () => {
-    const TZ = Intl.DateTimeFormat().resolvedOptions().timeZone;
+    const TZ = ownZone();
     has((await input("empty-time-zone")).app("almanac"), { environment: { TZ } });
   });
 

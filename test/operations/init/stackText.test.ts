@@ -111,18 +111,23 @@ describe("operations/init/stackText", () => {
     );
   });
 
-  it("takes UTC where the machine's time zone is unknown", async () => {
-    const { TZ } = process.env;
-    process.env.TZ = "Nowhere/City";
-    try {
-      const config = await configOf({});
-      assert.deepEqual(config["bramble:cluster"], { name: "home", timeZone: "UTC" });
-      assert.deepEqual(config["bramble:media"], { enabled: false });
-    } finally {
-      if (TZ === undefined) delete process.env.TZ;
-      else process.env.TZ = TZ;
-    }
-  });
+  for (const [zone, timeZone] of [
+    ["Nowhere/City", "UTC"],
+    ["Asia/Kolkata", "Asia/Kolkata"],
+    ["Europe/Kiev", "Europe/Kyiv"],
+  ] as const)
+    it(`writes ${timeZone} on a machine in ${zone}`, async () => {
+      const { TZ } = process.env;
+      process.env.TZ = zone;
+      try {
+        const config = await configOf({});
+        assert.deepEqual(config["bramble:cluster"], { name: "home", timeZone });
+        assert.deepEqual(config["bramble:media"], { enabled: false });
+      } finally {
+        if (TZ === undefined) delete process.env.TZ;
+        else process.env.TZ = TZ;
+      }
+    });
 
   it("refuses answers that contradict each other", async () => {
     await assert.rejects(configOf({ 3: "192.168.1.11" }), /^Error: bramble:.*192\.168\.1\.11/);

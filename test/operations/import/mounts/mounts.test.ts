@@ -323,6 +323,7 @@ describe("mounts of an import", () => {
       (await one([`${path}:/etc/localtime:ro`], { cluster })).environment;
     assert.deepEqual(await after("/etc/localtime"), {});
     assert.deepEqual(await after("/usr/share/zoneinfo/Asia/Tokyo"), { TZ: "Asia/Tokyo" });
+    assert.deepEqual(await after("/usr/share/zoneinfo/posix/Japan"), { TZ: "Asia/Tokyo" });
   });
 
   it("gives memory for tmpfs and shm_size", async () => {
