@@ -19,6 +19,8 @@ import {
 import { type PulumiConfig, readPulumiConfig } from "./read/pulumiConfig";
 import { renamedKeys } from "./read/renamedKeys";
 import { BeyondLimit } from "./read/yamlLimits";
+import { copiedFileWarnings } from "./secrets/copiedKeys";
+import { encryptedPlaceholder } from "./secrets/values";
 import type { SecretRow } from "./secrets/row";
 import {
   isSecretName,
@@ -181,6 +183,8 @@ export function loadSettings(directory: string = process.cwd()): Settings {
     ...parsed.warnings,
     ...plexWarnings(parsed.draft),
     ...sizeWarnings(file?.values ?? {}),
+    // A run of Pulumi has the secrets, and compares the keys themselves.
+    ...(rawValue("keyring") === encryptedPlaceholder ? copiedFileWarnings(stack, directory) : []),
   ];
   for (const warning of [...warnings, ...(requiresPassphrase ? [] : passphrase)]) {
     void pulumi.log.warn(linesOf([warning], stack));

@@ -16,6 +16,9 @@ import { releases } from "./releases";
 import { services } from "./services";
 import { stackWorkloads } from "../components/workloads/workloads";
 import { Keyring } from "../components/backup/Keyring";
+import { requireOwnKeys } from "../components/backup/ownKeys";
+import { destinationOf } from "../components/backup/places";
+import { appBackupDestination } from "../config/derived";
 import type { MediaStack } from "../components/media/MediaStack";
 import { observeData } from "../components/dataChecks/observeData";
 import { addTasks, resume } from "../components/cluster/connect";
@@ -79,6 +82,8 @@ export function deploy({ config, secrets, appSecrets }: Settings): {
   readonly outputs: EnvironmentOutputs;
   readonly handles: Handles;
 } {
+  const destination = appBackupDestination(config);
+  requireOwnKeys(destination && destinationOf(destination));
   const changes = guardChanges(config);
   const resumption = resume(changes.versions, config.cluster.source);
   const keyring = new Keyring(secrets);

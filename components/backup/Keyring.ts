@@ -6,15 +6,20 @@ import { PrivateKey } from "@pulumi/tls/privateKey";
 import { outside, stackForCli } from "../engine/outside";
 import { projectRoot } from "../engine/project";
 import { runsOf } from "../engine/Task";
-import { keyInUse, type KeyringKey, readKeyring, writeKeyring } from "../../config/stored/keyring";
+import type { Inputs } from "../engine/past";
+import { keepVariable } from "../../config/secrets/copiedKeys";
+import {
+  exportedKeys,
+  keyInUse,
+  type KeyringKey,
+  readKeyring,
+  writeKeyring,
+} from "../../config/stored/keyring";
 import { shortStackName, stackFileIn } from "../../config/read/stackFile";
 import { backupNameEntry, backupNameOf } from "../../config/stored/backupName";
 import { isRehearsal } from "../../config/stored/records";
 import { findKeysFile, givenKeyring, type KeysFile } from "./keysFile";
 import type { Standing } from "./standing";
-
-/** The keys that users keep a copy of, and can set again as secrets of these names. */
-const exportedKeys = ["recoveryKey", "appBackupPassword"] as const;
 
 type GivenKeys = Readonly<
   Record<(typeof exportedKeys)[number] | "keyring", pulumi.Output<string> | undefined>
@@ -55,8 +60,10 @@ export class Keyring extends pulumi.ComponentResource {
       given.keyring === undefined && given.appBackupPassword === undefined && !hasUnsavedKeys;
     const stack = pulumi.getStack();
     const kept = readKeyring(givenKeyring())[backupNameEntry];
-    this.backupName = backupNameOf(stack, kept, recordedBackupName());
-    if (kept !== undefined || this.backupName !== stack)
+    this.backupName = backupNameOf(stack, kept, earlierBackupName(kept));
+    // A file that cannot be written must not count as lacking keys only for the name of its stack.
+    const isOnlyName = !this.file.isRead && given.keyring !== undefined && kept === undefined;
+    if (!isOnlyName || this.backupName !== stack)
       this.keep(backupNameEntry, stack, pulumi.output(this.backupName));
   }
 
@@ -188,18 +195,29 @@ const stackFile = (stack = pulumi.getStack()) => stackFileIn(stack, projectRoot(
 
 const shown = (file: string) => relative(projectRoot(), file);
 
-const recordedCommand = () => outside()?.recorded("command:local:Command", keyringResource);
+export const recordedCommand = () => outside()?.recorded("command:local:Command", keyringResource);
+
+/** Whether the user says that the keys in the stack file are this stack's. */
+export const areKeysClaimed = (): boolean => process.env[keepVariable] === pulumi.getStack();
+
+/** The names of a stack and of its backups in its last run. A rename changes URNs, but no inputs. */
+export function namesIn(inputs: Inputs | undefined) {
+  const { STACK: fullName, BACKUP_NAME: backupName } = inputs?.environment ?? {};
+  const stack = fullName && shortStackName(fullName);
+  return { stack, backupName: backupName ?? stack };
+}
 
 function recordedStanding(): Standing | undefined {
   const text = recordedCommand()?.inputs?.environment?.["DESTINATION"];
   return text === undefined ? undefined : (JSON.parse(text) as Standing);
 }
 
-/** The name of the backups in the last run. A rename changes the state's URNs, but no inputs. */
-function recordedBackupName(): string | undefined {
-  const { STACK: fullName, BACKUP_NAME: backupName } = recordedCommand()?.inputs?.environment ?? {};
-  const before = fullName && shortStackName(fullName);
-  const name = backupName ?? before;
+/** The name of the backups so far. After a destroy, only the keyring knows it. */
+function earlierBackupName(kept: KeyringKey | undefined): string | undefined {
+  const { stack: before, backupName: name } =
+    kept && areKeysClaimed()
+      ? { stack: kept.revision, backupName: kept.value }
+      : namesIn(recordedCommand()?.inputs);
   const stack = pulumi.getStack();
   if (before === undefined || before === stack || !existsSync(stackFile(before))) return name;
   // A rename moves the file. So the state was copied, or another stack has taken the old name.

@@ -41,6 +41,12 @@ export function rememberDestination(
   );
 }
 
+/** The name of the destination that the keyring's last run had, if any. */
+export function lastDestination(storedKeys: StoredKeys): string | undefined {
+  const text = storedKeys[keyringEntry]?.value;
+  return text ? nameOf((JSON.parse(text) as RememberedDestination).destination) : undefined;
+}
+
 export function forgetDestination(keyring: Keyring, name: string): void {
   keyring.forget(
     keyringEntry,

@@ -114,11 +114,11 @@ export class Outside {
   }
 }
 
-/** The name by which the Pulumi CLI finds the stack of this run. */
-export function stackForCli(): string {
+/** The name by which the Pulumi CLI finds a stack of this run's project. */
+export function stackForCli(stack = pulumi.getStack()): string {
   const owner = pulumi.getOrganization();
   // A state in a folder or a bucket has no organization, and its oldest layout rejects one.
-  return `${owner === "organization" ? "" : `${owner}/`}${pulumi.getStack()}`;
+  return `${owner === "organization" ? "" : `${owner}/`}${stack}`;
 }
 
 /** Shows a line while the run lasts. The summary at its end leaves the line out. */

@@ -1,23 +1,15 @@
 import type { KeyringKey } from "./keyring";
 
-// Backups are filed under the name that their stack had first. Only the state tells a renamed stack
-// from a copy of its file, so the first `up` after a rename adds that name to the keyring, where it
-// outlives the state. The entry's revision is the stack's new name, so no copy can claim it.
+// This entry of the keyring says whose keys these are. Its revision is the name of their stack. Its
+// value is the name that the stack had first, under which its backups are filed.
 
 export const backupNameEntry = "backupName";
 
 /**
  * The name under which a stack files its backups.
  *
- * @param kept the keyring's entry. Only a renamed stack, or a copy of one, has it.
- * @param recorded the name that the last run has used, if the state has one.
+ * @param kept the keyring's entry. Up to 0.5.0, only a renamed stack has it.
+ * @param recorded the name that the stack has used before, if that is known.
  */
-export function backupNameOf(stack: string, kept?: KeyringKey, recorded?: string): string {
-  if (kept?.revision === stack) return kept.value;
-  if (recorded !== undefined) return recorded;
-  // A copy may have the name that the original had before its rename. No stack's name has a plus.
-  const taken = kept ? [kept.value, ...kept.former] : [];
-  let name = stack;
-  while (taken.includes(name)) name += "+";
-  return name;
-}
+export const backupNameOf = (stack: string, kept?: KeyringKey, recorded?: string): string =>
+  kept?.revision === stack ? kept.value : (recorded ?? stack);

@@ -8,6 +8,9 @@ const key = z.object({ revision: z.string(), value: z.string(), former: z.array(
 /** A key in the secret `keyring`, with the values that it has replaced, the newest first. */
 export type KeyringKey = z.output<typeof key>;
 
+/** The keys that users keep a copy of, and can set again as secrets of these names. */
+export const exportedKeys = ["recoveryKey", "appBackupPassword"] as const;
+
 const keyring = z.object({ format: z.number().max(format), keys: z.record(z.string(), key) });
 
 export function readKeyring(text: string | undefined): Record<string, KeyringKey> {

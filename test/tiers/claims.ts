@@ -46,6 +46,7 @@ export const claims: Readonly<Record<string, string>> = {
   "components/backup/dump": dumps,
   "components/backup/Keyring": "keys household everything core",
   "components/backup/keysFile": "keys household everything core",
+  "components/backup/ownKeys": "keys everything core",
   "components/backup/restorer/": "stories every-step lost-data everything replica undo core",
   "components/backup/scripts/": "host-scripts lost-data homelab",
   "components/backup/Snapshots": snapshots,

@@ -12,9 +12,11 @@ describe("the name of a stack's backups", () => {
     assert.equal(backupNameOf("home", kept, "home"), "home");
   });
 
-  it("does not go to a copy of the stack file, not even under the old name", () => {
+  it("does not go to a copy of the stack file", () => {
     assert.equal(backupNameOf("staging", kept), "staging");
-    assert.equal(backupNameOf("home", kept), "home+");
-    assert.equal(backupNameOf("home", { ...kept, value: "home+", former: ["home"] }), "home++");
+  });
+
+  it("stays as 0.5.0 has chosen it for a copy under the old name", () => {
+    assert.equal(backupNameOf("home", { revision: "home", value: "home+", former: [] }), "home+");
   });
 });

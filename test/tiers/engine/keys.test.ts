@@ -8,6 +8,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseState } from "../../../components/engine/state";
 import { openRecovery } from "../../../config/stored/recoveryFile";
+import { readKeyring, writeKeyring } from "../../../config/stored/keyring";
 import { fullOutputOf } from "../../../lab/programs";
 import {
   configureStack,
@@ -25,6 +26,7 @@ const load = (path: string) => `require(${JSON.stringify(join(projectDirectory, 
 const keysProgram = `require("tsx/cjs");
 const config = new (require("@pulumi/pulumi").Config)();
 const { Keyring } = ${load("components/backup/Keyring.ts")};
+${load("components/backup/ownKeys.ts")}.requireOwnKeys();
 const keyring = new Keyring({ keyring: config.getSecret("keyring"), recoveryKey: config.getSecret("recoveryKey") });
 const keys = ${load("components/backup/recoveryKeys.ts")}.recoveryKeys(undefined, keyring, keyring);
 keyring.store();
@@ -140,7 +142,71 @@ describe("the keys of the backups, with the Pulumi CLI", () => {
     assert.equal((await up("attic")).owner, owner);
     copyFileSync(at("Pulumi.attic.yaml"), at("Pulumi.home.yaml"));
     await cli("home", "stack", "init", "home");
+    await assert.rejects(up("home"), /has the keys of stack attic; no changes made/);
+    await removeKeys("home");
     assert.notEqual((await up("home")).owner, owner);
+  });
+
+  const removeKeys = (name: string) =>
+    cli(name, "config", "rm-all", "keyring", "recoveryKey", "appBackupPassword");
+
+  const copy = (from: string, name: string) =>
+    cli(name, "stack", "init", name, "--copy-config-from", from);
+
+  const upKeeping = (name: string) =>
+    pulumi({ ...stack, name }, ["up", ...now], {
+      environment: { ...pulumiEnvironment({ ...stack, name }), BRAMBLE_KEEP_KEYS: name },
+    });
+
+  it("stay with a stack that was renamed after a destroy, once the user says so", async () => {
+    const { key, owner } = await up("home");
+    await cli("home", "destroy", ...now);
+    await cli("home", "stack", "rename", "attic");
+    await assert.rejects(up("attic"), /If attic is a copy[^]*BRAMBLE_KEEP_KEYS=attic/);
+    await upKeeping("attic");
+    const renamed = await up("attic");
+    assert.deepEqual([renamed.key, renamed.owner], [key, owner]);
+  });
+
+  it("stay with a renamed stack on CI, which throws its stack file away", async () => {
+    const { owner } = await up("home");
+    await cli("home", "stack", "rename", "attic");
+    const committed = read("Pulumi.attic.yaml");
+    await up("attic");
+    writeFileSync(at("Pulumi.attic.yaml"), committed);
+    assert.equal((await up("attic")).owner, owner);
+  });
+
+  it("go neither to a copy that lacks only the keyring, nor to a deployed stack", async () => {
+    const { key } = await up("home");
+    await copy("home", "staging");
+    await cli("staging", "config", "rm", "keyring");
+    await assert.rejects(up("staging"), /has the keys of stack home/);
+    await removeKeys("staging");
+    assert.notEqual((await up("staging")).key, key);
+    await copy("staging", "third");
+    await assert.rejects(cli("third", "preview"), /has the keys of stack staging/);
+    await cli("home", "config", "cp", "--dest", "staging");
+    await assert.rejects(up("staging"), /stack home[^]*from an earlier version of the file/);
+    assert.equal((await up("home")).key, key);
+  });
+
+  it("do not go to a copy if 0.5.0 has written them, and the original runs on", async () => {
+    const { key } = await up("home");
+    const { recoveryKey } = readKeyring(await cli("home", "config", "get", "keyring"));
+    const input = writeKeyring({ recoveryKey: recoveryKey ?? assert.fail("no key") });
+    await pulumi(stack, ["config", "set", "--secret", "keyring"], { input });
+    await copy("home", "staging");
+    await assert.rejects(up("staging"), /has the keys of stack home/);
+    assert.match(await cli("home", "up", ...now), /home and staging share the keyring, the pass/);
+    assert.equal((await outputs("home")).key, key);
+  });
+
+  it("do not go to a copy that takes the old name before the renamed stack has run", async () => {
+    await up("home");
+    await cli("home", "stack", "rename", "attic");
+    await copy("attic", "home");
+    await assert.rejects(up("home"), /has the keys of stack attic/);
   });
 
   it("leave the backups to a stack that has taken the old name first", async () => {

@@ -1,0 +1,106 @@
+import { spawnSync } from "node:child_process";
+import * as pulumi from "@pulumi/pulumi";
+import { isConfigSecret } from "@pulumi/pulumi/runtime/config";
+import { parseJsonQuietly } from "../../config/read/parseQuietly";
+import { encryptedFile, otherStacks } from "../../config/read/otherStacks";
+import {
+  type KeysEvidence,
+  keysRefusal,
+  keysWarnings,
+  type OpenStack,
+  type PlainSecrets,
+} from "../../config/secrets/copiedKeys";
+import { readKeyring } from "../../config/stored/keyring";
+import { outside, stackForCli } from "../engine/outside";
+import type { Inputs } from "../engine/past";
+import { projectRoot } from "../engine/project";
+import { parseState, type StateResource } from "../engine/state";
+import { type Destination, nameOf } from "./destination";
+import { lastDestination } from "./formerDestinations";
+import { areKeysClaimed, keyringResource, namesIn, recordedCommand } from "./Keyring";
+
+/** The CLI's answer about a stack. Undefined if it has none, as for another passphrase. */
+function ask(stack: string, ...words: string[]): string | undefined {
+  const flags = ["--show-secrets", "--stack", stackForCli(stack), "--non-interactive"];
+  const { status, stdout } = spawnSync("pulumi", [...words, ...flags], {
+    cwd: projectRoot(),
+    // That variable names the file of this run's stack.
+    env: { ...process.env, PULUMI_SKIP_UPDATE_CHECK: "1", PULUMI_OPTION_CONFIG_FILE: undefined },
+    encoding: "utf8",
+    maxBuffer: Infinity,
+    timeout: 120_000,
+  });
+  return status === 0 ? stdout : undefined;
+}
+
+/** The decrypted inputs with which a stack's last `up` has saved its keys. */
+function savedBy(stack: string) {
+  const state = ask(stack, "stack", "export");
+  if (state === undefined) return undefined;
+  return parseState<StateResource<Inputs & { readonly stdin?: string }>>(state).resources.find(
+    ({ urn }) => urn.endsWith(`command:local:Command::${keyringResource}`),
+  )?.inputs;
+}
+
+function withoutNamespace(entries: readonly (readonly [string, string])[]): PlainSecrets {
+  const prefix = `${pulumi.getProject()}:`;
+  const own = entries.filter(([key]) => key.startsWith(prefix));
+  return Object.fromEntries(own.map(([key, value]) => [key.slice(prefix.length), value]));
+}
+
+function openStacks(stack: string): OpenStack[] {
+  const hasPassphrase = encryptedFile(stack, projectRoot())?.hasPassphrase === true;
+  return otherStacks(stack, projectRoot()).flatMap((file) => {
+    const text = ask(file.stack, "config", "--json", "--open=false");
+    if (text === undefined) return [];
+    const shown = parseJsonQuietly(text, "what pulumi config printed") as Record<
+      string,
+      { readonly value?: string; readonly secret: boolean }
+    >;
+    const secrets = Object.entries(shown).filter(([, { secret }]) => secret);
+    return {
+      name: file.stack,
+      secrets: withoutNamespace(secrets.map(([key, { value = "" }]) => [key, value])),
+      hasSamePassphrase: hasPassphrase && file.hasPassphrase,
+      hadThisName: () => namesIn(savedBy(file.stack)).stack === stack,
+    };
+  });
+}
+
+/**
+ * Refuses a stack whose file has the keys of another stack, and warns of what two stacks share.
+ *
+ * @param destination the configured destination of the apps' backups.
+ * @throws pulumi.RunError with the choices. Call this before any resource is created.
+ */
+export function requireOwnKeys(destination?: Destination): void {
+  const run = outside();
+  if (run === undefined) return;
+  const stack = pulumi.getStack();
+  const config = Object.entries(pulumi.runtime.allConfig());
+  const secrets = withoutNamespace(config.filter(([key]) => isConfigSecret(key)));
+  const last = lastDestination(readKeyring(secrets["keyring"]));
+  const recorded = recordedCommand();
+  const evidence: KeysEvidence = {
+    stack,
+    fullName: stackForCli(),
+    secrets,
+    others: openStacks(stack),
+    isClaimed: areKeysClaimed(),
+    hasOtherDestination: last !== undefined && last !== (destination && nameOf(destination)),
+    // A state that cannot be read may have keys, so nobody is advised to remove them.
+    lastRun:
+      recorded || run.past === undefined
+        ? {
+            backupName: namesIn(recorded?.inputs).backupName,
+            keyring: () => {
+              const coded = /^keyring (\S+)/.exec(savedBy(stack)?.stdin ?? "")?.[1];
+              return coded && Buffer.from(coded, "base64").toString();
+            },
+          }
+        : undefined,
+  };
+  const refusal = keysRefusal(evidence);
+  if (refusal !== undefined) throw new pulumi.RunError(refusal);
+  for (const line of keysWarnings(evidence)) run.warn(line);
+}
