@@ -7,6 +7,7 @@ import { projectDirectory } from "../../operations/lib/ownPackage";
 export const reasons: readonly (readonly [pattern: RegExp, reason: string])[] = [
   [/<[\w-]+>/, "names what is only known on the day"],
   [/config set --secret (?!sshPrivateKey)|=\/dev\/stdin/, "reads a secret that a person types"],
+  [/--copy-config-from|--stack staging/, "is for a copy of the stack, which the slot `keys` makes"],
   [
     /pulumi stack init|cluster adopt --recovery-key/,
     "is for a lost state, which the tier `engine` adopts",
@@ -19,7 +20,7 @@ export const reasons: readonly (readonly [pattern: RegExp, reason: string])[] = 
   [/bramble init/, "makes a folder, which the tier `package` does"],
   [/nas-volumes\.json/, "needs volumes on a NAS, which the tier `scripts` gives an API server"],
   [/< ca\.pem/, "needs a bucket with a private certificate"],
-  [/pulumi stack rename/, "renames the stack, which the slot `keys` does"],
+  [/pulumi stack rename|BRAMBLE_KEEP_KEYS/, "renames the stack, which the slot `keys` does"],
   [/the old addresses/, "follows a move to another subnet, which has its own story"],
   [/hosts certificate/, "needs `ssh.userCa`"],
   [/hosts card/, "needs an SD card; the tier `hosts` writes to an image of one"],

@@ -87,7 +87,7 @@ export const tiers = {
   cluster: onLabHosts(standin, "bramble-cluster"),
   engine: {
     ...onLabHosts(standin, "bramble-engine-tier"),
-    ...needing(ofClusters, { keys: [program("kubectl")] }),
+    ...needing(ofClusters, { keys: [program("kubectl"), micromamba] }),
   },
   edge: {
     ...onLabHosts(standin, "bramble-edge"),
