@@ -33,7 +33,7 @@ export function otherStacks(stack: string, directory: string): EncryptedFile[] {
     .flatMap((file) => {
       const name = /^Pulumi\.(.+)\.\w+$/.exec(file)?.[1] ?? stack;
       const isOther = name !== stack && basename(stackFileIn(name, directory)) === file;
-      return (isOther && encryptedFile(name, directory)) || [];
+      return isOther ? (encryptedFile(name, directory) ?? []) : [];
     })
     .filter(({ encrypted }) => Object.keys(encrypted).length > 0);
 }

@@ -14,7 +14,7 @@ import { configureStack, type LabStack, pulumiEnvironment } from "../../../lab/p
 import { labConfig, labHostSpecs } from "../../../lab/settings";
 import { buildStandin } from "../../../lab/standin";
 import { projectDirectory } from "../../../operations/lib/ownPackage";
-import { editStackFile } from "../../../operations/lib/stackFile/edit";
+import { editStackFile, inShortLines } from "../../../operations/lib/stackFile/edit";
 import type { Canaries } from "../../support/canaries";
 import { assertNoLeaks, type Place, searchPlaces } from "../../support/searchPlaces";
 import { bramble } from "../support/bramble";
@@ -96,7 +96,7 @@ describe("a copy of a stack, on lab hosts", () => {
     const login = ["--aws-sigv4", "aws:amz:us-east-1:s3", "--user", `admin:${secret}`];
     const create = ["curl", "-fsS", "--noproxy", "*", ...login, "-XPUT", `${endpoint}/${name}`];
     succeeded(await finish(inside(lab, create)));
-    const edits = { hosts: [rowOf(name)], "k3s.snapshots.offHost.s3.bucket": name };
+    const edits = { hosts: inShortLines([rowOf(name)]), "k3s.snapshots.offHost.s3.bucket": name };
     editStackFile(name, edits, project.folder);
     succeeded(await finish(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", at(name)]));
     const publicKey = readFileSync(at(`${name}.pub`), "utf8");
@@ -173,9 +173,9 @@ describe("a copy of a stack, on lab hosts", () => {
       secretKeys: [...secretKeys, ...Object.keys(secrets)],
     });
     const edits = {
-      hosts: [rowOf("production")],
-      apps: { notes },
-      "k3s.snapshots.offHost": { s3: { endpoint, bucket: "backups" } },
+      hosts: inShortLines([rowOf("production")]),
+      apps: inShortLines({ notes }),
+      "k3s.snapshots.offHost": inShortLines({ s3: { endpoint, bucket: "backups" } }),
     };
     editStackFile("production", edits, project.folder);
     await pulumi("production", "up --yes");
