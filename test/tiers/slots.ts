@@ -135,7 +135,7 @@ export const slots: readonly Slot[] = [
   of("engine")("servers", 15, "engine"),
   of("engine")("expiry", 18, "brokenChange expiry", { formerly: ["broken-change"] }),
   of("engine")("programs", 5, "stackFile policy waits withExamples"),
-  of("engine")("keys", 9, "keys authority copy"),
+  of("engine")("keys", 22, "keys authority copy"),
   of("hosts")("first-contact", 11, "first-contact sudo card one-host"),
   of("hosts")("first-cluster", 19, "cluster volumes secrets-key rotation leaving", {
     formerly: ["rebuilding", "secrets-key"],

@@ -27,13 +27,13 @@ const turns = [
   "full-disk home-dns public traffic going-back",
   "new-subnet imports projects",
   "from-2ccd8a2 from-6031f2a bucket",
-  "edge-hosts gitops keys",
+  "edge-hosts gitops",
   "existing household doctor",
   "everything homelab",
   "from-3d67fa1 cuts-install destinations chores",
   "cuts-hosts cuts-restore bastion",
   "tutorial",
-  "from-0916872",
+  "from-0916872 keys",
 ];
 
 export const plannedRuns = (): Slot[][] => turns.map((turn) => turn.split(" ").flatMap(slotsNamed));
