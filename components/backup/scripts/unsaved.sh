@@ -96,21 +96,76 @@ has_replica() {
   [[ $ready == *True* ]]
 }
 
-# If data would be lost, sets `lack` to what the claim lacks. Usage: would_be_lost NODE NAMESPACE/CLAIM
+# Every schedule saves at least once a day, and one run may fail or be late.
+readonly usual_gap=$((2 * 86400))
+
+# Prints the latest of some times in seconds, or 0 if none is a time. Usage: latest_of TIME...
+latest_of() {
+  local time seconds latest=0
+  for time; do
+    [[ $time == [0-9]*T* ]] || continue
+    seconds=$(date -d "$time" +%s 2>/dev/null) || continue
+    [[ $seconds -le $latest ]] || latest=$seconds
+  done
+  say "$latest"
+}
+
+# Sets `last_seen` to when a node last ran, which was the last chance to write to its disk; 0 if the
+# cluster no longer knows. The time at which it was found dead may be weeks later, if all hosts were off.
+read_last_seen() {
+  local renewed reported
+  {
+    renewed=$(kubectl get lease --namespace kube-node-lease "$1" --ignore-not-found --output 'jsonpath={.spec.renewTime}') &&
+      reported=$(kubectl get node "$1" --ignore-not-found --output 'jsonpath={.status.conditions[?(@.type=="Ready")].lastHeartbeatTime}')
+  } || cannot_list "the heartbeats of $1"
+  last_seen=$(latest_of "$renewed" "$reported")
+}
+
+# Prints the time of the newest backup that outlasts a node, as latest_of. Usage: newest_backup NODE TAG LAST-SUCCESS
+newest_backup() {
+  local key times=("$3")
+  if is_in_ledger "$1" "$2"; then
+    for key in "$2" "$2-empty"; do
+      times+=("${ledger[saved.$key]:-}")
+      [[ ! ${ledger[made.$key]:-} =~ \"time\":\"([^\"]*) ]] || times+=("${BASH_REMATCH[1]}")
+    done
+  fi
+  latest_of "${times[@]}"
+}
+
+# Usage: dated SECONDS
+dated() { say "$(date -u -d "@$1" +%FT%TZ) ($((($(date +%s) - $1) / 86400)) days ago)"; }
+
+# If data would be lost, sets `lack` to what the claim lacks, and `fix` to what the user may accept.
+# Needs `last_seen`. Usage: would_be_lost NODE NAMESPACE/CLAIM
 would_be_lost() {
-  local jobs taken tag missing=""
-  lack="no backup"
+  local jobs parts taken tag time missing="" oldest="" stale="" until=$last_seen
+  lack="no backup" fix="give its data up"
   jobs=$(jobs_of "$2")
-  if [[ -n $jobs ]]; then
-    while read -r taken tag; do
-      [[ $taken != - ]] || is_in_ledger "$1" "$tag" || missing+=", $tag"
-      [[ -z ${ledger[saved.$tag-empty]:-} || -n ${ledger[saved.$tag]:-}${ledger[made.$tag]:-} ]] ||
-        say "note: $2 was empty at its backup of ${ledger[saved.$tag-empty]}, and starts empty" >&2
-    done <<<"$jobs"
-    [[ -n $missing ]] || return 1
+  parts=${jobs:-$(former_tags "$2" | sed 's/^/- /')}
+  [[ $until != 0 ]] || until=$(date +%s)
+  while read -r taken tag; do
+    time=$(newest_backup "$1" "$tag" "$taken")
+    [[ $time != 0 ]] || { missing+=", $tag" && continue; }
+    [[ $((until - time)) -le $usual_gap ]] || stale+=", $tag"
+    [[ -n $oldest && $oldest -le $time ]] || oldest=$time
+    [[ -z $jobs || -z ${ledger[saved.$tag-empty]:-} || -n ${ledger[saved.$tag]:-}${ledger[made.$tag]:-} ]] ||
+      say "note: $2 was empty at its backup of ${ledger[saved.$tag-empty]}, and starts empty" >&2
+  done <<<"$parts"
+  if [[ -n $missing ]]; then
     [[ $jobs != *$'\n'* ]] || lack+=" of ${missing#, } (all that has one will be restored)"
-  elif is_saved_leftover "$1" "$2"; then
-    say "note: no app uses $2, and its data stays in the backups" >&2
+    [[ -z $stale ]] || lack+=", and none of ${stale#, } since $(dated "$oldest")"
+  elif [[ -z $jobs ]] && has_outlived_backups "$2"; then
+    lack+=" since $(dated "$oldest"), because its backups were turned off"
+  elif [[ -n $stale ]]; then
+    [[ $parts != *$'\n'* ]] || lack+=" of ${stale#, }"
+    lack+=" since $(dated "$oldest"), but $1 "
+    if [[ $last_seen == 0 ]]; then lack+="may have run until now"; else lack+="ran until $(dated "$last_seen")"; fi
+    # Nothing records when an app was removed, nor whether it was still backed up then.
+    [[ -n $jobs ]] || lack+=", and its removed app may have written after that backup"
+    fix="keep that backup and give up what is newer"
+  else
+    [[ -n $jobs ]] || say "note: no app uses $2, and its data stays in the backup of $(dated "$oldest")" >&2
     return 1
   fi
   ! has_replica "$1" "$2"
@@ -119,16 +174,17 @@ would_be_lost() {
 # Ends the script while data on a node would be lost, unless its claim is named as one whose data may
 # go. Every such volume is one line with its fix. Usage: refuse_unsaved_volumes NODE 'NAMESPACE/CLAIM ...'
 refuse_unsaved_volumes() {
-  local node=$1 discarded=" $2 " claim path unsaved=0 rows lack
+  local node=$1 discarded=" $2 " claim path unsaved=0 rows lack fix last_seen
   rows=$(volumes_of "$node") || cannot_list "the volumes on $node"
   read_backups
+  read_last_seen "$node"
   while read -r claim path _; do
     [[ -n $claim && $discarded != *" $claim "* ]] || continue
     if is_renewable "$claim" || is_spare_copy "$claim"; then continue; fi
     would_be_lost "$node" "$claim" || continue
     unsaved=$((unsaved + 1))
-    printf 'bramble: %s: volume %s (%s) on %s has %s: give its data up with discardVolumes: [%s] in the row of %s\n' \
-      "$(uname -n)" "$claim" "$path" "$node" "$lack" "$claim" "$node" >&2
+    printf 'bramble: %s: volume %s (%s) on %s has %s: %s with discardVolumes: [%s] in the row of %s\n' \
+      "$(uname -n)" "$claim" "$path" "$node" "$lack" "$fix" "$claim" "$node" >&2
   done <<<"$rows"
   [[ $unsaved -eq 0 ]] ||
     fail "$unsaved volume(s) on $node would be lost; no changes made: start the host with its disk again, or list them in discardVolumes, see above"

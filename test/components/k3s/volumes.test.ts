@@ -8,13 +8,13 @@ const ago = (hours: number) =>
   new Date(Date.now() - hours * 3_600_000).toISOString().replace(/\.\d+Z$/, "Z");
 
 /** Runs the guard on volumes and backup jobs as the cluster would list them. */
-function guard(rows: readonly (readonly [string, string])[], discarded = "") {
+function guard(rows: readonly (readonly [string, string])[], discarded = "", lastSeen = ago(0)) {
   const volumes = rows.map(([claim]) => `${claim.replace("*", "1")} /srv/pvc-1`).join("\n");
   const backups = rows.map((row) => row.join(" ")).join("\n");
   return runSourced(
     ["volumes.sh", unsaved],
     `volumes_of() { printf '%s\\n' '${volumes}'; }
-     kubectl() { :; }
+     kubectl() { [[ $2 != lease ]] || say '${lastSeen}'; }
      backups() { printf '%s\\n' '${backups}'; }
      renewable='${renewableClaims.join(" ")}'
      refuse_unsaved_volumes pi-2 '${discarded}'
@@ -67,16 +67,36 @@ describe("volumes.sh and moves.sh", () => {
 });
 
 describe("unsaved.sh", () => {
-  it("lets go of a host without volumes, or with backups of all, however old", () => {
+  it("lets go of a host without volumes, or with backups of all from its last night", () => {
     assert.equal(guard([]).stdout, "went on\n");
-    assert.equal(guard([row("media/radarr", ago(230)), row("ops/a", ago(0))]).stdout, "went on\n");
+    const rows = [row("media/radarr", ago(1000 + 47)), row("ops/a", ago(1000))];
+    assert.equal(guard(rows, "", ago(1000)).stdout, "went on\n");
     assert.equal(guard([row(metrics, "-")]).stdout, "went on\n");
+  });
+
+  it("names the age of a backup that ended long before the host did", () => {
+    const [saved, lastSeen] = [ago(1000 + 49), ago(1000)];
+    const rows = [row("apps/notes", saved)];
+    const { code, stderr } = guard(rows, "", lastSeen);
+    assert.equal(code, 1);
+    assert.equal(
+      /on pi-2 has (.*)/.exec(stderr)?.[1],
+      `no backup since ${saved} (43 days ago), but pi-2 ran until ${lastSeen} (41 days ago): keep that backup and give up what is newer with discardVolumes: [apps/notes] in the row of pi-2`,
+    );
+    assert.equal(guard(rows, "apps/notes", lastSeen).stdout, "went on\n");
+  });
+
+  it("takes only a recent backup if the cluster no longer knows when the host last ran", () => {
+    assert.equal(guard([row("apps/notes", ago(20))], "", "").stdout, "went on\n");
+    assert.match(guard([row("apps/notes", ago(72))], "", "").stderr, /may have run until now/);
   });
 
   it("counts the oldest copy where several jobs save one volume", () => {
     const jobs = [row("postgres/postgres-*", ago(1)), row("postgres/postgres-*", ago(2))];
     assert.equal(guard(jobs).stdout, "went on\n");
     assert.equal(guard([...jobs, row("postgres/postgres-*", "-")]).code, 1);
+    const { stderr } = guard([...jobs, row("postgres/postgres-*", `${ago(240)} postgres-shop`)]);
+    assert.match(stderr, /has no backup of postgres-shop since \S+ \(10 days ago\)/);
   });
 
   it("names each volume that would be lost in a line with its fix", () => {

@@ -136,7 +136,11 @@ describe("unsaved.sh", () => {
         ],
       );
       assert.deepEqual(refused(host), lost);
-      for (const kind of ["configmap", "pods,", "persistentvolumeclaim "]) {
+      assert.match(
+        run(host, "forget").stderr,
+        /disabled .* since 2026-01-31\S+ \(\d+ days ago\), because/,
+      );
+      for (const kind of ["configmap", "pods,", "persistentvolumeclaim ", "node pi-2 "]) {
         apiFails(host, `"kubectl get ${kind}"*`);
         const { code, stderr } = run(host, "forget", "--discard", lost.join(" "));
         assert.equal(code, 1);
@@ -144,6 +148,27 @@ describe("unsaved.sh", () => {
       }
     }),
   );
+
+  for (const [whose, present] of [
+    ["running", jobs],
+    ["removed", []],
+  ] as const)
+    it(
+      `takes no backup of ${whose} apps that is a year older than the host's last heartbeat`,
+      withApi((host) => {
+        const old = Object.fromEntries(tags.map((tag) => [`saved.${tag}`, "2025-01-01T03:00:00Z"]));
+        const made = JSON.stringify({ result: "saved", time: "2026-01-01T08:00:00Z" });
+        const recent = { "made.apps.notes-data": made, "saved.radarr": "2026-01-01T03:00:00Z" };
+        plant(host, claims, [...present, ledger([], { ...old, ...recent })]);
+        const lost = claims.filter((name) => !/notes|radarr/.test(name));
+        assert.deepEqual(refused(host), lost);
+        assert.match(
+          run(host, "forget").stderr,
+          /diary-data .* has no backup since 2025-01-01T03:00:00Z \(\d+ days ago\), but pi-2 ran until 2026-01-01T09:00:00Z/,
+        );
+        succeeded(run(host, "forget", "--discard", lost.join(" ")));
+      }),
+    );
 
   it(
     "names a database without a backup, unless an instance on another host has it",

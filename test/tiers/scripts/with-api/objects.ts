@@ -5,7 +5,9 @@ export const node = (name: string, ready = "True", labels = {}, spec = {}) => ({
   kind: "Node",
   metadata: { name, labels },
   spec,
-  status: { conditions: [{ type: "Ready", status: ready }] },
+  status: {
+    conditions: [{ type: "Ready", status: ready, lastHeartbeatTime: "2026-01-01T09:00:00Z" }],
+  },
 });
 
 export const server = (name: string, ready = "True") =>
