@@ -166,7 +166,7 @@ export const slots: readonly Slot[] = [
   of("backups")("storage", 32, "storage"),
   of("backups")("destinations", 19, "connections power refusals snapshots sample slow"),
   of("backups")("timeline", 2, "download timeline"),
-  of("backups")("full-volumes", 10, "room fullness"),
+  of("backups")("full-volumes", 12, "room fullness"),
   of("backups")("chores", 8, "folder moves removed"),
   of("backups")("untidy-data", 4, "programs untidy postgres"),
   of("backups")("dump-scripts", 8, "dumps"),

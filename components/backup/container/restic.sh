@@ -322,6 +322,12 @@ restore() {
 empty() {
   recover
   remove "$unfinished"
+  if is_cleared && [ -d "$stage/fetched/config" ]; then
+    survey
+    (cd "$stage/fetched/config" && find . -type f ! -path "$with_newline") >"$work/dropped"
+    can_drop "$stage/fetched/config" ||
+      fail "a restore was interrupted, and the backup of what was there cannot be read: end it with bramble apps restore; no changes made"
+  fi
   if has_files; then
     survey
     give_up_files

@@ -77,27 +77,29 @@ within_room() {
   return "$ended"
 }
 
-# Prints the files of the volume that the download has no link to, each with a null byte.
+# Prints the files of the volume that the download has no link to, each with a null byte. It fails
+# if that is all of them.
 unshared_files() {
-  find "$stage/fetched" -type f -links +1 -exec stat -c %i {} + >"$work/shared" &&
+  find "$stage/fetched" -type f -links +1 -exec stat -c %i {} + >"$work/shared" && [ -s "$work/shared" ] &&
     find "$config" -path "$stage" -prune -o -type f ! -path "$with_newline" -exec stat -c '%i %n' {} + >"$work/inodes" &&
     awk 'FILENAME == ARGV[1] {shared[$1]; next} !($1 in shared)' "$work/shared" "$work/inodes" | cut -d ' ' -f 2- | tr '\n' '\0' &&
     find "$config" -path "$stage" -prune -o -type f -path "$with_newline" -print0
 }
 
-# Reads from the chosen safety copy the files that are about to be deleted. restic can read only one path
-# of a snapshot, so they get a draft of their own, which has the same blocks. Its header lists them all.
+# Reads from the chosen safety copy the files that are about to be deleted, or all if the command cannot
+# print them. restic can read only one path of a snapshot, so they get a draft of their own, which has the
+# same blocks. Its header lists them all. Usage: read_back COMMAND...
 read_back() {
   local draft="" ended=0
-  if unshared_files >"$work/unshared" 2>/dev/null && [ -s "$work/shared" ] && [ "$(wc -c <"$work/unshared")" -lt 4000000 ]; then
+  if "$@" >"$work/leaving" 2>/dev/null && [ "$(wc -c <"$work/leaving")" -lt 4000000 ]; then
     run --no-lock ls "$id" >/dev/null || return
-    [ -s "$work/unshared" ] || return 0
+    [ -s "$work/leaving" ] || return 0
     write --quiet --json backup --host "$CLUSTER" --time "$now" --tag "$TAG+draft,format=$format,stack=$STACK" --parent "$id" \
-      --files-from-raw "$work/unshared" >"$work/summary" && draft=$(jq -Rr 'fromjson? | .snapshot_id // empty' "$work/summary")
+      --files-from-raw "$work/leaving" >"$work/summary" && draft=$(jq -Rr 'fromjson? | .snapshot_id // empty' "$work/summary")
   fi
   run --no-lock dump "${draft:-$id}" / >/dev/null || ended=$?
   # If another job has a lock, a prune removes the draft.
-  [ -z "$draft" ] || run --quiet forget "$draft" >/dev/null 2>&1 || true
+  [ -z "$draft" ] || aside run --quiet forget "$draft" >/dev/null 2>&1 || true
   return "$ended"
 }
 
@@ -108,7 +110,7 @@ give_up_files() (
   save_anywhere "$TAG-before-restore" --exclude "$stage" || fail "what is there cannot be saved first: $(problems); no changes made"
   [ ! -e "$missing" ] || fail "what is there cannot be saved first: user $(id -u) cannot read $(some_of "$missing"); no changes made"
   survey
-  { choose "$TAG" "$saved" && next_copy <"$work/chosen" && read_back; } || fail "the backup of what is there cannot be read; no changes made"
+  { choose "$TAG" "$saved" && next_copy <"$work/chosen" && read_back unshared_files; } || fail "the backup of what is there cannot be read; no changes made"
   # A keeper may share the volume's disk.
   [ $# = 0 ] || [ "$needed" -le $(($(room_in "$config") + $(freeable))) ] ||
     fail "not enough space: the disk has filled up while what is there was saved; no changes made"
@@ -124,6 +126,30 @@ choose_safety_copy() {
     choose "$TAG" "@$(awk '{print $2; exit}' "$work/chosen")"
 }
 
+# The files that a cleared volume has shared with its download were not read back, and may be whole only
+# there. Whether the safety copy can do without those that `dropped` lists. Usage: can_drop FOLDER
+can_drop() (
+  [ -s "$work/dropped" ] || exit 0
+  now=$(date '+%F %T') lock_minutes=0
+  choose_safety_copy && next_copy <"$work/chosen" && read_back dropped_files "$1"
+)
+
+dropped_files() { awk -v folder="$1" '{print folder substr($0, 2)}' "$work/dropped" | tr '\n' '\0'; }
+
+# Any backup but the one for which a volume was cleared may drop or overwrite such files. If they cannot be
+# read back, they move into the volume. It fails for the safety copy, which lacks them. Usage: rescue_files FOLDER
+rescue_files() (
+  is_cleared && read_cleared && [ "$order" != "$intended" ] && [ -d "$1/config" ] || exit 0
+  planned unchanged | sed 's|^\./config/|./|' >"$work/useful"
+  (cd "$1/config" && find . -type f -links 1) | lines_of - outside "$work/useful" >"$work/dropped"
+  ! can_drop "$1/config" || exit 0
+  ! is_safety_copy || exit 1
+  kept=$(mktemp -u "$config/.before-restore-$(stamp)-XXXXXX")
+  # shellcheck disable=SC2016 # the inner shell expands them
+  on_files "$1/config" sh -ec 'for f; do mkdir -p "$0/${f%/*}"; mv "$f" "$0/$f"; done' "$kept" <"$work/dropped" || exit
+  note "what the backup of what was there cannot give back is in ${kept##*/} in the volume"
+)
+
 # Prepares the folder for a download of the chosen backup, and sets `verdict` to ready, unreadable or
 # large. If the disk cannot hold the changed files twice, a restore gives up those of the volume.
 # Usage: make_room FOLDER
@@ -134,7 +160,7 @@ make_room() {
   verdict=unreadable
   list_backup || return 0
   gather "$folder"
-  compare "$folder" || return 0
+  { compare "$folder" && rescue_files "$folder"; } || return 0
   drop_useless "$folder"
   estimate "$folder"
   copies=$(total <"$work/retouched")

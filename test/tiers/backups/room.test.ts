@@ -82,6 +82,93 @@ describe("a restore that was killed after it had deleted files for room", () => 
   );
 });
 
+describe("an unchanged file, which a restore does not read back when it makes room", () => {
+  /** The newest backup fits only in the place of `file`. The file `same` has a pack of its own. */
+  function crowded(bench: Bench, pack: "whole" | "damaged", { atFirst = ":", change = ":" } = {}) {
+    const first = savedTree(bench, `echo oldest >file; ${atFirst}`);
+    const oldest = { COPY: bench.snapshots()[0]?.id ?? assert.fail() };
+    saved(bench, random("1M", "same"));
+    if (pack === "damaged")
+      bench.sh("echo rot | dd of=$(find a -size +900k) bs=1k seek=300 conv=notrunc");
+    const sum = bench.sh("md5sum <$V/same");
+    const wanted = savedTree(bench, random("4M", "file"));
+    bench.sh(`cd $V; ${random("4M", "file")}; ${change}`);
+    fillTo(bench, 97, "disk/other");
+    return { first, oldest, sum, wanted };
+  }
+
+  const keptAside = (bench: Bench) => bench.sh("find $V -path '*/.before-restore-*' -type f");
+
+  for (const [what, atFirst] of [
+    ["lacks it", ":"],
+    ["has other contents", "echo other >same"],
+  ] as const)
+    it(
+      `is kept aside if its pack is damaged, and after a kill comes a backup that ${what}`,
+      onExt4((bench) => {
+        const { first, oldest, sum } = crowded(bench, "damaged", { atFirst });
+        killAtDownload(bench, "restore", "before");
+        assert.match(bench.succeeds("restore", oldest).log, /is in \.before-restore-/);
+        assertHas(bench, first);
+        assert.equal(bench.sh("cat $V/.before-restore-*/same | md5sum"), sum);
+      }),
+    );
+
+  it(
+    "is not emptied after a kill if its pack is damaged",
+    onExt4((bench) => {
+      const { wanted } = crowded(bench, "damaged");
+      killAtDownload(bench, "restore", "before");
+      bench.fails("empty", /a restore was interrupted, .* end it with bramble apps restore/);
+      bench.succeeds("restore");
+      assertHas(bench, wanted);
+    }),
+  );
+
+  it(
+    "outlasts the way back to a damaged safety copy that has it under another name",
+    onExt4((bench) => {
+      const { wanted } = crowded(bench, "damaged", { change: "mv same renamed" });
+      killAtDownload(bench, "restore", "before");
+      bench.sh("rm disk/other");
+      assert.equal(bench.succeeds("fill").result, "restored");
+      assertHas(bench, wanted);
+    }),
+  );
+
+  for (const action of ["restore", "empty"])
+    it(
+      `leaves with the next ${action} after a kill if its pack is whole`,
+      onExt4((bench) => {
+        const { oldest, sum } = crowded(bench, "whole");
+        killAtDownload(bench, "restore", "after");
+        const COPY = safetyCopyOf(bench.succeeds(action, oldest)) ?? assert.fail();
+        assert.deepEqual(
+          [bench.sh("ls $V"), keptAside(bench)],
+          [action === "empty" ? "" : "file", ""],
+        );
+        bench.sh("rm disk/other");
+        bench.succeeds("restore", { COPY });
+        assert.equal(bench.sh("md5sum <$V/same"), sum);
+      }),
+    );
+
+  for (const pack of ["damaged", "whole"] as const)
+    it(
+      `outlasts a disk that runs full during the download, if its pack is ${pack}`,
+      onExt4((bench) => {
+        const { wanted } = crowded(bench, pack);
+        aroundRestic(bench, 'case "$*" in *--sparse*) yes >disk/flood ;; esac');
+        bench.fails("restore", /the disk ran full/);
+        aroundRestic(bench);
+        assert.equal(bench.sh("find $V -name same | wc -l"), pack === "damaged" ? "1" : "0");
+        bench.sh("rm disk/flood");
+        bench.succeeds("restore");
+        assertHas(bench, wanted);
+      }),
+    );
+});
+
 describe("a restore with little room", () => {
   for (const trouble of ["missing", "damaged"])
     it(
