@@ -7,7 +7,7 @@ import { BeyondLimit } from "../../config/read/yamlLimits";
 import { git } from "../gitops/git";
 import { outputOf } from "../../components/shared/run";
 import { messageOf } from "../lib/messageOf";
-import { type Plan, withAccess } from "./plan";
+import { type Plan, withAccess, withBackups } from "./plan";
 
 function sameText(left: string, right: string): boolean {
   return existsSync(left) && readFileSync(left, "utf8") === readFileSync(right, "utf8");
@@ -29,6 +29,18 @@ function refuseBeyondLimits(stack: string, copy: string): void {
     readPulumiConfig(stack, copy);
   } catch (error) {
     if (error instanceof BeyondLimit) throw error;
+  }
+}
+
+/**
+ * The plans of earlier releases lack the backups, and this version may refuse their stack file. The
+ * difference then says that no earlier place is known.
+ */
+function withKnownBackups(plan: Plan, copy: string): Plan {
+  try {
+    return withBackups(plan, copy);
+  } catch {
+    return plan;
   }
 }
 
@@ -60,7 +72,8 @@ export async function planAt(stack: string, revision: string, project: string): 
     const inClone = join(root, "bramble");
     const bramble = existsSync(inClone) ? inClone : join(root, "node_modules", ".bin", "bramble");
     const plan = ["plan", "--stack", stack, "--cwd", root, "--json"];
-    return withAccess(JSON.parse(await outputOf(bramble, plan, { cwd: root })) as Plan, root);
+    const planned = JSON.parse(await outputOf(bramble, plan, { cwd: root })) as Plan;
+    return withKnownBackups(withAccess(planned, root), root);
   } catch (error) {
     throw new Error(`${revision} cannot be planned: ${messageOf(error)}`);
   } finally {

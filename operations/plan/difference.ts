@@ -1,4 +1,6 @@
-import { isTakenOver, lossOf, refusalsOf, replaces, restartBy } from "./consequences";
+import { backupChanges } from "./backups";
+import { isTakenOver, refusalsOf, replaces, restartBy } from "./consequences";
+import { type Ending, lossesOf, strandedClaims } from "./losses";
 import { newAddresses } from "./newAddresses";
 import { changedValues, type ChangedValue } from "./flatten";
 import type { Plan, PlannedResource } from "./plan";
@@ -34,6 +36,8 @@ export interface Difference {
   readonly refusals: readonly string[];
   /** Descriptions of changes that need a runbook besides `pulumi up`. */
   readonly byHand?: readonly string[];
+  /** Descriptions of what is backed up to another place, or no longer. */
+  readonly backups?: readonly string[];
   /** What apps may do that they could not before. */
   readonly rights: readonly AppRight[];
   /** Descriptions of who may get in where they could not before. */
@@ -97,15 +101,13 @@ export function difference(before: Plan, after: Plan): Difference {
     if (properties.length === 0) return [];
     return [{ resource, properties, replaced: properties.some(({ replaces: does }) => does) }];
   });
-  const lost = (resource: PlannedResource, change: "removed" | "replaced") => {
-    const loss = lossOf(old.get(resource.urn) ?? resource, change, before);
-    return loss === undefined ? [] : [`${resource.name}: ${loss}`];
-  };
-  const losses = [
-    ...removed.flatMap((resource) => lost(resource, "removed")),
-    ...changed.flatMap(({ resource, replaced }) => (replaced ? lost(resource, "replaced") : [])),
+  const endings: Ending[] = [
+    ...removed.map((resource) => ({ resource })),
+    ...changed.flatMap(({ resource: successor, replaced }) =>
+      replaced ? { resource: old.get(successor.urn) ?? successor, successor } : [],
+    ),
   ];
-  const refusals = refusalsOf(before, after);
+  const stranded = strandedClaims(endings, before);
   const restarts = changed
     .flatMap(({ resource, properties }) => properties.map((one) => restartBy(resource, one)))
     .filter((name) => name !== undefined);
@@ -116,9 +118,10 @@ export function difference(before: Plan, after: Plan): Difference {
     changed,
     removed,
     forgotten,
-    losses,
-    refusals,
-    byHand: newAddresses(before, after),
+    losses: lossesOf(endings, before, after),
+    refusals: [...refusalsOf(before, after), ...stranded.refusals],
+    byHand: [...newAddresses(before, after), ...stranded.byHand],
+    backups: backupChanges(before.backups, after.backups),
     rights: newRights(before, after),
     widerAccess: widerAccess(before.access, after.access),
     restarts: [...new Set(restarts)],

@@ -109,6 +109,7 @@ export function renderDifference(found: Difference, against: string): string {
     ...found.refusals.map((refusal) => `REFUSED  ${refusal}`),
     ...(found.byHand ?? []).map((line) => `BY HAND  ${line}`),
     ...found.losses.map((loss) => `DATA LOSS  ${loss}`),
+    ...(found.backups ?? []).map((line) => `BACKUPS  ${line}`),
     ...(found.widerAccess ?? []).map((line) => `WIDER ACCESS  ${line}`),
     ...found.rights.map((right) => `NEW RIGHT  ${rightLine(right)}`),
     ...resourceLines(found, longestInTerminal),

@@ -91,6 +91,7 @@ export function renderMarkdown(
     ...found.refusals.map((refusal) => `> [!CAUTION]\n> **Refused.** ${refusal}`),
     ...(found.byHand ?? []).map((line) => `> [!WARNING]\n> **Needs steps by hand.** ${line}`),
     ...(losses.length === 0 ? [] : [["> [!CAUTION]", "> **Data is lost.**", ...losses].join("\n")]),
+    ...warning("Backups", found.backups ?? []),
     ...warning("Wider access", found.widerAccess ?? []),
     ...warning("New rights", found.rights.map(rightLine)),
   ].join("\n\n");

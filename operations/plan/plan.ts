@@ -17,6 +17,7 @@ import { projectName, readStackConfig, readStackFile } from "../lib/stackFile/re
 import { ownRegistrations } from "./ownProgram";
 import { projectDirectory } from "../lib/ownPackage";
 import { type Access, accessIn } from "./access";
+import { type Backups, backupsIn } from "./backups";
 
 type Identity = "urn" | "aliases" | "type" | "name";
 type Relations = "parent" | "provider" | "dependsOn" | "deletedWith";
@@ -36,6 +37,8 @@ export interface Plan {
   readonly resources: readonly PlannedResource[];
   /** Set by {@link withAccess}. */
   readonly access?: Access;
+  /** Set by {@link withBackups}. */
+  readonly backups?: Backups;
 }
 
 /** Placeholders for the secrets of a stack, so that it can be planned without them. */
@@ -179,9 +182,17 @@ export async function planStack(
   return planOf(stack, await stackRegistrations(stack, directory));
 }
 
+const hasPlatform = ({ resources }: Plan) =>
+  resources.some(({ type }) => type === "bramble:platform:Platform");
+
 /** Adds who can reach what, unless the plan has that, or the folder does not run Bramble's program. */
 export function withAccess(plan: Plan, directory: string): Plan {
-  const hasPlatform = plan.resources.some(({ type }) => type === "bramble:platform:Platform");
-  if (plan.access !== undefined || !hasPlatform) return plan;
+  if (plan.access !== undefined || !hasPlatform(plan)) return plan;
   return { ...plan, access: accessIn(readStackConfig(plan.stack, directory)) };
+}
+
+/** Adds where the backups go, unless the plan has that, or the folder does not run Bramble's program. */
+export function withBackups(plan: Plan, directory: string): Plan {
+  if (plan.backups !== undefined || !hasPlatform(plan)) return plan;
+  return { ...plan, backups: backupsIn(plannedConfig(plan.stack, directory)) };
 }

@@ -2,7 +2,7 @@ import { planAt } from "./against";
 import { difference, isDifferent } from "./difference";
 import { renderDifference } from "./differenceLines";
 import { renderMarkdown } from "./markdown";
-import { ownAmong, plannedConfig, planStack, withAccess } from "./plan";
+import { ownAmong, plannedConfig, planStack, withAccess, withBackups } from "./plan";
 import { rightsIn } from "./rights";
 import { renderSummary } from "./summary";
 import type { StackTarget } from "../lib/pulumi/stackTarget";
@@ -22,7 +22,7 @@ export interface PlanOptions extends StackTarget {
  */
 export async function showPlan(options: PlanOptions): Promise<number> {
   const { stack, directory, against, json, print } = options;
-  const plan = withAccess(await planStack(stack, directory), directory);
+  const plan = withBackups(withAccess(await planStack(stack, directory), directory), directory);
   if (against === undefined) {
     if (json) print(`${JSON.stringify({ ...plan, rights: rightsIn(plan) }, null, 2)}\n`);
     else {

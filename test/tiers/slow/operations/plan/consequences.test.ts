@@ -34,7 +34,13 @@ describe("what a change of Bramble's own program is said to do", () => {
       const lost = async (before: Sections) =>
         (await changed(before, off)).losses.filter((loss) => loss.startsWith("media"));
       assert.deepEqual(await lost(cluster), []);
-      assert.deepEqual(await lost({ ...cluster, media: { storage: { discardVolumes: true } } }), [
+      const discarding = (more: object) => ({
+        ...cluster,
+        media: { storage: { discardVolumes: true, ...more } },
+      });
+      // The class `nfs-client` retains its volumes even then.
+      assert.deepEqual(await lost(discarding({})), []);
+      assert.deepEqual(await lost(discarding({ configClass: "local-path" })), [
         "media: the namespace is deleted, with any claims in it",
       ]);
     });
@@ -59,6 +65,73 @@ describe("what a change of Bramble's own program is said to do", () => {
     assert.match(hosts, /^hosts: pi-1 moves from \S+ to 10\.69\.1\.21, which .*new-addresses\.md/);
     assert.match(nas, /10\.69\.1\.5 becomes 10\.69\.1\.6, .*#the-nas-has-a-new-address/);
     assert.deepEqual(difference(own, own).byHand, []);
+  });
+
+  it("loses nothing with the claims of a NAS that gets other backups, or none", async () => {
+    const nas = (path: string) => ({ ops: { appBackups: { nfs: { server: "10.69.1.5", path } } } });
+    const off = { ops: { appBackups: { enabled: false } } };
+    for (const more of [nas("/c"), { ops: {} }, off]) {
+      const found = await changed({ ...ownCluster, ...nas("/b") }, more);
+      const touched = [...found.removed, ...found.changed.map((one) => one.resource)];
+      assert.ok(touched.some(({ type }) => type.endsWith(":PersistentVolumeClaim")));
+      assert.deepEqual([found.losses, found.byHand, found.refusals], [[], [], []]);
+    }
+  });
+
+  it("loses nothing with the services of a removed app, or with parts that have no data", async () => {
+    const uses = ["postgres", "mariadb", "valkey", "hydra"];
+    const before = { ...ownCluster, apps: { notes: { image: "notes:1", uses } } };
+    const off = { enabled: false };
+    const { removed, losses } = await changed(before, {
+      apps: {},
+      platform: { certManager: off, argocd: off },
+      ops: { probes: off, statusPage: off },
+    });
+    assert.ok(removed.filter(({ type }) => type.endsWith(":Namespace")).length >= 5);
+    assert.deepEqual(losses, []);
+  });
+
+  it("loses metrics and logs with their parts, and nothing with the agent for logs", async () => {
+    const off = { enabled: false };
+    const { losses } = await from({ platform: { monitoring: off, logging: off } });
+    const names = new Set(losses.map((loss) => loss.split(":")[0]));
+    assert.deepEqual([...names].sort(), ["loki", "monitoring"]);
+  });
+
+  it("loses nothing by a rotation, but may lose keys of the backups if it is taken back", async () => {
+    const day = "2026-01-31";
+    const rotated = await planned({
+      ...ownCluster,
+      k3s: { ...ownCluster.k3s, rotation: { serverToken: 2 } },
+      ops: { appBackups: { rotation: 2 } },
+      secrets: { rotated: { recoveryKey: day, keepersKey: day, privateAuthority: day } },
+    });
+    assert.deepEqual(difference(own, rotated).losses, []);
+    const names = difference(rotated, own).losses.map((loss) => loss.split(":")[0]);
+    assert.deepEqual(names.sort(), ["app-backups-password-2", "recovery-key-20260131"]);
+  });
+
+  it("loses what a dead host gives up, and says so once", async () => {
+    const dead = (discardVolumes: string[]) =>
+      planned({
+        ...ownCluster,
+        hosts: ownCluster.hosts.map((host, index) =>
+          index === 3 ? { ...host, state: "gone", discardVolumes } : host,
+        ),
+      });
+    assert.deepEqual(difference(own, await dead([])).losses, []);
+    const discarding = await dead(["apps/cache"]);
+    assert.match(difference(own, discarding).losses.join(), /^apps\/cache: discardVolumes .* pi-4/);
+    assert.deepEqual(difference(discarding, discarding).losses, []);
+  });
+
+  it("keeps the media library if its namespace changes, and refuses another class", async () => {
+    const moved = await from({ media: { namespace: "films" } });
+    assert.deepEqual(moved.losses, []);
+    assert.match(moved.byHand?.join() ?? "", /media-storage: the data stays in the old volume/);
+    const { losses, refusals } = await from({ media: { storage: { mediaClass: "local-path" } } });
+    assert.deepEqual(losses, []);
+    assert.match(refusals.join(), /^media-storage: a claim that exists cannot change its class/);
   });
 
   it("loses the traces with their claim", async () => {
