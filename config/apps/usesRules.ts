@@ -5,6 +5,7 @@ import { impliedPorts } from "./dumps";
 import { containerPath, containersOf, enabledApps, type OwnAppConfig } from "./schema";
 import { kindOfImage, serverKinds } from "./databaseImages";
 import { problem, type Problems, valueAt } from "../problems/problems";
+import { isProxy, programOf } from "./programs";
 import type { Config } from "../schema";
 import { calledNames, webNamesOf } from "./webNames";
 import { spelledLike } from "../problems/unknownKeys";
@@ -64,6 +65,9 @@ const webHostsIn = (text: string): string[] =>
     ([, host = "", port = ":443"]) => (port === ":443" ? host : []),
   );
 
+const linkVariable =
+  /^((APP|BASE|SERVER|WEB)_?)?URL$|(SITE|ROOT|PUBLIC|EXTERNAL|FRONTEND|REDIRECT|CALLBACK)_?UR[LI]$|ORIGINS?$/;
+
 /** Warns of variables with the web name of another app, if that name may not lead to it. */
 function* webNameWarnings(config: Config, name: string, row: OwnAppConfig): Problems {
   // A tunnel may use nothing, and its settings name what it publishes.
@@ -75,13 +79,22 @@ function* webNameWarnings(config: Config, name: string, row: OwnAppConfig): Prob
   ]);
   // Most apps know their own URL only to write links.
   const fine = [...webNamesOf(config, name), ...calledNames(config, row)];
+  // The same goes for the URL of their proxy. Using that app may keep an update from being undone.
+  const isInFront = (used: string) => {
+    const other = Object.hasOwn(rows, used) ? rows[used] : undefined;
+    if (other === undefined) return false;
+    return (
+      other.uses.includes(name) || (isProxy(programOf(other.image)) && shareNetwork(other, row))
+    );
+  };
   for (const [sidecar, { environment }] of containersOf(row)) {
     for (const [variable, text] of Object.entries(variablesOf(environment))) {
       const hosts = [...webHostsIn(text), ...(/HOST(NAME)?$/.test(variable) ? [text] : [])];
       for (const host of new Set(hosts)) {
         if (fine.includes(host) || hasAlias(row, host)) continue;
         const owners = [...served].filter((used) => webNamesOf(config, used).includes(host));
-        if (owners.length > 0)
+        const isOwnUrl = linkVariable.test(variable) && owners.some(isInFront);
+        if (owners.length > 0 && !isOwnUrl)
           yield problem(
             `${containerPath(name, sidecar)}.environment.${variable}`,
             `names ${host}: unless only browsers go there, add ${owners.join(" or ")} to apps.${name}.uses`,

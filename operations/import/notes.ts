@@ -30,6 +30,17 @@ export function shortList(items: Iterable<string | number>, room = 90): string {
   return shown.join(", ") + (more > 0 ? ` and ${more} more` : "");
 }
 
+/** Lists all items, in as many lists as it takes for each to fit into a note. */
+export function wholeLists(items: Iterable<string>, room = 70): string[] {
+  const lists: string[] = [];
+  for (const item of items) {
+    const last = lists.pop();
+    if (last === undefined) lists.push(item);
+    else lists.push(...(last.length + item.length > room ? [last, item] : [`${last}, ${item}`]));
+  }
+  return lists;
+}
+
 /**
  * Shortens a note to one line of 300 characters with its indentation. It cuts the middle, because
  * the file and line are at the start and the fix is at the end.

@@ -1,6 +1,14 @@
 import { isIPv4 } from "node:net";
-import { optionsOf, type Text } from "./mentions";
-import { shortList } from "../notes";
+import { optionsOf, type Text, textsOf } from "./mentions";
+import {
+  isIdentity,
+  isOfOtherService,
+  otherService,
+  placeOf,
+  settingAt,
+  thirdParty,
+} from "./settings";
+import { wholeLists } from "../notes";
 import { repositoryOf, type Source } from "../source";
 
 /** An app that Traefik serves now, and how people reached it before. */
@@ -15,13 +23,6 @@ export interface Site {
   readonly published: readonly string[];
 }
 
-/**
- * Settings that stay as they are: those for other services, and names that must never change, such
- * as that of a Matrix server.
- */
-const unchangedSetting =
-  /mail|smtp|imap|ldap|ssh|ftp|(?<!re)turn_|stun|dns|redis|database|(^|_)(db|wg)_|listen|bind|internal|health|(synapse|matrix|con\w+uit\w*)_server_name/i;
-const thirdParty = /s3|aws|bucket|storage|cdn|oidc|oauth|openid|saml|sso|issuer/;
 const ownAddressSuffix =
   /(root|site|external|public|app|canonical|frontend|(public|full)base)(url|uri)$|externalhost$/;
 const ownAddressName =
@@ -43,6 +44,8 @@ const urlVariables: readonly (readonly [image: RegExp, variable: string])[] = [
 
 const placeholder = /^(localhost|127\.0\.0\.1|0\.0\.0\.0)$/;
 const sampleHost = /(^|\.)(example|(my|your)?-?domain)\.\w+$|^localhost$|^127\./;
+
+const dottedName = /(?<![\w.-])(?:\w+:\/\/)?([\w-]+(?:\.[\w-]+)+)/g;
 
 const address =
   /(?<![\w@.-])(?<!\/)(?:(http|ws)s?:\/\/)?([a-z\d][\w-]*(?:\.[\w-]+)*)(?::(\d+))?(?![\w@:-]|\.\w)/gi;
@@ -71,10 +74,22 @@ function isOwnAddress({ image, environment }: Source, name: string): boolean {
     (one) => whole.startsWith(one) && ownAddressName.test(whole.slice(one.length)),
   );
   return (
-    !unchangedSetting.test(name) &&
+    !otherService.test(name) &&
     !thirdParty.test(whole) &&
     (isWhole || ownDomain.test(name) || ownAddressSuffix.test(whole))
   );
+}
+
+/** A bare `url` or `base_url` in a file usually names another service. */
+const ownKey = /^(public|external|root|site|app)/i;
+
+/** Whether a program gives the URL at an index to browsers, and does not call it. */
+function isForLinks(text: Text, index: number): boolean {
+  const { name, path } = settingAt(text, index);
+  if (/redirect|callback|origins?$|cors|(media|assets?|static)_?url$/i.test(name)) return true;
+  // NextAuth.js and Nextcloud's push server call their own app by its public name.
+  if (thirdParty.test(path) || /api|^next(auth|cloud)_url$/i.test(path)) return false;
+  return isOwnAddress(text.source, name) && (text.kind !== "file" || ownKey.test(name));
 }
 
 /** The settings in a file, each as line, key and value. */
@@ -86,14 +101,11 @@ const pairs = ({ value }: Text) => [
 export const ownNames = (source: Source, files: readonly Text[] = []): string[] =>
   [
     ...Object.entries(source.environment),
-    // A bare `url` or `base_url` in a file usually names another service.
     ...files
       .filter((one) => one.source === source)
       .flatMap(pairs)
       .flatMap(([, key = "", value = ""]) =>
-        /^(public|external|root|site|app)/i.test(key)
-          ? [[key, value.replaceAll(/["',;]/g, "")] as const]
-          : [],
+        ownKey.test(key) ? [[key, value.replaceAll(/["',;]/g, "")] as const] : [],
       ),
   ].flatMap(([name, value]) => {
     const found = /^(?:https?:\/\/)?([\w.-]+\.[a-z]+(?::\d+)?)(\/|$)/i.exec(value)?.[1];
@@ -119,12 +131,22 @@ export interface AddressContext {
   readonly podRange?: string | undefined;
 }
 
-/** Replaces the old addresses in a text. Also returns the sites whose URLs it now has. */
-export function withAddresses(text: Text, { sites, front, inner }: AddressContext) {
+/** An address that the import has replaced. */
+interface Replaced {
+  /** Where it stands in the text as it was. */
+  readonly index: number;
+  /** The site whose URL the text has now. Unset for a bare name, and in a list of allowed names. */
+  readonly site: Site | undefined;
+  /** False if the app has kept its name. */
+  readonly isNew: boolean;
+}
+
+/** Replaces the old addresses in a text, except identities and those of other services. */
+function withAddresses(text: Text, { sites, front, inner }: AddressContext) {
   const { source, name, kind } = text;
-  const named = new Set<Site>();
+  const replaced: Replaced[] = [];
   const isSetting = kind !== "file";
-  if (isSetting && unchangedSetting.test(name)) return { value: text.value, named };
+  if (isSetting && otherService.test(name)) return { value: text.value, replaced };
   const [own, isList] = [
     isSetting && isOwnAddress(source, name),
     isSetting && allowList.test(name),
@@ -161,22 +183,30 @@ export function withAddresses(text: Text, { sites, front, inner }: AddressContex
     // A bare `example.org` may also be a mail domain or a cookie domain.
     const isVague = !scheme && !isLocal && !/\..*\./.test(host) && !own && !isList;
     if (site === undefined || (isVague && !site.members.includes(source))) return all;
-    if (scheme !== undefined && !isList) named.add(site);
-    return `${scheme ? `${scheme}s://` : ""}${site.moved.get(key) ?? site.name}`;
+    const now = `${scheme ? `${scheme}s://` : ""}${site.moved.get(key) ?? site.name}`;
+    // A name that stays may still get HTTPS.
+    const isSame = (site.moved.get(key) ?? site.name) === key;
+    if (isOfOtherService(text, index) || (!isSame && isIdentity(text, index))) return all;
+    replaced.push({
+      index,
+      site: scheme !== undefined && !isList ? site : undefined,
+      isNew: now !== all,
+    });
+    return now;
   };
   const value = text.value.replaceAll(address, moved);
-  if (front === undefined) return { value, named };
+  if (front === undefined) return { value, replaced };
   const url = `https://${front.name}`;
   const isUnset =
     value === ""
       ? /csrf.*origins$/i.test(name) || (own && /(app|site|root|external)_?url$/i.test(name))
       : own && /url$/i.test(name) && /^(replace|change).?me$/i.test(value);
-  if (isUnset) return { value: url, named };
+  if (isUnset) return { value: url, replaced };
   const entry = /origin/i.test(name) ? url : front.name;
   // Nextcloud separates its names by spaces.
   if (name === "NEXTCLOUD_TRUSTED_DOMAINS" && !value.includes(entry))
-    return { value: `${value} ${entry}`.trim(), named };
-  return { value: isList ? withEntry(value, entry) : value, named };
+    return { value: `${value} ${entry}`.trim(), replaced };
+  return { value: isList ? withEntry(value, entry) : value, replaced };
 }
 
 const dockerRange = /(?<![\d.])172\.(1[6-9]|2\d|3[01])\.\d+\.0\/(1\d|2[0-4])\b/;
@@ -202,6 +232,33 @@ function trustsDocker(name: string, { environment }: Source, front: Site | undef
 }
 
 /**
+ * Notes where an old name of an app stays: as an identity, or for another reason. It shows no value,
+ * which may be a secret.
+ */
+function noteOldNames(source: Source, texts: readonly Text[], context: AddressContext): void {
+  const olds = context.sites.flatMap(({ moved }) =>
+    [...moved].flatMap(([old, now]) => (old === now ? [] : old.replace(/:\d+$/, ""))),
+  );
+  const served = context.sites.flatMap(({ name, moved }) => [name, ...moved.values()]);
+  const [identities, others] = [new Set<string>(), new Set<string>()];
+  for (const text of texts) {
+    for (const { 1: name = "", index } of text.value.matchAll(dottedName)) {
+      const host = name.toLowerCase();
+      // The domain of a Matrix server or of passkeys is often above the name of the app.
+      if (served.includes(host) || !olds.some((old) => `.${old}`.endsWith(`.${host}`))) continue;
+      if (isIdentity(text, index)) identities.add(placeOf(text, index));
+      else if (olds.includes(host)) others.add(placeOf(text, index));
+    }
+  }
+  const fix =
+    "accounts, passkeys or other servers are tied to it. To serve the app at its old name, write that in full as `host`, and import again with --replace";
+  for (const list of wholeLists(identities))
+    source.note("environment", `the old name stays in ${list}: ${fix}`, "stops");
+  for (const list of wholeLists(others))
+    source.note("environment", `the old name is still in ${list}: change it if it means the app`);
+}
+
+/**
  * Notes the settings that may still hold an old address. It shows no value, which may be a secret.
  */
 function noteLeftovers(source: Source, files: readonly Text[], context: AddressContext): void {
@@ -209,30 +266,40 @@ function noteLeftovers(source: Source, files: readonly Text[], context: AddressC
   const parents = sites.flatMap(({ moved }) =>
     [...moved.keys()].map((one) => one.replace(/^[^.]*(?=\..*\.)/, "")),
   );
-  const isOld = (name: string, value: string) =>
-    !unchangedSetting.test(name) &&
+  const isOld = (name: string, value: string, text: Text, start = 0) =>
+    !otherService.test(name) &&
     !sites.some((site) => value.includes(site.name)) &&
-    [...value.matchAll(address)].some(([, scheme, host = "", port = ""]) => {
+    [...value.matchAll(address)].some(({ 1: scheme, 2: host = "", 3: port = "", index }) => {
       const isAddress = scheme ?? /ur[il]$|domain$|hostname$|hosts$|server_name$/i.test(name);
       const wasHere =
         parents.some((one) => `.${host}`.endsWith(one)) ||
         sites.some(({ published }) => published.includes(port));
       const isItself =
         name.length > 4 && isOwnAddress(source, name) && !/^(true|false)$/i.test(host);
-      return isAddress && !inner.has(host) && (sampleHost.test(host) || wasHere || isItself);
+      const seemsOld = sampleHost.test(host) || wasHere || isItself;
+      // Nobody must be told to change an identity, unless it is a placeholder.
+      const mustStay = () => !placeholder.test(host) && isIdentity(text, start + index);
+      return isAddress && !inner.has(host) && seemsOld && !mustStay();
     });
   const left = [
     ...Object.entries(source.environment).flatMap(([name, value]) =>
       // Only a browser on the old host could have used a name below localhost.
-      isOld(name, value) || /^(\w+:\/\/)?[\w.-]+\.localhost(:\d+)?\/?$/.test(value) ? name : [],
+      isOld(name, value, { source, kind: "variable", name, value }) ||
+      /^(\w+:\/\/)?[\w.-]+\.localhost(:\d+)?\/?$/.test(value)
+        ? name
+        : [],
     ),
     ...files
-      .filter((one) => pairs(one).some(([, key = "", value = ""]) => isOld(key, value)))
+      .filter((one) =>
+        pairs(one).some(({ 0: line, 1: key = "", 2: value = "", index }) =>
+          isOld(key, value, one, index + line.length - value.length),
+        ),
+      )
       .map(({ name }) => name),
   ];
   const fix = front ? `the app is now at https://${front.name}` : "apps have new addresses";
-  if (left.length > 0 && sites.length > 0)
-    source.note("environment", `check ${shortList(left)} for an old address: ${fix}`, "stops");
+  for (const list of sites.length > 0 ? wholeLists(left) : [])
+    source.note("environment", `check ${list} for an old address: ${fix}`, "stops");
 }
 
 /** Notes what the new name and Traefik may break, where no variable can fix it. */
@@ -258,20 +325,36 @@ function noteNewAddress(source: Source, front: Site, former: string | undefined)
   }
 }
 
+/** A URL of an app in the settings of a container. */
+export interface AppUrl {
+  readonly app: string;
+  readonly isForLinks: boolean;
+}
+
 /**
  * Gives the variables, arguments and files of a container the new addresses.
  *
- * @returns the new texts of its files, and the apps whose URLs it has.
+ * @param binaries its files that are not in UTF-8. They stay as they are.
+ * @returns the new texts of its files, and the URLs of apps that it has.
  */
-export function followAddresses(source: Source, files: readonly Text[], context: AddressContext) {
+export function followAddresses(
+  source: Source,
+  files: readonly Text[],
+  binaries: readonly Text[],
+  context: AddressContext,
+) {
   const { environment, command, note } = source;
   const { front, podRange } = context;
   const [former] = ownNames(source);
-  const [changed, apps] = [new Set<string>(), new Set<string>()];
+  const changed = new Set<string>();
+  const urls: AppUrl[] = [];
   const follow = (text: Text): string => {
-    const { value, named } = withAddresses(text, context);
-    if (value !== text.value) changed.add(text.name || "its command");
-    for (const { app } of named) apps.add(app);
+    const { value, replaced } = withAddresses(text, context);
+    if (value !== text.value && text.kind !== "file") changed.add(placeOf(text, 0));
+    for (const { index, site, isNew } of replaced) {
+      if (isNew) changed.add(placeOf(text, index));
+      if (site) urls.push({ app: site.app, isForLinks: isForLinks(text, index) });
+    }
     return value;
   };
   for (const [name, value] of Object.entries(environment)) {
@@ -299,7 +382,7 @@ export function followAddresses(source: Source, files: readonly Text[], context:
     ) {
       note("environment", `${name} has to admit the cluster's pods, where Traefik runs`, "stops");
     } else if (
-      !unchangedSetting.test(name) &&
+      !otherService.test(name) &&
       /(protocol|scheme)=http$|(https(_urls)?|usessl)=(false|0)$/i.test(`${name}=${value}`)
     ) {
       note("environment", `check ${name}: browsers now come by HTTPS at port 443, through Traefik`);
@@ -317,7 +400,9 @@ export function followAddresses(source: Source, files: readonly Text[], context:
   }
   if (front) noteNewAddress(source, front, former);
   const now = front ? `; the app is at https://${front.name}` : "";
-  if (changed.size > 0) note("environment", `the new address is in ${shortList(changed)}${now}`);
+  for (const list of wholeLists(changed))
+    note("environment", `the new address is in ${list}${now}`);
+  noteOldNames(source, [...textsOf(source), ...texts, ...binaries], context);
   noteLeftovers(source, texts, context);
-  return { texts, apps: [...apps] };
+  return { texts, urls };
 }

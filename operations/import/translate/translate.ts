@@ -1,6 +1,6 @@
 import { containerNames } from "../../../config/apps/podRules";
 import { appName } from "../../../config/values/fields";
-import { followAddresses, type Site } from "../network/addresses";
+import { type AppUrl, followAddresses, type Site } from "../network/addresses";
 import {
   type Backing,
   backingOf,
@@ -21,6 +21,7 @@ import { translateMounts } from "../mounts/mounts";
 import { textOf } from "../mounts/source";
 import { appNameOf, claim, longName, plainName, titleOf } from "./names";
 import { dependenciesOf, type Translated } from "../network/dependencies";
+import { dropLinks } from "../network/links";
 import { networksFor } from "../network/networks";
 import { shortList, type Note } from "../notes";
 import { membersOf, type Pod, podsOf } from "./pods";
@@ -101,6 +102,15 @@ function filesOf(source: Source, storage: Storage | undefined): Text[] {
     const isHidden = typeof file !== "string" && "secret" in file && file.base64 !== true;
     const value = isHidden ? storage?.secrets.get(file.secret) : text;
     return value === undefined ? [] : { source, kind: "file", name, value };
+  });
+}
+
+/** The files that are not in UTF-8. A host name in them is still readable. */
+function binariesOf(source: Source, storage: Storage | undefined): Text[] {
+  return Object.entries(storage?.files ?? {}).flatMap(([name, file]) => {
+    if (typeof file === "string" || !("secret" in file) || file.base64 !== true) return [];
+    const bytes = Buffer.from(storage?.secrets.get(file.secret) ?? "", "base64");
+    return { source, kind: "file", name, value: bytes.toString("latin1") };
   });
 }
 
@@ -260,8 +270,8 @@ async function translateProject(
   for (const [source, why] of reasons)
     source.note("image", `stays a container, because ${why}`, "minor");
 
-  /** Gives a container's settings the new names. Returns the apps that it calls through Traefik. */
-  function follow(source: Source, everywhere: readonly Site[]): string[] {
+  /** Gives a container's settings the new names. Returns the URLs of apps in them. */
+  function follow(source: Source, everywhere: readonly Site[]): AppUrl[] {
     const storage = storages.get(source.service);
     const site = sites.find(({ members }) => members.includes(source));
     const domains = [
@@ -282,25 +292,35 @@ async function translateProject(
       inner: new Set([...names.values()].flat()),
     };
     // The names in the settings of a tunnel are public ones, which stay.
-    const { texts: changed, apps } =
+    const { texts: changed, urls } =
       isDatabase(source) || isTunnel(source)
-        ? { texts: own, apps: [] }
-        : followAddresses(source, own, around);
-    if (storage === undefined) return apps;
-    for (const file of changed)
-      replaceInFile(storage, file.name, site ? behindTraefik(file, domains) : file.value);
+        ? { texts: own, urls: [] }
+        : followAddresses(source, own, binariesOf(source, storage), around);
+    if (storage === undefined) return urls;
+    for (const file of changed) {
+      const text = site ? behindTraefik(file, domains) : file.value;
+      if (text !== file.value)
+        source.note("volumes", `${file.name} is changed to leave HTTPS to Traefik`, "minor");
+      replaceInFile(storage, file.name, text);
+    }
     for (const [key, value] of storage.secrets) result.secrets.set(key, value);
-    return apps;
+    return urls;
   }
   async function writeRows(everywhere: readonly Site[]): Promise<void> {
     const withNames = { ...shared, oldNames: everywhere.flatMap(({ moved }) => [...moved.keys()]) };
     const translated: Translated[] = [];
+    const linked = new Map<string, string[]>();
     for (const [pod, app] of pods) {
       const [members, reach] = [membersOf(pod), reaches.get(pod)];
       if (reach === undefined) continue;
-      const called = [...new Set(members.flatMap((one) => follow(one, everywhere)))].filter(
+      const urls = members.flatMap((one) => follow(one, everywhere));
+      const called = [...new Set(urls.map((one) => one.app))].filter(
         // Skip an app whose `host` the user has removed.
         (one) => (stack.config.apps[one] ?? { host: one }).host !== undefined,
+      );
+      linked.set(
+        app,
+        called.filter((used) => urls.every((one) => one.app !== used || one.isForLinks)),
       );
       const isNeeded = (server: Source) => members.some((one) => needs(one, server, mentions));
       const row = await rowOf(pod, app, memberships.get(pod), { ...reach, called }, withNames);
@@ -315,6 +335,7 @@ async function translateProject(
       });
     }
     for (const one of translated) {
+      dropLinks(one, linked.get(one.app) ?? [], translated, mentions);
       const needed = dependenciesOf(one, translated, stack.config.apps);
       if (needed.length > 0) one.row.uses = [...new Set([...(one.row.uses ?? []), ...needed])];
     }

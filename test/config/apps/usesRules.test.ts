@@ -90,6 +90,16 @@ describe("a variable with a web name", () => {
       assert.deepEqual(warnings(wiki, store), []);
   });
 
+  it("is not reported for links that lead to the app in front, unlike a login server there", () => {
+    const networks = ["shop"];
+    for (const front of [{ uses: ["wiki"] }, { image: "caddy:2.9.1" }]) {
+      const said = (name: string) =>
+        warnings({ networks, environment: { [name]: url } }, { ...store, networks, ...front });
+      assert.deepEqual(said("APP_URL"), []);
+      assert.match(said("OIDC_ISSUER").join(), /add store to apps\.wiki\.uses/);
+    }
+  });
+
   it("is reported if Traefik's address is unknown", () => {
     const apps = { wiki: naming(url, { image, uses: ["store"] }), store: { image, ...store } };
     const said = (network: object) =>

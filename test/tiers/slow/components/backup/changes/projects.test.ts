@@ -1,5 +1,7 @@
 // Each update here also checks every acknowledged write. The tier `model` tries all services.
 import assert from "node:assert/strict";
+import { importing } from "../../../../../support/appImport";
+import { behindCaddy } from "../../../../../support/behindCaddy";
 import { store } from "../../../../../support/cluster/groups";
 import { projectNames } from "../../../../../support/cluster/importProject";
 import {
@@ -262,4 +264,18 @@ describe("a web server that reads the volume of an app without `expose`", () => 
     assertVerdicts(outcome, { php: "updated" });
     assert.deepEqual(Object.keys(outcome.stopped).sort(), ["front", "php"]);
   });
+});
+
+describe("an imported backend that has the URL of its Caddy for links", () => {
+  for (const volume of ["files:/srv", "files:/srv:ro", "own:/srv"])
+    it(`is undone after a crash, if Caddy mounts ${volume}`, async () => {
+      const { apps } = await importing(behindCaddy({ APP_URL: "https://shop.acme.test" }, volume));
+      const roles = {
+        caddy: { takes: "requests", calls: ["shop-backend"] },
+        "shop-backend": {},
+      } as const;
+      const outcome = await updated({ apps, roles }, { "shop-backend": "crashing" });
+      assertVerdicts(outcome, { "shop-backend": "undone" });
+      assert.deepEqual([outcome.damaged, outcome.stillDown], [[], []]);
+    });
 });
