@@ -1,10 +1,11 @@
 import { fork } from "node:child_process";
 import { existsSync } from "node:fs";
 import { createRequire } from "node:module";
-import { dirname, join } from "node:path";
+import { dirname, join, resolve as resolvePath } from "node:path";
 import { pathToFileURL } from "node:url";
 import { ownPackage, projectDirectory } from "../lib/ownPackage";
 import type { InProcessOptions, Made, Registration } from "../lib/program/inProcess";
+import { fullStackName } from "../lib/pulumi/stackName";
 
 /** The first message to the process that runs the program. */
 export interface Start extends Omit<InProcessOptions, "make" | "preview"> {
@@ -37,21 +38,26 @@ function loaderFor(file: string): string {
  * Runs the program of a user's folder without the engine. It needs a child process: a module runs
  * only once in a process, and the user's code may read relative paths and print to standard output.
  *
+ * @param directory folder of the project file.
  * @throws Error with the place and the reason if the program fails.
  */
 export function ownRegistrations(
   start: Omit<Start, "asks">,
   make?: (registration: Registration) => Made,
+  directory = dirname(start.file),
 ): Promise<readonly Registration[]> {
   const { file } = start;
   const tsx = ["--import", pathToFileURL(require.resolve("tsx")).href];
   const child = fork(loaderFor(file), ["operations/plan/runOwnProgram"], {
     cwd: dirname(file),
+    env: { ...process.env, PULUMI_NODEJS_ROOT_DIRECTORY: resolvePath(directory) },
     execArgv: file.endsWith("ts") ? tsx : [],
     stdio: ["ignore", 2, 2, "ipc"],
     serialization: "advanced",
   });
-  child.send({ ...start, asks: make !== undefined } satisfies Start);
+  const name = fullStackName(start.stack);
+  const [organization] = name.includes("/") ? name.split("/") : ["organization"];
+  child.send({ ...start, organization, asks: make !== undefined } satisfies Start);
   return new Promise((resolve, reject) => {
     child.on("message", (message: Message) => {
       if ("make" in message) return void child.send(make?.(message.make) ?? {});

@@ -153,7 +153,7 @@ export async function stackRegistrations(
 ): Promise<readonly Registration[]> {
   const file = ownProgram(directory);
   if (file === undefined) return brambleRegistrations(stack, directory, make, change);
-  return ownRegistrations({ ...inputsOf(stack, directory, change), file }, make);
+  return ownRegistrations({ ...inputsOf(stack, directory, change), file }, make, directory);
 }
 
 /** Returns the resources that the folder's own code adds to those of Bramble's program. */

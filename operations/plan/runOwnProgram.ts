@@ -3,33 +3,20 @@ import { once } from "node:events";
 import { dirname } from "node:path";
 import { pathToFileURL } from "node:url";
 import { RunError, runtime } from "@pulumi/pulumi";
-import type { MockMonitor, Mocks } from "@pulumi/pulumi/runtime/mocks";
-import { getMonitor, rpcKeepAlive } from "@pulumi/pulumi/runtime/settings";
-import { parseAllDocuments } from "yaml";
+import { rpcKeepAlive } from "@pulumi/pulumi/runtime/settings";
 import { type Made, type Registration, runInProcess } from "../lib/program/inProcess";
+import { answerWithoutProviders } from "../lib/program/withoutProviders";
 import type { Message, Start } from "./ownProgram";
 
 const send = (message: Message) => process.send?.(message);
 const receive = async <T>() => ((await once(process, "message")) as [T])[0];
-
-/** Users' code may also read resources and call functions of providers. A plan asks no provider. */
-const reads: Mocks = {
-  newResource: ({ id }) => ({ id, state: {} }),
-  call: ({ token, inputs }) => {
-    if (!token.startsWith("kubernetes:")) return inputs as Record<string, unknown>;
-    // Decode the objects of a ConfigFile. Those of a chart or a kustomization stay unknown.
-    const { text = "" } = inputs as { text?: string };
-    const documents = parseAllDocuments(text).map((document) => document.toJS() as unknown);
-    return { result: documents.filter((document) => document !== null) };
-  },
-};
 
 /**
  * Runs the program as Pulumi does: inside the stack resource, and calling its default export if
  * that is a function.
  */
 function startProgram(file: string): void {
-  Object.assign((getMonitor() as MockMonitor).mocks, reads);
+  answerWithoutProviders();
   // Compute the URL here: inside `import()`, the compiler does not rewrite imported names such as
   // `pathToFileURL`.
   const url = pathToFileURL(file).href;

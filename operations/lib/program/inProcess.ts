@@ -1,6 +1,8 @@
+import { setImmediate as nextTurn } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 import { leakedPromises } from "@pulumi/pulumi/runtime/debuggable";
 import { getMonitor } from "@pulumi/pulumi/runtime/settings";
+import { response } from "./response";
 import { markSecret, maskedValue, plainValue, secretPaths } from "./values";
 
 /** A resource registration as sent to the Pulumi engine. */
@@ -45,6 +47,8 @@ export interface Made {
 
 export interface InProcessOptions {
   readonly stack: string;
+  /** What `getOrganization` returns. Bramble's own program does not need it. */
+  readonly organization?: string;
   /** Config values by full key (`bramble:hosts`), in the format the Pulumi CLI uses. */
   readonly config: Readonly<Record<string, string>>;
   /** Full keys of secret values. */
@@ -97,13 +101,11 @@ interface OutputsRequest {
   getOutputs(): Properties | undefined;
 }
 
-/** The parts of the engine's response that the SDK reads. */
+/** The parts of the engine's response that are not empty. */
 interface RegisterResponse {
   getUrn(): string;
   getId(): string;
   getObject(): Properties;
-  getPropertydependenciesMap(): undefined;
-  getResult(): 0;
 }
 
 interface Monitor {
@@ -137,7 +139,7 @@ function urnOf(text: string): string | undefined {
 /**
  * The engine's URNs contain the types of all ancestors; those of the SDK's mocks only the parent's.
  */
-function newUrn(parent: string, type: string, name: string): string {
+export function newUrn(parent: string, type: string, name: string): string {
   const parentTypes = urnOf(parent)?.split("::")[2];
   const types = [...(parentTypes === undefined ? [] : [parentTypes]), type].join("$");
   return `urn:pulumi:${pulumi.getStack()}::${pulumi.getProject()}::${types}::${name}`;
@@ -210,13 +212,11 @@ function answer(
     additionalSecretOutputs.includes(key) ? markSecret(value) : value,
   ]);
   const properties = { ...inputs, ...Object.fromEntries(marked) } as Record<string, unknown>;
-  return {
+  return response({
     getUrn: () => urn,
     getId: () => id ?? name,
     getObject: () => ({ toJavaScript: () => properties }),
-    getPropertydependenciesMap: () => undefined,
-    getResult: () => 0,
-  };
+  });
 }
 
 /**
@@ -248,6 +248,7 @@ export async function runInProcess<T>(
     "bramble",
     options.stack,
     options.preview,
+    options.organization,
   );
 
   let failed = false;
@@ -289,7 +290,8 @@ export async function runInProcess<T>(
   process.on("unhandledRejection", stop);
   const outputs = program();
   try {
-    await Promise.race([pulumi.runtime.disconnect(), failure]);
+    // A newer SDK counts a resource whose input fails as done, and Node reports that error a turn later.
+    await Promise.race([pulumi.runtime.disconnect().then(() => nextTurn()), failure]);
   } catch (error) {
     await Promise.allSettled(underWay);
     leakedPromises();
