@@ -1,8 +1,11 @@
 import { getProject, getStack, RunError, runtime } from "@pulumi/pulumi";
+import { ResourceMonitorClient } from "@pulumi/pulumi/proto/resource_grpc_pb";
+import { getMonitor, rpcKeepAlive } from "@pulumi/pulumi/runtime/settings";
 import * as sdkState from "@pulumi/pulumi/runtime/state";
+import { version } from "@pulumi/pulumi/version";
 import { valueAt } from "../../config/problems/problems";
 import { readValue } from "../../config/read/parse";
-import { outside } from "./outside";
+import { type Outside, outside, valueOf } from "./outside";
 import { Task } from "./Task";
 
 /** The SDK has no public way to tell an inline run. It gives each one a store of its own. */
@@ -64,18 +67,45 @@ export function refuseLaterRuns(): void {
   });
 }
 
+/** Makes the engine end its run, which a program has no call for. */
+async function stopEngine(run: Outside, reason: Error): Promise<void> {
+  const stop = () =>
+    new Task("stop", { isDue: () => true, run: () => Promise.reject(reason), isPreviewed: true });
+  await valueOf(stop().urn);
+  // The engine has gone on: the task was outside `--target`, or excluded.
+  // No option makes it accept a URN twice.
+  await run.finishWork();
+  await run.announce(`${reason.message}; a duplicate resource "stop" now ends the run`, "error");
+  await valueOf(stop().urn);
+}
+
+/**
+ * The copies of the SDK in an inline run share one connection to the engine, which takes only the
+ * requests of the copy that has started the run.
+ */
+function refuseOtherSdk(): void {
+  if (getMonitor() instanceof ResourceMonitorClient) return;
+  throw new RunError(
+    `An inline program must be started by Bramble's copy of the Pulumi SDK: install @pulumi/pulumi@${version}, or give the Automation API your folder as workDir, without program; no changes made`,
+  );
+}
+
 /**
  * Ends an inline run at its first error. The SDK only logs an error in a resource's input, and then
- * waits for ever for the resources that depend on that one. A failed step makes the engine end the run.
+ * waits for ever for the resources that depend on that one.
  */
 export function endInlineRunOnError(): void {
   const run = inlineRun();
-  if (run === undefined || outside() === undefined) return;
+  const engine = run === undefined ? undefined : outside();
+  if (engine === undefined) return;
+  refuseOtherSdk();
   const fail = (error: unknown) => {
     if (inlineRun() !== run) return;
     stopListening();
     const reason = error instanceof Error ? error : new Error(String(error));
-    new Task("stop", { isDue: () => true, run: () => Promise.reject(reason), isPreviewed: true });
+    const stopped = rpcKeepAlive();
+    // These calls fail once the engine has ended, which is their purpose.
+    stopEngine(engine, reason).then(stopped, stopped);
   };
   // A listener that outlasts the run would hide the later errors of the user's process.
   const afterRun = () => {

@@ -43,16 +43,20 @@ export class Outside {
       try {
         await work(step);
       } catch (error) {
-        // The engine ends the program after a failed hook, and an update must not end half done.
-        await this.beforeFailure();
-        this.hasHookFailed = true;
-        await Promise.allSettled(this.sequels.values());
+        await this.finishWork();
         throw error;
       }
     };
     const hook = this.hooks.get(name) ?? new pulumi.ResourceHook(name, call, options);
     this.hooks.set(name, hook);
     return hook;
+  }
+
+  /** The engine ends the program after a failure, and an update must not end half done. */
+  async finishWork(): Promise<void> {
+    await this.beforeFailure();
+    this.hasHookFailed = true;
+    await Promise.allSettled(this.sequels.values());
   }
 
   /**
