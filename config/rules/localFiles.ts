@@ -75,6 +75,19 @@ export function kubeconfigFileProblems({ cluster }: Config): Problem[] {
   );
 }
 
+/**
+ * The files and folders on this machine that the settings name, as they are written there. The
+ * recovery file has them, or `up` says that it lacks them. A kubeconfig is left out: it belongs to an
+ * existing cluster, which has no recovery file.
+ */
+export function namedFiles({ k3s, charts: { mirror } }: Config): string[] {
+  return [
+    ...Object.values(k3s.registries.configs).map(({ tls }) => tls.caFile),
+    mirror !== undefined && isChartDirectory(mirror) ? mirror : undefined,
+    k3s.airGapDirectory,
+  ].filter((path) => path !== undefined);
+}
+
 export function localFileProblems(config: Config): Problem[] {
   if (config.cluster.source === "existing") return chartFileProblems(config);
   return [...airGapProblems(config), ...caFileProblems(config), ...chartFileProblems(config)];

@@ -1,10 +1,11 @@
 import { createCipheriv, createDecipheriv, createHmac, hkdfSync } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
+import { isCollection, parseDocument } from "yaml";
 import { z } from "zod";
 import type { Environment } from "../secrets/passphraseRules";
 import { format, newerFormat } from "../format";
 import { stackFileIn } from "../read/stackFile";
-import { ownCode } from "./ownCode";
+import { isOutside, maxBytes, ownCode } from "./ownCode";
 
 /** What a new machine needs to manage a stack, when hosts and laptop are lost. Secret. */
 const contents = z.object({
@@ -13,7 +14,7 @@ const contents = z.object({
   stackFile: z.string(),
   /** Unset if another secrets provider than a passphrase encrypts the stack. */
   passphrase: z.string().optional(),
-  /** See {@link ownCode}. Unset for a folder without code of its own. */
+  /** See {@link ownCode}. Unset if the stack is made of its stack file alone. */
   code: z.record(z.string(), z.string().nullable()).optional(),
 });
 
@@ -30,15 +31,20 @@ function keyOf(recoveryKey: string): Buffer {
   return Buffer.from(hkdfSync("sha256", secret, "", "bramble recovery file", 32));
 }
 
-/** Reads what the recovery file contains from the machine that runs Pulumi. */
+/**
+ * Reads what the recovery file contains from the machine that runs Pulumi.
+ *
+ * @param named see `namedFiles`.
+ */
 export function recoveryContents(
   stack: string,
   environment: Environment = process.env,
   directory: string = process.cwd(),
   stackFile = stackFileIn(stack, directory),
+  named: readonly string[] = [],
 ): RecoveryContents {
   const file = environment["PULUMI_CONFIG_PASSPHRASE_FILE"] ?? "";
-  const code = ownCode(directory);
+  const code = ownCode(directory, named);
   return {
     stack,
     // Stacks in unit tests have no stack file.
@@ -48,6 +54,38 @@ export function recoveryContents(
       (existsSync(file) ? readFileSync(file, "utf8").trim() : undefined),
     ...(code && { code }),
   };
+}
+
+/** The first few of many names. */
+const some = (names: readonly string[]) =>
+  names.slice(0, 5).join(", ") + (names.length > 5 ? ` and ${names.length - 5} more` : "");
+
+/** What a stack needs apart from files and the recovery file, in words. */
+export function lackingValues({ stackFile, passphrase }: RecoveryContents): string[] {
+  const document = parseDocument(stackFile, { uniqueKeys: false });
+  const environment = document.get("environment");
+  const hasEnvironment = isCollection(environment) && environment.items.length > 0;
+  const isTyped = passphrase === undefined && document.has("encryptionsalt");
+  return [
+    ...(hasEnvironment ? ["the settings from `environment:` (Pulumi ESC)"] : []),
+    ...(isTyped ? ["the passphrase (the run had no PULUMI_CONFIG_PASSPHRASE_FILE)"] : []),
+  ];
+}
+
+/** One line that names all that the stack is made of and the recovery file lacks, if there is any. */
+export function lackWarning(given: RecoveryContents): string | undefined {
+  const names = Object.entries(given.code ?? {}).flatMap(([name, content]) =>
+    content === null ? [name] : [],
+  );
+  const [outside, inside] = [names.filter(isOutside), names.filter((name) => !isOutside(name))];
+  const limit = `unreadable, or beyond ${maxBytes / 1024} kB in all`;
+  const lacks = [
+    ...(outside.length > 0 ? [`${some(outside)} (outside the stack's folder)`] : []),
+    ...(inside.length > 0 ? [`${some(inside)} (${limit})`] : []),
+    ...lackingValues(given),
+  ];
+  if (lacks.length === 0) return undefined;
+  return `the recovery file lacks ${lacks.join("; ")}: keep a copy that outlasts this machine`;
 }
 
 /**

@@ -8,10 +8,11 @@ import { type DestinationConfig, destinationKinds } from "../../config/sections/
 import { dnsLabel } from "../../config/values/fields";
 import { ownProgram } from "../../config/stored/ownCode";
 import { projectFileIn } from "../../config/read/stackFile";
-import { openRecovery } from "../../config/stored/recoveryFile";
+import { lackingValues, openRecovery } from "../../config/stored/recoveryFile";
 import { sshKeyMistakes } from "../../config/secrets/values";
 import { ownNetwork } from "../lib/ownNetwork";
 import { ownPackage as own, projectDirectory } from "../lib/ownPackage";
+import { packageManagerOf } from "../lib/packageManager";
 import { pulumiCli } from "../lib/pulumi/cli";
 import { fullStackName, hasOrganization, useStack } from "../lib/pulumi/stackName";
 import { refuseOutdatedPulumi } from "../lib/pulumi/version";
@@ -86,13 +87,15 @@ function writeMissing(path: string, text: string | Buffer, mode = 0o644): void {
 }
 
 /**
- * Runs npm. An error quotes all of standard error, because npm's last line only names a log file.
+ * Runs npm or pnpm. An error quotes all that it has printed, because npm's last line only names a log
+ * file, and pnpm prints its errors to standard output.
  */
-async function npm(directory: string, ...args: readonly string[]): Promise<string> {
-  const { code, stdout, stderr } = await run("npm", [...args, "--loglevel=error"], {
+async function manage(manager: string, directory: string, args: readonly string[]) {
+  const { code, stdout, stderr } = await run(manager, [...args, "--loglevel=error"], {
     cwd: directory,
   });
-  if (code !== 0) throw new Error(`npm ${args[0] ?? ""} failed:\n${stderr.trim()}`);
+  if (code !== 0)
+    throw new Error(`${manager} ${args[0] ?? ""} failed:\n${(stderr + stdout).trim()}`);
   return stdout.trim();
 }
 
@@ -110,20 +113,30 @@ async function packageSource(directory: string): Promise<string> {
   // A clone is compiled by an npm script. In the foreground, that script's output would precede the
   // name of the tarball.
   const flags = ["--ignore-scripts=false", "--foreground-scripts=false"];
-  return `./${await npm(directory, "pack", projectDirectory, ...flags, "--pack-destination", directory)}`;
+  const pack = ["pack", projectDirectory, ...flags, "--pack-destination", directory];
+  return `./${await manage("npm", directory, pack)}`;
 }
+
+const sdk = "@pulumi/pulumi";
 
 /**
  * Installs Bramble in the folder. Install scripts are skipped: they would only download plugins
  * that Pulumi downloads by itself.
  */
 async function installPackage(directory: string, print: (text: string) => void): Promise<void> {
-  if (existsSync(join(directory, "node_modules", own.name))) return;
-  print(`installing ${own.name} in ${directory} …\n`);
-  const isListed = readFileSync(join(directory, "package.json"), "utf8").includes(`"${own.name}"`);
-  const source = isListed ? [] : [await packageSource(directory)];
-  const flags = ["--save-exact", "--ignore-scripts", "--no-audit", "--no-fund"];
-  await npm(directory, "install", ...flags, ...source);
+  const { name: manager, install, add } = packageManagerOf(directory);
+  // Pulumi starts the program with the folder's SDK, and pnpm puts only listed packages there.
+  const wanted = manager === "pnpm" ? [own.name, sdk] : [own.name];
+  const missing = wanted.filter((name) => !existsSync(join(directory, "node_modules", name)));
+  if (missing.length === 0) return;
+  print(`installing ${missing.join(" and ")} in ${directory} …\n`);
+  const manifest = readFileSync(join(directory, "package.json"), "utf8");
+  const sources: string[] = [];
+  for (const name of missing.filter((one) => !manifest.includes(`"${one}"`))) {
+    sources.push(name === sdk ? `${sdk}@${own.dependencies[sdk]}` : await packageSource(directory));
+  }
+  const words = sources.length === 0 ? install : [...add, ...sources];
+  await manage(manager, directory, [...words, "--ignore-scripts"]);
 }
 
 /** Whether an SSH key has a passphrase. Pulumi cannot use such a key. */
@@ -336,7 +349,10 @@ export async function init(options: InitOptions): Promise<number> {
     );
   // Node.js would load a new index.js instead of the user's index.ts.
   if (ownProgram(directory) === undefined) writeMissing(join(directory, "index.js"), plainProgram);
-  if (recovered !== undefined) print(recoveryNote(recovered.code, directory));
+  if (recovered !== undefined) {
+    for (const what of lackingValues(recovered)) print(`NOT restored: ${what}\n`);
+    print(recoveryNote(recovered.code, directory));
+  }
   const inHome = (path: string) => join(homedir(), path);
   const passphrase = `.config/bramble/${stack}.passphrase`;
   const sshKey = hasPassphrase(inHome(".ssh/id_ed25519")) ? ".ssh/bramble" : ".ssh/id_ed25519";

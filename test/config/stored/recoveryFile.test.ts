@@ -1,7 +1,16 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { openRecovery, recoveryContents, sealRecovery } from "../../../config/stored/recoveryFile";
+import {
+  lackWarning,
+  openRecovery,
+  recoveryContents,
+  sealRecovery,
+} from "../../../config/stored/recoveryFile";
+import { namedFiles } from "../../../config/rules/localFiles";
+import { parseConfig } from "../../../config/read/parse";
+import schema from "../../../stack.schema.json";
+import { valuesIn } from "../../../config/problems/problems";
 import { withFolder } from "../../support/folders";
 
 const key = "-----BEGIN OPENSSH PRIVATE KEY-----\nb3BlbnNz\naC1rZXk=\n-----END-----\n";
@@ -24,6 +33,34 @@ describe("config/stored/recoveryFile", () => {
       assert.throws(() => openRecovery(sealed, `${key}x`), /does not open with this recovery key/);
       assert.throws(() => openRecovery(sealed.slice(0, 60), key), /or is damaged/);
     });
+  });
+
+  it("warns of settings from Pulumi ESC and of a typed passphrase, and of nothing else", () => {
+    const warning = (stackFile: string, passphrase?: string) =>
+      lackWarning({ stack: "home", stackFile, passphrase });
+    for (const environment of ["[home/base]", "{ imports: [home/base] }"])
+      assert.match(warning(`environment: ${environment}`) ?? "", /lacks the settings .*Pulumi ESC/);
+    assert.match(warning("encryptionsalt: v1:a") ?? "", /lacks the passphrase/);
+    assert.equal(warning("encryptionsalt: v1:a\nenvironment: []", "p"), undefined);
+    assert.equal(warning("secretsprovider: awskms://a\nconfig: { environment: [a] }"), undefined);
+  });
+
+  it("is told of every setting that names a file on this machine", () => {
+    const keys = [...valuesIn(schema.definitions)].flatMap(([path, text]) =>
+      path.at(-1) === "description" && String(text).includes("on this machine")
+        ? [path.at(-2)]
+        : [],
+    );
+    // A new setting of this kind belongs into `namedFiles`.
+    assert.deepEqual(keys.sort(), ["airGapDirectory", "caFile", "kubeconfigPath", "mirror"]);
+    const registries = { configs: { "registry.lan": { tls: { caFile: "ca.pem" } } } };
+    const named = (mirror: string) => {
+      const hosts = [{ name: "a", address: "10.69.1.11", role: "server" }];
+      const k3s = { airGapDirectory: "~/k3s", registries };
+      return namedFiles(parseConfig({ hosts, k3s, charts: { mirror } }).draft ?? assert.fail());
+    };
+    assert.deepEqual(named("/srv/charts"), ["ca.pem", "/srv/charts", "~/k3s"]);
+    assert.deepEqual(named("oci://registry.lan/charts"), ["ca.pem", "~/k3s"]);
   });
 
   it("has a first line that changes with keys and secrets, and with no other edit", () => {
