@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { Snapshots } from "../components/backup/Snapshots";
 import { keepers } from "../config/derived";
+import { namedFiles } from "../config/rules/localFiles";
 import { usualCopies } from "../config/sections/k3s";
 import { calendarIn } from "../config/values/schedules";
 import type { Config } from "../config/schema";
@@ -64,7 +65,7 @@ export function snapshots(
     },
     recipient,
     owner,
-    recoveryFile: sealRecoveryFile(),
+    recoveryFile: sealRecoveryFile(namedFiles(config)),
     schedule: calendarIn(schedule, config.cluster.timeZone),
     gone,
     survivor: hosts.find(({ site }) => site === undefined),

@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { formsOf, ownerOf } from "../../config/stored/keyring";
-import { recoveryContents, sealRecovery } from "../../config/stored/recoveryFile";
+import { lackWarning, recoveryContents, sealRecovery } from "../../config/stored/recoveryFile";
+import { outside } from "../engine/outside";
 import { projectRoot } from "../engine/project";
 import { datedKey, type Keyring } from "./Keyring";
 
@@ -30,15 +31,18 @@ export function recoveryKeys(since: string | undefined, keyring: Keyring, parent
   const owner = recipient.apply((publicKey) => ownerOf(keyring.backupName, publicKey));
 
   // Wait for `keyring.stored`, so that the recovery file has the stack file with its keys.
-  const sealRecoveryFile = () =>
-    pulumi
-      .all([recoveryKey, owner, keyring.stored])
-      .apply(([secret, id]) =>
-        sealRecovery(
-          recoveryContents(stack, process.env, projectRoot(), keyring.file.path),
-          secret,
-          id,
-        ),
+  const sealRecoveryFile = (named: readonly string[] = []) =>
+    pulumi.all([recoveryKey, owner, keyring.stored]).apply(([secret, id]) => {
+      const contents = recoveryContents(
+        stack,
+        process.env,
+        projectRoot(),
+        keyring.file.path,
+        named,
       );
+      const warning = lackWarning(contents);
+      if (warning !== undefined) outside()?.warn(warning);
+      return sealRecovery(contents, secret, id);
+    });
   return { recoveryKey, recipient, owner, sealRecoveryFile };
 }

@@ -78,6 +78,17 @@ describe("the keys of the backups, with the Pulumi CLI", () => {
     assert.equal((await up("home")).key, key);
   });
 
+  it("seal the settings of the project file, and say what the recovery file lacks", async () => {
+    appendFileSync(at("Pulumi.yaml"), "config: { home:word: { value: hello } }\n");
+    writeFileSync(at("film.mp4"), "x".repeat(300_000));
+    writeFileSync(at("index.js"), keysProgram.replace("File()", 'File(["film.mp4"])'));
+    const said = await cli("home", "up", ...now);
+    assert.match(said, /warning: the recovery file lacks .*film\.mp4 \(unreadable, or beyond/);
+    const { key, sealed } = await outputs("home");
+    const project = openRecovery(sealed, key).code?.["Pulumi.yaml"] ?? "";
+    assert.equal(Buffer.from(project, "base64").toString(), read("Pulumi.yaml"));
+  });
+
   /** Runs the CLI with the variable that stands for `--config-file`. */
   const naming = (file: string, ...words: string[]) =>
     pulumi(stack, words, {
