@@ -7,20 +7,25 @@ import { BeyondLimit } from "../../config/read/yamlLimits";
 import { git } from "../gitops/git";
 import { outputOf } from "../../components/shared/run";
 import { messageOf } from "../lib/messageOf";
+import { packageManagerOf } from "../lib/packageManager";
 import { type Plan, withAccess, withBackups } from "./plan";
 
 function sameText(left: string, right: string): boolean {
-  return existsSync(left) && readFileSync(left, "utf8") === readFileSync(right, "utf8");
+  return (
+    existsSync(left) &&
+    existsSync(right) &&
+    readFileSync(left, "utf8") === readFileSync(right, "utf8")
+  );
 }
 
 /** Provides the dependencies for another revision: the local ones if the lock file is the same. */
 async function provideDependencies(copy: string, project: string): Promise<void> {
-  const lock = "package-lock.json";
-  if (sameText(join(copy, lock), join(project, lock))) {
+  const { name, lockfile, installLocked } = packageManagerOf(copy);
+  if (sameText(join(copy, lockfile), join(project, lockfile))) {
     symlinkSync(join(project, "node_modules"), join(copy, "node_modules"), "dir");
     return;
   }
-  await outputOf("npm", ["ci", "--no-audit", "--no-fund", "--ignore-scripts"], { cwd: copy });
+  await outputOf(name, [...installLocked, "--ignore-scripts"], { cwd: copy });
 }
 
 /** The revision's own Bramble judges its stack file, but may be too old to have limits. */

@@ -6,8 +6,8 @@ import { condaFolder } from "../../../lab/conda";
 const nobody = 65534;
 
 /**
- * Sets up a user without root, with zsh and the newest Node and npm, and a home folder whose name
- * needs quotes. That user becomes the owner of `folder`.
+ * Sets up a user without root, with zsh and the newest Node, npm and pnpm, and a home folder whose
+ * name needs quotes. That user becomes the owner of `folder`.
  *
  * @returns a function that runs lines in that user's shell, and returns all that they print.
  */
@@ -41,6 +41,6 @@ export async function newLaptop(folder: string) {
     if (code !== 0) throw new Error(`${lines}\n${stdout}${stderr}`);
     return stdout;
   }
-  await shell("npm install --global --prefix ~/.local npm@latest");
+  await shell("npm install --global --prefix ~/.local npm@latest pnpm@latest");
   return shell;
 }

@@ -321,6 +321,40 @@ describe("the newest Node and npm, without root, in a path with a space", () => 
     assert.deepEqual(printed.match(/^\(node:\d+\).*/gm), null);
   });
 
+  const withNewestSdk = `require("${ownPackage.name}");
+    const pulumi = require("@pulumi/pulumi");
+    const other = new pulumi.StackReference(pulumi.getOrganization() + "/dns/home");
+    const hooks = { afterCreate: [() => {}] };
+    new pulumi.CustomResource("a:b:C", "mine", { zone: other.requireOutput("zone") }, { hooks });
+    if (process.env.FAIL) new pulumi.CustomResource("a:b:C", "bad", { a: other.urn.apply(() => nothing) });`;
+
+  async function plansWithNewestSdk(name: string): Promise<void> {
+    const plan = `cd "${name}" && node_modules/.bin/bramble plan --stack my-home-lab --json`;
+    assert.match(await shell(plan), /"zone": ?"\[computed\]"/);
+    await assert.rejects(shell(`export FAIL=1; ${plan}`), /index\.js:6: .*nothing is not defined/);
+  }
+
+  it("plan with the newest Pulumi SDK in the folder", async () => {
+    await shell(`cd "My_Home Lab" && npm install --ignore-scripts @pulumi/pulumi@latest &&
+      echo '${withNewestSdk}' >index.js`);
+    await plansWithNewestSdk("My_Home Lab");
+  });
+
+  it("recover into a folder of pnpm, and plan there, also against a commit", async () => {
+    const home = (await shell("pwd")).trim();
+    const lost = recoveryContents("my-home-lab", {}, join(home, "My_Home Lab"));
+    writeFiles(home, { key: "secret key", recovery: sealRecovery(lost, "secret key") });
+    const printed = await shell(`mkdir again && touch again/pnpm-lock.yaml &&
+      start/node_modules/.bin/bramble init again --stack my-home-lab --from recovery --recovery-key key`);
+    assert.match(printed, /^index\.js: restored$/m);
+    assert.ok(existsSync(join(home, "again", "node_modules", ".pnpm")));
+    await plansWithNewestSdk("again");
+    const compared = await shell(`cd again && git init -q && git add --all &&
+      git -c user.name=test -c user.email=test@example.com commit -qm All &&
+      node_modules/.bin/bramble plan --stack my-home-lab --against HEAD`);
+    assert.match(compared, /0 to add, 0 to change, 0 to remove/);
+  });
+
   it("complete commands in a zsh without compinit", async () => {
     const printed = await shell(`source <(start/node_modules/.bin/bramble completion)
       echo $_comps[bramble]
