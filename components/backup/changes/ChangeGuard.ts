@@ -28,7 +28,7 @@ import {
 } from "./deployed";
 import { forecastOf } from "./forecast";
 import { type Group, groupApps } from "./Group";
-import { lastBackup, notBackedUp, skipVariable } from "./lastBackup";
+import { lastBackup, notBackedUp, noteRemoval, skipVariable } from "./lastBackup";
 import { besideCanary, type Scope } from "./obstacle";
 import { Order, Signal, type Step } from "./Order";
 import {
@@ -286,8 +286,9 @@ export class ChangeGuard {
         stops.seconds = deletionSeconds;
         await stops.save();
       }
-      for (const { metadata } of this.outside.isPreview ? [] : removed)
-        await deleteHistory(run.api, run.restorer, metadata.name);
+      if (this.outside.isPreview) return;
+      await noteRemoval(run, removed);
+      for (const { metadata } of removed) await deleteHistory(run.api, run.restorer, metadata.name);
     });
   }
 

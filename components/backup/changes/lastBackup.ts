@@ -1,9 +1,18 @@
+import { appsNamespace } from "../../../catalogue/network";
 import { manualPage } from "../../../config/problems/manual";
+import { change } from "../../cluster/api";
 import { Unavailable } from "../../cluster/patience.ts";
 import { isServerImage } from "../dataServers";
 import { templateOf } from "../restorer/jobs.ts";
-import type { Container } from "../restorer/objects.ts";
-import { type App, type Cluster, type Controller, type Data, podTemplate } from "./deployed";
+import { type Container, type Kinds, ledgerName, pathOf } from "../restorer/objects.ts";
+import {
+  type App,
+  type Cluster,
+  type Controller,
+  type Data,
+  podTemplate,
+  storageOf,
+} from "./deployed";
 import { runJobs } from "./runJobs";
 import type { Stops } from "./Stops";
 import { imageOf } from "./version";
@@ -111,4 +120,26 @@ export async function lastBackup(
     for (const [tag, { isIncomplete, notes }] of await runJobs(cluster, existing, jobOf))
       if (isIncomplete) throw new Error(`${tag}: ${notes.join("; ")}`);
   });
+}
+
+/**
+ * Notes in the ledger when these apps could last write to their data. Its backups end then, and
+ * scripts/unsaved.sh must not take them for outdated.
+ */
+export async function noteRemoval(cluster: Cluster, apps: readonly Controller[]): Promise<void> {
+  const tags = apps.flatMap((app) => {
+    const [{ name, namespace }, { databases, folders }] = [
+      app.metadata,
+      storageOf(podTemplate(app)),
+    ];
+    const volumes = folders.map(({ claim }) => `${appsNamespace}.${claim}`);
+    return [...databases, ...(namespace === appsNamespace ? volumes : [name])];
+  });
+  const time = new Date(cluster.clock.now()).toISOString();
+  const entries = Object.fromEntries(tags.map((tag) => [`removed.${tag}`, time]));
+  const path = pathOf("configmaps", cluster.restorer, ledgerName);
+  await change<Kinds["configmaps"]>(cluster, path, (live) => ({
+    ...live,
+    data: { ...live.data, ...entries },
+  }));
 }

@@ -139,7 +139,7 @@ dated() { say "$(date -u -d "@$1" +%FT%TZ) ($((($(date +%s) - $1) / 86400)) days
 # If data would be lost, sets `lack` to what the claim lacks, and `fix` to what the user may accept.
 # Needs `last_seen`. Usage: would_be_lost NODE NAMESPACE/CLAIM
 would_be_lost() {
-  local jobs parts taken tag time missing="" oldest="" stale="" until=$last_seen
+  local jobs parts taken tag time end missing="" oldest="" stale="" until=$last_seen
   lack="no backup" fix="give its data up"
   jobs=$(jobs_of "$2")
   parts=${jobs:-$(former_tags "$2" | sed 's/^/- /')}
@@ -147,7 +147,10 @@ would_be_lost() {
   while read -r taken tag; do
     time=$(newest_backup "$1" "$tag" "$taken")
     [[ $time != 0 ]] || { missing+=", $tag" && continue; }
-    [[ $((until - time)) -le $usual_gap ]] || stale+=", $tag"
+    # See noteRemoval in changes/lastBackup.ts. A later backup shows that another app has gone on.
+    end=$(latest_of "${ledger[removed.$tag]:-}")
+    [[ -z $jobs && $time -le $((end + 3600)) && $end -lt $until ]] || end=$until
+    [[ $((end - time)) -le $usual_gap ]] || stale+=", $tag"
     [[ -n $oldest && $oldest -le $time ]] || oldest=$time
     [[ -z $jobs || -z ${ledger[saved.$tag-empty]:-} || -n ${ledger[saved.$tag]:-}${ledger[made.$tag]:-} ]] ||
       say "note: $2 was empty at its backup of ${ledger[saved.$tag-empty]}, and starts empty" >&2
@@ -161,7 +164,6 @@ would_be_lost() {
     [[ $parts != *$'\n'* ]] || lack+=" of ${stale#, }"
     lack+=" since $(dated "$oldest"), but $1 "
     if [[ $last_seen == 0 ]]; then lack+="may have run until now"; else lack+="ran until $(dated "$last_seen")"; fi
-    # Nothing records when an app was removed, nor whether it was still backed up then.
     [[ -n $jobs ]] || lack+=", and its removed app may have written after that backup"
     fix="keep that backup and give up what is newer"
   else

@@ -24,6 +24,7 @@ describe("a move among other changes", () => {
   it("tells an app that comes back with another `node` what to do first", () =>
     withHousehold(onOld, async (home) => {
       await home.deploy({});
+      assert.match(home.cluster.ledger.data?.["removed.apps.shop-data"] ?? "", /^2026-/);
       assert.match((await home.up(onNew)).error, /deploy its app once in the old place/);
       await home.deploy(onOld);
       await home.deploy(onNew);

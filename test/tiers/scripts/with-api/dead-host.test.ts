@@ -171,6 +171,23 @@ describe("unsaved.sh", () => {
     );
 
   it(
+    "takes the old backup of a removed app, if that was made as the app was removed",
+    withApi((host) => {
+      const old = Object.fromEntries(tags.map((tag) => [`saved.${tag}`, "2025-01-01T03:00:00Z"]));
+      const removed = {
+        "removed.apps.notes-data": "2025-01-01T03:01:00.000Z",
+        "removed.apps.diary-data": "2025-06-01T00:00:00.000Z",
+        "removed.radarr": "2024-01-01T00:00:00.000Z",
+      };
+      plant(host, claims, [ledger([], { ...old, ...removed })]);
+      assert.deepEqual(
+        refused(host),
+        claims.filter((name) => !name.includes("notes")),
+      );
+    }),
+  );
+
+  it(
     "names a database without a backup, unless an instance on another host has it",
     withApi((host) => {
       const labels = { "cnpg.io/cluster": "postgres", "cnpg.io/podRole": "instance" };
