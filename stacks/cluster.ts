@@ -24,6 +24,7 @@ import { stackWorkloads, wantedClaims } from "../components/workloads/workloads"
 import { FoundVolumes } from "../components/backup/FoundVolumes";
 import { quotaFindings } from "../components/capacity/quotas";
 import { backedUpClaims } from "../components/workloads/backups";
+import { valueOf } from "../components/engine/outside";
 import { checkData } from "../components/dataChecks/checkData";
 import type { Secrets } from "../config/secrets/given";
 
@@ -107,14 +108,21 @@ function ownCluster(
     registryLogins: secrets.registryCredentials?.apply(readRegistryCredentials),
   });
   const kubeconfig = renewedKubeconfig(cluster.kubeconfig, prepared);
-  const { provider, api } = connect(config.cluster, kubeconfig, [cluster.ready], comparisons);
+  const { provider, api } = connect(config.cluster, kubeconfig, [cluster.ready], {
+    ...comparisons,
+    // The folders of an earlier cluster have to be volumes before anything compares or places them.
+    beforeChanges: async (readiness) => {
+      await valueOf(found.bound.map(({ urn }) => urn));
+      await comparisons.beforeChanges?.(readiness);
+    },
+  });
   const scope = { provider, anchor: identity.anchor };
   const localStorage = new StorageClass(
     retainingClass,
     renderRetainingClass(),
     childOptions(cluster, { ...scope, dependsOn: [cluster.ready] }),
   );
-  const found = new FoundVolumes("volumes", {
+  const found: FoundVolumes = new FoundVolumes("volumes", {
     hosts: prepared,
     cluster,
     claims: wantedClaims(stackWorkloads(config)),

@@ -11,7 +11,7 @@ import { restorerNamespace } from "../workloads/backups";
 import { backedUpData } from "./observeData";
 import { compareData } from "./compareData";
 import { onFormerNfsServers } from "./nfsServers";
-import { movesIn } from "../volumeMoves/VolumeMoves";
+import { refusedMoves } from "../volumeMoves/VolumeMoves";
 
 /**
  * Compares the cluster's data and memory with the stack file. Logs warnings, and returns errors.
@@ -22,7 +22,7 @@ export async function checkData(config: Config, api: Api): Promise<string[]> {
   const gone = config.hosts.flatMap(({ name, state }) => (state === "gone" ? name : []));
   const { errors, warnings } = await compareData(api, wantedClaims(workloads), tags);
   const postgres = await comparePostgres(config, api);
-  errors.push(...postgres.errors, ...(await movesIn(config, api)).errors);
+  errors.push(...postgres.errors, ...(await refusedMoves(config, api)));
   warnings.push(...postgres.warnings, ...(await onFormerNfsServers(config, api)));
   for (const release of gone.length > 0 ? ownReleases(config) : [])
     if (release.backup) warnings.push(...(await onGoneHosts(api, release, gone)));

@@ -5,6 +5,7 @@ import {
   type App,
   type Cluster,
   controllersOf,
+  keyOf,
   livePods,
   namesOf,
   podTemplate,
@@ -13,47 +14,76 @@ import {
 } from "../backup/changes/deployed";
 import { awaitRelease } from "../backup/changes/Stops";
 import { outcomeOf } from "../backup/restorer/jobs.ts";
-import type { Api } from "../cluster/api";
+import { type Api, list } from "../cluster/api";
 import { Unavailable } from "../cluster/patience.ts";
 import { runError } from "../cluster/runError";
-import type { Watch } from "../cluster/waiting";
+import { realClock, type Watch } from "../cluster/waiting";
 import type { Outside } from "../engine/outside";
-import { hasEnded, holdersOf, isOfBackups, mounts } from "./claims";
+import { hasEnded, holdersOf, isOfBackups, mounts, type Volume, volumesPath } from "./claims";
 import { abandonedCopies, discard, type Incoming } from "./incoming";
+import { isOutdated, lostVolumes, reportLoss } from "./lostNfs";
 import { type Batch, moveTogether, prepare } from "./moveTogether";
 import { changesClaim, type Move, planMoves, refusalOf } from "./plan";
+import { placeClaims } from "./rebind";
+import { lostClaims, Recovery } from "./Recovery";
+import { checkScheduling } from "./scheduling";
+import { findSuspects, isRestored, type Suspect } from "./suspects";
 import { close, openSwitches, settle } from "./switches";
-import { wantedVolumes } from "./wanted";
+import { type WantedVolume, wantedVolumes } from "./wanted";
 
-/** Moves the volumes of the user's apps to where the stack file wants them, before any app changes. */
+/**
+ * Before any app changes, this gives each claim its newest data, and moves the volumes of the user's
+ * apps to where the stack file wants them.
+ */
 export class VolumeMoves {
   private readonly cluster: Cluster;
 
+  /** @param isFirst no earlier cluster of this stack can have left data. */
   constructor(
     private readonly outside: Pick<Outside, "announce" | "isPreview">,
     private readonly config: Config,
     private readonly stack: GuardedStack,
     watch: Watch,
+    private readonly isFirst = false,
   ) {
     this.cluster = { ...watch, restorer: stack.restorer };
   }
 
   /** Whether {@link run} has work, and the claims that get another class or access mode in it. */
   async survey(): Promise<{ isDue: boolean; replaced: string[] }> {
-    const { api } = this.cluster;
-    const [{ moves, errors }, open] = [await movesIn(this.config, api), await openSwitches(api)];
-    const work = [...moves, ...errors, ...open, ...(await abandonedCopies(api, moves))];
-    const replaced = [...open, ...moves.filter(changesClaim).map(({ wanted }) => wanted)];
-    return { isDue: work.length > 0, replaced: replaced.map(({ name }) => name) };
+    const { cluster, config } = this;
+    const { api } = cluster;
+    const suspects = await findSuspects(cluster, config, this.isFirst);
+    const { moves, errors, unplaced } = await movesIn(config, api, suspects);
+    const [open, abandoned] = [await openSwitches(api), await abandonedCopies(api, moves)];
+    const work = [...suspects, ...moves, ...errors, ...unplaced, ...open, ...abandoned];
+    const changed = [...moves, ...suspects].flatMap(({ wanted, claim, volume }) =>
+      claim && changesClaim({ wanted, claim, volume }) ? claim : [],
+    );
+    const replaced = [...open.map(({ old }) => old.claim), ...changed].map(keyOf);
+    const hasLost = (await list<Volume>(api, volumesPath)).some(await lostVolumes(config, api));
+    return { isDue: work.length > 0 || hasLost || (await isRestored(api)), replaced };
   }
 
   /** In a preview, this only says what it would do. */
   async run(): Promise<void> {
-    const { cluster, outside } = this;
-    await this.resume();
-    const { moves, errors } = await movesIn(this.config, cluster.api);
+    const { cluster, config, outside } = this;
+    const wasRestored = await isRestored(cluster.api);
+    await this.resume(wasRestored);
+    const suspects = await findSuspects(cluster, config, this.isFirst);
+    await new Recovery(outside, config, cluster).run(suspects).catch((error: unknown) => {
+      if (RunError.isInstance(error)) throw error;
+      throw runError(
+        `the recovery of the volumes has failed, and no file is deleted: ${(error as Error).message}`,
+      );
+    });
+    const undecided = outside.isPreview ? suspects : [];
+    const { moves, errors, unplaced } = await movesIn(config, cluster.api, undecided);
     if (errors.length > 0) throw runError(errors.join("\n"));
-    for (const one of outside.isPreview ? [] : await abandonedCopies(cluster.api, moves))
+    if (!outside.isPreview) await placeClaims(cluster, config, unplaced);
+    // A copy that a snapshot knows as unfinished may have been finished and renamed since.
+    const continued = wasRestored ? [] : moves;
+    for (const one of outside.isPreview ? [] : await abandonedCopies(cluster.api, continued))
       await discard(cluster, one).catch(this.warning(`the unfinished copy ${one.name} stays`));
     const batches = await this.batchesOf(moves);
     for (const batch of batches) await this.announce(batch);
@@ -67,14 +97,14 @@ export class VolumeMoves {
     for (const batch of batches) await this.move(batch, copies);
   }
 
-  private async resume(): Promise<void> {
+  private async resume(wasRestored: boolean): Promise<void> {
     const { cluster, outside } = this;
     for (const { name } of await openSwitches(cluster.api))
       await outside.announce(`the move of ${name} was interrupted, and this run ends it`);
     if (outside.isPreview) return;
     const failure = await settle(cluster);
     if (failure) await this.warning("the interrupted move is taken back")(failure);
-    await this.closeSwitches();
+    await this.closeSwitches(wasRestored);
   }
 
   private async move(batch: Batch, copies: readonly Incoming[]): Promise<void> {
@@ -93,12 +123,19 @@ export class VolumeMoves {
     }
   }
 
-  /** The apps run by now, so a failure does not end the run. */
-  private async closeSwitches(): Promise<void> {
-    for (const one of await openSwitches(this.cluster.api))
-      await close(this.cluster, one).catch(
+  /**
+   * The apps run by now, so a failure does not end the run.
+   *
+   * @param isStale the records are from a snapshot, so their old folders may have the newest data.
+   */
+  private async closeSwitches(isStale = false): Promise<void> {
+    const isOnLostNfs = await lostVolumes(this.config, this.cluster.api);
+    for (const one of await openSwitches(this.cluster.api)) {
+      const isLost = one.isLost === true || isStale || isOnLostNfs(one.old.volume);
+      await close(this.cluster, { ...one, isLost }).catch(
         this.warning(`the next run has to put the old copy of ${one.name} aside`),
       );
+    }
   }
 
   private warning(what: string) {
@@ -137,6 +174,8 @@ export class VolumeMoves {
 
   private async obstacleOf(move: Move, users: readonly App[], awaited: readonly string[]) {
     const [{ api }, { name }] = [this.cluster, move.wanted];
+    if (move.copy && isOutdated(this.config, move.storageClass))
+      return "the new NFS server is not set up yet: set it as it was for one run";
     if (move.copy && awaited.includes(move.copy.data.tag))
       return "it waits for its data: set it as it was until its app runs";
     if (!this.outside.isPreview && (await openSwitches(api)).some((one) => one.name === name))
@@ -166,11 +205,28 @@ export class VolumeMoves {
   }
 }
 
-/** The moves that the stack file asks for, and a line for each that cannot be done. */
-export async function movesIn(config: Config, api: Api) {
+/**
+ * The moves that the stack file asks for, a line for each that cannot be done, and the new volumes
+ * that have to be made on a certain host.
+ *
+ * @param suspects the claims that `Recovery` has yet to look at. Their place may change.
+ */
+async function movesIn(config: Config, api: Api, suspects: readonly Suspect[]) {
   const gone = config.hosts.flatMap(({ name, state }) => (state === "gone" ? name : []));
   const switching = (await openSwitches(api)).map(({ name }) => name);
-  return planMoves(api, wantedVolumes(config), gone, switching);
+  const isOpen = ({ name }: WantedVolume) =>
+    suspects.some(({ why, wanted }) => wanted.name === name && (why === "stale" || why === "lost"));
+  const known = wantedVolumes(config).filter((one) => !isOpen(one));
+  const { moves, errors } = await planMoves(api, known, gone, switching);
+  const { conflicts, unplaced } = await checkScheduling(api, config, known, moves);
+  return { moves, errors: [...errors, ...conflicts], unplaced };
+}
+
+/** A line for each thing that the stack file asks of the volumes, and that cannot be done. */
+export async function refusedMoves(config: Config, api: Api, clock = realClock): Promise<string[]> {
+  const suspects = await findSuspects({ api, clock }, config, false);
+  const { errors } = await reportLoss({ api, clock }, config, lostClaims(suspects));
+  return [...errors, ...(await movesIn(config, api, suspects)).errors];
 }
 
 /** A preview starts no Job that could measure a volume, so it asks the pod of the last backup. */

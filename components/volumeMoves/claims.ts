@@ -15,7 +15,8 @@ type Stored<Kind> = Sparse<Omit<Kind, "metadata">> & { readonly metadata: Metada
 export type Claim = Stored<core.v1.PersistentVolumeClaim>;
 export type Volume = Stored<core.v1.PersistentVolume>;
 
-export const claimsPath = `/api/v1/namespaces/${appsNamespace}/persistentvolumeclaims`;
+const claimsIn = (namespace: string) => `/api/v1/namespaces/${namespace}/persistentvolumeclaims`;
+export const claimsPath = claimsIn(appsNamespace);
 export const volumesPath = "/api/v1/persistentvolumes";
 
 /** A name in the stack file has no dot, so no app has a claim with one of these endings. */
@@ -24,12 +25,25 @@ export const [incomingSuffix, unusedSuffix] = [".incoming", ".unused"];
 /** Pulumi's provider would take over the fields of the manager `kubectl`, and remove `volumeName`. */
 const asBramble = "?fieldManager=bramble";
 
-export const readClaim = (api: Api, name: string) => read<Claim>(api, `${claimsPath}/${name}`);
+export const namespaceOf = ({ metadata }: Claim): string => metadata.namespace ?? appsNamespace;
+
+export const readClaim = (api: Api, name: string, namespace: string = appsNamespace) =>
+  read<Claim>(api, `${claimsIn(namespace)}/${name}`);
+
+/** The scheduler sets it to have a volume made on a host. */
+export const selectedNode = "volume.kubernetes.io/selected-node";
 
 export async function volumeOf(api: Api, claim: Claim | undefined): Promise<Volume | undefined> {
   const name = claim?.spec?.volumeName;
   return name ? read<Volume>(api, `${volumesPath}/${name}`) : undefined;
 }
+
+/** The volumes that a claim of the apps has, has had, or gets once it is made. */
+export const reservedFor = (claim: string, volumes: readonly Volume[]): Volume[] =>
+  volumes.filter(
+    ({ spec: { claimRef } = {} }) =>
+      claimRef?.namespace === appsNamespace && claimRef.name === claim,
+  );
 
 /** Whether a volume is on a host that has left the cluster. */
 export async function hasLostHost(api: Api, volume: Volume): Promise<boolean> {
@@ -37,16 +51,21 @@ export async function hasLostHost(api: Api, volume: Volume): Promise<boolean> {
   return host !== undefined && (await api(`/api/v1/nodes/${host}`)) === undefined;
 }
 
-/** Creates a claim unless it exists, without what Kubernetes has noted about an earlier binding. */
-export async function createClaim(api: Api, { metadata, spec }: Claim): Promise<void> {
+/**
+ * Creates a claim unless it exists, without what Kubernetes has noted about an earlier binding.
+ *
+ * @param host where a new volume is made for it. Default: where its first pod runs.
+ */
+export async function createClaim(api: Api, claim: Claim, host?: string): Promise<void> {
+  const [{ metadata, spec }, namespace] = [claim, namespaceOf(claim)];
   const { name, labels } = metadata;
   const annotations = Object.fromEntries(
     Object.entries(metadata.annotations ?? {}).filter(([key]) => !/^(pv|volume)\./.test(key)),
   );
-  await api(claimsPath + asBramble, "POST", {
+  await api(claimsIn(namespace) + asBramble, "POST", {
     apiVersion: "v1",
     kind: "PersistentVolumeClaim",
-    metadata: { name, namespace: appsNamespace, labels, annotations },
+    metadata: { name, namespace, labels, annotations: { ...annotations, [selectedNode]: host } },
     spec,
   });
 }
@@ -99,41 +118,57 @@ export const hasEnded = ({ status }: Pod): boolean =>
   status.phase === "Succeeded" || status.phase === "Failed";
 
 /** The pods that keep a claim from being deleted. One that has ended does that too. */
-export async function holdersOf(api: Api, claim: string): Promise<Pod[]> {
-  const pods = await list<Pod>(api, pathOf("pods", appsNamespace));
+export async function holdersOf(
+  api: Api,
+  claim: string,
+  namespace: string = appsNamespace,
+): Promise<Pod[]> {
+  const pods = await list<Pod>(api, pathOf("pods", namespace));
   return pods.filter((pod) => pod.spec.nodeName !== undefined && mounts(pod, claim));
 }
+
+interface Vacating {
+  readonly namespace?: string;
+  /** Throws if the apps may run again. Their pods would come back for ever. */
+  readonly confirm?: () => Promise<void>;
+  /** The volume's NFS server or host is gone, so a pod may never be reported as ended. */
+  readonly isLost?: boolean | undefined;
+}
+
+/** A kubelet kills a pod at its `deletionTimestamp`. It gets this many milliseconds to report that. */
+const reporting = 30_000;
 
 /**
  * Deletes the pods that hold a claim. If the claim is being deleted, it waits until that is gone.
  *
- * @param confirm throws if the apps may run again. Their pods would come back for ever.
  * @returns the name of one of those pods that was no backup job, and so may have written.
  */
 export async function vacate(
   watch: Watch,
   claim: string,
-  confirm?: () => Promise<void>,
+  { namespace = appsNamespace, confirm, isLost }: Vacating = {},
 ): Promise<string | undefined> {
-  const { api } = watch;
+  const { api, clock } = watch;
   let writer: string | undefined;
   await until(watch, `releasing the volume ${claim}`, async () => {
-    const isDeleted = Boolean((await readClaim(api, claim))?.metadata.deletionTimestamp);
-    const pods = await holdersOf(api, claim);
+    const isDeleted = Boolean((await readClaim(api, claim, namespace))?.metadata.deletionTimestamp);
+    const pods = await holdersOf(api, claim, namespace);
     if (pods.length > 0) await confirm?.();
     for (const pod of pods) {
       const { name, labels, deletionTimestamp } = pod.metadata;
       const job = labels?.["job-name"];
       if (!isOfBackups(pod)) writer = name;
+      if (isLost && clock.now() > Date.parse(deletionTimestamp ?? "") + reporting)
+        await api(`${pathOf("pods", namespace, name)}?gracePeriodSeconds=0`, "DELETE");
       if (deletionTimestamp) continue;
       if (!isDeleted && !isOfBackups(pod) && !hasEnded(pod))
         throw new Error(`pod ${name} has started meanwhile\n→ run this again`);
       // The Job of a running backup would start another pod.
       if (job && isOfBackups(pod) && !hasEnded(pod))
-        await api(`${pathOf("jobs", appsNamespace, job)}?propagationPolicy=Background`, "DELETE");
-      await api(pathOf("pods", appsNamespace, name), "DELETE");
+        await api(`${pathOf("jobs", namespace, job)}?propagationPolicy=Background`, "DELETE");
+      await api(pathOf("pods", namespace, name), "DELETE");
     }
-    const running = pods.filter((pod) => !hasEnded(pod));
+    const running = pods.filter((pod) => !isLost && !hasEnded(pod));
     const dead = await deadHost(api, ...running.map(({ spec }) => [spec.nodeName]));
     if (dead) return [{ line: `a pod still uses ${claim}: ${dead}`, patience: 0 }];
     const lines = pods.map(({ metadata }) => `pod ${metadata.name} still uses ${claim}`);
@@ -144,9 +179,14 @@ export async function vacate(
 }
 
 /** Deletes a claim, and keeps its volume. Returns the same as {@link vacate}. */
-export async function release(watch: Watch, claim: string): Promise<string | undefined> {
-  const volume = await volumeOf(watch.api, await readClaim(watch.api, claim));
+export async function release(
+  watch: Watch,
+  claim: string,
+  how: Vacating = {},
+): Promise<string | undefined> {
+  const { namespace = appsNamespace } = how;
+  const volume = await volumeOf(watch.api, await readClaim(watch.api, claim, namespace));
   if (volume) await setPolicy(watch, volume);
-  await watch.api(`${claimsPath}/${claim}`, "DELETE");
-  return vacate(watch, claim);
+  await watch.api(`${claimsIn(namespace)}/${claim}`, "DELETE");
+  return vacate(watch, claim, how);
 }

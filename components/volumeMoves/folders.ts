@@ -11,6 +11,22 @@ export interface Folder {
   readonly path: string;
 }
 
+/** `storage_dir` of components/k3s/scripts/volumes.sh. */
+export const storageFolder = "/var/lib/rancher/k3s/storage";
+
+export const placeOf = ({ host, server }: Folder): string => host ?? server ?? "";
+
+/** How messages name a folder, such as `nas.lan:/export/apps/notes-data`. */
+export const nameOfFolder = (folder: Folder): string => `${placeOf(folder)}:${folder.path}`;
+
+export const parentOf = (folder: Folder): Folder => ({
+  ...folder,
+  path: posix.dirname(folder.path),
+});
+
+export const isSameFolder = (one: Folder | undefined, other: Folder | undefined): boolean =>
+  one !== undefined && other !== undefined && nameOfFolder(one) === nameOfFolder(other);
+
 /** Undefined for other storage, and for a folder that is not named after its claim. */
 export function folderOf(volume: Volume | undefined): Folder | undefined {
   const { local, hostPath, csi, claimRef } = volume?.spec ?? {};

@@ -25,7 +25,7 @@ import {
   volumeOf,
   volumesPath,
 } from "./claims";
-import { type Folder, folderOf, unusedAt } from "./folders";
+import { type Folder, folderOf, nameOfFolder, unusedAt } from "./folders";
 import { changeFolder, type Copy, onSource, onTarget, runStep, withScript } from "./jobs";
 import { isLocal, type Move } from "./plan";
 
@@ -96,8 +96,8 @@ export class Incoming {
   }
 
   /**
-   * An NFS server may have an outdated folder under the name that the copy will get. This also shows
-   * that the copy can be renamed later.
+   * Shows that the copy can be renamed later. `Recovery` has compared a folder of that name with the
+   * volume, unless it lies on an NFS server that the stack file does not name.
    */
   private async freeFolderName(): Promise<void> {
     const incoming = folderOf(await this.volume());
@@ -199,6 +199,8 @@ async function freeName(watch: Watch, claim: string, incoming: Folder): Promise<
   const inUse = folderOf(await volumeOf(watch.api, await readClaim(watch.api, claim)));
   // One server may go by two names, so only the paths are compared.
   if (folder.path === inUse?.path) return false;
-  await changeFolder(watch, claim, folder, "aside", unusedAt(watch.clock.now()));
+  const aside = unusedAt(watch.clock.now());
+  if (await changeFolder(watch, claim, folder, "aside", aside))
+    watch.tell(`another copy of ${claim} is now in ${aside(nameOfFolder(folder))}`);
   return true;
 }

@@ -13,7 +13,8 @@ import type { PodSpec } from "../backup/restorer/objects.ts";
 import { backupJobName } from "../backup/settings";
 import type { Watch } from "../cluster/waiting";
 import { incomingSuffix } from "./claims";
-import type { Folder } from "./folders";
+import type { Contents } from "./copies";
+import { type Folder, parentOf, placeOf } from "./folders";
 import type { WantedVolume } from "./wanted";
 
 /** A volume whose data is copied, and the host on which the copy is written. */
@@ -23,8 +24,9 @@ export interface Copy {
   readonly host: string;
 }
 
-/** What `measure` in move.sh reports. */
-export interface Measures extends Outcome {
+/** What move.sh reports. */
+export interface Measures extends Outcome, Partial<Omit<Contents, "result">> {
+  readonly names?: readonly string[];
   readonly kilobytes?: number;
   readonly hasOwners?: boolean;
   readonly hasCaches?: boolean;
@@ -76,19 +78,15 @@ export function tolerationsFor({ tolerations }: Spec, isAtSite: boolean): Spec["
   return [...(siteTolerations as NonNullable<Spec["tolerations"]>), ...(others ?? [])];
 }
 
+export const moveScript = (): string => readFileSync(join(__dirname, "container/move.sh"), "utf8");
+
 /** Makes a pod run move.sh in its volume `config`. */
 export function withScript({ metadata, spec }: Template, ...args: readonly string[]): Template {
   const container = {
     name: "move",
     image: imageReference(images.busybox),
     imagePullPolicy: "IfNotPresent",
-    command: [
-      "sh",
-      "-c",
-      readFileSync(join(__dirname, "container/move.sh"), "utf8"),
-      "move",
-      ...args,
-    ],
+    command: ["sh", "-c", moveScript(), "move", ...args],
     workingDir: "/volume",
     terminationMessagePolicy: "FallbackToLogsOnError",
     resources: stepResources,
@@ -136,31 +134,45 @@ export async function runStep(watch: Watch, step: Step, template: Template): Pro
   }
 }
 
-/**
- * Renames or deletes the folder of a volume. The pod mounts the folder above it, which the apps'
- * namespace does not allow.
- */
-export async function changeFolder(
+/** Runs move.sh in a folder of a host or of an NFS server. The apps' namespace allows no such pod. */
+export function runIn(
   watch: Watch,
-  claim: string,
+  step: Omit<Step, "namespace">,
   { host, server, path }: Folder,
-  verb: "rename" | "aside" | "delete",
-  rename?: (path: string) => string,
-): Promise<void> {
-  const [parent, name] = [posix.dirname(path), posix.basename(path)];
-  const source =
-    server === undefined
-      ? { hostPath: { path: parent, type: "Directory" } }
-      : { nfs: { server, path: parent } };
+  args: readonly string[],
+  user?: WantedVolume["user"],
+): Promise<Measures> {
+  // A host that has never had a volume lacks the folder for them.
+  const type = ["list", "make"].includes(args[0] ?? "") ? "DirectoryOrCreate" : "Directory";
+  const source = server === undefined ? { hostPath: { path, type } } : { nfs: { server, path } };
   const spec = {
     ...(host !== undefined && { nodeName: host, tolerations: [{ operator: "Exists" }] }),
+    // An NFS server may take root for nobody.
+    ...(server !== undefined &&
+      user && { securityContext: { runAsUser: user.user, runAsGroup: user.group } }),
     restartPolicy: "Never",
     automountServiceAccountToken: false,
     terminationGracePeriodSeconds: 1,
     volumes: [{ name: "config", ...source }],
   };
+  return runStep(watch, { ...step, namespace: "kube-system" }, withScript({ spec }, ...args));
+}
+
+/**
+ * Renames or deletes the folder of a volume.
+ *
+ * @returns false if there was no folder to put aside.
+ */
+export async function changeFolder(
+  watch: Watch,
+  claim: string,
+  folder: Folder,
+  verb: "rename" | "aside" | "delete",
+  rename?: (path: string) => string,
+): Promise<boolean> {
+  const name = posix.basename(folder.path);
   const words = { rename: "renaming", aside: "freeing the name", delete: "deleting" };
-  const doing = `${words[verb]} ${path} on ${host ?? server ?? ""}`;
-  const pod = withScript({ spec }, verb, name, ...(rename ? [rename(name)] : []));
-  await runStep(watch, { claim, namespace: "kube-system", doing }, pod);
+  const doing = `${words[verb]} ${folder.path} on ${placeOf(folder)}`;
+  const args = [verb, name, ...(rename ? [rename(name)] : [])];
+  return (await runIn(watch, { claim, doing }, parentOf(folder), args)).result !== "empty";
 }

@@ -105,7 +105,7 @@ async function handOver(cluster: Cluster, batch: Batch, copies: readonly Incomin
   for (const move of batch.moves) {
     const { wanted, claim, volume } = move;
     const { name, app, pin } = wanted;
-    await vacate(cluster, name, confirm);
+    await vacate(cluster, name, { confirm });
     if ((await readClaim(cluster.api, name))?.spec?.volumeName !== volume?.metadata.name)
       throw runError(refusalOf(move, "its claim has changed meanwhile: run this again"));
     const incoming = copies.find((one) => one.move === move);

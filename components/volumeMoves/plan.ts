@@ -1,5 +1,5 @@
 // Finds the volumes that are not where the stack file wants them. It only reads.
-import type { core, storage } from "@pulumi/kubernetes/types/output";
+import type { core } from "@pulumi/kubernetes/types/output";
 import { appsNamespace } from "../../catalogue/network";
 import { manualPage } from "../../config/problems/manual";
 import { type Data, readDeployed, savedFolder } from "../backup/changes/deployed";
@@ -8,11 +8,18 @@ import { hostsOf } from "../cluster/nodes";
 import { isTrue, type StoredObject } from "../cluster/objects";
 import { nodeLocalClasses } from "../k3s/storageClass";
 import { nfsStorageClass } from "../platform/csi-driver-nfs/values";
-import { type Claim, claimsPath, hasEnded, holdersOf, type Volume, volumesPath } from "./claims";
+import {
+  type Claim,
+  claimsPath,
+  hasEnded,
+  holdersOf,
+  reservedFor,
+  type Volume,
+  volumesPath,
+} from "./claims";
 import type { Copy } from "./jobs";
+import { classesPath, type StorageClass } from "./lostNfs";
 import type { WantedVolume } from "./wanted";
-
-type StorageClass = StoredObject<storage.v1.StorageClass>;
 
 interface Found {
   readonly wanted: WantedVolume;
@@ -54,14 +61,19 @@ function changesHost({ wanted: { pin }, volume }: Omit<Found, "claim">): boolean
   return pin !== undefined && hosts.length > 0 && !hosts.includes(pin.host);
 }
 
-/** Whether the volume can serve the new claim as it is. */
-function staysInPlace(found: Found, { metadata: { name } }: StorageClass): boolean {
+/** Whether the volume can serve a claim of this class as it is. */
+function staysInPlace(found: Found, name: string): boolean {
   const { storageClassName: present = "", accessModes = [] } = found.claim.spec ?? {};
   if (found.volume === undefined) return true;
   if (changesHost(found)) return false;
   if (name !== present) return [name, present].every((one) => nodeLocalClasses.includes(one));
   return name === nfsStorageClass || accessModes.includes(found.wanted.accessMode);
 }
+
+/** Whether the stack file wants the data in another place, if the default class is k3s's. */
+export const changesPlace = (found: Found): boolean =>
+  (changesClaim(found) || changesHost(found)) &&
+  !staysInPlace(found, found.wanted.storageClass ?? "local-path");
 
 /** The host for a copy: that of the stack file, of the app's other volumes, of its pod, or any. */
 async function hostFor(api: Api, found: Found, all: readonly Found[]) {
@@ -90,7 +102,7 @@ export function refusalOf(found: Found, why: string): string {
   return `bramble:${changesClaim(found) ? key : pinPath(wanted)}: the volume ${wanted.name} cannot move: ${why}`;
 }
 
-const isDefault = ({ metadata }: StorageClass) =>
+export const isDefault = ({ metadata }: StorageClass): boolean =>
   metadata.annotations?.["storageclass.kubernetes.io/is-default-class"] === "true";
 
 /** @returns the move, or why there can be none. */
@@ -109,7 +121,7 @@ function moveOf(
   if (isLocal(storageClass) && wanted.accessMode !== "ReadWriteOnce")
     return `${storageClass.metadata.name} is on one host's disk: remove \`shared\` or \`storageClass\``;
   const to = storageClass.metadata.name;
-  if (staysInPlace(found, storageClass))
+  if (staysInPlace(found, to))
     return { ...found, storageClass, from: present, to, copy: undefined };
   if (data === undefined)
     return `it moves through a backup, and has no backup job: deploy its app once in the old place, with backups turned on; see ${manualPage("apps/storage.md#move-a-volume")}`;
@@ -121,12 +133,8 @@ function moveOf(
 
 /** A rebuild has found this folder, and its app would wait for ever on another host. */
 function unclaimedErrors(wanted: WantedVolume, volumes: readonly Volume[]): string[] {
-  return volumes
-    .filter(({ spec: { claimRef } = {}, status }) => {
-      const isIts = claimRef?.namespace === appsNamespace && claimRef.name === wanted.name;
-      return isIts && status?.phase !== "Released";
-    })
-    .filter((volume) => changesHost({ wanted, volume }))
+  return reservedFor(wanted.name, volumes)
+    .filter((volume) => volume.status?.phase !== "Released" && changesHost({ wanted, volume }))
     .map(
       (volume) =>
         `bramble:${pinPath(wanted)}: the volume ${wanted.name} is on ${hostsOf(volume).join()}, and can move only once its app has been deployed: name that host for one run`,
@@ -158,7 +166,7 @@ export async function planMoves(
   }
   const changed = found.filter((one) => changesClaim(one) || changesHost(one));
   if (changed.length === 0) return { moves, errors };
-  const classes = await list<StorageClass>(api, "/apis/storage.k8s.io/v1/storageclasses");
+  const classes = await list<StorageClass>(api, classesPath);
   const { data } = await readDeployed(api, { namespaces: [appsNamespace] });
   for (const one of changed) {
     const saved = data.find(({ cronJob }) => savedFolder(cronJob)?.claim === one.wanted.name);

@@ -1,8 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
-import { appsNamespace } from "../../catalogue/network";
 import type { Config } from "../../config/schema";
 import type { GuardedStack } from "../backup/changes/ChangeGuard";
+import { keyOf } from "../backup/changes/deployed";
 import { eager } from "../backup/changes/registerChangeGuard";
+import { givenKeyring } from "../backup/keysFile";
 import type { Readiness } from "../cluster/rollout/Readiness";
 import { runError } from "../cluster/runError";
 import { outside, valueOf } from "../engine/outside";
@@ -18,14 +19,18 @@ const idle: Survey = { isDue: false, replaced: [] };
  * A preview has not replaced the claims, so the API would refuse the dry run of their new class. An
  * unknown input makes the provider skip that dry run.
  */
-function withUnknownVolume(survey: Promise<Survey>): pulumi.ResourceTransformation {
+function withUnknownVolume(
+  stack: GuardedStack,
+  survey: Promise<Survey>,
+): pulumi.ResourceTransformation {
   return ({ type, props, opts }) => {
     if (!type.endsWith(":PersistentVolumeClaimPatch")) return undefined;
     const { metadata, spec } = props as Partial<Claim>;
-    if (metadata?.namespace !== appsNamespace || !Array.isArray(spec?.accessModes))
+    const namespace = metadata?.namespace;
+    if (!stack.namespaces.includes(namespace ?? "") || !Array.isArray(spec?.accessModes))
       return undefined;
     const volumeName = survey.then(({ replaced }) =>
-      replaced.includes(metadata.name) ? pulumi.runtime.unknownValue : spec.volumeName,
+      replaced.includes(keyOf({ metadata })) ? pulumi.runtime.unknownValue : spec.volumeName,
     );
     return { props: { ...props, spec: { ...spec, volumeName } }, opts };
   };
@@ -36,7 +41,8 @@ export function registerMoves(config: Config, stack: GuardedStack) {
   let decide: (survey: Survey) => void;
   const survey = new Promise<Survey>((resolve) => (decide = resolve));
   const work: { due?: VolumeMoves | undefined; hasRun?: true } = {};
-  if (outside()?.isPreview) pulumi.runtime.registerStackTransformation(withUnknownVolume(survey));
+  if (outside()?.isPreview)
+    pulumi.runtime.registerStackTransformation(withUnknownVolume(stack, survey));
   const task = new Task("move-volumes", {
     isDue: async () => (await survey).isDue,
     run: async () => {
@@ -48,7 +54,8 @@ export function registerMoves(config: Config, stack: GuardedStack) {
   return async (readiness: Readiness): Promise<void> => {
     const [run, rollouts] = [readiness.outside, await readiness.rollouts];
     const watch = rollouts && { api: rollouts.api, tell: rollouts.tell, clock: eager };
-    const moves = watch && new VolumeMoves(run, config, stack, watch);
+    const isFirst = givenKeyring() === undefined;
+    const moves = watch && new VolumeMoves(run, config, stack, watch, isFirst);
     const found = await (moves?.survey() ?? Promise.resolve(idle)).catch((error: unknown) => {
       const line = `whether a volume has to move is unknown, because ${(error as Error).message}`;
       if (!run.isPreview) throw runError(line);

@@ -7,7 +7,6 @@
 //   the new claim exists          the old volume is put aside
 //
 // The volumes of one stop all go the same way, because an app cannot run on two hosts.
-import { appsNamespace } from "../../catalogue/network";
 import { mebibytesOf } from "../../config/values/quantity";
 import { type Kinds, pathOf } from "../backup/restorer/objects.ts";
 import { type Api, change, create, list, read } from "../cluster/api";
@@ -18,7 +17,9 @@ import {
   type Claim,
   createClaim,
   hasLostHost,
+  forgetVolume,
   incomingSuffix,
+  namespaceOf,
   putVolume,
   readClaim,
   release,
@@ -40,6 +41,8 @@ export interface Binding {
   readonly volume?: Volume | undefined;
   /** The volume's reclaim policy once it is bound. */
   readonly policy?: string | undefined;
+  /** Where a volume is made for a claim that has none. */
+  readonly host?: string | undefined;
 }
 
 /** Users' clusters store this type as JSON: add fields, but never rename or remove one. */
@@ -51,38 +54,42 @@ export interface Switch {
   readonly old: Binding;
   /** Set once the old claim is gone, if nobody has written since the copy. */
   readonly next?: Binding | undefined;
+  /** The old volume has no folder any more, so it leaves no old copy. */
+  readonly isLost?: boolean | undefined;
 }
 
 const label = "bramble.dev/moving";
-const recordsPath = pathOf("configmaps", appsNamespace);
+const recordsPath = ({ old }: Switch) => pathOf("configmaps", namespaceOf(old.claim));
 const recordName = ({ name }: Switch) => `${name}.moving`;
+const claimOf = (api: Api, { name, old }: Switch) => readClaim(api, name, namespaceOf(old.claim));
 
 export async function openSwitches(api: Api): Promise<Switch[]> {
-  const path = `${recordsPath}?labelSelector=${encodeURIComponent(`${label}=true`)}`;
+  const path = `/api/v1/configmaps?labelSelector=${encodeURIComponent(`${label}=true`)}`;
   const records = await list<Kinds["configmaps"]>(api, path);
   return records.map(({ data }) => JSON.parse(data?.["switch"] ?? "") as Switch);
 }
 
 export async function record(watch: Watch, one: Switch): Promise<void> {
   const [name, data] = [recordName(one), { switch: JSON.stringify(one) }];
-  if (await change<object>(watch, `${recordsPath}/${name}`, (live) => ({ ...live, data }))) return;
-  const metadata = { name, namespace: appsNamespace, labels: { [label]: "true" } };
-  await create(watch.api, recordsPath, { apiVersion: "v1", kind: "ConfigMap", metadata, data });
+  const path = recordsPath(one);
+  if (await change<object>(watch, `${path}/${name}`, (live) => ({ ...live, data }))) return;
+  const metadata = { name, namespace: namespaceOf(one.old.claim), labels: { [label]: "true" } };
+  await create(watch.api, path, { apiVersion: "v1", kind: "ConfigMap", metadata, data });
 }
 
-async function bind(watch: Watch, { claim, volume }: Binding): Promise<void> {
+async function bind(watch: Watch, { claim, volume, host }: Binding): Promise<void> {
   const { accessModes, storageClassName, resources } = claim.spec ?? {};
   if (volume !== undefined) {
     // A folder has no size, so its volume keeps its first capacity when the claim grows.
     const [storage] = [resources?.requests, volume.spec?.capacity]
       .map((sizes) => sizes?.["storage"] ?? "0")
       .sort((one, other) => mebibytesOf(other) - mebibytesOf(one));
-    const claimRef = { namespace: appsNamespace, name: claim.metadata.name };
+    const claimRef = { namespace: namespaceOf(claim), name: claim.metadata.name };
     const spec = { ...volume.spec, accessModes, storageClassName, claimRef, capacity: { storage } };
     await putVolume(watch, { ...volume, spec });
   }
   const spec = { ...claim.spec, volumeName: volume?.metadata.name };
-  await createClaim(watch.api, { ...claim, spec });
+  await createClaim(watch.api, { ...claim, spec }, host);
 }
 
 /** Hosts change before volumes move, so a volume may have left its host, or the cluster, since. */
@@ -146,9 +153,9 @@ async function claimAgain(watch: Watch, all: readonly Switch[]): Promise<Error |
 export async function settle(watch: Watch): Promise<Error | undefined> {
   const [open, unclaimed] = [await openSwitches(watch.api), [] as Switch[]];
   for (const one of open) {
-    const claim = await readClaim(watch.api, one.name);
+    const claim = await claimOf(watch.api, one);
     if (claim && !claim.metadata.deletionTimestamp) continue;
-    await vacate(watch, one.name);
+    await vacate(watch, one.name, { namespace: namespaceOf(one.old.claim), isLost: one.isLost });
     unclaimed.push(one);
   }
   const failure = await claimAgain(watch, unclaimed);
@@ -158,11 +165,13 @@ export async function settle(watch: Watch): Promise<Error | undefined> {
 
 async function finishBinding(watch: Watch, one: Switch): Promise<void> {
   const [{ api }, { name, old, next }] = [watch, one];
-  const claim = await readClaim(api, name);
+  const claim = await claimOf(api, one);
+  if (next?.host && one.pin && claim?.spec?.volumeName !== old.volume?.metadata.name)
+    await followVolume(watch, name, one.pin);
   const binding = [next, old].find((its) => its?.volume?.metadata.name === claim?.spec?.volumeName);
   if (binding?.volume === undefined) return;
   await until(watch, `binding the volume ${name}`, async () => {
-    const live = await readClaim(api, name);
+    const live = await claimOf(api, one);
     const both = [live, await volumeOf(api, live)];
     const isBound = both.every((object) => object?.status?.phase === "Bound");
     return isBound ? [] : [{ line: `the claim ${name} is not bound`, patience: 300 }];
@@ -175,8 +184,10 @@ async function finishBinding(watch: Watch, one: Switch): Promise<void> {
 /** Keeps the old volume of a settled switch as an old copy, and deletes the record. */
 export async function close(watch: Watch, one: Switch): Promise<void> {
   const [{ api }, { name, app, time }, { volume }] = [watch, one, one.old];
-  const { volumeName } = (await readClaim(api, name))?.spec ?? {};
-  if (volume && volumeName !== volume.metadata.name && !(await hasLostHost(api, volume))) {
+  const { volumeName } = (await claimOf(api, one))?.spec ?? {};
+  const isLeft = volume !== undefined && volumeName !== volume.metadata.name;
+  if (isLeft && one.isLost) await forgetVolume(watch, volume);
+  else if (isLeft && !(await hasLostHost(api, volume))) {
     const asOldCopy = ({ metadata, spec }: Volume): Volume => ({
       metadata: { ...metadata, labels: { "app.kubernetes.io/name": app } },
       spec: { ...spec, claimRef: { ...spec?.claimRef, name: name + unusedSuffix } },
@@ -185,5 +196,5 @@ export async function close(watch: Watch, one: Switch): Promise<void> {
     const folder = folderOf(volume);
     if (folder) await changeFolder(watch, name, folder, "aside", unusedAt(time));
   }
-  await api(`${recordsPath}/${recordName(one)}`, "DELETE");
+  await api(`${recordsPath(one)}/${recordName(one)}`, "DELETE");
 }

@@ -19,15 +19,21 @@ export interface WantedVolume extends ClaimSpec {
   /** The path of its entry in the stack file. */
   readonly path: string;
   readonly pin: Pin | undefined;
-  /** Who has to own its files. Unset: each file keeps its owner. */
-  readonly owner: { readonly user: number; readonly group: number } | undefined;
+  /** The enabled apps that mount it. */
+  readonly users: readonly string[];
+  /** The user of its app. Unset for root, and if only the image knows it. */
+  readonly user: { readonly user: number; readonly group: number } | undefined;
+  /**
+   * Who has to own its files. Unset: each file keeps its owner. The backups of a shared volume run
+   * as its app's user, and so does the restore that moves it.
+   */
+  readonly owner: WantedVolume["user"];
 }
 
-/** The backups of a shared volume run as its app's user, and so does the restore that moves it. */
-function ownerOf({ row, sidecar, volume }: OwnClaim): WantedVolume["owner"] {
+function userOf({ row, sidecar }: OwnClaim): WantedVolume["user"] {
   const container = (sidecar === undefined ? undefined : row.sidecars[sidecar]) ?? row;
   const { user = 0, group = 0 } = idsOf(container);
-  return volume.shared && user !== 0 ? { user, group } : undefined;
+  return user === 0 ? undefined : { user, group };
 }
 
 export function wantedVolumes({ apps, hosts }: Config): WantedVolume[] {
@@ -36,11 +42,14 @@ export function wantedVolumes({ apps, hosts }: Config): WantedVolume[] {
     const linked = claim.volume.shared
       ? [claim]
       : claims.filter(({ volume, movesWith }) => !volume.shared && movesWith === claim.movesWith);
-    const users = linked.flatMap((one) => one.users);
-    const [host] = users.flatMap((app) => apps[app]?.node ?? []);
-    const pinned = [...new Set(users.filter((app) => apps[app]?.node === host))];
+    const group = linked.flatMap((one) => one.users);
+    const [host] = group.flatMap((app) => apps[app]?.node ?? []);
+    const pinned = [...new Set(group.filter((app) => apps[app]?.node === host))];
     const isAtSite = siteOf(hosts, host) !== undefined;
     const pin = host === undefined ? undefined : { host, apps: pinned, isAtSite };
-    return { ...claimSpec(claim), app: claim.app, path: claim.path, pin, owner: ownerOf(claim) };
+    const [{ app, path, volume }, user] = [claim, userOf(claim)];
+    const users = claim.users.filter((one) => apps[one]?.enabled);
+    const owner = volume.shared ? user : undefined;
+    return { ...claimSpec(claim), app, path, pin, users, user, owner };
   });
 }

@@ -1,3 +1,4 @@
+import { nfsExportOf, nfsFix } from "../sections/storage";
 import {
   deviceOf,
   secretVariables,
@@ -52,16 +53,14 @@ function* claimProblems(config: Config, row: OwnAppConfig, mount: Mount): Proble
       `apps.${app}.node`,
       `${row.node} cannot have the volume ${claim}, which is on the disk of ${nodes[0] ?? ""}: choose that host, or set \`shared: true\``,
     );
-  if (
-    volume.shared &&
-    storageClass === undefined &&
-    config.storage.nfs === undefined &&
-    config.cluster.source === "k3s"
-  )
+  const fix = nfsFix(config);
+  if (fix && volume.shared && storageClass === undefined)
     yield problem(
       `${path}.shared`,
-      "needs an NFS server: set storage.nfs, or leave it out and run one replica",
+      `needs an NFS server: ${fix}, or leave it out and run one replica`,
     );
+  if (config.storage.nfs?.state === "gone" && volume.storageClass === "nfs-client")
+    yield problem(`${path}.storageClass`, `needs an NFS server: ${fix ?? ""}, or leave it out`);
 }
 
 /** Checks a volume without a claim: `nfs`, `hostPath`, `media` or `tmpfs`. */
@@ -74,6 +73,12 @@ function* folderProblems(config: Config, row: OwnAppConfig, { volume, path }: Mo
     yield problem(`${path}.${key}`, `does not go with \`${source}\`: remove one of them`);
   if (volume.hostPath !== undefined && row.node === undefined)
     yield problem(`${path}.hostPath`, "is on one host: name that host in `node`");
+  const dead = config.storage.nfs?.state === "gone" && nfsExportOf(config)?.server;
+  if (dead && row.enabled && volume.nfs?.startsWith(`${dead}:`))
+    yield problem(
+      `${path}.nfs`,
+      `is on ${dead}, which is gone, and Bramble has no backup of such a folder: name another folder, remove it, or set \`enabled: false\``,
+    );
   if (volume.media === true && mediaLibrary(config) === undefined)
     yield problem(
       `${path}.media`,

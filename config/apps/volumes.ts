@@ -1,6 +1,7 @@
 import { type ContainerConfig, type VolumeConfig, writableFiles } from "./container";
 import { containerPath, containersOf, dataName, type OwnAppConfig } from "./schema";
 import type { Config } from "../schema";
+import { nfsExportOf } from "../sections/storage";
 
 /** The claim for a path: `/var/lib/app` of `backend` is `backend-var-lib-app`. */
 export const claimName = (app: string, path: string): string =>
@@ -130,14 +131,12 @@ export const hasBackedUpVolume = (apps: Config["apps"]): boolean =>
   [...ownClaims(apps).values()].some(({ volume }) => volume.backup);
 
 /** Where the media stack's library is on the NFS server; `undefined` if that is not known. */
-export function mediaLibrary({
-  storage: { nfs },
-  media,
-  hosts,
-}: Pick<Config, "storage" | "media" | "hosts">): string | undefined {
-  const server = nfs?.server ?? hosts.find(({ name }) => name === nfs?.host)?.address;
-  if (nfs === undefined || server === undefined) return undefined;
-  if (!media.enabled || media.storage.mediaClass !== "nfs-client") return undefined;
+export function mediaLibrary(
+  config: Pick<Config, "storage" | "media" | "hosts">,
+): string | undefined {
+  const [nfs, { media }] = [nfsExportOf(config), config];
+  if (nfs === undefined || !media.enabled || media.storage.mediaClass !== "nfs-client")
+    return undefined;
   // The storage class `nfs-client` names its folders `<namespace>/<claim>`.
-  return `${server}:${nfs.path.replace(/\/$/, "")}/${media.namespace}/media-storage`;
+  return `${nfs.server}:${nfs.path.replace(/\/$/, "")}/${media.namespace}/media-storage`;
 }

@@ -1,6 +1,7 @@
 import { z } from "zod";
 import type { ClusterConfig } from "./cluster";
 import {
+  claimNames,
   address,
   atLeast,
   checkedString,
@@ -88,12 +89,9 @@ export const host = z.strictObject({
   generation: atLeast(1)
     .default(1)
     .describe("Raise it by one to set the host up again, after a new disk or a change by hand."),
-  discardVolumes: z
-    .array(z.string().regex(/^[^/]+\/[^/]+$/, "is not <namespace>/<claim>"))
-    .default([])
-    .describe(
-      "local-path claims on this host, `<namespace>/<claim>`, that may start empty when its disk is lost. All others must have a backup.",
-    ),
+  discardVolumes: claimNames.describe(
+    "local-path claims on this host, `<namespace>/<claim>`, that may start empty when its disk is lost. All others must have a backup.",
+  ),
   state: z
     .enum(["present", "gone"])
     .default("present")

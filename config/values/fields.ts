@@ -279,3 +279,7 @@ export const plain = (expected: string) =>
       error: (issue) => `${String(issue.input)} is not ${expected}`,
     })
     .meta({ expected });
+
+export const claimNames = z
+  .array(z.string().regex(/^[^/]+\/[^/]+$/, "is not <namespace>/<claim>"))
+  .default([]);

@@ -50,7 +50,10 @@ const fixes: readonly (readonly [says: RegExp, fix: string])[] = [
     "root may not write to the export: set `no_root_squash` on the NAS",
   ],
   [/make subdirectory.*(no space left|quota exceeded)/, "the export is full: make room on the NAS"],
-  [/^NFS export |mount\.nfs/, "check that the NAS is on, and that the hosts reach its port 2049"],
+  [
+    /^NFS export |mount\.nfs/,
+    `check that the NAS is on, and that the hosts reach its port 2049. If it is lost for good, see ${manualPage("runbooks/rebuild.md#the-nas-is-dead")}`,
+  ],
   [
     /storageclass\S* \S+ not found|unbound/,
     "the cluster lacks this storage class: see bramble:storage",

@@ -6,7 +6,6 @@
 #                              checks all that a reset needs, and changes nothing; with a snapshot from
 #                              off the host the recovery key on stdin
 #        k3s-restore.sh room --bytes N        whether restored data of that size fits here
-#        k3s-restore.sh moved --since TIME    the claims whose volume has moved since then
 #        k3s-restore.sh stop --id ID          stops k3s and keeps it from starting at boot
 #        k3s-restore.sh reset --id ID --name NAME --from local|off-host|none
 #                              makes this server the only member, of the snapshot's data or its own
@@ -15,7 +14,7 @@
 #        k3s-restore.sh policies --moves 'OLD=NEW ...'     puts new addresses into the network policies
 #        k3s-restore.sh join --id ID --server ADDRESS      puts the old data aside, joins that server
 #        k3s-restore.sh forget-passwords --nodes 'A B'     so that hosts rebuilt since may register
-#        k3s-restore.sh volumes --nodes 'A B' [--lost yes] NODE FOLDER of each local-path volume
+#        k3s-restore.sh volumes --nodes 'A B' [--lost yes] NODE FOLDER of each local-path volume that cannot have moved
 #        k3s-restore.sh make-volumes           on a disk that lost them (folders on standard input)
 #        k3s-restore.sh health --nodes 'A B' --servers 'A B'
 #        k3s-restore.sh finish --id ID
@@ -378,7 +377,6 @@ main() {
     state) tell_state ;;
     fetch) fetch ;;
     room) room "${option[bytes]}" ;;
-    moved) moved_since "${option[since]}" ;;
     stop | reset | undo) lock && "$verb" ;;
     # k3s.sh takes the lock itself.
     start) start ;;
@@ -392,7 +390,7 @@ main() {
       rm -rf --one-file-system "$work_dir"
       say "finished"
       ;;
-    *) fail "unknown verb '$verb': use state, fetch, room, moved, stop, reset, undo, start, join, policies, forget-passwords, volumes, make-volumes, health or finish" ;;
+    *) fail "unknown verb '$verb': use state, fetch, room, stop, reset, undo, start, join, policies, forget-passwords, volumes, make-volumes, health or finish" ;;
   esac
   # The next step may be another host's, and counts on this one: a k3s that was stopped stays so.
   [[ $verb == state ]] || flush

@@ -19,17 +19,23 @@ stop_former_backups() {
   kubectl delete pods --all-namespaces --selector app.kubernetes.io/part-of=app-backups --wait=false >/dev/null
 }
 
+# A volume of the user's apps may have moved since the snapshot, and an empty folder would let its app
+# go on from a backup. So it gets none, and the ConfigMap tells `pulumi up` to look for the newest data;
+# see volumeMoves/suspects.ts.
 volumes() {
-  local node
+  local node own
   [[ ${option[lost]:-no} == no ]] || stop_former_backups
-  for node in ${option[nodes]}; do volumes_of "$node" | awk -v node="$node" '{print node, $2}'; done
-}
-
-# A move makes its claim anew, under this field manager; see volumeMoves/claims.ts. Usage: moved_since TIME
-moved_since() {
-  api_patience=0 api_try_seconds=20 kubectl get persistentvolumeclaims --namespace apps --show-managed-fields --output \
-    'jsonpath={range .items[*]}{.metadata.name} {.metadata.creationTimestamp} {.metadata.managedFields[*].manager} {"\n"}{end}' |
-    awk -v since="$1" '/ bramble / && $1 !~ /\./ && $2 >= since {print $1}'
+  # The steps of a move that was under way must not be repeated on today's folders.
+  kubectl delete jobs --all-namespaces --selector bramble.dev/action=move --wait=false >/dev/null
+  kubectl apply --server-side --filename - >/dev/null <<END
+apiVersion: v1
+kind: ConfigMap
+metadata: { name: bramble-restored, namespace: kube-system }
+END
+  own=$(kubectl get persistentvolumeclaims --namespace apps --selector app.kubernetes.io/part-of=apps --output 'jsonpath={range .items[*]} apps/{.metadata.name} {end}')
+  for node in ${option[nodes]}; do
+    volumes_of "$node" | awk -v node="$node" -v own="$own" '!index(own, " " $1 " ") && $1 !~ /^apps\/.*\.(unused|incoming)$/ {print node, $2}'
+  done
 }
 
 # As their provisioner makes them: kubelet would make them for root alone.

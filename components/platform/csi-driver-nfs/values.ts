@@ -5,6 +5,17 @@ import { resources } from "../../shared/resources";
 /** Name of the storage class for shared volumes. */
 export const nfsStorageClass = "nfs-client";
 
+/** `storage.nfs.generation`, on the class and on the volumes that have replaced lost ones. */
+export const generationAnnotation = "bramble.dev/nfs-generation";
+
+/** The class has these two settings too, so that `plan --against` can tell what they do. */
+export const [stateAnnotation, discardAnnotation] = [
+  "bramble.dev/nfs-state",
+  "bramble.dev/discard-volumes",
+];
+
+type Nfs = NonNullable<Config["storage"]["nfs"]>;
+
 export function csiDriverNfsValues() {
   const container = resources("5m", "8Mi", "100Mi");
   const driver = resources("5m", "16Mi", "300Mi");
@@ -39,15 +50,23 @@ export function csiDriverNfsValues() {
  * @see https://github.com/kubernetes-csi/csi-driver-nfs/blob/master/docs/driver-parameters.md
  */
 export function renderNfsClass(
-  nfs: Omit<NonNullable<Config["storage"]["nfs"]>, "driver">,
+  nfs: Pick<Nfs, "server" | "host" | "path" | "mountOptions"> & Partial<Nfs>,
   host?: string,
 ) {
-  const { server = host, path, mountOptions } = nfs;
+  const { server = host, path, mountOptions, generation = 1, state, discardVolumes = [] } = nfs;
   if (server === undefined) {
     throw new Error("bramble:storage.nfs: set `server`, or `host` to a host of this cluster");
   }
+  const annotations = {
+    ...(generation > 1 && { [generationAnnotation]: String(generation) }),
+    ...(state === "gone" && { [stateAnnotation]: state }),
+    ...(discardVolumes.length > 0 && { [discardAnnotation]: discardVolumes.join(" ") }),
+  };
   return {
-    metadata: { name: nfsStorageClass },
+    metadata: {
+      name: nfsStorageClass,
+      ...(Object.keys(annotations).length > 0 && { annotations }),
+    },
     provisioner: "nfs.csi.k8s.io",
     parameters: {
       server,

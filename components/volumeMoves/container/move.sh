@@ -5,11 +5,26 @@
 #        move.sh check KILOBYTES RESERVE OWNERS    fails unless this volume can take that one
 #        move.sh delete PATTERN                    deletes the entries that match
 #        move.sh rename FROM TO                    succeeds only if TO is what FROM was
-#        move.sh aside FROM TO                     the same, but FROM may be missing
+#        move.sh aside FROM TO                     the same, but FROM may be missing; tells whether it was
+#        move.sh list FOLDER PATTERN...            tells the folders in FOLDER that match
+#        move.sh examine FOLDER                    tells what `Contents` in copies.ts describes
+#        move.sh marks FOLDER MARK...              tells which of these marks the folder has
+#        move.sh hold FOLDER                       has the restorer compare the folder with the backups
+#        move.sh make FOLDER...                    makes the folders that are missing
 set -eu
 export LC_ALL=C
 
 fail() { printf '%s\n' "$*" >&2 && exit 1; }
+
+# `apps delete` runs this script over SSH, and reads the result from its output.
+# Usage: report RESULT FIELDS
+report() {
+  local text="{\"result\":\"$1\",$2}"
+  if [ "${RESULT_FILE:-}" = - ]; then printf '%s\n' "$text"; else printf '%s\n' "$text" >"${RESULT_FILE:-/dev/termination-log}"; fi
+}
+
+# Turns lines into a JSON array. No name of a claim and no mark needs more than these characters.
+as_array() { awk '/^[A-Za-z0-9_.-]+$/ {all = all (all == "" ? "" : ",") "\"" $0 "\""} END {print "[" all "]"}'; }
 
 # Runs find over the files of the volume that a backup has.
 find_in_entries() { find . -mindepth 1 \( -path ./lost+found -o -path './.before-restore-*' \) -prune -o "$@"; }
@@ -34,7 +49,7 @@ measure() {
   [ -z "$denied" ] || fail "user $(id -u) cannot read $denied: give it to that user, or delete it"
   [ -z "$(find_in_entries ! -user 0 -print 2>/dev/null | head -n 1)" ] || owners=true
   [ -z "$(find_in_entries -name CACHEDIR.TAG -print 2>/dev/null | head -n 1)" ] || caches=true
-  printf '{"result":"%s","kilobytes":%s,"hasOwners":%s,"hasCaches":%s}\n' "$result" "$(kilobytes find_in_entries)" "$owners" "$caches" >"${RESULT_FILE:-/dev/termination-log}"
+  report "$result" "\"kilobytes\":$(kilobytes find_in_entries),\"hasOwners\":$owners,\"hasCaches\":$caches"
 }
 
 # RESERVE is the percentage of the disk that stays free. What an earlier try has copied counts as room.
@@ -74,13 +89,80 @@ has() {
 }
 
 aside() {
-  ! has "$1" || mv -T "./$1" "./$2"
+  local result=empty
+  if has "$1"; then mv -T "./$1" "./$2" && result=unchanged || exit; fi
   sync -f .
+  report "$result" '"notes":[]'
 }
 
 rename() {
   aside "$1" "$2"
   has "$2" || fail "the folder $1 is missing"
+}
+
+# The result is `empty` if FOLDER itself is missing, as on a NAS that has not mounted its disk.
+list() {
+  local folder="$1" pattern found all=""
+  [ "$folder" = . ] || has "$folder" || { report empty '"names":[]' && return; }
+  shift
+  for pattern; do
+    found=$(find "$folder/" -mindepth 1 -maxdepth 1 -type d -name "$pattern") || fail "the folder $folder cannot be read"
+    all="$all$found
+"
+  done
+  report unchanged "\"names\":$(printf '%s' "$all" | sed 's|.*/||' | as_array)"
+}
+
+# Prints both times of each file of the app, and `unread` if it has missed some. A restore ends by moving
+# .bramble and changing the top folder, so that folder counts only if a backup has left a mark since.
+times_of_files() {
+  [ ! -f .bramble ] || [ "$(stat -c %y .bramble)" != "$(stat -c %z .bramble)" ] || stat -c '%Y %Z' .
+  find_in_entries \( -path ./.bramble -o -path ./.restoring \) -prune -o -exec stat -c '%Y %Z' {} + 2>/dev/null || echo unread
+}
+
+# An app can date a file in the future, and a restore renews the time of its status. So a file was
+# written at the earlier of its two times. Both sides of the comparison come from one clock.
+examine() {
+  local entries times mark="" marked=0 written=true
+  has "$1" || { report empty '"isWritten":false,"isMissing":true' && return; }
+  cd "$1" || fail "user $(id -u) cannot read $1"
+  entries=$(find_in_entries -prune ! -name .restoring -print) || fail "user $(id -u) cannot read $1"
+  [ -n "$entries" ] || { report empty '"isWritten":false' && return; }
+  times=$(times_of_files | awk '$1 == "unread" {unread = 1; next} {time = $1 < $2 ? $1 : $2; if (time > last) last = time} END {print last + 0, unread + 0}')
+  if has_marks; then mark=$(tail -n 1 .bramble | tr -cd '0-9a-f') marked=$(stat -c %Y .bramble); fi
+  [ -z "$mark" ] || [ "${times#* }" = 1 ] || [ "${times% *}" -gt "$marked" ] || written=false
+  report unchanged "\"isWritten\":$written,\"writtenAt\":${times% *},\"mark\":\"$mark\""
+}
+
+# While a restore replaces the files, the marks say nothing about them; see backup/container/volume.sh.
+has_marks() {
+  local state
+  for state in ready moving cleared; do [ ! -e ".restoring/$state" ] || return 1; done
+  [ -f .bramble ] && [ ! -L .bramble ] && [ ! -f .restoring ]
+}
+
+marks() {
+  local mark all=""
+  cd "$1" || fail "user $(id -u) cannot read $1"
+  shift
+  ! has_marks || all=$(cat .bramble)
+  report unchanged "\"names\":$(for mark; do case $all in *"$mark"*) echo "$mark" ;; esac done | as_array)"
+}
+
+# As in found-volumes.sh. A restore that has begun holds the app back already.
+hold() {
+  [ ! -e "$1/.restoring" ] || [ -n "$(ls -A "$1/.restoring")" ] || rmdir "$1/.restoring"
+  if [ ! -e "$1/.restoring" ] && [ ! -L "$1/.restoring" ]; then
+    # The job that compares may run as another user.
+    { mkdir -m 0777 "$1/.restoring" && : >"$1/.restoring/found"; } || fail "user $(id -u) cannot write to $1"
+  fi
+  sync -f "$1"
+}
+
+# As the provisioners make them: any user of a pod may write there.
+make() {
+  (umask 0 && mkdir -p "$@") || fail "user $(id -u) cannot write there: for NFS, export the folder with rw and no_root_squash"
+  sync -f .
 }
 
 "$@"

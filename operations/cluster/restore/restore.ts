@@ -1,5 +1,4 @@
 import { ownClaims } from "../../../config/apps/volumes";
-import { manualPage } from "../../../config/problems/manual";
 import type { HostConfig } from "../../../config/schema";
 import { NoCluster } from "../../lib/pulumi/deployment";
 import { noClusterError, type SeenHosts } from "../../lib/kubectl/noCluster";
@@ -119,19 +118,6 @@ const wantedOf = (host: HostConfig, { config }: HostAccess, { from }: RestorePla
   ...(from === "none" ? [] : ["--version", config.k3s.version]),
 ];
 
-/** A snapshot points to the folder that a volume had then, so its app would miss its latest writes. */
-async function moveWarnings({ access, isAllLost }: RestoreOptions, host: HostConfig, taken = "") {
-  if (isAllLost || ownClaims(access.config.apps).size === 0) return [];
-  const answer = await askHost(access, { host, script, args: ["moved", "--since", taken] });
-  const page = manualPage("runbooks/restore.md#a-snapshot-from-before-a-move");
-  if (problemOf(answer) !== undefined)
-    return [`the cluster cannot tell whether a volume has moved since; if one has, see ${page}`];
-  return (answer.stdout.match(/\S+/g) ?? []).map(
-    (claim) =>
-      `warning: the volume ${claim} has moved since, and may go back to its last backup: choose a later snapshot, or first see ${page}`,
-  );
-}
-
 /** Checks the snapshot and the free space on every host, before anything is stopped. */
 async function verify(options: RestoreOptions, plan: RestorePlan): Promise<string[]> {
   const { access } = options;
@@ -152,7 +138,6 @@ async function verify(options: RestoreOptions, plan: RestorePlan): Promise<strin
   if (plan.from === "none") return [];
   return [
     `${plan.snapshot} is good: taken ${taken ?? "?"}, ${bytes} bytes${k3s === undefined ? "" : `, of k3s ${k3s}`}`,
-    ...(await moveWarnings(options, plan.first.host, taken)),
   ];
 }
 
@@ -303,5 +288,9 @@ export async function restore(options: RestoreOptions): Promise<number> {
     }
   });
   for (const host of plan.blank) print(`${host.name} is blank: pulumi up makes it a node again\n`);
+  if (!options.isAllLost && ownClaims(access.config.apps).size > 0)
+    print(
+      "next: pulumi up --refresh. Until then, an app waits if its volume has moved since the snapshot, or is lost.\n",
+    );
   return 0;
 }

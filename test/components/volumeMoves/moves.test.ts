@@ -37,8 +37,11 @@ describe("a volume moves with all its writes", () => {
 
   it("to a NAS that has an outdated folder of its name, which is kept", () =>
     withHousehold(local, async (home) => {
-      home.cluster.change(["nas:/export/apps/shop-data"], { writes: [-1] });
-      await home.deploy(shared);
+      const { cluster } = home;
+      await home.deploy(shopWith({}, {}, "2"));
+      cluster.data.set("nas:/export/apps/shop-data", cluster.backups[0] ?? assert.fail());
+      const { said } = await home.deploy(shopWith({}, { shared: true }, "2"));
+      assert.match(said, /another copy of shop-data is kept aside in nas:\S+\.unused-\w+ \(last/);
       assert.deepEqual(home.folders(), ["nas", "nas unused", "pi-2 unused"]);
     }));
 

@@ -94,7 +94,18 @@ network:
   dnsAddress: 192.168.1.170
   nameservers: [192.168.1.1]
   remote: { type: tailscale }
-storage: { nfs: { host: pi-4, path: /srv/media, driver: { version: 4.13.4, values: { a: 1 } } } }
+storage:
+  {
+    nfs:
+      {
+        host: pi-4,
+        path: /srv/media,
+        state: present,
+        generation: 2,
+        discardVolumes: [media/media-storage],
+        driver: { version: 4.13.4, values: { a: 1 } },
+      },
+  }
 platform:
   traefik: { enabled: true, replicas: 2, version: 41.3.0, values: { ports: { web: null } } }
   metallb: { enabled: true }

@@ -158,6 +158,16 @@ export class FakeApi {
     else metadata.deletionTimestamp ??= this.time;
   }
 
+  /** Returns the function that puts the objects back as they are now. Pods and Jobs start anew. */
+  snapshot(): () => void {
+    const saved = [...this.objects].map(([plural, all]) => [plural, copy([...all])] as const);
+    return () => {
+      for (const all of this.objects.values()) all.clear();
+      for (const [plural, all] of saved)
+        if (!["pods", "jobs"].includes(plural)) this.objects.set(plural, new Map(copy(all)));
+    };
+  }
+
   process(): Process {
     const never = new Promise<never>(() => undefined);
     const pause = async () => {
@@ -281,7 +291,8 @@ export class FakeApi {
       part === "scale"
         ? { metadata: live.metadata, spec: { replicas: replicas || undefined } }
         : live;
-    if (method === "DELETE") this.remove(plural, live);
+    if (method === "DELETE")
+      this.remove(plural, live, query === "gracePeriodSeconds=0" || undefined);
     if (method === "DELETE" || body === undefined) return objectText(seen);
     const next = (method === "PATCH" ? merged(seen, body) : body) as Stored;
     if (next.metadata.resourceVersion !== live.metadata.resourceVersion) return undefined;

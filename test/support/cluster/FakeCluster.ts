@@ -1,6 +1,7 @@
 import type { Template } from "../../../components/backup/changes/deployed";
 import { awakeClock, starter } from "../../../components/backup/restorer/stopped.ts";
 import { Transient, Unavailable } from "../../../components/cluster/patience.ts";
+import type { Config } from "../../../config/schema";
 import { specText, type Stored } from "./FakeApi";
 import { restorer } from "./FakeData";
 import { isOfJob, isReady, type Pod } from "./pods";
@@ -99,6 +100,12 @@ export class FakeCluster extends FakeServices {
   }
 
   protected canMount?(pod: Pod): boolean;
+
+  /** Whether a pod neither works nor ends, because its NFS server does not answer. */
+  protected hangs?(pod: Pod): boolean;
+
+  /** Does what Pulumi does to the storage classes, which comes before all apps. */
+  applyStorage?(config: Config): void;
 
   protected isDead(host: string | undefined): boolean {
     return this.diedAt !== undefined && host === this.mortal;
@@ -266,7 +273,7 @@ export class FakeCluster extends FakeServices {
     if (!this.workers.has(pod)) return;
     if (!owner || (!isOfJob(pod) && isOrphan(owner))) this.remove("pods", pod);
     if (!pod.spec.nodeName) pod.spec = { ...pod.spec, nodeName: this.schedule(pod) };
-    if (!pod.spec.nodeName || this.isDown(pod)) return;
+    if (!pod.spec.nodeName || this.isDown(pod) || this.hangs?.(pod)) return;
     if (metadata.deletionTimestamp) {
       if (this.workers.get(pod)?.terminate()) this.remove("pods", pod, true);
     } else if (pod.status.phase !== "Pending" || this.canMount?.(pod) !== false)

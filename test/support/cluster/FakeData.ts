@@ -12,6 +12,12 @@ export interface Content {
   readonly moment: string;
   /** The work that has begun to change it, and has not succeeded. */
   readonly unfinished?: "restore" | "migration" | undefined;
+  /** Only the folders of a `StorageCluster` have these: the lines of .bramble, and the files' times. */
+  readonly marks?: readonly number[] | undefined;
+  readonly isWritten?: boolean | undefined;
+  readonly writtenAt?: number | undefined;
+  /** It has .restoring/found. */
+  readonly isHeld?: boolean | undefined;
 }
 
 export interface Backup extends Content {
@@ -65,6 +71,9 @@ export class FakeData extends FakeApi {
     for (const tag of tags) this.data.set(tag, { ...this.contentOf(tag), ...change });
   }
 
+  /** Whether the await container of a pod holds it back for another second. */
+  awaitsData?(pod: Pod): boolean;
+
   /** The backup from which lost data would come back. */
   newest(tag: string): Backup | undefined {
     return this.backups.findLast((one) => one.tag === tag && one.reason !== "safety");
@@ -97,9 +106,14 @@ export class FakeData extends FakeApi {
     return this.save(tag, action, isDraft);
   }
 
+  /** Runs before a backup that counts reads its data, and after a restore. */
+  protected leaveMark?(tag: string, generation: number): void;
+  protected bringMarks?(tag: string, backup: Backup | undefined): void;
+
   private save(tag: string, reason: string, isDraft: boolean): Exit {
     const [{ time }, last] = [this, this.acknowledged.length];
     const generation = this.second * 10 + (this.backups.length % 10);
+    if (!isDraft && reason !== "safety") this.leaveMark?.(tag, generation);
     const backup = { ...this.contentOf(tag), tag, generation, reason, time, last };
     if (isDraft) this.drafts.push({ ...backup, tag: `${tag}+draft` });
     else this.backups.push(backup);
@@ -141,6 +155,7 @@ export class FakeData extends FakeApi {
       unfinished,
       moment: backup?.reason === "safety" ? backup.moment : run,
     });
+    this.bringMarks?.(tag, backup);
     return [0, JSON.stringify({ result: backup ? "restored" : "empty", time: this.time })];
   }
 }

@@ -214,6 +214,25 @@ export class FakeStack {
     return ended;
   }
 
+  /** `pulumi refresh`: the state gets what the cluster has, and loses what the cluster lacks. */
+  refresh(): void {
+    for (const [urn, one] of this.state) {
+      const { kind = "", metadata } = one.inputs;
+      const live = this.cluster.get(pluralOf(kind), metadata.namespace, metadata.name);
+      const [outputs, was] = [structuredClone(live), one.outputs as Stored];
+      if (outputs === undefined) this.state.delete(urn);
+      else if (
+        JSON.stringify([outputs.spec, outputs.data]) !== JSON.stringify([was.spec, was.data])
+      )
+        this.state.set(urn, { ...one, inputs: { ...outputs, kind }, outputs });
+    }
+  }
+
+  /** Empties the state, as `pulumi destroy` and `cluster restore --everything` do. */
+  forget(): void {
+    this.state.clear();
+  }
+
   /** Kills the process that runs. */
   kill(): void {
     if (this.running) this.running.lives = -1;
@@ -357,8 +376,10 @@ export class FakeStack {
       this.config,
       guardedOf(this.config),
       own,
+      this.isFirst,
     );
     if ((await moves.survey()).isDue) await moves.run();
+    if (!isPreview) cluster.applyStorage?.(this.config);
     guard.connect(own, rollouts);
     await guard.beforeRemoval();
     const run = { hasFailed: false };

@@ -86,9 +86,10 @@ export class PodWorker {
 
   /** An app's init containers take a second together. Those of a Job are part of its program. */
   private initialise(): boolean {
-    const { pod, isInitialised: ready } = this;
+    const { pod, cluster } = this;
     if (isOfJob(pod) || !pod.spec.initContainers?.length) return true;
     if (this.init) return this.init.sync();
+    const ready = this.isInitialised && (this.starts > 0 || cluster.awaitsData?.(pod) !== true);
     const state = ready
       ? { terminated: { exitCode: 0, reason: "Completed" } }
       : { running: { startedAt: this.cluster.time } };

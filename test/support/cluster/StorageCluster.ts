@@ -1,16 +1,20 @@
 // Follows pv_controller.go, pvc_protection_controller.go and the scheduler's volume binding in
 // Kubernetes, and the provisioners of local-path and csi-driver-nfs.
 import { isDeepStrictEqual } from "node:util";
+import { tagOf } from "../../../components/backup/restorer/jobs.ts";
+import type { PodSpec } from "../../../components/backup/restorer/objects.ts";
 import { hostsOf } from "../../../components/cluster/nodes";
 import { renderRetainingClass } from "../../../components/k3s/storageClass";
 import { renderNfsClass } from "../../../components/platform/csi-driver-nfs/values";
 import type * as claims from "../../../components/volumeMoves/claims";
+import { storageFolder } from "../../../components/volumeMoves/folders";
+import type { Config } from "../../../config/schema";
 import { mebibytesOf } from "../../../config/values/quantity";
 import type { Stored } from "./FakeApi";
 import { affinityTo, FakeCluster, type Workload } from "./FakeCluster";
-import type { Content, Exit } from "./FakeData";
-import { claimsOf, hasEnded, type Pod } from "./pods";
-import { MoveJobs } from "./MoveJobs";
+import type { Backup, Content, Exit } from "./FakeData";
+import { claimsOf, hasEnded, type Pod, variable } from "./pods";
+import { isEmpty, MoveJobs } from "./MoveJobs";
 
 export type Claim = Stored & { spec: NonNullable<claims.Claim["spec"]> };
 export type Volume = Stored & {
@@ -47,6 +51,9 @@ export function placeOf(volume: Volume): string {
   return local ? `${hostsOf(volume).join()}:${local.path ?? ""}` : `${server}:${share}/${subDir}`;
 }
 
+/** The database servers' volumes are those of `FakeCluster`. */
+const isBoundHere = (namespace = "postgres") => namespace !== "postgres";
+
 const satisfies = ({ spec, metadata }: Volume, { spec: wanted }: Claim) =>
   !metadata.deletionTimestamp &&
   spec.storageClassName === wanted.storageClassName &&
@@ -59,6 +66,13 @@ export class StorageCluster extends FakeCluster {
   /** The scheduler takes the first that fits. */
   override hosts = ["pi-2", "pi-3", "pi-1"];
   readonly moveJobs = new MoveJobs(this);
+  /** The NFS servers that do not answer. */
+  readonly silent = new Set<string>();
+  /** What the stand-in for the restorer has done, in the words of `pulumi up`. */
+  readonly fills: string[] = [];
+  /** The pods whose folder was erased below them. A new folder of that name is another one. */
+  private readonly stale = new WeakSet<Pod>();
+  private readonly waitsSince = new WeakMap<Pod, number>();
 
   constructor() {
     super();
@@ -72,7 +86,7 @@ export class StorageCluster extends FakeCluster {
   }
 
   get volumes(): Volume[] {
-    return this.all<Volume>(volumeKind).filter(({ spec }) => spec.claimRef?.namespace === "apps");
+    return this.all<Volume>(volumeKind).filter(({ spec }) => isBoundHere(spec.claimRef?.namespace));
   }
 
   claim(name: string): Claim | undefined {
@@ -97,13 +111,77 @@ export class StorageCluster extends FakeCluster {
   }
 
   override change(tags: readonly string[], change: Partial<Content>): void {
-    for (const tag of tags) super.change([this.keyOf(tag)], change);
+    const written = change.writes && { isWritten: true, writtenAt: this.now / 1000 };
+    for (const tag of tags) super.change([this.keyOf(tag)], { ...written, ...change });
+  }
+
+  /** Whether the newest backup has what a folder lacks; see `is_outdated` in restic.sh. */
+  lacksData(tag: string): boolean {
+    const [content, mark] = [this.contentOf(tag), this.newest(tag)?.generation];
+    if (mark === undefined) return false;
+    return isEmpty(content) || (content.isHeld === true && !content.marks?.includes(mark));
   }
 
   override backupJob(pod: Pod, age: number): Exit | undefined {
-    return pod.metadata.name.startsWith("move-")
-      ? this.moveJobs.run(pod, age)
-      : super.backupJob(pod, age);
+    if (pod.metadata.name.startsWith("move-")) return this.moveJobs.run(pod, age);
+    const [tag = "", action] = [tagOf(pod.spec as PodSpec), variable(pod, "ACTION")];
+    if (!["save", "checkpoint"].includes(action ?? "") || !this.lacksData(tag))
+      return super.backupJob(pod, age);
+    return action === "checkpoint" && isEmpty(this.contentOf(tag))
+      ? [0, JSON.stringify({ result: "empty", time: this.time, places: ["nas"] })]
+      : [1, "not saved: the volume waits for its data"];
+  }
+
+  /** Stands in for the await container, the restorer, and `fill` in restic.sh, which takes 4 seconds. */
+  override awaitsData(pod: Pod): boolean {
+    const variables = (pod.spec.initContainers ?? []).flatMap(({ env = [] }) => env);
+    const tags = variables.flatMap(({ name, value = "" }) => (name === "WAITS_FOR" ? value : []));
+    const awaited = tags.filter((tag) => this.lacksData(tag) || this.contentOf(tag).isHeld);
+    const since = this.waitsSince.get(pod) ?? this.second;
+    this.waitsSince.set(pod, since);
+    for (const tag of this.second - since < 4 ? [] : awaited) this.fill(tag);
+    return awaited.length > 0;
+  }
+
+  override applyStorage({ storage: { nfs } }: Config): void {
+    if (nfs && this.get("storageclasses", undefined, "nfs-client"))
+      this.put("storageclasses", renderNfsClass(nfs));
+  }
+
+  protected override leaveMark(tag: string, generation: number): void {
+    const { marks = [] } = this.contentOf(tag);
+    this.change([tag], { marks: [...marks, generation], isWritten: false });
+    // The restorer reads this from the pod of the backup.
+    const data = { ...this.ledger.data, [`saved.${tag}`]: this.time, [`places.${tag}`]: "nas" };
+    this.put("configmaps", { ...this.ledger, data });
+  }
+
+  /** See `put_back` in restic.sh. */
+  override bringMarks(folder: string, backup: Backup | undefined): void {
+    const newest = backup && this.newest(backup.tag.replace("+draft", ""));
+    const marks = [...(backup?.marks ?? []), ...(newest ? [newest.generation] : [])];
+    this.change([folder], { marks, isWritten: false, writtenAt: backup?.writtenAt });
+  }
+
+  private fill(tag: string): void {
+    const [backup, content] = [this.newest(tag), this.contentOf(tag)];
+    if (backup && this.lacksData(tag)) {
+      const kept = `${this.keyOf(tag)}/.before-restore-${this.second}`;
+      if (!isEmpty(content)) this.data.set(kept, content);
+      const note = isEmpty(content) ? "" : `; what was there is in ${kept}`;
+      this.fills.push(`${tag}: restored from the backup of ${backup.time}${note}`);
+      this.change([tag], { writes: backup.writes, moment: backup.moment });
+      this.bringMarks(tag, backup);
+    }
+    this.change([tag], { isHeld: false });
+  }
+
+  protected override hangs(pod: Pod): boolean {
+    const servers = this.claimsOf(pod).map((name) => this.folder(name).split(":")[0] ?? "");
+    const isStale = this.claimsOf(pod).some((name) => !this.data.has(this.folder(name)));
+    if (pod.status.phase === "Running" && isStale) this.stale.add(pod);
+    const waits = pod.status.phase === "Running" && servers.some((one) => this.silent.has(one));
+    return waits || this.stale.has(pod);
   }
 
   /** A server-side apply keeps the fields of others, and removes those that it no longer sets. */
@@ -176,8 +254,10 @@ export class StorageCluster extends FakeCluster {
   }
 
   protected override canMount(pod: Pod): boolean {
+    if (pod.spec.volumes?.some(({ nfs }) => this.silent.has(nfs?.server ?? ""))) return false;
     return this.claimsOf(pod).every(
       (name) =>
+        !this.silent.has(this.folder(name).split(":")[0] ?? "") &&
         !this.claim(name)?.metadata.deletionTimestamp &&
         this.data.has(this.folder(name)) &&
         hostsOf(this.volume(name) ?? {}).every((host) => host === pod.spec.nodeName),
@@ -205,8 +285,8 @@ export class StorageCluster extends FakeCluster {
     if (isReclaimed && spec.local) this.data.delete(placeOf(volume));
     if (isReclaimed || (metadata.deletionTimestamp && status?.phase !== "Bound"))
       this.remove(volumeKind, volume, true);
-    const { uid, name = "" } = spec.claimRef ?? {};
-    const phase = this.claim(name)?.metadata.uid === uid ? "Bound" : "Released";
+    const { uid, namespace, name = "" } = spec.claimRef ?? {};
+    const phase = this.get(claimKind, namespace, name)?.metadata.uid === uid ? "Bound" : "Released";
     volume.status = { phase: uid ? phase : "Available" };
   }
 
@@ -218,7 +298,7 @@ export class StorageCluster extends FakeCluster {
       if (!this.all<Pod>("pods").some(holds)) this.remove(claimKind, claim, true);
       return;
     }
-    if (annotations?.[bindCompleted] || namespace !== "apps") return;
+    if (annotations?.[bindCompleted] || !isBoundHere(namespace)) return;
     const reserved = this.volumes.find(
       (one) =>
         (spec.volumeName ?? one.metadata.name) === one.metadata.name &&
@@ -247,6 +327,7 @@ export class StorageCluster extends FakeCluster {
     const nfs = found?.parameters;
     if (!found || (!nfs && (!host || this.isDead(host) || accessModes?.[0] !== "ReadWriteOnce")))
       return undefined;
+    if (this.silent.has(nfs?.server ?? "")) return undefined;
     const subDir = `apps/${metadata.name}`;
     const source = nfs
       ? {
@@ -257,7 +338,7 @@ export class StorageCluster extends FakeCluster {
           },
         }
       : {
-          local: { path: `/storage/${name}_apps_${metadata.name}` },
+          local: { path: `${storageFolder}/${name}_apps_${metadata.name}` },
           nodeAffinity: affinityTo(host),
         };
     const volume = {

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { wantedVolumes } from "../../../components/volumeMoves/wanted";
 import { withFolder } from "../folders";
+import { hostRow } from "../program";
 import { type Ended, FakeStack, shop, type Trouble } from "./FakeStack";
 import { client, store } from "./groups";
 import { placeOf, StorageCluster } from "./StorageCluster";
@@ -12,6 +13,10 @@ export type Apps = Readonly<Record<string, object>>;
 export const shopWith = (row: object = {}, volume: object = {}, version = "1") => ({
   shop: shop(version, { uses: [], volumes: { "/data": { size: "1Gi", ...volume } }, ...row }),
 });
+
+/** The hosts and the NAS of a `StorageCluster`. */
+export const threeHosts = [1, 2, 3].map((number) => hostRow(number, "server"));
+export const nas = { server: "nas", path: "/export" };
 
 const twoVolumes = { volumes: { "/data": { size: "1Gi" }, "/photos": { size: "2Gi" } } };
 
@@ -39,6 +44,7 @@ export class Household {
   constructor(folder: string) {
     const { cluster, written } = this;
     this.stack = new FakeStack(folder, cluster);
+    this.stack.file = { hosts: threeHosts, storage: { nfs: nas } };
     cluster.writers = ["shop", "mailer"];
     cluster.isWritten = true;
     let seen = 0;
@@ -82,7 +88,10 @@ export class Household {
       const volume = cluster.volume(name);
       if (volume === undefined) continue;
       const [place] = placeOf(volume).split(":");
-      assert.equal(place, wanted === "nfs-client" ? "nas" : (pin?.host ?? place));
+      assert.equal(
+        place,
+        wanted === "nfs-client" ? stack.config.storage.nfs?.server : (pin?.host ?? place),
+      );
       const found = this.folders(name).filter((one) => !one.endsWith("unused"));
       assert.deepEqual(found, [place], `${name} has the folders ${found.join()}`);
       const policy = wanted === "local-path" ? "Delete" : "Retain";

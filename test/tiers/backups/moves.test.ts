@@ -1,7 +1,9 @@
 import assert from "node:assert/strict";
+import { basename, dirname } from "node:path";
 import type { Template } from "../../../components/backup/changes/deployed";
 import { renderBackups } from "../../../components/backup/renderJobs";
 import { jobFrom } from "../../../components/backup/restorer/jobs.ts";
+import { type Examined, newestOf } from "../../../components/volumeMoves/copies";
 import {
   type Copy,
   type Measures,
@@ -125,6 +127,56 @@ describe("the jobs of a volume's move", () => {
       assert.equal(as(0, folder, "find * -type f"), "a/new\nb/old");
     });
 
+    it("lists the folders of claims, and tells a missing folder from an empty one", () => {
+      const folder = storage("Bramble's export");
+      const list = (...words: string[]) => succeeds(folder, script(0, "list", ...words));
+      assert.deepEqual(list("apps", "a"), { result: "empty", names: [] });
+      succeeds(folder, script(0, "make", "apps/a", "apps/a.unused-1", "apps/b", "pvc-1_apps_a"));
+      assert.equal(as(33, folder, "touch apps/a/file; ls apps/a"), "file");
+      assert.deepEqual(list("apps", "a", "c", "b").names, ["a", "b"]);
+      assert.deepEqual(list(".", "pvc-*_apps_a").names, ["pvc-1_apps_a"]);
+      assert.deepEqual(list("apps", "c"), { result: "unchanged", names: [] });
+      as(0, folder, "chmod 700 apps");
+      assert.equal(run(folder, script(33, "list", "apps", "a")), "the folder apps cannot be read");
+    });
+
+    it("sees each kind of write since the last backup, and takes no error for a rest", () => {
+      const folder = storage("a local disk");
+      const changes = {
+        true: false,
+        "touch -d 2099-01-01 old/file; sleep 1; echo 2b >>.bramble": false,
+        "mkdir .before-restore-1; sleep 1; echo 2b >>.bramble; sleep 1; touch .before-restore-1/x": false,
+        "echo more >>old/file": true,
+        "rm old/file": true,
+        "rm top": true,
+        "touch -d 2020-01-01 dated": true,
+        "chmod 700 old": true,
+        "rm .bramble": true,
+        "mkdir -p .restoring/ready; sleep 1; echo 2b >>.bramble": true,
+      };
+      const names = Object.keys(changes).map((_, index) => `v${index}`);
+      const start = "mkdir old; touch old/file top; echo 1a >.bramble";
+      as(0, folder, `for v in ${names.join(" ")}; do mkdir $v; (cd $v; ${start}); done; sleep 1`);
+      const seen = Object.keys(changes).map((change, index) => {
+        as(0, `${folder}/v${index}`, change);
+        return [change, succeeds(folder, script(33, "examine", `v${index}`)).isWritten];
+      });
+      assert.deepEqual(Object.fromEntries(seen), changes);
+      assert.deepEqual(succeeds(folder, script(33, "marks", "v1", "2b", "3c", "1a")).names, [
+        "2b",
+        "1a",
+      ]);
+      as(0, folder, "mkdir none; mkdir -m 700 closed");
+      succeeds(folder, script(0, "hold", "none"));
+      assert.equal(as(0, folder, "ls none/.restoring"), "found");
+      const examine = (name: string) => run(folder, script(33, "examine", name));
+      assert.deepEqual(["none", "gone", "closed"].map(examine), [
+        { result: "empty", isWritten: false },
+        { result: "empty", isWritten: false, isMissing: true },
+        "user 33 cannot read closed",
+      ]);
+    });
+
     it("deletes read-only folders, and changes no file that is linked to theirs", () => {
       const folder = storage("a local disk");
       as(
@@ -196,6 +248,19 @@ describe("the jobs of a volume's move", () => {
       -printf '%p %y %U:%G %m %T@ %l\\n' -type f -printf '%p %n\\n' -exec md5sum {} + | sort`,
     );
 
+  /** What `examine` in search.ts finds out about two copies. */
+  function compared(user: number, ...paths: [string, string]): Examined[] {
+    const look = (path: string, verb: string, ...args: string[]) =>
+      succeeds(dirname(path), script(user, verb, basename(path), ...args));
+    const copies = paths.map((path) => ({
+      isWritten: true,
+      ...look(path, "examine"),
+      folder: { path },
+    }));
+    const asked = copies.map(({ mark = "" }) => mark);
+    return copies.map((one) => ({ ...one, marks: look(one.folder.path, "marks", ...asked).names }));
+  }
+
   const exports: [VolumeKind, number][] = [
     ["Bramble's export", 0],
     ["root_squash", 33],
@@ -209,6 +274,11 @@ describe("the jobs of a volume's move", () => {
       assert.equal(tree(user, nas), tree(user, disk));
       const back = move(nas, "a local disk", [user, user, 0]);
       assert.equal(tree(user, back), tree(user, nas));
+      // Right after a move, either copy will do. Then the one that is written to is the newer.
+      const copies = compared(user, nas, back);
+      assert.deepEqual([newestOf(copies), newestOf(copies.toReversed())], copies);
+      as(user, back, "sleep 1; touch later");
+      assert.equal(newestOf(compared(user, nas, back))?.folder.path, back);
       assert.equal(as(user, back, "cat note cache/thumbnail"), "2\nsmall");
       jobs = new GuestJobs(guest, places, 0);
       guest.sh(`mount --bind ${back} /backup/config`);

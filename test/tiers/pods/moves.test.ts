@@ -133,10 +133,27 @@ describe("a volume whose place changes in the stack file", () => {
     await assertSettled();
   });
 
+  it("keeps every write when a snapshot from before its move is restored", async () => {
+    await command("cluster", "backup");
+    const [snapshot = ""] = /^\S+(?= +bramble-1 )/m.exec(await command("cluster", "restore")) ?? [];
+    writeApps(apps("bramble-1"));
+    await assertMoved("bramble-1", up);
+    const { folder } = await placeOf("counter-data");
+    const said = await assertMoved("bramble-1", async () => {
+      assert.match(
+        await command("cluster", "restore", snapshot, "--yes"),
+        /^next: pulumi up --refresh/m,
+      );
+      return up("--refresh");
+    });
+    assert.ok(said.includes(`the volume counter-data goes on with bramble-1:${folder} (`), said);
+    await assertSettled();
+  });
+
   it("is refused for a class that the cluster lacks", async () => {
     writeApps(apps("bramble-4", { storageClass: "fast" }, "bramble-1"));
     await assert.rejects(pulumi(["preview"]), /storageClass: .* has no storage class fast/);
-    writeApps(apps("bramble-4", {}, "bramble-1"));
+    writeApps(apps("bramble-1"));
   });
 
   it("keeps its old copies until they are deleted, and is backed up in its new place", async () => {

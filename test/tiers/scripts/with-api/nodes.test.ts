@@ -3,7 +3,7 @@ import { succeeded } from "../../support/finish";
 import type { Host } from "../host";
 import { dataFolder, k3sAnswers } from "../k3s";
 import { apiFails, create, fields, withApi } from "./api";
-import { backupJob, lease, node, password, renew, server, volume } from "./objects";
+import { backupJob, claim, lease, node, password, renew, server, volume } from "./objects";
 
 describe("k3s-labels.sh", () => {
   const run = (host: Host, rows: string, verb = "converge") =>
@@ -266,19 +266,17 @@ describe("restored.sh", () => {
   );
 
   it(
-    "names the volumes that have moved since a snapshot",
+    "makes no folder for a volume that may have moved, and leaves a note for `pulumi up`",
     withApi((host) => {
-      const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
-      const makers = { moved: "bramble", "moving.incoming": "bramble", added: "pulumi-kubernetes" };
-      for (const [name, maker] of Object.entries(makers)) {
-        const claim = { apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name }, spec };
-        const command = `kubectl create --validate=false -n apps --field-manager ${maker} -f -`;
-        host.sh(command, JSON.stringify(claim));
-      }
-      const since = (year: number) => run(host, "moved", "--since", `${year}-01-01T00:00:00Z`);
-      assert.deepEqual([succeeded(since(2020)), succeeded(since(2999))], ["moved\n", ""]);
-      apiFails(host, '"kubectl get persistentvolumeclaims"*');
-      assert.equal(since(2020).code, 1);
+      const own = claim("notes", "apps");
+      const labels = { "app.kubernetes.io/part-of": "apps" };
+      const volumes = ["notes", "notes.unused", "foreign"].map((name) => volume(name, "pi-1"));
+      create(host, ...volumes, { ...own, metadata: { ...own.metadata, labels } });
+      apiFails(host, '"kubectl get persistentvolumeclaims"*', "once");
+      const refused = run(host, "volumes");
+      assert.deepEqual([refused.code, refused.stdout], [1, ""]);
+      assert.match(succeeded(run(host, "volumes")), /^pi-1 \S+\/foreign\n$/);
+      assert.ok(fields(host, "configmaps --namespace kube-system").includes("bramble-restored"));
     }),
   );
 
