@@ -5,6 +5,9 @@ import { imageReference, images } from "../../../catalogue/images";
 import { stepResources } from "../../../components/backup/renderPod";
 import type { Export } from "../../../components/backup/repository";
 import { unwatchedSeconds } from "../../../components/backup/settings";
+import type { Contents } from "../../../components/volumeMoves/copies";
+import { storageFolder } from "../../../components/volumeMoves/folders";
+import { moveScript } from "../../../components/volumeMoves/jobs";
 import { awaitJob, withJob } from "../../lib/kubectl/jobs";
 import type { Kubectl } from "../../lib/kubectl/kubectl";
 import { messageOf } from "../../lib/messageOf";
@@ -13,9 +16,6 @@ import type { AppDataContext } from "../backup";
 import { jsonIn } from "../backups";
 import { withScratchNamespace } from "./scratch";
 import { tagOfClaim } from "./tags";
-
-/** `storage_dir` of components/k3s/scripts/volumes.sh. */
-export const storageFolder = "/var/lib/rancher/k3s/storage";
 
 export interface Folder {
   readonly tag: string;
@@ -26,6 +26,8 @@ export interface Folder {
   readonly databases?: readonly string[];
   /** Its bytes; undefined if it does not exist. */
   readonly measure: () => Promise<number | undefined>;
+  /** Unset: nothing is known of its writes. */
+  readonly examine?: () => Promise<Partial<Contents>>;
   readonly remove: () => Promise<unknown>;
 }
 
@@ -43,7 +45,8 @@ const folderName = /^pvc-[\w-]+?_([a-z0-9-]+)_([a-z0-9.-]+?)(\.incoming|\.unused
 export async function searchHosts({ stack, directory, config }: AppDataContext): Promise<Disks> {
   const script = "left-folders.sh";
   const identity = process.env["BRAMBLE_IDENTITY"];
-  const access = { stack, directory, config, identity, scripts: { [script]: textOf(script) } };
+  const scripts = { [script]: textOf(script), "move.sh": moveScript() };
+  const access = { stack, directory, config, identity, scripts };
   const silent = new Map<string, string>();
   const lists = presentHosts(config).map(async (host) => {
     const run = (timeoutSeconds: number, ...args: string[]) =>
@@ -64,6 +67,7 @@ export async function searchHosts({ stack, directory, config }: AppDataContext):
           .filter((one) => !["mysql", "sys", "performance_schema"].includes(one))
           .map((one) => one.replaceAll("@002d", "-")),
         measure: async () => 1024 * Number(await run(3600, "measure", name)),
+        examine: async () => JSON.parse(await run(3600, "examine", name)) as Contents,
         remove: () => run(unwatchedSeconds, "delete", name),
       };
     });
@@ -75,14 +79,21 @@ export async function searchHosts({ stack, directory, config }: AppDataContext):
 async function onExport(
   kubectl: Kubectl,
   nfs: Export,
-  name: "list" | "measure" | "delete",
+  name: "list" | "measure" | "examine" | "delete",
   folder: string,
 ) {
   const log = await withScratchNamespace(kubectl, ({ name: namespace }) => {
     const container = {
       name,
       image: imageReference(images.python),
-      command: ["python3", "-c", textOf("nfs-folder.py"), name, `/export/${folder}`],
+      command: [
+        "python3",
+        "-c",
+        textOf("nfs-folder.py"),
+        name,
+        `/export/${folder}`,
+        ...(name === "examine" ? [moveScript()] : []),
+      ],
       resources: stepResources,
       volumeMounts: [{ name: "export", mountPath: "/export", readOnly: name !== "delete" }],
     };
@@ -101,7 +112,7 @@ async function onExport(
     const job = { apiVersion: "batch/v1", kind: "Job", metadata: { name, namespace }, spec };
     return withJob(kubectl, job, () => awaitJob(kubectl, namespace, name, unwatchedSeconds));
   });
-  return jsonIn(log) as { names?: string[]; bytes?: number };
+  return jsonIn(log) as { names?: string[]; bytes?: number } & Partial<Contents>;
 }
 
 /** The folder of a volume on an export, if it exists, and its old copies. */
@@ -122,6 +133,7 @@ export function nfsFolder(kubectl: Kubectl, tag: string, nfs: Export, folder: st
     host: nfs.server,
     path: posix.join(nfs.path, folder),
     measure: async () => (await onExport(kubectl, nfs, "measure", folder)).bytes,
+    examine: () => onExport(kubectl, nfs, "examine", folder),
     remove: () => onExport(kubectl, nfs, "delete", folder),
   };
 }

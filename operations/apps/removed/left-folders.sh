@@ -2,6 +2,7 @@
 # The folders of volumes on a host, for `bramble apps delete`.
 # Usage: left-folders.sh list            prints their names, each with the databases that MariaDB has in it
 #        left-folders.sh measure NAME    prints its kilobytes
+#        left-folders.sh examine NAME    prints what `examine` in volumeMoves/container/move.sh finds
 #        left-folders.sh delete NAME
 source "$(dirname "$0")/lib.sh"
 # shellcheck source=components/k3s/scripts/volumes.sh
@@ -21,6 +22,12 @@ list() {
 
 measure() { du -skx "$storage_dir/$1" | cut -f 1; }
 
+examine() {
+  local script
+  script=$(realpath "$(dirname "$0")/move.sh")
+  cd "$storage_dir" && RESULT_FILE=- sh "$script" examine "$1"
+}
+
 delete() {
   local folder=$storage_dir/$1 errors
   [[ -e $folder ]] || return 0
@@ -37,9 +44,9 @@ delete() {
 require_data_disk
 case $1 in
   list) list ;;
-  measure | delete)
+  measure | examine | delete)
     [[ $2 == pvc-*_*_* && $2 != */* ]] || fail "$2 is not the folder of a volume"
     "$@"
     ;;
-  *) fail "unknown verb '$1': use list, measure or delete" ;;
+  *) fail "unknown verb '$1': use list, measure, examine or delete" ;;
 esac

@@ -1,6 +1,8 @@
 """The folder of a volume on an NFS export. Usage: nfs-folder.py list|measure|delete FOLDER
+or: nfs-folder.py examine FOLDER SCRIPT
 
 `list` prints its name if it exists, and the names of its old copies.
+`examine` runs that verb of move.sh, whose text is SCRIPT.
 """
 
 import json
@@ -33,7 +35,19 @@ def visit(path, parent, deletes):
     return size
 
 
-def main(verb, folder):
+def examine(folder, script):
+    """The marks belong to the user of the backups, who can read all files."""
+    become(os.stat(folder))
+    marks = os.path.join(folder, ".bramble")
+    user = os.lstat(marks if os.path.lexists(marks) else folder).st_uid
+    os.seteuid(0)
+    os.setuid(user)
+    above, name = os.path.split(folder)
+    os.chdir(above)
+    os.execvpe("sh", ["sh", "-c", script, "move", "examine", name], {**os.environ, "RESULT_FILE": "-"})
+
+
+def main(verb, folder, script=""):
     above, name = os.path.split(folder)
     parent = os.stat(above)
     become(parent)
@@ -42,6 +56,8 @@ def main(verb, folder):
         return {"names": sorted(one for one in names if one.split(".unused-")[0] == name)}
     if name not in names:
         return {}
+    if verb == "examine":
+        examine(folder, script)
     # No new volume of this name may find half of the files.
     if verb == "delete" and ".unused-" not in name:
         aside = folder + time.strftime(".unused-%Y%m%dT%H%M%SZ", time.gmtime())

@@ -74,6 +74,8 @@ export function searchFor(app: string, config: Config, known: Owners, usage: Usa
   const whyKept = (tag: string, isCopy: boolean): string | undefined => {
     const [relation, user] = [relationOf(owners, app, tag), usage.users.get(tag)];
     if (relation === "former") return `it belongs to ${owners.last.get(tag)?.join(", ") ?? ""}`;
+    if (usage.isRestored && tag.startsWith(`${appsNamespace}.`))
+      return "the cluster is from a snapshot, and may not know its newest data: run pulumi up first";
     if (usage.moving.includes(tag)) return "its move has not ended: run pulumi up first";
     if (user !== undefined && !(isCopy && usage.declared.includes(tag))) return `${user} uses it`;
     if (user !== undefined && !isSettled(tag))

@@ -12,6 +12,7 @@ import {
 import { sharedName } from "../../../components/backup/settings";
 import { type Api, list } from "../../../components/cluster/api";
 import { qualifiedName, type StoredObject } from "../../../components/cluster/objects";
+import { isRestored } from "../../../components/volumeMoves/suspects";
 import { restorerNamespace } from "../../../components/workloads/backups";
 import { stackWorkloads } from "../../../components/workloads/workloads";
 import { mountsOf } from "../../../config/apps/volumes";
@@ -89,7 +90,18 @@ export async function readUsage(api: Api, config: Config) {
     ({ metadata: { name } }) =>
       name.endsWith(".moving") ? `apps.${name.slice(0, -".moving".length)}` : [],
   );
-  return { moving, claims, volumes, pods, ledger, users, declared, paths, deployed };
+  return {
+    isRestored: await isRestored(api),
+    moving,
+    claims,
+    volumes,
+    pods,
+    ledger,
+    users,
+    declared,
+    paths,
+    deployed,
+  };
 }
 
 export type Usage = Awaited<ReturnType<typeof readUsage>>;

@@ -3,11 +3,14 @@
 import { posix } from "node:path";
 import { appsNamespace } from "../../../catalogue/network";
 import { hostsOf } from "../../../components/cluster/nodes";
+import { lastWriteOf } from "../../../components/volumeMoves/copies";
+import { storageFolder } from "../../../components/volumeMoves/folders";
+import { nfsExportOf } from "../../../config/sections/storage";
 import { messageOf } from "../../lib/messageOf";
 import type { AppDataContext } from "../backup";
 import { sizeOf } from "../backups";
 import { clusterOf } from "../whileStopped";
-import { type Disks, type Folder, nfsFolder, searchExport, storageFolder } from "./folders";
+import { type Disks, type Folder, nfsFolder, searchExport } from "./folders";
 import { claimOf, deleteClaim, deleteVolume } from "./objects";
 import type { Leftover, Search } from "./search";
 import { labelOfTag, nameOfTag, tagOfClaim } from "./tags";
@@ -33,24 +36,17 @@ function folderOf(context: AppDataContext, disks: Disks, volume: Volume, tag: st
 
 /** Where shared volumes have been. After a rebuild, no object names these folders. */
 async function sharedFolders(context: AppDataContext, { owners, offers, problems }: Search) {
-  const {
-    storage: { nfs },
-    hosts,
-  } = context.config;
-  const server = nfs?.server ?? hosts.find(({ name }) => name === nfs?.host)?.address;
-  if (nfs === undefined || server === undefined) return [];
+  const nfs = nfsExportOf(context.config);
+  if (nfs === undefined || context.config.storage.nfs?.state === "gone") return [];
   const lists = [...owners.shared]
     .filter((tag) => offers(tag, true))
     .map((tag) =>
-      searchExport(
-        context.kubectl,
-        tag,
-        { server, path: nfs.path },
-        `${appsNamespace}/${nameOfTag(tag)}`,
-      ).catch((error: unknown) => {
-        problems.push(`${server}:${nfs.path}: ${messageOf(error)}`);
-        return [];
-      }),
+      searchExport(context.kubectl, tag, nfs, `${appsNamespace}/${nameOfTag(tag)}`).catch(
+        (error: unknown) => {
+          problems.push(`${nfs.server}:${nfs.path}: ${messageOf(error)}`);
+          return [];
+        },
+      ),
     );
   return (await Promise.all(lists)).flat();
 }
@@ -70,6 +66,18 @@ function fateOf({ config }: AppDataContext, volume: Volume) {
   return isByHand || spec?.csi?.volumeAttributes?.["onDelete"] === "retain"
     ? ({ where: `${where}, where its files stay`, size, policy: "Retain" } as const)
     : ({ where, size, policy: "Delete" } as const);
+}
+
+/**
+ * Describes the writes of an old copy that no backup has, if it has any. Such a copy may be newer than
+ * the volume in use; see components/volumeMoves/copies.ts. Only the volumes of own apps have marks.
+ */
+async function unsavedWrites({ tag, path, examine }: Folder): Promise<string | undefined> {
+  if (!tag.startsWith(`${appsNamespace}.`) || path.endsWith(".incoming")) return undefined;
+  const contents = await examine?.();
+  return contents?.isWritten
+    ? `has writes that no backup has (${lastWriteOf(contents)})`
+    : undefined;
 }
 
 export async function findVolumes(
@@ -112,10 +120,23 @@ export async function findVolumes(
       await first?.();
       await folder.remove();
     };
-    await folder.measure().then(
-      (bytes) => found.push({ tag, what, where, size: sizeOf(bytes), isCopy, remove }),
-      (error: unknown) => problems.push(`${where}: ${messageOf(error)}`),
-    );
+    const offer = async () => {
+      const [unsaved, name] = [isCopy ? await unsavedWrites(folder) : undefined, nameOfTag(tag)];
+      if (unsaved === undefined || (search.app === name && !search.owners.names.has(name))) {
+        const [size, noted] = [
+          sizeOf(await folder.measure()),
+          unsaved ? `${what}, which ${unsaved}` : what,
+        ];
+        found.push({ tag, what: noted, where, size, isCopy, remove });
+        return;
+      }
+      const how = search.owners.names.has(name) ? "by hand" : `with bramble apps delete ${name}`;
+      kept.set(
+        `${host}:${path}`,
+        `${host}:${path} stays: it ${unsaved}, and may be newer than the volume. Take out what you need, and then delete it ${how}`,
+      );
+    };
+    await offer().catch((error: unknown) => problems.push(`${where}: ${messageOf(error)}`));
   };
 
   for (const { volume, tag, what, isCopy, folder } of volumes.filter(

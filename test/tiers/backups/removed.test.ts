@@ -1,7 +1,10 @@
 import assert from "node:assert/strict";
+import { writeFileSync } from "node:fs";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
+import type { Contents } from "../../../components/volumeMoves/copies";
+import { moveScript } from "../../../components/volumeMoves/jobs";
 import { run } from "../../../components/shared/run";
 import { jsonIn } from "../../../operations/apps/backups";
 import { freePort } from "../../../operations/apps/podCommands";
@@ -158,12 +161,20 @@ describe("nfs-folder.py", () => {
       head -c 1M /dev/urandom >apps/notes/private/closed/file; ln -s ../notes-db apps/notes/link
       chown -R 65534 apps; chown -R 1000 apps/notes/private; chmod -R 500 apps/notes/private`);
       const script = join(projectDirectory, "operations/apps/removed/nfs-folder.py");
-      const ask = (verb: string) =>
+      const ask = (verb: string, more = "") =>
         bench.sh(
-          `setpriv --inh-caps=-all --bounding-set=-all,+setuid python3 - ${verb} $PWD/apps/notes <${script}`,
+          `setpriv --inh-caps=-all --bounding-set=-all,+setuid python3 - ${verb} $PWD/apps/notes ${more} <${script}`,
         );
       assert.equal(ask("list"), '{"names": ["notes", "notes.unused-1"]}');
       assert.match(ask("measure"), /"bytes": 10\d{5}\}/);
+      const examine = () => {
+        writeFileSync(join(bench.root, "move.sh"), moveScript());
+        return (JSON.parse(ask("examine", '"$(cat move.sh)"')) as Contents).isWritten;
+      };
+      bench.sh("echo 1a >apps/notes/.bramble; chown 1000 apps/notes/.bramble");
+      assert.equal(examine(), false);
+      bench.sh("sleep 1; touch apps/notes/private/closed/file");
+      assert.equal(examine(), true);
       ask("delete");
       assert.equal(bench.sh("ls apps; cat apps/notes-db/file"), "notes-db\nnotes.unused-1\nkept");
     }),

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { moveScript } from "../../../components/volumeMoves/jobs";
 import { parseObserved } from "../../../operations/cluster/adopt/observed";
 import { runCheck } from "../../../operations/lib/inspect/inspect";
 import { succeeded } from "../support/finish";
@@ -235,8 +236,13 @@ describe("left-folders.sh", () => {
         `mkdir -p ${storage}/pvc-1_apps_notes/files ${storage}/pvc-2_mariadb_mariadb/data/blog`,
       );
       const run = (...words: string[]) =>
-        succeeded(host.operate("apps/removed/left-folders.sh", words)).trim();
+        succeeded(
+          host.operate("apps/removed/left-folders.sh", words, "", { "move.sh": moveScript() }),
+        ).trim();
       assert.match(run("measure", "pvc-1_apps_notes"), /^\d+$/);
+      assert.match(run("examine", "pvc-1_apps_notes"), /^\{.*"isWritten":true,"writtenAt":\d{10},/);
+      host.sh(`echo 1a >${storage}/pvc-1_apps_notes/.bramble`);
+      assert.match(run("examine", "pvc-1_apps_notes"), /"isWritten":false,.*"mark":"1a"\}$/);
       assert.throws(() => run("delete", "pvc-1_apps_notes/.."), /is not the folder of a volume/);
       host.standIn(
         "rm",
