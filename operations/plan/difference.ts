@@ -107,7 +107,7 @@ export function difference(before: Plan, after: Plan): Difference {
       replaced ? { resource: old.get(successor.urn) ?? successor, successor } : [],
     ),
   ];
-  const stranded = strandedClaims(endings, before);
+  const stranded = strandedClaims(endings, before, after);
   const restarts = changed
     .flatMap(({ resource, properties }) => properties.map((one) => restartBy(resource, one)))
     .filter((name) => name !== undefined);

@@ -1,7 +1,9 @@
 import { charts } from "../../catalogue/charts";
 import { lostDiskOptions } from "../../components/k3s/volumeOptions";
 import { isSet, textsAt } from "../../components/namespace/rights";
+import { nfsStorageClass } from "../../components/platform/csi-driver-nfs/values";
 import { flatten } from "./flatten";
+import { lostServer, nfsLosses } from "./nfs";
 import type { Plan, PlannedResource } from "./plan";
 
 // This file says what becomes of the data of a removed or replaced resource. Bramble knows where
@@ -144,6 +146,7 @@ export function lossesOf(endings: readonly Ending[], before: Plan, after: Plan):
       const loss = lossOf(ending, before, after);
       return loss === undefined ? [] : `${ending.resource.name}: ${loss}`;
     }),
+    ...nfsLosses(before, after),
     ...givenUp(after)
       .filter(({ urn, claim }) => !earlier.some((one) => one.urn === urn && one.claim === claim))
       .map(
@@ -157,7 +160,7 @@ export function lossesOf(endings: readonly Ending[], before: Plan, after: Plan):
  * Describes the replaced claims whose data stays, but does not get into the new claim. A claim that
  * Pulumi retains is in the way of a new one with its name.
  */
-export function strandedClaims(endings: readonly Ending[], before: Plan) {
+export function strandedClaims(endings: readonly Ending[], before: Plan, after: Plan) {
   const [refusals, byHand]: [string[], string[]] = [[], []];
   const lostNamespaces = endings.flatMap(({ resource }) =>
     isNamespace(resource) && losesClaims(resource, before) ? [nameOf(resource)] : [],
@@ -166,6 +169,9 @@ export function strandedClaims(endings: readonly Ending[], before: Plan) {
     if (successor === undefined || !isClaim(old)) continue;
     // `pulumi up` moves the data of the user's own apps, and the backups have lines of their own.
     if (/\bbramble:(workload:OwnApps|ops:AppBackups)\$/.test(old.urn)) continue;
+    // It also replaces the claims of a lost NFS server.
+    if (lostServer(before, after) && isSet(old.inputs, "spec.storageClassName", nfsStorageClass))
+      continue;
     const isSame = nameOf(old) === nameOf(successor) && namespaceOf(old) === namespaceOf(successor);
     const stays = old.retainOnDelete && !lostNamespaces.includes(namespaceOf(old));
     if (stays && isSame)

@@ -1,6 +1,5 @@
-import { textsAt } from "../../components/namespace/rights";
-import { nfsStorageClass } from "../../components/platform/csi-driver-nfs/values";
 import { manualPage } from "../../config/problems/manual";
+import { lostServer, nfsOf } from "./nfs";
 import type { Plan } from "./plan";
 
 /** The nodes of a plan, from the commands that stage their config.yaml. */
@@ -13,11 +12,6 @@ function nodesOf({ resources }: Plan) {
     return name && address ? { name, address, generation } : [];
   });
 }
-
-const nfsServerOf = ({ resources }: Plan): string | undefined =>
-  resources
-    .filter(({ type, name }) => type.endsWith(":StorageClass") && name === nfsStorageClass)
-    .flatMap(({ inputs }) => textsAt(inputs, "parameters.server"))[0];
 
 /** Describes the changed addresses for which `pulumi up` is not enough. */
 export function newAddresses(before: Plan, after: Plan): string[] {
@@ -32,10 +26,16 @@ export function newAddresses(before: Plan, after: Plan): string[] {
     lines.push(
       `hosts: ${moves.join(", ")}, which pulumi up alone cannot do: see ${manualPage("runbooks/new-addresses.md")}`,
     );
-  const [from, to] = [before, after].map(nfsServerOf);
-  if (from && to && from !== to)
+  const [from, to] = [nfsOf(before), nfsOf(after)];
+  if (
+    from.server &&
+    to.server &&
+    from.server !== to.server &&
+    !from.isGone &&
+    !lostServer(before, after)
+  )
     lines.push(
-      `storage.nfs: ${from} becomes ${to}, but existing volumes keep their server: see ${manualPage("runbooks/new-addresses.md#the-nas-has-a-new-address")}`,
+      `storage.nfs: ${from.server} becomes ${to.server}, but existing volumes keep their server: see ${manualPage("runbooks/new-addresses.md#the-nas-has-a-new-address")}`,
     );
   return lines;
 }

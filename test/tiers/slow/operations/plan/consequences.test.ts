@@ -125,6 +125,20 @@ describe("what a change of Bramble's own program is said to do", () => {
     assert.deepEqual(difference(discarding, discarding).losses, []);
   });
 
+  it("loses what a dead NAS has got since its backups, and refuses no other class then", async () => {
+    const nfs = { ...ownCluster.storage.nfs, discardVolumes: ["media/media-storage"] };
+    const media = { storage: { mediaClass: "local-path", configClass: "local-path" } };
+    for (const more of [
+      { storage: { nfs: { ...nfs, server: "10.69.1.6", generation: 2 } } },
+      { storage: { nfs: { ...nfs, state: "gone" } }, media },
+    ]) {
+      const { losses, refusals, byHand } = await from(more);
+      const names = losses.map((loss) => loss.split(":")[0]);
+      assert.deepEqual([names, refusals, byHand], [["storage.nfs", "media/media-storage"], [], []]);
+      assert.match(losses[0] ?? "", /on 10\.69\.1\.5 are given up/);
+    }
+  });
+
   it("keeps the media library if its namespace changes, and refuses another class", async () => {
     const moved = await from({ media: { namespace: "films" } });
     assert.deepEqual(moved.losses, []);
