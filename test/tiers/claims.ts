@@ -96,7 +96,7 @@ export const claims: Readonly<Record<string, string>> = {
   "components/platform/traefik/": doors,
   "components/remote/": "host-scripts first-contact run-faults bastion cuts-hosts core",
   "components/shared/": "plans stories core",
-  "components/volumeMoves/": "every-move chores moves",
+  "components/volumeMoves/": "every-lifetime every-move chores moves everything",
   "components/workloads/": "plans every-project access projects",
 
   "config/": "plans programs",
@@ -112,7 +112,7 @@ export const claims: Readonly<Record<string, string>> = {
   "operations/apps/migrate/": "migration imports",
   "operations/apps/migrate/folder/": "chores folder",
   "operations/apps/receiveFromPod": restores,
-  "operations/apps/removed/": "chores removed",
+  "operations/apps/removed/": "chores every-lifetime removed",
   "operations/apps/restore": restores,
   "operations/apps/rollback": "stories updates undo homelab",
   "operations/apps/update/": "registry homelab",

@@ -17,7 +17,7 @@ const turns = [
   "replica folder",
   "updates migration",
   "monitoring",
-  "faults-told every-project every-move",
+  "faults-told every-project every-move every-lifetime",
   "programs host-scripts cuts-rotation",
   "snapshots run-faults",
   "cluster-faults lab",

@@ -1,5 +1,6 @@
 /** Why an acknowledged write may be missing. Nothing else excuses a loss. */
-type Excuse = "destroyed by its app" | "given up for a restore";
+type Excuse =
+  "destroyed by its app" | "given up for a restore" | "lost with hardware" | "deleted on request";
 
 /** The account of all writes that apps have acknowledged. A write is a number, counted from 1. */
 export class Writes {
