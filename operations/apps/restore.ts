@@ -54,6 +54,7 @@ interface RestoreChoice {
   readonly empty?: boolean | undefined;
   /**
    * The outcomes of the restores that the restorer has just made, by tag. They are not repeated.
+   * The other data is then replaced only if it is not newer than its backup.
    */
   readonly filled?: ReadonlyMap<string, Outcome>;
 }
@@ -127,7 +128,8 @@ async function chooseBackups(
       `${cronJob.metadata.namespace}/${savedFolder(cronJob)?.claim ?? ""}`;
     return new Map(all.filter(isArchived).map((one) => [one, snapshot]));
   }
-  if (!isBackupId(snapshot)) return new Map(all.map((one) => [one, snapshot]));
+  const copy = filled ? `${snapshot}+unless-newer` : snapshot;
+  if (!isBackupId(snapshot)) return new Map(all.map((one) => [one, copy]));
   const backups = await listBackups(options);
   // An ID restores only the group of apps whose data that backup is of.
   const found = groupsOf(apps, apps).flatMap((group) => [

@@ -60,11 +60,11 @@ marks() { sql mysql <<<"CREATE TABLE IF NOT EXISTS bramble_marks (name text, mar
 # Usage: add_mark MARK
 add_mark() { marks "INSERT INTO bramble_marks VALUES ('$name', '$1')"; }
 
-# Whether the database is at least as new as the newest backup.
+# Whether the database is at least as new as a backup. Usage: is_current FILE_WITH_ITS_MARK
 is_current() {
-  [[ -s $backup/newest ]] || return 0
+  [[ -s $1 ]] || return 0
   marks "SELECT mark FROM bramble_marks WHERE name = '$name'" >"$work/marks" || fail "MariaDB does not answer"
-  grep -qFf "$backup/newest" "$work/marks"
+  grep -qFf "$1" "$work/marks"
 }
 
 dump() {
@@ -215,7 +215,10 @@ case $ACTION in
   fill | restore)
     [[ -d $backup/fetched ]] || exit 0
     if is_complete; then
-      if [[ $ACTION == fill ]] && is_current; then say '{"result":"kept"}' >"$result_file" && exit; fi
+      if [[ $ACTION == fill ]] && is_current "$backup/newest"; then say '{"result":"kept"}' >"$result_file" && exit; fi
+      if [[ -s $backup/base ]] && is_current "$backup/base"; then
+        say '{"result":"unchanged","notes":["no backup is newer than its data"]}' >"$result_file" && exit
+      fi
       watched "$load_minutes" stop_for_room try "$fetched"
       [[ ! -e $work/problem ]] || fail "$(tail -n 1 "$work/problem"); no changes made"
     fi

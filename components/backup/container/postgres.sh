@@ -52,11 +52,11 @@ marks() {
 # Usage: add_mark MARK
 add_mark() { marks "INSERT INTO bramble_marks VALUES (:'name', '$1')"; }
 
-# Whether the database is at least as new as the newest backup.
+# Whether the database is at least as new as a backup. Usage: is_current FILE_WITH_ITS_MARK
 is_current() {
-  [ -s "$backup/newest" ] || return 0
+  [ -s "$1" ] || return 0
   marks "SELECT mark FROM bramble_marks WHERE name = :'name'" >"$work/marks" || fail "PostgreSQL does not answer"
-  grep -qFf "$backup/newest" "$work/marks"
+  grep -qFf "$1" "$work/marks"
 }
 
 dump() {
@@ -160,8 +160,13 @@ case $ACTION in
     exit
     ;;
   create) if exists; then say '{"result":"unchanged"}' >"$result_file" && exit; fi ;;
-  fill) if exists && is_current; then say '{"result":"kept"}' >"$result_file" && exit; fi ;;
-  restore) [ -d "$backup/fetched" ] || exit 0 ;;
+  fill) if exists && is_current "$backup/newest"; then say '{"result":"kept"}' >"$result_file" && exit; fi ;;
+  restore)
+    [ -d "$backup/fetched" ] || exit 0
+    if [ -s "$backup/base" ] && exists && is_current "$backup/base"; then
+      say '{"result":"unchanged","notes":["no backup is newer than its data"]}' >"$result_file" && exit
+    fi
+    ;;
 esac
 trap drop_target EXIT
 [ "$ACTION" = verify ] ||

@@ -6,6 +6,7 @@
 #   checkpoint  saves a draft while the app runs; with KEEPER, the places of that draft, it makes the backup before an update
 #   fill      brings the newest backup back, unless the volume has its data, or newer data
 #   restore   brings the backup COPY back: latest, a day, a time, an ID, or @ and its generation
+#             With the ending +unless-newer, data that has the mark of that backup stays as it is
 #             COPY=folder puts in place what `apps migrate` has sent; see folder.sh
 #   create    tells whether the volume is empty, without the destination
 #   empty     saves the volume and empties it
@@ -296,10 +297,26 @@ place_folder() {
 
 choose_copy() { choose "$TAG" "$COPY" || choose "$TAG-empty" "$COPY"; }
 
+# Ends the job if the volume has gone on from the backup COPY, or has files and no backup. The step for a
+# database finds the mark in the file `base`, and decides itself.
+spare_newer() {
+  if choose "$TAG" "$COPY"; then
+    next_copy <"$work/chosen"
+    jq -r --arg id "$id" 'map(select(.id == $id))[0].mark | select(. != "")' "$work/copies" >"$backup/base"
+    [ -s "$backup/base" ] && grep -qsFf "$backup/base" "$config/.bramble" || return 0
+  else
+    [ ! -s "$work/unread" ] || return 0
+  fi
+  [ "$KIND" = volume ] && [ ! -e "$stage" ] && has_files || return 0
+  note "no backup is newer than its files"
+  finish unchanged
+}
+
 restore() {
   [ "$COPY" != folder ] || place_folder
   recover
   survey
+  case $COPY in *+unless-newer) COPY=${COPY%+*} && spare_newer ;; esac
   # What the other places have from before that time may be much older.
   case $COPY in latest | *-*) [ ! -s "$work/problems" ] || grep -q '^open ' "$work/keepers" || fail "$(problems unread)" ;; esac
   [ "$COPY" != latest ] || ! choose "$TAG" latest || require_newest

@@ -98,7 +98,8 @@ async function adoptRestored(options: Options): Promise<void> {
 /**
  * Restores the volumes and databases that the restorer has skipped because they were not empty: old
  * data was still there, or an app from a snapshot of format 1 or 2 has started with new data.
- * Backups since `began` could contain that data, so only older ones count.
+ * Backups since `began` could contain that data, so only older ones count. Data that has gone on
+ * from its backup stays, as on a NAS or a data disk that has outlived the hosts.
  */
 async function restoreRest({ stack, directory, print, access: { config } }: Options, began: Date) {
   const ledger = await withKubectl(stack, config, directory, (kubectl) =>
@@ -156,7 +157,8 @@ export async function restoreEverything(options: Options): Promise<number> {
 3. pulumi up, which keeps the restored passwords
 ${hasApps ? "4. restore the volumes and databases of all apps\n" : ""}`);
   if (options.dryRun) return 0;
-  const question = "What the hosts have now is replaced by the backups.";
+  const question =
+    "The cluster on the hosts is replaced by the backups. Data that is newer than its backup stays.";
   if (!(await options.confirmUnless(options.yes === true)(question, stack))) return 1;
   const began = new Date();
   await recordRun({ stack, kind: "restore", nodes, directory }, async ({ phase }) => {

@@ -38,6 +38,7 @@ describe("a snapshot from before a move gives the app all its writes", () => {
         said,
         /^the volume shop-data goes on with nas:\/export\/apps\/shop-data \(last written 2026-\S+Z\)$/m,
       );
+      await owner.restoreRest();
       assert.deepEqual(owner.home.folders(), ["nas"]);
       assert.equal(
         owner.cluster.writes.owed("apps.shop-data").length,

@@ -3,6 +3,7 @@ import { choiceVariable } from "../../../components/volumeMoves/copies";
 import { deleteLeftovers } from "../../../operations/apps/removed/delete";
 import type { Folder } from "../../../operations/apps/removed/folders";
 import { ownersIn } from "../../../operations/apps/removed/owners";
+import { restoreAppData } from "../../../operations/apps/restore";
 import { rollBackData } from "../../../operations/apps/rollbackData";
 import type { Kubectl } from "../../../operations/lib/kubectl/kubectl";
 import { withFolder } from "../folders";
@@ -136,6 +137,18 @@ export class Owner {
     this.lose(...this.cluster.hosts);
     this.restore(index);
     this.home.stack.forget();
+  }
+
+  /** The last step of `cluster restore --everything`, after its `pulumi up`. */
+  async restoreRest(): Promise<void> {
+    const { cluster, home } = this;
+    if (!this.hasShop || cluster.newest(tag) === undefined) return;
+    const choice = { filled: new Map(), snapshot: cluster.time.slice(0, 19) };
+    const { said, error } = await home.stack.command("shop", (app) =>
+      restoreAppData({ ...app, ...choice, confirm: () => Promise.resolve(true) }),
+    );
+    home.transcript.push("$ the rest of --everything", said);
+    assert.equal(error, "");
   }
 
   /** A host dies, and gets `state: gone` or a new disk. `pulumi up` begins with the hosts. */

@@ -125,6 +125,11 @@ export class StorageCluster extends FakeCluster {
   override backupJob(pod: Pod, age: number): Exit | undefined {
     if (pod.metadata.name.startsWith("move-")) return this.moveJobs.run(pod, age);
     const [tag = "", action] = [tagOf(pod.spec as PodSpec), variable(pod, "ACTION")];
+    // See `spare_newer` in restic.sh.
+    const [content, mark] = [this.contentOf(tag), this.newest(tag)?.generation];
+    const isNewer = mark === undefined ? !isEmpty(content) : content.marks?.includes(mark);
+    if (isNewer && action === "restore" && variable(pod, "COPY")?.endsWith("+unless-newer"))
+      return [0, '{"result":"unchanged"}'];
     if (!["save", "checkpoint"].includes(action ?? "") || !this.lacksData(tag))
       return super.backupJob(pod, age);
     return action === "checkpoint" && isEmpty(this.contentOf(tag))

@@ -23,7 +23,13 @@ const events = {
     return false;
   },
   restore: (owner, number) => (owner.restore(number), true),
-  everything: (owner, number) => (owner.restoreEverything(number), true),
+  everything: async (owner, number) => {
+    owner.restoreEverything(number);
+    if (number % 4 === 0) return true;
+    await owner.deploy();
+    await owner.restoreRest();
+    return false;
+  },
   rollback: async (owner) => {
     await owner.deploy();
     if (owner.hasShop) await owner.rollBack();

@@ -145,6 +145,7 @@ describe("a database of MariaDB", () => {
   it("stays if it has seen the newest backup, and is put aside for that backup otherwise", () => {
     sql("INSERT INTO posts (title) VALUES ('unsaved')");
     assert.equal(bench.succeeds("fill").result, "kept");
+    assert.equal(bench.succeeds("restore", { COPY: "latest+unless-newer" }).result, "unchanged");
     // As in a folder from before that backup.
     sql("DELETE FROM mysql.bramble_marks; DO SLEEP(1)", "root", "ofRoot");
     const [aside] = /my-blog_before_\d+/.exec(bench.succeeds("fill").notes.join()) ?? [];

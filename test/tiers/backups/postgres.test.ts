@@ -74,6 +74,15 @@ describe("a database of PostgreSQL", () => {
     assert.equal(sql(postgresSchema.read), whole);
   });
 
+  it("stays as it is for a restore of everything, unless it lacks the mark of the backup", () => {
+    const restore = () =>
+      bench.succeeds("restore", { COPY: "latest+unless-newer", HAS_SAFETY_COPY: "yes" }).result;
+    sql("CREATE TABLE later ()");
+    assert.deepEqual([restore(), sql("SELECT to_regclass('later')")], ["unchanged", "later"]);
+    sql("DELETE FROM bramble_marks", "postgres", "postgres");
+    assert.deepEqual([restore(), sql("SELECT to_regclass('later')")], ["restored", ""]);
+  });
+
   it("comes back from a dump that the scripts of commit 6031f2a made, and could not load", () => {
     bench.sh(`mv container today; mkdir container
       git -C ${projectDirectory} archive 6031f2a:components/backup/container | tar -xC container`);

@@ -292,6 +292,21 @@ describe("a volume", () => {
   );
 
   it(
+    "stays as it is for a restore of everything, unless a backup is newer",
+    on((bench) => {
+      const restore = () => bench.succeeds("restore", { COPY: "2999-01-01+unless-newer" }).result;
+      bench.sh("echo first >$V/file");
+      assert.equal(restore(), "unchanged");
+      saved(bench, "echo saved >file");
+      bench.sh("echo newer >$V/file; cp -a $V outdated");
+      assert.deepEqual([restore(), bench.sh("cat $V/file")], ["unchanged", "newer"]);
+      saved(bench, "echo newest >file");
+      bench.sh("cp -a outdated/. $V");
+      assert.deepEqual([restore(), bench.sh("cat $V/file")], ["restored", "newest"]);
+    }),
+  );
+
+  it(
     "keeps what each restore replaces, and leaves alone what a backup is not of",
     on((bench) => {
       saved(bench, "echo saved >file");
