@@ -28,6 +28,8 @@ export interface Folder {
   readonly measure: () => Promise<number | undefined>;
   /** Unset: nothing is known of its writes. */
   readonly examine?: () => Promise<Partial<Contents>>;
+  /** Whether it has the writes up to a backup, which is given by its mark. */
+  readonly hasMark?: (mark: string) => Promise<boolean>;
   readonly remove: () => Promise<unknown>;
 }
 
@@ -36,6 +38,12 @@ export interface Disks {
   /** Why a host cannot be searched, by its name. */
   readonly silent: ReadonlyMap<string, string>;
 }
+
+interface Names {
+  readonly names?: readonly string[];
+}
+
+const isNamed = ({ names = [] }: Names) => names.length > 0;
 
 const textOf = (name: string) => readFileSync(join(__dirname, name), "utf8");
 
@@ -68,6 +76,7 @@ export async function searchHosts({ stack, directory, config }: AppDataContext):
           .map((one) => one.replaceAll("@002d", "-")),
         measure: async () => 1024 * Number(await run(3600, "measure", name)),
         examine: async () => JSON.parse(await run(3600, "examine", name)) as Contents,
+        hasMark: async (mark) => isNamed(JSON.parse(await run(120, "marks", name, mark)) as Names),
         remove: () => run(unwatchedSeconds, "delete", name),
       };
     });
@@ -79,21 +88,15 @@ export async function searchHosts({ stack, directory, config }: AppDataContext):
 async function onExport(
   kubectl: Kubectl,
   nfs: Export,
-  name: "list" | "measure" | "examine" | "delete",
+  name: "list" | "measure" | "examine" | "marks" | "delete",
   folder: string,
+  ...more: readonly string[]
 ) {
   const log = await withScratchNamespace(kubectl, ({ name: namespace }) => {
     const container = {
       name,
       image: imageReference(images.python),
-      command: [
-        "python3",
-        "-c",
-        textOf("nfs-folder.py"),
-        name,
-        `/export/${folder}`,
-        ...(name === "examine" ? [moveScript()] : []),
-      ],
+      command: ["python3", "-c", textOf("nfs-folder.py"), name, `/export/${folder}`, ...more],
       resources: stepResources,
       volumeMounts: [{ name: "export", mountPath: "/export", readOnly: name !== "delete" }],
     };
@@ -112,7 +115,7 @@ async function onExport(
     const job = { apiVersion: "batch/v1", kind: "Job", metadata: { name, namespace }, spec };
     return withJob(kubectl, job, () => awaitJob(kubectl, namespace, name, unwatchedSeconds));
   });
-  return jsonIn(log) as { names?: string[]; bytes?: number } & Partial<Contents>;
+  return jsonIn(log) as Names & { bytes?: number } & Partial<Contents>;
 }
 
 /** The folder of a volume on an export, if it exists, and its old copies. */
@@ -133,7 +136,8 @@ export function nfsFolder(kubectl: Kubectl, tag: string, nfs: Export, folder: st
     host: nfs.server,
     path: posix.join(nfs.path, folder),
     measure: async () => (await onExport(kubectl, nfs, "measure", folder)).bytes,
-    examine: () => onExport(kubectl, nfs, "examine", folder),
+    examine: () => onExport(kubectl, nfs, "examine", folder, moveScript()),
+    hasMark: (mark) => onExport(kubectl, nfs, "marks", folder, moveScript(), mark).then(isNamed),
     remove: () => onExport(kubectl, nfs, "delete", folder),
   };
 }

@@ -3,6 +3,7 @@
 # Usage: left-folders.sh list            prints their names, each with the databases that MariaDB has in it
 #        left-folders.sh measure NAME    prints its kilobytes
 #        left-folders.sh examine NAME    prints what `examine` in volumeMoves/container/move.sh finds
+#        left-folders.sh marks NAME MARK does the same for `marks`
 #        left-folders.sh delete NAME
 source "$(dirname "$0")/lib.sh"
 # shellcheck source=components/k3s/scripts/volumes.sh
@@ -22,11 +23,15 @@ list() {
 
 measure() { du -skx "$storage_dir/$1" | cut -f 1; }
 
-examine() {
+ask() {
   local script
   script=$(realpath "$(dirname "$0")/move.sh")
-  cd "$storage_dir" && RESULT_FILE=- sh "$script" examine "$1"
+  cd "$storage_dir" && RESULT_FILE=- sh "$script" "$@"
 }
+
+examine() { ask examine "$@"; }
+
+marks() { ask marks "$@"; }
 
 delete() {
   local folder=$storage_dir/$1 errors
@@ -44,9 +49,9 @@ delete() {
 require_data_disk
 case $1 in
   list) list ;;
-  measure | examine | delete)
+  measure | examine | marks | delete)
     [[ $2 == pvc-*_*_* && $2 != */* ]] || fail "$2 is not the folder of a volume"
     "$@"
     ;;
-  *) fail "unknown verb '$1': use list, measure, examine or delete" ;;
+  *) fail "unknown verb '$1': use list, measure, examine, marks or delete" ;;
 esac

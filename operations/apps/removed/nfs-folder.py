@@ -1,8 +1,8 @@
 """The folder of a volume on an NFS export. Usage: nfs-folder.py list|measure|delete FOLDER
-or: nfs-folder.py examine FOLDER SCRIPT
+or: nfs-folder.py examine|marks FOLDER SCRIPT [MARK]
 
 `list` prints its name if it exists, and the names of its old copies.
-`examine` runs that verb of move.sh, whose text is SCRIPT.
+`examine` and `marks` are verbs of move.sh, whose text is SCRIPT.
 """
 
 import json
@@ -35,7 +35,7 @@ def visit(path, parent, deletes):
     return size
 
 
-def examine(folder, script):
+def ask(verb, folder, script, *more):
     """The marks belong to the user of the backups, who can read all files."""
     become(os.stat(folder))
     marks = os.path.join(folder, ".bramble")
@@ -44,10 +44,10 @@ def examine(folder, script):
     os.setuid(user)
     above, name = os.path.split(folder)
     os.chdir(above)
-    os.execvpe("sh", ["sh", "-c", script, "move", "examine", name], {**os.environ, "RESULT_FILE": "-"})
+    os.execvpe("sh", ["sh", "-c", script, "move", verb, name, *more], {**os.environ, "RESULT_FILE": "-"})
 
 
-def main(verb, folder, script=""):
+def main(verb, folder, *more):
     above, name = os.path.split(folder)
     parent = os.stat(above)
     become(parent)
@@ -56,8 +56,8 @@ def main(verb, folder, script=""):
         return {"names": sorted(one for one in names if one.split(".unused-")[0] == name)}
     if name not in names:
         return {}
-    if verb == "examine":
-        examine(folder, script)
+    if verb in ("examine", "marks"):
+        ask(verb, folder, *more)
     # No new volume of this name may find half of the files.
     if verb == "delete" and ".unused-" not in name:
         aside = folder + time.strftime(".unused-%Y%m%dT%H%M%SZ", time.gmtime())

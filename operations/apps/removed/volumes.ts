@@ -69,14 +69,15 @@ function fateOf({ config }: AppDataContext, volume: Volume) {
 }
 
 /**
- * Describes the writes of an old copy that no backup has, if it has any. Such a copy may be newer than
- * the volume in use; see components/volumeMoves/copies.ts. Only the volumes of own apps have marks.
+ * Describes the writes of an old copy that no backup has, or that the volume in use lacks; see
+ * components/volumeMoves/copies.ts. Only the volumes of own apps have marks.
  */
-async function unsavedWrites({ tag, path, examine }: Folder): Promise<string | undefined> {
+async function ownWrites({ tag, path, examine }: Folder, inUse: Pick<Folder, "hasMark"> = {}) {
   if (!tag.startsWith(`${appsNamespace}.`) || path.endsWith(".incoming")) return undefined;
-  const contents = await examine?.();
-  return contents?.isWritten
-    ? `has writes that no backup has (${lastWriteOf(contents)})`
+  const contents = (await examine?.()) ?? {};
+  if (contents.isWritten) return `has writes that no backup has (${lastWriteOf(contents)})`;
+  return contents.mark && (await inUse.hasMark?.(contents.mark)) === false
+    ? `has writes that the volume may lack (${lastWriteOf(contents)})`
     : undefined;
 }
 
@@ -98,6 +99,16 @@ export async function findVolumes(
     return { volume, tag, what, isCopy, isOffered, folder: folderOf(context, disks, volume, tag) };
   });
   const found: Leftover[] = [];
+
+  /** The folder that a claim leads to. Its host must answer before any copy is taken for older. */
+  const inUse = (tag: string): Pick<Folder, "hasMark"> | undefined => {
+    const { volume, folder } =
+      volumes.find(
+        (one) => claimOf(usage, one.volume)?.metadata.name === nameOfTag(tag) && one.tag === tag,
+      ) ?? {};
+    const isSilent = hostsOf(volume ?? {}).some((one) => disks.silent.has(one));
+    return isSilent ? { hasMark: () => Promise.resolve(false) } : folder;
+  };
 
   /** Offers a folder, unless it is mounted by its path. `first` deletes its objects. */
   const addFolder = async (
@@ -121,7 +132,8 @@ export async function findVolumes(
       await folder.remove();
     };
     const offer = async () => {
-      const [unsaved, name] = [isCopy ? await unsavedWrites(folder) : undefined, nameOfTag(tag)];
+      const unsaved = isCopy ? await ownWrites(folder, inUse(tag)) : undefined;
+      const name = nameOfTag(tag);
       if (unsaved === undefined || (search.app === name && !search.owners.names.has(name))) {
         const [size, noted] = [
           sizeOf(await folder.measure()),

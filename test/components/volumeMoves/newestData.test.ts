@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { everySequence } from "../../support/cluster/lifetimes";
+import { nas } from "../../support/cluster/moves";
 import { type Owner, type Place, withOwner } from "../../support/cluster/Owner";
 
 /** A snapshot, a move, and writes that no backup has. */
@@ -198,6 +199,22 @@ describe("two copies that have both been written to", () => {
         );
         assert.deepEqual(owner.home.folders(), ["nas"]);
       }));
+
+  it("stay both if the one that was not chosen has had a backup since its last write", () =>
+    withOwner("nas", async (owner) => {
+      await owner.disasters.backUp();
+      await owner.wait(30);
+      Object.assign(owner, { place: "disk", nfs: { ...nas, state: "gone" } });
+      await owner.up();
+      await owner.wait(100);
+      owner.cluster.isWritten = false;
+      await owner.disasters.backUp();
+      Object.assign(owner, { place: "nas", nfs: nas });
+      await owner.deploy("last");
+      const { said } = await owner.deleteLeftovers();
+      assert.match(said, /^pi-2:\S+ stays: it has writes that the volume may lack \(last written/m);
+      assert.deepEqual(owner.home.folders().sort(), ["nas", "pi-2 unused"]);
+    }));
 
   it("are noticed if the app writes between the comparison and its stop", () =>
     afterMove("pi-2", "nas", async (owner) => {

@@ -215,8 +215,9 @@ export class Owner {
       const [, host = "", path] = /^(pi-\d):(.*_shop-data[^/]*)$/.exec(key) ?? [];
       const measure = () => Promise.resolve(1);
       const examine = () => Promise.resolve(contentsOf(cluster.data.get(key)));
+      const hasMark = (mark: string) => Promise.resolve(this.hasMark(key, mark));
       const remove = () => Promise.resolve(key).then(this.deleteFolder.bind(this));
-      return path === undefined ? [] : { tag, host, path, measure, examine, remove };
+      return path === undefined ? [] : { tag, host, path, measure, examine, hasMark, remove };
     });
     const ended = await home.stack.command("shop", (running) => {
       const context = { ...running, api: cluster.process().api, kubectl: this.exportJobs() };
@@ -234,7 +235,7 @@ export class Owner {
     let log = {};
     return ([verb], input = "{}") => {
       const { spec } = (JSON.parse(input) as ExportJob).spec?.template ?? {};
-      const [, , , action, path = ""] = spec?.containers[0].command ?? [];
+      const [, , , action, path = "", , mark = ""] = spec?.containers[0].command ?? [];
       const [, server = ""] = /"server":"(\w+)"/.exec(input) ?? [];
       const key = `${server}:${path}`;
       if (cluster.silent.has(server)) return Promise.reject(new Error("mount.nfs: timed out"));
@@ -243,12 +244,17 @@ export class Owner {
         .map((one) => one.replace(/.*\//, ""))
         .filter((one) => !one.startsWith("."));
       if (action) log = { names, bytes: 1, ...contentsOf(cluster.data.get(key)) };
+      if (action === "marks") log = { names: this.hasMark(key, mark) ? [mark] : [] };
       if (action === "delete") this.deleteFolder(key);
       const status = { conditions: [{ type: "Complete", status: "True" }] };
       return Promise.resolve(
         JSON.stringify(verb === "logs" ? log : { items: [], metadata: {}, status }),
       );
     };
+  }
+
+  private hasMark(key: string, mark: string): boolean {
+    return this.cluster.data.get(key)?.marks?.includes(Number(mark)) === true;
   }
 
   private deleteFolder(key: string): void {

@@ -173,6 +173,7 @@ describe("nfs-folder.py", () => {
       };
       bench.sh("echo 1a >apps/notes/.bramble; chown 1000 apps/notes/.bramble");
       assert.equal(examine(), false);
+      assert.match(ask("marks", '"$(cat move.sh)" 1a'), /"names":\["1a"\]/);
       bench.sh("sleep 1; touch apps/notes/private/closed/file");
       assert.equal(examine(), true);
       ask("delete");

@@ -243,6 +243,8 @@ describe("left-folders.sh", () => {
       assert.match(run("examine", "pvc-1_apps_notes"), /^\{.*"isWritten":true,"writtenAt":\d{10},/);
       host.sh(`echo 1a >${storage}/pvc-1_apps_notes/.bramble`);
       assert.match(run("examine", "pvc-1_apps_notes"), /"isWritten":false,.*"mark":"1a"\}$/);
+      assert.match(run("marks", "pvc-1_apps_notes", "1a"), /"names":\["1a"\]/);
+      assert.match(run("marks", "pvc-1_apps_notes", "2b"), /"names":\[\]/);
       assert.throws(() => run("delete", "pvc-1_apps_notes/.."), /is not the folder of a volume/);
       host.standIn(
         "rm",
