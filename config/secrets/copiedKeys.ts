@@ -121,7 +121,7 @@ export function keysRefusal(evidence: KeysEvidence): string | undefined {
     lastRun
       ? `If they were copied over this stack's own, take these back from an earlier version of the file: ${writtenByUp.join(", ")}`
       : `If ${stack} is a copy, give it keys of its own: ${removal(fullName)}`,
-    `A copy also needs its own hosts and destination for backups${copied.length > 0 ? `, and its own values for: ${copied.join(", ")}` : ""} (${manual})`,
+    `A copy also needs its own hosts, folder on the NAS and destination for backups${copied.length > 0 ? `, and its own values for: ${copied.join(", ")}` : ""} (${manual})`,
     `If ${stack} is the original, or was renamed, its backups need these keys: repeat the command once with ${keepVariable}=${stack}`,
   ].join("\n");
 }
