@@ -11,6 +11,7 @@ import { restorerNamespace } from "../workloads/backups";
 import { backedUpData } from "./observeData";
 import { compareData } from "./compareData";
 import { onFormerNfsServers } from "./nfsServers";
+import { lostVolumes } from "../volumeMoves/lostNfs";
 import { refusedMoves } from "../volumeMoves/VolumeMoves";
 
 /**
@@ -20,7 +21,8 @@ export async function checkData(config: Config, api: Api): Promise<string[]> {
   const workloads = stackWorkloads(config);
   const tags = databasesOf(workloads).map(({ tag }) => tag);
   const gone = config.hosts.flatMap(({ name, state }) => (state === "gone" ? name : []));
-  const { errors, warnings } = await compareData(api, wantedClaims(workloads), tags);
+  const isLost = await lostVolumes(config, api);
+  const { errors, warnings } = await compareData(api, wantedClaims(workloads), tags, isLost);
   const postgres = await comparePostgres(config, api);
   errors.push(...postgres.errors, ...(await refusedMoves(config, api)));
   warnings.push(...postgres.warnings, ...(await onFormerNfsServers(config, api)));

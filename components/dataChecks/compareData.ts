@@ -3,6 +3,7 @@ import { type Api, list } from "../cluster/api";
 import { type Database, databaseTag, pathOf, type Stored } from "../backup/restorer/objects.ts";
 import type { WantedClaim } from "../backup/settings";
 import type { Sparse } from "../shared/sparse";
+import type { Volume } from "../volumeMoves/claims";
 import { mebibytesOf } from "../../config/values/quantity";
 
 type Claim = Stored & Sparse<Pick<core.v1.PersistentVolumeClaim, "metadata" | "spec">>;
@@ -10,21 +11,25 @@ type Claim = Stored & Sparse<Pick<core.v1.PersistentVolumeClaim, "metadata" | "s
 /**
  * Compares the data in the cluster with the stack file. Errors are changes that the volumes cannot
  * take. Warnings name data that no app uses any more.
+ *
+ * @param isLost whether a volume is replaced by an empty one, which may have any size.
  */
 export async function compareData(
   api: Api,
   wanted: readonly WantedClaim[],
   databaseTags: readonly string[],
+  isLost: (volume: Volume | undefined) => boolean = () => false,
 ) {
   const [claims, volumes, databases, accounts] = await Promise.all([
     list<Claim>(api, "/api/v1/persistentvolumeclaims"),
-    list<Sparse<core.v1.PersistentVolume>>(api, "/api/v1/persistentvolumes"),
+    list<Volume>(api, "/api/v1/persistentvolumes"),
     list<Database>(api, pathOf("databases", "postgres")),
     list<Stored>(api, "/apis/apps/v1/namespaces/mariadb/deployments"),
   ]);
   const wantedFor = (one: Sparse<core.v1.ObjectReference>) =>
     wanted.find(({ namespace, name }) => namespace === one.namespace && name === one.name);
   const errors = claims.flatMap(({ metadata, spec }) => {
+    if (isLost(volumes.find((one) => one.metadata.name === spec?.volumeName))) return [];
     const { storage = "0" } = spec?.resources?.requests ?? {};
     const { path = "", size = storage } = wantedFor(metadata) ?? {};
     return mebibytesOf(size) < mebibytesOf(storage)
@@ -62,7 +67,7 @@ export async function compareData(
         return [];
       const name = claimRef.name?.replace(/\.unused$/, "") ?? "";
       if (name === claimRef.name) return orphanWarning("volume", name);
-      const app = metadata?.labels?.["app.kubernetes.io/name"] ?? name;
+      const app = metadata.labels?.["app.kubernetes.io/name"] ?? name;
       return `The old copy of ${name} is still kept from its move. To delete it: bramble apps delete ${app}`;
     }),
     ...databases

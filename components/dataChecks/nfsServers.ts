@@ -23,8 +23,12 @@ export async function onFormerNfsServers(config: Config, api: Api): Promise<stri
     const claim = [claimRef?.namespace, claimRef?.name].join("/");
     claims.set(server, [...(claims.get(server) ?? []), claim]);
   }
+  const ifDead =
+    config.storage.nfs?.state === "gone"
+      ? "name it in storage.nfs.server"
+      : "raise storage.nfs.generation";
   return [...claims].map(
     ([server, names]) =>
-      `bramble:storage.nfs: ${wanted} applies only to new volumes, and ${server} is still mounted for ${names.join(", ")}: if the NAS has a new address, see ${manualPage("runbooks/new-addresses.md#the-nas-has-a-new-address")}; if it is dead, raise storage.nfs.generation`,
+      `bramble:storage.nfs: ${wanted} applies only to new volumes, and ${server} is still mounted for ${names.join(", ")}: if the NAS has a new address, see ${manualPage("runbooks/new-addresses.md#the-nas-has-a-new-address")}; if it is dead, ${ifDead}`,
   );
 }

@@ -6,6 +6,7 @@ import { list } from "../cluster/api";
 import { runError } from "../cluster/runError";
 import type { Watch } from "../cluster/waiting";
 import type { Outside } from "../engine/outside";
+import { nfsStorageClass } from "../platform/csi-driver-nfs/values";
 import { bindingTo } from "./bindings";
 import {
   type Claim,
@@ -32,7 +33,7 @@ import { changeFolder, runIn } from "./jobs";
 import { classesPath, lostVolumes, reportLoss, type StorageClass } from "./lostNfs";
 import { rebind, type Rebinding } from "./rebind";
 import { type Findings, folderInUse, onFolder, placeHolding, search } from "./search";
-import { endRestore, isSpare, type Suspect } from "./suspects";
+import { endRestore, isOfBramble, isSpare, type Suspect } from "./suspects";
 import { type Taken, type Verdict, verdictOn } from "./verdicts";
 
 /** What a lost NFS server has held, in the form that `reportLoss` takes. */
@@ -86,6 +87,11 @@ export class Recovery {
   private async announce(suspects: readonly Suspect[]): Promise<void> {
     const { lines, errors } = await reportLoss(this.watch, this.config, lostClaims(suspects));
     if (errors.length > 0) throw runError(errors.join("\n"));
+    for (const { claim } of this.config.storage.nfs?.state === "gone" ? lostClaims(suspects) : [])
+      if (!isOfBramble(claim))
+        lines.push(
+          `the claim ${namespaceOf(claim)}/${claim.metadata.name} is deleted: give it another class than ${nfsStorageClass} in the chart or manifest that has made it`,
+        );
     const stale = suspects.flatMap(({ why, wanted }) => (why === "stale" ? wanted.name : []));
     if (stale.length > 0)
       lines.push(`this run first looks for the newest data of ${stale.join(", ")}`);

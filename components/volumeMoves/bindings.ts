@@ -53,7 +53,7 @@ function sourceOf({ storage: { nfs } }: Config, folder: Folder, name: string) {
  */
 export function bindingTo(
   config: Config,
-  { wanted, claim }: Pick<Suspect, "wanted" | "claim">,
+  { wanted, claim, isOnLostNfs }: Pick<Suspect, "wanted" | "claim" | "isOnLostNfs">,
   folder: Folder | undefined,
   classes: readonly StorageClass[],
   time: number,
@@ -65,16 +65,17 @@ export function bindingTo(
       : { ...wanted, storageClass: nfsStorageClass, accessMode: "ReadWriteMany" as const };
   const kind = folder === undefined || isOfKind(wanted, folder, classes) ? wanted : asItIs;
   const found = wantedClass(kind, classes);
+  const kept = isOnLostNfs ? undefined : claim?.spec?.resources;
   const spec = {
     accessModes: [kind.accessMode],
     storageClassName: kind.storageClass ?? found?.metadata.name,
-    resources: claim?.spec?.resources ?? { requests: { storage: wanted.size } },
+    resources: kept ?? { requests: { storage: wanted.size } },
   };
   const annotations = {
     ...claim?.metadata.annotations,
     "bramble.dev/moves-with": wanted.movesWith,
-    // Pulumi could never remove an annotation that this run has written.
-    "bramble.dev/backup": undefined,
+    // Pulumi does not notice that the claim is new, so it would not write this annotation again.
+    "bramble.dev/backup": claim && wanted.isNotBackedUp ? "false" : undefined,
     [namedClassAnnotation]: kind.storageClass,
   };
   const labels = {

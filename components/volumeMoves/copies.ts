@@ -1,6 +1,6 @@
 // The one rule that decides between the copies of a volume. No object of the cluster can, because it
 // may come from an old snapshot, and no two clocks can. So the copies speak for themselves: each backup
-// appends a mark to the file .bramble of the folder that it reads, and a restore brings that file along.
+// appends a mark to the file `.bramble` of the folder that it reads, and a restore brings that file along.
 import { type Folder, nameOfFolder } from "./folders";
 
 /** What `examine` in move.sh finds in a folder. */
@@ -17,7 +17,7 @@ export interface Contents {
 
 export interface Examined extends Contents {
   readonly folder: Folder;
-  /** The last marks of the other copies that are in its .bramble too. */
+  /** The last marks of the other copies that are in its `.bramble` too. */
   readonly marks?: readonly string[];
 }
 

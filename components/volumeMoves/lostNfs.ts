@@ -3,6 +3,7 @@
 import type { storage } from "@pulumi/kubernetes/types/output";
 import { appsNamespace } from "../../catalogue/network";
 import type { Config } from "../../config/schema";
+import { nfsExportOf } from "../../config/sections/storage";
 import { podTemplate, readDeployed, savedFolder } from "../backup/changes/deployed";
 import { ageOf, readLedger } from "../backup/observe";
 import { exportPath } from "../backup/repository";
@@ -27,25 +28,30 @@ export const isOutdated = ({ storage }: Config, one: StorageClass): boolean =>
   one.metadata.name === nfsStorageClass &&
   Number(generationOf(one) ?? 1) < (storage.nfs?.generation ?? 1);
 
+export const serverOf = ({ spec }: Volume): string => spec?.csi?.volumeAttributes?.["server"] ?? "";
+
 /**
  * Returns the test for a lost volume. Pulumi gives the class its new generation only after all
- * volumes are replaced, so an interrupted run loses sight of none.
+ * volumes are replaced, so an interrupted run loses sight of none. A server from before the dead one
+ * may still serve its volumes.
  */
 export async function lostVolumes(config: Config, api: Api) {
   const { state, generation = 1 } = config.storage.nfs ?? {};
   const live =
     generation > 1 ? await read<StorageClass>(api, `${classesPath}/${nfsStorageClass}`) : undefined;
+  const [named, former] = [nfsExportOf(config)?.server, live?.parameters?.["server"]];
+  // If the class has the new address already, nothing tells which server is the dead one.
   const isReplaced = (volume: Volume) =>
     live !== undefined &&
     isOutdated(config, live) &&
-    Number(generationOf(volume) ?? 1) < generation;
+    Number(generationOf(volume) ?? 1) < generation &&
+    [named, serverOf(volume)].includes(former);
+  const isGone = (volume: Volume) => state === "gone" && serverOf(volume) === named;
   return (volume: Volume | undefined): boolean =>
     volume?.spec?.storageClassName === nfsStorageClass &&
     volume.spec.csi !== undefined &&
-    (state === "gone" || isReplaced(volume));
+    (isGone(volume) || isReplaced(volume));
 }
-
-export const serverOf = ({ spec }: Volume): string => spec?.csi?.volumeAttributes?.["server"] ?? "";
 
 /** The time of the newest backup of a tag, and the repositories that have it. */
 function newestBackup(ledger: Ledger, tag: string) {

@@ -110,7 +110,8 @@ export async function rebind(watch: Watch, config: Config, all: readonly Rebindi
 export async function placeClaims(watch: Watch, config: Config, all: readonly Placed[]) {
   const classes = all.length > 0 ? await list<StorageClass>(watch.api, classesPath) : [];
   for (const { wanted, host } of all) {
-    const { claim } = bindingTo(config, { wanted, claim: undefined }, undefined, classes, 0);
+    const unclaimed = { wanted, claim: undefined, isOnLostNfs: false };
+    const { claim } = bindingTo(config, unclaimed, undefined, classes, 0);
     await createClaim(watch.api, claim, host);
   }
 }

@@ -24,7 +24,7 @@ function withUnknownVolume(
   survey: Promise<Survey>,
 ): pulumi.ResourceTransformation {
   return ({ type, props, opts }) => {
-    if (!type.endsWith(":PersistentVolumeClaimPatch")) return undefined;
+    if (!/:PersistentVolumeClaim(Patch)?$/.test(type)) return undefined;
     const { metadata, spec } = props as Partial<Claim>;
     const namespace = metadata?.namespace;
     if (!stack.namespaces.includes(namespace ?? "") || !Array.isArray(spec?.accessModes))

@@ -3,6 +3,7 @@ import { appsNamespace } from "../../catalogue/network";
 import type { Config } from "../../config/schema";
 import { type Pod, pathOf, statusesOf } from "../backup/restorer/objects.ts";
 import { type Api, create, list } from "../cluster/api";
+import { awaitsNfs } from "../cluster/rollout/pods";
 import type { Watch } from "../cluster/waiting";
 import { nodeLocalClasses } from "../k3s/storageClass";
 import { nfsStorageClass } from "../platform/csi-driver-nfs/values";
@@ -50,7 +51,11 @@ export interface Suspect {
   readonly mayBeOnHost?: boolean;
 }
 
-export const partOf = ({ metadata }: Claim) => metadata.labels?.["app.kubernetes.io/part-of"];
+const partOf = ({ metadata }: Claim) => metadata.labels?.["app.kubernetes.io/part-of"];
+
+/** Only Bramble knows that it will make a claim again when that is needed. */
+export const isOfBramble = (claim: Claim): boolean =>
+  ["apps", "media-stack"].includes(partOf(claim) ?? "");
 
 const isOwnClaim = (claim: Claim) =>
   namespaceOf(claim) === appsNamespace && partOf(claim) === appsNamespace;
@@ -71,7 +76,7 @@ function asWanted(config: Config, claim: Claim) {
     name: metadata.name,
     app: metadata.labels?.["app.kubernetes.io/name"] ?? metadata.name,
     path: "",
-    size: spec?.resources?.requests?.["storage"] ?? "1Gi",
+    size: named?.size ?? spec?.resources?.requests?.["storage"] ?? "1Gi",
     storageClass,
     accessMode: isShared ? "ReadWriteMany" : "ReadWriteOnce",
     ...(metadata.annotations?.["bramble.dev/backup"] === "false" && { isNotBackedUp: true }),
@@ -92,6 +97,14 @@ const cannotMount = (pod: Pod, now: number) =>
     /^(PodInitializing|ContainerCreating)$/.test(state.waiting?.reason ?? ""),
   );
 
+/** The pods that may lack a folder. One whose NFS server does not answer says nothing about that. */
+async function stuckPods({ api, clock }: Pick<Watch, "api" | "clock">): Promise<Pod[]> {
+  const stuck: Pod[] = [];
+  for (const pod of await list<Pod>(api, pathOf("pods", appsNamespace)))
+    if (cannotMount(pod, clock.now()) && !(await awaitsNfs(api, pod))) stuck.push(pod);
+  return stuck;
+}
+
 /** @param isFirst no earlier cluster of this stack can have left data. */
 export async function findSuspects(
   { api, clock }: Pick<Watch, "api" | "clock">,
@@ -102,7 +115,7 @@ export async function findSuspects(
   const [claims, volumes, pods, isLost, isStale, open] = await Promise.all([
     list<Claim>(api, "/api/v1/persistentvolumeclaims"),
     list<Volume>(api, volumesPath),
-    own.length > 0 ? list<Pod>(api, pathOf("pods", appsNamespace)) : [],
+    own.length > 0 ? stuckPods({ api, clock }) : [],
     lostVolumes(config, api),
     isRestored(api),
     openSwitches(api),
@@ -114,7 +127,7 @@ export async function findSuspects(
     const wanted = ownClaims.includes(claim) ? own.find((one) => one.name === name) : undefined;
     const [isOwn, isOnLostNfs] = [wanted !== undefined || isOwnClaim(claim), isLost(volume)];
     // This also notices a snapshot that was restored without Bramble.
-    const isStuck = pods.some((pod) => mounts(pod, name) && cannotMount(pod, clock.now()));
+    const isStuck = pods.some((pod) => mounts(pod, name));
     const isMoving = wanted && volume && changesPlace({ wanted, claim, volume });
     const why = (
       [

@@ -12,7 +12,7 @@ import { type Folder, folderOf, isSameFolder, placeOf } from "./folders";
 import type { StorageClass } from "./lostNfs";
 import { changesPlace } from "./plan";
 import { examine, type Findings, folderInUse, placeHolding, presentExport } from "./search";
-import { partOf, type Suspect } from "./suspects";
+import { isOfBramble, type Suspect } from "./suspects";
 
 interface Compared {
   readonly newest: Examined;
@@ -54,9 +54,7 @@ function whereToRestore(config: Config, suspect: Suspect): Verdict {
   if (!claim?.spec?.volumeName) return { suspect, kind: "kept" };
   if (inUse && !changesPlace({ wanted, claim, volume }))
     return { suspect, kind: "lost", folder: inUse };
-  // Only Bramble knows that it will make a claim again. A chart's claim has to stay.
-  const isOfBramble = ["apps", "media-stack"].includes(partOf(claim) ?? "");
-  if (!isWanted && (isOfBramble || !nfs)) return { suspect, kind: "dropped" };
+  if (!isWanted && (isOfBramble(claim) || !nfs)) return { suspect, kind: "dropped" };
   const path = posix.join(nfs?.path ?? "", namespaceOf(claim), wanted.name);
   const folder = nfs && wanted.storageClass === nfsStorageClass ? { ...nfs, path } : undefined;
   return { suspect, kind: "lost", folder };

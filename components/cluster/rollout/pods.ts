@@ -201,6 +201,13 @@ async function setupTrouble(api: Api, pod: Pod): Promise<Trouble | undefined> {
   return { line: aboutExports(exports, "not mounted yet"), patience: patience.slow };
 }
 
+/** Whether a pod waits for an NFS server that has neither mounted its volume nor refused to. */
+export async function awaitsNfs(api: Api, pod: Pod): Promise<boolean> {
+  if ((await exportsOf(api, pod)).length === 0) return false;
+  const trouble = await setupTrouble(api, pod);
+  return trouble === undefined || trouble.patience >= patience.away;
+}
+
 const lacksSandbox = (pod: Pod) =>
   conditionOf(pod, "PodReadyToStartContainers")?.status === "False";
 

@@ -114,7 +114,7 @@ list() {
 }
 
 # Prints both times of each file of the app, and `unread` if it has missed some. A restore ends by moving
-# .bramble and changing the top folder, so that folder counts only if a backup has left a mark since.
+# `.bramble` and changing the top folder, so that folder counts only if a backup has left a mark since.
 times_of_files() {
   [ ! -f .bramble ] || [ "$(stat -c %y .bramble)" != "$(stat -c %z .bramble)" ] || stat -c '%Y %Z' .
   find_in_entries \( -path ./.bramble -o -path ./.restoring \) -prune -o -exec stat -c '%Y %Z' {} + 2>/dev/null || echo unread

@@ -1,4 +1,9 @@
 import assert from "node:assert/strict";
+import { compareData } from "../../../components/dataChecks/compareData";
+import { lostVolumes } from "../../../components/volumeMoves/lostNfs";
+import { VolumeMoves } from "../../../components/volumeMoves/VolumeMoves";
+import { guardedStack } from "../../../components/workloads/declaredApps";
+import { stackWorkloads, wantedClaims } from "../../../components/workloads/workloads";
 import { nas, shopWith, withHousehold } from "../../support/cluster/moves";
 import { type Owner, withOwner } from "../../support/cluster/Owner";
 import type { Volume } from "../../support/cluster/StorageCluster";
@@ -9,6 +14,20 @@ const backedUp = (story: (owner: Owner) => Promise<void>) =>
     await owner.wait(600);
     await story(owner);
   });
+
+/** Adds a claim on the NAS that a chart has made. */
+function addLibrary({ cluster }: Owner): void {
+  const { spec } = cluster.volume("shop-data") ?? assert.fail();
+  const metadata = { name: "library", namespace: "films" };
+  const { uid } = cluster.put("persistentvolumeclaims", {
+    metadata: { ...metadata, uid: "" },
+    spec: { accessModes: ["ReadWriteMany"], storageClassName: "nfs-client", volumeName: "pv" },
+  }).metadata;
+  cluster.put("persistentvolumes", {
+    metadata: { name: "pv" },
+    spec: { ...spec, claimRef: { ...metadata, uid } },
+  });
+}
 
 const lost =
   /^the volume apps\/shop-data is lost with nas, and has a backup of 2026-\S+Z, 10 min old$/m;
@@ -72,19 +91,62 @@ describe("the volumes of a dead NAS come back from their backups", () => {
       });
   });
 
+  it("with the size that the stack file gives them, and still marked as not backed up", () =>
+    withHousehold(shopWith({}, { shared: true, size: "9Gi", backup: false }), async (home) => {
+      const [{ cluster, stack }, apps] = [home, shopWith({}, { size: "2Gi", backup: false })];
+      const nfs = { ...nas, state: "gone", discardVolumes: ["apps/shop-data"] };
+      stack.file = { ...stack.file, storage: { nfs }, apps };
+      await stack.command("shop", async ({ config }) => {
+        const { api, clock } = cluster.process();
+        const wanted = wantedClaims(stackWorkloads(config));
+        const { errors } = await compareData(api, wanted, [], await lostVolumes(config, api));
+        assert.deepEqual(errors, []);
+        const quiet = { isPreview: false, announce: () => Promise.resolve() };
+        await new VolumeMoves(quiet, config, guardedStack(config), { api, clock, tell() {} }).run();
+      });
+      const { metadata, spec } = cluster.claim("shop-data") ?? assert.fail();
+      assert.deepEqual(spec.resources, { requests: { storage: "2Gi" } });
+      assert.equal(metadata.annotations?.["bramble.dev/backup"], "false");
+    }));
+
+  for (const next of [
+    { server: "nas3", generation: 2 },
+    { server: "nas2", state: "gone" },
+  ])
+    it(`but not those of the NAS before it, with ${JSON.stringify(next)}`, () =>
+      backedUp(async (owner) => {
+        const volume = owner.cluster.volume("shop-data");
+        owner.nfs = { ...nas, server: "nas2" };
+        await owner.deploy();
+        owner.home.stack.file = {
+          ...owner.home.stack.file,
+          apps: shopWith(),
+          storage: { nfs: { ...nas, ...next } },
+        };
+        const isLost = await lostVolumes(owner.home.stack.config, owner.cluster.process().api);
+        const csi = { ...volume?.spec.csi, volumeAttributes: { server: "nas2" } };
+        const newer = { ...volume, spec: { ...volume?.spec, csi } };
+        assert.deepEqual(
+          [volume, newer].map((one) => isLost(one as never)),
+          [false, true],
+        );
+      }));
+
+  it("and the owner of a chart hears that its claim needs another class", () =>
+    backedUp(async (owner) => {
+      addLibrary(owner);
+      owner.loseNas("none");
+      owner.nfs.discardVolumes = ["films/library"];
+      assert.match(
+        (await owner.up({}, true)).said,
+        /claim films\/library is deleted: give it another class/,
+      );
+    }));
+
   it("and those of the media stack and of charts get folders on the new NAS", () =>
     backedUp(async (owner) => {
       const { cluster } = owner;
-      const { spec } = cluster.volume("shop-data") ?? assert.fail();
-      const metadata = { name: "library", namespace: "films" };
-      const { uid } = cluster.put("persistentvolumeclaims", {
-        metadata: { ...metadata, uid: "" },
-        spec: { accessModes: ["ReadWriteMany"], storageClassName: "nfs-client", volumeName: "pv" },
-      }).metadata;
-      cluster.put("persistentvolumes", {
-        metadata: { name: "pv" },
-        spec: { ...spec, claimRef: { ...metadata, uid } },
-      });
+      addLibrary(owner);
       owner.loseNas("other address");
       assert.match(
         (await owner.up()).error,
@@ -159,6 +221,16 @@ describe("a NAS that is only switched off", () => {
       await owner.deploy();
       assert.equal(cluster.writes.owed("apps.shop-data").length, cluster.acknowledged.length);
       owner.checkComplete();
+    }));
+
+  it("is not searched by a run that has nothing to do with it", () =>
+    backedUp(async (owner) => {
+      const { cluster } = owner;
+      cluster.silent.add("nas");
+      for (const pod of cluster.all("pods"))
+        if (pod.metadata.name.startsWith("shop")) cluster.remove("pods", pod, true);
+      await owner.wait(100);
+      assert.doesNotMatch((await owner.up({}, true)).said, /looks for the newest data/);
     }));
 
   it("keeps its data if the generation is raised by mistake", () =>
