@@ -21,6 +21,7 @@ export const reasons: readonly (readonly [pattern: RegExp, reason: string])[] = 
   [/nas-volumes\.json/, "needs volumes on a NAS, which the tier `scripts` gives an API server"],
   [/< ca\.pem/, "needs a bucket with a private certificate"],
   [/pulumi stack rename|BRAMBLE_KEEP_KEYS/, "renames the stack, which the slot `keys` does"],
+  [/BRAMBLE_USE_COPY/, "needs two copies of a volume, which the slot `every-lifetime` makes"],
   [/the old addresses/, "follows a move to another subnet, which has its own story"],
   [/hosts certificate/, "needs `ssh.userCa`"],
   [/hosts card/, "needs an SD card; the tier `hosts` writes to an image of one"],

@@ -1545,7 +1545,7 @@
       strategy: { rollingUpdate: { maxSurge: 1, maxUnavailable: 0 }, type: RollingUpdate }
       template:
         metadata:
-          annotations: { checksum/config: 782c72e7fc72e47d, checksum/secrets: "[secret]" }
+          annotations: { checksum/config: 1a635dc8529e7701, checksum/secrets: "[secret]" }
           labels:
             app.kubernetes.io/component: account
             app.kubernetes.io/name: mariadb-web

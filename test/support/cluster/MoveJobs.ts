@@ -1,7 +1,13 @@
 import { posix } from "node:path";
-import type { Content, Exit } from "./FakeData";
+import type { FakeCluster } from "./FakeCluster";
+import type { Backup, Content, Exit } from "./FakeData";
 import { claimsOf, type Pod, variable } from "./pods";
-import type { StorageCluster } from "./StorageCluster";
+
+/** A cluster whose claims lead to folders. */
+interface Folders extends Pick<FakeCluster, keyof FakeCluster> {
+  folder(claim: string): string;
+  bringMarks(folder: string, backup: Backup | undefined): void;
+}
 
 export const isEmpty = ({ writes, marks = [] }: Content) => writes.length + marks.length === 0;
 
@@ -25,7 +31,7 @@ export class MoveJobs {
   /** The folders `apps` on NFS servers that stay although they may be empty. */
   readonly hadApps = new Set<string>();
 
-  constructor(private readonly cluster: StorageCluster) {}
+  constructor(private readonly cluster: Folders) {}
 
   /** Runs a Job for one second. Its work is done before it ends, so a result can get lost. */
   run(pod: Pod, age: number): Exit | undefined {
