@@ -4,12 +4,20 @@ import { change } from "../../cluster/api";
 import { Unavailable } from "../../cluster/patience.ts";
 import { isServerImage } from "../dataServers";
 import { templateOf } from "../restorer/jobs.ts";
-import { type Container, type Kinds, ledgerName, pathOf } from "../restorer/objects.ts";
+import {
+  type Container,
+  isDatabaseTag,
+  type Kinds,
+  ledgerName,
+  pathOf,
+} from "../restorer/objects.ts";
 import {
   type App,
   type Cluster,
   type Controller,
+  controllersOf,
   type Data,
+  livePods,
   podTemplate,
   storageOf,
 } from "./deployed";
@@ -88,6 +96,21 @@ function isServer({ controllers, data }: App): boolean {
 }
 
 /**
+ * Whether the apps of a volume ask for a host that does not have it. The volume of a dead host is
+ * made again on another one, and stays empty until its app runs there. Its backups are all its data.
+ */
+async function isOutOfReach({ api }: Cluster, data: Data, apps: readonly App[]): Promise<boolean> {
+  const users = controllersOf(apps.filter((app) => app.data.includes(data)));
+  if (isDatabaseTag(data.tag) || data.hosts.length === 0 || users.length === 0) return false;
+  for (const user of users) {
+    const host = podTemplate(user).spec?.nodeSelector?.["kubernetes.io/hostname"];
+    if (host === undefined || data.hosts.includes(host)) return false;
+    if ((await livePods(api, user)).some(({ spec }) => spec.nodeName)) return false;
+  }
+  return true;
+}
+
+/**
  * Stops apps that are about to be deleted, and makes the backups that would restore them.
  *
  * @param clients more apps to stop, because they may write to a server that is backed up.
@@ -99,7 +122,9 @@ export async function lastBackup(
   data: readonly Data[],
   clients: readonly App[] = [],
 ) {
-  const existing = data.filter(({ exists }) => exists);
+  const existing: Data[] = [];
+  for (const one of data)
+    if (one.exists && !(await isOutOfReach(cluster, one, apps))) existing.push(one);
   const stopped = apps.filter(
     (app) =>
       app.controllers.every(isDeployedByPulumi) && app.data.some((one) => existing.includes(one)),

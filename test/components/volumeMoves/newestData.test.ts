@@ -162,6 +162,21 @@ describe("a snapshot from before a move gives the app all its writes", () => {
     }));
 });
 
+describe("an app that is removed in the run that gives up its `node`", () => {
+  it("keeps its last backup, and gets that when it is added again", () =>
+    withOwner("pi-3", async (owner) => {
+      await owner.disasters.backUp();
+      const saved = owner.cluster.newest("apps.shop-data");
+      owner.hasShop = false;
+      owner.loseHost("pi-3", "pi-1");
+      assert.equal((await owner.up()).error, "");
+      assert.equal(owner.cluster.newest("apps.shop-data"), saved);
+      owner.hasShop = true;
+      await owner.deploy();
+      owner.checkComplete();
+    }));
+});
+
 describe("two copies that have both been written to", () => {
   it("stop the run, which names both with their times and changes nothing", () =>
     afterMove("pi-2", "nas", async (owner) => {

@@ -1,3 +1,4 @@
+import "../../support/quiet";
 import { everySequence } from "../../support/cluster/lifetimes";
 
 describe("any sequence of moves, snapshots, restores, removals, rebuilds and lost hardware", () => {
