@@ -102,7 +102,11 @@ describe("the volumes of a dead NAS come back from their backups", () => {
         const { errors } = await compareData(api, wanted, [], await lostVolumes(config, api));
         assert.deepEqual(errors, []);
         const quiet = { isPreview: false, announce: () => Promise.resolve() };
-        await new VolumeMoves(quiet, config, guardedStack(config), { api, clock, tell() {} }).run();
+        await new VolumeMoves(quiet, config, guardedStack(config), {
+          api,
+          clock,
+          tell: () => undefined,
+        }).run();
       });
       const { metadata, spec } = cluster.claim("shop-data") ?? assert.fail();
       assert.deepEqual(spec.resources, { requests: { storage: "2Gi" } });
