@@ -122,7 +122,9 @@ settle() {
     for name in lost+found ${IGNORED:-}; do remove "$stage/moving/$name"; done
     find "$stage/moving" -mindepth 1 -maxdepth 1 -exec sh -c "$move" "$config" {} +
     # The list also has the folders that could not be moved.
-    [ ! -e "$stage/modes" ] || xargs -0rn 2 chmod <"$stage/modes" 2>/dev/null || true
+    # It comes through a pipe, because the children of xargs in some builds of BusyBox rewind a file as they end.
+    # shellcheck disable=SC2002 # see above
+    [ ! -e "$stage/modes" ] || cat "$stage/modes" | xargs -0rn 2 chmod 2>/dev/null || true
     # A new volume is open to all, which some apps refuse.
     copy_access "$stage/moving" "$config"
     drop_unchanged 2>/dev/null || true
