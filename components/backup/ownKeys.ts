@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import * as pulumi from "@pulumi/pulumi";
 import { isConfigSecret } from "@pulumi/pulumi/runtime/config";
 import { parseJsonQuietly } from "../../config/read/parseQuietly";
-import { encryptedFile, otherStacks } from "../../config/read/otherStacks";
+import { type StackFiles, stackFiles } from "../../config/read/otherStacks";
 import {
   type KeysEvidence,
   keysRefusal,
@@ -48,9 +48,8 @@ function withoutNamespace(entries: readonly (readonly [string, string])[]): Plai
   return Object.fromEntries(own.map(([key, value]) => [key.slice(prefix.length), value]));
 }
 
-function openStacks(stack: string): OpenStack[] {
-  const hasPassphrase = encryptedFile(stack, projectRoot())?.hasPassphrase === true;
-  return otherStacks(stack, projectRoot()).flatMap((file) => {
+function openStacks(stack: string, { own, others }: StackFiles): OpenStack[] {
+  return others.flatMap((file) => {
     const text = ask(file.stack, "config", "--json", "--open=false");
     if (text === undefined) return [];
     const shown = parseJsonQuietly(text, "what pulumi config printed") as Record<
@@ -61,7 +60,7 @@ function openStacks(stack: string): OpenStack[] {
     return {
       name: file.stack,
       secrets: withoutNamespace(secrets.map(([key, { value = "" }]) => [key, value])),
-      hasSamePassphrase: hasPassphrase && file.hasPassphrase,
+      hasSamePassphrase: file.hasPassphrase && own?.hasPassphrase === true,
       hadThisName: () => namesIn(savedBy(file.stack)).stack === stack,
     };
   });
@@ -81,11 +80,13 @@ export function requireOwnKeys(destination?: Destination): void {
   const secrets = withoutNamespace(config.filter(([key]) => isConfigSecret(key)));
   const last = lastDestination(readKeyring(secrets["keyring"]));
   const recorded = recordedCommand();
+  const files = stackFiles(stack, projectRoot());
   const evidence: KeysEvidence = {
     stack,
     fullName: stackForCli(),
     secrets,
-    others: openStacks(stack),
+    others: openStacks(stack, files),
+    unread: files.unread,
     isClaimed: areKeysClaimed(),
     hasOtherDestination: last !== undefined && last !== (destination && nameOf(destination)),
     // A state that cannot be read may have keys, so nobody is advised to remove them.

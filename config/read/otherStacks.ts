@@ -13,27 +13,43 @@ export interface EncryptedFile {
   readonly hasPassphrase: boolean;
 }
 
-/** Undefined if the stack has no file, or one that Pulumi could not run either. */
-export function encryptedFile(stack: string, directory: string): EncryptedFile | undefined {
-  try {
-    const file = readPulumiConfig(stack, directory);
-    if (file === undefined) return undefined;
-    const encrypted = Object.entries(file.values).filter(([, value]) => holdsEncrypted(value));
-    const hasPassphrase = valueAt(file.documents[0]?.value, ["encryptionsalt"]) !== undefined;
-    return { stack, encrypted: Object.fromEntries(encrypted), hasPassphrase };
-  } catch {
-    return undefined;
-  }
+/**
+ * Undefined if the stack has no file.
+ *
+ * @throws Error with one line if Pulumi could not read it either.
+ */
+function encryptedFile(stack: string, directory: string): EncryptedFile | undefined {
+  const file = readPulumiConfig(stack, directory);
+  if (file === undefined) return undefined;
+  const encrypted = Object.entries(file.values).filter(([, value]) => holdsEncrypted(value));
+  const hasPassphrase = valueAt(file.documents[0]?.value, ["encryptionsalt"]) !== undefined;
+  return { stack, encrypted: Object.fromEntries(encrypted), hasPassphrase };
 }
 
-/** The files of the project's other stacks that have secrets, in the order of their names. */
-export function otherStacks(stack: string, directory: string): EncryptedFile[] {
+/** The files of a project's stacks, in the order of their names. */
+export interface StackFiles {
+  readonly own: EncryptedFile | undefined;
+  /** Those of the other stacks that have secrets. */
+  readonly others: readonly EncryptedFile[];
+  /** The stacks whose file cannot be read. */
+  readonly unread: readonly string[];
+}
+
+export function stackFiles(stack: string, directory: string): StackFiles {
   const folder = dirname(stackFileIn(stack, directory));
-  return (existsSync(folder) ? readdirSync(folder).sort() : [])
-    .flatMap((file) => {
-      const name = /^Pulumi\.(.+)\.\w+$/.exec(file)?.[1] ?? stack;
-      const isOther = name !== stack && basename(stackFileIn(name, directory)) === file;
-      return isOther ? (encryptedFile(name, directory) ?? []) : [];
-    })
-    .filter(({ encrypted }) => Object.keys(encrypted).length > 0);
+  const files: EncryptedFile[] = [];
+  const unread: string[] = [];
+  for (const entry of existsSync(folder) ? readdirSync(folder).sort() : []) {
+    const name = /^Pulumi\.(.+)\.\w+$/.exec(entry)?.[1];
+    if (name === undefined || basename(stackFileIn(name, directory)) !== entry) continue;
+    try {
+      const file = encryptedFile(name, directory);
+      if (file && Object.keys(file.encrypted).length > 0) files.push(file);
+    } catch {
+      // A mistake in another stack must not stop this one.
+      unread.push(name);
+    }
+  }
+  const own = files.find((file) => file.stack === stack);
+  return { own, others: files.filter((file) => file !== own), unread };
 }

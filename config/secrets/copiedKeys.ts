@@ -1,7 +1,7 @@
 // Keys belong to one cluster, but Pulumi copies them with a stack's other settings.
 import { isDeepStrictEqual } from "node:util";
 import type { Problem } from "../problems/problems";
-import { encryptedFile, otherStacks } from "../read/otherStacks";
+import { stackFiles } from "../read/otherStacks";
 import { backupNameEntry } from "../stored/backupName";
 import { exportedKeys, keyringMistakes, readKeyring, tidyKey } from "../stored/keyring";
 
@@ -30,6 +30,8 @@ export interface KeysEvidence {
   readonly fullName: string;
   readonly secrets: PlainSecrets;
   readonly others: readonly OpenStack[];
+  /** The stacks whose file cannot be read. */
+  readonly unread: readonly string[];
   /** Whether {@link keepVariable} names the stack. */
   readonly isClaimed: boolean;
   /** Whether the keyring remembers another destination for backups than the configured one. */
@@ -126,6 +128,9 @@ export function keysRefusal(evidence: KeysEvidence): string | undefined {
   ].join("\n");
 }
 
+const notCompared = (other: string) =>
+  `the file of stack ${other} cannot be read, so it is unknown whether it has the same keys: bramble plan --stack ${other} says why`;
+
 /** What a stack that may run still shares with others, and what could not be found out. */
 export function keysWarnings(evidence: KeysEvidence): string[] {
   const { stack, fullName, secrets, others, lastRun, isClaimed } = evidence;
@@ -140,18 +145,20 @@ export function keysWarnings(evidence: KeysEvidence): string[] {
     lines.push(
       `Pulumi.${stack}.yaml does not say whose keys it has, so they count as this stack's. Only if you have copied them from another stack, stop and run ${removal(fullName)}`,
     );
-  return lines;
+  return [...lines, ...(backupKeys(secrets).length > 0 ? evidence.unread.map(notCompared) : [])];
 }
 
 /** For a run without secrets. It sees only a plain copy of a file, and not which is the original. */
 export function copiedFileWarnings(stack: string, directory: string): Problem[] {
-  const own = encryptedFile(stack, directory)?.encrypted ?? {};
+  const { own: file, others, unread } = stackFiles(stack, directory);
+  const own = file?.encrypted ?? {};
   const keys = writtenByUp.map((name) => `bramble:${name}`).filter((key) => key in own);
   if (keys.length === 0) return [];
-  return otherStacks(stack, directory)
+  const copies = others
     .filter(({ encrypted }) => keys.some((key) => isDeepStrictEqual(own[key], encrypted[key])))
-    .map((other) => ({
-      path: "keyring",
-      message: `stack ${other.stack} has the same keys: before the first pulumi up of the copy, run ${removal("<the copy>")} (${manual})`,
-    }));
+    .map(
+      (other) =>
+        `stack ${other.stack} has the same keys: before the first pulumi up of the copy, run ${removal("<the copy>")} (${manual})`,
+    );
+  return [...copies, ...unread.map(notCompared)].map((message) => ({ path: "keyring", message }));
 }

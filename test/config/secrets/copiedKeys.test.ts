@@ -38,6 +38,7 @@ function said(secrets: PlainSecrets, more: Partial<KeysEvidence> = {}): string {
     fullName: "acme/staging",
     secrets,
     others: [],
+    unread: [],
     isClaimed: false,
     hasOtherDestination: false,
     ...more,
@@ -125,9 +126,15 @@ describe("the keys in a copied stack file", () => {
       for (const [name, text] of Object.entries({ ...files, "d.yaml": "[", "a.bak": file("x") }))
         writeFileSync(join(folder, "stacks", `Pulumi.${name}`), text);
       const warnings = (stack: string) => copiedFileWarnings(stack, folder).map((w) => w.message);
-      assert.match(warnings("b").join("\n"), /^stack a has the same keys: .*rm-all.*$/);
-      assert.deepEqual(warnings("c"), []);
+      assert.match(warnings("b").join("\n"), /^stack a has the same keys: .*rm-all.*\n.*$/);
+      assert.match(warnings("c").join("\n"), /^the file of stack d cannot be read, .*$/);
     }));
+
+  it("are not ruled out by a file that cannot be read", () => {
+    const more = { unread: ["production"], lastRun: ranWith(old.keyring) };
+    assert.match(said(old, more), /^the file of stack production cannot be read, .*plan --stack/);
+    assert.equal(said({}, more), "");
+  });
 });
 
 describe("a stack's own keys", () => {
