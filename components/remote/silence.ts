@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import type * as pulumi from "@pulumi/pulumi";
 import { outside, valueOf, withHook } from "../engine/outside";
 import { type HostTarget, patience } from "./connection";
@@ -14,17 +15,32 @@ import { deliver } from "./send";
 const noAnswer = /^Connection to .* timed out|banner exchange|not responding|has not finished/;
 
 /**
- * Checks that a host's SSH server answers. Other failures are left to the provider, which retries
- * and reports them.
+ * Debian 13's sshd counts 5 seconds for each failed login, and drops all connections of an address that
+ * has more than 15. The provider tries faster than that, and would report the dropped connection.
+ */
+const secondsBetweenLogins = 5;
+
+/**
+ * Checks that a host's SSH server answers and takes the login. Other failures are left to the provider,
+ * which retries and reports them.
  *
  * @param attempts each waits 10 seconds for the SSH banner.
- * @throws Error with one line if the host accepts every connection and answers none.
+ * @throws Error with one line if the host answers no connection, or refuses every login.
  */
 export async function refuseSilence(host: HostTarget, key: string | undefined, attempts: number) {
   for (let left = attempts; left > 0; left--) {
     const once = { attempts: 1, seconds: 60 };
-    const problem = await deliver(host, { command: "true", stdin: "" }, key, once);
-    if (!noAnswer.test(problem ?? "")) return;
+    const problem = (await deliver(host, { command: "true", stdin: "" }, key, once)) ?? "";
+    if (problem.includes("Permission denied (")) {
+      if (left === 1)
+        throw new Error(
+          `${host.name} refuses the login (${problem}): check the user, and that your public key is in that user's ~/.ssh/authorized_keys`,
+        );
+      // On its first boot, a host may answer before it has the key.
+      await sleep(secondsBetweenLogins * 1000);
+    } else if (!noAnswer.test(problem)) {
+      return;
+    }
   }
   const who = host.bastion ? `${host.name} or its bastion` : host.name;
   throw new Error(`${who} accepts the connection, but SSH does not answer: restart it`);

@@ -318,12 +318,14 @@ describe("a backup of a release with marks or generations", () => {
 });
 
 describe("a keeper behind SSH", () => {
+  const refused = "ssh: connect to host keeper port 22: Connection refused";
+
   /** A stand-in for ssh, which fails as OpenSSH does in the calls that match a pattern of the shell. */
-  function behindSsh(bench: Bench, calls: string, why = "Connection refused") {
+  function behindSsh(bench: Bench, calls: string, why = refused) {
     const ssh = `#!/bin/sh
 echo >>${bench.path("calls")}
 case $(wc -l <${bench.path("calls")}) in
-  ${calls}) echo "ssh: connect to host keeper port 22: ${why}" >&2 && exit 255 ;;
+  ${calls}) echo "${why}" >&2 && exit 255 ;;
 esac
 exec ${sftpServer}`;
     writeFileSync(bench.path("tools/ssh"), ssh, { mode: 0o755 });
@@ -413,8 +415,10 @@ set -o pipefail
   );
 
   for (const [why, calls] of [
-    ["Connection refused", "16"],
-    ["No route to host", "1"],
+    [refused, "16"],
+    ["ssh: connect to host keeper port 22: No route to host", "1"],
+    // As Debian 13's sshd drops an address after failed logins.
+    ["kex_exchange_identification: read: Connection reset by peer", "31"],
   ] as const)
     it(
       `is given up after ${calls} of "${why}"`,

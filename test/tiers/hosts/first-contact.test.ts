@@ -106,10 +106,13 @@ describe("first contact with blank hosts", () => {
     assert.equal(await hasScripts(victim), false);
   });
 
-  it("names a host that does not know the user", async () => {
+  it("names a host that does not take the key, before its sshd shuts this machine out", async () => {
     await untouched(async () => {
-      const { message } = await mistaken({ user: "ubuntu" });
-      assert.match(message, /^bramble-2-scripts: .*(Permission denied|unable to authenticate)/m);
+      forget(stack);
+      // With all of the provider's attempts. sshd counts failed logins only for a user that exists.
+      const hosts = clusterNames.map((name) => row(name, name === victim ? { user: "root" } : {}));
+      const { message } = await failure(converge({ stack, hosts }));
+      assert.match(message, /^bramble-2-scripts: .*refuses the login .*Permission denied/m);
     });
     assert.equal(await hasScripts(victim), false);
   });
