@@ -1,4 +1,5 @@
-# Four Raspberry Pi 4: three servers, one agent. Addresses lie outside the router's DHCP range.
+# Four Raspberry Pi 4: three servers, one agent. At least one needs 8 GB, because Plex requests 4.
+# Addresses lie outside the router's DHCP range.
 config:
   bramble:cluster:
     name: production

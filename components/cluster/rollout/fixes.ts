@@ -13,7 +13,10 @@ const fixes: readonly (readonly [says: RegExp, fix: string])[] = [
     "the image is not for this processor: use one for arm64",
   ],
   [/not signed by/, "deploy a signed image, or change who signs it in bramble:k3s.signedImages"],
-  [/toomanyrequests/, "the registry limits downloads: log in there, or wait an hour"],
+  [
+    /toomanyrequests/,
+    "the registry limits downloads: log in there, or wait (up to six hours for Docker Hub)",
+  ],
   [
     /failed to authorize|unauthorized|denied: /i,
     "check `image`; a private registry wants the secret registryCredentials",

@@ -21,7 +21,7 @@ update_lists() {
   [[ ! -d /var/lib/apt/lists ]] || find /var/lib/apt/lists -maxdepth 1 -type f -empty ! -name lock -delete
   until said=$("${apt[@]}" update 2>&1 >/dev/null); do
     [[ $said == *"Could not get lock"* && $waited -lt $apt_patience ]] ||
-      fail "apt-get update failed: look at /etc/apt/sources.list and the network (${said%%$'\n'*})"
+      fail "apt-get update failed: look at apt's sources in /etc/apt, and at the network (${said%%$'\n'*})"
     [[ $waited -gt 0 ]] || say "waiting: another program uses apt" >&2
     sleep 5
     waited=$((waited + 5))
