@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { outputOf, run } from "../components/shared/run";
+import { diskShare } from "./disk";
 import { cacheFolder, labFolder } from "./folders";
 import { prepareKernel } from "./kernel";
 import { fullOutputOf } from "./programs";
@@ -24,9 +25,14 @@ export interface LabHostSpec {
    * false.
    */
   pi?: boolean;
-  /** Disk size in MiB, at least 64. Default: what is free on this machine's disk. */
+  /** Disk size in MiB, at least 64. Default: its share of what is free on this machine's disk. */
   diskMb?: number;
+  /** The release of Debian on a new disk. Default: Debian 13, which Raspberry Pi OS is made from. */
+  suite?: Suite;
 }
+
+/** Debian 12 or 13. */
+export type Suite = "bookworm" | "trixie";
 
 /** A lab host that is reachable by SSH. */
 export interface LabHost {
@@ -47,16 +53,18 @@ function script(name: string, ...args: string[]): Promise<string> {
 }
 
 /**
- * Returns the Debian root file system that all lab hosts share. It is built on first use, which
+ * Returns the root file system that all lab hosts of a release share. It is built on first use, which
  * takes 2 minutes, and cached until its recipe changes.
  *
  * @returns its folder.
  */
-export async function rootFileSystem(): Promise<string> {
+export async function rootFileSystem(suite: Suite = "trixie"): Promise<string> {
   const recipe = createHash("sha256");
   for (const name of ["rootfs.sh", "debian.sh"]) recipe.update(readFileSync(join(scripts, name)));
-  const folder = join(cacheFolder(), `rootfs-${recipe.digest("hex").slice(0, 12)}`);
-  await script("rootfs.sh", "build", folder);
+  const folder = join(cacheFolder(), `rootfs-${suite}-${recipe.digest("hex").slice(0, 12)}`);
+  await fullOutputOf(join(scripts, "rootfs.sh"), ["build", folder], {
+    environment: { DEBIAN_SUITE: suite },
+  });
   return folder;
 }
 
@@ -125,12 +133,24 @@ export async function installMissingPackages(log: (line: string) => void): Promi
   }
 }
 
+/**
+ * Why these keys of Debian's archive cannot verify the hosts' packages. Debian 13 is also signed with the
+ * key of Debian 12, but with no earlier one.
+ */
+export function keysTrouble(keyring: string): string | undefined {
+  const releases = keyring.matchAll(/Debian Archive Automatic Signing Key \((\d+)\//g);
+  if ([...releases].some(([, release]) => Number(release) >= 12)) return undefined;
+  return `${archiveKeys} is too old to verify Debian 13, which the lab's hosts run: use Debian 12, Ubuntu 24.04 or a later release`;
+}
+
 /** Why this machine cannot run lab hosts, in one line with the fix; undefined if it can. */
 export function requirements(): string | undefined {
   if (process.platform !== "linux") return `lab hosts need Linux, this is ${process.platform}`;
   if (process.getuid?.() !== 0) return "lab hosts need root: run this with sudo";
   const missing = missingPackages();
   if (missing.length > 0) return `missing Debian packages: apt-get install ${missing.join(" ")}`;
+  const keys = keysTrouble(readFileSync(archiveKeys, "latin1"));
+  if (keys !== undefined) return keys;
   if (spawnSync("unshare", ["--net", "--mount", "--pid", "--fork", "true"]).status !== 0) {
     return "this machine does not let root make namespaces (a container without CAP_SYS_ADMIN?)";
   }
@@ -260,20 +280,26 @@ async function answer(lab: string, name: string, supply?: ChildProcess): Promise
   }
 }
 
-async function makeDisk(lab: string, name: string, pi: "0" | "1" | "card"): Promise<void> {
-  const { diskMb = 0 } = readSpec(lab, name);
-  const root = await rootFileSystem();
-  const key = `${sshKeyPath(lab)}.pub`;
-  await script("disk.sh", "make", hostFolder(lab, name), root, name, key, pi, String(diskMb), lab);
+/** Makes a host's disk unless it has one. Returns the root file system that lies below it. */
+async function makeDisk(lab: string, name: string, pi: "0" | "1" | "card"): Promise<string> {
+  const { diskMb, suite = "trixie" } = readSpec(lab, name);
+  const folder = hostFolder(lab, name);
+  const record = join(folder, "suite");
+  if (!existsSync(join(folder, "disk.complete"))) writeFileSync(record, suite);
+  // A disk fits only the release that it was made for. Labs up to 0.5.0 had Debian 12, and no record.
+  const made = existsSync(record) ? (readFileSync(record, "utf8") as Suite) : "bookworm";
+  const root = await rootFileSystem(made);
+  const size = diskMb === undefined ? `~${diskShare(folder, hostNames(lab).length)}` : `${diskMb}`;
+  await script("disk.sh", "make", folder, root, name, `${sshKeyPath(lab)}.pub`, pi, size, lab);
+  return root;
 }
 
 /** Boots a host and waits until it is reachable by SSH. Its disk is unchanged. */
 export async function boot(lab: string, name: string): Promise<LabHost> {
   const spec = readSpec(lab, name);
   const folder = hostFolder(lab, name);
-  const root = await rootFileSystem();
   const pi = spec.pi === true ? "1" : "0";
-  await makeDisk(lab, name, pi);
+  const root = await makeDisk(lab, name, pi);
   let supply: ChildProcess | undefined;
   if (firstProcess(lab, name) === undefined) {
     const log = openSync(join(folder, "console.log"), "a", 0o600);
@@ -299,7 +325,6 @@ export async function up(
 ): Promise<LabHost[]> {
   addSystemFolders();
   await prepareKernel(log);
-  await rootFileSystem();
   const keys = join(labFolder(lab), "ssh");
   mkdirSync(keys, { recursive: true, mode: 0o700 });
   await outputOf("flock", [keys, join(scripts, "network.sh"), "up", lab]);

@@ -121,13 +121,16 @@ const everywhere =
 /** Disables add-ons whose images cannot be pulled. For servers only: agents reject this setting. */
 const withoutImages = "disable+: [coredns, metrics-server, local-storage]\n";
 
+/** In a container, runc may not lower a process's `oom_score_adj`, and no pod would start. */
+const inContainer = '[plugins."io.containerd.cri.v1.runtime"]\nrestrict_oom_score_adj = true\n';
+
 /** Contains the lab's drop-ins for k3s. Uninstalling k3s or Bramble does not remove it. */
 const dropIns = "/usr/lib/bramble-lab";
 
 /**
  * Prepares lab hosts for a real k3s. systemd copies the drop-ins for k3s and containerd
- * (`containerd-drop-in.toml` in the air-gap directory) each time k3s starts, so a blank host stays
- * blank until then.
+ * each time k3s starts, so a blank host stays blank until then. A file `containerd-drop-in.toml` in the
+ * air-gap directory takes the place of the lab's own.
  *
  * @param images whether nodes can pull images. Default: false.
  */
@@ -138,7 +141,7 @@ export async function prepareForRealK3s(
   images = false,
 ): Promise<void> {
   const toml = join(directory, "containerd-drop-in.toml");
-  const runtime = existsSync(toml) ? readFileSync(toml, "utf8") : "";
+  const runtime = existsSync(toml) ? readFileSync(toml, "utf8") : inContainer;
   const hasImages =
     images || readdirSync(directory).some((name) => name.startsWith("k3s-airgap-images-"));
   const texts = {

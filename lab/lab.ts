@@ -2,13 +2,15 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { readStackConfig } from "../operations/lib/stackFile/read";
 import { accessOf, refuseWithoutState, choose, keepChoices, type LabOptions } from "./choices";
-import { labFolder } from "./folders";
+import { checkDisk, neededDisk } from "./disk";
+import { cacheFolder, labFolder } from "./folders";
 import { fullPrograms } from "./full/programs";
 import { startReceiver } from "./full/receiver";
 import { builtPrograms } from "./goModules";
 import {
   connectUplink,
   down,
+  hostNames,
   installMissingPackages,
   leftovers,
   requirements,
@@ -102,15 +104,19 @@ export async function labUp(
   const oneServer = hasOneServer(lab, options.oneServer);
   if (process.platform !== "linux") refuse(requirements());
   const access = await accessOf(options, print, lab);
+  const kind = {
+    small: oneServer === true,
+    ownImages: (access.offline ?? access.standIn) !== undefined,
+    full: options.full === true,
+  };
   // A lab that runs has its memory already.
   if (options.isForUser && !options.ignoreMemory && running(lab).length === 0) {
-    const kind = {
-      small: oneServer === true,
-      ownImages: (access.offline ?? access.standIn) !== undefined,
-      full: options.full === true,
-    };
     const warning = checkMemory(kind, machineMemory());
     if (warning !== undefined) print(warning);
+  }
+  if (options.isForUser && hostNames(lab).length === 0) {
+    const isBuilt = kind.ownImages && existsSync(toolsFolder());
+    checkDisk(neededDisk(kind, isBuilt), { cache: cacheFolder(), hosts: labFolder(lab) });
   }
   await installMissingPackages(print);
   refuse(requirements());
@@ -165,7 +171,7 @@ export async function labUp(
     ownImages || chartsFolder
       ? buildMirror(chartsFolder, ownImages, full)
       : Promise.resolve(options.mirror),
-    timed("root file system", rootFileSystem),
+    timed("root file system", () => rootFileSystem()),
     choices.engine === "official"
       ? timed("Pulumi", () => installEngine("official"))
       : Promise.resolve(),

@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
-# Fills a folder from the packages of Debian 12, or of the release that DEBIAN_SUITE names.
+# Fills a folder from the packages of the release of Debian that DEBIAN_SUITE names.
 # Usage: debian.sh TARGET MIRROR OPTION...      options as of mmdebstrap
 set -euo pipefail
 
 target=${1:?target folder}
 mirror=${2:?mirror}
-suite=${DEBIAN_SUITE:-bookworm}
+suite=${DEBIAN_SUITE:?release of Debian}
 shift 2
 
 # The machine's own apt may know a proxy, or a mirror frozen in time: pass that on.

@@ -6,7 +6,7 @@
 #          KEY        file with the public key that both users accept
 #          PI         1: with the boot files of a Raspberry Pi, 0: without, card: as 1, but all that
 #                     makes it this host is up to cloud-init and what is written to its boot files
-#          MEGABYTES  size of the disk, 0: as much as the machine has free
+#          MEGABYTES  size of the disk; after a ~, a folder without a limit will do where no image can be had
 #          LAB        the lab, whose end also ends this script
 #        disk.sh check FOLDER   exit 0 when the disk is there, 1 when it must be made
 set -euo pipefail
@@ -94,9 +94,8 @@ case $verb in
     rm -rf --one-file-system "$disk" "$disk.img"
     mkdir -p "$disk"
     # Only a file system of its own can lose what was not synced; see cut.sh.
-    if ((megabytes > 0)) || { [[ $pi != card ]] && losetup --find &>/dev/null; }; then
-      ((megabytes > 0)) || megabytes=$(($(df --output=avail --block-size=1M "$folder" | tail -n 1)))
-      truncate -s "${megabytes}M" "$disk.img"
+    if [[ $megabytes != '~'* ]] || { [[ $pi != card ]] && losetup --find &>/dev/null; }; then
+      truncate -s "${megabytes#\~}M" "$disk.img"
       mkfs.ext4 -q -m 0 -E lazy_itable_init,lazy_journal_init "$disk.img"
       # In a mount namespace of its own, so that the mount ends with the script.
       unshare --mount --propagation private \

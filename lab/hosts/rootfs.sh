@@ -2,11 +2,13 @@
 # Builds the Debian root that every lab host has as its read-only lower layer.
 # Usage: rootfs.sh build TARGET [MIRROR]     builds TARGET unless it is there; the result appears at once
 #        rootfs.sh check TARGET              exit 0 when TARGET is there, 1 when it must be built
+# DEBIAN_SUITE names the release.
 set -euo pipefail
 
 verb=${1:?build or check}
 target=${2:?target folder}
 mirror=${3:-http://deb.debian.org}
+suite=${DEBIAN_SUITE:?release of Debian}
 here=$(dirname "$(readlink -f "$0")")
 
 if [[ -d $target ]]; then
@@ -23,12 +25,13 @@ packages=(
   podman netavark aardvark-dns apache2-utils busybox-static age rclone docker-registry
   nut-client nut-server
   # What edge hosts may have; all are off.
-  ufw firewalld tinyproxy-bin
+  ufw tinyproxy-bin
   # A real k3s brings its own; the stand-in uses Debian's.
   runc containernetworking-plugins ipset
-  # For hosts that boot from a card. Scripts must not need the Python that comes with them.
-  cloud-init
 )
+# Debian 13 cannot have both cloud-init and firewalld. Hosts that boot from a card need the first, and
+# scripts must not need the Python that comes with either.
+if [[ $suite == bookworm ]]; then packages+=(firewalld); else packages+=(cloud-init linux-sysctl-defaults); fi
 include=$(IFS=,; echo "${packages[*]}")
 
 mkdir -p "$(dirname "$target")"
@@ -62,15 +65,14 @@ HostKey /etc/ssh/ssh_host_ecdsa_key
 UseDNS no
 CONFIG
 
-# Debian 12's Podman is too old for Quadlet units; what turns them into services also runs here.
-chroot "$root" sh -e <<'QUADLET'
-cd /tmp
-grep updates -v /etc/apt/sources.list | sed 's/bookworm/trixie/' >next.list
-apt-get -qq -o Dir::Etc::SourceList=/tmp/next.list update
-apt-get -qq -o Dir::Etc::SourceList=/tmp/next.list download podman
-dpkg-deb --fsys-tarfile podman_*.deb | tar -x -C / ./usr/libexec/podman/quadlet ./usr/lib/systemd/system-generators
-rm -r podman_*.deb next.list /var/lib/apt/lists/*
-QUADLET
+# The images of Debian 13 and of Raspberry Pi OS list apt's sources in the newer format.
+if [[ $suite != bookworm ]]; then
+  while read -r _ uri name components; do
+    printf 'Types: deb\nURIs: %s\nSuites: %s\nComponents: %s\nSigned-By: %s\n\n' \
+      "$uri" "$name" "$components" /usr/share/keyrings/debian-archive-keyring.gpg
+  done < <(grep ^deb "$root/etc/apt/sources.list") >"$root/etc/apt/sources.list.d/debian.sources"
+  rm "$root/etc/apt/sources.list"
+fi
 
 # The lab's registry answers for Docker Hub, where it runs.
 printf '[[registry]]\nlocation = "docker.io"\n[[registry.mirror]]\nlocation = "10.77.0.1:5000"\ninsecure = true\n' \
@@ -89,8 +91,12 @@ for unit in \
   ln -sf /dev/null "$root/etc/systemd/system/$unit"
 done
 ln -sf /lib/systemd/system/multi-user.target "$root/etc/systemd/system/default.target"
-chroot "$root" systemctl --quiet disable firewalld.service ufw.service
-touch "$root/etc/cloud/cloud-init.disabled"
+chroot "$root" systemctl --quiet disable ufw.service
+if [[ $suite == bookworm ]]; then
+  chroot "$root" systemctl --quiet disable firewalld.service
+else
+  touch "$root/etc/cloud/cloud-init.disabled"
+fi
 
 # Scheduled backups would come in the midst of whatever is tried at half past.
 mkdir -p "$root/etc/systemd/system/bramble-snapshot.timer.d"

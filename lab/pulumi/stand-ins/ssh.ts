@@ -59,7 +59,7 @@ export function runOnHost(
     const options = [
       ...["-F", "/dev/null", ...endOptions(target, knownHosts, identity)],
       ...proxyOptions(proxy, knownHosts, identity),
-      // What the real provider agrees on with Debian 12; OpenSSH's own choice costs far more CPU.
+      // What the real provider agrees on with OpenSSH; OpenSSH's own choice costs far more CPU.
       ...["-o", "KexAlgorithms=curve25519-sha256"],
       ...["-o", `Port=${port}`],
     ];

@@ -13,11 +13,12 @@ import { eventually } from "../support/eventually";
 import { inTurn } from "../support/order";
 import { asRoot, blankHosts, inApp, kubectl, lab, podsOf, type Stack, tryRoot } from "./stack";
 
+// The one story with Debian 12, here in a cluster with Debian 13. Only that root has firewalld.
 const specs = [
   { name: "hub", address: "10.77.0.11" },
-  { name: "desk", address: "10.77.0.12" },
+  { name: "desk", address: "10.77.0.12", suite: "bookworm" },
   { name: "cabin", address: "10.77.1.21" },
-];
+] as const;
 
 const sudoPassword = `it's $(${canary("sudoPassword")}) \\n`;
 const proxyPassword = canary("proxyLogin").replaceAll(/\W/g, "");
