@@ -31,6 +31,7 @@ fi
 mount -t tmpfs -o mode=755,noexec tmpfs "$root/run"
 mkdir -p "$root"/run/{lock,systemd/system,stand-in/units}
 touch "$root/run/stand-in/calls"
+[[ $# -eq 2 ]] || mount --mkdir --bind "$(dirname "$3")" "$root/run/images"
 
 # Puts a plain file in the place of one of the kernel. Usage: replace PATH TEXT
 replace() {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { mkdirSync, readFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import { type Loss, losses } from "../../../../lab/hosts";
 import { withFolder } from "../../../support/folders";
@@ -28,16 +28,21 @@ export interface Work {
   readonly other?: { host: Host; reset: () => void; state: () => string };
 }
 
+/** A cut comes before this line of a script runs for the `count`th time. */
 interface Step {
-  readonly command: number;
-  /** The cut comes before this line of a script runs for the `count`th time. Without it: after the command. */
-  readonly at?: { readonly key: string; readonly count: number };
+  readonly key: string;
+  readonly count: number;
 }
+
+const atEnd: Step = { key: "the end", count: 1 };
+
+/** The kernel writes unsynced data after half a minute, so one pass must not make many more copies. */
+const copiesInPass = 30;
 
 /** These change what no listing of files shows. */
 const unseen = /^\S+ (sync |.*kubectl (create|patch|delete) |.*sftp )/;
 
-function stepsOf(command: number, trace: string): Step[] {
+function stepsOf(trace: string): Step[] {
   const counts = new Map<string, number>();
   let previous = "";
   const steps = trace
@@ -49,9 +54,9 @@ function stepsOf(command: number, trace: string): Step[] {
       counts.set(key, count);
       const isStep = index > 0 && (line.startsWith("changed") || unseen.test(previous));
       previous = key;
-      return isStep ? [{ command, at: { key, count } }] : [];
+      return isStep ? [{ key, count }] : [];
     });
-  return [...steps, { command }];
+  return [...steps, atEnd];
 }
 
 /** Kind, mode, owner and content of all files that the host has written, by path. */
@@ -68,13 +73,16 @@ function filesOf(host: Host, { varying }: Work): Record<string, string> {
 
 const shell = (command: string) => `export PATH=$PATH:/usr/local/lib/bramble\n${command}`;
 
-function traced(host: Host, command: string, at?: Step["at"]) {
-  host.sh(
-    `rm -rf /run/cut; mkdir /run/cut; cd /run/cut; cat >step.sh; touch files trace`,
-    readFileSync(join(__dirname, "step.sh"), "utf8"),
-  );
-  if (at) host.write("/run/cut/at", `${at.count}\n${at.key}\n`);
-  return host.try(shell(`export BASH_ENV=/run/cut/step.sh\n${command}`));
+/** Runs a command with step.sh. With `cuts`, the disks are copied at those steps. */
+function traced(host: Host, command: string, cuts?: { loss: Loss; steps: readonly Step[] }) {
+  host.sh("rm -rf /run/cut; mkdir /run/cut; cd /run/cut; touch files trace");
+  for (const name of ["step.sh", "copy.sh"])
+    host.write(`/run/cut/${name}`, readFileSync(join(__dirname, name), "utf8"));
+  const run = `echo $$ >/run/cut/top; export BASH_ENV=/run/cut/step.sh\n${command}`;
+  if (!cuts) return host.try(shell(run));
+  host.write("/run/cut/loss", cuts.loss);
+  host.write("/run/cut/wanted", cuts.steps.map(({ key, count }) => `${count} ${key}\n`).join(""));
+  return host.try(shell(`${run}\nbash /run/cut/copy.sh '${atEnd.key}'`));
 }
 
 /** The two disks of a host, which can be put back as they were saved. */
@@ -104,13 +112,22 @@ function disks(folder: string, work: Work) {
     copy(".saved", "");
     work.other?.reset();
   };
-  return { powered, save, reset };
+  /** Puts in the copies of a pass's step, counted from 1. False if the pass has not reached it. */
+  const insert = (step: number) => {
+    if (!images.every((image) => existsSync(`${image}.${step}`))) return false;
+    for (const image of images) renameSync(`${image}.${step}`, image);
+    return true;
+  };
+  return { powered, save, reset, insert };
 }
 
-/** Cuts the power after each step of a work that writes or syncs, once for each kind of loss. */
+/**
+ * Cuts the power after each step of a work that writes or syncs, once for each kind of loss. A pass copies
+ * the disks at many steps, and a host then boots from each copy and goes on.
+ */
 export function cutAtEveryStep(work: Work): Promise<void> {
   return withFolder(async (folder) => {
-    const { powered, save, reset } = disks(folder, work);
+    const { powered, save, reset, insert } = disks(folder, work);
     await powered("journal", (host) => {
       installScripts(host);
       work.before(host);
@@ -122,22 +139,15 @@ export function cutAtEveryStep(work: Work): Promise<void> {
     const steps = await powered("journal", (host) => {
       work.boot?.(host);
       states.push(filesOf(host, work));
-      const found = work.commands.flatMap((command, index) => {
+      const found = work.commands.map((command) => {
         succeeded(traced(host, command), command);
         states.push(filesOf(host, work));
-        return stepsOf(index, host.read("/run/cut/trace"));
+        return stepsOf(host.read("/run/cut/trace"));
       });
       work.afterAll?.(host);
       return found;
     });
 
-    const runUntil = (host: Host, { command, at }: Step) => {
-      work.boot?.(host);
-      for (const earlier of work.commands.slice(0, command + (at ? 0 : 1))) host.sh(shell(earlier));
-      if (!at) return;
-      const { stderr } = traced(host, work.commands[command] ?? "", at);
-      assert.ok(host.exists("/run/cut/reached"), `the step is not reached: ${stderr}`);
-    };
     const tried = new Set<string>();
     const goOn = (host: Host, recorded: number) => {
       // Many cuts leave the same disks.
@@ -162,23 +172,32 @@ export function cutAtEveryStep(work: Work): Promise<void> {
     };
 
     const failures: string[] = [];
-    for (const step of steps) {
-      for (const loss of losses) {
-        reset();
+    const cutAt = async (command: number, loss: Loss, some: readonly Step[]) => {
+      reset();
+      const { stderr } = await powered(loss, (host) => {
+        work.boot?.(host);
+        for (const earlier of work.commands.slice(0, command)) host.sh(shell(earlier));
+        return traced(host, work.commands[command] ?? "", { loss, steps: some });
+      });
+      for (const [index, step] of some.entries()) {
         try {
+          assert.ok(insert(index + 1), `the step is not reached: ${stderr}`);
           await powered(loss, (host) => {
-            runUntil(host, step);
-          });
-          await powered(loss, (host) => {
-            goOn(host, step.command + (step.at ? 0 : 1));
+            goOn(host, command + (step === atEnd ? 1 : 0));
           });
         } catch (error) {
-          const where = step.at ? `before ${step.at.key} (${step.at.count})` : "at its end";
-          failures.push(`command ${step.command + 1}, ${loss} lost ${where}: ${String(error)}`);
+          const where = `before ${step.key} (${step.count})`;
+          failures.push(`command ${command + 1}, ${loss} lost ${where}: ${String(error)}`);
         }
       }
-    }
-    const made = steps.length * losses.length;
+    };
+    // What another host holds cannot be copied, so each of its steps needs a pass.
+    const size = work.other ? 1 : copiesInPass;
+    for (const [command, all] of steps.entries())
+      for (const loss of losses)
+        for (let first = 0; first < all.length; first += size)
+          await cutAt(command, loss, all.slice(first, first + size));
+    const made = steps.flat().length * losses.length;
     console.log(`      ${made} cuts, ${made - failures.length} survived`);
     assert.ok(failures.length === 0, failures.map((text) => text.slice(0, 900)).join("\n"));
   });

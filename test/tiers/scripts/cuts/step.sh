@@ -1,13 +1,13 @@
 # shellcheck shell=bash
-# Read by each bash on a throw-away host, through BASH_ENV. Without /run/cut/at it notes each command that
-# may write, and whether anything has changed before it. With it, it ends all processes at that command.
+# Read by each bash on a throw-away host, through BASH_ENV. Without /run/cut/wanted it notes each command
+# that may write, and whether anything has changed before it. With it, copy.sh copies the disks at those commands.
 
 # Stand-ins are other programs.
 [[ $0 != /usr/local/*bin/* && $0 != /run/* && $0 != /var/lib/dpkg/* ]] || return 0
-[[ ! -e /run/cut/at ]] || { read -r cut_count && read -r cut_at; } </run/cut/at
+[[ ! -e /run/cut/wanted ]] || cut_wanted=$(</run/cut/wanted)
 
 at_step() {
-  local key="${BASH_SOURCE[1]:-bash}:${BASH_LINENO[0]} ${1%%$'\n'*}" now seen verdict=changed
+  local key="${BASH_SOURCE[1]:-bash}:${BASH_LINENO[0]} ${1%%$'\n'*}" now verdict=changed
   case $1 in
     # A process substitution that outlived its reader would take that reader's changes for steps of its own,
     # and the next run might not reach them.
@@ -19,11 +19,8 @@ at_step() {
     '[['* | '(('* | local\ * | readonly\ * | return* | say\ * | printf\ * | shift* | for\ * | case\ *) return 0 ;;
     *) ! declare -F -- "${1%% *}" &>/dev/null || return 0 ;;
   esac
-  if [[ -n ${cut_at:-} ]]; then
-    [[ $key == "$cut_at" ]] || return 0
-    echo >>/run/cut/seen
-    mapfile seen </run/cut/seen
-    [[ ${#seen[@]} -lt $cut_count ]] || { : >/run/cut/reached && kill -KILL -1 "$BASHPID"; }
+  if [[ -n ${cut_wanted:-} ]]; then
+    [[ $cut_wanted != *" $key"* ]] || flock /run/cut/lock bash /run/cut/copy.sh "$key" </dev/null >&2
     return 0
   fi
   # etcd writes all the time.
