@@ -27,7 +27,7 @@ function roomAt(folder: string): Room {
 export function neededDisk({ small, ownImages, full }: LabKind, isBuilt: boolean): Places<number> {
   const programs = ownImages ? 10 : 2;
   return {
-    cache: (isBuilt ? 0 : programs) + (ownImages && full ? 8 : 0),
+    cache: (isBuilt ? 0 : programs) + (ownImages && full ? 10 : 0),
     hosts: (small ? 2 : 4) * (ownImages ? 2 : 4),
   };
 }

@@ -92,15 +92,11 @@ function followBuild(progress: Progress, otherSeconds: number): void {
   });
 }
 
-/**
- * Creates a lab, or the missing parts of it; returns the exit code.
- *
- * @param program the module that Pulumi runs. Default: that of this checkout.
- */
-export async function labUp(
-  { name: lab, ...options }: LabOptions & { readonly name: string },
-  program?: string,
-): Promise<number> {
+/** Creates a lab, or the missing parts of it; returns the exit code. */
+export async function labUp({
+  name: lab,
+  ...options
+}: LabOptions & { readonly name: string }): Promise<number> {
   const oneServer = hasOneServer(lab, options.oneServer);
   if (process.platform !== "linux") refuse(requirements());
   const access = await accessOf(options, print, lab);
@@ -214,7 +210,6 @@ export async function labUp(
     phases,
     overrides,
     done,
-    program,
     keepEdits: options.isForUser && oneServer,
   };
   return runInside(lab, runNode("run.ts", "up", JSON.stringify(request)));

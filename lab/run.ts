@@ -29,7 +29,6 @@ export interface LabRequest {
   readonly done: readonly string[];
   readonly overrides: LabOverrides;
   /** See `configureStack`. */
-  readonly program: string | undefined;
   readonly keepEdits?: boolean | undefined;
 }
 
@@ -155,7 +154,7 @@ async function up(request: LabRequest): Promise<number> {
     await configureStack(
       stack,
       labConfig(overrides, sshKeyPath(lab)),
-      request.program,
+      undefined,
       request.keepEdits,
     );
     const changes = [...request.done, ...(await deploy(stack, progress))];
