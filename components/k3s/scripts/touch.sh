@@ -73,7 +73,7 @@ may_stop() {
     if [[ $health == healthy ]]; then others=$((others + 1)); else ill="$ill $node"; fi
   done < <(known_members)
   [[ $voters -gt 0 ]] ||
-    fail "etcd on this server does not list its members, so it is unknown whether the others are a majority: see 'sudo journalctl -u k3s'; if you cannot fix it, run 'sudo systemctl stop k3s' and try again"
+    fail "etcd on this server does not list its members, so it is unknown whether the others are a majority: if they are off, switch them on again, or $restore_path; otherwise see 'sudo journalctl -u k3s', and if you cannot fix it, run 'sudo systemctl stop k3s' and try again"
   [[ $voters -eq 1 ]] && return 0
   if [[ $voters -eq 2 ]]; then
     [[ $others -eq 1 ]] && return 0

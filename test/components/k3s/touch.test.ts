@@ -173,7 +173,8 @@ describe("may_stop", () => {
   it("refuses when nobody can tell the members", () => {
     const { code, stderr } = run("known_members() { :; }\nmay_stop");
     assert.equal(code, 1);
-    assert.match(stderr, /etcd on this server does not list its members/);
+    // k3s ends on a leader that loses its majority, so this is also how a lost quorum looks.
+    assert.match(stderr, /etcd on this server does not list its members.*restore\.md/);
   });
 });
 
