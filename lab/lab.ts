@@ -95,8 +95,9 @@ function followBuild(progress: Progress, otherSeconds: number): void {
 /** Creates a lab, or the missing parts of it; returns the exit code. */
 export async function labUp({
   name: lab,
+  settings,
   ...options
-}: LabOptions & { readonly name: string }): Promise<number> {
+}: LabOptions & { readonly name: string } & Pick<LabOverrides, "settings">): Promise<number> {
   const oneServer = hasOneServer(lab, options.oneServer);
   if (process.platform !== "linux") refuse(requirements());
   const access = await accessOf(options, print, lab);
@@ -110,10 +111,6 @@ export async function labUp({
     const warning = checkMemory(kind, machineMemory());
     if (warning !== undefined) print(warning);
   }
-  if (options.isForUser && hostNames(lab).length === 0) {
-    const isBuilt = kind.ownImages && existsSync(toolsFolder());
-    checkDisk(neededDisk(kind, isBuilt), { cache: cacheFolder(), hosts: labFolder(lab) });
-  }
   await installMissingPackages(print);
   refuse(requirements());
   const started = Date.now();
@@ -124,6 +121,10 @@ export async function labUp({
   const missing = compiles ? standinRequirements() : undefined;
   // Whoever has internet access should fix that, and not install compilers.
   refuse(missing && choices.offline ? `${choices.offline}; ${missing}` : missing);
+  if (options.isForUser && hostNames(lab).length === 0) {
+    const isBuilt = kind.ownImages && existsSync(toolsFolder());
+    checkDisk(neededDisk(kind, isBuilt), { cache: cacheFolder(), hosts: labFolder(lab) });
+  }
   refuseWithoutState(lab);
   lock(lab);
   if (options.isForUser) placeStack(lab);
@@ -208,7 +209,7 @@ export async function labUp({
     started,
     expectedSeconds,
     phases,
-    overrides,
+    overrides: { ...overrides, settings },
     done,
     keepEdits: options.isForUser && oneServer,
   };

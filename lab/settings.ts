@@ -37,6 +37,8 @@ export interface LabOverrides {
   readonly registry?: string | undefined;
   /** Leaves out the other servers and the media stack. */
   readonly oneServer?: true | undefined;
+  /** More settings by section, which spare a test a second run of Pulumi. */
+  readonly settings?: Fields | undefined;
 }
 
 type Fields = Record<string, unknown>;
@@ -142,7 +144,7 @@ export function labConfig(overrides: LabOverrides, sshKeyFile: string): InProces
     ...(oneServer && { media: off }),
     ...(oneServer && workloads === "all" && { platform: largeParts }),
   };
-  const wanted = mergeValues(values, changes[workloads]);
+  const wanted = mergeValues(mergeValues(values, changes[workloads]), overrides.settings ?? {});
   const before = Object.fromEntries(
     Object.keys(wanted).map((name) => [name, parsed(config, name)]),
   );
