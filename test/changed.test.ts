@@ -7,8 +7,9 @@ import { withFolder } from "./support/folders";
 import { claimOf, needsClaim, slotsFor } from "./tiers/changed";
 import { claims } from "./tiers/claims";
 import { changedPaths, recentPaths } from "./tiers/history";
+import { releaseSlots } from "./tiers/release";
 import { type Slot, slots, slotsNamed } from "./tiers/slots";
-import { choose, plannedMinutes, plannedRuns } from "./tiers/turns";
+import { choose, plannedMinutes } from "./tiers/turns";
 
 const namesOf = (some: readonly Slot[]) => some.map(({ name }) => name);
 const namesFor = (...paths: string[]) => namesOf(slotsFor(paths));
@@ -74,16 +75,18 @@ describe("the slots of a change", () => {
 
 describe("the choice of .ci/run", () => {
   it("has the change first, and names what does not fit", () => {
-    const wanted = ["access", "plans", "core", "traffic"].flatMap(slotsNamed);
+    const wanted = ["access", "plans", "lost-data", "core", "traffic"].flatMap(slotsNamed);
     const { concerned, inTurn, leftOut } = choose(wanted, 0);
-    assert.deepEqual([concerned, leftOut].map(namesOf), [["access", "traffic"], ["core"]]);
+    assert.deepEqual([concerned, leftOut].map(namesOf), [
+      ["access", "lost-data", "traffic"],
+      ["core"],
+    ]);
     assert.notEqual(inTurn.length, 0);
   });
 
-  it("has the whole turn if the change needs no slot", () => {
-    const runs = plannedRuns();
-    for (const [turn, run] of runs.entries())
-      assert.deepEqual(choose([], runs.length + turn).inTurn.slice(0, run.length), run);
+  it("fills its time from the set for a release, and has each of its slots in turn", () => {
+    const taken = releaseSlots.flatMap((_, commits) => choose([], commits).inTurn);
+    assert.deepEqual(new Set(taken), new Set(releaseSlots));
   });
 
   it("fits in 75 minutes for a change of any part, and leaves out nothing that would fit", () => {

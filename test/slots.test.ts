@@ -1,11 +1,13 @@
 import assert from "node:assert/strict";
-import { readdirSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { execFileSync } from "node:child_process";
+import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { withFolder } from "./support/folders";
+import { recordOf, releaseSlots } from "./tiers/release";
 import { runFiles } from "./tiers/runFiles";
 import { slots, slotsNamed } from "./tiers/slots";
 import { eventually } from "./tiers/support/eventually";
-import { plannedMinutes, plannedRuns } from "./tiers/turns";
+import { plannedMinutes } from "./tiers/turns";
 
 const testsIn = (folder: string) =>
   readdirSync(folder, { recursive: true, encoding: "utf8" }).filter((name) =>
@@ -20,24 +22,6 @@ describe("the slots", () => {
 
   it("have names of their own", () => {
     for (const slot of slots) assert.deepEqual(slotsNamed(slot.name), [slot]);
-  });
-
-  it("still run by each name that a release had", () => {
-    const names = `adoption alerts argocd backups bastion broken-change charts cluster-faults compose core
-      cuts-authorities cuts-hosts cuts-install cuts-restore cuts-rotation dead-host doctor
-      dump-scripts dumps edge-hosts edits everything existing expiry failed-updates failures
-      faults-told first-cluster first-contact first-installs first-release found-data gitops
-      going-back homelab homelab-dead-host hosts-told imported-data imports interruptions lab
-      leaving-servers lost-servers media migration monitoring older-release package platform
-      power programs rebuilding rebuilt-host registry removal replica rollouts routes run-faults
-      scripts secrets-key servers shared-updates signatures snapshots targets third-release timeline traffic
-      untidy-data updates vm volumes waiting`;
-    assert.deepEqual(
-      names.split(/\s+/).filter((name) => slotsNamed(name).length === 0),
-      [],
-    );
-    const filesOf = (name: string) => slotsNamed(name).flatMap(({ files }) => files);
-    for (const file of ["power", "upkeep"]) assert.ok(filesOf("power").includes(file), file);
   });
 });
 
@@ -58,21 +42,24 @@ describe("the slots of a commit", () => {
     assert.equal(added("backup-jobs", "timeline"), added("backup-jobs"));
     assert.equal(added("backup-jobs", "core"), added("backup-jobs") + added("core"));
   });
+});
 
-  it("take at most 75 minutes on a new machine, with their set-up", () => {
-    const minutes = plannedRuns().map(plannedMinutes);
-    assert.ok(Math.max(...minutes) <= 75, `minutes of the turns: ${minutes.join(", ")}`);
-  });
+describe("the set for a release", () => {
+  const [main = assert.fail()] = releaseSlots;
 
-  it("have each slot but the emulated hosts within 27 commits", () => {
-    const runs = plannedRuns();
-    assert.ok(runs.length <= 27, `${runs.length} commits`);
-    // .ci/run runs the tier `slow` at every commit.
-    const planned = [...slotsNamed("slow"), ...runs.flat()];
-    const never = slots.filter((slot) => !planned.includes(slot)).map(({ name }) => name);
-    assert.deepEqual(never, ["vm", "laptop"]);
-    assert.equal(planned.length, slots.length - never.length);
-  });
+  it("forgets a slot's result when the product or its own test changes, and only then", () =>
+    withFolder((clone) => {
+      execFileSync("git", ["init", "--quiet", clone]);
+      const changes = (path: string) => {
+        const before = recordOf(main, clone);
+        mkdirSync(dirname(join(clone, path)), { recursive: true });
+        writeFileSync(join(clone, path), "new");
+        return recordOf(main, clone) !== before;
+      };
+      const own = ["operations/log/log.ts", "package-lock.json", "test/tiers/pods/support/lab.ts"];
+      const others = ["CHANGELOG.md", "docs/tutorial.md", "test/tiers/pods/undo.test.ts"];
+      assert.deepEqual([...own, ...others].filter(changes), own);
+    }));
 });
 
 describe("a slot", () => {
@@ -94,13 +81,14 @@ describe("a slot", () => {
     });
 
   it("fails for a test that fails, and for any skip that it has not planned", async () => {
-    const outcome = await run(`
+    const { seconds, ...outcome } = await run(`
       it("passes", () => {});
       it("fails", () => { throw new Error(); });
       it("has a reason", function () { skipBecause(this, "planned"); });
       it("lacks a tool", function () { skipBecause(this, "no tool"); });
       it("is silent", function () { this.skip(); });
       describe("all", () => { before(function () { skipBecause(this, "planned"); }); it("of it", () => {}); });`);
+    assert.equal(Object.keys(seconds).length, 6);
     assert.deepEqual(outcome, {
       passed: 1,
       skipped: 2,

@@ -36,6 +36,12 @@ function slotsOf(path: string): Slot[] {
   return slots.filter((slot) => testCodeOf(slot).has(path)).sort((a, b) => a.minutes - b.minutes);
 }
 
+/** Whether a slot's result may depend on a file: on all of the product, and on its own tests and pages. */
+export function decides(path: string, slot: Slot): boolean {
+  const isOwned = isTestCode(path) || /^(test\/tiers\/|docs\/|\.ci\/|\.github\/)|\.md$/.test(path);
+  return !isOwned || slotsOf(path).includes(slot);
+}
+
 /**
  * The slots that test some paths. The closest test of each path comes before the second of any, and
  * short slots come before long ones, so that a run with little time tests as much of a change as it can.

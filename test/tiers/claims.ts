@@ -1,12 +1,13 @@
 // Which slots test which part of the project.
 
-const releases = "core from-0916872 from-6031f2a from-16f079b from-3d67fa1 from-2ccd8a2";
+const releases =
+  "core from-7828f83 from-0916872 from-6031f2a from-16f079b from-3d67fa1 from-2ccd8a2";
 const dumps = "dump-scripts untidy-data backup-jobs dumps replica";
 const destinations = "destinations storage backup-jobs bucket";
 const snapshots = "host-scripts snapshots destinations cuts-restore going-back everything";
-const rotation = "first-cluster host-scripts cuts-rotation cuts-authorities expiry";
+const rotation = "rotations host-scripts cuts-rotation cuts-authorities expiry";
 const restores = "timeline stories updates undo replica tutorial";
-const monitoring = "alerts plans monitoring faults-told";
+const monitoring = "alerts plans whole-platform monitoring faults-told";
 const doors = "access plans traffic public household";
 
 /**
@@ -32,8 +33,9 @@ export const claims: Readonly<Record<string, string>> = {
   "components/alerting/": monitoring,
   "components/app/": "plans traffic edits imports core",
   "components/appNamespace/": "plans traffic core",
-  "components/backup/": `stories backup-jobs bucket keys lost-data everything ${releases}`,
-  "components/backup/changes/": "stories every-project every-step updates undo projects homelab",
+  "components/backup/": `stories backup-jobs bucket keys dead-host lost-data everything ${releases}`,
+  "components/backup/changes/":
+    "stories every-project every-step updates undo undo-cut projects homelab",
   "components/backup/container/": `backup-jobs full-volumes untidy-data timeline ${destinations} core`,
   "components/backup/container/dump": dumps,
   "components/backup/container/folder": "chores folder",
@@ -47,8 +49,9 @@ export const claims: Readonly<Record<string, string>> = {
   "components/backup/Keyring": "keys household everything core",
   "components/backup/keysFile": "keys household everything core",
   "components/backup/ownKeys": "keys everything core",
-  "components/backup/restorer/": "stories every-step lost-data everything replica undo core",
-  "components/backup/scripts/": "host-scripts lost-data homelab",
+  "components/backup/restorer/":
+    "stories every-step dead-host lost-data everything replica undo undo-cut core",
+  "components/backup/scripts/": "host-scripts dead-host lost-data homelab",
   "components/backup/Snapshots": snapshots,
   "components/capacity/": "plans",
   "components/cluster/": "stories slow-api existing core",
@@ -56,12 +59,12 @@ export const claims: Readonly<Record<string, string>> = {
   "components/cluster/rollout/": "stories edits updates home-dns",
   "components/dataChecks/": "stories replica lost-data existing",
   "components/engine/": "programs keys stories interruptions core",
-  "components/gitops/": "gitops plans stories monitoring",
+  "components/gitops/": "gitops plans stories whole-platform monitoring",
   "components/helm/": "edits plans existing core",
   "components/host/": "host-scripts first-contact upkeep edge-hosts cuts-hosts vm",
   "components/index.": "package programs",
   "components/ingress/": doors,
-  "components/k3s/": `first-cluster servers cluster-faults run-faults expiry ${releases}`,
+  "components/k3s/": `first-cluster servers rotations cluster-faults run-faults expiry ${releases}`,
   "components/k3s/K3sRotation": rotation,
   "components/k3s/signedImages": "signatures host-scripts",
   "components/k3s/scripts/":
@@ -79,12 +82,12 @@ export const claims: Readonly<Record<string, string>> = {
   "components/k3s/scripts/store": "host-scripts cuts-store edge-hosts",
   "components/k3s/scripts/tokens": rotation,
   "components/k3s/scripts/updates": "host-scripts stories upkeep",
-  "components/media/": "media plans adoption core",
+  "components/media/": "media plans adoption whole-platform core",
   "components/namespace/": "plans existing traffic",
   "components/ops/": "plans alerts home-dns monitoring",
   "components/ownApps/": "plans traffic imports household edits core",
   "components/platform/": "plans existing core",
-  "components/platform/argocd/": "plans gitops monitoring",
+  "components/platform/argocd/": "plans gitops whole-platform monitoring",
   "components/platform/cert-manager/": "keys access plans household",
   "components/platform/login/": "access plans",
   "components/platform/mariadb/": "plans imports",
@@ -138,7 +141,7 @@ export const claims: Readonly<Record<string, string>> = {
   "operations/log/": "host-scripts",
   "operations/migrate/": "from-2ccd8a2",
   "operations/plan/": "plans programs",
-  "operations/secrets/": "stories keys first-cluster",
+  "operations/secrets/": "stories keys rotations",
 
   "policy/": "plans programs",
   "stacks/": `plans stories existing ${releases}`,
@@ -154,7 +157,7 @@ export const claims: Readonly<Record<string, string>> = {
 
   "lab/": "lab traffic tutorial laptop",
   "lab/alertTools": "alerts",
-  "lab/full/": "monitoring",
+  "lab/full/": "whole-platform monitoring",
   "lab/images/": "traffic tutorial imports homelab",
   "lab/k3s-standin/": "lab first-cluster traffic laptop",
   "lab/pulumi/": "programs servers",

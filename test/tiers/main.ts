@@ -6,16 +6,19 @@ import { renderTable } from "../../operations/lib/table";
 import { runMain } from "../../operations/lib/terminal";
 import { slotsFor } from "./changed";
 import { changedPaths, commitCount, recentPaths } from "./history";
-import { type Outcome, runFiles } from "./runFiles";
+import { recordOf, releaseSlots, remember, remembered, type Row } from "./release";
+import { runFiles } from "./runFiles";
 import { type Slot, slots, slotsNamed } from "./slots";
 import { type Tier, tiers } from "./tiers";
 import { allowedMinutes, choose, longestFirst, needsLab } from "./turns";
 
 const usage = `usage: npm run tier -- <tier or slot>... [--grep TEXT] [--keep]
+  release             the slots that must pass before a release, but for those that have passed
+                      with the present sources
   all                 every slot
   changed [REVISION]  the slots that test what has changed since REVISION. Default: what is not
                       committed or not pushed, or else the last commit
-  chosen [REVISION]   as many of those as fit in a run of .ci/run, and others in turn
+  chosen [REVISION]   as many of those as fit in a run of .ci/run, and others of release
   --list              prints their names, and runs nothing
   --prepare           builds the programs that they need, and runs nothing
   --grep              only tests whose name holds TEXT; may be repeated
@@ -26,7 +29,7 @@ slots: ${slots.map(({ name }) => name).join(" ")}`;
 /** Minutes after which a step counts as hung. Far more than it takes: this is no test of speed. */
 const limits = { prepare: 45, of: ({ minutes }: Slot) => 15 + 2 * minutes };
 
-const namesOf = (some: readonly Slot[]) => some.map(({ name }) => name).join(" ");
+const namesOf = (some: readonly { name: string }[]) => some.map(({ name }) => name).join(" ");
 
 function chosenSince(revision?: string): readonly Slot[] {
   const changes = [changedPaths(".", revision), revision === undefined ? recentPaths(".") : []];
@@ -46,7 +49,7 @@ function named([word, ...rest]: readonly string[]): readonly Slot[] {
     const found = word === "chosen" ? chosenSince(revision) : slotsFor(changedPaths(".", revision));
     return [...found, ...named(rest)];
   }
-  const found = word === "all" ? slots : slotsNamed(word);
+  const found = { all: slots, release: releaseSlots }[word] ?? slotsNamed(word);
   if (found.length === 0) throw new Error(usage);
   return [...found, ...named(rest)];
 }
@@ -91,10 +94,8 @@ async function takeDown({ tier }: Slot): Promise<void> {
   if (tiers[tier].trouble() === undefined) for (const lab of tiers[tier].labs) await down(lab);
 }
 
-type Row = Outcome & { readonly name: string; readonly minutes: number; readonly setUp: number };
-
 function notRun(name: string, why: string): Row {
-  return { name, minutes: 0, setUp: 0, passed: 0, skipped: 0, failures: [why] };
+  return { name, minutes: 0, setUp: 0, passed: 0, skipped: 0, failures: [why], seconds: {} };
 }
 
 /** @param log gets the lines of the slot. Default: they are printed as they come. */
@@ -103,6 +104,7 @@ async function runSlot(slot: Slot, texts: readonly string[], log?: string[]): Pr
   const { ownMounts, ownNetwork, nodeOptions }: Tier = tiers[tier];
   const started = Date.now();
   if (stopped.signal.aborted) return notRun(name, "not run");
+  const record = recordOf(slot);
   // A run that is cut off prints no table, so its log must show where the time went.
   console.log(`\n=== slot ${name} (after ${(process.uptime() / 60).toFixed(1)} min of slots)`);
   try {
@@ -123,7 +125,11 @@ async function runSlot(slot: Slot, texts: readonly string[], log?: string[]): Pr
     runFiles({ files, texts }, { signal, maySkip, log, ownMounts, ownNetwork, nodeOptions }),
   );
   const [setUp, minutes] = [(began - started) / 60_000, (Date.now() - began) / 60_000];
-  return { name, minutes, setUp, ...outcome };
+  const row = { name, minutes, setUp, ...outcome };
+  // Only a whole run counts, and only if no source was edited meanwhile.
+  if (texts.length === 0 && row.failures.length === 0 && record === recordOf(slot))
+    remember(record, row);
+  return row;
 }
 
 /** Prints each slot's result and the closing line, and returns the exit code. */
@@ -172,9 +178,20 @@ runMain(async (argv) => {
       stopped.abort();
     });
   }
-  const rows: Row[] = [];
   const texts = options.grep ?? [];
-  const small = longestFirst(chosen.filter((slot) => !needsLab(slot)));
+  const goesOn = words.includes("release") && texts.length === 0;
+  const rows = goesOn ? chosen.flatMap((slot) => remembered(recordOf(slot)) ?? []) : [];
+  if (rows.length > 0) console.log(`passed earlier, with the present sources: ${namesOf(rows)}`);
+  const left = chosen.filter((slot) => !rows.some(({ name }) => name === slot.name));
+  const onLabs = left.filter(needsLab);
+  const inLab = async (slot: Slot) => {
+    rows.push(await runSlot(slot, texts));
+    if (!options.keep || slot !== onLabs.at(-1)) await takeDown(slot);
+  };
+  // The main story comes first.
+  const first = goesOn ? onLabs.filter((slot) => slot === chosen[0]) : [];
+  for (const slot of first) await inLab(slot);
+  const small = longestFirst(left.filter((slot) => !needsLab(slot)));
   const isPaired = small.length > 1;
   const lane = async () => {
     for (let slot = small.shift(); slot; slot = small.shift()) {
@@ -185,11 +202,7 @@ runMain(async (argv) => {
     }
   };
   await Promise.all([lane(), lane()]);
-  const onLabs = chosen.filter(needsLab);
-  for (const slot of onLabs) {
-    rows.push(await runSlot(slot, texts));
-    if (!options.keep || slot !== onLabs.at(-1)) await takeDown(slot);
-  }
+  for (const slot of onLabs.slice(first.length)) await inLab(slot);
   // A build that was given up must not keep the process.
   process.exit(report(rows));
 });

@@ -14,9 +14,16 @@ export interface Result {
   readonly state: "passed" | "failed" | "skipped";
   readonly title: string;
   readonly reason?: string;
+  /** Since the test before it, so with its hooks. */
+  readonly seconds: number;
 }
 
-const tell = (result: Result) => process.send?.(result);
+let last = Date.now();
+
+function tell(result: Omit<Result, "seconds">): void {
+  process.send?.({ ...result, seconds: Math.round((Date.now() - last) / 1000) });
+  last = Date.now();
+}
 
 const { files, texts } = JSON.parse(process.argv[2] ?? "") as Request;
 const mocha = new Mocha({
@@ -35,10 +42,15 @@ void mocha.loadFilesAsync().then(() => {
     process.send?.("end", () => process.exit(0));
   });
   const showFaults = collectFaults(runner);
-  runner.on("pass", (test) => tell({ state: "passed", title: test.fullTitle() }));
-  runner.on("pending", (test) =>
-    tell({ state: "skipped", title: test.fullTitle(), reason: skipReason(test) }),
-  );
+  runner.on("hook end", ({ title, duration = 0 }) => {
+    if (duration > 10_000) console.log(`      ${title} (${duration}ms)`);
+  });
+  runner.on("pass", (test) => {
+    tell({ state: "passed", title: test.fullTitle() });
+  });
+  runner.on("pending", (test) => {
+    tell({ state: "skipped", title: test.fullTitle(), reason: skipReason(test) });
+  });
   runner.on("fail", (test, error: Error) => {
     // Mocha lists the reasons only at the end, which may be many minutes away.
     console.log(error.message.slice(-3000).replace(/^/gm, "      "));

@@ -9,6 +9,8 @@ export interface Outcome {
   skipped: number;
   /** One line for each. */
   readonly failures: string[];
+  /** What each test took, by its title. */
+  readonly seconds: Record<string, number>;
 }
 
 interface Rules {
@@ -30,7 +32,7 @@ export async function runFiles(
   request: Request,
   { signal, maySkip, ownMounts, ownNetwork, nodeOptions = [], log }: Rules,
 ): Promise<Outcome> {
-  const outcome: Outcome = { passed: 0, skipped: 0, failures: [] };
+  const outcome: Outcome = { passed: 0, skipped: 0, failures: [], seconds: {} };
   const output = log ? "pipe" : "inherit";
   const own = [...(ownMounts ? ["--mount"] : []), ...(ownNetwork ? ["--net"] : [])];
   const node = [
@@ -63,7 +65,8 @@ export async function runFiles(
       seen.end = true;
       return;
     }
-    const { state, title, reason = "" } = message;
+    const { state, title, reason = "", seconds } = message;
+    outcome.seconds[title] = seconds;
     if (state === "passed") outcome.passed++;
     else if (state === "failed") outcome.failures.push(title);
     // What goes on from a test that failed is no further failure.

@@ -52,11 +52,11 @@ const of =
   });
 
 const saved: SetUp = {
-  minutes: 5,
+  minutes: 3,
   build: async () => (await import("./pods/support/oneServer.ts")).saved.save(),
 };
 const oneServer = of("pods", { saved });
-const fullLab = of("pods", images(16, baseImages(true)));
+const fullLab = of("pods", images(18, baseImages(true)));
 
 const earlierStandin: SetUp = {
   minutes: 1,
@@ -68,7 +68,7 @@ const needsLaterK3s = /BRAMBLE_K3S_LATER_DIRECTORY/;
 
 /** Every test of the deeper tiers is in exactly one of these. */
 export const slots: readonly Slot[] = [
-  of("pods")("core", 46, "core"),
+  of("pods")("core", 20, "core"),
   of("pods")("from-2ccd8a2", 11, "from-2ccd8a2", { formerly: ["first-release"] }),
   of("pods")("from-3d67fa1", 18, "from-3d67fa1", { formerly: ["older-release"] }),
   of("pods")("from-16f079b", 37, "from-16f079b runbooks", {
@@ -77,20 +77,23 @@ export const slots: readonly Slot[] = [
   }),
   of("pods")("from-6031f2a", 20, "from-6031f2a"),
   of("pods")("from-0916872", 20, "from-0916872"),
+  of("pods")("from-7828f83", 20, "from-7828f83"),
   of("pods")("tutorial", 25, "tutorial", {
     ...images(1, [tutorialImage]),
     maySkip: [/^tinyauth is in no package registry/],
   }),
   of("pods")("slow-api", 12, "slow-api"),
-  oneServer("lost-data", 40, "lost-data", {
-    formerly: ["dead-host", "found-data", "rebuilt-host", "removal", "waiting"],
+  oneServer("dead-host", 13, "dead-host"),
+  oneServer("lost-data", 28, "lost-data", {
+    formerly: ["found-data", "rebuilt-host", "removal", "waiting"],
   }),
   oneServer("everything", 17, "everything"),
   oneServer("replica", 35, "replica volumes", { formerly: ["volumes"] }),
   oneServer("updates", 18, "updates", {
     formerly: ["failed-updates", "failures", "routes", "shared-updates"],
   }),
-  oneServer("undo", 27, "undo"),
+  oneServer("undo", 5, "undo"),
+  oneServer("undo-cut", 10, "undo-cut"),
   oneServer("projects", 15, "projects"),
   oneServer("moves", 21, "moves"),
   oneServer("folder", 6, "folder"),
@@ -126,8 +129,9 @@ export const slots: readonly Slot[] = [
       build: () => Promise.all([buildLayers(console.log, householdImages), installCalDav()]),
     },
   }),
-  fullLab("monitoring", 30, "full/healthy full/argocd", { formerly: ["argocd"] }),
-  fullLab("faults-told", 21, "full/alerts full/hosts", { formerly: ["hosts-told"] }),
+  fullLab("whole-platform", 21, "full/media full/alerts full/argocd", { formerly: ["argocd"] }),
+  fullLab("monitoring", 22, "full/healthy full/syncs", { formerly: ["argocd"] }),
+  fullLab("faults-told", 15, "full/hosts", { formerly: ["hosts-told"] }),
   // Without real k3s, all of its tests are skipped.
   of("pods")("signatures", process.env["BRAMBLE_K3S_DIRECTORY"] ? 20 : 0, "delivery", {
     maySkip: [needsRealK3s],
@@ -135,15 +139,15 @@ export const slots: readonly Slot[] = [
   of("engine")("servers", 15, "engine"),
   of("engine")("expiry", 18, "brokenChange expiry", { formerly: ["broken-change"] }),
   of("engine")("programs", 6, "stackFile policy waits withExamples inlineErrors"),
-  of("engine")("keys", 22, "keys authority copy"),
+  of("engine")("keys", 18, "keys authority copy"),
   of("hosts")("first-contact", 11, "first-contact sudo card one-host"),
-  of("hosts")("first-cluster", 19, "cluster volumes secrets-key rotation leaving", {
+  of("hosts")("first-cluster", 10, "cluster quorum", { maySkip: [needsLaterK3s] }),
+  of("hosts")("rotations", 17, "volumes secrets-key rotation leaving", {
     formerly: ["rebuilding", "secrets-key"],
     maySkip: [needsRealK3s],
   }),
-  of("hosts")("cluster-faults", 36, "rebuilding faults-of-a-cluster servers-that-leave", {
+  of("hosts")("cluster-faults", 32, "rebuilding faults-of-a-cluster servers-that-leave", {
     formerly: ["leaving-servers", "rebuilding"],
-    maySkip: [needsLaterK3s],
   }),
   of("hosts")("run-faults", 18, "faults-of-a-run", {
     maySkip: [/only the stand-in takes/],
@@ -161,15 +165,15 @@ export const slots: readonly Slot[] = [
   of("edge")("gitops", 20, "gitops", { formerly: ["rollouts"] }),
   of("vm")("vm", 25, "host"),
   of("laptop")("laptop", 45, "laptop"),
-  of("lab")("lab", 7, "hosts standin uplink sudo downloads"),
+  of("lab")("lab", 5, "hosts standin uplink sudo downloads"),
   of("backups")("backup-jobs", 27, "mariadb model places repositories reuse sequences volumes"),
   of("backups")("storage", 32, "storage"),
   of("backups")("destinations", 19, "connections power refusals snapshots sample slow"),
   of("backups")("timeline", 2, "download timeline"),
-  of("backups")("full-volumes", 12, "room fullness"),
+  of("backups")("full-volumes", 6, "room fullness"),
   of("backups")("chores", 10, "folder moves removed"),
-  of("backups")("untidy-data", 4, "programs untidy postgres"),
-  of("backups")("dump-scripts", 8, "dumps"),
+  of("backups")("untidy-data", 3, "programs untidy postgres"),
+  of("backups")("dump-scripts", 7, "dumps"),
   of("scripts")(
     "host-scripts",
     37,
@@ -177,12 +181,12 @@ export const slots: readonly Slot[] = [
     prepare remote send ssh-ca states/commands states/slow-api store time-zones ups with-api/admission with-api/dead-host with-api/drift with-api/new-addresses with-api/nodes with-api/volumes`,
   ),
   of("scripts")("cuts-hosts", 32, "cuts/host cuts/changes"),
-  of("scripts")("cuts-store", 10, "cuts/store"),
+  of("scripts")("cuts-store", 3, "cuts/store"),
   of("scripts")("cuts-install", 21, "cuts/install"),
   of("scripts")("cuts-rotation", 37, "cuts/rotation cuts/moves"),
   of("scripts")("cuts-authorities", 33, "cuts/authorities"),
   of("scripts")("cuts-restore", 31, "cuts/snapshots"),
-  // Every commit runs these two, one on each core. So they are in no turn, and equally long.
+  // Every commit runs these two, one on each core. So they are equally long.
   of("slow")(
     "stories",
     8,
@@ -200,16 +204,16 @@ export const slots: readonly Slot[] = [
     stacks/changes stacks/cluster stacks/delivery stacks/leaks stacks/moves stacks/rotation
     stacks/rotationDifference stacks/secrets stacks/snapshots`,
   ),
-  of("model")("every-step", 13, "every-step"),
-  of("model")("every-project", 7, "projects"),
-  of("model")("every-move", 9, "moves"),
+  of("model")("every-step", 8, "every-step"),
+  of("model")("every-project", 5, "projects"),
+  of("model")("every-move", 7, "moves"),
   of("model")("every-lifetime", 7, "lifetimes"),
   of("alerts")("alerts", 7, "rules expressions routes delivery limits"),
   of("media")("media", 2, "downloads"),
   of("package")("package", 19, "own-folder"),
   of("compose")("compose", 1, "agreement"),
   of("registry")("registry", 1, "update"),
-  of("access")("access", 4, "table trust"),
+  of("access")("access", 3, "table trust"),
 ];
 
 /** The slots that a name stands for: its own, those that have its tests now, or those of a tier. */

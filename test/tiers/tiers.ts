@@ -96,12 +96,14 @@ export const tiers = {
   pods: {
     ...onLabHosts(chosenK3s, "bramble-pods"),
     ...needing(ofClusters, {
-      core: [history, chromium],
+      core: [history],
       "from-2ccd8a2": [history],
       "from-3d67fa1": [history],
       "from-16f079b": [history],
       "from-6031f2a": [history],
       "from-0916872": [history],
+      "from-7828f83": [history],
+      "whole-platform": [chromium],
       tutorial: [program("kubectl")],
       edits: [python, program("pkill", "procps")],
       imports: [chromium],

@@ -1,3 +1,4 @@
+import assert from "node:assert/strict";
 import type { ProgramResult } from "../support/run";
 import {
   forget,
@@ -60,6 +61,16 @@ export function settledNodes(through = "bramble-1"): Promise<string[]> {
     () => readyNodes(through),
     (names) => names.join() === whole.join(),
   );
+}
+
+/** A server's API takes a change, once etcd has a leader again. */
+export async function takesChanges(through: string): Promise<void> {
+  await eventually(() => asRoot(through, "k3s kubectl get namespace default --request-timeout 5s"));
+  await asRoot(through, 'k3s kubectl annotate namespace default --overwrite "at=$(date +%s%N)"');
+}
+
+export async function wholeAgain(): Promise<void> {
+  assert.deepEqual(await settledNodes(), whole);
 }
 
 /** What was seen while the cluster came up. */

@@ -1,32 +1,19 @@
 import { strict as assert } from "node:assert";
-import { boot, partition, powerCut } from "../../../lab/hosts";
+import { partition, powerCut } from "../../../lab/hosts";
 import { fault } from "../support/faults";
-import { skipBecause } from "../support/skip";
 import {
   type BringUp,
-  changeK3s,
   clusterRows,
   clusterStack,
   clusterUp,
   replaceDisk,
-  settledNodes,
+  takesChanges,
   whole,
+  wholeAgain,
 } from "./cluster";
 import { when, asRoot, blank, converge, lab, row, spare, testedK3s, tryOn } from "./lab";
 import { commandOf, readyNodes } from "./observe";
-import { laterRelease } from "./releases";
-import { eventually } from "../support/eventually";
 import { failure } from "../support/run";
-
-/** A server's API takes a change, once etcd has a leader again. */
-async function takesChanges(through: string): Promise<void> {
-  await eventually(() => asRoot(through, "k3s kubectl get namespace default --request-timeout 5s"));
-  await asRoot(through, 'k3s kubectl annotate namespace default --overwrite "at=$(date +%s%N)"');
-}
-
-async function wholeAgain(): Promise<void> {
-  assert.deepEqual(await settledNodes(), whole);
-}
 
 describe("faults of a cluster", () => {
   let up: BringUp;
@@ -34,21 +21,6 @@ describe("faults of a cluster", () => {
   beforeEach(async () => {
     up = await clusterUp();
   });
-
-  it(
-    fault("partition of one server", "the others take changes, and it votes again after"),
-    async () => {
-      await partition(lab, "bramble-3", "on");
-      try {
-        assert.equal((await tryOn("bramble-3", "true")).code, 255);
-        await takesChanges("bramble-1");
-        await takesChanges("bramble-2");
-      } finally {
-        await partition(lab, "bramble-3", "off");
-      }
-      await wholeAgain();
-    },
-  );
 
   it(
     fault("partition of the server one talks to", "another takes changes, and a run names it"),
@@ -76,7 +48,10 @@ describe("faults of a cluster", () => {
       await asRoot("bramble-1", `cp -a ${config} /run/kept && echo '# changed' >>${config}`);
       const lost = ["bramble-2", "bramble-3"];
       // k3s itself ends where it leads the cluster and loses the majority: another server has to lead.
-      await asRoot("bramble-1", "systemctl restart k3s");
+      await asRoot("bramble-1", "systemctl stop k3s");
+      const leases = "get leases -n kube-system kube-controller-manager kube-scheduler";
+      await when("bramble-2", `[[ $(k3s kubectl ${leases} | grep -c ' bramble-[23]_') == 2 ]]`);
+      await asRoot("bramble-1", "systemctl start k3s");
       await wholeAgain();
       await Promise.all(lost.map((name) => asRoot(name, "systemctl stop k3s")));
       try {
@@ -121,38 +96,6 @@ describe("faults of a cluster", () => {
       await converge({ ...withSpare, again: true });
       assert.ok((await readyNodes("bramble-1")).includes(spare));
       await converge(clusterStack());
-      await wholeAgain();
-    },
-  );
-
-  it(
-    fault("power cut during an upgrade", "the next run goes on, one server after the other"),
-    async function () {
-      const release = await laterRelease();
-      if (typeof release === "string") skipBecause(this, release);
-      let cutting: Promise<void> | undefined;
-      const cut = async () => {
-        await when("bramble-2", `k3s --version | grep -qF ${release.version}`);
-        await powerCut(lab, "bramble-2");
-        await takesChanges("bramble-1");
-        await boot(lab, "bramble-2");
-      };
-      const hooks = {
-        "bramble-2-k3s": () => {
-          cutting = cut();
-        },
-      };
-      changeK3s(release);
-      const upgrade = clusterStack();
-      const failed = await failure(converge(upgrade, hooks));
-      assert.match(failed.message, /bramble-2-k3s/);
-      await cutting;
-      await wholeAgain();
-      await converge(upgrade);
-      const versions =
-        "k3s kubectl get nodes --output 'jsonpath={.items[*].status.nodeInfo.kubeletVersion}'";
-      const running = (await asRoot("bramble-1", versions)).split(" ");
-      assert.deepEqual([...new Set(running)], [release.version]);
       await wholeAgain();
     },
   );

@@ -84,7 +84,7 @@ const ownSource = `
     echo "Size: $(stat -c %s /srv/source/probe.deb)"
     echo "SHA256: $(sha256sum /srv/source/probe.deb | cut -d ' ' -f 1)"
   } >/srv/source/Packages
-  mv /etc/apt/sources.list /etc/apt/sources.list.aside
+  mv /etc/apt/sources.list.d/debian.sources /etc/apt/debian.sources.aside
   echo 'deb [trusted=yes] file:/srv/source ./' >/etc/apt/sources.list.d/probe.list
 `;
 

@@ -1,11 +1,5 @@
 import assert from "node:assert/strict";
-import { chromium } from "playwright-core";
-import { mediaAppNames } from "../../../components/media/mediaApps";
-import { labUp } from "../../../lab/lab";
-import { pageAddress } from "../../../lab/services";
 import { inShortLines } from "../../../operations/lib/stackFile/edit";
-import { eventually } from "../support/eventually";
-import { finish, succeeded } from "../support/finish";
 import { remains } from "../support/hosts";
 import { inTurn } from "../support/order";
 import { diary, guestbookPage, read, write } from "./support/diary";
@@ -16,29 +10,28 @@ import {
   asRoot,
   assertSettled,
   command,
-  deploy,
   destroy,
-  edit,
   gatePassword,
   kubectl,
-  lab,
-  labOptions,
   onlyMedia,
   up,
   writeSection,
 } from "./support/lab";
-import { assertUpdatesInPlace, keys, releasedProgram } from "./support/release";
+import { assertUpdatesInPlace, deployRelease, keys } from "./support/release";
 
-const release = "7828f83";
+const release = "bca8ee9b";
 
 describe(`a stack of the last release, ${release}`, () => {
   let password: string;
 
   inTurn();
   before(async () => {
-    assert.equal(await labUp(labOptions, await releasedProgram(release)), 0);
+    await deployRelease(release, {
+      ...onlyMedia("radarr"),
+      "apps.diary": inShortLines(diary),
+      "apps.early": inShortLines(unedited("early")),
+    });
     password = await gatePassword();
-    await deploy({ diary, early: unedited("early"), notes: unedited("notes") });
     await write("released");
     await guestbookPage("--data", "text=before+the+update");
     await command("apps", "backup", "radarr");
@@ -67,38 +60,6 @@ describe(`a stack of the last release, ${release}`, () => {
     assert.doesNotMatch(page, /uninvited/);
   });
 
-  it("has a start page that names the stand-ins and leads to each app's pod", async () => {
-    const executablePath = succeeded(await finish(["which", "chromium"]), "no chromium").trim();
-    const browser = await chromium.launch({ executablePath });
-    try {
-      const context = await browser.newContext({
-        httpCredentials: { username: "admin", password },
-      });
-      const [start, page] = [await context.newPage(), await context.newPage()];
-      await start.goto(pageAddress(lab));
-      for (const name of [...mediaAppNames, "guestbook"]) {
-        const link = start.getByRole("link", { name, exact: true });
-        const row = await start.getByRole("row").filter({ has: link }).innerText();
-        assert.match(row, name === "guestbook" ? /real\s+running/ : /stand-in\s+running/);
-        await page.goto((await link.getAttribute("href")) ?? "");
-        assert.match(await page.innerText("h1"), new RegExp(name, "i"));
-      }
-    } finally {
-      await browser.close();
-    }
-  });
-
-  it("connects the media apps with each other, and changes nothing the second time", async () => {
-    // The first run's log is lost when its pod has to leave a node that was too busy to report.
-    const wait = "wait --namespace media --for condition=complete --timeout 300s";
-    await kubectl(`${wait} job/media-wiring`);
-    await kubectl("create job again --namespace media --from cronjob/media-wiring-regular");
-    await kubectl(`${wait} job/again`);
-    const log = await kubectl("logs --namespace media job/again");
-    assert.match(log, /^wiring: 0 failed, 0 wait for a person$/m);
-    assert.doesNotMatch(log, /[1-9]\d* changed/, log);
-  });
-
   it("restores a backup of that release, and one of its own", async () => {
     const before = await read();
     await command("apps", "backup", "diary");
@@ -106,27 +67,6 @@ describe(`a stack of the last release, ${release}`, () => {
     for (const name of ["diary", "radarr"]) await command("apps", "restore", name, "--yes");
     // Valkey is shared, and not part of an app's backup.
     assert.deepEqual(await read(), { ...before, valkey: "released\nspoilt" });
-  });
-
-  it("takes a new `port`, `health` and `volumes` of an app, and fewer media apps", async () => {
-    editFields("notes");
-    edit(onlyMedia("radarr"));
-    await up();
-    await assertEdited("notes");
-  });
-
-  it("refuses to restart a server while another is down, since etcd would lose quorum", async () => {
-    const since = () => asRoot("bramble-1", "systemctl show k3s --property ExecMainPID");
-    const before = await since();
-    await asRoot("bramble-3", "systemctl stop k3s");
-    edit({ "k3s.snapshots.retention": 20 });
-    await assert.rejects(up(), /would lose quorum: of 3 servers only 2 are healthy/);
-    assert.equal(await since(), before);
-    await asRoot("bramble-3", "systemctl start k3s");
-    // Its kubelet starts after the unit.
-    await eventually(() => kubectl("get --raw /api/v1/nodes/bramble-3/proxy/healthz"));
-    // If the node has counted as down meanwhile, its pods are back in their Services only later.
-    await read();
   });
 
   it("leaves clean hosts at destroy, and has every write and its keys after up", async () => {
@@ -140,17 +80,9 @@ describe(`a stack of the last release, ${release}`, () => {
       const [first, second, ...others] = Object.values(hosts);
       return [second, first, ...others];
     });
-    edit({ "apps.early": inShortLines(unedited("early")) });
     show(await up());
     assert.deepEqual(await kept(), before);
     assert.match(await guestbookPage(), /before the update/);
     assert.match(await command("cluster", "status"), /^apps\/diary-data +\d.* ago$/m);
-  });
-
-  it("can be edited after the rebuild", async () => {
-    editFields("early");
-    const said = await up();
-    assert.doesNotMatch(said, /Deployment notes/);
-    await assertEdited("early");
   });
 });

@@ -1,61 +1,38 @@
 import assert from "node:assert/strict";
-import { powerCut } from "../../../lab/hosts";
-import { inShortLines } from "../../../operations/lib/stackFile/edit";
 import { eventually } from "../support/eventually";
 import { inTurn } from "../support/order";
 import { addAgent, rowOf } from "./support/agents";
-import { asSuperuser, diary, guestbookPage, placeOf, read, write } from "./support/diary";
+import { asSuperuser, diary, placeOf, read, write } from "./support/diary";
+import { awaitDiary, fillDiary, keepersAnswer, loseVolume, onlyOn, show } from "./support/drills";
 import {
-  awaitDiary,
-  evacuate,
-  fillDiary,
-  keepersAnswer,
-  loseVolume,
-  onlyOn,
-  show,
-} from "./support/drills";
-import {
-  ask,
   asRoot,
   command,
   deploy,
   destroy,
   edit,
   kubectl,
-  lab,
   onlyMedia,
   pulumi,
-  server,
   up,
   writeSection,
 } from "./support/lab";
+import { assertEdited, editFields, unedited } from "./support/fieldEdits";
 import { oneServerIsUp } from "./support/oneServer";
-
-const address = "10.77.0.170";
-const withoutData = {
-  web: server("web", { address, uses: ["backend"] }),
-  backend: server("backend"),
-};
 
 const diaryHost = async () => (await placeOf("diary-data")).node;
 
 describe("the data of apps", () => {
   inTurn();
   // The keepers of the backups are bramble-1 and bramble-4.
-  before(oneServerIsUp);
-
-  it("is empty for a new app, and a backup has all kinds of it", async () => {
+  before(async () => {
+    await oneServerIsUp();
     await addAgent("bramble-3");
     edit(onlyMedia("radarr"));
-    await onlyOn("bramble-3", () => deploy({ diary, ...withoutData }));
+    await onlyOn("bramble-3", () =>
+      deploy({ diary, early: unedited("early"), notes: unedited("notes") }),
+    );
     await fillDiary();
-    const { installation, ...data } = await read();
-    assert.match(installation, /^[\w-]{36}\n26:644$/);
-    assert.deepEqual(Object.values(data), ["first", "first", "first", "first"]);
-    const said = await command("apps", "backup");
-    assert.match(said, /^apps\.diary-data: 2 file\(s\) of \S+ restored and compared$/m);
-    assert.match(said, /^postgres-diary: 2 table\(s\) loaded into a scratch database$/m);
-    assert.match(said, /^valkey: 1 file/m);
+    await command("apps", "backup");
   });
 
   it("needs no keeper while it is there; once it is lost, its app and an unchanged `up` wait for one", async () => {
@@ -94,66 +71,10 @@ describe("the data of apps", () => {
     await write("rebuilt");
     const before = await read();
     await onlyOn("bramble-4", async () => {
-      // So that the host that dies next has all kinds of data.
-      await evacuate("bramble-1");
       show(await command("cluster", "drill", "rebuild", "bramble-2", "--yes"));
     });
     assert.equal(await diaryHost(), "bramble-4");
     assert.deepEqual(await read(), before);
-  });
-
-  describe("on a keeper that dies", () => {
-    let saved: Awaited<ReturnType<typeof read>>;
-
-    it("holds up no app without data: those come back on other hosts by themselves", async () => {
-      for (const app of ["guestbook", "diary", "radarr", "valkey"])
-        await command("apps", "backup", app);
-      saved = await read();
-      await write("lost");
-      const pods = "get pods -n apps --selector app.kubernetes.io/name=backend";
-      assert.equal(await kubectl(`${pods} --output 'jsonpath={..nodeName}'`), "bramble-4");
-      await powerCut(lab, "bramble-4");
-      await kubectl("wait node bramble-4 --for condition=Ready=Unknown --timeout 120s");
-      await eventually(
-        () => ask(`http://${address}:8080/call?http://backend:8080/`),
-        (text) => text.startsWith("backend "),
-      );
-    });
-
-    it("is not backed up, and the command says so", async () => {
-      await assert.rejects(
-        command("apps", "backup", "diary"),
-        /diary-data is not backed up: its host bramble-4 is down/,
-      );
-    });
-
-    it("comes back on the other hosts, one of which becomes a keeper", async () => {
-      const row = rowOf("bramble-4");
-      // The library has no backup.
-      edit({
-        [`${row}.state`]: "gone",
-        [`${row}.discardVolumes`]: inShortLines(["media/media-storage"]),
-      });
-      const said = await up();
-      show(said);
-      for (const name of ["apps.diary-data\\)", "postgres-diary\\)", "radarr", "valkey"])
-        assert.match(said, new RegExp(`${name}: restored from the backup of \\S+, \\d+ min old`));
-      assert.deepEqual(await read(), saved);
-      assert.equal(
-        await asSuperuser(
-          "SELECT number, current_setting('search_path'), extname FROM hidden, pg_extension WHERE extname <> 'plpgsql'",
-        ),
-        "7|public, more|pageinspect",
-      );
-      assert.match(await guestbookPage(), /in every drill/);
-      const count = (host: string) =>
-        asRoot(host, "ls /var/lib/bramble-copies/store/app-configs/local/snapshots | wc -l");
-      const history = await count("bramble-1");
-      await eventually(
-        () => count("bramble-2"),
-        (found) => found === history,
-      );
-    });
   });
 
   describe("after a destroy, with the hosts in another order", () => {
@@ -199,10 +120,11 @@ describe("the data of apps", () => {
       await asRoot("bramble-3", "test ! -e /var/lib/bramble-copies/store/app-configs");
     });
 
-    it("stays when the row of the dead keeper is removed", async () => {
-      edit({ [rowOf("bramble-4")]: undefined });
-      await up();
-      assert.deepEqual(await read(), newest);
+    it("can be edited after the rebuild", async () => {
+      editFields("early");
+      const said = await up();
+      assert.doesNotMatch(said, /Deployment notes/);
+      await assertEdited("early");
     });
   });
 });

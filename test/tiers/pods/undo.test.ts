@@ -1,118 +1,13 @@
 import assert from "node:assert/strict";
-import { boot, powerCut } from "../../../lab/hosts";
-import { eventually } from "../support/eventually";
-import { hostsOf } from "../support/hosts";
-import { inTurn } from "../support/order";
-import { counter, counterUrl, counts } from "./support/counter";
-import { interruptUp } from "./support/interrupt";
-import {
-  answer,
-  ask,
-  callWhile,
-  command,
-  deploy,
-  kubectl,
-  lab,
-  up,
-  writeApps,
-} from "./support/lab";
-import { oneServerIsUp } from "./support/oneServer";
+import { assertWhole, counterIsUp, failedUp, web } from "./support/undo";
 
-const web = (VERSION: string, more = {}) => ({
-  ...counter,
-  networks: ["shop"],
-  environment: { VERSION },
-  ...more,
-});
-
-const worker = (VERSION: string, more = {}) =>
-  web(VERSION, { address: undefined, volumes: {}, database: { name: "counter" }, ...more });
-
-const slowly = { command: ["sh", "-c", 'sleep 20; exec "$@"', "sh", ...counter.command] };
-
-let acknowledged = 0;
-
-/** Runs a `pulumi up` that has to fail, while a client writes. Returns its summary. */
-async function failedUp(apps: Record<string, unknown>): Promise<string> {
-  writeApps(apps);
-  let said = "";
-  const run = () => assert.rejects(up(), ({ message }: Error) => Boolean((said = message)));
-  acknowledged += (await callWhile(`${counterUrl}write`, run, 5000)).answered;
-  return said.slice(said.lastIndexOf("Diagnostics:"));
-}
-
-/** Asserts that a version serves with every acknowledged write, and shows what the run has said. */
-async function assertWhole(version: string, said: string): Promise<void> {
-  console.log(
-    said
-      .match(/^ *(error: |The |(warning: )?\w+: (undone|left|updated|not begun)).*/gm)
-      ?.join("\n"),
-  );
-  assert.equal(await answer(counterUrl), version);
-  const found = await eventually(counts);
-  console.log(`    volume and database have ${found.join(" and ")} of ${acknowledged} writes`);
-  for (const count of found) assert.ok(count >= acknowledged && acknowledged > 0);
-}
-
-// Each step of these is interrupted on the fake cluster, in the slots `stories` and `every-step`.
+// The variants are on the fake cluster, in the slots `stories` and `every-step`.
 describe("the writes that an app has acknowledged", () => {
-  inTurn();
-  before(async () => {
-    await oneServerIsUp();
-    await deploy({ counter: web("1"), worker: worker("1") });
-    await answer(counterUrl);
-  });
+  before(counterIsUp);
 
-  it("come back if its migration empties the table and fails, while its worker is updated too", async () => {
-    const before = ["sh", "-c", "sleep 10; psql -c 'TRUNCATE entries'; exit 1"];
-    const said = await failedUp({ counter: web("2", { before }), worker: worker("2") });
-    await assertWhole("1", said);
-    assert.match(said, /counter: undone/);
-    assert.match(said, /worker: not begun/);
-    assert.doesNotMatch(await kubectl("get replicasets -n apps --output yaml"), /value: "2"/);
-  });
-
-  it("stay if the new version of its worker crashes", async () => {
-    const said = await failedUp({ counter: web("1"), worker: worker("1", { command: ["false"] }) });
-    await assertWhole("1", said);
-    assert.match(said, /is not undone, because worker may have served meanwhile: a worker takes/);
-    assert.match(said, /worker: left/);
-  });
-
-  it("stay after a killed update, a restart and the next update", async () => {
-    writeApps({ counter: web("3", slowly) });
-    await interruptUp("SIGKILL", "get pods -n apps --output yaml | grep -q 'sleep 20'");
-    await eventually(
-      () => ask(counterUrl),
-      (text) => text === "3",
-    );
-    assert.match(await up(), /the last update of counter has never ended/);
-    for (const end = acknowledged + 20; acknowledged < end; acknowledged += 1)
-      assert.equal(await ask(`${counterUrl}write`), "3");
-    await command("apps", "restart", "counter");
-    writeApps({ counter: web("4") });
-    await assertWhole("4", await up());
-  });
-
-  it("come back if it has no worker, and its new version destroys them and crashes", async () => {
+  it("come back if its new version destroys them and crashes", async () => {
     const said = await failedUp({ counter: web("crash") });
-    await assertWhole("4", said);
+    await assertWhole("1", said);
     assert.match(said, /counter: undone/);
-  });
-
-  it("come back if the power is cut during the undo", async () => {
-    const hosts = ["bramble-1", "bramble-4"];
-    const restoring =
-      "k3s kubectl get pods -n apps --selector bramble.dev/action=restore 2>&1 | grep -q Running";
-    const cut = hostsOf(lab)
-      .when("bramble-1", `{ sleep 0.3; ${restoring}; }`)
-      .then(() => Promise.all(hosts.map((host) => powerCut(lab, host))));
-    const [said] = await Promise.all([failedUp({ counter: web("crash") }), cut]);
-    await Promise.all(hosts.map((host) => boot(lab, host)));
-    await assertWhole("4", said);
-    assert.match(said, /The restorer finishes the undo/);
-    assert.doesNotMatch(said, /restic: Unknown/);
-    writeApps({ counter: web("4") });
-    assert.doesNotMatch(await up(), /has never ended/);
   });
 });

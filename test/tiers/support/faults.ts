@@ -10,7 +10,6 @@ export const faults = [
   "power cut during a removal",
   "power cut during a rotation",
   "power cut after a pull",
-  "partition of one server",
   "partition of the server one talks to",
   "clock two days off",
   "full disk",

@@ -22,9 +22,9 @@ const ofTheMachine =
 const isEmpty = (found: unknown[]) => found.length === 0;
 
 describe("the whole platform on a healthy cluster", () => {
-  before(fullLabIsUp);
+  before(() => fullLabIsUp());
 
-  // Kubernetes takes the pod away again only after five quiet minutes: see argocd.test.ts.
+  // Kubernetes takes the pod away again only after five quiet minutes: see syncs.test.ts.
   it("gives an app another pod under load", async () => {
     await hasReplicas(1);
     const { answered } = await callWhile(`http://${webAddress}:8080/work`, () => hasReplicas(2));

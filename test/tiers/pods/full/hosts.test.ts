@@ -4,7 +4,7 @@ import { calm, drill, faults, hostsWith } from "../support/full/faults";
 import { fullLabIsUp } from "../support/full/lab";
 
 describe("monitoring that loses a host", () => {
-  before(fullLabIsUp);
+  before(() => fullLabIsUp());
   inTurn();
 
   it("has an Alertmanager on each of two hosts", async () => {

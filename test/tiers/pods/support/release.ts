@@ -16,7 +16,7 @@ import { edit, kubectl, lab, labOptions, pulumi, up } from "./lab";
 import { projectDirectory } from "../../../../operations/lib/ownPackage";
 
 /** Unpacks a release's program. It runs with the packages of this checkout. */
-export async function releasedProgram(release: string): Promise<string> {
+async function releasedProgram(release: string): Promise<string> {
   const folder = join(labFolder(lab), "release");
   mkdirSync(folder, { recursive: true, mode: 0o700 });
   await outputOf("git", ["archive", `--output=${folder}.tar`, release], { cwd: projectDirectory });
@@ -47,7 +47,8 @@ export async function deployRelease(
   );
   await configureStack(await stackOf(lab), values, await releasedProgram(release));
   edit(edits);
-  await up();
+  // The preview of an earlier release tests nothing of this one.
+  await up("--skip-preview");
 }
 
 const precious =
@@ -89,7 +90,7 @@ export async function useThisCheckout(): Promise<void> {
 /** The pods that no update concerns. Traefik and Valkey restart once, for their priority. */
 const bystanders = () =>
   kubectl(
-    `get pods -A --selector 'app.kubernetes.io/name in (diary,guestbook,notes,radarr),!job-name' --output name`,
+    `get pods -A --selector 'app.kubernetes.io/name in (diary,guestbook,radarr),!job-name' --output name`,
   );
 
 /** Updates a stack with the diary to this checkout, which must replace nothing and restart no app. */

@@ -1,24 +1,14 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { imageReference, images } from "../../../../../catalogue/images";
+import { mediaAppNames } from "../../../../../components/media/mediaApps";
 import { type Message, messagesFile } from "../../../../../lab/full/receiver";
 import { inside } from "../../../../../lab/hosts";
 import { labUp } from "../../../../../lab/lab";
 import { readStackConfig } from "../../../../../operations/lib/stackFile/read";
 import { eventually } from "../../../support/eventually";
 import { finish, succeeded } from "../../../support/finish";
-import {
-  deploy,
-  edit,
-  folder,
-  gatePassword,
-  hasCluster,
-  kubectl,
-  lab,
-  labOptions,
-  onlyMedia,
-  stack,
-} from "../lab";
+import { folder, gatePassword, hasCluster, kubectl, lab, labOptions, stack } from "../lab";
 
 /** Counts its requests. `/work` takes processor time, and it crashes while the file `crash` exists. */
 const script = `
@@ -44,18 +34,25 @@ const app = {
 export const webAddress = "10.77.0.170";
 
 /**
- * Runs `bramble lab up --full`, unless an earlier test of this slot has. Adds two apps of the user, and
- * leaves one media app each of the first two waves.
+ * Runs `bramble lab up --full` with two apps of the user, unless an earlier test of this slot has.
+ *
+ * @param media by default, it has only one media app each of the first two waves.
  */
-export async function fullLabIsUp(): Promise<void> {
+export async function fullLabIsUp(
+  media: readonly string[] = ["prowlarr", "radarr"],
+): Promise<void> {
   if (hasCluster()) return;
   const mirror = process.env["BRAMBLE_LAB_CHARTS"];
-  assert.equal(await labUp({ ...labOptions, k3s: "stand-in", full: true, mirror }), 0);
-  edit({ ...onlyMedia("prowlarr", "radarr"), "ops.probes.gateway": "10.77.0.1" });
-  await deploy({
-    web: { ...app, host: "web", address: webAddress, replicas: { min: 1, max: 2 } },
-    notes: { ...app, metrics: "/metrics", volumes: { "/data": { size: "1Gi" } } },
-  });
+  const rows = mediaAppNames.map((name) => [name, { enabled: media.includes(name) }] as const);
+  const settings = {
+    media: { apps: Object.fromEntries(rows) },
+    ops: { probes: { gateway: "10.77.0.1" } },
+    apps: {
+      web: { ...app, host: "web", address: webAddress, replicas: { min: 1, max: 2 } },
+      notes: { ...app, metrics: "/metrics", volumes: { "/data": { size: "1Gi" } } },
+    },
+  };
+  assert.equal(await labUp({ ...labOptions, k3s: "stand-in", full: true, mirror, settings }), 0);
 }
 
 let password: Promise<string> | undefined;

@@ -1,0 +1,3 @@
+import { describeUpdateFrom } from "./support/updateFrom";
+
+describeUpdateFrom("7828f83");
