@@ -41,7 +41,7 @@ export function checkDisk(needed: Places<number>, folders: Places<string>, look 
     if (rooms[place].free >= wanted) continue;
     const free = Math.floor(rooms[place].free * 10) / 10;
     throw new Error(
-      `this lab needs about ${wanted} GiB of disk space, and ${folders[place]} has ${free} GiB free: make room there, or run ./bramble plan --stack local, which needs no lab`,
+      `this lab needs about ${wanted} GiB of disk space, and only ${free} GiB are free (${folders[place]}): make room there, or run ./bramble plan --stack local, which needs no lab`,
     );
   }
 }

@@ -15,7 +15,7 @@ describe("the lab's check of the disk", () => {
   it("names the folder, its room and what cache and hosts need together", () => {
     assert.throws(() => {
       check(13.99, false);
-    }, /about 14 GiB of disk space, and \/cache has 13\.9 GiB free: make room/);
+    }, /about 14 GiB of disk space, and only 13\.9 GiB are free \(\/cache\): make room/);
   });
 
   it("counts neither what is built nor what goes to another disk", () => {
@@ -23,7 +23,7 @@ describe("the lab's check of the disk", () => {
     check(10, false, false);
     assert.throws(() => {
       check(3, true, false);
-    }, /about 4 GiB .* \/labs has 3 GiB/);
+    }, /about 4 GiB .* only 3 GiB are free \(\/labs/);
   });
 });
 

@@ -138,7 +138,7 @@ export const slots: readonly Slot[] = [
   }),
   of("engine")("servers", 15, "engine"),
   of("engine")("expiry", 18, "brokenChange expiry", { formerly: ["broken-change"] }),
-  of("engine")("programs", 6, "stackFile policy waits withExamples inlineErrors"),
+  of("engine")("programs", 5, "stackFile policy waits withExamples inlineErrors"),
   of("engine")("keys", 18, "keys authority copy"),
   of("hosts")("first-contact", 11, "first-contact sudo card one-host"),
   of("hosts")("first-cluster", 10, "cluster quorum", { maySkip: [needsLaterK3s] }),
