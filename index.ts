@@ -4,7 +4,6 @@ import { recordChange } from "./config/stored/records";
 import { outside } from "./components/engine/outside";
 import { endInlineRunOnError, refuseSecondRun } from "./components/engine/inline";
 import { projectRoot } from "./components/engine/project";
-import { withShortTraces } from "./components/engine/traces";
 import { agentProblem } from "./components/shared/sshAgent";
 import { deploy, type EnvironmentOutputs, type Handles } from "./stacks/environment";
 
@@ -23,7 +22,7 @@ if (noLogin !== undefined) {
   else throw new RunError(noLogin);
 }
 
-const { outputs, handles } = withShortTraces(() => deploy(settings));
+const { outputs, handles } = deploy(settings);
 // Pulumi would warn of each output that is undefined, in every preview.
 const program = Object.fromEntries(Object.entries(outputs).filter(([, one]) => one !== undefined));
 // Not enumerable, so that they do not become stack outputs.

@@ -19,15 +19,15 @@ function roomAt(folder: string): Room {
 }
 
 /**
- * The GiB that a new lab writes. With its own images, they are those of docs/figures.md. With real ones
- * they are estimates.
+ * The GiB that a new lab writes. These are estimates, which for the lab's own images start from
+ * docs/figures.md.
  *
  * @param isBuilt whether the cache has the lab's programs already.
  */
 export function neededDisk({ small, ownImages, full }: LabKind, isBuilt: boolean): Places<number> {
-  const programs = ownImages ? 10 : 2;
+  const programs = ownImages ? 10 + (full ? 10 : 0) : 2;
   return {
-    cache: (isBuilt ? 0 : programs) + (ownImages && full ? 10 : 0),
+    cache: isBuilt ? 0 : programs,
     hosts: (small ? 2 : 4) * (ownImages ? 2 : 4),
   };
 }
@@ -47,8 +47,8 @@ export function checkDisk(needed: Places<number>, folders: Places<string>, look 
 }
 
 /**
- * The MiB of a host's sparse disk. If each had all the free space, this machine would be full while no
- * host knows. Bramble refuses a host with less than 4000 MB free, so there is a least size.
+ * The MiB of a host's sparse disk. If each host had all the free space, this machine could fill up
+ * without any host noticing. The minimum is there because Bramble refuses a host with less than 4000 MB free.
  */
 export const diskShare = (folder: string, hosts: number): number =>
   Math.max(Math.floor((roomAt(folder).free * 1024) / hosts), 6144);

@@ -121,8 +121,9 @@ export async function labUp({
   const missing = compiles ? standinRequirements() : undefined;
   // Whoever has internet access should fix that, and not install compilers.
   refuse(missing && choices.offline ? `${choices.offline}; ${missing}` : missing);
+  const unbuilt = Object.values(fullPrograms).filter((one) => full && !builtPrograms(one));
   if (options.isForUser && hostNames(lab).length === 0) {
-    const isBuilt = kind.ownImages && existsSync(toolsFolder());
+    const isBuilt = kind.ownImages && existsSync(toolsFolder()) && unbuilt.length === 0;
     checkDisk(neededDisk(kind, isBuilt), { cache: cacheFolder(), hosts: labFolder(lab) });
   }
   refuseWithoutState(lab);
@@ -152,7 +153,6 @@ export async function labUp({
   const deploymentSeconds = ownImages
     ? usualSeconds[full ? "full" : "deployment"]
     : usualSeconds.withDownloads;
-  const unbuilt = Object.values(fullPrograms).filter((one) => full && !builtPrograms(one));
   const otherSeconds = deploymentSeconds + unbuilt.length * usualSeconds.fullProgram;
   progress.expect(otherSeconds);
   if (compiles && !existsSync(toolsFolder())) followBuild(progress, otherSeconds);

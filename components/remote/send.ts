@@ -42,7 +42,9 @@ export async function deliver(
       onOutput,
     });
     if (code === 0) return undefined;
-    return stderr.trim() === "" ? "it has not finished" : stderr.trim().split("\n").at(-1);
+    if (stderr.trim() === "") return "it has not finished";
+    // The provider reads some keys that OpenSSH cannot, and ssh then ends with a refused login.
+    return /^Load key .*/m.exec(stderr)?.[0] ?? stderr.trim().split("\n").at(-1);
   } catch (error) {
     return (error as Error).message;
   }

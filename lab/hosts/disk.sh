@@ -6,7 +6,7 @@
 #          KEY        file with the public key that both users accept
 #          PI         1: with the boot files of a Raspberry Pi, 0: without, card: as 1, but all that
 #                     makes it this host is up to cloud-init and what is written to its boot files
-#          MEGABYTES  size of the disk; after a ~, a folder without a limit will do where no image can be had
+#          MEGABYTES  size of the disk. With a leading ~, the disk may be a plain folder without a limit
 #          LAB        the lab, whose end also ends this script
 #        disk.sh check FOLDER   exit 0 when the disk is there, 1 when it must be made
 set -euo pipefail

@@ -20,6 +20,7 @@ describe("the lab's check of the disk", () => {
 
   it("counts neither what is built nor what goes to another disk", () => {
     check(4, true);
+    assert.equal(neededDisk({ ...kind, full: true }, true).cache, 0);
     check(10, false, false);
     assert.throws(() => {
       check(3, true, false);

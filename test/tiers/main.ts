@@ -1,4 +1,5 @@
 import { once } from "node:events";
+import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { down } from "../../lab/hosts";
@@ -13,12 +14,12 @@ import { type Tier, tiers } from "./tiers";
 import { allowedMinutes, choose, longestFirst, needsLab } from "./turns";
 
 const usage = `usage: npm run tier -- <tier or slot>... [--grep TEXT] [--keep]
-  release             the slots that must pass before a release, but for those that have passed
-                      with the present sources
+  release             the slots that must pass before a release. It leaves out those that have
+                      already passed with the present sources
   all                 every slot
   changed [REVISION]  the slots that test what has changed since REVISION. Default: what is not
                       committed or not pushed, or else the last commit
-  chosen [REVISION]   as many of those as fit in a run of .ci/run, and others of release
+  chosen [REVISION]   as many of those as fit in a run of .ci/run, and some of the set for a release
   --list              prints their names, and runs nothing
   --prepare           builds the programs that they need, and runs nothing
   --grep              only tests whose name holds TEXT; may be repeated
@@ -55,6 +56,7 @@ function named([word, ...rest]: readonly string[]): readonly Slot[] {
 }
 
 const stopped = new AbortController();
+const wasStopped = () => stopped.signal.aborted;
 
 /** Runs work with a signal that comes with Ctrl+C, or when the time is up. */
 async function within<T>(minutes: number, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
@@ -103,7 +105,7 @@ async function runSlot(slot: Slot, texts: readonly string[], log?: string[]): Pr
   const { name, tier, maySkip = [] } = slot;
   const { ownMounts, ownNetwork, nodeOptions }: Tier = tiers[tier];
   const started = Date.now();
-  if (stopped.signal.aborted) return notRun(name, "not run");
+  if (wasStopped()) return notRun(name, "not run");
   const record = recordOf(slot);
   // A run that is cut off prints no table, so its log must show where the time went.
   console.log(`\n=== slot ${name} (after ${(process.uptime() / 60).toFixed(1)} min of slots)`);
@@ -129,6 +131,8 @@ async function runSlot(slot: Slot, texts: readonly string[], log?: string[]): Pr
   // Only a whole run counts, and only if no source was edited meanwhile.
   if (texts.length === 0 && row.failures.length === 0 && record === recordOf(slot))
     remember(record, row);
+  // A failure outweighs an earlier pass with the same sources.
+  if (row.failures.length > 0 && !wasStopped()) rmSync(record, { force: true });
   return row;
 }
 

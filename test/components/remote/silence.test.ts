@@ -38,6 +38,11 @@ describe("a host that is about to get a command", () => {
     assert.equal(calls, 2);
   });
 
+  it("is left to the provider if only OpenSSH cannot read the key", async () => {
+    const words = 'Load key "key": invalid format\npi@127.0.0.1: Permission denied (publickey).';
+    assert.deepEqual(await ask(words, 1), [undefined, 1]);
+  });
+
   it("is left to the provider if it is off", async () => {
     const words = "ssh: connect to host 127.0.0.1 port 22: Connection timed out";
     assert.deepEqual(await ask(words), [undefined, 1]);

@@ -97,12 +97,12 @@ function home(apps: object, ...earlier: object[]) {
   const kubectl: Kubectl = ([verb, kind], input = "{}") => {
     const { spec } = JSON.parse(input) as { spec?: { template: { spec: { containers: [Step] } } } };
     if (spec) log = answerOf(spec.template.spec.containers[0]);
-    const any = {
+    const completed = {
       items: [],
       metadata: {},
       status: { conditions: [{ type: "Complete", status: "True" }] },
     };
-    const object = kind === "cronjob" ? dataNamespaces(config).map(renderVerify)[0] : any;
+    const object = kind === "cronjob" ? dataNamespaces(config).map(renderVerify)[0] : completed;
     return Promise.resolve(JSON.stringify(verb === "logs" ? log : object));
   };
   const put = (kind: string, name: string, more: object = {}, labels = {}) => {
