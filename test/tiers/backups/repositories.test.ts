@@ -409,7 +409,7 @@ case "$*" in *" init") mv ${bench.path("a/winner")} ${bench.repository("a")} ;; 
 set -o pipefail
 { ${bench.sh("command -v restic")} "$@" 2>&1 >&3 | sed '/subprocess ssh/d' >&2; } 3>&1`;
       writeFileSync(bench.path("tools/restic"), restic, { mode: 0o755 });
-      const dead = behindSsh(bench, "*", "No route to host");
+      const dead = behindSsh(bench, "*", "ssh: connect to host keeper port 22: No route to host");
       bench.fails("save", /cannot be read: ssh: connect to .*: No route to host/, dead);
     }),
   );
