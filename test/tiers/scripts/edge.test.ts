@@ -308,6 +308,22 @@ describe("ports.sh and firewall.sh", () => {
       );
     }),
   );
+
+  it(
+    "take no port for blocked that k3s has taken over between two knocks",
+    onHost((host) => {
+      // Only the first connection gets the answer of a host that waits to join.
+      host.write(
+        "/run/peer.pl",
+        `use IO::Socket::INET; my $port = IO::Socket::INET->new(LocalAddr => "192.0.2.12:10250", Listen => 4);
+        while (my $peer = $port->accept) { print $peer "bramble\\n" unless $knocks++; close $peer }`,
+      );
+      host.sh(`ip address add 192.0.2.12/24 dev eth0; ${background("perl /run/peer.pl")}
+        ${until("ss -Hltn | grep -q 10250")}`);
+      const trials = "pi-2 192.0.2.12 tcp 10250 kubelet\npi-2 192.0.2.12 udp 8472 pod traffic\n";
+      assert.equal(succeeded(ports(host, "try", trials)), "note: tried 2 ports\n");
+    }),
+  );
 });
 
 describe("k3s-install.sh and prepare.sh with a proxy", () => {
