@@ -115,7 +115,8 @@ export function updateValues(stack: Omit<LabStack, "engine">, values: InProcessC
   writeFileSync(record, JSON.stringify(wanted), { mode: 0o600 });
 }
 
-function writeProject(folder: string, program: string): void {
+/** Makes a folder a Pulumi project that runs this module. Default: that of this checkout. */
+export function writeProject(folder: string, program = join(projectDirectory, "index.ts")): void {
   const write = (name: string, text: string) => {
     writeFileSync(join(folder, name), text, { mode: 0o600 });
   };
@@ -140,7 +141,7 @@ function writeProject(folder: string, program: string): void {
 export async function configureStack(
   stack: LabStack,
   values: InProcessConfig,
-  program = join(projectDirectory, "index.ts"),
+  program?: string,
   keepEdits = false,
 ): Promise<void> {
   writeProject(stack.folder, program);

@@ -14,3 +14,12 @@ export const releasedModules = textOf("test/fixtures/released-modules.txt")
   });
 
 export const moves = JSON.parse(textOf("cli/moves.json")) as Readonly<Record<string, string>>;
+
+/** Each archive in it has a stack file, its state and its backups, as a release has written them. */
+export const storedReleases = join(projectDirectory, "test/fixtures/releases");
+
+/** Whether a resource holds data or a key, or its deletion would wipe a host. */
+export const isPrecious = (urn: string): boolean =>
+  /[:$](random|tls):[^$]+$|:(Namespace|PersistentVolumeClaim|Secret|Release|Cluster|Database|DatabaseRole)(Patch)?::[^:]+$|-teardown$/.test(
+    urn,
+  );

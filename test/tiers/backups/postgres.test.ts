@@ -1,55 +1,23 @@
 import assert from "node:assert/strict";
-import { type ChildProcess, spawn } from "node:child_process";
-import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { copyDatabase } from "../../../operations/apps/migrate/databases";
-import { freePort } from "../../../operations/apps/podCommands";
 import { kubectlWith } from "../../../operations/lib/kubectl/kubectl";
-import { eventually } from "../support/eventually";
 import { inTurn } from "../support/order";
 import { Bench } from "./bench";
+import { usePostgres } from "./postgresServer";
 import { postgresSchema } from "./schemas";
 import { projectDirectory } from "../../../operations/lib/ownPackage";
 
 describe("a database of PostgreSQL", () => {
   inTurn();
   let bench: Bench;
-  let server: ChildProcess | undefined;
+  let server: Awaited<ReturnType<typeof usePostgres>>;
   let whole: string;
-  const sql = (SQL: string, user = "app", database = "app") =>
-    bench.sh(`psql -XAtq -v ON_ERROR_STOP=1 -U ${user} ${database} <<<"$SQL"`, { SQL });
-  const stop = async () => {
-    if (server?.kill("SIGINT")) await once(server, "exit");
-  };
-  /** As CloudNativePG leaves it: with the app's role, and without its database. */
-  const newServer = async () => {
-    await stop();
-    const user = ["--userspec=65534:65534", "/"];
-    bench.sh(`rm -rf server; install -d -o 65534 server
-      chroot ${user.join(" ")} initdb -N -E UTF8 -U postgres -A trust -D $PWD/server`);
-    const options = ["-D", bench.path("server"), "-h", "127.0.0.1", "-k", "", "-F"];
-    server = spawn("chroot", [...user, "postgres", ...options], {
-      env: bench.environment,
-      stdio: "ignore",
-    });
-    await eventually(() => bench.sh("pg_isready"), Boolean, 60);
-    sql("CREATE USER app", "postgres", "postgres");
-  };
+  const sql: typeof server.sql = (...words) => server.sql(...words);
 
   before(async () => {
     bench = new Bench();
-    await bench.useServer("postgres");
-    bench.runAs(1000);
-    Object.assign(bench.environment, {
-      KIND: "database",
-      TAG: "postgres-app",
-      TAGS: "postgres-app",
-      DATABASE: "app",
-      PGHOST: "127.0.0.1",
-      PGPORT: String(await freePort()),
-      PGUSER: "postgres",
-    });
-    await newServer();
+    server = await usePostgres(bench, "app");
     bench.succeeds("create");
     sql(postgresSchema.extensions, "postgres");
     sql(postgresSchema.create);
@@ -57,7 +25,7 @@ describe("a database of PostgreSQL", () => {
     assert.match(whole, /Crème\|dessert\|creme!/);
   });
   after(async () => {
-    await stop();
+    await server.stop();
     bench.close();
   });
 
@@ -69,7 +37,7 @@ describe("a database of PostgreSQL", () => {
   });
 
   it("comes back on a new server, with the settings of its owner", async () => {
-    await newServer();
+    await server.newServer();
     assert.equal(bench.succeeds("fill").result, "restored");
     assert.equal(sql(postgresSchema.read), whole);
   });

@@ -4,7 +4,15 @@ import { inShortLines } from "../../../operations/lib/stackFile/edit";
 import { eventually } from "../support/eventually";
 import { inTurn } from "../support/order";
 import { inApp } from "./support/diary";
-import { askGuestbook, assertSettled, command, gatePassword, onlyMedia, up } from "./support/lab";
+import {
+  askGuestbook,
+  asRoot,
+  assertSettled,
+  command,
+  gatePassword,
+  onlyMedia,
+  up,
+} from "./support/lab";
 import { deployRelease, holders, keys, useThisCheckout } from "./support/release";
 
 const release = "2ccd8a2";
@@ -16,7 +24,7 @@ describe(`an update from commit ${release}`, () => {
   before(async () => {
     // That release knows neither apps nor the values of charts.
     const known = { apps: undefined, platform: inShortLines(unpackaged) };
-    await deployRelease(release, { ...known, ...onlyMedia("radarr") }, "all");
+    await deployRelease(release, { ...known, ...onlyMedia("radarr") }, { workloads: "all" });
     await inRadarr("echo films >/config/precious");
   });
 
@@ -50,5 +58,23 @@ describe(`an update from commit ${release}`, () => {
     await inRadarr("echo spoilt >/config/precious");
     await command("apps", "restore", "radarr", "--yes");
     assert.equal(await inRadarr("cat /config/precious"), "films");
+  });
+
+  it("replaces its own recovery file, and nothing of another key or stack", async () => {
+    const inStore = (script: string) =>
+      asRoot("bramble-2", `cd /var/lib/bramble-copies/store; ${script}`);
+    await command("cluster", "backup", "--host", "bramble-1");
+    assert.match(await inStore("cat local.recovery"), /^bramble-recovery format=3 /);
+    await inStore(
+      "sed -i 1s/owner=.*/owner=00000000/ local.recovery; touch local.etcd.bramble-1.00000000.{1900..1999}0101T000000Z.age",
+    );
+    const foreign = () => inStore("sha256sum local.recovery *.00000000.*");
+    const before = await foreign();
+    assert.match(
+      await command("cluster", "backup", "--host", "bramble-1"),
+      /the recovery file is local\.\w{8}\.recovery/,
+    );
+    assert.equal(await foreign(), before);
+    await inStore("rm *.00000000.*");
   });
 });

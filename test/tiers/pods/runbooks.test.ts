@@ -8,7 +8,7 @@ import { labUp } from "../../../lab/lab";
 import { runbookBlocks } from "../../support/runbooks";
 import { finish, succeeded } from "../support/finish";
 import { skipBecause } from "../support/skip";
-import { folder, hasCluster, kubectl, lab, labOptions, pulumi, stack } from "./support/lab";
+import { folder, kubectl, lab, labOptions, mediaWith, pulumi, stack } from "./support/lab";
 import { projectDirectory } from "../../../operations/lib/ownPackage";
 
 describe("the runbooks", () => {
@@ -16,8 +16,9 @@ describe("the runbooks", () => {
   let environment: NodeJS.ProcessEnv;
 
   before(async () => {
-    // They need three servers.
-    if (!hasCluster()) assert.equal(await labUp(labOptions), 0);
+    // They need three servers, and one media app.
+    const settings = { media: mediaWith(["radarr"]) };
+    assert.equal(await labUp({ ...labOptions, settings }), 0);
     cpSync(sshKeyPath(lab), join(home, ".ssh/id_ed25519"));
     mkdirSync(join(home, ".kube"));
     const kubeconfig = await pulumi(["stack", "output", "kubeconfig", "--show-secrets"]);

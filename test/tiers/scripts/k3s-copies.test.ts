@@ -1,4 +1,6 @@
 import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { projectDirectory } from "../../../operations/lib/ownPackage";
 import { zipped } from "../../support/zip";
 import { succeeded } from "../support/finish";
 import { type Host, onHost } from "./host";
@@ -50,6 +52,35 @@ describe("copies.sh, k3s-snapshot.sh, offhost.sh and k3s-restore.sh", () => {
       assert.match(restore("reset", name).stderr, /k3s could not reset to home\.etcd/);
     }),
   );
+
+  for (const commit of ["2ccd8a2", "3d67fa1"]) {
+    it(
+      `fetches a copy that the scripts of commit ${commit} have made`,
+      onHost((host) => {
+        keeper(host);
+        const pack = ["archive", "--format=tar.gz", commit, "components/*/scripts/*"];
+        host.write(
+          "/root/old.txt",
+          execFileSync("git", pack, { cwd: projectDirectory }).toString("base64"),
+        );
+        host.sh(`cd /root; base64 -d old.txt | tar -xz --strip-components 3
+          echo token >${dataFolder}/server/token; bash /root/k3s-snapshot.sh export`);
+        const fetch = [
+          "fetch",
+          "--name",
+          host.sh(`ls ${store}`).trim(),
+          "--from",
+          "off-host",
+          "--id",
+          "1",
+        ];
+        succeeded(host.script("k3s-restore.sh", fetch, host.read("/root/recovery")));
+        host.sh(
+          `cmp ${dataFolder}/server/db/snapshots/* /var/lib/bramble/restore/incoming/*/bramble-*`,
+        );
+      }),
+    );
+  }
 
   it(
     "lists and fetches a copy on a host that is no longer the destination, and names a silent one",

@@ -42,6 +42,11 @@ export const onlyMedia = (...names: readonly string[]): StackEdits => ({
   ),
 });
 
+/** The same as a section of the stack file, for a lab's first run. */
+export const mediaWith = (names: readonly string[]) => ({
+  apps: Object.fromEntries(mediaAppNames.map((name) => [name, { enabled: names.includes(name) }])),
+});
+
 /** Whether an earlier test of this slot has left a cluster. */
 export const hasCluster = (): boolean => running(lab).length > 0;
 

@@ -3,14 +3,21 @@ import { mkdirSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { labFolder } from "../../../../lab/folders";
 import { buildMirror } from "../../../../lab/charts/charts";
-import { choose, keepChoices } from "../../../../lab/choices";
+import { choose, keepChoices, type LabOptions } from "../../../../lab/choices";
 import { sshKeyPath, up as bootHosts } from "../../../../lab/hosts";
 import { registryUrl, startRegistry } from "../../../../lab/images/registry";
 import { chosenK3s, prepareForRealK3s } from "../../../../lab/k3s";
 import { configureStack } from "../../../../lab/pulumi/stack";
-import { labConfig, labHostSpecs, readLabStack, stackOf } from "../../../../lab/settings";
+import {
+  labConfig,
+  labHostSpecs,
+  type LabOverrides,
+  readLabStack,
+  stackOf,
+} from "../../../../lab/settings";
 import type { StackEdits } from "../../../../operations/lib/stackFile/edit";
 import { outputOf } from "../../../../components/shared/run";
+import { isPrecious } from "../../../support/released";
 import { read } from "./diary";
 import { edit, kubectl, lab, labOptions, pulumi, up } from "./lab";
 import { projectDirectory } from "../../../../operations/lib/ownPackage";
@@ -25,24 +32,23 @@ async function releasedProgram(release: string): Promise<string> {
   return join(folder, "index.ts");
 }
 
-/**
- * Deploys the lab's stack with edits to blank hosts, in one run of a release's program.
- *
- * @param workloads `all` leaves out the settings that the first release does not know.
- */
+/** `workloads: "all"` leaves out the settings that the first release does not know. */
+type Kind = Partial<Pick<LabOverrides, "workloads" | "oneServer"> & Pick<LabOptions, "engine">>;
+
+/** Deploys the lab's stack with edits to blank hosts, in one run of a release's program. */
 export async function deployRelease(
   release: string,
   edits: StackEdits,
-  workloads: "all" | "packaged" = "packaged",
+  { workloads = "packaged", oneServer, engine = labOptions.engine }: Kind = {},
 ): Promise<void> {
   const [k3s, charts] = await Promise.all([chosenK3s(), buildMirror()]);
-  const hosts = await bootHosts(lab, labHostSpecs());
+  const hosts = await bootHosts(lab, labHostSpecs(oneServer));
   const names = hosts.map(({ name }) => name);
   await startRegistry(lab);
   if (k3s.real) await prepareForRealK3s(lab, names, k3s);
-  keepChoices(lab, await choose(labOptions));
+  keepChoices(lab, await choose({ ...labOptions, engine }));
   const values = labConfig(
-    { hosts, k3s, charts, workloads, registry: registryUrl },
+    { hosts, k3s, charts, workloads, oneServer, registry: registryUrl },
     sshKeyPath(lab),
   );
   await configureStack(await stackOf(lab), values, await releasedProgram(release));
@@ -51,17 +57,12 @@ export async function deployRelease(
   await up("--skip-preview");
 }
 
-const precious =
-  /^(random|tls):|:(Namespace|PersistentVolumeClaim|Secret|Release|Cluster|Database|DatabaseRole)(Patch)?$/;
-
-/** All that holds data or a key, or whose deletion would wipe a host, with what a replacement changes. */
+/** All precious resources and objects, each with what a replacement changes. */
 export async function holders(): Promise<string[]> {
   const { deployment } = JSON.parse(await pulumi(["stack", "export"])) as {
     deployment: { resources: { urn: string; type: string; id?: string; created: string }[] };
   };
-  const kept = deployment.resources.filter(
-    ({ type, urn }) => precious.test(type) || urn.endsWith("-teardown"),
-  );
+  const kept = deployment.resources.filter(({ urn }) => isPrecious(urn));
   const kinds = ["namespaces", "persistentvolumes", "persistentvolumeclaims"];
   if (kept.some(({ type }) => type.includes("cnpg.io"))) kinds.push("clusters.postgresql.cnpg.io");
   const objects = await kubectl(

@@ -1,14 +1,22 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { imageReference, images } from "../../../../../catalogue/images";
-import { mediaAppNames } from "../../../../../components/media/mediaApps";
 import { type Message, messagesFile } from "../../../../../lab/full/receiver";
 import { inside } from "../../../../../lab/hosts";
 import { labUp } from "../../../../../lab/lab";
 import { readStackConfig } from "../../../../../operations/lib/stackFile/read";
 import { eventually } from "../../../support/eventually";
 import { finish, succeeded } from "../../../support/finish";
-import { folder, gatePassword, hasCluster, kubectl, lab, labOptions, stack } from "../lab";
+import {
+  folder,
+  gatePassword,
+  hasCluster,
+  kubectl,
+  lab,
+  labOptions,
+  mediaWith,
+  stack,
+} from "../lab";
 
 /** Counts its requests. `/work` takes processor time, and it crashes while the file `crash` exists. */
 const script = `
@@ -43,9 +51,8 @@ export async function fullLabIsUp(
 ): Promise<void> {
   if (hasCluster()) return;
   const mirror = process.env["BRAMBLE_LAB_CHARTS"];
-  const rows = mediaAppNames.map((name) => [name, { enabled: media.includes(name) }] as const);
   const settings = {
-    media: { apps: Object.fromEntries(rows) },
+    media: mediaWith(media),
     ops: { probes: { gateway: "10.77.0.1" } },
     apps: {
       web: { ...app, host: "web", address: webAddress, replicas: { min: 1, max: 2 } },
