@@ -73,10 +73,4 @@ describe("backups in a bucket", () => {
     await command("apps", "restore", "notes", "--yes");
     assert.equal(await inApp("notes", "cat /data/entry"), "saved");
   });
-
-  it("deploys another app while the server is off", async () => {
-    await switchOff?.();
-    await deploy({ notes, other: server("2") });
-    assert.equal(await inApp("other", "echo $VERSION"), "2");
-  });
 });

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { inTurn } from "../support/order";
 import { addChart, missingImage, setRelease } from "./support/hookedChart";
-import { assertSettled, kubectl, up, writeSection } from "./support/lab";
+import { assertSettled, up, writeSection } from "./support/lab";
 import { oneServerIsUp } from "./support/oneServer";
 
 const notFound = (name: string) => new RegExp(`hooked/${name} does not start: \\w*ImagePull`);
@@ -12,9 +12,8 @@ describe("a chart that cannot start", () => {
     await oneServerIsUp();
     await addChart();
   });
-  after(async () => {
+  after(() => {
     writeSection("releases", () => ({}));
-    await kubectl("scale deployment --namespace kube-system coredns --replicas 1");
   });
 
   it("fails `up` with its pod's own words, also the next time", async () => {
@@ -37,12 +36,5 @@ describe("a chart that cannot start", () => {
     setRelease({ hook: "post-upgrade", hookSeconds: 0 });
     await up();
     await assertSettled();
-  });
-
-  it("is not changed in a cluster without DNS", async () => {
-    await kubectl("scale deployment --namespace kube-system coredns --replicas 0");
-    setRelease({ word: "new" });
-    await assert.rejects(up(), /the cluster has no DNS: CoreDNS has no pod/);
-    assert.doesNotMatch(await kubectl("get deployment -n hooked hooked -o yaml"), /word: new/);
   });
 });

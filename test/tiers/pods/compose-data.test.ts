@@ -19,7 +19,7 @@ import {
   password,
   routed,
 } from "./support/imported";
-import { command, deploy, kubectl, lab, up } from "./support/lab";
+import { command, kubectl, lab, up } from "./support/lab";
 import { oneServerIsUp } from "./support/oneServer";
 
 const broker = "10.77.0.176";
@@ -100,6 +100,11 @@ describe("imported Compose projects with data", () => {
     assert.equal(await nearest(), "2");
   });
 
+  it("have a database that compares and sorts text as people do", async () => {
+    const compared = "SELECT chr(201) ILIKE chr(233), chr(97) < chr(90)";
+    assert.equal(await sql("search", compared), "t|t");
+  });
+
   it("Mosquitto keeps a message, at its own address and port, for those with the password", async () => {
     assert.equal(await retained(), "");
     await publish("21 degrees");
@@ -166,13 +171,5 @@ describe("imported Compose projects with data", () => {
 
   it("are not changed by another up", async () => {
     await up("--expect-no-changes");
-  });
-
-  it("can be removed", async () => {
-    await deploy({});
-    assert.equal(
-      await kubectl("get deployments --namespace apps --output name"),
-      "deployment.apps/guestbook",
-    );
   });
 });

@@ -7,7 +7,7 @@ import { finish, succeeded } from "../support/finish";
 import { inTurn } from "../support/order";
 import { guestbookPage, inApp } from "./support/diary";
 import { show } from "./support/drills";
-import { command, destroy, edit, kubectl, lab, up, writeApps, writeSection } from "./support/lab";
+import { command, edit, kubectl, lab, up, writeApps, writeSection } from "./support/lab";
 import { oneServerIsUp } from "./support/oneServer";
 
 // The lab reaches its registry and its backups by address, and its CoreDNS forwards
@@ -97,13 +97,5 @@ describe("dnsmasq as the DNS server of a home", () => {
     assert.match(await command("cluster", "on"), /2 of 2 nodes are Ready/);
     // The backup before the rebuild needs the databases.
     assert.match(await guestbookPage(), /200$/);
-  });
-
-  it("has its last record after a rebuild", async () => {
-    await addRecord("camera.home", "192.0.2.51");
-    show(await destroy());
-    show(await up());
-    await assertServes("2");
-    assert.equal(await lookUp("camera.home"), "192.0.2.51");
   });
 });

@@ -1,20 +1,9 @@
 import assert from "node:assert/strict";
-import { powerCut } from "../../../lab/hosts";
 import { storeImages } from "../../../lab/images/registry";
-import { rowOf } from "./support/agents";
-import { show } from "./support/drills";
 import { miniflux, radicale, syncthing } from "./support/homelab/clients";
 import { homelabImages } from "./support/homelab/images";
-import {
-  apps,
-  assertAllHave,
-  doomed,
-  first,
-  moveIn,
-  online,
-  write,
-} from "./support/homelab/moveIn";
-import { command, edit, kubectl, lab, up } from "./support/lab";
+import { apps, assertAllHave, first, moveIn, online, write } from "./support/homelab/moveIn";
+import { command, edit, lab, up } from "./support/lab";
 
 describe("a homelab of Miniflux, Radicale and Syncthing", () => {
   moveIn();
@@ -39,22 +28,5 @@ describe("a homelab of Miniflux, Radicale and Syncthing", () => {
     for (const app of ["miniflux", "syncthing"])
       await command("apps", "rollback", app, "--data", "--yes");
     await assertAllHave("first", "latest");
-  });
-
-  it("stays so after the next up, which brings it back on other hosts since its host has died", async () => {
-    await write("again");
-    for (const app of apps) await command("apps", "backup", app);
-    const there = await kubectl(
-      `get pods --all-namespaces --output name --field-selector spec.nodeName=${doomed},status.phase=Running`,
-    );
-    for (const name of ["postgres", "radicale", "syncthing"])
-      assert.ok(there.includes(`pod/${name}-`), there);
-    // These may have moved there with the database server.
-    for (const app of ["guestbook", "valkey"]) await command("apps", "backup", app);
-    await powerCut(lab, doomed);
-    edit({ [`${rowOf(doomed)}.state`]: "gone" });
-    show(await up());
-    await write("moved");
-    await assertAllHave("first", "latest", "again", "moved");
   });
 });

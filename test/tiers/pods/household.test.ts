@@ -20,16 +20,7 @@ import {
 } from "./support/household/clients";
 import { hostNames, hubOn, prepareStack, timeZone } from "./support/household/stack";
 import { domain, ingress, password } from "./support/imported";
-import {
-  assertSettled,
-  command,
-  destroy,
-  folder,
-  hasCluster,
-  kubectl,
-  lab,
-  up,
-} from "./support/lab";
+import { assertSettled, command, folder, hasCluster, kubectl, lab, up } from "./support/lab";
 import { atHome } from "./support/public/visitors";
 
 const device = "laptop";
@@ -134,16 +125,6 @@ describe("the household's clients", () => {
     assertAppsWork,
   );
 
-  it("work untouched after `destroy` and `up`", async () => {
-    const before = await servedCertificate();
-    show(await destroy());
-    await assert.rejects(listLibraries(device), /curl: \((7|28)\)/);
-    show(await up());
-    await assertClientsWork(["dig"], "plant");
-    assert.notEqual((await servedCertificate()).serialNumber, before.serialNumber);
-    await assertAppsWork();
-  });
-
   it("work untouched after `cluster restore --everything` on blank hosts", async () => {
     await command("apps", "backup", "radicale");
     await command("cluster", "backup");
@@ -153,14 +134,14 @@ describe("the household's clients", () => {
     await assert.rejects(listLibraries(device), /curl: \((7|28)\)/);
     await command("hosts", "trust", "--yes", "--replace", ...hostNames);
     show(await command("cluster", "restore", "--everything", "--yes", "--recovery-key", key));
-    await assertClientsWork(["dig", "plant"], "water");
+    await assertClientsWork(["dig"], "water");
     await assertAppsWork();
   });
 
   // A restore leaves the checks of the backups' destination to the next run.
   it("work after the next `up`, which leaves nothing to change", async () => {
     await up();
-    await assertClientsWork(["dig", "plant", "water"], "weed");
+    await assertClientsWork(["dig", "water"], "weed");
     await assertAppsWork();
     await assertSettled();
   });

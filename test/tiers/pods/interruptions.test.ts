@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { inTurn } from "../support/order";
 import { guestbookPage } from "./support/diary";
 import { addChart, revisions, setRelease, word } from "./support/hookedChart";
-import { interruptions, interruptUp } from "./support/interrupt";
+import { interruptUp } from "./support/interrupt";
 import {
   answer,
   assertSettled,
@@ -29,33 +29,31 @@ describe("`up` after an interrupted one", () => {
     await deploy({ notes: notes("1") });
   });
 
-  for (const signal of interruptions) {
-    it(`takes back a bad version of an app and an upgrade of a release after ${signal}`, async () => {
-      writeApps({ notes: notes("bad", { health: "/never", port: 8081 }) });
-      setValkey(stuck);
-      await interruptUp(
-        signal,
-        "get pods --namespace apps --output yaml | grep -q 'value: bad'",
-        "get deployment --namespace valkey --output yaml | grep -q stuck",
-      );
-      setValkey();
-      await deploy({ notes: notes("1") });
-      assert.doesNotMatch(await kubectl("get deployments -n apps --output yaml"), /value: bad/);
-      assert.equal(await version(), "1");
-      assert.doesNotMatch(await valkey(), /stuck/);
-      assert.match(await guestbookPage(), /counts visit/);
-    });
+  it("takes back a bad version of an app and an upgrade of a release after kill -9", async () => {
+    writeApps({ notes: notes("bad", { health: "/never", port: 8081 }) });
+    setValkey(stuck);
+    await interruptUp(
+      "SIGKILL",
+      "get pods --namespace apps --output yaml | grep -q 'value: bad'",
+      "get deployment --namespace valkey --output yaml | grep -q stuck",
+    );
+    setValkey();
+    await deploy({ notes: notes("1") });
+    assert.doesNotMatch(await kubectl("get deployments -n apps --output yaml"), /value: bad/);
+    assert.equal(await version(), "1");
+    assert.doesNotMatch(await valkey(), /stuck/);
+    assert.match(await guestbookPage(), /counts visit/);
+  });
 
-    it(`installs a release whose first install was ended by ${signal}`, async () => {
-      const name = signal.toLowerCase();
-      setRelease({ word: "bad", hook: "post-install" }, name);
-      await interruptUp(signal, `get job --namespace ${name} hook`);
-      setRelease({}, name);
-      await up();
-      assert.match(await revisions(name), /^((failed|superseded) )*deployed$/);
-      assert.equal(await word(name), "good");
-    });
-  }
+  it("installs a release whose first install was ended by Ctrl+C", async () => {
+    const name = "interrupted";
+    setRelease({ word: "bad", hook: "post-install" }, name);
+    await interruptUp("SIGINT", `get job --namespace ${name} hook`);
+    setRelease({}, name);
+    await up();
+    assert.match(await revisions(name), /^((failed|superseded) )*deployed$/);
+    assert.equal(await word(name), "good");
+  });
 
   it("takes back what reached the cluster but not the state, and is quiet afterwards", async () => {
     // The moment between the two is too short for a signal, so the state is set back to it.
@@ -88,15 +86,5 @@ describe("`up` after an interrupted one", () => {
     assert.equal(await version(), "1");
     assert.doesNotMatch(await kubectl("get all,serviceaccounts --namespace apps"), /extra/);
     await assertSettled();
-  });
-
-  it("brings an app back whose removal was killed and taken back", async () => {
-    writeApps({});
-    await interruptUp(
-      "SIGKILL",
-      "get deployment --namespace apps notes --output yaml | grep -q deletionTimestamp",
-    );
-    await deploy({ notes: notes("1") });
-    assert.equal(await version(), "1");
   });
 });

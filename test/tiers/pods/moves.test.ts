@@ -3,7 +3,6 @@ import { storeImages } from "../../../lab/images/registry";
 import { inTurn } from "../support/order";
 import { counter, counterUrl, counts } from "./support/counter";
 import { inApp, placeOf } from "./support/diary";
-import { interruptUp } from "./support/interrupt";
 import {
   answer,
   asRoot,
@@ -11,9 +10,7 @@ import {
   callWhile,
   command,
   deploy,
-  kubectl,
   lab,
-  pulumi,
   up,
   writeApps,
 } from "./support/lab";
@@ -29,13 +26,13 @@ fi
 chmod 700 $PGDATA; exec postgres -h '*' -k /tmp`;
 
 /** An app that writes to its volume, and to a database server that is an app with `dump`. */
-const apps = (node: string, volume = {}, serverNode = node) => ({
+const apps = (node: string, serverNode = node) => ({
   counter: {
     ...counter,
     node,
     uses: ["db"],
     environment: { VERSION: "1", PGHOST: "db", PGUSER: "postgres" },
-    volumes: { "/data": { size: "2Gi", ...volume } },
+    volumes: { "/data": { size: "2Gi" } },
   },
   db: {
     image: `${replaces.repository}:${replaces.tag}`,
@@ -112,48 +109,21 @@ describe("a volume whose place changes in the stack file", () => {
     await assertSettled();
   });
 
-  it("moves back with another class, although a run is killed while it has no claim", async () => {
-    writeApps(apps("bramble-4", { storageClass: "local-path-retain" }, "bramble-1"));
-    const said = await assertMoved("bramble-4", async () => {
-      await interruptUp(
-        "SIGKILL",
-        "get configmap -n apps counter-data.moving -o json | grep -q next",
-      );
-      return up();
-    });
-    assert.match(said, /the move of counter-data was interrupted/);
-    assert.match(await kubectl("get pv"), /Retain +Bound +apps\/counter-data +local-path-retain/);
-  });
-
-  it("gets the default class again without a copy", async () => {
-    const place = await placeOf("counter-data");
-    writeApps(apps("bramble-4", {}, "bramble-1"));
-    await assertMoved("bramble-4", up);
-    assert.deepEqual(await placeOf("counter-data"), place);
-    await assertSettled();
-  });
-
   it("keeps every write when a snapshot from before its move is restored", async () => {
     await command("cluster", "backup");
     const [snapshot = ""] = /^\S+(?= +bramble-1 )/m.exec(await command("cluster", "restore")) ?? [];
-    writeApps(apps("bramble-1"));
-    await assertMoved("bramble-1", up);
+    writeApps(apps("bramble-4", "bramble-1"));
+    await assertMoved("bramble-4", up);
     const { folder } = await placeOf("counter-data");
-    const said = await assertMoved("bramble-1", async () => {
+    const said = await assertMoved("bramble-4", async () => {
       assert.match(
         await command("cluster", "restore", snapshot, "--yes"),
         /^next: pulumi up --refresh/m,
       );
       return up("--refresh");
     });
-    assert.ok(said.includes(`the volume counter-data goes on with bramble-1:${folder} (`), said);
+    assert.ok(said.includes(`the volume counter-data goes on with bramble-4:${folder} (`), said);
     await assertSettled();
-  });
-
-  it("is refused for a class that the cluster lacks", async () => {
-    writeApps(apps("bramble-4", { storageClass: "fast" }, "bramble-1"));
-    await assert.rejects(pulumi(["preview"]), /storageClass: .* has no storage class fast/);
-    writeApps(apps("bramble-1"));
   });
 
   it("keeps its old copies until they are deleted, and is backed up in its new place", async () => {

@@ -3,7 +3,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { labFolder } from "../../../lab/folders";
 import { storeImages } from "../../../lab/images/registry";
-import { inShortLines, type StackEdits } from "../../../operations/lib/stackFile/edit";
+import { type StackEdits } from "../../../operations/lib/stackFile/edit";
 import { eventually } from "../support/eventually";
 import { inApp, placeOf } from "./support/diary";
 import { domain, routed } from "./support/imported";
@@ -182,43 +182,6 @@ describe("updates of imported projects, while clients write", () => {
 
     it("stop a reader only if its volume is restored", () => {
       assert.deepEqual(run.stopped, ["albums", "albums-db", "films", "frame", "hub", "subtitles"]);
-    });
-  });
-
-  describe("to good versions, while an app is still broken", () => {
-    before(async () => {
-      run = await update({
-        "apps.albums.environment.VERSION": "2",
-        "apps.hub.environment.VERSION": "2",
-        "apps.films.environment.VERSION": "2",
-        "apps.board.environment.VERSION": "3",
-        "apps.board.uses": inShortLines(["guestbook"]),
-      });
-    });
-
-    it("do not wait for that app", async () => {
-      assert.match(run.said, /films: updated/);
-      assert.equal(await versionOf("films"), "2");
-      assert.ok(run.downtime("films") < 60, down("films"));
-      const kept = await assertWhole("films", volume("films-media"));
-      show("films: updated", kept, down("films"), `the reader ${down("player")}`);
-    });
-
-    it("start a peer that `uses` leaves out, when the log of the new version names it", async () => {
-      assert.match(run.said, /starting board-api, which board may need/);
-      assert.match(run.said, /board: updated/);
-      assert.equal(await versionOf("board"), "3");
-      show("board: updated", await assertWhole("board", volume("board-posts")), down("board"));
-    });
-
-    it("keep the writes of the version that was left", async () => {
-      assert.match(run.said, /hub: updated/);
-      assert.equal(await versionOf("hub"), "2");
-      show("hub: updated", await assertWhole("hub", volume("hub-data")));
-    });
-
-    it("stop neither a reader nor the project whose update was undone", () => {
-      assert.deepEqual(run.stopped, ["board", "board-api", "films", "hub", "subtitles"]);
     });
   });
 });

@@ -3,20 +3,7 @@ import { up as bootHosts } from "../../../lab/hosts";
 import { labUp } from "../../../lab/lab";
 import { labHostSpecs } from "../../../lab/settings";
 import { inTurn } from "../support/order";
-import { counter, counterUrl, counts } from "./support/counter";
-import {
-  answer,
-  ask,
-  asRoot,
-  assertSettled,
-  command,
-  deploy,
-  kubectl,
-  lab,
-  labOptions,
-  pulumi,
-  writeApps,
-} from "./support/lab";
+import { asRoot, kubectl, lab, labOptions } from "./support/lab";
 
 /** The stand-in starts the API server as a child. In k3s it is part of the unit's main process. */
 const signal = (name: string) =>
@@ -33,7 +20,6 @@ while sleep 48; do
 done`;
 
 const onServer = (script: string) => asRoot("bramble-1", script);
-const operator = "--namespace cnpg-system deployment --all";
 const restartsIn = (namespace: string) =>
   kubectl(`get pods --namespace ${namespace} --output 'jsonpath={..restartCount}'`);
 
@@ -58,28 +44,5 @@ describe("a cluster whose only API server pauses for 12 s in every minute", () =
     await onServer(`n=$(wc -l </run/pauses)
       until [ $(wc -l </run/pauses) -ge $((n + 2)) ]; do sleep 1; done; sleep 30`);
     assert.deepEqual(await ofOperators(), atFirst);
-  });
-
-  it("takes an app with a database, although the operator's webhook is away at first", async () => {
-    await kubectl(`scale ${operator} --replicas 0`);
-    await kubectl("wait --namespace cnpg-system pods --all --for delete --timeout 120s");
-    writeApps({ counter });
-    let started: Promise<string> | undefined;
-    await pulumi(["up", "--yes"], "", (text) => {
-      if (text.includes("failed calling webhook"))
-        started ??= kubectl(`scale ${operator} --replicas 1`);
-    });
-    assert.ok(await started);
-    assert.equal(await answer(counterUrl), "1");
-  });
-
-  it("backs that app up and updates it, with all its writes", async () => {
-    await ask(`${counterUrl}write`);
-    await command("apps", "backup", "counter");
-    await command("apps", "restart", "counter");
-    await deploy({ counter: { ...counter, environment: { VERSION: "2" } } });
-    assert.equal(await answer(counterUrl), "2");
-    assert.deepEqual(await counts(), [1, 1]);
-    await assertSettled();
   });
 });

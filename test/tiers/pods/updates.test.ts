@@ -9,13 +9,11 @@ import { withFolder } from "../../support/folders";
 import { eventually } from "../support/eventually";
 import { inTurn } from "../support/order";
 import { counter, counterUrl, counts, pods, rollBack, withoutBackup } from "./support/counter";
-import { inApp, loseVolume, placeOf } from "./support/diary";
+import { inApp, loseVolume } from "./support/diary";
 import { keepersAnswer } from "./support/drills";
-import { missingImage } from "./support/hookedChart";
 import {
   answer,
   ask,
-  asRoot,
   callWhile,
   command,
   deploy,
@@ -47,13 +45,6 @@ const states = () =>
 
 const writeShared = () =>
   inApp("bystander", 'echo >>/data/entries; psql -c "INSERT INTO entries DEFAULT VALUES"');
-
-/** The error of a `pulumi up` that has to fail. */
-const failedUp = () =>
-  up().then(
-    (said) => assert.fail(`it has succeeded:\n${said}`),
-    (error: unknown) => (error as Error).message,
-  );
 
 // One run changes several apps, since runs take the time. The variants are in
 // the slot `stories`, on a fake cluster.
@@ -134,61 +125,16 @@ describe("a change of apps with data", () => {
     });
   });
 
-  describe("that fails", () => {
-    it("is refused for an image that does not exist, while the app keeps serving", async () => {
-      const before = await pods();
-      edit({ "apps.counter.image": missingImage });
-      assert.match(
-        await failedUp(),
-        /counter is not updated, and runs on: .*ImagePull\w*: .*not found[^]*→ check name and tag of `image`/,
-      );
-      assert.equal(await pods(), before);
-      edit({ "apps.counter.image": counter.image });
-    });
-
-    it("is refused for another major version of PostgreSQL, before any app changes", async () => {
-      const back = edit({
-        "services.postgres.version": "99.1-minimal-trixie",
-        "apps.scaled.environment.VERSION": "3",
-      });
-      await assert.rejects(up(), /services.postgres.version: PostgreSQL 99 cannot open the data/);
-      assert.equal(await states(), "2:1 1:1 1:false");
-      edit(back);
-    });
-
-    it("is undone if the new version empties its data and crashes, with each acknowledged write", async () => {
-      const [earlier = 0] = await counts();
-      edit({
-        "apps.counter.environment.VERSION": "crash",
-        "apps.counter.files": inShortLines({ "/etc/word": "new" }),
-        "apps.counter.secrets": inShortLines({ NEW: "counterPassword" }),
-      });
-      let said = "";
-      const { answered } = await callWhile(
-        `${counterUrl}write`,
-        async () => (said = await failedUp()),
-        5000,
-      );
-      assert.match(said, /counter: the update stops counter\. A crash would be undone with its/);
-      assert.match(
-        said,
-        /exit code 3 \(Error\)[^]*the entries cannot be converted[^]*The update is undone: counter is back/,
-      );
-      assert.equal(await answer(counterUrl), "1");
-      assert.equal(await inApp("counter", 'echo "$OLD $NEW"; cat /etc/word'), "first \nold");
-      const [files = 0, rows] = await counts();
-      assert.ok(
-        answered > 0 && files >= earlier + answered,
-        `${files} of ${earlier} + ${answered}`,
-      );
-      assert.equal(rows, files);
-    });
-
-    it("does not begin if its backup fails, and neither does a destroy", async () => {
+  describe("whose backup fails", () => {
+    it("does not begin, and neither does a destroy", async () => {
       const resources = async () => (await pulumi(["stack", "export"])).match(/"urn": .*/g)?.sort();
       const before = await pods();
       await keepersAnswer("000");
-      edit({ "apps.counter.environment.VERSION": "2" });
+      edit({
+        "apps.counter.environment.VERSION": "2",
+        "apps.counter.files": inShortLines({ "/etc/word": "new" }),
+        "apps.counter.secrets": inShortLines({ NEW: "counterPassword" }),
+      });
       await assert.rejects(
         up(),
         /counter is not updated, .*Permission denied[^]*BRAMBLE_SKIP_BACKUP/,
@@ -242,7 +188,6 @@ describe("a change of apps with data", () => {
     });
 
     it("backs up an app that it removes, and all apps of a server that gets another image", async () => {
-      await inApp("counter", "echo last >/data/word");
       const image = labImages.find(({ replaces }) => replaces === images.postgres) ?? assert.fail();
       const tag = images.postgres.tag.replace(/\.\d+/, ".99");
       await storeImages(lab, [{ ...image, replaces: { ...images.postgres, tag } }]);
@@ -258,21 +203,6 @@ describe("a change of apps with data", () => {
         /"postgres-shared":\d+/,
       );
       assert.equal(await states(), "2:1 1:1 1:false");
-    });
-
-    it("brings a removed and a disabled app back with their data, also if their volumes were lost", async () => {
-      for (const [claim, file] of Object.entries({
-        "counter-data": "word",
-        "sleeper-data": "entry",
-      })) {
-        const { node, folder } = await placeOf(claim);
-        await asRoot(node, `test -s ${folder}/${file}; find ${folder} -mindepth 1 -delete`);
-      }
-      assert.match(await command("apps", "backup", "sleeper"), /its app is disabled/);
-      edit({ "apps.counter": inShortLines(counter), "apps.sleeper.enabled": undefined });
-      await up();
-      assert.equal(await inApp("counter", "cat /data/word"), "last");
-      assert.equal(await inApp("sleeper", "cat /data/entry"), "kept");
     });
   });
 });

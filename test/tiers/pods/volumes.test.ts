@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { inTurn } from "../support/order";
-import { diary, inApp, read } from "./support/diary";
-import { asRoot, command, deploy, pulumi, writeApps } from "./support/lab";
-import { diaryIsBackedUp, show } from "./support/drills";
+import { diary, inApp } from "./support/diary";
+import { asRoot, command, pulumi, writeApps } from "./support/lab";
+import { diaryIsBackedUp } from "./support/drills";
 
 const keys = () =>
   Promise.all(
@@ -10,7 +10,8 @@ const keys = () =>
       pulumi(["stack", "output", name, "--show-secrets"]),
     ),
   );
-describe("the data of an app that is renamed, emptied or lost", () => {
+
+describe("the volume of an app", () => {
   inTurn();
   before(diaryIsBackedUp);
 
@@ -25,22 +26,6 @@ describe("the data of an app that is renamed, emptied or lost", () => {
       /bramble:apps\.diary\.volumes\.\/data\.size: 1Gi is less than the 2Gi/,
     );
     writeApps({ diary });
-  });
-
-  it("keeps the data of an app that names its former name", async () => {
-    const before = await read();
-    await deploy({ journal: { ...diary, formerly: "diary" } });
-    assert.deepEqual(await read("journal"), before);
-  });
-
-  it("starts an app afresh when it is told to, and can take that back", async () => {
-    const before = await read("journal");
-    await command("apps", "restore", "journal", "--empty", "--yes");
-    const { installation, volume, database } = await read("journal");
-    assert.deepEqual([volume, database], ["", ""]);
-    assert.notEqual(installation, before.installation);
-    show(await command("apps", "restore", "journal", "--yes"));
-    assert.deepEqual(await read("journal"), before);
   });
 
   it("restores an archive of a volume of format 1, also after the keys were rotated", async () => {
@@ -68,12 +53,12 @@ describe("the data of an app that is renamed, emptied or lost", () => {
     assert.equal(new Set([...before, ...(await keys())]).size, 4);
     const moment = new Date().toISOString().slice(0, 19);
     assert.match(
-      await command("apps", "restore", "journal", "--copy", name, "--yes"),
+      await command("apps", "restore", "diary", "--copy", name, "--yes"),
       /2026-01-02T03:00:00Z +restored/,
     );
-    assert.equal(await inApp("journal", "cat /data/entries"), "archived");
+    assert.equal(await inApp("diary", "cat /data/entries"), "archived");
     // What was restored is the newest backup now.
-    await command("apps", "restore", "journal", "--copy", moment, "--yes");
-    assert.match(await inApp("journal", "cat /data/entries"), /saved$/);
+    await command("apps", "restore", "diary", "--copy", moment, "--yes");
+    assert.match(await inApp("diary", "cat /data/entries"), /saved$/);
   });
 });

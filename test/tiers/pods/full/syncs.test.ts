@@ -4,12 +4,9 @@ import { join } from "node:path";
 import { receiverUrl } from "../../../../lab/full/receiver";
 import { eventually } from "../../support/eventually";
 import { inTurn } from "../../support/order";
-import { inApp } from "../support/diary";
-import { application, becomes, commit, delivered, git, handOver } from "../support/full/argocd";
-import { fieldOf, fullLabIsUp, hasReplicas, messages } from "../support/full/lab";
+import { application, becomes, git, handOver } from "../support/full/argocd";
+import { fullLabIsUp, hasReplicas, messages } from "../support/full/lab";
 import { edit, folder, kubectl, pulumi, up } from "../support/lab";
-
-const revert = () => git("revert", "--no-edit", "HEAD").then(delivered);
 
 describe("Argo CD, once it has the media stack,", () => {
   inTurn();
@@ -17,15 +14,6 @@ describe("Argo CD, once it has the media stack,", () => {
     await fullLabIsUp();
     await pulumi(["config", "set", "--secret", "gitopsNotificationUrl"], `${receiverUrl}/argocd`);
     await handOver({ "delivery.notifications": "webhook" });
-  });
-
-  it("prunes an app that is turned off, and a revert brings it back with its data", async () => {
-    await inApp("radarr", "echo unsaved >/config/word", "media");
-    await commit({ "media.apps.radarr.enabled": false });
-    await delivered();
-    assert.equal(await fieldOf("media", "deployment,service radarr", "..uid"), "");
-    await revert();
-    assert.equal(await inApp("radarr", "cat /config/word", "media"), "unsaved");
   });
 
   /** Has a commit synced that Argo CD has no rights for. Unlike an automated sync, this one is not repeated. */

@@ -7,15 +7,12 @@ import { eventually } from "../../support/eventually";
 import { hostsOf } from "../../support/hosts";
 import { folder, lab, pulumi } from "./lab";
 
-/** Ctrl+C and `kill -9`. */
-export const interruptions = ["SIGINT", "SIGKILL"] as const;
-
 /**
  * Runs `pulumi up` and interrupts it, then unlocks the stack if the CLI could not.
  *
  * @param seen for each sign of the right moment: arguments of kubectl, and the rest of a pipeline.
  */
-export async function interruptUp(signal: (typeof interruptions)[number], ...seen: string[]) {
+export async function interruptUp(signal: "SIGINT" | "SIGKILL", ...seen: string[]) {
   const argv = inside(lab, ["pulumi", "up", "--yes", "--non-interactive"]);
   const env = await labEnvironment(lab);
   // In a process group of its own, all of which gets a Ctrl+C.

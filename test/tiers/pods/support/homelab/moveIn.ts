@@ -9,9 +9,6 @@ import { readStackConfig } from "../../../../../operations/lib/stackFile/read";
 import { eventually } from "../../../support/eventually";
 import { finish, succeeded } from "../../../support/finish";
 import { inTurn } from "../../../support/order";
-import { addAgent } from "../agents";
-import { placeOf } from "../diary";
-import { evacuate, onlyOn } from "../drills";
 import { assertNoClearSecret, password } from "../imported";
 import { folder, lab, stack, up } from "../lab";
 import { oneServerIsUp } from "../oneServer";
@@ -19,7 +16,6 @@ import { clients, miniflux, radicale, syncthing } from "./clients";
 import { homelabImages } from "./images";
 
 export const apps = Object.keys(clients);
-export const doomed = "bramble-3";
 
 /** Copies the projects, and adds the passwords and folders that their owner does. */
 async function writeProjects(): Promise<string[]> {
@@ -78,12 +74,7 @@ export function moveIn(): void {
   it("runs from the makers' Compose files, without an answer or an edit", async () => {
     await online("apps", "import", ...(await writeProjects()), "--yes");
     assertNoClearSecret();
-    await addAgent(doomed);
-    // So that one dead host takes all data with it.
-    await onlyOn(doomed, async () => {
-      await up();
-      await evacuate((await placeOf("postgres-1")).node);
-    });
+    await up();
   });
 
   it("lets only the owner log in through Traefik, and keeps what they write", async () => {

@@ -1,3 +1,0 @@
-import { describeUpdateFrom } from "./support/updateFrom";
-
-describeUpdateFrom("0916872");

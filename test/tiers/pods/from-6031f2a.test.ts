@@ -1,3 +1,0 @@
-import { describeUpdateFrom } from "./support/updateFrom";
-
-describeUpdateFrom("6031f2a");

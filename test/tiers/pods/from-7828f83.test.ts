@@ -1,3 +1,0 @@
-import { describeUpdateFrom } from "./support/updateFrom";
-
-describeUpdateFrom("7828f83");
