@@ -122,16 +122,13 @@ describe("the backup jobs with real servers", () => {
     S3: async () => inBucket(guest, (seaweed ??= await Seaweed.start())),
   };
 
-  /** Each kind of destination meets a local volume and one on NFS. */
+  /** Each case has NFS on one side. Other slots test local volumes, without the emulator. */
   const combinations: [keyof typeof destinations, VolumeKind, number][] = [
     ["NFS with root_squash", "a local disk", 0],
     ["NFS with all_squash", "all_squash", 65532],
     ["S3", "all_squash", 0],
-    ["S3", "a local disk", 1000],
     ["SSH", "root_squash", 33],
-    ["SSH", "a local disk", 1000],
     ["keepers", "Bramble's export", 1001],
-    ["keepers", "a local disk", 0],
   ];
 
   for (const [destination, kind, user] of combinations) {

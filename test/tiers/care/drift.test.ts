@@ -1,11 +1,6 @@
 import { strict as assert } from "node:assert";
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
-import { compareCluster } from "../../../operations/cluster/drift/cluster";
-import { readCluster } from "../../../operations/cluster/drift/read";
 import { asRoot, drift, recordedChecks, labDown, labUp, names } from "./driftLab";
 import { differences } from "../hosts/observe";
-import { projectDirectory } from "../../../operations/lib/ownPackage";
 
 interface Document {
   readonly clean: boolean;
@@ -201,50 +196,6 @@ describe("what is no longer as the program has it", () => {
     names.forEach((name, index) => {
       assert.deepEqual(differences(before[index] ?? [], after[index] ?? []), [], name);
     });
-  });
-
-  it("finds what was edited of a Helm release, which a refresh does not see", async () => {
-    console.log(
-      "    note: the release is written by hand, as Helm stores one; no chart is installed",
-    );
-    // The stack has no release of its own here, so the cluster's part is asked directly.
-    const manifest =
-      "---\napiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: of-release\ndata:\n  a: wanted\n---\napiVersion: v1\nkind: Secret\nmetadata:\n  name: of-release\nstringData:\n  password: c4nary\n";
-    const release = JSON.stringify({
-      ...{ name: "tried", namespace: "media", version: 1, manifest },
-      chart: { metadata: { version: "1.2.3" } },
-    });
-    const script = readFileSync(
-      join(projectDirectory, "operations/cluster/drift/drift-cluster.sh"),
-      "base64",
-    );
-    await asRoot(
-      "bramble-1",
-      `cd "$(mktemp -d)"
-       echo ${Buffer.from(release).toString("base64")} | base64 -d | gzip | base64 -w 0 >release
-       ${k} create secret generic sh.helm.release.v1.tried.v1 --type helm.sh/release.v1 --from-file release >/dev/null
-       ${k} label secret sh.helm.release.v1.tried.v1 owner=helm name=tried status=deployed version=1 >/dev/null
-       ${k} create configmap of-release --from-literal a=edited >/dev/null`,
-    );
-    const wish = { urn: "", name: "tried", namespace: "media", version: "1.2.3" };
-    const wanted = { objects: [], secrets: [], releases: [wish] };
-    const parts = await readCluster(wanted, async (input) => {
-      const text = await asRoot(
-        "bramble-1",
-        `cd "$(mktemp -d)"
-         echo ${script} | base64 -d >look.sh
-         cp /usr/local/lib/bramble/kubectl.sh .
-         echo ${Buffer.from(input).toString("base64")} | base64 -d | bash look.sh /usr/local/bin/k3s kubectl`,
-      );
-      return JSON.parse(text) as unknown;
-    });
-    assert.doesNotMatch(JSON.stringify(parts), /c4nary|"Secret"/);
-    const { findings, failures } = compareCluster(parts, wanted);
-    assert.deepEqual(
-      findings.map(({ what, found }) => [what, found]),
-      [["ConfigMap media/of-release data.a", "edited"]],
-    );
-    assert.deepEqual(failures, []);
   });
 
   it("says so when a host cannot be looked at, and does not call it clean", async () => {

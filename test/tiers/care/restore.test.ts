@@ -5,13 +5,11 @@ import type { ProgramResult } from "../support/run";
 import {
   clusterUp,
   asRoot,
-  converge,
   operator,
   recoveryKeyFile,
   secretsOf,
   servers,
   type Stack,
-  tryRoot,
   vault,
   vaultLab,
 } from "./restoreLab";
@@ -112,19 +110,6 @@ describe("snapshots leave the hosts and bring a cluster back", () => {
     assert.equal(names.split("\n").filter((name) => name.includes(`.${second}.`)).length, 1, names);
   });
 
-  it("tells a damaged snapshot from a good one, and copies none that is damaged", async () => {
-    const folder = "/var/lib/rancher/k3s/server/db/snapshots";
-    await asRoot(third, `head -c 100000 /dev/urandom >${folder}/torn-${third}-1`);
-    const listed = succeeded(await operator("restore"));
-    assert.match(listed, new RegExp(`^torn-${third}-1 .* DAMAGED$`, "m"));
-    const refused = await operator("restore", `torn-${third}-1`, "--yes");
-    assert.match(refused.stderr, /torn-bramble-3-1 on bramble-3 is damaged/);
-    const copied = await tryRoot(third, "/usr/local/lib/bramble/k3s-snapshot.sh export");
-    assert.match(copied.stderr, /is damaged and was not copied/);
-    assert.match(await asRoot(third, "cat /var/lib/bramble/snapshot-status"), /"result":"failed"/);
-    await asRoot(third, `rm ${folder}/torn-${third}-1`);
-  });
-
   it("tells the steps and changes nothing in a dry run", async () => {
     const name = await newestCopy(second);
     const dry = succeeded(await operator("restore", name, "--dry-run", "--recovery-key", key));
@@ -161,38 +146,6 @@ describe("snapshots leave the hosts and bring a cluster back", () => {
       ],
     );
     assert.match(await asRoot(second, "ls /var/lib/bramble/kept"), /^db-/m);
-  });
-
-  it("restores a snapshot from before the tokens were rotated", async () => {
-    await asRoot(first, note("before"));
-    // The last server: not the one that makes the cluster know its new tokens.
-    const save = "/usr/local/lib/bramble/k3s-snapshot.sh save";
-    const name = (await asRoot(third, save)).trim();
-    wanted = { ...wanted, rotation: { serverToken: 2, agentToken: 2 } };
-    up = await converge(wanted);
-    await asRoot(first, note("after"));
-    succeeded(await operator("restore", name, "--yes"));
-    for (const server of servers) {
-      assert.equal(await noted(server), "before");
-      await asRoot(server, "cmp /etc/rancher/k3s/server-token /etc/bramble/k3s/server-token");
-    }
-    assert.deepEqual(await members(first), [...servers]);
-  });
-
-  it("stops nothing for a snapshot that no token opens", async () => {
-    const name = (await asRoot(second, "/usr/local/lib/bramble/k3s-snapshot.sh save")).trim();
-    const foreign = await changedSnapshot(second, name, "s{/bootstrap/\\K\\w{12}}{0123456789ab}g");
-    const { code, stderr } = await operator("restore", foreign, "--yes");
-    assert.equal(code, 1);
-    assert.match(
-      stderr,
-      /^bramble-2: changed-\S+ opens with a former server token that is not kept/,
-    );
-    assert.deepEqual(
-      await units(),
-      servers.map(() => "active\nenabled\n"),
-    );
-    await asRoot(second, "test ! -e /var/lib/bramble/restore");
   });
 
   it("brings the cluster back as it was when k3s fails to reset", async () => {

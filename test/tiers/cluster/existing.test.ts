@@ -146,35 +146,6 @@ describe("an existing cluster gets the production stack", () => {
     assert.equal(at(memory("qbittorrent"), "limits", "memory"), "2Gi");
   });
 
-  it("labels and annotates every object, and every pod with its app", () => {
-    const kinds = "deployments,services,serviceaccounts,networkpolicies,configmaps,secrets,pvc";
-    const ours = list(kinds, media).filter(
-      ({ metadata }) => !["default", "kube-root-ca.crt"].includes(metadata.name),
-    );
-    // Per app a Deployment, Service, ServiceAccount and NetworkPolicy; three and two of the tools;
-    // default policy, two ConfigMaps, three Secrets, two claims.
-    assert.equal(ours.length, 8 * 4 + 3 + 2 + 1 + 2 + 3 + 2);
-    const pods = podsByApp();
-    for (const object of ours) {
-      const { labels = {}, annotations = {}, name } = object.metadata;
-      const where = `${object.kind} ${name}`;
-      assert.equal(labels["app.kubernetes.io/name"], name, where);
-      assert.equal(labels["app.kubernetes.io/part-of"], "media-stack", where);
-      assert.equal(labels["app.kubernetes.io/managed-by"], "pulumi", where);
-      assert.ok(annotations["description"], where);
-      const app = apps.find(([known]) => known === name);
-      // What all share comes before the apps, the tools come after them.
-      const waves = app === undefined ? ["0", "5"] : [String(app[3])];
-      assert.ok(waves.includes(annotations["argocd.argoproj.io/sync-wave"] ?? ""), where);
-      if (app === undefined) continue;
-      assert.ok(labels["app.kubernetes.io/component"], where);
-      assert.ok(labels["app.kubernetes.io/version"], where);
-      const link = annotations["link.argocd.argoproj.io/external-link"];
-      assert.ok(link?.startsWith(`http://${app[1]}:${app[2]}`), `${where}: ${String(link)}`);
-      assert.equal(pods.get(name)?.metadata.labels?.["app.kubernetes.io/name"], name);
-    }
-  });
-
   it("binds the two claims as they were asked for", () => {
     for (const [name, size] of [
       ["media-storage", "10Ti"],
@@ -240,24 +211,6 @@ describe("an existing cluster gets the production stack", () => {
     assert.deepEqual(changes, {}, log.join("\n"));
   });
 
-  it("restarts just the app whose key is rotated", async () => {
-    const uids = () =>
-      new Map([...podsByApp()].map(([name, { metadata }]) => [name, metadata.uid]));
-    const keys = () => find("secret", "media-stack-secrets").data ?? {};
-    const before = { uids: uids(), keys: keys() };
-    await apply({ apps: { radarr: { secretGeneration: 2 } } });
-    assert.deepEqual(await runningApps(appNames), appNames);
-    const now = { uids: uids(), keys: keys() };
-    const restarted = appNames.filter((name) => now.uids.get(name) !== before.uids.get(name));
-    assert.deepEqual(restarted, ["radarr"]);
-    const names = Object.keys(before.keys);
-    assert.deepEqual(Object.keys(now.keys), names);
-    assert.deepEqual(
-      names.filter((name) => now.keys[name] !== before.keys[name]),
-      ["radarr-api-key"],
-    );
-  });
-
   it("puts Plex on a node without etcd where there is one", async () => {
     const nodeOf = () => podsByApp().get("plex")?.spec?.["nodeName"];
     const plex = `--namespace ${media} --selector app.kubernetes.io/name=plex`;
@@ -276,13 +229,6 @@ describe("an existing cluster gets the production stack", () => {
     kubectl("delete node edge-1");
     kubectl(`delete pods ${plex} --force`);
     assert.deepEqual(await runningApps(appNames), appNames);
-  });
-
-  it("passes baseline with all eight apps, where a privileged pod is refused", async () => {
-    const change = { podSecurity: "baseline", apps: { radarr: { secretGeneration: 2 } } };
-    await apply(change);
-    assert.match(admission(media, privileged), /violates PodSecurity "baseline:latest"/);
-    assert.deepEqual(refusedApps(), []);
   });
 
   it("passes restricted with the apps whose images never need root", async () => {

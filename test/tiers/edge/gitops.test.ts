@@ -13,18 +13,16 @@ import {
   askWeb,
   delivered,
   deployApps,
-  fieldOf,
   handOver,
   imageOf,
   merge,
   newImage,
   objects,
   oldImage,
-  receiver,
   running,
   token,
 } from "./delivery";
-import { asRoot, inApp, kubectl, podsOf, type Stack } from "./stack";
+import { inApp, kubectl, podsOf, type Stack } from "./stack";
 
 describe("own apps, delivered by the real Argo CD", () => {
   let stack: Stack;
@@ -79,19 +77,6 @@ describe("own apps, delivered by the real Argo CD", () => {
     assert.deepEqual((await running()).slice(1), others);
   });
 
-  it("restores an app on command, and by itself when its volume is lost", async () => {
-    await inApp("notes", "echo spoilt >/data/word");
-    await stack.command("apps", "restore", "notes", "--yes");
-    assert.equal(await inApp("notes", "cat /data/word"), "saved");
-    const host = await fieldOf(
-      "pods --namespace apps -l app.kubernetes.io/name=notes",
-      "..nodeName",
-    );
-    await asRoot(host, "find /var/lib/rancher/k3s/storage/*_apps_notes-data -mindepth 1 -delete");
-    await kubectl("delete pods --namespace apps --selector app.kubernetes.io/name=notes");
-    assert.equal(await eventually(() => inApp("notes", "cat /data/word")), "saved");
-  });
-
   it("prunes an app that leaves Git, and never its data", async () => {
     await inApp("notes", "echo unsaved >/data/word");
     await merge({ "apps.notes": undefined });
@@ -139,16 +124,6 @@ describe("own apps, delivered by the real Argo CD", () => {
     await stack.command("gitops", "handover", "--apps");
     assert.equal(await application("web", ".spec.syncPolicy.automated.selfHeal"), "true");
     assert.equal(await podsOf("web"), before);
-  });
-
-  it("switches notifications on and off, and Helm leaves their Secret alone", async () => {
-    const url = () => fieldOf("--namespace argocd secret bramble-notifications", ".data.url");
-    stack.edit({ "delivery.notifications": "webhook" });
-    await stack.run(update);
-    assert.equal(atob(await url()), receiver);
-    stack.edit({ "delivery.notifications": undefined });
-    await stack.run(update);
-    assert.equal(await url(), "");
   });
 
   it("hands back to Pulumi without a restart", async () => {

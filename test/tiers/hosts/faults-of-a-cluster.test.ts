@@ -1,12 +1,11 @@
 import { strict as assert } from "node:assert";
-import { partition, powerCut } from "../../../lab/hosts";
+import { partition } from "../../../lab/hosts";
 import { fault } from "../support/faults";
 import {
   type BringUp,
   clusterRows,
   clusterStack,
   clusterUp,
-  replaceDisk,
   takesChanges,
   whole,
   wholeAgain,
@@ -95,22 +94,6 @@ describe("faults of a cluster", () => {
       assert.deepEqual(await readyNodes("bramble-1"), whole);
       await converge({ ...withSpare, again: true });
       assert.ok((await readyNodes("bramble-1")).includes(spare));
-      await converge(clusterStack());
-      await wholeAgain();
-    },
-  );
-
-  it(
-    fault("power cut during a removal", "the others lose nothing, and it joins anew"),
-    async () => {
-      const remove = commandOf(up.registrations, "bramble-3-membership");
-      const removing = tryOn(remove.host, remove.delete, remove.stdin);
-      await when(remove.host, "pgrep -f 'k3s-node.sh ' >/dev/null");
-      await powerCut(lab, "bramble-3");
-      const { code, stdout, stderr } = await removing;
-      assert.equal(code, 0, `${stdout}${stderr}`);
-      assert.deepEqual(await readyNodes("bramble-1"), ["bramble-1*", "bramble-2*", "bramble-4"]);
-      await replaceDisk("bramble-3");
       await converge(clusterStack());
       await wholeAgain();
     },

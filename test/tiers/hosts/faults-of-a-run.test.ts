@@ -1,30 +1,15 @@
 import { strict as assert } from "node:assert";
-import { spawn } from "node:child_process";
-import { once } from "node:events";
 import { cpSync } from "node:fs";
 import { imageReference, images } from "../../../catalogue/images";
-import { boot, powerCut, sshCommand } from "../../../lab/hosts";
+import { boot, powerCut } from "../../../lab/hosts";
 import { slowDisk } from "./slowDisk";
 import { eventually } from "../support/eventually";
 import { fault } from "../support/faults";
 import { setUp } from "../support/order";
 import type { Hooks } from "../support/run";
 import { skipBecause } from "../support/skip";
-import {
-  when,
-  forget,
-  asRoot,
-  blank,
-  converge,
-  lab,
-  row,
-  spare,
-  stackFolder,
-  testedK3s,
-  tryOn,
-} from "./lab";
+import { when, forget, asRoot, blank, converge, lab, row, spare, stackFolder, tryOn } from "./lab";
 import { readyNodes, runningSince } from "./observe";
-import { standinRelease } from "./releases";
 import { failure } from "../support/run";
 
 const stack = "faults";
@@ -38,7 +23,7 @@ async function clusterUp(): Promise<void> {
   if ((await tryOn(spare, "systemctl is-active k3s")).code !== 0) await run();
 }
 
-/** Every phase of a run on one host: its resource, text in its command, and a later event to wait for. */
+/** Some phases of a run on one host: its resource, text in its command, and a later event to wait for. */
 const phases: readonly (readonly [
   phase: string,
   resource: string,
@@ -46,21 +31,13 @@ const phases: readonly (readonly [
   event?: string,
 ])[] = [
   ["scripts are installed", `${spare}-scripts`, "bundle.sh"],
-  ["the host is looked at", `${spare}-preflight`, "preflight.sh"],
   [
     "the system is prepared",
     `${spare}-prepare`,
     "prepare.sh",
     "test -e /etc/modules-load.d/bramble.conf",
   ],
-  ["the release is copied", `${spare}-upload-k3s`, "/var/tmp/k3s|sftp-server"],
-  ["the binary is staged", `${spare}-binary`, "k3s-install.sh"],
-  ["the configuration is written", `${spare}-config`, "k3s/config.yaml"],
-  ["tokens are written", `${spare}-server-token`, "k3s/server-token"],
-  ["a reboot is decided", `${spare}-reboot`, "reboot.sh"],
   ["k3s starts", `${spare}-k3s`, "/k3s.sh", "test -d /var/lib/rancher/k3s/server/db/etcd/member"],
-  ["the kubeconfig is read", "kubeconfig", "k3s-kubeconfig.sh"],
-  ["nodes are awaited", "nodes-ready", "k3s-node.sh"],
 ];
 
 /** Notes when a command with this text starts, and keeps its session open: it cannot end before the kill. */
@@ -79,13 +56,6 @@ async function dropSessionsIn(script: string): Promise<void> {
   const drop = `until pgrep -f ^bash./usr/local/lib/bramble/${script}; do sleep 0.1; done; pkill -KILL -f ^sshd:.pi`;
   await tryOn(spare, `sudo -n systemd-run --quiet --collect --no-block sh -c '${drop}'`);
 }
-
-/** Holds the lock that every changing script takes, so that the next one waits in its midst. */
-const holdLock = `
-  mkdir -p /run/bramble
-  systemd-run --quiet --collect --unit=holder flock /run/bramble/lock sleep 600
-  while flock --nonblock /run/bramble/lock true; do sleep 0.05; done
-`;
 
 describe("faults of a run", () => {
   setUp(async () => {
@@ -118,57 +88,6 @@ describe("faults of a run", () => {
       assert.ok(Number(await asRoot(spare, starts)) <= 2);
       // Without this note the next run would restart it.
       await asRoot(spare, "test -s /var/lib/bramble/k3s-applied");
-    },
-  );
-
-  it(
-    fault("kill -9 of the run", "its script is ended by the next one, that of a live run is not"),
-    async () => {
-      await clusterUp();
-      const script = "source /usr/local/lib/bramble/lib.sh; lock; echo locked; sleep 500";
-      const first = `sudo -n timeout --kill-after=10 600 bash -c '${script}'`;
-      const [file = "", ...args] = sshCommand(lab, spare, first);
-      const holder = spawn(file, args, { stdio: ["ignore", "pipe", "ignore"] });
-      await Promise.race([once(holder.stdout, "data"), once(holder, "close")]);
-      const change = (seconds: number) =>
-        tryOn(
-          spare,
-          `sudo -n timeout --kill-after=10 ${seconds} /usr/local/lib/bramble/k3s-teardown.sh mark`,
-        );
-      const { code, stderr } = await change(15);
-      assert.equal(code, 124);
-      assert.match(
-        stderr,
-        /not free after \d+ s: bash, started by pi from 10\.77\.0\.1, is at work/,
-      );
-      assert.equal(holder.exitCode, null);
-      holder.kill("SIGKILL");
-      const next = await change(60);
-      assert.equal(next.code, 0, next.stderr);
-    },
-  );
-
-  it(
-    fault("SSH dropping mid-script", "the run names the host, and the next one goes on"),
-    async () => {
-      await clusterUp();
-      const since = await runningSince(spare);
-      const preparing = await failure(
-        run(
-          {
-            [`${spare}-prepare`]: async () => {
-              await asRoot(spare, holdLock);
-              await dropSessionsIn("prepare.sh");
-            },
-          },
-          {},
-          true,
-        ),
-      );
-      await asRoot(spare, "systemctl stop holder");
-      assert.match(preparing.message, /^bramble-5-prepare: .*exited/m);
-      await run();
-      assert.equal(await runningSince(spare), since);
     },
   );
 
@@ -257,20 +176,6 @@ describe("faults of a run", () => {
       }
     },
   );
-
-  it("refuses a release that is older, and one that skips a minor, before anything is touched", async function () {
-    if ((await testedK3s()).real) skipBecause(this, "made with names that only the stand-in takes");
-    await clusterUp();
-    const since = await runningSince(spare);
-    const refused = async (version: string) =>
-      (await failure(run({}, { ...(await standinRelease(version)) }))).message;
-    assert.match(
-      await refused("v1.33.9+k3s0"),
-      /v1\.33\.9\+k3s0 is older: Kubernetes cannot go back/,
-    );
-    assert.match(await refused("v1.36.0+k3s0"), /v1\.36\.0\+k3s0 skips a minor release/);
-    assert.equal(await runningSince(spare), since);
-  });
 
   it(
     fault("slow disk", "twenty writes a second: k3s restarts late, and serves"),

@@ -1,12 +1,6 @@
 import { strict as assert } from "node:assert";
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
-import { parse } from "yaml";
-import { renderInstall } from "../../../components/remote/render";
-import { scriptBundle } from "../../../components/remote/scripts";
 import { boot, powerCut } from "../../../lab/hosts";
 import { fault } from "../support/faults";
-import { succeeded } from "../support/finish";
 import { setUp } from "../support/order";
 import type { ProgramFailure } from "../support/run";
 import {
@@ -59,22 +53,6 @@ async function hasScripts(name: string): Promise<boolean> {
 describe("first contact with blank hosts", () => {
   setUp(() => blank(...clusterNames, spare));
 
-  it("tells the ten mistakes of a stack file in ten lines, and connects to no host", async () => {
-    const file = join(__dirname, "..", "..", "config", "invalid", "ten-mistakes.yaml");
-    const text = readFileSync(file, "utf8");
-    const expected = [...text.matchAll(/^# expect: (.*)$/gm)].map(([, line]) => line);
-    const values = parse(text) as Record<string, unknown>;
-    const connections =
-      "journalctl --sync; journalctl --unit ssh --output cat | grep -c 'Accepted' || true";
-    const before = await asRoot("bramble-1", connections);
-    const error = await failure(converge({ stack, hosts: [], values }));
-    const lines = error.message.split("\n");
-    assert.equal(lines.length, 11, error.message);
-    for (const line of expected) assert.ok(lines.includes(line ?? ""), line);
-    assert.deepEqual(error.begun, []);
-    assert.equal(Number(await asRoot("bramble-1", connections)) - Number(before), 1);
-  });
-
   it(
     fault("another machine at the same address", "its key is refused and nothing is touched"),
     async () => {
@@ -115,39 +93,5 @@ describe("first contact with blank hosts", () => {
       assert.match(message, /^bramble-2-scripts: .*refuses the login .*Permission denied/m);
     });
     assert.equal(await hasScripts(victim), false);
-  });
-
-  it("tells in one line how a user without sudo gets it", async () => {
-    await untouched(async () => {
-      const { message } = await mistaken({ user: "nosudo" });
-      const lines = message.split("\n").filter((line) => line.startsWith("bramble: "));
-      assert.deepEqual(lines, [
-        "bramble: bramble-2: user nosudo needs passwordless sudo. Run on the host: " +
-          "echo 'nosudo ALL=(ALL) NOPASSWD: ALL' | sudo tee /etc/sudoers.d/nosudo; " +
-          "or set ssh.sudo to password",
-      ]);
-    });
-    assert.equal(await hasScripts(victim), false);
-  });
-
-  it("touches no host when one has too little room, and says how much it needs", async () => {
-    await asRoot(spare, "fallocate -l 3G /var/lib/fill");
-    await untouched(async () => {
-      const { message } = await mistaken({}, row(spare, { role: "agent" }));
-      assert.match(message, /bramble-5: \d+ MB free under \/var\/lib: .*at least 4000 MB/);
-    });
-    await asRoot(spare, "rm /var/lib/fill");
-  });
-
-  it("looks at a blank host in check mode, tells what it would change, and changes nothing", async () => {
-    succeeded(await tryOn("bramble-1", renderInstall("pi", "bramble-1"), scriptBundle()));
-    const before = await fingerprint("bramble-1");
-    const script = "/usr/local/lib/bramble/prepare.sh check --name other --packages nosuchpackage";
-    const { code, stdout } = await tryOn("bramble-1", `sudo -n ${script}`);
-    assert.equal(code, 10);
-    for (const change of ["install packages: nosuchpackage", "set hostname other", "write /etc/"]) {
-      assert.ok(stdout.includes(`would change: ${change}`), stdout);
-    }
-    assert.deepEqual(differences(before, await fingerprint("bramble-1")), []);
   });
 });

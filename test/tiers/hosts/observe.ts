@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { inside } from "../../../lab/hosts";
 import type { Registration } from "../../../operations/lib/program/inProcess";
-import { addressOf, asRoot, lab, tryOn } from "./lab";
+import { clusterNames, addressOf, asRoot, lab, tryOn } from "./lab";
 
 /**
  * All that a run may change of a host, one line for each file: content, owner, mode and time. The
@@ -88,4 +88,10 @@ export function commandOf(
     ...{ create: text("create"), delete: text("delete"), stdin: text("stdin") },
     host: `bramble-${connection.host.slice(-1)}`,
   };
+}
+
+/** What each host of the cluster has, by its name. */
+export async function onAll<T>(look: (name: string) => Promise<T>): Promise<Record<string, T>> {
+  const entries = await Promise.all(clusterNames.map(async (name) => [name, await look(name)]));
+  return Object.fromEntries(entries) as Record<string, T>;
 }

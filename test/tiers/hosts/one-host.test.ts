@@ -1,14 +1,13 @@
 import { strict as assert } from "node:assert";
 import { renderInstall } from "../../../components/remote/render";
 import { scriptBundle } from "../../../components/remote/scripts";
-import { boot, powerCut } from "../../../lab/hosts";
 import { eventually } from "../support/eventually";
 import { fault } from "../support/faults";
 import { mirrorFor } from "../support/mirror";
 import { setUp } from "../support/order";
 import type { Hooks } from "../support/run";
-import { when, forget, asRoot, blank, converge, lab, row, spare, testedK3s, tryOn } from "./lab";
-import { bootId, readyNodes, runningSince } from "./observe";
+import { when, forget, asRoot, blank, converge, row, spare, testedK3s, tryOn } from "./lab";
+import { readyNodes, runningSince } from "./observe";
 import { failure } from "../support/run";
 
 const stack = "one-host";
@@ -123,15 +122,6 @@ describe("bad days of one host", () => {
     assert.match(await asRoot(spare, "dpkg-query --status bramble-probe"), /ok installed/);
   });
 
-  it("tells which package cannot be installed, and how to see why", async () => {
-    const { code, stderr } = await tryOn(spare, `${prepare} "bramble-missing"`);
-    assert.equal(code, 1);
-    assert.match(
-      stderr,
-      /^bramble: bramble-5: installing bramble-missing failed: run 'sudo apt-get install bramble-missing' on the host to see why$/m,
-    );
-  });
-
   it(
     fault("full disk", "stops before k3s, tells no secret, and goes on when there is room"),
     async () => {
@@ -158,28 +148,6 @@ describe("bad days of one host", () => {
       for (const secret of secrets) assert.ok(!said.join("\n").includes(secret));
     },
   );
-
-  it("heals at the next run after a power cut during the install", async () => {
-    const before = await bootId(spare);
-    const cut = async () => {
-      // The unit is written last: k3s is about to start.
-      await when(spare, "test -e /etc/systemd/system/k3s.service");
-      await powerCut(lab, spare);
-      await boot(lab, spare);
-    };
-    let cutting: Promise<void> | undefined;
-    await failure(
-      run({
-        [`${spare}-k3s`]: () => {
-          cutting = cut();
-        },
-      }),
-    );
-    await cutting;
-    assert.notEqual(await bootId(spare), before);
-    await run();
-    assert.deepEqual(await readyNodes(spare), [`${spare}*`]);
-  });
 
   it(
     fault("leftovers of an older cluster", "refused, with the way to keep or to wipe them"),

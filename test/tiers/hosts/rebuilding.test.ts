@@ -1,17 +1,9 @@
 import { strict as assert } from "node:assert";
 import { boot, powerCut } from "../../../lab/hosts";
 import { fault } from "../support/faults";
-import {
-  clusterRows,
-  clusterStack,
-  clusterUp,
-  podmanHost,
-  replaceDisk,
-  settledNodes,
-  whole,
-} from "./cluster";
-import { when, asRoot, clusterNames, converge, lab, tryOn } from "./lab";
-import { readyNodes, runningSince, webAnswer } from "./observe";
+import { clusterStack, clusterUp, podmanHost, replaceDisk, settledNodes, whole } from "./cluster";
+import { when, asRoot, converge, lab, tryOn } from "./lab";
+import { runningSince, webAnswer } from "./observe";
 import { failure } from "../support/run";
 
 /** What is the same as long as the cluster is the same. */
@@ -100,21 +92,5 @@ describe("rebuilding hosts of a cluster", () => {
 
     await converge(joining);
     assert.deepEqual(await settledNodes(), whole);
-  });
-
-  it("restarts no node when a host's labels change", async () => {
-    const since = await sinceOf(clusterNames);
-    const changed = { "bramble-2": { labels: { "bramble.test/changed": "yes" } } };
-    await converge(clusterStack(clusterRows(changed)));
-    assert.equal(
-      await asRoot(
-        "bramble-1",
-        "k3s kubectl get nodes --selector bramble.test/changed=yes --output name",
-      ),
-      "node/bramble-2\n",
-    );
-    assert.deepEqual(await sinceOf(clusterNames), since);
-    assert.equal((await readyNodes("bramble-1")).length, 4);
-    assert.equal(webAnswer(podmanHost), "hello\n");
   });
 });

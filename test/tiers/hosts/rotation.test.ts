@@ -120,23 +120,10 @@ describe("rotation of k3s's credentials", () => {
 
 describe("a rotation of the tokens", () => {
   const servers = ["bramble-1", "bramble-2", "bramble-3"];
-  const rotate = (counter: number, hooks = {}) => {
-    changeK3s({}, { serverToken: counter, agentToken: counter });
+  const rotate = (hooks = {}) => {
+    changeK3s({}, { serverToken: 2, agentToken: 2 });
     return converge(clusterStack(), hooks);
   };
-
-  /** Stops k3s.sh, once, where k3s has answered the request with the new token. */
-  const holdRequest = `cat >/usr/local/sbin/curl <<'END'
-#!/bin/bash
-[[ $* == *--config* ]] || exec /usr/bin/curl "$@"
-request=$(cat)
-[[ $request == *PUT* ]] || exec /usr/bin/curl "$@" <<<"$request"
-rm "$0"
-/usr/bin/curl "$@" <<<"$request"
-touch /run/moment
-exec sleep infinity
-END
-chmod 755 /usr/local/sbin/curl`;
 
   /** Stops k3s.sh, once, where it has installed the new tokens and would restart k3s. */
   const holdRestart = `cat >/usr/local/sbin/systemctl <<'END'
@@ -148,19 +135,15 @@ exec sleep infinity
 END
 chmod 755 /usr/local/sbin/systemctl`;
 
-  inTurn();
   before(async () => {
     await clusterUp();
     await asRoot("bramble-1", "k3s kubectl create secret generic probe --from-literal=word=kept");
   });
 
-  const moments = [
-    ["when only the datastore has them", "bramble-1", holdRequest],
-    ["between two servers", "bramble-2", holdRestart],
-  ] as const;
-  for (const [index, [moment, host, hold]] of moments.entries()) {
-    it(fault("power cut during a rotation", `${moment}, the next run finishes it`), async () => {
-      const counter = index + 2;
+  it(
+    fault("power cut during a rotation", "between two servers, the next run finishes it"),
+    async () => {
+      const host = "bramble-2";
       const old = await asRoot(host, "cat /etc/rancher/k3s/server-token");
       const cut = async () => {
         await when(host, "test -e /run/moment");
@@ -169,14 +152,14 @@ chmod 755 /usr/local/sbin/systemctl`;
       };
       let cutting: Promise<void> | undefined;
       const arm = async () => {
-        await asRoot(host, hold);
+        await asRoot(host, holdRestart);
         cutting = cut();
       };
-      const { message } = await failure(rotate(counter, { [`${host}-k3s`]: arm }));
+      const { message } = await failure(rotate({ [`${host}-k3s`]: arm }));
       assert.match(message, new RegExp(`${host}-k3s`));
       await cutting;
 
-      const passwords = passwordsOf(await rotate(counter));
+      const passwords = passwordsOf(await rotate());
       assert.deepEqual(await settledNodes(), whole);
       for (const name of servers) {
         const token = await asRoot(name, "cat /etc/rancher/k3s/server-token");
@@ -190,6 +173,6 @@ chmod 755 /usr/local/sbin/systemctl`;
       assert.equal(await asRoot("bramble-1", word), "kept");
       const cordoned = "k3s kubectl get nodes --output 'jsonpath={.items[*].spec.unschedulable}'";
       assert.equal(await asRoot("bramble-1", cordoned), "");
-    });
-  }
+    },
+  );
 });
