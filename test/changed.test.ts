@@ -64,7 +64,7 @@ describe("the slots of a change", () => {
   it("are those that run or import a changed test", () => {
     assert.deepEqual(namesFor("test/tiers/pods/targets.test.ts"), ["interruptions"]);
     const names = namesFor("test/tiers/pods/support/release.ts");
-    assert.ok(names.includes("from-0916872") && !names.includes("alerts"), names.join());
+    assert.ok(names.includes("from-2ccd8a2") && !names.includes("alerts"), names.join());
   });
 
   it("begin with the closest test of each file", () => {
@@ -75,10 +75,10 @@ describe("the slots of a change", () => {
 
 describe("the choice of .ci/run", () => {
   it("has the change first, and names what does not fit", () => {
-    const wanted = ["access", "plans", "lost-data", "core", "traffic"].flatMap(slotsNamed);
+    const wanted = ["access", "plans", "replica", "core", "traffic"].flatMap(slotsNamed);
     const { concerned, inTurn, leftOut } = choose(wanted, 0);
     assert.deepEqual([concerned, leftOut].map(namesOf), [
-      ["access", "lost-data", "traffic"],
+      ["access", "replica", "traffic"],
       ["core"],
     ]);
     assert.notEqual(inTurn.length, 0);
@@ -86,7 +86,7 @@ describe("the choice of .ci/run", () => {
 
   it("fills its time from the set for a release, and has each of its slots in turn", () => {
     const taken = releaseSlots.flatMap((_, commits) => choose([], commits).inTurn);
-    assert.deepEqual(new Set(taken), new Set(releaseSlots));
+    assert.deepEqual(new Set(taken), new Set(releaseSlots.filter(({ tier }) => tier !== "slow")));
   });
 
   it("fits in 75 minutes for a change of any part, and leaves out nothing that would fit", () => {

@@ -7,7 +7,7 @@ import { recordOf, releaseSlots } from "./tiers/release";
 import { runFiles } from "./tiers/runFiles";
 import { slots, slotsNamed } from "./tiers/slots";
 import { eventually } from "./tiers/support/eventually";
-import { plannedMinutes } from "./tiers/turns";
+import { plannedMinutes, warmMinutes } from "./tiers/turns";
 
 const testsIn = (folder: string) =>
   readdirSync(folder, { recursive: true, encoding: "utf8" }).filter((name) =>
@@ -46,6 +46,11 @@ describe("the slots of a commit", () => {
 
 describe("the set for a release", () => {
   const [main = assert.fail()] = releaseSlots;
+
+  it("is planned for at most 120 minutes, and its main story for 20", () => {
+    assert.ok(warmMinutes(releaseSlots) <= 120, String(warmMinutes(releaseSlots)));
+    assert.ok(main.minutes <= 20);
+  });
 
   it("forgets a slot's result when the product or its own test changes, and only then", () =>
     withFolder((clone) => {

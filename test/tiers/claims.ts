@@ -1,13 +1,12 @@
 // Which slots test which part of the project.
 
-const releases =
-  "core from-7828f83 from-0916872 from-6031f2a from-16f079b from-3d67fa1 from-2ccd8a2";
+const releases = "old-releases core from-2ccd8a2";
 const dumps = "dump-scripts untidy-data backup-jobs dumps replica";
 const destinations = "destinations storage backup-jobs bucket";
 const snapshots = "host-scripts snapshots destinations cuts-restore going-back everything";
 const rotation = "rotations host-scripts cuts-rotation cuts-authorities expiry";
 const restores = "timeline stories updates undo replica tutorial";
-const monitoring = "alerts plans whole-platform monitoring faults-told";
+const monitoring = "alerts plans whole-platform monitoring";
 const doors = "access plans traffic public household";
 
 /**
@@ -27,16 +26,15 @@ export const claims: Readonly<Record<string, string>> = {
   "catalogue/k3s": "first-cluster host-scripts going-back",
   "catalogue/routes": doors,
 
-  "cli/": "package host-scripts tutorial",
+  "cli/": "package commands tutorial",
   "cli/lab": "lab tutorial laptop",
 
   "components/alerting/": monitoring,
   "components/app/": "plans traffic edits imports core",
   "components/appNamespace/": "plans traffic core",
-  "components/backup/": `stories backup-jobs bucket keys dead-host lost-data everything ${releases}`,
-  "components/backup/changes/":
-    "stories every-project every-step updates undo undo-cut projects homelab",
-  "components/backup/container/": `backup-jobs full-volumes untidy-data timeline ${destinations} core`,
+  "components/backup/": `stories repositories backup-jobs bucket keys dead-host lost-data everything ${releases}`,
+  "components/backup/changes/": "stories every-project every-step updates undo projects homelab",
+  "components/backup/container/": `repositories backup-jobs full-volumes untidy-data timeline ${destinations} core`,
   "components/backup/container/dump": dumps,
   "components/backup/container/folder": "chores folder",
   "components/backup/container/forget": "chores removed",
@@ -50,11 +48,11 @@ export const claims: Readonly<Record<string, string>> = {
   "components/backup/keysFile": "keys household everything core",
   "components/backup/ownKeys": "keys everything core",
   "components/backup/restorer/":
-    "stories every-step dead-host lost-data everything replica undo undo-cut core",
+    "stories every-step dead-host lost-data everything replica undo core",
   "components/backup/scripts/": "host-scripts dead-host lost-data homelab",
   "components/backup/Snapshots": snapshots,
   "components/capacity/": "plans",
-  "components/cluster/": "stories slow-api existing core",
+  "components/cluster/": "stories commands slow-api existing core",
   "components/cluster/resume/": "interruptions stories edits",
   "components/cluster/rollout/": "stories edits updates home-dns",
   "components/dataChecks/": "stories replica lost-data existing",
@@ -107,11 +105,11 @@ export const claims: Readonly<Record<string, string>> = {
   "config/secrets/": "plans keys",
   "config/stored/": `keys everything ${releases}`,
 
-  "operations/apps/": "traffic host-scripts tutorial",
+  "operations/apps/": "traffic commands tutorial",
   "operations/apps/adopt": "adoption",
   "operations/apps/backup": restores,
   "operations/apps/download": restores,
-  "operations/apps/media/": "media host-scripts",
+  "operations/apps/media/": "media commands",
   "operations/apps/migrate/": "migration imports",
   "operations/apps/migrate/folder/": "chores folder",
   "operations/apps/receiveFromPod": restores,
@@ -121,24 +119,24 @@ export const claims: Readonly<Record<string, string>> = {
   "operations/apps/update/": "registry homelab",
   "operations/apps/whileStopped": restores,
   "operations/benchmark/": "host-scripts",
-  "operations/cluster/adopt/": "plans servers from-16f079b",
+  "operations/cluster/adopt/": "plans servers runbooks",
   "operations/cluster/backup/": "adoption snapshots",
   "operations/cluster/drift/": "doctor host-scripts",
   "operations/cluster/drill/": "cluster-faults host-scripts",
   "operations/cluster/kubeconfig/": "existing bastion",
   "operations/cluster/power/": "snapshots upkeep",
   "operations/cluster/restore/": "snapshots everything going-back household",
-  "operations/cluster/status/": "host-scripts core",
+  "operations/cluster/status/": "commands core",
   "operations/doctor/": "doctor access full-disk",
   "operations/gitops/": "gitops plans stories",
   "operations/hosts/": "first-contact bastion vm",
   "operations/import/": "compose every-project imports homelab tutorial",
   "operations/init/": "stories package",
-  "operations/lib/": "plans host-scripts tutorial",
+  "operations/lib/": "plans commands host-scripts tutorial",
   "operations/lib/inspect/": "doctor host-scripts",
   "operations/lib/registry/": "registry",
   "operations/lib/ssh/": "first-contact bastion host-scripts",
-  "operations/log/": "host-scripts",
+  "operations/log/": "commands",
   "operations/migrate/": "from-2ccd8a2",
   "operations/plan/": "plans programs",
   "operations/secrets/": "stories keys rotations",
@@ -161,19 +159,20 @@ export const claims: Readonly<Record<string, string>> = {
   "lab/images/": "traffic tutorial imports homelab",
   "lab/k3s-standin/": "lab first-cluster traffic laptop",
   "lab/pulumi/": "programs servers",
-  "lab/shipped": "untidy-data backup-jobs",
+  "lab/shipped": "untidy-data repositories backup-jobs",
   "lab/vm/": "vm laptop",
 
   // Slots run the commands of these pages and the steps of this workflow.
   "docs/tutorial.md": "tutorial",
-  "docs/runbooks/": "from-16f079b",
-  "docs/runbooks/new-addresses.md": "new-subnet host-scripts from-16f079b",
-  "docs/runbooks/upgrade.md": "going-back from-16f079b",
+  "docs/runbooks/": "runbooks",
+  "docs/runbooks/new-addresses.md": "new-subnet host-scripts runbooks",
+  "docs/runbooks/upgrade.md": "going-back runbooks",
   ".github/workflows/app.yml": "signatures",
 
   // Tests read or run these files, and do not import them.
   "test/fixtures/import/": "compose every-project",
   "test/fixtures/projects/": "every-project stories",
+  "test/fixtures/releases/": "old-releases",
   "test/fixtures/released-modules.txt": "package",
   "test/tiers/lab/": "lab",
   "test/tiers/laptop/": "laptop",

@@ -13,12 +13,12 @@ const promises = {
   "update from the last release, and rebuild": "core",
   "first install, quorum and upgrade": "first-cluster",
   "media wiring, an alert, a sync by Argo CD": "whole-platform",
-  undo: "undo",
   "dead host": "dead-host",
   "who gets in": "public access",
-  "the tutorial": "tutorial",
-  "the model tests": "every-step every-move every-lifetime every-project",
-  "the scripts": "host-scripts timeline untidy-data",
+  "the tutorial, and the undo of a bad update": "tutorial",
+  "what older releases have stored": "old-releases",
+  "the model tests": "stories every-step every-move every-lifetime",
+  "the scripts": "host-scripts repositories full-volumes untidy-data",
   "a sample of the power cuts": "cuts-store",
 };
 

@@ -70,50 +70,45 @@ const needsLaterK3s = /BRAMBLE_K3S_LATER_DIRECTORY/;
 export const slots: readonly Slot[] = [
   of("pods")("core", 20, "core"),
   of("pods")("from-2ccd8a2", 11, "from-2ccd8a2", { formerly: ["first-release"] }),
-  of("pods")("from-3d67fa1", 18, "from-3d67fa1", { formerly: ["older-release"] }),
-  of("pods")("from-16f079b", 37, "from-16f079b runbooks", {
-    formerly: ["platform", "third-release"],
+  of("pods")("runbooks", 15, "runbooks", {
+    formerly: ["from-16f079b", "platform", "third-release"],
     maySkip: reasons.map(([, reason]) => new RegExp(reason)),
   }),
-  of("pods")("from-6031f2a", 20, "from-6031f2a"),
-  of("pods")("from-0916872", 20, "from-0916872"),
-  of("pods")("from-7828f83", 20, "from-7828f83"),
-  of("pods")("tutorial", 25, "tutorial", {
+  of("pods")("tutorial", 19, "tutorial", {
     ...images(1, [tutorialImage]),
     maySkip: [/^tinyauth is in no package registry/],
   }),
-  of("pods")("slow-api", 12, "slow-api"),
+  of("pods")("slow-api", 7, "slow-api"),
   oneServer("dead-host", 13, "dead-host"),
-  oneServer("lost-data", 28, "lost-data", {
+  oneServer("lost-data", 14, "lost-data", {
     formerly: ["found-data", "rebuilt-host", "removal", "waiting"],
   }),
   oneServer("everything", 17, "everything"),
-  oneServer("replica", 35, "replica volumes", { formerly: ["volumes"] }),
-  oneServer("updates", 18, "updates", {
+  oneServer("replica", 29, "replica volumes", { formerly: ["volumes"] }),
+  oneServer("updates", 19, "updates", {
     formerly: ["failed-updates", "failures", "routes", "shared-updates"],
   }),
-  oneServer("undo", 5, "undo"),
-  oneServer("undo-cut", 10, "undo-cut"),
-  oneServer("projects", 15, "projects"),
-  oneServer("moves", 21, "moves"),
+  oneServer("undo", 10, "undo"),
+  oneServer("projects", 11, "projects"),
+  oneServer("moves", 14, "moves"),
   oneServer("folder", 6, "folder"),
   oneServer("removed", 14, "removed"),
-  oneServer("bucket", 6, "bucket"),
+  oneServer("bucket", 5, "bucket"),
   oneServer("full-disk", 4, "full-disk"),
-  oneServer("home-dns", 8, "home-dns"),
+  oneServer("home-dns", 5, "home-dns"),
   oneServer("new-subnet", 7, "new-subnet"),
   oneServer("dumps", 12, "dumps"),
-  oneServer("interruptions", 25, "interruptions targets", {
+  oneServer("interruptions", 17, "interruptions targets", {
     formerly: ["first-installs", "targets"],
   }),
-  oneServer("edits", 25, "own-code releases charts edits", { formerly: ["charts", "failures"] }),
+  oneServer("edits", 18, "own-code releases charts edits", { formerly: ["charts", "failures"] }),
   oneServer("traffic", 7, "routes ingress develop pods", { formerly: ["routes"] }),
-  oneServer("imports", 15, "compose compose-data", { ...imported, formerly: ["imported-data"] }),
-  oneServer("migration", 16, "databases migration platform", {
+  oneServer("imports", 13, "compose compose-data", { ...imported, formerly: ["imported-data"] }),
+  oneServer("migration", 12, "migration platform", {
     ...images(4, platformImages),
     formerly: ["platform"],
   }),
-  oneServer("homelab", 18, "homelab", {
+  oneServer("homelab", 11, "homelab", {
     ...images(3, Object.values(homelabImages).flat()),
     formerly: ["homelab-dead-host"],
   }),
@@ -123,15 +118,16 @@ export const slots: readonly Slot[] = [
       build: () => Promise.all([buildLayers(console.log, homelabImages.first), installCalDav()]),
     },
   }),
-  of("pods")("household", 16, "household", {
+  of("pods")("household", 12, "household", {
     builds: {
       minutes: 1,
       build: () => Promise.all([buildLayers(console.log, householdImages), installCalDav()]),
     },
   }),
   fullLab("whole-platform", 21, "full/media full/alerts full/argocd", { formerly: ["argocd"] }),
-  fullLab("monitoring", 22, "full/healthy full/syncs", { formerly: ["argocd"] }),
-  fullLab("faults-told", 15, "full/hosts", { formerly: ["hosts-told"] }),
+  fullLab("monitoring", 27, "full/healthy full/syncs full/hosts", {
+    formerly: ["argocd", "faults-told", "hosts-told"],
+  }),
   // Without real k3s, all of its tests are skipped.
   of("pods")("signatures", process.env["BRAMBLE_K3S_DIRECTORY"] ? 20 : 0, "delivery", {
     maySkip: [needsRealK3s],
@@ -140,46 +136,48 @@ export const slots: readonly Slot[] = [
   of("engine")("expiry", 18, "brokenChange expiry", { formerly: ["broken-change"] }),
   of("engine")("programs", 5, "stackFile policy waits withExamples inlineErrors"),
   of("engine")("keys", 18, "keys authority copy"),
-  of("hosts")("first-contact", 11, "first-contact sudo card one-host"),
-  of("hosts")("first-cluster", 10, "cluster quorum", { maySkip: [needsLaterK3s] }),
-  of("hosts")("rotations", 17, "volumes secrets-key rotation leaving", {
+  of("hosts")("first-contact", 7, "first-contact card one-host"),
+  of("hosts")("first-cluster", 9, "cluster quorum", { maySkip: [needsLaterK3s] }),
+  of("hosts")("rotations", 15, "secrets volumes secrets-key rotation leaving", {
     formerly: ["rebuilding", "secrets-key"],
     maySkip: [needsRealK3s],
   }),
-  of("hosts")("cluster-faults", 32, "rebuilding faults-of-a-cluster servers-that-leave", {
+  of("hosts")("cluster-faults", 26, "rebuilding faults-of-a-cluster servers-that-leave", {
     formerly: ["leaving-servers", "rebuilding"],
   }),
-  of("hosts")("run-faults", 18, "faults-of-a-run", {
+  of("hosts")("run-faults", 11, "faults-of-a-run", {
     maySkip: [/only the stand-in takes/],
   }),
   of("hosts")("going-back", 10, "going-back", { builds: earlierStandin, maySkip: [needsLaterK3s] }),
-  of("care")("snapshots", 27, "restore power lost-servers", {
+  of("care")("snapshots", 22, "restore power lost-servers", {
     formerly: ["lost-servers", "power"],
   }),
   of("care")("upkeep", 9, "upkeep", { formerly: ["power"] }),
   of("care")("bastion", 12, "bastion"),
   of("care")("doctor", 8, "drift doctor"),
   of("cluster")("adoption", 5, "adopt backup"),
-  of("cluster")("existing", 21, "existing guards people volumes"),
+  of("cluster")("existing", 14, "existing guards people volumes"),
   of("edge")("edge-hosts", 17, "hosts"),
-  of("edge")("gitops", 20, "gitops", { formerly: ["rollouts"] }),
+  of("edge")("gitops", 16, "gitops", { formerly: ["rollouts"] }),
   of("vm")("vm", 25, "host"),
   of("laptop")("laptop", 45, "laptop"),
   of("lab")("lab", 5, "hosts standin uplink sudo downloads"),
-  of("backups")("backup-jobs", 27, "mariadb model places repositories reuse sequences volumes"),
-  of("backups")("storage", 32, "storage"),
+  of("backups")("backup-jobs", 26, "fullness mariadb model places reuse sequences volumes"),
+  of("backups")("repositories", 3, "repositories"),
+  of("backups")("storage", 26, "storage"),
   of("backups")("destinations", 19, "connections power refusals snapshots sample slow"),
-  of("backups")("timeline", 2, "download timeline"),
-  of("backups")("full-volumes", 6, "room fullness"),
+  of("backups")("timeline", 1, "download timeline"),
+  of("backups")("full-volumes", 4, "room"),
   of("backups")("chores", 10, "folder moves removed"),
   of("backups")("untidy-data", 3, "programs untidy postgres"),
   of("backups")("dump-scripts", 7, "dumps"),
   of("scripts")(
     "host-scripts",
-    37,
+    10,
     `edge k3s-certificates k3s-copies k3s-install k3s-power k3s-restore k3s-secrets-key k3s-server k3s-teardown kubectl nfs-export operations preflight
-    prepare remote send ssh-ca states/commands states/slow-api store time-zones ups with-api/admission with-api/dead-host with-api/drift with-api/new-addresses with-api/nodes with-api/volumes`,
+    prepare remote send ssh-ca store time-zones ups with-api/admission with-api/dead-host with-api/drift with-api/new-addresses with-api/nodes with-api/volumes`,
   ),
+  of("scripts")("commands", 23, "states/commands states/slow-api"),
   of("scripts")("cuts-hosts", 32, "cuts/host cuts/changes"),
   of("scripts")("cuts-store", 3, "cuts/store"),
   of("scripts")("cuts-install", 21, "cuts/install"),
@@ -208,6 +206,16 @@ export const slots: readonly Slot[] = [
   of("model")("every-project", 5, "projects"),
   of("model")("every-move", 7, "moves"),
   of("model")("every-lifetime", 7, "lifetimes"),
+  of("releases")("old-releases", 3, "stored", {
+    formerly: [
+      "from-3d67fa1",
+      "from-16f079b",
+      "from-6031f2a",
+      "from-0916872",
+      "from-7828f83",
+      "older-release",
+    ],
+  }),
   of("alerts")("alerts", 7, "rules expressions routes delivery limits"),
   of("media")("media", 2, "downloads"),
   of("package")("package", 19, "own-folder"),

@@ -1,4 +1,5 @@
 import { alertToolVersions, buildAlertTools } from "../../lab/alertTools";
+import { buildMirror } from "../../lab/charts/charts";
 import { rootFileSystem } from "../../lab/hosts";
 import { buildLayers } from "../../lab/images/registry";
 import { type ChosenK3s, chosenK3s } from "../../lab/k3s";
@@ -13,7 +14,7 @@ import { debianRoot, suite } from "./scripts/debian";
 import { testedEngine, testedPlugins } from "./support/engine";
 import { composeVersion, installCompose } from "../../lab/conda";
 import { join } from "node:path";
-import { installJobPrograms } from "./backups/programs";
+import { installDatabase, installJobPrograms } from "./backups/programs";
 import {
   alertPrograms,
   history,
@@ -98,11 +99,6 @@ export const tiers = {
     ...needing(ofClusters, {
       core: [history],
       "from-2ccd8a2": [history],
-      "from-3d67fa1": [history],
-      "from-16f079b": [history],
-      "from-6031f2a": [history],
-      "from-0916872": [history],
-      "from-7828f83": [history],
       "whole-platform": [chromium],
       tutorial: [program("kubectl")],
       edits: [python, program("pkill", "procps")],
@@ -163,13 +159,26 @@ export const tiers = {
         program("mmdebstrap"),
         program("setpriv", "util-linux"),
       ],
-      { "backup-jobs": [history], "untidy-data": [history] },
+      { repositories: [history], "untidy-data": [history] },
     ),
     prepare: () =>
       installJobPrograms().then(
         () => "the scripts of the backup jobs, with the programs of their images",
       ),
     ownMounts: true,
+    labs: [],
+  },
+  releases: {
+    ...needing([labHosts, labPrograms]),
+    prepare: async () => {
+      await Promise.all([installEngine("built"), buildStandin(), buildMirror()]);
+      await installJobPrograms().then(() => installDatabase("postgres"));
+      return `no cluster; ${engineParts("built")
+        .map((part) => part.join(" "))
+        .join("; ")}`;
+    },
+    ownMounts: true,
+    ownNetwork: true,
     labs: [],
   },
   compose: {
@@ -187,7 +196,7 @@ export const tiers = {
     labs: [],
   },
   scripts: {
-    ...needing([labHosts, micromamba], { "host-scripts": [history, go, openssl] }),
+    ...needing([labHosts, micromamba], { "host-scripts": [history, go, openssl], commands: [go] }),
     prepare: () => debianRoot().then(() => `the host scripts on Debian ${suite}; systemd STAND-IN`),
     minutes: 1,
     labs: [],

@@ -13,7 +13,7 @@ export const longestFirst = (some: readonly Slot[]): Slot[] =>
   some.toSorted((a, b) => b.minutes - a.minutes);
 
 /** What these slots take with warm caches: labs one after the other, and the rest side by side. */
-function warmMinutes(run: readonly Slot[]): number {
+export function warmMinutes(run: readonly Slot[]): number {
   const serial = new Set([...run.filter(needsLab), ...run.map((slot) => slot.saved)]);
   let [shorter, longer] = [0, 0];
   for (const { minutes } of longestFirst(run.filter((slot) => !needsLab(slot))))
@@ -52,9 +52,10 @@ export function choose(wanted: readonly Slot[], commits: number): Choice {
   const turn = commits % releaseSlots.length;
   const next = [...releaseSlots.slice(turn), ...releaseSlots.slice(0, turn)];
   // .ci/run runs the tier `slow` at every commit.
-  const own = new Set(wanted.filter(({ tier }) => tier !== "slow"));
+  const isOpen = ({ tier }: Slot) => tier !== "slow";
+  const own = new Set(wanted.filter(isOpen));
   const taken: Slot[] = [];
-  for (const slot of new Set([...own, ...next]))
+  for (const slot of new Set([...own, ...next.filter(isOpen)]))
     if (plannedMinutes([...taken, slot]) <= allowedMinutes) taken.push(slot);
   return {
     concerned: taken.filter((slot) => own.has(slot)),
