@@ -158,7 +158,7 @@ export const slots: readonly Slot[] = [
   of("cluster")("adoption", 5, "adopt backup"),
   of("cluster")("existing", 14, "existing guards people volumes"),
   of("edge")("edge-hosts", 17, "hosts"),
-  of("edge")("gitops", 16, "gitops", { formerly: ["rollouts"] }),
+  of("edge")("gitops", 17, "gitops", { formerly: ["rollouts"] }),
   of("vm")("vm", 25, "host"),
   of("laptop")("laptop", 45, "laptop"),
   of("lab")("lab", 5, "hosts standin uplink sudo downloads"),

@@ -13,6 +13,7 @@ import {
   askWeb,
   delivered,
   deployApps,
+  fieldOf,
   handOver,
   imageOf,
   merge,
@@ -22,7 +23,7 @@ import {
   running,
   token,
 } from "./delivery";
-import { inApp, kubectl, podsOf, type Stack } from "./stack";
+import { asRoot, inApp, kubectl, podsOf, type Stack } from "./stack";
 
 describe("own apps, delivered by the real Argo CD", () => {
   let stack: Stack;
@@ -75,6 +76,19 @@ describe("own apps, delivered by the real Argo CD", () => {
       "rotated-token",
     );
     assert.deepEqual((await running()).slice(1), others);
+  });
+
+  it("restores an app on command, and by itself when its volume is lost", async () => {
+    await inApp("notes", "echo spoilt >/data/word");
+    await stack.command("apps", "restore", "notes", "--yes");
+    assert.equal(await inApp("notes", "cat /data/word"), "saved");
+    const host = await fieldOf(
+      "pods --namespace apps -l app.kubernetes.io/name=notes",
+      "..nodeName",
+    );
+    await asRoot(host, "find /var/lib/rancher/k3s/storage/*_apps_notes-data -mindepth 1 -delete");
+    await kubectl("delete pods --namespace apps --selector app.kubernetes.io/name=notes");
+    assert.equal(await eventually(() => inApp("notes", "cat /data/word")), "saved");
   });
 
   it("prunes an app that leaves Git, and never its data", async () => {
