@@ -88,7 +88,7 @@ export const slots: readonly Slot[] = [
   oneServer("updates", 19, "updates", {
     formerly: ["failed-updates", "failures", "routes", "shared-updates"],
   }),
-  oneServer("undo", 10, "undo"),
+  oneServer("undo", 12, "undo"),
   oneServer("projects", 11, "projects"),
   oneServer("moves", 14, "moves"),
   oneServer("folder", 6, "folder"),
