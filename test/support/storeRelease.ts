@@ -24,7 +24,7 @@ async function backUp(): Promise<void> {
 async function pack(files: string, archive: string): Promise<void> {
   for (const name of ["Pulumi.local.yaml", "passphrase"])
     copyFileSync(join(folder(), name), join(files, name));
-  // Where the program has declared a resource is a path of this machine.
+  // These two fields have paths of this machine, and no test needs them.
   const state: unknown = JSON.parse(await pulumi(["stack", "export"]), (key, value: unknown) =>
     ["sourcePosition", "stackTrace"].includes(key) ? undefined : value,
   );
@@ -43,7 +43,7 @@ runMain(async ([commit, ...more]) => {
   await down(lab);
   try {
     const apps = { ...onlyMedia("radarr"), "apps.diary": inShortLines(diary) };
-    // The slot has these plugins on every machine.
+    // The slot previews with the plugins that the lab builds, so the state must come from those.
     await deployRelease(commit, apps, { oneServer: true, engine: "in-process" });
     await write("released");
     await backUp();

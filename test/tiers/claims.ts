@@ -49,7 +49,7 @@ export const claims: Readonly<Record<string, string>> = {
   "components/backup/ownKeys": "keys everything core",
   "components/backup/restorer/":
     "stories every-step dead-host lost-data everything replica undo core",
-  "components/backup/scripts/": "host-scripts dead-host lost-data homelab",
+  "components/backup/scripts/": "host-scripts dead-host lost-data",
   "components/backup/Snapshots": snapshots,
   "components/capacity/": "plans",
   "components/cluster/": "stories commands slow-api existing core",

@@ -145,9 +145,7 @@ export const slots: readonly Slot[] = [
   of("hosts")("cluster-faults", 26, "rebuilding faults-of-a-cluster servers-that-leave", {
     formerly: ["leaving-servers", "rebuilding"],
   }),
-  of("hosts")("run-faults", 11, "faults-of-a-run", {
-    maySkip: [/only the stand-in takes/],
-  }),
+  of("hosts")("run-faults", 11, "faults-of-a-run"),
   of("hosts")("going-back", 10, "going-back", { builds: earlierStandin, maySkip: [needsLaterK3s] }),
   of("care")("snapshots", 22, "restore power lost-servers", {
     formerly: ["lost-servers", "power"],
@@ -156,7 +154,7 @@ export const slots: readonly Slot[] = [
   of("care")("bastion", 12, "bastion"),
   of("care")("doctor", 8, "drift doctor"),
   of("cluster")("adoption", 5, "adopt backup"),
-  of("cluster")("existing", 14, "existing guards people volumes"),
+  of("cluster")("existing", 18, "existing guards people volumes"),
   of("edge")("edge-hosts", 17, "hosts"),
   of("edge")("gitops", 17, "gitops", { formerly: ["rollouts"] }),
   of("vm")("vm", 25, "host"),

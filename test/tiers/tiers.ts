@@ -101,7 +101,6 @@ export const tiers = {
       "from-2ccd8a2": [history],
       "whole-platform": [chromium],
       tutorial: [program("kubectl")],
-      edits: [python, program("pkill", "procps")],
       imports: [chromium],
       migration: [chromium],
       public: [chromium, pip],

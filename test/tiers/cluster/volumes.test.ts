@@ -56,4 +56,12 @@ describe("volumes whose class deletes them with their claim", () => {
     await deploy(false);
     assert.deepEqual(await bound(), atFirst);
   });
+
+  it("stay the second time as well, and go once the configuration says that they may be lost", async () => {
+    await remove();
+    await deploy(true);
+    assert.deepEqual(await bound(), atFirst);
+    await remove();
+    assert.deepEqual(await volumesOnce((phases) => phases.length === 0), {});
+  });
 });

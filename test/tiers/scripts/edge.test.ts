@@ -310,7 +310,7 @@ describe("ports.sh and firewall.sh", () => {
   );
 
   it(
-    "take no port for blocked that k3s has taken over between two knocks",
+    "do not call a port blocked if k3s has taken it over between two knocks",
     onHost((host) => {
       // Only the first connection gets the answer of a host that waits to join.
       host.write(

@@ -57,7 +57,7 @@ export async function deployRelease(
   await up("--skip-preview");
 }
 
-/** All precious resources and objects, each with what a replacement changes. */
+/** A line for each resource and object that holds data or a key. Replacing one changes its line. */
 export async function holders(): Promise<string[]> {
   const { deployment } = JSON.parse(await pulumi(["stack", "export"])) as {
     deployment: { resources: { urn: string; type: string; id?: string; created: string }[] };
