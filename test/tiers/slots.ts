@@ -68,18 +68,18 @@ const needsLaterK3s = /BRAMBLE_K3S_LATER_DIRECTORY/;
 
 /** Every test of the deeper tiers is in exactly one of these. */
 export const slots: readonly Slot[] = [
-  of("pods")("core", 20, "core"),
+  of("pods")("core", 18, "core"),
   of("pods")("from-2ccd8a2", 11, "from-2ccd8a2", { formerly: ["first-release"] }),
   of("pods")("runbooks", 15, "runbooks", {
     formerly: ["from-16f079b", "platform", "third-release"],
     maySkip: reasons.map(([, reason]) => new RegExp(reason)),
   }),
-  of("pods")("tutorial", 19, "tutorial", {
+  of("pods")("tutorial", 14, "tutorial", {
     ...images(1, [tutorialImage]),
     maySkip: [/^tinyauth is in no package registry/],
   }),
   of("pods")("slow-api", 7, "slow-api"),
-  oneServer("dead-host", 13, "dead-host"),
+  oneServer("dead-host", 11, "dead-host"),
   oneServer("lost-data", 14, "lost-data", {
     formerly: ["found-data", "rebuilt-host", "removal", "waiting"],
   }),
@@ -124,7 +124,7 @@ export const slots: readonly Slot[] = [
       build: () => Promise.all([buildLayers(console.log, householdImages), installCalDav()]),
     },
   }),
-  fullLab("whole-platform", 21, "full/media full/alerts full/argocd", { formerly: ["argocd"] }),
+  fullLab("whole-platform", 18, "full/media full/alerts full/argocd", { formerly: ["argocd"] }),
   fullLab("monitoring", 27, "full/healthy full/syncs full/hosts", {
     formerly: ["argocd", "faults-told", "hosts-told"],
   }),
@@ -137,7 +137,7 @@ export const slots: readonly Slot[] = [
   of("engine")("programs", 5, "stackFile policy waits withExamples inlineErrors"),
   of("engine")("keys", 18, "keys authority copy"),
   of("hosts")("first-contact", 7, "first-contact card one-host"),
-  of("hosts")("first-cluster", 9, "cluster quorum", { maySkip: [needsLaterK3s] }),
+  of("hosts")("first-cluster", 8, "cluster quorum", { maySkip: [needsLaterK3s] }),
   of("hosts")("rotations", 15, "secrets volumes secrets-key rotation leaving", {
     formerly: ["rebuilding", "secrets-key"],
     maySkip: [needsRealK3s],
@@ -165,9 +165,9 @@ export const slots: readonly Slot[] = [
   of("backups")("storage", 26, "storage"),
   of("backups")("destinations", 19, "connections power refusals snapshots sample slow"),
   of("backups")("timeline", 1, "download timeline"),
-  of("backups")("full-volumes", 4, "room"),
+  of("backups")("full-volumes", 3, "room"),
   of("backups")("chores", 10, "folder moves removed"),
-  of("backups")("untidy-data", 3, "programs untidy postgres"),
+  of("backups")("untidy-data", 2, "programs untidy postgres"),
   of("backups")("dump-scripts", 7, "dumps"),
   of("scripts")(
     "host-scripts",
@@ -177,15 +177,15 @@ export const slots: readonly Slot[] = [
   ),
   of("scripts")("commands", 23, "states/commands states/slow-api"),
   of("scripts")("cuts-hosts", 32, "cuts/host cuts/changes"),
-  of("scripts")("cuts-store", 3, "cuts/store"),
+  of("scripts")("cuts-store", 1, "cuts/store"),
   of("scripts")("cuts-install", 21, "cuts/install"),
   of("scripts")("cuts-rotation", 37, "cuts/rotation cuts/moves"),
   of("scripts")("cuts-authorities", 33, "cuts/authorities"),
   of("scripts")("cuts-restore", 31, "cuts/snapshots"),
-  // Every commit runs these two, one on each core. So they are equally long.
+  // Every commit runs these two, one on each core. So they are about equally long.
   of("slow")(
     "stories",
-    8,
+    5,
     `components/backup/changes/model components/backup/changes/projects components/backup/changes/slowApi
     components/backup/changes/updates components/backup/changes/writes components/cluster/connect
     components/engine/outside components/k3s/snapshots components/k3s/updates
@@ -200,10 +200,10 @@ export const slots: readonly Slot[] = [
     stacks/changes stacks/cluster stacks/delivery stacks/leaks stacks/moves stacks/rotation
     stacks/rotationDifference stacks/secrets stacks/snapshots`,
   ),
-  of("model")("every-step", 8, "every-step"),
+  of("model")("every-step", 9, "every-step"),
   of("model")("every-project", 5, "projects"),
   of("model")("every-move", 7, "moves"),
-  of("model")("every-lifetime", 7, "lifetimes"),
+  of("model")("every-lifetime", 2, "lifetimes"),
   of("releases")("old-releases", 3, "stored", {
     formerly: [
       "from-3d67fa1",
@@ -219,7 +219,7 @@ export const slots: readonly Slot[] = [
   of("package")("package", 19, "own-folder"),
   of("compose")("compose", 1, "agreement"),
   of("registry")("registry", 1, "update"),
-  of("access")("access", 3, "table trust"),
+  of("access")("access", 2, "table trust"),
 ];
 
 /** The slots that a name stands for: its own, those that have its tests now, or those of a tier. */
