@@ -23,6 +23,7 @@ import type { Resumption } from "../components/cluster/resume/Resumption";
 import { stackWorkloads, wantedClaims } from "../components/workloads/workloads";
 import { FoundVolumes } from "../components/backup/FoundVolumes";
 import { quotaFindings } from "../components/capacity/quotas";
+import { taintFindings } from "../components/capacity/taints";
 import { backedUpClaims } from "../components/workloads/backups";
 import { valueOf } from "../components/engine/outside";
 import { checkData } from "../components/dataChecks/checkData";
@@ -155,6 +156,7 @@ export function cluster(
   beforeChanges?: Comparisons["beforeChanges"],
 ): ClusterHandle {
   reportFit(config, quotaFindings(config));
+  reportFit(config, taintFindings(config));
   const comparisons: Comparisons = {
     resumption,
     beforeChanges,

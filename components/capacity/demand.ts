@@ -44,6 +44,8 @@ export interface Demand extends Record<"memory" | "memoryLimit" | "cpu", number>
   readonly spare: number;
   /** The host that the pods are bound to. */
   readonly node?: string | undefined;
+  /** Known only for apps. */
+  readonly tolerations?: unknown;
   /**
    * Whether `up` fails unless the pods run, on `node` or else on a host without taints. Only such
    * pods are a reason to refuse a stack.
@@ -102,6 +104,7 @@ function appDemand(app: AppSpec, path?: string, isAwaited = true): Demand[] {
   const { spec } = renderDeployment(app).spec.template;
   const bound = valueAt(spec, ["nodeSelector", "kubernetes.io/hostname"]);
   const node = typeof bound === "string" ? bound : undefined;
+  const tolerations = valueAt(spec, ["tolerations"]);
   const counts =
     schedule === undefined
       ? { replicas: min, spare: max - min + (exclusive ? 0 : 1) + (before ? 1 : 0) }
@@ -110,7 +113,7 @@ function appDemand(app: AppSpec, path?: string, isAwaited = true): Demand[] {
   const isRequired = isAwaited && isPlaced && counts.replicas > 0;
   const canary = canaryOf(app);
   return [
-    { name, namespace, path, node, isRequired, ...counts, ...podAmounts(spec) },
+    { name, namespace, path, node, tolerations, isRequired, ...counts, ...podAmounts(spec) },
     ...(canary ? appDemand(canary, path, isAwaited) : []),
   ];
 }

@@ -5,6 +5,7 @@ import { onGoneHosts } from "../helm/lostVolumes";
 import { outside } from "../engine/outside";
 import { ownReleases } from "../../config/sections/releases";
 import { checkNodes } from "../capacity/fit";
+import { refusedTaints } from "./newTaints";
 import { comparePostgres } from "./postgresMajors";
 import { databasesOf, stackWorkloads, wantedClaims } from "../workloads/workloads";
 import { restorerNamespace } from "../workloads/backups";
@@ -25,6 +26,7 @@ export async function checkData(config: Config, api: Api): Promise<string[]> {
   const { errors, warnings } = await compareData(api, wantedClaims(workloads), tags, isLost);
   const postgres = await comparePostgres(config, api);
   errors.push(...postgres.errors, ...(await refusedMoves(config, api)));
+  errors.push(...(await refusedTaints(config, api)));
   warnings.push(...postgres.warnings, ...(await onFormerNfsServers(config, api)));
   for (const release of gone.length > 0 ? ownReleases(config) : [])
     if (release.backup) warnings.push(...(await onGoneHosts(api, release, gone)));

@@ -3,12 +3,15 @@ import { bastionOf } from "../../config/sections/hosts";
 import type { Config, HostConfig } from "../../config/schema";
 import { sudoPasswordOf } from "../../config/secrets/values";
 import { needsExport } from "../../config/rules/siteAccess";
-import { siteKey } from "../../config/rules/sites";
+import { siteKey, taintsOf } from "../../config/rules/sites";
 import { forgetHost, Host, limitSudo, nfsExport, type PreparedHost } from "../host/Host";
 import { openPorts, renderPortTests, tryPorts } from "../host/ports";
 import { setProxy } from "../host/proxy";
 import { packagesOf, upkeepArgs } from "../host/requirements";
 import { requirementsOf } from "./hostRequirements";
+
+/** A host with its MiB of memory, and its cores if they are known. */
+export type HostSize = readonly [host: HostConfig, memory: number, cpus?: number | undefined];
 
 type HostSecrets = Partial<
   Record<"sshPrivateKey" | "sudoPassword" | "proxyLogin", pulumi.Output<string>>
@@ -16,15 +19,14 @@ type HostSecrets = Partial<
 
 /**
  * Labels and taints of a host. At another site, a taint admits only the pods that are sent there,
- * and a label keeps MetalLB from announcing addresses. The taint is not `NoExecute`, because the
- * pod that creates a volume's folder does not tolerate that.
+ * and a label keeps MetalLB from announcing addresses.
  */
 function siteMarks({ site, labels, taints }: HostConfig): Pick<HostConfig, "labels" | "taints"> {
   if (site === undefined) return { labels, taints };
   const excluded = "node.kubernetes.io/exclude-from-external-load-balancers";
   return {
     labels: { ...labels, [siteKey]: site, [excluded]: "true" },
-    taints: [...taints, { key: siteKey, value: site, effect: "NoSchedule" }],
+    taints: taintsOf({ site, taints }),
   };
 }
 
@@ -49,7 +51,7 @@ function hostTarget({ ssh }: Config, host: HostConfig, secrets: HostSecrets) {
  * servers' site pass. No host at that site waits for a host at another site, whose link may be
  * down.
  *
- * @param checkMemory throws if the hosts of a site, each with its MiB of memory, are too small.
+ * @param checkMemory throws if the hosts of a site, each with its memory and cores, are too small.
  * @returns the hosts, and the NFS export of `storage.nfs.path` if one of them serves it.
  */
 export function prepareHosts(
@@ -57,7 +59,7 @@ export function prepareHosts(
   secrets: HostSecrets,
   clusterId: pulumi.Output<string>,
   opts?: pulumi.ComponentResourceOptions,
-  checkMemory?: (config: Config, hosts: readonly (readonly [HostConfig, number])[]) => void,
+  checkMemory?: (config: Config, hosts: readonly HostSize[]) => void,
 ): { readonly prepared: PreparedHost[]; readonly exported: pulumi.Resource[] } {
   const { ssh, storage } = config;
   const checked = config.hosts
@@ -69,10 +71,14 @@ export function prepareHosts(
       return { ...host, row, component: new Host(row.name, args, opts) };
     });
   const measured = (hosts: typeof checked) =>
-    pulumi.all(hosts.map(({ component }) => component.profile.memoryMb)).apply((memory) => {
+    pulumi.all(hosts.map(({ component }) => component.profile)).apply((profiles) => {
       checkMemory?.(
         config,
-        hosts.map(({ row }, index) => [row, memory[index] ?? NaN]),
+        hosts.map(({ row }, index) => [
+          row,
+          profiles[index]?.memoryMb ?? NaN,
+          profiles[index]?.cpus,
+        ]),
       );
     });
   const atMainSite = checked.filter(({ site }) => site === undefined);

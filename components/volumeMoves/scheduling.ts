@@ -1,6 +1,6 @@
 // Finds the apps that no host could run, because of where their volumes are. It only reads.
 import { linkedApps, mountsOf } from "../../config/apps/volumes";
-import { isTainted } from "../../config/rules/sites";
+import { taintsOf, untolerated } from "../../config/rules/sites";
 import type { Config } from "../../config/schema";
 import { type Api, list } from "../cluster/api";
 import { hostsOf } from "../cluster/nodes";
@@ -58,7 +58,7 @@ function unwelcome({ apps, hosts }: Config, { wanted, host }: Placed): string[] 
     const is = `the volume ${wanted.name} is on ${host}`;
     if (selected !== host)
       return `bramble:apps.${app}.patch: asks for ${selected}, but ${is}: set \`node: ${selected}\` instead, which moves the volume`;
-    if (row === undefined || !isTainted(row) || tolerations?.length) return [];
+    if (row === undefined || untolerated(taintsOf(row), tolerations) === undefined) return [];
     return row.site === undefined
       ? `bramble:apps.${app}.node: ${is}, whose taint keeps ${app} off: name another host, which moves the volume, or tolerate the taint in \`patch\``
       : `bramble:apps.${app}.node: ${is}, which is at another site: name that host, or another one, which moves the volume`;

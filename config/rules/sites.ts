@@ -1,6 +1,6 @@
 import { claimsOf } from "../apps/volumes";
 import type { HostConfig } from "../sections/hosts";
-import { problem, type Problems } from "../problems/problems";
+import { problem, type Problems, valueAt } from "../problems/problems";
 import type { Config } from "../schema";
 
 /** Label and taint of the nodes at another site; the value is the site's name. */
@@ -57,6 +57,36 @@ export function* siteProblems({ hosts, storage, ups, apps }: Config): Problems {
   }
 }
 
+export type Taint = HostConfig["taints"][number];
+
+/**
+ * A host's own taints, and that of its site. The latter is not `NoExecute`, because the pod that
+ * creates a volume's folder does not tolerate that.
+ */
+export const taintsOf = ({ site, taints }: Pick<HostConfig, "site" | "taints">): Taint[] =>
+  site === undefined ? taints : [...taints, { key: siteKey, value: site, effect: "NoSchedule" }];
+
+/**
+ * The first taint that keeps a pod off a host.
+ *
+ * @param tolerations those of the pod, which a user's patch may have given any shape.
+ * @see https://kubernetes.io/docs/concepts/scheduling-eviction/taint-and-toleration/
+ */
+export function untolerated(taints: readonly Taint[], tolerations?: unknown): Taint | undefined {
+  const tolerates = (taint: Taint) => (toleration: unknown) => {
+    const [key, effect, operator, value = ""] = ["key", "effect", "operator", "value"].map(
+      (field) => valueAt(toleration, [field]) ?? undefined,
+    );
+    return (
+      (!key || key === taint.key) &&
+      (!effect || effect === taint.effect) &&
+      (operator === "Exists" || value === taint.value)
+    );
+  };
+  const all: unknown[] = Array.isArray(tolerations) ? tolerations : [];
+  return taints.find((one) => one.effect !== "PreferNoSchedule" && !all.some(tolerates(one)));
+}
+
 /** Whether a host runs only the pods that tolerate its taints. */
-export const isTainted = ({ site, taints }: Pick<HostConfig, "site" | "taints">): boolean =>
-  site !== undefined || taints.some(({ effect }) => effect !== "PreferNoSchedule");
+export const isTainted = (host: Pick<HostConfig, "site" | "taints">): boolean =>
+  untolerated(taintsOf(host)) !== undefined;

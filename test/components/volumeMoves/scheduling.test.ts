@@ -82,6 +82,17 @@ describe("a stack that no host could run is refused while its apps serve", () =>
         /^bramble:apps\.mailer\.node: .* is on pi-3, which is at another site/,
       );
     }));
+
+  it("if the volume's host gets a taint, and the app tolerates only another", () =>
+    apart(async (home) => {
+      const taints = [{ key: "gpu", effect: "NoExecute" }];
+      const hosts = threeHosts.with(2, { ...threeHosts[2], taints });
+      home.stack.file = { ...home.stack.file, hosts };
+      const tolerating = (key: string) =>
+        apps({}, {}, { patch: { tolerations: [{ key, operator: "Exists" }] } });
+      await refuses(home, tolerating("slow"), /is on pi-3, whose taint keeps mailer off/);
+      await home.deploy(tolerating("gpu"));
+    }));
 });
 
 describe("a new volume that two apps share", () => {

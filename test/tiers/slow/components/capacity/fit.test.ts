@@ -210,6 +210,20 @@ describe("pulumi up on hosts that are too small", () => {
     );
   });
 
+  it("refuses pods that ask for more cores than one host or all hosts have", async () => {
+    const outputs: FakeOutputs = (one) =>
+      one.name.endsWith("-facts")
+        ? { stdout: JSON.stringify({ memoryMb: 7810, cpus: 4 }) }
+        : plausibleOutputs(one);
+    const run = (cpu: string, replicas: number) => {
+      const apps = { shop: { image, port: 80, replicas, resources: { cpu } } };
+      return runProgram({ ...withoutMedia, apps }, { outputs });
+    };
+    await assert.rejects(run("64", 1), /bramble:apps\.shop\.resources: shop requests 64 cores /);
+    await assert.rejects(run("2", 8), /of CPU on pi-1, pi-2, pi-3, pi-4, with room for 16 cores/);
+    assert.ok(find((await run("3", 4)).registrations, "pi-1-prepare"));
+  });
+
   it("goes on while a host is marked as gone", async () => {
     const hosts = [...ownCluster.hosts.slice(0, 3), hostRow(4, "agent", { state: "gone" })];
     const { registrations } = await runProgram(
