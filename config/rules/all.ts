@@ -51,7 +51,7 @@ import { mediaNamespaceProblems, releaseWarnings, releasesProblems } from "./rel
 import type { Config } from "../schema";
 import { siteAccessWarnings } from "./siteAccess";
 import { siteProblems } from "./sites";
-import { exportProblems, storageProblems } from "../sections/storage";
+import { nfsExportOf, exportProblems, storageProblems } from "../sections/storage";
 import { upsProblems } from "../sections/ups";
 
 /** Checks all rules that involve more than one field, in the order in which they are reported. */
@@ -108,6 +108,7 @@ export function checkRules(config: Config): Findings {
       ...registryWarnings(k3s),
       ...monitoringWarnings(platform.monitoring),
       ...destinationWarnings(config),
+      ...goneDestinationWarnings(config),
       ...ignoredPlaceWarnings(config),
       ...serverWarnings(config),
       ...appHostWarnings(config),
@@ -157,4 +158,19 @@ export function clearSecretProblems(config: object): Problem[] {
       message: `holds ${what} in clear text: take it out, change it where it is valid, and keep the new one as a secret (${manualPage("secrets.md")})`,
     };
   });
+}
+
+/** Only a warning, because the backups may be on other disks of that machine. */
+function goneDestinationWarnings(config: Config): Problem[] {
+  const gone = config.storage.nfs?.state === "gone" && nfsExportOf(config)?.server;
+  const places = {
+    "k3s.snapshots.offHost": config.k3s.snapshots.offHost,
+    "ops.appBackups": config.ops.appBackups,
+  };
+  return Object.entries(places)
+    .filter(([, place]) => gone && gone === (place?.nfs?.server ?? place?.ssh?.host))
+    .map(([path]) => ({
+      path,
+      message: `the backups go to ${String(gone)}, which storage.nfs says is gone: name another destination`,
+    }));
 }

@@ -2,6 +2,7 @@ import { backupChanges } from "./backups";
 import { isTakenOver, refusalsOf, replaces, restartBy } from "./consequences";
 import { type Ending, lossesOf, strandedClaims } from "./losses";
 import { newAddresses } from "./newAddresses";
+import { nfsSteps } from "./nfs";
 import { changedValues, type ChangedValue } from "./flatten";
 import type { Plan, PlannedResource } from "./plan";
 import { type AppRight, newRights } from "./rights";
@@ -120,7 +121,7 @@ export function difference(before: Plan, after: Plan): Difference {
     forgotten,
     losses: lossesOf(endings, before, after),
     refusals: [...refusalsOf(before, after), ...stranded.refusals],
-    byHand: [...newAddresses(before, after), ...stranded.byHand],
+    byHand: [...newAddresses(before, after), ...nfsSteps(before, after), ...stranded.byHand],
     backups: backupChanges(before.backups, after.backups),
     rights: newRights(before, after),
     widerAccess: widerAccess(before.access, after.access),

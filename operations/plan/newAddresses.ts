@@ -1,5 +1,4 @@
 import { manualPage } from "../../config/problems/manual";
-import { lostServer, nfsOf } from "./nfs";
 import type { Plan } from "./plan";
 
 /** The nodes of a plan, from the commands that stage their config.yaml. */
@@ -13,7 +12,7 @@ function nodesOf({ resources }: Plan) {
   });
 }
 
-/** Describes the changed addresses for which `pulumi up` is not enough. */
+/** Describes the changed addresses of hosts, for which `pulumi up` is not enough. */
 export function newAddresses(before: Plan, after: Plan): string[] {
   const former = nodesOf(before);
   const moves = nodesOf(after).flatMap(({ name, address, generation }) => {
@@ -21,21 +20,8 @@ export function newAddresses(before: Plan, after: Plan): string[] {
     const old = former.find((one) => one.name === name && one.generation === generation);
     return old && old.address !== address ? `${name} moves from ${old.address} to ${address}` : [];
   });
-  const lines: string[] = [];
-  if (moves.length > 0)
-    lines.push(
-      `hosts: ${moves.join(", ")}, which pulumi up alone cannot do: see ${manualPage("runbooks/new-addresses.md")}`,
-    );
-  const [from, to] = [nfsOf(before), nfsOf(after)];
-  if (
-    from.server &&
-    to.server &&
-    from.server !== to.server &&
-    !from.isGone &&
-    !lostServer(before, after)
-  )
-    lines.push(
-      `storage.nfs: ${from.server} becomes ${to.server}, but existing volumes keep their server: see ${manualPage("runbooks/new-addresses.md#the-nas-has-a-new-address")}`,
-    );
-  return lines;
+  if (moves.length === 0) return [];
+  return [
+    `hosts: ${moves.join(", ")}, which pulumi up alone cannot do: see ${manualPage("runbooks/new-addresses.md")}`,
+  ];
 }

@@ -135,7 +135,20 @@ describe("what a change of Bramble's own program is said to do", () => {
       const { losses, refusals, byHand } = await from(more);
       const names = losses.map((loss) => loss.split(":")[0]);
       assert.deepEqual([names, refusals, byHand], [["storage.nfs", "media/media-storage"], [], []]);
-      assert.match(losses[0] ?? "", /on 10\.69\.1\.5 are given up/);
+      assert.match(losses[0] ?? "", /on 10\.69\.1\.5 are given up.*media library, are lost/);
+    }
+  });
+
+  it("loses nothing by an edit of the NAS that leaves `generation` alone, and says so", async () => {
+    for (const edit of [
+      { server: "10.69.1.6" },
+      { path: "/export/new" },
+      { discardVolumes: ["media/media-storage"] },
+    ]) {
+      const nfs = { ...ownCluster.storage.nfs, ...edit };
+      const { losses, byHand = [] } = await from({ storage: { nfs } });
+      assert.deepEqual(losses, []);
+      assert.match(byHand.join(), /if the NAS is dead, raise storage\.nfs\.generation$/);
     }
   });
 
