@@ -222,7 +222,7 @@ function earlierBackupName(kept: KeyringKey | undefined): string | undefined {
   if (before === undefined || before === stack || !existsSync(stackFile(before))) return name;
   // A rename moves the file. So the state was copied, or another stack has taken the old name.
   outside()?.warn(
-    `This stack was named ${before}, and ${shown(stackFile(before))} still exists, so the earlier backups are left to that stack. If there is none, remove that file before this update`,
+    `This stack was named ${before}, and ${shown(stackFile(before))} still exists, so the earlier backups are left to that stack. Only if no stack ${before} exists any more, remove that file before this update`,
   );
   return undefined;
 }
