@@ -29,7 +29,7 @@ async function addedTo(api: Api, name: string, wanted: readonly Taint[]): Promis
  * not refused: that would also refuse the run that adds the toleration.
  */
 export async function refusedTaints({ hosts }: Config, api: Api): Promise<string[]> {
-  const lines: string[] = [];
+  const lines = new Map<string, string>();
   for (const [index, host] of hosts.entries()) {
     const added = host.state === "present" ? await addedTo(api, host.name, taintsOf(host)) : [];
     if (added.length === 0) continue;
@@ -39,12 +39,14 @@ export async function refusedTaints({ hosts }: Config, api: Api): Promise<string
       if (!claim || namespace === appsNamespace || !hostsOf(volume).includes(host.name)) continue;
       for (const pod of await holdersOf(api, claim, namespace)) {
         const taint = untolerated(added, valueAt(pod.spec, ["tolerations"]));
-        if (taint === undefined || hasEnded(pod) || isOfBackups(pod)) continue;
-        lines.push(
-          `bramble:hosts[${index}].${host.taints.includes(taint) ? "taints" : "site"}: the taint ${taint.key} would keep pod ${namespace ?? ""}/${pod.metadata.name} off ${host.name}, which has its volume ${claim}: choose another host, or first let that pod tolerate the taint, in a run of its own`,
+        const name = `${namespace ?? ""}/${pod.metadata.name}`;
+        if (taint === undefined || lines.has(name) || hasEnded(pod) || isOfBackups(pod)) continue;
+        lines.set(
+          name,
+          `bramble:hosts[${index}].${host.taints.includes(taint) ? "taints" : "site"}: the taint ${taint.key} would keep pod ${name} off ${host.name}, which has its volume ${claim}: choose another host, or first let that pod tolerate the taint, in a run of its own`,
         );
       }
     }
   }
-  return lines;
+  return [...lines.values()];
 }

@@ -48,16 +48,17 @@ describe("an app whose `node` has a taint", () => {
 describe("a new taint on the host that has a database's volume", () => {
   function refusals(host: object, { node = {}, pod = {}, volumeOn = "pi-2" } = {}) {
     const term = { key: "kubernetes.io/hostname", operator: "In", values: [volumeOn] };
-    const volume = {
-      metadata: { name: "pvc-1" },
+    const claims = ["data", "logs"];
+    const volumes = claims.map((name) => ({
+      metadata: { name: `pvc-${name}` },
       spec: {
-        claimRef: { namespace: "valkey", name: "data" },
+        claimRef: { namespace: "valkey", name },
         nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions: [term] }] } },
       },
-    };
+    }));
     const spec = {
       nodeName: volumeOn,
-      volumes: [{ persistentVolumeClaim: { claimName: "data" } }],
+      volumes: claims.map((claimName) => ({ persistentVolumeClaim: { claimName } })),
     };
     const objects: Record<string, object> = {
       "/api/v1/nodes/pi-2": {
@@ -65,7 +66,7 @@ describe("a new taint on the host that has a database's volume", () => {
         status: { conditions: [{ type: "Ready", status: "True" }] },
         ...node,
       },
-      "/api/v1/persistentvolumes": { items: [volume] },
+      "/api/v1/persistentvolumes": { items: volumes },
       "/api/v1/namespaces/valkey/pods": {
         items: [{ metadata: { name: "valkey-0" }, spec: { ...spec, ...pod }, status: {} }],
       },
@@ -73,7 +74,7 @@ describe("a new taint on the host that has a database's volume", () => {
     return checkData(configOf(host), (path) => Promise.resolve(JSON.stringify(objects[path])));
   }
 
-  it("is refused, and so is a new site", async () => {
+  it("is refused in one line for each pod, and so is a new site", async () => {
     assert.deepEqual(await refusals({ taints: [gpu] }), [
       "bramble:hosts[1].taints: the taint gpu would keep pod valkey/valkey-0 off pi-2, which has its volume data: choose another host, or first let that pod tolerate the taint, in a run of its own",
     ]);
