@@ -103,13 +103,14 @@ function ownCluster(
     hosts: prepared,
     gone: config.hosts.filter(({ state }) => state === "gone"),
     claims: wantedClaims(stackWorkloads(config)),
+    beforeTaints: (): Promise<unknown> => checked,
     k3s: config.k3s,
     domain: config.network.domain,
     registries: registriesOf(config),
     registryLogins: secrets.registryCredentials?.apply(readRegistryCredentials),
   });
   const kubeconfig = renewedKubeconfig(cluster.kubeconfig, prepared);
-  const { provider, api } = connect(config.cluster, kubeconfig, [cluster.ready], {
+  const { provider, api, checked } = connect(config.cluster, kubeconfig, [cluster.ready], {
     ...comparisons,
     // The folders of an earlier cluster have to be volumes before anything compares or places them.
     beforeChanges: async (readiness) => {

@@ -46,30 +46,41 @@ export interface Comparisons {
   readonly beforeChanges?: ((readiness: Readiness) => Promise<void>) | undefined;
 }
 
+function refuse(lines: readonly string[]): void {
+  if (lines.length > 0) throw runError(lines.join("\n"));
+}
+
+/** Checks the stack file without waiting for the hosts. Returns whether the cluster has answered. */
+async function checkAtOnce(api: Api | undefined, { refusals }: Comparisons): Promise<boolean> {
+  const refused = api && (await refusals(api).catch(() => undefined));
+  refuse(refused ?? []);
+  return refused !== undefined;
+}
+
 /**
  * Checks the stack file and the state against the cluster. If the cluster does not answer, a
  * preview warns and a run fails.
  *
  * @param hosts resolves when the hosts are set up. A cluster that does not answer at once is asked
  *   again after that, because this run may be repairing it.
+ * @param checked the first check, if the caller has begun it.
  */
 export async function compare(
   api: Api | undefined,
   hosts: Promise<unknown>,
-  { resumption, refusals }: Comparisons,
+  comparisons: Comparisons,
   readiness: Pick<Readiness, "outside" | "isDown">,
+  checked = checkAtOnce(api, comparisons),
 ): Promise<void> {
+  const { resumption, refusals } = comparisons;
   const { isPreview, warn } = readiness.outside;
   const survey = (reached?: Api) => resumption?.survey(reached, (key) => readiness.isDown(key));
   if (api === undefined) return survey();
-  const refuse = (lines: readonly string[] = []) => {
-    if (lines.length > 0) throw runError(lines.join("\n"));
-  };
-  let refused = await refusals(api).catch(() => undefined);
-  refuse(refused);
+  const hasAnswered = await checked;
   await hosts;
+  let refused: readonly string[] = [];
   try {
-    refused ??= await refusals(api);
+    if (!hasAnswered) refused = await refusals(api);
     await survey(api);
   } catch (error) {
     const line = `the cluster's volumes and objects were not checked, because ${(error as Error).message}`;
@@ -89,6 +100,7 @@ export async function compare(
  * later update would fail with a conflict. Objects are created by server-side apply, so that
  * previews of their edits pass; {@link Resumption} refuses to overwrite what others have made.
  *
+ * @returns also `checked`, which rejects if the stack file is refused before the hosts are set up.
  * @see https://www.pulumi.com/registry/packages/kubernetes/api-docs/provider/#inputs
  */
 export function connect(
@@ -96,7 +108,7 @@ export function connect(
   kubeconfig: pulumi.Output<string>,
   dependsOn: readonly pulumi.Resource[],
   comparisons: Comparisons,
-): Connected {
+): Connected & { readonly checked: Promise<unknown> } {
   const run = outside();
   const api = Promise.resolve(run && valueOf(kubeconfig)).then((text) => {
     const patience = { tell: showProgress, mayBeOff: run?.isPreview };
@@ -108,10 +120,12 @@ export function connect(
   });
   const readiness = run && new Readiness(run, api, isSet("BRAMBLE_SKIP_AWAIT"));
   if (readiness) pulumi.runtime.registerStackTransformation(readiness.transformation);
+  const checked = api.then((reached) => checkAtOnce(reached, comparisons));
   // This promise is an input of the provider, so a refusal comes before any change in the cluster.
   const upserts = api.then(async (reached) => {
     if (readiness === undefined) return true;
-    await compare(reached, valueOf(dependsOn.map(({ urn }) => urn)), comparisons, readiness);
+    const hosts = valueOf(dependsOn.map(({ urn }) => urn));
+    await compare(reached, hosts, comparisons, readiness, checked);
     await comparisons.beforeChanges?.(readiness);
     // Without the state, Bramble cannot tell its own objects from those of others. Upserts then
     // stay off, and the provider refuses to create any object that exists.
@@ -131,7 +145,7 @@ export function connect(
     { dependsOn: [...dependsOn] },
     readiness,
   );
-  return { provider, api };
+  return { provider, api, checked };
 }
 
 /**

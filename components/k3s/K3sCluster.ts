@@ -25,6 +25,8 @@ interface PreparedCluster {
   /** Hosts with `state: gone`: they are dead and must be removed from the cluster. */
   readonly gone: readonly HostConfig[];
   readonly claims?: readonly PlacedClaim[];
+  /** Taints are set only after this check of the running cluster, which may use its kubeconfig. */
+  readonly beforeTaints?: (() => Promise<unknown>) | undefined;
   readonly k3s: K3sConfig;
   /** The domain of the apps, which pods must not search. */
   readonly domain?: string | undefined;
@@ -32,6 +34,9 @@ interface PreparedCluster {
   /** Username and password by registry; secret. */
   readonly registryLogins?: pulumi.Output<RegistryLogins> | undefined;
 }
+
+const rotatedCertificates = (rotation: RotationConfig) =>
+  raisedCounters(rotation, ["certificates", "certificateAuthority"]);
 
 /**
  * A k3s cluster with embedded etcd. Given plain arguments, it also checks and prepares the hosts.
@@ -52,6 +57,7 @@ export class K3sCluster extends pulumi.ComponentResource {
   readonly elsewhere = new Map<string, pulumi.Resource>();
   /** Prefix of the children's names, so that a program can have several clusters. */
   private readonly prefix: string;
+  private readonly beforeTaints: PreparedCluster["beforeTaints"];
 
   /** @param name name of the cluster, also used in the kubeconfig. */
   constructor(
@@ -65,6 +71,8 @@ export class K3sCluster extends pulumi.ComponentResource {
     const args = "identity" in checked ? checked : this.prepare(name, checked, opts);
     const { identity, k3s } = args;
     const { virtualIp, rotation } = k3s;
+    // A rotated kubeconfig is read after the taints are set, so the check would wait for itself.
+    this.beforeTaints = rotatedCertificates(rotation).length > 0 ? undefined : args.beforeTaints;
     const servers = args.hosts.filter(({ role }) => role === "server");
     const hosts = [...servers, ...args.hosts.filter(({ role, site }) => role === "agent" && !site)];
     const [first] = servers;
@@ -186,10 +194,17 @@ export class K3sCluster extends pulumi.ComponentResource {
    * kubelet must not set itself.
    */
   private label(name: string, hosts: PreparedHost[], revision: string, joined: pulumi.Resource) {
+    const marks = renderNodeMarks(hosts);
+    const check = hosts.some(({ taints }) => taints.length > 0) ? this.beforeTaints : undefined;
     return step(this, name, [joined], {
       host: this.first,
       create: { script: "k3s-labels.sh", args: ["converge"], timeoutSeconds: 300 },
-      stdin: renderNodeMarks(hosts),
+      // The check begins in a later tick, when the kubeconfig exists.
+      stdin: check
+        ? Promise.resolve()
+            .then(check)
+            .then(() => marks)
+        : marks,
       revision,
     });
   }
@@ -233,7 +248,7 @@ export class K3sCluster extends pulumi.ComponentResource {
     { rotation, virtualIp }: K3sConfig,
     firstNodes: readonly K3sNode[],
   ): pulumi.Output<string> {
-    const rotated = raisedCounters(rotation, ["certificates", "certificateAuthority"]);
+    const rotated = rotatedCertificates(rotation);
     const after = rotated.length === 0 ? firstNodes.map(({ serving }) => serving) : [this.ready];
     const command = step(this, `${this.prefix}kubeconfig`, after, {
       host: { ...this.first, generation: 1 },
