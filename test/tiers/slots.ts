@@ -80,7 +80,7 @@ export const slots: readonly Slot[] = [
   }),
   of("pods")("slow-api", 7, "slow-api"),
   oneServer("dead-host", 11, "dead-host"),
-  oneServer("lost-data", 14, "lost-data", {
+  oneServer("lost-data", 8, "lost-data", {
     formerly: ["found-data", "rebuilt-host", "removal", "waiting"],
   }),
   oneServer("everything", 17, "everything"),
@@ -135,7 +135,7 @@ export const slots: readonly Slot[] = [
   of("engine")("servers", 15, "engine"),
   of("engine")("expiry", 18, "brokenChange expiry", { formerly: ["broken-change"] }),
   of("engine")("programs", 5, "stackFile policy waits withExamples inlineErrors"),
-  of("engine")("keys", 18, "keys authority copy"),
+  of("engine")("keys", 14, "keys authority copy"),
   of("hosts")("first-contact", 7, "first-contact card one-host"),
   of("hosts")("first-cluster", 8, "cluster quorum", { maySkip: [needsLaterK3s] }),
   of("hosts")("rotations", 15, "secrets volumes secrets-key rotation leaving", {
@@ -155,8 +155,8 @@ export const slots: readonly Slot[] = [
   of("care")("doctor", 8, "drift doctor"),
   of("cluster")("adoption", 5, "adopt backup"),
   of("cluster")("existing", 18, "existing guards people volumes"),
-  of("edge")("edge-hosts", 17, "hosts"),
-  of("edge")("gitops", 17, "gitops", { formerly: ["rollouts"] }),
+  of("edge")("edge-hosts", 12, "hosts"),
+  of("edge")("gitops", 11, "gitops", { formerly: ["rollouts"] }),
   of("vm")("vm", 25, "host"),
   of("laptop")("laptop", 45, "laptop"),
   of("lab")("lab", 5, "hosts standin uplink sudo downloads"),
