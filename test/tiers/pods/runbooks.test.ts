@@ -30,6 +30,11 @@ describe("the runbooks", () => {
       ...own,
       BRAMBLE: join(projectDirectory, "bramble"),
     };
+    // `plan --against HEAD` compares with a commit, and runs the Bramble of that commit.
+    const commit = `ln -s "$BRAMBLE" bramble && cp "$(dirname "$BRAMBLE")/package-lock.json" . &&
+      git init --quiet && git add Pulumi*.yaml index.js package*.json bramble &&
+      git -c user.name=Lab -c user.email=lab@example.org commit --quiet --message Start`;
+    succeeded(await finish(["env", "--chdir", folder(), "sh", "-c", commit], "", environment));
   });
   after(async () => {
     await kubectl("wait deployments --all -A --for condition=Available --timeout 300s");
