@@ -84,7 +84,7 @@ export const slots: readonly Slot[] = [
     formerly: ["found-data", "rebuilt-host", "removal", "waiting"],
   }),
   oneServer("everything", 17, "everything"),
-  oneServer("replica", 14, "replica volumes", { formerly: ["volumes"] }),
+  oneServer("replica", 29, "replica volumes", { formerly: ["volumes"] }),
   oneServer("updates", 19, "updates", {
     formerly: ["failed-updates", "failures", "routes", "shared-updates"],
   }),
