@@ -9,7 +9,7 @@ const noPulumi = {
 };
 
 const noUpwards = {
-  regex: "/(stacks/.*|config/load|operations/.*)$",
+  regex: "/(stacks/.*|operations/.*)$",
   message: "Imports point one way: a component gets what it needs as arguments.",
 };
 
@@ -28,13 +28,14 @@ const noRoots = {
 /** Files that Node runs as they are, from a ConfigMap: it strips types and installs nothing. */
 const standalone = [
   "components/{media/wiring,backup/restorer}/**/*.ts",
-  "components/cluster/{client,patience}.ts",
+  "components/cluster/{client,kinds,patience}.ts",
 ];
 
 const noPackages = {
-  regex: "^(?!node:|\\./[A-Za-z]+\\.ts$)",
+  regex: "^(?!node:|\\./[A-Za-z]+\\.ts$|\\.\\./\\.\\./cluster/(client|kinds|patience)\\.ts$)",
   allowTypeImports: true,
-  message: "These scripts run alone: Node's own modules, and files beside them with `.ts`.",
+  message:
+    "These scripts run alone: Node's own modules, and files that ship with them, with `.ts`.",
 };
 
 /** Syntax that is more than types, which Node cannot strip. */
@@ -83,14 +84,13 @@ export default defineConfig(
   },
   {
     files: ["config/**/*.ts", "catalogue/**/*.ts"],
-    ignores: ["config/load.ts"],
     rules: restrict(noLab, noPulumi),
   },
   {
     files: [
       "components/**/{render,revision,kubeconfig}*.ts",
       "components/platform/**/[a-z]*.ts",
-      "components/{app,ownApps,media,media/apps}/[a-z]*.ts",
+      "components/{app,ownApps,media}/[a-z]*.ts",
       "components/**/*{Values,Config,Manifest,Settings}.ts",
     ],
     ignores: [
@@ -107,8 +107,6 @@ export default defineConfig(
   },
   {
     files: standalone,
-    // In its place, the pod gets the client itself.
-    ignores: ["components/backup/restorer/api.ts"],
     rules: restrict(noPackages),
   },
   {

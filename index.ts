@@ -1,5 +1,5 @@
 import { getStack, log, RunError, runtime } from "@pulumi/pulumi";
-import { loadSettings } from "./config/load";
+import { loadSettings } from "./stacks/loadSettings";
 import { recordChange } from "./config/stored/records";
 import { outside } from "./components/engine/outside";
 import { endInlineRunOnError, refuseSecondRun } from "./components/engine/inline";

@@ -131,3 +131,31 @@ export const appsNamespace = pods.apps.namespace;
 
 /** Label `app.kubernetes.io/part-of` of everything in the media stack. */
 export const mediaStackName = "media-stack";
+
+/** A port of an app's Service. */
+export interface AppPort {
+  /** Port name, at most 15 characters. */
+  readonly name: string;
+  readonly number: number;
+  /** The container's port. Default: the same as `number`. */
+  readonly target?: number;
+  /** Default: TCP. */
+  readonly protocol?: "TCP" | "UDP";
+}
+
+/** The namespace that holds the names of an apps' network, and nothing else. */
+export const networkNamespace = (network: string): string => `network-${network}`;
+
+/** The namespaces of the platform, installed or not, and that of the user's apps. */
+export const ownedNamespaces: readonly string[] = [
+  ...new Set(
+    [
+      ...Object.values(charts),
+      pods.postgres,
+      pods.mariadb,
+      pods.jaeger,
+      pods.blackbox,
+      pods.apps,
+    ].map(({ namespace }) => namespace),
+  ),
+];

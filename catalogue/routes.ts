@@ -47,3 +47,13 @@ export interface RouteRow extends WebAccess {
   /** A one-sentence description. */
   readonly description: string;
 }
+
+/** The names below `network.domain` that the platform's web interfaces take, installed or not. */
+export const platformHosts = [
+  "grafana",
+  "prometheus",
+  "alertmanager",
+  "argocd",
+  "traefik",
+  "jaeger",
+];

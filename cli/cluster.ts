@@ -50,7 +50,7 @@ const drift = hostCommand(
   .action(
     action(async ({ heal = false, rate = false, json = false, identity, ...options }) => {
       if (heal) await refuseOutdatedPulumi();
-      const { drift: run, driftRate } = await import("../operations/cluster/drift/drift.ts");
+      const { drift: run, driftRate } = await import("../operations/drift/drift.ts");
       const target = await targetOf(options);
       return rate ? driftRate(target) : run({ ...target, identity, heal, json });
     }),

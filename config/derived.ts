@@ -9,6 +9,7 @@ import type { Config } from "./schema";
 import { standardExtensions } from "../catalogue/extensions";
 import { type DatabaseServer, type ServiceName, serviceNames } from "../catalogue/services";
 import { stackApps } from "./apps/stackApps";
+import { hasSnapshotCopies, ignoredHosts, keepers, reachableHosts } from "./keepers";
 
 /**
  * The apps that use a backing service. There are none if an own app has the service's name, which
@@ -73,12 +74,6 @@ export function timeZoneOf({ cluster, media }: Pick<Config, "cluster" | "media">
   return cluster.source === "existing" ? establishedZone(name) : presentZone(name);
 }
 
-/** The URL of a host's proxy; undefined if it has none. */
-export function proxyOf({ network }: Config, host: HostConfig): string | undefined {
-  const url = host.proxy ?? network.proxy?.url;
-  return url === "none" ? undefined : url;
-}
-
 /** Directory of a stack's rendered manifests, relative to the repository. */
 export function deliveryPath({
   delivery: { path },
@@ -126,47 +121,9 @@ export function appBackupDestination(config: Config): DestinationConfig | undefi
   return own ? ops.appBackups : k3s.snapshots.offHost;
 }
 
-const ignoredHosts = ({ hosts, ops }: Config): string[] =>
-  hosts.flatMap(({ name, site }) =>
-    !site && ops.appBackups.ignoredPlaces.includes(name) ? name : [],
-  );
-
-/**
- * The hosts that backup jobs can reach. Sorted by name, so that reordering `hosts` changes nothing.
- */
-function reachableHosts({ hosts, ops }: Config): HostConfig[] {
-  return hosts
-    .filter(({ site, state, hostKey }) => site === undefined && state === "present" && hostKey)
-    .filter(({ name }) => !ops.appBackups.ignoredPlaces.includes(name))
-    .sort((left, right) => (left.name < right.name ? -1 : 1));
-}
-
-/**
- * The candidates for the two keepers; `choose_keepers` in repository.sh picks them. Empty if the
- * stack has a destination, or no second host.
- */
-export function keepers(config: Config): HostConfig[] {
-  const { cluster, hosts, k3s } = config;
-  if (cluster.source !== "k3s" || k3s.snapshots.offHost !== undefined) return [];
-  const candidates = reachableHosts(config);
-  // One host is enough if the others are gone or ignored: it still holds their backups.
-  const isLast =
-    ignoredHosts(config).length > 0 ||
-    hosts.some(({ site, state }) => site === undefined && state === "gone");
-  return candidates.length < 2 && !isLast ? [] : candidates;
-}
-
 /** The hosts to search for backups. Any of them may have been a keeper before. */
 export function searchedHosts(config: Config): HostConfig[] {
   return hasSnapshotCopies(config) || hasAppBackups(config) ? reachableHosts(config) : [];
-}
-
-/** Whether etcd snapshots are uploaded to a destination or to the keepers. */
-export function hasSnapshotCopies(config: Config): boolean {
-  const { cluster, k3s } = config;
-  return (
-    cluster.source === "k3s" && (k3s.snapshots.offHost !== undefined || keepers(config).length > 0)
-  );
 }
 
 /** Whether the apps' data would be backed up, if there were any. */

@@ -1,21 +1,14 @@
 import { z } from "zod";
 import { apps } from "./apps/schema";
 import { charts } from "./sections/charts";
-import { cluster } from "./sections/cluster";
 import { delivery } from "./sections/delivery";
-import { host } from "./sections/hosts";
-import { k3s } from "./sections/k3s";
 import { media } from "./sections/media";
-import { network } from "./sections/network";
 import { ops } from "./sections/ops";
 import { platform } from "./sections/platform";
 import { releases } from "./sections/releases";
 import { secrets } from "./sections/secrets";
 import { services } from "./sections/services";
-import { ssh } from "./sections/ssh";
-import { storage } from "./sections/storage";
-import { updates } from "./sections/updates";
-import { ups } from "./sections/ups";
+import { hostSections } from "./hostSections";
 
 /**
  * The complete configuration except secrets (see `config/secrets/given.ts`). Keys are those of
@@ -29,19 +22,7 @@ export const configSchema = z.strictObject({
     .describe(
       "Files and folders with more settings, such as `[apps, shared.yaml]`. The later file wins, and the stack file wins over all.",
     ),
-  cluster: cluster.prefault({}).describe("The Kubernetes cluster."),
-  hosts: z
-    .array(host)
-    .default([])
-    .describe("The hosts. Servers are changed in the order of this list."),
-  ssh: ssh.prefault({}).describe("How hosts are reached."),
-  k3s: k3s.prefault({}).describe("Bramble's own k3s."),
-  ups: ups.prefault({}).describe("Shut down in order when the battery of the UPS runs low."),
-  updates: updates
-    .prefault({})
-    .describe("Install security updates, and reboot one host at a time when an update needs it."),
-  network: network.prefault({}).describe("Addresses and names."),
-  storage: storage.prefault({}).describe("Shared storage."),
+  ...hostSections.shape,
   platform: platform.prefault({}).describe("The platform's releases."),
   media: media.prefault({}).describe("The media stack."),
   apps: apps.default({}).describe("Your own apps, by name."),

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import type { apps, core, networking } from "@pulumi/kubernetes/types/output";
 import { imageReference } from "../catalogue/images";
 import { list as listOf, ownApi } from "../components/cluster/api";
-import { mediaAppNames } from "../components/media/mediaApps";
+import { mediaAppNames } from "../catalogue/media/mediaApps";
 import { keptChoices } from "./choices";
 import { labFolder } from "./folders";
 import { baseImages } from "./images/images";

@@ -1,5 +1,5 @@
 import { existsSync, readFileSync } from "node:fs";
-import { mergeValues } from "../components/helm/mergeValues";
+import { mergeValues } from "../config/values/mergeValues";
 import type { SecretName } from "../config/secrets/given";
 import {
   readStackConfig,

@@ -1,5 +1,5 @@
 import { networkLabel } from "../components/app/renderNetwork";
-import { mediaApps } from "../components/media/mediaApps";
+import { mediaApps } from "../catalogue/media/mediaApps";
 import { routes } from "../components/platform/parts";
 import { without } from "../components/ingress/headers";
 import { gateName, isAuthorization } from "../components/ingress/renderMiddlewares";

@@ -1,14 +1,14 @@
 import type { Resource } from "@pulumi/pulumi";
 import { pods } from "../catalogue/network";
 import { AppBackups } from "../components/backup/AppBackups";
-import type { Keyring } from "../components/backup/Keyring";
+import type { Keyring } from "../components/keyring/Keyring";
 import { createObjectReader } from "../components/backup/objectReader";
 import { destinationOf } from "../components/backup/places";
 import { argoCdNamespace } from "../components/gitops/renderApplication";
 import type { NamespaceServices } from "../components/appNamespace/prepareNamespace";
 import { childOptions, type ClusterScope } from "../components/shared/options";
 import { appBackupDestination, hasObjectBackups } from "../config/derived";
-import { keyringKeys } from "../config/load";
+import { keyringKeys } from "./loadSettings";
 import type { Config } from "../config/schema";
 import type { CopyKeys } from "./snapshots";
 import { stackWorkloads } from "../components/workloads/workloads";

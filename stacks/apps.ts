@@ -2,7 +2,7 @@ import { OwnApps, type OwnAppsArgs } from "../components/ownApps/OwnApps";
 import type { BackingServices } from "../components/ownApps/spec";
 import { childOptions } from "../components/shared/options";
 import { timeZoneOf } from "../config/derived";
-import type { Settings } from "../config/load";
+import type { Settings } from "./loadSettings";
 import type { Config } from "../config/schema";
 import type { WorkloadBase } from "./platform";
 import { surroundingsOf } from "./surroundings";

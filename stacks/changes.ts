@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { registerChangeGuard } from "../components/backup/changes/registerChangeGuard";
+import { registerChangeGuard } from "../components/updates/registerChangeGuard";
 import { clientsOf } from "../components/backup/dataServers";
 import { namespacesBeforeDestroy, restorerNamespace } from "../components/workloads/backups";
 import { guardedStack, isData } from "../components/workloads/declaredApps";

@@ -6,7 +6,8 @@ import { K3sIdentity } from "../components/k3s/K3sIdentity";
 import { registriesOf } from "../components/k3s/plainCluster";
 import { renderDockerLogins } from "../components/k3s/registries";
 import { renewedKubeconfig } from "../components/k3s/renewedKubeconfig";
-import { renderRetainingClass, retainingClass } from "../components/k3s/storageClass";
+import { renderRetainingClass } from "../components/k3s/storageClass";
+import { retainingClass } from "../catalogue/storageClasses";
 import type { KubectlPlace } from "../components/namespace/keepVolumes";
 import { childOptions, type ClusterScope } from "../components/shared/options";
 import { localPath } from "../config/rules/localFiles";
@@ -16,7 +17,7 @@ import { access } from "./access";
 import { checkHosts, reportFit } from "../components/capacity/fit";
 import { prepareHosts } from "../components/k3s/prepareHosts";
 import { snapshots } from "./snapshots";
-import type { Keyring } from "../components/backup/Keyring";
+import type { Keyring } from "../components/keyring/Keyring";
 import { type Comparisons, connect } from "../components/cluster/connect";
 import type { Connected } from "../components/cluster/ClusterProvider";
 import type { Resumption } from "../components/cluster/resume/Resumption";
@@ -28,6 +29,7 @@ import { backedUpClaims } from "../components/workloads/backups";
 import { valueOf } from "../components/engine/outside";
 import { checkData } from "../components/dataChecks/checkData";
 import type { Secrets } from "../config/secrets/given";
+import { withHostNeeds } from "../config/hostNeeds";
 
 /** A cluster to deploy to. */
 interface ClusterHandle extends Omit<ClusterScope, "provider">, Connected {
@@ -97,7 +99,15 @@ function ownCluster(
   comparisons: Comparisons,
 ): ClusterHandle {
   const identity = new K3sIdentity(config.cluster.name, config.k3s.rotation);
-  const { prepared, exported } = prepareHosts(config, secrets, identity.clusterId, {}, checkHosts);
+  const { prepared, exported } = prepareHosts(
+    withHostNeeds(config),
+    secrets,
+    identity.clusterId,
+    {},
+    (hosts) => {
+      checkHosts(config, hosts);
+    },
+  );
   const cluster = new K3sCluster(config.cluster.name, {
     identity,
     hosts: prepared,

@@ -6,7 +6,7 @@ import { Delivery, resumedOf } from "../components/gitops/Delivery";
 import type { ClusterScope } from "../components/shared/options";
 import type { MediaStack } from "../components/media/MediaStack";
 import { enabledApps } from "../config/apps/schema";
-import { nodeOf } from "../config/rules/sites";
+import { nodeOf } from "../config/apps/placement";
 import type { PlatformHandle } from "./platform";
 import {
   deliveries,

@@ -1,7 +1,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { Provider } from "@pulumi/kubernetes/provider";
 import { childOptions } from "../components/shared/options";
-import type { Settings } from "../config/load";
+import type { Settings } from "./loadSettings";
 import type { Config } from "../config/schema";
 import { appBackups } from "./appBackups";
 import { apps } from "./apps";
@@ -16,13 +16,14 @@ import { releases } from "./releases";
 import { services } from "./services";
 import { surroundingsOf } from "./surroundings";
 import { stackWorkloads } from "../components/workloads/workloads";
-import { Keyring } from "../components/backup/Keyring";
-import { requireOwnKeys } from "../components/backup/ownKeys";
+import { Keyring } from "../components/keyring/Keyring";
+import { requireOwnKeys } from "../components/keyring/ownKeys";
 import { destinationOf } from "../components/backup/places";
 import { appBackupDestination } from "../config/derived";
 import type { MediaStack } from "../components/media/MediaStack";
 import { observeData } from "../components/dataChecks/observeData";
 import { addTasks, resume } from "../components/cluster/connect";
+import { hadOtherDestination } from "../components/backup/formerDestinations";
 
 /** Stack outputs, as shown by `pulumi stack output`. */
 export interface EnvironmentOutputs {
@@ -84,7 +85,7 @@ export function deploy({ config, secrets, appSecrets, dashboards }: Settings): {
   readonly handles: Handles;
 } {
   const destination = appBackupDestination(config);
-  requireOwnKeys(destination && destinationOf(destination));
+  requireOwnKeys((keys) => hadOtherDestination(keys, destination && destinationOf(destination)));
   const changes = guardChanges(config);
   const resumption = resume(changes.versions, config.cluster.source);
   const keyring = new Keyring(secrets);

@@ -3,10 +3,10 @@ import { MediaStack, type MediaStackArgs } from "../components/media/MediaStack"
 import type { NamespaceServices } from "../components/appNamespace/prepareNamespace";
 import { childOptions, type ChildScope } from "../components/shared/options";
 import { timeZoneOf } from "../config/derived";
-import type { Settings } from "../config/load";
+import type { Settings } from "./loadSettings";
 import type { Config } from "../config/schema";
 import type { PlatformHandle } from "./platform";
-import type { Keyring } from "../components/backup/Keyring";
+import type { Keyring } from "../components/keyring/Keyring";
 
 /**
  * Deploys the media stack to a k3s cluster of Bramble or to an existing cluster.

@@ -10,7 +10,7 @@ import { appRoutes, ingressSettings, platformRoutes, urlsOf } from "../component
 import { guardSettings } from "./namespaces";
 import { installedNamespaces } from "../components/workloads/namespaces";
 import type { Secrets } from "../config/secrets/given";
-import type { Keyring } from "../components/backup/Keyring";
+import type { Keyring } from "../components/keyring/Keyring";
 import type { Api } from "../components/cluster/api";
 import { renderOwnObjects } from "../components/platform/monitoring/renderTargets";
 import type { OwnDashboard } from "../config/dashboards/read";

@@ -1,7 +1,7 @@
 import { OwnReleases } from "../components/helm/OwnReleases";
 import type { KubectlPlace } from "../components/namespace/keepVolumes";
 import { childOptions, type ClusterScope } from "../components/shared/options";
-import type { Settings } from "../config/load";
+import type { Settings } from "./loadSettings";
 import { ownReleases } from "../config/sections/releases";
 import type { Config } from "../config/schema";
 import type { WorkloadBase } from "./platform";

@@ -18,7 +18,7 @@ import { postgresSettings } from "../config/derived";
 import type { Config } from "../config/schema";
 import { afterComparison } from "../components/dataChecks/observeData";
 import type { WorkloadBase } from "./platform";
-import type { Keyring } from "../components/backup/Keyring";
+import type { Keyring } from "../components/keyring/Keyring";
 import { databasesOf, type Workload } from "../components/workloads/workloads";
 import { backingOf } from "../components/ownApps/backing";
 import { prepareHydra } from "../components/platform/ory/prepareHydra";

@@ -1,14 +1,14 @@
 import * as pulumi from "@pulumi/pulumi";
 import { Snapshots } from "../components/backup/Snapshots";
-import { keepers } from "../config/derived";
+import { keepers } from "../config/keepers";
 import { namedFiles } from "../config/rules/localFiles";
 import { usualCopies } from "../config/sections/k3s";
 import { calendarIn } from "../config/values/schedules";
 import type { Config } from "../config/schema";
 import type { PreparedHost } from "../components/host/Host";
-import { datedKey, type Keyring } from "../components/backup/Keyring";
+import { datedKey, type Keyring } from "../components/keyring/Keyring";
 import { destinationOf, keeperOf, hostPlaces } from "../components/backup/places";
-import { recoveryKeys } from "../components/backup/recoveryKeys";
+import { recoveryKeys } from "../components/keyring/recoveryKeys";
 import type { Secrets } from "../config/secrets/given";
 import { warnOfKeepers } from "../components/backup/warnOfKeepers";
 import { namedDashboards } from "../config/dashboards/read";

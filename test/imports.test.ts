@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { readdirSync } from "node:fs";
-import { join } from "node:path";
+import { join, relative } from "node:path";
 import { files, importsOf } from "./support/imports";
+import { outputOf } from "../components/shared/run";
 
 const root = join(__dirname, "..");
 
@@ -21,29 +22,59 @@ function wrongChains(
   return starts.flatMap((file) => follow(file, []));
 }
 
-/** The folders of `components/`, from the bottom up. Each imports only those before it. */
-const componentOrder = `shared engine remote cluster host k3s namespace ingress gitops app backup
-  appNamespace helm platform ownApps media ops workloads alerting capacity volumeMoves dataChecks`.split(
-  /\s+/,
-);
+/** The folders of `components/` and `operations/`, from the bottom up. Each imports only those before it. */
+const orders = {
+  components: `shared engine remote cluster host k3s keyring namespace ingress gitops app backup updates
+    appNamespace helm platform ownApps media ops workloads alerting capacity volumeMoves dataChecks`,
+  operations: `lib plan testing log secrets init migrate hosts import drift gitops apps cluster doctor
+    benchmark`,
+};
 
-const levelOf = (file: string) =>
-  componentOrder.findIndex((folder) => file.startsWith(`components/${folder}/`));
+/** The imports from the files of some folders into others. */
+const importsBetween = (from: RegExp, isWrong: (imported: string, file: string) => boolean) =>
+  [...files]
+    .filter((file) => from.test(file))
+    .flatMap((file) =>
+      importsOf(file)
+        .filter((imported) => isWrong(imported, file))
+        .map((imported) => `${file} → ${imported}`),
+    );
 
 describe("imports", () => {
-  it("lead down through the folders of components/, which all have a place in the order", () => {
-    const entries = readdirSync(join(root, "components")).filter(
-      (one) => !one.startsWith("index."),
+  for (const [top, words] of Object.entries(orders)) {
+    it(`lead down through the folders of ${top}/, which all have a place in the order`, () => {
+      const order = words.split(/\s+/);
+      const entries = readdirSync(join(root, top)).filter((one) => !one.startsWith("index."));
+      assert.deepEqual(entries.sort(), order.toSorted());
+      const levelOf = (file: string) => order.findIndex((one) => file.startsWith(`${top}/${one}/`));
+      const isUpward = (imported: string, file: string) => levelOf(imported) > levelOf(file);
+      assert.deepEqual(importsBetween(new RegExp(`^${top}/\\w+/`), isUpward), []);
+    });
+  }
+
+  it("lead from config/ only to the catalogue, and from there nowhere", () => {
+    assert.deepEqual(
+      importsBetween(/^config\//, (to) => !/^(config|catalogue)\//.test(to)),
+      [],
     );
-    assert.deepEqual(entries.sort(), [...componentOrder].sort());
-    const upward = [...files]
-      .filter((file) => levelOf(file) >= 0)
-      .flatMap((file) =>
-        importsOf(file)
-          .filter((imported) => levelOf(imported) > levelOf(file))
-          .map((imported) => `${file} → ${imported}`),
-      );
-    assert.deepEqual(upward, []);
+    assert.deepEqual(
+      importsBetween(/^catalogue\//, (to) => !to.startsWith("catalogue/")),
+      [],
+    );
+  });
+
+  it("load only hosts and k3s for a program that uses only K3sCluster", async () => {
+    const program = `require("./components/index.cjs").K3sCluster;
+      console.log(Object.keys(require.cache).join("\\n"));`;
+    const printed = await outputOf(process.execPath, ["--eval", program], { cwd: root });
+    const loaded = printed.split("\n").map((path) => relative(root, path));
+    assert.ok(loaded.includes("components/k3s/K3sCluster.ts"));
+    const ofApps =
+      /^(components\/(?!(shared|engine|remote|cluster|host|k3s)\/|index)|catalogue\/media|config\/(apps|calls|schema|sections\/(media|platform|releases|services|ops)))/;
+    assert.deepEqual(
+      loaded.filter((path) => ofApps.test(path)),
+      [],
+    );
   });
 
   it("form no cycle", () => {

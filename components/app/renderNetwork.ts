@@ -5,7 +5,8 @@ import type { Route } from "../ingress/route";
 import { toClusterDns } from "../namespace/renderGuard";
 import { appMetadata, awaited, listed, selectorLabels, unawaited } from "./renderMetadata";
 import { containerPorts } from "./renderPod";
-import { type AppPort, type AppSpec, type Destination, isPeer, type PodsElsewhere } from "./spec";
+import { type AppSpec, type Destination, isPeer, type PodsElsewhere } from "./spec";
+import type { AppPort } from "../../catalogue/network";
 
 /** The route to an app's first port. */
 export function routeOf(app: AppSpec, host: string, access: WebAccess, webPath?: string): Route {

@@ -150,7 +150,9 @@ export function template(
     metadata: {
       labels: { ...podLabels(app), ...app.podLabels },
       annotations: {
-        ...(Object.keys(config).length > 0 && { "checksum/config": checksum(config) }),
+        ...(Object.keys(config).length > 0 && {
+          "checksum/config": app.configChecksum ?? checksum(config),
+        }),
         ...(secretChecksum !== undefined && { "checksum/secrets": secretChecksum }),
       },
     },

@@ -1,19 +1,8 @@
 import type { core } from "@pulumi/kubernetes/types/input";
 import type { Input } from "@pulumi/pulumi";
-import type { Pods } from "../../catalogue/network";
+import type { AppPort, Pods } from "../../catalogue/network";
 
 export type Texts = Readonly<Record<string, string>>;
-
-/** A port of the app's Service. */
-export interface AppPort {
-  /** Port name, at most 15 characters. */
-  readonly name: string;
-  readonly number: number;
-  /** The container's port. Default: the same as `number`. */
-  readonly target?: number;
-  /** Default: TCP. */
-  readonly protocol?: "TCP" | "UDP";
-}
 
 /** A health check. Without `command` and `path`, the port has to accept connections. */
 export interface Health {
@@ -147,6 +136,8 @@ export interface AppSpec extends ContainerSpec {
    * files changes.
    */
   readonly config?: Texts;
+  /** If set, the app restarts when this changes, and no longer with `config` or its files. */
+  readonly configChecksum?: string;
   /** Path of the metrics for Prometheus, at the first port. */
   readonly metrics?: string | undefined;
   /** PromQL expressions by the name of their alert. */

@@ -11,7 +11,7 @@ import { RandomPassword } from "@pulumi/random/randomPassword";
 import { type KubectlPlace, volumesCommand } from "../namespace/keepVolumes";
 import type { GuardSettings } from "../namespace/renderGuard";
 import { renderDumpAccess } from "./dump";
-import type { Keyring } from "./Keyring";
+import type { Keyring } from "../keyring/Keyring";
 import { type Access, addProof } from "./proof";
 import { renderBackups, renderSamples, renderTrials, renderVerify } from "./renderJobs";
 import {

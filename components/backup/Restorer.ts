@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { Deployment } from "@pulumi/kubernetes/apps/v1/deployment";
 import { ConfigMap, ServiceAccount } from "@pulumi/kubernetes/core/v1";
 import { NetworkPolicy } from "@pulumi/kubernetes/networking/v1/networkPolicy";
@@ -21,6 +21,7 @@ import { createNamespace } from "../namespace/createNamespace";
 import { leastPrivilege } from "../shared/podSecurity";
 import { ledgerName } from "./restorer/objects.ts";
 import type { rbac } from "@pulumi/kubernetes/types/input";
+import { codeChecksum } from "../shared/programText";
 
 interface RestorerArgs {
   /** The namespace in which the restorer runs. */
@@ -34,19 +35,25 @@ interface RestorerArgs {
 
 const name = "restorer";
 
+/** The restorer's modules by their path in its pod, which has them all in one folder. */
+function restorerFiles(): Record<string, string> {
+  const folder = join(__dirname, name);
+  const paths = [
+    ...readdirSync(folder).map((file) => join(folder, file)),
+    ...["client.ts", "kinds.ts", "patience.ts"].map((file) => join(__dirname, "../cluster", file)),
+  ];
+  const sources = paths.map((path) => {
+    const text = readFileSync(path, "utf8").replaceAll('from "../../cluster/', 'from "./');
+    return [`/${name}/${basename(path)}`, text] as const;
+  });
+  return { ...Object.fromEntries(sources), [`/${name}/package.json`]: '{ "type": "module" }\n' };
+}
+
 export function restorerSpec({
   namespace,
   served,
 }: Pick<RestorerArgs, "namespace" | "served">): AppSpec {
-  const folder = join(__dirname, name);
-  const paths = {
-    ...Object.fromEntries(readdirSync(folder).map((file) => [file, join(folder, file)])),
-    "api.ts": join(__dirname, "../cluster/client.ts"),
-    "patience.ts": join(__dirname, "../cluster/patience.ts"),
-  };
-  const sources = Object.entries(paths).map(
-    ([file, path]) => [`/${name}/${file}`, readFileSync(path, "utf8")] as const,
-  );
+  const files = restorerFiles();
   return {
     name,
     namespace,
@@ -55,7 +62,8 @@ export function restorerSpec({
     description: "Fills volumes and databases that have lost their data",
     image: imageReference(images.node),
     command: ["node", `/${name}/main.ts`, namespace, ...served],
-    files: { ...Object.fromEntries(sources), [`/${name}/package.json`]: '{ "type": "module" }\n' },
+    files,
+    configChecksum: codeChecksum(files),
     requests: { cpu: "10m", memory: "64Mi" },
     limits: { memory: "256Mi" },
     user: 65534,

@@ -4,7 +4,7 @@ import type { Recorded } from "../engine/past";
 import type { PreparedHost, StagedFile } from "../host/Host";
 import { remoteFile, remoteScript, sentFile } from "../remote/remoteScript";
 import { checksum } from "../shared/checksum";
-import { skipVariable } from "./changes/lastBackup";
+import { skipVariable } from "./settings";
 import { asFile, type DestinationSettings, type Place, renderDestination } from "./destination";
 import type { Keeper } from "./warnOfKeepers";
 

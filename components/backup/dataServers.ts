@@ -1,14 +1,10 @@
 // Tells database servers and queues from their clients, which have to end first: a client may save
 // what it has buffered when it is told to end.
-import { kindOfImage } from "../../config/apps/databaseImages";
 import type { OwnAppConfig } from "../../config/apps/schema";
 import type { Config } from "../../config/schema";
+import { dataProgramOf } from "../../catalogue/databases";
 
-const queueImage = /(^|\/)(redis|redis-stack(-server)?|valkey|keydb|dragonfly)([:@][^/]*)?$/;
-
-/** `server_images` in k3s/scripts/touch.sh has to match these images too. */
-export const isServerImage = (image: string): boolean =>
-  kindOfImage(image) !== undefined || queueImage.test(image);
+export const isServerImage = (image: string): boolean => dataProgramOf(image) !== undefined;
 
 export const isDataServer = (row: OwnAppConfig | undefined): boolean =>
   row !== undefined && (row.dump !== undefined || isServerImage(row.image));

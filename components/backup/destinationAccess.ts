@@ -12,7 +12,7 @@ import {
   type StoredKeys,
   rememberDestination,
 } from "./formerDestinations";
-import type { Keyring } from "./Keyring";
+import type { Keyring } from "../keyring/Keyring";
 import { destinationOf } from "./places";
 import { secretKeys } from "./repository";
 import { mistaken, standingOf } from "./standing";

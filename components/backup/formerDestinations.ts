@@ -3,7 +3,7 @@ import { destinationKinds } from "../../config/sections/destination";
 import type { KeyringKey } from "../../config/stored/keyring";
 import { checksum } from "../shared/checksum";
 import { type Destination, nameOf } from "./destination";
-import type { Keyring } from "./Keyring";
+import type { Keyring } from "../keyring/Keyring";
 import { formerId, locationOf, lookupOf, secretKeys } from "./repository";
 
 // The keyring keeps the destination and its credentials under this name, with their earlier values.
@@ -92,4 +92,13 @@ export function formerLogins(
     files[secretKeys.buckets] = `${files[secretKeys.buckets] ?? ""}${line}\n`;
   }
   return files;
+}
+
+/** Whether a keyring has last had a destination, and another one than this. */
+export function hadOtherDestination(
+  keys: StoredKeys,
+  destination: Destination | undefined,
+): boolean {
+  const last = lastDestination(keys);
+  return last !== undefined && last !== (destination && nameOf(destination));
 }

@@ -1,7 +1,8 @@
 // Warns before a keeper runs out of room: from its disk, or from the stack file if it cannot be asked.
 import { z } from "zod";
 import { ownClaims } from "../../config/apps/volumes";
-import { appBackupDestination, hasAppBackups, keepers } from "../../config/derived";
+import { appBackupDestination, hasAppBackups } from "../../config/derived";
+import { keepers } from "../../config/keepers";
 import type { Config, HostConfig } from "../../config/schema";
 import { mebibytesOf } from "../../config/values/quantity";
 

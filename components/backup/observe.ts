@@ -5,17 +5,13 @@ import type { Wait, Watch } from "../cluster/waiting";
 import { actionLabel, type Restored, tagOf } from "./restorer/jobs.ts";
 import {
   closedGates as awaitingContainers,
-  type Database,
   databaseTag,
   isDatabaseTag,
   type Ledger,
   ledgerName,
   missingDatabase,
-  pathOf,
-  type Pod,
-  statusesOf,
-  type Stored,
 } from "./restorer/objects.ts";
+import { type Database, pathOf, type Pod, statusesOf, type Stored } from "../cluster/kinds.ts";
 import { hostOf } from "./repository";
 import { appsIn, type Hold, type Stopped, stoppedIn } from "./restorer/stopped.ts";
 import { backupJobSeconds, unwatchedSeconds } from "./settings";

@@ -4,10 +4,9 @@ import type { Watch } from "../cluster/waiting";
 import { valueOf } from "../engine/outside";
 import { Task } from "../engine/Task";
 import { checksum } from "../shared/checksum";
-import { skipVariable } from "./changes/lastBackup";
-import { runJob } from "./changes/runJobs";
+import { runJob } from "./runJobs";
 import { renderProof } from "./renderJobs";
-import type { AppBackupSettings } from "./settings";
+import { type AppBackupSettings, skipVariable } from "./settings";
 
 /** A destination, and a checksum that changes with its settings and its credentials. */
 export interface Access {

@@ -20,7 +20,7 @@ import {
   destinationAnnotation,
   versionAnnotation,
 } from "./restorer/jobs.ts";
-import type { PodSpec } from "./restorer/objects.ts";
+import type { PodSpec } from "../cluster/kinds.ts";
 import {
   type AppBackupSettings,
   type BackedUpVolume,

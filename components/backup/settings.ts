@@ -168,3 +168,6 @@ export interface WantedClaim {
   /** The host that one of its apps has to run on, and where the stack file says so. */
   readonly node?: { readonly name: string; readonly path: string } | undefined;
 }
+
+/** The environment variable that lets a change go ahead without its backup, if it is `true`. */
+export const skipVariable = "BRAMBLE_SKIP_BACKUP";

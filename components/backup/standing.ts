@@ -2,18 +2,7 @@
 import type { Recorded } from "../engine/past";
 import { checksum } from "../shared/checksum";
 import { destinationAnnotation } from "./restorer/jobs.ts";
-
-/** What was known of the present destination when it was set. The state keeps this as JSON. */
-export interface Standing {
-  readonly name: string;
-  /**
-   * It had backups before this cluster or before another destination. If it has no repository now,
-   * its disk is not mounted, and a new repository would let the apps start empty.
-   */
-  readonly hasRepository: boolean;
-  /** Set if it was new: the {@link traceOf} the state at that time. */
-  readonly trace?: string;
-}
+import type { Standing } from "../keyring/Keyring";
 
 /** This changes as soon as a proof succeeds, or the backup jobs get another destination. */
 function traceOf(resources: readonly Recorded[]): string {

@@ -7,7 +7,7 @@ import { stepResources } from "../backup/renderPod";
 import { restorerSpec } from "../backup/Restorer";
 import { mostJobs } from "../backup/restorer/reconcile.ts";
 import { joinValues } from "../helm/joinValues";
-import { mergeValues, type Values } from "../helm/mergeValues";
+import { mergeValues, type Values } from "../../config/values/mergeValues";
 import { loginService, loginSettings } from "../platform/login/renderLogin";
 import { mediaAppSettings } from "../media/mediaSettings";
 import { renderExporters } from "../media/renderExporters";

@@ -1,15 +1,15 @@
 import { parse } from "yaml";
-import { type Api, apiAt } from "./client.ts";
+import { type Api, sendTo } from "./client.ts";
 import { apiThrough, kubectlWith, withKubeconfigFile } from "./kubectl";
-import type { PatienceOptions } from "./patience.ts";
+import { type PatienceOptions, patient, type Send } from "./patience.ts";
 import { until, type Watch } from "./waiting";
 
 export type { Api };
 
 type Texts = Readonly<Record<string, string | undefined>>;
 
-/** The API of a k3s cluster of Bramble, whose kubeconfig has one server and a client certificate. */
-export function ownApi(kubeconfig: string, patience?: PatienceOptions): Api {
+/** Calls a k3s cluster of Bramble, whose kubeconfig has one server and a client certificate. */
+export function ownSend(kubeconfig: string): Send {
   const { clusters, users } = parse(kubeconfig) as {
     clusters: [{ cluster: Texts }];
     users: [{ user: Texts }];
@@ -22,8 +22,11 @@ export function ownApi(kubeconfig: string, patience?: PatienceOptions): Api {
     cert: data("client-certificate"),
     key: data("client-key"),
   };
-  return apiAt(() => ({ host, port, ...credentials }), patience);
+  return sendTo(() => ({ host, port, ...credentials }));
 }
+
+export const ownApi = (kubeconfig: string, patience?: PatienceOptions): Api =>
+  patient(ownSend(kubeconfig), patience);
 
 /** The API of any other cluster: kubectl knows all the ways to log in. */
 export function foreignApi(kubeconfig: string, context?: string, patience?: PatienceOptions): Api {

@@ -1,13 +1,11 @@
-import type { batch } from "@pulumi/kubernetes/types/output";
-import { type Api, list, read } from "./api";
+import { type Api, change, list, read } from "./api";
 import { deadHost } from "./nodes";
-import { isTrue, type StoredObject } from "./objects";
+import { isTrue } from "./objects";
 import { showProgress } from "./progress";
 import { fixFor } from "./rollout/fixes";
-import { containersOf, diagnose, type Pod } from "./rollout/pods";
+import { containersOf, diagnose, patience, type Pod } from "./rollout/pods";
 import { timeoutOf, type Wait, type Watch } from "./waiting";
-
-export type Job = StoredObject<batch.v1.Job>;
+import { type Job, pathOf } from "./kinds.ts";
 
 /** A Job to wait for, and the time limits of that wait. */
 export interface AwaitedJob {
@@ -101,7 +99,7 @@ export async function awaitJob(watch: Watch, awaited: AwaitedJob): Promise<JobEn
   let end: JobEnd = { state: "unknown", problem: "", pod: undefined };
   let nodesReadAt = -Infinity;
   const poll = async (): Promise<Wait[]> => {
-    const job = await read<Job>(api, `/apis/batch/v1/namespaces/${namespace}/jobs/${name}`);
+    const job = await read<Job>(api, pathOf("jobs", namespace, name));
     if (job === undefined) {
       end = { state: "unknown", problem: "was deleted", pod: undefined };
       return [];
@@ -138,4 +136,78 @@ export async function awaitJob(watch: Watch, awaited: AwaitedJob): Promise<JobEn
   };
   const timedOut = await timeoutOf(watch, doing, poll);
   return timedOut === undefined ? end : { ...end, problem: timedOut };
+}
+
+/** A Job that has not been created, so it has changed nothing. */
+export class NotCreated extends Error {}
+
+export interface NewJob {
+  readonly metadata: { readonly name: string; readonly namespace: string };
+  readonly spec: object;
+}
+
+interface JobOptions {
+  /** The hosts that have the Job's data. It is not created if all are down. */
+  readonly hosts?: readonly string[];
+  /**
+   * Throws if the Job must not begin any more. A call may arrive minutes late, so the Job is created
+   * suspended, and begins only after this has passed.
+   */
+  readonly confirm?: (() => Promise<void>) | undefined;
+  /** Why an existing Job of the same name may finish first. Without a reason, it is deleted. */
+  readonly yieldsTo?: (other: Job) => string | undefined;
+  /** Whether the Job stays, now that the work with it has ended. */
+  readonly isKept?: () => boolean;
+}
+
+const deleteJob = (api: Api, { metadata }: NewJob, propagation = "Background") =>
+  api(
+    `${pathOf("jobs", metadata.namespace, metadata.name)}?propagationPolicy=${propagation}`,
+    "DELETE",
+  );
+
+async function startJob(watch: Watch, job: NewJob, { hosts = [], confirm, yieldsTo }: JobOptions) {
+  const [{ api }, { namespace, name }] = [watch, job.metadata];
+  const path = pathOf("jobs", namespace, name);
+  const first = { ...job, spec: { ...job.spec, suspend: confirm !== undefined } };
+  const obstacle = await timeoutOf(watch, `waiting for an earlier job ${name} to end`, async () => {
+    const dead = await deadHost(api, hosts);
+    if (dead) return [{ line: dead, patience: -1 }];
+    const created = await api(pathOf("jobs", namespace), "POST", first);
+    await confirm?.().catch(async (error: unknown) => {
+      if (created) await deleteJob(api, job);
+      throw error;
+    });
+    if (created) return [];
+    const other = await read<Job>(api, path);
+    const reason = other && yieldsTo?.(other);
+    if (other && reason === undefined) await deleteJob(api, job, "Foreground");
+    return [
+      { line: reason ?? `job ${name} cannot be created in ${namespace}`, patience: patience.away },
+    ];
+  });
+  if (obstacle !== undefined) throw new NotCreated(obstacle);
+  if (confirm)
+    await change<Job>(watch, path, (live) => ({ ...live, spec: { ...live.spec, suspend: false } }));
+}
+
+/**
+ * Runs a Job: creates it, calls `work`, which waits for it or uses its pod, and deletes it. A completed
+ * pod that is left behind would block the deletion of its PersistentVolumeClaims.
+ *
+ * @throws NotCreated with one line if its hosts are down, or if another Job keeps its name.
+ */
+export async function withJob<T>(
+  watch: Watch,
+  job: NewJob,
+  work: () => Promise<T>,
+  options: JobOptions = {},
+): Promise<T> {
+  await startJob(watch, job, options);
+  try {
+    return await work();
+  } finally {
+    // If the deletion fails, the Job's TTL removes it.
+    if (!options.isKept?.()) await deleteJob(watch.api, job).catch(() => undefined);
+  }
 }

@@ -7,11 +7,15 @@ import { transientIn } from "./goErrors";
 import { outlasting, type PatienceOptions, patient, type Send } from "./patience.ts";
 
 /** Runs kubectl against one cluster; rejects with kubectl's error message if it fails. */
-export type Kubectl = (
-  args: readonly string[],
-  input?: string,
-  options?: Pick<RunOptions, "input" | "onOutput" | "environment">,
-) => Promise<string>;
+export interface Kubectl {
+  (
+    args: readonly string[],
+    input?: string,
+    options?: Pick<RunOptions, "input" | "onOutput" | "environment">,
+  ): Promise<string>;
+  /** Calls the API of the same cluster without a process. Unset if only kubectl can log in there. */
+  readonly send?: Send | undefined;
+}
 
 export const clusterOptions = (kubeconfig: string, context?: string): string[] => [
   ...["--kubeconfig", kubeconfig],
@@ -110,6 +114,6 @@ export function sendThrough(kubectl: Kubectl): Send {
   };
 }
 
-/** The API of the cluster that a kubectl reaches. */
+/** The API of the cluster that a kubectl reaches, by Bramble's own client where that can log in. */
 export const apiThrough = (kubectl: Kubectl, patience?: PatienceOptions): Api =>
-  patient(sendThrough(kubectl), patience);
+  patient(kubectl.send ?? sendThrough(kubectl), patience);

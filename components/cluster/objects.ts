@@ -1,9 +1,6 @@
 import type { apps, batch, core, meta, networking } from "@pulumi/kubernetes/types/output";
 import type { Sparse } from "../shared/sparse";
 
-// The restorer imports `Sparse` from this file, and editing that import would restart its pod.
-export type { Sparse };
-
 export type Metadata = Sparse<meta.v1.ObjectMeta> & { readonly name: string };
 
 interface AnyKind {

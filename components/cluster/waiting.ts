@@ -32,6 +32,31 @@ export function every(seconds: number, work: () => void): () => void {
 
 export const realClock: Clock = { now: Date.now, pause: () => sleep(1000) };
 
+interface Polling {
+  readonly seconds: number;
+  readonly everySeconds?: number;
+  /** Replaces the real time, and `everySeconds`. */
+  readonly clock?: Clock;
+}
+
+/**
+ * Repeats an attempt until it has a result, or the time is up. An attempt that throws ends the wait.
+ * For something in the cluster, use {@link until}, which allows for a slow API.
+ *
+ * @returns undefined if the time is up.
+ */
+export async function pollFor<T>(
+  { seconds, everySeconds = 1, clock }: Polling,
+  attempt: (waitedSeconds: number) => Promise<T | undefined>,
+): Promise<T | undefined> {
+  const { now, pause } = clock ?? { ...realClock, pause: () => sleep(everySeconds * 1000) };
+  for (const began = now(); ; await pause()) {
+    const waited = (now() - began) / 1000;
+    const result = await attempt(waited);
+    if (result !== undefined || waited >= seconds) return result;
+  }
+}
+
 /** A poll that takes more milliseconds than this has been waiting for the API. */
 const stalledPoll = 5000;
 
@@ -52,7 +77,7 @@ export async function waitUntil(
   let [stalled, recoveredAt] = [0, -Infinity];
   // Kubernetes rewords a message as it retries, so the timers go by patience and not by text.
   let timers = new Map<number, number>();
-  for (; ; await clock.pause()) {
+  const late = await pollFor({ seconds: Infinity, clock }, async () => {
     const began = clock.now();
     const waits = await poll();
     if (waits.length === 0) return [];
@@ -67,8 +92,9 @@ export async function waitUntil(
     const late = timed.filter(
       ({ patience }) => now - (timers.get(patience) ?? 0) > patience * 1000,
     );
-    if (late.length > 0) return late.sort((a, b) => a.patience - b.patience);
-  }
+    return late.length > 0 ? late.sort((a, b) => a.patience - b.patience) : undefined;
+  });
+  return late ?? [];
 }
 
 /** What a wait needs: the cluster's API, a clock, and a way to report progress. */

@@ -1,6 +1,7 @@
 import type { core } from "@pulumi/kubernetes/types/output";
 import { type Api, list } from "../cluster/api";
-import { type Database, databaseTag, pathOf, type Stored } from "../backup/restorer/objects.ts";
+import { databaseTag } from "../backup/restorer/objects.ts";
+import { type Database, pathOf, type Stored } from "../cluster/kinds.ts";
 import type { WantedClaim } from "../backup/settings";
 import type { Sparse } from "../shared/sparse";
 import type { Volume } from "../volumeMoves/claims";

@@ -1,15 +1,10 @@
 import { getProject, getStack, RunError, runtime } from "@pulumi/pulumi";
-import { ResourceMonitorClient } from "@pulumi/pulumi/proto/resource_grpc_pb";
-import { getMonitor, rpcKeepAlive } from "@pulumi/pulumi/runtime/settings";
-import * as sdkState from "@pulumi/pulumi/runtime/state";
 import { version } from "@pulumi/pulumi/version";
 import { valueAt } from "../../config/problems/problems";
 import { readValue } from "../../config/read/parse";
 import { type Outside, outside, valueOf } from "./outside";
 import { Task } from "./Task";
-
-/** The SDK has no public way to tell an inline run. It gives each one a store of its own. */
-const inlineRun = () => (sdkState as { getLocalStore?: () => unknown }).getLocalStore?.();
+import { countInlineRuns, hasOwnConnection, inlineRun, onEachRun, rpcKeepAlive } from "./sdk";
 
 const refusal = (what: string) =>
   new RunError(
@@ -43,8 +38,8 @@ export function refuseSecondRun(program: NodeJS.Module): void {
 
 /**
  * A second `import()` runs none of Bramble's code, so this stops later runs of Bramble's stacks as
- * they begin. The SDK begins each run by setting the global `stackResource`. It is too late at the end
- * of a run: the SDK lets the engine delete before it looks at the errors that were logged.
+ * they begin. It is too late at the end of a run: the SDK lets the engine delete before it looks at
+ * the errors that were logged.
  *
  * @throws RunError if another run could go unnoticed. Node then fails every `import()` of Bramble.
  */
@@ -52,19 +47,13 @@ export function refuseLaterRuns(): void {
   const [run, project, stack] = [inlineRun(), getProject(), getStack()];
   const running = countInlineRuns();
   if (running > 1) throw refusal("Bramble cannot be imported while another inline program runs");
-  if (running === 0 || !Object.hasOwn(globalThis, "stackResource"))
+  const refuseRun = () => {
+    if ((inlineRun() ?? run) === run) return;
+    const isSameStack = getProject() === project && getStack() === stack;
+    if (isSameStack || hasBrambleSettings()) throw refusal(onlyOnce);
+  };
+  if (running === 0 || !onEachRun(refuseRun))
     throw refusal("With this Pulumi SDK, an inline program cannot load Bramble with import()");
-  let current: unknown = Reflect.get(globalThis, "stackResource");
-  Object.defineProperty(globalThis, "stackResource", {
-    get: () => current,
-    set: (value: unknown) => {
-      if ((inlineRun() ?? run) !== run) {
-        const isSameStack = getProject() === project && getStack() === stack;
-        if (isSameStack || hasBrambleSettings()) throw refusal(onlyOnce);
-      }
-      current = value;
-    },
-  });
 }
 
 /** Makes the engine end its run, which a program has no call for. */
@@ -84,7 +73,7 @@ async function stopEngine(run: Outside, reason: Error): Promise<void> {
  * requests of the copy that has started the run.
  */
 function refuseOtherSdk(): void {
-  if (getMonitor() instanceof ResourceMonitorClient) return;
+  if (hasOwnConnection()) return;
   throw new RunError(
     `An inline program must be started by Bramble's copy of the Pulumi SDK: install @pulumi/pulumi@${version}, or give the Automation API your folder as workDir, without program; no changes made`,
   );
@@ -115,10 +104,6 @@ export function endInlineRunOnError(): void {
     process.off("removeListener", afterRun).off("unhandledRejection", fail);
   process.on("unhandledRejection", fail).on("removeListener", afterRun);
 }
-
-/** The SDK keeps no list of its inline runs, but each has this listener for as long as it lasts. */
-const countInlineRuns = () =>
-  process.listeners("unhandledRejection").filter((one) => String(one).includes("errorSet")).length;
 
 /** Each of Bramble's stacks has hosts, an existing cluster, or included files with those. */
 function hasBrambleSettings(): boolean {

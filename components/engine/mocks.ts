@@ -1,6 +1,6 @@
 import { RunError, runtime } from "@pulumi/pulumi";
-import { getMonitor } from "@pulumi/pulumi/runtime/settings";
 import { manualPage } from "../../config/problems/manual";
+import { givenMocks, replaceInMock } from "./sdk";
 
 /** The outputs of a resource without which the program cannot go on. */
 function neededOutputs({ type, name, inputs }: runtime.MockResourceArgs): string[] {
@@ -34,11 +34,10 @@ function endRun(line: string): Promise<never> {
  * program would crash wherever it first uses that. This ends the run with one error that names the fix.
  */
 export function refuseIncompleteMocks(): void {
-  const monitor = getMonitor() as { mocks?: runtime.Mocks } | undefined;
-  const mocks = monitor?.mocks;
-  if (monitor === undefined || mocks === undefined || runtime.isDryRun()) return;
+  const mocks = givenMocks();
+  if (mocks === undefined || runtime.isDryRun()) return;
   let refusal: Promise<never> | undefined;
-  monitor.mocks = {
+  const checked: runtime.Mocks = {
     call: (args) => mocks.call(args),
     newResource: async (args) => {
       const made = await mocks.newResource(args);
@@ -49,4 +48,5 @@ export function refuseIncompleteMocks(): void {
       ));
     },
   };
+  replaceInMock({ mocks: checked });
 }

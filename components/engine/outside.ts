@@ -1,9 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
-import { getEngine, getMonitor } from "@pulumi/pulumi/runtime/settings";
-import * as sdkState from "@pulumi/pulumi/runtime/state";
 import { type Past, readPast, type Recorded } from "./past";
 import { requireEngineVersion } from "./version";
+import { engineAddress, engineRun, supportsErrorHooks } from "./sdk";
 
 /**
  * The program's permission to reach hosts, the cluster, chart repositories and the Pulumi CLI.
@@ -78,9 +77,7 @@ export class Outside {
 
   /** A hook that decides whether a failed step is repeated. Undefined if the CLI is too old. */
   errorHook(name: string, decide: pulumi.ErrorHookFunction): pulumi.ErrorHook | undefined {
-    // The SDK has no public way to ask, and fails the run if the engine lacks such hooks.
-    const { getStore } = sdkState as { getStore?: () => { supportsErrorHooks?: boolean } };
-    if (!getStore?.().supportsErrorHooks) return undefined;
+    if (!supportsErrorHooks()) return undefined;
     return new pulumi.ErrorHook(name, async (step) => {
       const isRepeated = await decide(step);
       if (!isRepeated) await this.beforeFailure();
@@ -132,11 +129,7 @@ export const showProgress = (line: string): void =>
 const runs = new WeakMap<object, Outside>();
 
 function beginRun(): Outside {
-  // The SDK has no public way to ask for the engine's address.
-  const { getStore } = sdkState as {
-    getStore?: () => { settings: { options: { engineAddr?: string } } };
-  };
-  const address = getStore?.().settings.options.engineAddr;
+  const address = engineAddress();
   if (address) requireEngineVersion(address);
   return new Outside();
 }
@@ -148,11 +141,10 @@ function beginRun(): Outside {
  * @throws pulumi.RunError with one line if the engine is too old.
  */
 export function outside(): Outside | undefined {
-  const monitor = getMonitor() as object | undefined;
-  // No `instanceof`: a test may have set its mocks with another copy of the SDK.
-  if (getEngine() === undefined || monitor === undefined || "mocks" in monitor) return undefined;
-  const handle = runs.get(monitor) ?? beginRun();
-  runs.set(monitor, handle);
+  const run = engineRun();
+  if (run === undefined) return undefined;
+  const handle = runs.get(run) ?? beginRun();
+  runs.set(run, handle);
   return handle;
 }
 

@@ -1,11 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { log, RunError } from "@pulumi/pulumi";
 import { oldestPulumi, updatePulumi } from "../../catalogue/pulumi";
-
-const ask = `require(process.argv[1]).requirePulumiVersion(">=${oldestPulumi}").catch((error) => {
-  console.log(error.message);
-  process.exitCode = 1;
-})`;
+import { versionQuestion } from "./sdk";
 
 /**
  * Refuses an engine that is too old. It need not be the `pulumi` on PATH. Another process asks it,
@@ -15,9 +11,9 @@ const ask = `require(process.argv[1]).requirePulumiVersion(">=${oldestPulumi}").
  * @throws RunError with one line.
  */
 export function requireEngineVersion(address: string): void {
-  const sdk = require.resolve("@pulumi/pulumi/runtime/settings");
-  const { status, stdout, error } = spawnSync(process.execPath, ["-e", ask, sdk], {
-    env: { ...process.env, NODE_OPTIONS: "", PULUMI_NODEJS_ENGINE: address },
+  const { args, env } = versionQuestion(address, `>=${oldestPulumi}`);
+  const { status, stdout, error } = spawnSync(process.execPath, args, {
+    env: { ...process.env, NODE_OPTIONS: "", ...env },
     encoding: "utf8",
     timeout: 120_000,
   });

@@ -15,7 +15,7 @@ import { createRelease } from "./awaitRelease";
 import { chartReference } from "./chartReference";
 import { joinValues } from "./joinValues";
 import { keptChart } from "./keptChart";
-import { mergeValues, type Values } from "./mergeValues";
+import { mergeValues, type Values } from "../../config/values/mergeValues";
 import {
   type DefinitionsSettings,
   renderDefinitionsAccount,

@@ -18,7 +18,7 @@ import { valueOf } from "../engine/outside";
 import { ChartRelease } from "./ChartRelease";
 import { checkRelease } from "./checkRelease";
 import { startedEmpty } from "./lostVolumes";
-import { withValue } from "./mergeValues";
+import { withValue } from "../../config/values/mergeValues";
 import { releaseRoutes } from "./renderOwnRelease";
 
 interface OwnReleasesArgs extends NamespaceServices {

@@ -1,6 +1,6 @@
 import type { core } from "@pulumi/kubernetes/types/output";
 import type { OwnRelease } from "../../config/sections/releases";
-import type { Stored } from "../backup/restorer/objects.ts";
+import type { Stored } from "../cluster/kinds.ts";
 import { type Api, list } from "../cluster/api";
 import type { Sparse } from "../shared/sparse";
 

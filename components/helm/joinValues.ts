@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from "node:util";
 import { parseDocument, stringify } from "yaml";
 import { valueAt } from "../../config/problems/problems";
 import { hostnamesOf, unitedAliases } from "../shared/hostAliases";
-import { mergeMaps, type Values } from "./mergeValues";
+import { mergeMaps, type Values } from "../../config/values/mergeValues";
 
 /** Whether a value is a map. An Output of Pulumi is none: its content is not known yet. */
 export const isMap = (value: unknown): value is Values =>

@@ -11,7 +11,7 @@ import {
   toleratesAll,
 } from "./joinValues";
 import { hostnamesOf } from "../shared/hostAliases";
-import type { Values } from "./mergeValues";
+import type { Values } from "../../config/values/mergeValues";
 
 /** Values of a chart that must stay as they are, although Bramble may not set them. */
 export interface Assumption {

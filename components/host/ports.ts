@@ -1,10 +1,9 @@
 import type { remote } from "@pulumi/command";
 import type * as pulumi from "@pulumi/pulumi";
-import { portOf } from "../../config/apps/schema";
-import { keepers, searchedHosts } from "../../config/derived";
-import type { Config, HostConfig } from "../../config/schema";
+import type { HostConfig } from "../../config/schema";
 import type { HostTarget } from "../remote/connection";
 import { remoteScript } from "../remote/remoteScript";
+import type { HostsConfig } from "../../config/hostSections";
 
 /** A port of a host that other hosts connect to. */
 interface HostPort {
@@ -29,7 +28,7 @@ const udp = (number: number, what: string): HostPort => ({ number, protocol: "ud
  *
  * @see https://docs.k3s.io/installation/requirements#inbound-rules-for-k3s-nodes
  */
-function nodePorts({ k3s }: Config, { role }: HostConfig): HostPort[] {
+function nodePorts({ k3s }: HostsConfig, { role }: HostConfig): HostPort[] {
   return [
     tcp(10250, "kubelet"),
     udp(k3s.flannelBackend === "vxlan" ? 8472 : 51820, "pod traffic"),
@@ -43,36 +42,31 @@ function nodePorts({ k3s }: Config, { role }: HostConfig): HostPort[] {
   ];
 }
 
-const backupPorts = (config: Config, host: HostConfig, among = searchedHosts): HostPort[] =>
-  among(config).includes(host) ? [tcp(host.port ?? config.ssh.port, "backups over SSH")] : [];
+const backupPorts = (
+  config: HostsConfig,
+  host: HostConfig,
+  among = config.needs.searched,
+): HostPort[] =>
+  among.includes(host) ? [tcp(host.port ?? config.ssh.port, "backups over SSH")] : [];
 
 /**
  * The ports of optional features and of apps in the host network. Pods on another host connect from
  * that host's address.
  */
-function servicePorts(config: Config, { name, role, site }: HostConfig): HostPort[] {
-  const { k3s, platform, storage, ups } = config;
+function servicePorts(config: HostsConfig, { name, role, site }: HostConfig): HostPort[] {
+  const { k3s, needs, storage, ups } = config;
   const only = (isUsed: boolean, ...ports: HostPort[]) => (isUsed ? ports : []);
   const isAtMainSite = site === undefined;
   return [
     ...only(k3s.embeddedRegistry, tcp(5001, "images"), tcp(6443, "images")),
-    ...only(isAtMainSite && platform.metallb.enabled, tcp(7946, "MetalLB"), udp(7946, "MetalLB")),
-    ...only(
-      isAtMainSite && platform.monitoring.enabled,
-      tcp(9100, "metrics"),
-      tcp(9120, "metrics"),
-    ),
-    ...only(role === "server" && platform.monitoring.enabled, tcp(2381, "metrics")),
+    ...only(isAtMainSite && needs.hasMetalLb, tcp(7946, "MetalLB"), udp(7946, "MetalLB")),
+    ...only(isAtMainSite && needs.hasMonitoring, tcp(9100, "metrics"), tcp(9120, "metrics")),
+    ...only(role === "server" && needs.hasMonitoring, tcp(2381, "metrics")),
     ...only(storage.nfs?.host === name, tcp(2049, "NFS")),
     ...only(ups.host === name, tcp(3493, "the UPS")),
-    ...Object.entries(config.apps)
-      .filter(([, { hostNetwork, node }]) => hostNetwork && node === name)
-      .flatMap(([app, { port, ports }]) =>
-        [...(port === undefined ? [] : [port]), ...Object.values(ports)].map((given) => {
-          const { number, protocol } = portOf(given);
-          return (protocol === "UDP" ? udp : tcp)(Number(number), app);
-        }),
-      ),
+    ...needs.appPorts
+      .filter(({ host }) => host === name)
+      .map(({ app, number, protocol }) => ({ number, protocol, what: app })),
   ];
 }
 
@@ -80,7 +74,7 @@ const isOpenTo = ({ from }: HostPort, peer: HostConfig) =>
   from !== "servers" || peer.role === "server";
 
 /** Renders the input of `ports.sh converge`: what a host's firewall must let in, one rule a line. */
-export function renderFirewall(config: Config, host: HostConfig): string {
+export function renderFirewall(config: HostsConfig, host: HostConfig): string {
   const { clusterCidr, serviceCidr } = config.k3s;
   const needed = [nodePorts, backupPorts, servicePorts].flatMap((of) => of(config, host));
   const rules = (source: string, ports: readonly HostPort[]) =>
@@ -107,10 +101,14 @@ export function renderFirewall(config: Config, host: HostConfig): string {
 }
 
 /** Renders the input of `ports.sh try`: the ports of its peers that a host must reach, one a line. */
-export function renderPortTests(config: Config, host: HostConfig, peers: readonly HostConfig[]) {
+export function renderPortTests(
+  config: HostsConfig,
+  host: HostConfig,
+  peers: readonly HostConfig[],
+) {
   return peers
     .flatMap((peer) =>
-      [...nodePorts(config, peer), ...backupPorts(config, peer, keepers)]
+      [...nodePorts(config, peer), ...backupPorts(config, peer, config.needs.keepers)]
         .filter((port) => isOpenTo(port, host))
         .map((port) => [peer.name, peer.address, port.protocol, port.number, port.what].join(" ")),
     )
@@ -124,7 +122,7 @@ export function renderPortTests(config: Config, host: HostConfig, peers: readonl
  * removes the rules and the listener.
  */
 export function openPorts(
-  config: Config,
+  config: HostsConfig,
   row: HostConfig,
   host: HostTarget,
   opts: pulumi.CustomResourceOptions,

@@ -1,7 +1,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { holds, parseRange } from "../../config/values/addresses";
-import { proxyOf } from "../../config/derived";
-import type { Config, HostConfig } from "../../config/schema";
+import { type HostSections, proxyOf } from "../../config/hostSections";
+import type { HostConfig } from "../../config/schema";
 import type { HostTarget } from "../remote/connection";
 import { remoteFile } from "../remote/remoteScript";
 import type { PreparedHost } from "./Host";
@@ -18,7 +18,7 @@ const privateRanges = [
 ];
 
 /** What hosts reach without the proxy. */
-function withoutProxy({ network, k3s, hosts }: Config): string[] {
+function withoutProxy({ network, k3s, hosts }: HostSections): string[] {
   const isPrivate = (entry: string) =>
     privateRanges
       .flatMap((text) => parseRange(text) ?? [])
@@ -49,7 +49,7 @@ export function withLogin(url: string, login: string): string {
 }
 
 /** Renders the proxy variables in upper and lower case, because curl only reads `http_proxy`. */
-export function renderProxyVariables(config: Config, url: string): string {
+export function renderProxyVariables(config: HostSections, url: string): string {
   const values = { HTTP_PROXY: url, HTTPS_PROXY: url, NO_PROXY: withoutProxy(config).join() };
   return Object.entries(values)
     .map(([name, value]) => `${name}=${value}\n${name.toLowerCase()}=${value}\n`)
@@ -60,7 +60,7 @@ export function renderProxyVariables(config: Config, url: string): string {
  * Renders apt's proxy settings. apt only accepts exceptions for single servers, not for domains or
  * ranges.
  */
-export function renderAptProxy({ network }: Config, url: string): string {
+export function renderAptProxy({ network }: HostSections, url: string): string {
   const direct = (network.proxy?.noProxy ?? []).filter((entry) => !/^\.|\//.test(entry));
   return ["http", "https"]
     .flatMap((scheme) => [
@@ -78,7 +78,7 @@ export function renderAptProxy({ network }: Config, url: string): string {
  * @returns the resources that must precede the installation of packages, and the file for k3s.
  */
 export function setProxy(
-  config: Config,
+  config: HostSections,
   host: HostConfig & HostTarget,
   login: pulumi.Output<string> | undefined,
   opts: pulumi.CustomResourceOptions,

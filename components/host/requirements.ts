@@ -1,5 +1,5 @@
-import { hasSnapshotCopies, proxyOf, timeZoneOf } from "../../config/derived";
-import type { Config, HostConfig } from "../../config/schema";
+import { type HostsConfig, proxyOf } from "../../config/hostSections";
+import type { HostConfig } from "../../config/schema";
 import { zoneOfCalendar, zoneOfCron } from "../../config/values/schedules";
 import { presentZone } from "../../config/values/timeZones";
 
@@ -43,13 +43,16 @@ export const hostPackages = [
 ] as const;
 
 /** The packages that Bramble needs on a host, and those from the host's `packages`. */
-export function packagesOf(config: Config, { name, site, packages = [] }: HostConfig): string[] {
+export function packagesOf(
+  config: HostsConfig,
+  { name, site, packages = [] }: HostConfig,
+): string[] {
   const { k3s, storage, ups, updates } = config;
   return [
     ...hostPackages,
     ...(storage.nfs?.host === name ? ["nfs-kernel-server"] : []),
     // These encrypt the off-host copies and upload them.
-    ...(hasSnapshotCopies(config) ? ["age"] : []),
+    ...(config.needs.hasSnapshotCopies ? ["age"] : []),
     ...(k3s.snapshots.offHost?.s3 === undefined ? [] : ["rclone"]),
     ...(hasUps(ups) && site === undefined ? ["nut-client"] : []),
     ...(ups.host === name ? ["nut-server"] : []),
@@ -72,7 +75,7 @@ export function hoursOf(window: string): string {
 }
 
 /** Whether the hosts are plugged into a UPS. */
-export function hasUps({ host, server }: Config["ups"]): boolean {
+export function hasUps({ host, server }: HostsConfig["ups"]): boolean {
   return (host ?? server) !== undefined;
 }
 
@@ -80,10 +83,10 @@ const diskArgs = ({ dataDisk }: Partial<HostConfig>) =>
   dataDisk === undefined ? [] : ["--data-disk", dataDisk];
 
 /** The time zones that k3s and systemd look up for the stack's schedules. */
-function zonesOf(config: Config): string[] {
+function zonesOf(config: HostsConfig): string[] {
   const { schedule, offHost } = config.k3s.snapshots;
   const zones = [
-    timeZoneOf(config),
+    config.needs.timeZone,
     zoneOfCron(schedule),
     offHost && zoneOfCalendar(offHost.schedule),
   ];
@@ -91,7 +94,7 @@ function zonesOf(config: Config): string[] {
 }
 
 /** Arguments of prepare.sh about time zones, kernel modules, disk, proxy, UPS and security updates of a host. */
-export function upkeepArgs(config: Config, name: string): string[] {
+export function upkeepArgs(config: HostsConfig, name: string): string[] {
   const { ups, updates, hosts, storage, k3s } = config;
   const row = hosts.find((host) => host.name === name);
   const address = hosts.find((host) => host.name === ups.host)?.address ?? "";
@@ -115,7 +118,7 @@ export function upkeepArgs(config: Config, name: string): string[] {
     ...(updates.window === undefined
       ? []
       : [
-          ...["--update-hours", hoursOf(updates.window), "--time-zone", timeZoneOf(config)],
+          ...["--update-hours", hoursOf(updates.window), "--time-zone", config.needs.timeZone],
           ...["--drain-timeout", String(k3s.drainTimeout)],
         ]),
   ];

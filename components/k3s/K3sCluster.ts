@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { sshEndpoint } from "../../config/sections/hosts";
 import type { K3sConfig, RotationConfig } from "../../config/sections/k3s";
-import type { Config, HostConfig } from "../../config/schema";
+import type { HostConfig } from "../../config/schema";
 import type { PreparedHost } from "../host/Host";
 import { prepareHosts } from "./prepareHosts";
 import { K3sBinary } from "./K3sBinary";
@@ -16,6 +16,7 @@ import { lostDiskOptions, pinnedOption, type PlacedClaim, renewableOption } from
 import { configOf, type K3sClusterArgs, registriesOf } from "./plainCluster";
 import type { Registries, RegistryLogins } from "./registries";
 import { registryFiles } from "./registryFiles";
+import type { HostsConfig } from "../../config/hostSections";
 
 /** Arguments for a cluster whose identity and hosts the caller has already created. */
 interface PreparedCluster {
@@ -148,7 +149,7 @@ export class K3sCluster extends pulumi.ComponentResource {
 
   private prepare(
     name: string,
-    { config, privateKey, registryLogins }: K3sClusterArgs & { readonly config: Config },
+    { config, privateKey, registryLogins }: K3sClusterArgs & { readonly config: HostsConfig },
     { dependsOn }: pulumi.ComponentResourceOptions = {},
   ): PreparedCluster {
     const options = { parent: this, dependsOn };

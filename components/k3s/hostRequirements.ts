@@ -1,9 +1,10 @@
-import type { Config, HostConfig } from "../../config/schema";
+import type { HostConfig } from "../../config/schema";
 import type { HostRequirements } from "../host/requirements";
 import { airGapArchitectures } from "../../config/rules/localFiles";
 import { k3sKeysOf } from "./k3sConfig";
+import type { HostSections } from "../../config/hostSections";
 
-export function requirementsOf({ k3s }: Config, host: HostConfig): HostRequirements {
+export function requirementsOf({ k3s }: HostSections, host: HostConfig): HostRequirements {
   const { "flannel-iface": flannelInterface, "kubelet-arg": kubeletArgs = [] } = k3sKeysOf({
     ...k3s,
     ...host,

@@ -4,11 +4,15 @@ import type { z } from "zod";
 import type { host } from "../../config/sections/hosts";
 import type { k3s } from "../../config/sections/k3s";
 import { localFileProblems, localPath } from "../../config/rules/localFiles";
-import { parseConfig } from "../../config/read/parse";
 import { type Problem, problemLine } from "../../config/problems/problems";
-import type { Config, configSchema } from "../../config/schema";
 import type { ssh } from "../../config/sections/ssh";
 import type { Registries, RegistryLogins } from "./registries";
+import { type HostsConfig, type HostSections, hostSections } from "../../config/hostSections";
+import { applySchema } from "../../config/read/validate";
+import { checkHostRules } from "../../config/rules/hostRules";
+import { hasSnapshotCopies, keepers, reachableHosts } from "../../config/keepers";
+import { defaultTimeZone } from "../../config/values/timeZones";
+import { cronIn } from "../../config/values/schedules";
 
 /** A cluster in plain values. The sections have the same names and defaults as in a stack file. */
 export interface K3sClusterArgs {
@@ -17,7 +21,7 @@ export interface K3sClusterArgs {
   readonly ssh?: Omit<z.input<typeof ssh>, "auth" | "userCa"> | undefined;
   /** `snapshots.offHost` is not supported here. */
   readonly k3s?: z.input<typeof k3s> | undefined;
-  readonly updates?: z.input<typeof configSchema>["updates"];
+  readonly updates?: z.input<typeof hostSections>["updates"];
   /** Private SSH key for the hosts; kept secret. Default: the running ssh-agent. */
   readonly privateKey?: pulumi.Input<string> | undefined;
   /** Username and password by registry; kept secret. */
@@ -25,7 +29,7 @@ export interface K3sClusterArgs {
 }
 
 /** Finds settings that a standalone `K3sCluster` does not support, or whose secret is missing. */
-function unmetSettings({ k3s, ssh }: Config, hasLogins: boolean): Problem[] {
+function unmetSettings({ k3s, ssh }: HostSections, hasLogins: boolean): Problem[] {
   const unsupported = "needs the whole of Bramble: remove it, or use a folder of bramble init";
   const needsLogins = Object.values(k3s.registries.configs).some(({ auth }) => auth);
   return [
@@ -38,25 +42,46 @@ function unmetSettings({ k3s, ssh }: Config, hasLogins: boolean): Problem[] {
   ];
 }
 
+/** Adds what a stack without apps needs of its hosts. Monitoring may be added without Bramble. */
+function standingAlone(given: HostSections): HostsConfig {
+  const { snapshots } = given.k3s;
+  const schedule = cronIn(snapshots.schedule, undefined);
+  const sections = { ...given, k3s: { ...given.k3s, snapshots: { ...snapshots, schedule } } };
+  const backups = { ...sections, ops: { appBackups: { ignoredPlaces: [] } } };
+  const needs = {
+    timeZone: defaultTimeZone,
+    hasMetalLb: false,
+    hasMonitoring: true,
+    appPorts: [],
+    hasSnapshotCopies: hasSnapshotCopies(backups),
+    keepers: keepers(backups),
+    searched: hasSnapshotCopies(backups) ? reachableHosts(backups) : [],
+    exportClients: sections.hosts.filter(({ site }) => site === undefined),
+  };
+  return { ...sections, needs };
+}
+
 /**
  * Checks the arguments by the rules of a stack file.
  *
  * @throws pulumi.RunError with one line per problem.
  */
-export function configOf(name: string, args: K3sClusterArgs): Config {
+export function configOf(name: string, args: K3sClusterArgs): HostsConfig {
   const { privateKey, registryLogins, ...sections } = args;
-  const off = { enabled: false };
-  const { config, problems } = parseConfig({
-    ...sections,
-    cluster: { name },
-    ssh: { ...args.ssh, auth: privateKey === undefined ? "agent" : "key" },
-    platform: { metallb: off },
-    media: off,
-  });
-  const found = config
-    ? [...localFileProblems(config), ...unmetSettings(config, registryLogins !== undefined)]
-    : problems;
-  if (config !== undefined && found.length === 0) return config;
+  const { data, problems: ofForm } = applySchema(
+    { schema: hostSections, checkRules: checkHostRules },
+    {
+      ...sections,
+      cluster: { name },
+      ssh: { ...args.ssh, auth: privateKey === undefined ? "agent" : "key" },
+    },
+  );
+  const problems = data ? checkHostRules(data).problems : ofForm;
+  const found =
+    data && problems.length === 0
+      ? [...localFileProblems(data), ...unmetSettings(data, registryLogins !== undefined)]
+      : problems;
+  if (data !== undefined && found.length === 0) return standingAlone(data);
   const lines = found.map((problem) =>
     problemLine(problem).replace(/^bramble:/, () => `K3sCluster ${name}: `),
   );
@@ -64,7 +89,7 @@ export function configOf(name: string, args: K3sClusterArgs): Config {
 }
 
 /** The registry settings, with CA files read from the local machine. */
-export function registriesOf({ k3s }: Config): Registries {
+export function registriesOf({ k3s }: HostSections): Registries {
   const configs = Object.entries(k3s.registries.configs).map(([name, { tls, auth }]) => {
     const ca = tls.caFile === undefined ? {} : { ca: readFileSync(localPath(tls.caFile), "utf8") };
     return [name, { ...ca, insecureSkipVerify: tls.insecureSkipVerify, auth }] as const;

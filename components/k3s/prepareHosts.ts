@@ -1,14 +1,14 @@
 import * as pulumi from "@pulumi/pulumi";
 import { bastionOf } from "../../config/sections/hosts";
-import type { Config, HostConfig } from "../../config/schema";
+import type { HostConfig } from "../../config/schema";
 import { sudoPasswordOf } from "../../config/secrets/values";
-import { needsExport } from "../../config/rules/siteAccess";
 import { siteKey, taintsOf } from "../../config/rules/sites";
 import { forgetHost, Host, limitSudo, nfsExport, type PreparedHost } from "../host/Host";
 import { openPorts, renderPortTests, tryPorts } from "../host/ports";
 import { setProxy } from "../host/proxy";
 import { packagesOf, upkeepArgs } from "../host/requirements";
 import { requirementsOf } from "./hostRequirements";
+import type { HostsConfig } from "../../config/hostSections";
 
 /** A host with its MiB of memory, and its cores if they are known. */
 export type HostSize = readonly [host: HostConfig, memory: number, cpus?: number | undefined];
@@ -31,7 +31,7 @@ function siteMarks({ site, labels, taints }: HostConfig): Pick<HostConfig, "labe
 }
 
 /** A host's configuration with the stack's defaults and its connection settings. */
-function hostTarget({ ssh }: Config, host: HostConfig, secrets: HostSecrets) {
+function hostTarget({ ssh }: HostsConfig, host: HostConfig, secrets: HostSecrets) {
   const user = host.user ?? ssh.user;
   const password = ssh.sudo === "password" && user !== "root" ? secrets.sudoPassword : undefined;
   return {
@@ -55,11 +55,11 @@ function hostTarget({ ssh }: Config, host: HostConfig, secrets: HostSecrets) {
  * @returns the hosts, and the NFS export of `storage.nfs.path` if one of them serves it.
  */
 export function prepareHosts(
-  config: Config,
+  config: HostsConfig,
   secrets: HostSecrets,
   clusterId: pulumi.Output<string>,
   opts?: pulumi.ComponentResourceOptions,
-  checkMemory?: (config: Config, hosts: readonly HostSize[]) => void,
+  checkMemory?: (hosts: readonly HostSize[]) => void,
 ): { readonly prepared: PreparedHost[]; readonly exported: pulumi.Resource[] } {
   const { ssh, storage } = config;
   const checked = config.hosts
@@ -73,7 +73,6 @@ export function prepareHosts(
   const measured = (hosts: typeof checked) =>
     pulumi.all(hosts.map(({ component }) => component.profile)).apply((profiles) => {
       checkMemory?.(
-        config,
         hosts.map(({ row }, index) => [
           row,
           profiles[index]?.memoryMb ?? NaN,
@@ -97,7 +96,7 @@ export function prepareHosts(
     let prepared = parent.prepare([...checks, ...proxy.written]);
     if (storage.nfs?.host === host.name) {
       const clients = checked
-        .filter(({ row }) => needsExport(config, row))
+        .filter(({ row }) => config.needs.exportClients.includes(row))
         .map(({ address }) => address);
       const folder = { host, path: storage.nfs.path, clients };
       // A first export locks the host for half a minute, and a reboot must not interrupt it.

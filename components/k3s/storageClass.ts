@@ -1,19 +1,6 @@
 import type { storage } from "@pulumi/kubernetes/types/input";
 import { labelsOf } from "../shared/metadata";
-
-/**
- * The default storage class of k3s, with volumes on a host's disk. It remains the cluster's
- * default. Deleting a claim deletes its data.
- */
-const localClass = "local-path";
-
-/** Same as `local-path`, but volumes are kept when their claim is deleted. */
-export const retainingClass = "local-path-retain";
-
-/**
- * Storage classes whose volumes are a directory on a single host and support only ReadWriteOnce.
- */
-export const nodeLocalClasses: readonly string[] = [localClass, retainingClass];
+import { retainingClass } from "../../catalogue/storageClasses";
 
 /**
  * A storage class for the k3s provisioner with the reclaim policy `Retain`. When a claim is

@@ -1,7 +1,7 @@
 import { Secret } from "@pulumi/kubernetes/core/v1/secret";
 import { ComponentResource, type Output, type ResourceOptions, secret } from "@pulumi/pulumi";
 import { RandomPassword } from "@pulumi/random/randomPassword";
-import { type MediaSecretConfigKey, mediaSecrets } from "./mediaApps";
+import { type MediaSecretConfigKey, mediaSecrets } from "../../catalogue/media/mediaApps";
 import { loginSecret } from "./mediaSettings";
 import type { MediaConfig } from "../../config/schema";
 import { type InUseSince, keepersOf } from "../shared/keepers";

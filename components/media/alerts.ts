@@ -1,5 +1,5 @@
 import type { AlertRow } from "../platform/monitoring/alerts/types";
-import { mediaAppNames, mediaApps, mediaLibraries } from "./mediaApps";
+import { mediaAppNames, mediaApps, mediaLibraries } from "../../catalogue/media/mediaApps";
 
 const managers = mediaLibraries.map(({ manager }) => manager);
 

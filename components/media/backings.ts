@@ -1,6 +1,6 @@
 import type { Output, Resource } from "@pulumi/pulumi";
 import type { BackingServices } from "../ownApps/spec";
-import { type MediaAppRow, variablesFor } from "./mediaApps";
+import { type MediaAppRow, variablesFor } from "../../catalogue/media/mediaApps";
 
 /**
  * What an app gets for the name of a media app under `uses`: `RADARR_URL` and `RADARR_API_KEY`, for

@@ -1,7 +1,7 @@
 import { curve, list, curves, row } from "../platform/monitoring/dashboards/panels";
 import type { Dashboard } from "../platform/monitoring/dashboards/types";
 import { ofAnyApp, servarrApps } from "./alerts";
-import { mediaApps } from "./mediaApps";
+import { mediaApps } from "../../catalogue/media/mediaApps";
 
 export function mediaDashboard(namespace: string): Dashboard {
   const here = `namespace="${namespace}"`;

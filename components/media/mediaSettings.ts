@@ -1,7 +1,13 @@
 import type { core } from "@pulumi/kubernetes/types/input";
-import { seerr } from "./apps/overseerr";
-import { configClaim, mediaClaim, mediaPath } from "./definition";
-import { calls, type MediaAppName, mediaAppNames, type MediaAppRow, mediaApps } from "./mediaApps";
+import { seerr } from "../../catalogue/media/apps/overseerr";
+import { mediaClaim, mediaPath } from "../../catalogue/media/definition";
+import {
+  calls,
+  type MediaAppName,
+  mediaAppNames,
+  type MediaAppRow,
+  mediaApps,
+} from "../../catalogue/media/mediaApps";
 import { imageReference, images } from "../../catalogue/images";
 import { mediaStackName } from "../../catalogue/network";
 import { resourcesOf } from "../../config/apps/container";
@@ -11,7 +17,7 @@ import { routeOf } from "../app/renderNetwork";
 import { renderTask } from "../app/renderPod";
 import type { AppSpec, ClaimSpec, ContainerSpec, MountedVolume, Peer, Texts } from "../app/spec";
 import { accessOf, type Route } from "../ingress/route";
-import { nodeLocalClasses } from "../k3s/storageClass";
+import { nodeLocalClasses } from "../../catalogue/storageClasses";
 import { leastPrivilege } from "../shared/podSecurity";
 import { ownAppSpec, type Backing, type Surroundings } from "../ownApps/spec";
 import { claimSpec } from "../ownApps/volumes";
@@ -20,6 +26,7 @@ import type { OwnAppConfig } from "../../config/apps/schema";
 import { mediaRow, mediaRows } from "../../config/apps/stackApps";
 import { ownClaims } from "../../config/apps/volumes";
 import { keyVariable } from "./wiring/spec.ts";
+import { configClaims, configVolume } from "../../config/apps/mediaClaims";
 
 /** An enabled app of the media stack. */
 export interface MediaApp {
@@ -98,17 +105,6 @@ function loginEnvironment({ wiring, login }: MediaConfig, { name, servarr }: Med
 function toolsThatCall({ wiring, exporters }: MediaConfig, app: MediaAppName): string[] {
   const exported = exporters.enabled !== false && mediaApps[app].exporter !== undefined;
   return [...(wiring.enabled ? [wiringName] : []), ...(exported ? [exportersName] : [])];
-}
-
-/** Whether each app has its own claim for its settings, instead of a directory in a shared one. */
-function hasOwnClaims(media: MediaConfig): boolean {
-  return nodeLocalClasses.includes(media.storage.configClass);
-}
-
-function configVolume(media: MediaConfig, app: MediaAppName): MediaApp["configVolume"] {
-  return hasOwnClaims(media)
-    ? { claim: `${configClaim}-${app}`, folder: undefined }
-    : { claim: configClaim, folder: app };
 }
 
 /** The shared media volume. All apps and tools mount it at the same path. */
@@ -401,15 +397,9 @@ export interface MediaClaim extends ClaimSpec {
   readonly description: string;
 }
 
-/**
- * The claims of the stack. With a node-local storage class, each app gets its own claim: a shared
- * volume would force all apps onto the same host.
- */
+/** The claims of the stack. */
 export function mediaClaims(media: MediaConfig): MediaClaim[] {
   const { mediaClass, mediaSize, configClass, configSize } = media.storage;
-  const configNames = hasOwnClaims(media)
-    ? enabledRows(media).map((row) => configVolume(media, row.name).claim)
-    : [configClaim];
   const accessMode = (storageClass: string) =>
     nodeLocalClasses.includes(storageClass) ? "ReadWriteOnce" : "ReadWriteMany";
   return [
@@ -420,7 +410,7 @@ export function mediaClaims(media: MediaConfig): MediaClaim[] {
       size: mediaSize,
       accessMode: accessMode(mediaClass),
     },
-    ...configNames.map((name): MediaClaim => ({
+    ...configClaims(media).map((name): MediaClaim => ({
       name,
       description: "Settings and databases of the apps",
       storageClass: configClass,

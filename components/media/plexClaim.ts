@@ -3,7 +3,7 @@ import type { MediaConfig } from "../../config/schema";
 import { type Api, list } from "../cluster/api";
 import { readinessOf } from "../cluster/ClusterProvider";
 import type { Pod } from "../cluster/rollout/pods";
-import { plex } from "./apps/plex";
+import { plex } from "../../catalogue/media/apps/plex";
 import {
   type MediaApp,
   mediaSecretName,

@@ -1,6 +1,6 @@
 import type { Input } from "@pulumi/pulumi";
 import { imageReference, images } from "../../catalogue/images";
-import { mediaExporters } from "./mediaApps";
+import { mediaExporters } from "../../catalogue/media/mediaApps";
 import type { MediaConfig } from "../../config/schema";
 import { appMetadata, selectorLabels } from "../app/renderMetadata";
 import { renderNetworkPolicy } from "../app/renderNetwork";
@@ -8,7 +8,7 @@ import { renderServer, renderServiceAccount } from "../app/renderPod";
 import { renderDeployment } from "../app/renderWorkloads";
 import type { AppSpec } from "../app/spec";
 import { leastPrivilege } from "../shared/podSecurity";
-import type { Exporter } from "./definition";
+import type { Exporter } from "../../catalogue/media/definition";
 import { exportersName, type MediaApp, mediaSecretName, toolOf } from "./mediaSettings";
 
 /** User ID for images that do not define one. */

@@ -2,8 +2,8 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { core } from "@pulumi/kubernetes/types/input";
 import type { Input } from "@pulumi/pulumi";
-import { mediaPath } from "./definition";
-import { mediaDownloads, mediaLibraries, mediaLinks } from "./mediaApps";
+import { mediaPath } from "../../catalogue/media/definition";
+import { mediaDownloads, mediaLibraries, mediaLinks } from "../../catalogue/media/mediaApps";
 import type { MediaConfig } from "../../config/schema";
 import { renderNetworkPolicy } from "../app/renderNetwork";
 import { renderServiceAccount } from "../app/renderPod";
@@ -24,7 +24,8 @@ import {
 import { isAdopted } from "../../config/apps/stackApps";
 import { sharedMetadata } from "./renderShared";
 import { plexPreferencesFile } from "./wiring/plex.ts";
-import { type AppTarget, keyVariable, type Library, type WiringSpec } from "./wiring/spec.ts";
+import { type AppTarget, keyVariable, type WiringSpec } from "./wiring/spec.ts";
+import type { Library } from "../../catalogue/media/links";
 import { downloadsFolder, namedFolders } from "../../config/apps/mediaFolders";
 import { ownVolumes } from "../ownApps/volumes";
 

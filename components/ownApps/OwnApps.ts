@@ -24,7 +24,7 @@ import { accountOf } from "../namespace/renderAdmission";
 import { rightsOf } from "../namespace/rights";
 import { App, createLastingObjects } from "../app/App";
 import { DeliveredByPulumi } from "../gitops/DeliveredByPulumi";
-import { nodeOf } from "../../config/rules/sites";
+import { nodeOf } from "../../config/apps/placement";
 import { type BackingServices, ownAppSpec, pullSecret, type Surroundings } from "./spec";
 import { createNetworks } from "./createNetworks";
 import { routesByApp } from "./routes";

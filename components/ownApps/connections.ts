@@ -4,6 +4,7 @@ import {
   appProbers,
   appsNamespace,
   mediaStackName,
+  networkNamespace,
   type Pods,
   pods,
 } from "../../catalogue/network";
@@ -32,9 +33,6 @@ export function numbered(given: OwnAppConfig["expose"]) {
   }));
   return containerPorts({ ports });
 }
-
-/** The namespace that holds the names of a network, and nothing else. */
-export const networkNamespace = (network: string): string => `network-${network}`;
 
 export function networksOf(apps: Apps, name: string, row: OwnAppConfig) {
   const names = [...new Set(row.networks)];

@@ -3,7 +3,7 @@ import { mergeOptions, type Resource, type ResourceOptions } from "@pulumi/pulum
 import { createPolicies } from "../namespace/createGuard";
 import { createNamespace } from "../namespace/createNamespace";
 import { renderDefaultDeny } from "../namespace/renderGuard";
-import { networkNamespace } from "./connections";
+import { networkNamespace } from "../../catalogue/network";
 import { appMetadata, unawaited } from "../app/renderMetadata";
 import { networkServiceName } from "../app/renderNetwork";
 import type { AppSpec } from "../app/spec";

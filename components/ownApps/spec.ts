@@ -14,7 +14,8 @@ import {
 import { claimsOf, filesFolder, mountsOf, type OwnClaim } from "../../config/apps/volumes";
 import type { Config, HostConfig } from "../../config/schema";
 import { servesDns } from "../../config/rules/homeDns";
-import { nodeOf, siteOf } from "../../config/rules/sites";
+import { siteOf } from "../../config/rules/sites";
+import { nodeOf } from "../../config/apps/placement";
 import { accessOf, type Route } from "../ingress/route";
 import { type MarkedHost, seesClients } from "./clients";
 import { networksOf, numbered, resolverOf, type ServicePeers, trafficOf } from "./connections";

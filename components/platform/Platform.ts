@@ -25,7 +25,7 @@ import { chartOf, parts } from "./parts";
 import { tracing } from "./tracing/part";
 import { Tracing } from "./tracing/Tracing";
 import { traefik } from "./traefik/part";
-import type { Keyring } from "../backup/Keyring";
+import type { Keyring } from "../keyring/Keyring";
 import type { Api } from "../cluster/api";
 import { usesPrivateAuthority } from "../../config/sections/platform";
 import { problemLine } from "../../config/problems/problems";

@@ -2,7 +2,7 @@
 // here. Most of it is a default of the pinned chart.
 import { shippedSources } from "../../config/sections/grafana";
 import { type ChartName, chartNames, type ChartRow, charts } from "../../catalogue/charts";
-import type { Values } from "../helm/mergeValues";
+import type { Values } from "../../config/values/mergeValues";
 import type { Assumption } from "../helm/valueWarnings";
 
 const unset = "";

@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { dataPrograms, imagesOf, processesOf } from "../../catalogue/databases";
 
 /** Directory of the scripts on a host, owned by root. */
 export const scriptDirectory = "/usr/local/lib/bramble";
@@ -67,10 +68,13 @@ export const scriptNames = Object.keys(scriptPaths) as ScriptName[];
 
 const cache = new Map<ScriptName, string>();
 
+/** A script as hosts get it, with its lists of database programs. */
 export function scriptText(name: ScriptName): string {
   const known = cache.get(name);
   if (known !== undefined) return known;
-  const text = readFileSync(join(__dirname, "..", scriptPaths[name]), "utf8");
+  const text = readFileSync(join(__dirname, "..", scriptPaths[name]), "utf8")
+    .replace("@server_images@", () => imagesOf(dataPrograms))
+    .replace("@server_processes@", () => processesOf(dataPrograms));
   cache.set(name, text);
   return text;
 }

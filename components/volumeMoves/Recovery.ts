@@ -1,7 +1,7 @@
 import { posix } from "node:path";
 import { hasAppBackups } from "../../config/derived";
 import type { Config } from "../../config/schema";
-import { pathOf } from "../backup/restorer/objects.ts";
+import { pathOf } from "../cluster/kinds.ts";
 import { list } from "../cluster/api";
 import { runError } from "../cluster/runError";
 import type { Watch } from "../cluster/waiting";

@@ -1,6 +1,6 @@
 import { RunError } from "@pulumi/pulumi";
 import type { Config } from "../../config/schema";
-import type { GuardedStack } from "../backup/changes/ChangeGuard";
+import type { GuardedStack } from "../updates/GuardedRun";
 import {
   type App,
   type Cluster,
@@ -11,8 +11,8 @@ import {
   podTemplate,
   reachable,
   readSettled,
-} from "../backup/changes/deployed";
-import { awaitRelease } from "../backup/changes/Stops";
+} from "../updates/deployed";
+import { awaitRelease } from "../updates/Stops";
 import { outcomeOf } from "../backup/restorer/jobs.ts";
 import { type Api, list } from "../cluster/api";
 import { Unavailable } from "../cluster/patience.ts";

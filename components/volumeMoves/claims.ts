@@ -2,8 +2,8 @@
 import { isDeepStrictEqual } from "node:util";
 import type { core } from "@pulumi/kubernetes/types/output";
 import { appsNamespace } from "../../catalogue/network";
-import type { Template } from "../backup/changes/deployed";
-import { pathOf, type Pod } from "../backup/restorer/objects.ts";
+import type { Template } from "../updates/deployed";
+import { pathOf, type Pod } from "../cluster/kinds.ts";
 import { sharedName } from "../backup/settings";
 import { type Api, change, list, read } from "../cluster/api";
 import { deadHost, hostsOf } from "../cluster/nodes";

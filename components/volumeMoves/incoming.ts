@@ -2,11 +2,11 @@
 import { isDeepStrictEqual } from "node:util";
 import { appsNamespace } from "../../catalogue/network";
 import { mebibytesOf } from "../../config/values/quantity";
-import type { Template } from "../backup/changes/deployed";
-import { runJobs } from "../backup/changes/runJobs";
+import type { Template } from "../updates/deployed";
+import { runJobs } from "../backup/runJobs";
 import { reservePercent } from "../backup/keeperRoom";
 import { failed, jobFrom, type Outcome } from "../backup/restorer/jobs.ts";
-import { type Kinds, pathOf } from "../backup/restorer/objects.ts";
+import { type Kinds, pathOf } from "../cluster/kinds.ts";
 import { sharedName } from "../backup/settings";
 import { type Api, list, read } from "../cluster/api";
 import { hostsOf } from "../cluster/nodes";

@@ -1,5 +1,5 @@
 // Moves the volumes of some apps, with one stop of those apps.
-import { madeEntries } from "../backup/changes/checkpoints";
+import { madeEntries } from "../updates/checkpoints";
 import {
   type App,
   type Cluster,
@@ -8,9 +8,9 @@ import {
   controllersOf,
   namesOf,
   podTemplate,
-} from "../backup/changes/deployed";
-import { pullOnHost } from "../backup/changes/pullImages";
-import { stoppedWithHolds, Stops } from "../backup/changes/Stops";
+} from "../updates/deployed";
+import { pullOnHost } from "../updates/Pulls";
+import { stoppedWithHolds, Stops } from "../updates/Stops";
 import { appsIn } from "../backup/restorer/stopped.ts";
 import { read } from "../cluster/api";
 import { Unavailable } from "../cluster/patience.ts";

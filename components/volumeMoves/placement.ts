@@ -5,8 +5,8 @@ import {
   podTemplate,
   withoutCanary,
   withTemplate,
-} from "../backup/changes/deployed";
-import { pathOf } from "../backup/restorer/objects.ts";
+} from "../updates/deployed";
+import { pathOf } from "../cluster/kinds.ts";
 import { change, list } from "../cluster/api";
 import type { Watch } from "../cluster/waiting";
 import { mounts } from "./claims";

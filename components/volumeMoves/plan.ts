@@ -2,11 +2,11 @@
 import type { core } from "@pulumi/kubernetes/types/output";
 import { appsNamespace } from "../../catalogue/network";
 import { manualPage } from "../../config/problems/manual";
-import { type Data, readDeployed, savedFolder } from "../backup/changes/deployed";
+import { type Data, readDeployed, savedFolder } from "../updates/deployed";
 import { type Api, list } from "../cluster/api";
 import { hostsOf } from "../cluster/nodes";
 import { isTrue, type StoredObject } from "../cluster/objects";
-import { nodeLocalClasses } from "../k3s/storageClass";
+import { nodeLocalClasses } from "../../catalogue/storageClasses";
 import { nfsStorageClass } from "../platform/csi-driver-nfs/values";
 import {
   type Claim,

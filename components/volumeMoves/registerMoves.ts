@@ -1,9 +1,9 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { Config } from "../../config/schema";
-import type { GuardedStack } from "../backup/changes/ChangeGuard";
-import { keyOf } from "../backup/changes/deployed";
-import { eager } from "../backup/changes/registerChangeGuard";
-import { givenKeyring } from "../backup/keysFile";
+import type { GuardedStack } from "../updates/GuardedRun";
+import { keyOf } from "../updates/deployed";
+import { eager } from "../updates/registerChangeGuard";
+import { givenKeyring } from "../keyring/keysFile";
 import type { Readiness } from "../cluster/rollout/Readiness";
 import { runError } from "../cluster/runError";
 import { outside, valueOf } from "../engine/outside";

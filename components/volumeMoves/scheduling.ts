@@ -4,7 +4,7 @@ import { taintsOf, untolerated } from "../../config/rules/sites";
 import type { Config } from "../../config/schema";
 import { type Api, list } from "../cluster/api";
 import { hostsOf } from "../cluster/nodes";
-import { nodeLocalClasses } from "../k3s/storageClass";
+import { nodeLocalClasses } from "../../catalogue/storageClasses";
 import { type Claim, claimsPath, reservedFor, type Volume, volumesPath } from "./claims";
 import { isLocal, type Move } from "./plan";
 import type { WantedVolume } from "./wanted";

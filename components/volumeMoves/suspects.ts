@@ -1,11 +1,11 @@
 // Finds the claims that may not lead to the newest data, and says where to look for it. It only reads.
 import { appsNamespace } from "../../catalogue/network";
 import type { Config } from "../../config/schema";
-import { type Pod, pathOf, statusesOf } from "../backup/restorer/objects.ts";
+import { pathOf, type Pod, statusesOf } from "../cluster/kinds.ts";
 import { type Api, create, list } from "../cluster/api";
 import { awaitsNfs } from "../cluster/rollout/pods";
 import type { Watch } from "../cluster/waiting";
-import { nodeLocalClasses } from "../k3s/storageClass";
+import { nodeLocalClasses } from "../../catalogue/storageClasses";
 import { nfsStorageClass } from "../platform/csi-driver-nfs/values";
 import { stackWorkloads, wantedClaims } from "../workloads/workloads";
 import { type Claim, mounts, namespaceOf, type Volume, volumesPath } from "./claims";

@@ -8,7 +8,7 @@
 //
 // The volumes of one stop all go the same way, because an app cannot run on two hosts.
 import { mebibytesOf } from "../../config/values/quantity";
-import { type Kinds, pathOf } from "../backup/restorer/objects.ts";
+import { type Kinds, pathOf } from "../cluster/kinds.ts";
 import { type Api, change, create, list, read } from "../cluster/api";
 import { hostsOf } from "../cluster/nodes";
 import { Unavailable } from "../cluster/patience.ts";

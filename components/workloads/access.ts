@@ -4,7 +4,7 @@ import { directTunnels } from "../../config/apps/tunnels";
 import { enabledApps } from "../../config/apps/schema";
 import type { Config } from "../../config/schema";
 import { openPorts } from "../app/renderNetwork";
-import type { AppPort } from "../app/spec";
+import type { AppPort } from "../../catalogue/network";
 import { pathsIn } from "../ingress/openPaths";
 import { hostName, type Route } from "../ingress/route";
 import { mediaAppSettings } from "../media/mediaSettings";

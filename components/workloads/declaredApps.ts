@@ -1,5 +1,5 @@
-import type { GuardedStack } from "../backup/changes/ChangeGuard";
-import { type DeclaredApp, unrelated } from "../backup/changes/deployed";
+import type { GuardedStack } from "../updates/GuardedRun";
+import { type DeclaredApp, unrelated } from "../updates/deployed";
 import { mountsOf } from "../../config/apps/volumes";
 import type { Config } from "../../config/schema";
 import { appsNamespace, pods } from "../../catalogue/network";

@@ -1,13 +1,14 @@
 // Reads from the stack file who calls whom, and how work reaches each app.
 import { secretVariables, variablesOf } from "../../config/apps/container";
 import { kindOfImage } from "../../config/apps/databaseImages";
-import { isBroker, isPassive, isProxy, programOf } from "../../config/apps/programs";
+import { isBroker, isPassive, isProxy } from "../../config/apps/programs";
+import { programOf } from "../../catalogue/databases";
 import { containersOf, type OwnAppConfig, shareNetwork } from "../../config/apps/schema";
 import { isTunnelImage } from "../../config/apps/tunnels";
 import { mountsOf } from "../../config/apps/volumes";
 import { valueAt } from "../../config/problems/problems";
 import type { Config } from "../../config/schema";
-import type { Relations } from "../backup/changes/deployed";
+import type { Relations } from "../updates/deployed";
 
 type Apps = Config["apps"];
 

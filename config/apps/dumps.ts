@@ -2,11 +2,13 @@ import { posix } from "node:path";
 import { type ContainerConfig, variablesOf } from "./container";
 import { containerPath, containersOf, type OwnAppConfig, portOf } from "./schema";
 import { folderOf, mountsOf, ownClaims } from "./volumes";
-import { kindOfImage, layoutsOf, type ServerKind, serverKinds } from "./databaseImages";
+import { kindOfImage, layoutsOf, type ServerKind } from "./databaseImages";
+import { databaseServers, processesOf } from "../../catalogue/databases";
 import { problem, type Problems } from "../problems/problems";
 import type { Config } from "../schema";
 
-const serverProgram = /^(\S*\/)?(postgres|mariadbd|mysqld|mongod)$/;
+const serverPath = String.raw`(\S*/)?(${processesOf(databaseServers)})`;
+const serverProgram = new RegExp(`^${serverPath}$`);
 
 /** The options that a container passes to its server; none if its own script starts the server. */
 export function serverOptions({ command = [], args = [] }: ContainerConfig): string[] {
@@ -23,7 +25,7 @@ export function otherProgram({ command = [], args = [] }: ContainerConfig): stri
   if (first.startsWith("-") || serverProgram.test(first)) return undefined;
   // Clients have `postgres` among their arguments too, as a user or a database.
   const isScript = /^((ba)?sh|.*\.sh)$/.test(program);
-  const starts = /(^|[;&\n]|exec|\.sh|gosu \S+)\s*(\S*\/)?(postgres|mariadbd|mysqld|mongod)(\s|$)/;
+  const starts = new RegExp(String.raw`(^|[;&\n]|exec|\.sh|gosu \S+)\s*${serverPath}(\s|$)`);
   return isScript && rest.some((word) => starts.test(word)) ? undefined : program;
 }
 
@@ -47,7 +49,7 @@ function dataFolder(container: ContainerConfig, dump: NonNullable<ContainerConfi
   const versioned = Object.keys(container.volumes).find(
     (one) => dump === "postgres" && /^\/var\/lib\/postgresql\/\d/.test(one),
   );
-  return givenFolder(container, dump) ?? versioned ?? serverKinds[dump].folder;
+  return givenFolder(container, dump) ?? versioned ?? databaseServers[dump].folder;
 }
 
 function serverPort(
@@ -77,7 +79,9 @@ export function dumpsOf(app: string, row: OwnAppConfig) {
     const isAlone = Object.keys(row.sidecars).length === 0;
     const exposed = isAlone ? row.expose.map((one) => Number(portOf(one).number)) : [];
     const port =
-      typeof dump === "string" ? serverPort(container, serverKinds[dump].port, exposed) : undefined;
+      typeof dump === "string"
+        ? serverPort(container, databaseServers[dump].port, exposed)
+        : undefined;
     return { app, row, sidecar, container, dump, folder, mount, port };
   });
 }

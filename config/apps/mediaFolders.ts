@@ -1,8 +1,8 @@
 // The folders that the owner had before Bramble: `media.volumes` mounts them, and `media.folders`
 // says what they hold.
 import { posix } from "node:path";
-import { type MediaAppName, mediaApps, mediaLibraries } from "../../components/media/mediaApps";
-import { nodeLocalClasses } from "../../components/k3s/storageClass";
+import { type MediaAppName, mediaApps, mediaLibraries } from "../../catalogue/media/mediaApps";
+import { nodeLocalClasses } from "../../catalogue/storageClasses";
 import type { MediaConfig } from "../schema";
 import { emptyVolume, type VolumeConfig } from "./container";
 import { isAtOrBelow } from "./names";

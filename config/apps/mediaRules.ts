@@ -1,8 +1,8 @@
 // The rules that only media apps have, besides those that they share with the user's apps.
 import { posix } from "node:path";
 import { appsNamespace } from "../../catalogue/network";
-import { configClaim, mediaClaim, mediaPath } from "../../components/media/definition";
-import { type MediaAppName, mediaApps, mediaDownloads } from "../../components/media/mediaApps";
+import { configClaim, mediaClaim, mediaPath } from "../../catalogue/media/definition";
+import { type MediaAppName, mediaApps, mediaDownloads } from "../../catalogue/media/mediaApps";
 import { manualPage } from "../problems/manual";
 import { problem, type Problems } from "../problems/problems";
 import { siteOf } from "../rules/sites";

@@ -1,13 +1,15 @@
 import type { ContainerConfig } from "./container";
 import { manualPage } from "../problems/manual";
+import { dataProgramOf, programOf } from "../../catalogue/databases";
 
 /** The end of each message that refuses a new major version of PostgreSQL. */
 export const postgresUpgrade = `see ${manualPage("apps/postgres-upgrade.md")}`;
 
+/** Whether an image with a tag or a digest is of a PostgreSQL that cannot open older data. */
 export const isPostgresImage = (image: string): boolean =>
-  /(^|\/)(postg(res|resql|is)|pgvect(or|o-rs)|pgrouting|timescaledb(-ha)?|vchord-(postgres|suite)|paradedb)[:@][^/]*$/.test(
-    image,
-  );
+  dataProgramOf(image) === "postgres" &&
+  programOf(image) !== "pgautoupgrade" &&
+  /[:@][^/]*$/.test(image);
 
 /** The major version that a tag names: 16 for `16.4-alpine`, `16-3.4` and `2.17.2-pg16`, or 9.6. */
 export function postgresMajor(image: string): number | undefined {

@@ -1,8 +1,5 @@
 // What well-known programs do among the other apps of a project.
-
-/** The last part of an image's name, or of a program's path. */
-export const programOf = (image: string): string =>
-  image.replace(/@.*/, "").replace(/.*\//, "").replace(/:.*/, "");
+import { dataProgramOf } from "../../catalogue/databases";
 
 /** A message broker pushes work to the apps that have connected to it. */
 export const isBroker = (program: string): boolean =>
@@ -11,7 +8,8 @@ export const isBroker = (program: string): boolean =>
 /** Caches, queues, search engines and converters answer calls, and call no app. */
 export const isPassive = (program: string): boolean =>
   isBroker(program) ||
-  /^((redis|valkey|keydb)(-stack)?(-server)?|redict|dragonfly|memcached|(elastic|open|meili)search|typesense|solr|qdrant|tika|gotenberg|imaginary|clamav|ollama|immich-machine-learning)$/.test(
+  dataProgramOf(program) === "redis" ||
+  /^(memcached|(elastic|open|meili)search|typesense|solr|qdrant|tika|gotenberg|imaginary|clamav|ollama|immich-machine-learning)$/.test(
     program,
   );
 

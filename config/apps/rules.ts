@@ -1,5 +1,4 @@
-import { mediaAppNames } from "../../components/media/mediaApps";
-import { routes } from "../../components/platform/parts";
+import { mediaAppNames } from "../../catalogue/media/mediaApps";
 import { serviceNames } from "../../catalogue/services";
 import { dumpsOf } from "./dumps";
 import { serverProblems } from "./serverRules";
@@ -14,6 +13,7 @@ import { nearest, type Problem, problem, type Problems } from "../problems/probl
 import { neverRuns } from "../values/schedules";
 import type { Config } from "../schema";
 import { enabledMediaApps, mediaRows, stackApps } from "./stackApps";
+import { platformHosts } from "../../catalogue/routes";
 
 /** An app may be named `mariadb`, because stacks had such apps before Bramble had that service. */
 const reservedNames: string[] = serviceNames.filter((name) => name !== "mariadb");
@@ -24,7 +24,7 @@ export function takenHosts(config: Config): Map<string, string> {
   const { domain } = config.network;
   const { type } = platform.ingress.authentication;
   const owners: (readonly [string, string])[] = [
-    ...routes.map(({ host }) => [host, "the platform"] as const),
+    ...platformHosts.map((host) => [host, "the platform"] as const),
     ["status", "the status page"],
     ...(type === "users" ? [["login", "the login page"] as const] : []),
     ...usedServices(config).flatMap((name) => {

@@ -1,7 +1,7 @@
 // The media apps as rows like those of the user's apps, so that one set of rules and one renderer
 // serve both.
 import { imageReference } from "../../catalogue/images";
-import { type MediaAppName, mediaAppNames, mediaApps } from "../../components/media/mediaApps";
+import { type MediaAppName, mediaAppNames, mediaApps } from "../../catalogue/media/mediaApps";
 import type { Config, MediaConfig } from "../schema";
 import { type Apps, emptyApp, type OwnAppConfig } from "./schema";
 

@@ -10,14 +10,15 @@ import {
   type OwnAppConfig,
   shareNetwork,
 } from "./schema";
-import { kindOfImage, serverKinds } from "./databaseImages";
+import { kindOfImage } from "./databaseImages";
 import { problem, type Problems, valueAt } from "../problems/problems";
-import { isProxy, programOf } from "./programs";
+import { isProxy } from "./programs";
+import { databaseServers, programOf } from "../../catalogue/databases";
 import type { Config } from "../schema";
 import { calledNames, webNamesOf } from "./webNames";
 import { spelledLike } from "../problems/unknownKeys";
 import { stackApps } from "./stackApps";
-import { calls, mediaAppNames, mediaApps, variablesFor } from "../../components/media/mediaApps";
+import { calls, mediaAppNames, mediaApps, variablesFor } from "../../catalogue/media/mediaApps";
 
 /** Why an entry of `uses` opens no connection, with the fix; undefined if it opens one. */
 function whyClosed(config: Config, caller: OwnAppConfig, used: string) {
@@ -29,7 +30,7 @@ function whyClosed(config: Config, caller: OwnAppConfig, used: string) {
   if (row.schedule !== undefined) return "runs on a schedule, and has no port: remove this entry";
   if ([row.port ?? [], Object.keys(row.ports), impliedPorts(used, row)].flat().length === 0) {
     const kind = kindOfImage(row.image);
-    const port = kind === undefined ? "<its port>" : serverKinds[kind].port;
+    const port = kind === undefined ? "<its port>" : databaseServers[kind].port;
     return `has no port, so nothing is opened: add \`ports: { main: ${port} }\` to apps.${used}, or \`port\` for HTTP`;
   }
   return row.hostNetwork && config.cluster.source === "existing" && !caller.lan

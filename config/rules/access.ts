@@ -1,5 +1,5 @@
 // The rules of `public`, `users`, `openPaths` and `gatedPaths`, which are the same for all kinds of apps.
-import { mediaAppNames, mediaApps } from "../../components/media/mediaApps";
+import { mediaAppNames, mediaApps } from "../../catalogue/media/mediaApps";
 import type { AccessConfig } from "../apps/access";
 import { isAtOrBelow, isInDomain, namesOf, pathsOf } from "../apps/names";
 import { tunnelProblems, tunnelWarnings } from "../apps/tunnels";

@@ -11,6 +11,10 @@ import {
 } from "../values/addresses";
 import { type Findings, type Problem, problem, type Problems } from "../problems/problems";
 import type { Config } from "../schema";
+import type { HostSections } from "../hostSections";
+
+/** A cluster that stands alone has only the sections of the hosts. */
+type Sections = HostSections & Partial<Pick<Config, "media" | "apps" | "ops" | "platform">>;
 
 /** An address, its owner, and the setting that assigns it. */
 interface Claim {
@@ -23,44 +27,45 @@ function claim(path: string, what: string, address: string | undefined): Claim[]
   return address === undefined ? [] : [{ path, what, address }];
 }
 
-function hostClaims({ hosts }: Config): Claim[] {
+function hostClaims({ hosts }: Sections): Claim[] {
   // Another host may have the address of one that is gone.
   return hosts.flatMap(({ name, address, state }, index) =>
     state === "gone" ? [] : claim(`hosts[${index}].address`, `host ${name}`, address),
   );
 }
 
-function serviceClaims({ network, media, apps, ops: { statusPage: page } }: Config): Claim[] {
+function serviceClaims({ network, media, apps = {}, ops }: Sections): Claim[] {
+  const page = ops?.statusPage;
   return [
     ...claim("network.ingressAddress", "the ingress", network.ingressAddress),
     ...claim("network.publicAddress", "the public ingress", network.publicAddress),
     ...claim("network.dnsAddress", "the DNS server", network.dnsAddress),
-    ...Object.entries(media.enabled ? media.apps : {}).flatMap(([name, app]) =>
+    ...Object.entries(media?.enabled ? media.apps : {}).flatMap(([name, app]) =>
       app.enabled ? claim(`media.apps.${name}.address`, name, app.address) : [],
     ),
     ...Object.entries(apps).flatMap(([name, { address }]) =>
       claim(`apps.${name}.address`, name, address),
     ),
-    ...(page.enabled ? claim("ops.statusPage.address", "the status page", page.address) : []),
+    ...(page?.enabled ? claim("ops.statusPage.address", "the status page", page.address) : []),
   ];
 }
 
 /** Machines outside the cluster, where they are named by an address. */
-function neighbours({ network, storage, ssh, ups, k3s, ops, apps, platform }: Config) {
+function neighbours({ network, storage, ssh, ups, k3s, ops, apps = {}, platform }: Sections) {
   const places = {
     "k3s.snapshots.offHost": k3s.snapshots.offHost,
-    "ops.appBackups": ops.appBackups,
+    "ops.appBackups": ops?.appBackups,
   };
   const resolvers = {
     "network.nameservers": network.nameservers,
-    "ops.probes.dnsServers": ops.probes.dnsServers,
-    "platform.certManager.dns01.nameservers": platform.certManager.dns01?.nameservers,
+    "ops.probes.dnsServers": ops?.probes.dnsServers,
+    "platform.certManager.dns01.nameservers": platform?.certManager.dns01?.nameservers,
   };
   const numeric = (claims: Claim[]) => claims.filter(({ address }) => /^[\d.]+$/.test(address));
   return {
     routers: [
       ...claim("network.gateway", "your router", network.gateway),
-      ...claim("ops.probes.gateway", "your router", ops.probes.gateway),
+      ...claim("ops.probes.gateway", "your router", ops?.probes.gateway),
     ],
     servers: numeric([
       ...claim("storage.nfs.server", "the NFS server", storage.nfs?.server),
@@ -93,7 +98,7 @@ function namedRange(path: string, text: string | undefined): NamedRange[] {
   return text === undefined || range === undefined ? [] : [{ path, text, range }];
 }
 
-function poolRanges(config: Config): NamedRange[] {
+function poolRanges(config: Sections): NamedRange[] {
   return config.network.pools.flatMap((pool, index) =>
     pool.addresses.flatMap((text, position) =>
       namedRange(`network.pools[${index}].addresses[${position}]`, text),
@@ -112,7 +117,7 @@ function* duplicates(claims: readonly Claim[]): Problems {
   }
 }
 
-function layoutOf(config: Config) {
+function layoutOf(config: Sections) {
   const { network, k3s } = config;
   return {
     hosts: hostClaims(config),
@@ -170,9 +175,9 @@ function* ownerProblems({ hosts, virtualIp, services, pools, dhcp, inner }: Layo
 }
 
 /** Checks that the cluster takes no address from another machine. */
-function checkNeighbours(layout: Layout, config: Config, { problems, warnings }: Findings): void {
+function checkNeighbours(layout: Layout, config: Sections, { problems, warnings }: Findings): void {
   const { routers, servers, previous, resolvers, virtualIp, services, subnet } = layout;
-  const pools = config.platform.metallb.enabled ? layout.pools : [];
+  const pools = config.platform?.metallb.enabled ? layout.pools : [];
   const inner = config.cluster.source === "k3s" ? layout.inner : [];
   // One of the user's own apps may be the NFS or DNS server.
   const taken = [...virtualIp, ...services.filter(({ path }) => !path.startsWith("apps."))];
@@ -245,10 +250,10 @@ function specialProblems(layout: Layout): Problem[] {
  * Checks that hosts and announced addresses share one subnet. kube-vip and MetalLB announce by ARP,
  * which does not cross a router, from whichever host wins their election.
  */
-function checkSubnet(layout: Layout, config: Config, { problems, warnings }: Findings): void {
+function checkSubnet(layout: Layout, config: Sections, { problems, warnings }: Findings): void {
   const { hosts, k3s, platform, network } = config;
   const { virtualIp, services, routers } = layout;
-  const pools = platform.metallb.enabled ? layout.pools : [];
+  const pools = platform?.metallb.enabled ? layout.pools : [];
   const first = hosts.find(({ role, state }) => role === "server" && state === "present");
   const [lan] = [...layout.subnet, ...namedRange("", first && `${first.address}/24`)];
   if (lan === undefined) return;
@@ -312,7 +317,7 @@ function checkSubnet(layout: Layout, config: Config, { problems, warnings }: Fin
   }
 }
 
-function checkSizes({ k3s, hosts }: Config, { problems, warnings }: Findings): void {
+function checkSizes({ k3s, hosts }: Sections, { problems, warnings }: Findings): void {
   const [, podBits] = IPv4.parseCIDR(k3s.clusterCidr);
   const [, serviceBits] = IPv4.parseCIDR(k3s.serviceCidr);
   const count = Math.max(1, hosts.filter(({ state }) => state === "present").length);
@@ -333,7 +338,7 @@ function checkSizes({ k3s, hosts }: Config, { problems, warnings }: Findings): v
  * Checks all addresses and ranges. A setting that could work with a route or in a larger network
  * gets only a warning.
  */
-export function addressFindings(config: Config): Findings {
+export function addressFindings(config: Sections): Findings {
   const layout = layoutOf(config);
   const found = { problems: [...specialProblems(layout), ...ownerProblems(layout)], warnings: [] };
   checkNeighbours(layout, config, found);

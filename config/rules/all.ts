@@ -1,11 +1,8 @@
-import { secretForm } from "../../catalogue/secretForms";
 import { accessProblems, accessWarnings } from "./access";
-import { addressFindings } from "./addresses";
 import { appHostWarnings, appsProblems, scheduleWarnings, sharedNameProblems } from "../apps/rules";
 import { mediaFolderProblems, mediaFolderWarnings } from "../apps/mediaRules";
 import { usesWarnings } from "../apps/usesRules";
 import { serverWarnings } from "../apps/serverRules";
-import { peopleProblems } from "../sections/cluster";
 import { clearTextWarnings } from "./clearText";
 import { databaseProblems, databaseWarnings } from "./databases";
 import { deliveryProblems } from "../sections/delivery";
@@ -19,21 +16,7 @@ import { sessionWarnings } from "../sections/grafana";
 import { homeDnsWarnings } from "./homeDns";
 import { ignoredPlaceProblems, ignoredPlaceWarnings } from "./ignoredPlaces";
 import { secretsProblems } from "../secrets/inventory";
-import {
-  clusterProblems,
-  hostKeyProblems,
-  serverCountWarnings,
-  sshAddressProblems,
-  sudoProblems,
-} from "../sections/hosts";
-import {
-  registryProblems,
-  registryWarnings,
-  rotationProblems,
-  signatureProblems,
-} from "../sections/k3s";
-import { k3sKeyFindings } from "../sections/k3sKeys";
-import { manualPage } from "../problems/manual";
+import { registryWarnings } from "../sections/k3s";
 import { mediaProblems } from "../sections/media";
 import { ingressAddressWarnings, nameProblems, poolProblems } from "../sections/network";
 import {
@@ -42,53 +25,29 @@ import {
   monitoringWarnings,
   receiverProblems,
 } from "../sections/platform";
-import {
-  type Findings,
-  formatPath,
-  type Problem,
-  repeatedNames,
-  valuesIn,
-  when,
-} from "../problems/problems";
+import { type Findings, type Problem, when } from "../problems/problems";
 import { publicMediaWarnings } from "./publicMedia";
 import { mediaNamespaceProblems, releaseWarnings, releasesProblems } from "./releases";
 import type { Config } from "../schema";
 import { siteAccessWarnings } from "./siteAccess";
-import { siteProblems } from "./sites";
-import { nfsExportOf, exportProblems, storageProblems } from "../sections/storage";
+import { nfsExportOf } from "../sections/storage";
 import { targetProblems } from "../sections/targets";
 import { callProblems, callWarnings } from "../calls/rules";
-import { upsProblems } from "../sections/ups";
+import { checkHostRules } from "./hostRules";
+import { placementProblems } from "../apps/placement";
 
 /** Checks all rules that involve more than one field, in the order in which they are reported. */
 export function checkRules(config: Config): Findings {
   const { k3s, platform, network } = config;
-  const addresses = addressFindings(config);
-  const keys = k3sKeyFindings(config);
+  const ofHosts = checkHostRules(config);
   return {
     problems: [
-      ...clusterProblems(config),
-      ...peopleProblems(config.cluster),
-      ...sudoProblems(config),
-      ...repeatedNames(config.hosts, "hosts"),
-      ...repeatedNames(network.pools, "network.pools"),
-      ...addresses.problems,
-      ...sshAddressProblems(config),
-      ...hostKeyProblems(config),
-      ...siteProblems(config),
-      ...keys.problems,
-      ...registryProblems(k3s),
-      ...signatureProblems(k3s),
-      ...destinationProblems("k3s.snapshots.offHost", k3s.snapshots.offHost, "required"),
+      ...ofHosts.problems,
+      ...placementProblems(config),
       // App backups without a destination use that of the snapshots.
       ...destinationProblems("ops.appBackups", config.ops.appBackups, "optional"),
       ...ignoredPlaceProblems(config),
-      ...rotationProblems(k3s),
       ...secretsProblems(config.secrets),
-      ...clearSecretProblems(config),
-      ...storageProblems(config),
-      ...exportProblems(config),
-      ...upsProblems(config),
       ...poolProblems(config),
       ...deliveryProblems(config),
       ...receiverProblems(platform.monitoring),
@@ -107,9 +66,7 @@ export function checkRules(config: Config): Findings {
       ...accessProblems(config),
     ],
     warnings: [
-      ...serverCountWarnings(config),
-      ...addresses.warnings,
-      ...keys.warnings,
+      ...ofHosts.warnings,
       ...proxyWarnings(config),
       ...scheduleWarnings(config),
       ...ingressAddressWarnings(config),
@@ -158,21 +115,6 @@ function proxyWarnings({ network, cluster, platform, k3s, ops }: Config): Proble
   ];
   const message = `is for hosts, not for pods: ${needs.join(" and ")} must work without it`;
   return when(needs.length > 0, path, message);
-}
-
-/**
- * Reports unencrypted secrets in any setting, because they would be visible in Git, previews and
- * logs. The message does not contain the secret.
- */
-export function clearSecretProblems(config: object): Problem[] {
-  return [...valuesIn(config)].flatMap(([path, text]) => {
-    const what = typeof text === "string" ? secretForm(text, "configuration") : undefined;
-    if (what === undefined) return [];
-    return {
-      path: formatPath(path),
-      message: `holds ${what} in clear text: take it out, change it where it is valid, and keep the new one as a secret (${manualPage("secrets.md")})`,
-    };
-  });
 }
 
 /** Only a warning, because the backups may be on other disks of that machine. */

@@ -1,6 +1,6 @@
 import { standardExtensions, suppliedExtensions } from "../../catalogue/extensions";
 import { type DatabaseServer, databaseServers } from "../../catalogue/services";
-import { programOf } from "../apps/programs";
+import { programOf } from "../../catalogue/databases";
 import { databaseName, enabledApps, type OwnAppConfig } from "../apps/schema";
 import { claimsOf } from "../apps/volumes";
 import { appsUsing, databasesIn, usedServices } from "../derived";

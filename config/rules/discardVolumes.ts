@@ -1,8 +1,8 @@
 import { appsNamespace } from "../../catalogue/network";
-import { mediaClaims } from "../../components/media/mediaSettings";
 import { ownClaims } from "../apps/volumes";
 import { didYouMean, problem, type Problems } from "../problems/problems";
 import type { Config } from "../schema";
+import { mediaClaimNames } from "../apps/mediaClaims";
 
 /**
  * Warns of an entry of `discardVolumes` that looks like a mistyped claim of the stack. Any other
@@ -16,7 +16,7 @@ export function* discardWarnings({ hosts, storage, apps, media }: Config): Probl
   if (lists.length === 0) return;
   const known = [
     ...[...ownClaims(apps).values()].map(({ claim }) => `${appsNamespace}/${claim}`),
-    ...(media.enabled ? mediaClaims(media) : []).map(({ name }) => `${media.namespace}/${name}`),
+    ...(media.enabled ? mediaClaimNames(media) : []).map((name) => `${media.namespace}/${name}`),
   ];
   for (const [at, claims] of lists) {
     for (const [index, claim] of claims.entries()) {

@@ -1,4 +1,4 @@
-import { type MediaAppName, mediaAppNames, mediaApps } from "../../components/media/mediaApps";
+import { type MediaAppName, mediaAppNames, mediaApps } from "../../catalogue/media/mediaApps";
 import { namesOf } from "../apps/names";
 import type { Problem } from "../problems/problems";
 import type { Config } from "../schema";

@@ -1,7 +1,7 @@
 // gluetun adds a routing rule for WireGuard, and removes it only when it ends in good order. Docker
 // gives a restarted container a new network. A pod keeps its network, and with it that rule, so
 // every later start fails with "file exists". See https://github.com/qdm12/gluetun/issues/2521.
-import { programOf } from "../apps/programs";
+import { programOf } from "../../catalogue/databases";
 import { containerPath, containersOf, enabledApps } from "../apps/schema";
 import { stackApps } from "../apps/stackApps";
 import { problem, type Problems } from "../problems/problems";

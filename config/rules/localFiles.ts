@@ -1,12 +1,10 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
-import { ownReleases } from "../sections/releases";
 import type { Config } from "../schema";
 import { type Problem, problem, type Problems } from "../problems/problems";
 import { kubeconfigMistakes } from "../secrets/values";
-import { chartArchive, type ChartSource, isChartDirectory } from "../../catalogue/charts";
-import { wantedCharts } from "../../components/platform/parts";
+import { isChartDirectory } from "../../catalogue/charts";
 
 /** Expands `~` in a local path to the home directory. */
 export function localPath(path: string): string {
@@ -32,7 +30,9 @@ export function airGapArchitectures(directory: string): Architecture[] {
 
 const statAt = (path: string) => statSync(localPath(path), { throwIfNoEntry: false });
 
-function* airGapProblems({ k3s: { airGapDirectory: directory, checksums } }: Config): Problems {
+function* airGapProblems({
+  k3s: { airGapDirectory: directory, checksums },
+}: Pick<Config, "k3s">): Problems {
   if (directory === undefined) return;
   const path = "k3s.airGapDirectory";
   const present = airGapArchitectures(directory);
@@ -58,7 +58,7 @@ function fileProblems(path: string, file: string, check: (text: string) => reado
   return mistakes.map((what) => problem(path, `${file} ${what}`));
 }
 
-function* caFileProblems({ k3s }: Config): Problems {
+function* caFileProblems({ k3s }: Pick<Config, "k3s">): Problems {
   for (const [registry, { tls }] of Object.entries(k3s.registries.configs)) {
     if (tls.caFile === undefined) continue;
     yield* fileProblems(`k3s.registries.configs.${registry}.tls.caFile`, tls.caFile, (text) =>
@@ -88,29 +88,7 @@ export function namedFiles({ k3s, charts: { mirror } }: Config): string[] {
   ].filter((path) => path !== undefined);
 }
 
-export function localFileProblems(config: Config): Problem[] {
-  if (config.cluster.source === "existing") return chartFileProblems(config);
-  return [...airGapProblems(config), ...caFileProblems(config), ...chartFileProblems(config)];
-}
-
-function chartFileProblems(config: Config): Problem[] {
-  const { mirror } = config.charts;
-  if (mirror === undefined || !isChartDirectory(mirror)) return [];
-  const path = "charts.mirror";
-  const directory = localPath(mirror);
-  if (statAt(mirror)?.isDirectory() !== true) {
-    return [{ path, message: `${mirror} is not a directory on this machine: make it` }];
-  }
-  return [...wantedCharts(config), ...ownReleases(config)]
-    .filter((row) => !existsSync(join(directory, chartArchive(row))))
-    .map((row) => ({
-      path,
-      message: `${mirror} has no ${chartArchive(row)}: where there is a network, \`${pullCommand(row)}\`, and copy it there`,
-    }));
-}
-
-function pullCommand({ chart, repository, version }: ChartSource): string {
-  return repository.startsWith("oci://")
-    ? `helm pull ${repository}/${chart} --version ${version}`
-    : `helm pull ${chart} --repo ${repository} --version ${version}`;
+export function localFileProblems(config: Pick<Config, "cluster" | "k3s">): Problem[] {
+  if (config.cluster.source === "existing") return [];
+  return [...airGapProblems(config), ...caFileProblems(config)];
 }

@@ -1,4 +1,4 @@
-import { type MediaAppName, mediaAppNames } from "../../components/media/mediaApps";
+import { type MediaAppName, mediaAppNames } from "../../catalogue/media/mediaApps";
 import { problem, type Problems } from "../problems/problems";
 import type { Config } from "../schema";
 import { gatedMediaApps } from "./gate";

@@ -1,9 +1,7 @@
 import { charts, releaseName } from "../../catalogue/charts";
-import { pods } from "../../catalogue/network";
+import { networkNamespace, ownedNamespaces, pods } from "../../catalogue/network";
 import { serviceNames } from "../../catalogue/services";
-import { networkNamespace } from "../../components/ownApps/connections";
-import { withValue } from "../../components/helm/mergeValues";
-import { quotas } from "../../components/platform/parts";
+import { withValue } from "../values/mergeValues";
 import { sectionsAsSecrets } from "../apps/podRules";
 import { shippedApps, takenHosts } from "../apps/rules";
 import { usedServices } from "../derived";
@@ -25,7 +23,7 @@ const isFree = (config: Config, name: string): boolean =>
 function isReserved(config: Config, namespace: string): boolean {
   const { media } = config;
   if (isFree(config, namespace) && media.namespace !== namespace) return false;
-  const own = [...Object.keys(quotas), media.namespace, pods.objectBackups.namespace];
+  const own = [...ownedNamespaces, media.namespace, pods.objectBackups.namespace];
   return own.includes(namespace) || /^(default$|kube-|restorer($|-))/.test(namespace);
 }
 

@@ -4,7 +4,7 @@ import { claimsOf, mountsOf } from "../apps/volumes";
 import { hasAppBackups } from "../derived";
 import { problem, type Problems, valuesIn } from "../problems/problems";
 import type { Config, HostConfig } from "../schema";
-import { nodeOf } from "./sites";
+import { nodeOf } from "../apps/placement";
 
 const appsOn = ({ apps }: Config, host: string) =>
   Object.entries(apps).filter(([name]) => nodeOf(apps, name) === host);

@@ -1,7 +1,7 @@
-import { claimsOf } from "../apps/volumes";
 import type { HostConfig } from "../sections/hosts";
 import { problem, type Problems, valueAt } from "../problems/problems";
 import type { Config } from "../schema";
+import type { HostSections } from "../hostSections";
 
 /** Label and taint of the nodes at another site; the value is the site's name. */
 export const siteKey = "bramble.dev/site";
@@ -14,22 +14,12 @@ export function siteOf(
   return hosts.find(({ name }) => name === node)?.site;
 }
 
-/**
- * The host that an app is pinned to: its own `node`, or that of an app with which it shares a local
- * volume. The pod that starts first decides which host gets the volume.
- */
-export function nodeOf(apps: Config["apps"], name: string, row = apps[name]): string | undefined {
-  const claims = row === undefined ? [] : claimsOf(apps, name, row);
-  const others = claims.flatMap(({ users, volume }) => (volume.shared ? [] : users));
-  return row?.node ?? others.flatMap((user) => apps[user]?.node ?? [])[0];
-}
-
 export function withoutSites(config: Config): Config {
   return { ...config, hosts: config.hosts.filter(({ site }) => site === undefined) };
 }
 
 /** Refuses settings with which one site would depend on another, whose link may be down. */
-export function* siteProblems({ hosts, storage, ups, apps }: Config): Problems {
+export function* siteProblems({ hosts, storage, ups }: HostSections): Problems {
   const needed = { "storage.nfs.host": storage.nfs?.host, "ups.host": ups.host };
   for (const [index, { role, site }] of hosts.entries()) {
     if (site !== undefined && role === "server")
@@ -44,16 +34,6 @@ export function* siteProblems({ hosts, storage, ups, apps }: Config): Problems {
         path,
         `${host} is at another site, whose link may be down: name a host beside the servers`,
       );
-  }
-  for (const [name, row] of Object.entries(apps)) {
-    if (siteOf(hosts, nodeOf(apps, name)) === undefined) continue;
-    for (const { volume, path, claim } of claimsOf(apps, name, row)) {
-      if (volume.shared || volume.storageClass === "nfs-client")
-        yield problem(
-          `apps.${name}.node`,
-          `is at another site, and the volume ${claim} (${path}) is on the NFS server: give the app a volume of its own, or choose another host`,
-        );
-    }
   }
 }
 

@@ -4,7 +4,7 @@ import type { Config } from "../schema";
 import type { InventoryRow } from "./row";
 import { type SecretName, secretRows } from "./given";
 import type { SecretsConfig } from "../sections/secrets";
-import { mediaSecrets } from "../../components/media/mediaApps";
+import { mediaSecrets } from "../../catalogue/media/mediaApps";
 import { stackApps } from "../apps/stackApps";
 
 /** Name of a secret in commands, in the inventory and in `secrets.rotated`. */

@@ -1,11 +1,11 @@
-import { titlesOf } from "../../components/media/definition";
+import { titlesOf } from "../../catalogue/media/definition";
 import {
   type MediaAppName,
   mediaApps,
   mediaLinks,
   type MediaSecretConfigKey,
   mediaSecrets,
-} from "../../components/media/mediaApps";
+} from "../../catalogue/media/mediaApps";
 import type { SecretRow } from "./row";
 
 /**

@@ -3,7 +3,7 @@ import {
   type MediaAppName,
   mediaAppNames,
   mediaApps as shipped,
-} from "../../components/media/mediaApps";
+} from "../../catalogue/media/mediaApps";
 import {
   container,
   environment,
@@ -34,6 +34,7 @@ import {
 import type { PlatformConfig } from "./platform";
 import { problem, type Problems } from "../problems/problems";
 import { cron, timeZone } from "../values/schedules";
+import { defaultTimeZone } from "../values/timeZones";
 
 const wiring = z.strictObject({
   enabled: z
@@ -209,7 +210,7 @@ export const media = z.strictObject({
     .default("privileged")
     .describe("Pod Security level of the namespace (enforce, audit and warn)."),
   timeZone: timeZone
-    .default("America/Los_Angeles")
+    .default(defaultTimeZone)
     .describe(
       "Only without `cluster.timeZone`: `TZ` of the media apps, and time zone of the apps' backups and schedules and of `updates.window`.",
     ),

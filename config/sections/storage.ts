@@ -44,7 +44,7 @@ interface Sections {
   readonly storage: z.output<typeof storage>;
   readonly cluster: ClusterConfig;
   readonly hosts: readonly HostConfig[];
-  readonly media: MediaConfig;
+  readonly media?: MediaConfig;
 }
 
 /** The address of the stack's NFS server, and the folder that it exports. */
@@ -62,7 +62,7 @@ export function nfsFix({ storage: { nfs }, cluster }: Pick<Sections, "storage" |
 export function* storageProblems({ storage: { nfs }, media, cluster, hosts }: Sections): Problems {
   const fix = nfsFix({ storage: { nfs }, cluster });
   for (const key of ["mediaClass", "configClass"] as const) {
-    if (fix && media.enabled && media.storage[key] === "nfs-client")
+    if (fix && media?.enabled && media.storage[key] === "nfs-client")
       yield problem(
         `media.storage.${key}`,
         `nfs-client needs an NFS server: ${fix}, name another class (local-path keeps the data on one host), or set media.enabled to false`,

@@ -53,3 +53,6 @@ export function establishedZone(name: string): string {
   const present = presentZone(name);
   return recent.includes(present) ? name : present;
 }
+
+/** The time zone of a stack that names none. */
+export const defaultTimeZone = "America/Los_Angeles";

@@ -1,6 +1,6 @@
 import { type Image, images } from "../../catalogue/images";
-import { seerr } from "../../components/media/apps/overseerr";
-import { type MediaAppRow, mediaApps } from "../../components/media/mediaApps";
+import { seerr } from "../../catalogue/media/apps/overseerr";
+import { type MediaAppRow, mediaApps } from "../../catalogue/media/mediaApps";
 import { extensionsOf, usedServices } from "../../config/derived";
 import type { Config } from "../../config/schema";
 import { fullImages } from "../full/images";

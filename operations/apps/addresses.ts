@@ -1,10 +1,10 @@
 import { type MediaApp, mediaAppSettings } from "../../components/media/mediaSettings";
 import type { MediaConfig } from "../../config/schema";
-import type { Diagnosis } from "../doctor/report";
+import type { Diagnosis } from "../lib/diagnosis/report";
 import { type Kubectl, listObjects } from "../lib/kubectl/kubectl";
 import type { Forward } from "../lib/kubectl/portForward";
 import { messageOf } from "../lib/messageOf";
-import { fail, ok, warn } from "../doctor/check";
+import { fail, ok, warn } from "../lib/diagnosis/check";
 
 /** The address of an app, as reachable from this machine. */
 export interface AppAddress {

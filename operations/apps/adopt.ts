@@ -11,9 +11,9 @@ import {
   keyOf,
   labelOf,
   type LiveObject,
-} from "../cluster/drift/cluster";
-import { askCluster } from "../cluster/drift/drift";
-import { type WantedCluster, wantedCluster } from "../cluster/drift/wanted";
+} from "../drift/cluster";
+import { askCluster } from "../drift/drift";
+import { type WantedCluster, wantedCluster } from "../drift/wanted";
 import { type Kubectl, kubectlWith, listObjects, withKubeconfig } from "../lib/kubectl/kubectl";
 import { stackState, runPulumi, takeOver } from "../lib/pulumi/cli";
 import { recordRun } from "../lib/records/records";
@@ -260,8 +260,7 @@ export async function adoptApps(options: AdoptAppsOptions): Promise<number> {
   const { namespace, adopted } = config.media;
   const wanted = wantedCluster(await stackRegistrations(stack, directory));
   const state = (await stackState(stack, directory)).text;
-  return withKubeconfig(stack, config, directory, async (kubeconfig, context) => {
-    const kubectl = kubectlWith(kubeconfig, context);
+  return withKubeconfig(stack, config, directory, async (kubeconfig, context, kubectl) => {
     const found = await takeInventory(wanted, config.media, state, kubeconfig, context);
     if (found.problems.length > 0) {
       throw new Error(["no changes made", ...found.problems].join("\n"));

@@ -1,6 +1,5 @@
-import { readFileSync } from "node:fs";
-import { regularJob } from "../../components/backup/changes/lastBackup";
-import { runJob, inParallel } from "../../components/backup/changes/runJobs";
+import { regularJob } from "../../components/updates/lastBackup";
+import { runJob, inParallel } from "../../components/backup/runJobs";
 import { renderSamples } from "../../components/backup/renderJobs";
 import {
   type AppBackupSettings,
@@ -10,10 +9,8 @@ import {
   trialJobName,
   triedDumps,
 } from "../../components/backup/settings";
-import { ownApi } from "../../components/cluster/api";
 import type { Config } from "../../config/schema";
 import { freshName, runNow } from "../lib/kubectl/jobs";
-import { kubectlWith, withKubeconfig } from "../lib/kubectl/kubectl";
 import { recordRun } from "../lib/records/records";
 import { readStackConfig } from "../lib/stackFile/read";
 import type { StackTarget } from "../lib/pulumi/stackTarget";
@@ -21,6 +18,7 @@ import { deployedIn, type ReachedCluster } from "./whileStopped";
 import { dataNamespaces } from "../../components/workloads/backups";
 import { guardedStack } from "../../components/workloads/declaredApps";
 import { messageOf } from "../lib/messageOf";
+import { withKubectl } from "../lib/kubectl/kubectl";
 
 export type AppDataContext = StackTarget & ReachedCluster;
 
@@ -140,10 +138,9 @@ export function withApps(
   work: (context: AppDataContext) => Promise<number>,
 ): Promise<number> {
   const config = readStackConfig(stack, directory);
-  return withKubeconfig(stack, config, directory, (path, context) => {
-    const api = config.cluster.source === "k3s" ? ownApi(readFileSync(path, "utf8")) : undefined;
-    return work({ stack, config, kubectl: kubectlWith(path, context), api, print, directory });
-  });
+  return withKubectl(stack, config, directory, (kubectl) =>
+    work({ stack, config, kubectl, print, directory }),
+  );
 }
 
 /**

@@ -2,11 +2,12 @@ import { randomBytes } from "node:crypto";
 import { nameOf } from "../../components/backup/destination";
 import { hostOf } from "../../components/backup/repository";
 import { type Action, jobFrom } from "../../components/backup/restorer/jobs.ts";
-import type { CronJob } from "../../components/backup/restorer/objects.ts";
+import type { CronJob } from "../../components/cluster/kinds.ts";
 import { type AppBackupSettings, maintenanceJobName } from "../../components/backup/settings";
 import { appBackupDestination } from "../../config/derived";
 import type { Config } from "../../config/schema";
-import { awaitJob, withJob } from "../lib/kubectl/jobs";
+import { awaitJob, watchOf } from "../lib/kubectl/jobs";
+import { withJob } from "../../components/cluster/jobs";
 import { findObject } from "../lib/kubectl/kubectl";
 import type { StackTarget } from "../lib/pulumi/stackTarget";
 import { renderTable } from "../lib/table";
@@ -171,7 +172,7 @@ export async function withReader<T>(
   work: (job: ReturnType<typeof namedJob>) => Promise<T>,
   variables: Variables = {},
 ): Promise<T> {
-  const run: typeof work = (job) => withJob(context.kubectl, job, () => work(job));
+  const run: typeof work = (job) => withJob(watchOf(context.kubectl), job, () => work(job));
   return dataNamespaces(context.config).length > 0
     ? run(await readerJob(context, action, variables))
     : withOwnReader(context, (template) => run(namedJob(template, action, variables)));

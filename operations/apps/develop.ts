@@ -4,9 +4,10 @@ import { readdirSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { outputOf, run } from "../../components/shared/run";
-import { awaitPod } from "../lib/kubectl/jobs";
+import { awaitPod, watchOf } from "../lib/kubectl/jobs";
 import { freePort, portOf, runningReference } from "./podCommands";
 import type { RunningApp } from "./findApp";
+import { withJob } from "../../components/cluster/jobs";
 
 /** What a development pod runs, and in which directory. */
 interface Program {
@@ -187,18 +188,16 @@ export async function developApp(
     throw new Error(`${folder} has the stack files: name the folder with the app's source code`);
   }
   const manifest = renderDevelopment(app, await programOf(app, command));
-  // Ctrl+C ends the kubectl processes. Catch it here, so that the `finally` block still deletes the
-  // Job.
+  // Ctrl+C ends the kubectl processes. Catch it here, so that the Job is still deleted.
   const interruption = new AbortController();
   const interrupt = () => {
     interruption.abort();
   };
   process.on("SIGINT", interrupt);
-  await kubectl(["create", "--filename", "-"], JSON.stringify(manifest));
   const name = `job.batch/${manifest.metadata.name}`;
   const job = ["--namespace", app.namespace, name];
   let isOpen = true;
-  try {
+  const session = async () => {
     await kubectl(["wait", ...job, "--for=jsonpath={.status.active}=1", "--timeout=60s"]);
     const selector = name.replace("job.batch/", "--selector=job-name=");
     await awaitPod(kubectl, app.namespace, selector, { signal: interruption.signal });
@@ -214,11 +213,12 @@ export async function developApp(
     const unpack = ["exec", "--stdin", ...job, "--", "sh", "-c", "base64 -d | tar -xz"];
     const lines = syncOnSave(folder, print, (archive) => kubectl(unpack, archive));
     await attached(["attach", "--stdin", "--quiet", ...job], lines);
-  } finally {
+  };
+  const close = () => {
     isOpen = false;
     // A second Ctrl+C ends the wait for a cluster that does not answer.
     process.removeListener("SIGINT", interrupt);
-    await kubectl(["delete", ...job, "--wait=false", "--ignore-not-found"]);
-  }
+  };
+  await withJob(watchOf(kubectl), manifest, () => session().finally(close));
   return 0;
 }

@@ -3,13 +3,7 @@ import { chmod, mkdir, rename, rm } from "node:fs/promises";
 import { dirname, join, posix, resolve } from "node:path";
 import { outputOf } from "../../components/shared/run";
 import { awaitPod } from "../lib/kubectl/jobs";
-import {
-  clusterOptions,
-  kubectlWith,
-  listObjects,
-  wholeOutput,
-  withKubeconfig,
-} from "../lib/kubectl/kubectl";
+import { clusterOptions, listObjects, wholeOutput, withKubeconfig } from "../lib/kubectl/kubectl";
 import { readStackConfig } from "../lib/stackFile/read";
 import type { StackTarget } from "../lib/pulumi/stackTarget";
 import { type AppDataContext, type BackedUp, backedUpOf } from "./backup";
@@ -25,7 +19,7 @@ import {
   isBackupId,
   refuseUnknownCopy,
 } from "./backups";
-import { type Controller, podTemplate } from "../../components/backup/changes/deployed";
+import { type Controller, podTemplate } from "../../components/updates/deployed";
 import { receive } from "./receiveFromPod";
 import { isDatabaseTag } from "../../components/backup/restorer/objects.ts";
 import { claimName } from "../../config/apps/volumes";
@@ -257,8 +251,8 @@ export function downloadApp(options: StackTarget & DownloadOptions): Promise<num
   const { stack, directory, print } = options;
   checkOptions(options);
   const config = readStackConfig(stack, directory);
-  return withKubeconfig(stack, config, directory, (path, name) => {
-    const [kubectl, cluster] = [kubectlWith(path, name), clusterOptions(path, name)];
+  return withKubeconfig(stack, config, directory, (path, name, kubectl) => {
+    const cluster = clusterOptions(path, name);
     return download({ stack, directory, print, config, kubectl, cluster }, options);
   });
 }

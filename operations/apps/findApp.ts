@@ -8,7 +8,6 @@ import {
   attachedKubectl,
   clusterOptions,
   type Kubectl,
-  kubectlWith,
   type StoredObject,
   withKubeconfig,
 } from "../lib/kubectl/kubectl";
@@ -103,8 +102,7 @@ export function withApp(
 ): Promise<number> {
   const { stack, directory, app } = options;
   const config = readStackConfig(stack, directory);
-  return withKubeconfig(stack, config, directory, async (path, context) => {
-    const kubectl = kubectlWith(path, context);
+  return withKubeconfig(stack, config, directory, async (path, context, kubectl) => {
     const workload = await findWorkload(kubectl, config, app);
     const { namespace = "default" } = workload.metadata;
     const attached = attachedKubectl(path, context);

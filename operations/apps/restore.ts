@@ -3,7 +3,7 @@ import {
   withUpdateClosed,
   readHistory,
   writeHistory,
-} from "../../components/backup/changes/checkpoints";
+} from "../../components/updates/checkpoints";
 import {
   type App,
   type Cluster,
@@ -12,17 +12,18 @@ import {
   groupsOf,
   namesOf,
   savedFolder,
-} from "../../components/backup/changes/deployed";
-import { type ChosenBackups, replaceData } from "../../components/backup/changes/replaceData";
-import { runJob } from "../../components/backup/changes/runJobs";
-import { awaitStarted, Stops } from "../../components/backup/changes/Stops";
+} from "../../components/updates/deployed";
+import { type ChosenBackups, replaceData } from "../../components/updates/replaceData";
+import { runJob } from "../../components/backup/runJobs";
+import { awaitStarted, Stops } from "../../components/updates/Stops";
 import {
   type Action,
   failed,
   jobFrom,
   type Outcome,
 } from "../../components/backup/restorer/jobs.ts";
-import { type CronJob, isDatabaseTag } from "../../components/backup/restorer/objects.ts";
+import { isDatabaseTag } from "../../components/backup/restorer/objects.ts";
+import type { CronJob } from "../../components/cluster/kinds.ts";
 import { backupJobName } from "../../components/backup/settings";
 import { Unavailable } from "../../components/cluster/patience.ts";
 import { findObject, type Kubectl } from "../lib/kubectl/kubectl";

@@ -1,13 +1,8 @@
-import { readHistory, rollbackTargets } from "../../components/backup/changes/checkpoints";
-import {
-  type Controller,
-  groupOf,
-  namesOf,
-  podTemplate,
-} from "../../components/backup/changes/deployed";
-import { planReverts, revertApps } from "../../components/backup/changes/replaceData";
-import { Stops, stoppedWithHolds } from "../../components/backup/changes/Stops";
-import { checkRevert, differs, imageOf, revertTo } from "../../components/backup/changes/version";
+import { readHistory, rollbackTargets } from "../../components/updates/checkpoints";
+import { type Controller, groupOf, namesOf, podTemplate } from "../../components/updates/deployed";
+import { planReverts, revertApps } from "../../components/updates/replaceData";
+import { Stops, stoppedWithHolds } from "../../components/updates/Stops";
+import { checkRevert, differs, imageOf, revertTo } from "../../components/updates/version";
 import { list } from "../../components/cluster/api";
 import { hostsOfVolumes } from "../../components/cluster/rollout/hosts";
 import { applicationOf } from "../../components/gitops/renderAppsDelivery";

@@ -4,7 +4,7 @@ import {
   type History,
   readHistory,
   rollbackTargets,
-} from "../../components/backup/changes/checkpoints";
+} from "../../components/updates/checkpoints";
 import {
   type App,
   asWriter,
@@ -14,14 +14,10 @@ import {
   podTemplate,
   tagsOf,
   type Template,
-} from "../../components/backup/changes/deployed";
-import {
-  checkpointBackups,
-  revertApps,
-  planReverts,
-} from "../../components/backup/changes/replaceData";
-import { awaitStarted, Stops } from "../../components/backup/changes/Stops";
-import { differs, imageOf, type Version } from "../../components/backup/changes/version";
+} from "../../components/updates/deployed";
+import { checkpointBackups, revertApps, planReverts } from "../../components/updates/replaceData";
+import { awaitStarted, Stops } from "../../components/updates/Stops";
+import { differs, imageOf, type Version } from "../../components/updates/version";
 import type { Config } from "../../config/schema";
 import { messageOf } from "../lib/messageOf";
 import { recordRun } from "../lib/records/records";

@@ -1,5 +1,5 @@
-import { type Cluster, readDeployed } from "../../components/backup/changes/deployed";
-import { Stops } from "../../components/backup/changes/Stops";
+import { type Cluster, readDeployed } from "../../components/updates/deployed";
+import { Stops } from "../../components/updates/Stops";
 import type { Api } from "../../components/cluster/api";
 import { apiThrough } from "../../components/cluster/kubectl";
 import { Unavailable } from "../../components/cluster/patience.ts";
@@ -15,7 +15,7 @@ import { guardedStack } from "../../components/workloads/declaredApps";
 export interface ReachedCluster extends Pick<StackTarget, "print"> {
   readonly config: Config;
   readonly kubectl: Kubectl;
-  /** Default: through kubectl, which starts a process for each request. */
+  /** Default: that of `kubectl`. */
   readonly api?: Api | undefined;
   readonly clock?: Clock | undefined;
 }

@@ -11,7 +11,16 @@ import { startSeconds } from "../lib/inspect/outages";
 import { partsOf } from "../lib/inspect/parts";
 import { ageOf, backupAges, etcdBackup } from "../cluster/status/backups";
 import { presentHosts, presentServers } from "../lib/ssh/run";
-import { type ClusterCheck, fail, judge, listed, ok, span, unknown, warn } from "./check";
+import {
+  type ClusterCheck,
+  fail,
+  judge,
+  listed,
+  ok,
+  span,
+  unknown,
+  warn,
+} from "../lib/diagnosis/check";
 import { lockedAccounts } from "./lockedAccounts";
 
 /** Why a pod is not running; undefined if it is running, has ended, or was created recently. */

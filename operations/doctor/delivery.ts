@@ -5,7 +5,7 @@ import { type Clock, waitUntil } from "../../components/cluster/waiting";
 import type { ReceiverConfig } from "../../config/sections/platform";
 import { severities } from "../../config/sections/receivers";
 import { messageOf } from "../lib/messageOf";
-import { fail, type Finding, listed, ok } from "./check";
+import { fail, type Finding, listed, ok } from "../lib/diagnosis/check";
 import { explainFailure, failuresIn } from "./deliveryFailures";
 
 type Receiver = Pick<ReceiverConfig, "name" | "type"> & { readonly severities: readonly string[] };

@@ -1,4 +1,4 @@
-import { fail, type Finding } from "./check";
+import { fail, type Finding } from "../lib/diagnosis/check";
 
 const secret = "the secret alertReceivers";
 

@@ -10,7 +10,7 @@ import { mountsOf } from "../../config/apps/volumes";
 import { manualPage } from "../../config/problems/manual";
 import type { Config } from "../../config/schema";
 import type { Inspection } from "../lib/inspect/inspect";
-import { size } from "./check";
+import { size } from "../lib/diagnosis/check";
 
 /** Something that takes room on a host. */
 interface Use {

@@ -13,21 +13,20 @@ import { missingApps } from "../lib/inspect/missingApps";
 import { type Outage, outageKinds, outageLine, outagesOf } from "../lib/inspect/outages";
 import { whyNoCluster } from "../lib/kubectl/noCluster";
 import { readStackConfig } from "../lib/stackFile/read";
-import { fail, type Finding, ok, size, unknown, warn } from "./check";
+import { fail, type Finding, ok, size, unknown, warn } from "../lib/diagnosis/check";
 import { clusterChecks } from "./clusterChecks";
 import { diskUse, useLine } from "./diskUse";
 import { hostChecks } from "./hostChecks";
-import { type Diagnosis, type Examined, exitCodeOf, renderExamined } from "./report";
+import {
+  type Diagnosis,
+  type DoctorOptions,
+  type Examined,
+  exitCodeOf,
+  renderExamined,
+} from "../lib/diagnosis/report";
 import { examineIngress } from "./ingressChecks";
-import type { StackTargetWithIdentity } from "../lib/pulumi/stackTarget";
 import { outdatedPulumi } from "../lib/pulumi/version";
 import { updatePulumi } from "../../catalogue/pulumi";
-
-export interface DoctorOptions extends StackTargetWithIdentity {
-  readonly json: boolean;
-  /** Also print passed checks. JSON output always includes them. */
-  readonly all: boolean;
-}
 
 const reachable = {
   id: "reachable",

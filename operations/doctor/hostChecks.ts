@@ -1,6 +1,6 @@
 import { manualPage } from "../../config/problems/manual";
 import { hostResolverProblem } from "../../config/rules/homeDns";
-import { fail, type HostCheck, judge, ok, size, span, unknown, warn } from "./check";
+import { fail, type HostCheck, judge, ok, size, span, unknown, warn } from "../lib/diagnosis/check";
 
 const percent = (share: number): string => `${Math.round(share * 100).toFixed(0)} %`;
 

@@ -7,8 +7,8 @@ import { nameLabel } from "../apps/findApp";
 import { hasLabels, isTrue, ofKind, type StoredObject } from "../../components/cluster/objects";
 import { run } from "../../components/shared/run";
 import { presentHosts } from "../lib/ssh/run";
-import { fail, type Finding, listed, ok, warn } from "./check";
-import type { Examined } from "./report";
+import { fail, type Finding, listed, ok, warn } from "../lib/diagnosis/check";
+import type { Examined } from "../lib/diagnosis/report";
 
 /** What this machine sees of a web interface. */
 export interface Seen {

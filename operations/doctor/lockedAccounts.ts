@@ -1,6 +1,6 @@
 import { stripVTControlCharacters } from "node:util";
 import { manualPage } from "../../config/problems/manual";
-import { type ClusterCheck, listed, ok, span, unknown, warn } from "./check";
+import { type ClusterCheck, listed, ok, span, unknown, warn } from "../lib/diagnosis/check";
 
 /** It matches from the start, because other lines quote what a visitor has sent. */
 const lockLine = /^(\S+) WRN Account locked due to .* identifier=(\S+)/;

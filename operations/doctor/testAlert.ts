@@ -7,7 +7,7 @@ import { withPortForwards } from "../lib/kubectl/portForward";
 import type { StackTarget } from "../lib/pulumi/stackTarget";
 import { readStackConfig } from "../lib/stackFile/read";
 import { testDelivery } from "./delivery";
-import { type Diagnosis, exitCodeOf, renderExamined } from "./report";
+import { type Diagnosis, exitCodeOf, renderExamined } from "../lib/diagnosis/report";
 
 interface Pod {
   readonly metadata: { readonly name: string; readonly deletionTimestamp?: string };

@@ -17,7 +17,7 @@ import { readStackConfig } from "../lib/stackFile/read";
 import { editStackFile, filesFor } from "../lib/stackFile/edit";
 import { dismissApps, resumeApps } from "./applications";
 import { isKeptByPulumi } from "./appObjects";
-import { git, repositoryOf } from "./git";
+import { git, repositoryOf } from "../lib/git";
 import type { GitObject } from "./objects";
 import { changes, readFiles, renderApps, renderStack } from "./render";
 import type { StackTarget } from "../lib/pulumi/stackTarget";

@@ -8,7 +8,7 @@ import { projectName, readStackConfig } from "../lib/stackFile/read";
 import { renderTable } from "../lib/table";
 import type { StackTarget } from "../lib/pulumi/stackTarget";
 import { appObjects } from "./appObjects";
-import { repositoryOf } from "./git";
+import { repositoryOf } from "../lib/git";
 import { type GitObject, gitObjects } from "./objects";
 import { deliveries } from "../../components/gitops/settings";
 

@@ -3,7 +3,7 @@ import { mediaStackName } from "../../catalogue/network";
 import { violationsOf } from "../../policy/check";
 import { type KubernetesObject, objectOf, podOf, type Resource } from "../../policy/resource";
 import type { RuleId } from "../../policy/rules";
-import { type Drift, findDrift } from "../cluster/drift/drift";
+import { type Drift, findDrift } from "../drift/drift";
 import type { Registration } from "../lib/program/inProcess";
 import { readStackConfig } from "../lib/stackFile/read";
 import { renderTable } from "../lib/table";

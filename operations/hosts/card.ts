@@ -15,7 +15,7 @@ import { hostNamed, projectName, readHostConfig, readStackFile } from "../lib/st
 import { editStackFile } from "../lib/stackFile/edit";
 import { renderTable } from "../lib/table";
 import { typedWord } from "../lib/terminal";
-import { readConfigSecret } from "../secrets/read";
+import { readConfigSecret } from "../lib/secrets/read";
 import { bootArguments, cardFiles, type CardSystem, debianVolume, hostOnCard } from "./cardFiles";
 import { pinEdits } from "./pins";
 import type { StackTarget } from "../lib/pulumi/stackTarget";

@@ -5,7 +5,7 @@ import { join, resolve } from "node:path";
 import { logEvent, operatorName } from "../lib/records/records";
 import { outputOf } from "../../components/shared/run";
 import { readStackConfig } from "../lib/stackFile/read";
-import { readSecretOutput } from "../secrets/read";
+import { readSecretOutput } from "../lib/secrets/read";
 import { withPrivateFolder } from "../../components/remote/privateFolder";
 import { fingerprint, parseHostKey } from "../lib/ssh/hostKeys";
 import type { StackTarget } from "../lib/pulumi/stackTarget";

@@ -11,15 +11,17 @@ import { readHostConfig } from "../lib/stackFile/read";
 import { renderTable } from "../lib/table";
 import type { StackTargetWithIdentity } from "../lib/pulumi/stackTarget";
 import { requirementsOf } from "../../components/k3s/hostRequirements";
+import { withHostNeeds } from "../../config/hostNeeds";
 
 /** Returns the checks of a host, in the order of the table's columns. */
 function checksOf(config: Config, host: HostConfig): string {
   const { name, role } = host;
   const requirements = requirementsOf(config, host);
-  const upkeep = upkeepArgs(config, name);
+  const hostsConfig = withHostNeeds(config);
+  const upkeep = upkeepArgs(hostsConfig, name);
   return [
     ["preflight.sh", ...preflightArgs(host, requirements)],
-    ["prepare.sh", ...prepareArgs("check", name, packagesOf(config, host), upkeep)],
+    ["prepare.sh", ...prepareArgs("check", name, packagesOf(hostsConfig, host), upkeep)],
     ["k3s.sh", "check", "--role", role, "--version", config.k3s.version],
   ]
     .map((words) => runCheck(words.map(shellQuote).join(" ")))

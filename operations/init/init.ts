@@ -20,7 +20,7 @@ import { outputOf, run } from "../../components/shared/run";
 import { projectName, readStackConfig, stackFilePath } from "../lib/stackFile/read";
 import { editStackFile, inShortLines, stackValue } from "../lib/stackFile/edit";
 import { answerTo } from "../lib/terminal";
-import { readConfigSecret } from "../secrets/read";
+import { readConfigSecret } from "../lib/secrets/read";
 import { messageOf } from "../lib/messageOf";
 import { askForBackups, backupEdits, backupKey, backupNote, backupPlace } from "./backups";
 import { installPulumi } from "./installPulumi";

@@ -1,6 +1,6 @@
 import { stringify } from "yaml";
-import { mergeValues } from "../../components/helm/mergeValues";
-import { mediaAppNames } from "../../components/media/mediaApps";
+import { mergeValues } from "../../config/values/mergeValues";
+import { mediaAppNames } from "../../catalogue/media/mediaApps";
 import type { Config } from "../../config/schema";
 import { demandOf } from "../../components/capacity/demand";
 import { compareMemory, hostMemory } from "../../components/capacity/fit";

@@ -1,7 +1,7 @@
 import { parse, stringify } from "yaml";
 import { z } from "zod";
 import { k3sDefaults } from "../../catalogue/k3s";
-import { retainingClass } from "../../components/k3s/storageClass";
+import { retainingClass } from "../../catalogue/storageClasses";
 import { formatAddress, parseRange } from "../../config/values/addresses";
 import { address, addressRange, dnsName } from "../../config/values/fields";
 import { quotedForGo } from "../../config/read/goYaml";

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { readPulumiConfig } from "../../config/read/pulumiConfig";
 import { stackFileIn } from "../../config/read/stackFile";
 import { BeyondLimit } from "../../config/read/yamlLimits";
-import { git } from "../gitops/git";
+import { git } from "../lib/git";
 import { outputOf } from "../../components/shared/run";
 import { messageOf } from "../lib/messageOf";
 import { packageManagerOf } from "../lib/packageManager";

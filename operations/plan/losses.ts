@@ -1,6 +1,6 @@
 import { charts } from "../../catalogue/charts";
 import { lostDiskOptions } from "../../components/k3s/volumeOptions";
-import { nodeLocalClasses } from "../../components/k3s/storageClass";
+import { nodeLocalClasses } from "../../catalogue/storageClasses";
 import { isSet, textsAt } from "../../components/namespace/rights";
 import { nfsStorageClass } from "../../components/platform/csi-driver-nfs/values";
 import { shortList } from "../lib/shortList";

@@ -1,6 +1,6 @@
 import { readValue } from "../../config/read/parse";
 import { isFields } from "../lib/program/values";
-import { loadSettings } from "../../config/load";
+import { loadSettings } from "../../stacks/loadSettings";
 import { ownProgram } from "../../config/stored/ownCode";
 import type { Config } from "../../config/schema";
 import { encryptedPlaceholder } from "../../config/secrets/values";

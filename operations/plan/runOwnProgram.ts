@@ -3,13 +3,13 @@ import { once } from "node:events";
 import { dirname } from "node:path";
 import { pathToFileURL } from "node:url";
 import { RunError, runtime } from "@pulumi/pulumi";
-import { rpcKeepAlive } from "@pulumi/pulumi/runtime/settings";
 import { printPlainWarnings } from "../lib/plainWarnings";
 import { type Made, type Registration, runInProcess } from "../lib/program/inProcess";
 import { fieldsOf } from "../lib/program/values";
 import { answerWithoutProviders } from "../lib/program/withoutProviders";
-import { prepareTest } from "../testing/prepareTest";
+import { prepareTest } from "./prepareTest";
 import { type Message, shippedProgram, type Start } from "./ownProgram";
+import { rpcKeepAlive } from "../../components/engine/sdk";
 
 const send = (message: Message) => process.send?.(message);
 const receive = async <T>() => ((await once(process, "message")) as [T])[0];

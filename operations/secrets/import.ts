@@ -13,7 +13,7 @@ import { type FoundValue, valuesIn } from "./documents";
 import { runningAppKeys } from "./mediaKeys";
 import { writeConfigSecret } from "./write";
 import type { StackTarget } from "../lib/pulumi/stackTarget";
-import { shownConfig } from "./read";
+import { shownConfig } from "../lib/secrets/read";
 
 export interface ImportOptions extends StackTarget {
   /**

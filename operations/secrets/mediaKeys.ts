@@ -1,4 +1,4 @@
-import { mediaSecrets } from "../../components/media/mediaApps";
+import { mediaSecrets } from "../../catalogue/media/mediaApps";
 import { type Kubectl, listObjects } from "../lib/kubectl/kubectl";
 import type { FoundValue } from "./documents";
 

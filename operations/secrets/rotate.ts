@@ -18,7 +18,7 @@ import { readChanges } from "../log/changes";
 import { messageOf } from "../lib/messageOf";
 import { requireGrafanaPassword } from "./grafanaPassword";
 import { agesOf, isEncryptedIn, secretsInFile } from "./list";
-import { interruptedRotation, recordSecrets } from "./record";
+import { interruptedRotation, recordSecrets } from "../lib/secrets/record";
 import type { StackTarget } from "../lib/pulumi/stackTarget";
 import { fullStackName } from "../lib/pulumi/stackName";
 

@@ -10,8 +10,13 @@ import { fullStackName } from "../lib/pulumi/stackName";
 import type { StackTarget } from "../lib/pulumi/stackTarget";
 import { readStackConfig } from "../lib/stackFile/read";
 import { isEncryptedIn, secretsInFile } from "./list";
-import { NoOutput, readConfigSecret, readSecretOutput, type SecretReading } from "./read";
-import { mediaSecrets } from "../../components/media/mediaApps";
+import {
+  NoOutput,
+  readConfigSecret,
+  readSecretOutput,
+  type SecretReading,
+} from "../lib/secrets/read";
+import { mediaSecrets } from "../../catalogue/media/mediaApps";
 import { storedKeys } from "../lib/pulumi/recoveryKey";
 
 function requirePrivateIssuer({ stack, directory }: StackTarget): void {

@@ -13,7 +13,7 @@ import {
   stackText,
   stackTextValue,
 } from "../lib/stackFile/edit";
-import { recordSecrets, type SecretsUse } from "./record";
+import { recordSecrets, type SecretsUse } from "../lib/secrets/record";
 
 async function setSecret(name: string, value: string, use: SecretsUse, ...more: string[]) {
   const args = ["config", "set", "--secret", name, "--stack", use.stack, ...more];

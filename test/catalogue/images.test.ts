@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { imageReference, images, type Image } from "../../catalogue/images";
-import { seerr } from "../../components/media/apps/overseerr";
-import { mediaAppNames, mediaApps } from "../../components/media/mediaApps";
+import { seerr } from "../../catalogue/media/apps/overseerr";
+import { mediaAppNames, mediaApps } from "../../catalogue/media/mediaApps";
 
 describe("images", () => {
   const rows: [string, Image][] = [
@@ -32,7 +32,7 @@ describe("images", () => {
   it("tells Renovate the name of every image", () => {
     const source = [
       "catalogue/images",
-      ...mediaAppNames.map((name) => `components/media/apps/${name}`),
+      ...mediaAppNames.map((name) => `catalogue/media/apps/${name}`),
     ]
       .map((file) => readFileSync(join(__dirname, "..", "..", `${file}.ts`), "utf8"))
       .join("")

@@ -16,8 +16,7 @@ const renovate = JSON.parse(readFileSync(join(root, "renovate.json"), "utf8")) a
 const manager = renovate.customManagers[0] ?? assert.fail("renovate.json has no manager of ours");
 
 const files = [
-  ...["catalogue", "components/media/apps"]
-    .flatMap((folder) => readdirSync(join(root, folder), { recursive: true, withFileTypes: true }))
+  ...readdirSync(join(root, "catalogue"), { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile() && entry.name.endsWith(".ts"))
     .map((entry) => join(entry.parentPath, entry.name).slice(root.length + 1)),
   "lab/full/programs.ts",

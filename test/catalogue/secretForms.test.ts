@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { secretForm, type SecretFormId, secretForms } from "../../catalogue/secretForms";
-import { clearSecretProblems } from "../../config/rules/all";
+import { clearSecretProblems } from "../../config/rules/hostRules";
 
 /** Put together here: written out, this file would not pass the scan. */
 const some = (length: number) => "0a1b2c3d".repeat(Math.ceil(length / 8)).slice(0, length);

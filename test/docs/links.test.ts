@@ -16,6 +16,7 @@ function filesIn(folder: string, kinds: readonly string[]): string[] {
 const pages = [
   ...readdirSync(projectDirectory).filter((name) => name.endsWith(".md")),
   ...filesIn("docs", [".md"]),
+  ...filesIn("contributing", [".md"]),
 ];
 
 /** Code whose errors, alerts and help send people to pages and commands. */

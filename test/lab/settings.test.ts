@@ -2,7 +2,8 @@ import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { hasAppBackups, hasSnapshotCopies } from "../../config/derived";
+import { hasAppBackups } from "../../config/derived";
+import { hasSnapshotCopies } from "../../config/keepers";
 import { parseConfig } from "../../config/read/parse";
 import { labConfig, labHostSpecs, type LabOverrides } from "../../lab/settings";
 

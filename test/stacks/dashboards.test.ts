@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { loadSettings } from "../../config/load";
+import { loadSettings } from "../../stacks/loadSettings";
 import { valueAt } from "../../config/problems/problems";
 import { lackWarning, recoveryContents } from "../../config/stored/recoveryFile";
 import { recoveredFiles } from "../../operations/init/recoveredCode";

@@ -1,11 +1,12 @@
 import assert from "node:assert/strict";
 import { renderFirewall } from "../../components/host/ports";
-import { keepers } from "../../config/derived";
+import { keepers } from "../../config/keepers";
 import { parseConfig } from "../../config/read/parse";
 import { sudoPasswordOf } from "../../config/secrets/values";
 import type { Registration } from "../../operations/lib/program/inProcess";
 import { canary } from "../support/canaries";
 import { find, hostRow, ownCluster, plausibleOutputs, runProgram } from "../support/program";
+import { withHostNeeds } from "../../config/hostNeeds";
 
 const cabin = hostRow(9, "agent", {
   address: "10.70.0.9",
@@ -166,7 +167,7 @@ describe("hosts as they are", () => {
     });
     assert.ok(config?.hosts[0]);
     assert.deepEqual(
-      renderFirewall(config, config.hosts[0])
+      renderFirewall(withHostNeeds(config), config.hosts[0])
         .split("\n")
         .filter((line) => !line.startsWith("10.69.1.13")),
       [

@@ -6,7 +6,7 @@ import {
   mediaAppNames,
   mediaApps,
   mediaSecrets,
-} from "../../components/media/mediaApps";
+} from "../../catalogue/media/mediaApps";
 import type { GivenMediaSecrets } from "../../components/media/MediaSecrets";
 import { configSchema } from "../../config/schema";
 import type { MediaStack } from "../../components/media/MediaStack";

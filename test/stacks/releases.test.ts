@@ -4,8 +4,7 @@ import { join } from "node:path";
 import fc from "fast-check";
 import { parse } from "yaml";
 import { checkRelease } from "../../components/helm/checkRelease";
-import { withValue } from "../../components/helm/mergeValues";
-import { localFileProblems } from "../../config/rules/localFiles";
+import { withValue } from "../../config/values/mergeValues";
 import { parseConfig } from "../../config/read/parse";
 import { problemLine, valueAt } from "../../config/problems/problems";
 import { ownReleases, stepsOf } from "../../config/sections/releases";
@@ -17,6 +16,7 @@ import { rules } from "../../policy/rules";
 import { withAt } from "../support/mutate";
 import { isLetThrough, type NetworkPolicy } from "../support/networkPolicies";
 import { plausibleOutputs, runProgram, type Sections } from "../support/program";
+import { chartFileProblems } from "../../components/platform/chartFiles";
 
 const fixture = join(__dirname, "..", "config", "valid", "releases.yaml");
 const sections = parse(readFileSync(fixture, "utf8")) as Sections;
@@ -137,7 +137,7 @@ describe("bramble:releases", () => {
   });
 
   it("says how to fetch a chart that the mirror lacks", () => {
-    const problems = localFileProblems(configOf({ ...sections, charts: { mirror: __dirname } }));
+    const problems = chartFileProblems(configOf({ ...sections, charts: { mirror: __dirname } }));
     assert.match(
       JSON.stringify(problems),
       /helm pull oci:..ghcr.io.acme.charts.wiki --version 2.0.1/,

@@ -13,6 +13,7 @@ import {
   remoteOnes,
   runProgram,
 } from "../support/program";
+import { withHostNeeds } from "../../config/hostNeeds";
 
 const cluster = { name: "home", timeZone: "Europe/Oslo" };
 const earlier = {
@@ -91,7 +92,10 @@ describe("cluster.timeZone", () => {
     const { draft, problems } = parseConfig({ ...ownCluster, cluster, k3s });
     assert.ok(draft, JSON.stringify(problems));
     assert.equal(draft.k3s.snapshots.schedule, "TZ=Asia/Tokyo 0 1 * * *");
-    assert.equal(upkeepArgs(draft, "pi-1")[1], "Europe/Oslo Asia/Tokyo Europe/Brussels");
+    assert.equal(
+      upkeepArgs(withHostNeeds(draft), "pi-1")[1],
+      "Europe/Oslo Asia/Tokyo Europe/Brussels",
+    );
     assert.equal(calendarIn(offHost.schedule, undefined), "03:00 Europe/Brussels");
     assert.equal(calendarIn("03:00 CEST", "Europe/Oslo"), "03:00 CEST");
   });

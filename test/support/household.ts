@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { mergeValues } from "../../components/helm/mergeValues";
+import { mergeValues } from "../../config/values/mergeValues";
 import { parseConfig } from "../../config/read/parse";
 import { ownCluster, type Sections } from "./program";
 

@@ -1,4 +1,4 @@
-import { loadSettings } from "../../config/load";
+import { loadSettings } from "../../stacks/loadSettings";
 import type { SecretName } from "../../config/secrets/given";
 import {
   type InProcessResult,

@@ -193,8 +193,8 @@ export const slots: readonly Slot[] = [
   of("slow")(
     "stories",
     5,
-    `components/backup/changes/model components/backup/changes/projects components/backup/changes/slowApi
-    components/backup/changes/updates components/backup/changes/writes components/cluster/connect
+    `components/updates/model components/updates/projects components/updates/slowApi
+    components/updates/updates components/updates/writes components/cluster/connect
     components/engine/outside components/k3s/snapshots components/k3s/updates
     operations/gitops/handover operations/init/init operations/secrets/rotate tools/charts/main`,
   ),

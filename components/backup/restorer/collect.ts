@@ -1,7 +1,8 @@
 // Follows the Job that restores a volume or a database, and records how it has ended.
 import { endOf, type Outcome, podOf } from "./jobs.ts";
 import { setField } from "./ledger.ts";
-import { type Database, isDatabaseTag, type Job, statusesOf } from "./objects.ts";
+import { isDatabaseTag } from "./objects.ts";
+import { type Database, type Job, statusesOf } from "../../cluster/kinds.ts";
 import { deleteJob, isDeleted, isOwn, resultOf } from "./ownJobs.ts";
 import { annotate, pause, type Round } from "./round.ts";
 

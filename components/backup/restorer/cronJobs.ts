@@ -1,7 +1,7 @@
 // Writes to the CronJob of a backup what only the restorer knows.
 import { appAnnotation, versionAnnotation } from "./jobs.ts";
 import { entryOf } from "./ledger.ts";
-import { type CronJob, pathOf, type Pod } from "./objects.ts";
+import { type CronJob, pathOf, type Pod } from "../../cluster/kinds.ts";
 import type { Round } from "./round.ts";
 
 export const hasRun = ({ status }: CronJob): boolean => status?.lastSuccessfulTime !== undefined;

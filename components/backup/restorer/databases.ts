@@ -1,14 +1,7 @@
 // Finds the databases that are missing or may be outdated.
 import { entryOf, setField } from "./ledger.ts";
-import {
-  type Database,
-  databaseTag,
-  gateVariable,
-  isDatabaseTag,
-  missingDatabase,
-  variableOf,
-  withheld,
-} from "./objects.ts";
+import { databaseTag, gateVariable, isDatabaseTag, missingDatabase, withheld } from "./objects.ts";
+import { type Database, variableOf } from "../../cluster/kinds.ts";
 import { annotate, isPaused, pause, type Round } from "./round.ts";
 import type { Verdict } from "./verdict.ts";
 

@@ -1,6 +1,7 @@
 // Finds the apps that stay stopped after an update or a restore, and shows them to monitoring.
-import type { Api } from "./api.ts";
-import { type Kinds, type Ledger, pathOf } from "./objects.ts";
+import type { Api } from "../../cluster/client.ts";
+import type { Ledger } from "./objects.ts";
+import { type Kinds, pathOf } from "../../cluster/kinds.ts";
 import { appsIn, stoppedIn } from "./stopped.ts";
 
 /** The records that wait for the user or for a restore that fails, each with its stopped apps. */

@@ -6,7 +6,7 @@ import {
   type PodSpec,
   statusesOf,
   variableOf,
-} from "./objects.ts";
+} from "../../cluster/kinds.ts";
 
 /** See container/restic.sh. `create` makes an empty database unless there is one. */
 export type Action =

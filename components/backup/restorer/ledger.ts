@@ -1,7 +1,8 @@
 // Typed access to the ledger. `Ledger` in objects.ts says what each key means.
-import type { Api } from "./api.ts";
+import type { Api } from "../../cluster/client.ts";
 import type { Outcome, Restored } from "./jobs.ts";
-import { type Ledger, ledgerName, pathOf } from "./objects.ts";
+import { type Ledger, ledgerName } from "./objects.ts";
+import { pathOf } from "../../cluster/kinds.ts";
 
 /** What the ledger knows of one volume or database. Each field is stored as `<field>.<tag>`. */
 export interface Entry {

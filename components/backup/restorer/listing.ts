@@ -1,6 +1,6 @@
 // Asks the places of the destination which backups they have.
 import { actionLabel, endOf, type Outcome, podOf } from "./jobs.ts";
-import { type CronJob, type Job, pathOf } from "./objects.ts";
+import { type CronJob, type Job, pathOf } from "../../cluster/kinds.ts";
 import { deleteJob, isDeleted, jobNamed, resultOf, startJob } from "./ownJobs.ts";
 import { isPaused, type Listing, pause, type Round } from "./round.ts";
 

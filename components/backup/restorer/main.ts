@@ -1,9 +1,10 @@
 // The restorer's pod. Usage: main.ts ITS_NAMESPACE NAMESPACE...
 import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Access, type Api, apiAt, sendTo, watched } from "./api.ts";
+import { type Access, type Api, apiAt, sendTo, watched } from "../../cluster/client.ts";
 import { publishHeld } from "./held.ts";
-import { type Kinds, ledgerName, pathOf } from "./objects.ts";
+import { ledgerName } from "./objects.ts";
+import { type Kinds, pathOf } from "../../cluster/kinds.ts";
 import { reconciler } from "./reconcile.ts";
 import { awakeClock, starter } from "./stopped.ts";
 

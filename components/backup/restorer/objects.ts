@@ -1,59 +1,5 @@
-// What the restorer reads of Kubernetes objects. Node strips `import type`, so the pod needs neither.
-import type { batch, core } from "@pulumi/kubernetes/types/output";
-import type { Metadata, Sparse } from "../../cluster/objects";
-
-export interface Stored {
-  readonly metadata: Metadata & { readonly namespace: string };
-}
-
-export interface Container {
-  readonly name: string;
-  readonly env?: readonly { readonly name: string; readonly value?: string }[];
-  readonly volumeMounts?: readonly { readonly name: string }[];
-}
-
-export interface PodSpec {
-  readonly nodeName?: string;
-  readonly volumes?: readonly { readonly name: string }[];
-  readonly initContainers?: readonly Container[];
-  readonly containers: readonly Container[];
-}
-
-type ContainerStatus = Sparse<core.v1.ContainerStatus> & {
-  readonly state: Sparse<core.v1.ContainerState>;
-};
-
-export interface Pod extends Stored {
-  readonly spec: PodSpec;
-  readonly status: Sparse<Pick<core.v1.PodStatus, "phase" | "conditions">> & {
-    readonly initContainerStatuses?: readonly ContainerStatus[];
-    readonly containerStatuses?: readonly ContainerStatus[];
-  };
-}
-
-export interface Job extends Stored {
-  readonly spec?: { readonly suspend?: boolean };
-  readonly status?: Sparse<batch.v1.JobStatus>;
-}
-
-export interface CronJob extends Stored {
-  readonly spec: {
-    readonly jobTemplate: {
-      readonly spec: {
-        readonly template: {
-          readonly metadata?: Pick<Metadata, "annotations">;
-          readonly spec: PodSpec;
-        };
-      };
-    };
-  };
-  readonly status?: { readonly lastSuccessfulTime?: string };
-}
-
-/** CloudNativePG's `Database` or `DatabaseRole`. */
-export interface Database extends Stored {
-  readonly status?: { readonly applied?: boolean; readonly message?: string };
-}
+// What the restorer and Bramble's pods tell each other through the cluster's objects.
+import { type Pod, statusesOf, variableOf } from "../../cluster/kinds.ts";
 
 /**
  * What the cluster remembers of its data, in a ConfigMap:
@@ -66,42 +12,12 @@ export interface Database extends Stored {
  * - `compared.<tag>`: whether a database is known not to be older than its newest backup.
  * - `forgotten`: changes whenever `apps delete --backups` has deleted backups.
  * - `stopped`, `stopped.<id>`: see stopped.ts.
- * - `history.<app>`: what a finished restore has left of the app's history; see changes/checkpoints.ts.
+ * - `history.<app>`: what a finished restore has left of the app's history; see updates/checkpoints.ts.
  * - `waits.<tag>`: why its data is not back yet. `restored.<tag>`: a `Restored`.
  */
 export type Ledger = Readonly<Record<string, string | undefined>>;
 
 export const ledgerName = "ledger";
-
-export interface Kinds {
-  pods: Pod;
-  configmaps: Stored & { readonly data?: Ledger };
-  jobs: Job;
-  cronjobs: CronJob;
-  databases: Database;
-  databaseroles: Database;
-}
-
-const groups = {
-  pods: "/api/v1",
-  configmaps: "/api/v1",
-  jobs: "/apis/batch/v1",
-  cronjobs: "/apis/batch/v1",
-  databases: "/apis/postgresql.cnpg.io/v1",
-  databaseroles: "/apis/postgresql.cnpg.io/v1",
-};
-
-export function pathOf(kind: keyof Kinds, namespace: string, name?: string): string {
-  return `${groups[kind]}/namespaces/${namespace}/${kind}${name === undefined ? "" : `/${name}`}`;
-}
-
-export const variableOf = ({ env = [] }: Container, name: string): string | undefined =>
-  env.find((one) => one.name === name)?.value;
-
-export const statusesOf = ({ status }: Pod): ContainerStatus[] => [
-  ...(status.initContainerStatuses ?? []),
-  ...(status.containerStatuses ?? []),
-];
 
 /** The variable by which an init container names the data that it waits for. */
 export const gateVariable = "WAITS_FOR";

@@ -11,7 +11,7 @@ import {
   templateOf,
 } from "./jobs.ts";
 import { entryOf } from "./ledger.ts";
-import { type CronJob, type Job, pathOf } from "./objects.ts";
+import { type CronJob, type Job, pathOf } from "../../cluster/kinds.ts";
 import type { Round } from "./round.ts";
 
 /** More Jobs at once would share the same disks and cable, and could exceed a namespace's quota. */

@@ -1,4 +1,4 @@
-import type { Api } from "./api.ts";
+import type { Api } from "../../cluster/client.ts";
 import { setAppVersion } from "./cronJobs.ts";
 import { retryNewRoles } from "./databases.ts";
 import { destinationAnnotation, endOf, tagOf, templateOf, verifyJobName } from "./jobs.ts";

@@ -1,6 +1,7 @@
 // The states of a restore. A command moves through them, and the restorer if that command has ended.
 import { type Action, jobFrom, type Outcome } from "./jobs.ts";
-import { type CronJob, isDatabaseTag } from "./objects.ts";
+import { isDatabaseTag } from "./objects.ts";
+import type { CronJob } from "../../cluster/kinds.ts";
 
 /** A volume or a database, its backup job, and the backup that it gets. */
 export interface Target {

@@ -1,16 +1,16 @@
 // What the steps of reconcile.ts share: the state of one round, and what lasts between rounds.
-import type { Api } from "./api.ts";
+import type { Api } from "../../cluster/client.ts";
 import type { Head } from "./jobs.ts";
 import type { Draft } from "./ledger.ts";
+import type { Ledger } from "./objects.ts";
 import {
   type CronJob,
   type Database,
   type Job,
-  type Ledger,
   pathOf,
   type Pod,
   type Stored,
-} from "./objects.ts";
+} from "../../cluster/kinds.ts";
 
 /** The objects of the namespaces that have backups. */
 export interface Seen {

@@ -1,15 +1,14 @@
-import type { Api } from "./api.ts";
+import type { Api } from "../../cluster/client.ts";
 import { actionLabel, endOf, failed, outcomeOf, podOf, restoreJobName, wasCutOff } from "./jobs.ts";
+import { type Ledger, ledgerName } from "./objects.ts";
 import {
   type CronJob,
   type Job,
   type Kinds,
-  type Ledger,
-  ledgerName,
   pathOf,
   type Pod,
   variableOf,
-} from "./objects.ts";
+} from "../../cluster/kinds.ts";
 import { advance, jobOf, notesOf, type Restoring, type Step } from "./restoring.ts";
 
 /** The fields that let a scale, a CronJob or an Application of Argo CD run. */

@@ -1,8 +1,8 @@
 // Ends the backup jobs whose pods do not start, as when a NAS cannot be mounted. Such a Job raises no
 // alert and keeps its CronJob from starting another. One that runs ends itself; see watchdog.sh.
-import type { Api } from "./api.ts";
+import type { Api } from "../../cluster/client.ts";
 import { endOf, podOf } from "./jobs.ts";
-import { type Job, pathOf, statusesOf } from "./objects.ts";
+import { type Job, pathOf, statusesOf } from "../../cluster/kinds.ts";
 import type { Seen } from "./round.ts";
 
 /** In milliseconds. It is long enough to pull an image on a slow line. */

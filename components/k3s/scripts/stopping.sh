@@ -24,8 +24,8 @@ kill_containers() {
 }
 
 # Database servers, queues, and the name server through which their clients find them. They are known by
-# their programs, because the API is off when containers are ended.
-readonly server_programs='postgres|postmaster|mariadbd|mysqld|mongod|(redis|valkey|keydb)-server|dragonfly|coredns'
+# their programs, because the API is off when containers are ended. remote/scripts.ts fills them in.
+readonly server_programs='@server_processes@|coredns'
 
 # The first process of each container. Usage: container_pids all|clients|servers
 container_pids() {

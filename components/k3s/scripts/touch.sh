@@ -169,8 +169,8 @@ none_reboots() { [[ -z $(rebooting_others "$1") ]]; }
 
 await_reboots() { await "$reboot_seconds" "another node reboots for its updates" "rebooting_others $1" none_reboots "$1"; }
 
-# The names of the images of database servers and queues; see backup/dataServers.ts.
-readonly server_images='postg(res|resql|is)|(pgvect|timescaledb|vchord-)[^/]*|pgautoupgrade|paradedb|(mysql|percona|redis-stack)(-server)?|([^/:]*-)?mariadb(-aria)?|mongo(db(-community-server)?)?|redis|valkey|keydb|dragonfly'
+# The names of the images of database servers and queues. remote/scripts.ts fills them in.
+readonly server_images='@server_images@'
 
 # Evicts database servers and queues last, so that their clients can save what they have buffered.
 # Usage: drain_in_order NODE SECONDS [FLAG...]

@@ -1,7 +1,8 @@
 import { posix } from "node:path";
 import { type Client, createClient, fieldsOf, listOf, Refusal, textOf } from "./http.ts";
 import { isWithin, keyOf, type Session, targetOf } from "./session.ts";
-import { type DownloadFolders, qbittorrentUser, type WiringSpec } from "./spec.ts";
+import { qbittorrentUser, type WiringSpec } from "./spec.ts";
+import type { DownloadFolders } from "../../../catalogue/media/links";
 
 /** The categories that others send under. */
 function categoriesOf({ links }: WiringSpec, client: string): string[] {

@@ -1,7 +1,7 @@
 import { isIP } from "node:net";
 import { type Client, createClient, fieldsOf, listOf, NotReady, Refusal, textOf } from "./http.ts";
 import { hostOf, isTarget, isWithin, type Session, targetOf, trimmed } from "./session.ts";
-import type { Library } from "./spec.ts";
+import type { Library } from "../../../catalogue/media/links";
 
 /** Plex's own settings file, in its settings volume. */
 export const plexPreferencesFile = "Library/Application Support/Plex Media Server/Preferences.xml";

@@ -1,7 +1,8 @@
 import { type Client, createClient, fieldsOf, listOf, Refusal, textOf } from "./http.ts";
 import { tokenToShare } from "./plex.ts";
 import { hostOf, isTarget, keyOf, type Session, targetOf } from "./session.ts";
-import type { AppTarget, Link } from "./spec.ts";
+import type { AppTarget } from "./spec.ts";
+import type { Link } from "../../../catalogue/media/links";
 
 const app = "overseerr";
 const settings = "/api/v1/settings";

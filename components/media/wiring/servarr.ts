@@ -3,7 +3,8 @@ import { type Client, createClient, fieldsOf, listOf, NotReady, Refusal, textOf 
 import { linkPlex } from "./plexLink.ts";
 import { convergeProvider } from "./provider.ts";
 import { hostOf, isTarget, keyOf, type Session, targetOf, trimmed } from "./session.ts";
-import { type Library, type Link, qbittorrentUser, rootFoldersOf } from "./spec.ts";
+import { qbittorrentUser, rootFoldersOf } from "./spec.ts";
+import type { Library, Link } from "../../../catalogue/media/links";
 
 /** Prowlarr, Radarr, Sonarr and Lidarr share one code base and differ in this. */
 const kinds = {

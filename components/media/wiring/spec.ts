@@ -1,3 +1,6 @@
+import type { DownloadFolders, Library, Link } from "../../../catalogue/media/links";
+import type { qbittorrentUser as shippedUser } from "../../../catalogue/media/apps/qbittorrent";
+
 /** How an app is reached. */
 export interface AppTarget {
   /** Address inside the cluster, such as `http://radarr:7878`. */
@@ -6,47 +9,9 @@ export interface AppTarget {
   readonly aliases: readonly string[];
 }
 
-/** A library: who manages it and where it lies. */
-export interface Library {
-  readonly manager: string;
-  /** Its name in Plex and, where one is needed, of the root folder. */
-  readonly title: string;
-  /** Its folder, the same path in every app. */
-  readonly folder: string;
-  /** More folders, which the owner had before. The wiring neither mounts nor makes them. */
-  readonly existing?: readonly { readonly folder: string; readonly readOnly?: true }[];
-  /** Category of its downloads in every download client. */
-  readonly category: string;
-  /** How Plex calls this kind of library. */
-  readonly section: { readonly type: string; readonly agent: string; readonly scanner: string };
-}
-
 /** The folders into which a library's manager may file downloads, the default one first. */
 export function rootFoldersOf({ folder, existing = [] }: Library): string[] {
   return [folder, ...existing.filter(({ readOnly }) => readOnly !== true).map((one) => one.folder)];
-}
-
-/** Where a download client puts what it loads. */
-export interface DownloadFolders {
-  readonly client: string;
-  readonly complete: string;
-  /** Unset where the client keeps unfinished downloads with the finished ones. */
-  readonly incomplete?: string;
-}
-
-/** One app knows another one's address and key. */
-export interface Link {
-  /** The app that is configured. */
-  readonly from: string;
-  /** The app it connects to. */
-  readonly to: string;
-  readonly as: "application" | "downloadClient" | "notification" | "server" | "mediaServer";
-  /** `application`: how Prowlarr keeps the app's indexers. */
-  readonly syncLevel?: string;
-  /** `downloadClient`: category of what this app sends. */
-  readonly category?: string;
-  /** `server`: the quality profile to choose where the app has it; else its first. */
-  readonly profile?: string;
 }
 
 /** Everything that is declared. Holds no secret. */
@@ -68,8 +33,8 @@ export interface WiringSpec {
 /** Keys and passwords by name: `radarr` is Radarr's key, `web` the password of the web pages. */
 export type Keys = Readonly<Record<string, string | undefined>>;
 
-/** User of qBittorrent's web page. */
-export const qbittorrentUser = "admin";
+/** User of qBittorrent's web page. The wiring cannot load the catalogue, so `satisfies` keeps the two equal. */
+export const qbittorrentUser = "admin" satisfies typeof shippedUser;
 
 /** Name of a key in the environment of the Job. */
 export function keyVariable(name: string): string {

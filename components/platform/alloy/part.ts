@@ -2,7 +2,7 @@ import { charts } from "../../../catalogue/charts";
 import { flow, of, pods } from "../../../catalogue/network";
 import { quota } from "../../../catalogue/quotas";
 import { awayFromSites } from "../../app/sitePlacement";
-import { mergeValues } from "../../helm/mergeValues";
+import { mergeValues } from "../../../config/values/mergeValues";
 import type { Part } from "../part";
 import { loki } from "../loki/part";
 import { lokiUrl } from "../loki/values";

@@ -6,7 +6,7 @@ import { keepersOf } from "../../shared/keepers";
 import { componentOptions, inheritOptions } from "../../shared/options";
 import { type ArgoCdSettings, argoCdValues, notificationsSecret } from "./values";
 import { lastingLogin, type LoginKeyring } from "../../shared/password";
-import { mergeValues } from "../../helm/mergeValues";
+import { mergeValues } from "../../../config/values/mergeValues";
 import { argoCdCallValues, type WebCalls } from "../webCalls";
 
 /**

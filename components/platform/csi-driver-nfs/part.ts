@@ -1,7 +1,7 @@
 import { charts } from "../../../catalogue/charts";
 import { quota } from "../../../catalogue/quotas";
 import { awayFromSites } from "../../app/sitePlacement";
-import { mergeValues } from "../../helm/mergeValues";
+import { mergeValues } from "../../../config/values/mergeValues";
 import type { Part } from "../part";
 import { csiDriverNfsValues } from "./values";
 

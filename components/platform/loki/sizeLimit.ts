@@ -4,6 +4,7 @@ import { imageReference, images } from "../../../catalogue/images";
 import { mebibytesOf } from "../../../config/values/quantity";
 import { leastPrivilege } from "../../shared/podSecurity";
 import { resources } from "../../shared/resources";
+import { withoutComments } from "../../shared/programText";
 
 export const sizeLimitName = "size-limit";
 
@@ -15,7 +16,8 @@ const dataPath = "/var/loki";
  * goes on while Loki crashes.
  */
 export function sizeLimitContainer(size: string) {
-  const script = readFileSync(join(__dirname, "container", `${sizeLimitName}.sh`), "utf8");
+  const file = join(__dirname, "container", `${sizeLimitName}.sh`);
+  const script = withoutComments(file, readFileSync(file, "utf8"));
   const kibibytes = Math.ceil(mebibytesOf(size) * 1024);
   return {
     name: sizeLimitName,

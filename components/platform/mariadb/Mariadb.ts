@@ -5,7 +5,7 @@ import { pods } from "../../../catalogue/network";
 import { App } from "../../app/App";
 import { secretChecksum } from "../../app/secretData";
 import type { Backups } from "../../backup/AppBackups";
-import type { Keyring } from "../../backup/Keyring";
+import type { Keyring } from "../../keyring/Keyring";
 import { createGuardedNamespace } from "../../namespace/createGuard";
 import type { GuardSettings } from "../../namespace/renderGuard";
 import { componentOptions, inheritOptions } from "../../shared/options";

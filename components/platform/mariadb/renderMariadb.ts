@@ -10,6 +10,7 @@ import { databaseTag, gateVariable } from "../../backup/restorer/objects.ts";
 import { leastPrivilege } from "../../shared/podSecurity";
 import { resources } from "../../shared/resources";
 import { mariadbAddress, mariadbName } from "../../../catalogue/services";
+import { codeChecksum } from "../../shared/programText";
 
 export type MariadbSettings = Config["services"]["mariadb"];
 
@@ -23,13 +24,25 @@ export const mariadbImage = ({ version }: MariadbSettings): Image => ({
 /** Name of a database's account pod, and of the Secret with its user's password. */
 export const accountName = (database: string): string => databaseTag(database, "mariadb");
 
-const scripts = (...names: string[]) =>
-  Object.fromEntries(
+/**
+ * Running pods carry checksums that counted the comments of their scripts. The same code keeps its
+ * checksum, so that the database does not restart. Delete a row once its script's code has changed.
+ */
+const runningChecksums: Readonly<Record<string, string>> = {
+  "6bbf9953fccf69ce": "e72d417d2389eac7",
+  "898d63717ff2b8d8": "1a635dc8529e7701",
+};
+
+function scripts(...names: string[]) {
+  const files = Object.fromEntries(
     names.map((name) => [
       `/scripts/${name}`,
       readFileSync(join(__dirname, "../../backup/container", name), "utf8"),
     ]),
   );
+  const code = codeChecksum(files);
+  return { files, configChecksum: runningChecksums[code] ?? code };
+}
 
 const password = (secret: string) => ({ secret, key: "password" });
 
@@ -56,7 +69,7 @@ export function serverSpec(settings: MariadbSettings): GivenSpec {
     component: "server",
     description: "The databases of the apps that use mariadb",
     command: ["bash", "/scripts/mariadb-server.sh", "--event-scheduler=ON"],
-    files: scripts("mariadb-server.sh"),
+    ...scripts("mariadb-server.sh"),
     environment: { DATA: "/var/lib/mysql/data", MYSQL_PWD: password(mariadbName) },
     ports: [{ name: "mysql", number: Number(mariadbAddress.MYSQL_PORT) }],
     // Not a TCP check: MariaDB logs each connection that ends without a login.
@@ -84,7 +97,7 @@ export function accountSpec(
     // The limit is high because a migration loads its dump in this pod.
     ...resources("5m", "16Mi", "256Mi"),
     command: ["bash", "/scripts/mariadb.sh"],
-    files: scripts("common.sh", "sql-dumps.sh", "mariadb.sh"),
+    ...scripts("common.sh", "sql-dumps.sh", "mariadb.sh"),
     volumes: [tmp],
   };
   const step = (ACTION: string, more = {}) => {

@@ -3,7 +3,7 @@ import { charts } from "../../../catalogue/charts";
 import { type Problem, valueAt, when } from "../../../config/problems/problems";
 import { shippedSources } from "../../../config/sections/grafana";
 import { addedEntries, isList } from "../../helm/joinValues";
-import type { Values } from "../../helm/mergeValues";
+import type { Values } from "../../../config/values/mergeValues";
 import { valueWarnings } from "../../helm/valueWarnings";
 import { labelsOf } from "../../shared/metadata";
 

@@ -25,6 +25,8 @@ export function prometheusWatcher(cluster: string, runbookBase: string | undefin
   return {
     name,
     image: imageReference(images.busybox),
+    // Running pods have this script with its comments, and a lone Alertmanager loses its silences
+    // at a restart. Pass it through `withoutComments` when its code next changes.
     command: ["sh", "-c", readFileSync(join(__dirname, "container", `${name}.sh`), "utf8"), name],
     args: [
       // The kubelet fills in the Service's address. Resolving its name would need CoreDNS, which

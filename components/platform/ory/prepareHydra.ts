@@ -1,7 +1,7 @@
 import type { Output } from "@pulumi/pulumi";
 import { services } from "../../../catalogue/services";
 import type { Config } from "../../../config/schema";
-import type { Keyring } from "../../backup/Keyring";
+import type { Keyring } from "../../keyring/Keyring";
 import { hydraSecret, hydraValues } from "./values";
 import { newPassword } from "../../shared/password";
 

@@ -15,7 +15,7 @@ import {
   renderCluster,
 } from "./renderPostgres";
 import type { Backups } from "../../backup/AppBackups";
-import type { Keyring } from "../../backup/Keyring";
+import type { Keyring } from "../../keyring/Keyring";
 import { postgresHost } from "../../../catalogue/services";
 import { newPassword } from "../../shared/password";
 

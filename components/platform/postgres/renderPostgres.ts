@@ -2,7 +2,7 @@ import type { Priority } from "../../../catalogue/eviction";
 import { type Image, imageReference, images } from "../../../catalogue/images";
 import { pods } from "../../../catalogue/network";
 import type { Config } from "../../../config/schema";
-import { mergeValues } from "../../helm/mergeValues";
+import { mergeValues } from "../../../config/values/mergeValues";
 import { resources } from "../../shared/resources";
 import { withheld } from "../../backup/restorer/objects.ts";
 

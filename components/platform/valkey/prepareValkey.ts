@@ -1,7 +1,7 @@
 import { interpolate } from "@pulumi/pulumi";
 import type { Priority } from "../../../catalogue/eviction";
 import type { Config } from "../../../config/schema";
-import type { Keyring } from "../../backup/Keyring";
+import type { Keyring } from "../../keyring/Keyring";
 import type { BackedUpVolume } from "../../backup/settings";
 import { valkeyHost, valkeyUsersSecret, valkeyValues } from "./values";
 import { newPassword } from "../../shared/password";

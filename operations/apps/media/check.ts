@@ -1,11 +1,15 @@
 import { wiringSpec } from "../../../components/media/renderWiring";
 import type { MediaConfig } from "../../../config/schema";
 import { runsNothing } from "../../lib/pulumi/deployment";
-import { clusterOptions, kubectlWith, withKubeconfig } from "../../lib/kubectl/kubectl";
+import { clusterOptions, withKubeconfig } from "../../lib/kubectl/kubectl";
 import { withPortForwards } from "../../lib/kubectl/portForward";
 import { readStackConfig } from "../../lib/stackFile/read";
-import type { DoctorOptions } from "../../doctor/doctor";
-import { type Examined, exitCodeOf, renderExamined } from "../../doctor/report";
+import {
+  type DoctorOptions,
+  type Examined,
+  exitCodeOf,
+  renderExamined,
+} from "../../lib/diagnosis/report";
 import { checkAddress, type ClusterAccess, type AppAddress, appAddresses } from "../addresses";
 import { checkLinks } from "./checkLinks";
 import { checkPlexAccount } from "./checkPlex";
@@ -70,10 +74,8 @@ export async function checkApps(options: DoctorOptions): Promise<number> {
   const examined = await examineMedia({
     media: config.media,
     inCluster: (work) =>
-      withKubeconfig(stack, config, directory, (file, context) =>
-        withPortForwards(clusterOptions(file, context), (forward) =>
-          work({ kubectl: kubectlWith(file, context), forward }),
-        ),
+      withKubeconfig(stack, config, directory, (file, context, kubectl) =>
+        withPortForwards(clusterOptions(file, context), (forward) => work({ kubectl, forward })),
       ),
   });
   print(json ? `${JSON.stringify(examined, null, 2)}\n` : renderExamined(examined, all));

@@ -2,7 +2,7 @@ import { type Client, listOf, Refusal, textOf } from "../../../components/media/
 import { valuesOf } from "../../../components/media/wiring/provider.ts";
 import { isTarget } from "../../../components/media/wiring/session.ts";
 import type { AppTarget } from "../../../components/media/wiring/spec.ts";
-import { fail, type Finding, ok, warn } from "../../doctor/check";
+import { fail, type Finding, ok, warn } from "../../lib/diagnosis/check";
 import type { Fields } from "../../lib/program/values";
 
 /** Prowlarr has the first switch, and the apps that it serves have the other three. */

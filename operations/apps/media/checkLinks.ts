@@ -10,16 +10,16 @@ import { apiOf, isServarr } from "../../../components/media/wiring/servarr.ts";
 import { isTarget, trimmed } from "../../../components/media/wiring/session.ts";
 import {
   type Keys,
-  type Link,
   rootFoldersOf,
   type WiringSpec,
 } from "../../../components/media/wiring/spec.ts";
+import type { Link } from "../../../catalogue/media/links";
 import { noIndexerChecks } from "../../../components/media/alerts";
-import { mediaAppNames } from "../../../components/media/mediaApps";
+import { mediaAppNames } from "../../../catalogue/media/mediaApps";
 import { wiringName } from "../../../components/media/mediaSettings";
-import type { Diagnosis } from "../../doctor/report";
+import type { Diagnosis } from "../../lib/diagnosis/report";
 import { messageOf } from "../../lib/messageOf";
-import { fail, type Finding, ok, warn } from "../../doctor/check";
+import { fail, type Finding, ok, warn } from "../../lib/diagnosis/check";
 import type { Fields } from "../../lib/program/values";
 import { checkMediaServer } from "./checkPlex";
 import { checkIndexers, indexersOf } from "./checkIndexers";

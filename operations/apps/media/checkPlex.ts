@@ -1,4 +1,4 @@
-import { plex } from "../../../components/media/apps/plex";
+import { plex } from "../../../catalogue/media/apps/plex";
 import { isAdopted } from "../../../config/apps/stackApps";
 import {
   type Client,
@@ -16,8 +16,8 @@ import {
 import { otherMediaServer, reachesPlex } from "../../../components/media/wiring/requests.ts";
 import type { AppTarget } from "../../../components/media/wiring/spec.ts";
 import type { MediaConfig } from "../../../config/schema";
-import { fail, type Finding, ok, warn } from "../../doctor/check";
-import type { Diagnosis } from "../../doctor/report";
+import { fail, type Finding, ok, warn } from "../../lib/diagnosis/check";
+import type { Diagnosis } from "../../lib/diagnosis/report";
 import { type Kubectl, wholeOutput } from "../../lib/kubectl/kubectl";
 import { messageOf } from "../../lib/messageOf";
 

@@ -1,4 +1,4 @@
-import { mediaSecrets } from "../../../components/media/mediaApps";
+import { mediaSecrets } from "../../../catalogue/media/mediaApps";
 import { loginSecret, mediaSecretName } from "../../../components/media/mediaSettings";
 import type { Keys } from "../../../components/media/wiring/spec.ts";
 import type { MediaConfig } from "../../../config/schema";

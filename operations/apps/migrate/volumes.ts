@@ -1,7 +1,7 @@
 import { dirname, posix } from "node:path";
 import type { apps, batch, core } from "@pulumi/kubernetes/types/output";
 import { imageReference, images } from "../../../catalogue/images";
-import { mediaClaim } from "../../../components/media/definition";
+import { mediaClaim } from "../../../catalogue/media/definition";
 import { leastPrivilege, runtimeSeccomp } from "../../../components/shared/podSecurity";
 import { shellQuote } from "../../../components/remote/render";
 import { writableFiles } from "../../../config/apps/container";

@@ -6,8 +6,8 @@ import {
   listObjects,
   type StoredObject,
 } from "../../lib/kubectl/kubectl";
-import { untilSolved } from "../../lib/until";
 import { rehearsalNamespace } from "./stackSections";
+import { realClock, until } from "../../../components/cluster/waiting";
 
 /** Returns whether the rehearsal namespace exists, and whom it belongs to. */
 export async function namespaceState(
@@ -70,8 +70,9 @@ async function volumes(kubectl: Kubectl): Promise<string[]> {
  */
 export async function awaitRemoval(kubectl: Kubectl): Promise<number> {
   const line = `namespace ${rehearsalNamespace} is still there: see kubectl get all --namespace ${rehearsalNamespace}`;
-  await untilSolved(goneWithinSeconds, async () =>
-    (await namespaceState(kubectl)).exists ? line : undefined,
+  const watch = { clock: realClock, tell: console.error };
+  await until(watch, `waiting until namespace ${rehearsalNamespace} is gone`, async () =>
+    (await namespaceState(kubectl)).exists ? [{ line, patience: goneWithinSeconds }] : [],
   );
   const left = await volumes(kubectl);
   if (left.length > 0) await kubectl(["delete", "persistentvolume", ...left]);

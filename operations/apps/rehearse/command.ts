@@ -2,8 +2,8 @@ import { parseConfig } from "../../../config/read/parse";
 import { backupsGoTo } from "../../../config/derived";
 import type { Config } from "../../../config/schema";
 import { problemLine } from "../../../config/problems/problems";
-import { kubectlWith, withKubeconfig } from "../../lib/kubectl/kubectl";
-import { readConfigSecret } from "../../secrets/read";
+import { withKubeconfig } from "../../lib/kubectl/kubectl";
+import { readConfigSecret } from "../../lib/secrets/read";
 import { readStackConfig } from "../../lib/stackFile/read";
 import type { StackTarget } from "../../lib/pulumi/stackTarget";
 import { rehearsalSections } from "./stackSections";
@@ -30,8 +30,7 @@ async function secretsOf(
 export function rehearseApps(options: StackTarget): Promise<number> {
   const { stack, directory } = options;
   const config = readStackConfig(stack, directory);
-  return withKubeconfig(stack, config, directory, async (kubeconfigPath, context) => {
-    const kubectl = kubectlWith(kubeconfigPath, context);
+  return withKubeconfig(stack, config, directory, async (kubeconfigPath, context, kubectl) => {
     const cluster = { kubeconfigPath, context };
     const derived = parseConfig(rehearsalSections(config, cluster));
     if (derived.config === undefined) {

@@ -1,5 +1,6 @@
-import { historyName, secretPath } from "../../../components/backup/changes/version";
-import { databaseTag, pathOf } from "../../../components/backup/restorer/objects.ts";
+import { historyName, secretPath } from "../../../components/updates/version";
+import { databaseTag } from "../../../components/backup/restorer/objects.ts";
+import { pathOf } from "../../../components/cluster/kinds.ts";
 import { hasAppBackups } from "../../../config/derived";
 import { nearest } from "../../../config/problems/problems";
 import { messageOf } from "../../lib/messageOf";

@@ -8,7 +8,8 @@ import { unwatchedSeconds } from "../../../components/backup/settings";
 import type { Contents } from "../../../components/volumeMoves/copies";
 import { storageFolder } from "../../../components/volumeMoves/folders";
 import { moveScript } from "../../../components/volumeMoves/jobs";
-import { awaitJob, withJob } from "../../lib/kubectl/jobs";
+import { awaitJob, watchOf } from "../../lib/kubectl/jobs";
+import { withJob } from "../../../components/cluster/jobs";
 import type { Kubectl } from "../../lib/kubectl/kubectl";
 import { messageOf } from "../../lib/messageOf";
 import { presentHosts, runOnHost } from "../../lib/ssh/run";
@@ -113,7 +114,9 @@ async function onExport(
       template: { spec: pod },
     };
     const job = { apiVersion: "batch/v1", kind: "Job", metadata: { name, namespace }, spec };
-    return withJob(kubectl, job, () => awaitJob(kubectl, namespace, name, unwatchedSeconds));
+    return withJob(watchOf(kubectl), job, () =>
+      awaitJob(kubectl, namespace, name, unwatchedSeconds),
+    );
   });
   return jsonIn(log) as Names & { bytes?: number } & Partial<Contents>;
 }

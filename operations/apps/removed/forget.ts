@@ -1,14 +1,9 @@
 // Finds and deletes an app's backups, and what the ledger knows of them.
 import { randomUUID } from "node:crypto";
-import type { Cluster } from "../../../components/backup/changes/deployed";
+import type { Cluster } from "../../../components/updates/deployed";
 import { tagOf } from "../../../components/backup/restorer/jobs.ts";
-import {
-  type Kinds,
-  type Ledger,
-  ledgerName,
-  pathOf,
-  type PodSpec,
-} from "../../../components/backup/restorer/objects.ts";
+import { type Ledger, ledgerName } from "../../../components/backup/restorer/objects.ts";
+import { type Kinds, pathOf, type PodSpec } from "../../../components/cluster/kinds.ts";
 import { change } from "../../../components/cluster/api";
 import type { AppDataContext } from "../backup";
 import { askPlaces, placeName, sizeOf, unreadLines } from "../backups";

@@ -1,6 +1,6 @@
 // Deletes the objects that a removed app has left in the cluster.
 import { randomUUID } from "node:crypto";
-import { pathOf } from "../../../components/backup/restorer/objects.ts";
+import { pathOf } from "../../../components/cluster/kinds.ts";
 import { change } from "../../../components/cluster/api";
 import { until, type Watch } from "../../../components/cluster/waiting";
 import { type Claim, hasEnded, type Usage, type Volume } from "./usage";

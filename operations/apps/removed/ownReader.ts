@@ -11,7 +11,7 @@ import {
   renderServiceAccount,
 } from "../../../components/backup/renderShared";
 import { passwordKey, secretKeys } from "../../../components/backup/repository";
-import type { CronJob } from "../../../components/backup/restorer/objects.ts";
+import type { CronJob } from "../../../components/cluster/kinds.ts";
 import { readState } from "../../../components/engine/state";
 import { backupsByNamespace } from "../../../components/workloads/backups";
 import { apps } from "../../../config/apps/schema";
@@ -20,8 +20,8 @@ import type { Config } from "../../../config/schema";
 import { backupNameEntry, backupNameOf } from "../../../config/stored/backupName";
 import { readKeyring } from "../../../config/stored/keyring";
 import { pulumiCli } from "../../lib/pulumi/cli";
-import { readConfigSecrets } from "../../secrets/read";
-import { recordSecrets } from "../../secrets/record";
+import { readConfigSecrets } from "../../lib/secrets/read";
+import { recordSecrets } from "../../lib/secrets/record";
 import { type AppDataContext, requiredSettings } from "../backup";
 import { withScratchNamespace } from "./scratch";
 

@@ -1,7 +1,7 @@
 // Each volume and database goes by the tag of its backups here, also if it has none.
 import { appsNamespace } from "../../../catalogue/network";
 import { isDatabaseTag } from "../../../components/backup/restorer/objects.ts";
-import { mediaAppNames } from "../../../components/media/mediaApps";
+import { mediaAppNames } from "../../../catalogue/media/mediaApps";
 import type { Config } from "../../../config/schema";
 
 const servers = ["postgres", "mariadb", "valkey"];

@@ -1,14 +1,10 @@
 // Reads which volumes and databases are in use, by the stack file or by anything in the cluster.
 import { appsNamespace, pods as places } from "../../../catalogue/network";
-import { type Controller, podTemplate } from "../../../components/backup/changes/deployed";
+import { type Controller, podTemplate } from "../../../components/updates/deployed";
 import { readLedger } from "../../../components/backup/observe";
 import { tagOf, templateOf } from "../../../components/backup/restorer/jobs.ts";
-import {
-  type CronJob,
-  databaseTag,
-  pathOf,
-  type Stored,
-} from "../../../components/backup/restorer/objects.ts";
+import { databaseTag } from "../../../components/backup/restorer/objects.ts";
+import { type CronJob, pathOf, type Stored } from "../../../components/cluster/kinds.ts";
 import { sharedName } from "../../../components/backup/settings";
 import { type Api, list } from "../../../components/cluster/api";
 import { qualifiedName, type StoredObject } from "../../../components/cluster/objects";

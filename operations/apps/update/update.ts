@@ -11,7 +11,7 @@ import type { StackTarget } from "../../lib/pulumi/stackTarget";
 import { renderTable } from "../../lib/table";
 import { answerTo, typedWord } from "../../lib/terminal";
 import { normalImage, partsOf } from "../../lib/registry/imageName";
-import { readConfigSecret } from "../../secrets/read";
+import { readConfigSecret } from "../../lib/secrets/read";
 import { repositoriesOf } from "./mirrors";
 import { type Offers, offersFor } from "./offers";
 import type { ImageRequirements } from "./steps";

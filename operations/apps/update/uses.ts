@@ -3,7 +3,7 @@ import { isAdopted } from "../../../config/apps/stackApps";
 import { containerPath, containersOf } from "../../../config/apps/schema";
 import { postgresFolders } from "../../../config/apps/postgresImages";
 import type { Config } from "../../../config/schema";
-import { nodeOf } from "../../../config/rules/sites";
+import { nodeOf } from "../../../config/apps/placement";
 import { appsNamespace } from "../../../catalogue/network";
 
 export interface ImageUse {

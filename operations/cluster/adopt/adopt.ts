@@ -11,7 +11,7 @@ import { readState } from "../../../components/engine/state";
 import { presentHosts, presentServers, problemOf, runOnHosts, namesOf } from "../../lib/ssh/run";
 import { readHostConfig, readStackConfig } from "../../lib/stackFile/read";
 import { renderTable } from "../../lib/table";
-import { lookAtHosts } from "../restore/hosts";
+import { lookAtHosts } from "../../lib/inspect/hostStates";
 import { isGenerated, knownValues, marked, secretPlaces, secretsToRead } from "./generated";
 import { agreedFacts, type ObservedHost, parseObserved } from "./observed";
 import { urnsBefore, existingReleases, importFile, unknownJobs } from "./releases";

@@ -1,6 +1,6 @@
 import type { meta } from "@pulumi/kubernetes/types/output";
 import type { Registration } from "../../lib/program/inProcess";
-import { releaseType } from "../drift/wanted";
+import { releaseType } from "../../drift/wanted";
 
 /** A Helm release that is in the program and in the cluster. `id` is `namespace/name`. */
 export interface ExistingRelease {

@@ -7,14 +7,15 @@ import {
 } from "../../../components/backup/settings";
 import type { StoredObject } from "../../../components/cluster/objects";
 import { renderAction } from "../../apps/restore";
-import { awaitJob, freshName, runNow, withJob } from "../../lib/kubectl/jobs";
+import { awaitJob, freshName, runNow, watchOf } from "../../lib/kubectl/jobs";
+import { withJob } from "../../../components/cluster/jobs";
 import { type Kubectl, listObjects, wholeOutput, withKubectl } from "../../lib/kubectl/kubectl";
 import { recordRun } from "../../lib/records/records";
 import { readStackConfig } from "../../lib/stackFile/read";
 import { typedWord } from "../../lib/terminal";
 import type { StackTarget } from "../../lib/pulumi/stackTarget";
 import { backupsByNamespace } from "../../../components/workloads/backups";
-import { keyOf, labelOf } from "../drift/cluster";
+import { keyOf, labelOf } from "../../drift/cluster";
 
 /** A backed-up object, with the fields that are needed to create it again. */
 export type SavedObject = StoredObject & { readonly apiVersion: string };
@@ -146,7 +147,7 @@ async function fetchObjects(
     name: "keep",
     command: ["sleep", "600"],
   }));
-  return withJob(kubectl, job, async () => {
+  return withJob(watchOf(kubectl), job, async () => {
     await awaitJob(kubectl, namespace, name, 600, ({ status }) => status?.ready === 1);
     const source = [`job/${name}`, "--namespace", namespace, "--container", "keep"];
     const text = await wholeOutput(kubectl, source, [

@@ -1,8 +1,8 @@
-import { hasSnapshotCopies } from "../../../config/derived";
+import { hasSnapshotCopies } from "../../../config/keepers";
 import { noClusterError } from "../../lib/kubectl/noCluster";
 import { recordRun } from "../../lib/records/records";
 import { type HostContext, runOnHost } from "../../lib/ssh/run";
-import { lookAtHosts } from "../restore/hosts";
+import { lookAtHosts } from "../../lib/inspect/hostStates";
 import { messageOf } from "../../lib/messageOf";
 import type { HostConfig } from "../../../config/schema";
 import { fullStackName } from "../../lib/pulumi/stackName";

@@ -15,7 +15,7 @@ import { outputOf } from "../../../components/shared/run";
 import { type HostAccess, presentHosts } from "../../lib/ssh/run";
 import { hostNamed } from "../../lib/stackFile/read";
 import { renderTable } from "../../lib/table";
-import { until } from "../../lib/until";
+import { pollFor } from "../../../components/cluster/waiting";
 import type { StackTarget } from "../../lib/pulumi/stackTarget";
 
 export interface DrillOptions extends StackTarget {
@@ -186,7 +186,7 @@ export async function awaitRecovery(
   print: (text: string) => void,
 ): Promise<ClusterState> {
   let [after, printed] = [before, ""];
-  await until({ seconds: recoverySeconds }, async () => {
+  await pollFor({ seconds: recoverySeconds }, async () => {
     after = await readCluster(access);
     const line = losses(before, after).join("; ");
     if (line === "") return after;

@@ -3,7 +3,7 @@ import type { HostConfig } from "../../../config/schema";
 import { majorityOf } from "../../lib/inspect/inspect";
 import { askHost, runOnHost } from "../../lib/ssh/run";
 import { renderTable } from "../../lib/table";
-import { until } from "../../lib/until";
+import { pollFor } from "../../../components/cluster/waiting";
 import {
   awaitRecovery,
   type ClusterState,
@@ -78,7 +78,7 @@ async function startServer(options: FailoverOptions, host: HostConfig): Promise<
   }
   await atHost("power-on", host);
   let unreachable: string | undefined;
-  await until({ seconds: powerOnPatience, everySeconds: 2 }, async () => {
+  await pollFor({ seconds: powerOnPatience, everySeconds: 2 }, async () => {
     ({ unreachable } = await askHost(withDrillScript(access), resume));
     return unreachable === undefined ? true : undefined;
   });

@@ -2,7 +2,7 @@ import { homedir } from "node:os";
 import { join, resolve } from "node:path";
 import { validKubeconfig, withKubectl } from "../../lib/kubectl/kubectl";
 import { logEvent } from "../../lib/records/records";
-import { readSecretOutput } from "../../secrets/read";
+import { readSecretOutput } from "../../lib/secrets/read";
 import { readStackConfig } from "../../lib/stackFile/read";
 import { mergeIntoFile } from "./file";
 import { currentContext } from "./merge";

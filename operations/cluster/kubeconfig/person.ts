@@ -6,7 +6,7 @@ import { peopleGroup } from "../../../components/platform/renderPeople";
 import { emergencyRole } from "../../../config/sections/cluster";
 import type { Config } from "../../../config/schema";
 import { findObject, type Kubectl, type StoredObject } from "../../lib/kubectl/kubectl";
-import { until } from "../../lib/until";
+import { pollFor } from "../../../components/cluster/waiting";
 
 export interface PersonRequest {
   readonly name: string;
@@ -74,7 +74,7 @@ async function signingRequest(key: string, user: string, group: string): Promise
 
 async function issued(kubectl: Kubectl, name: string): Promise<string> {
   type Request = StoredObject<certificates.v1.CertificateSigningRequest>;
-  const certificate = await until(
+  const certificate = await pollFor(
     { seconds: certificatePatienceSeconds, everySeconds: 0.5 },
     async () => (await findObject<Request>(kubectl, "csr", name))?.status?.certificate,
   );

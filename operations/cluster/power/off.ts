@@ -4,7 +4,7 @@ import { clusterProblems, inspect, seenHosts } from "../../lib/inspect/inspect";
 import { noClusterError } from "../../lib/kubectl/noCluster";
 import { recordRun, runRows } from "../../lib/records/records";
 import { renderTable } from "../../lib/table";
-import { until } from "../../lib/until";
+import { pollFor } from "../../../components/cluster/waiting";
 import { type HostContext, namesOf } from "../../lib/ssh/run";
 import { atHome, type PowerRun, powerRun, settled } from "./power";
 import { fullStackName } from "../../lib/pulumi/stackName";
@@ -36,7 +36,7 @@ async function halt({ access, print }: PowerRun, hosts: readonly HostConfig[]): 
   if (hosts.length === 0) return;
   await powerRun(access, hosts, ["halt"], 60);
   let left = hosts;
-  const areOff = await until(haltPatience, async () => {
+  const areOff = await pollFor(haltPatience, async () => {
     const answers = await inspect(access, { hosts: left });
     left = answers.hosts.filter(({ facts }) => facts !== undefined).map(({ host }) => host);
     return left.length === 0 ? true : undefined;

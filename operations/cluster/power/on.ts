@@ -18,8 +18,8 @@ import {
   namesOf,
 } from "../../lib/ssh/run";
 import { renderTable } from "../../lib/table";
-import { until } from "../../lib/until";
-import { interruptedSnapshot, lookAtHosts } from "../restore/hosts";
+import { pollFor } from "../../../components/cluster/waiting";
+import { interruptedSnapshot, lookAtHosts } from "../../lib/inspect/hostStates";
 import { atHome, type PowerRun, powerRun, settled } from "./power";
 
 const runbook = manualPage("runbooks/cold-start.md");
@@ -66,7 +66,7 @@ async function awaitHosts(run: PowerOnRun): Promise<HostConfig[]> {
   let printed = -Infinity;
   let states: readonly InspectedHost[] = [];
   const missing = () => states.filter(({ facts }) => facts === undefined);
-  const found = await until({ seconds: patienceSeconds, everySeconds }, async (waited) => {
+  const found = await pollFor({ seconds: patienceSeconds, everySeconds }, async (waited) => {
     states = (await inspect(access, {})).hosts;
     const alive = states.filter(({ facts }) => facts !== undefined).map(({ host }) => host);
     if (waited < everySeconds || alive.length === all.length) await requireK3s(access, states);
@@ -95,7 +95,7 @@ async function awaitHosts(run: PowerOnRun): Promise<HostConfig[]> {
 async function awaitClocks(run: PowerOnRun, hosts: readonly HostConfig[]): Promise<void> {
   const { access, print } = run;
   let wrong: readonly { readonly name: string; readonly ahead: number }[] = [];
-  const right = await until(skewPatience, async () => {
+  const right = await pollFor(skewPatience, async () => {
     const answers = await inspect(access, { hosts });
     wrong = answers.hosts
       .map(({ host, facts, answeredAt }) => ({
@@ -115,7 +115,7 @@ async function awaitQuorum(run: PowerOnRun): Promise<Inspection> {
   const { access, print } = run;
   let printed = -Infinity;
   let last: Inspection | undefined;
-  const found = await until({ seconds: quorumSeconds, everySeconds }, async (waited) => {
+  const found = await pollFor({ seconds: quorumSeconds, everySeconds }, async (waited) => {
     last = await inspect(access, { objects: "nodes" });
     const voters = last.members.filter(({ voter }) => voter);
     const healthy = voters.filter((member) => member.healthy).length;

@@ -3,7 +3,7 @@ import { withoutSites } from "../../../config/rules/sites";
 import { clusterProblems, inspect, type Inspection } from "../../lib/inspect/inspect";
 import type { RunRecorder } from "../../lib/records/records";
 import { type HostAccess, type HostContext, runOnAll } from "../../lib/ssh/run";
-import { until } from "../../lib/until";
+import { pollFor } from "../../../components/cluster/waiting";
 
 /**
  * Leaves out the hosts at other sites: they have their own power supply, and nobody is there to
@@ -38,7 +38,7 @@ export function powerRun(
  */
 export async function settled(access: HostAccess): Promise<Inspection> {
   const inspectNodes = () => inspect(access, { objects: "nodes" });
-  const found = await until({ seconds: 60, everySeconds: 5 }, async () => {
+  const found = await pollFor({ seconds: 60, everySeconds: 5 }, async () => {
     const inspection = await inspectNodes();
     const { hosts, objects } = inspection;
     const allAnswer = objects !== undefined && hosts.every(({ facts }) => facts !== undefined);

@@ -1,8 +1,8 @@
-import { hasSnapshotCopies } from "../../../config/derived";
+import { hasSnapshotCopies } from "../../../config/keepers";
 import type { HostConfig } from "../../../config/schema";
 import { renderTable } from "../../lib/table";
 import { askHost, type HostAccess, problemOf } from "../../lib/ssh/run";
-import type { HostState } from "./hosts";
+import type { HostState } from "../../lib/inspect/hostStates";
 
 export interface SnapshotRow {
   /** File name on a server, or name of the off-host copy. */

@@ -1,6 +1,6 @@
 import { manualPage } from "../../../config/problems/manual";
 import type { HostConfig } from "../../../config/schema";
-import type { HostState, LostHost } from "./hosts";
+import type { HostState, LostHost } from "../../lib/inspect/hostStates";
 import { namesOf } from "../../lib/ssh/run";
 
 /** The role of each host in a restore. */

@@ -14,7 +14,7 @@ import {
 } from "../../lib/ssh/run";
 import { renderTable } from "../../lib/table";
 import { messageOf } from "../../lib/messageOf";
-import { type HostState, lookAtHosts, readPairs } from "./hosts";
+import { type HostState, lookAtHosts, readPairs } from "../../lib/inspect/hostStates";
 import { chooseSnapshot, inventoryTable, takeInventory } from "./inventory";
 import { describePlan, planRestore, type RestorePlan } from "./plan";
 

@@ -1,5 +1,5 @@
 import { ofKind, type StoredObject } from "../../../components/cluster/objects";
-import { span } from "../../doctor/check";
+import { span } from "../../lib/diagnosis/check";
 
 /** The age of the newest backup of etcd, a volume or a database. */
 export interface BackupAge {

@@ -5,6 +5,7 @@ import { serverPort } from "./reach";
 import type { Image } from "../images";
 import type { Source } from "../source";
 import { membersOf, type Pod } from "../translate/pods";
+import { dataPrograms, processesOf } from "../../../catalogue/databases";
 
 interface Context {
   readonly images: ReadonlyMap<Source, Image>;
@@ -15,11 +16,12 @@ interface Context {
 const lineOf = ({ entrypoint, command }: Source) =>
   [entrypoint ?? [], command ?? []].flat().join(" ");
 
+const startsServer = new RegExp(
+  String.raw`^(-|$)|(^|-c |exec |[;&\n]\s*|entrypoint\.sh )(\S*/)?(${processesOf(dataPrograms)}|memcached|mosquitto)(\s|$)`,
+);
+
 /** Whether a container of a server's image runs that server, and not a client such as `pg_dump`. */
-export const runsServer = (source: Source): boolean =>
-  /^(-|$)|(^|-c |exec |[;&\n]\s*|entrypoint\.sh )(\S*\/)?(postgres|mysqld|mariadbd|mongod|memcached|mosquitto|(redis|valkey)-server)(\s|$)/.test(
-    lineOf(source),
-  );
+export const runsServer = (source: Source): boolean => startsServer.test(lineOf(source));
 
 /** Whether anything is mounted where a program may find settings that move its port. */
 const mountsAt = (source: Source, place: RegExp, { files }: Context) =>

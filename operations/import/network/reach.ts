@@ -10,6 +10,7 @@ import type { Proxied } from "./proxy";
 import { type Ask, expecting, matching } from "../questions";
 import type { Source } from "../source";
 import { pageOf } from "../translate/variables";
+import { dataProgramOf, dataPrograms, programOf } from "../../../catalogue/databases";
 
 /** Ports that do not speak HTTP, by the names that they get. */
 const otherPorts: Readonly<Record<string, readonly number[]>> = {
@@ -19,12 +20,12 @@ const otherPorts: Readonly<Record<string, readonly number[]>> = {
   imap: [143, 993],
   ldap: [389, 636, 3389, 6636],
   memcached: [11211],
-  mongodb: [27017],
+  mongodb: [dataPrograms.mongodb.port],
   mqtt: [1883, 8883],
-  mysql: [3306],
-  postgres: [5432],
+  mysql: [dataPrograms.mysql.port],
+  postgres: [dataPrograms.postgres.port],
   proxy: [1080, 3128, 8118, 8388],
-  redis: [6379],
+  redis: [dataPrograms.redis.port],
   rtsp: [554, 1935, 8554, 8555],
   smb: [139, 445],
   smtp: [25, 465, 587, 1025],
@@ -32,14 +33,10 @@ const otherPorts: Readonly<Record<string, readonly number[]>> = {
   tcp: [23, 110, 995, 1194, 1433, 2049, 4222, 5222, 5900, 6600, 6881, 9092, 22000, 25565, 51413],
 };
 
-/** Images that serve no web pages, and the port at which each always listens. */
+/** Other images that serve no web pages, and the port at which each always listens. */
 const otherServers: readonly (readonly [image: RegExp, port: number])[] = [
   [/(^|[/-])mosquitto[:@]/, 1883],
-  [/(^|\/)(mysql|mariadb)[:@]/, 3306],
-  [/(^|\/)(postgres|postgis|pgvect[\w-]*)[:@]/, 5432],
-  [/(^|\/)(redis|valkey)[:@]/, 6379],
   [/(^|\/)memcached[:@]/, 11211],
-  [/(^|\/)mongo[:@]/, 27017],
 ];
 
 const securePorts = [443, 8443, 8920, 8971, 9443];
@@ -55,7 +52,12 @@ export function serverPort({ command, environment }: Source, image: string): num
     Object.keys(environment).some((one) =>
       /^PGPORT$|TCP_PORT$|PORT_NUMBER$|^REDIS_ARGS$/.test(one),
     );
-  return mayMove ? undefined : otherServers.find(([pattern]) => pattern.test(image))?.[1];
+  // The image `redis-stack` serves a web page too.
+  if (mayMove || programOf(image) === "redis-stack") return undefined;
+  const program = dataProgramOf(image);
+  return program
+    ? dataPrograms[program].port
+    : otherServers.find(([pattern]) => pattern.test(image))?.[1];
 }
 
 type Published = Source["ports"][number];

@@ -3,6 +3,7 @@ import { type Library, podmanName } from "./library";
 import { type Unit, valueOf } from "./unit";
 import type { Service } from "../model";
 import type { Command } from "./options";
+import { dataPrograms, imagesOf } from "../../../catalogue/databases";
 
 export function podOf({ options }: Command, { need, maker }: Library): Unit | undefined {
   const option = options.findLast(({ flag }) => flag === "pod");
@@ -26,7 +27,7 @@ const textOf = ({ options }: Command, flags: RegExp) =>
 function likelihood(member: Command, pod: Command): number {
   const ports = textOf(pod, /^publish$/).match(/\d+(?=(\/\w+)?$)/gm) ?? [];
   const own = textOf(member, /^(expose|health-cmd|exec)$/).split(/\D+/);
-  const helper = /postg|pgvect|mysql|mariadb|mongo|redis|valkey|memcached|meili|gotenberg|tika/;
+  const helper = new RegExp(`${imagesOf(dataPrograms)}|memcached|meili|gotenberg|tika`);
   const signs = [
     [-8, helper.test(textOf(member, /^image$/))],
     [4, ports.some((port) => own.includes(port))],

@@ -1,7 +1,7 @@
 import { secretVariables } from "../../../config/apps/container";
 import { containersOf } from "../../../config/apps/schema";
-import { readConfigSecrets } from "../../secrets/read";
-import type { SecretsUse } from "../../secrets/record";
+import { readConfigSecrets } from "../../lib/secrets/read";
+import type { SecretsUse } from "../../lib/secrets/record";
 import { checksumOf } from "../stackFile/merge";
 import type { Project } from "../model";
 import { plainName } from "../translate/names";

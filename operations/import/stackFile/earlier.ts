@@ -7,13 +7,14 @@ import { askYesNo } from "../questions";
 import { normalImage } from "../../lib/registry/imageName";
 import { repositoryOf } from "../source";
 import type { Context } from "../translate/translation";
+import { dataPrograms, imagesOf } from "../../../catalogue/databases";
 
 /** The comment by which the next import recognises an app. */
 export const originOf = ({ folder, name }: Project, directory: string, service = ""): string =>
   `from ${relative(directory, folder) || "."}: ${name}/${service}`.replaceAll(/\s+/g, " ");
 
 /** Images and folder names that are too common to identify a project. */
-const commonImage = /postgres|mariadb|mysql|mongo|redis|valkey|memcached|busybox/;
+const commonImage = new RegExp(`${imagesOf(dataPrograms)}|memcached|busybox`);
 const commonFolder = /^(docker|compose|docker-compose|deploy(ment)?|prod(uction)?|app|stack|src)$/;
 
 /**

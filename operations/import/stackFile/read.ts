@@ -1,6 +1,6 @@
 import { isMap, isScalar } from "yaml";
 import { serviceNames } from "../../../catalogue/services";
-import { mediaAppNames } from "../../../components/media/mediaApps";
+import { mediaAppNames } from "../../../catalogue/media/mediaApps";
 import { formatAddress, parseRange } from "../../../config/values/addresses";
 import { takenHosts } from "../../../config/apps/rules";
 import { appSecretKeys, databaseName, formerNames } from "../../../config/apps/schema";

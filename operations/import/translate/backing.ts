@@ -1,9 +1,5 @@
-import {
-  kindOfImage,
-  layoutsOf,
-  type ServerKind,
-  serverKinds,
-} from "../../../config/apps/databaseImages";
+import { kindOfImage, layoutsOf, type ServerKind } from "../../../config/apps/databaseImages";
+import { databaseServers } from "../../../catalogue/databases";
 import type { Mention } from "../network/mentions";
 import { programOf, type Source } from "../source";
 
@@ -220,7 +216,7 @@ export function serverKind(source: Source) {
   const line = [entrypoint, command].flat().join(" ").trim();
   const holds = (kind: ServerKind) =>
     volumes.some(({ target }) =>
-      target.startsWith(serverKinds[kind].folder.replace(/\/data$/, "")),
+      target.startsWith(databaseServers[kind].folder.replace(/\/data$/, "")),
     );
   const kind =
     kindOfImage(source.image) ??

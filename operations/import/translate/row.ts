@@ -1,12 +1,12 @@
 import type { z } from "zod";
-import { networkNamespace } from "../../../components/ownApps/connections";
+import { networkNamespace } from "../../../catalogue/network";
 import { type ContainerConfig, tunDevice } from "../../../config/apps/container";
 import { type apps, databaseName, portOf } from "../../../config/apps/schema";
 import { manualPage } from "../../../config/problems/manual";
 import { gluetunCommand, isGluetunWithWireGuard } from "../../../config/rules/gluetun";
 import type { Config } from "../../../config/schema";
 import { needsRootForFolder } from "../../../config/apps/serverRules";
-import { serverKinds } from "../../../config/apps/databaseImages";
+import { databaseServers } from "../../../catalogue/databases";
 import { type Backing, isDatabase, serverKind } from "./backing";
 import { fullName } from "../../../config/apps/names";
 import type { Zone } from "../network/access";
@@ -105,7 +105,7 @@ function dumpOf(source: Source, storage: Storage | undefined) {
   if (source.command?.join().includes("--replSet"))
     note("command", "after a restore from its dump, run rs.initiate() again");
   const folder =
-    (kind === "postgres" ? environment["PGDATA"] : undefined) ?? serverKinds[kind].folder;
+    (kind === "postgres" ? environment["PGDATA"] : undefined) ?? databaseServers[kind].folder;
   const volume = Object.entries(storage?.volumes ?? {}).findLast(
     ([path]) => `${folder}/`.startsWith(`${path}/`) || /^\/var\/lib\/postgresql\/\d/.test(path),
   )?.[1];

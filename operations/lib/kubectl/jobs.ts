@@ -1,16 +1,25 @@
-import type { Pod } from "../../../components/backup/restorer/objects.ts";
+import type { batch } from "@pulumi/kubernetes/types/output";
+import { type Job, pathOf, type Pod } from "../../../components/cluster/kinds.ts";
 import {
   awaitJob as awaitEnd,
-  type Job,
   notStarting,
   troubleWith,
+  withJob,
 } from "../../../components/cluster/jobs";
 import { apiThrough } from "../../../components/cluster/kubectl";
-import { isTrue } from "../../../components/cluster/objects";
+import { isTrue, type StoredObject } from "../../../components/cluster/objects";
 import { withoutProgress } from "../../../components/cluster/progress";
 import { patience } from "../../../components/cluster/rollout/pods";
-import { type Clock, realClock, waitUntil } from "../../../components/cluster/waiting";
+import { type Clock, realClock, waitUntil, type Watch } from "../../../components/cluster/waiting";
 import { getObjects, type Kubectl } from "./kubectl";
+import { read } from "../../../components/cluster/api";
+
+/** A command's view of its cluster. Progress goes to standard error, beside the command's result. */
+export const watchOf = (kubectl: Kubectl, clock = realClock): Watch => ({
+  api: apiThrough(kubectl, { clock }),
+  clock,
+  tell: console.error,
+});
 
 /** Returns the logs of a job's containers, as far as they are available. */
 async function logsOf(kubectl: Kubectl, namespace: string, job: string): Promise<string> {
@@ -35,8 +44,12 @@ export async function awaitJob(
   isEnough?: (job: Job) => boolean,
   clock = realClock,
 ): Promise<string> {
-  const watch = { api: apiThrough(kubectl, { clock }), clock, tell: console.error };
-  const { state, problem } = await awaitEnd(watch, { namespace, name, seconds, isEnough });
+  const { state, problem } = await awaitEnd(watchOf(kubectl, clock), {
+    namespace,
+    name,
+    seconds,
+    isEnough,
+  });
   if (state === "idle") throw new Error(`job ${name} ${problem}`);
   const logs = await logsOf(kubectl, namespace, name);
   if (state === "complete") return logs;
@@ -85,7 +98,7 @@ export function freshName(base: string): string {
   return `${base}-${stamp}`;
 }
 
-/** Runs a CronJob immediately and waits for the job to finish. */
+/** Runs a CronJob immediately and waits for the job to finish. The CronJob cleans it up. */
 export async function runNow(
   kubectl: Kubectl,
   namespace: string,
@@ -93,26 +106,30 @@ export async function runNow(
   timeoutSeconds: number,
   clock?: Clock,
 ): Promise<string> {
+  const watch = watchOf(kubectl, clock);
+  const owner = await read<StoredObject<batch.v1.CronJob>>(
+    watch.api,
+    pathOf("cronjobs", namespace, cronJob),
+  );
+  if (owner === undefined) throw new Error(`${namespace} has no CronJob ${cronJob}: run pulumi up`);
+  const { metadata: { labels, annotations } = {}, spec = {} } = owner.spec?.jobTemplate ?? {};
   const name = freshName(cronJob);
-  const from = `--from=cronjob/${cronJob}`;
-  await kubectl(["create", "job", name, from, "--namespace", namespace]);
-  return awaitJob(kubectl, namespace, name, timeoutSeconds, undefined, clock);
-}
-
-/**
- * Creates a job, runs `work`, and deletes the job. A completed pod that is left behind would block
- * the deletion of its PersistentVolumeClaims.
- */
-export async function withJob<T>(
-  kubectl: Kubectl,
-  job: { readonly metadata: { readonly name: string; readonly namespace: string } },
-  work: () => Promise<T>,
-): Promise<T> {
-  const { name, namespace } = job.metadata;
-  await kubectl(["create", "--filename", "-"], JSON.stringify(job));
-  try {
-    return await work();
-  } finally {
-    await kubectl(["delete", "job", name, "--namespace", namespace]);
-  }
+  const metadata = {
+    name,
+    namespace,
+    labels,
+    annotations: { "cronjob.kubernetes.io/instantiate": "manual", ...annotations },
+    ownerReferences: [
+      {
+        apiVersion: "batch/v1",
+        kind: "CronJob",
+        name: cronJob,
+        uid: owner.metadata.uid,
+        controller: true,
+      },
+    ],
+  };
+  const job = { apiVersion: "batch/v1", kind: "Job", metadata, spec };
+  const end = () => awaitJob(kubectl, namespace, name, timeoutSeconds, undefined, clock);
+  return withJob(watch, job, end, { isKept: () => true });
 }

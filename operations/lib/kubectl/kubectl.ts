@@ -1,4 +1,5 @@
 import { randomUUID } from "node:crypto";
+import { readFileSync } from "node:fs";
 import { PassThrough } from "node:stream";
 import {
   clusterOptions,
@@ -11,13 +12,14 @@ import { isExpired, newerKubeconfig } from "../../../components/k3s/kubeconfig";
 import { run } from "../../../components/shared/run";
 import { localPath } from "../../../config/rules/localFiles";
 import type { Config } from "../../../config/schema";
-import { lookAtHosts } from "../../cluster/restore/hosts";
-import { readProviderKubeconfig, readConfigSecret, readSecretOutput } from "../../secrets/read";
+import { lookAtHosts } from "../inspect/hostStates";
+import { readProviderKubeconfig, readConfigSecret, readSecretOutput } from "../secrets/read";
 import { missingStack, NoCluster, requireDeployed } from "../pulumi/deployment";
 import { answers } from "./answers";
 import { whyNoCluster } from "./noCluster";
 import { askHost, type HostAccess, presentServers } from "../ssh/run";
 import { readStackConfig } from "../stackFile/read";
+import { ownSend } from "../../../components/cluster/api";
 
 export { clusterOptions, type Kubectl, kubectlWith, type StoredObject };
 
@@ -148,8 +150,8 @@ async function requireAnswer(kubectl: Kubectl, access: HostAccess): Promise<void
 }
 
 /**
- * Calls a function with the path of the kubeconfig for a stack's cluster. A temporary file has mode
- * 0600 and is deleted afterwards.
+ * Calls a function with a client for a stack's cluster, and with the path of its kubeconfig. A
+ * temporary file has mode 0600 and is deleted afterwards.
  *
  * @throws Error with one line and the next step if there is no cluster, or it does not answer.
  */
@@ -157,12 +159,14 @@ export async function withKubeconfig<T>(
   stack: string,
   config: Config,
   directory: string,
-  work: (path: string, context: string | undefined) => Promise<T>,
+  work: (path: string, context: string | undefined, kubectl: Kubectl) => Promise<T>,
 ): Promise<T> {
   const { kubeconfigPath, context } = config.cluster;
   const reach = async (path: string) => {
-    await requireAnswer(kubectlWith(path, context), { stack, config, directory });
-    return work(path, context);
+    const kubectl = kubectlWith(path, context);
+    await requireAnswer(kubectl, { stack, config, directory });
+    const send = config.cluster.source === "k3s" ? ownSend(readFileSync(path, "utf8")) : undefined;
+    return work(path, context, Object.assign(kubectl, { send }));
   };
   if (kubeconfigPath !== undefined) return reach(localPath(kubeconfigPath));
   return withKubeconfigFile(await kubeconfigText(stack, config, directory), reach);
@@ -185,7 +189,5 @@ export function withKubectl<T>(
   directory: string,
   work: (kubectl: Kubectl) => Promise<T>,
 ): Promise<T> {
-  return withKubeconfig(stack, config, directory, (path, context) =>
-    work(kubectlWith(path, context)),
-  );
+  return withKubeconfig(stack, config, directory, (_path, _context, kubectl) => work(kubectl));
 }

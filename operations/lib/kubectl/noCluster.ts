@@ -2,7 +2,7 @@ import { isSilence } from "../ssh/connectionProblem";
 import { NoCluster, whyNotDeployed } from "../pulumi/deployment";
 import type { HostAccess } from "../ssh/run";
 import { projectDirectory } from "../ownPackage";
-import type { HostState, LostHost } from "../../cluster/restore/hosts";
+import type { HostState, LostHost } from "../inspect/hostStates";
 import { fullStackName } from "../pulumi/stackName";
 
 /** The hosts of a stack, as they were found over SSH. */

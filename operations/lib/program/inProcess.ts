@@ -1,8 +1,12 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
-import { leakedPromises } from "@pulumi/pulumi/runtime/debuggable";
-import { getMonitor } from "@pulumi/pulumi/runtime/settings";
-import { response } from "./response";
+import {
+  leakedPromises,
+  type RegisterRequest,
+  type RegisterResponse,
+  replaceInMock,
+  response,
+} from "../../../components/engine/sdk";
 import { markSecret, maskedValue, plainValue, secretPaths } from "./values";
 
 /** A resource registration as sent to the Pulumi engine. */
@@ -65,68 +69,6 @@ export interface InProcessResult<T> {
   /** Outputs that components registered, by URN, with secrets masked. */
   readonly handedOut: ReadonlyMap<string, unknown>;
   readonly outputs: T;
-}
-
-/** The parts of the engine's request that are read here. The generated code has no types. */
-interface RegisterRequest {
-  getType(): string;
-  getName(): string;
-  getCustom(): boolean;
-  getParent(): string;
-  getProvider(): string;
-  getDeletedwith(): string;
-  getProtect(): boolean | undefined;
-  getRetainondelete(): boolean | undefined;
-  getDependenciesList(): string[];
-  getAliasesList(): Alias[];
-  getAdditionalsecretoutputsList(): string[];
-  getIgnorechangesList(): string[];
-  getReplaceonchangesList(): string[];
-  getObject(): Properties | undefined;
-}
-
-/** An alias: either a whole URN, or the parts that differ from the resource's present URN. */
-interface Alias {
-  getUrn(): string;
-  getSpec(): Record<"getName" | "getType" | "getParenturn", () => string> | undefined;
-}
-
-interface Properties {
-  toJavaScript(): Record<string, unknown>;
-}
-
-/** Like {@link RegisterRequest}, for the registered outputs of a component. */
-interface OutputsRequest {
-  getUrn(): string;
-  getOutputs(): Properties | undefined;
-}
-
-/** The parts of the engine's response that are not empty. */
-interface RegisterResponse {
-  getUrn(): string;
-  getId(): string;
-  getObject(): Properties;
-}
-
-interface Monitor {
-  registerResource(
-    request: RegisterRequest,
-    callback: (error: null, response: RegisterResponse) => void,
-  ): void;
-  registerResourceOutputs(
-    request: OutputsRequest,
-    callback: (error: null, response: object) => void,
-  ): void;
-}
-
-declare module "@pulumi/pulumi/runtime/debuggable" {
-  /** Returns and clears the pending promises. Otherwise the SDK reports each of them at exit. */
-  export function leakedPromises(): unknown;
-}
-
-declare module "@pulumi/pulumi/runtime/settings" {
-  /** The connection to the engine or to its mock. */
-  export function getMonitor(): unknown;
 }
 
 const stackType = "pulumi:pulumi:Stack";
@@ -258,30 +200,31 @@ export async function runInProcess<T>(
       failed = true;
       reject(error instanceof Error ? error : new Error(String(error)));
     };
-    const monitor = getMonitor() as Monitor;
-    monitor.registerResourceOutputs = (request, callback) => {
-      handedOut.set(request.getUrn(), maskedValue(request.getOutputs()?.toJavaScript() ?? {}));
-      callback(null, {});
-    };
-    monitor.registerResource = (request, callback) => {
-      if (failed) return;
-      const inputs = request.getObject()?.toJavaScript() ?? {};
-      const aliases = aliasesOf(request, aliasesByUrn.get(request.getParent()) ?? []);
-      const registration = readRegistration(request, inputs, aliases);
-      if (aliasesByUrn.has(registration.urn)) {
-        stop(`two resources have the URN ${registration.urn}: give one of them another name`);
-        return;
-      }
-      aliasesByUrn.set(registration.urn, aliases);
-      if (registration.type !== stackType) registrations.push(registration);
-      const work = (registration.custom ? options.make(registration) : Promise.resolve({}))
-        .then((made) => {
-          callback(null, answer(registration, inputs, made));
-        })
-        .catch(stop)
-        .finally(() => underWay.delete(work));
-      underWay.add(work);
-    };
+    replaceInMock({
+      registerResourceOutputs(request, callback) {
+        handedOut.set(request.getUrn(), maskedValue(request.getOutputs()?.toJavaScript() ?? {}));
+        callback(null, {});
+      },
+      registerResource(request, callback) {
+        if (failed) return;
+        const inputs = request.getObject()?.toJavaScript() ?? {};
+        const aliases = aliasesOf(request, aliasesByUrn.get(request.getParent()) ?? []);
+        const registration = readRegistration(request, inputs, aliases);
+        if (aliasesByUrn.has(registration.urn)) {
+          stop(`two resources have the URN ${registration.urn}: give one of them another name`);
+          return;
+        }
+        aliasesByUrn.set(registration.urn, aliases);
+        if (registration.type !== stackType) registrations.push(registration);
+        const work = (registration.custom ? options.make(registration) : Promise.resolve({}))
+          .then((made) => {
+            callback(null, answer(registration, inputs, made));
+          })
+          .catch(stop)
+          .finally(() => underWay.delete(work));
+        underWay.add(work);
+      },
+    });
   });
   // Without a handler, an early rejection would end the process before it is awaited.
   failure.catch(() => undefined);

@@ -1,11 +1,12 @@
-import type { MockMonitor } from "@pulumi/pulumi/runtime/mocks";
-import { getMonitor } from "@pulumi/pulumi/runtime/settings";
 import { parseAllDocuments } from "yaml";
 import { newUrn } from "./inProcess";
-import { response } from "./response";
+import {
+  givenMocks,
+  type ReadRequest,
+  replaceInMock,
+  response,
+} from "../../../components/engine/sdk";
 import { unknownText } from "./values";
-
-type ReadRequest = Record<"getParent" | "getType" | "getName", () => string>;
 
 /** One unknown field makes a whole output unknown, so that no `apply` meets a missing field. */
 const unknownResult = { unknown: unknownText };
@@ -29,9 +30,9 @@ const answering =
  * methods of providers, and register hooks. No provider is asked, and no hook runs.
  */
 export function answerWithoutProviders(): void {
-  const monitor = getMonitor() as MockMonitor;
-  monitor.mocks.call = ({ token, inputs }) => invoke(token, inputs as Record<string, unknown>);
-  Object.assign(monitor, {
+  const mocks = givenMocks();
+  if (mocks) mocks.call = ({ token, inputs }) => invoke(token, inputs as Record<string, unknown>);
+  replaceInMock({
     readResource: answering((request) => ({
       getUrn: () => newUrn(request.getParent(), request.getType(), request.getName()),
       getProperties: () => ({ toJavaScript: () => ({}) }),

@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { readConfigSecret, readSecretOutput, type SecretReading } from "../../secrets/read";
+import { readConfigSecret, readSecretOutput, type SecretReading } from "../secrets/read";
 import { readKeyring, tidyKey } from "../../../config/stored/keyring";
 import { NoCluster } from "./deployment";
 import { projectName, readStackFile } from "../stackFile/read";

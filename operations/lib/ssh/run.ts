@@ -7,7 +7,7 @@ import {
 import { scriptBundle } from "../../../components/remote/scripts";
 import type { Config, HostConfig } from "../../../config/schema";
 import { sudoPasswordOf } from "../../../config/secrets/values";
-import { readConfigSecret } from "../../secrets/read";
+import { readConfigSecret } from "../secrets/read";
 import { connectionProblem } from "./connectionProblem";
 import { sshTarget } from "./options";
 

@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { draftOf } from "../../../components/backup/restorer/ledger.ts";
 import { recordBackups } from "../../../components/backup/restorer/newest.ts";
-import type { Ledger, Pod } from "../../../components/backup/restorer/objects.ts";
+import type { Ledger } from "../../../components/backup/restorer/objects.ts";
+import type { Pod } from "../../../components/cluster/kinds.ts";
 import { judge, type Listing } from "../../../components/backup/restorer/reconcile.ts";
 
 const time = "2026-01-31T10:00:00Z";

@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { renderVerify } from "../../../components/backup/renderJobs";
 import { actionLabel } from "../../../components/backup/restorer/jobs.ts";
-import type { CronJob, Ledger } from "../../../components/backup/restorer/objects.ts";
+import type { Ledger } from "../../../components/backup/restorer/objects.ts";
+import type { CronJob } from "../../../components/cluster/kinds.ts";
 import { reconciler } from "../../../components/backup/restorer/reconcile.ts";
 import { dataNamespaces } from "../../../components/workloads/backups";
 import { configSchema } from "../../../config/schema";

@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { renderBackups, renderVerify } from "../../../components/backup/renderJobs";
 import { type Action, jobFrom } from "../../../components/backup/restorer/jobs.ts";
-import type { CronJob, Ledger, Pod } from "../../../components/backup/restorer/objects.ts";
+import type { Ledger } from "../../../components/backup/restorer/objects.ts";
+import type { CronJob, Pod } from "../../../components/cluster/kinds.ts";
 import { judge, type Listing, reconciler } from "../../../components/backup/restorer/reconcile.ts";
 import { configSchema } from "../../../config/schema";
 import { needsOf, ownCluster, runProgram } from "../../support/program";

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { hoursOf, upkeepArgs } from "../../../components/host/requirements";
 import { parseConfig } from "../../../config/read/parse";
+import { withHostNeeds } from "../../../config/hostNeeds";
 
 describe("the window of updates", () => {
   for (const [window, hours] of [
@@ -24,7 +25,7 @@ describe("hosts on a UPS", () => {
     const storage = { nfs: { host: "pi-2", path: "/srv/media" } };
     const { draft: config } = parseConfig({ hosts, ups, storage });
     assert.ok(config);
-    return upkeepArgs(config, name);
+    return upkeepArgs(withHostNeeds(config), name);
   };
 
   it("ask the host with the cable, which goes last, after the one with the NFS disk", () => {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { mediaApps } from "../../../components/media/mediaApps";
+import { mediaApps } from "../../../catalogue/media/mediaApps";
 import {
   gateName,
   gateSecretName,

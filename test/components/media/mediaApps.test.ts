@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { mediaAppNames } from "../../../components/media/mediaApps";
+import { mediaAppNames } from "../../../catalogue/media/mediaApps";
 
 const root = join(__dirname, "..", "..", "..");
 
@@ -10,7 +10,7 @@ const source = ["catalogue", "cli", "components", "config", "operations", "polic
 describe("the media apps", () => {
   it("each have one file, and are in the list", () => {
     assert.deepEqual(
-      readdirSync(join(root, "components", "media", "apps")).sort(),
+      readdirSync(join(root, "catalogue", "media", "apps")).sort(),
       mediaAppNames.map((name) => `${name}.ts`).sort(),
     );
   });

@@ -5,7 +5,7 @@ import {
   mediaAppNames,
   mediaApps,
   mediaSecrets,
-} from "../../../components/media/mediaApps";
+} from "../../../catalogue/media/mediaApps";
 import { renderNetworkPolicy, renderService } from "../../../components/app/renderNetwork";
 import { renderDeployment } from "../../../components/app/renderWorkloads";
 import { mediaAppSettings, mediaClaims } from "../../../components/media/mediaSettings";

@@ -10,7 +10,7 @@ import {
   mediaExporters,
   mediaLibraries,
   mediaLinks,
-} from "../../../components/media/mediaApps";
+} from "../../../catalogue/media/mediaApps";
 import { mediaAppSettings } from "../../../components/media/mediaSettings";
 import {
   renderWiring,

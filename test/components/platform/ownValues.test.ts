@@ -5,7 +5,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { parse } from "yaml";
 import { demandOf } from "../../../components/capacity/demand";
 import { isList, isMap, joinValues } from "../../../components/helm/joinValues";
-import { mergeValues, type Values, withValue } from "../../../components/helm/mergeValues";
+import { mergeValues, type Values, withValue } from "../../../config/values/mergeValues";
 import { valueWarnings } from "../../../components/helm/valueWarnings";
 import { dataSourcesConfigMap } from "../../../components/platform/monitoring/dataSources";
 import { chartOf, parts } from "../../../components/platform/parts";

@@ -3,7 +3,7 @@ import { parts, chartOf } from "../../../components/platform/parts";
 import { valueAt } from "../../../config/problems/problems";
 import { parseConfig } from "../../../config/read/parse";
 import { ownCluster } from "../../support/program";
-import { withValue } from "../../../components/helm/mergeValues";
+import { withValue } from "../../../config/values/mergeValues";
 import type { Config } from "../../../config/schema";
 
 describe("the parts of the platform", () => {

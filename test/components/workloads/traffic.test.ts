@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { mediaAppNames } from "../../../components/media/mediaApps";
+import { mediaAppNames } from "../../../catalogue/media/mediaApps";
 import type { FlowPort, Party, Pods } from "../../../catalogue/network";
 import { flows, platformPods, wantedCharts } from "../../../components/platform/parts";
 import type { Registration } from "../../../operations/lib/program/inProcess";

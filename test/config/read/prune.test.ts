@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { prune, restoreIndices } from "../../../config/read/parse";
+import { prune, restoreIndices } from "../../../config/read/validate";
 import { configSchema } from "../../../config/schema";
 
 function pruned(input: Record<string, unknown>) {

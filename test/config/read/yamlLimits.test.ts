@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import fc from "fast-check";
-import { loadSettings } from "../../../config/load";
+import { loadSettings } from "../../../stacks/loadSettings";
 import { valuesIn } from "../../../config/problems/problems";
 import { parseGoYaml } from "../../../config/read/goYaml";
 import { BeyondLimit, stackFileLimits } from "../../../config/read/yamlLimits";

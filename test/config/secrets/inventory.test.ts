@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { mediaSecrets } from "../../../components/media/mediaApps";
+import { mediaSecrets } from "../../../catalogue/media/mediaApps";
 import { inventory, inventoryNames, usedSecrets } from "../../../config/secrets/inventory";
 import { parseConfig } from "../../../config/read/parse";
 import { configSchema } from "../../../config/schema";

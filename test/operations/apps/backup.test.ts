@@ -165,8 +165,11 @@ describe("bramble apps backup", () => {
         verifyAppBackups({ ...app, kubectl }),
       );
       assert.match(said, /2 file\(s\) restored/);
-      assert.match(asked[0] ?? "", /--from=cronjob\/app-configs-verify /);
-      assert.equal(asked.filter((one) => one.includes("=cronjob/verify-store-data-db ")).length, 1);
+      assert.match(asked[0] ?? "", /\/cronjobs\/app-configs-verify /);
+      assert.equal(
+        asked.filter((one) => one.includes("/cronjobs/verify-store-data-db ")).length,
+        1,
+      );
     }),
   );
 });

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { parseConfig } from "../../../config/read/parse";
-import { span } from "../../../operations/doctor/check";
+import { span } from "../../../operations/lib/diagnosis/check";
 import { examine } from "../../../operations/doctor/doctor";
-import { exitCodeOf, renderExamined } from "../../../operations/doctor/report";
+import { exitCodeOf, renderExamined } from "../../../operations/lib/diagnosis/report";
 import { existingCluster } from "../../support/program";
 import { ledgers } from "../../support/stoppedApps";
 import { type Changes, inspected, now } from "./facts";

@@ -9,7 +9,7 @@ import type { RunningApp } from "../../../operations/apps/findApp";
 import { openShell } from "../../../operations/apps/podCommands";
 import { diskUse } from "../../../operations/doctor/diskUse";
 import { examine } from "../../../operations/doctor/doctor";
-import { exitCodeOf } from "../../../operations/doctor/report";
+import { exitCodeOf } from "../../../operations/lib/diagnosis/report";
 import { listedApi } from "../../../operations/lib/inspect/listedApi";
 import { outagesOf } from "../../../operations/lib/inspect/outages";
 import { ledgers } from "../../support/stoppedApps";

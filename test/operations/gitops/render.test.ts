@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import { deliveredKinds } from "../../../catalogue/kinds";
-import { mediaAppNames, mediaApps } from "../../../components/media/mediaApps";
+import { mediaAppNames, mediaApps } from "../../../catalogue/media/mediaApps";
 import { secretNames } from "../../../config/secrets/given";
 import { type GitObject, gitObjects } from "../../../operations/gitops/objects";
 import {

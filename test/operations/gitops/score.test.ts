@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { Config } from "../../../config/schema";
-import type { Finding } from "../../../operations/cluster/drift/finding";
+import type { Finding } from "../../../operations/drift/finding";
 import { bandOf, scoreOf, totalOf } from "../../../operations/gitops/score";
 import type { Registration } from "../../../operations/lib/program/inProcess";
 import { readStackConfig } from "../../../operations/lib/stackFile/read";

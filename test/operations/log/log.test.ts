@@ -3,7 +3,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { stringify } from "yaml";
 import { addRecord, logRecord } from "../../../operations/lib/records/records";
-import { recordSecrets } from "../../../operations/secrets/record";
+import { recordSecrets } from "../../../operations/lib/secrets/record";
 import { addNote, showLog } from "../../../operations/log/log";
 import { withFolder } from "../../support/folders";
 import { existingCluster } from "../../support/program";

@@ -1,4 +1,4 @@
-import type { Template } from "../../../components/backup/changes/deployed";
+import type { Template } from "../../../components/updates/deployed";
 import { awakeClock, starter } from "../../../components/backup/restorer/stopped.ts";
 import { Transient, Unavailable } from "../../../components/cluster/patience.ts";
 import type { Config } from "../../../config/schema";

@@ -1,5 +1,5 @@
 import { tagOf } from "../../../components/backup/restorer/jobs.ts";
-import type { PodSpec } from "../../../components/backup/restorer/objects.ts";
+import type { PodSpec } from "../../../components/cluster/kinds.ts";
 import { stoppedIn } from "../../../components/backup/restorer/stopped.ts";
 import { FakeApi, type Stored } from "./FakeApi";
 import { type Pod, tagsOf, variable } from "./pods";

@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type ResourceHook, secret } from "@pulumi/pulumi";
 import { parse, stringify } from "yaml";
-import { ChangeGuard } from "../../../components/backup/changes/ChangeGuard";
+import { ChangeGuard } from "../../../components/updates/ChangeGuard";
 import { readLedger, stoppedWaits } from "../../../components/backup/observe";
 import { checkCreation } from "../../../components/cluster/resume/Creations";
 import { Objects } from "../../../components/cluster/resume/objects";

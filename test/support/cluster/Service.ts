@@ -1,6 +1,6 @@
 // The program of an app that has a role in a project. It knows only what the real program would:
 // its image, its mounts, and whether a peer answers.
-import { storageOf } from "../../../components/backup/changes/deployed";
+import { storageOf } from "../../../components/updates/deployed";
 import { type Exit, FakeData } from "./FakeData";
 import { appOf, isReady, type Pod } from "./pods";
 

@@ -2,7 +2,7 @@
 // Kubernetes, and the provisioners of local-path and csi-driver-nfs.
 import { isDeepStrictEqual } from "node:util";
 import { tagOf } from "../../../components/backup/restorer/jobs.ts";
-import type { PodSpec } from "../../../components/backup/restorer/objects.ts";
+import type { PodSpec } from "../../../components/cluster/kinds.ts";
 import { hostsOf } from "../../../components/cluster/nodes";
 import { renderRetainingClass } from "../../../components/k3s/storageClass";
 import { renderNfsClass } from "../../../components/platform/csi-driver-nfs/values";

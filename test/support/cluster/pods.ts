@@ -1,5 +1,5 @@
 import type { core } from "@pulumi/kubernetes/types/output";
-import { storageOf, type Template } from "../../../components/backup/changes/deployed";
+import { storageOf, type Template } from "../../../components/updates/deployed";
 import type { Sparse } from "../../../components/shared/sparse";
 import type { Stored } from "./FakeApi";
 

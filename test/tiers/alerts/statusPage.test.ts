@@ -12,7 +12,7 @@ import { backupAlerts } from "../../../components/platform/monitoring/alerts/bac
 import { configSchema } from "../../../config/schema";
 import { fullPrograms } from "../../../lab/full/programs";
 import { builtPrograms } from "../../../lab/goModules";
-import { until } from "../../../operations/lib/until";
+import { pollFor } from "../../../components/cluster/waiting";
 import { ownCluster } from "../../support/program";
 import { type AlertChain, freePort, start, startAlertChain, stopped } from "./alertChain";
 
@@ -116,7 +116,7 @@ describe("the status page, in the real Gatus with the real Prometheus", () => {
 
   async function shows(wanted: Readonly<Record<string, string>>) {
     let shown = {};
-    await until({ seconds: 60 }, async () => {
+    await pollFor({ seconds: 60 }, async () => {
       const fromPrometheus = (await cards()).filter(({ group }) => group !== "Network");
       const entries = fromPrometheus.map(({ name, results }) => {
         const { success, conditionResults } = results.at(-1) ?? {};

@@ -5,7 +5,7 @@ import { reportData, strandedBackups } from "../../../components/backup/observe"
 import { renderBackups, renderVerify } from "../../../components/backup/renderJobs";
 import { formerId } from "../../../components/backup/repository";
 import { templateOf } from "../../../components/backup/restorer/jobs.ts";
-import type { CronJob, Job, Pod, PodSpec } from "../../../components/backup/restorer/objects.ts";
+import type { CronJob, Job, Pod, PodSpec } from "../../../components/cluster/kinds.ts";
 import { reconciler } from "../../../components/backup/restorer/reconcile.ts";
 import type { Api } from "../../../components/cluster/api";
 import { scriptText } from "../../../components/remote/scripts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { basename, dirname } from "node:path";
-import type { Template } from "../../../components/backup/changes/deployed";
+import type { Template } from "../../../components/updates/deployed";
 import { renderBackups } from "../../../components/backup/renderJobs";
 import { jobFrom } from "../../../components/backup/restorer/jobs.ts";
 import { type Examined, newestOf } from "../../../components/volumeMoves/copies";

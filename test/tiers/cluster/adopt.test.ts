@@ -2,7 +2,7 @@ import { strict as assert } from "node:assert";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { imageReference } from "../../../catalogue/images";
-import { mediaApps } from "../../../components/media/mediaApps";
+import { mediaApps } from "../../../catalogue/media/mediaApps";
 import { labFolder } from "../../../lab/folders";
 import { readStackConfig } from "../../../operations/lib/stackFile/read";
 import { editStackFile } from "../../../operations/lib/stackFile/edit";

@@ -13,7 +13,7 @@ const program = `require("tsx/cjs");
 const fs = require("node:fs");
 const pulumi = require("@pulumi/pulumi");
 const config = new pulumi.Config();
-const { Keyring } = ${load("components/backup/Keyring.ts")};
+const { Keyring } = ${load("components/keyring/Keyring.ts")};
 const { keepAuthority, installationOf } = ${load("components/platform/cert-manager/prepareAuthority.ts")};
 const api = Promise.resolve(async (path, method, body) => {
   if (fs.existsSync("refusal")) throw new Error("403 forbidden");

@@ -25,8 +25,8 @@ const load = (path: string) => `require(${JSON.stringify(join(projectDirectory, 
 /** The part of Bramble's program that makes and saves keys. It needs neither hosts nor a cluster. */
 const keysProgram = `require("tsx/cjs");
 const config = new (require("@pulumi/pulumi").Config)();
-const { Keyring } = ${load("components/backup/Keyring.ts")};
-${load("components/backup/ownKeys.ts")}.requireOwnKeys();
+const { Keyring } = ${load("components/keyring/Keyring.ts")};
+${load("components/keyring/ownKeys.ts")}.requireOwnKeys(() => false);
 const keyring = new Keyring({ keyring: config.getSecret("keyring"), recoveryKey: config.getSecret("recoveryKey") });
 const keys = ${load("components/backup/recoveryKeys.ts")}.recoveryKeys(undefined, keyring, keyring);
 keyring.store();

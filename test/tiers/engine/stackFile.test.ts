@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
-import { differingKey } from "../../../components/backup/keysFile";
+import { differingKey } from "../../../components/keyring/keysFile";
 import { readValue } from "../../../config/read/parse";
 import { readPulumiConfig } from "../../../config/read/pulumiConfig";
 import { valueAt } from "../../../config/problems/problems";

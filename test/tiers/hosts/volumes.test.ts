@@ -1,6 +1,7 @@
 import { strict as assert } from "node:assert";
 import { imageReference, images } from "../../../catalogue/images";
-import { renderRetainingClass, retainingClass } from "../../../components/k3s/storageClass";
+import { renderRetainingClass } from "../../../components/k3s/storageClass";
+import { retainingClass } from "../../../catalogue/storageClasses";
 import { eventually } from "../support/eventually";
 import { inTurn } from "../support/order";
 import { clusterUp } from "./cluster";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { mediaApps } from "../../../components/media/mediaApps";
+import { mediaApps } from "../../../catalogue/media/mediaApps";
 import { wiringSpec } from "../../../components/media/renderWiring";
 import { makeFolder } from "../../../components/media/wiring/folders.ts";
 import { createClient, fieldsOf, listOf } from "../../../components/media/wiring/http.ts";

@@ -3,7 +3,7 @@ import { X509Certificate } from "node:crypto";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { rootCertificates } from "node:tls";
-import { mediaPath } from "../../../components/media/definition";
+import { mediaPath } from "../../../catalogue/media/definition";
 import { inside, wipe } from "../../../lab/hosts";
 import { eventually } from "../support/eventually";
 import { finish, succeeded } from "../support/finish";

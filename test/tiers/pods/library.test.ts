@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { mediaAppNames, mediaSecrets } from "../../../components/media/mediaApps";
+import { mediaAppNames, mediaSecrets } from "../../../catalogue/media/mediaApps";
 import { inShortLines } from "../../../operations/lib/stackFile/edit";
 import { inTurn } from "../support/order";
 import {

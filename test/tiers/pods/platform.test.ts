@@ -6,7 +6,7 @@ import { openBrowser } from "./support/browser";
 import { writeSection, deploy, pulumi, kubectl, lab } from "./support/lab";
 import { oneServerIsUp } from "./support/oneServer";
 import { platform, platformImages } from "./support/platform";
-import { mergeValues } from "../../../components/helm/mergeValues";
+import { mergeValues } from "../../../config/values/mergeValues";
 
 const password: string = randomUUID();
 

@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { appendFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { stringify } from "yaml";
-import { radarr } from "../../../components/media/apps/radarr";
+import { radarr } from "../../../catalogue/media/apps/radarr";
 import { updateApps, type UpdateAppsOptions } from "../../../operations/apps/update/update";
 import { usesOf } from "../../../operations/apps/update/uses";
 import { readStackConfig, stackFilePath } from "../../../operations/lib/stackFile/read";

@@ -6,6 +6,7 @@ import { presentZone } from "../../../config/values/timeZones";
 import { ownCluster } from "../../support/program";
 import { succeeded } from "../support/finish";
 import { type Host, onHost } from "./host";
+import { withHostNeeds } from "../../../config/hostNeeds";
 
 const zoneinfo = "/usr/share/zoneinfo";
 
@@ -15,8 +16,11 @@ function prepare(host: Host, zone: string, mode: "check" | "converge" = "converg
   const { config } = parseConfig({ ...ownCluster, cluster, updates: { window: "04:00-06:00" } });
   const row = config?.hosts[0];
   assert.ok(config && row);
-  const packages = packagesOf(config, row).filter((name) => name === "tzdata");
-  return host.script("prepare.sh", prepareArgs(mode, "pi-1", packages, upkeepArgs(config, "pi-1")));
+  const packages = packagesOf(withHostNeeds(config), row).filter((name) => name === "tzdata");
+  return host.script(
+    "prepare.sh",
+    prepareArgs(mode, "pi-1", packages, upkeepArgs(withHostNeeds(config), "pi-1")),
+  );
 }
 
 const schedule = (host: Host, event: string) =>

@@ -8,6 +8,7 @@ import { Vm } from "../../../lab/vm/vm";
 import { inTurn } from "../support/order";
 import { asRoot, booted, exported, hostsCard, hostsCheck, lab, pi } from "./pi";
 import { pulumiUp, stackConfig, writeStack } from "./pi";
+import { withHostNeeds } from "../../../config/hostNeeds";
 
 const copy = "cmdline.txt.before-bramble";
 
@@ -24,8 +25,13 @@ const overNfs = (version: string, script: string) =>
 /** The command that `pulumi up` sends for the preparation. */
 function prepare(): string {
   const config = stackConfig();
-  const packages = config.hosts.flatMap((host) => packagesOf(config, host));
-  const args = prepareArgs("converge", pi.name, packages, upkeepArgs(config, pi.name));
+  const packages = config.hosts.flatMap((host) => packagesOf(withHostNeeds(config), host));
+  const args = prepareArgs(
+    "converge",
+    pi.name,
+    packages,
+    upkeepArgs(withHostNeeds(config), pi.name),
+  );
   return renderCall({ script: "prepare.sh", args, timeoutSeconds: 1200, user: "root" }, []);
 }
 

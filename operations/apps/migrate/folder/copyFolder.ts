@@ -7,12 +7,12 @@ import {
   livePods,
   namesOf,
   readSettled,
-} from "../../../../components/backup/changes/deployed";
-import { replaceData } from "../../../../components/backup/changes/replaceData";
-import { awaitRelease, awaitStarted, Stops } from "../../../../components/backup/changes/Stops";
+} from "../../../../components/updates/deployed";
+import { replaceData } from "../../../../components/updates/replaceData";
+import { awaitRelease, awaitStarted, Stops } from "../../../../components/updates/Stops";
 import { readLedger } from "../../../../components/backup/observe";
 import { judge } from "../../../../components/backup/restorer/verdict.ts";
-import { type Kinds, pathOf } from "../../../../components/backup/restorer/objects.ts";
+import { type Kinds, pathOf } from "../../../../components/cluster/kinds.ts";
 import { backupJobSeconds, sharedName } from "../../../../components/backup/settings";
 import { read } from "../../../../components/cluster/api";
 import { guardedStack } from "../../../../components/workloads/declaredApps";

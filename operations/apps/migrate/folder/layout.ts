@@ -1,6 +1,6 @@
 // Decides which files of a folder go where.
 import { posix } from "node:path";
-import { listed } from "../../../doctor/check";
+import { listed } from "../../../lib/diagnosis/check";
 import { isWithin } from "../volumes";
 import { type Entry, isData, shown, toBytes } from "./source";
 

@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { imageReference, images } from "../../../../catalogue/images";
-import { podTemplate } from "../../../../components/backup/changes/deployed";
+import { podTemplate } from "../../../../components/updates/deployed";
 import {
   backupPath,
   ownerCapabilities,
@@ -10,7 +10,7 @@ import {
 } from "../../../../components/backup/renderPod";
 import { labels } from "../../../../components/backup/renderShared";
 import { actionLabel, jobFrom, type Outcome } from "../../../../components/backup/restorer/jobs.ts";
-import type { CronJob, Job } from "../../../../components/backup/restorer/objects.ts";
+import type { CronJob, Job } from "../../../../components/cluster/kinds.ts";
 import { backupJobName } from "../../../../components/backup/settings";
 import { checksum } from "../../../../components/shared/checksum";
 import { leastPrivilege, runtimeSeccomp } from "../../../../components/shared/podSecurity";

@@ -9,7 +9,7 @@ import {
   podTemplate,
   savedFolder,
   storageOf,
-} from "../../../../components/backup/changes/deployed";
+} from "../../../../components/updates/deployed";
 import { stackWorkloads } from "../../../../components/workloads/workloads";
 import type { Config } from "../../../../config/schema";
 import { labelOf } from "../../backup";

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { wiringSpec } from "../../../../components/media/renderWiring";
 import { createClient, fieldsOf, listOf } from "../../../../components/media/wiring/http.ts";
-import type { Library } from "../../../../components/media/wiring/spec.ts";
+import type { Library } from "../../../../catalogue/media/links";
 import { mediaConfig } from "../../../support/media";
 import { startStack } from "../../../support/wiring/stack";
 

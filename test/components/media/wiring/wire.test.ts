@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { mediaLinks } from "../../../../components/media/mediaApps";
+import { mediaLinks } from "../../../../catalogue/media/mediaApps";
 import type { AppResult } from "../../../../components/media/wiring/wire.ts";
 import { startOverseerr, startPlex } from "../../../../lab/images/apps/others.ts";
 import { startStack } from "../../../support/wiring/stack";

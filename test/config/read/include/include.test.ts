@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { stringify } from "yaml";
-import { loadSettings } from "../../../../config/load";
+import { loadSettings } from "../../../../stacks/loadSettings";
 import { environmentWarning } from "../../../../config/read/environment";
 import { emptyFileWarnings, layersOf } from "../../../../config/read/include/layers";
 import { unreadFolderWarnings } from "../../../../config/read/include/sharing";

@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
-import { mediaAppNames, mediaSecrets } from "../../../../components/media/mediaApps";
+import { mediaAppNames, mediaSecrets } from "../../../../catalogue/media/mediaApps";
 import { configSchema } from "../../../../config/schema";
 import type { Kubectl } from "../../../../operations/lib/kubectl/kubectl";
 import { type ClusterAccess, appAddresses } from "../../../../operations/apps/addresses";
 import { checkLinks } from "../../../../operations/apps/media/checkLinks";
 import { readKeys } from "../../../../operations/apps/media/keys";
 import { examineMedia, type MediaCheckOptions } from "../../../../operations/apps/media/check";
-import { exitCodeOf, renderExamined } from "../../../../operations/doctor/report";
+import { exitCodeOf, renderExamined } from "../../../../operations/lib/diagnosis/report";
 import { requiredAddresses } from "../../../support/media";
 import { catInPlex } from "../../../support/wiring/plex";
 import { startStack } from "../../../support/wiring/stack";

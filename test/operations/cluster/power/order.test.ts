@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { configSchema, type HostConfig } from "../../../../config/schema";
 import { shutdownOrder } from "../../../../operations/cluster/power/off";
-import { until } from "../../../../operations/lib/until";
+import { pollFor } from "../../../../components/cluster/waiting";
 
 function hostRow(name: string, role: "server" | "agent"): HostConfig {
   const { hosts } = configSchema.parse({ hosts: [{ name, role, address: "10.0.0.1" }] });
@@ -21,9 +21,9 @@ describe("operations/cluster/power/off", () => {
   it("tries at least once, and until the time is over", async () => {
     let attempts = 0;
     const third = () => Promise.resolve(++attempts === 3 ? "done" : undefined);
-    assert.equal(await until({ seconds: 60, everySeconds: 0 }, third), "done");
+    assert.equal(await pollFor({ seconds: 60, everySeconds: 0 }, third), "done");
     assert.equal(attempts, 3);
     const never = (): Promise<string | undefined> => Promise.resolve(undefined);
-    assert.equal(await until({ seconds: 0, everySeconds: 0 }, never), undefined);
+    assert.equal(await pollFor({ seconds: 0, everySeconds: 0 }, never), undefined);
   });
 });

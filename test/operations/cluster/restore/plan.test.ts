@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { host as hostSchema } from "../../../../config/sections/hosts";
 import type { HostConfig } from "../../../../config/schema";
-import { readState } from "../../../../operations/cluster/restore/hosts";
+import { readState } from "../../../../operations/lib/inspect/hostStates";
 import {
   describePlan,
   planRestore,

@@ -9,7 +9,7 @@ import {
   recordChange,
   recordsOf,
 } from "../../../../operations/lib/records/records";
-import { interruptedRotation, recordSecrets } from "../../../../operations/secrets/record";
+import { interruptedRotation, recordSecrets } from "../../../../operations/lib/secrets/record";
 import { withFolder } from "../../../support/folders";
 
 const env = { PATH: process.env["PATH"], GIT_CONFIG_NOSYSTEM: "1" };

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { chromium } from "playwright-core";
-import { mediaAppNames } from "../../../../components/media/mediaApps";
+import { mediaAppNames } from "../../../../catalogue/media/mediaApps";
 import { pageAddress } from "../../../../lab/services";
 import { finish, succeeded } from "../../support/finish";
 import { fullLabIsUp } from "../support/full/lab";

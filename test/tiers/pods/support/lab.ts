@@ -11,7 +11,7 @@ import { succeeded, finish } from "../../support/finish";
 import { guestbook } from "../../../../lab/guestbook/app";
 import { eventually } from "../../support/eventually";
 import { hostsOf } from "../../support/hosts";
-import { mediaAppNames } from "../../../../components/media/mediaApps";
+import { mediaAppNames } from "../../../../catalogue/media/mediaApps";
 import { editStackFile, type StackEdits } from "../../../../operations/lib/stackFile/edit";
 import { writeValues } from "../../../../lab/pulumi/stack";
 import type { Fields } from "../../../../operations/lib/program/values";

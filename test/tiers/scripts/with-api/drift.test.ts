@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
 import { gzipSync } from "node:zlib";
-import { compareCluster } from "../../../../operations/cluster/drift/cluster";
-import { readCluster } from "../../../../operations/cluster/drift/read";
-import type { WantedCluster } from "../../../../operations/cluster/drift/wanted";
+import { compareCluster } from "../../../../operations/drift/cluster";
+import { readCluster } from "../../../../operations/drift/read";
+import type { WantedCluster } from "../../../../operations/drift/wanted";
 import { succeeded } from "../../support/finish";
 import type { Host } from "../host";
 import { apiFails, create, fields, withApi } from "./api";
 
 const run = (host: Host, input: string) =>
-  host.operate("cluster/drift/drift-cluster.sh", ["/usr/local/bin/k3s", "kubectl"], input);
+  host.operate("drift/drift-cluster.sh", ["/usr/local/bin/k3s", "kubectl"], input);
 
 /** The findings as text, the failures, and how many sessions they took. */
 async function compared(host: Host, some: Partial<WantedCluster>) {

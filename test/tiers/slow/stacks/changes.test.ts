@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { ResourceHook, ResourceHookArgs, ResourceTransformationArgs } from "@pulumi/pulumi";
-import { ChangeGuard } from "../../../../components/backup/changes/ChangeGuard";
-import { type Controller, podTemplate } from "../../../../components/backup/changes/deployed";
+import { ChangeGuard } from "../../../../components/updates/ChangeGuard";
+import { type Controller, podTemplate } from "../../../../components/updates/deployed";
 import { starter } from "../../../../components/backup/restorer/stopped.ts";
 import { configSchema } from "../../../../config/schema";
 import { editsBack } from "../../../../operations/apps/rollbackData";

@@ -12,7 +12,7 @@ import { gitObjects } from "../../../../operations/gitops/objects";
 import { gitFiles } from "../../../../operations/gitops/render";
 import { renderScore, scoreOf } from "../../../../operations/gitops/score";
 import { renderAccess, renderApps, served } from "../../../../operations/apps/list";
-import { wantedCluster } from "../../../../operations/cluster/drift/wanted";
+import { wantedCluster } from "../../../../operations/drift/wanted";
 import { type Canaries, canary, leaks } from "../../../support/canaries";
 import {
   existingCluster,

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { isDeepStrictEqual } from "node:util";
 import { parse, stringify } from "yaml";
-import { mediaAppNames } from "../../../../components/media/mediaApps";
+import { mediaAppNames } from "../../../../catalogue/media/mediaApps";
 import { momentOf } from "../../../../components/platform/argocd/ArgoCd";
 import {
   type InventoryName,

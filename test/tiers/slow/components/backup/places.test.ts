@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { jobFrom } from "../../../../../components/backup/restorer/jobs.ts";
-import type { CronJob } from "../../../../../components/backup/restorer/objects.ts";
+import type { CronJob } from "../../../../../components/cluster/kinds.ts";
 import { configSchema } from "../../../../../config/schema";
 import {
   find,
