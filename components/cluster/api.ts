@@ -8,8 +8,7 @@ export type { Api };
 
 type Texts = Readonly<Record<string, string | undefined>>;
 
-/** Calls a k3s cluster of Bramble, whose kubeconfig has one server and a client certificate. */
-export function ownSend(kubeconfig: string): Send {
+function accessIn(kubeconfig: string) {
   const { clusters, users } = parse(kubeconfig) as {
     clusters: [{ cluster: Texts }];
     users: [{ user: Texts }];
@@ -22,7 +21,16 @@ export function ownSend(kubeconfig: string): Send {
     cert: data("client-certificate"),
     key: data("client-key"),
   };
-  return sendTo(() => ({ host, port, ...credentials }));
+  return { host, port, ...credentials };
+}
+
+/**
+ * Calls a k3s cluster of Bramble, whose kubeconfig has one server and a client certificate. It reads
+ * that at the first call, because many commands make none.
+ */
+export function ownSend(kubeconfig: string): Send {
+  let access: ReturnType<typeof accessIn> | undefined;
+  return sendTo(() => (access ??= accessIn(kubeconfig)));
 }
 
 export const ownApi = (kubeconfig: string, patience?: PatienceOptions): Api =>

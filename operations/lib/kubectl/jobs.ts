@@ -131,5 +131,6 @@ export async function runNow(
   };
   const job = { apiVersion: "batch/v1", kind: "Job", metadata, spec };
   const end = () => awaitJob(kubectl, namespace, name, timeoutSeconds, undefined, clock);
-  return withJob(watch, job, end, { isKept: () => true });
+  const yieldsTo = () => `another command has just started job ${name}`;
+  return withJob(watch, job, end, { yieldsTo, isKept: () => true });
 }
