@@ -23,14 +23,14 @@ const missing = (resources: readonly string[], wanted: readonly RegExp[]) =>
   wanted.filter((pattern) => !resources.some((one) => pattern.test(one)));
 
 describe("the complete stack file", () => {
-  it("of the README has three servers, the platform, and an app with a backed-up database", async () => {
+  it("of the README has two hosts, the platform, and an app with a backed-up volume", async () => {
     const resources = await planned("README.md");
-    assert.equal(resources.filter((one) => one.includes(":K3sNode ")).length, 3);
+    assert.equal(resources.filter((one) => one.includes(":K3sNode ")).length, 2);
     const wanted = [
       /:Release .*traefik/,
-      /:Deployment .*notes/,
-      /:Ingress .*notes/,
-      /:CronJob .*backup-notes/,
+      /:Deployment .*jellyfin/,
+      /:Ingress .*jellyfin/,
+      /:CronJob .*backup-jellyfin/,
     ];
     assert.deepEqual(missing(resources, wanted), []);
   });
