@@ -105,7 +105,7 @@ describe("plan reads a stack file as the CLI does", () => {
 
   before(async () => {
     stack = await stackIn(mkdtempSync(join(tmpdir(), "bramble-stack-file-")), "home");
-    const load = JSON.stringify(join(projectDirectory, "config", "load.ts"));
+    const load = JSON.stringify(join(projectDirectory, "stacks", "loadSettings.ts"));
     mkdirSync(join(stack.folder, "program"));
     write("program/index.js", `module.exports = require(${load}).loadSettings().config.apps;`);
     await configureStack(stack, { config: {}, secretKeys: [] }, join(stack.folder, "program"));
