@@ -71,7 +71,9 @@ async function deploy(changes: object = {}) {
   const options = { secrets, outputs: plausibleOutputs };
   const { registrations } = await runProgram({ ...stack, ...changes }, options);
   const ofKind = (kind: string) => registrations.filter(({ type }) => type.endsWith(`:${kind}`));
-  const policies = ofKind("NetworkPolicy").map(({ inputs }) => inputs as unknown as NetworkPolicy);
+  const policies = ofKind("NetworkPolicy").map(
+    ({ inputs }: { inputs: object }) => inputs as NetworkPolicy,
+  );
   const release = (name: string) => ofKind("Release").find((one) => one.name === name);
   return {
     ofKind,
