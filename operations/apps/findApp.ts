@@ -7,6 +7,7 @@ import {
   type AttachedKubectl,
   attachedKubectl,
   clusterOptions,
+  getObjects,
   type Kubectl,
   type StoredObject,
   withKubeconfig,
@@ -50,12 +51,8 @@ export const appNamespaces = ({ media }: Config): string[] => [
 export const appOf = ({ metadata }: StoredObject): string => metadata.labels?.[nameLabel] ?? "";
 
 /** Lists the objects of all apps in the cluster, by resource type, in kubectl syntax. */
-export async function appObjects(kubectl: Kubectl, kinds: string): Promise<StoredObject[]> {
-  const text = await kubectl([
-    ...["get", kinds, "--all-namespaces", "--selector", nameLabel, "--output", "json"],
-  ]);
-  return (JSON.parse(text) as { items: StoredObject[] }).items;
-}
+export const appObjects = (kubectl: Kubectl, kinds: string): Promise<StoredObject[]> =>
+  getObjects(kubectl, kinds, "--all-namespaces", "--selector", nameLabel);
 
 /** Resource types that run an app. */
 export const workloadKinds = "deployments,statefulsets,daemonsets,cronjobs";

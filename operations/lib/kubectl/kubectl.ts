@@ -17,6 +17,7 @@ import { readProviderKubeconfig, readConfigSecret, readSecretOutput } from "../s
 import { missingStack, NoCluster, requireDeployed } from "../pulumi/deployment";
 import { answers } from "./answers";
 import { whyNoCluster } from "./noCluster";
+import { readDirectly } from "./reads";
 import { askHost, type HostAccess, presentServers } from "../ssh/run";
 import { readStackConfig } from "../stackFile/read";
 import { ownSend } from "../../../components/cluster/api";
@@ -65,11 +66,13 @@ export function attachedKubectl(kubeconfig: string, context?: string): AttachedK
     (await run("kubectl", [...common, ...args], { terminal: true, input })).code;
 }
 
-/** Runs `kubectl get` for a list: `getObjects(kubectl, "pods,services", "--all-namespaces")`. */
+/** Reads a list, in the syntax of `kubectl get`: `getObjects(kubectl, "pods,services", "--all-namespaces")`. */
 export async function getObjects<T = StoredObject>(
   kubectl: Kubectl,
   ...words: readonly string[]
 ): Promise<NoInfer<T>[]> {
+  const objects = await readDirectly(kubectl, words);
+  if (objects) return objects as T[];
   const text = await kubectl(["get", ...words, "--output", "json"]);
   return (JSON.parse(text) as { items: T[] }).items;
 }
@@ -83,11 +86,13 @@ export function listObjects<T = StoredObject>(
   return getObjects<T>(kubectl, kinds, "--namespace", namespace);
 }
 
-/** Runs `kubectl get` for one object; undefined if there is none. */
+/** Reads one object, in the syntax of `kubectl get`; undefined if there is none. */
 export async function findObject<T = StoredObject>(
   kubectl: Kubectl,
   ...words: readonly string[]
 ): Promise<NoInfer<T> | undefined> {
+  const objects = await readDirectly(kubectl, words);
+  if (objects) return objects[0] as T | undefined;
   const text = await kubectl(["get", ...words, "--ignore-not-found", "--output", "json"]);
   return text.trim() === "" ? undefined : (JSON.parse(text) as T);
 }

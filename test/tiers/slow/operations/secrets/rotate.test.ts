@@ -84,7 +84,12 @@ esac`;
         assert.equal(await rotate(fake, ["grafanaPassword"]), 0);
       },
       {},
-      { platform: { monitoring: { values: { grafana: { persistence: { enabled: true } } } } } },
+      {
+        // In such a cluster, the pods are read through kubectl too.
+        cluster: { name: "home", source: "existing" },
+        hosts: [],
+        platform: { monitoring: { values: { grafana: { persistence: { enabled: true } } } } },
+      },
     ));
 
   it("continues after an interruption, and makes no second value", () =>
