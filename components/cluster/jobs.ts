@@ -207,7 +207,11 @@ export async function withJob<T>(
   try {
     return await work();
   } finally {
-    // If the deletion fails, the Job's TTL removes it.
-    if (!options.isKept?.()) await deleteJob(watch.api, job).catch(() => undefined);
+    // The result of the work matters more than a failed deletion, since the Job also has a TTL.
+    if (!options.isKept?.())
+      await deleteJob(watch.api, job).catch((error: unknown) => {
+        const [{ namespace, name }, [why]] = [job.metadata, (error as Error).message.split("\n")];
+        watch.tell(`job ${name} in ${namespace} stays until its TTL ends, because ${why}`);
+      });
   }
 }
