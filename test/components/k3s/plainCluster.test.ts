@@ -1,5 +1,9 @@
 import assert from "node:assert/strict";
+import { hostRow } from "../../support/program";
 import { K3sCluster, type K3sClusterArgs } from "../../../components";
+import { configOf } from "../../../components/k3s/plainCluster";
+import { withHostNeeds } from "../../../config/hostNeeds";
+import { parseConfig } from "../../../config/read/parse";
 import { runInProcess, withoutStackTraces } from "../../../operations/lib/program/inProcess";
 
 const argsOf = (name: string): K3sClusterArgs => ({
@@ -29,6 +33,18 @@ describe("K3sCluster with plain arguments", () => {
     ]);
     assert.match(JSON.stringify(registrations.map(({ inputs }) => inputs)), /canary-key/);
     assert.doesNotMatch(JSON.stringify(registrations.map(({ shown }) => shown)), /canary-key/);
+  });
+
+  it("needs the same of its hosts as a stack without apps", () => {
+    const [server, agent] = [hostRow(1, "server"), hostRow(2, "agent")];
+    for (const hosts of [[server], [server, agent], [server, { ...agent, state: "gone" }]]) {
+      const off = { enabled: false };
+      const stack = { hosts, ssh: { auth: "agent" }, platform: { metallb: off }, media: off };
+      const { config, problems } = parseConfig(stack);
+      assert.ok(config, JSON.stringify(problems));
+      const { needs, k3s } = configOf("a", { hosts } as K3sClusterArgs);
+      assert.deepEqual([needs, k3s], [withHostNeeds(config).needs, config.k3s]);
+    }
   });
 
   it("refuses a wrong value, and a setting that it would ignore", () => {
