@@ -147,7 +147,7 @@ would_be_lost() {
   while read -r taken tag; do
     time=$(newest_backup "$1" "$tag" "$taken")
     [[ $time != 0 ]] || { missing+=", $tag" && continue; }
-    # See noteRemoval in changes/lastBackup.ts. A later backup shows that another app has gone on.
+    # See noteRemoval in updates/lastBackup.ts. A later backup shows that another app has gone on.
     end=$(latest_of "${ledger[removed.$tag]:-}")
     [[ -z $jobs && $time -le $((end + 3600)) && $end -lt $until ]] || end=$until
     [[ $((end - time)) -le $usual_gap ]] || stale+=", $tag"

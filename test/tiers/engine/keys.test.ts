@@ -28,7 +28,7 @@ const config = new (require("@pulumi/pulumi").Config)();
 const { Keyring } = ${load("components/keyring/Keyring.ts")};
 ${load("components/keyring/ownKeys.ts")}.requireOwnKeys(() => false);
 const keyring = new Keyring({ keyring: config.getSecret("keyring"), recoveryKey: config.getSecret("recoveryKey") });
-const keys = ${load("components/backup/recoveryKeys.ts")}.recoveryKeys(undefined, keyring, keyring);
+const keys = ${load("components/keyring/recoveryKeys.ts")}.recoveryKeys(undefined, keyring, keyring);
 keyring.store();
 module.exports = { name: keyring.backupName, owner: keys.owner, key: keys.recoveryKey, sealed: keys.sealRecoveryFile() };
 `;
