@@ -176,6 +176,7 @@ export const claims: Readonly<Record<string, string>> = {
   // Slots run the commands of these pages and the steps of this workflow.
   "docs/tutorial.md": "tutorial",
   "docs/staging.md": "staging",
+  "docs/testing.md": "package",
   "docs/runbooks/": "runbooks",
   "docs/runbooks/new-addresses.md": "new-subnet host-scripts runbooks",
   "docs/runbooks/upgrade.md": "going-back runbooks",
