@@ -40,6 +40,9 @@ describe("a removed app", () => {
     await deploy({ notes });
     await write("milk");
     const { node, folder: path } = await placeOf("notes-data");
+    // The first old copy has a write that no backup has. The second one is only outdated.
+    await asRoot(node, `cp -a ${path} ${path}.unused-20260130T120000Z`);
+    await command("apps", "backup", "notes");
     await asRoot(node, `cp -a ${path} ${path}.unused-20260131T120000Z`);
     writeApps({});
     await assert.rejects(command("apps", "delete", "notes", "--yes"), /notes is still deployed/);
@@ -49,8 +52,11 @@ describe("a removed app", () => {
       assert.match(table, row);
   });
 
-  it("is deleted with all that it has left", async () => {
-    await shown("apps", "delete", "notes", "--backups", "--yes");
+  it("is deleted with all that it has left, and a copy with unsaved writes once that is named", async () => {
+    const said = await shown("apps", "delete", "notes", "--backups", "--yes");
+    assert.match(said, /0130T120000Z stays: .* bramble apps delete notes-data$/m);
+    assert.match(await folders(), /^\S+\.unused-20260130T120000Z$/);
+    await shown("apps", "delete", "notes-data", "--yes");
     assert.equal(await folders(), "");
     assert.doesNotMatch(await kubectl("get pv,pvc --all-namespaces"), /notes/);
     const names = await kubectl(
