@@ -58,9 +58,9 @@ export function builtPrograms<Program extends string>(
 export function goTrouble(): string | undefined {
   const go = spawnSync("go", ["version"], { encoding: "utf8" });
   const found = go.error === undefined ? /go1\.(\d+)/.exec(go.stdout) : null;
-  return Number(found?.[1] ?? 0) >= 21
+  return Number(found?.[1] ?? 0) >= 27
     ? undefined
-    : "Go 1.21 or newer to be built: https://go.dev/doc/install";
+    : "Go 1.27 or newer to be built: https://go.dev/doc/install";
 }
 
 /** Environment variables for a reproducible build. */
