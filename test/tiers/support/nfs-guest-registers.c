@@ -7,7 +7,7 @@
 #include <string.h>
 #include <sys/uio.h>
 
-enum { set_registers = 0x4205 }; // PTRACE_SETREGSET, whose header declares another ptrace.
+constexpr int set_registers = 0x4205; // PTRACE_SETREGSET, whose header declares another ptrace.
 
 long ptrace(int request, int pid, void *kind, void *data) {
   static long (*real)(int, ...);

@@ -34,7 +34,16 @@ function forThisProcessor(folder: string): string[] {
     join(__dirname, "nfs-guest-registers.c"),
     join(folder, "registers.so"),
   ];
-  execFileSync("gcc", ["-D_GNU_SOURCE", "-O2", "-shared", "-fPIC", "-o", library, source]);
+  execFileSync("gcc", [
+    "-std=c23",
+    "-D_GNU_SOURCE",
+    "-O2",
+    "-shared",
+    "-fPIC",
+    "-o",
+    library,
+    source,
+  ]);
   return ["env", `LD_PRELOAD=${library}`];
 }
 
