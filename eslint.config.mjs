@@ -61,6 +61,8 @@ export default defineConfig(
       "@typescript-eslint/dot-notation": ["error", { allowIndexSignaturePropertyAccess: true }],
       // The Kubernetes client's model classes are plain data, written as literals everywhere.
       "@typescript-eslint/no-unsafe-class-instance-assignment": "off",
+      // A signature names the type that a parameter takes, also where its default has that type.
+      "@typescript-eslint/no-unnecessary-type-annotations": "off",
       "@typescript-eslint/no-unused-vars": ["error", { ignoreRestSiblings: true }],
       "@typescript-eslint/restrict-template-expressions": ["error", { allowNumber: true }],
     },

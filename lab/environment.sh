@@ -11,9 +11,9 @@ ask_shell() {
     </dev/null 2>/dev/null | sed -n 's/^found://p'
 }
 
-# Debian 12 and Ubuntu 24.04 have Node 18, which is why their users have another one.
+# Debian 12 and Ubuntu 24.04 have an older Node, which is why their users have another one.
 has_node() {
-  node -e 'const [a, b] = process.versions.node.split("."); process.exit(a * 1000 + +b < 20019 ? 1 : 0)' 2>/dev/null
+  node -e 'process.exit(parseInt(process.versions.node) < 26 ? 1 : 0)' 2>/dev/null
 }
 
 if [ "$(id -u)" = 0 ] && [ "${SUDO_USER:-root}" != root ]; then
@@ -25,7 +25,7 @@ if [ "$(id -u)" = 0 ] && [ "${SUDO_USER:-root}" != root ]; then
     PATH=$PATH${found:+:$found}
   fi
   if ! has_node; then
-    echo "sudo finds no Node.js 20.19 or newer: run this without sudo, and it calls sudo itself" >&2
+    echo "sudo finds no Node.js 26 or newer: run this without sudo, and it calls sudo itself" >&2
     exit 1
   fi
   # Installed by root, node_modules would refuse the user's next `npm ci`.

@@ -71,7 +71,7 @@ async function respond(asked: IncomingMessage, answer: ServerResponse): Promise<
 process.once("message", (_message, listener: Server) => {
   // Node.js fails if this happens while it handles the message.
   setImmediate(() => {
-    process.disconnect();
+    process.disconnect?.();
   });
   createServer((asked, answer) => {
     respond(asked, answer).catch((error: unknown) => {

@@ -25,13 +25,9 @@ jobs:
       - run: docker run --rm --volume "$PWD:/repo" ghcr.io/gitleaks/gitleaks:v8.30.1 git --redact /repo
 
   ci:
-    name: Node ${{ matrix.node }}
+    name: Checks and unit tests
     runs-on: ubuntu-24.04
     timeout-minutes: 100
-    strategy:
-      fail-fast: false
-      matrix:
-        node: [20, 22, 24]
     steps:
       - uses: actions/checkout@v5
         with:
@@ -40,7 +36,7 @@ jobs:
       - uses: mamba-org/setup-micromamba@v3
       - uses: actions/setup-node@v5
         with:
-          node-version: ${{ matrix.node }}
+          node-version: 26
       # As root: it installs system packages.
       - name: Checks and unit tests
         run: sudo env "PATH=$PATH" bash .ci/run --checks
@@ -57,7 +53,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: 22
+          node-version: 26
       - id: list
         shell: bash
         run: |
@@ -84,7 +80,11 @@ jobs:
       - uses: mamba-org/setup-micromamba@v3
       - uses: actions/setup-node@v5
         with:
-          node-version: 22
+          node-version: 26
+      - uses: actions/setup-go@v6
+        with:
+          go-version-file: lab/go.mod
+          cache: false
       - if: matrix.slot == 'signatures'
         uses: sigstore/cosign-installer@6f9f17788090df1f26f669e9d70d6ae9567deba6 # v4.1.2
       - name: Make room for Go's caches, the hosts and their saved copy

@@ -29,7 +29,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: 22
+          node-version: 26
       - run: npm ci --no-audit --no-fund
       - name: The command of a clone, in your own folder too
         run: test -e bramble || ln -s node_modules/.bin/bramble bramble

@@ -21,7 +21,7 @@ jobs:
       - uses: mamba-org/setup-micromamba@v3
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
       - name: The tag names the version
         run: test "$GITHUB_REF_NAME" = "v$(node -p 'require("./package.json").version')"
       # As root: it installs system packages.
@@ -44,7 +44,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
           registry-url: https://registry.npmjs.org
       - run: npm ci --no-audit --no-fund
       # npm accepts the statement only if the package names the repository it comes from.

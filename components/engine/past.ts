@@ -73,7 +73,7 @@ export function isRecordedAs(recorded: unknown, wanted: unknown): boolean {
       ? Object.values(wanted).every((one) => isRecordedAs(undefined, one))
       : !wanted;
   if (isObject(recorded) && "ciphertext" in recorded) return !isObject(wanted);
-  if (!isObject(recorded) || !isObject(wanted)) return (recorded ?? null) === (wanted ?? null);
+  if (!isObject(recorded) || !isObject(wanted)) return recorded === (wanted ?? null);
   return Object.keys({ ...recorded, ...wanted }).every((key) =>
     isRecordedAs(recorded[key], wanted[key]),
   );

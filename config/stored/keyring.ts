@@ -86,7 +86,7 @@ export function formsOf(privateKey: string): { readonly open: string; readonly p
   const key = createPrivateKey({ key: der, format: "der", type: "pkcs8" });
   return {
     open: `ssh-ed25519 ${body.subarray(start, end).toString("base64")}`,
-    pem: key.export({ type: "pkcs8", format: "pem" }).toString(),
+    pem: key.export({ type: "pkcs8", format: "pem" }),
   };
 }
 

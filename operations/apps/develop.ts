@@ -73,7 +73,7 @@ function renderDevelopment(
   // An app with the strategy Recreate must not run twice on the same files, so this pod gets empty
   // volumes.
   const volumes = given.map((volume) =>
-    strategy?.type === "Recreate" && ("persistentVolumeClaim" in volume || isWritten(volume))
+    strategy?.type === "Recreate" && (isWritten(volume) || "persistentVolumeClaim" in volume)
       ? { name: volume.name, emptyDir: {} }
       : volume,
   );

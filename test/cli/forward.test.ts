@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -75,7 +75,7 @@ describe("the npm scripts of the first release", () => {
     });
   }
 
-  it("pass any text on as text", () => {
+  it("pass any text on as text", async () => {
     const text = fc.oneof(fc.string(), fc.constantFrom("--yes", "<name>", "$&", "#"));
     const property = fc.property(text, text, text, (stack, name, reason) => {
       const words = translate("secrets", [`--reason=${reason}`, "--", stack, "show", name]);
@@ -88,7 +88,7 @@ describe("the npm scripts of the first release", () => {
         ...end,
       ]);
     });
-    fc.assert(property, { seed: 1 });
+    await fc.assert(property, { seed: 1 });
   });
 
   const npm = (...words: readonly string[]) =>

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { parse } from "yaml";
 import { checkRelease } from "../../components/helm/checkRelease";
 import { withValue } from "../../config/values/mergeValues";
@@ -144,7 +144,7 @@ describe("bramble:releases", () => {
     );
   });
 
-  it("puts a secret at any path", () => {
+  it("puts a secret at any path", async () => {
     const key = fc.stringMatching(/^[a-z0-9./-]{1,8}$/);
     const paths = fc.tuple(key, fc.array(fc.oneof(key, fc.constant(0)), { maxLength: 4 }));
     const property = fc.property(paths, ([first, rest]) => {
@@ -155,7 +155,7 @@ describe("bramble:releases", () => {
       const values = withValue({ Other: 1 }, stepsOf(text.join("").slice(1)), "secret");
       assert.deepEqual([valueAt(values, steps), values["Other"]], ["secret", 1]);
     });
-    fc.assert(property, { seed: 1 });
+    await fc.assert(property, { seed: 1 });
   });
 
   const annotations = { "meta.helm.sh/release-name": "wiki" };

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { survivesPulumi } from "../../config/read/goYaml";
 
 const piece = fc.constantFrom(

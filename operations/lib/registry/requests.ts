@@ -54,7 +54,10 @@ async function send(
     sent.on("error", () => undefined),
     "response",
   )) as [IncomingMessage];
-  const fields = Object.entries(body.headers).map(([name, value]) => [name, String(value)]);
+  const fields = Object.entries(body.headers).map(([name, value]): [string, string] => [
+    name,
+    String(value),
+  ]);
   return { status: body.statusCode ?? 0, headers: new Headers(fields), body };
 }
 

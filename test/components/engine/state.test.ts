@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   parseState,
   readState,
@@ -22,7 +22,7 @@ describe("Pulumi's state", () => {
     for (const text of ["null", "[]", "{}", "3"]) assert.throws(() => parseState(text), /no state/);
   });
 
-  it("reveals secrets, also inside secrets, and takes nothing else for one", () => {
+  it("reveals secrets, also inside secrets, and takes nothing else for one", async () => {
     const reveals = (value: string) => {
       const inner = JSON.stringify({ key: secretInState(value) });
       const inputs = {
@@ -32,7 +32,7 @@ describe("Pulumi's state", () => {
       const [resource] = parseState(stateWith(inputs)).resources;
       assert.deepEqual(resource?.inputs, { data: { key: value }, own: { plaintext: value } });
     };
-    fc.assert(fc.property(fc.string(), reveals), { seed: 1 });
+    await fc.assert(fc.property(fc.string(), reveals), { seed: 1 });
   });
 
   it("asks for secrets only on request", async () => {

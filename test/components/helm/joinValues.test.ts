@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { output } from "@pulumi/pulumi";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { parse } from "yaml";
 import { joinValues } from "../../../components/helm/joinValues";
 import { valueWarnings } from "../../../components/helm/valueWarnings";
@@ -105,7 +105,7 @@ describe("the values of a platform chart", () => {
     assert.match(warning, /^gives ntfy another address/);
   });
 
-  it("never lose an entry of Bramble's without a warning, whatever the user writes", () => {
+  it("never lose an entry of Bramble's without a warning, whatever the user writes", async () => {
     const entry = fc.oneof(
       fc.jsonValue({ maxDepth: 2 }),
       fc.constantFrom(a, b, variable("A", "2")),
@@ -120,7 +120,7 @@ describe("the values of a platform chart", () => {
       const texts = entries.map((kept) => JSON.stringify(kept));
       for (const wanted of [a, b]) assert.ok(texts.includes(JSON.stringify(wanted)));
     });
-    fc.assert(property, { seed: 7, numRuns: 500 });
+    await fc.assert(property, { seed: 7, numRuns: 500 });
   });
 
   it("pass an Output on as it is", () => {

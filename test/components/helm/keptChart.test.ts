@@ -6,7 +6,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { gzipSync } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { stringify } from "yaml";
 import { keptChart } from "../../../components/helm/keptChart";
 
@@ -99,13 +99,13 @@ describe("a chart", () => {
     assert.ok(!existsSync(root()));
   });
 
-  it("is found whatever else the index lists", () => {
+  it("is found whatever else the index lists", async () => {
     serve("a.tgz", archive);
     const property = fc.property(fc.dictionary(fc.string(), fc.jsonValue()), (others) => {
       rmSync(root(), { recursive: true, force: true });
       list({ version: "1.10", urls: [`https://${host}/a.tgz`] }, others);
       assert.deepEqual(keep(`https://${host}`), archive);
     });
-    fc.assert(property, { seed: 1, numRuns: 10 });
+    await fc.assert(property, { seed: 1, numRuns: 10 });
   });
 });

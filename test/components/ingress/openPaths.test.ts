@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { posix } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { isGateLogin } from "../../../components/ingress/matchers";
 import { openPathsRule } from "../../../components/ingress/openPaths";
 import type { RouteAccess } from "../../../components/ingress/route";
@@ -54,12 +54,12 @@ describe("open paths", () => {
     [{ gatedPaths: ["/api/admin"] }, /^\/api\/admin(\/|$)/],
   ];
   for (const [access, guarded] of cases)
-    it(`include nothing that an app could read as guarded, with ${JSON.stringify(access)}`, () => {
+    it(`include nothing that an app could read as guarded, with ${JSON.stringify(access)}`, async () => {
       const holds = fc.property(paths, fc.shuffledSubarray(habits), (path, own) => {
         const read = posix.normalize(own.reduce((text, habit) => habit(text), path));
         return !(isOpen(access, path) && guarded.test(read));
       });
-      fc.assert(holds, { seed, numRuns: 5000 });
+      await fc.assert(holds, { seed, numRuns: 5000 });
     });
 
   it("include the names that people give to files, accounts and projects", () => {

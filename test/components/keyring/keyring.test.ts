@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   keyInUse,
   keyringMistakes,
@@ -15,7 +15,7 @@ import { withFolder } from "../../support/folders";
 import { find, ownCluster, plausibleOutputs, runProgram } from "../../support/program";
 
 describe("the keyring", () => {
-  it("changes a key only when asked, and never drops one, through destroys, rotations and saved keys", () => {
+  it("changes a key only when asked, and never drops one, through destroys, rotations and saved keys", async () => {
     const events = fc.array(fc.constantFrom("up", "destroy", "rotate", "set"));
     const property = fc.property(events, (all) => {
       let [revision, generated] = [1, "made"];
@@ -41,16 +41,16 @@ describe("the keyring", () => {
         assert.deepEqual(new Set([kept.value, ...kept.former]), used.add(wanted));
       }
     });
-    fc.assert(property, { seed: 26 });
+    await fc.assert(property, { seed: 26 });
   });
 
-  it("reads a key as people save it, and names what is none without repeating it", () => {
+  it("reads a key as people save it, and names what is none without repeating it", async () => {
     assert.equal(tidyKey("\uFEFF-BEGIN-\r\n  abc \r\n\r\n-END-"), "-BEGIN-\nabc\n-END-\n");
     const property = fc.property(fc.string(), (text) => {
       assert.match(recoveryKeyMistakes(text).join(), /^is no ED25519 key/);
       assert.match(keyringMistakes(text).join(), /^is not as Bramble wrote it/);
     });
-    fc.assert(property, { seed: 26 });
+    await fc.assert(property, { seed: 26 });
     assert.match(keyringMistakes('{"format":4,"keys":{}}').join(), /has format 4/);
   });
 

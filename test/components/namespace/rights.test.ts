@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { levelOf } from "../../../components/namespace/rights";
 import { changesBy, podWith } from "../../support/pods";
 
@@ -13,11 +13,11 @@ describe("the Pod Security level of a pod", () => {
     });
   }
 
-  it("is found whatever a patch puts into a field", () => {
+  it("is found whatever a patch puts into a field", async () => {
     const field = fc.constantFrom("volumes", "initContainers", "securityContext", "hostPID");
     const check = fc.property(field, fc.jsonValue(), (key, value) => {
       assert.equal(levelOf([podWith({ hostIPC: true, [key]: value })]), "privileged");
     });
-    fc.assert(check, { seed: 29 });
+    await fc.assert(check, { seed: 29 });
   });
 });

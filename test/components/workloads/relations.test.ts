@@ -11,7 +11,7 @@ function relationsOfWeb(web: object) {
 }
 
 describe("the apps that an app calls", () => {
-  it("are the hosts in its variables, arguments and files, whatever surrounds them", () => {
+  it("are the hosts in its variables, arguments and files, whatever surrounds them", async () => {
     const spelling = fc.constantFrom(
       "http://%",
       "https://%/v1",
@@ -21,7 +21,7 @@ describe("the apps that an app calls", () => {
     );
     const edge = fc.constantFrom("", " ", '"', ";\r\n", ",", "\t");
     const name = fc.constantFrom("api", "backend", "api2", "my-api", "api.example.org");
-    fc.assert(
+    await fc.assert(
       fc.property(spelling, edge, name, fc.nat(2), (form, around, host, place) => {
         const text = around + form.replace("%", host) + around;
         const web = [{ environment: { A: text } }, { args: [text] }, { files: { "/a": text } }];

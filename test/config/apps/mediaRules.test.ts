@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { problemLine } from "../../../config/problems/problems";
 import { checkRules } from "../../../config/rules/all";
 import { configSchema } from "../../../config/schema";
@@ -210,17 +210,18 @@ describe("the rules of the media apps", () => {
     assert.deepEqual(findings(media), { problems: [], warnings: [] });
   });
 
-  it("take two folders exactly if neither lies in the other, however they are spelled", () => {
+  it("take two folders exactly if neither lies in the other, however they are spelled", async () => {
     const names = fc.array(fc.constantFrom("Films", "Films 2", "Série", "$(x)"), { maxLength: 2 });
     const spelled = fc.tuple(names, fc.constantFrom("/", "//", "/./"), fc.constantFrom("", "/"));
-    const property = fc.property(spelled, spelled, (...two) => {
+    const property = fc.property(spelled, spelled, (first, second) => {
+      const two = [first, second] as const;
       const [movies, tv] = two.map(([parts, slash, end]) => ["/nas", ...parts].join(slash) + end);
       const [[one], [other]] = two;
       const isApart = one.some((name, index) => (other[index] ?? name) !== name);
       const { problems } = findings({ volumes: nas, folders: { movies, tv } });
       assert.equal(problems.length, isApart ? 0 : 1);
     });
-    fc.assert(property, { seed: 7, numRuns: 60 });
+    await fc.assert(property, { seed: 7, numRuns: 60 });
   });
 
   it("say which libraries cannot get hard links", () => {

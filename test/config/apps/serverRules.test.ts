@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { dumpProblems } from "../../../config/apps/dumps";
 import { serverProblems, serverWarnings } from "../../../config/apps/serverRules";
 import { layoutsOf } from "../../../config/apps/databaseImages";
@@ -114,7 +114,7 @@ describe("a database server as an app", () => {
     assert.deepEqual(findings("mysql:8.4", [], { volumes }), { problems: [], warnings: [] });
   });
 
-  it("passes in silence only if its data is in a volume that the image's own does not cover", () => {
+  it("passes in silence only if its data is in a volume that the image's own does not cover", async () => {
     const image = fc
       .tuple(
         fc.constantFrom("", "docker.io/", "docker.io/library/"),
@@ -146,6 +146,6 @@ describe("a database server as an app", () => {
       );
       assert.equal(findings(name, given, { dump }).problems.length, isSafe ? 0 : 1);
     });
-    fc.assert(property, { seed: 52, numRuns: 150 });
+    await fc.assert(property, { seed: 52, numRuns: 150 });
   });
 });

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { addressIn } from "../../../config/calls/callee";
 import { callWarnings, secretUrlFindings } from "../../../config/calls/rules";
 import { problemLine } from "../../../config/problems/problems";
@@ -82,7 +82,7 @@ describe("a target", () => {
     );
   });
 
-  it("is either refused or can be read, whatever its text", () => {
+  it("is either refused or can be read, whatever its text", async () => {
     const parts = [
       "http://",
       "HTTPS://",
@@ -99,7 +99,7 @@ describe("a target", () => {
       " ",
     ];
     const texts = fc.array(fc.constantFrom(...parts, "xn--"), { maxLength: 7 });
-    fc.assert(
+    await fc.assert(
       fc.property(texts, (words) => {
         const nas = words.join("");
         if (!targets.safeParse({ nas }).success) return;

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { symlinkSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { stringify } from "yaml";
 import { DashboardError } from "../../../config/dashboards/formats";
 import { dashboardOf, readDashboards } from "../../../config/dashboards/read";
@@ -79,7 +79,7 @@ describe("the formats of a dashboard", () => {
     assert.ok(!uids.has(provisioned(classic({ uid: null }), usual, "b.json").uid));
   });
 
-  it("read the same however the file is saved, and keep every text", () => {
+  it("read the same however the file is saved, and keep every text", async () => {
     const savings = [
       (saved: string) => Buffer.from(saved),
       (saved: string) => Buffer.from(`\uFEFF${saved.replaceAll("\n", "\r\n")}`),
@@ -94,10 +94,10 @@ describe("the formats of a dashboard", () => {
         assert.equal(valueAt(JSON.parse(json), ["description"]), `{{ $x }} ${given}`);
       }
     });
-    fc.assert(property, { seed });
+    await fc.assert(property, { seed });
   });
 
-  it("give a file that Grafana can name, or one line, whatever the content is", () => {
+  it("give a file that Grafana can name, or one line, whatever the content is", async () => {
     const keys =
       `uid title panels elements layout spec metadata name dashboard datasource group type
       __inputs __elements libraryPanel templating list variables kind`.split(/\s+/);
@@ -119,7 +119,7 @@ describe("the formats of a dashboard", () => {
         assert.match(error.message, /^.+: .+$/);
       }
     });
-    fc.assert(property, { seed, numRuns: 400 });
+    await fc.assert(property, { seed, numRuns: 400 });
   });
 });
 

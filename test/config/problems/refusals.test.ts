@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { parse } from "yaml";
 import { parseGoYaml } from "../../../config/read/goYaml";
 import { misplacedKeys } from "../../../config/read/misplacedKeys";
@@ -222,7 +222,7 @@ describe("a mistake in any setting", () => {
   );
 
   /** Checks the lines of a sample of settings, each replaced by another key or value. */
-  function check(
+  async function check(
     rows: typeof settings,
     change: (row: (typeof settings)[number]) => readonly [key: string, value: unknown, fix: string],
   ) {
@@ -236,30 +236,34 @@ describe("a mistake in any setting", () => {
       const found = parseConfig(stack).problems.find((one) => one.path === path);
       assert.equal(found?.message.slice(-fix.length), fix, path);
     });
-    fc.assert(property, { seed: 7, numRuns: 40 });
+    await fc.assert(property, { seed: 7, numRuns: 40 });
   }
 
-  it("of quotes around a number or a switch is named", () => {
+  it("of quotes around a number or a switch is named", async () => {
     const typed = settings.filter(
       ({ path, value }) =>
         /number|boolean/.test(typeof value) && !accepts(schemaAt(path), String(value)),
     );
-    check(typed, ({ key, value }) => [key, String(value), "is text: remove the quotes"]);
+    await check(typed, ({ key, value }) => [key, String(value), "is text: remove the quotes"]);
   });
 
-  it("of snake case, or of two swapped letters, gets the key", () => {
+  it("of snake case, or of two swapped letters, gets the key", async () => {
     const didYouMean = (key: string) => `did you mean \`${key}\`?`;
     const camel = settings.filter(({ key }) => /[A-Z]/.test(key));
-    check(camel, ({ key, value }) => [
+    await check(camel, ({ key, value }) => [
       key.replaceAll(/[A-Z]/g, "_$&").toLowerCase(),
       value,
       didYouMean(key),
     ]);
     const long = settings.filter(({ key }) => /^.(.)(?!\1).../.test(key));
-    check(long, ({ key, value }) => [key.replace(/^(.)(.)(.)/, "$1$3$2"), value, didYouMean(key)]);
+    await check(long, ({ key, value }) => [
+      key.replace(/^(.)(.)(.)/, "$1$3$2"),
+      value,
+      didYouMean(key),
+    ]);
   });
 
-  it("of any value gives lines with a path, and no exception", () => {
+  it("of any value gives lines with a path, and no exception", async () => {
     const property = fc.property(fc.constantFrom(...settings), fc.jsonValue(), (row, value) => {
       const stack = structuredClone(row.stack);
       const parent = valueAt(stack, row.path.slice(0, -1));
@@ -268,7 +272,7 @@ describe("a mistake in any setting", () => {
       assert.equal(config === undefined, problems.length > 0);
       for (const one of problems) assert.match(problemLine(one), /^bramble:\S.*: \S.*$/);
     });
-    fc.assert(property, { seed: 7, numRuns: 60 });
+    await fc.assert(property, { seed: 7, numRuns: 60 });
   });
 });
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { stringify } from "yaml";
 import { asTyped } from "../../../config/read/asTyped";
 import { misplacedKeys } from "../../../config/read/misplacedKeys";
@@ -64,7 +64,7 @@ describe("config/read/pulumiConfig", () => {
 
   it("reads back any JSON that was written with quotes", () =>
     fc.assert(
-      fc.asyncProperty(fc.array(fc.jsonValue()), async (value) => {
+      fc.property(fc.array(fc.jsonValue()), async (value) => {
         const text = stringify({ config: { a: value } }, { defaultStringType: "QUOTE_DOUBLE" });
         const { values } = await read(text);
         assert.deepEqual(

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { loadSettings } from "../../../stacks/loadSettings";
 import { valuesIn } from "../../../config/problems/problems";
 import { parseGoYaml } from "../../../config/read/goYaml";
@@ -49,7 +49,7 @@ describe("the limits of a stack file", () => {
     assert.deepEqual(Object.values(values), Array(500).fill(["a\n"]));
   });
 
-  it("refuse nested aliases exactly if they are too many", () => {
+  it("refuse nested aliases exactly if they are too many", async () => {
     const shapes = fc.array(fc.integer({ min: 1, max: 20 }), { maxLength: 8 });
     const property = fc.property(shapes, fc.constantFrom("[]", "{}", "a", ""), (widths, leaf) => {
       let [inLast, aliases] = [0, 0];
@@ -58,7 +58,7 @@ describe("the limits of a stack file", () => {
       if (aliases > stackFileLimits.aliases) assert.throws(size, BeyondLimit);
       else assert.equal(size(), 2 + widths.length + aliases);
     });
-    fc.assert(property, { seed: Number(process.env["BRAMBLE_SEED"] ?? 1), numRuns: 40 });
+    await fc.assert(property, { seed: Number(process.env["BRAMBLE_SEED"] ?? 1), numRuns: 40 });
   });
 
   it("hold for commands, edits, the program and another revision", () =>

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { addressFindings } from "../../../config/rules/addresses";
 import { configSchema } from "../../../config/schema";
 
@@ -87,7 +87,7 @@ describe("config/rules/addresses", () => {
     });
   }
 
-  it("refuses addresses that no machine has, wherever one is set", () => {
+  it("refuses addresses that no machine has, wherever one is set", async () => {
     const places: Readonly<Record<string, (address: string) => Change>> = {
       "hosts[0].address": (address) => ({ hosts: [host("a", address)] }),
       "k3s.virtualIp": (virtualIp) => ({ k3s: { virtualIp } }),
@@ -97,7 +97,7 @@ describe("config/rules/addresses", () => {
     };
     const first = fc.oneof(fc.constantFrom(0, 127), fc.integer({ min: 224, max: 255 }));
     const address = fc.tuple(first, fc.nat(255), fc.nat(255), fc.nat(255));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(...Object.entries(places)), address, ([path, set], parts) =>
         found(set(parts.join(".")))
           .split(" ")

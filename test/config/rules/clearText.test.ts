@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { parseConfig } from "../../../config/read/parse";
 import { clearTextWarnings } from "../../../config/rules/clearText";
 import { isLikelyPassword, lineWithPassword } from "../../../config/rules/likelyPasswords";
@@ -148,12 +148,12 @@ describe("a likely password in clear text", () => {
     assert.deepEqual(warnings({ platform: { monitoring: { values } } }), []);
   });
 
-  it("gets the same warning whatever the password is", () => {
+  it("gets the same warning whatever the password is", async () => {
     const of = (text: string) =>
       ofApp({ environment: { PASSWORD: text }, files: { "/a": `password=${text}` } });
     const expected = of("canary");
     assert.equal(expected.length, 2);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.stringMatching(/^[A-Z]\d[\w!#%*+/-]{4,30}$/), (text) => {
         assert.deepEqual(of(text), expected);
       }),
@@ -161,10 +161,10 @@ describe("a likely password in clear text", () => {
     );
   });
 
-  it("is never left behind by the import", () => {
+  it("is never left behind by the import", async () => {
     const unit = fc.constantFrom(..."password|token|key|_|--|=|: | |\n|a1|$(A)|/|'|yes".split("|"));
     const text = fc.string({ unit });
-    fc.assert(
+    await fc.assert(
       fc.property(text, text, (name, value) => {
         assert.ok(!isLikelyPassword(name, value) || isSecret(name, value));
         assert.ok(lineWithPassword(value) === undefined || holdsSecret(value));

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { checkRules } from "../../../config/rules/all";
 import { configSchema } from "../../../config/schema";
 import { escaped } from "../../../operations/import/translate/variables";
@@ -36,9 +36,9 @@ describe("two dollar signs", () => {
     assert.deepEqual(warnings({ args }), []);
   });
 
-  it("get none in what the import writes", () => {
+  it("get none in what the import writes", async () => {
     const unit = fc.constantFrom("$", "$$", "(", "{", "a", "A", " ", "2y", "\0NAME\0");
-    const args = fc.sample(fc.string({ unit }), { seed: 1, numRuns: 2000 }).map(escaped);
+    const args = (await fc.sample(fc.string({ unit }), { seed: 1, numRuns: 2000 })).map(escaped);
     assert.deepEqual(warnings({ args }), []);
   });
 });

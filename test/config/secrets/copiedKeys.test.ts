@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   copiedFileWarnings,
   type KeysEvidence,
@@ -110,11 +110,11 @@ describe("the keys in a copied stack file", () => {
     );
   });
 
-  it("never stop a stack with keys of its own, whatever another stack's file holds", () => {
+  it("never stop a stack with keys of its own, whatever another stack's file holds", async () => {
     const property = fc.property(fc.oneof(fc.string(), fc.json()), (keyring) => {
       assert.equal(said(keys("OWN", "staging"), { others: production({ keyring }) }), "");
     });
-    fc.assert(property, { seed: 88 });
+    await fc.assert(property, { seed: 88 });
   });
 
   it("are seen without secrets in a plain copy of the file", () =>

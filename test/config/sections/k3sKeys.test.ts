@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { parse } from "yaml";
 import { renderK3sConfig } from "../../../components/k3s/k3sConfig";
 import { parseConfig } from "../../../config/read/parse";
@@ -119,9 +119,9 @@ describe("k3s.config and hosts[].k3sConfig", () => {
     assert.deepEqual(files(later), { ...usual, server: { ...usual.server, ...later } });
   });
 
-  it("keep any text as it is", () => {
+  it("keep any text as it is", async () => {
     const text = fc.oneof(fc.string(), fc.constantFrom("on", "no", "022", "1:30", "a\nb: c", "~"));
-    fc.assert(
+    await fc.assert(
       fc.property(text, (value) => {
         assert.deepEqual(files({ "pause-image": value }).agent, {
           ...usual.agent,

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { appendFileSync, readFileSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { mock } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { format } from "../../../config/format";
 import { openRecovery, sealRecovery } from "../../../config/stored/recoveryFile";
 import { addRecord, readRecords, recordsOf } from "../../../operations/lib/records/records";
@@ -53,7 +53,7 @@ describe("stored files", () => {
       fc.string({ unit: "binary", minLength: 1 }),
       fc.constant('{"type":"note","format":9}\r\n'),
     );
-    const property = fc.asyncProperty(text, fc.integer({ min: 2, max: 80 }), (words, cut) =>
+    const property = fc.property(text, fc.integer({ min: 2, max: 80 }), (words, cut) =>
       withFolder((folder) => {
         addRecord("home", note(words), folder);
         const file = addRecord("home", note(words), folder);

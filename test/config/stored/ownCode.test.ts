@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { parse } from "yaml";
 import { readPulumiConfig } from "../../../config/read/pulumiConfig";
 import { ownCode, ownProgram } from "../../../config/stored/ownCode";
@@ -65,7 +65,7 @@ describe("config/stored/ownCode", () => {
       "",
       "a b ".repeat(40),
     );
-    const samples = fc.sample(fc.tuple(scalar, scalar, fc.constantFrom("\n", "\r\n", "\r")), {
+    const samples = await fc.sample(fc.tuple(scalar, scalar, fc.constantFrom("\n", "\r\n", "\r")), {
       seed: 1,
       numRuns: 60,
     });
@@ -185,7 +185,7 @@ describe("config/stored/ownCode", () => {
       fc.string({ unit: "binary-ascii" }),
       fc.constantFrom('"', "'", "..", "../outside", "/", ".", "\0", "x".repeat(5000), "index.js/"),
     );
-    for (const pieces of fc.sample(fc.array(piece), { seed: 1, numRuns: 100 })) {
+    for (const pieces of await fc.sample(fc.array(piece), { seed: 1, numRuns: 100 })) {
       const files = { outside: "", "home/index.js": `1;"${pieces.join('" "')}"` };
       await withFiles(files, (folder) => {
         const code = Object.entries(ownCode(join(folder, "home")) ?? {});

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   canonicalCidr,
   contains,
@@ -42,9 +42,9 @@ describe("config/values/addresses", () => {
     }
   });
 
-  it("clears the host bits of a CIDR block, and keeps its addresses", () => {
+  it("clears the host bits of a CIDR block, and keeps its addresses", async () => {
     const block = fc.tuple(fc.nat(2 ** 32 - 1), fc.nat(32), fc.constantFrom(1, 2));
-    fc.assert(
+    await fc.assert(
       fc.property(block, ([address, bits, digits]) => {
         const text = `${formatAddress(address)}/${String(bits).padStart(digits, "0")}`;
         const first = address - (address % 2 ** (32 - bits));

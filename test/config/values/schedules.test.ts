@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { z } from "zod";
 import {
   calendar,
@@ -33,10 +33,10 @@ describe("config/values/schedules", () => {
     );
   });
 
-  it("names the field that is out of range", () => {
+  it("names the field that is out of range", async () => {
     const limits = [59, 23, 31, 12, 6];
     const names = ["minute", "hour", "day of the month", "month", "day of the week"];
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(4), fc.integer({ min: 1, max: 70 }), (at, number) => {
         const text = limits.map((_limit, index) => (index === at ? number : "*")).join(" ");
         const named = /: \d+ is no (.*) \(/.exec(mistake(cron, text) ?? "")?.[1];

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { parse } from "yaml";
 import { alloyValues } from "../../../components/platform/alloy/values";
 import { parseConfig } from "../../../config/read/parse";
@@ -114,9 +114,9 @@ describe("accounts that the login page has locked", () => {
     assert.deepEqual([finding(null).state, finding([]).state], ["unknown", "ok"]);
   });
 
-  it("are found among any other lines", () => {
+  it("are found among any other lines", async () => {
     const user = fc.stringMatching(/^[a-z][a-z0-9.-]*$/);
-    fc.assert(
+    await fc.assert(
       fc.property(user, fc.array(fc.string({ unit: "binary" })), (user, noise) => {
         assert.deepEqual(locksIn([...noise, lock(user)]), [{ user, at: now }]);
       }),

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { passes, termsOf } from "../../../operations/import/network/traefik/rule";
 import { checksumsOf, merged } from "../../../operations/import/stackFile/merge";
 import { editStackFile, type StackEdits } from "../../../operations/lib/stackFile/edit";
@@ -188,7 +188,7 @@ describe("who gets into an imported app", () => {
     it("opens no path that any set of routers has guarded, and notes each that it closes", async () => {
       const paths = ["/", "/a", "/a/b", "/a/b/c", "/d"];
       const router = fc.record({ path: fc.constantFrom(...paths), isGuarded: fc.boolean() });
-      const property = fc.asyncProperty(
+      const property = fc.property(
         fc.array(router, { minLength: 1, maxLength: 5 }),
         async (list) => {
           const routers = list.map(({ path, isGuarded }, index) => ({
@@ -209,7 +209,7 @@ describe("who gets into an imported app", () => {
       await fc.assert(property, { seed: 78, numRuns: 40 });
     });
 
-    it("reads any nesting of a rule as its logic says", () => {
+    it("reads any nesting of a rule as its logic says", async () => {
       const { rule } = fc.letrec<{ rule: [string, boolean] }>((tie) => ({
         rule: fc.oneof(
           { maxDepth: 3 },
@@ -229,7 +229,7 @@ describe("who gets into an imported app", () => {
           holds,
         );
       });
-      fc.assert(property, { seed: 78 });
+      await fc.assert(property, { seed: 78 });
     });
   });
 

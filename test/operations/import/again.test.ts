@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { checksumsOf, merged } from "../../../operations/import/stackFile/merge";
 import { withoutEmpty } from "../../../operations/import/source";
 import {
@@ -191,7 +191,7 @@ describe("a second import", () => {
       assert.deepEqual(Object.keys(app("meter").volumes ?? {}), ["/data", "/srv"]);
     }));
 
-  it("gives the side that has changed, if only one has", () => {
+  it("gives the side that has changed, if only one has", async () => {
     const word = fc.constantFrom("a", "b", "c");
     const container = {
       image: fc.constantFrom("a:1", "a:2"),
@@ -209,6 +209,6 @@ describe("a second import", () => {
       assert.deepEqual(merged(base, other, checksumsOf(base)).row, other);
       assert.deepEqual(merged(other, base, checksumsOf(base)).row, other);
     });
-    fc.assert(property, { seed: 41, numRuns: 200 });
+    await fc.assert(property, { seed: 41, numRuns: 200 });
   });
 });

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { readCompose } from "../../../operations/import/compose/read";
 import { readEnvFile } from "../../../operations/import/compose/variables";
 import { withFiles } from "../../support/files";
@@ -180,7 +180,7 @@ describe("reading Compose files", () => {
       }));
   }
 
-  it("reads any text back from double quotes", () => {
+  it("reads any text back from double quotes", async () => {
     const property = fc.property(
       fc.string({ unit: fc.constantFrom(..."a \n\\\"'$#{}n0é".split("")) }),
       (value) => {
@@ -193,13 +193,13 @@ describe("reading Compose files", () => {
         assert.deepEqual(Object.fromEntries(found), { A: value, B: "1" });
       },
     );
-    fc.assert(property, { seed: 1 });
+    await fc.assert(property, { seed: 1 });
   });
 
   it("takes any value of a key, or refuses it with its line", () => {
     const keys =
       "ports volumes environment env_file extends depends_on networks network_mode command secrets build deploy links label_file healthcheck __proto__";
-    const property = fc.asyncProperty(
+    const property = fc.property(
       fc.constantFrom(...keys.split(" ")),
       fc.jsonValue({ maxDepth: 2 }),
       (key, value) =>

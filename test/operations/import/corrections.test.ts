@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { ownZone } from "../../../config/values/schedules";
 import { readCompose } from "../../../operations/import/compose/read";
 import { imagesWith } from "../../../operations/import/images";
@@ -60,7 +60,7 @@ describe("the names of an import", () => {
   it("are checked before anything changes", () =>
     refused(compose({ app: web }), /My App is not a free name/, "shop.name=My App"));
 
-  it("lose the end of the project's name, never that of the service (meaningless-name)", () => {
+  it("lose the end of the project's name, never that of the service (meaningless-name)", async () => {
     const words = (maxLength: number) =>
       fc.array(fc.stringMatching(/^[a-z]{1,8}$/), { minLength: 1, maxLength });
     const property = fc.property(words(4), words(8), (service, project) => {
@@ -68,7 +68,7 @@ describe("the names of an import", () => {
       assert.match(name, /^[a-z][-a-z]{0,35}$/);
       assert.ok(name.endsWith(service.join("-")), name);
     });
-    fc.assert(property, { seed: 53 });
+    await fc.assert(property, { seed: 53 });
   });
 
   it("keep an app and a network that a release has cut at the end", () =>
@@ -282,7 +282,7 @@ describe("the notes of an import", () => {
       withStack(async (fake) => {
         const word = fc.stringMatching(/^[a-z][a-z_]{0,150}$/, { size: "max" });
         const words = fc.array(word, { minLength: 1, maxLength: 12, size: "max" });
-        const property = fc.asyncProperty(words, words, async (names, parts) => {
+        const property = fc.property(words, words, async (names, parts) => {
           const service = {
             ...web,
             ports: ["80:80", "127.0.0.1:100-180:100-180", "200-280:200-280/udp"],

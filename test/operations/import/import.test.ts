@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { gluetunCommand } from "../../../config/rules/gluetun";
 import { imagesWith } from "../../../operations/import/images";
 import { readCompose } from "../../../operations/import/compose/read";
@@ -416,7 +416,7 @@ describe("bramble apps import", () => {
       has(app("vault"), { secrets: { TOKEN: "vaultAdmin" } });
     });
 
-    it("gives the app the exact text after Kubernetes has expanded it", () => {
+    it("gives the app the exact text after Kubernetes has expanded it", async () => {
       const expanded = (text: string) => text.replaceAll(/\$(?:(\$)|\(A\))/g, "$1");
       const context = { hosts: new Map(), hidden: [], encrypt: () => assert.fail() };
       const text = fc.string({ unit: fc.constantFrom("$", "(", ")", "A", "$(A)", " ") });
@@ -431,7 +431,7 @@ describe("bramble apps import", () => {
         const args = keys.args ?? [];
         assert.deepEqual([keys.environment["A"] ?? "", ...args].map(expanded), [value, value]);
       };
-      fc.assert(fc.property(text, isExact), { seed: 29, numRuns: 300 });
+      await fc.assert(fc.property(text, isExact), { seed: 29, numRuns: 300 });
     });
   });
 

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { readQuadlet } from "../../../operations/import/quadlet/read";
 
 type Files = Readonly<Record<string, string>>;
@@ -267,13 +267,13 @@ describe("the reader of Quadlet units", () => {
     assert.throws(() => read({ "app.CONTAINER": unit() }), /has no unit/);
   });
 
-  it("returns any words as they were before they were escaped", () => {
+  it("returns any words as they were before they were escaped", async () => {
     const marks = fc.constantFrom(...Array.from("\"'\\$%{}#; \t\n=ahnx0é"));
     const escaped = (word: string) =>
       JSON.stringify(word).replaceAll(/[$%]/g, (mark) => mark + mark);
     const words = fc.array(fc.string({ unit: marks }), { minLength: 1 });
     const between = fc.constantFrom(" ", "\t ", " \\\n  ", " \\\r\n# note\n");
-    fc.assert(
+    await fc.assert(
       fc.property(words, between, (given, space) => {
         assert.deepEqual(valueOf("command", `Exec=${given.map(escaped).join(space)}`), given);
       }),

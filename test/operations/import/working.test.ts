@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { directivesOf } from "../../../operations/import/network/proxyFiles";
 import { readStackConfig } from "../../../operations/lib/stackFile/read";
 import {
@@ -206,7 +206,7 @@ describe("an import that works without an edit", () => {
       has(app("shop-proxy"), { port: 80, host: "news", address: undefined, files });
     });
 
-    it("reads a proxy's directives whatever is between them", () => {
+    it("reads a proxy's directives whatever is between them", async () => {
       const gap = fc.constantFrom(" ", "\t", "\n", "\r\n", " # a { b;\n");
       const words = "server { location /a { proxy_pass 'http://b' ; } }".split(" ");
       const inner = [
@@ -216,7 +216,7 @@ describe("an import that works without an edit", () => {
         const text = words.map((word, index) => word + (gaps[index] ?? "")).join("");
         assert.deepEqual(directivesOf(text, ";"), [{ words: ["server"], inner }]);
       });
-      fc.assert(property, { seed: 41 });
+      await fc.assert(property, { seed: 41 });
     });
 
     it("knows the port of a VPN's provider, or asks", async () => {

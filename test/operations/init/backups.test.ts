@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { parse } from "yaml";
 import { backupWarning } from "../../../config/derived";
 import { parseGoYaml } from "../../../config/read/goYaml";
@@ -86,14 +86,14 @@ describe("where init sends the backups", () => {
     }
   });
 
-  it("takes or refuses any text, and never fails", () => {
+  it("takes or refuses any text, and never fails", async () => {
     const parts = ["https:", "sftp:", "/", "//", "@", ":", " ", "nas", "%", "[", "99999", key];
     const answers = fc.array(fc.constantFrom(...parts)).map((all) => all.join(""));
     const decides = fc.property(answers, (answer) => {
       const { data, error } = backupPlace.safeParse(answer);
       assert.equal(error ? 1 : Object.keys(data ?? {}).length, 1);
     });
-    fc.assert(decides, { seed: 1, numRuns: 500 });
+    await fc.assert(decides, { seed: 1, numRuns: 500 });
   });
 
   it("keeps answers that look like numbers or booleans as text", async () => {

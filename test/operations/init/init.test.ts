@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { dnsLabel } from "../../../config/values/fields";
 import { useStack } from "../../../operations/lib/pulumi/stackName";
 import { init, stackNameFor } from "../../../operations/init/init";
@@ -44,13 +44,13 @@ describe("bramble init in a second folder of the same name", () => {
 describe("the name of a new stack", () => {
   after(() => useStack("home"));
 
-  it("comes from any folder that has a letter or a digit", () => {
+  it("comes from any folder that has a letter or a digit", async () => {
     const names = ["Homelab", "my_lab", ".Zoë's Pis ", "a--b"].map(stackNameFor);
     assert.deepEqual(names, ["homelab", "my-lab", "zoe-s-pis", "a--b"]);
     assert.throws(() => stackNameFor("/home/家"), /"家" gives no name .* --stack home$/);
     const isValid = (rest: string) =>
       dnsLabel.safeParse(stackNameFor(`X${rest.replaceAll("/", "")}`)).success;
-    fc.assert(fc.property(fc.string({ maxLength: 200, size: "max" }), isValid), { seed: 1 });
+    await fc.assert(fc.property(fc.string({ maxLength: 200, size: "max" }), isValid), { seed: 1 });
   });
 
   it("has no organization in a folder with a local state", () =>

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { receiverSecretMistakes } from "../../../config/secrets/values";
 import { askForReceiver } from "../../../operations/init/receiver";
 
@@ -29,7 +29,7 @@ describe("the receiver that init offers", () => {
   });
 
   it("keeps any URL as it is, in a secret that the stack accepts", async () => {
-    const keeps = fc.asyncProperty(fc.webUrl({ withQueryParameters: true }), async (url) => {
+    const keeps = fc.property(fc.webUrl({ withQueryParameters: true }), async (url) => {
       const { row, secret } = (await answering(url)) ?? assert.fail();
       assert.deepEqual(JSON.parse(secret), { me: { url } });
       assert.deepEqual(receiverSecretMistakes(secret, [row]), []);

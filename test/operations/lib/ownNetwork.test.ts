@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import assert from "node:assert/strict";
 import { isIn, networkFrom } from "../../../operations/lib/ownNetwork";
 
@@ -38,13 +38,13 @@ describe("the network of this machine", () => {
     assert.equal(networkFrom(linux(["wlan0", "010A14AC"]), ["172.20.10.2/28"]), undefined);
   });
 
-  it("holds its router and its address, whichever they are", () => {
+  it("holds its router and its address, whichever they are", async () => {
     const property = fc.property(fc.ipV4(), fc.integer({ min: 8, max: 26 }), (address, bits) => {
       const hex = Buffer.from(address.split(".").map(Number).reverse()).toString("hex");
       const found = networkFrom(linux(["eth0", hex.toUpperCase()]), [`${address}/${bits}`]);
       assert.equal(found?.gateway, address);
       assert.ok(isIn(found.subnet, address));
     });
-    fc.assert(property, { seed: 1 });
+    await fc.assert(property, { seed: 1 });
   });
 });

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type Alias, ComponentResource } from "@pulumi/pulumi";
 import { planAt } from "../../../operations/plan/against";
 import { difference, isDifferent } from "../../../operations/plan/difference";
@@ -217,7 +217,7 @@ describe("operations/plan/difference", () => {
       );
     });
 
-    it("finds one change for one more entry, and some change for any other list", () => {
+    it("finds one change for one more entry, and some change for any other list", async () => {
       const entry = fc.record({ to: fc.nat(3), ports: fc.array(fc.nat(2), { maxLength: 2 }) });
       const list = fc.array(entry, { minLength: 1 });
       const changes = (from: unknown, to: unknown) => changedValues({ a: from }, { a: to });
@@ -234,7 +234,7 @@ describe("operations/plan/difference", () => {
         );
         assert.equal(changes(one, other).length === 0, isDeepStrictEqual(one, other));
       });
-      fc.assert(property, { seed: 8 });
+      await fc.assert(property, { seed: 8 });
     });
 
     it("shows of a long list of names those that differ", () => {

@@ -95,9 +95,10 @@ export function everySequence(seeds: readonly number[], numRuns: number): void {
   const steps = fc.array(step, { minLength: 1, maxLength: 10, size: "max" });
   for (const seed of given ?? seeds)
     it(`keeps each write or says where it is, and ends with a running app, seed ${seed}`, () =>
-      fc.assert(fc.asyncProperty(fc.constantFrom(...places), steps, live), {
+      fc.assert(fc.property(fc.constantFrom(...places), steps, live), {
         seed,
         numRuns,
-        includeErrorInReport: true,
+        noDefaultPlugins: true,
+        plugins: [fc.defaultReporter({ includeErrorInReport: true })],
       }));
 }

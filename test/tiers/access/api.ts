@@ -28,7 +28,7 @@ export async function startApi(machine: Machine, objects: readonly Manifest[]): 
     );
 
   const { privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
-  machine.write("key", privateKey.export({ type: "sec1", format: "pem" }).toString());
+  machine.write("key", privateKey.export({ type: "sec1", format: "pem" }));
   machine.write("tokens", `${token},admin,1,system:masters\n`);
   await machine.start([programs.etcd, "--unsafe-no-fsync"], () =>
     fetch("http://127.0.0.1:2379/health"),

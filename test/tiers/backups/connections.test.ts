@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type Bench, on, saved, sftpServer } from "./bench";
 
 /** Puts the keeper behind a stand-in for ssh, which runs these commands. */
@@ -63,7 +63,7 @@ describe("the filter of SFTP requests, during an upload", () => {
 
   it(
     "passes every byte on and syncs every file, however the input is cut",
-    on((bench) => {
+    on(async (bench) => {
       const file = fc.tuple(fc.nat(150), fc.nat(32_792));
       const files = fc.array(file, { minLength: 1, maxLength: 4 });
       const property = fc.property(files, fc.integer({ min: 500, max: 70_000 }), (sizes, cut) => {
@@ -78,7 +78,7 @@ describe("the filter of SFTP requests, during an upload", () => {
           dd if=input bs=${cut} status=none | ${filter} -e -l VERBOSE 2>&1 >passed; cmp input passed`);
         assert.deepEqual(log.match(/(?<=fsync ")\.\/file\d/g), names);
       });
-      fc.assert(property, {
+      await fc.assert(property, {
         seed: Number(process.env["BRAMBLE_SEED"] ?? 1),
         numRuns: 12,
         endOnFailure: true,

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { isDeepStrictEqual } from "node:util";
-import fc from "fast-check";
+import * as fc from "fast-check";
+import { evenSample } from "./evenSample";
 import type { Bench } from "./bench";
 import { costs, fillTo, onExt4, safetyCopyOf, space, tree } from "./smallDisk";
 
@@ -155,10 +156,10 @@ describe("sequences of saves, restores, emptyings, undos and kills on a small ex
     const [percent = 0, user] = [levels[seed % levels.length], seed % 2 ? 0 : 1000];
     it(
       `leave whole trees and free space, ${percent} % full, as user ${user}, seed ${seed}`,
-      onExt4((bench) => {
+      onExt4(async (bench) => {
         if (user !== 0) bench.runAs(user);
         const story = new Story(bench, percent);
-        const steps = fc.sample(step, { seed, numRuns: 20, unbiased: true });
+        const steps = await evenSample(step, seed, 20);
         for (const [index, one] of steps.entries()) {
           try {
             story.take(one);

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
+import { evenSample } from "./evenSample";
 import { type Bench, on } from "./bench";
 
 const keeper = fc.constantFrom("a", "b");
@@ -60,15 +61,14 @@ describe("a model of writes, backups, lost volumes, absent keepers, full disks a
   for (const seed of given ? [Number(given)] : [1, 2, 3]) {
     it(
       `always gets the last acknowledged backup back, seed ${seed}`,
-      on((bench) => {
+      on(async (bench) => {
         bench.useBoth();
         bench.sh("mkdir $V/d; head -c 100k /dev/urandom >$V/first");
         bench.succeeds("save");
         // A backup that was not acknowledged may have arrived all the same.
         let allowed = [bench.files()];
-        for (const [index, one] of fc
-          .sample(day, { seed, numRuns: 20, unbiased: true })
-          .entries()) {
+        const days = await evenSample(day, seed, 20);
+        for (const [index, one] of days.entries()) {
           for (const { name, kilobytes } of one.writes)
             bench.sh(`head -c ${kilobytes}k /dev/urandom >"$V/${name}"`);
           allowed = [...(backUp(bench, one) ? [] : allowed), bench.files()];

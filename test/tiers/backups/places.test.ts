@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { appendFileSync } from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
+import { evenSample } from "./evenSample";
 import { type Bench, on } from "./bench";
 import { Fleet, type Host } from "./fleet";
 
@@ -235,9 +236,8 @@ describe("a model of changing hosts, destinations and clusters, with wrong clock
         const absent: Host[] = [];
         save(fleet, "first");
         let saved = fleet.entries();
-        for (const [index, one] of fc
-          .sample(step, { seed, numRuns: 12, unbiased: true })
-          .entries()) {
+        const steps = await evenSample(step, seed, 12);
+        for (const [index, one] of steps.entries()) {
           const where = `step ${index}: ${JSON.stringify(one)}`;
           if (one.backup) {
             const host = fleet.hosts[one.pick % fleet.hosts.length] ?? assert.fail();

@@ -14,14 +14,14 @@ exit $code`;
 }
 
 /** A test whose volume is a folder on an ext4 of 32 MiB, which reserves no blocks for root. */
-export const onExt4 = (test: (bench: Bench) => void) =>
-  on((bench) => {
+export const onExt4 = (test: (bench: Bench) => unknown) =>
+  on(async (bench) => {
     bench.sh(`mkdir disk; mkfs.ext4 -q -b 4096 -m 0 -N 2000 image 32M; mount -o loop image disk
       mkdir -m 777 disk/volume; mount --bind disk/volume $V`);
     try {
       bench.leave("a", 500_000);
       aroundRestic(bench);
-      test(bench);
+      await test(bench);
     } finally {
       bench.sh("umount --lazy disk");
     }

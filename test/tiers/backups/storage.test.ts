@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { renderAwaitContainer } from "../../../components/backup/awaitContainer";
 import { NfsGuest } from "../support/nfs";
 import { Seaweed } from "../support/seaweed";
@@ -199,11 +199,13 @@ describe("the backup jobs with real servers", () => {
     const seed = Number(process.env["BRAMBLE_SEED"]?.split(",")[0] ?? (user ? 2 : 1));
     it(
       `an untidy volume on NFS comes back over its files and after their loss, as user ${user ?? 0}, seed ${seed}`,
-      on((bench) => {
+      on(async (bench) => {
         // The files are made and compared outside the guest. Sockets do not travel in an archive.
         const [outside, archive] = [bench.path("backup/config"), `${guest.shared}/volume.tar`];
         const tar = `tar --format=posix --numeric-owner --sparse -f ${archive}`;
-        const entries = fc.sample(untidyVolume, { seed, numRuns: 2 }).flatMap((one) => one.entries);
+        const entries = (await fc.sample(untidyVolume, { seed, numRuns: 2 })).flatMap(
+          (one) => one.entries,
+        );
         bench.leave("$V", 1_000_000);
         const { unreadable, device, socket } = fill(bench, { entries, user });
         bench.sh(

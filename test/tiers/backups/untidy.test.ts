@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { RunningApp } from "../../../operations/apps/findApp";
 import { openShell } from "../../../operations/apps/podCommands";
 import { type Bench, killedApp, checkpoint, on, saved } from "./bench";
@@ -74,8 +74,14 @@ describe("an untidy volume", () => {
   for (const seed of given ? given.split(",").map(Number) : [1, 2, 4])
     it(`comes back with its bytes, owners, modes and times, and says what it lacks, seed ${seed}`, () =>
       fc.assert(
-        fc.asyncProperty(untidyVolume, (volume) => on((bench) => roundTrip(bench, volume))()),
-        { seed, numRuns: 6, endOnFailure: true, includeErrorInReport: true },
+        fc.property(untidyVolume, (volume) => on((bench) => roundTrip(bench, volume))()),
+        {
+          seed,
+          numRuns: 6,
+          endOnFailure: true,
+          noDefaultPlugins: true,
+          plugins: [fc.defaultReporter({ includeErrorInReport: true })],
+        },
       ));
 
   it(

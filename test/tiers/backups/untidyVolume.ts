@@ -1,7 +1,7 @@
 // Volumes as people have them, from a seed.
 import { createHash } from "node:crypto";
 import * as fs from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Bench } from "./bench";
 
 /** In Latin-1, so that each character stands for one byte. */

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { inspect, isDeepStrictEqual } from "node:util";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { installCompose } from "../../../lab/conda";
 import { readCompose } from "../../../operations/import/compose/read";
 import { hasKeys } from "../../../config/problems/schemaTree";
@@ -86,7 +86,7 @@ describe(`the reader of Compose files, with seed ${seed}`, () => {
 
   it("merges projects as Compose does", async () => {
     const found: string[] = [];
-    for (const [index, tree] of fc.sample(project, { seed, numRuns: 20 }).entries()) {
+    for (const [index, tree] of (await fc.sample(project, { seed, numRuns: 20 })).entries()) {
       found.push(...(await compare(tree, "My App")).map((line) => `project ${index}${line}`));
     }
     assertNone(found);
@@ -95,7 +95,7 @@ describe(`the reader of Compose files, with seed ${seed}`, () => {
   /** Compose is slow to start: it gets all that the reader takes at once, and some of the rest. */
   async function agreeOnEach<T>(cases: fc.Arbitrary<T>, treeOf: (cases: readonly T[]) => Tree) {
     const [taken, refused]: [T[], T[]] = [[], []];
-    for (const one of fc.sample(cases, { seed, numRuns: 500 })) {
+    for (const one of await fc.sample(cases, { seed, numRuns: 500 })) {
       const result = await withFiles(treeOf([one]), (root) => ours(join(root, "app")));
       (typeof result === "string" ? refused : taken).push(one);
     }

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 /** Files by their paths. */
 export type Tree = Record<string, string>;

@@ -2,7 +2,7 @@ import { strict as assert } from "node:assert";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { differingKey } from "../../../components/keyring/keysFile";
 import { readValue } from "../../../config/read/parse";
 import { readPulumiConfig } from "../../../config/read/pulumiConfig";
@@ -50,21 +50,23 @@ const { value } = fc.letrec<{ value: string }>((inner) => ({
   ),
 }));
 
-const generated = [
-  "one: &one { a: 022, b: 1 }",
-  "two: &two { <<: *one, a: 2, c: [3] }",
-  "config:",
-  ...fc
-    .sample(value, { seed, numRuns: 400 })
-    .map((text, at) => `  ${["", "bramble:", "other:"][at % 3] ?? ""}k${String(at)}: ${text}`),
-  "",
-].join("\n");
+async function generated(): Promise<string> {
+  const values = await fc.sample(value, { seed, numRuns: 400 });
+  return [
+    "one: &one { a: 022, b: 1 }",
+    "two: &two { <<: *one, a: 2, c: [3] }",
+    "config:",
+    ...values.map(
+      (text, at) => `  ${["", "bramble:", "other:"][at % 3] ?? ""}k${String(at)}: ${text}`,
+    ),
+    "",
+  ].join("\n");
+}
 
 const windows = "\ufeffconfig:\r\n  a: |\r\n    ä\r\n    b\r\n  b: 'c\r\n    d'\r\n";
 
 /** Stack files, some with `config` for Pulumi.yaml. */
 const files: Readonly<Record<string, readonly [stack: string | Buffer, project?: string]>> = {
-  [`random values of seed ${String(seed)}`]: [generated],
   "texts with an empty first line": [
     `config: { a: ${JSON.stringify(["\na\nb", "\n\na", "\n", "\n a", "\na \nb", "\na ", "\na\tb\n", "\né", "\n😀"])}, b: "\\na" }`,
   ],
@@ -128,34 +130,41 @@ describe("plan reads a stack file as the CLI does", () => {
     }
   }
 
-  for (const [name, [text, shared = ""]] of Object.entries(files)) {
-    it(name, async () => {
-      write("Pulumi.home.yaml", text);
-      write("Pulumi.yaml", project + shared);
-      const ours = await outcome(() =>
-        Promise.resolve(readStackFile("home", {}, stack.folder).config),
-      );
-      let given: Record<string, string> = {};
-      const theirs = await outcome(async () => {
-        const shown = await pulumi(stack, ["config", "--json"]);
-        const rows = Object.entries(JSON.parse(shown) as Record<string, { value: string }>);
-        return (given = Object.fromEntries(rows.map(([key, row]) => [key, row.value])));
-      });
-      assert.deepEqual(ours, theirs);
-      // With a difference, `pulumi up` would take the file for another one, and refuse to run.
-      const file = ours === "refused" ? undefined : readPulumiConfig("home", stack.folder);
-      assert.equal(file && differingKey(file, given, "bramble"), undefined);
-      const inOrder = (config: typeof ours) =>
-        Object.entries(config)
-          .map((one) => JSON.stringify(one))
-          .sort();
-      assert.deepEqual(inOrder(ours), inOrder(theirs));
-      if (text === generated) assert.equal(Object.keys(theirs).length, 400);
+  /** Checks that both read the same from a stack file, and returns what that is. */
+  async function agreed(text: string | Buffer, shared = "") {
+    write("Pulumi.home.yaml", text);
+    write("Pulumi.yaml", project + shared);
+    const ours = await outcome(() =>
+      Promise.resolve(readStackFile("home", {}, stack.folder).config),
+    );
+    let given: Record<string, string> = {};
+    const theirs = await outcome(async () => {
+      const shown = await pulumi(stack, ["config", "--json"]);
+      const rows = Object.entries(JSON.parse(shown) as Record<string, { value: string }>);
+      return (given = Object.fromEntries(rows.map(([key, row]) => [key, row.value])));
     });
+    assert.deepEqual(ours, theirs);
+    // With a difference, `pulumi up` would take the file for another one, and refuse to run.
+    const file = ours === "refused" ? undefined : readPulumiConfig("home", stack.folder);
+    assert.equal(file && differingKey(file, given, "bramble"), undefined);
+    const inOrder = (config: typeof ours) =>
+      Object.entries(config)
+        .map((one) => JSON.stringify(one))
+        .sort();
+    assert.deepEqual(inOrder(ours), inOrder(theirs));
+    return theirs;
   }
 
+  it(`random values of seed ${String(seed)}`, async () => {
+    assert.equal(Object.keys(await agreed(await generated())).length, 400);
+  });
+
+  for (const [name, [text, shared]] of Object.entries(files)) it(name, () => agreed(text, shared));
+
   it("and gets texts and secrets exactly as Bramble wrote them", async () => {
-    const rows = Object.fromEntries(fc.sample(rowOfTexts, { seed, numRuns: 200 }).entries());
+    const rows = Object.fromEntries(
+      (await fc.sample(rowOfTexts, { seed, numRuns: 200 })).entries(),
+    );
     const secrets = new Map([
       ["key", " a\r\n\nb\r\n\n"],
       ["pin", "022"],

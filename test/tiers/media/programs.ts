@@ -83,7 +83,7 @@ export async function isolate(
     socket.on("error", close).on("close", close).pipe(relay.stdin.on("error", close));
     relay.stdout.pipe(socket);
   };
-  // The first `fetch` of Node 20 can hang on a connection that ends before the request is sent.
+  // A connection that ends before the request is sent can make the first `fetch` hang.
   bridge.on("connection", (socket) => {
     socket.on("error", () => socket.destroy());
     socket.once("readable", () => {

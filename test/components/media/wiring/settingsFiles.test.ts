@@ -155,12 +155,7 @@ describe("settings files of the apps", () => {
     );
   });
 
-  it("runs as the pod runs it, from a folder of links, on a Node that strips types", function () {
-    const [major = 0, minor = 0] = process.versions.node.split(".").map(Number);
-    if (major < 22 || (major === 22 && minor < 18)) {
-      console.log(`      skipped: Node ${process.versions.node} does not strip types by itself`);
-      this.skip();
-    }
+  it("runs as the pod runs it, from a folder of links", () => {
     // A ConfigMap's files are links into a folder with a name of its own.
     const data = file("..data");
     mkdirSync(data);

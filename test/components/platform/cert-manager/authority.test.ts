@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Api } from "../../../../components/cluster/api";
 import {
   type Authority,
@@ -175,7 +175,7 @@ describe("the private authority", () => {
     assert.equal(await isInstalled(api, first, { ...clock, now: () => inYears(9.1) }), true);
   });
 
-  it("comes back from the keyring as it was, and a damaged entry is never quoted", () => {
+  it("comes back from the keyring as it was, and a damaged entry is never quoted", async () => {
     const entry = fc.record({ since: fc.string(), certificate: fc.string(), key: fc.string() });
     const property = fc.property(entry, fc.nat(), (one, cut) => {
       const text = writeAuthority(one);
@@ -185,6 +185,6 @@ describe("the private authority", () => {
         /^Error: bramble:keyring: [\w ;]+ stack file$/,
       );
     });
-    fc.assert(property, { seed: Number(process.env["BRAMBLE_SEED"] ?? 1) });
+    await fc.assert(property, { seed: Number(process.env["BRAMBLE_SEED"] ?? 1) });
   });
 });

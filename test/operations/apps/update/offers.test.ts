@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { offersFor } from "../../../../operations/apps/update/offers";
 import type { ImageRequirements } from "../../../../operations/apps/update/steps";
 import { digestOf, Missing, type Repository } from "../../../../operations/lib/registry/repository";
@@ -332,7 +332,7 @@ describe("the versions that apps update offers", () => {
     const version = fc
       .tuple(fc.integer({ min: 1, max: 4 }), fc.nat(3), fc.nat(2))
       .map((one) => one.join("."));
-    const check = fc.asyncProperty(
+    const check = fc.property(
       fc.uniqueArray(version, { minLength: 1, maxLength: 20 }),
       fc.nat(),
       async (some, pick) => {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { newerVersions, versionOf } from "../../../../operations/apps/update/tags";
 
 function newer(tag: string, tags: readonly string[], kind: "releases" | "others" = "releases") {
@@ -79,7 +79,7 @@ describe("the versions in tags", () => {
     }
   });
 
-  it("gives exactly the higher releases of the same flavour, in order", () => {
+  it("gives exactly the higher releases of the same flavour, in order", async () => {
     const parts = fc
       .record({
         prefix: fc.constantFrom("", "v"),
@@ -109,10 +109,10 @@ describe("the versions in tags", () => {
         );
       },
     );
-    fc.assert(check, { ...seed, numRuns: 100 });
+    await fc.assert(check, { ...seed, numRuns: 100 });
   });
 
-  it("never leads back, and offers only valid tags, whatever a registry lists", () => {
+  it("never leads back, and offers only valid tags, whatever a registry lists", async () => {
     const unit = fc.constantFrom(
       ..."1 2 10 . - _ v rc -ls -r 20260131 abcdef1 \n # @ /".split(" "),
     );
@@ -126,6 +126,6 @@ describe("the versions in tags", () => {
           }
       },
     );
-    fc.assert(check, seed);
+    await fc.assert(check, seed);
   });
 });

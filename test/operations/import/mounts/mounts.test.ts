@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { resolve } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { parseConfig } from "../../../../config/read/parse";
 import type { Fields, Project } from "../../../../operations/import/model";
 import { translateMounts } from "../../../../operations/import/mounts/mounts";
@@ -357,7 +357,7 @@ describe("mounts of an import", () => {
     );
     const mounts = fc.uniqueArray(mount, { selector: ([, target]) => target });
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         mounts,
         mounts,
         fc.constantFrom("volume", "host"),

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { settingAt } from "../../../../operations/import/network/settings";
 import type { Source } from "../../../../operations/import/source";
 import {
@@ -134,7 +134,7 @@ describe("the notes on files that the owner does not see", () => {
       assert.match((await imported({}, fake, { files })).printed, /still in \/conf\/a.ini:2:/);
     }));
 
-  it("rest on the key before an address, whatever the lines above it hold", () => {
+  it("rest on the key before an address, whatever the lines above it hold", async () => {
     const source = { image: "a:1" } as Source;
     const forms = [
       "K: ",
@@ -147,7 +147,7 @@ describe("the notes on files that the owner does not see", () => {
       "K:\r\n- ",
       "K:\r- ",
     ];
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(fc.string()),
         fc.stringMatching(/^[a-z]\w{0,20}$/),

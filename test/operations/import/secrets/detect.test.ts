@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { secretForm } from "../../../../catalogue/secretForms";
 import {
   hiddenValues,
@@ -119,10 +119,10 @@ describe("secrets of an import", () => {
     assert.ok(isSecret("LOGIN", "ann/tulip-7", hidden));
   });
 
-  it("leaves nothing in clear that the stack file or the policy pack refuses", () => {
+  it("leaves nothing in clear that the stack file or the policy pack refuses", async () => {
     const part = fc.constantFrom("a", "7", "/", ":", "@", "$", "$(A)", "${A}", " ", "'");
     const parts = fc.array(part, { maxLength: 4 }).map((all) => all.join(""));
-    fc.assert(
+    await fc.assert(
       fc.property(parts, parts, (user, password) => {
         const url = `db://${user}:${password}@host`;
         return (

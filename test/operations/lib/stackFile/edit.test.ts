@@ -8,7 +8,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Document, parse, parseDocument } from "yaml";
 import { parseGoYaml } from "../../../../config/read/goYaml";
 import { valueAt } from "../../../../config/problems/problems";
@@ -77,9 +77,9 @@ describe("operations/lib/stackFile/edit", () => {
     assert.equal(changed, plain.replace("agentToken: 1", "agentToken: 2"));
   });
 
-  it("takes out what it put in, with the maps it had made for it", () => {
+  it("takes out what it put in, with the maps it had made for it", async () => {
     const names = fc.constantFrom("k3s", "secrets", "media", "ssh", "hosts2");
-    fc.assert(
+    await fc.assert(
       fc.property(names, names, names, fc.integer(), (one, two, three, value) => {
         const path = `${one}.rotated-${two}.${three}`;
         const changed = editStackText(text, { [path]: value });
@@ -148,14 +148,14 @@ describe("operations/lib/stackFile/edit", () => {
       }
     }));
 
-  it("writes each text so that it is read back exactly, also after the next change", () => {
+  it("writes each text so that it is read back exactly, also after the next change", async () => {
     const files = [
       text,
       text.replaceAll("\n  ", "\n    "),
       `${text}  apps: { x: 1 }`,
       "config: {}",
     ];
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(...files), rowOfTexts, anyText, (file, row, word) => {
         const edited = [
           { "apps.web": inShortLines(row), "k3s.rotation.serverToken": 1 },
@@ -344,7 +344,7 @@ describe("operations/lib/stackFile/edit with anchors and aliases", () => {
     });
   });
 
-  it("changes the given keys and no other value, however apps share theirs", () => {
+  it("changes the given keys and no other value, however apps share theirs", async () => {
     const first = `    a: &a
       image: &image i # why
       args: &args [*image, x]
@@ -379,7 +379,7 @@ describe("operations/lib/stackFile/edit with anchors and aliases", () => {
       isMap(value)
         ? Object.entries(value).flatMap(([key, one]) => flat(one, `${path}.${key}`))
         : [[path, value]];
-    fc.assert(
+    await fc.assert(
       fc.property(rows, rows, changes, (c, d, given) => {
         const file = fileOf(`${first}    c:${c}\n    d:${d}\n${untouched}`);
         const edits: Record<string, StackEdits[string]> = {};

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { ownAppSpec } from "../../../../components/ownApps/spec";
 import { canaryOf, podSpecsOf } from "../../../../components/app/renderApp";
 import { renderAdmission } from "../../../../components/namespace/renderAdmission";
@@ -55,14 +55,17 @@ function guard(host: Host, place: string, specs: readonly object[]) {
 describe("the admission policy for apps with rights", () => {
   const all = Object.values(changesBy).flat();
   const combinable = all.filter((one) => !/hostProcess|hostNetwork|Port/.test(JSON.stringify(one)));
-  const mixed = fc.sample(fc.shuffledSubarray(combinable.slice(0, 45), { maxLength: 3 }), {
-    seed: 29,
-    numRuns: 40,
-  });
 
   it(
     "agrees with Pod Security admission on the level of a pod, and on what baseline forbids",
-    withApi((host) => {
+    withApi(async (host) => {
+      const mixed = await fc.sample(
+        fc.shuffledSubarray(combinable.slice(0, 45), { maxLength: 3 }),
+        {
+          seed: 29,
+          numRuns: 40,
+        },
+      );
       const specs = [...all.map((one) => podWith(one)), ...mixed.map((some) => podWith(...some))];
       create(host, namespace("restricted", "restricted"), namespace("baseline", "baseline"));
       const { held, sent } = guard(host, "guarded", []);

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { jobFrom } from "../../../../../components/backup/restorer/jobs.ts";
 import type { CronJob } from "../../../../../components/cluster/kinds.ts";
 import { configSchema } from "../../../../../config/schema";
@@ -52,7 +52,7 @@ const keys = (word: string) => ({
 });
 
 describe("the places of the backups", () => {
-  it("do not depend on the order of the hosts", () => {
+  it("do not depend on the order of the hosts", async () => {
     const hosts = [1, 2, 3, 4, 10].map((number) => hostRow(number, "server"));
     const placesOf = (rows: object[]) =>
       dataNamespaces(configSchema.parse({ ...sections, hosts: rows }));
@@ -60,7 +60,7 @@ describe("the places of the backups", () => {
     const property = fc.property(orders, (rows) => {
       assert.deepEqual(placesOf(rows), placesOf(hosts));
     });
-    fc.assert(property, { seed: 39, numRuns: 20 });
+    await fc.assert(property, { seed: 39, numRuns: 20 });
   });
 
   it("are the hosts and each former destination too, with its last keys, until it is ignored", async () => {

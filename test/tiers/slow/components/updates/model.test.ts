@@ -79,12 +79,17 @@ describe("any sequence of updates, restarts, rollbacks, restores, removals and i
   for (const seed of given ? given.split(",").map(Number) : [1]) {
     it(`exits 0 only with the stack file's version, and leaves no app stopped and no write lost, seed ${seed}`, () =>
       fc.assert(
-        fc.asyncProperty(
+        fc.property(
           keyOf(groups),
           fc.array(step, { minLength: 1, maxLength: 6, size: "max" }),
           story,
         ),
-        { seed, numRuns: 20, includeErrorInReport: true },
+        {
+          seed,
+          numRuns: 20,
+          noDefaultPlugins: true,
+          plugins: [fc.defaultReporter({ includeErrorInReport: true })],
+        },
       ));
   }
 });
