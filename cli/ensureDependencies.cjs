@@ -1,5 +1,6 @@
 // Installs the dependencies when they are missing or not those of package-lock.json; quiet
 // otherwise. Plain Node without imports from node_modules: it runs before there are any.
+require("./checkNode.cjs");
 const { spawnSync } = require("node:child_process");
 const { existsSync, readFileSync } = require("node:fs");
 const { join } = require("node:path");

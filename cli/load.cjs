@@ -1,5 +1,6 @@
 // Loads a module of Bramble by its path without extension. A package has it compiled in dist/. A
 // clone runs its TypeScript, and so does a package from Git that npm was not allowed to build.
+require("./checkNode.cjs");
 const { existsSync } = require("node:fs");
 const { join } = require("node:path");
 
