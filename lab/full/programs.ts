@@ -57,6 +57,8 @@ export const fullPrograms = {
     path: "github.com/TwiN/gatus/v5",
     version: images.gatus.tag,
     programs: ["gatus"],
+    // Under Go 1.27, its golang.org/x/net 0.54 otherwise lacks a constant that gRPC uses.
+    tags: "http2legacy",
     isProgram: true,
   },
   // Jaeger 2.12. Its module has the numbers of Jaeger 1.
