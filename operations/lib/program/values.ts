@@ -24,9 +24,15 @@ export function isFields(value: unknown): value is Fields {
 
 export const fieldsOf = (value: unknown): Fields => (isFields(value) ? value : {});
 
-function isSecret(value: unknown): value is Fields {
+function isMarkedSecret(value: unknown): value is Fields {
   return isFields(value) && value[signatureKey] === secretSignature;
 }
+
+/**
+ * Only newer SDKs mark a secret whose value is unknown. It counts as unknown with all of them, so
+ * that an update of the SDK changes no plan.
+ */
+const isSecret = (value: unknown) => isMarkedSecret(value) && !isUnknown(value);
 
 /** Marks a value as secret in the encoding of the SDK. */
 export function markSecret(value: unknown): unknown {
@@ -35,7 +41,7 @@ export function markSecret(value: unknown): unknown {
 
 /** Whether a value is unknown until the resources it comes from exist. */
 export function isUnknown(value: unknown): boolean {
-  return value === unknownText;
+  return (isMarkedSecret(value) ? value["value"] : value) === unknownText;
 }
 
 function isAsset(value: unknown): value is Fields {
@@ -51,7 +57,7 @@ function mapParts(value: unknown, change: (part: unknown) => unknown): unknown {
 
 /** Returns the value with secrets and assets in plain text, for creating resources. */
 export function plainValue(value: unknown): unknown {
-  if (isSecret(value)) return plainValue(value["value"]);
+  if (isMarkedSecret(value)) return plainValue(value["value"]);
   if (isAsset(value)) return { path: value["path"], text: value["text"] };
   return mapParts(value, plainValue);
 }
