@@ -54,13 +54,21 @@ others_at_work() {
     awk -v own="$1" '$1 != own && $2 != "" {print $1}' || say unknown
 }
 
-# Takes the turn of a node. Of two that try at once each sees the other's note, and gives its own back.
+claim() { kubectl annotate node "$1" --overwrite "$rebooting_since=$(date +%s)" >/dev/null; }
+
+# Takes the turn of a node. Of two servers that try at once each sees the other's note, and gives its own
+# back. A server asks with a note on its own Node, also for an agent: any server may help an agent, and one
+# that gave the agent's note back could end a turn that another has won.
 has_turn() {
-  [[ -z $(others_at_work "$1") ]] || return 1
-  kubectl annotate node "$1" --overwrite "$rebooting_since=$(date +%s)" >/dev/null || return 1
-  [[ -n $(others_at_work "$1") ]] || return 0
-  kubectl annotate node "$1" "$rebooting_since-" >/dev/null
-  return 1
+  local own code=1
+  own=$(uname -n)
+  [[ -z $(others_at_work "$1") ]] && claim "$own" || return 1
+  if [[ -z $(others_at_work "$own" | awk -v node="$1" '{for (i = 1; i <= NF; i++) if ($i != node) print $i}') ]]; then
+    [[ $1 != "$own" ]] || return 0
+    claim "$1" && code=0
+  fi
+  kubectl annotate node "$own" "$rebooting_since-" >/dev/null
+  return "$code"
 }
 
 # Usage: help_agent NODE STATE

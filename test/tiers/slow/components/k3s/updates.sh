@@ -1,6 +1,8 @@
 #!/usr/bin/env bash
 # Three servers and an agent want to reboot at once. Prints which hosts are away together after each round of
-# their timers, until none wants to. Usage: updates.sh FOLDER COMPONENTS
+# their timers, until none wants to. With `contested`, only pi-1 runs, while other servers get in its way,
+# and the notes that remain are printed.
+# Usage: updates.sh FOLDER COMPONENTS [contested]
 set -euo pipefail
 folder=$1 components=$2
 export folder
@@ -18,7 +20,10 @@ note() { cat "$folder/notes/$1-$2" 2>/dev/null || true; }
 words="$*"
 key=$(grep -oE 'bramble.{1,2}dev/[a-z]+' <<<"$words" | head -n 1 | sed 's#.*/##') || true
 case $words in
-  *"annotate node"*=*) printf %s "${words##*=}" >"$folder/notes/$4-$key" ;;
+  *"annotate node"*=*)
+    # The API never shows half of a write.
+    printf %s "${words##*=}" >"$folder/writing-$$" && mv "$folder/writing-$$" "$folder/notes/$4-$key"
+    [[ ! -d $folder/meanwhile ]] || cp "$folder"/meanwhile/* "$folder/notes" ;;
   *"annotate node"*) rm -f "$folder/notes/$4-$key" ;;
   *"get nodes"*items*.name}) echo pi-1 pi-2 pi-3 pi-4 ;;
   *"get nodes"*)
@@ -54,9 +59,21 @@ for script in remote/scripts/lib.sh k3s/scripts/{kubectl,etcd,service,snapshots,
 done
 chmod +x "$folder"/{k3s,bin/*,scripts/*}
 
+timer() { HOST=$1 "$folder/scripts/updates.sh" run --hours "$(seq -s, 0 23)" --zone UTC --drain-timeout 1 >>"$folder/log" 2>&1; }
+
+if [[ ${3:-} == contested ]]; then
+  printf due >"$folder/notes/pi-4-reboot"
+  # As pi-1 asks for the agent's turn, pi-3 has just won it, and pi-2 asks for its own.
+  mkdir "$folder/meanwhile"
+  date +%s | tee "$folder/meanwhile/pi-4-rebooting" >"$folder/meanwhile/pi-2-rebooting"
+  timer pi-1
+  ls "$folder/notes"
+  exit
+fi
+
 for round in {1..45}; do
   for name in "${hosts[@]}"; do
-    HOST=$name "$folder/scripts/updates.sh" run --hours "$(seq -s, 0 23)" --zone UTC --drain-timeout 1 >>"$folder/log" 2>&1 &
+    timer "$name" &
     # Hosts that try at the same instant all give way, with bad luck every time. Real timers are
     # apart, since systemd gives each host its own second of the minute (AccuracySec).
     [[ $round -le 30 ]] || wait
