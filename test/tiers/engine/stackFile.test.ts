@@ -94,7 +94,6 @@ const files: Readonly<Record<string, readonly [stack: string | Buffer, project?:
     "config:\n  a: { b: 1 }\n",
     "config:\n  a: { value: { c: 2 } }\n  d: [022]\n  bramble:e: { default: f }\n  other:g: { value: 1.10 }\n  a.h: 3\n  i: { value: { j: True } }\n",
   ],
-  "a key that Pulumi.yaml asks for": ["config: {}\n", "config:\n  a: { type: string }\n"],
 };
 
 describe("plan reads a stack file as the CLI does", () => {
@@ -160,6 +159,14 @@ describe("plan reads a stack file as the CLI does", () => {
   });
 
   for (const [name, [text, shared]] of Object.entries(files)) it(name, () => agreed(text, shared));
+
+  // `pulumi config` lists the keys without checking them, so the preview is the measure here.
+  it("and refuses it, like a preview, if it lacks a key that Pulumi.yaml asks for", async () => {
+    write("Pulumi.home.yaml", `encryptionsalt: ${salt}\nconfig: {}\n`);
+    write("Pulumi.yaml", `${project}config:\n  a: { type: string }\n`);
+    assert.throws(() => readStackFile("home", {}, stack.folder), /bramble:a has no value/);
+    await assert.rejects(pulumi(stack, ["preview"]), /missing configuration value 'a'/);
+  });
 
   it("and gets texts and secrets exactly as Bramble wrote them", async () => {
     const rows = Object.fromEntries(
