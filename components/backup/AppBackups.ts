@@ -13,7 +13,13 @@ import type { GuardSettings } from "../namespace/renderGuard";
 import { renderDumpAccess } from "./dump";
 import type { Keyring } from "../keyring/Keyring";
 import { type Access, addProof } from "./proof";
-import { renderBackups, renderSamples, renderTrials, renderVerify } from "./renderJobs";
+import {
+  type RenderedCronJob,
+  renderBackups,
+  renderSamples,
+  renderTrials,
+  renderVerify,
+} from "./renderJobs";
 import {
   renderConfigMap,
   renderExport,
@@ -222,23 +228,22 @@ export class AppBackups extends pulumi.ComponentResource {
       );
     }
     const proven = this.afterProof(name, settings, prerequisites);
-    const jobs = renderBackups(settings).map(
-      (job) => new CronJob(`${prefix}${job.metadata.name}`, job, proven),
-    );
+    const add = (job: RenderedCronJob, given: pulumi.ResourceOptions) =>
+      new CronJob(`${prefix}${job.metadata.name}`, job, {
+        ...given,
+        // The restorer resumes such a CronJob, and no later run may suspend it again.
+        ...(job.spec.suspend && { ignoreChanges: ["spec.suspend"] }),
+      });
+    const jobs = renderBackups(settings).map((job) => add(job, proven));
     // Depend on the backup jobs: their hook checks that a new image can be pulled.
-    const trials = [...renderTrials(settings), ...renderSamples(settings)].map(
-      (job) => new CronJob(`${prefix}${job.metadata.name}`, job, after(jobs)),
+    const trials = [...renderTrials(settings), ...renderSamples(settings)].map((job) =>
+      add(job, after(jobs)),
     );
     const restorer =
       this.restorer && namespace !== pods.objectBackups.namespace
         ? [this.restorer.deployment, this.restorer.serve(namespace, options)]
         : [];
-    const verify = renderVerify(settings);
-    const last = new CronJob(
-      `${prefix}${verify.metadata.name}`,
-      verify,
-      after([...jobs, ...trials, ...restorer]),
-    );
+    const last = add(renderVerify(settings), after([...jobs, ...trials, ...restorer]));
     this.ready.push(last);
     return [last];
   }

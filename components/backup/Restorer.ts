@@ -129,6 +129,7 @@ export class Restorer extends ComponentResource {
     return this.grant(namespace, options, [
       { apiGroups: [""], resources: ["pods"], verbs: [...readVerbs, "patch"] },
       { apiGroups: [""], resources: ["pods/log"], verbs: ["get"] },
+      { apiGroups: [""], resources: ["persistentvolumeclaims"], verbs: readVerbs },
       {
         apiGroups: ["batch"],
         resources: ["jobs"],

@@ -20,6 +20,7 @@ import {
   destinationAnnotation,
   versionAnnotation,
 } from "./restorer/jobs.ts";
+import { companionsAnnotation } from "./restorer/newVolumes.ts";
 import type { PodSpec } from "../cluster/kinds.ts";
 import {
   type AppBackupSettings,
@@ -40,10 +41,19 @@ interface JobParts<Pod> {
   readonly pod: Pod;
   /** How long it may take, if less than a backup. */
   readonly seconds?: number;
+  /** The volume that it mounts. */
+  readonly volume?: BackedUpVolume | undefined;
 }
 
+/**
+ * Whether the jobs of a volume wait until it exists; see restorer/newVolumes.ts. They need not if they
+ * run beside its app, or if neither an app nor another volume has a say in its host.
+ */
+const awaitsVolume = ({ users, companions }: BackedUpVolume): boolean =>
+  users === undefined && companions?.claims.length !== 0;
+
 function cronJob<Pod extends core.v1.PodSpec>(settings: AppBackupSettings, parts: JobParts<Pod>) {
-  const { name, description, annotations, schedule, pod } = parts;
+  const { name, description, annotations, schedule, pod, volume } = parts;
   // The restorer does not watch the jobs of the cluster's objects.
   const isWatched = settings.backedUp.some((one) => "claim" in one || "image" in one);
   const shared = metadata(settings, name, description);
@@ -56,6 +66,7 @@ function cronJob<Pod extends core.v1.PodSpec>(settings: AppBackupSettings, parts
       annotations: { ...shared.annotations, ...annotations },
     },
     spec: {
+      ...(volume && awaitsVolume(volume) && { suspend: true }),
       schedule,
       timeZone: settings.timeZone,
       concurrencyPolicy: "Forbid",
@@ -77,6 +88,8 @@ function cronJob<Pod extends core.v1.PodSpec>(settings: AppBackupSettings, parts
     },
   } satisfies batch.v1.CronJob;
 }
+
+export type RenderedCronJob = ReturnType<typeof cronJob>;
 
 /** Minutes between the starts of two backups. */
 const minutesApart = 5;
@@ -195,6 +208,7 @@ export function renderBackups(settings: AppBackupSettings) {
     const { what, claims, pod } = backupOf(settings, item);
     const { minute, hour } = startOf(settings, index);
     const { schedule = "daily" } = item;
+    const volume = "claim" in item ? item : undefined;
     return cronJob(settings, {
       name: backupJobName(item.name),
       description: `Copies the ${what} of ${item.name}`,
@@ -202,10 +216,14 @@ export function renderBackups(settings: AppBackupSettings) {
         // unsaved.sh reads this annotation, and deletes no volume that lacks a backup.
         "bramble.dev/copies": claims,
         [appAnnotation]: item.app,
+        ...(volume?.companions?.claims.length && {
+          [companionsAnnotation]: JSON.stringify(volume.companions),
+        }),
       },
       schedule:
         { hourly: `${minute} * * * *`, daily: `${minute} ${hour} * * *` }[schedule] ?? schedule,
       pod,
+      volume,
     });
   });
 }
@@ -282,6 +300,7 @@ export function renderSamples(settings: AppBackupSettings) {
       schedule: `${minute} ${hour} * * 0`,
       pod: { ...pod, ...placementOf(volume) },
       seconds: 3600,
+      volume,
     });
   });
 }

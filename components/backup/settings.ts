@@ -5,6 +5,7 @@ import { checksum } from "../shared/checksum";
 import type { AppSpec, Texts } from "../app/spec";
 import type { Repository } from "./repository";
 import { verifyJobName } from "./restorer/jobs.ts";
+import type { Companions } from "./restorer/newVolumes.ts";
 
 /** Data that has a backup job of its own, such as a volume or a database. */
 interface BackedUp {
@@ -53,6 +54,8 @@ export interface BackedUpVolume extends BackedUp {
    * decides on which host the volume is.
    */
   readonly placement?: Pick<core.v1.PodSpec, "nodeSelector" | "tolerations">;
+  /** Set if all its apps are scheduled or disabled, so that none of them has its volume made. */
+  readonly companions?: Companions;
   /** restic patterns of what is not saved, relative to the volume. */
   readonly excluded?: readonly string[];
   /**

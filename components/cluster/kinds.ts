@@ -16,7 +16,10 @@ export interface Container {
 
 export interface PodSpec {
   readonly nodeName?: string;
-  readonly volumes?: readonly { readonly name: string }[];
+  readonly volumes?: readonly {
+    readonly name: string;
+    readonly persistentVolumeClaim?: { readonly claimName?: string };
+  }[];
   readonly initContainers?: readonly Container[];
   readonly containers: readonly Container[];
 }
@@ -40,6 +43,7 @@ export interface Job extends Stored {
 
 export interface CronJob extends Stored {
   readonly spec: {
+    readonly suspend?: boolean;
     readonly jobTemplate: {
       readonly spec: {
         readonly template: {
@@ -52,6 +56,10 @@ export interface CronJob extends Stored {
   readonly status?: { readonly lastSuccessfulTime?: string };
 }
 
+export interface Claim extends Stored {
+  readonly status?: { readonly phase?: string };
+}
+
 /** CloudNativePG's `Database` or `DatabaseRole`. */
 export interface Database extends Stored {
   readonly status?: { readonly applied?: boolean; readonly message?: string };
@@ -60,6 +68,7 @@ export interface Database extends Stored {
 export interface Kinds {
   pods: Pod;
   configmaps: Stored & { readonly data?: Readonly<Record<string, string | undefined>> };
+  persistentvolumeclaims: Claim;
   jobs: Job;
   cronjobs: CronJob;
   databases: Database;
@@ -69,6 +78,7 @@ export interface Kinds {
 const groups = {
   pods: "/api/v1",
   configmaps: "/api/v1",
+  persistentvolumeclaims: "/api/v1",
   jobs: "/apis/batch/v1",
   cronjobs: "/apis/batch/v1",
   databases: "/apis/postgresql.cnpg.io/v1",

@@ -7,7 +7,8 @@ import type { Config } from "../../config/schema";
 import { type Api, list, read } from "../cluster/api";
 import { hostsOf } from "../cluster/nodes";
 import { isTrue, type StoredObject } from "../cluster/objects";
-import { hasEnded, holdersOf, isOfBackups, type Volume, volumesPath } from "../volumeMoves/claims";
+import { isOfBackups } from "../backup/restorer/jobs.ts";
+import { hasEnded, holdersOf, type Volume, volumesPath } from "../volumeMoves/claims";
 
 /** The taints of the stack file that a running node does not have yet. */
 async function addedTo(api: Api, name: string, wanted: readonly Taint[]): Promise<Taint[]> {

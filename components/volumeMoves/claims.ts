@@ -4,7 +4,7 @@ import type { core } from "@pulumi/kubernetes/types/output";
 import { appsNamespace } from "../../catalogue/network";
 import type { Template } from "../updates/deployed";
 import { pathOf, type Pod } from "../cluster/kinds.ts";
-import { sharedName } from "../backup/settings";
+import { isOfBackups } from "../backup/restorer/jobs.ts";
 import { type Api, change, list, read } from "../cluster/api";
 import { deadHost, hostsOf } from "../cluster/nodes";
 import type { Metadata } from "../cluster/objects";
@@ -110,9 +110,6 @@ export async function putVolume(watch: Watch, wanted: Volume): Promise<void> {
 
 export const mounts = ({ spec }: Template, claim: string): boolean =>
   spec?.volumes?.some((one) => one.persistentVolumeClaim?.claimName === claim) === true;
-
-export const isOfBackups = ({ metadata }: Pod): boolean =>
-  metadata.labels?.["app.kubernetes.io/part-of"] === sharedName;
 
 export const hasEnded = ({ status }: Pod): boolean =>
   status.phase === "Succeeded" || status.phase === "Failed";

@@ -12,6 +12,7 @@ import { ownDump } from "../ownApps/dumps";
 import { routesByApp } from "../ownApps/routes";
 import { claimSpec } from "../ownApps/volumes";
 import { siteTolerations } from "../app/sitePlacement";
+import type { Companions } from "../backup/restorer/newVolumes.ts";
 import { databaseTag } from "../backup/restorer/objects.ts";
 import type {
   AppBackupSettings,
@@ -167,10 +168,30 @@ interface PatchedPlacement {
   readonly tolerations?: core.v1.Toleration[] | null;
 }
 
-function ownVolume(
-  { app, row, sidecar, claim, volume, users }: OwnClaim,
-  config: Config,
-): BackedUpVolume {
+const canMove = ({ volume: { shared, storageClass } }: OwnClaim): boolean =>
+  shared || (storageClass !== undefined && !nodeLocalClasses.includes(storageClass));
+
+function companionsOf(own: OwnClaim, { apps, hosts }: Config): Companions | undefined {
+  const isInUse = ({ users }: OwnClaim) =>
+    users.some((one) => apps[one]?.enabled && apps[one].schedule === undefined);
+  if (isInUse(own)) return undefined;
+  const others = [...ownClaims(apps).values()].filter(
+    (one) => one !== own && one.movesWith === own.movesWith && ![one, own].some(canMove),
+  );
+  const users = new Set([own, ...others].flatMap((one) => one.users));
+  const rows = [...users].flatMap((one) => apps[one] ?? []);
+  const [nodeAffinity] = rows.flatMap(
+    ({ patch }) => valueAt(patch, ["affinity", "nodeAffinity"]) ?? [],
+  );
+  return {
+    claims: others.map(({ claim }) => claim),
+    awaited: others.filter(isInUse).map(({ claim }) => claim),
+    placement: { ...placementOf(rows, hosts), ...(nodeAffinity && { affinity: { nodeAffinity } }) },
+  };
+}
+
+function ownVolume(own: OwnClaim, config: Config): BackedUpVolume {
+  const { app, row, sidecar, claim, volume, users } = own;
   const { apps, hosts } = config;
   const dump = ownDump(claim, config);
   const [owner] = podsOf(app, row);
@@ -179,9 +200,7 @@ function ownVolume(
   // Back up as root, because only the image knows its user. On a shared volume, use the app's user:
   // an NFS server does not let root read private files.
   const { user = 0, group = 0 } = volume.shared ? idsOf(container) : {};
-  const { storageClass } = volume;
-  const canMove =
-    volume.shared || (storageClass !== undefined && !nodeLocalClasses.includes(storageClass));
+  const companions = companionsOf(own, config);
   return {
     app,
     sharedWith: users.filter((one) => one !== app),
@@ -192,9 +211,10 @@ function ownVolume(
     user,
     fsGroup: group,
     // The job cannot run beside a scheduled app, which has no pod most of the time.
-    users: canMove && row.enabled && row.schedule === undefined ? owner?.labels : undefined,
-    ...(canMove && { isOnNetwork: true }),
+    users: canMove(own) && row.enabled && row.schedule === undefined ? owner?.labels : undefined,
+    ...(canMove(own) && { isOnNetwork: true }),
     placement: placementOf(volume.shared ? [row] : rows, hosts),
+    ...(companions && { companions }),
     ...(dump && { dump }),
     ...(rows.every(({ enabled }) => !enabled) && { isUnused: true }),
   };

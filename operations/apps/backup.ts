@@ -94,6 +94,11 @@ export async function backUp(context: AppDataContext, items: readonly BackedUp[]
       const one = data.find((known) => known.tag === tag);
       const job = async () => {
         if (one === undefined) throw new Error(lacksJob(name));
+        // The Job would have the volume made on a host of its own choice.
+        if (one.cronJob.spec.suspend && !one.exists)
+          throw new Error(
+            `${name} has no volume yet: run this again in a minute, or once its app has started`,
+          );
         const fresh = regularJob(one, { name: freshName(backupJobName(name)), isRetried: true });
         const { result, notes, time } = await runJob(cluster, fresh, one.hosts);
         const how = time === "" ? " is not backed up" : "";

@@ -33,7 +33,7 @@ export const claims: Readonly<Record<string, string>> = {
   "components/alerting/": monitoring,
   "components/app/": "plans traffic edits imports core",
   "components/appNamespace/": "plans traffic core",
-  "components/backup/": `stories repositories backup-jobs bucket keys dead-host lost-data everything ${releases}`,
+  "components/backup/": `stories repositories backup-jobs bucket new-volumes keys dead-host lost-data everything ${releases}`,
   "components/backup/container/": `repositories backup-jobs full-volumes untidy-data timeline ${destinations} core`,
   "components/backup/container/dump": dumps,
   "components/backup/container/folder": "chores folder",
@@ -45,7 +45,8 @@ export const claims: Readonly<Record<string, string>> = {
   "components/backup/destination": destinations,
   "components/backup/dump": dumps,
   "components/backup/restorer/":
-    "stories every-step dead-host lost-data everything replica undo core",
+    "stories every-step dead-host lost-data everything replica undo new-volumes core",
+  "components/backup/restorer/newVolumes": "new-volumes core",
   "components/backup/runJobs": "stories every-step updates undo",
   "components/backup/scripts/": "host-scripts dead-host lost-data",
   "components/backup/Snapshots": snapshots,

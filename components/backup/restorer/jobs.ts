@@ -5,6 +5,7 @@ import {
   type Pod,
   type PodSpec,
   statusesOf,
+  type Stored,
   variableOf,
 } from "../../cluster/kinds.ts";
 
@@ -38,6 +39,9 @@ export const appAnnotation = "bramble.dev/app";
 export const versionAnnotation = "bramble.dev/app-version";
 
 export const actionLabel = "bramble.dev/action";
+
+export const isOfBackups = ({ metadata }: Stored): boolean =>
+  metadata.labels?.["app.kubernetes.io/part-of"] === "app-backups";
 
 /** Former NFS exports are mounted below it, each under the name of its claim. */
 export const formerExports = "/former/";

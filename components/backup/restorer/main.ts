@@ -3,6 +3,7 @@ import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Access, type Api, apiAt, sendTo, watched } from "../../cluster/client.ts";
 import { publishHeld } from "./held.ts";
+import { backupResumer } from "./newVolumes.ts";
 import { ledgerName } from "./objects.ts";
 import { type Kinds, pathOf } from "../../cluster/kinds.ts";
 import { reconciler } from "./reconcile.ts";
@@ -35,12 +36,14 @@ const watch = <Kind extends keyof Kinds>(kind: Kind, namespace: string) =>
 async function main([home = "", ...namespaces]: readonly string[]): Promise<never> {
   const reconcile = reconciler(api, home);
   const startStopped = starter(api, home);
+  const resumeBackups = backupResumer(api);
   const awake = awakeClock();
   const maps = watch("configmaps", home);
   const places = namespaces.map((namespace) => ({
     pods: watch("pods", namespace),
     jobs: watch("jobs", namespace),
     cronJobs: watch("cronjobs", namespace),
+    claims: watch("persistentvolumeclaims", namespace),
     databases: namespace === "postgres" ? watch("databases", namespace) : () => [],
     roles: namespace === "postgres" ? watch("databaseroles", namespace) : () => [],
   }));
@@ -56,6 +59,8 @@ async function main([home = "", ...namespaces]: readonly string[]): Promise<neve
     };
     await startStopped({ ...seen, ledger }, awake(performance.now())).catch(console.error);
     await publishHeld(api, ledger).catch(console.error);
+    const claims = read.flatMap((one) => one.claims() ?? []);
+    await resumeBackups({ ...seen, claims, now: performance.now() });
     await reconcile({
       ...seen,
       databases: read.flatMap(({ databases }) => databases() ?? []),

@@ -15,6 +15,7 @@
       bramble.dev/copies: notes-data
       bramble.dev/app: notes
   spec:
+    suspend: true
     schedule: 5 4 * * *
     timeZone: America/Los_Angeles
     concurrencyPolicy: Forbid

@@ -1331,6 +1331,7 @@
     rules:
       - { apiGroups: [ "" ], resources: [ pods ], verbs: [ get, list, watch, patch ] }
       - { apiGroups: [ "" ], resources: [ pods/log ], verbs: [ get ] }
+      - { apiGroups: [ "" ], resources: [ persistentvolumeclaims ], verbs: [ get, list, watch ] }
       - { apiGroups: [ batch ], resources: [ jobs ], verbs: [ get, list, watch, create, patch, delete ] }
       - { apiGroups: [ batch ], resources: [ cronjobs ], verbs: [ get, list, watch, patch ] }
       - { apiGroups: [ apps ], resources: [ deployments/scale, statefulsets/scale ], verbs: [ get, patch ] }
@@ -1354,6 +1355,7 @@
     rules:
       - { apiGroups: [ "" ], resources: [ pods ], verbs: [ get, list, watch, patch ] }
       - { apiGroups: [ "" ], resources: [ pods/log ], verbs: [ get ] }
+      - { apiGroups: [ "" ], resources: [ persistentvolumeclaims ], verbs: [ get, list, watch ] }
       - { apiGroups: [ batch ], resources: [ jobs ], verbs: [ get, list, watch, create, patch, delete ] }
       - { apiGroups: [ batch ], resources: [ cronjobs ], verbs: [ get, list, watch, patch ] }
       - { apiGroups: [ apps ], resources: [ deployments/scale, statefulsets/scale ], verbs: [ get, patch ] }
@@ -1377,6 +1379,7 @@
     rules:
       - { apiGroups: [ "" ], resources: [ pods ], verbs: [ get, list, watch, patch ] }
       - { apiGroups: [ "" ], resources: [ pods/log ], verbs: [ get ] }
+      - { apiGroups: [ "" ], resources: [ persistentvolumeclaims ], verbs: [ get, list, watch ] }
       - { apiGroups: [ batch ], resources: [ jobs ], verbs: [ get, list, watch, create, patch, delete ] }
       - { apiGroups: [ batch ], resources: [ cronjobs ], verbs: [ get, list, watch, patch ] }
       - { apiGroups: [ apps ], resources: [ deployments/scale, statefulsets/scale ], verbs: [ get, patch ] }
