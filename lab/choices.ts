@@ -177,7 +177,10 @@ export async function choose(options: LabOptions, known?: Access): Promise<Choic
     full,
     chartsFolder,
     parts: [
-      ["hosts", "real: Debian with systemd and sshd, reached by SSH only; no backups on schedule"],
+      [
+        "hosts",
+        "real: Debian with systemd and sshd, reached by SSH only; no etcd copies on schedule",
+      ],
       [
         "k3s",
         isRelease
