@@ -96,7 +96,7 @@ export const slots: readonly Slot[] = [
   oneServer("folder", 6, "folder"),
   oneServer("removed", 14, "removed"),
   oneServer("bucket", 5, "bucket"),
-  oneServer("new-volumes", 6, "new-volumes"),
+  oneServer("new-volumes", 9, "new-volumes"),
   oneServer("full-disk", 4, "full-disk"),
   oneServer("home-dns", 5, "home-dns"),
   oneServer("new-subnet", 7, "new-subnet"),
