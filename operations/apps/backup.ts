@@ -1,3 +1,8 @@
+import { read } from "../../components/cluster/api";
+import { type Claim, pathOf } from "../../components/cluster/kinds.ts";
+import { patience } from "../../components/cluster/rollout/pods";
+import { until, type Watch } from "../../components/cluster/waiting";
+import { type Data, savedFolder } from "../../components/updates/deployed";
 import { regularJob } from "../../components/updates/lastBackup";
 import { runJob, inParallel } from "../../components/backup/runJobs";
 import { renderSamples } from "../../components/backup/renderJobs";
@@ -82,6 +87,22 @@ const noteFailure = (work: Promise<void>, errors: string[]): Promise<void> =>
   });
 
 /**
+ * Waits for a new volume, which its app or the restorer is about to have made. The Job of a backup
+ * would put it on a host of its own choice.
+ */
+async function awaitVolume(watch: Watch, { cronJob, exists }: Data): Promise<void> {
+  const claim = savedFolder(cronJob)?.claim;
+  if (claim === undefined || exists || !cronJob.spec.suspend) return;
+  const path = pathOf("persistentvolumeclaims", cronJob.metadata.namespace, claim);
+  const line = `${claim} has no volume yet: run this again once its app has started`;
+  await until(watch, `waiting for the new volume ${claim}`, async () =>
+    (await read<Claim>(watch.api, path))?.status?.phase === "Bound"
+      ? []
+      : [{ line, patience: patience.starting }],
+  );
+}
+
+/**
  * Backs up these volumes and databases now.
  *
  * @throws Error with a line for each backup that has failed.
@@ -94,11 +115,7 @@ export async function backUp(context: AppDataContext, items: readonly BackedUp[]
       const one = data.find((known) => known.tag === tag);
       const job = async () => {
         if (one === undefined) throw new Error(lacksJob(name));
-        // The Job would have the volume made on a host of its own choice.
-        if (one.cronJob.spec.suspend && !one.exists)
-          throw new Error(
-            `${name} has no volume yet: run this again in a minute, or once its app has started`,
-          );
+        await awaitVolume(cluster, one);
         const fresh = regularJob(one, { name: freshName(backupJobName(name)), isRetried: true });
         const { result, notes, time } = await runJob(cluster, fresh, one.hosts);
         const how = time === "" ? " is not backed up" : "";

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { secretKeys } from "../../../components/backup/repository";
+import { selectedNode } from "../../../components/volumeMoves/claims";
 import { configSchema } from "../../../config/schema";
 import { backUpAppData, verifyAppBackups } from "../../../operations/apps/backup";
 import type { RunningApp } from "../../../operations/apps/findApp";
@@ -15,6 +16,7 @@ import {
   type Trouble,
   worker,
 } from "../../support/cluster/FakeStack";
+import { withHousehold } from "../../support/cluster/moves";
 import { ownCluster } from "../../support/program";
 
 const volumes = { "/data": { size: "1Gi" } };
@@ -63,6 +65,28 @@ const scaled = (writes: readonly string[]) =>
   [...new Set(writes.flatMap((one) => /deployments\/(\w+)\/scale/.exec(one)?.[1] ?? []))].sort();
 
 describe("bramble apps backup", () => {
+  it("waits for a new volume, and never has it made itself", () => {
+    const both = { "/data": { size: "1Gi" }, "/in": { size: "1Gi", backup: false } };
+    const report = { image: "acme/shop:1", schedule: "0 3 * * *", volumes: both };
+    return withHousehold({ shop: report }, async (home) => {
+      const { cluster, stack } = home;
+      assert.match((await backUp(stack, "shop")).error, /^shop-data has no volume yet/);
+      assert.deepEqual(home.folders(), []);
+
+      const [{ metadata }, later] = [
+        cluster.claim("shop-data") ?? assert.fail(),
+        cluster.second + 40,
+      ];
+      cluster.loops.push(() => {
+        if (cluster.second === later) metadata.annotations = { [selectedNode]: "pi-3" };
+      });
+      const { error, said } = await backUp(stack, "shop");
+      assert.equal(error, "");
+      assert.match(said, /waiting for the new volume shop-data\n[^]*shop-data: backed up/);
+      assert.deepEqual(home.folders(), ["pi-3"]);
+    });
+  });
+
   it(
     "runs the job of all data, or of one app with its database",
     from(file, async (stack) => {
