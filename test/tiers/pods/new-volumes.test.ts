@@ -5,15 +5,23 @@ import { assertSettled, command, deploy, kubectl, server, up } from "./support/l
 import { oneServerIsUp } from "./support/oneServer";
 
 const volumes = { "/data": { size: "1Gi" }, "/photos": { size: "1Gi" } };
-const matchExpressions = [{ key: "disk", operator: "Exists" }];
-const nodeAffinity = {
-  requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [{ matchExpressions }] },
-};
 
-/** No host takes `picky` until it has a label, of which the backups know nothing. */
+/** A `patch` that asks for a host with a label, of which the pods of backups know nothing. */
+function needing(key: string) {
+  const nodeSelectorTerms = [{ matchExpressions: [{ key, operator: "Exists" }] }];
+  const nodeAffinity = { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } };
+  return { affinity: { nodeAffinity } };
+}
+
+/** No host takes `picky` at first. `draft` asks for the server, though the agent has more room. */
 const appsWith = (backupSchedule: string) => ({
-  picky: server("1", { volumes, backupSchedule, patch: { affinity: { nodeAffinity } } }),
-  draft: server("1", { volumes, backupSchedule, enabled: false }),
+  picky: server("1", { volumes, backupSchedule, patch: needing("disk") }),
+  draft: server("1", {
+    volumes,
+    backupSchedule,
+    patch: needing("node-role.kubernetes.io/control-plane"),
+    enabled: false,
+  }),
 });
 
 const bothOf = (app: string, prefix = "") => `${prefix}${app}-data ${prefix}${app}-photos`;
@@ -53,10 +61,9 @@ describe("backups that are due before the first start of an app", () => {
     await makeDue("draft");
   });
 
-  it("find the volumes of a disabled app on one host", async () => {
+  it("find the volumes of a disabled app on a host that takes it", async () => {
     await areBackedUp("draft");
-    const hosts = await hostsOf("draft");
-    assert.deepEqual(hosts, [hosts[0] ?? assert.fail(), hosts[0]]);
+    assert.deepEqual(await hostsOf("draft"), ["bramble-1", "bramble-1"]);
   });
 
   it("make no volume for an app that is yet to start, not even on command", async () => {
