@@ -23,6 +23,8 @@ export function installClients(): Promise<string> {
     ...sources.map(
       (one) => `--setup-hook=echo "deb ${mirror}/debian ${one}" >>"$1/etc/apt/sources.list"`,
     ),
+    // Packages that are only extracted run no scripts, and SABnzbd does not start without this bundle.
+    '--extract-hook=cat "$1"/usr/share/ca-certificates/mozilla/*.crt >"$1/etc/ssl/certs/ca-certificates.crt"',
   ];
   return cached(folderFor("media", [options, digestOf(builder)]), async (folder) => {
     const built = await finish([builder, folder, mirror, ...options], "", {
