@@ -202,7 +202,9 @@ async function opens(session: Session, username: string, password: string): Prom
   // With `html_login = 0` it asks by the header instead of the form.
   const Authorization = `Basic ${Buffer.from(`${username}:${password}`).toString("base64")}`;
   const client = createClient(targetOf(session, "sabnzbd").url, { Authorization });
-  const form = { username, password };
-  const { status } = await client.send("/login/", { method: "POST", form });
-  return status >= 300 && status < 400;
+  const signIn = async (path: string) =>
+    (await client.send(path, { method: "POST", form: { username, password } })).status;
+  const status = await signIn("/login/");
+  // From 5.2 on, the page's name has no slash, and the old name redirects whatever the password is.
+  return [302, 303].includes(status === 307 ? await signIn("/login") : status);
 }

@@ -78,6 +78,16 @@ function podOf(app: Client, start = startReal) {
   };
 }
 
+/** Asks for a page of SABnzbd. Their names end with a slash until 5.1, and 5.2 redirects those. */
+async function pageOf(pod, path: string, call = {}) {
+  const answer = await pod.send(path, call);
+  const { status, headers } =
+    answer.status === 307 ? await pod.send(path.slice(0, -1), call) : answer;
+  return `${String(status)} ${headers.get("location") ?? ""}`;
+}
+
+const toLogin = /^30[23] .*\/login\/?$/;
+
 describe("SABnzbd", () => {
   const pod = podOf("sabnzbd");
   const api = async (form: Readonly<Record<string, string>>, apikey = first.sabnzbd) => {
@@ -87,11 +97,10 @@ describe("SABnzbd", () => {
   const set = (keyword: string, value: string) =>
     api({ mode: "set_config", section: "misc", keyword, value });
   const signsIn = async (password: string, username = "bramble") =>
-    (await pod.send("/login/", { method: "POST", form: { username, password } })).status === 303;
+    /^30[23] /.test(await pageOf(pod, "/login/", { method: "POST", form: { username, password } }));
   const assertClosed = async () => {
     for (const path of ["/", "/config/general/", "/wizard/"]) {
-      const { status, headers } = await pod.send(path);
-      assert.match(`${String(status)} ${headers.get("location") ?? ""}`, /^303 .*\/login\/$/, path);
+      assert.match(await pageOf(pod, path), toLogin, path);
     }
     assert.equal((await pod.send("/api?mode=get_config")).status, 403);
     assert.equal(await signsIn("another password"), false);
@@ -200,7 +209,9 @@ describe("SABnzbd that was left open by an earlier release", () => {
       '[misc]\nusername = ""\npassword = ""\nhtml_login = 0\n',
     );
     await pod.restart();
-    assert.equal((await pod.send("/config/general/")).status, 401);
+    // SABnzbd 5.2 has no such dialog, and asks by its form whatever the file says.
+    const answer = await pageOf(pod, "/config/general/");
+    assert.ok(answer === "401 " || toLogin.test(answer), answer);
     assert.deepEqual([await pod.wire(), await pod.wire()], ["4 changed", "0 changed"]);
   });
 });
