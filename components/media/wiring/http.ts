@@ -33,7 +33,7 @@ export interface Answer {
 export interface Client {
   /** Any answer counts, redirections included; throws {@link NotReady} without one. */
   readonly send: (path: string, call?: Call) => Promise<Answer>;
-  /** The answer's JSON; throws {@link Refusal} on a status of 400 and above. */
+  /** The answer's JSON; throws {@link Refusal} if the app has not done what was asked. */
   readonly ask: (path: string, call?: Call) => Promise<unknown>;
 }
 
@@ -42,6 +42,9 @@ const answerSeconds = 60;
 
 /** A proxy's or an app's way of saying that it is still starting. */
 const startingStatuses = [429, 502, 503, 504];
+
+/** These redirections say that nothing was done, and that the request belongs elsewhere. */
+const movedStatuses = [307, 308];
 
 /** The value behind JSON text; the text itself where it is none. */
 export function readJson(text: string): unknown {
@@ -125,11 +128,15 @@ export function createClient(base: string, headers: Readonly<Record<string, stri
     ask: async (path, call = {}) => {
       const { status, text } = await send(path, call);
       const body = readJson(text);
-      if (status < 400) return body;
+      const hasMoved = movedStatuses.includes(status);
+      if (status < 400 && !hasMoved) return body;
       // The part after `?` may hold a key.
       const where = `${call.method ?? "GET"} ${path.split("?")[0] ?? ""}`;
-      const why =
-        status === 401 ? "the key or password is not the app's" : withoutKeys(reasonIn(body));
+      const why = hasMoved
+        ? "the app answers under another path: empty its URL Base in its settings, and restart it"
+        : status === 401
+          ? "the key or password is not the app's"
+          : withoutKeys(reasonIn(body));
       throw new Refusal(`${where}: HTTP ${String(status)}: ${why}`, status, body);
     },
   };

@@ -1,5 +1,10 @@
 import assert from "node:assert/strict";
+import { once } from "node:events";
+import { createServer } from "node:http";
+import { wiringSpec } from "../../../../components/media/renderWiring";
 import { valuesOf } from "../../../../components/media/wiring/provider.ts";
+import { wire } from "../../../../components/media/wiring/wire.ts";
+import { mediaConfig } from "../../../support/media";
 import { startStack } from "../../../support/wiring/stack";
 
 const managers = ["radarr", "sonarr", "lidarr"] as const;
@@ -214,5 +219,26 @@ describe("wiring by the rules of Prowlarr, Radarr, Sonarr and Lidarr", () => {
       ]);
       assert.deepEqual(stack.writes(), []);
     });
+  });
+});
+
+describe("wiring of an app whose owner has set a URL Base", () => {
+  it("fails with the cause, and reports no change that the app has not made", async () => {
+    // The UrlBaseMiddleware of these apps answers like this to every path outside the base.
+    const server = createServer(({ url = "" }, response) => {
+      response.writeHead(307, { Location: `/radarr${url}` }).end();
+    });
+    await once(server.listen(0, "127.0.0.1"), "listening");
+    const url = `http://127.0.0.1:${String(server.address().port)}`;
+    const [result] = await wire({
+      spec: { ...wiringSpec(mediaConfig()), apps: { radarr: { url, aliases: [] } } },
+      keys: { radarr: "key", web: "password" },
+      makeFolder: () => Promise.resolve(),
+      plexToken: () => Promise.resolve(undefined),
+      print: () => undefined,
+      patienceSeconds: 0,
+    }).finally(() => server.close());
+    assert.equal(result?.changes, 0);
+    assert.match(result.failure ?? "", /HTTP 307: .*empty its URL Base/);
   });
 });
