@@ -79,7 +79,7 @@ function podOf(app: Client, start = startReal) {
 }
 
 /** Asks for a page of SABnzbd. Their names end with a slash until 5.1, and 5.2 redirects those. */
-async function pageOf(pod, path: string, call = {}) {
+async function pageOf(pod: ReturnType<typeof podOf>, path: string, call = {}) {
   const answer = await pod.send(path, call);
   const { status, headers } =
     answer.status === 307 ? await pod.send(path.slice(0, -1), call) : answer;

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import { wiringSpec } from "../../../../components/media/renderWiring";
 import { valuesOf } from "../../../../components/media/wiring/provider.ts";
 import { wire } from "../../../../components/media/wiring/wire.ts";
@@ -229,7 +230,7 @@ describe("wiring of an app whose owner has set a URL Base", () => {
       response.writeHead(307, { Location: `/radarr${url}` }).end();
     });
     await once(server.listen(0, "127.0.0.1"), "listening");
-    const url = `http://127.0.0.1:${String(server.address().port)}`;
+    const url = `http://127.0.0.1:${String((server.address() as AddressInfo).port)}`;
     const [result] = await wire({
       spec: { ...wiringSpec(mediaConfig()), apps: { radarr: { url, aliases: [] } } },
       keys: { radarr: "key", web: "password" },
