@@ -74,6 +74,8 @@ export async function startArgoCd(): Promise<void> {
   const start = async (name: string, ...args: string[]) => {
     const variables = {
       PATH: `${programs}:${process.env["PATH"] ?? ""}`,
+      // Without a home, Argo CD's kubectl writes its cache into the clone.
+      HOME: labFolder(lab),
       TMPDIR: labFolder(lab),
       ARGOCD_BINARY_NAME: name,
       ARGOCD_FAKE_IN_CLUSTER: "true",
