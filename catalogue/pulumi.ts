@@ -1,7 +1,7 @@
 /**
- * The oldest Pulumi CLI that works. Before 3.238, a run goes on after a hook has failed, and before
- * 3.244, most failed steps call no error hook.
+ * The oldest Pulumi CLI that works. Before 3.264, the engine repeats a half-done creation as another
+ * creation, and Helm would refuse that after Bramble's retry has prepared an upgrade.
  */
-export const oldestPulumi = "3.244.0";
+export const oldestPulumi = "3.264.0";
 
 export const updatePulumi = `install ${oldestPulumi} or newer from https://www.pulumi.com/docs/install/`;

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 import { type Past, readPast, type Recorded } from "./past";
 import { requireEngineVersion } from "./version";
-import { engineAddress, engineRun, supportsErrorHooks } from "./sdk";
+import { engineAddress, engineRun } from "./sdk";
 
 /**
  * The program's permission to reach hosts, the cluster, chart repositories and the Pulumi CLI.
@@ -75,9 +75,8 @@ export class Outside {
     return hook && { hook, begun: () => this.sequels.get(name) };
   }
 
-  /** A hook that decides whether a failed step is repeated. Undefined if the CLI is too old. */
-  errorHook(name: string, decide: pulumi.ErrorHookFunction): pulumi.ErrorHook | undefined {
-    if (!supportsErrorHooks()) return undefined;
+  /** A hook that decides whether a failed step is repeated. */
+  errorHook(name: string, decide: pulumi.ErrorHookFunction): pulumi.ErrorHook {
     return new pulumi.ErrorHook(name, async (step) => {
       const isRepeated = await decide(step);
       if (!isRepeated) await this.beforeFailure();

@@ -25,7 +25,7 @@ declare module "@pulumi/pulumi/runtime/settings" {
 export { isConfigSecret, leakedPromises, rpcKeepAlive };
 
 const { getStore, getLocalStore } = state as {
-  getStore?: () => { supportsErrorHooks?: boolean; settings: { options: { engineAddr?: string } } };
+  getStore?: () => { settings: { options: { engineAddr?: string } } };
   getLocalStore?: () => unknown;
 };
 
@@ -39,9 +39,6 @@ export function engineRun(): object | undefined {
 }
 
 export const engineAddress = (): string | undefined => getStore?.().settings.options.engineAddr;
-
-/** The SDK fails a run that registers an error hook with an engine that lacks them. */
-export const supportsErrorHooks = (): boolean => getStore?.().supportsErrorHooks === true;
 
 /** The arguments and variables with which Node asks an engine for its version, and prints a refusal. */
 export function versionQuestion(address: string, range: string) {

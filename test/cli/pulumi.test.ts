@@ -45,18 +45,18 @@ describe("a stack in an organization", () => {
 });
 
 describe("an old Pulumi CLI", () => {
-  it("is one before 3.244", async () => {
-    for (const version of ["2.999.0", "3.99.0", "3.243.9"])
+  it("is one before 3.264", async () => {
+    for (const version of ["2.999.0", "3.99.0", "3.263.9"])
       assert.equal(
         await withCli(`echo v${version}`, outdatedPulumi),
         `the Pulumi CLI ${version} is too old`,
       );
-    for (const version of ["3.244.0", "3.1000.0", "4.0.0-alpha.1"])
+    for (const version of ["3.264.0", "3.1000.0", "4.0.0-alpha.1"])
       assert.equal(await withCli(`echo v${version}`, outdatedPulumi), undefined);
   });
 
   it("stops init, and each command that would run pulumi up, at its start", () =>
-    withCli("echo v3.243.0", async (folder) => {
+    withCli("echo v3.263.0", async (folder) => {
       const commands = [
         "apps adopt",
         "apps rehearse",
@@ -78,7 +78,7 @@ describe("an old Pulumi CLI", () => {
         cwd: __dirname,
       });
       assert.equal(
-        said.match(/3\.243\.0 is too old: install 3\.244\.0/g)?.length,
+        said.match(/3\.263\.0 is too old: install 3\.264\.0/g)?.length,
         commands.length,
         said,
       );
@@ -87,13 +87,13 @@ describe("an old Pulumi CLI", () => {
 
   it("is a finding of the doctor", () =>
     withCli(
-      `[ "$1" = version ] && echo v3.243.0 || echo '{"deployment":{}}'`,
+      `[ "$1" = version ] && echo v3.263.0 || echo '{"deployment":{}}'`,
       async (directory) => {
         writeFileSync(join(directory, "Pulumi.home.yaml"), "config: { bramble:hosts: [] }");
         let printed = "";
         const print = (text: string) => void (printed += text);
         await doctor({ stack: "home", directory, print, json: false, all: false });
-        assert.match(printed, /FAIL .* 3\.243\.0 is too old\n.*install 3\.244\.0/);
+        assert.match(printed, /FAIL .* 3\.263\.0 is too old\n.*install 3\.264\.0/);
       },
     ));
 });

@@ -137,7 +137,6 @@ export class Resumption {
         found.then(({ objects }) => objects),
       ),
     );
-    if (this.retryHook === undefined) return opts;
     const onError = [...(opts.hooks?.onError ?? []), this.retryHook];
     return { ...opts, hooks: { ...opts.hooks, onError } };
   }

@@ -22,7 +22,14 @@ export interface Revision {
     readonly chart: { readonly metadata: { readonly version: string } };
     readonly config?: object;
     readonly manifest?: string;
+    readonly hooks?: readonly Hook[];
   };
+}
+
+interface Hook {
+  readonly name: string;
+  readonly events?: readonly string[];
+  readonly last_run?: { readonly phase?: string };
 }
 
 const secretsOf = ({ namespace = "" }: Inputs) => `/api/v1/namespaces/${namespace}/secrets`;
@@ -46,11 +53,31 @@ function unpacked(inputs: Inputs, secret: Secret): Revision {
   return { path: `${secretsOf(inputs)}/${secret.metadata.name}`, secret, release };
 }
 
+const oldestFirst = (a: Secret, b: Secret) =>
+  Number(a.metadata.labels["version"]) - Number(b.metadata.labels["version"]);
+
 export async function lastRevision(api: Api, inputs: Inputs): Promise<Revision | undefined> {
-  const [secret] = (await revisions(api, inputs)).sort(
-    (a, b) => Number(b.metadata.labels["version"]) - Number(a.metadata.labels["version"]),
-  );
+  const secret = (await revisions(api, inputs)).sort(oldestFirst).at(-1);
   return secret && unpacked(inputs, secret);
+}
+
+/** All revisions of a release, the oldest first. */
+export async function history(api: Api, inputs: Inputs): Promise<Revision[]> {
+  return (await revisions(api, inputs)).sort(oldestFirst).map((one) => unpacked(inputs, one));
+}
+
+/** The names of the hooks that a failed install has not finished, and that no upgrade would run. */
+export function missedHooks({ release }: Revision): string[] {
+  const isMissed = ({ events = [], last_run }: Hook) =>
+    last_run?.phase !== "Succeeded" &&
+    ["pre", "post"].some(
+      (when) => events.includes(`${when}-install`) && !events.includes(`${when}-upgrade`),
+    );
+  // This hook of cert-manager changes nothing. It waits for the webhook, as the retry does too.
+  const isOnlyCheck = ({ name }: Hook) => name.includes("-startupapicheck");
+  return (release.hooks ?? [])
+    .filter((one) => isMissed(one) && !isOnlyCheck(one))
+    .map(({ name }) => name);
 }
 
 /** Whether a revision was made from these inputs. */

@@ -1,6 +1,13 @@
 import type { Wait } from "../waiting";
 import { holdsData, isOnlyOfPulumi, type Objects, writtenAt } from "./objects";
-import { settleRevision, isMadeFrom, isPending, lastRevision, removeContent } from "./releases";
+import {
+  history,
+  isMadeFrom,
+  isPending,
+  lastRevision,
+  removeContent,
+  settleRevision,
+} from "./releases";
 import { type Inputs, keyOf, type Past, type Recorded, releaseType } from "../../engine/past";
 
 // Pulumi compares the program with its state, never with the cluster. A step that was interrupted
@@ -82,7 +89,7 @@ async function leftoverObject(
 /**
  * Repairs a first install that was not recorded. The next install would take its objects over, and
  * keep the fields that it does not set itself. So the objects stay only if chart and values are the
- * same.
+ * same. An install that was repeated has left one revision for each try.
  */
 async function leftoverRelease(
   { objects, wanted: all }: Survey,
@@ -91,17 +98,20 @@ async function leftoverRelease(
 ): Promise<Repair | undefined> {
   const wanted = all.get(key);
   if (wanted === undefined && begun?.retainOnDelete) return undefined;
-  const last = await lastRevision(objects.api, wanted ?? begun?.inputs ?? {});
-  if (last?.release.version !== 1) return undefined;
-  const isBegun = begun?.inputs !== undefined && isMadeFrom(last, begun.inputs);
-  if (!isBegun && (wanted === undefined || last.release.info.status === "deployed"))
-    return undefined;
+  const tries = await history(objects.api, wanted ?? begun?.inputs ?? {});
+  const last = tries.at(-1);
+  if (last === undefined) return undefined;
+  const isBegun = tries.every((one) => begun?.inputs && isMadeFrom(one, begun.inputs));
+  const hasWorked = tries.some(({ release }) =>
+    /^(deployed|superseded)$/.test(release.info.status),
+  );
+  if (!isBegun && (wanted === undefined || hasWorked)) return undefined;
   return {
     line: `${leftoverText}: ${wanted ? "installing it anew" : "deleting it"}`,
     fix: async ({ inputs }) => {
       const isSame = inputs !== undefined && isMadeFrom(last, inputs);
       if (!isSame && !(await removeContent(objects, last))) return deletionWait(key);
-      await objects.api(last.path, "DELETE");
+      for (const { path } of tries) await objects.api(path, "DELETE");
       return [];
     },
   };

@@ -9,7 +9,7 @@ import { patience } from "../rollout/pods";
 import { type Clock, realClock } from "../waiting";
 import { immutableFieldFix } from "./immutableFields";
 import type { Objects } from "./objects";
-import { isMadeFrom, lastRevision, settleRevision } from "./releases";
+import { isMadeFrom, lastRevision, missedHooks, settleRevision } from "./releases";
 
 /**
  * `pulumi destroy` runs no program. If a deletion fails there, Pulumi prints only that this hook is
@@ -20,21 +20,41 @@ export const retryHookName = "retry; to see the cause, run again with --run-prog
 /** Kubernetes waits up to five minutes before it restarts the crashed pod of a webhook. */
 const webhookPatience = patience.away + apiPatience;
 
-/** Clears what a failed step may have left, so that its next try starts as the first one did. */
-async function clearFailedTry(objects: Objects, step: pulumi.ErrorHookArgs): Promise<void> {
+/**
+ * Whether the provider has reported an install as half done. The engine then repeats the step as an
+ * update, in all later tries too, although it still tells the hook of a failed creation.
+ *
+ * @see https://github.com/pulumi/pulumi/blob/v3.280.0/pkg/resource/deploy/step.go (CreateStep.Apply)
+ */
+const isHalfInstalled = ({ errors }: pulumi.ErrorHookArgs): boolean =>
+  errors.some((error) => error.includes("was created, but failed to initialize completely"));
+
+/**
+ * Clears what a failed step may have left, so that its next try can succeed. Helm installs a release
+ * only if it has no revision, and upgrades it only if it has one.
+ *
+ * @returns the hooks of a chart that the next try would leave out.
+ */
+async function clearFailedTry(objects: Objects, step: pulumi.ErrorHookArgs): Promise<string[]> {
   const { type, failedOperation, newInputs } = step;
-  if (failedOperation === "delete" || type.endsWith("Patch")) return;
+  if (failedOperation === "delete" || type.endsWith("Patch")) return [];
   const inputs = (await valueOf(newInputs)) as Inputs;
   // The provider gives each try of a creation its own field manager.
   if (type !== releaseType) {
     if (failedOperation === "create") await objects.releaseFields(inputs);
-    return;
+    return [];
   }
   const last = await lastRevision(objects.api, inputs);
   // Any other revision is not from the failed try, and may be somebody else's.
-  if (!last || last.release.info.status === "deployed" || !isMadeFrom(last, inputs)) return;
-  if (failedOperation === "update") await settleRevision(objects.api, last, inputs);
-  else if (last.release.version === 1) await objects.api(last.path, "DELETE");
+  if (!last || last.release.info.status === "deployed" || !isMadeFrom(last, inputs)) return [];
+  const isInstall = failedOperation === "create" && last.release.version === 1;
+  const isUpgradeNext = failedOperation === "update" || isHalfInstalled(step);
+  const missed = isInstall && isUpgradeNext ? missedHooks(last) : [];
+  // An upgrade must not leave hooks out. Without a revision it fails, so that the state records no
+  // release, and the next run installs the chart whole.
+  if (isUpgradeNext && missed.length === 0) await settleRevision(objects.api, last, inputs);
+  else if (isInstall) await objects.api(last.path, "DELETE");
+  return missed;
 }
 
 /**
@@ -47,10 +67,17 @@ export function retrying(
   clock: Clock = realClock,
 ): pulumi.ErrorHookFunction {
   const firstFailures = new Map<string, number>();
+  /** For each install that only a new run can repeat, the line that says so. */
+  const leftForNextRun = new Map<string, string>();
   const since = (time = 0) => (clock.now() - time) / 1000;
   return async (step) => {
     const { urn, errors } = step;
     const [newest = ""] = errors;
+    const left = leftForNextRun.get(urn);
+    if (left !== undefined) {
+      await outside.announce(left, "error");
+      return false;
+    }
     const fault = transientIn(newest);
     if (fault === undefined) {
       const release = step.type === releaseType ? await valueOf(step.newInputs) : undefined;
@@ -74,7 +101,12 @@ export function retrying(
     while (since(failedAt) < Math.min(2 ** errors.length, 20)) await clock.pause();
     const found = outside.isPreview ? undefined : await objects;
     try {
-      if (found) await clearFailedTry(found, step);
+      const [hook] = found ? await clearFailedTry(found, step) : [];
+      if (hook !== undefined)
+        leftForNextRun.set(
+          urn,
+          `the install of ${step.name} was interrupted (${fault.message}), and only a new install runs its hook ${hook}: run pulumi up again`,
+        );
       return true;
     } catch (error) {
       // The error of a hook would hide the error of the step.

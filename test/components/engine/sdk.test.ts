@@ -31,13 +31,13 @@ describe("what Bramble relies on inside the Pulumi SDK", () => {
   it("tells a run of the engine from mocks, and knows the engine's address", async () => {
     // The SDK connects at its first call, and this test makes none.
     const address = "127.0.0.1:1";
-    const steps = `const real = [!!sdk.engineRun(), sdk.engineAddress(), sdk.hasOwnConnection(), sdk.supportsErrorHooks()];
+    const steps = `const real = [!!sdk.engineRun(), sdk.engineAddress(), sdk.hasOwnConnection()];
       const before = sdk.givenMocks() ?? "none";
       await pulumi.runtime.setMocks(mocks);
-      return [real, before, !!sdk.engineRun(), sdk.givenMocks() === mocks, sdk.supportsErrorHooks()];`;
+      return [real, before, !!sdk.engineRun(), sdk.givenMocks() === mocks];`;
     assert.deepEqual(
       await resultOf(steps, { PULUMI_NODEJS_ENGINE: address, PULUMI_NODEJS_MONITOR: address }),
-      [[true, address, true, false], "none", false, true, true],
+      [[true, address, true], "none", false, true],
     );
   });
 

@@ -43,12 +43,12 @@ describe("the program and the engine's version", () => {
 
   it("refuses an engine that says it is older", async () => {
     const requirePulumiVersion = unary((request: RequirePulumiVersionRequest) => {
-      assert.equal(request.getPulumiVersionRange(), ">=3.244.0");
-      throw new Error('Pulumi CLI version 3.243.0 does not satisfy the version range ">=3.244.0"');
+      assert.equal(request.getPulumiVersionRange(), ">=3.264.0");
+      throw new Error('Pulumi CLI version 3.263.0 does not satisfy the version range ">=3.264.0"');
     });
     assert.match(
       await beginWith({ requirePulumiVersion }),
-      /^the Pulumi CLI 3\.243\.0 is too old: install 3\.244\.0 .*no changes made\n$/,
+      /^the Pulumi CLI 3\.263\.0 is too old: install 3\.264\.0 .*no changes made\n$/,
     );
   });
 

@@ -272,6 +272,18 @@ describe("Helm releases after an interrupted run", () => {
     ]);
   });
 
+  it("forgets each try of a first install that was repeated", async () => {
+    const changesOf = async (statuses: string[], pending: Scene["pending"] = []) => {
+      const items = statuses.map((status, at) => helmSecret(at + 1, status, { a: 1 }));
+      return (await repaired({ live: { secrets: { items } }, pending, wanted: [before] })).changes;
+    };
+    const both = ["DELETE secrets/v1", "DELETE secrets/v2"];
+    assert.deepEqual(await changesOf(["failed", "pending-upgrade"]), both);
+    assert.deepEqual(await changesOf(["superseded", "deployed"], creating(before)), both);
+    // This release has worked once, and no run of this stack has begun it.
+    assert.deepEqual(await changesOf(["deployed", "failed"]), []);
+  });
+
   it("leaves a release that is to stay when it is removed from the program", async () => {
     const live = { secrets: { items: [helmSecret(1, "deployed", { a: 1 })] } };
     const pending = creating({ ...before, retainOnDelete: true });

@@ -96,22 +96,83 @@ describe("a step of the provider or of Helm that fails", () => {
     assert.match(JSON.stringify(cluster.all("configmaps")), /"operation":"Update"/);
   });
 
-  for (const [failedOperation, status, version, left] of [
-    ["create", "failed", "1.0.0", undefined],
-    ["create", "pending-install", "1.0.0", undefined],
-    ["create", "deployed", "1.0.0", "deployed"],
-    ["create", "failed", "0.9.0", "failed"],
-    ["update", "pending-upgrade", "1.0.0", "failed"],
-  ] as const) {
-    it(`leaves Helm's ${status} revision of ${version} ${left ?? "deleted"} for the next ${failedOperation}`, async () => {
-      const cluster = new FakeApi();
-      const stored = { version: 1, info: { status }, chart: { metadata: { version } } };
+  describe("in a release", () => {
+    const halfDone = (error: string) =>
+      `1 error occurred:\n\t* Helm release "apps/notes" was created, but failed to initialize completely. Use Helm CLI to investigate: failed to become available within allocated timeout. Error: Helm Release apps/notes: ${error}\n\n`;
+    const noRevision = '"notes" has no deployed releases';
+
+    /** Lets the hook decide on each error in turn, while Helm has this first revision. */
+    async function decided(
+      failedOperation: string,
+      errors: string[],
+      revision: { status?: string; version?: string; hooks?: object[] },
+    ) {
+      const [cluster, said] = [new FakeApi(), [] as string[]];
+      const { status = "failed", version = "1.0.0", hooks } = revision;
+      const stored = { version: 1, info: { status }, chart: { metadata: { version } }, hooks };
       const release = btoa(gzipSync(JSON.stringify(stored)).toString("base64"));
       const labels = { owner: "helm", name: "notes", status };
       cluster.put("secrets", { metadata: { ...metadata, labels }, data: { release } });
+      const announce = (line: string) => Promise.resolve(void said.push(line));
+      const objects = Promise.resolve(new Objects(cluster.process().api));
+      const hook = retrying({ isPreview: false, announce }, objects, steppingClock());
       const newInputs = { ...metadata, version: "1.0.0" };
-      await failing(reset, { type: releaseType, failedOperation, newInputs }, cluster);
-      assert.equal(cluster.all("secrets")[0]?.metadata.labels?.["status"], left);
+      const step = {
+        urn: "",
+        id: "",
+        name: "notes",
+        type: releaseType,
+        failedOperation,
+        newInputs,
+      };
+      const repeats = [];
+      // The engine lists the newest error first.
+      for (const at of errors.keys())
+        repeats.push(await hook({ ...step, errors: errors.slice(0, at + 1).reverse() }));
+      return { repeats, said, left: cluster.all("secrets")[0]?.metadata.labels?.["status"] };
+    }
+
+    for (const [operation, status, version, left] of [
+      ["create", "failed", "1.0.0", undefined],
+      ["create", "pending-install", "1.0.0", undefined],
+      ["create", "deployed", "1.0.0", "deployed"],
+      ["create", "failed", "0.9.0", "failed"],
+      ["update", "pending-upgrade", "1.0.0", "failed"],
+    ] as const) {
+      it(`leaves Helm's ${status} revision of ${version} ${left ?? "deleted"} for the next ${operation}`, async () => {
+        assert.equal((await decided(operation, [reset], { status, version })).left, left);
+      });
+    }
+
+    for (const status of ["failed", "pending-install"]) {
+      it(`keeps the ${status} revision of a half-done install, which the engine repeats as an upgrade`, async () => {
+        for (const errors of [[halfDone(webhook)], [halfDone(reset), reset]]) {
+          const { repeats, left } = await decided("create", errors, { status });
+          assert.deepEqual([repeats.includes(false), left], [false, "failed"]);
+        }
+      });
+    }
+
+    it("leaves an install to the next run if an upgrade would leave one of its hooks out", async () => {
+      const hooks = [{ name: "seed", events: ["pre-upgrade", "post-install"] }];
+      const { repeats, said, left } = await decided("create", [halfDone(webhook), noRevision], {
+        hooks,
+      });
+      assert.deepEqual([repeats, left], [[true, false], undefined]);
+      assert.equal(
+        said.at(-1),
+        'the install of notes was interrupted (failed calling webhook "mdatabase.cnpg.io"), and only a new install runs its hook seed: run pulumi up again',
+      );
     });
-  }
+
+    it("upgrades if each hook has run, runs in an upgrade too, or only checks", async () => {
+      const hooks = [
+        { name: "keys", events: ["pre-install"], last_run: { phase: "Succeeded" } },
+        { name: "migrate", events: ["post-install", "post-upgrade"] },
+        { name: "cert-manager-startupapicheck", events: ["post-install"] },
+        { name: "try", events: ["test"] },
+      ];
+      assert.equal((await decided("create", [halfDone(webhook)], { hooks })).left, "failed");
+    });
+  });
 });
