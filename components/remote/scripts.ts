@@ -30,6 +30,7 @@ const scriptPaths = {
   "etcd.sh": "k3s/scripts/etcd.sh",
   "service.sh": "k3s/scripts/service.sh",
   "installed.sh": "k3s/scripts/installed.sh",
+  "first-start.sh": "k3s/scripts/first-start.sh",
   "touch.sh": "k3s/scripts/touch.sh",
   "tokens.sh": "k3s/scripts/tokens.sh",
   "authority.sh": "k3s/scripts/authority.sh",

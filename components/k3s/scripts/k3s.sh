@@ -9,7 +9,8 @@
 #                             is about to begin a cluster, else `fresh`
 #        k3s.sh touch-begin --drain-timeout SECONDS
 #                             before a reboot: refuses when quorum would be lost, saves a snapshot, drains
-#        k3s.sh starting      run by systemd before each start of k3s; see drop_empty_files and sync_images
+#        k3s.sh starting      run by systemd before each start of k3s; see drop_empty_files, drop_first_start
+#                             and sync_images
 #        k3s.sh resolver      run by a timer; see choose_resolver
 #        k3s.sh ended         run by systemd whenever a server's k3s has ended; see recover_tokens
 #        k3s.sh touch-end     after it: waits until what is enabled here serves, and uncordons
@@ -18,6 +19,7 @@ source "$(dirname "$0")/kubectl.sh"
 source "$(dirname "$0")/etcd.sh"
 source "$(dirname "$0")/service.sh"
 source "$(dirname "$0")/installed.sh"
+source "$(dirname "$0")/first-start.sh"
 source "$(dirname "$0")/snapshots.sh"
 source "$(dirname "$0")/touch.sh"
 source "$(dirname "$0")/tokens.sh"
@@ -240,6 +242,7 @@ converge() {
     note_applied "$digest"
     return
   fi
+  abandon_first_start
   refuse_other_range cluster-cidr k3s.clusterCidr 10.42.0.0/16
   refuse_other_range service-cidr k3s.serviceCidr 10.43.0.0/16
   join=$(join_config "$role" "${option[peers]:-}")
@@ -365,6 +368,7 @@ main() {
     touch-end) await_enabled ;;
     starting)
       drop_empty_files
+      drop_first_start
       sync_images
       choose_resolver
       ;;

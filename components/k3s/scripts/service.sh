@@ -61,15 +61,36 @@ serves() {
   is_voter && api_patience=0 kubectl get --raw /readyz >/dev/null 2>&1
 }
 
-# The last errors of a unit, less every token it may have been given.
-last_words() {
+# How k3s, a part of Kubernetes, etcd and Go say why they end, and how systemd says that k3s was killed.
+readonly words_of_ending='level=fatal|level=error msg="Shutdown request received|^(Error|panic|fatal error): |^F[0-9]{4} |"level":"(fatal|panic)"|Main process exited, code=(killed|dumped)'
+# k3s logs what it waits for at the level `info`, even a token or a node password that is refused.
+readonly words_of_waiting='level=error|msg="(Waiting to retrieve|Waiting for other members|Failed to test etcd connection)'
+# Every healthy start has these.
+readonly words_of_starting='msg="Sending HTTP|runtime core not ready|apiserver not ready|503 Service Unavailable'
+
+# The log of a unit, less every token it may have been given, and less what k3s says when it is told to stop.
+# Usage: log_of UNIT SINCE
+log_of() {
   local script
   script=$(mktemp)
   find /etc/rancher/k3s /etc/bramble/k3s -name '*token*' -type f -exec cat {} + 2>/dev/null |
     awk 'length($0) > 7 {gsub(/[][\\.*^$\/]/, "\\\\&"); print "s/" $0 "/[secret]/g"}' >"$script"
-  journalctl --unit "$1" --lines 60 --no-pager --output cat 2>/dev/null |
-    grep -v "^$1: " | grep -E 'level=(error|fatal)|[Ff]ailed|refused|not found' | sed -f "$script" | tail -n 3
+  journalctl --unit "$1" --since "@$2" --no-pager --output cat 2>/dev/null |
+    sed -e '/^Stopping /,/^Starting /d' -e 's/^time="[^"]*" //' -f "$script"
   rm -f "$script"
+}
+
+# One line that says why a unit does not serve. Where k3s has ended, the first reason comes before the last,
+# which may be only a consequence. Usage: last_words UNIT SINCE      in seconds since 1970
+last_words() {
+  local log words
+  # The wait goes on without a log.
+  log=$(log_of "$1" "$2") || true
+  words=$(grep -aE "$words_of_ending" <<<"$log" | sed -n '1p; $p' | uniq) ||
+    words=$(grep -aE "$words_of_waiting" <<<"$log" | grep -avE "$words_of_starting" | tail -n 1) ||
+    words="no error in 'sudo journalctl -u $1'"
+  words=$(sed -E 's/^level=[a-z]+ msg="(.*)"$/\1/; s/\\+"/"/g' <<<"$words" | cut -c 1-400)
+  say "${words//$'\n'/; then: }"
 }
 
 # When the running process of a unit was started, as `now` prints it.
@@ -79,26 +100,28 @@ started_at() {
 
 restarts_of() { systemctl show --property NRestarts --value "$1"; }
 
-# Usage: has_come_up UNIT RESTARTS_BEFORE
+# Usage: has_come_up UNIT RESTARTS_BEFORE SINCE
 has_come_up() {
   serves "$1" && return
   [[ $1 != k3s.service ]] || claim_vote
   if systemctl is-failed --quiet "$1" || [[ $(($(restarts_of "$1") - $2)) -ge $most_restarts ]]; then
-    fail "$1 does not serve after $most_restarts starts: $(last_words "$1"); the next run goes on from here"
+    fail "$1 does not serve after $most_restarts starts: $(last_words "$1" "$3"); fix the cause and run again"
   fi
   return 1
 }
 
 # A condition for `await` that ends the script if this server keeps ending. k3s serves for a moment before
-# kubelet refuses a flag. Usage: unless_crashing RESTARTS_BEFORE COMMAND...
+# kubelet refuses a flag. Usage: unless_crashing RESTARTS_BEFORE SINCE COMMAND...
 unless_crashing() {
-  api_patience=0 "${@:2}" && return
+  api_patience=0 "${@:3}" && return
   [[ $(($(restarts_of k3s.service) - $1)) -lt $most_crashes ]] ||
-    fail "k3s.service keeps ending after it has started: $(last_words k3s.service); see 'sudo journalctl -u k3s', fix the cause and run again"
+    fail "k3s.service keeps ending after it has started: $(last_words k3s.service "$2"); see 'sudo journalctl -u k3s', fix the cause and run again"
   return 1
 }
 
-# An earlier run may have given up on a service that kept ending: restarts are counted anew.
+# An earlier run may have given up on a service that kept ending: restarts are counted anew, and its errors
+# are not told again.
 await_service() {
-  await "$start_patience" "$1 does not serve" "last_words $1" has_come_up "$1" "$(restarts_of "$1")"
+  local since=$EPOCHREALTIME
+  await "$start_patience" "$1 does not serve" "last_words $1 $since" has_come_up "$1" "$(restarts_of "$1")" "$since"
 }

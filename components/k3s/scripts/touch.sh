@@ -32,7 +32,7 @@ all_ready() { [[ -z $(unready "$@") ]]; }
 # Usage: await_ready SECONDS 'NODE NODE'
 await_ready() {
   # shellcheck disable=SC2086 # one word for each node
-  await "$1" "not every node is Ready" "unready $2" unless_crashing "$(restarts_of k3s.service)" all_ready $2
+  await "$1" "not every node is Ready" "unready $2" unless_crashing "$(restarts_of k3s.service)" "$EPOCHREALTIME" all_ready $2
 }
 
 # What keeps pods from running; fails where an image, a configuration or the program itself is wrong.
@@ -241,7 +241,7 @@ is_back() {
 # Usage: await_node NODE SINCE
 await_node() {
   local watch=()
-  [[ $1 != "$(uname -n)" ]] || watch=(unless_crashing "$(restarts_of k3s.service)")
+  [[ $1 != "$(uname -n)" ]] || watch=(unless_crashing "$(restarts_of k3s.service)" "$EPOCHREALTIME")
   await "$back_patience" "$1, changed and still cordoned, is not Ready" "unready $1" "${watch[@]}" is_back "$1" "$2"
 }
 

@@ -1,6 +1,7 @@
 #!/bin/bash
 # STAND-IN for the k3s of one server, around Debian's etcd. As k3s, it syncs none of its own files, takes an
 # empty key for a key, and does not start with a token or passwords that its datastore does not have.
+# It creates its datastore before it reads the API server's flags, and refuses one without bootstrap data.
 set -eu
 umask 077
 server=/var/lib/rancher/k3s/server config=/etc/rancher/k3s
@@ -11,8 +12,9 @@ bootstrap() { echo "/bootstrap/$(printf %s "$1" | sha256sum | head -c 12)"; }
 halt() { while pkill -KILL -x etcd; do sleep 0.02; done; }
 
 start() {
-  local token stored
+  local token stored initialised=no
   ! pgrep -x etcd >/dev/null || return 0
+  [[ ! -d $server/db/etcd/member/wal ]] || initialised=yes
   mkdir -p $server/{tls,cred}
   start-stop-daemon --start --quiet --background --exec /usr/bin/etcd -- --data-dir $server/db/etcd \
     --heartbeat-interval 10 --election-timeout 50 --listen-metrics-urls http://127.0.0.1:2381
@@ -20,9 +22,15 @@ start() {
   token=$(<$config/server-token)
   stored=$(get "$(bootstrap "$token")")
   [[ -n $stored || -z $(etcdctl get --prefix /bootstrap/) ]] || fatal "bootstrap data already found and encrypted with different token"
+  [[ -n $stored || $initialised == no ]] || fatal "no bootstrap data found in datastore - check server token value"
+  if grep -q request-timout $config/config.yaml; then
+    echo 'level=error msg="Shutdown request received: \"apiserver exited: unknown flag: --request-timout\""' >&2
+    halt && exit 1
+  fi
   [[ -z $stored || ! -e $server/cred/passwd || $(<$server/cred/passwd) == "$stored" ]] || fatal "$server/cred/passwd newer than datastore"
   printf '%s\n' "$(<$config/agent-token),node,node,k3s:agent" "$token,server,server,k3s:server" >$server/cred/passwd
   put "$(bootstrap "$token")" "$(<$server/cred/passwd)"
+  [[ $initialised == yes ]] || put /registry/namespaces/default made
   [[ -e $server/tls/client-admin.crt ]] || date +%s%N >$server/tls/client-admin.crt
   [[ -s $server/tls/client-admin.crt ]] || fatal "client-admin.crt: data does not contain any valid certificates"
   [[ -z $(get /authority) ]] || get /authority | base64 -d | tar -xC $server/tls --touch

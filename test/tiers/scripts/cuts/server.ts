@@ -79,6 +79,17 @@ export const tls = `${dataFolder}/server/tls`;
 export const run = (host: Host, ...commands: readonly string[]) =>
   host.sh(["PATH=$PATH:/usr/local/lib/bramble", ...commands].join("\n"));
 
+/** Installs k3s with a flag that ends its first start before it has saved its bootstrap data. */
+export function failFirstStart(host: Host): void {
+  const typo = stage("config.yaml", "kube-apiserver-arg: [request-timout=90s]");
+  run(host, typo, ...install.slice(1, -1));
+  assert.match(
+    host.try(`PATH=$PATH:/usr/local/lib/bramble; ${converge()}`).stderr,
+    /unknown flag: --request-timout/,
+  );
+  assert.ok(host.exists(`${dataFolder}/server/db/etcd/member/wal`));
+}
+
 export const stored = (host: Host, key = "/note") =>
   host.sh(`etcdctl get --print-value-only ${key}`).trim();
 
