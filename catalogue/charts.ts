@@ -27,6 +27,11 @@ export interface ChartRow {
   readonly repository: string;
   /** Chart version, in the same format as in its repository. */
   readonly version: string;
+  /**
+   * The oldest Kubernetes that the chart accepts, if that is newer than 1.25, and the newest version
+   * of the chart for older clusters.
+   */
+  readonly kubeVersion?: { readonly minor: number; readonly otherwise: string };
   /** Namespace of the release. Each release has its own. */
   readonly namespace: string;
   /** Name of the Helm release. Default: `chart`. */
@@ -81,7 +86,8 @@ export const charts = {
     chart: "traefik",
     repository: "oci://ghcr.io/traefik/helm",
     // renovate: datasource=docker depName=ghcr.io/traefik/helm/traefik
-    version: "41.3.0",
+    version: "43.4.0",
+    kubeVersion: { minor: 30, otherwise: "41.7.1" },
     namespace: "traefik",
     crds: { from: "directory", definitions: traefikDefinitions },
     podSecurity: "restricted",

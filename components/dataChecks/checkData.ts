@@ -14,6 +14,7 @@ import { compareData } from "./compareData";
 import { onFormerNfsServers } from "./nfsServers";
 import { lostVolumes } from "../volumeMoves/lostNfs";
 import { refusedMoves } from "../volumeMoves/VolumeMoves";
+import { refusedCharts } from "../platform/refusedCharts";
 import { refusedPins } from "./pinnedClaims";
 
 /**
@@ -27,7 +28,7 @@ export async function checkData(config: Config, api: Api): Promise<string[]> {
   const { errors, warnings } = await compareData(api, wantedClaims(workloads), tags, isLost);
   const postgres = await comparePostgres(config, api);
   errors.push(...postgres.errors, ...(await refusedMoves(config, api)));
-  errors.push(...(await refusedTaints(config, api)));
+  errors.push(...(await refusedTaints(config, api)), ...(await refusedCharts(config, api)));
   errors.push(...(await refusedPins(api, wantedClaims(workloads), gone)));
   warnings.push(...postgres.warnings, ...(await onFormerNfsServers(config, api)));
   for (const release of gone.length > 0 ? ownReleases(config) : [])

@@ -2,6 +2,9 @@
 // matches a path, but an app may go further: decode `%2F` once or twice, read `\` as `/`, drop
 // `;parameters`, or ignore case. A request stays behind the gate if any such reading could lead to a
 // guarded path. The patterns are for Go's regular expressions.
+//
+// The rules rely on Traefik 3.7.13 or newer, which refuses a malformed target. An older one routes it
+// as `/` and passes it on, so no rule can tell it from a request for the start page.
 import { isAtOrBelow } from "../../config/apps/names";
 import type { Route } from "./route";
 

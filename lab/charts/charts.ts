@@ -124,6 +124,26 @@ const minimal: Partial<Record<ChartName, (tools: string) => ChartFiles>> = {
   oathkeeper: () => templates("oathkeeper"),
 };
 
+/**
+ * The versions that earlier releases of Bramble ask for. Tests deploy those releases and then update
+ * them, so the mirror has today's charts under these versions too.
+ */
+const formerVersions: Partial<Record<ChartName, readonly string[]>> = {
+  traefik: ["41.3.0"],
+  metallb: ["0.16.1"],
+  cloudNativePg: ["0.29.0"],
+  valkey: ["0.11.0"],
+  hydra: ["0.62.1"],
+  oathkeeper: ["0.62.1"],
+};
+
+/** Adds the lab's own chart, if it has one. */
+async function addOwnChart(mirror: string, name: ChartName, version: string): Promise<void> {
+  const [row, files] = [{ ...charts[name], version }, minimal[name]];
+  if (name === "metallb") await packChart(mirror, row, await buildTools());
+  else if (files) await writeChart(mirror, row, files(await buildTools()));
+}
+
 /** The archive or the unpacked chart in a folder of real charts; undefined if it has neither. */
 export function givenChart(folder: string | undefined, row: ChartRow): string | undefined {
   if (folder === undefined) return undefined;
@@ -152,12 +172,13 @@ export function buildMirror(folder?: string, own = true, full = false): Promise<
   return cached(folderFor("charts", inputs), async (mirror) => {
     if (full) await addFullCharts(mirror);
     for (const [index, name] of chartNames.entries()) {
-      const [row, path, files] = [charts[name], given[index], minimal[name]];
+      const [row, path] = [charts[name], given[index]];
+      for (const version of own ? (formerVersions[name] ?? []) : [])
+        await addOwnChart(mirror, name, version);
       if (path !== undefined && statSync(path).isFile())
         copyFileSync(path, join(mirror, chartArchive(row)));
       else if (path !== undefined) await packChart(mirror, row, join(path, ".."));
-      else if (own && name === "metallb") await packChart(mirror, row, await buildTools());
-      else if (own && files) await writeChart(mirror, row, files(await buildTools()));
+      else if (own) await addOwnChart(mirror, name, row.version);
     }
   });
 }

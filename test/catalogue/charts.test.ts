@@ -10,6 +10,15 @@ describe("the chart catalogue", () => {
     for (const row of rows) assert.match(row.version, /^v?\d+\.\d+\.\d+$/, row.chart);
   });
 
+  const isAtLeast = (version: string, oldest: string) =>
+    version.localeCompare(oldest, "en", { numeric: true }) >= 0;
+
+  it("names no Traefik that routes a malformed target without its path", () => {
+    // Chart 41.5.0 is the first with Traefik 3.7.13.
+    for (const version of [charts.traefik.version, charts.traefik.kubeVersion.otherwise])
+      assert.ok(isAtLeast(version, "41.5.0"), version);
+  });
+
   it("gives each release a namespace of its own, so that each has its own Pod Security level", () => {
     assert.equal(new Set(rows.map((row) => row.namespace)).size, rows.length);
   });

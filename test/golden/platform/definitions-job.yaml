@@ -4,7 +4,7 @@ metadata:
     app.kubernetes.io/name: traefik-definitions
     app.kubernetes.io/component: definitions
     app.kubernetes.io/part-of: traefik
-    app.kubernetes.io/version: 41.3.0
+    app.kubernetes.io/version: 43.4.0
     app.kubernetes.io/managed-by: pulumi
   annotations: { description: Applies the custom resource definitions of traefik, pulumi.com/replaceUnready: "true" }
   namespace: traefik
@@ -16,7 +16,7 @@ spec:
         app.kubernetes.io/name: traefik-definitions
         app.kubernetes.io/component: definitions
         app.kubernetes.io/part-of: traefik
-        app.kubernetes.io/version: 41.3.0
+        app.kubernetes.io/version: 43.4.0
         app.kubernetes.io/managed-by: pulumi
     spec:
       restartPolicy: OnFailure
@@ -38,7 +38,7 @@ spec:
             - /scripts/fetch-definitions.sh
             - /work
             - oci://ghcr.io/traefik/helm/traefik
-            - 41.3.0
+            - 43.4.0
             - "-"
             - ingressroutes.traefik.io
             - ingressroutetcps.traefik.io
