@@ -23,44 +23,46 @@ export const images = {
   coreDns: {
     // renovate: datasource=docker depName=docker.io/rancher/mirrored-coredns-coredns
     repository: "docker.io/rancher/mirrored-coredns-coredns",
-    tag: "1.14.6",
+    tag: "1.15.0",
   },
+  // Not every release of Tailscale gets an image, so take the tag from the registry.
   tailscale: {
     // renovate: datasource=docker depName=ghcr.io/tailscale/tailscale
     repository: "ghcr.io/tailscale/tailscale",
-    tag: "v1.102.3",
+    tag: "v1.106.6",
   },
   // A new major version upgrades the databases of every stack, and there is no way back. Backup
   // Jobs use this image too, because pg_dump must not be older than the server.
   postgres: {
     // renovate: datasource=docker depName=ghcr.io/cloudnative-pg/postgresql
     repository: "ghcr.io/cloudnative-pg/postgresql",
-    tag: "18.4-minimal-trixie",
+    tag: "18.7-minimal-trixie",
   },
   // A long-term release, which backup Jobs use too. There is no way back from a new major version.
   mariadb: {
     // renovate: datasource=docker depName=docker.io/library/mariadb
     repository: "docker.io/library/mariadb",
-    tag: "11.8.9-noble",
+    tag: "11.8.10-noble",
   },
   // For applying CRDs: Bramble's Job uses helm and kubectl, the hook of kube-prometheus-stack uses
   // busybox and kubectl.
   helm: {
     // renovate: datasource=docker depName=docker.io/alpine/helm
     repository: "docker.io/alpine/helm",
-    tag: "3.19.0",
+    tag: "4.3.3",
   },
   busybox: {
     // renovate: datasource=docker depName=docker.io/busybox
     repository: "docker.io/busybox",
-    tag: "1.37.0",
+    tag: "1.38.0",
   },
   kubectl: {
     // renovate: datasource=docker depName=registry.k8s.io/kubectl
     repository: "registry.k8s.io/kubectl",
-    tag: "v1.36.4",
+    tag: "v1.37.4",
   },
-  // Trace storage: accepts OTLP and includes storage, query API and web interface.
+  // Trace storage: accepts OTLP and includes storage, query API and web interface. It stays at 2.20:
+  // 2.21 has removed `/api/services` and the search in `/api/traces`, which Grafana's data source calls.
   jaeger: {
     // renovate: datasource=docker depName=docker.io/jaegertracing/jaeger
     repository: "docker.io/jaegertracing/jaeger",
@@ -69,34 +71,34 @@ export const images = {
   blackboxExporter: {
     // renovate: datasource=docker depName=quay.io/prometheus/blackbox-exporter
     repository: "quay.io/prometheus/blackbox-exporter",
-    tag: "v0.28.0",
+    tag: "v0.30.0",
   },
   gatus: {
     // renovate: datasource=docker depName=ghcr.io/twin/gatus
     repository: "ghcr.io/twin/gatus",
-    tag: "v5.36.0",
+    tag: "v5.38.0",
   },
   tinyauth: {
     // renovate: datasource=docker depName=ghcr.io/tinyauthapp/tinyauth
     repository: "ghcr.io/tinyauthapp/tinyauth",
-    tag: "v5.1.3",
+    tag: "v5.2.0",
   },
   restic: {
     // renovate: datasource=docker depName=docker.io/restic/restic
     repository: "docker.io/restic/restic",
-    tag: "0.19.1",
+    tag: "0.20.0",
   },
   // Copies SQLite databases with the backup API in Python's standard library.
   python: {
     // renovate: datasource=docker depName=docker.io/library/python
     repository: "docker.io/library/python",
-    tag: "3.14.0-alpine3.22",
+    tag: "3.15.3-alpine3.25",
   },
-  // Runs the wiring scripts. Since 22.18, Node.js runs TypeScript without a build step.
+  // Runs the wiring scripts. Node.js runs TypeScript without a build step.
   node: {
     // renovate: datasource=docker depName=docker.io/library/node
     repository: "docker.io/library/node",
-    tag: "24.16.0-alpine3.23",
+    tag: "26.15.1-alpine3.25",
   },
   exportarr: {
     // renovate: datasource=docker depName=ghcr.io/onedr0p/exportarr
@@ -106,7 +108,7 @@ export const images = {
   qbittorrentExporter: {
     // renovate: datasource=docker depName=ghcr.io/martabal/qbittorrent-exporter
     repository: "ghcr.io/martabal/qbittorrent-exporter",
-    tag: "v2.0.1",
+    tag: "v2.0.4",
   },
 } as const satisfies Record<string, Image>;
 

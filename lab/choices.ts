@@ -7,6 +7,7 @@ import { labFolder } from "./folders";
 import { modules, moduleVersion } from "./goPrograms";
 import { onPath } from "./hosts";
 import { condaVersions } from "./images/layers";
+import { postgresVersion } from "./shipped";
 import { whyNoRelease } from "./k3s";
 import { engineParts, type EngineSource, pluginsFolder } from "./pulumi/engine";
 
@@ -65,7 +66,7 @@ function chartsFolderOf(mirror: string | undefined): string | undefined {
 function packagedParts(folder: string | undefined, full: boolean): Choices["parts"] {
   const chart = (name: ChartName, otherwise = "STAND-IN: a minimal chart of the lab") =>
     folder && givenChart(folder, charts[name]) ? `its chart from ${folder}` : otherwise;
-  const { traefik, postgres, valkey } = condaVersions;
+  const { traefik, valkey } = condaVersions;
   const more = [
     [
       "monitoring",
@@ -95,7 +96,7 @@ function packagedParts(folder: string | undefined, full: boolean): Choices["part
     ],
     [
       "PostgreSQL",
-      `real: ${postgres} from conda-forge, run by CloudNativePG ${moduleVersion(modules.cloudNativePg)}; ${chart("cloudNativePg")}`,
+      `real: ${postgresVersion} from conda-forge, run by CloudNativePG ${moduleVersion(modules.cloudNativePg)}; ${chart("cloudNativePg")}`,
     ],
     ["Valkey", `real: ${valkey} from conda-forge; ${chart("valkey")}`],
     [

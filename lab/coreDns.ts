@@ -1,5 +1,6 @@
 import { copyFileSync } from "node:fs";
 import { join } from "node:path";
+import { images } from "../catalogue/images";
 import { cached, folderFor } from "./cache";
 import { buildGoModule, builtPrograms, type GoModule } from "./goModules";
 
@@ -13,7 +14,7 @@ const imports = plugins.split(" ").map((plugin) => `import _ "${path}/plugin/${p
 
 const coreDns: GoModule<"coredns"> = {
   path,
-  version: "v1.14.7",
+  version: `v${images.coreDns.tag}`,
   programs: ["coredns"],
   isProgram: true,
   // CoreDNS generates this file from its list of plugins.

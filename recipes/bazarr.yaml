@@ -9,7 +9,7 @@
 # 2. Under Settings > Providers, add the sites that have your subtitles.
 apps:
   bazarr:
-    image: lscr.io/linuxserver/bazarr:v1.6.0-ls360
+    image: lscr.io/linuxserver/bazarr:v1.6.3-ls380
     user: root # the image starts as root, and runs Bazarr as PUID and PGID
     port: 6767
     health: /api/system/ping

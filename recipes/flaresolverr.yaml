@@ -10,7 +10,7 @@
 # 2. Give that tag to each indexer that needs it.
 apps:
   flaresolverr:
-    image: ghcr.io/flaresolverr/flaresolverr:v3.5.0
+    image: ghcr.io/flaresolverr/flaresolverr:v3.5.2
     user: 1000 # the image names this user, and Kubernetes needs the number
     # It has no login, and opens any page for any caller. So give it no `host` and no `address`.
     port: 8191

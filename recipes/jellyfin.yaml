@@ -16,7 +16,7 @@
 #    Settings > Connect, with that key and the same host and port. New files then show up at once.
 apps:
   jellyfin:
-    image: ghcr.io/jellyfin/jellyfin:10.11.11
+    image: ghcr.io/jellyfin/jellyfin:12.4
     user: "1000:1000" # media.puid and media.pgid
     port: 8096
     health: /health

@@ -11,8 +11,8 @@
 #    and in Radarr and Sonarr for the titles that you have.
 apps:
   recyclarr:
-    image: ghcr.io/recyclarr/recyclarr:8.7.1
-    args: [sync] # without arguments, the image runs a cron of its own
+    image: ghcr.io/recyclarr/recyclarr:9.5.0
+    args: [recyclarr, sync, --log] # without arguments, the image runs a server
     schedule: 40 5 * * * # to run it now: bramble apps restart recyclarr
     uses: [radarr, sonarr]
     environment:

@@ -42,8 +42,7 @@ export const fullPrograms = {
   },
   blackbox: {
     path: "github.com/prometheus/blackbox_exporter",
-    // renovate: datasource=go depName=github.com/prometheus/blackbox_exporter
-    version: "v0.29.1",
+    version: images.blackboxExporter.tag,
     programs: ["blackbox_exporter"],
     isProgram: true,
   },
@@ -57,8 +56,6 @@ export const fullPrograms = {
     path: "github.com/TwiN/gatus/v5",
     version: images.gatus.tag,
     programs: ["gatus"],
-    // Under Go 1.27, its golang.org/x/net 0.54 otherwise lacks a constant that gRPC uses.
-    tags: "http2legacy",
     isProgram: true,
   },
   // Jaeger 2.12. Its module has the numbers of Jaeger 1.

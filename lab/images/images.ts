@@ -59,8 +59,6 @@ const databases = ["base", "node", "debian", "databases"] as const;
 /** All images that the lab has without a registry to pull from. Those that need compiling come last. */
 export const labImages: readonly LabImage[] = [
   ...[...Object.values(mediaApps), seerr].map(mediaApp),
-  // The tier `pods` starts with an earlier release, which asks for this tag.
-  mediaApp({ ...mediaApps.lidarr, image: { ...mediaApps.lidarr.image, tag: "3.1.0.4875-ls41" } }),
   { replaces: images.pause, layers: ["base"], entrypoint: pause },
   // Earlier releases, and their stand-ins for k3s, ask for this tag.
   { replaces: { ...images.pause, tag: "3.6" }, layers: ["base"], entrypoint: pause },
@@ -87,6 +85,17 @@ export const labImages: readonly LabImage[] = [
   metallb("speaker"),
   { replaces: chartImages.cloudNativePg, layers: ["manager"], entrypoint: ["/manager"] },
 ];
+
+/**
+ * {@link labImages} under the tags that an earlier release pins. They contain today's programs,
+ * because the package registries keep few earlier ones.
+ */
+export function imagesPinnedBy(pins: readonly Image[]): LabImage[] {
+  return pins.flatMap((replaces) => {
+    const image = labImages.find((one) => one.replaces.repository === replaces.repository);
+    return image ? { ...image, replaces } : [];
+  });
+}
 
 /** An image of Ory's, with the newest version that can be built. */
 function oryImage(name: keyof typeof ory): LabImage {

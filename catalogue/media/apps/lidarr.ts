@@ -9,7 +9,7 @@ export const lidarr = libraryManager({
     // 3.1.0 and older cannot log in to qBittorrent 5.2, which answers 204 instead of "Ok.".
     // renovate: datasource=docker depName=lscr.io/linuxserver/lidarr
     repository: "lscr.io/linuxserver/lidarr",
-    tag: "3.1.6.5079-ls48",
+    tag: "3.1.6.5079-ls55",
   },
   port: 8686,
   exporterPort: 9710,

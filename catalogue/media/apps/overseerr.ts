@@ -57,7 +57,7 @@ export const seerr = {
   image: {
     // renovate: datasource=docker depName=ghcr.io/seerr-team/seerr
     repository: "ghcr.io/seerr-team/seerr",
-    tag: "v3.5.0",
+    tag: "v3.5.2",
   },
   configPath: "/app/config",
   user: "unprivileged",

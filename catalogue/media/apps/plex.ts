@@ -9,7 +9,7 @@ export const plex = {
   image: {
     // renovate: datasource=docker depName=lscr.io/linuxserver/plex
     repository: "lscr.io/linuxserver/plex",
-    tag: "1.43.4.10903-e5521bd8c-ls324",
+    tag: "1.43.6.11212-fa660d0cd-ls340",
   },
   wave: 4,
   ports: [{ name: "http", number: 32400 }],

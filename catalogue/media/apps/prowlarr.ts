@@ -11,7 +11,7 @@ export const prowlarr = (managers: readonly MediaAppDefinition[]) =>
     image: {
       // renovate: datasource=docker depName=lscr.io/linuxserver/prowlarr
       repository: "lscr.io/linuxserver/prowlarr",
-      tag: "2.6.5.5623-ls161",
+      tag: "3.2.1.5871-ls175",
     },
     wave: 1,
     port: 9696,

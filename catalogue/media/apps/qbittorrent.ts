@@ -13,7 +13,7 @@ export const qbittorrent = {
   image: {
     // renovate: datasource=docker depName=lscr.io/linuxserver/qbittorrent
     repository: "lscr.io/linuxserver/qbittorrent",
-    tag: "5.2.4_v2.0.15-ls479",
+    tag: "5.3.2_v2.1.3-ls498",
   },
   wave: 1,
   ports: [

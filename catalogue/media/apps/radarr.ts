@@ -8,7 +8,7 @@ export const radarr = libraryManager({
   image: {
     // renovate: datasource=docker depName=lscr.io/linuxserver/radarr
     repository: "lscr.io/linuxserver/radarr",
-    tag: "6.4.4.10685-ls318",
+    tag: "7.1.2.11103-ls333",
   },
   port: 7878,
   exporterPort: 9708,

@@ -9,7 +9,7 @@ export const sabnzbd = {
   image: {
     // renovate: datasource=docker depName=lscr.io/linuxserver/sabnzbd
     repository: "lscr.io/linuxserver/sabnzbd",
-    tag: "5.1.3-ls274",
+    tag: "5.2.1-ls291",
   },
   wave: 1,
   ports: [{ name: "http", number: 8080 }],

@@ -6,9 +6,10 @@ export const sonarr = libraryManager({
   title: "Sonarr",
   description: "Finds series, has them downloaded and files them in the library",
   image: {
+    // The count of builds began again after ls329, so ls12 is newer than that.
     // renovate: datasource=docker depName=lscr.io/linuxserver/sonarr
     repository: "lscr.io/linuxserver/sonarr",
-    tag: "4.0.20.3014-ls325",
+    tag: "4.0.20.3014-ls12",
   },
   port: 8989,
   exporterPort: 9709,

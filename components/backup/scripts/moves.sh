@@ -5,7 +5,7 @@
 # Needs lib.sh, volumes.sh and kubectl.sh; move_volumes also touch.sh and unsaved.sh.
 
 # As in catalogue/images.ts.
-readonly helper_image=docker.io/busybox:1.37.0
+readonly helper_image=docker.io/busybox:1.38.0
 # Objects that are deleted in order to be made again. After an interruption the next run makes them.
 readonly moving_dir=$state_dir/moving
 # NAMESPACE/CLAIM=NODE for each claim whose app has a `node` in the stack file.

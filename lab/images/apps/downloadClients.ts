@@ -67,7 +67,7 @@ export async function startSabnzbd(world: World, place: Place = {}) {
       return same ? { status: 303, headers: { Location: "/sabnzbd/" } } : { body: "<html>" };
     }
     const value = (key: string): string => form.get(key) ?? query.get(key) ?? "";
-    if (value("mode") === "version") return { body: { version: "5.1.3" } };
+    if (value("mode") === "version") return { body: { version: "5.2.1" } };
     if (!(await world.accepts(name, value("apikey"), ""))) {
       return { status: 403, body: "API Key Incorrect" };
     }

@@ -1,2 +1,2 @@
-# expect: bramble:services.mariadb.version: latest is not a tag of MariaDB's images (such as 11.8.9-noble)
+# expect: bramble:services.mariadb.version: latest is not a tag of MariaDB's images (such as 11.8.10-noble)
 services: { mariadb: { version: latest } }

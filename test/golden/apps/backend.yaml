@@ -157,7 +157,7 @@
           seccompProfile: { type: RuntimeDefault }
         initContainers:
           - name: wait
-            image: docker.io/busybox:1.37.0
+            image: docker.io/busybox:1.38.0
             imagePullPolicy: IfNotPresent
             command: [ sleep, "5" ]
             resources: { requests: { cpu: 100m, memory: 512Mi }, limits: { memory: 1Gi } }

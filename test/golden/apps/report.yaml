@@ -85,7 +85,7 @@
               seccompProfile: { type: RuntimeDefault }
             initContainers:
               - name: wait
-                image: docker.io/busybox:1.37.0
+                image: docker.io/busybox:1.38.0
                 imagePullPolicy: IfNotPresent
                 command: [ sleep, "5" ]
                 resources: { requests: { cpu: 50m, memory: 256Mi }, limits: { memory: 256Mi } }

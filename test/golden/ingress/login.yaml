@@ -8,7 +8,7 @@ server:
         app.kubernetes.io/name: login
         app.kubernetes.io/part-of: platform
         app.kubernetes.io/component: login
-        app.kubernetes.io/version: v5.1.3
+        app.kubernetes.io/version: v5.2.0
         app.kubernetes.io/managed-by: pulumi
       annotations: { description: One login for all web interfaces }
     automountServiceAccountToken: false
@@ -21,7 +21,7 @@ server:
         app.kubernetes.io/name: login
         app.kubernetes.io/part-of: platform
         app.kubernetes.io/component: login
-        app.kubernetes.io/version: v5.1.3
+        app.kubernetes.io/version: v5.2.0
         app.kubernetes.io/managed-by: pulumi
       annotations: { description: One login for all web interfaces }
     spec:
@@ -35,7 +35,7 @@ server:
             app.kubernetes.io/name: login
             app.kubernetes.io/part-of: platform
             app.kubernetes.io/component: login
-            app.kubernetes.io/version: v5.1.3
+            app.kubernetes.io/version: v5.2.0
           annotations: { checksum/secrets: of secrets }
         spec:
           serviceAccountName: login
@@ -60,7 +60,7 @@ server:
               tolerationSeconds: 30
           containers:
             - name: login
-              image: ghcr.io/tinyauthapp/tinyauth:v5.1.3
+              image: ghcr.io/tinyauthapp/tinyauth:v5.2.0
               imagePullPolicy: IfNotPresent
               env:
                 - { name: TINYAUTH_APPURL, value: https://login.home.example.org }
@@ -120,7 +120,7 @@ server:
         app.kubernetes.io/name: login
         app.kubernetes.io/part-of: platform
         app.kubernetes.io/component: login
-        app.kubernetes.io/version: v5.1.3
+        app.kubernetes.io/version: v5.2.0
         app.kubernetes.io/managed-by: pulumi
       annotations: { description: One login for all web interfaces }
     spec:

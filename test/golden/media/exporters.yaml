@@ -249,7 +249,7 @@
               failureThreshold: 3
             securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ ALL ] }, readOnlyRootFilesystem: true }
           - name: qbittorrent
-            image: ghcr.io/martabal/qbittorrent-exporter:v2.0.1
+            image: ghcr.io/martabal/qbittorrent-exporter:v2.0.4
             imagePullPolicy: IfNotPresent
             env:
               - { name: QBITTORRENT_BASE_URL, value: http://qbittorrent:8080 }

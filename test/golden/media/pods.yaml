@@ -6,7 +6,7 @@
   hostname: qbittorrent
   initContainers:
     - name: prepare
-      image: docker.io/library/node:24.16.0-alpine3.23
+      image: docker.io/library/node:26.15.1-alpine3.25
       imagePullPolicy: IfNotPresent
       command: [ node, /wiring/prepare.ts, qbittorrent, /config, QBITTORRENT_PASSWORD ]
       env:
@@ -29,7 +29,7 @@
     - { key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 300 }
   containers:
     - name: qbittorrent
-      image: lscr.io/linuxserver/qbittorrent:5.2.4_v2.0.15-ls479
+      image: lscr.io/linuxserver/qbittorrent:5.3.2_v2.1.3-ls498
       imagePullPolicy: IfNotPresent
       envFrom: [ { configMapRef: { name: media-common-config } } ]
       env: [ { name: WEBUI_PORT, value: "8080" }, { name: TORRENTING_PORT, value: "6881" } ]
@@ -70,7 +70,7 @@
   hostname: sabnzbd
   initContainers:
     - name: prepare
-      image: docker.io/library/node:24.16.0-alpine3.23
+      image: docker.io/library/node:26.15.1-alpine3.25
       imagePullPolicy: IfNotPresent
       command: [ node, /wiring/prepare.ts, sabnzbd, /config, SABNZBD_API_KEY ]
       env:
@@ -94,7 +94,7 @@
     - { key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 300 }
   containers:
     - name: sabnzbd
-      image: lscr.io/linuxserver/sabnzbd:5.1.3-ls274
+      image: lscr.io/linuxserver/sabnzbd:5.2.1-ls291
       imagePullPolicy: IfNotPresent
       envFrom: [ { configMapRef: { name: media-common-config } } ]
       ports: [ { name: http, containerPort: 8080, protocol: TCP } ]
@@ -131,7 +131,7 @@
   hostname: overseerr
   initContainers:
     - name: prepare
-      image: docker.io/library/node:24.16.0-alpine3.23
+      image: docker.io/library/node:26.15.1-alpine3.25
       imagePullPolicy: IfNotPresent
       command: [ node, /wiring/prepare.ts, overseerr, /config, API_KEY ]
       env:
@@ -150,7 +150,7 @@
         - { name: config, mountPath: /config, subPath: overseerr }
         - { name: wiring, mountPath: /wiring, readOnly: true }
     - name: setup-proxy
-      image: docker.io/library/node:24.16.0-alpine3.23
+      image: docker.io/library/node:26.15.1-alpine3.25
       imagePullPolicy: IfNotPresent
       command: [ node, /wiring/setupProxy.ts, "5055", "5056" ]
       env:
@@ -220,7 +220,7 @@
     - { key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 300 }
   containers:
     - name: plex
-      image: lscr.io/linuxserver/plex:1.43.4.10903-e5521bd8c-ls324
+      image: lscr.io/linuxserver/plex:1.43.6.11212-fa660d0cd-ls340
       imagePullPolicy: IfNotPresent
       envFrom: [ { configMapRef: { name: media-common-config } } ]
       env:

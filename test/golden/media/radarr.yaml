@@ -7,7 +7,7 @@
       app.kubernetes.io/name: radarr
       app.kubernetes.io/part-of: media-stack
       app.kubernetes.io/component: library-manager
-      app.kubernetes.io/version: 6.4.4.10685-ls318
+      app.kubernetes.io/version: 7.1.2.11103-ls333
       app.kubernetes.io/managed-by: pulumi
     annotations:
       description: Finds films, has them downloaded and files them in the library
@@ -23,7 +23,7 @@
       app.kubernetes.io/name: radarr
       app.kubernetes.io/part-of: media-stack
       app.kubernetes.io/component: library-manager
-      app.kubernetes.io/version: 6.4.4.10685-ls318
+      app.kubernetes.io/version: 7.1.2.11103-ls333
       app.kubernetes.io/managed-by: pulumi
     annotations:
       description: Finds films, has them downloaded and files them in the library
@@ -61,7 +61,7 @@
       app.kubernetes.io/name: radarr
       app.kubernetes.io/part-of: media-stack
       app.kubernetes.io/component: library-manager
-      app.kubernetes.io/version: 6.4.4.10685-ls318
+      app.kubernetes.io/version: 7.1.2.11103-ls333
       app.kubernetes.io/managed-by: pulumi
     annotations:
       description: Finds films, has them downloaded and files them in the library
@@ -78,7 +78,7 @@
           app.kubernetes.io/name: radarr
           app.kubernetes.io/part-of: media-stack
           app.kubernetes.io/component: library-manager
-          app.kubernetes.io/version: 6.4.4.10685-ls318
+          app.kubernetes.io/version: 7.1.2.11103-ls333
         annotations: { checksum/config: a67d6569a846a340 }
       spec:
         serviceAccountName: radarr
@@ -98,7 +98,7 @@
             tolerationSeconds: 300
         containers:
           - name: radarr
-            image: lscr.io/linuxserver/radarr:6.4.4.10685-ls318
+            image: lscr.io/linuxserver/radarr:7.1.2.11103-ls333
             imagePullPolicy: IfNotPresent
             envFrom: [ { configMapRef: { name: media-common-config } } ]
             env:
@@ -140,7 +140,7 @@
       app.kubernetes.io/name: radarr
       app.kubernetes.io/part-of: media-stack
       app.kubernetes.io/component: library-manager
-      app.kubernetes.io/version: 6.4.4.10685-ls318
+      app.kubernetes.io/version: 7.1.2.11103-ls333
       app.kubernetes.io/managed-by: pulumi
     annotations:
       description: Finds films, has them downloaded and files them in the library

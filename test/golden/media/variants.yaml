@@ -13,7 +13,7 @@ seerr:
   hostname: overseerr
   initContainers:
     - name: setup-proxy
-      image: docker.io/library/node:24.16.0-alpine3.23
+      image: docker.io/library/node:26.15.1-alpine3.25
       imagePullPolicy: IfNotPresent
       command: [ node, /wiring/setupProxy.ts, "5055", "5056" ]
       env:
@@ -38,7 +38,7 @@ seerr:
       tolerationSeconds: 300
   containers:
     - name: overseerr
-      image: ghcr.io/seerr-team/seerr:v3.5.0
+      image: ghcr.io/seerr-team/seerr:v3.5.2
       imagePullPolicy: IfNotPresent
       envFrom: [ { configMapRef: { name: media-common-config } } ]
       env:
@@ -90,7 +90,7 @@ restricted:
       tolerationSeconds: 300
   containers:
     - name: radarr
-      image: lscr.io/linuxserver/radarr:6.4.4.10685-ls318
+      image: lscr.io/linuxserver/radarr:7.1.2.11103-ls333
       imagePullPolicy: IfNotPresent
       envFrom: [ { configMapRef: { name: media-common-config } } ]
       env:

@@ -7,7 +7,7 @@
       app.kubernetes.io/name: media-wiring
       app.kubernetes.io/part-of: media-stack
       app.kubernetes.io/component: wiring
-      app.kubernetes.io/version: 24.16.0-alpine3.23
+      app.kubernetes.io/version: 26.15.1-alpine3.25
       app.kubernetes.io/managed-by: pulumi
     annotations: { description: Tells the apps each other's addresses and keys, argocd.argoproj.io/sync-wave: "5" }
   automountServiceAccountToken: false
@@ -20,7 +20,7 @@
       app.kubernetes.io/name: media-wiring
       app.kubernetes.io/part-of: media-stack
       app.kubernetes.io/component: wiring
-      app.kubernetes.io/version: 24.16.0-alpine3.23
+      app.kubernetes.io/version: 26.15.1-alpine3.25
       app.kubernetes.io/managed-by: pulumi
     annotations: { description: Tells the apps each other's addresses and keys, argocd.argoproj.io/sync-wave: "5" }
   spec:
@@ -62,7 +62,7 @@
       app.kubernetes.io/name: media-wiring
       app.kubernetes.io/part-of: media-stack
       app.kubernetes.io/component: wiring
-      app.kubernetes.io/version: 24.16.0-alpine3.23
+      app.kubernetes.io/version: 26.15.1-alpine3.25
       app.kubernetes.io/managed-by: pulumi
     annotations:
       description: Tells the apps each other's addresses and keys
@@ -76,7 +76,7 @@
           app.kubernetes.io/name: media-wiring
           app.kubernetes.io/part-of: media-stack
           app.kubernetes.io/component: wiring
-          app.kubernetes.io/version: 24.16.0-alpine3.23
+          app.kubernetes.io/version: 26.15.1-alpine3.25
         annotations: { checksum/config: (digest) }
       spec:
         serviceAccountName: media-wiring
@@ -94,7 +94,7 @@
         restartPolicy: Never
         containers:
           - name: media-wiring
-            image: docker.io/library/node:24.16.0-alpine3.23
+            image: docker.io/library/node:26.15.1-alpine3.25
             imagePullPolicy: IfNotPresent
             command: [ node, /wiring/main.ts, /wiring ]
             env:

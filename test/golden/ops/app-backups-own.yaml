@@ -7,7 +7,7 @@
       app.kubernetes.io/name: backup-notes-data
       app.kubernetes.io/component: backup
       app.kubernetes.io/part-of: app-backups
-      app.kubernetes.io/version: 0.19.1
+      app.kubernetes.io/version: 0.20.0
       app.kubernetes.io/managed-by: pulumi
       bramble.dev/format: "3"
     annotations:
@@ -28,7 +28,7 @@
           app.kubernetes.io/name: backup-notes-data
           app.kubernetes.io/component: backup
           app.kubernetes.io/part-of: app-backups
-          app.kubernetes.io/version: 0.19.1
+          app.kubernetes.io/version: 0.20.0
           app.kubernetes.io/managed-by: pulumi
       spec:
         backoffLimit: 2
@@ -40,7 +40,7 @@
               app.kubernetes.io/name: backup-notes-data
               app.kubernetes.io/component: backup
               app.kubernetes.io/part-of: app-backups
-              app.kubernetes.io/version: 0.19.1
+              app.kubernetes.io/version: 0.20.0
               app.kubernetes.io/managed-by: pulumi
           spec:
             serviceAccountName: app-backups
@@ -51,7 +51,7 @@
             securityContext: { runAsUser: 0, runAsGroup: 1000, seccompProfile: { type: RuntimeDefault } }
             initContainers:
               - name: databases
-                image: docker.io/library/python:3.14.0-alpine3.22
+                image: docker.io/library/python:3.15.3-alpine3.25
                 imagePullPolicy: IfNotPresent
                 command: [ python3, /scripts/databases.py, copy, /backup ]
                 terminationMessagePolicy: FallbackToLogsOnError
@@ -67,7 +67,7 @@
                   - { name: tmp, mountPath: /tmp }
             containers:
               - name: restic
-                image: docker.io/restic/restic:0.19.1
+                image: docker.io/restic/restic:0.20.0
                 imagePullPolicy: IfNotPresent
                 command: [ sh, /scripts/restic.sh ]
                 env:
@@ -129,7 +129,7 @@
       app.kubernetes.io/name: backup-notes
       app.kubernetes.io/component: backup
       app.kubernetes.io/part-of: app-backups
-      app.kubernetes.io/version: 0.19.1
+      app.kubernetes.io/version: 0.20.0
       app.kubernetes.io/managed-by: pulumi
       bramble.dev/format: "3"
     annotations:
@@ -149,7 +149,7 @@
           app.kubernetes.io/name: backup-notes
           app.kubernetes.io/component: backup
           app.kubernetes.io/part-of: app-backups
-          app.kubernetes.io/version: 0.19.1
+          app.kubernetes.io/version: 0.20.0
           app.kubernetes.io/managed-by: pulumi
       spec:
         backoffLimit: 2
@@ -161,7 +161,7 @@
               app.kubernetes.io/name: backup-notes
               app.kubernetes.io/component: backup
               app.kubernetes.io/part-of: app-backups
-              app.kubernetes.io/version: 0.19.1
+              app.kubernetes.io/version: 0.20.0
               app.kubernetes.io/managed-by: pulumi
           spec:
             serviceAccountName: app-backups
@@ -178,7 +178,7 @@
               seccompProfile: { type: RuntimeDefault }
             initContainers:
               - name: postgres
-                image: ghcr.io/cloudnative-pg/postgresql:18.4-minimal-trixie
+                image: ghcr.io/cloudnative-pg/postgresql:18.7-minimal-trixie
                 imagePullPolicy: IfNotPresent
                 command: [ sh, /scripts/postgres.sh ]
                 env:
@@ -201,7 +201,7 @@
                   - { name: tmp, mountPath: /tmp }
             containers:
               - name: restic
-                image: docker.io/restic/restic:0.19.1
+                image: docker.io/restic/restic:0.20.0
                 imagePullPolicy: IfNotPresent
                 command: [ sh, /scripts/restic.sh ]
                 env:

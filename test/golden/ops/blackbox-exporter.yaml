@@ -7,7 +7,7 @@
       app.kubernetes.io/name: blackbox-exporter
       app.kubernetes.io/part-of: ops
       app.kubernetes.io/component: prober
-      app.kubernetes.io/version: v0.28.0
+      app.kubernetes.io/version: v0.30.0
       app.kubernetes.io/managed-by: pulumi
     annotations: { description: Asks every address of the cluster for Prometheus whether it answers }
   automountServiceAccountToken: false
@@ -20,7 +20,7 @@
       app.kubernetes.io/name: blackbox-exporter
       app.kubernetes.io/part-of: ops
       app.kubernetes.io/component: prober
-      app.kubernetes.io/version: v0.28.0
+      app.kubernetes.io/version: v0.30.0
       app.kubernetes.io/managed-by: pulumi
     annotations: { description: Asks every address of the cluster for Prometheus whether it answers }
   spec:
@@ -34,7 +34,7 @@
           app.kubernetes.io/name: blackbox-exporter
           app.kubernetes.io/part-of: ops
           app.kubernetes.io/component: prober
-          app.kubernetes.io/version: v0.28.0
+          app.kubernetes.io/version: v0.30.0
         annotations: { checksum/config: 4d92f4f48dd64562 }
       spec:
         serviceAccountName: blackbox-exporter
@@ -59,7 +59,7 @@
             tolerationSeconds: 300
         containers:
           - name: blackbox-exporter
-            image: quay.io/prometheus/blackbox-exporter:v0.28.0
+            image: quay.io/prometheus/blackbox-exporter:v0.30.0
             imagePullPolicy: IfNotPresent
             args: [ --config.file=/etc/blackbox/config.yml ]
             env: [ { name: GOMEMLIMIT, value: 48MiB } ]
@@ -97,7 +97,7 @@
       app.kubernetes.io/name: blackbox-exporter
       app.kubernetes.io/part-of: ops
       app.kubernetes.io/component: prober
-      app.kubernetes.io/version: v0.28.0
+      app.kubernetes.io/version: v0.30.0
       app.kubernetes.io/managed-by: pulumi
     annotations: { description: Asks every address of the cluster for Prometheus whether it answers }
   spec:

@@ -7,7 +7,7 @@
       app.kubernetes.io/name: name-server
       app.kubernetes.io/part-of: ops
       app.kubernetes.io/component: dns
-      app.kubernetes.io/version: 1.14.6
+      app.kubernetes.io/version: 1.15.0
       app.kubernetes.io/managed-by: pulumi
     annotations: { description: Tells devices in the LAN the address of the apps' names }
   data:
@@ -35,7 +35,7 @@
       app.kubernetes.io/name: name-server
       app.kubernetes.io/part-of: ops
       app.kubernetes.io/component: dns
-      app.kubernetes.io/version: 1.14.6
+      app.kubernetes.io/version: 1.15.0
       app.kubernetes.io/managed-by: pulumi
     annotations: { description: Tells devices in the LAN the address of the apps' names }
   spec:
@@ -49,7 +49,7 @@
           app.kubernetes.io/name: name-server
           app.kubernetes.io/part-of: ops
           app.kubernetes.io/component: dns
-          app.kubernetes.io/version: 1.14.6
+          app.kubernetes.io/version: 1.15.0
         annotations: { checksum/config: 82107aa7a7410ae9 }
       spec:
         serviceAccountName: name-server
@@ -80,7 +80,7 @@
             tolerationSeconds: 30
         containers:
           - name: name-server
-            image: docker.io/rancher/mirrored-coredns-coredns:1.14.6
+            image: docker.io/rancher/mirrored-coredns-coredns:1.15.0
             imagePullPolicy: IfNotPresent
             args: [ -conf, /etc/coredns/Corefile ]
             ports:
@@ -112,7 +112,7 @@
       app.kubernetes.io/name: name-server
       app.kubernetes.io/part-of: ops
       app.kubernetes.io/component: dns
-      app.kubernetes.io/version: 1.14.6
+      app.kubernetes.io/version: 1.15.0
       app.kubernetes.io/managed-by: pulumi
     annotations:
       description: Tells devices in the LAN the address of the apps' names
@@ -137,7 +137,7 @@
       app.kubernetes.io/name: name-server
       app.kubernetes.io/part-of: ops
       app.kubernetes.io/component: dns
-      app.kubernetes.io/version: 1.14.6
+      app.kubernetes.io/version: 1.15.0
       app.kubernetes.io/managed-by: pulumi
     annotations: { description: Tells devices in the LAN the address of the apps' names }
   spec:
@@ -160,7 +160,7 @@
       app.kubernetes.io/name: name-server
       app.kubernetes.io/part-of: ops
       app.kubernetes.io/component: dns
-      app.kubernetes.io/version: 1.14.6
+      app.kubernetes.io/version: 1.15.0
       app.kubernetes.io/managed-by: pulumi
     annotations: { description: Tells devices in the LAN the address of the apps' names }
   spec:

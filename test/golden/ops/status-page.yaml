@@ -7,7 +7,7 @@
       app.kubernetes.io/name: status-page
       app.kubernetes.io/part-of: ops
       app.kubernetes.io/component: status-page
-      app.kubernetes.io/version: v5.36.0
+      app.kubernetes.io/version: v5.38.0
       app.kubernetes.io/managed-by: pulumi
     annotations: { description: What works and what does not }
   automountServiceAccountToken: false
@@ -20,7 +20,7 @@
       app.kubernetes.io/name: status-page
       app.kubernetes.io/part-of: ops
       app.kubernetes.io/component: status-page
-      app.kubernetes.io/version: v5.36.0
+      app.kubernetes.io/version: v5.38.0
       app.kubernetes.io/managed-by: pulumi
     annotations: { description: What works and what does not }
   spec:
@@ -34,7 +34,7 @@
           app.kubernetes.io/name: status-page
           app.kubernetes.io/part-of: ops
           app.kubernetes.io/component: status-page
-          app.kubernetes.io/version: v5.36.0
+          app.kubernetes.io/version: v5.38.0
         annotations: { checksum/config: 31c625deb2ec20f6 }
       spec:
         serviceAccountName: status-page
@@ -59,7 +59,7 @@
             tolerationSeconds: 300
         containers:
           - name: status-page
-            image: ghcr.io/twin/gatus:v5.36.0
+            image: ghcr.io/twin/gatus:v5.38.0
             imagePullPolicy: IfNotPresent
             env:
               - { name: GATUS_CONFIG_PATH, value: /config/config.yaml }
@@ -99,7 +99,7 @@
       app.kubernetes.io/name: status-page
       app.kubernetes.io/part-of: ops
       app.kubernetes.io/component: status-page
-      app.kubernetes.io/version: v5.36.0
+      app.kubernetes.io/version: v5.38.0
       app.kubernetes.io/managed-by: pulumi
     annotations:
       description: What works and what does not

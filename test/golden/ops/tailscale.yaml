@@ -7,7 +7,7 @@
       app.kubernetes.io/name: tailscale-1
       app.kubernetes.io/part-of: ops
       app.kubernetes.io/component: remote-access
-      app.kubernetes.io/version: v1.102.3
+      app.kubernetes.io/version: v1.106.6
       app.kubernetes.io/managed-by: pulumi
     annotations: { description: Brings the apps to devices that are away from home }
   spec:
@@ -21,7 +21,7 @@
           app.kubernetes.io/name: tailscale-1
           app.kubernetes.io/part-of: ops
           app.kubernetes.io/component: remote-access
-          app.kubernetes.io/version: v1.102.3
+          app.kubernetes.io/version: v1.106.6
         annotations: {}
       spec:
         serviceAccountName: tailscale-1
@@ -53,7 +53,7 @@
             tolerationSeconds: 300
         containers:
           - name: tailscale-1
-            image: ghcr.io/tailscale/tailscale:v1.102.3
+            image: ghcr.io/tailscale/tailscale:v1.106.6
             imagePullPolicy: IfNotPresent
             env:
               - { name: TS_HOSTNAME, value: home-tailscale-1 }
@@ -95,7 +95,7 @@
       app.kubernetes.io/name: tailscale-1
       app.kubernetes.io/part-of: ops
       app.kubernetes.io/component: remote-access
-      app.kubernetes.io/version: v1.102.3
+      app.kubernetes.io/version: v1.106.6
       app.kubernetes.io/managed-by: pulumi
     annotations: { description: Brings the apps to devices that are away from home, pulumi.com/skipAwait: "true" }
   spec: { accessModes: [ ReadWriteOnce ], resources: { requests: { storage: 100Mi } } }
@@ -108,7 +108,7 @@
       app.kubernetes.io/name: tailscale-1
       app.kubernetes.io/part-of: ops
       app.kubernetes.io/component: remote-access
-      app.kubernetes.io/version: v1.102.3
+      app.kubernetes.io/version: v1.106.6
       app.kubernetes.io/managed-by: pulumi
     annotations: { description: Brings the apps to devices that are away from home }
   spec:
@@ -127,7 +127,7 @@
       app.kubernetes.io/name: tailscale-1
       app.kubernetes.io/part-of: ops
       app.kubernetes.io/component: remote-access
-      app.kubernetes.io/version: v1.102.3
+      app.kubernetes.io/version: v1.106.6
       app.kubernetes.io/managed-by: pulumi
     annotations: { description: Brings the apps to devices that are away from home }
   spec:

@@ -32,7 +32,7 @@ spec:
         - resources: { requests: { cpu: 10m, memory: 32Mi }, limits: { memory: 128Mi } }
           securityContext: { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: [ ALL ] } }
           name: fetch
-          image: docker.io/alpine/helm:3.19.0
+          image: docker.io/alpine/helm:4.3.3
           command:
             - sh
             - /scripts/fetch-definitions.sh
@@ -63,7 +63,7 @@ spec:
         - resources: { requests: { cpu: 10m, memory: 32Mi }, limits: { memory: 128Mi } }
           securityContext: { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: [ ALL ] } }
           name: apply
-          image: registry.k8s.io/kubectl:v1.36.4
+          image: registry.k8s.io/kubectl:v1.37.4
           command: [ kubectl ]
           args: [ apply, --server-side, --force-conflicts, --field-manager, bramble, --filename, /work ]
           env: [ { name: HOME, value: /tmp } ]

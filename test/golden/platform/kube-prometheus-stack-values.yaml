@@ -98,7 +98,7 @@ alertmanager:
     replicas: 1
     containers:
       - name: watch-prometheus
-        image: docker.io/busybox:1.37.0
+        image: docker.io/busybox:1.38.0
         command:
           - sh
           - -c

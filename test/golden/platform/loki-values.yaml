@@ -35,7 +35,7 @@ singleBinary:
   resources: { requests: { cpu: 45m, memory: 184Mi }, limits: { memory: 768Mi } }
   extraContainers:
     - name: size-limit
-      image: docker.io/busybox:1.37.0
+      image: docker.io/busybox:1.38.0
       command:
         - sh
         - -c

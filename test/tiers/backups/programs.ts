@@ -1,11 +1,11 @@
 import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { images } from "../../../catalogue/images";
 import { cached, digestOf, folderFor } from "../../../lab/cache";
 import { condaFolder } from "../../../lab/conda";
 import { buildGoModule, builtPrograms } from "../../../lab/goModules";
 import { fullOutputOf } from "../../../lab/programs";
-import { jobPackages, jobPrograms, restic, shippedSuite, unpacked } from "../../../lab/shipped";
+import { jobPackages, jobPrograms, postgresVersion, restic } from "../../../lab/shipped";
+import { shippedSuite, unpacked } from "../../../lab/shipped";
 
 /** Where a server expects its folder to be mounted: its user cannot enter root's cache. */
 export const databasePrefix = "/tmp/bramble-database";
@@ -63,7 +63,7 @@ for loader in \${path##*:}/ld-linux-*; do :; done`;
 }
 
 const servers = {
-  postgres: () => fromConda("postgres", `postgresql=${images.postgres.tag.replace(/-.*/, "")}`),
+  postgres: () => fromConda("postgres", `postgresql=${postgresVersion}`),
   mariadb: () => mariadbOf(shippedSuite),
   /** The series before the pinned one. */
   earlierMariadb: () => mariadbOf("bookworm"),

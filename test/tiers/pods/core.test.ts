@@ -17,7 +17,7 @@ import {
   up,
   writeSection,
 } from "./support/lab";
-import { assertUpdatesInPlace, deployRelease, keys } from "./support/release";
+import { assertUpdatesInPlace, deployRelease, keys, onlooker } from "./support/release";
 
 const release = "bca8ee9b";
 
@@ -29,6 +29,7 @@ describe(`a stack of the last release, ${release}`, () => {
     await deployRelease(release, {
       ...onlyMedia("radarr"),
       "apps.diary": inShortLines(diary),
+      "apps.onlooker": inShortLines(onlooker),
       "apps.early": inShortLines(unedited("early")),
     });
     password = await gatePassword();
@@ -37,7 +38,7 @@ describe(`a stack of the last release, ${release}`, () => {
     await command("apps", "backup", "radarr");
   });
 
-  it("is updated and edited in one run, with nothing replaced and no other app restarted", async () => {
+  it("is updated and edited in one run, with nothing replaced and no app restarted without a new image", async () => {
     editFields("early");
     await assertUpdatesInPlace();
     await assertEdited("early");

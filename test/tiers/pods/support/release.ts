@@ -1,10 +1,12 @@
 import assert from "node:assert/strict";
 import { mkdirSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
+import type { Image } from "../../../../catalogue/images";
 import { labFolder } from "../../../../lab/folders";
 import { buildMirror } from "../../../../lab/charts/charts";
 import { choose, keepChoices, type LabOptions } from "../../../../lab/choices";
 import { sshKeyPath, up as bootHosts } from "../../../../lab/hosts";
+import { imagesPinnedBy, labImages } from "../../../../lab/images/images";
 import { registryUrl, startRegistry } from "../../../../lab/images/registry";
 import { chosenK3s, prepareForRealK3s } from "../../../../lab/k3s";
 import { configureStack } from "../../../../lab/pulumi/stack";
@@ -19,7 +21,7 @@ import type { StackEdits } from "../../../../operations/lib/stackFile/edit";
 import { outputOf } from "../../../../components/shared/run";
 import { isPrecious } from "../../../support/released";
 import { read } from "./diary";
-import { edit, kubectl, lab, labOptions, pulumi, up } from "./lab";
+import { edit, kubectl, lab, labOptions, pulumi, server, up } from "./lab";
 import { projectDirectory } from "../../../../operations/lib/ownPackage";
 
 /** Unpacks a release's program. It runs with the packages of this checkout. */
@@ -30,6 +32,15 @@ async function releasedProgram(release: string): Promise<string> {
   await outputOf("tar", ["-xf", `${folder}.tar`, "-C", folder]);
   symlinkSync(join(projectDirectory, "node_modules"), join(folder, "node_modules"));
   return join(folder, "index.ts");
+}
+
+/** The images in the catalogue of a release, whose files and exports differ between releases. */
+async function pinsOf(release: string): Promise<Image[]> {
+  const search = ["grep", "-hE", '^ +(repository|tag): "', release, "--", "catalogue"];
+  const lines = await outputOf("git", search, { cwd: projectDirectory });
+  return [...lines.matchAll(/repository: "(.+)",\n +tag: "(.+)"/g)].map(
+    ([, repository = "", tag = ""]) => ({ repository, tag }),
+  );
 }
 
 /** `workloads: "all"` leaves out the settings that the first release does not know. */
@@ -44,7 +55,7 @@ export async function deployRelease(
   const [k3s, charts] = await Promise.all([chosenK3s(), buildMirror()]);
   const hosts = await bootHosts(lab, labHostSpecs(oneServer));
   const names = hosts.map(({ name }) => name);
-  await startRegistry(lab);
+  await startRegistry(lab, [...labImages, ...imagesPinnedBy(await pinsOf(release))]);
   if (k3s.real) await prepareForRealK3s(lab, names, k3s);
   keepChoices(lab, await choose({ ...labOptions, engine }));
   const values = labConfig(
@@ -88,16 +99,39 @@ export async function useThisCheckout(): Promise<void> {
   await configureStack(await stackOf(lab), readLabStack(lab));
 }
 
-/** The pods that no update concerns. Traefik and Valkey restart once, for their priority. */
-const bystanders = () =>
-  kubectl(
-    `get pods -A --selector 'app.kubernetes.io/name in (diary,guestbook,radarr),!job-name' --output name`,
-  );
+/** The row of an app in whose pod Bramble has no image of its own, and which needs no database. */
+export const onlooker = server("1");
 
-/** Updates a stack with the diary to this checkout, which must replace nothing and restart no app. */
+/** The pods that a selector finds, and their images with those of Bramble's init containers. */
+async function podsOf(selector: string) {
+  const get = (field: string) =>
+    kubectl(
+      `get pods -A --selector '${selector},!job-name' --output 'jsonpath={.items[*].${field}}'`,
+    );
+  const [pods, images] = await Promise.all([get("metadata.uid"), get("spec..image")]);
+  assert.ok(pods && images, `no pod has ${selector}`);
+  return { pods, images };
+}
+
+/** For each app, its pods and the images that may restart them: their own, and their database's. */
+async function runningApps() {
+  const database = await podsOf("cnpg.io/podRole=instance");
+  const usesDatabase = { onlooker: false, radarr: false, diary: true, guestbook: true };
+  return Promise.all(
+    Object.entries(usesDatabase).map(async ([name, uses]) => {
+      const { pods, images } = await podsOf(`app.kubernetes.io/name=${name}`);
+      return { name, pods, images: uses ? `${images} ${database.images}` : images };
+    }),
+  );
+}
+
+/**
+ * Updates a stack with the diary and the {@link onlooker} to this checkout. That must replace
+ * nothing, and may restart an app only for a new image in its pod or of its database server.
+ */
 export async function assertUpdatesInPlace(): Promise<void> {
-  const look = () => Promise.all([holders(), keys(), bystanders(), read()]);
-  const before = await look();
+  const look = () => Promise.all([holders(), keys(), read()]);
+  const [before, appsBefore] = await Promise.all([look(), runningApps()]);
   await useThisCheckout();
   await up();
   const [now, ...rest] = await look();
@@ -106,7 +140,14 @@ export async function assertUpdatesInPlace(): Promise<void> {
     [],
   );
   assert.deepEqual(rest, before.slice(1));
-  assert.match(before[2], /^pod\/diary-/m);
+  const unconcerned = (await runningApps()).filter(
+    ({ images }, index) => images === appsBefore[index]?.images,
+  );
+  assert.equal(unconcerned[0]?.name, "onlooker");
+  assert.deepEqual(
+    unconcerned,
+    appsBefore.filter(({ name }) => unconcerned.some((app) => app.name === name)),
+  );
   for (const node of (
     await kubectl("get nodes --output 'jsonpath={.items[*].metadata.name}'")
   ).split(" ")) {

@@ -157,7 +157,11 @@ const expected: Readonly<Record<string, Expected>> = {
     check(stack) {
       const jobs = objectsOf(stack, /:CronJob$/).flatMap((one) => textsAt(one, "metadata.name"));
       assert.ok(jobs.includes("recyclarr"));
-      assert.deepEqual(textsAt(podOf(stack, "recyclarr"), "containers.args"), ["sync"]);
+      assert.deepEqual(textsAt(podOf(stack, "recyclarr"), "containers.args"), [
+        "recyclarr",
+        "sync",
+        "--log",
+      ]);
       const file = stack.config.apps["recyclarr"]?.files["/config/recyclarr.yml"] as string;
       const settings: unknown = parse(file.replaceAll("!env_var ", "$"));
       for (const [app, instance, port] of [

@@ -9,7 +9,7 @@ metadata:
     app.kubernetes.io/managed-by: argocd
     app.kubernetes.io/name: radarr
     app.kubernetes.io/part-of: media-stack
-    app.kubernetes.io/version: 6.4.4.10685-ls318
+    app.kubernetes.io/version: 7.1.2.11103-ls333
   annotations:
     argocd.argoproj.io/sync-wave: "2"
     description: Finds films, has them downloaded and files them in the library
@@ -31,7 +31,7 @@ spec:
         app.kubernetes.io/component: library-manager
         app.kubernetes.io/name: radarr
         app.kubernetes.io/part-of: media-stack
-        app.kubernetes.io/version: 6.4.4.10685-ls318
+        app.kubernetes.io/version: 7.1.2.11103-ls333
     spec:
       automountServiceAccountToken: false
       containers:
@@ -48,7 +48,7 @@ spec:
           envFrom:
             - configMapRef:
                 name: media-common-config
-          image: lscr.io/linuxserver/radarr:6.4.4.10685-ls318
+          image: lscr.io/linuxserver/radarr:7.1.2.11103-ls333
           imagePullPolicy: IfNotPresent
           livenessProbe:
             failureThreshold: 5
@@ -142,7 +142,7 @@ spec:
           env:
             - name: WAITS_FOR
               value: radarr
-          image: docker.io/busybox:1.37.0
+          image: docker.io/busybox:1.38.0
           imagePullPolicy: IfNotPresent
           name: await-config
           resources:

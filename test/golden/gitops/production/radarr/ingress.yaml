@@ -9,7 +9,7 @@ metadata:
     app.kubernetes.io/managed-by: argocd
     app.kubernetes.io/name: radarr
     app.kubernetes.io/part-of: media-stack
-    app.kubernetes.io/version: 6.4.4.10685-ls318
+    app.kubernetes.io/version: 7.1.2.11103-ls333
   annotations:
     argocd.argoproj.io/sync-wave: "2"
     description: Finds films, has them downloaded and files them in the library
