@@ -68,15 +68,32 @@ export interface Inspection {
   readonly loginLog?: readonly string[] | undefined;
 }
 
-export function nodesOf(objects?: readonly StoredObject[]): ClusterNode[] {
+/**
+ * What k3s's condition `EtcdIsVoter` proves. It is also false for a voter that has missed one check
+ * (`Unhealthy`), and for one whose Node does not name its member yet (`NotAMember`).
+ */
+function voteByCondition(condition?: { status?: string; reason?: string }): boolean | undefined {
+  if (condition?.status === "True") return true;
+  return condition?.reason === "MemberIsLearner" ? false : undefined;
+}
+
+/** @param members etcd's own list, which decides who votes; empty if it is unknown. */
+export function nodesOf(
+  objects?: readonly StoredObject[],
+  members: Inspection["members"] = [],
+): ClusterNode[] {
   return ofKind(objects, "Node").map((node) => {
     const { name, labels = {}, annotations = {} } = node.metadata;
+    const isServer = "node-role.kubernetes.io/control-plane" in labels;
     return {
       name,
-      role: "node-role.kubernetes.io/control-plane" in labels ? "server" : "agent",
+      role: isServer ? "server" : "agent",
       version: node.status?.nodeInfo?.kubeletVersion ?? "",
       ready: isTrue(node, "Ready"),
-      voter: conditionOf(node, "EtcdIsVoter") && isTrue(node, "EtcdIsVoter"),
+      voter:
+        isServer && members.length > 0
+          ? members.some((one) => one.name === name && one.voter)
+          : voteByCondition(conditionOf(node, "EtcdIsVoter")),
       cordoned: node.spec?.unschedulable ?? false,
       maintenance: annotations["bramble.dev/maintenance"],
       ...(siteKey in labels && { isAway: true as const }),
@@ -101,13 +118,14 @@ export function inspectionOf(hosts: readonly InspectedHost[]): Inspection {
     (facts?.etcd?.members.filter(({ healthy }) => healthy).length ?? -1);
   const [best] = [...hosts].sort((left, right) => rank(right) - rank(left));
   const objects = best?.facts?.objects ?? undefined;
+  const members = best?.facts?.etcd?.members ?? [];
   const first = <T>(read: (facts: HostFacts) => readonly T[] | null | undefined): readonly T[] =>
     hosts.map(({ facts }) => facts && read(facts)).find((found) => found) ?? [];
   return {
     hosts,
     objects,
-    members: best?.facts?.etcd?.members ?? [],
-    nodes: nodesOf(objects),
+    members,
+    nodes: nodesOf(objects, members),
     failedCreations: ofKind(
       first((facts) => facts.failedCreations),
       "Event",

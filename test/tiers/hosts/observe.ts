@@ -43,8 +43,10 @@ export async function bootId(name: string): Promise<string> {
 
 /** Names of the Ready nodes in order; those that vote in etcd end in `*`. */
 export async function readyNodes(through: string): Promise<string[]> {
-  const status = (type: string) => `{.status.conditions[?(@.type=="${type}")].status}`;
-  const line = `{.metadata.name} ${status("Ready")} ${status("EtcdIsVoter")}{"\\n"}`;
+  const condition = (type: string) => `.status.conditions[?(@.type=="${type}")]`;
+  const line = `{.metadata.name} {${condition("Ready")}.status} {${condition("EtcdIsVoter")}.reason}{"\\n"}`;
+  // k3s calls a voter that has just restarted `Unhealthy`, until its next check.
+  const voting = ["MemberNotLearner", "Unhealthy"];
   const text = await asRoot(
     through,
     `k3s kubectl get nodes --output 'jsonpath={range .items[*]}${line}{end}'`,
@@ -53,7 +55,7 @@ export async function readyNodes(through: string): Promise<string[]> {
     .split("\n")
     .map((words) => words.split(" "))
     .filter(([, ready]) => ready === "True")
-    .map(([name = "", , voter]) => (voter === "True" ? `${name}*` : name))
+    .map(([name = "", , reason = ""]) => (voting.includes(reason) ? `${name}*` : name))
     .sort();
 }
 

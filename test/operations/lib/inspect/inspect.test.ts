@@ -45,6 +45,24 @@ describe("operations/lib/inspect/inspect", () => {
     ]);
   });
 
+  it("takes the votes from etcd, and from k3s's condition only what that proves", () => {
+    const reasons = ["MemberNotLearner", "MemberIsLearner", "Unhealthy", "NotAMember"];
+    const objects = reasons.map((reason, index) => ({
+      kind: "Node",
+      metadata: { name: reason, labels: { "node-role.kubernetes.io/control-plane": "true" } },
+      status: { conditions: [{ type: "EtcdIsVoter", status: index ? "False" : "True", reason }] },
+    }));
+    const votes = (voters: readonly string[]) => {
+      const members = voters.map((name) => ({ name, voter: true, healthy: true }));
+      const etcd = { members, leader: true, bytes: null, quota: null, writes: [] };
+      const facts = { objects: { items: objects }, etcd };
+      const { inspection } = inspected({ "pi-1": facts, "pi-2": facts, "pi-3": facts });
+      return inspection.nodes.map(({ voter }) => voter);
+    };
+    assert.deepEqual(votes([]), [true, false, undefined, undefined]);
+    assert.deepEqual(votes(["Unhealthy", "NotAMember"]), [false, false, true, true]);
+  });
+
   it("believes a server whose API answers, and names every problem", () => {
     assert.deepEqual(clusterProblems(inspected().inspection), []);
     const members = [
