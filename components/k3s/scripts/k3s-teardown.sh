@@ -132,6 +132,21 @@ keep_data() {
   say "kept etcd snapshots in $kept_dir/snapshots"
 }
 
+# With its driver `systemd`, the kubelet leaves a slice for each pod. They all end with this one.
+stop_pod_slices() { ! systemctl is-active --quiet kubepods.slice || systemctl stop kubepods.slice; }
+
+# Other users of CNI keep their results beside ours. Each container also has one for its loopback interface,
+# which stays as long as the container has a result of another network.
+remove_cni_results() {
+  local folder=/var/lib/cni/results file container
+  rm -f "$folder"/cbr0-*
+  for file in "$folder"/cni-loopback-*-lo; do
+    [[ -e $file ]] || continue
+    container=${file#"$folder"/cni-loopback-}
+    [[ -n $(find "$folder" -name "*-${container%-lo}-*" ! -name 'cni-loopback-*') ]] || rm "$file"
+  done
+}
+
 remove_files() {
   local name
   keep_data
@@ -142,10 +157,10 @@ remove_files() {
   unmount_data
   forget_data_mount
   remove_empty "$data_dir" /var/lib/rancher
-  remove_trees /etc/rancher/k3s /etc/rancher/node /run/k3s /run/flannel /var/lib/kubelet \
+  remove_trees /etc/rancher/k3s /etc/rancher/node /run/k3s /run/flannel /var/lib/kubelet /var/log/{pods,containers} \
     /var/lib/cni/networks/cbr0 /var/lib/cni/flannel "$desired_dir/k3s" "$state_dir/k3s" "$state_dir/moving"
-  # Other CNI users keep their results beside ours.
-  rm -f /var/lib/cni/results/cbr0-* /etc/systemd/system/k3s{,-agent}.service.d/bramble-{start,tokens}.conf
+  remove_cni_results
+  rm -f /etc/systemd/system/k3s{,-agent}.service.d/bramble-{start,tokens}.conf
   rm -f /etc/systemd/system/{k3s.service,k3s-agent.service,system.slice}.d/bramble-memory.conf
   remove_empty /etc/systemd/system/system.slice.d
   remove_empty /etc/rancher /var/lib/cni/networks /var/lib/cni/results /var/lib/cni /etc/systemd/system/k3s{,-agent}.service.d
@@ -180,6 +195,7 @@ teardown() {
   stop_services
   # Their volumes stay for the next cluster: Valkey, for one, writes its data when it is told to end.
   end_containers 10 /pvc-
+  stop_pod_slices
   unmount_pods
   remove_links
   remove_rules iptables-save iptables-restore

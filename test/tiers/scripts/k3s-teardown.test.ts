@@ -68,6 +68,22 @@ describe("k3s-teardown.sh", () => {
   );
 
   it(
+    "leaves no log, slice or CNI result of a pod, and keeps the results of Podman",
+    onHost((host) => {
+      plant(host);
+      host.sh(`mkdir -p /var/log/{pods/apps_notes_1/notes,containers} /var/lib/cni/results
+        echo secret >/var/log/pods/apps_notes_1/notes/0.log
+        ln -s /var/log/pods/apps_notes_1/notes/0.log /var/log/containers/notes.log
+        touch /var/lib/cni/results/{cbr0-a1-eth0,podman-b2-eth0,cni-loopback-{a1,b2,c3}-lo}
+        echo active >/run/stand-in/units/kubepods.slice`);
+      succeeded(teardown(host));
+      assert.equal(host.sh("find /var/log -name pods -o -name containers"), "");
+      assert.equal(host.try("systemctl is-active kubepods.slice").stdout, "inactive\n");
+      assert.equal(host.sh("ls /var/lib/cni/results"), "cni-loopback-b2-lo\npodman-b2-eth0\n");
+    }),
+  );
+
+  it(
     "destroys the address sets of k3s with the ipset that k3s has unpacked",
     onHost((host) => {
       plant(host);
