@@ -53,14 +53,28 @@ born_with() {
   tr ' ' '\n' <"$baseline_file" | sed -n "s/^$1=//p"
 }
 
-secrets_status() { api_errors=hide once_connected k3s secrets-encrypt status; }
-active_key() { secrets_status | awk '$1 == "*" {print $NF}'; }
+# The client gives up after 10 s. The request only reads, so it is repeated.
+secrets_status() { api_errors=hide patiently k3s secrets-encrypt status; }
+
+# Sets `status`. No answer must not look like another key, or like servers that disagree.
+read_status() {
+  status=$(secrets_status) ||
+    fail "k3s does not tell the key of Secrets: see 'sudo k3s secrets-encrypt status', and run again"
+}
+
+active_key() { awk '$1 == "*" {print $NF}' <<<"$1"; }
+
+# Usage: has_inactive_key STATUS NAME
+has_inactive_key() { awk -v name="$2" '$1 != "*" && $NF == name {found = 1} END {exit !found}' <<<"$1"; }
 
 hashes_match() { [[ $(secrets_status) == *'All hashes match'* ]]; }
 
-rotation_settled() {
-  grep -Eq '^Current Rotation Stage: (start|reencrypt_finished)$' <<<"$(secrets_status)"
-}
+# In this line k3s also puts the error of a request that has failed.
+hashes_state() { secrets_status | grep 'Encryption Hashes' || say "k3s does not answer"; }
+
+is_settled() { grep -Eq '^Current Rotation Stage: (start|reencrypt_finished)$' <<<"$1"; }
+
+rotation_settled() { is_settled "$(secrets_status)"; }
 
 # Fails where waiting does not help: k3s does not answer, or has answered the request with an error.
 encryption_state() {
@@ -72,20 +86,41 @@ encryption_state() {
 # k3s waits up to two minutes for its API server, and then encrypts five Secrets a second.
 await_encryption() { await 900 "Secrets are not encrypted anew" encryption_state rotation_settled; }
 
-rotate_secrets_key() {
-  local key answered=yes
-  key=$(active_key) || fail "k3s does not tell the key of Secrets: see 'sudo k3s secrets-encrypt status'"
-  # Cut off before its record: the key in use is another one already.
-  [[ ! -s $former_key || $key == "$(cat "$former_key")" ]] || return 0
-  hashes_match ||
-    fail "the servers do not agree on the key of Secrets: restart each of them once, one at a time, until 'sudo k3s secrets-encrypt status' says that all hashes match"
-  rotation_settled || fail "an older rotation of the key of Secrets is not finished: see 'sudo k3s secrets-encrypt status'"
-  install_text "$former_key" 0600 <<<"$key"
-  # The client gives up after 70 s, while k3s goes on: only the key tells.
-  once_connected k3s secrets-encrypt rotate-keys >/dev/null 2>"$work_dir/errors" || answered=no
+# k3s saves the new key before it encrypts the Secrets anew. After a restart in between it keeps both keys, and
+# says that no rotation is under way. It then refuses `rotate-keys`, and `reencrypt` without `--force`.
+finish_encryption() {
+  local status
+  read_status
+  has_inactive_key "$status" "$(<"$former_key")" || return 0
+  say "k3s was restarted before all Secrets had the new key: encrypting them anew"
+  # As for `rotate-keys`, only the keys tell.
+  once_connected k3s secrets-encrypt reencrypt --force >/dev/null 2>"$work_dir/errors" || true
   await_encryption
-  [[ $answered == yes || $(active_key || say "$key") != "$key" ]] ||
-    fail "the key of Secrets was not rotated: $(tail -n 1 "$work_dir/errors")"
+  read_status
+  ! has_inactive_key "$status" "$(<"$former_key")" ||
+    fail "the old key of Secrets is still in use: run again; k3s said: $(tail -n 1 "$work_dir/errors")"
+}
+
+rotate_secrets_key() {
+  local status key answered=yes
+  read_status
+  key=$(active_key "$status")
+  # A run that was cut off before its record has made the new key already.
+  if [[ ! -s $former_key || $key == "$(<"$former_key")" ]]; then
+    [[ $status != *'hash does not match'* ]] ||
+      fail "the servers do not agree on the key of Secrets: restart each of them once, one at a time, until 'sudo k3s secrets-encrypt status' says that all hashes match"
+    [[ $status == *'All hashes match'* ]] ||
+      await "$most_settling" "k3s cannot compare the servers' keys of Secrets" hashes_state hashes_match
+    is_settled "$status" || fail "an older rotation of the key of Secrets is not finished: see 'sudo k3s secrets-encrypt status'"
+    install_text "$former_key" 0600 <<<"$key"
+    # The client gives up after 90 s, while k3s goes on: only the key tells.
+    once_connected k3s secrets-encrypt rotate-keys >/dev/null 2>"$work_dir/errors" || answered=no
+    await_encryption
+    read_status
+    [[ $answered == yes || $(active_key "$status") != "$key" ]] ||
+      fail "the key of Secrets was not rotated: $(tail -n 1 "$work_dir/errors")"
+  fi
+  finish_encryption
 }
 
 begin() {
@@ -190,7 +225,7 @@ follow() {
 verify() {
   local nodes
   if [[ $1 == secrets-key ]]; then
-    await "$most_settling" "the servers do not agree on the key of Secrets" secrets_status hashes_match
+    await "$most_settling" "not every server has confirmed the new key of Secrets" hashes_state hashes_match
     # A server that had not restarted yet may have stored one with the old key.
     kubectl get secrets --all-namespaces >/dev/null ||
       fail "not every Secret opens with the new key: see docs/runbooks/secrets-rotation.md#the-key-of-secrets"

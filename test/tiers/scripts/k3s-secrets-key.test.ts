@@ -11,7 +11,7 @@ describe("k3s-rotate.sh with the key of Secrets", () => {
 
   /**
    * A server whose client of `rotate-keys` fails with these words, after the server has done that.
-   * /run/keys holds its stage and its key.
+   * /run/keys holds its stage, its key and an inactive one.
    */
   function failing(host: Host, words: string, done: string, more = ""): void {
     startServer(host);
@@ -19,10 +19,10 @@ describe("k3s-rotate.sh with the key of Secrets", () => {
     k3sAnswers(
       host,
       `"secrets-encrypt status")
-         read -r stage key </run/keys
+         read -r stage key inactive </run/keys
          echo "Current Rotation Stage: $stage"
          [ $key = new ] && [ ! -e /run/restarted ] || echo 'All hashes match'
-         echo " * AES-CBC $key"; exit ;;
+         echo " * AES-CBC $key"; echo "\${inactive:+   AES-CBC $inactive}"; exit ;;
        "secrets-encrypt rotate-keys")
          echo >>/run/requests; echo ${done} >/run/keys; echo '${words}' >&2; exit 1 ;;
        ${more}`,
@@ -40,6 +40,44 @@ describe("k3s-rotate.sh with the key of Secrets", () => {
       finishes(host);
       assert.match(succeeded(run(host, "begin")), /^\d+\n$/);
       assert.equal(host.read("/run/keys"), "reencrypt_finished new\n");
+    }),
+  );
+
+  it(
+    "asks for the status again when k3s is slow, and takes no silence for a disagreement",
+    onHost((host) => {
+      failing(host, "context deadline exceeded", "reencrypt_finished new");
+      const cases = host.read("/run/k3s-cases");
+      const status = (shell: string) => {
+        k3sAnswers(host, `"secrets-encrypt status") ${shell} ;;& ${cases}`);
+      };
+      status("echo 'hash does not match between pi-1 and pi-2'; exit");
+      assert.match(run(host, "begin").stderr, /the servers do not agree/);
+      status("exit 1");
+      assert.match(run(host, "begin").stderr, /k3s does not tell the key of Secrets/);
+      const slow = `Get "https://127.0.0.1:6443/v1-k3s/encrypt/status": context deadline exceeded`;
+      status(`rm /run/asked 2>/dev/null || { touch /run/asked; echo '${slow}' >&2; exit 1; }`);
+      host.standIn("sleep");
+      succeeded(run(host, "begin"));
+      assert.equal(host.read("/run/requests"), "\n");
+    }),
+  );
+
+  it(
+    "encrypts the Secrets anew if k3s has restarted with both keys, and records nothing before",
+    onHost((host) => {
+      const more = `"secrets-encrypt reencrypt --force")
+          [ -e /run/able ] || { echo '401 Unauthorized' >&2; exit 1; }
+          echo reencrypt_active new old >/run/keys; exit ;;
+        "kubectl patch configmap"*) cp /run/keys /run/recorded; exit ;;`;
+      failing(host, "unexpected EOF", "start new old", more);
+      assert.match(run(host, "begin").stderr, /old key of Secrets is still in use.*Unauthorized/);
+      assert.ok(!host.exists("/run/recorded"));
+      host.sh("touch /run/able");
+      finishes(host);
+      succeeded(run(host, "begin"));
+      assert.equal(host.read("/run/recorded"), "reencrypt_finished new\n");
+      assert.equal(host.read("/run/requests"), "\n");
     }),
   );
 
