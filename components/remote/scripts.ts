@@ -49,6 +49,7 @@ const scriptPaths = {
   "snapshots.sh": "k3s/scripts/snapshots.sh",
   "offhost.sh": "k3s/scripts/offhost.sh",
   "restored.sh": "k3s/scripts/restored.sh",
+  "waiting-nodes.sh": "k3s/scripts/waiting-nodes.sh",
   "k3s-snapshot.sh": "k3s/scripts/k3s-snapshot.sh",
   "k3s-restore.sh": "k3s/scripts/k3s-restore.sh",
   "copies.sh": "k3s/scripts/copies.sh",

@@ -79,6 +79,7 @@ export const claims: Readonly<Record<string, string>> = {
   "components/k3s/scripts/store": "host-scripts cuts-store edge-hosts",
   "components/k3s/scripts/tokens": rotation,
   "components/k3s/scripts/updates": "host-scripts stories upkeep",
+  "components/k3s/scripts/waiting-nodes": snapshots,
   "components/keyring/": `keys household everything ${releases}`,
   "components/media/": "media library plans adoption whole-platform core",
   "components/namespace/": "plans existing traffic",

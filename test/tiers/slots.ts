@@ -186,7 +186,7 @@ export const slots: readonly Slot[] = [
   of("scripts")("commands", 23, "states/commands states/slow-api"),
   of("scripts")("cuts-hosts", 32, "cuts/host cuts/changes"),
   of("scripts")("cuts-store", 1, "cuts/store"),
-  of("scripts")("cuts-install", 21, "cuts/install"),
+  of("scripts")("cuts-install", 24, "cuts/install"),
   of("scripts")("cuts-rotation", 37, "cuts/rotation cuts/moves"),
   of("scripts")("cuts-authorities", 33, "cuts/authorities"),
   of("scripts")("cuts-restore", 31, "cuts/snapshots"),

@@ -11,6 +11,7 @@
 #                              makes this server the only member, of the snapshot's data or its own
 #        k3s-restore.sh undo --id ID          starts this host with what it had before
 #        k3s-restore.sh start --id ID [--server ADDRESS]   an agent turns to that server
+#                              [--waiting 'A B']    the first server keeps the pods of these nodes until `health`
 #        k3s-restore.sh policies --moves 'OLD=NEW ...'     puts new addresses into the network policies
 #        k3s-restore.sh join --id ID --server ADDRESS      puts the old data aside, joins that server
 #        k3s-restore.sh forget-passwords --nodes 'A B'     so that hosts rebuilt since may register
@@ -31,6 +32,7 @@ source "$(dirname "$0")/snapshots.sh"
 source "$(dirname "$0")/offhost.sh"
 source "$(dirname "$0")/volumes.sh"
 source "$(dirname "$0")/restored.sh"
+source "$(dirname "$0")/waiting-nodes.sh"
 source "$(dirname "$0")/new-address.sh"
 source "$(dirname "$0")/tokens.sh"
 source "$(dirname "$0")/stopping.sh"
@@ -318,6 +320,7 @@ turn_to_server() {
 
 start() {
   local role cluster_id staged=$work_dir/staged-token
+  hold_nodes "${option[waiting]:-}"
   role=$(role_here)
   if [[ $role != none ]]; then
     go_back
@@ -373,6 +376,7 @@ main() {
   local -A option=()
   read_options option "$@"
   require_data_disk
+  case $verb in stop | undo | health) release_nodes ;; esac
   case $verb in
     state) tell_state ;;
     fetch) fetch ;;

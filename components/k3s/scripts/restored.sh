@@ -72,7 +72,7 @@ health() {
   local wanted
   # shellcheck disable=SC2086 # one word for each node
   await "$health_patience" "not every node is back" "unready ${option[nodes]}" \
-    all_back "$(date -u +%Y-%m-%dT%H:%M:%S)" ${option[nodes]}
+    all_back "$(now)" ${option[nodes]}
   wanted=$(wc -w <<<"${option[servers]}")
   await "$touch_patience" "etcd has not $wanted healthy voters" etcd_members has_voters "$wanted"
   say "nodes $(wc -w <<<"${option[nodes]}")"

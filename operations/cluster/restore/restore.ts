@@ -181,8 +181,9 @@ async function runRestore(
     await phase("stop", () => onEach(all, "stop"));
     const source = ["--name", snapshot, "--from", from];
     await phase("reset", () => runOnHost(access, call(first.host, "reset", ...source)).then(print));
+    const waiting = ["--waiting", names([...servers, ...agents])];
     await phase(`start ${first.host.name}`, () =>
-      runOnHost(access, call(first.host, "start")).then(print),
+      runOnHost(access, call(first.host, "start", ...waiting)).then(print),
     );
   } catch (error) {
     const undone = await phase("undo", async () => {

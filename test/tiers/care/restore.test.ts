@@ -146,6 +146,8 @@ describe("snapshots leave the hosts and bring a cluster back", () => {
       ],
     );
     assert.match(await asRoot(second, "ls /var/lib/bramble/kept"), /^db-/m);
+    const held = await asRoot(first, "journalctl --unit bramble-waiting-nodes --output cat");
+    assert.match(held, new RegExp(`^Started .* ${second} ${third}\\b[^]*^Stopped `, "m"));
   });
 
   it("brings the cluster back as it was when k3s fails to reset", async () => {

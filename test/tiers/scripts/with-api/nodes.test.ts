@@ -1,7 +1,10 @@
 import assert from "node:assert/strict";
+import { copyFileSync } from "node:fs";
+import { join } from "node:path";
+import { installKubernetes } from "../../../../lab/conda";
 import { succeeded } from "../../support/finish";
 import type { Host } from "../host";
-import { dataFolder, k3sAnswers } from "../k3s";
+import { background, dataFolder, k3sAnswers, until } from "../k3s";
 import { apiFails, create, fields, withApi } from "./api";
 import { backupJob, claim, lease, node, password, renew, server, volume } from "./objects";
 
@@ -287,6 +290,42 @@ describe("restored.sh", () => {
       host.standIn("sleep", renew("pi-1"));
       assert.match(succeeded(run(host, "health", "--servers", "pi-1")), /^nodes 1\n/);
       assert.deepEqual(host.calls(), ["sleep 1"]);
+    }),
+  );
+});
+
+describe("waiting-nodes.sh", () => {
+  it(
+    "keeps the nodes that wait in a restore Ready for Kubernetes, and no others, until health is checked",
+    withApi(async (host) => {
+      const program = join(await installKubernetes(), "kube-controller-manager");
+      copyFileSync(program, `/proc/${host.pid}/root/srv/controllers`);
+      for (const name of ["pi-2", "pi-3", "pi-4"]) create(host, node(name), lease(name));
+      const unit = "/run/stand-in/units/bramble-waiting-nodes.service";
+      host.standIn("sleep", "/bin/sleep 0.2");
+      host.write(`${unit}.stop`, "kill $(cat /run/holder.pid)");
+      const waiting = ["--id", "1", "--waiting", "pi-2 newer pi-3"];
+      succeeded(host.script("k3s-restore.sh", ["start", ...waiting]));
+      const [, command = ""] =
+        /^systemd-run .* (\/bin\/bash .*)$/m.exec(host.calls().join("\n")) ?? [];
+      const ready = (name: string) =>
+        `kubectl get node ${name} --output 'jsonpath={.status.conditions[?(@.type=="Ready")].status}'`;
+      try {
+        host.sh(`echo active >${unit}
+          ${background(`exec ${command}`)}
+          echo $! >/run/holder.pid
+          ${background(`exec /srv/controllers --kubeconfig /root/.kube/config --controllers node-lifecycle-controller \
+            --node-monitor-grace-period 10s --node-monitor-period 1s --leader-elect=false --secure-port 0`)}
+          echo $! >/run/controllers.pid
+          ${until(`[ "$(${ready("pi-4")})" = Unknown ]`)}`);
+        assert.deepEqual([host.sh(ready("pi-2")), host.sh(ready("pi-3"))], ["True", "True"]);
+        const health = "k3s-restore.sh health --nodes pi-2 --servers pi-2";
+        const { stderr } = host.try(`timeout 5 /usr/local/lib/bramble/${health}`);
+        assert.match(stderr, /not every node is back/);
+        assert.equal(host.read(unit), "inactive\n");
+      } finally {
+        host.try("kill $(cat /run/{holder,controllers}.pid)");
+      }
     }),
   );
 });
