@@ -61,14 +61,6 @@ const keepingNull: readonly Patch[] = [
 
 /** Changes by module. Most let all programs build against one set of libraries. */
 export const goPatches: Readonly<Record<string, readonly Patch[]>> = {
-  "go.universe.tf/metallb": [
-    // CloudNativePG's newer controller-runtime has one more parameter here.
-    {
-      file: "internal/k8s/webhook.go",
-      from: /NewWebhookHandler\(mgr\.GetScheme\(\)/,
-      to: "$&, conversion.NewRegistry()",
-    },
-  ],
   "github.com/pulumi/pulumi-kubernetes/provider/v4": [
     ...asReleased,
     ...keepingNull,
