@@ -19,7 +19,7 @@ import {
 } from "./support/lab";
 import { assertUpdatesInPlace, deployRelease, keys, onlooker } from "./support/release";
 
-const release = "bca8ee9b";
+const release = "3c3cdb95";
 
 describe(`a stack of the last release, ${release}`, () => {
   let password: string;
