@@ -37,7 +37,7 @@ const up = labCommand(
   .addOption(
     new Option(
       "--k3s-directory <directory>",
-      "use the k3s release in this directory: k3s and sha256sum-<arch>.txt",
+      "use the k3s release in this directory: k3s, sha256sum-<arch>.txt, and its images or k3s-images.txt",
     ).env("BRAMBLE_K3S_DIRECTORY"),
   )
   .option(

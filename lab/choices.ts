@@ -6,6 +6,7 @@ import { argoCdVersion, kubernetesVersion } from "./conda";
 import { labFolder } from "./folders";
 import { modules, moduleVersion } from "./goPrograms";
 import { onPath } from "./hosts";
+import { hasAirGapImages } from "./images/addOns";
 import { condaVersions } from "./images/layers";
 import { postgresVersion } from "./shipped";
 import { whyNoRelease } from "./k3s";
@@ -108,6 +109,15 @@ function packagedParts(folder: string | undefined, full: boolean): Choices["part
   ];
 }
 
+/** What runs in the pods of a k3s that comes without its images. */
+function addOnParts(directory: string | undefined): Choices["parts"] {
+  if (directory === undefined || !existsSync(directory) || hasAirGapImages(directory)) return [];
+  return [
+    ["CoreDNS", "real: from its Go module"],
+    ["local-path", "STAND-IN: a small provisioner runs the scripts of k3s's manifest"],
+  ];
+}
+
 const asked = "as asked for";
 
 /** Whether the machine has internet access, and which k3s follows from that and from the options. */
@@ -188,6 +198,7 @@ export async function choose(options: LabOptions, known?: Access): Promise<Choic
           ? `real: ${options.k3sDirectory ?? "the pinned release"}`
           : `STAND-IN: starts real Kubernetes ${kubernetesVersion} and etcd (${noRelease})`,
       ],
+      ...(ownImages && isRelease ? addOnParts(options.k3sDirectory) : []),
       ["nodes", "real: kubelet and containerd; pods run"],
       ...engineParts(engine, plugins),
       ...(ownImages ? packagedParts(chartsFolder, full) : upstream),

@@ -21,9 +21,11 @@ const coreDns: GoModule<"coredns"> = {
   files: { "core/plugin/zplugin.go": `package plugin\n${imports.join("")}` },
 };
 
+export const coreDnsFolder = (): string => folderFor("hosts/coredns", coreDns);
+
 /** Builds CoreDNS into a folder that lab hosts see. */
 export function buildCoreDns(): Promise<string> {
-  return cached(folderFor("hosts/coredns", coreDns), async (folder) => {
+  return cached(coreDnsFolder(), async (folder) => {
     await buildGoModule(coreDns, () => undefined);
     const built = builtPrograms(coreDns);
     if (built === undefined) throw new Error(`${path} is not in the cache after its build`);

@@ -1,12 +1,14 @@
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { createReadStream, existsSync, mkdirSync, readFileSync } from "node:fs";
-import { readdirSync, renameSync, rmSync } from "node:fs";
+import { renameSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { k3sDefaults } from "../catalogue/k3s";
 import { download, whyUnreachable } from "./download";
 import { cacheFolder } from "./folders";
 import { onHost } from "./hosts";
+import { hasAirGapImages, storeAddOnImages } from "./images/addOns";
+import { registryUrl } from "./images/registry";
 import { buildStandin } from "./standin";
 
 /** A k3s release, or its stand-in, in a local folder. */
@@ -118,8 +120,11 @@ export async function downloadRelease(log: (line: string) => void): Promise<Chos
 const everywhere =
   "kube-proxy-arg+: [conntrack-max-per-core=0, conntrack-tcp-timeout-established=0s, conntrack-tcp-timeout-close-wait=0s]\n";
 
-/** Disables add-ons whose images cannot be pulled. For servers only: agents reject this setting. */
-const withoutImages = "disable+: [coredns, metrics-server, local-storage]\n";
+/** The lab has no image for this add-on. For servers only: agents reject this setting. */
+const withoutMetrics = "disable+: [metrics-server]\n";
+
+/** As with the stand-in, the lab's registry answers for all others, whatever the stack file says. */
+const everyRegistry = `server = "${registryUrl}"\n`;
 
 /** In a container, runc may not lower a process's `oom_score_adj`, and no pod would start. */
 const inContainer = '[plugins."io.containerd.cri.v1.runtime"]\nrestrict_oom_score_adj = true\n';
@@ -132,28 +137,29 @@ const dropIns = "/usr/lib/bramble-lab";
  * each time k3s starts, so a blank host stays blank until then. A file `containerd-drop-in.toml` in the
  * air-gap directory takes the place of the lab's own.
  *
- * @param images whether nodes can pull images. Default: false.
+ * @param pulls whether nodes pull from the real registries. By default they pull from the lab's.
  */
 export async function prepareForRealK3s(
   lab: string,
   names: readonly string[],
   { directory }: LabK3s,
-  images = false,
+  pulls = false,
 ): Promise<void> {
   const toml = join(directory, "containerd-drop-in.toml");
   const runtime = existsSync(toml) ? readFileSync(toml, "utf8") : inContainer;
-  const hasImages =
-    images || readdirSync(directory).some((name) => name.startsWith("k3s-airgap-images-"));
+  const hasImages = pulls || hasAirGapImages(directory);
+  if (!hasImages) await storeAddOnImages(lab, directory);
   const texts = {
-    k3s: hasImages ? everywhere : everywhere + withoutImages,
+    k3s: hasImages ? everywhere : everywhere + withoutMetrics,
     "k3s-agent": everywhere,
   };
+  const containerd = "var/lib/rancher/k3s/agent/etc/containerd";
   const files = Object.entries(texts).flatMap(([unit, text]) => [
     [`${dropIns}/${unit}/etc/rancher/k3s/config.yaml.d/99-lab.yaml`, text],
-    [
-      `${dropIns}/${unit}/var/lib/rancher/k3s/agent/etc/containerd/config-v3.toml.d/10-lab.toml`,
-      runtime,
-    ],
+    [`${dropIns}/${unit}/${containerd}/config-v3.toml.d/10-lab.toml`, runtime],
+    ...(pulls
+      ? []
+      : [[`${dropIns}/${unit}/${containerd}/certs.d/_default/hosts.toml`, everyRegistry]]),
     [
       `/usr/lib/systemd/system/${unit}.service.d/lab.conf`,
       `[Service]\nExecStartPre=/bin/cp -rT ${dropIns}/${unit} /\n`,

@@ -22,6 +22,7 @@ import {
 import { downloadRelease, k3sIn, prepareForRealK3s } from "./k3s";
 import { checkMemory, machineMemory } from "./memory";
 import { createProgress, type Progress, renderTable } from "./progress";
+import { addOnImages, hasAirGapImages } from "./images/addOns";
 import { imagesFor } from "./images/images";
 import { buildLayers, registryUrl, startRegistry } from "./images/registry";
 import type { LabRequest } from "./run";
@@ -160,7 +161,11 @@ export async function labUp({
   const findK3s = () =>
     timed(`k3s ${choices.k3s}`, async (note) => {
       if (!isRelease) return buildStandin();
-      return k3sDirectory === undefined ? downloadRelease(note) : k3sIn(k3sDirectory);
+      if (k3sDirectory === undefined) return downloadRelease(note);
+      const given = k3sIn(k3sDirectory);
+      if (ownImages && !hasAirGapImages(k3sDirectory))
+        await buildLayers(note, addOnImages(k3sDirectory));
+      return given;
     });
   const steps = [
     // After the other programs, most of the stand-in's libraries are compiled.
@@ -188,7 +193,7 @@ export async function labUp({
   if (full) await startReceiver(lab);
   await startPage(lab, runNode("page.ts", lab));
   const names = hosts.map(({ name }) => name);
-  if (isRelease) await prepareForRealK3s(lab, names, k3s, choices.uplink);
+  if (isRelease) await prepareForRealK3s(lab, names, k3s, !ownImages);
   const booted = names.filter((name) => !before.includes(name));
   progress.close();
   keepChoices(lab, choices);

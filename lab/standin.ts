@@ -19,7 +19,7 @@ export interface Standin {
 
 const sources = join(__dirname, "k3s-standin");
 const architecture = process.arch === "arm64" ? "arm64" : "amd64";
-const binary = architecture === "arm64" ? "k3s-arm64" : "k3s";
+export const standinBinary = architecture === "arm64" ? "k3s-arm64" : "k3s";
 const checksums = `sha256sum-${architecture}.txt`;
 
 /** Why the lab cannot build its parts from packages, in one line with the fix; undefined if it can. */
@@ -38,6 +38,12 @@ function buildContainerd(): Promise<string> {
   );
 }
 
+/** A text that changes with the sources of the stand-in and of its libraries. */
+export function standinSources(): string {
+  const files = readdirSync(sources).filter((name) => !name.endsWith(".md"));
+  return JSON.stringify([buildInputs(), files.sort().map((name) => digestOf(join(sources, name)))]);
+}
+
 /**
  * Returns the stand-in for k3s. The first call builds it and installs the programs that it
  * starts. It is cached until its sources change.
@@ -52,17 +58,10 @@ export async function buildStandin(kubernetes = kubernetesVersion): Promise<Stan
     "main.runtimePrograms": `/usr/lib/lab/${basename(await buildContainerd())}`,
     "main.dnsPrograms": `/usr/lib/lab/${basename(await buildCoreDns())}`,
   };
-  const files = readdirSync(sources)
-    .filter((name) => !name.endsWith(".md"))
-    .sort();
-  const directory = folderFor("standin", [
-    buildInputs(),
-    variables,
-    files.map((name) => digestOf(join(sources, name))),
-  ]);
+  const directory = folderFor("standin", [standinSources(), variables]);
   await installKubernetes(kubernetes);
   await cached(directory, async (partial) => {
-    await goBuild(join(partial, binary), [sources], variables);
+    await goBuild(join(partial, standinBinary), [sources], variables);
     writeChecksums(partial);
   });
   return readStandin(directory, version);
@@ -76,7 +75,7 @@ export async function buildStandin(kubernetes = kubernetesVersion): Promise<Stan
 export function standinAs(built: Standin, version: string): Standin {
   const directory = join(built.directory, `as-${version}`);
   if (!existsSync(join(directory, checksums))) {
-    const content = readFileSync(join(built.directory, binary));
+    const content = readFileSync(join(built.directory, standinBinary));
     const own = Buffer.from(built.version);
     const other = Buffer.from(version);
     let at = content.indexOf(own);
@@ -85,7 +84,7 @@ export function standinAs(built: Standin, version: string): Standin {
     }
     for (; at !== -1; at = content.indexOf(own, at)) other.copy(content, at);
     mkdirSync(directory, { recursive: true });
-    writeFileSync(join(directory, binary), content, { mode: 0o755 });
+    writeFileSync(join(directory, standinBinary), content, { mode: 0o755 });
     writeChecksums(directory);
   }
   return readStandin(directory, version);
@@ -93,8 +92,8 @@ export function standinAs(built: Standin, version: string): Standin {
 
 /** Written last: a directory with checksums is complete. */
 function writeChecksums(directory: string): void {
-  const digest = digestOf(join(directory, binary));
-  writeFileSync(join(directory, checksums), `${digest}  ${binary}\n`);
+  const digest = digestOf(join(directory, standinBinary));
+  writeFileSync(join(directory, checksums), `${digest}  ${standinBinary}\n`);
 }
 
 function readStandin(directory: string, version: string): Standin {

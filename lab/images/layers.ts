@@ -5,6 +5,8 @@ import { type Image, images } from "../../catalogue/images";
 import { shellQuote } from "../../components/remote/render";
 import { cached, digestOf, folderFor } from "../cache";
 import { argoCdVersion, condaFolder, installKubernetes, kubernetesFolder } from "../conda";
+import { buildCoreDns, coreDnsFolder } from "../coreDns";
+import { buildStandin, standinBinary, standinSources } from "../standin";
 import { fullPrograms } from "../full/programs";
 import { buildTools, toolsFolder } from "../goPrograms";
 import { buildGoModule, builtPrograms, type GoModule } from "../goModules";
@@ -280,6 +282,14 @@ const recipes = {
     "bin/manager",
     `/operator/manager_${process.arch === "arm64" ? "arm64" : "amd64"}`,
     "/manager",
+  ),
+  coreDns: fromCache(coreDnsFolder, buildCoreDns, "coredns", "/coredns"),
+  /** Under this name, the stand-in for k3s is one for local-path-provisioner. */
+  localPath: fromCache(
+    standinSources,
+    async () => (await buildStandin()).directory,
+    standinBinary,
+    "/usr/local/bin/local-path-provisioner",
   ),
   hydra: fromGo(ory.hydra),
   oathkeeper: fromGo(ory.oathkeeper),

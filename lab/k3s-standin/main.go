@@ -31,6 +31,9 @@ func run(args []string) error {
 	if filepath.Base(args[0]) == "kubectl" {
 		return runKubectl(args[1:])
 	}
+	if filepath.Base(args[0]) == "local-path-provisioner" {
+		return runProvisioner()
+	}
 	if len(args) < 2 {
 		fmt.Println(usage)
 		return nil

@@ -158,10 +158,8 @@ type clusterView struct {
 func (v clusterView) prepare() func(context.Context) {
 	core := v.factory.Core().V1()
 	nodes := core.Nodes().Lister()
-	volumes := localVolumes{
-		client: v.client, node: v.agent.name, folder: filepath.Join(v.agent.paths.data, "storage"),
-		nodes: nodes, claims: core.PersistentVolumeClaims().Lister(), volumes: core.PersistentVolumes().Lister(),
-	}
+	volumes := newLocalVolumes(
+		v.client, v.factory, filepath.Join(v.agent.paths.data, "storage"), ownDisk{v.agent.name})
 	return func(ctx context.Context) {
 		for tick(ctx, time.Second) {
 			volumes.reconcile(ctx)

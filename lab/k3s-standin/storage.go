@@ -14,6 +14,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/client-go/informers"
 	"k8s.io/client-go/kubernetes"
 	listers "k8s.io/client-go/listers/core/v1"
 )
@@ -25,15 +26,44 @@ const (
 	selectedNode     = "volume.kubernetes.io/selected-node"
 )
 
-// localVolumes answers claims that the scheduler sent to this node with a folder on its disk. Names,
+// disks makes and removes folders on the nodes that it serves.
+type disks interface {
+	serves(node string) bool
+	create(ctx context.Context, node, folder string) error
+	remove(ctx context.Context, node, folder string) error
+}
+
+// ownDisk serves the node that this process runs on.
+type ownDisk struct{ node string }
+
+func (d ownDisk) serves(node string) bool { return node == d.node }
+
+func (ownDisk) create(_ context.Context, _, folder string) error {
+	// Any user of a pod may write there, as with k3s's provisioner.
+	return errors.Join(os.MkdirAll(folder, 0o755), os.Chmod(folder, 0o777))
+}
+
+func (ownDisk) remove(_ context.Context, _, folder string) error { return os.RemoveAll(folder) }
+
+// localVolumes answers a claim with a folder on the node that the scheduler has chosen. Names,
 // type and reclaim policy of the volume follow local-path-provisioner's provisioner.go.
 type localVolumes struct {
 	client  kubernetes.Interface
-	node    string
+	disks   disks
 	folder  string
 	claims  listers.PersistentVolumeClaimLister
 	nodes   listers.NodeLister
 	volumes listers.PersistentVolumeLister
+}
+
+func newLocalVolumes(
+	client kubernetes.Interface, factory informers.SharedInformerFactory, folder string, disks disks,
+) localVolumes {
+	core := factory.Core().V1()
+	return localVolumes{
+		client: client, disks: disks, folder: folder, nodes: core.Nodes().Lister(),
+		claims: core.PersistentVolumeClaims().Lister(), volumes: core.PersistentVolumes().Lister(),
+	}
 }
 
 func (l localVolumes) reconcile(ctx context.Context) {
@@ -44,7 +74,7 @@ func (l localVolumes) reconcile(ctx context.Context) {
 	for _, claim := range claims {
 		if claim.Status.Phase != corev1.ClaimPending || claim.Spec.VolumeName != "" ||
 			claim.Annotations["volume.kubernetes.io/storage-provisioner"] != localProvisioner ||
-			claim.Annotations[selectedNode] != l.node {
+			!l.disks.serves(claim.Annotations[selectedNode]) {
 			continue
 		}
 		if err := l.provide(ctx, claim); err != nil && !apierrors.IsAlreadyExists(err) {
@@ -61,18 +91,24 @@ func (l localVolumes) reconcile(ctx context.Context) {
 			volume.Spec.PersistentVolumeReclaimPolicy != corev1.PersistentVolumeReclaimDelete {
 			continue
 		}
-		var removal error
-		if node := volume.Annotations[volumeNode]; node == l.node {
-			removal = os.RemoveAll(folderOf(volume))
-		} else if _, err := l.nodes.Get(node); !apierrors.IsNotFound(err) {
-			continue
-		}
-		err := errors.Join(removal,
-			l.client.CoreV1().PersistentVolumes().Delete(ctx, volume.Name, metav1.DeleteOptions{}))
-		if err != nil && !apierrors.IsNotFound(err) {
+		if err := l.release(ctx, volume); err != nil && !apierrors.IsNotFound(err) {
 			logf("error", "deleting volume %s: %v", volume.Name, err)
 		}
 	}
+}
+
+// release deletes a volume with its folder, or without it if the node has left the cluster.
+func (l localVolumes) release(ctx context.Context, volume *corev1.PersistentVolume) error {
+	node := volume.Annotations[volumeNode]
+	if _, err := l.nodes.Get(node); !apierrors.IsNotFound(err) {
+		if !l.disks.serves(node) {
+			return nil
+		}
+		if err := l.disks.remove(ctx, node, folderOf(volume)); err != nil {
+			return err
+		}
+	}
+	return l.client.CoreV1().PersistentVolumes().Delete(ctx, volume.Name, metav1.DeleteOptions{})
 }
 
 func (l localVolumes) provide(ctx context.Context, claim *corev1.PersistentVolumeClaim) error {
@@ -85,11 +121,7 @@ func (l localVolumes) provide(ctx context.Context, claim *corev1.PersistentVolum
 	if volume.Spec.PersistentVolumeSource, err = sourceOf(claim, class, folder); err != nil {
 		return err
 	}
-	if err := os.MkdirAll(folder, 0o755); err != nil {
-		return err
-	}
-	// Any user of a pod may write there, as with k3s's provisioner.
-	if err := os.Chmod(folder, 0o777); err != nil {
+	if err := l.disks.create(ctx, claim.Annotations[selectedNode], folder); err != nil {
 		return err
 	}
 	_, err = l.client.CoreV1().PersistentVolumes().Create(ctx, volume, metav1.CreateOptions{})

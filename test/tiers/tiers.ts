@@ -89,7 +89,7 @@ export const tiers = {
   ),
   cluster: onLabHosts(standin, "bramble-cluster"),
   engine: {
-    ...onLabHosts(standin, "bramble-engine-tier"),
+    ...onLabHosts(chosenK3s, "bramble-engine-tier"),
     ...needing(ofClusters, { keys: [program("kubectl"), micromamba] }),
   },
   edge: {

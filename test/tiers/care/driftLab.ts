@@ -8,7 +8,6 @@ import { type Finished } from "../support/finish";
 import { type RecordOf, recordsOf } from "../../../operations/lib/records/records";
 import { program } from "../support/run";
 import { hostsOf } from "../support/hosts";
-import { mirrorFor } from "../support/mirror";
 
 /** A lab of its own, whose hosts are led astray. */
 export const lab = "bramble-astray";
@@ -27,7 +26,7 @@ export async function labUp(): Promise<void> {
   await startRegistry(lab);
   const k3s = await chosenK3s();
   if (k3s.real) await prepareForRealK3s(lab, names, k3s);
-  const settings = { hosts, k3s, workloads: "none", registry: mirrorFor(k3s) } as const;
+  const settings = { hosts, k3s, workloads: "none" } as const;
   const { config, secretKeys } = labConfig(settings, sshKeyPath(lab));
   const rows = hosts.map((host, index) =>
     index === 0

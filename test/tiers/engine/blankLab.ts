@@ -1,13 +1,13 @@
 import { down, type LabHost, sshKeyPath, up } from "../../../lab/hosts";
 import { labConfig, labHostSpecs } from "../../../lab/settings";
-import { buildStandin } from "../../../lab/standin";
+import { chosenK3s, prepareForRealK3s } from "../../../lab/k3s";
 import { givenSecrets } from "./leaks";
 import { createWorkspace, lab, update } from "./pulumi";
 import { startRegistry } from "../../../lab/images/registry";
 import { type InProcessConfig } from "../../../operations/lib/stackFile/read";
 
 async function stackConfig(hosts: readonly LabHost[]): Promise<InProcessConfig> {
-  const k3s = await buildStandin();
+  const k3s = await chosenK3s();
   const { config, secretKeys } = labConfig({ hosts, k3s, workloads: "none" }, sshKeyPath(lab));
   const given = Object.entries(givenSecrets).map(([name, value]) => [`bramble:${name}`, value]);
   return {
@@ -24,6 +24,13 @@ export async function blankLab() {
   await down(lab);
   const hosts = await up(lab, labHostSpecs());
   await startRegistry(lab);
+  const k3s = await chosenK3s();
+  if (k3s.real)
+    await prepareForRealK3s(
+      lab,
+      hosts.map(({ name }) => name),
+      k3s,
+    );
   const settings = await stackConfig(hosts);
   const values = Object.fromEntries(
     Object.entries(settings.config).filter(([key]) => !settings.secretKeys.includes(key)),

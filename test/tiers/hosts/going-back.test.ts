@@ -39,7 +39,7 @@ describe("the runbook for going back from an upgrade of k3s", () => {
   inTurn();
   before(async function () {
     const { real, version } = await testedK3s();
-    const [first, newer] = real ? [{ version }, await laterRelease()] : await earlierStandins();
+    const [first, newer] = real ? [{ version }, await laterRelease(lab)] : await earlierStandins();
     if (typeof newer === "string") skipBecause(this, newer);
     older = first;
     await labUp();

@@ -8,7 +8,6 @@ import { labConfig } from "../../../lab/settings";
 import type { InProcessConfig } from "../../../operations/lib/stackFile/read";
 import { type Hooks, program, type ProgramResult } from "../support/run";
 import { hostsOf } from "../support/hosts";
-import { mirrorFor } from "../support/mirror";
 
 /** The lab that all tests of this tier share. */
 export const lab = "bramble-test";
@@ -91,14 +90,12 @@ export function stackFolder(stack: string): string {
 }
 
 async function stackConfig({ hosts, k3s, values }: StackOptions): Promise<InProcessConfig> {
-  const tested = await testedK3s();
-  const { version, directory, sha256 } = tested;
+  const { version, directory, sha256 } = await testedK3s();
   const { config, secretKeys } = labConfig(
     {
       hosts: [...found.values()],
       k3s: { version, directory, ...(sha256 === undefined ? {} : { sha256 }) },
       workloads: "none",
-      registry: mirrorFor(tested),
     },
     sshKeyPath(lab),
   );

@@ -3,7 +3,6 @@ import { renderInstall } from "../../../components/remote/render";
 import { scriptBundle } from "../../../components/remote/scripts";
 import { eventually } from "../support/eventually";
 import { fault } from "../support/faults";
-import { mirrorFor } from "../support/mirror";
 import { setUp } from "../support/order";
 import type { Hooks } from "../support/run";
 import { when, forget, asRoot, blank, converge, row, spare, testedK3s, tryOn } from "./lab";
@@ -39,7 +38,6 @@ async function fillBeforeToken(_kill: unknown, made: () => string[]): Promise<vo
     "registration",
     "30-eviction",
     "drained",
-    ...(mirrorFor(await testedK3s()) ? ["registries"] : []),
   ];
   await eventually(made, (names) => others.every((step) => names.includes(`${spare}-${step}`)));
   await fillBut(0);

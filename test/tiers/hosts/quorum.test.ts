@@ -24,7 +24,7 @@ describe("the quorum of three servers", () => {
   it(
     fault("power cut during an upgrade", "the next run goes on, one server after the other"),
     async function () {
-      const release = await laterRelease();
+      const release = await laterRelease(lab);
       if (typeof release === "string") skipBecause(this, release);
       let cutting: Promise<void> | undefined;
       const cut = async () => {

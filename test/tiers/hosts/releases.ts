@@ -1,6 +1,6 @@
-import { k3sIn } from "../../../lab/k3s";
+import { hasAirGapImages, storeAddOnImages } from "../../../lab/images/addOns";
+import { chosenK3s, k3sIn } from "../../../lab/k3s";
 import { buildStandin, type Standin, standinAs } from "../../../lab/standin";
-import { testedK3s } from "./lab";
 
 /** Environment variable that names the air-gap directory of a second real k3s, a later one. */
 const laterDirectorySwitch = "BRAMBLE_K3S_LATER_DIRECTORY";
@@ -30,12 +30,13 @@ export const earlierStandins = async (): Promise<[older: Release, newer: Release
   releaseOf(await buildStandin("1.33.4")),
 ];
 
-/** A release later than the one under test; a text that says why where there is none. */
-export async function laterRelease(): Promise<Release | string> {
-  const { real, version } = await testedK3s();
+/** A release later than the one under test; a text that says why where there is none. The lab gets its images. */
+export async function laterRelease(lab: string): Promise<Release | string> {
+  const { real, version } = await chosenK3s();
   if (!real) return standinRelease(version.replace("+k3s0", "+k3s9"));
   const directory = process.env[laterDirectorySwitch] ?? "";
   if (directory === "") return `no ${laterDirectorySwitch} names a later release`;
   const later = k3sIn(directory);
+  if (!hasAirGapImages(later.directory)) await storeAddOnImages(lab, later.directory);
   return { version: later.version, airGapDirectory: later.directory, checksums: {} };
 }
