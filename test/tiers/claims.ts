@@ -23,7 +23,7 @@ export const claims: Readonly<Record<string, string>> = {
   "catalogue/doors": doors,
   "catalogue/eviction": "full-disk plans",
   "catalogue/images": "plans untidy-data core",
-  "catalogue/k3s": "first-cluster host-scripts going-back",
+  "catalogue/k3s": "first-cluster host-scripts going-back upgrade",
   "catalogue/media/": "media library plans adoption whole-platform core",
   "catalogue/routes": doors,
 

@@ -160,18 +160,21 @@ export function answer(url: string): Promise<string> {
 const caller = `
 const [url, patience] = process.argv.slice(1);
 const found = { answered: 0, failed: 0, longest: 0 };
+const texts = new Set();
 let ended = false, last = Date.now();
 process.stdin.on("end", () => (ended = true)).resume();
 (async () => {
   while (!ended) {
     const options = { signal: AbortSignal.timeout(Number(patience)), headers: { connection: "close" } };
-    const works = await fetch(url, options).then((one) => one.ok, () => false);
+    const works = await fetch(url, options)
+      .then(async (one) => one.ok && Boolean(texts.add(await one.text())))
+      .catch(() => false);
     if (works) found.longest = Math.max(found.longest, Date.now() - last);
     if (works) last = Date.now();
     found[works ? "answered" : "failed"]++;
     await new Promise((resolve) => setTimeout(resolve, 20));
   }
-  console.log(JSON.stringify(found));
+  console.log(JSON.stringify({ ...found, texts: [...texts] }));
 })();`;
 
 /** What callers of an app saw. */
@@ -180,6 +183,8 @@ export interface Calls {
   readonly failed: number;
   /** Longest time between two answers, in milliseconds. */
   readonly longest: number;
+  /** The different answers. */
+  readonly texts: readonly string[];
 }
 
 /**
