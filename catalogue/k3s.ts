@@ -1,11 +1,11 @@
 /**
- * Default k3s release, used unless `k3s.version` is set.
+ * The k3s release of a new cluster, unless `k3s.version` is set.
  *
  * @see https://update.k3s.io/v1-release/channels
  */
 export const k3sDefaults = {
   // renovate: datasource=github-releases depName=k3s-io/k3s
-  version: "v1.36.4+k3s1",
+  version: "v1.37.4+k3s1",
 } as const;
 
 /**

@@ -5,6 +5,7 @@ import { K3sCluster } from "../components/k3s/K3sCluster";
 import { K3sIdentity } from "../components/k3s/K3sIdentity";
 import { registriesOf } from "../components/k3s/plainCluster";
 import { renderDockerLogins } from "../components/k3s/registries";
+import { withRelease } from "../components/k3s/release";
 import { renewedKubeconfig } from "../components/k3s/renewedKubeconfig";
 import { renderRetainingClass } from "../components/k3s/storageClass";
 import { retainingClass } from "../catalogue/storageClasses";
@@ -99,8 +100,9 @@ function ownCluster(
   comparisons: Comparisons,
 ): ClusterHandle {
   const identity = new K3sIdentity(config.cluster.name, config.k3s.rotation);
+  const k3s = withRelease(config.k3s, config.hosts);
   const { prepared, exported } = prepareHosts(
-    withHostNeeds(config),
+    withHostNeeds({ ...config, k3s }),
     secrets,
     identity.clusterId,
     {},
@@ -114,7 +116,7 @@ function ownCluster(
     gone: config.hosts.filter(({ state }) => state === "gone"),
     claims: wantedClaims(stackWorkloads(config)),
     beforeTaints: (): Promise<unknown> => checked,
-    k3s: config.k3s,
+    k3s,
     domain: config.network.domain,
     registries: registriesOf(config),
     registryLogins: secrets.registryCredentials?.apply(readRegistryCredentials),

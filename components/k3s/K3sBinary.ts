@@ -4,11 +4,11 @@ import { existsSync } from "node:fs";
 import { basename, join } from "node:path";
 import { cosign } from "../../catalogue/k3s";
 import { localPath } from "../../config/rules/localFiles";
-import type { K3sConfig } from "../../config/sections/k3s";
 import type { PreparedHost } from "../host/Host";
 import { connectionOf } from "../remote/connection";
 import { withAnswerCheck } from "../remote/silence";
 import { step } from "../remote/step";
+import type { K3sRelease } from "./release";
 
 /** Every file that an air-gap directory can hold. A host only gets those for its architecture. */
 const releaseFiles = [
@@ -45,7 +45,7 @@ export class K3sBinary extends pulumi.ComponentResource {
   readonly staged: remote.Command;
 
   /** @param source release settings: version, checksum, download source. */
-  constructor(host: PreparedHost, source: K3sConfig, opts: pulumi.ComponentResourceOptions) {
+  constructor(host: PreparedHost, source: K3sRelease, opts: pulumi.ComponentResourceOptions) {
     super("bramble:k3s:K3sBinary", `${host.name}-k3s-release`, {}, opts);
     const directory = source.airGapDirectory && localPath(source.airGapDirectory);
     const uploads =

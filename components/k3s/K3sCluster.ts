@@ -16,6 +16,7 @@ import { lostDiskOptions, pinnedOption, type PlacedClaim, renewableOption } from
 import { configOf, type K3sClusterArgs, registriesOf } from "./plainCluster";
 import type { Registries, RegistryLogins } from "./registries";
 import { registryFiles } from "./registryFiles";
+import { type K3sRelease, withRelease } from "./release";
 import type { HostsConfig } from "../../config/hostSections";
 
 /** Arguments for a cluster whose identity and hosts the caller has already created. */
@@ -28,7 +29,7 @@ interface PreparedCluster {
   readonly claims?: readonly PlacedClaim[];
   /** Taints are set only after this check of the running cluster, which may use its kubeconfig. */
   readonly beforeTaints?: (() => Promise<unknown>) | undefined;
-  readonly k3s: K3sConfig;
+  readonly k3s: K3sRelease;
   /** The domain of the apps, which pods must not search. */
   readonly domain?: string | undefined;
   readonly registries: Registries;
@@ -155,11 +156,13 @@ export class K3sCluster extends pulumi.ComponentResource {
     const options = { parent: this, dependsOn };
     const identity = new K3sIdentity(name, config.k3s.rotation, options, this.prefix);
     const key = privateKey === undefined ? undefined : pulumi.secret(privateKey);
+    const k3s = withRelease(config.k3s, config.hosts);
+    const secrets = { sshPrivateKey: key };
     return {
       identity,
-      hosts: prepareHosts(config, { sshPrivateKey: key }, identity.clusterId, options).prepared,
+      hosts: prepareHosts({ ...config, k3s }, secrets, identity.clusterId, options).prepared,
       gone: config.hosts.filter(({ state }) => state === "gone"),
-      k3s: config.k3s,
+      k3s,
       registries: registriesOf(config),
       registryLogins: registryLogins && pulumi.secret(registryLogins),
     };

@@ -1,6 +1,5 @@
 import type { remote } from "@pulumi/command";
 import * as pulumi from "@pulumi/pulumi";
-import type { K3sConfig } from "../../config/sections/k3s";
 import { type PreparedHost, rebootIfNeeded, type StagedFile } from "../host/Host";
 import type { K3sIdentity } from "./K3sIdentity";
 import { basename } from "node:path";
@@ -13,12 +12,13 @@ import { type K3sNodeSettings, renderK3sConfig, renderRegistration, revisionOf }
 import type { HostTarget } from "../remote/connection";
 import { lostDiskOptions, renewableOption } from "./volumeOptions";
 import { renderKubeVip } from "./kubeVipManifest";
+import type { K3sRelease } from "./release";
 import { nothing, step } from "../remote/step";
 
 /** Settings that all nodes of a cluster share. */
 export interface K3sShared {
   readonly identity: K3sIdentity;
-  readonly k3s: K3sConfig;
+  readonly k3s: K3sRelease;
   /** The domain of the apps, which pods must not search. */
   readonly domain?: string | undefined;
   /** Registry configuration and CA files. */
@@ -114,6 +114,8 @@ export class K3sNode extends pulumi.ComponentResource {
     const digest = pulumi.unsecret(pulumi.all(secrets)).apply((texts) => revisionOf(...texts));
     const revision = revisionOf(
       shared.k3s.version,
+      // Another binary of the same release has to be installed too.
+      ...Object.values(shared.k3s.checksums).flatMap((checksum) => checksum ?? []),
       // Only content that may appear in a preview.
       ...staged.flatMap(({ content, secret }) =>
         secret || typeof content !== "string" ? [] : [content],
@@ -144,6 +146,7 @@ export class K3sNode extends pulumi.ComponentResource {
         args: [
           "converge",
           ...["--role", host.role, "--version", shared.k3s.version],
+          ...(shared.k3s.keepsVersion ? ["--keep-version", "yes"] : []),
           ...["--peers", others.map((server) => server.address).join(" ")],
           ...["--generation", String(host.generation)],
           ...["--drain-timeout", String(drainTimeout)],

@@ -1,10 +1,13 @@
+import { k3sDefaults } from "../../catalogue/k3s";
 import type { HostConfig } from "../../config/schema";
 import type { HostRequirements } from "../host/requirements";
 import { airGapArchitectures } from "../../config/rules/localFiles";
 import { k3sKeysOf } from "./k3sConfig";
 import type { HostSections } from "../../config/hostSections";
 
-export function requirementsOf({ k3s }: HostSections, host: HostConfig): HostRequirements {
+export function requirementsOf(config: HostSections, host: HostConfig): HostRequirements {
+  // The releases that a cluster may keep without naming them need the same of a host.
+  const k3s = { ...config.k3s, version: config.k3s.version ?? k3sDefaults.version };
   const { "flannel-iface": flannelInterface, "kubelet-arg": kubeletArgs = [] } = k3sKeysOf({
     ...k3s,
     ...host,

@@ -79,10 +79,10 @@ export function renderNodeMarks(nodes: readonly NodeMarks[]): string {
 
 /** Input of a node's k3s configuration: its entry in `hosts` and the settings of k3s. */
 export type K3sNodeSettings = NodeMarks &
-  Pick<HostConfig, "address" | "role" | "sshAddress" | "k3sConfig"> &
-  Pick<
+  Pick<HostConfig, "address" | "role" | "sshAddress" | "k3sConfig"> & {
+    readonly version: string;
+  } & Pick<
     K3sConfig,
-    | "version"
     | "config"
     | "virtualIp"
     | "tlsSans"
@@ -124,8 +124,9 @@ function serverOnly(settings: K3sNodeSettings): K3sKeys {
     "token-file": `${k3sConfigDirectory}/server-token`,
     "agent-token-file": `${k3sConfigDirectory}/agent-token`,
     "tls-san": [...new Set(sans)],
-    // Replaced by MetalLB and the platform's Traefik.
-    disable: ["servicelb", "traefik"],
+    // MetalLB and the platform's Traefik replace the first two. The third would take over the Gateway
+    // CRDs that a user has installed, and overwrite them with its own version.
+    disable: ["servicelb", "traefik", ...(minor >= 37 ? ["gateway-api-crd"] : [])],
     "flannel-backend": settings.flannelBackend,
     "cluster-cidr": settings.clusterCidr,
     "service-cidr": settings.serviceCidr,

@@ -196,7 +196,7 @@ export function renderAuditPolicy(): string {
 }
 
 export type HardeningSettings = Pick<HostConfig, "role"> &
-  Pick<K3sConfig, "version" | "audit" | "podSecurity">;
+  Pick<K3sConfig, "audit" | "podSecurity"> & { readonly version: string };
 
 /** Path of the API server's audit log. Only root can read the directory. */
 export const auditLogPath = "/var/lib/rancher/k3s/server/logs/audit.log";

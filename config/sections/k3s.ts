@@ -159,7 +159,11 @@ const snapshots = z.strictObject({
 });
 
 export const k3s = z.strictObject({
-  version: k3sVersion.default(k3sDefaults.version).describe("k3s release to run."),
+  version: k3sVersion
+    .optional()
+    .describe(
+      `k3s release to run. Default: the one that the cluster runs; a new cluster gets \`${k3sDefaults.version}\`.`,
+    ),
   checksums: z
     .strictObject({
       amd64: sha256.optional().describe("SHA-256 of `k3s`."),
@@ -275,7 +279,8 @@ export function* registryWarnings(k3s: K3sConfig): Problems {
 /**
  * Refuses settings with which an image would run without a check of its signature, or never run.
  */
-export function* signatureProblems({ signedImages, version, registries }: K3sConfig): Problems {
+export function* signatureProblems(k3s: K3sConfig): Problems {
+  const { signedImages, version = k3sDefaults.version, registries } = k3s;
   if (signedImages.length === 0) return;
   const [, minor, patch] = /^v1\.(\d+)\.(\d+)/.exec(version) ?? [];
   const named = Object.entries(registries.mirrors).flatMap(([name, { endpoints }]) =>
@@ -322,7 +327,8 @@ const rotatableSince: Readonly<Record<RotationItem, number>> = {
   secretsKey: 28,
 };
 
-export function* rotationProblems({ version, rotation }: K3sConfig): Problems {
+export function* rotationProblems(k3s: K3sConfig): Problems {
+  const { version = k3sDefaults.version, rotation } = k3s;
   const minor = Number(/^v1\.(\d+)\./.exec(version)?.[1] ?? 0);
   for (const item of Object.keys(rotatableSince) as RotationItem[]) {
     if (rotation[item] > 1 && minor < rotatableSince[item])

@@ -33,12 +33,13 @@ const words = (text: string): string[] => text.trim().split(/\s+/);
 
 /** @see https://docs.k3s.io/cli/agent */
 const everyNode = words(`
-  airgap-extra-registry alsologtostderr bind-address container-runtime-endpoint debug
-  default-runtime disable-apiserver-lb disable-default-registry-endpoint docker enable-pprof
-  flannel-cni-conf flannel-conf flannel-iface image-credential-provider-bin-dir
-  image-credential-provider-config image-service-endpoint kube-proxy-arg kubelet-arg
-  lb-server-port log node-external-dns node-external-ip node-internal-dns nonroot-devices
-  pause-image prefer-bundled-bin resolv-conf selinux snapshotter v vmodule vpn-auth-file`);
+  airgap-extra-registry alsologtostderr apiserver-lb-policy bind-address
+  container-runtime-endpoint debug default-runtime disable-apiserver-lb
+  disable-default-registry-endpoint docker enable-pprof flannel-cni-conf flannel-conf
+  flannel-iface image-credential-provider-bin-dir image-credential-provider-config
+  image-service-endpoint kube-proxy-arg kubelet-arg lb-server-port log node-external-dns
+  node-external-ip node-internal-dns nonroot-devices pause-image prefer-bundled-bin resolv-conf
+  selinux snapshotter v vmodule vpn-auth-file`);
 
 /** @see https://docs.k3s.io/cli/server#critical-configuration-values */
 const sameOnServers = words(`
@@ -50,9 +51,10 @@ const serversOnly = [
   ...sameOnServers,
   ...words(`
   advertise-address apiserver-bind-address etcd-arg etcd-snapshot-reconcile-interval
-  helm-controller-arg helm-job-image kube-apiserver-arg kube-cloud-controller-manager-arg
-  kube-controller-manager-arg kube-scheduler-arg service-node-port-range servicelb-namespace
-  system-default-registry tls-san tls-san-security write-kubeconfig-group`),
+  etcd-snapshot-restrictions helm-controller-arg helm-job-image kube-apiserver-arg
+  kube-cloud-controller-manager-arg kube-controller-manager-arg kube-scheduler-arg
+  service-node-port-range servicelb-namespace system-default-registry tls-san tls-san-security
+  write-kubeconfig-group`),
 ];
 
 /** Whether k3s accepts this key on an agent. */
@@ -60,7 +62,9 @@ export const isAgentKey = (key: string): boolean => everyNode.includes(key);
 
 /** Whether a key takes a list, also when it is written with one value. */
 export const isListKey = (key: string): boolean =>
-  /-arg$|^(tls-san|disable|airgap-extra-registry|node-(ex|in)ternal-(ip|dns))$/.test(key);
+  /-arg$|^(tls-san|disable|airgap-extra-registry|etcd-snapshot-restrictions|node-(ex|in)ternal-(ip|dns))$/.test(
+    key,
+  );
 
 const needed = (what: string) => `Bramble needs ${what}: remove it`;
 const managedBy = (setting: string) => `Bramble sets it: use ${setting} instead`;
@@ -89,7 +93,7 @@ const owned: readonly (readonly [RegExp, string])[] = [
   [/^etcd-(s3(-.*)?|snapshot-dir)$/, managedBy("k3s.snapshots.offHost")],
   [/^etcd-(snapshot-(name|compress)|disable-snapshots)$/, managedBy("k3s.snapshots")],
   [/^cluster-reset/, managedBy("`bramble cluster restore`")],
-  [/^write-kubeconfig(-mode)?$/, managedBy("`bramble cluster kubeconfig`")],
+  [/^write-kubeconfig(-mode|-name)?$/, managedBy("`bramble cluster kubeconfig`")],
   [/^disable-network-policy$/, managedBy("platform.namespaces.networkPolicies")],
   [/^(https-listen|advertise|supervisor|apiserver)-port$/, needed("the API on port 6443")],
   [/^cluster-domain$/, needed("cluster.local (the apps' names are in network.domain)")],

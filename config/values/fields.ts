@@ -221,7 +221,7 @@ export const port = z.number(noPort).int().min(1, noPort).max(65535, noPort);
  */
 export const k3sVersion = checkedString(
   (text) => /^v1\.\d+\.\d+(-rc\d+)?\+k3s\d+$/.test(text),
-  "a k3s version (such as v1.36.4+k3s1; take the tag of a release)",
+  "a k3s version (such as v1.37.4+k3s1; take the tag of a release)",
 );
 
 /**

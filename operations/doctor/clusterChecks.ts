@@ -135,8 +135,9 @@ export const clusterChecks: readonly ClusterCheck[] = [
     title: "version of k3s",
     fix: "`pulumi up` upgrades to k3s.version, one node after the other",
     run: ({ nodes }, { config }) => {
-      if (nodes.length === 0) return unknown("no nodes");
-      const { version } = config.k3s;
+      const [first] = nodes;
+      if (first === undefined) return unknown("no nodes");
+      const { version = first.version } = config.k3s;
       const others = nodes.filter((node) => node.version !== version);
       return others.length === 0
         ? ok(version)

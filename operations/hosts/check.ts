@@ -22,7 +22,7 @@ function checksOf(config: Config, host: HostConfig): string {
   return [
     ["preflight.sh", ...preflightArgs(host, requirements)],
     ["prepare.sh", ...prepareArgs("check", name, packagesOf(hostsConfig, host), upkeep)],
-    ["k3s.sh", "check", "--role", role, "--version", config.k3s.version],
+    ["k3s.sh", "check", "--role", role, "--version", config.k3s.version ?? "present"],
   ]
     .map((words) => runCheck(words.map(shellQuote).join(" ")))
     .join("");

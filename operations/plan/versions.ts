@@ -1,4 +1,5 @@
 // The versions of k3s, charts and images that differ between two plans.
+import { versionIn } from "../../components/k3s/recordedVersion";
 import { containersIn, textsAt } from "../../components/namespace/rights";
 import { shortList } from "../lib/shortList";
 import { isRelease, type Pair, podOf } from "./pairs";
@@ -25,9 +26,7 @@ function step(from: string, to: string, marksMinor = false): string {
 }
 
 const k3sVersionOf = ({ resources }: Plan): string | undefined =>
-  resources.flatMap(
-    ({ inputs }) => /--version '?(v\d[\w.-]*\+k3s\d+)/.exec(String(inputs["create"]))?.[1] ?? [],
-  )[0];
+  resources.flatMap(({ inputs }) => versionIn(inputs["create"]) ?? [])[0];
 
 function k3sLines(before: Plan, after: Plan): string[] {
   const [from, to] = [k3sVersionOf(before), k3sVersionOf(after)];

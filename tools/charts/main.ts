@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseAllDocuments } from "yaml";
+import { k3sDefaults } from "../../catalogue/k3s";
 import { readStackConfig } from "../../operations/lib/stackFile/read";
 import { run } from "../../components/shared/run";
 import { stackRegistrations } from "../../operations/plan/plan";
@@ -79,7 +80,8 @@ async function main(stacks: readonly string[]): Promise<void> {
   try {
     for (const stack of stacks) {
       console.log(`stack ${stack}`);
-      const kubernetes = readStackConfig(stack).k3s.version.replace(/^v|\+.*$/g, "");
+      const { version = k3sDefaults.version } = readStackConfig(stack).k3s;
+      const kubernetes = version.replace(/^v|\+.*$/g, "");
       for (const { type, inputs } of await stackRegistrations(stack)) {
         if (!type.endsWith(":Release")) continue;
         await checkRelease(inputs, kubernetes, folder);

@@ -139,6 +139,18 @@ stage_images() {
   install_text "$record" 0644 <<<"$wanted" >/dev/null
 }
 
+# The checks of an upgrade go by k3s.version, so another release under that name would get past them.
+# Usage: refuse_other_release PART FILE
+refuse_other_release() {
+  local found
+  found=$(k3s_version "$1") || found=""
+  # A hardened host may run no program from this folder.
+  [[ -n $found ]] || say "note: $2 does not run from $staged_dir, so its release was not compared with k3s.version" >&2
+  [[ -n $found && $found != "${option[version]}" ]] || return 0
+  rm -f "$1"
+  fail "$2 $(origin) is k3s $found, not ${option[version]}: set k3s.version to $found, or provide ${option[version]}"
+}
+
 stage_binary() {
   local arch=$1 file=k3s wanted target=$staged_dir/k3s-${option[version]}
   [[ $arch == arm64 ]] && file=k3s-arm64
@@ -153,6 +165,7 @@ stage_binary() {
     fail "no checksum for $file: neither k3s.checksums.$arch nor sha256sum-$arch.txt $(origin)"
   bring_verified "$file" "$target.part" "$wanted"
   chmod 755 "$target.part"
+  refuse_other_release "$target.part" "$file"
   commit "$target.part" "$target"
   # The one that runs stays: a restore may have to go back to it.
   for file in "$staged_dir"/k3s-v*; do

@@ -377,6 +377,7 @@ main() {
   read_options option "$@"
   require_data_disk
   case $verb in stop | undo | health) release_nodes ;; esac
+  resolve_present_version
   case $verb in
     state) tell_state ;;
     fetch) fetch ;;

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Brings k3s on this host to what /etc/bramble/k3s describes, and waits until it serves.
 # Usage: k3s.sh check|converge --role server|agent --version VERSION --peers 'A B'
-#          [--generation N] [--drain-timeout SECONDS] [--files 'FILE ...']
+#          [--generation N] [--drain-timeout SECONDS] [--files 'FILE ...'] [--keep-version yes]
 #                              (first line of standard input: cluster id; FILE: all that is staged,
 #                              by its path under /etc/bramble/k3s)
 #        k3s.sh permit-initialise [--virtual-ip ADDRESS]
@@ -221,6 +221,13 @@ refuse_other_range() {
     fail "$2: the cluster has $installed, and $wanted needs a new cluster: set it back, or rebuild (docs/runbooks/rebuild.md)"
 }
 
+# Without k3s.version, the program takes the release from Pulumi's state, which may be lost or unreadable.
+# Usage: refuse_unasked_version INSTALLED WANTED
+refuse_unasked_version() {
+  [[ ! -v option[keep-version] || -z $1 || $1 == "$2" ]] ||
+    fail "k3s $1 runs here, which Pulumi's state does not tell: set k3s.version to $1 to keep it, or to a later release to upgrade"
+}
+
 converge() {
   local role=$1 version=$2 cluster_id=$3 unit digest join
   unit=$(unit_of "$role")
@@ -246,6 +253,7 @@ converge() {
   refuse_other_range cluster-cidr k3s.clusterCidr 10.42.0.0/16
   refuse_other_range service-cidr k3s.serviceCidr 10.43.0.0/16
   join=$(join_config "$role" "${option[peers]:-}")
+  refuse_unasked_version "$(installed_version)" "$version"
   refuse_version_jump "$(installed_version)" "$version"
   [[ $role == agent ]] || refuse_etcd_jump "$(installed_version)" "$version"
   may_move_data "$(wanted_disk)"
@@ -390,6 +398,7 @@ main() {
       cluster_id=$(first_line)
       lock
       require_data_disk
+      resolve_present_version
       forget_unnamed
       "$mode" "${option[role]}" "${option[version]}" "$cluster_id"
       protect_memory "${option[role]}"

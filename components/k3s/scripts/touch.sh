@@ -98,7 +98,18 @@ await_may_stop() {
   may_stop "$@"
 }
 
-k3s_version() { /usr/local/bin/k3s --version 2>/dev/null | awk 'NR == 1 && match($0, /v[0-9][^ ]*/) {print substr($0, RSTART, RLENGTH)}'; }
+# A command passes `present` for a stack without k3s.version. That is the release which is installed or, on a
+# blank host, the one that `pulumi up` has staged. Sets the option `version` to it.
+# shellcheck disable=SC2154 # lib.sh sets state_dir
+resolve_present_version() {
+  [[ ${option[version]:-} == present ]] || return 0
+  local version record
+  version=$(k3s_version) || version=""
+  for record in "$state_dir"/k3s/k3s-v*.sha256; do
+    [[ -n $version || ! -f $record ]] || version=$(basename "${record##*/k3s-}" .sha256)
+  done
+  option[version]=${version:-present}
+}
 
 # To sort, a release candidate comes before its release. Usage: is_older VERSION THAN
 is_older() { ! sort --version-sort --check=quiet <<<"${2/-/\~}"$'\n'"${1/-/\~}"; }

@@ -19,6 +19,8 @@ import { adoptedState } from "./state";
 import type { StackTargetWithIdentity } from "../../lib/pulumi/stackTarget";
 import { tidyKey } from "../../../config/stored/keyring";
 import { fullStackName } from "../../lib/pulumi/stackName";
+import { newestVersion } from "../../../components/k3s/recordedVersion";
+import { keepVersion } from "../keepVersion";
 import { keepRunningValues } from "./keyring";
 
 export interface AdoptOptions extends StackTargetWithIdentity {
@@ -202,6 +204,7 @@ export async function adopt(options: AdoptOptions): Promise<number> {
   const nodes = hosts.map(({ name }) => name);
   return recordRun({ stack, kind: "adopt", nodes, directory }, async (recorder) => {
     if (!isKnown) {
+      keepVersion(options, newestVersion(hosts.flatMap(({ version }) => version || [])));
       if (!options.isRestored) await keepRunningValues(options, values);
       const load = (file: string) => cli(["stack", "import", "--file", file, "--stack", stack]);
       await recorder.phase("state", () => withSecretFile(state, load));

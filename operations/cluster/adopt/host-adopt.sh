@@ -67,7 +67,7 @@ main() {
   object clusterId "$(line_of "$state_dir/cluster-id")" agentToken "$(line_of /etc/rancher/k3s/agent-token)" \
     serverToken "$(line_of /etc/rancher/k3s/server-token)" running "$(yes_if systemctl is-active "$unit")" \
     since "\"$(systemctl show "$unit" --property ExecMainStartTimestampMonotonic --value)\"" \
-    member "$member" secrets "$secrets" releases "$releases"
+    version "$(json_text "$([[ ! -x /usr/local/bin/k3s ]] || k3s_version)")" member "$member" secrets "$secrets" releases "$releases"
 }
 
 main "$@"

@@ -7,6 +7,8 @@ const hostFacts = z.object({
   agentToken: z.string().nullable(),
   serverToken: z.string().nullable(),
   running: z.boolean(),
+  /** The installed release of k3s; empty on a blank host. */
+  version: z.string(),
   /** Whether a server has the cluster's etcd data. */
   member: z.boolean(),
   /** Start time of k3s, in microseconds since boot. */

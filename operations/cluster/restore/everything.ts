@@ -16,6 +16,8 @@ import { skipVariable } from "../../../components/backup/settings";
 import { keyringResource } from "../../../components/keyring/Keyring";
 import { apiThrough } from "../../../components/cluster/kubectl";
 import { readLedger, restoredSince } from "../../../components/backup/observe";
+import { recordedVersion } from "../../../components/k3s/recordedVersion";
+import { keepVersion } from "../keepVersion";
 import { replacedState } from "../../../components/engine/state";
 import { backupNameEntry, backupNameOf } from "../../../config/stored/backupName";
 import { recoveryKeyMistakes, formsOf, ownerOf } from "../../../config/stored/keyring";
@@ -162,6 +164,7 @@ ${hasApps ? "4. restore the volumes and databases of all apps\n" : ""}`);
   if (!(await options.confirmUnless(options.yes === true)(question, stack))) return 1;
   const began = new Date();
   await recordRun({ stack, kind: "restore", nodes, directory }, async ({ phase }) => {
+    keepVersion(options, recordedVersion(resources, access.config.hosts));
     if (running.length === 0 && !isBegun) await emptyState(options);
     if (!isBegun) await phase("hosts", () => startHosts(options));
     const snapshot = await chooseCopy(options);

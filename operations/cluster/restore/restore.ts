@@ -115,7 +115,7 @@ async function makePlan(options: RestoreOptions): Promise<RestorePlan> {
 const wantedOf = (host: HostConfig, { config }: HostAccess, { from }: RestorePlan): string[] => [
   "--address",
   host.address,
-  ...(from === "none" ? [] : ["--version", config.k3s.version]),
+  ...(from === "none" ? [] : ["--version", config.k3s.version ?? "present"]),
 ];
 
 /** Checks the snapshot and the free space on every host, before anything is stopped. */

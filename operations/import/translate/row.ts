@@ -1,3 +1,5 @@
+import { k3sDefaults } from "../../../catalogue/k3s";
+import { minorOf } from "../../../components/k3s/installation";
 import type { z } from "zod";
 import { networkNamespace } from "../../../catalogue/network";
 import { type ContainerConfig, tunDevice } from "../../../config/apps/container";
@@ -466,7 +468,7 @@ export async function rowOf(
   const { cluster, k3s } = shared.config;
   // Kubernetes has `hostnameOverride` since 1.35, but not for a pod in its host's network.
   const keepsDots =
-    cluster.source === "k3s" && Number(k3s.version.split(".")[1]) >= 35 && !isHostNetwork;
+    cluster.source === "k3s" && minorOf(k3s.version ?? k3sDefaults.version) >= 35 && !isHostNetwork;
   const row = withoutEmpty({
     image,
     ...reach,

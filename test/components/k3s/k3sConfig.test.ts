@@ -99,7 +99,7 @@ describe("renderEviction", () => {
 });
 
 describe("renderK3sConfig", () => {
-  for (const version of ["v1.21.14+k3s1", "v1.28.15+k3s1", "v1.36.4+k3s1"]) {
+  for (const version of ["v1.21.14+k3s1", "v1.28.15+k3s1", "v1.36.4+k3s1", "v1.37.4+k3s1"]) {
     it(`writes the reviewed file of a server of ${version}`, () => {
       const path = `k3s/1.${minorOf(version)}-server.yaml`;
       matchesGolden(path, renderK3sConfig({ ...server, version }));

@@ -3,7 +3,7 @@
 # expect: bramble:hosts[2].role: worker is no choice here: use server or agent
 # expect: bramble:hosts[4].labls: unknown key: did you mean `labels`?
 # expect: bramble:ssh.prt: unknown key: did you mean `port`?
-# expect: bramble:k3s.version: 1.36.4 is not a k3s version (such as v1.36.4+k3s1; take the tag of a release)
+# expect: bramble:k3s.version: 1.36.4 is not a k3s version (such as v1.37.4+k3s1; take the tag of a release)
 # expect: bramble:hosts[3].address: 192.168.1.160 (host pi-4) lies in MetalLB's range 192.168.1.150-192.168.1.180 (network.pools[0].addresses[0]): move one of them
 # expect: bramble:network.ingressAddress: 192.168.1.149 lies in no pool: add it to network.pools or choose an address from 192.168.1.150-192.168.1.180
 # expect: bramble:media.apps.plex.address: 10.0.0.1 lies in no pool: add it to network.pools or choose an address from 192.168.1.150-192.168.1.180

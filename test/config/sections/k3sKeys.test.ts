@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import * as fc from "fast-check";
+import { k3sDefaults } from "../../../catalogue/k3s";
 import { parse } from "yaml";
 import { renderK3sConfig } from "../../../components/k3s/k3sConfig";
 import { parseConfig } from "../../../config/read/parse";
@@ -20,10 +21,9 @@ function files(...keys: Parameters<typeof parsed>) {
   assert.ok(config, problems.map(problemLine).join("\n"));
   const [server = {}, agent = {}] = config.hosts.map(
     (host) =>
-      parse(renderK3sConfig({ ...config.k3s, ...host }), { version: "1.1" }) as Record<
-        string,
-        unknown
-      >,
+      parse(renderK3sConfig({ ...config.k3s, ...k3sDefaults, ...host }), {
+        version: "1.1",
+      }) as Record<string, unknown>,
   );
   return { server, agent };
 }
@@ -48,7 +48,7 @@ describe("k3s.config and hosts[].k3sConfig", () => {
     const agentFile = (keys: object) => {
       const { config } = parsed(keys);
       assert.ok(config?.hosts[1]);
-      return renderK3sConfig({ ...config.k3s, ...config.hosts[1] });
+      return renderK3sConfig({ ...config.k3s, ...k3sDefaults, ...config.hosts[1] });
     };
     assert.notEqual(agentFile({ "egress-selector-mode": "disabled" }), agentFile({}));
     assert.equal(agentFile({ "tls-san": ["k3s.lan"] }), agentFile({}));
@@ -59,8 +59,21 @@ describe("k3s.config and hosts[].k3sConfig", () => {
       { disable: "metrics-server", "tls-san+": ["k3s.lan"] },
       { "tls-san": "a.lan" },
     );
-    assert.deepEqual(server["disable"], ["servicelb", "traefik", "metrics-server"]);
+    assert.deepEqual(server["disable"], [
+      "servicelb",
+      "traefik",
+      "gateway-api-crd",
+      "metrics-server",
+    ]);
     assert.deepEqual(server["tls-san"], ["10.69.1.10", "k3s.lan", "a.lan"]);
+  });
+
+  it("know the keys of k3s 1.37", () => {
+    const keys = { "apiserver-lb-policy": "random", "etcd-snapshot-restrictions": ["s3-bucket"] };
+    const { server, agent } = files(keys);
+    assert.deepEqual(server["etcd-snapshot-restrictions"], ["s3-bucket"]);
+    assert.equal(agent["apiserver-lb-policy"], "random");
+    assert.match(refusals({ "write-kubeconfig-name": "home" }).join(), /Bramble sets it/);
   });
 
   it("replace an argument of the same name, and lose no admission plugin", () => {

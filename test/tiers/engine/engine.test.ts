@@ -10,6 +10,7 @@ import { openRecovery } from "../../../config/stored/recoveryFile";
 import { hostsOf, remains } from "../support/hosts";
 import { succeeded } from "../support/finish";
 import { blankLab } from "./blankLab";
+import { editStackFile } from "../../../operations/lib/stackFile/edit";
 import { inTurn } from "../support/order";
 
 const servers = ["bramble-1", "bramble-2", "bramble-3"];
@@ -27,6 +28,13 @@ async function restartOf(name: string): Promise<{ stopped: number; served: numbe
     served: await property("ActiveEnterTimestampMonotonic"),
   };
 }
+
+/** The stand-in starts the API server as a process. k3s has it inside, and logs its flags. */
+const apiServerFlags = (name: string) =>
+  asRoot(
+    name,
+    "pgrep -a kube-apiserver || journalctl --unit k3s --grep 'Running kube-apiserver' --lines 1",
+  );
 
 /** The nodes that a server knows; those that vote in etcd end in `*`. */
 async function nodes(): Promise<string[]> {
@@ -115,7 +123,7 @@ describe("the engine runs the program on lab hosts", () => {
     assert.deepEqual(await restartOf(agent), agentBefore);
     const config = await onHost(lab, "bramble-3", "sudo cat /etc/rancher/k3s/config.yaml");
     assert.match(config, /^etcd-snapshot-retention: 20$/m);
-    assert.match(await asRoot("bramble-3", "pgrep -a kube-apiserver"), / --event-ttl=2h/);
+    assert.match(await apiServerFlags("bramble-3"), / --event-ttl=2h/);
   });
 
   it("has sent the edited stack file in the recovery file", async () => {
@@ -123,6 +131,15 @@ describe("the engine runs the program on lab hosts", () => {
     const key = succeeded(await command("secrets", "show", "recoveryKey"));
     const file = readFileSync(join(workspace.folder, `Pulumi.${stack}.yaml`), "utf8");
     assert.equal(openRecovery(sealed, key).stackFile, file);
+  });
+
+  it("keeps its release of k3s when the stack file names none", async () => {
+    const restarts = () => Promise.all([...servers, agent].map(restartOf));
+    const before = await restarts();
+    editStackFile(stack, { "k3s.version": undefined }, workspace.folder);
+    const touched = stepsOf(await workspace.run(update)).map(({ name }) => name);
+    assert.ok(touched.includes("bramble-1-k3s") && !touched.includes("bramble-1-binary"));
+    assert.deepEqual(await restarts(), before);
   });
 
   it("adopts the running cluster into an empty state, with its keys and without a restart", async () => {
@@ -193,7 +210,7 @@ describe("the engine runs the program on lab hosts", () => {
 
   it("has taken back the key of k3s that these runs no longer had", async () => {
     for (const name of ["bramble-1", "bramble-3"])
-      assert.doesNotMatch(await asRoot(name, "pgrep -a kube-apiserver"), /event-ttl/);
+      assert.doesNotMatch(await apiServerFlags(name), /event-ttl/);
   });
 
   it("leaves no vote in etcd of a server whose first start was interrupted", async () => {

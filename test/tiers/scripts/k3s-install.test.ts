@@ -35,6 +35,19 @@ describe("k3s-install.sh", () => {
       assert.equal(host.sh(`find /var/lib/bramble -name 'k3s-v*'`), "");
     }),
   );
+
+  it(
+    "stages nothing that is another release than k3s.version",
+    onHost((host) => {
+      publishRelease(host);
+      const args = ["converge", "--version", "v1.35.5+k3s1", "--directory", "/srv/release"];
+      assert.match(
+        host.script("k3s-install.sh", args).stderr,
+        /in the air-gap directory is k3s v1\.36\.4\+k3s1, not v1\.35\.5\+k3s1: set k3s\.version to v1\.36/,
+      );
+      assert.equal(host.sh(`find /var/lib/bramble -name 'k3s-v*'`), "");
+    }),
+  );
 });
 
 describe("verify-image.sh", () => {

@@ -27,6 +27,30 @@ describe("k3s.sh, service.sh, installed.sh, etcd.sh and touch.sh", () => {
   );
 
   it(
+    "changes no release unless the stack names one, and checks the one that runs",
+    onHost((host) => {
+      const newer = "v1.37.4+k3s1";
+      startServer(host);
+      host.sh(`cd /srv/release; sed -i 's/${version}/${newer}/' k3s k3s-arm64
+        for arch in amd64 arm64; do sha256sum k3s k3s-arm64 >sha256sum-$arch.txt; done`);
+      const source = ["--version", newer, "--directory", "/srv/release"];
+      succeeded(host.script("k3s-install.sh", ["converge", ...source]));
+      host.calls();
+      const run = (verb: string, release: string, ...more: string[]) =>
+        host.script(
+          "k3s.sh",
+          [verb, "--role", "server", "--version", release, "--peers", "", ...more],
+          "cluster-1\n",
+        );
+      const { stderr } = run("converge", newer, "--keep-version", "yes");
+      assert.match(stderr, /k3s v1\.36\.4\+k3s1 runs here, .* set k3s\.version to v1\.36\.4\+k3s1/);
+      assert.equal(succeeded(run("converge", version, "--keep-version", "yes")), "unchanged\n");
+      assert.equal(succeeded(run("check", "present")), "unchanged\n");
+      assert.equal(restarts(host), 0);
+    }),
+  );
+
+  it(
     "leaves a server whose etcd is too old for the new k3s as it is",
     onHost((host) => {
       const [old, wanted] = ["v1.33.7+k3s1", "v1.34.3+k3s1"];

@@ -23,6 +23,7 @@ import {
   unknownJobs,
   urnsBefore,
 } from "../../../../operations/cluster/adopt/releases";
+import { k3sDefaults } from "../../../../catalogue/k3s";
 import { parseState } from "../../../../components/engine/state";
 import { adoptedState } from "../../../../operations/cluster/adopt/state";
 import type { Registration } from "../../../../operations/lib/program/inProcess";
@@ -42,6 +43,7 @@ function printed(changes: object = {}): string {
     agentToken: "s3cretagent",
     running: true,
     member: true,
+    version: k3sDefaults.version,
     since: "42",
     secrets: [],
     releases: [],
