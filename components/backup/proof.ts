@@ -78,7 +78,7 @@ interface ProofArgs {
  * Adds the task that proves a new or changed destination for a namespace. A proof that has failed,
  * was killed or was skipped leaves no receipt, so it is due again.
  *
- * @returns a promise that resolves when Pulumi is done with the task.
+ * @returns a promise that resolves when Pulumi is done with the task, and rejects if the proof fails.
  */
 export function addProof(name: string, args: ProofArgs, opts: pulumi.ResourceOptions) {
   const [{ settings }, readiness] = [args, readinessOf(opts)];
@@ -102,5 +102,7 @@ export function addProof(name: string, args: ProofArgs, opts: pulumi.ResourceOpt
     await rollouts.dnsReady();
     return prove(rollouts, settings, access, receipts);
   };
-  return valueOf(new Task(name, { isDue, run }, { parent: opts.parent }).urn);
+  // The engine skips the task if a dependency has failed. The job would test the former credentials.
+  const { parent, dependsOn } = opts;
+  return valueOf(new Task(name, { isDue, run }, { parent, dependsOn }).urn);
 }

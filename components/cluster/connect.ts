@@ -4,8 +4,8 @@ import { ClusterProvider, type Connected } from "./ClusterProvider";
 import { Resumption, type Versions } from "./resume/Resumption";
 import { providerName } from "../engine/past";
 import { Readiness } from "./rollout/Readiness";
-import { runError } from "./runError";
-import { type Outside, outside, showProgress, valueOf } from "../engine/outside";
+import { runError } from "../engine/runError";
+import { hasSucceeded, type Outside, outside, showProgress, valueOf } from "../engine/outside";
 import { Task } from "../engine/Task";
 import type { Config } from "../../config/schema";
 
@@ -125,6 +125,8 @@ export function connect(
   const upserts = api.then(async (reached) => {
     if (readiness === undefined) return true;
     const hosts = valueOf(dependsOn.map(({ urn }) => urn));
+    readiness.areHostsSetUp = async () =>
+      (await Promise.all(dependsOn.map(hasSucceeded))).every(Boolean);
     await compare(reached, hosts, comparisons, readiness, checked);
     await comparisons.beforeChanges?.(readiness);
     // Without the state, Bramble cannot tell its own objects from those of others. Upserts then

@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { runError } from "./runError";
 import { outside, withHook } from "./outside";
 
 const type = "bramble:run:Task";
@@ -28,19 +29,34 @@ export function runsOf(recorded: unknown, isDue: pulumi.Input<boolean>): pulumi.
  * Work that belongs to no object. When it is due, the input `runs` goes up and a hook does the
  * work. So a preview shows the task as an update, `--target` leaves it out, and a failed task is
  * due again.
+ *
+ * With `--continue-on-error`, the SDK resolves the URN of a failed resource too, and the engine goes
+ * on to its deletions. The URN of a failed task rejects instead. That stops whatever waits for the
+ * task, and an error of the program ends the run before any deletion.
  */
 export class Task extends pulumi.ComponentResource {
   constructor(name: string, args: TaskArgs, opts: pulumi.ComponentResourceOptions = {}) {
     const run = outside();
     const { inputs, outputs } = run?.recorded(type, name) ?? {};
     let result = outputs?.result;
+    let failure: string | undefined;
     const work = async () => {
-      const text = await args.run();
-      if (typeof text === "string") result = text;
+      try {
+        const text = await args.run();
+        if (typeof text === "string") result = text;
+      } catch (error) {
+        failure = error instanceof Error ? error.message : String(error);
+        throw error;
+      }
     };
     const hook = run?.hook(name, work, { onDryRun: args.isPreviewed });
     const runs = run ? runsOf(inputs?.runs, args.isDue(result)) : 0;
     super(type, name, { runs }, withHook(opts, "before", hook));
+    const urn = this.urn.apply((registered) => {
+      if (failure === undefined) return registered;
+      throw runError(`this run deletes nothing, in spite of --continue-on-error: ${failure}`);
+    });
+    Object.assign(this, { urn });
     this.registerOutputs({ result: this.urn.apply(() => result) });
   }
 }

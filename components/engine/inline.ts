@@ -60,8 +60,8 @@ export function refuseLaterRuns(): void {
 async function stopEngine(run: Outside, reason: Error): Promise<void> {
   const stop = () =>
     new Task("stop", { isDue: () => true, run: () => Promise.reject(reason), isPreviewed: true });
-  await valueOf(stop().urn);
-  // The engine has gone on: the task was outside `--target`, or excluded.
+  await valueOf(stop().urn).catch(() => undefined);
+  // The engine has gone on: the task was outside `--target`, or the run continues on errors.
   // No option makes it accept a URN twice.
   await run.finishWork();
   await run.announce(`${reason.message}; a duplicate resource "stop" now ends the run`, "error");

@@ -168,3 +168,13 @@ export async function valueOf<T>(input: pulumi.Input<T>): Promise<pulumi.Unwrap<
   await pulumi.isSecret(applied);
   return value;
 }
+
+/**
+ * Whether Pulumi's step on a custom resource has succeeded, in a run that is no preview. With
+ * `--continue-on-error`, a resource that has failed or was skipped has a URN and may have an ID, but
+ * its other outputs are unknown.
+ */
+export async function hasSucceeded(resource: pulumi.Resource): Promise<boolean> {
+  const outputs = Object.values(resource).filter((one) => pulumi.Output.isInstance(one));
+  return (await valueOf(pulumi.all(outputs).apply(() => true))) === true;
+}

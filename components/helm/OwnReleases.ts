@@ -2,7 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { type OwnRelease, stepsOf } from "../../config/sections/releases";
 import { checksum } from "../shared/checksum";
 import { readinessOf } from "../cluster/ClusterProvider";
-import { runError } from "../cluster/runError";
+import { runError } from "../engine/runError";
 import { createRoute } from "../ingress/Routes";
 import { createBounds, createPolicies } from "../namespace/createGuard";
 import {

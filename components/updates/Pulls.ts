@@ -1,6 +1,6 @@
 import { deadHost } from "../cluster/nodes";
 import { patience } from "../cluster/rollout/pods";
-import { runError } from "../cluster/runError";
+import { runError } from "../engine/runError";
 import { leastPrivilege } from "../shared/podSecurity";
 import { actionLabel } from "../backup/restorer/jobs.ts";
 import {

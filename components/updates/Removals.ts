@@ -1,4 +1,4 @@
-import { runError } from "../cluster/runError";
+import { runError } from "../engine/runError";
 import { deleteHistory, existingData } from "./checkpoints";
 import {
   asWriter,

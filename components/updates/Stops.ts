@@ -5,7 +5,7 @@ import { deadHost } from "../cluster/nodes";
 import { Unavailable } from "../cluster/patience.ts";
 import { patience } from "../cluster/rollout/pods";
 import { Rollouts } from "../cluster/rollout/Rollouts";
-import { runError } from "../cluster/runError";
+import { runError } from "../engine/runError";
 import { every, timeoutOf, until } from "../cluster/waiting";
 import { automatedNote } from "../gitops/renderApplication";
 import { readLedger, waitOf, watchedWait } from "../backup/observe";

@@ -1,6 +1,6 @@
 import { read } from "../cluster/api";
 import type { Failure } from "../cluster/rollout/Rollouts";
-import { runError } from "../cluster/runError";
+import { runError } from "../engine/runError";
 import {
   beginBackup,
   type Checkpoint,

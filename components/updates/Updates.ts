@@ -5,7 +5,7 @@ import { unwatchedSeconds } from "../backup/settings";
 import { read } from "../cluster/api";
 import type { Failure } from "../cluster/rollout/Rollouts";
 import type { Workload } from "../cluster/rollout/workloads";
-import { runError } from "../cluster/runError";
+import { runError } from "../engine/runError";
 import { type Wait, waitUntil } from "../cluster/waiting";
 import { valueOf } from "../engine/outside";
 import { existingData, readHistory } from "./checkpoints";

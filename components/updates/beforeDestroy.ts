@@ -5,6 +5,7 @@ import { manualPage } from "../../config/problems/manual";
 import { foreignApi, ownApi } from "../cluster/api";
 import { Unavailable } from "../cluster/patience.ts";
 import { realClock } from "../cluster/waiting";
+import { cancelIfRunContinues } from "../engine/cancel";
 import { readSettled } from "./deployed";
 import { lastBackup, notBackedUp } from "./lastBackup";
 import { deletionSeconds, Stops } from "./Stops";
@@ -38,11 +39,12 @@ async function main(): Promise<void> {
   await lastBackup(cluster, new Stops(cluster, deletionSeconds), apps, data, callers);
 }
 
-main().catch((error: unknown) => {
+main().catch(async (error: unknown) => {
   console.error(notBackedUp("Nothing is destroyed", error));
   if (error instanceof Unavailable)
     console.error(
       `→ if the cluster is lost for good, see ${manualPage("updates.md#the-backup-before-a-change")}`,
     );
   process.exitCode = 1;
+  await cancelIfRunContinues();
 });

@@ -3,7 +3,7 @@ import { hasAppBackups } from "../../config/derived";
 import type { Config } from "../../config/schema";
 import { pathOf } from "../cluster/kinds.ts";
 import { list } from "../cluster/api";
-import { runError } from "../cluster/runError";
+import { runError } from "../engine/runError";
 import type { Watch } from "../cluster/waiting";
 import type { Outside } from "../engine/outside";
 import { nfsStorageClass } from "../platform/csi-driver-nfs/values";

@@ -16,7 +16,7 @@ import { awaitRelease } from "../updates/Stops";
 import { outcomeOf } from "../backup/restorer/jobs.ts";
 import { type Api, list } from "../cluster/api";
 import { Unavailable } from "../cluster/patience.ts";
-import { runError } from "../cluster/runError";
+import { runError } from "../engine/runError";
 import { realClock, type Watch } from "../cluster/waiting";
 import type { Outside } from "../engine/outside";
 import { isOfBackups } from "../backup/restorer/jobs.ts";

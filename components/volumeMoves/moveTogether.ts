@@ -14,7 +14,7 @@ import { stoppedWithHolds, Stops } from "../updates/Stops";
 import { appsIn } from "../backup/restorer/stopped.ts";
 import { read } from "../cluster/api";
 import { Unavailable } from "../cluster/patience.ts";
-import { runError } from "../cluster/runError";
+import { runError } from "../engine/runError";
 import { timeoutOf } from "../cluster/waiting";
 import { mounts, readClaim, release, vacate, type Volume } from "./claims";
 import { claimSpecOf, Incoming } from "./incoming";

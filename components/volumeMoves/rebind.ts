@@ -3,7 +3,7 @@ import { siteOf } from "../../config/rules/sites";
 import type { Config } from "../../config/schema";
 import { list } from "../cluster/api";
 import { hostsOf } from "../cluster/nodes";
-import { runError } from "../cluster/runError";
+import { runError } from "../engine/runError";
 import type { Watch } from "../cluster/waiting";
 import { bindingTo } from "./bindings";
 import {

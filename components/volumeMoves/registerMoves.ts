@@ -5,7 +5,7 @@ import { keyOf } from "../updates/deployed";
 import { eager } from "../updates/registerChangeGuard";
 import { givenKeyring } from "../keyring/keysFile";
 import type { Readiness } from "../cluster/rollout/Readiness";
-import { runError } from "../cluster/runError";
+import { runError } from "../engine/runError";
 import { outside, valueOf } from "../engine/outside";
 import { Task } from "../engine/Task";
 import type { Claim } from "./claims";
@@ -62,6 +62,11 @@ export function registerMoves(config: Config, stack: GuardedStack) {
       run.warn(line);
       return idle;
     });
+    // The engine then skips every object of the cluster, and a new host may lack its data disk.
+    if (found.isDue && !run.isPreview && !(await readiness.areHostsSetUp()))
+      throw runError(
+        "no volume is moved, because the hosts are not set up\n→ fix the error of the host, and run pulumi up again",
+      );
     work.due = found.isDue ? moves : undefined;
     decide(found);
     const urn = await valueOf(task.urn);

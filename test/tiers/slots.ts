@@ -140,7 +140,7 @@ export const slots: readonly Slot[] = [
   }),
   of("engine")("servers", 15, "engine"),
   of("engine")("expiry", 18, "brokenChange expiry", { formerly: ["broken-change"] }),
-  of("engine")("programs", 5, "stackFile policy waits withExamples inlineErrors"),
+  of("engine")("programs", 7, "stackFile policy waits continueOnError withExamples inlineErrors"),
   of("engine")("keys", 14, "keys authority copy"),
   of("hosts")("first-contact", 7, "first-contact card one-host"),
   of("hosts")("first-cluster", 8, "cluster quorum", { maySkip: [needsLaterK3s] }),

@@ -38,6 +38,8 @@ export class Readiness {
   dataWaits: (api: Api, app: string) => Promise<readonly Wait[]> = () => Promise.resolve([]);
   /** Why an app is stopped, if Bramble has stopped it. */
   stoppedWaits: (api: Api, app: string) => Promise<readonly Wait[]> = () => Promise.resolve([]);
+  /** False if the set-up of a host has failed, and the run has gone on. Not for a preview. */
+  areHostsSetUp: () => Promise<boolean> = () => Promise.resolve(true);
   readonly rollouts: Promise<Rollouts | undefined>;
   private readonly checks: Check[] = [];
   private readonly byKey = new Map<string, Check["ready"]>();

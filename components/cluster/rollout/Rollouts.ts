@@ -1,7 +1,7 @@
 import { siteKey } from "../../../config/rules/sites";
 import type { Api } from "../api";
 import { deadHost } from "../nodes";
-import { runError } from "../runError";
+import { runError } from "../../engine/runError";
 import { type Clock, realClock, type Wait, waitUntil } from "../waiting";
 import { fixFor, slowStartFix } from "./fixes";
 import { awaitVariable, containersOf, diagnose, patience, type Pod, type Trouble } from "./pods";
